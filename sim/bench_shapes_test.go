@@ -47,6 +47,8 @@ var shapes = []shape{
 	{"jobs-deleted", 1, deletedJobs(workload.Succeed(), jobsim.PropagateBackground)},
 	{"jobs-deleted-in-foreground", 1, deletedJobs(workload.Succeed(), jobsim.PropagateForeground)},
 	{"jobs-orphaning", 1, deletedJobs(workload.After(time.Hour, workload.Succeed()), jobsim.PropagateOrphan)},
+	{"refused-beside-ended", 1, refusedBesideEnded},
+	{"node-changes", 1, nodeChanges},
 }
 
 var shapeSize = flag.Int("size", 1_000, "the smaller size of the clusters of BenchmarkShapes")
@@ -125,6 +127,32 @@ func deletedJobs(work workload.Workload, policy jobsim.DeletionPropagation) func
 				require.NoError(b, c.DeleteJob("default", fmt.Sprintf("job-%d", i), policy))
 			}
 			require.NoError(b, c.RunFor(time.Minute))
+		}
+	}
+}
+
+// refusedBesideEnded has n pods look for less important ones, on full nodes where n have ended before.
+func refusedBesideEnded(b *testing.B, n int) (*sim.Cluster, func()) {
+	cfg := sim.Config{Workload: workload.After(time.Minute, workload.Succeed()), PriorityClasses: lowAndHigh}
+	for i := range 40 {
+		cfg.Nodes = append(cfg.Nodes, sim.Node{Name: fmt.Sprintf("node-%d", i), Pods: 1})
+	}
+	c := newCluster(b, cfg, task("ended", parallel(int32(n), 40)))
+	require.NoError(b, c.Run())
+	return c, func() {
+		require.NoError(b, c.Create(task("refused", parallel(int32(n), int32(n)))))
+		require.NoError(b, c.RunFor(50*time.Second))
+	}
+}
+
+// nodeChanges changes a node with n pods n times.
+func nodeChanges(b *testing.B, n int) (*sim.Cluster, func()) {
+	c := newCluster(b, sim.Config{Workload: workload.Hang()}, task("bench", parallel(int32(n), int32(n))))
+	require.NoError(b, c.RunFor(time.Hour))
+	return c, func() {
+		for range n {
+			require.NoError(b, c.Cordon(sim.DefaultNode))
+			require.NoError(b, c.Uncordon(sim.DefaultNode))
 		}
 	}
 }

@@ -57,7 +57,7 @@ const notKillers = "^(TestMutations|TestMutationsOfNothing|TestTheRealSideIsDete
 
 // countAllocations are the tests of the root module that do so: the instrumented copy may allocate where
 // the module does not.
-const countAllocations = "^TestNothingToDoAllocatesNothing$"
+const countAllocations = "^(TestNothingToDoAllocatesNothing|TestMemory)$"
 
 // slow is how long a test may take to be run with all others of its package. A
 // slower one is run when the quick ones of all packages have found nothing.

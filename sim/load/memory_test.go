@@ -32,7 +32,7 @@ spec:
 
 // What reading may take: so much in any case, and so many times the input.
 const (
-	memoryInAnyCase = 96 << 20
+	memoryInAnyCase = 64 << 20
 	timesTheInput   = 20
 )
 
@@ -88,11 +88,6 @@ func TestMemory(t *testing.T) {
 		t.Run(c.what, func(t *testing.T) {
 			allowed := memoryInAnyCase + timesTheInput*len(c.in)
 			took := memoryOf(t, c.in) - base
-			for range 2 { // on a busy machine the garbage collector comes late now and then
-				if took > allowed {
-					took = memoryOf(t, c.in) - base
-				}
-			}
 			t.Logf("%d KB are read in %d MB of %d", len(c.in)>>10, took>>20, allowed>>20)
 			assert.LessOrEqual(t, took, allowed)
 		})
@@ -108,12 +103,13 @@ func hasRaceDetector() bool {
 // inputOfChild is the file that a process of TestMemory reads.
 const inputOfChild = "JOBSIM_TEST_INPUT"
 
-// memoryOf returns how many bytes of memory a process took at most that read an input.
+// memoryOf returns how many bytes of memory a process took at most that read an input. It
+// stands still while its garbage is collected, so that the figure does not depend on how busy the machine is.
 func memoryOf(t *testing.T, in string) int {
 	name := filepath.Join(t.TempDir(), "in.yaml")
 	require.NoError(t, os.WriteFile(name, []byte(in), 0o600))
 	child := exec.Command(os.Args[0], "-test.run=^TestMemoryOfChild$", "-test.v")
-	child.Env = append(os.Environ(), inputOfChild+"="+name)
+	child.Env = append(os.Environ(), inputOfChild+"="+name, "GODEBUG=gcstoptheworld=2", "GOGC=100")
 	out, err := child.Output()
 	require.NoError(t, err)
 	_, peak, found := strings.Cut(string(out), "VmHWM:")
