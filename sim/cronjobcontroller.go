@@ -34,8 +34,8 @@ type cronJobController struct {
 	// byController are the Jobs of each UID that controls some, in the order in
 	// which they came to be so (upstream: jobControllerUIDIndex).
 	byController map[jobsim.UID][]*jobRow
-	// down: the controller does not run.
-	down bool
+	// down: the controller does not run. stopped: nor is it to, until the user starts it.
+	down, stopped bool
 	// resyncs has one key, for the moments at which the informers resync: every
 	// resyncPeriod since the controller was started.
 	resyncs               workQueue[resync]
@@ -209,6 +209,7 @@ func (cc *cronJobController) event(r *cronJobRow, e jobsim.EventNote) {
 // no CronJob is looked at.
 func (c *Cluster) StopCronJobController() error {
 	return c.set(func() error {
+		c.cronJobController.stopped = true
 		c.cronJobController.stop()
 		return nil
 	})
@@ -217,12 +218,11 @@ func (c *Cluster) StopCronJobController() error {
 // StartCronJobController ends an outage: the controller lists what there is, and
 // looks at every CronJob at once. Of the slots that have passed, the latest gets
 // its Job, unless its startingDeadlineSeconds are over. It does nothing while
-// the controller runs.
+// the controller runs; after a [Crash] it begins when [Fault.Down] is over.
 func (c *Cluster) StartCronJobController() error {
 	return c.set(func() error {
-		if c.cronJobController.down {
-			c.cronJobController.start()
-		}
+		c.cronJobController.stopped = false
+		c.cronJobController.start()
 		return nil
 	})
 }
@@ -231,6 +231,7 @@ func (c *Cluster) StartCronJobController() error {
 // after failures and the time of its next look, and syncs every CronJob at once.
 func (c *Cluster) RestartCronJobController() error {
 	return c.set(func() error {
+		c.cronJobController.stopped = false
 		c.cronJobController.stop()
 		c.cronJobController.start()
 		return nil
@@ -248,8 +249,11 @@ func (cc *cronJobController) stop() {
 	cc.resyncs.dropAll()
 }
 
-// start is a new process, which lists what there is.
+// start is a new process, which lists what there is. After a crash it has to wait for the lease.
 func (cc *cronJobController) start() {
+	if !cc.down || cc.stopped || slices.Contains(cc.cluster.crashed, ComponentCronJobController) {
+		return
+	}
 	cc.view.relist()
 	cc.down = false
 	cc.startResync()
