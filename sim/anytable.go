@@ -126,6 +126,20 @@ func (r *row[T, D]) askMeta(c *Cluster, who Component, m metaChange) error {
 	return doEffect(c, q, metaWriting[T, D]{stored, m})
 }
 
+// askPatch is askMeta with the answer: the outline of the metadata, and its revision. If the object is gone with the
+// change, that is the revision which it had before (upstream: deleteDuringUpdate).
+func (r *row[T, D]) askPatch(c *Cluster, who Component, m metaChange) (answer *jobsim.ObjectMeta, revision int64, err error) {
+	stored := r.origin()
+	revision = stored.revision
+	if err := r.askMeta(c, who, m); err != nil {
+		return nil, 0, err
+	}
+	if !stored.removed {
+		revision = stored.revision
+	}
+	return stored.outlineMeta(), revision, nil
+}
+
 // metaWriting is the effect of askMeta.
 type metaWriting[T, D any] struct {
 	row    *row[T, D]

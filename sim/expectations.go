@@ -19,9 +19,6 @@ type expectations struct {
 	// releasing are the pods from which the tracking finalizer was removed
 	// (upstream: uidTrackingExpectations).
 	releasing map[jobsim.UID]bool
-	// written is the latest revision that came of a write to the Job's status, or
-	// of a creation or a patch of a pod (upstream: ConsistencyStore).
-	written int64
 	// finished: the Job was made Complete or Failed (upstream:
 	// finishedJobExpectations).
 	finished bool
@@ -43,9 +40,6 @@ func (e *expectations) pods(now time.Duration) int {
 	}
 	return max(0, e.creations) + max(0, e.deletions)
 }
-
-// wrote notes the revision that came of a write.
-func (e *expectations) wrote(revision int64) { e.written = max(e.written, revision) }
 
 // release expects the tracking finalizer of a pod to be removed.
 func (e *expectations) release(uid jobsim.UID) {

@@ -48,7 +48,7 @@ func (jc *jobController) claim(r *jobRow, plan job.Plan) (gone []jobsim.UID, err
 	for _, p := range plan.Orphan {
 		if row := jc.row(p); row != nil {
 			m := metaChange{removeOwners: []jobsim.UID{r.get().UID}, removeFinalizer: job.TrackingFinalizer}
-			errs.add(ignoreNotFound(row.askMeta(jc.cluster, ComponentJobController, m)))
+			errs.add(ignoreNotFound(jc.patch(row, m)))
 		}
 	}
 	return gone, errs.err()
@@ -78,16 +78,19 @@ func (jc *jobController) adopt(r *jobRow, p *pod.Pod) error {
 		return nil // a Reconciler of the caller's may name any pod, or none
 	}
 	ref := r.get().ControllerReference()
-	return jc.patch(r, row, metaChange{addOwner: &ref, addFinalizer: job.TrackingFinalizer})
+	return jc.patch(row, metaChange{addOwner: &ref, addFinalizer: job.TrackingFinalizer})
 }
 
-// patch changes the metadata of one of the Job's pods.
-func (jc *jobController) patch(r *jobRow, p *podRow, m metaChange) error {
-	err := p.askMeta(jc.cluster, ComponentJobController, m)
-	if err == nil {
-		r.derived.sync.expected.wrote(p.origin().revision)
+// patch changes the metadata of a pod. That is a write for the Job which it then has.
+func (jc *jobController) patch(p *podRow, m metaChange) error {
+	answer, revision, err := p.askPatch(jc.cluster, ComponentJobController, m)
+	if err != nil {
+		return err
 	}
-	return err
+	if by := answer.ControllerOf(); by != nil {
+		jc.wrote(jobKey{answer.Namespace, by.Name}, ownWrite{by.UID, revision})
+	}
+	return nil
 }
 
 var withoutFinalizer = metaChange{removeFinalizer: job.TrackingFinalizer}
@@ -99,7 +102,7 @@ func (jc *jobController) delete(r *jobRow, d job.Deletion) error {
 	}
 	// One that was observed without a controller has been adopted since.
 	if d.Uncounted && (d.Pod.HasFinalizer(job.TrackingFinalizer) || d.Pod.ControllerOf() == nil) {
-		if err := ignoreNotFound(jc.patch(r, p, withoutFinalizer)); err != nil {
+		if err := ignoreNotFound(jc.patch(p, withoutFinalizer)); err != nil {
 			return fmt.Errorf("%w: %w", job.ErrFinalizer, err)
 		}
 	}
@@ -131,7 +134,7 @@ func (jc *jobController) create(r *jobRow, creation job.Creation) error {
 		jc.event(r, job.RefusedEvent(err))
 		return err
 	}
-	expected.wrote(p.revision)
+	jc.wrote(keyOfJob(r), ownWrite{r.get().UID, p.revision})
 	if !jc.view.isAt(p.revision) {
 		expected.creations++
 	}
@@ -162,7 +165,7 @@ func (jc *jobController) release(r *jobRow, pods []*pod.Pod) ([]error, error) {
 		if row == nil {
 			continue
 		}
-		switch err := jc.patch(r, row, withoutFinalizer); {
+		switch err := jc.patch(row, withoutFinalizer); {
 		case err == nil && !jc.view.isAt(row.origin().revision):
 			r.derived.sync.expected.release(p.UID)
 		case ignoreNotFound(err) != nil:
@@ -183,7 +186,7 @@ func (jc *jobController) store(r *jobRow, s *job.Status) error {
 		return err
 	}
 	jc.current.revision = live.revision
-	expected.wrote(live.revision)
+	jc.wrote(keyOfJob(r), ownWrite{r.get().UID, live.revision})
 	expected.finished = s.Finished()
 	return nil
 }

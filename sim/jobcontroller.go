@@ -24,6 +24,7 @@ type jobController struct {
 	settings job.Controller
 	jobs     workQueue[jobKey]
 	orphans  orphans
+	written  map[jobKey]ownWrite
 
 	down       bool // the controller does not run
 	unfinished int  // Jobs that are not finished
@@ -88,6 +89,7 @@ func (jc *jobController) jobChanged(n notice[job.Job, jobDerived]) {
 		jc.jobs.add(keyOfJob(r))
 	case n.kind == Deleted:
 		sync.record, sync.template = backoff.Record{}, nil
+		jc.forgetWrites(r)
 		jc.jobs.add(keyOfJob(r))
 		jc.orphans.addSelector(r)
 	case finished:
@@ -129,24 +131,18 @@ func count(b bool) int {
 // sync reconciles one Job: the plan becomes requests, and what becomes of these
 // decides what is stored.
 func (jc *jobController) sync(key jobKey) error {
-	r := jc.view.jobs.find(key.namespace, key.name)
-	if r == nil || jc.down {
+	if jc.down {
 		return nil
 	}
-	expected := &r.derived.sync.expected
-	switch {
-	case !jc.cluster.cfg.inconsistent && !jc.view.isAt(expected.written):
-		return errStaleCache
-	case expected.finished && !r.get().Status.Finished():
+	if err := jc.ensureReady(key); err != nil {
+		return err
+	}
+	r := jc.view.jobs.find(key.namespace, key.name)
+	if r == nil || r.derived.sync.expected.finished && !r.get().Status.Finished() {
 		return nil
 	}
 	return jc.reconcile(r)
 }
-
-// errStaleCache makes a sync wait for a cache that is older than what the
-// controller has written itself (upstream: ConsistencyStore.EnsureReady, with
-// the gate StaleControllerConsistencyJob).
-var errStaleCache = errors.New("the cache is older than the latest write")
 
 // reconcile is one sync, in the order that job.Plan and job.Outcome ask for. An
 // error means that it has failed and is to be tried again.
@@ -252,6 +248,7 @@ func (jc *jobController) start() {
 func (jc *jobController) restart() {
 	jc.cluster.recorder.restart(ComponentJobController)
 	jc.view.relist()
+	clear(jc.written)
 	jc.jobs.dropAll()
 	jc.orphans.drop()
 	for r := range jc.view.jobs.all("") {

@@ -311,4 +311,16 @@ var controllerMutants = []mutant{
 		old: "p.Status.Phase, p.Status.ObservedGeneration = pod.Failed, p.Generation", new: "p.Status.Phase = pod.Failed",
 		why: "status.observedGeneration follows the pod (markFailedAndDeletePod, PatchPodStatus)",
 	},
+	{
+		name: "the release of an orphan is no write to wait for",
+		file: "sim/joborphans.go", in: "orphans.release",
+		old: "o.cluster.jobController.patch(p, withoutFinalizer)", new: "p.askMeta(o.cluster, ComponentJobController, withoutFinalizer)",
+		why: "OnWrite of RealPodControl.PatchPod",
+	},
+	{
+		name: "a stopped CronJob controller is back after its crash",
+		file: "sim/cronjobcontroller.go", in: "cronJobController.start",
+		old: "cc.stopped || ", new: "",
+		why: "StopCronJobController holds until StartCronJobController",
+	},
 }
