@@ -11,10 +11,9 @@
 // # Caches that are behind
 //
 // An informer shows a write some time after it was made. A sync in between would create
-// the same pods again. Upstream counts the creations and deletions that it still expects to
-// see, and remembers the versions that it wrote. Here a sync waits until the informers
-// are at the latest version that was written for its Job; only deletions, whose version no
-// answer has, are expected one by one.
+// the same pods again. So, as upstream, a sync waits until the informers are at the latest
+// version that was written for its Job, and counts the creations, deletions and removals of
+// finalizers that it still expects to see.
 package controller
 
 import (

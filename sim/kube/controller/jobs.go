@@ -2,7 +2,6 @@ package controller
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -16,6 +15,7 @@ import (
 	corelisters "k8s.io/client-go/listers/core/v1"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 )
 
@@ -32,6 +32,7 @@ type jobs struct {
 	jobs     *loop
 	orphans  *loop // of pods whose finalizer may have to go although no Job looks after them
 	memories memories
+	writes   writes
 }
 
 func (c Controller) newJobs(pods coreinformers.PodInformer, of batchinformers.JobInformer) (*jobs, error) {
@@ -53,6 +54,7 @@ func (r *jobs) jobChanged(was, is *batchv1.Job) {
 	case was == nil:
 		r.jobs.queue.Add(keyOf(is))
 	case is == nil:
+		r.writes.forget(keyOf(was), was.UID)
 		r.jobs.queue.Add(keyOf(was))
 		r.leave(was)
 	case isFinished(is):
@@ -80,6 +82,7 @@ func (r *jobs) syncAtDeadline(was, is *batchv1.Job) {
 // podChanged queues the Jobs that a change of a pod concerns, and the pod if it has lost
 // its Job (upstream: addPod, updatePod).
 func (r *jobs) podChanged(was, is *corev1.Pod) {
+	r.strikeOut(was, is)
 	if is == nil || is.DeletionTimestamp != nil {
 		r.podLeaves(cmp.Or(is, was))
 		return
@@ -100,6 +103,32 @@ func (r *jobs) podChanged(was, is *corev1.Pod) {
 		for i := range matching {
 			r.syncLater(&matching[i])
 		}
+	}
+}
+
+// strikeOut takes what a change of a pod shows from what its Job expects.
+func (r *jobs) strikeOut(was, is *corev1.Pod) {
+	p := cmp.Or(is, was)
+	by := metav1.GetControllerOfNoCopy(p)
+	if by == nil && was != nil {
+		by = metav1.GetControllerOfNoCopy(was)
+	}
+	if by == nil {
+		return
+	}
+	key := p.Namespace + "/" + by.Name
+	m := r.memories.find(key, by.UID)
+	switch {
+	case m == nil:
+		_ = r.writes.ensureReady(key, r.jobStore, r.pods) // no sync may come that forgets them
+		return
+	case is == nil || is.DeletionTimestamp != nil:
+		m.expect(0, -1)
+	case was == nil:
+		m.expect(-1, 0)
+	}
+	if is == nil || !hasFinalizer(is) {
+		m.released(jobsim.UID(p.UID))
 	}
 }
 
@@ -167,5 +196,3 @@ func podsAt(pods cache.Indexer, values ...string) []*corev1.Pod {
 	slices.SortFunc(list, byAge)
 	return list
 }
-
-var errBehind = errors.New("the cache is behind the latest write")

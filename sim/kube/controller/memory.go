@@ -1,27 +1,29 @@
 package controller
 
 import (
+	"maps"
 	"sync"
+	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/resourceversion"
-	"k8s.io/client-go/tools/cache"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
 )
 
-// memory is what the controller keeps of a Job from sync to sync. Only its syncs use it, of
-// which there is one at a time; the calls for pods that a sync makes together note what they
-// did with wrotePod and deletes.
+// memory is what the controller keeps of a Job from sync to sync.
 type memory struct {
-	mu      sync.Mutex // for these calls
 	uid     types.UID
-	backoff backoff.Record
-	// job and pod are the resourceVersions of the latest writes.
-	job, pod version
-	// deleted are the pods whose deletion was asked for, and need not be seen yet.
-	deleted map[types.UID]bool
+	backoff backoff.Record // only syncs use it, of which there is one at a time
+
+	mu sync.Mutex // for what is expected, which the informer of pods strikes out
+	// creations and deletions are those of pods that were asked for since then, and not seen yet (upstream:
+	// ControllerExpectations).
+	creations, deletions int
+	since                time.Time
+	// releasing are the pods that the cache may still show with the tracking finalizer (upstream:
+	// uidTrackingExpectations).
+	releasing map[jobsim.UID]bool
 }
 
 // memories are those of all Jobs, by their keys.
@@ -40,8 +42,18 @@ func (m *memories) of(key string, uid types.UID) *memory {
 	if m.all == nil {
 		m.all = map[string]*memory{}
 	}
-	m.all[key] = &memory{uid: uid, deleted: map[types.UID]bool{}}
+	m.all[key] = &memory{uid: uid, releasing: map[jobsim.UID]bool{}}
 	return m.all[key]
+}
+
+// find returns the memory of a Job that was synced; nil: there is none.
+func (m *memories) find(key string, uid types.UID) *memory {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if found := m.all[key]; found != nil && found.uid == uid {
+		return found
+	}
+	return nil
 }
 
 func (m *memories) forget(key string) {
@@ -50,45 +62,39 @@ func (m *memories) forget(key string) {
 	delete(m.all, key)
 }
 
-// wrotePod notes the resourceVersion that a write of a pod was answered with.
-func (m *memory) wrotePod(answered string) {
+// expect adds creations and deletions that are about to be asked for. Negative ones were seen, or have failed.
+func (m *memory) expect(creations, deletions int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.pod.wrote(answered)
+	m.creations += creations
+	m.deletions += deletions
 }
 
-// deletes notes a pod whose deletion was asked for.
-func (m *memory) deletes(uid types.UID) {
+// expectRelease notes a pod whose finalizer is about to be removed.
+func (m *memory) expectRelease(uid jobsim.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.deleted[uid] = true
+	m.releasing[uid] = true
 }
 
-// expected counts the deletions that the cache does not show yet, and forgets the others.
-func (m *memory) expected(pods []*corev1.Pod) int {
-	unseen := map[types.UID]bool{}
-	for _, p := range pods {
-		if m.deleted[p.UID] && p.DeletionTimestamp == nil {
-			unseen[p.UID] = true
-		}
+// released strikes it out: that was seen, or has failed.
+func (m *memory) released(uid jobsim.UID) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.releasing, uid)
+}
+
+// expectationsTimeout is how long a controller waits for what it expects (upstream: ExpectationsTimeout).
+const expectationsTimeout = 5 * time.Minute
+
+// expected returns what a sync has not seen yet; it is to be asked before the pods are listed. Where no
+// creation or deletion is left they are counted anew.
+func (m *memory) expected(now time.Time) (pods int, releasing map[jobsim.UID]bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	pods = max(0, m.creations) + max(0, m.deletions)
+	if pods == 0 || now.Sub(m.since) > expectationsTimeout {
+		pods, m.creations, m.deletions, m.since = 0, 0, 0, now
 	}
-	m.deleted = unseen
-	return len(unseen)
-}
-
-// version is a resourceVersion; empty: none.
-type version string
-
-// wrote notes an answer of the API server, if it is the latest.
-func (v *version) wrote(answered string) {
-	if newer, err := resourceversion.CompareResourceVersion(answered, string(*v)); err != nil || newer > 0 {
-		*v = version(answered)
-	}
-}
-
-// isIn reports whether a cache has got to the version. What cannot be compared is taken for
-// there, as upstream (EnsureReady).
-func (v version) isIn(s cache.Store) bool {
-	behind, err := resourceversion.CompareResourceVersion(string(v), s.LastStoreSyncResourceVersion())
-	return err != nil || behind <= 0
+	return pods, maps.Clone(m.releasing)
 }

@@ -6,7 +6,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/klog/v2"
@@ -63,9 +62,5 @@ func (r *jobs) releaseOrphan(ctx context.Context, p *corev1.Pod) error {
 	if !hasFinalizer(p) || isOther || owner != nil && (!isFinished(owner) || !r.isOurs(owner)) {
 		return nil
 	}
-	_, err := r.patch(ctx, p.Namespace, p.Name, string(p.UID), withoutFinalizer())
-	if apierrors.IsNotFound(err) {
-		return nil
-	}
-	return err
+	return ignoreNotFound(r.patch(ctx, p.Namespace, p.Name, string(p.UID), withoutFinalizer()))
 }

@@ -39,6 +39,9 @@ func (r *jobs) sync(ctx context.Context, key string) error {
 	if err != nil {
 		return err
 	}
+	if err := r.writes.ensureReady(key, r.jobStore, r.pods); err != nil {
+		return err
+	}
 	stored, err := r.lister.Jobs(namespace).Get(name)
 	switch {
 	case apierrors.IsNotFound(err):
@@ -53,9 +56,6 @@ func (r *jobs) sync(ctx context.Context, key string) error {
 		return nil
 	}
 	s := jobSync{jobs: r, ctx: ctx, memory: r.memories.of(key, stored.UID), stored: stored, job: kube.FromJob(stored)}
-	if !s.memory.job.isIn(r.jobStore) || !s.memory.pod.isIn(r.pods) {
-		return errBehind
-	}
 	s.job.Spec.ManagedBy = nil // the rules are those of whoever is in charge
 	return s.reconcile()
 }
@@ -123,9 +123,9 @@ func each[E any](inTurn bool, list []E, call func(E) error) []error {
 
 // observe lists the Job's pods, but for those that are history, and those that it may adopt.
 func (s *jobSync) observe() job.Observation {
-	pods := podsAt(s.pods, string(s.stored.UID), withoutController(s.stored.Namespace))
-	o := job.Observation{Now: time.Now(), Job: s.job, PodsExpected: s.memory.expected(pods), Backoff: s.memory.backoff}
-	for _, stored := range pods {
+	o := job.Observation{Now: time.Now(), Job: s.job, Backoff: s.memory.backoff}
+	o.PodsExpected, o.Releasing = s.memory.expected(o.Now)
+	for _, stored := range podsAt(s.pods, string(s.stored.UID), withoutController(s.stored.Namespace)) {
 		isOwn, matches := metav1.GetControllerOfNoCopy(stored) != nil, s.job.Spec.Selector.Matches(stored.Labels)
 		if !isOwn && !matches {
 			continue
@@ -184,11 +184,19 @@ func (s *jobSync) mayAdopt() error {
 
 func (s *jobSync) delete(d job.Deletion) error {
 	if d.Uncounted && (d.Pod.HasFinalizer(job.TrackingFinalizer) || d.Pod.ControllerOf() == nil) {
-		if err := s.release(d.Pod); err != nil {
+		if err := ignoreNotFound(s.patchPod(d.Pod, withoutFinalizer())); err != nil {
 			return fmt.Errorf("%w: %w", job.ErrFinalizer, err)
 		}
 	}
+	expected := 0 // those of a Job that ends are not (upstream: deleteActivePods)
+	if d.Uncounted {
+		expected = 1
+	}
+	s.memory.expect(0, expected)
 	err := s.Client.CoreV1().Pods(d.Pod.Namespace).Delete(s.ctx, d.Pod.Name, metav1.DeleteOptions{})
+	if err != nil {
+		s.memory.expect(0, -expected)
+	}
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil
@@ -196,21 +204,22 @@ func (s *jobSync) delete(d job.Deletion) error {
 		s.on(s.stored, job.FailedDeleteEvent(err))
 		return err
 	}
-	s.memory.deletes(types.UID(d.Pod.UID))
 	s.on(s.stored, job.DeletedEvent(d.Pod.Name))
 	return nil
 }
 
 func (s *jobSync) create(c job.Creation) error {
+	s.memory.expect(1, 0)
 	p, err := s.Client.CoreV1().Pods(s.stored.Namespace).Create(s.ctx, newPod(s.stored, c.Additions(s.job)), metav1.CreateOptions{})
 	switch {
 	case apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return nil
 	case err != nil:
+		s.memory.expect(-1, 0)
 		s.on(s.stored, job.RefusedEvent(err))
 		return err
 	}
-	s.memory.wrotePod(p.ResourceVersion)
+	s.writes.notePod(p)
 	s.on(s.stored, job.CreatedEvent(p.Name))
 	return nil
 }
@@ -270,19 +279,22 @@ func (s *jobSync) store(status *job.Status) error {
 		return err
 	}
 	s.stored = answer
-	s.memory.job.wrote(answer.ResourceVersion)
+	s.writes.note(keyOf(answer), written{uid: answer.UID, job: version(answer.ResourceVersion)})
 	return nil
 }
 
-// release removes the tracking finalizer of a pod. That it is gone is a success.
-func (s *jobSync) release(p *pod.Pod) error { return ignoreNotFound(s.patchPod(p, withoutFinalizer())) }
+// release removes the tracking finalizer of a pod that is counted. That it is gone is a success.
+func (s *jobSync) release(p *pod.Pod) error {
+	s.memory.expectRelease(p.UID)
+	err := s.patchPod(p, withoutFinalizer())
+	if err != nil {
+		s.memory.released(p.UID)
+	}
+	return ignoreNotFound(err)
+}
 
 func (s *jobSync) patchPod(p *pod.Pod, metadata map[string]any) error {
-	answer, err := s.patch(s.ctx, p.Namespace, p.Name, string(p.UID), metadata)
-	if err == nil {
-		s.memory.wrotePod(answer.ResourceVersion)
-	}
-	return err
+	return s.patch(s.ctx, p.Namespace, p.Name, string(p.UID), metadata)
 }
 
 // withoutFinalizer is the change of metadata that removes the tracking finalizer.
@@ -291,13 +303,17 @@ func withoutFinalizer() map[string]any {
 }
 
 // patch changes the metadata of the pod with that UID.
-func (r *jobs) patch(ctx context.Context, namespace, name, uid string, metadata map[string]any) (*corev1.Pod, error) {
+func (r *jobs) patch(ctx context.Context, namespace, name, uid string, metadata map[string]any) error {
 	metadata["uid"] = uid
 	data, err := json.Marshal(map[string]any{"metadata": metadata})
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return r.Client.CoreV1().Pods(namespace).Patch(ctx, name, types.StrategicMergePatchType, data, metav1.PatchOptions{})
+	answer, err := r.Client.CoreV1().Pods(namespace).Patch(ctx, name, types.StrategicMergePatchType, data, metav1.PatchOptions{})
+	if err == nil {
+		r.writes.notePod(answer)
+	}
+	return err
 }
 
 func ignoreNotFound(err error) error {
