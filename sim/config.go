@@ -67,6 +67,10 @@ type Config struct {
 	ResyncPeriod time.Duration
 	// Kubelet holds the settings of the nodes' kubelets.
 	Kubelet kubelet.Kubelet
+	// KubeletCadence gives the kubelets the timing of real ones, drawn from Seed: they look once a
+	// second, and end a back-off up to half as late again; see [kubelet.Cadence]. Without it they
+	// react at the very instant, and all times are the earliest there can be.
+	KubeletCadence bool
 	// Faults are rules by which API calls of components fail, from Seed. Of several that are for
 	// a call the first counts. Intercept sees only the calls that none of them prevents.
 	Faults []Fault

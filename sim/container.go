@@ -98,6 +98,11 @@ func (k *container) fire(c *Cluster, token uint32) {
 		w.unseen = true
 		return
 	}
+	if wait := k.untilSeen(c); wait > 0 {
+		w.unseen = true
+		c.after(wait, w, w.token)
+		return
+	}
 	c.kubelets.sync(c, w)
 }
 
@@ -139,7 +144,7 @@ func (k *container) proceed(c *Cluster) {
 		k.ask(c)
 		k.run().ConfigError = k.outcome.ConfigError
 		if k.outcome.ConfigError != "" {
-			k.later(c, retrying, configRetry)
+			k.later(c, retrying, k.worker.configRetry(c))
 		}
 	}
 }
@@ -156,14 +161,15 @@ func (k *container) act(c *Cluster, a kubelet.Action) bool {
 		k.ask(c)
 		if k.outcome.ConfigError != "" {
 			k.run().ConfigError = k.outcome.ConfigError
-			k.later(c, retrying, configRetry)
+			k.later(c, retrying, k.worker.configRetry(c))
 			return true
 		}
 		k.run().Apply(a, c.Now())
 		return k.soon(c, starting, c.latency(k.worker.pod.get()).Start, k.started)
-	case kubelet.Reset, kubelet.Mark:
+	case kubelet.Reset, kubelet.Mark, kubelet.Abandon:
 		k.run().Apply(a, c.Now())
-		return a.Kind == kubelet.Reset
+		k.worker.rebooted = a.Kind == kubelet.Abandon
+		return a.Kind != kubelet.Mark
 	}
 	k.run().Apply(a, c.Now())
 	return k.stop(c, a)

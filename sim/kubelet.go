@@ -57,10 +57,11 @@ type podWorker struct {
 	// void. queued: it is due at this moment.
 	token  uint32
 	queued bool
-	// unseen: a container has changed since the latest look, and another is about to.
-	unseen bool
-	looks  uint32 // of the kubelet so far, also at earlier pods of the worker
-	view   podView
+	// unseen: a container has changed since the latest look, and another is about to, or the next relist is awaited.
+	unseen   bool
+	stopping bool   // according to the latest look
+	looks    uint32 // of the kubelet so far, also at earlier pods of the worker
+	view     podView
 	// eviction is that of the pod; nil: it was not evicted.
 	eviction *kubelet.Eviction
 	// admitted: the kubelet has looked whether it runs the pod. rejection is why it does not; nil: it does.
@@ -160,7 +161,7 @@ func (k *kubelets) release(w *podWorker) {
 	}
 	clear(w.runs)
 	w.view.offline, w.unseen, w.eviction, w.rebooted = false, false, nil, false
-	w.admitted, w.rejection, w.restarts = false, nil, 0
+	w.admitted, w.rejection, w.restarts, w.stopping = false, nil, 0, false
 	w.leave()
 	w.view.stored(k.cluster.memory)
 	k.cluster.memory.workers = append(k.cluster.memory.workers, w)
@@ -226,6 +227,7 @@ func (k *kubelets) sync(c *Cluster, w *podWorker) {
 		k.admit(c, w)
 	}
 	d := k.decide(c, w)
+	w.stopping = d.IsStopping
 	w.voidLook()
 	if d.RequeueAfter > 0 {
 		c.after(d.RequeueAfter, w, w.token)
@@ -265,6 +267,7 @@ func (k *kubelets) decide(c *Cluster, w *podWorker) kubelet.Decision {
 		w.findImages(c)
 		d := c.memory.kubelet.Sync(c.cfg.Kubelet, kubelet.Observation{
 			Now: c.Now(), Pod: w.view.of(w.pod), Runs: w.runs, Eviction: w.eviction, Rejection: w.rejection, Rebooted: w.rebooted,
+			Cadence: w.cadence(c),
 		})
 		w.rebooted = false
 		k.report(c, w, &d)
@@ -309,7 +312,3 @@ func (w *podWorker) isAlive() bool {
 // statusRetry is how long the kubelet waits before it sends a status again that
 // the API server did not take (upstream: the status manager's syncPeriod).
 const statusRetry = 10 * time.Second
-
-// configRetry is how long the kubelet waits before it tries again to create a
-// container that could not be created (upstream: pod workers' backOffPeriod).
-const configRetry = 10 * time.Second

@@ -114,6 +114,13 @@ func (p *prober) isDue() bool {
 	return (p.memory.Kind == kubelet.ReadinessProbe || !run.Stopping || spec.IsSidecar()) && p.memory.IsDue(spec, run)
 }
 
+// awaitsStartup reports whether a readinessProbe has not seen a run yet that has still to pass its startupProbe. At
+// its next tick it is not made, but has the kubelet look at the pod (upstream: doProbe sets the initial value).
+func (p *prober) awaitsStartup() bool {
+	run := p.container.run()
+	return p.memory.Kind == kubelet.ReadinessProbe && run.State == kubelet.Running && p.memory.IsNew(run) && !p.isDue()
+}
+
 // begins is when initialDelaySeconds are over. They count from the whole second of the start.
 func (p *prober) begins(c *Cluster) time.Duration {
 	started := apitime.Whole(p.container.run().StartedAt)
@@ -128,6 +135,8 @@ func (p *prober) arm(c *Cluster) {
 		return
 	case p.isDue():
 		at = p.next(c)
+	case p.awaitsStartup():
+		at = p.tickFrom(max(c.now, p.container.run().StartedAt.Sub(c.cfg.Start)+1))
 	}
 	if at == p.at {
 		return
@@ -180,6 +189,11 @@ func (p *prober) fire(c *Cluster, token uint32) {
 		return
 	}
 	p.tick = c.now + p.period()
+	if p.awaitsStartup() {
+		p.memory.Look(p.container.run())
+		c.kubelets.resync(c, p.container.worker)
+		return
+	}
 	if p.memory.Kind == kubelet.StartupProbe && p.isFirst(c) {
 		return
 	}

@@ -179,6 +179,7 @@ func drawConfig(t *rapid.T) sim.Config {
 		config.Controller.MaxPodCreateDeletePerSync = rapid.IntRange(1, 3).Draw(t, "pods per sync")
 		config.Controller.MaxUncountedPods = rapid.IntRange(1, 3).Draw(t, "uncounted pods")
 	}
+	config.KubeletCadence = rapid.IntRange(0, 3).Draw(t, "cadence") == 3
 	return config
 }
 

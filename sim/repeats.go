@@ -74,7 +74,7 @@ func (w *podWorker) prospect(c *Cluster, e *entry) prospect {
 		return nothing
 	}
 	p := w.view.of(w.pod)
-	if w.view.held && !w.view.offline || w.eviction != nil || w.rejection != nil || p.DeletionTimestamp != nil || p.Spec.ActiveDeadlineSeconds != nil {
+	if w.unseen || w.stopping || w.view.held && !w.view.offline || w.eviction != nil || w.rejection != nil || p.DeletionTimestamp != nil || p.Spec.ActiveDeadlineSeconds != nil {
 		return anything
 	}
 	for i := range w.containers {

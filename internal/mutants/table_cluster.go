@@ -347,7 +347,7 @@ var clusterMutants = []mutant{
 	{
 		name: "a container that cannot be created is never tried again",
 		file: "sim/container.go", in: "container.proceed",
-		old: "k.later(c, retrying, configRetry)", new: "_ = configRetry",
+		old: "k.later(c, retrying, k.worker.configRetry(c))", new: "",
 		why: "every 10 s (backOffPeriod)",
 	},
 	{

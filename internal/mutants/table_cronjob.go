@@ -346,8 +346,8 @@ var cachesMutants = []mutant{
 	},
 	{
 		name: "writes are not waited for",
-		file: "sim/expectations.go", in: "expectations.wrote",
-		old: "max(e.written, revision)", new: "e.written",
+		file: "sim/jobconsistency.go", in: "jobController.ensureReady",
+		old: "jc.written[key].revision", new: "0",
 		why: "a controller waits for its own writes (ConsistencyStore)",
 	},
 	{

@@ -346,7 +346,7 @@ var kubeletMutants = []mutant{
 	{
 		name: "the back-off is reported again when the status is written anew",
 		file: "pod/kubelet/events.go", in: "podSync.noteCrashWait",
-		old: "r.endShownBy(old) && (old.State.Waiting != nil || s.endsWell(i))", new: "r.endShownBy(old) && s.alive && (old.State.Waiting != nil || s.endsWell(i))",
+		old: "r.endShownBy(old) && ", new: "r.endShownBy(old) && s.alive && ",
 		why: "once for each wait: a documented simplification of the kubelet's repeats",
 	},
 	{

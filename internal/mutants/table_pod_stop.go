@@ -110,4 +110,40 @@ var stopMutants = []mutant{
 		old: "w.eviction, w.restarts = nil, w.restarts+1", new: "w.restarts++",
 		why: "it is in memory until the containers have ended (mergePodStatus)",
 	},
+	{
+		name: "with the cadence a retry is up to twice as late",
+		file: "pod/kubelet/cadence.go", in: "Cadence.RetryAfter",
+		old: "wait / 2 *", new: "wait *",
+		why: "workerBackOffPeriodJitterFactor is 0.5",
+	},
+	{
+		name: "with the cadence a long wait takes one sync",
+		file: "pod/kubelet/cadence.go", in: "Cadence.RetryAfter",
+		old: "min(max(0, left), resyncInterval)", new: "max(0, left)",
+		why: "completeWork waits for resyncInterval at most",
+	},
+	{
+		name: "with the cadence a pod ends with its container",
+		file: "pod/kubelet/cadence.go", in: "podSync.waitsToStop",
+		old: "s.seen(last).Add(relistPeriod)", new: "s.seen(last)",
+		why: "podWorkerLoop waits for a newer status",
+	},
+	{
+		name: "with the cadence a crash loop shows at once",
+		file: "pod/kubelet/waiting.go", in: "podSync.waiting",
+		old: "!r.endShownBy(old) && !r.Replacing", new: "false",
+		why: "SyncPod makes the status before doBackOff",
+	},
+	{
+		name: "a pod that was given up keeps its sandbox",
+		file: "pod/kubelet/sync.go", in: "podSync.decide",
+		old: "s.wasGivenUp()", new: "false",
+		why: "KillPod of computePodActions",
+	},
+	{
+		name: "an init container that fails after a reboot is restarted before that is stored",
+		file: "pod/kubelet/status.go", in: "podSync.mustShowEnd",
+		old: "s.isWithheld(i, old)", new: "false",
+		why: "ValidateContainerStateTransition",
+	},
 }

@@ -38,7 +38,7 @@ func TestSyncThatDecidesNothingAllocatesNothing(t *testing.T) {
 			o := Observation{Now: r.now.Add(10 * time.Millisecond), Pod: r.pod, Runs: r.runs}
 			d := r.k.Sync(o)
 			d.RequeueAfter = 0
-			require.Equal(t, Decision{Status: r.pod.Status, IsOver: d.IsOver}, d, "nothing is new")
+			require.Equal(t, Decision{Status: r.pod.Status, IsStopping: d.IsStopping, IsOver: d.IsOver}, d, "nothing is new")
 			assert.Zero(t, testing.AllocsPerRun(100, func() { r.k.Sync(o) }))
 		})
 	}

@@ -159,7 +159,7 @@ func (s *podSync) showExited(i int, old *pod.ContainerStatus, status *pod.Contai
 // was, but in one that was deleted as it ended.
 func (s *podSync) waitingAfter(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
 	switch {
-	case s.endsWell(i):
+	case s.endsWell(i), s.mustShowEnd(i, old):
 	case s.due(i):
 		return s.waiting(i, old)
 	case (s.stopping || s.isRestartingAll()) && !s.deleted && !s.endedForGood(i):

@@ -29,7 +29,7 @@ func (s *podSync) deadline(start time.Time) time.Time {
 // wakeForDeadline asks for a Sync at the pod's deadline.
 func (s *podSync) wakeForDeadline(start time.Time) {
 	if s.pod.Spec.ActiveDeadlineSeconds != nil && !s.stopping {
-		s.wake(s.deadline(start).Sub(s.now))
+		s.wake(s.seen(s.deadline(start)).Sub(s.now))
 	}
 }
 

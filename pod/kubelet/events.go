@@ -57,11 +57,11 @@ func sameSecond(a, b time.Time) bool { return a.Unix() == b.Unix() }
 // each of its syncs while the wait lasts.
 func (s *podSync) noteCrashWait(i int, old *pod.ContainerStatus, wait step) {
 	r := s.run(i)
-	known := r.endShownBy(old) && (old.State.Waiting != nil || s.endsWell(i))
+	known := r.endShownBy(old) && (old.State.Waiting != nil || s.endsWell(i) || s.cadence != nil)
 	if !known {
 		s.becauseCrashLoop(i, wait)
 	}
-	failed := r.StartFailed && s.justFailed(r.FinishedAt)
+	failed := r.StartFailed && s.justFailed(r.FinishedAt) && s.cadence == nil
 	if !failed && (!known || waitingReason(old) == pod.ReasonRunContainerError) {
 		s.note(noteBackOff, i, "")
 	}

@@ -52,6 +52,8 @@ type Observation struct {
 	Eviction *Eviction
 	// Rejection is its decision not to run the pod at all; nil: it runs it. It is given from then on, too.
 	Rejection *Rejection
+	// Cadence is the timing of a real kubelet; nil: it reacts at the very instant.
+	Cadence *Cadence
 }
 
 // Eviction ends a pod because the node has run out of a resource (upstream: the
@@ -82,6 +84,9 @@ const (
 	// Reset removes the run of the container that has ended: the next is as the first in
 	// the pod, but that it counts as a restart.
 	Reset
+	// Abandon the sandbox in which the container has run. It is ordered for all containers, and takes effect
+	// at once: the next Observation is Rebooted.
+	Abandon
 )
 
 // Action is one thing that the node has to do now. [Run.Apply] writes it down
@@ -125,6 +130,8 @@ type Decision struct {
 	// Remove: the pod was to be deleted and everything in it has ended. Ask the
 	// API server to remove it without further grace.
 	Remove bool
+	// IsStopping: nothing is started in the pod any more, and it is about to end.
+	IsStopping bool
 	// IsOver: the pod has succeeded or failed, or will have failed once its containers have stopped,
 	// and is not probed any more. The sidecars of one that has ended by itself are, until they have stopped.
 	IsOver bool

@@ -10,6 +10,8 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
+			"Cadence.NextRelist":  kubelet.Cadence.NextRelist,
+			"Cadence.RetryAfter":  kubelet.Cadence.RetryAfter,
 			"Kubelet.Sync":        kubelet.Kubelet.Sync,
 			"ProbeKind.Of":        kubelet.ProbeKind.Of,
 			"ProbeKind.Unhealthy": kubelet.ProbeKind.Unhealthy,

@@ -28,7 +28,7 @@ type pool struct {
 
 // Sync decides as the Kubelet does. A nil pool shares nothing.
 func (p *pool) Sync(k Kubelet, o Observation) Decision {
-	if p == nil || o.Pod == nil || o.Rebooted || o.Rejection != nil {
+	if p == nil || o.Pod == nil || o.Rebooted || o.Rejection != nil || o.Cadence != nil {
 		return k.Sync(o)
 	}
 	var in situation

@@ -189,6 +189,9 @@ func checkAnyObservation(t *rapid.T) {
 	}
 	runs := rapid.SliceOfN(rapid.Custom(drawRun), 0, 6).Draw(t, "runs")
 	o := Observation{Now: drawTime(t, "now"), Pod: p, Runs: runs}
+	if rapid.Bool().Draw(t, "cadence") {
+		o.Cadence = &Cadence{Offset: time.Duration(rapid.Int64().Draw(t, "offset")), Jitter: rapid.Uint16().Draw(t, "jitter")}
+	}
 
 	d := Kubelet{}.Sync(o)
 	require.Equal(t, d, Kubelet{}.Sync(o), "the same Observation gives the same Decision")

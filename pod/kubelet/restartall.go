@@ -150,7 +150,8 @@ func (s *podSync) restartingAll(p pod.Phase) share.Finding {
 // how it has ended, since that was with exit code 0. The reason outlives it (upstream: ReasonCache).
 func (s *podSync) waitedUnseen(sidecar int, old *pod.ContainerStatus) bool {
 	end := old.State.Terminated
-	return end != nil && s.k.CrashLoop.Wait(s.run(sidecar).CrashLoop, end.FinishedAt, s.now) > 0
+	return end != nil && end.ExitCode == 0 && !s.container(sidecar).RestartsAllContainers(0) &&
+		s.k.CrashLoop.Wait(s.run(sidecar).CrashLoop, end.FinishedAt, s.now) > 0
 }
 
 // startsOver reports whether the container runs again however it ended: all of the pod do.

@@ -79,6 +79,9 @@ func (s *podSync) because(rule *jobsim.Rule, text string, args ...jobsim.Arg) *j
 
 // becauseWait adds the reason for a wait. It is equal in each look until then.
 func (s *podSync) becauseWait(until time.Time, rule *jobsim.Rule, text string, args ...jobsim.Arg) {
+	if s.cadence != nil {
+		text += ", at the earliest"
+	}
 	reason := s.because(rule, text, args...)
 	reason.Standing, reason.Until = true, until
 }

@@ -140,6 +140,8 @@ func (r *Run) Apply(a Action, now time.Time) {
 			r.StopOrdered = now
 		}
 		r.Replacing, r.Marked = true, a.Kind == Mark
+	case Abandon:
+		r.Former, r.Stopping, r.StopOrdered, r.PodGraceSeconds = true, false, time.Time{}, 0
 	case Reset:
 		r.State, r.Last, r.Stopping, r.StopOrdered, r.PodGraceSeconds = NotStarted, nil, false, time.Time{}, 0
 		r.Replacing, r.Marked, r.Former = false, false, false

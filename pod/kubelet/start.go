@@ -9,9 +9,8 @@ import (
 
 // errorShown is how long a failed start shows as RunContainerError, and a
 // failed pull as ErrImagePull, before the back-off itself shows. In a real
-// kubelet the error stays until its next look at the pod; it looks at its
-// containers once a second (the relist period of its event generator).
-const errorShown = time.Second
+// kubelet the error stays until its next look at the pod.
+const errorShown = relistPeriod
 
 // stage is where a container that is due stands on its way to a run.
 type stage uint8
@@ -98,17 +97,13 @@ func (s *podSync) advance(i int, old *pod.ContainerStatus) {
 	switch next.stage {
 	case stageCrashWait:
 		s.noteCrashWait(i, old, next)
-		s.wake(next.left)
-		if s.run(i).StartFailed {
-			s.wake(errorShown - s.now.Sub(s.run(i).FinishedAt))
-		}
+		s.wakeForRestart(s.run(i), next.left)
 	case stagePull:
 		s.order(Action{Kind: Pull, Container: i, ImagePull: next.entry})
 		s.note(notePulling, i, "")
 	case stagePullWait:
 		s.notePullWait(i, old, next)
-		s.wake(next.left)
-		s.wake(errorShown - s.now.Sub(s.run(i).PullFailed))
+		s.wakeForPull(s.run(i), next.left)
 	case stageNeverPull:
 		s.noteNeverPull(i, old)
 	case stageConfigError:

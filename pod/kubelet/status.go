@@ -75,6 +75,13 @@ func (s *podSync) isWithheld(i int, old *pod.ContainerStatus) bool {
 	return !spec.ContainerShouldRestart(s.container(i), old.State.Terminated.ExitCode) && !spec.AllContainersCouldRestart()
 }
 
+// mustShowEnd reports whether such a container has ended again. That has to be stored, in a status of its own, before
+// it is restarted: the API server lets it run again after a failure, and not after its earlier success.
+func (s *podSync) mustShowEnd(i int, old *pod.ContainerStatus) bool {
+	r := s.run(i)
+	return s.isWithheld(i, old) && r.State == Exited && !r.Former && !r.endShownBy(old)
+}
+
 // reasonEvicted is that of a pod which the kubelet has evicted.
 const reasonEvicted = "Evicted"
 

@@ -17,7 +17,7 @@ const evictionGraceSeconds = 1
 // stop orders a container to stop, unless that was ordered before. All stop at
 // once, but for sidecars: they wait for their turn. The events come all at the beginning.
 func (s *podSync) stop(i int) {
-	if r := s.run(i); !r.alive() || r.Stopping {
+	if r := s.run(i); !r.alive() || r.Stopping || s.waitsToStop() {
 		return
 	}
 	if !s.stoppedBefore {

@@ -12,8 +12,7 @@ import (
 // Sync decides what the node does now for one pod. It looks only at o and
 // changes nothing: the same Observation gives the same Decision.
 //
-// It is an idealised kubelet: where a real one looks at its containers about
-// once a second and retries after ten, this one reacts at the very instant, so
+// Without a [Cadence] it is an ideal kubelet: it reacts at the very instant, so
 // that a container restarts exactly when its back-off is over. A pod goes
 // through three stages, as in the upstream pod workers:
 //
@@ -39,9 +38,10 @@ func (k Kubelet) Sync(o Observation) Decision {
 func newPodSync(k Kubelet, o *Observation, parts *share.Pool) podSync {
 	return podSync{
 		k: k, pool: parts, now: o.Now, pod: o.Pod, old: &o.Pod.Status, runs: o.Runs, eviction: o.Eviction, rebooted: o.Rebooted,
-		inits:  len(o.Pod.Spec.InitContainers),
-		size:   len(o.Pod.Spec.InitContainers) + len(o.Pod.Spec.Containers),
-		events: parts.EventRoom(), why: parts.ReasonRoom(),
+		cadence: o.Cadence,
+		inits:   len(o.Pod.Spec.InitContainers),
+		size:    len(o.Pod.Spec.InitContainers) + len(o.Pod.Spec.Containers),
+		events:  parts.EventRoom(), why: parts.ReasonRoom(),
 	}
 }
 
@@ -51,6 +51,11 @@ func (s *podSync) decide() Decision {
 	if s.settled() {
 		return d
 	}
+	if !s.stopping && !s.alive && s.restart == restartNone && s.wasGivenUp() {
+		d.Actions = s.abandon()
+		return d
+	}
+	d.IsStopping = s.stopping && !s.ended
 	d.IsOver = s.terminal || s.overdue || s.eviction != nil || s.progress.broken >= 0
 	s.noteDeadline()
 	s.act()
@@ -73,6 +78,7 @@ type podSync struct {
 	size  int   // how many containers there are
 	ranks []int // of the containers, where there are many; see rank
 
+	cadence  *Cadence  // nil: the kubelet is an ideal one
 	rebooted bool      // the sandbox has just been lost
 	eviction *Eviction // nil: the pod is not evicted, or has ended
 
@@ -80,7 +86,7 @@ type podSync struct {
 	overdue  bool // the pod's own deadline has passed
 	terminal bool // the observed status has a terminal phase
 	stopping bool // nothing is to be started any more
-	alive    bool // a container runs or is starting, or its preStop hook is not over
+	alive    bool // a container runs or is starting, or the kubelet waits for its preStop hook or for a relist
 	// stoppedBefore: an earlier Sync has ordered containers to stop for good.
 	stoppedBefore bool
 	ended         bool // stopping, and nothing is alive
@@ -126,6 +132,7 @@ func (s *podSync) findStage() {
 	for i := 0; i < s.size && s.stopping && s.stoppedBefore && !s.alive; i++ {
 		s.alive = s.waitsForHook(i)
 	}
+	s.alive = s.alive || s.stopping && s.waitsToStop()
 	s.ended = s.stopping && !s.alive
 }
 
@@ -168,6 +175,8 @@ func (s *podSync) act() {
 		case s.anew && !(s.run(i).Replacing && s.isReplaced(i)):
 		case s.unhealthy != nil && !s.anew:
 			// The kubelet does nothing else until that container has stopped.
+		case s.due(i) && s.mustShowEnd(i, old):
+			s.wake(time.Nanosecond)
 		case s.due(i):
 			s.advance(i, old)
 		}

@@ -29,8 +29,10 @@ type failedProbe struct {
 
 // isUnhealthy reports whether the run has to stop, or is being stopped, since a probe has failed.
 func (r *Run) isUnhealthy() bool {
-	return r.State == Running && (r.Liveness == ProbeFailure || r.Startup == ProbeFailure)
+	return r.State == Running && r.hasFailedProbe()
 }
+
+func (r *Run) hasFailedProbe() bool { return r.Liveness == ProbeFailure || r.Startup == ProbeFailure }
 
 // findUnhealthy returns the container that is being stopped because of a probe, or else the
 // next that has to be: those that were found with it come first, also one that has ended by itself
@@ -86,6 +88,9 @@ func (s *podSync) startsAnew() bool {
 // stopped that has failed a probe. The kubelet then stops the whole pod (upstream: KillPod of
 // computePodActions).
 func (s *podSync) isGivenUp() bool {
+	if s.wasGivenUp() {
+		return s.alive
+	}
 	if s.unhealthy == nil || !s.progress.initialized || s.isReplacing() {
 		return false
 	}
@@ -95,6 +100,25 @@ func (s *podSync) isGivenUp() bool {
 		}
 	}
 	return true
+}
+
+// wasGivenUp reports whether an earlier Sync has found that.
+func (s *podSync) wasGivenUp() bool {
+	for i := s.inits; i < s.size && s.stoppedBefore; i++ {
+		if r := s.run(i); r.Stopping && r.hasFailedProbe() && s.neverRestarts(i) {
+			return true
+		}
+	}
+	return false
+}
+
+// abandon leaves the sandbox of a pod that was given up, and yet has not ended, since a rule restarts the container.
+// What follows is as after a reboot: with the restartPolicy Never nothing starts again.
+func (s *podSync) abandon() []Action {
+	for i := range s.size {
+		s.order(Action{Kind: Abandon, Container: i})
+	}
+	return s.actions
 }
 
 // neverRestarts reports whether a container that has failed a probe is not followed by

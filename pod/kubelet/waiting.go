@@ -51,6 +51,9 @@ func (s *podSync) waiting(i int, old *pod.ContainerStatus) *pod.ContainerStateWa
 		if r.StartFailed && s.justFailed(r.FinishedAt) {
 			return wait(old, pod.ReasonRunContainerError, r.Message)
 		}
+		if s.cadence != nil && !r.endShownBy(old) && !r.Replacing {
+			return nil // a real kubelet makes the status first, and then finds the back-off
+		}
 		if waitingReason(old) == pod.ReasonCrashLoopBackOff && r.endShownBy(old) {
 			return old.State.Waiting
 		}
@@ -73,6 +76,9 @@ func (s *podSync) waiting(i int, old *pod.ContainerStatus) *pod.ContainerStateWa
 		return wait(old, pod.ReasonErrImageNeverPull, strings.Replace(messageNeverPull, "{image}", c.Image, 1))
 	case stageConfigError:
 		return wait(old, pod.ReasonCreateContainerConfigError, r.ConfigError)
+	}
+	if s.cadence != nil && r.CrashLoop.Delay > 0 && r.endShownBy(old) && old.State.Waiting == nil {
+		return s.crashLoopBackOff(i, r.CrashLoop.Delay) // which the Sync before has found
 	}
 	if r.State == Exited && r.StartFailed && s.held(i, old) == nil {
 		return wait(old, pod.ReasonRunContainerError, r.Message)

@@ -52,7 +52,7 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 	}
 	d.jobController(o, &c.config.Controller)
 	d.cronJobController(o, &c.config)
-	d.kubelet(o, &c.config.Kubelet)
+	d.kubelet(o, &c.config)
 	c.steps = d.steps(o)
 	c.aims = d.aims
 	return c
@@ -178,10 +178,10 @@ func (d *decoder) cronJobController(o strict.Object, cfg *sim.Config) {
 	}
 }
 
-func (d *decoder) kubelet(o strict.Object, k *kubelet.Kubelet) {
-	s := d.section(o, "kubelet", "crashLoop", "imagePull")
-	k.CrashLoop = d.crashLoop(s, "crashLoop")
-	k.ImagePull = d.crashLoop(s, "imagePull")
+func (d *decoder) kubelet(o strict.Object, c *sim.Config) {
+	s := d.section(o, "kubelet", "crashLoop", "imagePull", "cadence")
+	c.Kubelet = kubelet.Kubelet{CrashLoop: d.crashLoop(s, "crashLoop"), ImagePull: d.crashLoop(s, "imagePull")}
+	c.KubeletCadence = d.Boolean(s, "cadence")
 }
 
 // exponential reads a wait that doubles; nil where there is none.

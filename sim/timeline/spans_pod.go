@@ -128,7 +128,7 @@ func (s *podSpanner) container(c *containerFacts) {
 		next := time.Time{}
 		if i+1 < len(c.runs) {
 			next = c.runs[i+1].started
-		} else if !c.waitsAfter(r) {
+		} else if !c.waitsAfter(r) && s.whyWaits(c, r) == nil {
 			continue
 		}
 		if next.IsZero() {
@@ -187,12 +187,7 @@ func exit(t *pod.ContainerStateTerminated) string {
 func (s *podSpanner) crashLoop(c *containerFacts, r *runFacts, until time.Time) {
 	length := s.lasting(r.finished, until)
 	why := fmt.Sprintf("container %s waits %s after run %d had ended with exit code %d", c.name, length, r.number, r.end.ExitCode)
-	var rule []string
-	for _, reason := range s.f.why {
-		if reason.Rule().Name == pod.ReasonCrashLoopBackOff && reason.at.Equal(r.finished) {
-			rule = append(rule, reason.String())
-		}
-	}
+	rule := s.whyWaits(c, r)
 	if len(rule) == 0 {
 		for _, w := range c.waits {
 			if w.reason == pod.ReasonCrashLoopBackOff && w.after == r.number {
@@ -201,6 +196,17 @@ func (s *podSpanner) crashLoop(c *containerFacts, r *runFacts, until time.Time) 
 		}
 	}
 	s.add(CrashLoop, r.finished, until, c.row, length, sentence(append([]string{why}, rule...)...))
+}
+
+// whyWaits is what the kubelet has said of the wait after a run, which the status may show only later;
+// nil: nothing. Such a reason names the container first and the run third.
+func (s *podSpanner) whyWaits(c *containerFacts, r *runFacts) []string {
+	for _, reason := range s.f.why {
+		if reason.Args[0] == jobsim.NameArg(c.name) && reason.Args[2] == jobsim.NumberArg(r.number) && reason.Rule().Name == pod.ReasonCrashLoopBackOff {
+			return []string{reason.String()}
+		}
+	}
+	return nil
 }
 
 // grace is the time from the request to delete the pod to its end.

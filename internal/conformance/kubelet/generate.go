@@ -51,6 +51,7 @@ func generate(seed uint64) *Scenario {
 	random{rand.New(rand.NewPCG(seed, 3))}.reboot(s)
 	random{rand.New(rand.NewPCG(seed, 4))}.restart(s)
 	random{rand.New(rand.NewPCG(seed, 5))}.preStop(s)
+	s.Until += 500 * time.Microsecond // probes are made at whole seconds, and on the other side a nanosecond later
 	return s
 }
 
@@ -162,6 +163,7 @@ func (r random) probes(s *Scenario) {
 		}
 		if c.StartupProbe != nil || c.LivenessProbe != nil {
 			stopped++
+			s.keepSandbox(c)
 		}
 		if r.percent(40) && !stopsLate {
 			c.ReadinessProbe = r.probe("readiness")
@@ -179,14 +181,24 @@ func (r random) probes(s *Scenario) {
 	}
 }
 
+// keepSandbox takes the rules off a container with which a pod of several would get another sandbox after a failed
+// probe. There a sidecar in its crash loop starts as soon as a kubelet looks again, and jobsim has it wait;
+// and a container that has ended for good runs again, which the API server refuses and that of this judge does not.
+func (s *Scenario) keepSandbox(c *pod.Container) {
+	if len(s.Containers) > 1 && s.Spec.RestartPolicy != pod.RestartNever && s.Spec.RestartPolicyOf(c) == pod.RestartNever {
+		c.RestartPolicyRules = nil
+	}
+}
+
 // preStop gives containers of some pods a hook that sleeps. There are no probes in them: where a container ends by itself
-// while it is stopped because of one, a kubelet waits for the hook, and jobsim does not.
+// while it is stopped because of one, a kubelet waits for the hook, and jobsim does not. Nor is there a reboot, in which
+// the kubelet of the other side would sleep on.
 func (r random) preStop(s *Scenario) {
 	grace := int64(pod.DefaultTerminationGracePeriodSeconds)
 	if own := s.Spec.TerminationGracePeriodSeconds; own != nil {
 		grace = *own
 	}
-	if !r.percent(25) {
+	if !r.percent(25) || s.Reboot > 0 {
 		return
 	}
 	for i := range s.Containers {

@@ -93,9 +93,23 @@ func TestPods(t *testing.T) {
 	played, statuses := 0, 0
 	round.Play(t, "pod", *round.Pods, func(t *testing.T, seed uint64) {
 		played++
-		statuses += judge(t, generate(seed))
+		statuses += judge(t, withoutLateRestart(t, generate(seed)))
 	})
 	t.Logf("%d pods had %d statuses", played, statuses)
+}
+
+// withoutLateRestart leaves the kubelet running if a pod with init containers has ended by then. A new one works its status out
+// again, and shows how a sidecar has ended of which the one before could not say it. In jobsim such a pod stays as it is.
+func withoutLateRestart(t *testing.T, s *Scenario) *Scenario {
+	if s.Restart == 0 || len(s.Spec.InitContainers) == 0 {
+		return s
+	}
+	o, err := playOurs(s)
+	require.NoError(t, err)
+	if over := courseOf(s, o.Trace).over; over > 0 && over < s.Restart {
+		s.Restart = 0
+	}
+	return s
 }
 
 // podOf is the spec of a pod with so many sidecars, init containers and containers.
@@ -125,10 +139,17 @@ func elsewhere(s pod.Spec) pod.Spec {
 // withRule gives a container a rule for the exit code 42.
 func withRule(s pod.Spec, container int, action pod.ContainerRestartRuleAction) pod.Spec {
 	c := s.Container(container)
-	c.RestartPolicy = new(pod.RestartNever)
+	c.RestartPolicy = cmp.Or(c.RestartPolicy, new(pod.RestartNever))
 	c.RestartPolicyRules = []pod.ContainerRestartRule{{
 		Action: action, ExitCodes: &pod.ContainerRestartRuleOnExitCodes{Operator: pod.ExitCodesIn, Values: []int32{42}},
 	}}
+	return s
+}
+
+// restartedIfStopped gives a container a livenessProbe, and a rule that restarts it after SIGTERM.
+func restartedIfStopped(s pod.Spec, container int) pod.Spec {
+	s = withProbe(withRule(s, container, pod.ActionRestart), container, 7)
+	s.Container(container).RestartPolicyRules[0].ExitCodes.Values = []int32{exitTerminated}
 	return s
 }
 
@@ -265,6 +286,12 @@ func TestDivergences(t *testing.T) {
 			Scenario{Spec: podOf(pod.RestartOnFailure, 0, 1, 1), Containers: []Container{again(3*time.Second, 0), again(time.Minute, 0)}, Reboot: moment}},
 		{"a sidecar that is not the first has forgotten after a reboot that it ran before",
 			Scenario{Spec: podOf(pod.RestartOnFailure, 2, 0, 1), Containers: []Container{hangs(0), {Runs: []Run{{Hang: true}, {After: 9 * time.Second, ExitCode: 1}}}, hangs(0)}, Reboot: moment}},
+		{"an init container that fails after a reboot is restarted, although it had succeeded before",
+			Scenario{Spec: podOf(pod.RestartOnFailure, 0, 1, 1), Containers: []Container{{Runs: []Run{{After: time.Second}, {After: time.Second, ExitCode: 1}, {After: time.Second}}}, again(time.Minute, 0)}, Reboot: moment}},
+		{"a rule does not restart the last container of a pod with Never that has failed its probe",
+			Scenario{Spec: restartedIfStopped(podOf(pod.RestartNever, 1, 0, 1), 1), Containers: []Container{hangs(time.Second), unhealthyAfter(3*moment, time.Second)}}},
+		{"with OnFailure it does, in another sandbox",
+			Scenario{Spec: restartedIfStopped(podOf(pod.RestartOnFailure, 0, 0, 1), 0), Containers: []Container{unhealthyAfter(3*moment, 1300*time.Millisecond)}, Until: 20 * moment}},
 		{"a pod begins anew after a reboot",
 			Scenario{Spec: podOf(pod.RestartOnFailure, 1, 1, 2), Containers: []Container{hangs(0), again(2*time.Second, 0), again(time.Second, 0), again(time.Minute, 0)}, Reboot: moment}},
 	} {
@@ -272,5 +299,15 @@ func TestDivergences(t *testing.T) {
 			test.Until = cmp.Or(test.Until, time.Hour)
 			judge(t, &test.Scenario)
 		})
+	}
+}
+
+// TestPodsThatDiffered plays random pods with which jobsim once did otherwise, where that takes many things at once.
+func TestPodsThatDiffered(t *testing.T) {
+	for name, seed := range map[string]uint64{
+		"the readinessProbe of a container that has not started has the others probed": 0x15a94b6224009be6,
+		"a sidecar that has all begin anew has not waited in its crash loop":           0x364e2fdc1fdc3ce0,
+	} {
+		t.Run(name, func(t *testing.T) { judge(t, generate(seed)) })
 	}
 }

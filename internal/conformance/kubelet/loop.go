@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/kubernetes/pkg/kubelet"
 	kubecontainer "k8s.io/kubernetes/pkg/kubelet/container"
 	"k8s.io/kubernetes/pkg/kubelet/pleg"
@@ -23,7 +24,7 @@ import (
 func (n *node) loop(until time.Duration) {
 	ctx, uid := context.Background(), n.api.get().UID
 	updates, cache := make(chan kubetypes.PodUpdate, 1000), kubecontainer.NewCache()
-	events := pleg.NewGenericPLEG(n.runtime, make(chan *pleg.PodLifecycleEvent, 1000),
+	events := pleg.NewGenericPLEG(slowRuntime{n.runtime}, make(chan *pleg.PodLifecycleEvent, 1000),
 		&pleg.RelistDuration{RelistPeriod: time.Second, RelistThreshold: 3 * time.Minute}, cache, clock.RealClock{})
 	work := queue.NewBasicWorkQueue(clock.RealClock{})
 	n.workers = newPodWorkers(n.Kubelet, n.events, work, resyncInterval, backOffPeriod, cache, n.allocations)
@@ -55,6 +56,22 @@ func (n *node) loop(until time.Duration) {
 	events.(*pleg.GenericPLEG).Stop()
 	n.pods.stopped.Store(true)
 	time.Sleep(time.Minute) // until the status manager looks at all pods
+}
+
+// slowRuntime takes a moment to list. A kubelet asks whether a list is newer than its latest sync, and in a
+// bubble both would be of one instant.
+type slowRuntime struct{ kubecontainer.Runtime }
+
+// GetPods implements kubecontainer.Runtime.
+func (r slowRuntime) GetPods(ctx context.Context, all bool) ([]*kubecontainer.Pod, error) {
+	time.Sleep(time.Microsecond)
+	return r.Runtime.GetPods(ctx, all)
+}
+
+// GetPod implements kubecontainer.Runtime.
+func (r slowRuntime) GetPod(ctx context.Context, uid types.UID) (*kubecontainer.Pod, error) {
+	time.Sleep(time.Nanosecond)
+	return r.Runtime.GetPod(ctx, uid)
 }
 
 // handler is the kubelet without its housekeeping, which looks for what earlier pods have left.

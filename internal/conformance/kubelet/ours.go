@@ -28,9 +28,13 @@ type ours struct {
 const manyEvents = 25
 
 // playOurs plays the scenario in jobsim.
-func playOurs(s *Scenario) (*ours, error) {
+func playOurs(s *Scenario) (*ours, error) { return playOursOn(sim.Config{}, s) }
+
+// playOursOn is playOurs with other settings.
+func playOursOn(cfg sim.Config, s *Scenario) (*ours, error) {
+	cfg.Start, cfg.Workload = start, s.workload()
 	o := &ours{Trace: newTrace(), deleting: map[time.Duration]*pod.Pod{}}
-	c, err := sim.New(sim.Config{Start: start, Workload: s.workload()})
+	c, err := sim.New(cfg)
 	if err != nil {
 		return nil, err
 	}

@@ -42,10 +42,9 @@ func probe(kind string, more pod.Probe) *pod.Probe {
 var errEnded = errors.New("the container is not running")
 
 // RunInContainer makes a probe. One of a container that has ended, which the kubelet may not have seen while it
-// stops others, does not return: a kubelet has an event for it, and jobsim has not.
+// stops others, comes to nothing.
 func (p *probes) RunInContainer(_ context.Context, id kubecontainer.ContainerID, command []string, timeout time.Duration) ([]byte, error) {
 	if !p.containers.isRunning(id.ID) {
-		<-p.stop
 		return nil, errEnded
 	}
 	health := p.containers.scenario.Containers[p.containers.scenario.index(p.containers.name(id.ID))].Health

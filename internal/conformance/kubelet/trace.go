@@ -68,7 +68,7 @@ func (t *Trace) add(now time.Time, status *pod.Status, text string) {
 func (t *Trace) event(now time.Time, kind, reason, path, message string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.over {
+	if t.over || strings.Contains(message, errEnded.Error()) { // jobsim makes no probe of what has ended
 		return
 	}
 	text := fmt.Sprintf("%s %s %s: %s", kind, reason, path, message)

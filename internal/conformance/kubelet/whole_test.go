@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -16,8 +15,9 @@ import (
 )
 
 // TestWholeKubelet plays random pods under a kubelet with all its loops. It sees what happens up to
-// a second late, and waits up to half as long again as a back-off says: so not the moments are compared but the
-// order of the phases, how each run has ended, the reasons of the events, and how long it took at most.
+// a second late, and waits up to half as long again as a back-off says: so of jobsim's ideal kubelet the
+// order of the phases is compared, how each run has ended, the reasons of the events, and how long it took at most.
+// The moments have to lie inside those that jobsim has with sim.Config.KubeletCadence.
 func TestWholeKubelet(t *testing.T) {
 	played, ended := 0, 0
 	round.Play(t, "whole", *round.Whole, func(t *testing.T, seed uint64) {
@@ -80,36 +80,34 @@ func judgeWhole(t *testing.T, s *Scenario) (ended int) {
 	t.Helper()
 	o, err := playOurs(s)
 	require.NoError(t, err)
-	synctest.Test(t, func(t *testing.T) {
-		trace, err := playReal(s, o, (*node).loop)
-		require.NoError(t, err)
-		real, ours := courseOf(s, trace), courseOf(s, o.Trace)
-		late := ours.over + ours.over/2 + 5*time.Second*time.Duration(len(s.Containers)+len(ours.ends))
-		isOver := ours.over > 0 && late < s.Until
-		// jobsim starts a process that cannot start again at once, and shows the second attempt alone.
-		for run, end := range ours.ends {
-			if seen, known := real.ends[run]; known || isOver {
-				assert.Equal(t, seen, end, run)
-			}
+	trace := playWhole(t, s, o)
+	judgeCadence(t, s, o, trace)
+	real, ours := courseOf(s, trace), courseOf(s, o.Trace)
+	late := ours.over + ours.over/2 + 5*time.Second*time.Duration(len(s.Containers)+len(ours.ends))
+	isOver := ours.over > 0 && late < s.Until
+	// jobsim starts a process that cannot start again at once, and shows the second attempt alone.
+	for run, end := range ours.ends {
+		if seen, known := real.ends[run]; known || isOver {
+			assert.Equal(t, seen, end, run)
 		}
-		if isOver {
-			ended = 1
-			assert.Equal(t, real.phases[len(real.phases)-1], ours.phases[len(ours.phases)-1])
-			assert.GreaterOrEqual(t, real.over, ours.over-time.Second)
-			assert.LessOrEqual(t, real.over, late)
+	}
+	if isOver {
+		ended = 1
+		assert.Equal(t, real.phases[len(real.phases)-1], ours.phases[len(ours.phases)-1])
+		assert.GreaterOrEqual(t, real.over, ours.over-time.Second)
+		assert.LessOrEqual(t, real.over, late)
+	}
+	assert.True(t, isWithin(real.phases, ours.phases), "%s is not within %s", real.phases, ours.phases)
+	if o.reported < manyEvents {
+		seen, shown := trace.reasons(), o.reasons()
+		if !slices.Contains(seen, backOff) {
+			shown = slices.DeleteFunc(shown, func(reason string) bool { return reason == backOff })
 		}
-		assert.True(t, isWithin(real.phases, ours.phases), "%s is not within %s", real.phases, ours.phases)
-		if o.reported < manyEvents {
-			seen, shown := trace.reasons(), o.reasons()
-			if !slices.Contains(seen, backOff) {
-				shown = slices.DeleteFunc(shown, func(reason string) bool { return reason == backOff })
-			}
-			assert.Equal(t, seen, shown)
-		}
-		if t.Failed() {
-			t.Logf("%+v\nKubernetes:\n%s\njobsim:\n%s", s, trace, o.Trace)
-		}
-	})
+		assert.Equal(t, seen, shown)
+	}
+	if t.Failed() {
+		t.Logf("%+v\nKubernetes:\n%s\njobsim:\n%s", s, trace, o.Trace)
+	}
 	return ended
 }
 

@@ -1,0 +1,142 @@
+package kubelet
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// moments are when the status of a pod first showed something.
+type moments map[string]time.Duration
+
+// momentsOf are those of the end of the pod, of its removal, and of the stages of each run.
+func momentsOf(t *Trace) moments {
+	m := moments{}
+	for _, seen := range t.statuses {
+		for _, what := range shownBy(seen.status) {
+			if _, known := m[what]; !known {
+				m[what] = seen.at
+			}
+		}
+	}
+	return m
+}
+
+func shownBy(s *pod.Status) []string {
+	if s == nil {
+		return []string{string(removed)}
+	}
+	var shown []string
+	if s.Phase == pod.Succeeded || s.Phase == pod.Failed {
+		shown = append(shown, "the pod has ended")
+	}
+	for _, c := range slices.Concat(s.InitContainerStatuses, s.ContainerStatuses) {
+		for stage := range int(c.RestartCount)*len(stages) + stageOf(&c) {
+			shown = append(shown, fmt.Sprintf("%s, restart %d, %s", c.Name, stage/len(stages), stages[stage%len(stages)]))
+		}
+	}
+	return shown
+}
+
+// stages are those of a run. A status that shows one shows that the earlier ones were reached.
+var stages = []string{"has started", "has ended", "is shown to wait"}
+
+// stageOf is how many of them the newest run has reached.
+func stageOf(c *pod.ContainerStatus) int {
+	switch {
+	case c.State.Running != nil:
+		return 1
+	case c.State.Waiting != nil && c.State.Waiting.Reason == pod.ReasonCrashLoopBackOff:
+		return 3
+	case c.State.Terminated != nil || c.LastTerminationState.Terminated != nil:
+		return 2
+	}
+	return 0
+}
+
+// tick is by how much a moment may lie outside: a real kubelet has two clocks that tick once a second,
+// that of its relists and that of its retries, and jobsim has one; and it waits for a relist before it removes a pod.
+const tick = time.Second + time.Millisecond
+
+// outside returns the real moments that are not between the earliest and the latest that jobsim
+// comes to with the kubelet's cadence. It plays seed after seed until there are none.
+func outside(t *testing.T, s *Scenario, real moments) moments {
+	const seeds = 2000
+	early, late := maps.Clone(real), maps.Clone(real)
+	for seed := uint64(0); seed < seeds && len(early)+len(late) > 0; seed++ {
+		ours := withCadence(t, s, seed)
+		for what, at := range real {
+			then, reached := ours[what]
+			if reached && then <= at+tick {
+				delete(early, what)
+			}
+			if !reached || then >= at-tick {
+				delete(late, what)
+			}
+		}
+	}
+	maps.Copy(early, late)
+	return early
+}
+
+func withCadence(t *testing.T, s *Scenario, seed uint64) moments {
+	o, err := playOursOn(sim.Config{Seed: seed, KubeletCadence: true}, s)
+	require.NoError(t, err)
+	return momentsOf(o.Trace)
+}
+
+// playWhole plays a scenario under a kubelet with all its loops.
+func playWhole(t *testing.T, s *Scenario, o *ours) (trace *Trace) {
+	synctest.Test(t, func(t *testing.T) {
+		var err error
+		trace, err = playReal(s, o, (*node).loop)
+		require.NoError(t, err)
+	})
+	return trace
+}
+
+// judgeCadence requires the times of the whole kubelet to lie inside jobsim's. One real run in some
+// thousand is more extreme by luck than all that jobsim has drawn: it is played again.
+func judgeCadence(t *testing.T, s *Scenario, o *ours, real *Trace) {
+	t.Helper()
+	for range 2 {
+		if len(outside(t, s, momentsOf(real))) == 0 {
+			return
+		}
+		real = playWhole(t, s, o)
+	}
+	assert.Empty(t, outside(t, s, momentsOf(real)), "with seed 0 jobsim has %v", withCadence(t, s, 0))
+}
+
+// TestCadenceOnAverage: jobsim's times are not merely wide enough. In a crash loop they are those of the
+// whole kubelet on average.
+func TestCadenceOnAverage(t *testing.T) {
+	s := &Scenario{Spec: podOf(pod.RestartOnFailure, 0, 0, 1), Containers: []Container{thenEnds(4500*time.Millisecond, 1, 5)}, Until: 5 * time.Minute}
+	ideal, err := playOurs(s)
+	require.NoError(t, err)
+	const realRuns, ourRuns = 100, 1000
+	real, ours := moments{}, moments{}
+	for range realRuns {
+		for what, at := range momentsOf(playWhole(t, s, ideal)) {
+			real[what] += at / realRuns
+		}
+	}
+	for seed := range uint64(ourRuns) {
+		for what, at := range withCadence(t, s, seed) {
+			ours[what] += at / ourRuns
+		}
+	}
+	for _, what := range slices.Sorted(maps.Keys(real)) {
+		t.Logf("%-32s Kubernetes %6.1f s, jobsim %6.1f s, without the cadence %6.1f s", what, real[what].Seconds(), ours[what].Seconds(), momentsOf(ideal.Trace)[what].Seconds())
+		assert.InDelta(t, real[what].Seconds(), ours[what].Seconds(), (2*tick + real[what]/25).Seconds(), what)
+	}
+}

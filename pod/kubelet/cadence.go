@@ -1,0 +1,96 @@
+package kubelet
+
+import "time"
+
+// Cadence is the timing of a real kubelet, where an ideal one reacts at the very instant.
+// A real one asks the container runtime once a second what has changed: a relist. So
+//
+//   - the end of a container, and a deadline, are seen at the next relist;
+//   - one relist after the last container was seen to end the sidecars are stopped, or the pod
+//     gets its terminal phase;
+//   - a back-off ends up to half as late again, and at most 30 s late;
+//   - a container in a crash loop shows how it has ended, and CrashLoopBackOff only from
+//     the next Sync on, which in a wait of up to a minute is the one that restarts it.
+//
+// The caller calls Sync for a container that has ended by itself at [Cadence.NextRelist].
+// The zero Cadence relists at whole seconds and has no jitter.
+type Cadence struct {
+	// Offset is how long after a whole second the relists of the node are.
+	Offset time.Duration
+	// Jitter is by how much a retry is late, from 0, not at all, to 65535, by half of its wait.
+	// The caller draws it anew for each moment, each value as likely as any other.
+	Jitter uint16
+}
+
+// The periods of a kubelet (upstream: genericPlegRelistPeriod and backOffPeriod in kubelet.go,
+// and the default of syncFrequency).
+const (
+	relistPeriod   = time.Second
+	backOffPeriod  = 10 * time.Second
+	resyncInterval = time.Minute
+)
+
+// NextRelist returns the first relist that is not before t.
+func (c Cadence) NextRelist(t time.Time) time.Time {
+	offset := c.Offset % relistPeriod
+	return t.Add(relistPeriod - 1 - offset).Truncate(relistPeriod).Add(offset)
+}
+
+// RetryAfter returns how long after now a pod is synced again whose sync has failed, if so
+// much is left to wait. A wait of more than a minute takes several syncs (upstream:
+// completeWork of the pod workers).
+func (c Cadence) RetryAfter(now time.Time, left time.Duration) time.Duration {
+	wait := min(max(0, left), resyncInterval)
+	wait += wait / 2 * time.Duration(c.Jitter) >> 16
+	return c.NextRelist(now.Add(wait)).Sub(now)
+}
+
+// seen is when the kubelet learns of what happens at t.
+func (s *podSync) seen(t time.Time) time.Time {
+	if s.cadence == nil {
+		return t
+	}
+	return s.cadence.NextRelist(t)
+}
+
+// wakeForRestart asks for the next Sync of a container that has to wait in its crash loop.
+func (s *podSync) wakeForRestart(r *Run, left time.Duration) {
+	if s.cadence != nil {
+		s.wake(s.cadence.RetryAfter(s.now, left))
+		return
+	}
+	s.wake(left)
+	if r.StartFailed {
+		s.wake(errorShown - s.now.Sub(r.FinishedAt))
+	}
+}
+
+// wakeForPull asks for the next Sync of a container that has to wait for another pull. A real
+// pod worker does not know how long that is (upstream: only doBackOff returns a BackoffError).
+func (s *podSync) wakeForPull(r *Run, left time.Duration) {
+	if s.cadence != nil {
+		left = s.cadence.RetryAfter(s.now, backOffPeriod)
+	}
+	s.wake(left)
+	s.wake(errorShown - s.now.Sub(r.PullFailed))
+}
+
+// waitsToStop reports whether a pod whose containers have ended stays as it is until the next relist: a
+// pod worker waits for one before it stops the pod (upstream: GetNewerThan in podWorkerLoop).
+func (s *podSync) waitsToStop() bool {
+	if s.cadence == nil || !s.progress.over() || s.terminal {
+		return false
+	}
+	if s.stoppedBefore && (s.alive || !s.wasGivenUp()) {
+		return false // it is stopping the pod already, and not only containers that have failed a probe
+	}
+	var last time.Time
+	for i := range s.size {
+		if r := s.run(i); r.FinishedAt.After(last) && (r.Stopping || !s.isSidecar(i)) {
+			last = r.FinishedAt
+		}
+	}
+	left := s.seen(last).Add(relistPeriod).Sub(s.now)
+	s.wake(left)
+	return left > 0
+}
