@@ -15,7 +15,7 @@ func TestCronJobs(t *testing.T) {
 		total.counts[name] = 0
 	}
 	playAll(t, round.Seeds("cron scenario", *round.CronScenarios), maxFailures, func(t *testing.T, seed uint64) bool {
-		return judgeCron(t, scenario.GenerateCron(seed, round.LeftOut()...), total)
+		return judgeCron(t, scenario.GenerateCron(seed, round.Drawn(), round.LeftOut()...), total)
 	})
 	t.Log(total.table())
 }

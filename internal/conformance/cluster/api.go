@@ -84,10 +84,13 @@ func createNode(client *fake.Clientset, like sim.Node, uniform bool) error {
 // ownPrefix begins the keys of Kubernetes' own taints; outOfService is one of them.
 const ownPrefix, outOfService = "node.kubernetes.io/", corev1.TaintNodeOutOfService
 
-// makeLike gives a node labels, taints and resources. The taints of the controllers stay, which add the old
+// makeLike gives a node labels, taints and resources. What the controllers have added stays: taints, and the old
 // names of two labels.
 func makeLike(node *corev1.Node, like sim.Node) {
+	before := node.Labels
+	maps.DeleteFunc(before, func(key, _ string) bool { return !strings.HasPrefix(key, "beta.kubernetes.io/") })
 	node.Labels = map[string]string{corev1.LabelHostname: node.Name, corev1.LabelOSStable: "linux", corev1.LabelArchStable: "amd64"}
+	maps.Copy(node.Labels, before)
 	maps.Copy(node.Labels, like.Labels)
 	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(t corev1.Taint) bool { return !strings.HasPrefix(t.Key, ownPrefix) })
 	for _, t := range like.Taints {

@@ -77,8 +77,7 @@ func (c *cluster) act(a scenario.Action) error {
 	}
 	switch a.Verb {
 	case scenario.Restart:
-		c.stop()
-		c.stop = c.startJobController()
+		c.jobController.restart()
 	case scenario.EditPod, scenario.ReleasePod, scenario.ReturnPod:
 		return c.editPod(a)
 	case scenario.DeletePod:

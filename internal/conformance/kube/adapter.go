@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
 
@@ -19,19 +20,21 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
 
-// startJobController runs the Job controller of the Plan until stop is called.
-func (c *cluster) startJobController() (stop func()) {
-	if c.adapter == nil {
-		return startController(c.server, c.turns, c.choices, c.order)
+// jobControllerOf returns what runs the Job controller of the Plan.
+func (c *cluster) jobControllerOf(p Plan) func(*fake.Clientset) (stop func()) {
+	return func(client *fake.Clientset) func() {
+		if p.Adapter == nil {
+			return startController(client, c.turns, c.choices, c.order)
+		}
+		return c.startAdapter(client, *p.Adapter)
 	}
-	return c.startAdapter(*c.adapter)
 }
 
 // startAdapter is startController for jobsim's controller of API servers.
-func (c *cluster) startAdapter(adapter controller.Controller) (stop func()) {
+func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Controller) (stop func()) {
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
-	jobs, pods := informers.NewSharedInformerFactory(c.server.Client, 0), informers.NewSharedInformerFactory(c.server.Client, 0)
-	adapter.Client, adapter.NewQueue = c.server.Client, c.newQueue
+	jobs, pods := informers.NewSharedInformerFactory(client, 0), informers.NewSharedInformerFactory(client, 0)
+	adapter.Client, adapter.NewQueue = client, c.newQueue
 	adapter.JobReconciler = ordered{adapter.Jobs, c.choices}
 	jobs.Batch().V1().Jobs().Informer()
 	pods.Core().V1().Pods().Informer()

@@ -7,6 +7,7 @@ import (
 	"github.com/go-logr/logr"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
 	jobcontroller "k8s.io/kubernetes/pkg/controller/job"
@@ -21,13 +22,13 @@ func init() {
 	quiet.Queues()
 }
 
-// startController runs Kubernetes' Job controller on the server until stop is
+// startController runs Kubernetes' Job controller with the client until stop is
 // called. A controller that is started again begins with empty caches and
 // queues.
-func startController(s *Server, t *turns, c *choices, order *creations) (stop func()) {
+func startController(client *fake.Clientset, t *turns, c *choices, order *creations) (stop func()) {
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
-	jobs, pods := informers.NewSharedInformerFactory(s.Client, 0), informers.NewSharedInformerFactory(s.Client, 0)
-	controller, err := jobcontroller.NewController(ctx, orderedClient{s.Client, order},
+	jobs, pods := informers.NewSharedInformerFactory(client, 0), informers.NewSharedInformerFactory(client, 0)
+	controller, err := jobcontroller.NewController(ctx, orderedClient{client, order},
 		podInformer{pods.Core().V1().Pods(), c.order}, jobInformer{jobs.Batch().V1().Jobs()}, nil, nil)
 	must(err)
 	t.jobs = gated(controller, "queue", workqueue.NewTypedItemExponentialFailureRateLimiter[string](

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/pkg/apis/batch"
@@ -30,11 +31,11 @@ func cronJobOf(c *batchv1.CronJob) *cronjob.CronJob {
 
 // startCronJobController runs Kubernetes' CronJob controller until
 // stop is called.
-func (c *cluster) startCronJobController() (stop func()) {
+func (c *cluster) startCronJobController(client *fake.Clientset) (stop func()) {
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
-	factory := informers.NewSharedInformerFactory(c.server.Client, scenario.ResyncPeriod)
+	factory := informers.NewSharedInformerFactory(client, scenario.ResyncPeriod)
 	controller, err := cronjobcontroller.NewControllerV2(ctx, ownedJobInformer{factory.Batch().V1().Jobs(), c.server.oldestFirst},
-		factory.Batch().V1().CronJobs(), c.cronClient)
+		factory.Batch().V1().CronJobs(), client)
 	must(err)
 	c.turns.cronJobs = gated(controller, "queue", workqueue.DefaultTypedControllerRateLimiter[string](), c.agenda)
 	c.turns.cronJobs.delays.isBefore = c.turns.isBefore(scenario.SyncCronJob)
@@ -116,11 +117,9 @@ func (c *cluster) actOnCronJob(a scenario.Action) (bool, error) {
 			_, err = cronJobs.Update(ctx, stored, metav1.UpdateOptions{})
 		}
 	case scenario.StopCronJobs:
-		c.stopCron()
-		c.stopCron = func() {}
+		c.cronJobController.stop()
 	case scenario.StartCronJobs:
-		c.stopCron()
-		c.stopCron = c.startCronJobController()
+		c.cronJobController.restart()
 	case scenario.CreateFromCronJob:
 		var stored *batchv1.CronJob
 		if stored, err = cronJobs.Get(ctx, name, metav1.GetOptions{}); err == nil {

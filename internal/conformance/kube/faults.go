@@ -6,15 +6,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
 // jobCalls, cronJobCalls and ttlCalls are the API calls of the controllers that
-// may fail, by verb and resource. Only the Job controller makes its own through the
-// client that it shares with the users; the others have one each for themselves.
+// may fail, by verb and resource.
 var (
 	jobCalls = map[string]scenario.Call{
 		"create pods":        scenario.CreatePod,
@@ -35,28 +33,25 @@ var (
 	}
 )
 
-// inject lets the calls of a client fail that the scenario says.
-func (c *cluster) inject(client *fake.Clientset, calls map[string]scenario.Call, faults *scenario.Faults) {
-	if len(c.scenario.Faults) == 0 {
-		return
-	}
+// faulty serves the calls of a controller, and lets those fail that the scenario says.
+func (c *cluster) faulty(calls map[string]scenario.Call) clienttesting.ReactionFunc {
 	next := func(call scenario.Call) *scenario.Fault {
 		c.server.mu.Lock()
 		defer c.server.mu.Unlock()
-		return faults.Next(c.now(), call)
+		return c.faults.Next(c.now(), call)
 	}
-	client.PrependReactor("*", "*", func(a clienttesting.Action) (bool, runtime.Object, error) {
+	return func(a clienttesting.Action) (bool, runtime.Object, error) {
 		f := next(calls[callOf(a)])
 		switch {
 		case f == nil:
-			return false, nil, nil
+			return c.server.react(a)
 		case f.After:
 			if _, _, err := c.server.react(a); err != nil {
 				return true, nil, err
 			}
 		}
 		return true, nil, apiError(f)
-	})
+	}
 }
 
 func callOf(a clienttesting.Action) string {

@@ -20,6 +20,8 @@ type garbageCollector struct {
 	agenda *agenda
 	// owners are the Jobs that are held, with the finalizers that do it.
 	owners map[types.UID]held
+	// gone is what was removed. A controller that sees that late still makes dependents of it.
+	gone map[types.UID]object
 	// owned are the references of each pod.
 	owned map[types.UID][]metav1.OwnerReference
 	// waiting is the CronJob that is held until its Jobs are gone; nil: none.
@@ -34,6 +36,12 @@ type held struct {
 
 // observe looks at each revision.
 func (g *garbageCollector) observe(kind watch.EventType, o object) {
+	if kind == watch.Deleted {
+		g.gone[o.GetUID()] = o
+	}
+	if by := metav1.GetControllerOf(o); by != nil && kind == watch.Added && g.gone[by.UID] != nil {
+		g.observe(watch.Deleted, g.gone[by.UID])
+	}
 	switch o := o.(type) {
 	case *batchv1.Job:
 		now := held{keyOf(o), strings.Join(o.Finalizers, ",")}

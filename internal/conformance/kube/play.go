@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/kubernetes/pkg/apis/core"
 
 	"github.com/jobsim/jobsim"
@@ -62,11 +61,11 @@ type cluster struct {
 	recorder *scenario.Recorder
 	actions  int                       // how many have been done
 	keys     map[scenario.Identity]key // of pods
-	adapter  *controller.Controller    // that of the Plan
-	stop     func()                    // the Job controller
-	stopCron func()                    // the CronJob controller
-	// cronClient is the client of the CronJob controller.
-	cronClient *fake.Clientset
+	faults   *scenario.Faults
+	// interrupts are the tasks that come before all others: a late revision arrives, a process ends.
+	interrupts *agenda
+	// jobController runs in each scenario, cronJobController in those with a CronJob.
+	jobController, cronJobController *process
 }
 
 // printsAsReference reports whether this release of Kubernetes prints the spec of
@@ -76,7 +75,7 @@ var _, printsAsReference = reflect.TypeFor[core.PodSpec]().FieldByName("Deprecat
 
 func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	time.Sleep(s.Begin)
-	c := &cluster{scenario: s, stopCron: func() {}, start: time.Now(), keys: map[scenario.Identity]key{}}
+	c := &cluster{scenario: s, faults: s.NewFaults(), interrupts: newAgenda(), start: time.Now(), keys: map[scenario.Identity]key{}}
 	c.recorder = scenario.NewRecorder(c.start)
 	c.recorder.Trace.OtherWords = !printsAsReference
 	c.agenda = newAgenda()
@@ -96,25 +95,20 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	c.server = NewServer(c.observe)
 	c.nodes = &nodes{server: c.server, agenda: c.agenda, scenario: s, workers: map[types.UID]*worker{}, start: c.start}
 	defer c.nodes.startAll()()
-	c.garbage = &garbageCollector{server: c.server, agenda: c.agenda, owners: map[types.UID]held{}, owned: map[types.UID][]metav1.OwnerReference{}}
+	c.garbage = &garbageCollector{server: c.server, agenda: c.agenda, gone: map[types.UID]object{}, owners: map[types.UID]held{}, owned: map[types.UID][]metav1.OwnerReference{}}
 	c.server.refused = func(err error) { c.recorder.StatusRefused(c.now(), refusal(err)) }
-	c.adapter = p.Adapter
-	c.stop = c.startJobController()
-	defer func() { c.stop() }()
-	faults := s.NewFaults()
+	c.jobController = c.startProcess(s.JobController, jobCalls, c.jobControllerOf(p))
+	defer c.jobController.stop()
 	ttlClient := c.server.newClient()
-	c.inject(ttlClient, ttlCalls, faults)
+	ttlClient.PrependReactor("*", "*", c.faulty(ttlCalls))
 	defer c.startTTLController(ttlClient)()
 
 	synctest.Wait()
-	c.inject(c.server.Client, jobCalls, faults)
 	if s.CronJob == nil {
 		c.createJob(s.Job)
 	} else {
-		c.cronClient = c.server.newClient()
-		c.inject(c.cronClient, cronJobCalls, faults)
-		c.stopCron = c.startCronJobController()
-		defer func() { c.stopCron() }()
+		c.cronJobController = c.startProcess(s.CronJobController, cronJobCalls, c.startCronJobController)
+		defer c.cronJobController.stop()
 		c.perform(scenario.Action{Verb: scenario.CreateCronJob})
 	}
 	for _, a := range s.Actions {
@@ -137,6 +131,10 @@ func (c *cluster) isSeen(w scenario.Work) bool {
 func (c *cluster) run(end time.Time) {
 	for {
 		synctest.Wait()
+		if do, ok := c.interrupts.due(); ok {
+			do()
+			continue
+		}
 		if c.order.next() || c.turns.next() {
 			continue
 		}

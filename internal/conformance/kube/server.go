@@ -51,6 +51,7 @@ type Server struct {
 func NewServer(observe func(watch.EventType, object)) *Server {
 	s := &Server{combined: map[string]string{}, quotas: map[string]int64{}, started: time.Now(), recounted: map[string]time.Time{}}
 	s.observe = observe
+	s.revision = 1 // as in etcd: client-go cannot compare a resourceVersion with 0
 	s.tables = map[schema.GroupResource]*table{}
 	s.jobs = s.table("batch", "jobs", func() object { return &batchv1.Job{} })
 	s.cronJobs = s.table("batch", "cronjobs", func() object { return &batchv1.CronJob{} })
@@ -78,12 +79,17 @@ func (s *Server) table(group, resource string, empty func() object) *table {
 // watch starts a client's watch. The client has listed just before, in the
 // same breath as far as virtual time goes, so nothing has to be replayed.
 func (s *Server) watch(action clienttesting.Action) (bool, watch.Interface, error) {
+	w := newWatcher()
+	s.subscribe(action, w.send)
+	return true, w, nil
+}
+
+// subscribe has each revision of the resource of a call sent.
+func (s *Server) subscribe(action clienttesting.Action, send func(watch.Event)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	w := newWatcher()
 	t := s.tables[action.GetResource().GroupResource()]
-	t.watchers = append(t.watchers, w)
-	return true, w, nil
+	t.watchers = append(t.watchers, send)
 }
 
 // react serves one API call.

@@ -41,7 +41,7 @@ type table struct {
 	empty    func() object
 	rows     map[key]*row
 	keys     []key // of all rows, in the order of creation
-	watchers []*watcher
+	watchers []func(watch.Event)
 }
 
 // key is the namespace and the name of an object.
@@ -105,8 +105,8 @@ func bytesOf(o object) []byte {
 
 func (s *store) notify(t *table, kind watch.EventType, o object) {
 	s.observe(kind, o)
-	for _, w := range t.watchers {
-		w.send(watch.Event{Type: kind, Object: o})
+	for _, send := range t.watchers {
+		send(watch.Event{Type: kind, Object: o})
 	}
 }
 

@@ -72,6 +72,10 @@ func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEve
 		Reconciler: r.job,
 		Intercept:  p.intercept(),
 		MaxSteps:   maxSteps,
+		Faults:     crashes(s.JobController, s.CronJobController),
+		WatchLag: map[sim.Component]time.Duration{
+			sim.ComponentJobController: s.JobController.Lag, sim.ComponentCronJobController: s.CronJobController.Lag,
+		},
 
 		CronJobReconciler: r.cronJob,
 		ResyncPeriod:      scenario.ResyncPeriod,
@@ -152,19 +156,43 @@ func (p *player) workload() workload.Workload {
 	})
 }
 
-// calls are the API calls that may fail, by component, verb and kind.
-var calls = map[string]scenario.Call{
-	"job-controller create Pod":                scenario.CreatePod,
-	"job-controller patch Pod":                 scenario.PatchPod,
-	"job-controller delete Pod":                scenario.RemovePod,
-	"job-controller update status Job":         scenario.UpdateStatus,
-	"cronjob-controller create Job":            scenario.CreateJob,
-	"cronjob-controller delete Job":            scenario.RemoveJob,
-	"cronjob-controller update status CronJob": scenario.UpdateCronJobStatus,
-	"cronjob-controller get Job":               scenario.ReadJob,
-	"cronjob-controller get CronJob":           scenario.ReadCronJob,
-	"ttl-after-finished-controller get Job":    scenario.ReadExpired,
-	"ttl-after-finished-controller delete Job": scenario.RemoveExpired,
+// call is a kind of API call in jobsim.
+type call struct {
+	component sim.Component
+	verb      sim.Verb
+	kind      string
+}
+
+// calls are the API calls that may fail.
+var calls = map[call]scenario.Call{
+	{sim.ComponentJobController, sim.VerbCreate, pod.Kind}:               scenario.CreatePod,
+	{sim.ComponentJobController, sim.VerbPatch, pod.Kind}:                scenario.PatchPod,
+	{sim.ComponentJobController, sim.VerbDelete, pod.Kind}:               scenario.RemovePod,
+	{sim.ComponentJobController, sim.VerbUpdateStatus, job.Kind}:         scenario.UpdateStatus,
+	{sim.ComponentCronJobController, sim.VerbCreate, job.Kind}:           scenario.CreateJob,
+	{sim.ComponentCronJobController, sim.VerbDelete, job.Kind}:           scenario.RemoveJob,
+	{sim.ComponentCronJobController, sim.VerbUpdateStatus, cronjob.Kind}: scenario.UpdateCronJobStatus,
+	{sim.ComponentCronJobController, sim.VerbGet, job.Kind}:              scenario.ReadJob,
+	{sim.ComponentCronJobController, sim.VerbGet, cronjob.Kind}:          scenario.ReadCronJob,
+	{sim.ComponentTTLAfterFinished, sim.VerbGet, job.Kind}:               scenario.ReadExpired,
+	{sim.ComponentTTLAfterFinished, sim.VerbDelete, job.Kind}:            scenario.RemoveExpired,
+}
+
+// crashes are the faults by which processes crash.
+func crashes(processes ...scenario.Process) (faults []sim.Fault) {
+	for _, p := range processes {
+		for c, which := range calls {
+			if p.Crash == nil || p.Crash.Call != which {
+				continue
+			}
+			f := sim.Fault{Component: c.component, Verb: c.verb, Kind: c.kind, First: p.Crash.Number, Last: p.Crash.Number, Down: p.Crash.Down, Failure: sim.Crash}
+			if p.Crash.After {
+				f.Failure = sim.LateCrash
+			}
+			faults = append(faults, f)
+		}
+	}
+	return faults
 }
 
 // intercept lets the calls fail that the scenario says, and records which status
@@ -172,7 +200,7 @@ var calls = map[string]scenario.Call{
 func (p *player) intercept() func(sim.Call, func() error) error {
 	faults := p.scenario.NewFaults()
 	return func(c sim.Call, do func() error) error {
-		which, injected := calls[string(c.Component)+" "+string(c.Verb)+" "+c.Kind]
+		which, injected := calls[call{c.Component, c.Verb, c.Kind}]
 		if !injected {
 			return nil // the real side lets it pass too
 		}

@@ -36,8 +36,8 @@ var (
 	Clusters = flag.Int("clusters", 100, "how many random clusters `N` TestClusters plays")
 	// Without is what the generator leaves out of each scenario.
 	Without = flag.String("without", "", "`features` to leave out, separated by semicolons")
-	// With is what the generator of TestJobs draws for each scenario.
-	With = flag.String("with", "", "`features` that each scenario of TestJobs has, separated by semicolons")
+	// With is what the generator of TestJobs and TestCronJobs draws for each scenario.
+	With = flag.String("with", "", "`features` that each scenario has, separated by semicolons")
 	// Red is the name of a file for the seeds of failed scenarios; empty: none.
 	Red = flag.String("red", "", "the `file` to which the seeds of failed scenarios are appended; more than one is looked for then")
 

@@ -123,6 +123,8 @@ var actionFeatures = []feature{
 		s.act(Action{At: at, Verb: oneOf(r, Resume, Scale, SetDeadline, DeletePodNow, Restart), N: 1 + r.Int64N(3)})
 	}},
 
+	{"controller sees changes late", 8, func(r *random, s *Scenario) { s.JobController.Lag = r.lag() }},
+	{"controller crashes", 8, func(r *random, s *Scenario) { s.JobController.Crash = r.crash(CreatePod, UpdateStatus, UpdateStatus) }},
 	{"creation of pods fails", 8, fault(CreatePod)},
 	{"change of pods fails", 8, fault(PatchPod)},
 	{"deletion of pods fails", 8, fault(RemovePod)},

@@ -18,8 +18,10 @@ const day = 24 * time.Hour
 
 // GenerateCron draws a scenario of several days with a CronJob, as Generate does
 // one with a Job.
-func GenerateCron(seed uint64, without ...string) *Scenario {
-	return draw(cronBase(seed), cronFeatures, without)
+func GenerateCron(seed uint64, with []string, without ...string) *Scenario {
+	s := cronBase(seed)
+	s.With = with
+	return draw(s, cronFeatures, without)
 }
 
 // CronFeatureNames lists all features of scenarios with a CronJob.
@@ -183,6 +185,10 @@ var cronFeatures = []feature{
 		for n := range 1 + r.Int64N(3) {
 			s.act(Action{At: r.sometime(s), Verb: CreateFromCronJob, N: n})
 		}
+	}},
+	{"cronjob controller sees changes late", 12, func(r *random, s *Scenario) { s.CronJobController.Lag = r.lag() }},
+	{"cronjob controller crashes", 12, func(r *random, s *Scenario) {
+		s.CronJobController.Crash = r.crash(CreateJob, RemoveJob, UpdateCronJobStatus)
 	}},
 	{"creations of jobs fail", 12, cronFault(CreateJob)},
 	{"deletions of jobs fail", 12, cronFault(RemoveJob)},

@@ -31,7 +31,7 @@ func GenerateWith(seed uint64, with []string, without ...string) *Scenario {
 // again draws the scenario again, with other features left out.
 func (s *Scenario) again(without []string) *Scenario {
 	if s.CronJob != nil {
-		return GenerateCron(s.Seed, without...)
+		return GenerateCron(s.Seed, s.With, without...)
 	}
 	return GenerateWith(s.Seed, s.With, without...)
 }

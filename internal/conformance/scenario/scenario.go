@@ -38,6 +38,8 @@ type Scenario struct {
 	// Faults are the API calls of the Job controller that fail.
 	Faults  []Fault
 	Actions []Action
+	// JobController and CronJobController are what goes wrong with their processes.
+	JobController, CronJobController Process
 	// CronJob is the manifest of a CronJob that is created at the start instead
 	// of Job, which then only has the template of its pods; nil: none.
 	CronJob *cronjob.CronJob

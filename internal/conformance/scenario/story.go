@@ -27,6 +27,9 @@ func (s *Scenario) String() string {
 	if s.Limits != (Limits{}) {
 		fmt.Fprintf(&b, "limits %+v\n", s.Limits)
 	}
+	if s.JobController != (Process{}) || s.CronJobController != (Process{}) {
+		fmt.Fprintf(&b, "job controller %s, cronjob controller %s\n", s.JobController, s.CronJobController)
+	}
 	for _, f := range s.Faults {
 		fmt.Fprintf(&b, "fault %+v\n", f)
 	}
