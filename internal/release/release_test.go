@@ -90,7 +90,7 @@ func newUser(t *testing.T, proxy string) user {
 	u.env = []string{
 		"GOWORK=off", "GOSUMDB=off", "GOMODCACHE=" + t.TempDir(),
 		"GOPROXY=file://" + proxy + ",file://" + filepath.Join(known[0], "cache", "download") + "," + known[1],
-		"GOFLAGS=-modcacherw -trimpath", // with paths in it, nothing that is compiled could be used again
+		"GOFLAGS=" + os.Getenv("GOFLAGS") + " -modcacherw -trimpath", // with paths in it, nothing that is compiled could be used again
 	}
 	return u
 }
