@@ -15,7 +15,7 @@ const learnHelp = `Writes a Workload from pods that ran: how long the runs of th
 often they failed, by exit code and by attempt, with counts and intervals in comments.
 PODS are what kubectl get pods -o json prints (or -o yaml), of one time or of several;
 a file of - is standard input. Comments say what was left out, and what is too little to
-learn from.
+learn from. Runs that are much slower than the rest are written apart, with their share.
 
 Exit status: 0, 1 if no container has ended a run, 2 for bad input or flags.`
 

@@ -318,3 +318,31 @@ func TestWriteAModelMadeByHand(t *testing.T) {
 		assert.NotPanics(t, func() { _ = m.WriteWorkload(io.Discard) })
 	}
 }
+
+// Slow runs are as rare in what is written as among the pods, and the document stays short.
+func TestSlowRunsKeepTheirShare(t *testing.T) {
+	for _, line := range []string{
+		"99% succeed after 1m else succeed after 2h",
+		"85% succeed after 50s..70s else succeed after 1h..2h",
+		"succeed after exponential 1m",
+	} {
+		work, err := workload.ParseRun(line)
+		require.NoError(t, err)
+		m := learn.From(podsOf(t, work, 1, 1000, never))
+		script, err := m.Script()
+		require.NoError(t, err)
+		seen, drawn, r := 0.0, 0.0, workload.NewRand(1)
+		for _, took := range m.Rules[0].Stretches[0].Ends[0].Times {
+			if took > 5*time.Minute {
+				seen++
+			}
+		}
+		for range 50 * 1000 {
+			if script.Rules[0].Run.Run(workload.Attempt{Rand: r}).After > 5*time.Minute {
+				drawn++
+			}
+		}
+		assert.InDelta(t, seen, drawn/50, 4, line)
+		assert.Less(t, strings.Count(written(t, m), "\n"), 50, line)
+	}
+}

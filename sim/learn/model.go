@@ -108,7 +108,7 @@ type End struct {
 	Times []time.Duration
 }
 
-// most is how many quantiles are written at most: the deciles, with both ends.
+// most is how many quantiles a line has at most: the deciles, with both ends.
 const most = 11
 
 // Quantiles are the run times at equal steps of probability from the shortest to the

@@ -269,24 +269,54 @@ func (d *writer) end(e *End) {
 	if e.ExitCode < 0 || e.ExitCode > 255 {
 		d.comment("The exit code was %d, which a workload cannot have.", e.ExitCode)
 	}
+	if bands := e.bands(); len(bands) > 1 {
+		d.aboutTimes(e)
+		d.bands(bands, len(e.Times))
+		return
+	}
+	d.do(e)
+	if len(e.Times) > 0 && e.Times[len(e.Times)-1] > 0 {
+		d.aboutTimes(e)
+		d.times(e)
+	}
+}
+
+// bands writes a choice between the first band and the slower ones, which have so many runs in all.
+func (d *writer) bands(list []End, runs int) {
+	e, n := &list[0], len(list[0].Times)
+	if len(list) == 1 {
+		d.do(e)
+		d.times(e)
+		return
+	}
+	d.comment("%d of %s took up to %s: %s", n, legible.Count(runs, "run"), e.Times[n-1], percent(sweep.NewOdds(int64(n), int64(runs))))
+	d.line("chance: %d/%d", n, runs)
+	d.line("then:")
+	d.inside(func() { d.bands(list[:1], n) })
+	d.line("else:")
+	d.inside(func() { d.bands(list[1:], runs-n) })
+}
+
+// do writes the exit code and the reason of an end.
+func (d *writer) do(e *End) {
 	verb, saysReason := e.verb()
 	d.line("do: %s", verb)
 	if e.Reason != "" && !saysReason {
 		d.line("reason: %s", strconv.Quote(e.Reason))
 	}
-	d.times(e)
 }
 
-// times writes the run times of an end.
-func (d *writer) times(e *End) {
-	if len(e.Times) == 0 || e.Times[len(e.Times)-1] == 0 {
-		return
-	}
+// aboutTimes writes how well the run times of an end are known.
+func (d *writer) aboutTimes(e *End) {
 	if len(e.Times) < EnoughTimes {
 		d.comment("Too little to learn from: %s.", legible.Count(len(e.Times), "run time"))
-	} else {
-		d.comment("median %s, 90%% within %s", quantile(e.Quantile(50)), quantile(e.Quantile(90)))
+		return
 	}
+	d.comment("median %s, 90%% within %s", quantile(e.Quantile(50)), quantile(e.Quantile(90)))
+}
+
+// times writes the run times of an end, which has some.
+func (d *writer) times(e *End) {
 	points := e.Quantiles()
 	if points[0] == points[len(points)-1] {
 		points = points[:1]
