@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/bounds"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/sweep"
@@ -126,13 +125,17 @@ func jobNamed(in *load.Input, name string) (found *job.Job, err error) {
 // extents are what the workload allows each container, with what the flags say in its place.
 func (o *boundsOptions) extents(j *job.Job, in *load.Input, e *environment) (runs []workload.Extent, err error) {
 	isAsked := o.runTimes == nil || o.ends == nil
-	if isAsked && in.Workload == nil {
-		e.warn(fmt.Sprintf("there is no workload: a run is assumed to succeed after %s", workload.DefaultRunTime))
+	if isAsked {
+		alone := &load.Input{Objects: []jobsim.Object{j}, Workload: in.Workload}
+		if err := newAssumptions(e.warn).foresee(alone, o.strict); err != nil {
+			return nil, err
+		}
 	}
+	_, _, a := firstAttempt(j)
 	for _, name := range containersOf(j) {
 		var r workload.Extent
 		if isAsked {
-			a := workload.Attempt{Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Job: j.Name, Container: name}
+			a.Container = name
 			if r, err = workload.ExtentOf(withDefault(in), a); err != nil {
 				return nil, fmt.Errorf("%w; --run and --ends say it instead", err)
 			}

@@ -77,3 +77,21 @@ func TestBoundsRefusals(t *testing.T) {
 	}
 	assert.NoFileExists(t, "suspended2")
 }
+
+// What no rule matches is said, or refused, if the answer rests on it.
+func TestBoundsAndLintSayWhatTheyAssume(t *testing.T) {
+	inDirectory(t, strings.Replace(flakyGood, "{run:", "{job: po, run:", 1))
+	for _, command := range []string{"bounds", "lint"} {
+		status, _, stderr := invoke(command, "in.yaml")
+		assert.Zero(t, status, command)
+		assert.Contains(t, stderr, "assumed to succeed after 5s: container main of job pi", command)
+		status, _, _ = invoke(command, "in.yaml", "--strict")
+		assert.Equal(t, exitUsage, status, command)
+	}
+	require.NoError(t, os.WriteFile("other.yaml", []byte(strings.Replace(good, "{name: pi}", "{name: po}", 1)), 0o600))
+	for _, more := range []string{"--run 1s --ends fail", "other.yaml --job po"} {
+		status, _, stderr := invoke(strings.Fields("bounds --strict in.yaml " + more)...)
+		assert.Zero(t, status, more)
+		assert.Empty(t, stderr, more)
+	}
+}

@@ -66,8 +66,8 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 		return err
 	}
 	withoutCluster("lint", in, e)
-	if o.strict {
-		if err := newAssumptions(e.warn).foresee(in, true); err != nil {
+	if o.strict || in.Workload != nil { // without a workload nothing is assumed
+		if err := newAssumptions(e.warn).foresee(in, o.strict); err != nil {
 			return err
 		}
 	}
