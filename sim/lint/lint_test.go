@@ -125,6 +125,11 @@ func TestCheck(t *testing.T) {
 			forbid(c)
 			c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds, c.Spec.JobTemplate.Spec.BackoffLimit = new(int64(240)), new(int32(4))
 		}), minutes, []lint.Rule{lint.DeadlineTooShort}},
+		{"a Job that hangs takes all later slots", scheduled("0 * * * *", forbid), workload.Hang(), []lint.Rule{lint.ForbidStarves}},
+		{"but none if its deadline is before the next", scheduled("0 * * * *", func(c *cronjob.CronJob) {
+			forbid(c)
+			c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds = new(int64(1800))
+		}), workload.Chance(0.5, workload.Hang(), workload.Succeed()), nil},
 		{"and without Forbid", scheduled("*/5 * * * *", func(*cronjob.CronJob) {}), minutes, nil},
 		{"a Job of a CronJob", scheduled("0 2 * * *", func(c *cronjob.CronJob) {
 			c.Spec.JobTemplate.Spec.TTLSecondsAfterFinished = new(int32(60))

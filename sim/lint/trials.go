@@ -57,6 +57,11 @@ func (s *subject) forbidStarves() (*Finding, error) {
 	if d := s.job.Spec.ActiveDeadlineSeconds; d != nil {
 		deadline = apitime.Seconds(*d)
 	}
+	if t != nil && t.Unfinished > 0 && deadline > gap {
+		found.Message = "a Job may not end by itself: with Forbid the slots meanwhile get no Job; activeDeadlineSeconds below the time between two slots would end it"
+		found.Arithmetic = fmt.Sprintf("%d of %d trial runs without a deadline did not end, and two slots are %s apart", t.Unfinished, Trials, gap)
+		return found, nil
+	}
 	if t != nil && min(time.Duration(t.Duration.Max()), deadline) > gap {
 		found.Message = "a Job may run longer than from one slot to the next: with Forbid the slots meanwhile get no Job"
 		found.Arithmetic = fmt.Sprintf("in %d trial runs the Job took from %s to %s, and two slots are %s apart", Trials,
