@@ -15,7 +15,7 @@ import (
 // deadlineTooShort finds a deadline that passes before most runs complete, or before all attempts
 // are made, where the waits alone do not take as long.
 func (s *subject) deadlineTooShort() (*Finding, error) {
-	if s.job.Spec.ActiveDeadlineSeconds == nil || s.limitUnreachable() != nil {
+	if s.job.Spec.ActiveDeadlineSeconds == nil {
 		return nil, nil
 	}
 	deadline := apitime.Seconds(*s.job.Spec.ActiveDeadlineSeconds)
@@ -34,6 +34,9 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 		found.Message = "the deadline ends most runs that would complete"
 		found.Arithmetic = fmt.Sprintf("of %d trial runs without a deadline %d completed, %d of them after more than %s", Trials, t.Complete, late, deadline)
 		return found, nil
+	}
+	if s.limitUnreachable() != nil {
+		return nil, nil
 	}
 	failing, err := s.allFailing()
 	if err != nil || failing <= deadline {

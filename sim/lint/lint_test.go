@@ -69,6 +69,8 @@ func TestCheck(t *testing.T) {
 			deadline(2, 300)(j)
 			j.Spec.Parallelism, j.Spec.Completions = new(int32(10)), new(int32(100))
 		}), workload.After(time.Minute, workload.Succeed()), []lint.Rule{lint.DeadlineTooShort}},
+		{"a minute is too short for the waits, and for the work", edited(deadline(6, 60)), minutes, []lint.Rule{lint.LimitUnreachable, lint.DeadlineTooShort}},
+		{"or only for the waits", edited(deadline(6, 60)), workload.Default(), []lint.Rule{lint.LimitUnreachable}},
 		{"most runs take more than two minutes", edited(deadline(0, 120)), workload.AfterUniform(time.Second, 10*time.Minute, workload.Succeed()), []lint.Rule{lint.DeadlineTooShort}},
 		{"and few more than nine", edited(deadline(0, 540)), workload.AfterUniform(time.Second, 10*time.Minute, workload.Succeed()), nil},
 		{"pods side by side may fail at once", edited(func(j *job.Job) {
