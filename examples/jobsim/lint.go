@@ -25,6 +25,9 @@ const lintHelp = `Looks for settings of Jobs and CronJobs that contradict each o
   forbid-starves      Forbid, and Jobs longer than from one slot to the next
   never-fires         a CronJob that never creates a Job
 
+limit-unreachable and ttl-too-short are looked for where the waits are certain: with one
+pod at a time, and with backoffLimitPerIndex.
+
 Run times count where a Workload says what the containers do. A finding is silenced by
 --ignore, or by an annotation of the object:
 jobsim.dev/lint-ignore: logs-vanish,ttl-too-short.

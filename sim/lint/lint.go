@@ -8,6 +8,9 @@
 // containers run, it is looked at in [Trials] trial runs of the workload, and only if
 // there is one; the finding says so.
 //
+// The waits between attempts are computed only where they are certain: for a Job with one pod
+// at a time, and for backoffLimitPerIndex. Other Jobs have no [LimitUnreachable] and no [TTLTooShort].
+//
 // A finding is silenced by the annotation jobsim.dev/lint-ignore on the Job or the
 // CronJob, which lists rules with commas between them.
 package lint
@@ -38,7 +41,7 @@ type Rule string
 
 // The rules.
 const (
-	// LimitUnreachable is a backoffLimit that activeDeadlineSeconds does not let the Job
+	// LimitUnreachable is a backoffLimit, or one for each index, that activeDeadlineSeconds does not let the Job
 	// reach, because the delays between the attempts alone last longer.
 	LimitUnreachable Rule = "limit-unreachable"
 	// DeadlineTooShort is an activeDeadlineSeconds shorter than what most runs take to complete, or

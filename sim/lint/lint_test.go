@@ -105,6 +105,17 @@ func TestCheck(t *testing.T) {
 		}), nil, []lint.Rule{lint.LimitUnreachable}},
 		{"it is kept for a minute, and waits for five", edited(func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = new(int32(60)) }), nil, []lint.Rule{lint.TTLTooShort}},
 		{"it is kept for as long as it waits", edited(func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = new(int32(320)) }), nil, nil},
+		{"the deadline allows no wait of two minutes", edited(func(j *job.Job) {
+			deadline(6, 60)(j)
+			j.Spec.TTLSecondsAfterFinished = new(int32(120))
+		}), nil, []lint.Rule{lint.LimitUnreachable}},
+		{"an index waits, too", edited(func(j *job.Job) {
+			indexed(j)
+			j.Spec.TTLSecondsAfterFinished = new(int32(5))
+		}), nil, []lint.Rule{lint.TTLTooShort}},
+		{"and so do pods in turn", edited(func(j *job.Job) {
+			j.Spec.Completions, j.Spec.TTLSecondsAfterFinished = new(int32(9)), new(int32(300))
+		}), nil, []lint.Rule{lint.TTLTooShort}},
 		{"what is ignored", edited(func(j *job.Job) {
 			j.Annotations = map[string]string{lint.IgnoreAnnotation: "logs-vanish, ttl-too-short"}
 			j.Spec.TTLSecondsAfterFinished = new(int32(60))
@@ -187,6 +198,38 @@ func TestUnreachableLimitsAreNotReached(t *testing.T) {
 	}
 }
 
+// Of Jobs with several pods, a limit of 4 is found unreachable with a deadline at which no run reaches
+// it, and not with a longer one at which some do.
+func TestUnreachableLimitsOfSeveralPods(t *testing.T) {
+	for _, c := range []struct {
+		why         string
+		edit        func(*job.Spec)
+		short, long int64
+	}{
+		{"a success resets the wait", func(*job.Spec) {}, 55, 70},
+		{"one completion", func(s *job.Spec) { s.Parallelism, s.Completions = new(int32(3)), new(int32(1)) }, 145, 160},
+		{"restarts", func(s *job.Spec) { s.Template.Spec.RestartPolicy = pod.RestartOnFailure }, 25, 80},
+		{"indexes side by side", func(s *job.Spec) {
+			s.CompletionMode, s.Parallelism = new(job.Indexed), new(int32(2))
+			s.BackoffLimit, s.BackoffLimitPerIndex = nil, s.BackoffLimit
+		}, 145, 160},
+	} {
+		for _, seconds := range []int64{c.short, c.long} {
+			j := edited(deadline(4, seconds))
+			j.Spec.Completions = new(int32(2))
+			c.edit(&j.Spec)
+			s := sweep.Scenario{Objects: []jobsim.Object{j}, Config: sim.Config{Workload: workload.Chance(0.7, workload.Fail(), workload.Succeed())}}
+			found, err := lint.Check(t.Context(), s.Objects, nil)
+			require.NoError(t, err)
+			assert.Equal(t, seconds == c.short, len(found) > 0 && found[0].Rule == lint.LimitUnreachable, "%s, %d s", c.why, seconds)
+			r, err := sweep.Sweep{Scenario: s, Runs: 200}.Run(t.Context())
+			require.NoError(t, err)
+			p := r.Points[0]
+			assert.Equal(t, seconds == c.short, p.Complete+p.Failed[job.ReasonDeadlineExceeded] == p.Runs, "%s, %d s", c.why, seconds)
+		}
+	}
+}
+
 // What a sweep.Chooser proposes is in order, whatever the Job is like.
 func TestChosenLimitAndDeadlineAgree(t *testing.T) {
 	work := workload.Chance(0.4, workload.After(time.Hour, workload.Fail()), workload.AfterUniform(time.Second, 10*time.Minute, workload.Succeed()))
@@ -237,12 +280,12 @@ func TestArithmeticOfWaits(t *testing.T) {
 		policy        pod.RestartPolicy
 		deadline, ttl string
 	}{
-		{pod.RestartNever, "10s + 20s + 40s + … + 5m20s = 10m30s", "the longest wait, before attempt 7, is 5m20s"},
-		{pod.RestartOnFailure, "0s + 10s + 20s + … + 2m40s = 5m10s", "the longest wait, before attempt 7, is 2m40s"},
+		{pod.RestartNever, "10s + 20s + 40s + … + 5m20s = 10m30s", "the longest wait, before attempt 3, is 20s"},
+		{pod.RestartOnFailure, "0s + 10s + 20s + … + 2m40s = 5m10s", "the longest wait, before attempt 4, is 20s"},
 	} {
 		found, err := lint.Check(t.Context(), []jobsim.Object{edited(func(j *job.Job) {
 			deadline(6, 60)(j)
-			j.Spec.TTLSecondsAfterFinished = new(int32(60))
+			j.Spec.TTLSecondsAfterFinished = new(int32(15))
 			j.Spec.Template.Spec.RestartPolicy = c.policy
 		})}, nil)
 		require.NoError(t, err)

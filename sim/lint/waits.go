@@ -17,15 +17,28 @@ import (
 // maxWaits bounds the waits that are added up: their sum is some years by then.
 const maxWaits = 1_000_000
 
-// waits are those between the attempts of a Job whose attempts all fail, up to the one
-// that exceeds its limit; of a Job in which several pods or containers fail side by side
+// serialLimit returns the limit that counts failures which follow one another, and its name: that
+// of an index, or that of a Job with one pod at a time. It is 0 where there is no such limit.
+func serialLimit(s *job.Spec) (limit int32, name string) {
+	ofAll := field.ValueOr(s.BackoffLimit, 0)
+	atOnce := min(field.ValueOr(s.Parallelism, 1), field.ValueOr(s.Completions, math.MaxInt32))
+	perIndex, restarts := s.BackoffLimitPerIndex, s.Template.Spec.RestartPolicy != pod.RestartNever
+	switch {
+	case atOnce == 1 && (perIndex == nil || restarts && ofAll < math.MaxInt32):
+		return ofAll, "backoffLimit"
+	case atOnce > 0 && perIndex != nil && !restarts && *perIndex <= ofAll:
+		return *perIndex, "backoffLimitPerIndex"
+	}
+	return 0, ""
+}
+
+// waits are those between the attempts of a Job, or an index, whose attempts all fail, up to the one
+// that exceeds its limit; where pods or containers that fail side by side count for one limit
 // they are not known, and there are none.
 func waits(j *job.Job) (list []time.Duration) {
 	s := &j.Spec
-	if s.BackoffLimit == nil || s.BackoffLimitPerIndex != nil || field.ValueOr(s.Parallelism, 1) != 1 || field.ValueOr(s.Completions, 1) != 1 {
-		return nil
-	}
-	limit := min(int(*s.BackoffLimit), maxWaits)
+	serial, _ := serialLimit(s)
+	limit := min(int(serial), maxWaits)
 	if s.Template.Spec.RestartPolicy == pod.RestartNever {
 		for n := range limit {
 			list = append(list, backoff.PodFailure().After(n+1))
@@ -39,6 +52,30 @@ func waits(j *job.Job) (list []time.Duration) {
 	// with a limit of 0. The first restart is at once: the kubelet waits after that.
 	for n := range limit {
 		list = append(list, backoff.CrashLoop{}.Delays().After(n))
+	}
+	return list
+}
+
+// shortestWaits are those of the soonest way to the limit, with a note if it is another than that of
+// [waits]. A pod that succeeds resets the wait of the Job and not its count of failed pods, so that
+// each wait may occur once for each completion.
+func shortestWaits(j *job.Job) (list []time.Duration, note string) {
+	inARow, completions := waits(j), int(field.ValueOr(j.Spec.Completions, 1))
+	if completions <= 1 || j.Spec.BackoffLimitPerIndex != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartNever {
+		return inARow, ""
+	}
+	for n := range inARow {
+		list = append(list, inARow[n/completions])
+	}
+	return list, fmt.Sprintf(" at least (they begin anew for each of %d completions)", completions)
+}
+
+// within are the first waits, as far as they are over by the deadline.
+func within(list []time.Duration, deadline time.Duration) []time.Duration {
+	for i, w := range list {
+		if deadline -= w; deadline < 0 {
+			return list[:i]
+		}
 	}
 	return list
 }
@@ -74,30 +111,25 @@ func (s *subject) limitUnreachable() *Finding {
 	if spec.ActiveDeadlineSeconds == nil {
 		return nil
 	}
-	list := waits(s.job)
+	list, note := shortestWaits(s.job)
 	deadline := apitime.Seconds(*spec.ActiveDeadlineSeconds)
 	total, shown := sum(list)
 	if deadline >= total-apitime.Seconds(int64(len(list))) {
 		return nil
 	}
-	reachable, passed := 0, time.Duration(0)
-	for _, w := range list {
-		if passed += w; passed > deadline {
-			break
-		}
-		reachable++
-	}
+	reachable := len(within(list, deadline))
 	if spec.Template.Spec.RestartPolicy != pod.RestartNever {
 		reachable++ // the restart that reaches the limit does not run
 	}
-	if int(*spec.BackoffLimit) <= reachable {
+	limit, name := serialLimit(spec)
+	if int(limit) <= reachable {
 		return nil
 	}
 	return &Finding{
-		Field: s.prefix + "spec.backoffLimit",
-		Message: fmt.Sprintf("a backoffLimit of %d is never reached: activeDeadlineSeconds ends the Job before; a limit above %d makes no difference",
-			*spec.BackoffLimit, reachable),
-		Arithmetic: fmt.Sprintf("the waits up to it are %s, and the deadline is %s", shown, deadline),
+		Field: s.prefix + "spec." + name,
+		Message: fmt.Sprintf("a %s of %d is never reached: activeDeadlineSeconds ends the Job before; a limit above %d makes no difference",
+			name, limit, reachable),
+		Arithmetic: fmt.Sprintf("the waits up to it are %s%s, and the deadline is %s", shown, note, deadline),
 	}
 }
 
@@ -140,6 +172,9 @@ func (s *subject) uncountedLimit() *Finding {
 func (s *subject) ttlTooShort() *Finding {
 	ttl := s.job.Spec.TTLSecondsAfterFinished
 	list := waits(s.job)
+	if d := s.job.Spec.ActiveDeadlineSeconds; d != nil {
+		list = within(list, apitime.Seconds(*d))
+	}
 	if ttl == nil || len(list) == 0 || apitime.Seconds(int64(*ttl)) >= list[len(list)-1] {
 		return nil
 	}
