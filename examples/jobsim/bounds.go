@@ -24,7 +24,8 @@ import (
 const boundsHelp = `Computes when the Job of the files ends at the earliest and at the latest, and how many
 pods it creates at most, with the path that leads there; of a CronJob it looks at one Job.
 Nothing is sampled: how long runs may last and how they may end is what the Workload allows,
-or the flags. A bound is exact if a run reaches it, and a safe one otherwise.
+or the flags. A bound is exact if a run reaches it, and a safe one otherwise. All are
+safe ones where the Workload ties run times to ends, or either to attempts or indexes.
 
 Exit status: 0, or 2 for bad input or flags, and for a Job that cannot be bounded.`
 
@@ -175,6 +176,9 @@ func writeBounds(w io.Writer, b *bounds.Bounds, ranges, format string) error {
 	}
 	var text strings.Builder
 	text.WriteString(ranges)
+	if b.IsWidened {
+		text.WriteString("These ranges may allow more than the workload does, so that it may be unable to take the paths below.\n")
+	}
 	writeBound(&text, "Earliest end", endOf(&b.Earliest), b.Earliest.IsExact, b.Earliest.Why, &b.Earliest.Path)
 	writeBound(&text, "Latest end", endOf(&b.Latest), b.Latest.IsExact, b.Latest.Why, &b.Latest.Path)
 	path := &b.Pods.Path

@@ -95,3 +95,22 @@ func TestBoundsAndLintSayWhatTheyAssume(t *testing.T) {
 		assert.Empty(t, stderr, more)
 	}
 }
+
+// A bound is not exact where the workload may be unable to take its path.
+func TestBoundsOfWidenedRangesAreSafe(t *testing.T) {
+	inDirectory(t, strings.Replace(good, "backoffLimit: 0", "backoffLimit: 6", 1))
+	for work, exact := range map[string]int{
+		"50% succeed after 1h else fail after 1s":         0,
+		"fail x2 after 1s, succeed after 1s":              0,
+		"100% succeed after 1s else fail after 1s":        0,
+		"50% succeed after 1s..9s else fail after 1s..9s": 3,
+		"50% fail after 1s..5s else fail after 3s..9s":    3,
+		"50% hang else succeed after 1s":                  3,
+		"fail after 1s, fail after 1s":                    3,
+	} {
+		status, stdout, stderr := invoke("bounds", "in.yaml", "--do", work)
+		require.Zero(t, status, stderr)
+		assert.Equal(t, exact, strings.Count(stdout, "(exact)"), work)
+		assert.Equal(t, exact == 0, strings.Contains(stdout, "allow more than the workload"), work)
+	}
+}

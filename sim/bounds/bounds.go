@@ -22,6 +22,9 @@ type Bounds struct {
 	Latest   End `json:"latest"`
 	// Pods is how many pods are created at most.
 	Pods Pods `json:"pods"`
+	// IsWidened says that the ranges may allow more than their workload does, see
+	// [workload.Extent]. No bound is exact then: the workload may be unable to take the paths.
+	IsWidened bool `json:"isWidened,omitempty"`
 }
 
 // End is a bound of when a Job ends.
@@ -80,7 +83,12 @@ func Of(j *job.Job, runs ...workload.Extent) (*Bounds, error) {
 	if err := s.walk(); err != nil {
 		return nil, err
 	}
-	return &Bounds{Earliest: s.earliest(), Latest: s.latest(), Pods: s.most()}, nil
+	b := &Bounds{Earliest: s.earliest(), Latest: s.latest(), Pods: s.most()}
+	if slices.ContainsFunc(runs, func(r workload.Extent) bool { return r.IsWidened }) {
+		b.IsWidened = true
+		b.Earliest.IsExact, b.Latest.IsExact, b.Pods.IsExact = false, false, false
+	}
+	return b, nil
 }
 
 // subject is a Job that is being bounded.

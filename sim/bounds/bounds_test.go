@@ -177,6 +177,7 @@ func TestEveryRunIsWithinTheBounds(t *testing.T) {
 			works[c.Name] = drawWork(t)
 			r, err := workload.ExtentOf(works[c.Name], workload.Attempt{})
 			require.NoError(t, err)
+			r.IsWidened = false // so that what is exact for the ranges is checked, too
 			runs = append(runs, r)
 		}
 		work := workload.PerContainer(works)

@@ -34,6 +34,7 @@
 //
 // Elsewhere the bound may be safe only: in a work queue whose pods fail, with a limit for each of
 // several indexes, or with a successPolicy, a formula allows for more than can happen together.
+// All bounds are safe only where the ranges allow more than their workload: see [Bounds.IsWidened].
 //
 // # What is bounded
 //

@@ -19,6 +19,10 @@ type Extent struct {
 	// LongestStop is how long a process may at most take to end after SIGTERM; the
 	// largest Duration stands for one that ignores the signal.
 	LongestStop time.Duration
+	// IsWidened says that the extent may allow more than the workload does: not every run can
+	// have each of these ends at each of these times, because failures are shorter than
+	// successes, say, or only the first attempts fail.
+	IsWidened bool
 }
 
 // ErrNoExtent is why the extent of a workload is not known: a function, say, can do
@@ -113,9 +117,26 @@ func (c *choice) extent(a Attempt) (Extent, error) {
 			all = e
 			continue
 		}
+		isWidened := all.IsWidened || e.IsWidened || !c.joinsExactly(all, e)
 		all = all.union(e)
+		all.IsWidened = isWidened
 	}
 	return all, nil
+}
+
+// joinsExactly reports whether each run of the choice can come to all that the union of two of its
+// entries allows. Only a coin leaves both entries open to each run.
+func (c *choice) joinsExactly(a, b Extent) bool {
+	if a.LongestStop != b.LongestStop {
+		return false
+	}
+	sameTimes := a.Shortest == b.Shortest && a.Longest == b.Longest
+	sameEnds := a.MaySucceed == b.MaySucceed && slices.Equal(a.ExitCodes, b.ExitCodes)
+	if coin, ok := c.picker.(byChance); !ok || coin.always || coin.below == 0 {
+		return sameTimes && sameEnds && a.MayHang == b.MayHang
+	}
+	overlap := a.Shortest <= b.Longest && b.Shortest <= a.Longest
+	return sameTimes || sameEnds && overlap || !a.ends() || !b.ends()
 }
 
 // matching are the rules that may be the first to match a pod whose name is not known.
@@ -158,6 +179,7 @@ func (s span) widen(e *Extent) {
 	if s.mean == 0 {
 		lo, hi = s.points[0], s.points[len(s.points)-1]
 	}
+	e.IsWidened = e.IsWidened || s.mean > 0 // no draw quite reaches 45 times the mean
 	e.Shortest, e.Longest = addTimes(e.Shortest, lo), addTimes(e.Longest, hi)
 }
 

@@ -15,7 +15,7 @@ import (
 func TestExtentOf(t *testing.T) {
 	a := Attempt{Namespace: "default", Job: "pi", Container: "main"}
 	const second = time.Second
-	both := Extent{Shortest: second, Longest: 9 * second, MaySucceed: true, MayFail: true}
+	both := Extent{Shortest: second, Longest: 9 * second, MaySucceed: true, MayFail: true, IsWidened: true}
 	flaky := Chance(0.5, After(second, Succeed()), AfterQuantiles([]time.Duration{2 * second, 3 * second, 9 * second}, Fail()))
 	for _, tt := range []struct {
 		why  string
@@ -24,9 +24,9 @@ func TestExtentOf(t *testing.T) {
 	}{
 		{"none", nil, Extent{Shortest: DefaultRunTime, Longest: DefaultRunTime, MaySucceed: true}},
 		{"a coin", flaky, both},
-		{"a time before it", AfterUniform(0, second, flaky), Extent{Shortest: second, Longest: 10 * second, MaySucceed: true, MayFail: true}},
+		{"a time before it", AfterUniform(0, second, flaky), Extent{Shortest: second, Longest: 10 * second, MaySucceed: true, MayFail: true, IsWidened: true}},
 		{"any attempt", Sequence(After(second, Fail()), flaky, After(9*second, Exit(0))), both},
-		{"a hang lasts no time that counts", After(second, Chance(0.5, flaky, Hang())), Extent{Shortest: 2 * second, Longest: 10 * second, MaySucceed: true, MayFail: true, MayHang: true}},
+		{"a hang lasts no time that counts", After(second, Chance(0.5, flaky, Hang())), Extent{Shortest: 2 * second, Longest: 10 * second, MaySucceed: true, MayFail: true, MayHang: true, IsWidened: true}},
 		{"nothing but a hang", Hang(), Extent{Shortest: math.MaxInt64, MayHang: true}},
 		{"the container's own", PerContainer(map[string]Workload{"main": flaky, "other": Hang()}), both},
 		{"another container's", PerContainer(map[string]Workload{"other": Hang()}).Else(flaky), both},
@@ -35,9 +35,9 @@ func TestExtentOf(t *testing.T) {
 		{"the first rule", &Script{Rules: []ScriptRule{{Job: "o*", Run: Hang()}, {Job: "p*", Run: flaky}, {Run: Hang()}}}, both},
 		{"a rule for some pods", &Script{Rules: []ScriptRule{{Pod: "a*", Run: After(second, Fail())}, {Run: After(9*second, Succeed())}, {Run: Hang()}}}, both},
 		{"SIGTERM", OnTerm(Termination{After: 3 * second}, Fail()), Extent{MayFail: true, LongestStop: 3 * second}},
-		{"SIGTERM of some", Chance(0.5, Fail(), IgnoreTerm(After(second, Fail()))), Extent{Longest: second, MayFail: true, LongestStop: math.MaxInt64}},
+		{"SIGTERM of some", Chance(0.5, Fail(), IgnoreTerm(After(second, Fail()))), Extent{Longest: second, MayFail: true, LongestStop: math.MaxInt64, IsWidened: true}},
 		{"exit codes, each once", Chance(0.5, Exit(42), Chance(0.5, Fail(), Exit(42))), Extent{MayFail: true, ExitCodes: []int32{42}}},
-		{"exponential", AfterExponential(second, Fail()), Extent{Longest: 45 * second, MayFail: true}},
+		{"exponential", AfterExponential(second, Fail()), Extent{Longest: 45 * second, MayFail: true, IsWidened: true}},
 	} {
 		if tt.want.MayFail {
 			tt.want.ExitCodes = append([]int32{1}, tt.want.ExitCodes...)
