@@ -22,10 +22,11 @@ func failing(text string, w workload.Workload) (workload.Workload, error) {
 	return Failing(p, w), nil
 }
 
-// Failing is a workload in which each run that ends by itself has exit code 1 with
-// probability p, and else 0, whatever w gives it; all else, such as how long the run
-// takes, is that of w. A run that hangs or cannot start is left as it is. With one
-// seed, a higher p takes no failure away. A nil w is [workload.Default].
+// Failing is a workload in which each run that ends by itself fails with probability p, and
+// else succeeds. Failures and successes are those of w, with their exit codes and times, see
+// [workload.DrawEnd]. Where w has none of that kind, the run is that of w with exit code 1, or 0.
+// A run that hangs or cannot start is left as it is. With one seed, a higher p takes no
+// failure away. A nil w is [workload.Default].
 func Failing(p workload.Probability, w workload.Workload) workload.Workload {
 	if w == nil {
 		w = workload.Default()
@@ -71,15 +72,24 @@ func (f failingWorkload) Run(a workload.Attempt) workload.Outcome {
 	if keepsEnd(&o) {
 		return o
 	}
-	// The draw comes after those of the workload, so that a run takes as long as
+	// The draw comes after those of the workload, so that a run whose end stays is the same as
 	// without it.
-	return ending(o, a.Rand.Chance(f.p))
+	fails := a.Rand.Chance(f.p)
+	if o.Next == nil && (o.ExitCode != 0) != fails {
+		if own, ok := workload.DrawEnd(f.w, a, fails); ok {
+			return own
+		}
+	}
+	return ending(o, fails)
 }
 
 // ending is the outcome of a run that fails, or not, at its end.
 func ending(o workload.Outcome, fails bool) workload.Outcome {
 	if o.Next != nil {
 		o.Next = lastStep{o.Next, fails}
+		return o
+	}
+	if (o.ExitCode != 0) == fails {
 		return o
 	}
 	o.ExitCode, o.Reason, o.Message = 0, "", ""

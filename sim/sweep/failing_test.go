@@ -25,8 +25,8 @@ func TestFailing(t *testing.T) {
 		plain, seldom, often := at(timed), at(sweep.Failing(0.25, timed)), at(sweep.Failing(0.75, timed))
 		assert.Equal(t, plain.After, seldom.After)
 		assert.LessOrEqual(t, seldom.ExitCode, often.ExitCode)
-		assert.LessOrEqual(t, often.ExitCode, int32(1))
-		failures += int(seldom.ExitCode)
+		assert.Contains(t, []int32{0, 3}, often.ExitCode)
+		failures += int(seldom.ExitCode) / 3
 	}
 	assert.InDelta(t, 250, failures, 60)
 }
@@ -48,4 +48,34 @@ func TestFailingLeavesTheRest(t *testing.T) {
 		require.NoError(t, o.Err)
 	}
 	assert.Equal(t, int32(1), o.ExitCode)
+}
+
+// Failures and successes are the workload's own, with their times and in their proportions.
+func TestFailingKeepsTheKindsOfEnds(t *testing.T) {
+	good, bad := workload.After(time.Hour, workload.Succeed()), workload.AfterUniform(time.Second, time.Second+1, workload.Exit(42))
+	own := map[string]int{"exit 0 after 1h0m0s": 600, "exit 42 after 1s": 400}
+	for _, c := range []struct {
+		why  string
+		work workload.Workload
+		want map[string]int
+	}{
+		{"a coin", workload.Chance(0.9, bad, good), own},
+		{"of a later attempt", workload.Sequence(bad, good), own},
+		{"of this attempt first", workload.Sequence(workload.Chance(0.1, bad, good), workload.Fail()), own},
+		{"of another index", workload.PerIndex(map[int]workload.Workload{3: bad}).Else(good), own},
+		{"however rare", workload.Chance(1e-9, workload.Exit(2), workload.Chance(3e-9, bad, good)),
+			map[string]int{"exit 0 after 1h0m0s": 600, "exit 42 after 1s": 300, "exit 2": 100}},
+		{"not of another container", workload.PerContainer(map[string]workload.Workload{"other": bad}).Else(good),
+			map[string]int{"exit 0 after 1h0m0s": 600, "exit 1 after 1h0m0s": 400}},
+	} {
+		begun, err := workload.Start(sweep.Failing(0.4, c.work))
+		require.NoError(t, err)
+		got := map[string]int{}
+		for seed := range uint64(1000) {
+			o := begun.Run(workload.Attempt{Replica: 1, Run: 1, Rand: workload.NewRand(seed)})
+			o.After = o.After.Round(time.Second)
+			got[o.String()]++
+		}
+		assert.InDeltaMapValues(t, c.want, got, 50, "%s: %v", c.why, got)
+	}
 }

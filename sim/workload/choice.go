@@ -155,18 +155,24 @@ type choice struct {
 }
 
 func (c *choice) Run(a Attempt) Outcome {
-	i := c.pick(a)
+	i := c.entryOf(a)
 	if i < 0 {
-		if !c.hasElse {
-			return Outcome{Err: c.unmatched(a)}
-		}
-		i = len(c.list) - 1
+		return Outcome{Err: c.unmatched(a)}
 	}
 	p := &c.list[i]
 	if c.marks {
 		p.used = true
 	}
 	return p.work.Run(a)
+}
+
+// entryOf is the part that a run comes to, that for Else included; -1: none.
+func (c *choice) entryOf(a Attempt) int {
+	i := c.pick(a)
+	if i < 0 && c.hasElse {
+		return len(c.list) - 1
+	}
+	return i
 }
 
 // otherwise returns the choice with w for what no entry matches.

@@ -72,7 +72,7 @@ func (o Outcome) extent() (Extent, error) {
 	if o.Health != nil {
 		return Extent{}, errProbes
 	}
-	if o.Next != nil || o.Err != nil || o.PullError != "" || o.ConfigError != "" || o.StartError != "" {
+	if !o.isOneStep() {
 		return Extent{}, fmt.Errorf("%w: %s", ErrNoExtent, o)
 	}
 	d := max(0, o.After)

@@ -20,6 +20,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"CommandNotFound":      workload.CommandNotFound,
 			"ConfigMapMissing":     workload.ConfigMapMissing,
 			"Default":              workload.Default,
+			"DrawEnd":              workload.DrawEnd,
 			"ExtentOf":             workload.ExtentOf,
 			"Exit":                 workload.Exit,
 			"Fail":                 workload.Fail,

@@ -88,6 +88,11 @@ func (o *Outcome) check() error {
 	return o.Health.check()
 }
 
+// isOneStep reports whether the run starts, and the outcome says all that it does.
+func (o *Outcome) isOneStep() bool {
+	return o.Next == nil && o.Err == nil && o.PullError == "" && o.ConfigError == "" && o.StartError == ""
+}
+
 // owned returns the outcome with copies of what it may share with a workload.
 func (o Outcome) owned() Outcome {
 	o.Log = slices.Clone(o.Log)

@@ -31,6 +31,14 @@ func (p Probability) threshold() threshold {
 	return threshold{}
 }
 
+// probability is that of a draw to be below the threshold.
+func (t threshold) probability() Probability {
+	if t.always {
+		return 1
+	}
+	return Probability(math.Ldexp(float64(t.below), -64))
+}
+
 // check returns an error for what is not from 0 to 1.
 func (p Probability) check() error {
 	if p >= 0 && p <= 1 {

@@ -1,0 +1,69 @@
+package workload
+
+// DrawEnd draws one of the failures that w has for an attempt, or one of its successes, with
+// the exit code, the time and all else that belongs to it. Among themselves they are as likely as
+// in w. Where that attempt or index has none, it is one of the first attempt or index that has;
+// never one of another container or Job.
+//
+// It reports false if there is none. Only runs count that start, and end in one step: a
+// [WorkQueue] has none, and a workload of one's own is not asked.
+func DrawEnd(w Workload, a Attempt, fails bool) (Outcome, bool) {
+	only, share := narrowed(w, a, fails)
+	if share == 0 {
+		return Outcome{}, false
+	}
+	return settle(only, a), true
+}
+
+// narrowed returns w with nothing but its failures, or its successes, and the share of the runs
+// that these are; 0: it has none.
+func narrowed(w Workload, a Attempt, fails bool) (Workload, Probability) {
+	switch w := plain(w).(type) {
+	case Outcome:
+		if w.isOneStep() && !w.Hang && (w.ExitCode != 0) == fails {
+			return w, 1
+		}
+	case *modified:
+		only, share := narrowed(w.work, a, fails)
+		return &modified{w.modifier, only}, share
+	case *choice:
+		if coin, ok := w.picker.(byChance); ok {
+			return w.narrowedCoin(threshold(coin).probability(), a, fails)
+		}
+		return w.narrowedEntry(a, fails)
+	case *Script:
+		return narrowed(w.choice(), a, fails)
+	case *Instance:
+		return narrowed(w.work, a, fails)
+	}
+	return nil, 0
+}
+
+// narrowedCoin weighs each side of a coin by the share that is left of it.
+func (c *choice) narrowedCoin(p Probability, a Attempt, fails bool) (Workload, Probability) {
+	then, x := narrowed(c.list[0].work, a, fails)
+	otherwise, y := narrowed(c.list[1].work, a, fails)
+	// The products are converted, so that no processor fuses them with the sum.
+	x, y = Probability(p*x), Probability((1-p)*y)
+	switch {
+	case x == 0:
+		return otherwise, y
+	case y == 0:
+		return then, x
+	}
+	return Chance(x/(x+y), then, otherwise), x + y
+}
+
+// narrowedEntry is the entry that the attempt comes to, or another of the same container.
+func (c *choice) narrowedEntry(a Attempt, fails bool) (only Workload, share Probability) {
+	if i := c.entryOf(a); i >= 0 {
+		only, share = narrowed(c.list[i].work, a, fails)
+	}
+	if c.unit == byContainer || c.unit == byJob || c.unit == byRule {
+		return only, share
+	}
+	for i := 0; share == 0 && i < len(c.list); i++ {
+		only, share = narrowed(c.list[i].work, a, fails)
+	}
+	return only, share
+}
