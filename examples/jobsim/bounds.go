@@ -73,6 +73,9 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
+	if err := o.out.spare("--to", in.Files); err != nil {
+		return err
+	}
 	withoutCluster("bounds", in, e)
 	warnOfCronJobs(in.Objects, e)
 	j, err := jobNamed(in, o.job)

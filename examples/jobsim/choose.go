@@ -103,6 +103,9 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
+	if err := out.spare("--to", in.Files); err != nil {
+		return err
+	}
 	o.chooser.Sweep.Scenario, o.chooser.Sweep.Input, o.chooser.Sweep.Worst = scenario, in.Sum, -1
 	if !o.quiet {
 		o.chooser.Sweep.Progress = newProgress(e.stderr, "one of the limits: ").report

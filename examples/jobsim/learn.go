@@ -31,6 +31,9 @@ func learnCommand(e *environment) *cobra.Command {
 			if err := out.check(); err != nil {
 				return fmt.Errorf("--to: %w", err)
 			}
+			if err := out.spare("--to", files); err != nil {
+				return err
+			}
 			pods, err := readPods(files, e.stdin)
 			if err != nil {
 				return err

@@ -28,6 +28,9 @@ func mergeCommand(e *environment) *cobra.Command {
 			if len(files) == 0 {
 				return usageError(cmd, "no SHARD given")
 			}
+			if err := out.spare("--to", files); err != nil {
+				return err
+			}
 			sum, err := mergeFiles(files, e.stdin)
 			if err != nil {
 				return err

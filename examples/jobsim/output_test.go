@@ -87,3 +87,29 @@ func TestOutputThatIsTooLarge(t *testing.T) {
 	require.NoError(t, syscall.Setrlimit(syscall.RLIMIT_FSIZE, &limit))
 	assert.EqualError(t, err, "write picture.svg: file too large")
 }
+
+// No command writes over a file that it has read, under whatever name.
+func TestOutputSparesTheInput(t *testing.T) {
+	inDirectory(t, good)
+	_, shard, _ := invoke("sweep", "in.yaml", "--runs", "1", "-o", "json")
+	_, pods, _ := invoke("run", "in.yaml", "--", "get", "pods", "-o", "json")
+	_, work, _ := strings.Cut(flakyGood, "---\n")
+	files := map[string]string{"in.yaml": good, "in.workload.yaml": work, "shard": shard, "pods": pods}
+	require.NoError(t, os.Symlink("in.yaml", "link.txt"))
+	for _, args := range []string{
+		"sweep in.yaml --to ./in.yaml", "sweep . --to in.yaml", "choose --want 0.5 in.yaml --to in.workload.yaml",
+		"bounds in.yaml --to link.txt", "run in.yaml --timeline link.txt", "merge shard --to shard", "learn pods --to pods",
+	} {
+		for name, text := range files {
+			require.NoError(t, save(name, text))
+		}
+		status, _, stderr := invoke(strings.Fields(args)...)
+		assert.Equal(t, exitUsage, status, args)
+		assert.Contains(t, stderr, "would overwrite the input", args)
+		for name, text := range files {
+			now, err := os.ReadFile(name)
+			require.NoError(t, err)
+			assert.Equal(t, text, string(now), args)
+		}
+	}
+}

@@ -201,6 +201,9 @@ func (o *options) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
+	if err := (output{path: o.timeline}).spare("--timeline", in.Files); err != nil {
+		return err
+	}
 	if err := o.applySettings(in); err != nil {
 		return fmt.Errorf("--set: %w", err)
 	}

@@ -99,6 +99,9 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
+	if err := out.spare("--to", in.Files); err != nil {
+		return err
+	}
 	o.sweep.Scenario, o.sweep.Input, o.sweep.Replay = scenario, in.Sum, o.scenarioAgain(scenario.Objects)
 	if !o.quiet {
 		o.sweep.Progress = newProgress(e.stderr, "").report

@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim"
@@ -36,6 +37,9 @@ type Input struct {
 	Workload *workload.Script
 	// Setup is what the document of kind Cluster says; nil: there was none.
 	Setup *setup.Cluster
+	// Files are the paths of all that was read, also in directories and beside manifests; "-" is
+	// standard input.
+	Files []string
 	// Sum is the SHA-256 sum, in hexadecimal, of the contents of all files in the order
 	// in which they were read. Inputs with one Sum are the same.
 	Sum string
@@ -104,7 +108,7 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	if err != nil {
 		return nil, err
 	}
-	var in Input
+	in := Input{Files: legible.Each(slices.Concat(found.manifests, found.workloads), l.path)}
 	var errs []error
 	checker, err := sim.New(sim.Config{})
 	if err != nil {
