@@ -24,6 +24,9 @@ with the 95% interval of the odds, how they fail, how long it takes, and how man
 pods, restarts and how much container time it costs. With --vary it does so for
 each value of a parameter, or of two. Of a CronJob it runs one Job each time.
 
+A path of --vary may end in the key of a map: template.spec.nodeSelector.pool=a,b. The
+words limit and deadline are short for backoffLimit and activeDeadlineSeconds.
+
 With --vary failure=P, failures and successes are the workload's own, with their exit
 codes and run times. Where it has no failure for a container, a run takes its usual time
 and ends with exit code 1; where it has no success, with 0. What hangs or cannot start

@@ -176,7 +176,7 @@ func TestSweepRefusals(t *testing.T) {
 	}{
 		{"sweep", "no FILE given"},
 		{"sweep in.yaml --vary limit=5..1", "a range must go upwards"},
-		{"sweep in.yaml --vary limit=1..5", `unknown field "spec.limit"`},
+		{"sweep in.yaml --vary limits=1..5", `unknown field "spec.limits"`},
 		{"sweep in.yaml --vary failure=1.5", `invalid probability "1.5"`},
 		{"sweep in.yaml --runs 0", "runs: Invalid value: 0"},
 		{"sweep in.yaml --shard 3/3", "must be I/N with I from 0 to N-1"},

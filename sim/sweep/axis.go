@@ -14,7 +14,9 @@ import (
 type Axis struct {
 	// Field is the path of the field in the manifest, such as
 	// spec.template.spec.activeDeadlineSeconds; what begins with neither spec nor
-	// metadata begins in spec: backoffLimit. Or it is [FailureField].
+	// metadata begins in spec: backoffLimit. What follows the name of a map is a key:
+	// template.spec.nodeSelector.pool. The words limit and deadline are short for backoffLimit
+	// and activeDeadlineSeconds. Or it is [FailureField].
 	Field string `json:"field"`
 	// Values are what the field is set to, as a manifest writes it.
 	Values []string `json:"values"`

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"strconv"
@@ -16,7 +17,10 @@ func setField(of any, path, text string) error {
 	path = legible.Line(path) // for errors
 	v := reflect.ValueOf(of).Elem()
 	at := ""
-	for _, step := range steps {
+	for i, step := range steps {
+		if v.Kind() == reflect.Map { // a key may have dots: kubernetes.io/os
+			return setEntry(v, strings.Join(steps[i:], "."), path, text)
+		}
 		name, index, indexed, err := splitStep(step)
 		if err != nil {
 			return fmt.Errorf("%s: Invalid value: %q: %w", path, step, err)
@@ -39,13 +43,29 @@ func setField(of any, path, text string) error {
 	return setScalar(allocated(v), path, text)
 }
 
+// setEntry sets an entry of a map, which may be nil. The keys of a manifest are texts.
+func setEntry(m reflect.Value, key, path, text string) error {
+	value := reflect.New(m.Type().Elem()).Elem()
+	if err := setScalar(value, path, text); err != nil {
+		return err
+	}
+	if m.IsNil() {
+		m.Set(reflect.MakeMap(m.Type()))
+	}
+	m.SetMapIndex(reflect.ValueOf(key).Convert(m.Type().Key()), value)
+	return nil
+}
+
+// shortNames stand for fields of spec.
+var shortNames = map[string]string{"limit": "backoffLimit", "deadline": "activeDeadlineSeconds"}
+
 // fullPath is a path from the root of the Job.
 func fullPath(path string) string {
 	first, _, _ := strings.Cut(path, ".")
 	if first == "spec" || first == "metadata" {
 		return path
 	}
-	return "spec." + path
+	return "spec." + cmp.Or(shortNames[path], path)
 }
 
 // splitStep splits containers[0].

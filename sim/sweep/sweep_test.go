@@ -387,3 +387,21 @@ func TestStartOfWhatIsWrong(t *testing.T) {
 	require.ErrorContains(t, err, "sim.Config.MaxSteps")
 	assert.Nil(t, c)
 }
+
+func TestSettingsOfMapsAndShortNames(t *testing.T) {
+	s, err := flaky(0, 0).With(
+		sweep.Setting{Field: "limit", Value: "3"},
+		sweep.Setting{Field: "deadline", Value: "60"},
+		sweep.Setting{Field: "template.spec.containers[0].resources.requests.cpu", Value: "500m"},
+		sweep.Setting{Field: "template.spec.nodeSelector.pool", Value: "a"},
+		sweep.Setting{Field: "template.spec.nodeSelector.kubernetes.io/os", Value: "linux"},
+	)
+	require.NoError(t, err)
+	spec := s.Objects[0].(*job.Job).Spec
+	assert.EqualValues(t, 3, *spec.BackoffLimit)
+	assert.EqualValues(t, 60, *spec.ActiveDeadlineSeconds)
+	assert.EqualValues(t, "500m", spec.Template.Spec.Containers[0].Resources.Requests["cpu"])
+	_, err = s.With(sweep.Setting{Field: "template.spec.nodeSelector.pool", Value: "b"}) // changes a copy
+	require.NoError(t, err)
+	assert.Equal(t, map[string]string{"pool": "a", "kubernetes.io/os": "linux"}, spec.Template.Spec.NodeSelector)
+}
