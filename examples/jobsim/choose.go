@@ -23,7 +23,7 @@ OnFailure: it counts no restarts), and the activeDeadlineSeconds that go with it
 leave time for the longest run seen that completed. How long a run can take at most is what
 "jobsim bounds" says. What these fields are in the file does not matter; of a CronJob they
 are those of its jobTemplate. A probability counts as reached where the lower end of its
-95% interval is.
+95% interval is; --runs that are too few for that, even if all complete, are refused.
 
 Exit status: 0, 1 if no limit reaches what is wanted, 2 for bad input or flags, 3 if it
 was interrupted.`
@@ -167,8 +167,8 @@ func conclusion(c *sweep.Choice) string {
 	last := c.Trials[len(c.Trials)-1]
 	if !c.Reached {
 		text = fmt.Sprintf("No %s up to %d reaches %s: with %d it is between %.4f%% and %.4f%% (95%%).\n", c.Field, last.Limit, want, last.Limit, last.Odds.Low*100, last.Odds.High*100)
-		if c.OfAll > 0 {
-			text += fmt.Sprintf("The Job has a backoffLimit of %d, too. It counts the failures of all indexes, so that a higher backoffLimitPerIndex does not help: raise it, or leave it out.\n", c.OfAll)
+		if c.OfAll != nil {
+			text += fmt.Sprintf("The Job has a backoffLimit of %d, too. It counts the failures of all indexes, so that a higher backoffLimitPerIndex does not help: raise it, or leave it out.\n", *c.OfAll)
 		}
 		if last.Unfinished > 0 {
 			text += fmt.Sprintf("%d of %d runs did not end at all: a limit does not help against what hangs; activeDeadlineSeconds in the template of the pod does.\n", last.Unfinished, last.Runs)

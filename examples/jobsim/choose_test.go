@@ -59,6 +59,10 @@ func TestChooseForIndexes(t *testing.T) {
 	assert.Equal(t, exitFailed, status)
 	assert.Contains(t, stdout, "No backoffLimitPerIndex up to 2 reaches 90%")
 	assert.Contains(t, stdout, "The Job has a backoffLimit of 2, too.")
+
+	inDirectory(t, strings.NewReplacer("OnFailure", "Never", "PerIndex: 1", "PerIndex: 1\n  backoffLimit: 0").Replace(indexed))
+	_, stdout, _ = invoke(args...)
+	assert.Contains(t, stdout, "The Job has a backoffLimit of 0, too.")
 }
 
 // The lines that are proposed do not contradict each other, and take nothing away.
@@ -103,6 +107,7 @@ func TestChooseRefusals(t *testing.T) {
 		"choose in.yaml --want 1.5":               `Invalid value: "1.5": must be from 0 to 1`,
 		"choose in.yaml --want 0.9 --runs 0":      "must be 1 or more",
 		"choose in.yaml --want 0.9 --max-limit 0": "must be 1 or more",
+		"choose in.yaml --want 0.999 --runs 100":  "it takes at least 3836",
 		"choose --want 0.9":                       "no FILE given",
 		"choose --want 0.9 in.yaml -o csv":        `-o, --output: Unsupported value: "csv"`,
 		"choose --want 0.9 in.yaml --job other":   "there is no Job other",

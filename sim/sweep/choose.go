@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"sort"
 	"strconv"
 	"time"
 )
@@ -17,7 +18,7 @@ type Chooser struct {
 	// the Job, others are left out: the odds are those of that Job.
 	Sweep Sweep
 	// Want is the probability of Complete to be reached, above 0 and below 1. It counts as
-	// reached where the lower end of the interval of 95% does.
+	// reached where the lower end of the interval of 95% does. Runs too few for that are an error.
 	Want float64
 	// MaxLimit is the largest limit to try; 0 is DefaultMaxLimit.
 	MaxLimit int32
@@ -45,8 +46,9 @@ type Choice struct {
 	// which only backoffLimit counts.
 	Field string `json:"field"`
 	// OfAll is the backoffLimit of the Job where backoffLimitPerIndex was varied: it counts the
-	// failures of all indexes, so that no limit above it was tried. 0: it has none.
-	OfAll int32 `json:"ofAll,omitempty"`
+	// failures of all indexes, so that no limit above it was tried. Nil: it has none that is
+	// below MaxLimit.
+	OfAll *int32 `json:"ofAll,omitempty"`
 	// Reached reports whether a limit was found.
 	Reached bool `json:"reached"`
 	// Limit is the smallest one that reaches Want.
@@ -102,7 +104,7 @@ type search struct {
 	Chooser
 	field  string
 	path   string
-	ofAll  int32
+	ofAll  *int32
 	trials map[int32]*Trial // the close looks
 }
 
@@ -121,6 +123,9 @@ func (s *search) prepare() error {
 	if s.Sweep.Runs == 0 {
 		s.Sweep.Runs = RunsFor(s.Want)
 	}
+	if err := checkRuns(s.Sweep.Runs, s.Want); err != nil {
+		return err
+	}
 	s.Sweep.Scenario = s.Sweep.Scenario.alone()
 	var j *form
 	var err error
@@ -132,10 +137,19 @@ func (s *search) prepare() error {
 	if j.spec.BackoffLimitPerIndex != nil && j.spec.Template.Spec.RestartPolicy == "Never" { // it counts no restarts
 		s.field = "backoffLimitPerIndex"
 		if l := j.spec.BackoffLimit; l != nil && *l < s.MaxLimit {
-			s.ofAll, s.MaxLimit = *l, *l
+			s.ofAll, s.MaxLimit = l, *l
 		}
 	}
 	return nil
+}
+
+// checkRuns refuses runs that are too few to show a probability even if all of them complete.
+func checkRuns(runs int64, want float64) error {
+	least := sort.Search(math.MaxInt32, func(n int) bool { return NewOdds(int64(n), int64(n)).Low >= want })
+	if runs >= int64(least) {
+		return nil
+	}
+	return fmt.Errorf("runs: Invalid value: %d: too few to show odds of %v even if all complete: it takes at least %d, and the default is %d", runs, want, least, RunsFor(want))
 }
 
 // guess looks at limits with few runs each, and returns about the smallest that may

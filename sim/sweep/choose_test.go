@@ -50,11 +50,12 @@ func TestChooseWhatCannotBeReached(t *testing.T) {
 	assert.False(t, choice.Reached)
 	assert.Equal(t, int32(3), choice.Trials[len(choice.Trials)-1].Limit)
 
-	// The share may reach it where the interval does not: 100 of 100 runs are no 99%.
-	choice, err = sweep.Chooser{Sweep: sweep.Sweep{Scenario: flaky(0, 0), Runs: 100}, Want: 0.99, MaxLimit: 1}.Choose(t.Context())
+	// 100 of 100 runs are no 99%, and 381 of 381 are.
+	_, err = sweep.Chooser{Sweep: sweep.Sweep{Scenario: flaky(0, 0), Runs: 100}, Want: 0.99}.Choose(t.Context())
+	assert.ErrorContains(t, err, "it takes at least 381")
+	choice, err = sweep.Chooser{Sweep: sweep.Sweep{Scenario: flaky(0, 0), Runs: 381}, Want: 0.99}.Choose(t.Context())
 	require.NoError(t, err)
-	assert.False(t, choice.Reached)
-	assert.Zero(t, choice.MayDo)
+	assert.True(t, choice.Reached)
 }
 
 // A share of complete runs that may be luck does not count as reached: with the limit of
