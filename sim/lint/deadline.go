@@ -3,6 +3,7 @@ package lint
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -77,7 +78,7 @@ func (s *subject) allFailing() (time.Duration, error) {
 	if _, ok := errors.AsType[*bounds.UnsupportedError](err); ok {
 		return 0, nil
 	}
-	if err != nil || b.Earliest.IsEndless {
+	if err != nil || b.Earliest.IsEndless || b.Earliest.At == math.MaxInt64 { // runs that only hang have no time
 		return 0, err
 	}
 	return b.Earliest.At, nil

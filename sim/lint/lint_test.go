@@ -142,7 +142,11 @@ func TestCheck(t *testing.T) {
 		{"but none if its deadline is before the next", scheduled("0 * * * *", func(c *cronjob.CronJob) {
 			forbid(c)
 			c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds = new(int64(1800))
-		}), workload.Chance(0.5, workload.Hang(), workload.Succeed()), nil},
+		}), workload.Hang(), nil},
+		{"a pod that waits at a gate does not hang", scheduled("0 * * * *", func(c *cronjob.CronJob) {
+			forbid(c)
+			c.Spec.JobTemplate.Spec.Template.Spec.SchedulingGates = []pod.SchedulingGate{{Name: "quota"}}
+		}), minutes, nil},
 		{"and without Forbid", scheduled("*/5 * * * *", func(*cronjob.CronJob) {}), minutes, nil},
 		{"a Job of a CronJob", scheduled("0 2 * * *", func(c *cronjob.CronJob) {
 			c.Spec.JobTemplate.Spec.TTLSecondsAfterFinished = new(int32(60))

@@ -35,7 +35,7 @@ func (s *subject) run() (*sweep.Tally, error) {
 // withoutDeadline is the Job without what may end or stop it before its pods do.
 func (s *subject) withoutDeadline() *job.Job {
 	j := *s.job
-	j.Spec.ActiveDeadlineSeconds, j.Spec.Suspend = nil, nil
+	j.Spec.ActiveDeadlineSeconds, j.Spec.Suspend, j.Spec.Template.Spec.SchedulingGates = nil, nil, nil
 	return &j
 }
 
