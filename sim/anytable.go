@@ -35,6 +35,8 @@ type anyTable interface {
 type admitted interface {
 	// store makes the request.
 	store(*Cluster) error
+	// takeStatus gives the stored object the status of another, unchecked, if that has one.
+	takeStatus(from jobsim.Object)
 	// look returns the object as it would be stored, and toKeep as it is.
 	look() jobsim.Object
 	toKeep() jobsim.Object

@@ -77,6 +77,7 @@ type Cluster struct {
 	podGC             podGC
 	ended             endedPods
 	controllers       []controller // these, and those of other packages
+	imports           imports
 	totals            Totals
 	weight            weight
 	watchers          []*watcher

@@ -42,19 +42,7 @@ func (c *Cluster) CreateAll(objects ...jobsim.Object) ([]jobsim.Object, error) {
 // Create puts one object into the cluster, as [Cluster.Create] does, and
 // returns it as it was stored, with its name, UID and defaults.
 func Create[O jobsim.Object](c *Cluster, object O) (O, error) {
-	return createOne(c, new(batch), object)
-}
-
-// Import does as [Create] for an object that comes from another cluster: it keeps the UID that
-// it has, so that the pods of a Job still belong to it.
-func Import[O jobsim.Object](c *Cluster, object O) (O, error) {
-	b := new(batch)
-	b.keepsUIDs = true
-	return createOne(c, b, object)
-}
-
-func createOne[O jobsim.Object](c *Cluster, b *batch, object O) (O, error) {
-	created, err := c.create(b, []jobsim.Object{object})
+	created, err := c.create(new(batch), []jobsim.Object{object})
 	if err != nil {
 		var none O
 		return none, err
@@ -134,9 +122,9 @@ type batch struct {
 	// tried is how many names of each generateName are taken, and what the next one is made
 	// of.
 	tried map[string]generated
-	// keepsUIDs says that objects keep the UIDs that they have.
-	keepsUIDs bool
-	room      [1]admitted // for the list of most
+	// imports says that objects keep the UIDs and the times of creation that they have.
+	imports bool
+	room    [1]admitted // for the list of most
 }
 
 // place is that of an object; without a name it stands for all of a kind in a namespace.

@@ -225,6 +225,7 @@ func (k *kubelets) sync(c *Cluster, w *podWorker) {
 	w.looks++
 	if !w.admitted && !w.view.offline {
 		k.admit(c, w)
+		w.resume(c)
 	}
 	d := k.decide(c, w)
 	w.stopping = d.IsStopping

@@ -62,6 +62,10 @@ func (n *numbering) jobChanged(e notice[job.Job, jobDerived]) {
 		name.jobs++
 		name.taken = true
 		n.names.Put(key, name)
+		for _, p := range n.cluster.imports.podsBefore(e.row, n.cluster.jobs, n.cluster.pods) {
+			n.number(p)
+			n.cluster.totals.Pods++ // it was of no Job when it was added
+		}
 		return
 	}
 	name.taken = false
@@ -91,10 +95,13 @@ func (n *numbering) remember(key string) {
 
 // podChanged gives a number to a pod that a Job has got.
 func (n *numbering) podChanged(e notice[pod.Pod, podDerived]) {
-	if !reassigned(e) {
-		return
+	if reassigned(e) {
+		n.number(e.row)
 	}
-	r := e.row
+}
+
+// number notes whose pod it is, and which of them.
+func (n *numbering) number(r *podRow) {
 	owner := controllerOf(n.cluster.jobs, r.get())
 	if owner != nil && owner != r.derived.owner {
 		r.derived.replica = owner.derived.numbers.next(job.CompletionIndex(r.get()))

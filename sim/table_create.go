@@ -2,6 +2,7 @@ package sim
 
 import (
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/apitime"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/field"
 )
@@ -58,6 +59,18 @@ func (n *creation[T, D]) store(c *Cluster) error {
 	return doEffect(c, n.request, addition[T, D]{n.row, n.request.actor})
 }
 
+func (n *creation[T, D]) takeStatus(from jobsim.Object) {
+	setStatus := n.row.table.strategy.SetStatus
+	var only, none T
+	setStatus(&only, clone.Of(any(from).(*T)))
+	if field.Equal(&only, &none) {
+		return
+	}
+	o := *n.row.get()
+	setStatus(&o, &only)
+	write(n.row, replaced[T]{&o})
+}
+
 // addition is the effect of a creation.
 type addition[T, D any] struct {
 	row *row[T, D]
@@ -88,11 +101,16 @@ func (t *table[T, D]) prepare(c *Cluster, b *batch, o *T) {
 	if m.Name == "" && m.GenerateName != "" {
 		m.Name = c.generateName(t, m, b)
 	}
-	if b == nil || !b.keepsUIDs || m.UID == "" {
+	imported := b != nil && b.imports
+	if !imported || m.UID == "" {
 		m.UID = c.newUID(t.kind.lower(), m.Namespace, m.Name)
 	}
 	m.ResourceVersion = ""
-	m.CreationTimestamp = c.nowWhole()
+	if imported && !m.CreationTimestamp.IsZero() {
+		m.CreationTimestamp = apitime.Whole(m.CreationTimestamp)
+	} else {
+		m.CreationTimestamp = c.nowWhole()
+	}
 	m.DeletionTimestamp, m.DeletionGracePeriodSeconds = nil, nil
 	t.strategy.SetDefaults(o)
 	t.strategy.PrepareForCreate(o)

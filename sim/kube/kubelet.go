@@ -235,7 +235,7 @@ func (n *copies) begin(ctx context.Context, p *corev1.Pod) error {
 	}
 	run := FromPod(p)
 	run.Finalizers, run.OwnerReferences = []string{copied}, nil
-	run.Spec.NodeName, run.Status = "", pod.Status{}
+	run.Spec.NodeName, run.CreationTimestamp, run.Status = "", time.Time{}, pod.Status{}
 	return n.live.Do(func(c *sim.Cluster) error {
 		if owner != nil {
 			if err := addJob(c, owner); err != nil {

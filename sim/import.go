@@ -1,0 +1,113 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/few"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+)
+
+// Import does as [Create] for an object that comes from another cluster, or is the fixture of a
+// test. It keeps the UID, the creationTimestamp and the status that it has; the status is not
+// checked. Pods belong to their Job whichever is imported first, if the cluster does not run in
+// between. A container that the status shows as running goes on: its workload begins now.
+func Import[O jobsim.Object](c *Cluster, object O) (O, error) {
+	created, err := c.create(&batch{imports: true}, []jobsim.Object{object})
+	if err != nil {
+		var none O
+		return none, err
+	}
+	created[0].takeStatus(object)
+	if p, ok := created[0].(*creation[pod.Pod, podDerived]); ok {
+		c.imports.note(c, p.row)
+	}
+	return created[0].toKeep().(O), nil
+}
+
+// imports is what sets imported pods apart from those that began in the cluster.
+type imports struct {
+	// early are the names of the pods that came before their Job, by the UID of that.
+	early map[jobsim.UID][]string
+	// unseen are the pods that have not ended, and at which no kubelet has looked yet.
+	unseen map[jobsim.UID]bool
+}
+
+// note is called for a pod that was imported.
+func (i *imports) note(c *Cluster, r *podRow) {
+	p := r.get()
+	if ref := p.ControllerOf(); ref != nil && r.derived.owner == nil {
+		few.Put(&i.early, ref.UID, append(i.early[ref.UID], p.Name))
+	}
+	if !p.IsTerminal() {
+		few.Put(&i.unseen, p.UID, true)
+	} else if w := r.derived.worker; w != nil {
+		c.kubelets.end(w) // it would report containers that it has never run
+	}
+}
+
+// podsBefore are the pods of a new Job that were imported before it, as the tables have them.
+func (i *imports) podsBefore(owner *jobRow, jobs *table[job.Job, jobDerived], pods *table[pod.Pod, podDerived]) (found []*podRow) {
+	for _, name := range i.early[owner.get().UID] {
+		if r := pods.find(owner.get().Namespace, name); r != nil && controllerOf(jobs, r.get()) == owner && !slices.Contains(found, r) {
+			found = append(found, r)
+		}
+	}
+	return found
+}
+
+// resume gives the containers of an imported pod the runs that its status shows.
+func (w *podWorker) resume(c *Cluster) {
+	p := w.pod.get()
+	if !c.imports.unseen[p.UID] {
+		return
+	}
+	delete(c.imports.unseen, p.UID)
+	for s := range p.Status.AllContainers() {
+		for i := range w.containers {
+			if k := &w.containers[i]; k.spec().Name == s.Name && w.rejection == nil {
+				k.resume(c, s)
+			}
+		}
+	}
+}
+
+// resume gives the container the run that a status shows, if it has had one.
+func (k *container) resume(c *Cluster, s *pod.ContainerStatus) {
+	run, last := k.run(), s.LastTerminationState.Terminated
+	switch {
+	case s.State.Running != nil:
+		k.goOn(c, s)
+		run.Last = last
+	case s.State.Terminated != nil:
+		*run = endedRun(s.State.Terminated, s.RestartCount)
+		run.Last = last
+	case last != nil: // it waits for its restart
+		*run = endedRun(last, s.RestartCount)
+	}
+}
+
+// goOn begins the workload of a container that runs already.
+func (k *container) goOn(c *Cluster, s *pod.ContainerStatus) {
+	run := k.run()
+	run.Image, run.Number = kubelet.ImagePresent, max(0, s.RestartCount)
+	k.ask(c)
+	run.Apply(kubelet.Action{Kind: kubelet.Start, KeepsStarted: s.Ready || s.Started != nil && *s.Started}, c.Now())
+	if s.Ready {
+		run.Readiness = kubelet.ProbeSuccess
+	}
+	k.started(c)
+	if since := s.State.Running.StartedAt; !since.IsZero() && since.Before(run.StartedAt) {
+		run.StartedAt = since
+	}
+}
+
+// endedRun is the run that has ended so, after that many restarts.
+func endedRun(t *pod.ContainerStateTerminated, restarts int32) kubelet.Run {
+	return kubelet.Run{
+		State: kubelet.Exited, Number: max(1, restarts+1), Image: kubelet.ImagePresent,
+		StartedAt: t.StartedAt, FinishedAt: t.FinishedAt, ExitCode: t.ExitCode, Reason: t.Reason, Message: t.Message,
+	}
+}

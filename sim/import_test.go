@@ -1,0 +1,50 @@
+package sim_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// Whenever a Job and its pod are copied into another cluster, in either order, they end as they
+// would have: during the init container, a run, the wait for a restart, or after the end.
+func TestImportAtAnyMoment(t *testing.T) {
+	config := sim.Config{Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
+		if a.Container != "init" && a.Run < 3 {
+			return workload.Outcome{After: 5 * time.Second, ExitCode: 1}
+		}
+		return workload.Outcome{After: 5 * time.Second}
+	})}
+	j := job.New("pi", "perl:5.34")
+	j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
+	j.Spec.Template.Spec.InitContainers = []pod.Container{{Name: "init", Image: "busybox:1"}}
+	from, err := sim.New(config)
+	require.NoError(t, err)
+	require.NoError(t, from.Create(j))
+	for range 60 {
+		require.NoError(t, from.RunFor(time.Second))
+		j, p := from.Job("default", "pi"), from.Pods("default")[0]
+		config.Start = from.Now()
+		for _, objects := range [][]jobsim.Object{{j, p}, {p, j}} {
+			c, err := sim.New(config)
+			require.NoError(t, err)
+			for _, o := range objects {
+				_, err := sim.Import(c, o)
+				require.NoError(t, err)
+			}
+			require.NoError(t, c.Run())
+			pods := c.PodsOf("default", "pi")
+			require.Len(t, pods, 1, from.Elapsed())
+			require.Equal(t, p.CreationTimestamp, pods[0].CreationTimestamp)
+			require.EqualValues(t, 2, pods[0].Status.Restarts(), from.Elapsed())
+			require.True(t, c.Job("default", "pi").Status.IsTrue(job.Complete), from.Elapsed())
+		}
+	}
+}
