@@ -105,12 +105,6 @@ func (k *Cluster) do(f func(*sim.Cluster) error) error {
 	return f(k.sim)
 }
 
-// write is do for a change by a client.
-func (k *Cluster) write(f func(*sim.Cluster) error) error {
-	defer k.touch()
-	return k.do(f)
-}
-
 // touch lets a run look again at what is due next.
 func (k *Cluster) touch() {
 	select {

@@ -28,7 +28,7 @@ func (t *tracker) asked(dryRun []string) *tracker {
 
 // checkCreate is create for a dry run.
 func (t *tracker) checkCreate(k *kind, s jobsim.Object, o object) (created object, err error) {
-	err = t.cluster.do(func(c *sim.Cluster) error {
+	err = t.do(func(c *sim.Cluster) error {
 		would, err := c.DryRunCreate(s)
 		if err == nil {
 			created = k.toClient(would[0], o)
@@ -43,7 +43,7 @@ func (t *tracker) checkCreate(k *kind, s jobsim.Object, o object) (created objec
 
 // checkUpdate is update for a dry run.
 func (t *tracker) checkUpdate(k *kind, o object) (updated object, err error) {
-	err = t.cluster.do(func(c *sim.Cluster) error {
+	err = t.do(func(c *sim.Cluster) error {
 		would, err := c.DryRunUpdate(k.gvk.Kind, o.GetNamespace(), o.GetName(), k.replace(o))
 		if err == nil {
 			updated = k.toClient(would, o)
@@ -58,7 +58,7 @@ func (t *tracker) checkUpdate(k *kind, o object) (updated object, err error) {
 
 // checkStatus is updateStatus for a dry run.
 func (t *tracker) checkStatus(k *kind, o object) (updated object, err error) {
-	err = t.cluster.do(func(c *sim.Cluster) error {
+	err = t.do(func(c *sim.Cluster) error {
 		stored, err := t.cluster.get(c, k, o.GetNamespace(), o.GetName())
 		if err != nil {
 			return err

@@ -69,16 +69,21 @@ func update(t *tracker, k *kind, a clienttesting.Action, o object) (runtime.Obje
 	return none(t.update(k, o))
 }
 
-// patch lets client-go's reaction make the patched object, and stores that.
-func (r *reactor) patch(k *kind, a clienttesting.PatchActionImpl) (runtime.Object, error) {
+// patch lets client-go's reaction make the patched object, and stores that. Nothing happens in
+// between, so only a patch that names a resourceVersion can conflict.
+func (r *reactor) patch(k *kind, a clienttesting.PatchActionImpl) (stored runtime.Object, err error) {
 	if a.GetPatchType() == types.ApplyPatchType {
 		return nil, r.tracker.Apply(k.gvr, nil, a.GetNamespace())
 	}
-	p := &patched{tracker: r.tracker}
-	if _, _, err := clienttesting.ObjectReaction(p)(a); err != nil {
-		return nil, err
-	}
-	return update(r.tracker.asked(a.PatchOptions.DryRun), k, a, p.object)
+	err = r.tracker.atOnce(func(t *tracker) (err error) {
+		p := &patched{tracker: t}
+		if _, _, err := clienttesting.ObjectReaction(p)(a); err != nil {
+			return err
+		}
+		stored, err = update(t.asked(a.PatchOptions.DryRun), k, a, p.object)
+		return err
+	})
+	return stored, err
 }
 
 // patched is a tracker that keeps what a patch makes of an object.

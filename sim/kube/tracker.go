@@ -26,6 +26,31 @@ type tracker struct {
 	// stored.
 	fills bool
 	dry   bool // nothing is stored: see dryrun.go
+	// locked is the cluster within atOnce; nil: each call locks it.
+	locked *sim.Cluster
+}
+
+// do calls f with the cluster, which is locked meanwhile.
+func (t *tracker) do(f func(*sim.Cluster) error) error {
+	if t.locked != nil {
+		return f(t.locked)
+	}
+	return t.cluster.do(f)
+}
+
+// write is do for a change by a client.
+func (t *tracker) write(f func(*sim.Cluster) error) error {
+	defer t.cluster.touch()
+	return t.do(f)
+}
+
+// atOnce calls f with a tracker between whose calls nothing else happens in the cluster.
+func (t *tracker) atOnce(f func(*tracker) error) error {
+	return t.do(func(c *sim.Cluster) error {
+		within := *t
+		within.locked = c
+		return f(&within)
+	})
 }
 
 // Add puts an object in with its UID and its status: a list is one of objects.
@@ -57,7 +82,7 @@ func (t *tracker) Get(gvr schema.GroupVersionResource, ns, name string, opts ...
 		return t.cluster.getOther(gvr, ns, name, opts)
 	}
 	var found object
-	err := t.cluster.do(func(c *sim.Cluster) (err error) {
+	err := t.do(func(c *sim.Cluster) (err error) {
 		found, err = t.cluster.get(c, k, ns, name)
 		return err
 	})
@@ -119,7 +144,7 @@ func (t *tracker) create(k *kind, o object, ns string, with func(*sim.Cluster, j
 	if t.dry {
 		return t.checkCreate(k, s, o)
 	}
-	err = t.cluster.write(func(c *sim.Cluster) error {
+	err = t.write(func(c *sim.Cluster) error {
 		t.cluster.pending = o
 		stored, err := with(c, s)
 		t.cluster.pending = nil
@@ -211,7 +236,7 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 		return t.checkUpdate(k, o)
 	}
 	at := key{k.gvk.Kind, o.GetNamespace(), o.GetName()}
-	err = t.cluster.write(func(c *sim.Cluster) error {
+	err = t.write(func(c *sim.Cluster) error {
 		base := o.DeepCopyObject().(object)
 		if old := t.cluster.bases[at]; old != nil {
 			k.setStatus(base, old)
@@ -253,7 +278,7 @@ func (t *tracker) updateStatus(k *kind, o object) (updated object, err error) {
 		return t.checkStatus(k, o)
 	}
 	at := key{k.gvk.Kind, o.GetNamespace(), o.GetName()}
-	err = t.cluster.write(func(c *sim.Cluster) error {
+	err = t.write(func(c *sim.Cluster) error {
 		s := k.toSim(o)
 		s.GetObjectMeta().ResourceVersion = inner(o.GetResourceVersion())
 		base := k.new()
@@ -288,7 +313,7 @@ func (t *tracker) Delete(gvr schema.GroupVersionResource, ns, name string, opts 
 	if len(opts) > 0 {
 		o = opts[0]
 	}
-	return t.cluster.write(func(c *sim.Cluster) error {
+	return t.write(func(c *sim.Cluster) error {
 		if err := t.cluster.meets(c, k, ns, name, o.Preconditions); err != nil {
 			return err
 		}
@@ -362,7 +387,7 @@ func (t *tracker) List(gvr schema.GroupVersionResource, gvk schema.GroupVersionK
 		return nil, err
 	}
 	list := k.newList()
-	err = t.cluster.do(func(c *sim.Cluster) error {
+	err = t.do(func(c *sim.Cluster) error {
 		var items []runtime.Object
 		for _, s := range c.Objects(k.gvk.Kind, ns) {
 			o := k.toClient(s, t.cluster.bases[keyOfMeta(k.gvk.Kind, s.GetObjectMeta())])
