@@ -1,10 +1,13 @@
 package kube
 
 import (
+	"encoding/json"
+	"fmt"
 	"reflect"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -88,14 +91,33 @@ func kindNamed(name string) *kind {
 	return nil
 }
 
-// kindOfObject returns the kind of an object; nil: it is not simulated.
+// kindOfObject returns the kind of an object, also of an unstructured or a partial one; nil: it is not simulated.
 func kindOfObject(o runtime.Object) *kind {
 	for _, k := range kinds {
-		if reflect.TypeOf(o) == reflect.TypeOf(k.new()) {
+		if reflect.TypeOf(o) == reflect.TypeOf(k.new()) || o != nil && o.GetObjectKind().GroupVersionKind() == k.gvk {
 			return k
 		}
 	}
 	return nil
+}
+
+// typed returns a copy of an object that has the Go type of the kind.
+func (k *kind) typed(o runtime.Object) (object, error) {
+	typed := k.new()
+	if reflect.TypeOf(o) == reflect.TypeOf(typed) {
+		return o.DeepCopyObject().(object), nil
+	}
+	if _, ok := o.(runtime.Unstructured); !ok {
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("kube: a %T is not a whole %s: use a %T or an Unstructured", o, k.gvk.Kind, typed))
+	}
+	text, err := json.Marshal(o)
+	if err == nil {
+		err = json.Unmarshal(text, typed)
+	}
+	if err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
+	}
+	return typed, nil
 }
 
 // toSim returns what is simulated of an object.

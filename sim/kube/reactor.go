@@ -8,8 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 	clienttesting "k8s.io/client-go/testing"
-
-	"github.com/jobsim/jobsim/sim"
 )
 
 // reactor answers the actions of a fake clientset. Unlike a tracker it is given the
@@ -38,9 +36,9 @@ func (r *reactor) answer(k *kind, action clienttesting.Action) (runtime.Object, 
 	}
 	switch a := action.(type) {
 	case clienttesting.CreateActionImpl:
-		return none(r.tracker.asked(a.CreateOptions.DryRun).create(k, a.GetObject().DeepCopyObject().(object), a.GetNamespace(), sim.Create))
+		return none(r.tracker.asked(a.CreateOptions.DryRun).create(k, a.GetObject(), a.GetNamespace()))
 	case clienttesting.UpdateActionImpl:
-		return update(r.tracker.asked(a.UpdateOptions.DryRun), k, a, a.GetObject().DeepCopyObject().(object))
+		return update(r.tracker.asked(a.UpdateOptions.DryRun), k, a, a.GetObject())
 	case clienttesting.PatchActionImpl:
 		return r.patch(k, a)
 	case clienttesting.DeleteCollectionActionImpl:
@@ -59,7 +57,11 @@ func none(o object, err error) (runtime.Object, error) {
 }
 
 // update replaces the status, or all but the status.
-func update(t *tracker, k *kind, a clienttesting.Action, o object) (runtime.Object, error) {
+func update(t *tracker, k *kind, a clienttesting.Action, given runtime.Object) (runtime.Object, error) {
+	o, err := k.typed(given)
+	if err != nil {
+		return nil, err
+	}
 	if err := inNamespace(o, a.GetNamespace()); err != nil {
 		return nil, err
 	}

@@ -24,8 +24,9 @@ type tracker struct {
 	cluster *Cluster
 	// fills says that an object which is created or updated is filled with what was
 	// stored.
-	fills bool
-	dry   bool // nothing is stored: see dryrun.go
+	fills   bool
+	dry     bool // nothing is stored: see dryrun.go
+	imports bool // what is created keeps its UID, its age and its status
 	// locked is the cluster within atOnce; nil: each call locks it.
 	locked *sim.Cluster
 }
@@ -51,29 +52,6 @@ func (t *tracker) atOnce(f func(*tracker) error) error {
 		within.locked = c
 		return f(&within)
 	})
-}
-
-// Add puts an object in with its UID and its status: a list is one of objects.
-func (t *tracker) Add(o runtime.Object) error {
-	if meta.IsListType(o) {
-		return meta.EachListItem(o, t.Add)
-	}
-	k := kindOfObject(o)
-	if k == nil {
-		added := o.DeepCopyObject()
-		t.cluster.identify(added)
-		return t.cluster.others.Add(added)
-	}
-	given := o.DeepCopyObject().(object)
-	added, err := t.create(k, given.DeepCopyObject().(object), given.GetNamespace(), sim.Import)
-	if err == nil && !statusOf(given).IsZero() {
-		k.setStatus(added, given)
-		added, err = t.updateStatus(k, added)
-	}
-	if err == nil && given.GetDeletionTimestamp() != nil {
-		err = t.Delete(k.gvr, added.GetNamespace(), added.GetName(), metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)})
-	}
-	return err
 }
 
 func (t *tracker) Get(gvr schema.GroupVersionResource, ns, name string, opts ...metav1.GetOptions) (runtime.Object, error) {
@@ -110,7 +88,7 @@ func (t *tracker) Create(gvr schema.GroupVersionResource, o runtime.Object, ns s
 		t.cluster.identify(o)
 		return t.cluster.others.Create(gvr, o, ns, opts...)
 	}
-	created, err := t.create(k, o.DeepCopyObject().(object), ns, sim.Create)
+	created, err := t.create(k, o, ns)
 	return t.answer(o, created, err)
 }
 
@@ -127,20 +105,35 @@ func (k *Cluster) identify(o runtime.Object) {
 
 // answer gives the caller's object what was stored.
 func (t *tracker) answer(o runtime.Object, stored object, err error) error {
-	if err == nil && t.fills {
-		reflect.ValueOf(o).Elem().Set(reflect.ValueOf(stored).Elem())
+	if err != nil || !t.fills {
+		return err
 	}
-	return err
+	if u, ok := o.(runtime.Unstructured); ok {
+		stored.GetObjectKind().SetGroupVersionKind(o.GetObjectKind().GroupVersionKind())
+		content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(stored)
+		u.SetUnstructuredContent(content)
+		return err
+	}
+	reflect.ValueOf(o).Elem().Set(reflect.ValueOf(stored).Elem())
+	return nil
 }
 
-// create creates an object that is not used otherwise, with sim.Create or sim.Import.
-func (t *tracker) create(k *kind, o object, ns string, with func(*sim.Cluster, jobsim.Object) (jobsim.Object, error)) (created object, err error) {
+// create creates a copy of an object.
+func (t *tracker) create(k *kind, given runtime.Object, ns string) (created object, err error) {
+	o, err := k.typed(given)
+	if err != nil {
+		return nil, err
+	}
 	if err := inNamespace(o, ns); err != nil {
 		return nil, err
 	}
 	s := k.toSim(o)
 	s.GetObjectMeta().ResourceVersion = ""
-	statusOf(o).SetZero()
+	with := sim.Import[jobsim.Object]
+	if !t.imports {
+		with = sim.Create
+		statusOf(o).SetZero()
+	}
 	if t.dry {
 		return t.checkCreate(k, s, o)
 	}
@@ -178,7 +171,10 @@ func (t *tracker) Update(gvr schema.GroupVersionResource, o runtime.Object, ns s
 	if k == nil {
 		return t.cluster.others.Update(gvr, o, ns, opts...)
 	}
-	given := o.DeepCopyObject().(object)
+	given, err := k.typed(o)
+	if err != nil {
+		return err
+	}
 	if err := inNamespace(given, ns); err != nil {
 		return err
 	}
@@ -216,8 +212,8 @@ func (t *tracker) updateAny(k *kind, o object) (object, error) {
 }
 
 // deleteHeld deletes an object and returns what is left of it, or what was given.
-func (t *tracker) deleteHeld(k *kind, o object) (object, error) {
-	if err := t.Delete(k.gvr, o.GetNamespace(), o.GetName()); err != nil {
+func (t *tracker) deleteHeld(k *kind, o object, opts ...metav1.DeleteOptions) (object, error) {
+	if err := t.Delete(k.gvr, o.GetNamespace(), o.GetName(), opts...); err != nil {
 		return nil, err
 	}
 	left, err := t.Get(k.gvr, o.GetNamespace(), o.GetName())
