@@ -1,9 +1,17 @@
 package kube
 
 import (
+	"bytes"
+	"runtime/debug"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
 )
 
 // Delete deletes an object with the options of a deletion, which controller-runtime's
@@ -44,5 +52,51 @@ func (t *tracker) deleteAll(k *kind, ns string, opts metav1.DeleteOptions, picke
 	return meta.EachListItem(list, func(o runtime.Object) error {
 		m := o.(object)
 		return t.Delete(k.gvr, m.GetNamespace(), m.GetName(), opts)
+	})
+}
+
+// delete deletes an object, after first has been done to it; nil: nothing is.
+func (t *tracker) delete(k *kind, ns, name string, o metav1.DeleteOptions, first func(*sim.Cluster) error) error {
+	return t.write(func(c *sim.Cluster) error {
+		if err := t.cluster.meets(c, k, ns, name, o.Preconditions); err != nil {
+			return err
+		}
+		if t.dry || isDry(o.DryRun) {
+			_, err := t.cluster.get(c, k, ns, name)
+			return err
+		}
+		if first != nil {
+			if err := first(c); err != nil {
+				return k.apiError(name, err)
+			}
+		}
+		return k.apiError(name, c.Delete(k.gvk.Kind, ns, name, deleteOptions(o)))
+	})
+}
+
+// evict is [sim.Cluster.EvictByAPI] with the options of a deletion.
+func (t *tracker) evict(ns, name string, o *metav1.DeleteOptions) error {
+	return t.delete(kindNamed(pod.Kind), ns, name, valueOf(o), func(c *sim.Cluster) error {
+		return c.SetPodCondition(ns, name, pod.Condition{
+			Type: pod.DisruptionTarget, Status: jobsim.ConditionTrue, Reason: "EvictionByEvictionAPI", Message: "Eviction API: evicting",
+		})
+	})
+}
+
+// isCalledBy reports whether a function of controller-runtime's fake client is among the callers.
+// That client hands some other requests to a tracker as deletions, and only the stack shows
+// which. It looks at the stack itself to find the patch of a status.
+func isCalledBy(function string) bool {
+	return bytes.Contains(debug.Stack(), []byte("sigs.k8s.io/controller-runtime/pkg/client/fake."+function+"("))
+}
+
+// release is an update that leaves a terminating object without finalizers. Nothing else is
+// known of the update, so it is refused where there were none.
+func (t *tracker) release(k *kind, ns, name string) error {
+	return t.write(func(c *sim.Cluster) error {
+		if o := c.Object(k.gvk.Kind, ns, name); o != nil && len(o.GetObjectMeta().Finalizers) == 0 {
+			return apierrors.NewBadRequest("kube: controller-runtime's fake client drops the update of a terminating pod that has no finalizers: use fakeclient.NewClientBuilder, with its interceptor")
+		}
+		return k.apiError(name, c.Update(k.gvk.Kind, ns, name, func(o jobsim.Object) { o.GetObjectMeta().Finalizers = nil }))
 	})
 }

@@ -1,6 +1,10 @@
 package kube
 
 import (
+	"cmp"
+
+	policyv1 "k8s.io/api/policy/v1"
+	policyv1beta1 "k8s.io/api/policy/v1beta1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -8,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 	clienttesting "k8s.io/client-go/testing"
+
+	"github.com/jobsim/jobsim/pod"
 )
 
 // reactor answers the actions of a fake clientset. Unlike a tracker it is given the
@@ -31,6 +37,8 @@ func (r *reactor) answer(k *kind, action clienttesting.Action) (runtime.Object, 
 	switch sub := action.GetSubresource(); {
 	case sub == "log":
 		return nil, nil // the clientset has an answer of its own
+	case sub == "eviction" && k.gvk.Kind == pod.Kind:
+		return nil, r.evict(action)
 	case sub != "" && sub != "status":
 		return nil, apierrors.NewBadRequest("kube: " + k.gvr.Resource + "/" + sub + " is not simulated")
 	}
@@ -46,6 +54,19 @@ func (r *reactor) answer(k *kind, action clienttesting.Action) (runtime.Object, 
 	}
 	_, o, err := clienttesting.ObjectReaction(r.tracker)(action)
 	return o, err
+}
+
+// evict carries out the creation of an Eviction.
+func (r *reactor) evict(action clienttesting.Action) error {
+	a, _ := action.(clienttesting.CreateActionImpl)
+	t := r.tracker.asked(a.CreateOptions.DryRun)
+	switch e := a.Object.(type) {
+	case *policyv1.Eviction:
+		return t.evict(cmp.Or(a.Namespace, e.Namespace), cmp.Or(a.Name, e.Name), e.DeleteOptions)
+	case *policyv1beta1.Eviction:
+		return t.evict(cmp.Or(a.Namespace, e.Namespace), cmp.Or(a.Name, e.Name), e.DeleteOptions)
+	}
+	return apierrors.NewBadRequest("kube: pods/eviction takes the creation of an Eviction only")
 }
 
 // none is an answer without an object where there is an error.

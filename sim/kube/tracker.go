@@ -309,25 +309,13 @@ func (t *tracker) Delete(gvr schema.GroupVersionResource, ns, name string, opts 
 	if len(opts) > 0 {
 		o = opts[0]
 	}
-	return t.write(func(c *sim.Cluster) error {
-		if err := t.cluster.meets(c, k, ns, name, o.Preconditions); err != nil {
-			return err
-		}
-		if isDry(o.DryRun) {
-			_, err := t.cluster.get(c, k, ns, name)
-			return err
-		}
-		if t.fills && isHeld(c.Object(k.gvk.Kind, ns, name)) {
-			return k.apiError(name, c.Update(k.gvk.Kind, ns, name, func(o jobsim.Object) { o.GetObjectMeta().Finalizers = nil }))
-		}
-		return k.apiError(name, c.Delete(k.gvk.Kind, ns, name, deleteOptions(o)))
-	})
-}
-
-// isHeld reports whether an object is being deleted and has finalizers. controller-runtime's
-// fake client deletes it a second time when an update has left it none.
-func isHeld(o jobsim.Object) bool {
-	return o != nil && o.GetObjectMeta().DeletionTimestamp != nil && len(o.GetObjectMeta().Finalizers) > 0
+	switch {
+	case t.fills && isCalledBy("versionedTracker.updateObject"):
+		return t.release(k, ns, name)
+	case t.fills && isCalledBy("(*fakeSubResourceClient).Create"):
+		return t.evict(ns, name, &o)
+	}
+	return t.delete(k, ns, name, o, nil)
 }
 
 // meets refuses a deletion of an object that is not the one which is meant.
