@@ -101,6 +101,15 @@ func kindOfObject(o runtime.Object) *kind {
 	return nil
 }
 
+// ResourceOf returns the resource of a Job, a CronJob or a Pod, which may be typed, unstructured
+// or metadata only. For all other objects simulated is false.
+func ResourceOf(o runtime.Object) (resource schema.GroupVersionResource, simulated bool) {
+	if k := kindOfObject(o); k != nil {
+		return k.gvr, true
+	}
+	return resource, false
+}
+
 // typed returns a copy of an object that has the Go type of the kind.
 func (k *kind) typed(o runtime.Object) (object, error) {
 	typed := k.new()

@@ -20,6 +20,12 @@ import (
 // subresource.
 type reactor struct{ tracker *tracker }
 
+// React answers an action as a [Cluster.Clientset] does. Package fakeclient calls it for the
+// requests that controller-runtime's fake client would change on their way to a tracker.
+func (k *Cluster) React(action clienttesting.Action) (handled bool, answer runtime.Object, err error) {
+	return (&reactor{tracker: &tracker{cluster: k}}).react(action)
+}
+
 func (r *reactor) react(action clienttesting.Action) (bool, runtime.Object, error) {
 	k := kindOf(action.GetResource())
 	if k == nil {

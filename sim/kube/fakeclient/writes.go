@@ -1,0 +1,111 @@
+package fakeclient
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"reflect"
+
+	clienttesting "k8s.io/client-go/testing"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/jobsim/jobsim/sim/kube"
+)
+
+// writer gives writes of simulated kinds to the cluster, and all others to the fake client.
+type writer struct{ cluster *kube.Cluster }
+
+func (w writer) create(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
+	resource, simulated := kube.ResourceOf(o)
+	if !simulated || o.GetResourceVersion() != "" { // the fake client refuses that, as an API server does
+		return c.Create(ctx, o, opts...)
+	}
+	all := new(client.CreateOptions).ApplyOptions(opts)
+	return w.ask(clienttesting.NewCreateActionWithOptions(resource, o.GetNamespace(), o, *all.AsCreateOptions()), o)
+}
+
+func (w writer) createSub(ctx context.Context, c client.Client, sub string, o, body client.Object, opts ...client.SubResourceCreateOption) error {
+	resource, simulated := kube.ResourceOf(o)
+	if !simulated {
+		return c.SubResource(sub).Create(ctx, o, body, opts...)
+	}
+	all := new(client.SubResourceCreateOptions).ApplyOptions(opts)
+	return w.ask(clienttesting.NewCreateSubresourceActionWithOptions(resource, o.GetName(), sub, o.GetNamespace(), body, *all.AsCreateOptions()), body)
+}
+
+func (w writer) update(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.UpdateOption) error {
+	if _, simulated := kube.ResourceOf(o); !simulated {
+		return c.Update(ctx, o, opts...)
+	}
+	return w.askUpdate("", o, o, new(client.UpdateOptions).ApplyOptions(opts))
+}
+
+func (w writer) updateSub(ctx context.Context, c client.Client, sub string, o client.Object, opts ...client.SubResourceUpdateOption) error {
+	if _, simulated := kube.ResourceOf(o); !simulated {
+		return c.SubResource(sub).Update(ctx, o, opts...)
+	}
+	all := new(client.SubResourceUpdateOptions).ApplyOptions(opts)
+	return w.askUpdate(sub, o, cmp.Or(all.SubResourceBody, o), &all.UpdateOptions)
+}
+
+func (w writer) askUpdate(sub string, o, body client.Object, opts *client.UpdateOptions) error {
+	resource, _ := kube.ResourceOf(o)
+	return w.ask(clienttesting.NewUpdateSubresourceActionWithOptions(resource, sub, o.GetNamespace(), body, *opts.AsUpdateOptions()), body)
+}
+
+func (w writer) patch(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+	if _, simulated := kube.ResourceOf(o); !simulated {
+		return c.Patch(ctx, o, p, opts...)
+	}
+	return w.askPatch("", o, o, p, new(client.PatchOptions).ApplyOptions(opts))
+}
+
+func (w writer) patchSub(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
+	if _, simulated := kube.ResourceOf(o); !simulated {
+		return c.SubResource(sub).Patch(ctx, o, p, opts...)
+	}
+	all := new(client.SubResourcePatchOptions).ApplyOptions(opts)
+	return w.askPatch(sub, o, cmp.Or(all.SubResourceBody, o), p, &all.PatchOptions)
+}
+
+func (w writer) askPatch(sub string, o, body client.Object, p client.Patch, opts *client.PatchOptions) error {
+	data, err := p.Data(body)
+	if err != nil {
+		return err
+	}
+	resource, _ := kube.ResourceOf(o)
+	return w.ask(clienttesting.NewPatchSubresourceActionWithOptions(resource, o.GetNamespace(), o.GetName(), p.Type(), data, *opts.AsPatchOptions(), sub), body)
+}
+
+func (w writer) delete(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
+	all := new(client.DeleteOptions).ApplyOptions(opts)
+	if handled, err := w.cluster.Delete(o, all.AsDeleteOptions()); handled {
+		return err
+	}
+	return c.Delete(ctx, o, opts...)
+}
+
+func (w writer) deleteAll(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteAllOfOption) error {
+	all := new(client.DeleteAllOfOptions).ApplyOptions(opts)
+	if handled, err := w.cluster.DeleteCollection(o, all.Namespace, all.AsDeleteOptions(), all.AsListOptions()); handled {
+		return err
+	}
+	return c.DeleteAllOf(ctx, o, opts...)
+}
+
+// ask has the cluster carry out an action, and fills the caller's object with the answer.
+func (w writer) ask(action clienttesting.Action, into client.Object) error {
+	_, answer, err := w.cluster.React(action)
+	if err != nil || answer == nil {
+		return err
+	}
+	if reflect.TypeOf(answer) != reflect.TypeOf(into) { // only typed objects do without their kind
+		answer.GetObjectKind().SetGroupVersionKind(into.GetObjectKind().GroupVersionKind())
+	}
+	text, err := json.Marshal(answer)
+	if err != nil {
+		return err
+	}
+	reflect.ValueOf(into).Elem().SetZero()
+	return json.Unmarshal(text, into)
+}
