@@ -44,6 +44,9 @@ func (t *tracker) checkCreate(k *kind, s jobsim.Object, o object) (created objec
 // checkUpdate is update for a dry run.
 func (t *tracker) checkUpdate(k *kind, o object) (updated object, err error) {
 	err = t.do(func(c *sim.Cluster) error {
+		if err := t.cluster.checkImmutable(c, k, o); err != nil {
+			return err
+		}
 		would, err := c.DryRunUpdate(k.gvk.Kind, o.GetNamespace(), o.GetName(), k.replace(o))
 		if err == nil {
 			updated = k.toClient(would, o)

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
@@ -30,6 +31,9 @@ type kind struct {
 	// template is that of the pods or Jobs which an object of the kind controls, as
 	// one of them; nil: it controls none.
 	template func(object) object
+	// immutable returns the part of an object in which nothing may change that the simulation
+	// has no field for, and the error for a change. It may edit the object. nil: there is none.
+	immutable func(object) (any, *field.Error)
 }
 
 // object is an object of k8s.io/api.
@@ -41,10 +45,11 @@ type object interface {
 var kinds = []*kind{
 	{
 		gvr: batchv1.SchemeGroupVersion.WithResource("jobs"), gvk: batchv1.SchemeGroupVersion.WithKind(job.Kind),
-		new:      func() object { return new(batchv1.Job) },
-		newList:  func() runtime.Object { return new(batchv1.JobList) },
-		newSim:   func() jobsim.Object { return new(job.Job) },
-		template: podOf,
+		new:       func() object { return new(batchv1.Job) },
+		newList:   func() runtime.Object { return new(batchv1.JobList) },
+		newSim:    func() jobsim.Object { return new(job.Job) },
+		template:  podOf,
+		immutable: immutableOfJob,
 	},
 	{
 		gvr: batchv1.SchemeGroupVersion.WithResource("cronjobs"), gvk: batchv1.SchemeGroupVersion.WithKind(cronjob.Kind),
@@ -55,9 +60,10 @@ var kinds = []*kind{
 	},
 	{
 		gvr: corev1.SchemeGroupVersion.WithResource("pods"), gvk: corev1.SchemeGroupVersion.WithKind(pod.Kind),
-		new:     func() object { return new(corev1.Pod) },
-		newList: func() runtime.Object { return new(corev1.PodList) },
-		newSim:  func() jobsim.Object { return new(pod.Pod) },
+		new:       func() object { return new(corev1.Pod) },
+		newList:   func() runtime.Object { return new(corev1.PodList) },
+		newSim:    func() jobsim.Object { return new(pod.Pod) },
+		immutable: immutableOfPod,
 	},
 }
 

@@ -233,6 +233,9 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 	}
 	at := key{k.gvk.Kind, o.GetNamespace(), o.GetName()}
 	err = t.write(func(c *sim.Cluster) error {
+		if err := t.cluster.checkImmutable(c, k, o); err != nil {
+			return k.apiError(at.name, err)
+		}
 		base := o.DeepCopyObject().(object)
 		if old := t.cluster.bases[at]; old != nil {
 			k.setStatus(base, old)

@@ -1,0 +1,55 @@
+package kube
+
+import (
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/jobsim/jobsim/sim"
+)
+
+// checkImmutable refuses an update of immutable fields that the simulation does not have.
+func (k *Cluster) checkImmutable(c *sim.Cluster, of *kind, o object) error {
+	at := key{of.gvk.Kind, o.GetNamespace(), o.GetName()}
+	stored := c.Object(at.kind, at.namespace, at.name)
+	if stored == nil || of.immutable == nil {
+		return nil
+	}
+	// Both have the stored value in all that is simulated, so they differ in the rest only.
+	before, _ := of.immutable(of.toClient(stored, k.bases[at]))
+	after, refusal := of.immutable(of.toClient(stored, o))
+	if equality.Semantic.DeepEqual(before, after) {
+		return nil
+	}
+	if _, err := c.DryRunUpdate(at.kind, at.namespace, at.name, of.replace(o)); err != nil {
+		return err // a conflict comes first
+	}
+	return apierrors.NewInvalid(of.gvk.GroupKind(), at.name, field.ErrorList{refusal})
+}
+
+// immutableOfJob is the spec of the template, but for the resources while the Job is suspended
+// (upstream: validatePodTemplateUpdate).
+func immutableOfJob(o object) (any, *field.Error) {
+	j := o.(*batchv1.Job)
+	spec, path := &j.Spec.Template.Spec, field.NewPath("spec", "template")
+	if valueOf(j.Spec.Suspend) {
+		path = path.Child("spec")
+		dropResources(spec.InitContainers)
+		dropResources(spec.Containers)
+	}
+	return spec, field.Invalid(path, field.OmitValueType{}, "field is immutable")
+}
+
+func dropResources(containers []corev1.Container) {
+	for i := range containers {
+		containers[i].Resources = corev1.ResourceRequirements{}
+	}
+}
+
+// immutableOfPod is the spec: all that may change in it is simulated (upstream: ValidatePodUpdate).
+func immutableOfPod(o object) (any, *field.Error) {
+	return &o.(*corev1.Pod).Spec, field.Forbidden(field.NewPath("spec"),
+		"pod updates may not change fields other than images, activeDeadlineSeconds, tolerations and terminationGracePeriodSeconds")
+}
