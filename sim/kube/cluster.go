@@ -32,7 +32,7 @@ type Cluster struct {
 	revision int64          // the latest one
 	history  []change       // the latest revisions, in order
 	watches  []*watcher     // in the order in which they began
-	others   clienttesting.ObjectTracker
+	others   *others
 	known    schemes // the types of others
 
 	running atomic.Bool           // a run is under way
@@ -67,7 +67,7 @@ func New(cfg sim.Config) (*Cluster, error) {
 	}
 	k.sim = c
 	k.known.add(scheme.Scheme)
-	k.others = clienttesting.NewObjectTracker(&k.known, scheme.Codecs.UniversalDecoder())
+	k.others = &others{ObjectTracker: clienttesting.NewObjectTracker(&k.known, scheme.Codecs.UniversalDecoder()), cluster: k}
 	c.Watch(k.changed)
 	return k, nil
 }

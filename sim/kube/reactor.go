@@ -118,12 +118,24 @@ func (r *reactor) patch(k *kind, a clienttesting.PatchActionImpl) (stored runtim
 // patched is a tracker that keeps what a patch makes of an object.
 type patched struct {
 	*tracker
-	object object
+	object runtime.Object
 }
 
 func (p *patched) Patch(_ schema.GroupVersionResource, o runtime.Object, _ string, _ ...metav1.PatchOptions) error {
-	p.object = o.DeepCopyObject().(object)
+	p.object = o.DeepCopyObject()
 	return nil
+}
+
+func (p *patched) Apply(gvr schema.GroupVersionResource, o runtime.Object, ns string, opts ...metav1.PatchOptions) (err error) {
+	p.object, err = p.cluster.others.applied(gvr, o, ns, firstOf(opts))
+	return err
+}
+
+func (p *patched) Get(gvr schema.GroupVersionResource, ns, name string, opts ...metav1.GetOptions) (runtime.Object, error) {
+	if p.object != nil {
+		return p.object, nil
+	}
+	return p.tracker.Get(gvr, ns, name, opts...)
 }
 
 func (r *reactor) watch(action clienttesting.Action) (bool, watch.Interface, error) {

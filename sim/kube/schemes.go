@@ -6,6 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/client-go/applyconfigurations"
 )
 
 // schemes are several schemes as one: the first that knows a type has it. More may be added
@@ -49,3 +51,24 @@ func (s *schemes) ObjectKinds(o runtime.Object) ([]schema.GroupVersionKind, bool
 		return err == nil
 	}).ObjectKinds(o)
 }
+
+// fieldManager returns what keeps the owners of fields for a kind, and an empty object of it.
+func (s *schemes) fieldManager(gvk schema.GroupVersionKind) (*managedfields.FieldManager, runtime.Object, error) {
+	known := s.of(func(one *runtime.Scheme) bool { return one.Recognizes(gvk) })
+	empty, err := known.New(gvk)
+	if err != nil {
+		return nil, nil, err
+	}
+	empty.GetObjectKind().SetGroupVersionKind(gvk)
+	converter := applyconfigurations.NewTypeConverter(known)
+	if _, err := converter.ObjectToTyped(empty); err != nil { // client-go has no schema of the kind
+		converter = managedfields.NewDeducedTypeConverter()
+	}
+	fields, err := managedfields.NewDefaultFieldManager(converter, known, noDefaults{}, known, gvk, gvk.GroupVersion(), "", nil)
+	return fields, empty, err
+}
+
+// noDefaults sets no defaults, as the stock fakes do.
+type noDefaults struct{}
+
+func (noDefaults) Default(runtime.Object) {}

@@ -308,10 +308,7 @@ func (t *tracker) Delete(gvr schema.GroupVersionResource, ns, name string, opts 
 	if k == nil {
 		return t.cluster.others.Delete(gvr, ns, name, opts...)
 	}
-	var o metav1.DeleteOptions
-	if len(opts) > 0 {
-		o = opts[0]
-	}
+	o := firstOf(opts)
 	switch {
 	case t.fills && isCalledBy("versionedTracker.updateObject"):
 		return t.release(k, ns, name)
