@@ -81,6 +81,7 @@ type Cluster struct {
 	totals            Totals
 	weight            weight
 	watchers          []*watcher
+	eventWatchers     []*watcher
 	warn              func(string)
 	workload          *workload.Instance
 }

@@ -260,6 +260,7 @@ func (rec *recorder) createEvent() error {
 	if w.entry != nil {
 		w.index = rec.append(w)
 		w.entry.Record = int(w.index)
+		rec.cluster.notifyOfEvent(Added, w.index)
 		return nil
 	}
 	events := w.about
@@ -267,6 +268,7 @@ func (rec *recorder) createEvent() error {
 	w.index = rec.append(w)
 	events.last = w.index
 	events.written++
+	rec.cluster.notifyOfEvent(Added, w.index)
 	return nil
 }
 
@@ -280,5 +282,6 @@ func (rec *recorder) patchEvent() error {
 		note = new(text)
 	}
 	chunk.repeat(i, repeats{w.last, w.count, note})
+	rec.cluster.notifyOfEvent(Modified, int32(w.entry.Record))
 	return nil
 }

@@ -39,26 +39,47 @@ type watcher struct {
 // which it is made, until stop is called. f may look at the cluster, and may
 // use At; it must not change the cluster. A nil f is never called.
 func (c *Cluster) Watch(f func(WatchEvent)) (stop func()) {
-	c = c.orZero()
+	return addWatcher(&c.orZero().watchers, f)
+}
+
+// WatchEvents is [Cluster.Watch] for what [Cluster.Events] returns: the Object is a
+// *jobsim.Event, which is Added, or Modified by a repeat. f is not called when one expires.
+func (c *Cluster) WatchEvents(f func(WatchEvent)) (stop func()) {
+	return addWatcher(&c.orZero().eventWatchers, f)
+}
+
+func addWatcher(list *[]*watcher, f func(WatchEvent)) (stop func()) {
 	if f == nil {
 		return func() {}
 	}
 	w := &watcher{f: f}
-	c.watchers = append(c.watchers, w)
+	*list = append(*list, w)
 	return func() {
 		w.stopped = true
 		// A new list: the old one may be in use.
-		c.watchers = slices.DeleteFunc(slices.Clone(c.watchers), func(other *watcher) bool { return other == w })
+		*list = slices.DeleteFunc(slices.Clone(*list), func(other *watcher) bool { return other == w })
 	}
 }
 
 func (c *Cluster) notifyWatchers(n anyNotice) {
-	if len(c.watchers) == 0 {
+	if len(c.watchers) > 0 {
+		c.callWatchers(c.watchers, WatchEvent{At: c.now, Type: n.kind, Object: n.row.toRead()})
+	}
+}
+
+// notifyOfEvent is called when the event of an index was written.
+func (c *Cluster) notifyOfEvent(t WatchType, index int32) {
+	if len(c.eventWatchers) == 0 {
 		return
 	}
-	e := WatchEvent{At: c.now, Type: n.kind, Object: n.row.toRead()}
+	e := c.recorder.at(index)
+	about := e.about.of.identity()
+	c.callWatchers(c.eventWatchers, WatchEvent{At: c.now, Type: t, Object: new(c.event(&e, &about, int(index)))})
+}
+
+func (c *Cluster) callWatchers(list []*watcher, e WatchEvent) {
 	c.call("a function of Watch", func() {
-		for _, w := range c.watchers {
+		for _, w := range list {
 			if !w.stopped {
 				w.f(e)
 			}

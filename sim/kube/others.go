@@ -18,13 +18,15 @@ import (
 type others struct {
 	clienttesting.ObjectTracker
 	cluster *Cluster
-	mu      sync.Mutex // is held during a write
+	mu      sync.Mutex // is held during a write, and guards events; the lock of the cluster comes first
+	events  eventFeed
 }
 
 // write does one write at a time.
 func (s *others) write(f func() error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	defer s.events.takeWritten()
 	return f()
 }
 

@@ -394,6 +394,9 @@ func (t *tracker) List(gvr schema.GroupVersionResource, gvk schema.GroupVersionK
 }
 
 func (t *tracker) Watch(gvr schema.GroupVersionResource, ns string, opts ...metav1.ListOptions) (watch.Interface, error) {
+	if gvr == eventsResource {
+		return t.cluster.watchEvents(ns, opts)
+	}
 	k := kindOf(gvr)
 	if k == nil {
 		return t.cluster.others.Watch(gvr, ns, opts...)

@@ -33,12 +33,17 @@ func nameOf(m *jobsim.ObjectMeta) types.NamespacedName {
 // earlier is refused as expired, and its reflector lists anew.
 const remembered = 1_000
 
+// remember appends to a history, of which it drops what is too old.
+func remember[T any](history []T, latest T) []T {
+	if len(history) == 2*remembered {
+		history = slices.Clone(history[remembered:])
+	}
+	return append(history, latest)
+}
+
 // publish gives a revision to all watches.
 func (k *Cluster) publish(c change) {
-	if len(k.history) == 2*remembered {
-		k.history = slices.Clone(k.history[remembered:])
-	}
-	k.history = append(k.history, c)
+	k.history = remember(k.history, c)
 	for _, w := range k.watches {
 		w.observe(c)
 	}
@@ -51,10 +56,7 @@ func (k *Cluster) watch(of *kind, ns string, opts []metav1.ListOptions) (watch.I
 	if err != nil {
 		return nil, err
 	}
-	w := &watcher{
-		cluster: k, kind: of, namespace: ns, picked: picked, seen: map[types.NamespacedName]bool{},
-		queued: make(chan struct{}, 1), stopped: make(chan struct{}), result: make(chan watch.Event),
-	}
+	w := k.newWatcher(of, ns, picked)
 	err = k.do(func(c *sim.Cluster) error {
 		if err := k.begin(c, w, opts); err != nil {
 			return err
@@ -127,7 +129,7 @@ func (k *Cluster) goBack(w *watcher, since int64) {
 // receiver comes.
 type watcher struct {
 	cluster   *Cluster
-	kind      *kind
+	kind      *kind // nil: it is one of events
 	namespace string
 	picked    func(object) bool
 	seen      map[types.NamespacedName]bool // the objects that the receiver knows of
@@ -138,6 +140,22 @@ type watcher struct {
 	stopped chan struct{}
 	once    sync.Once
 	result  chan watch.Event
+}
+
+func (k *Cluster) newWatcher(of *kind, ns string, picked func(object) bool) *watcher {
+	return &watcher{
+		cluster: k, kind: of, namespace: ns, picked: picked, seen: map[types.NamespacedName]bool{},
+		queued: make(chan struct{}, 1), stopped: make(chan struct{}), result: make(chan watch.Event),
+	}
+}
+
+func (w *watcher) isStopped() bool {
+	select {
+	case <-w.stopped:
+		return true
+	default:
+		return false
+	}
 }
 
 // observe delivers a revision, if it is of the watch. An object that a selector no

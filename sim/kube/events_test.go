@@ -1,0 +1,56 @@
+package kube_test
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
+)
+
+// A watch that follows a list comes to what a later list has: the events of the simulation, their
+// repeats, and those of clients. It may receive more than 100 of them late.
+func TestWatchOfEvents(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := newCluster(t, nil)
+		events, j := k.Clientset().CoreV1().Events("default"), pi()
+		j.Spec.Completions = new(int32(40))
+		require.NoError(t, k.Tracker().Add(j))
+		require.NoError(t, k.RunFor(time.Second))
+		first, err := events.List(ctx, metav1.ListOptions{})
+		require.NoError(t, err)
+		require.NoError(t, k.RunFor(time.Minute))
+		w, err := events.Watch(ctx, metav1.ListOptions{ResourceVersion: first.ResourceVersion})
+		require.NoError(t, err)
+		require.NoError(t, k.Run())
+		_, err = events.Create(ctx, &corev1.Event{ObjectMeta: metav1.ObjectMeta{Name: "mine"}}, metav1.CreateOptions{})
+		require.NoError(t, err)
+
+		time.AfterFunc(time.Second, w.Stop)
+		seen := first.Items
+		for change := range w.ResultChan() {
+			e := *change.Object.(*corev1.Event)
+			if change.Type == watch.Added {
+				seen = append(seen, e)
+			} else {
+				seen[slices.IndexFunc(seen, func(old corev1.Event) bool { return old.Name == e.Name })] = e
+			}
+		}
+		last, err := events.List(ctx, metav1.ListOptions{})
+		require.NoError(t, err)
+		require.Greater(t, len(seen), 100)
+		assert.Equal(t, last.Items, seen)
+
+		some, err := events.Watch(ctx, metav1.ListOptions{FieldSelector: "metadata.name=mine"})
+		require.NoError(t, err)
+		defer some.Stop()
+		require.NoError(t, events.Delete(ctx, "mine", metav1.DeleteOptions{}))
+		assert.Equal(t, watch.Added, (<-some.ResultChan()).Type)
+		assert.Equal(t, watch.Deleted, (<-some.ResultChan()).Type)
+	})
+}
