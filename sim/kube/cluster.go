@@ -51,7 +51,8 @@ type key struct{ kind, namespace, name string }
 func keyOfMeta(kind string, m *jobsim.ObjectMeta) key { return key{kind, m.Namespace, m.Name} }
 
 // New returns a cluster in which nothing has happened yet. Made inside a bubble of
-// testing/synctest it follows the time of the bubble: see [Cluster.Run]. Its Start
+// testing/synctest it catches up with the time of the bubble at each call, also of a client. Code
+// that only waits on a watch needs [Cluster.Run] or [Cluster.Follow] beside it. Its Start
 // is then the present moment of the bubble, unless cfg says otherwise.
 func New(cfg sim.Config) (*Cluster, error) {
 	k := &Cluster{bases: map[key]object{}, bubble: inBubble(), touched: make(chan struct{}, 1)}

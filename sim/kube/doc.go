@@ -22,9 +22,15 @@
 //
 // # Time
 //
-// Time passes in [Cluster.Run], [Cluster.RunFor] and [Cluster.RunUntil] only, unless a
+// Time passes in [Cluster.Run], [Cluster.RunFor] and [Cluster.RunUntil], or while a
 // clock drives the cluster ([Cluster.Follow]). Inside a bubble of testing/synctest an
-// operator reacts at the virtual moment of each revision.
+// operator then reacts at the virtual moment of each revision.
+//
+// In a bubble each request about what is simulated also brings the cluster to the time of the
+// bubble, so code that sleeps and polls needs neither. Code that only waits on a watch or an
+// informer makes no request: its Jobs stand still unless a run is under way, or the test has
+//
+//	defer k.Follow(sim.RealClock{})()
 //
 // # What is not there
 //

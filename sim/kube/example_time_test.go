@@ -94,3 +94,37 @@ func ExampleCluster_Follow_benbjohnson() {
 	// Output:
 	// succeeded: 1
 }
+
+// An operator creates the next Job when one has failed. Outside a bubble it takes turns with the
+// cluster; TestOperatorInABubble has one that runs beside it, on an informer.
+func Example_operator() {
+	k, err := kube.New(sim.Config{Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
+		if a.Job == "pi-3" {
+			return workload.Outcome{}
+		}
+		return workload.Outcome{ExitCode: 1}
+	})})
+	if err != nil {
+		panic(err)
+	}
+	ctx, jobs := context.Background(), k.Clientset().BatchV1().Jobs("default")
+	for n, failed := 1, true; failed; n++ {
+		j := exampleJob()
+		j.Name, j.Spec.BackoffLimit = fmt.Sprint("pi-", n), new(int32(0))
+		if _, err := jobs.Create(ctx, j, metav1.CreateOptions{}); err != nil {
+			panic(err)
+		}
+		if err := k.Run(); err != nil {
+			panic(err)
+		}
+		if j, err = jobs.Get(ctx, j.Name, metav1.GetOptions{}); err != nil {
+			panic(err)
+		}
+		failed = j.Status.Failed > 0
+		fmt.Println(j.Name, "failed:", failed)
+	}
+	// Output:
+	// pi-1 failed: true
+	// pi-2 failed: true
+	// pi-3 failed: false
+}

@@ -117,3 +117,5 @@ func TestFollowIsStoppedWithinDo(t *testing.T) {
 	require.NoError(t, k.Do(func(*sim.Cluster) error { stop(); return nil }))
 	require.NoError(t, k.RunFor(time.Minute))
 }
+
+func TestWatchInABubble(t *testing.T) { watchInABubble(t) }

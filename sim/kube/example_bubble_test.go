@@ -1,0 +1,43 @@
+package kube_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// watchInABubble is the test of code that waits for its Job on a watch.
+func watchInABubble(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k, err := kube.New(sim.Config{Workload: workload.After(time.Hour, workload.Succeed())})
+		require.NoError(t, err)
+		defer k.Follow(sim.RealClock{})() // without it nothing happens while the code waits
+		jobs, began := k.Clientset().BatchV1().Jobs("default"), time.Now()
+
+		w, err := jobs.Watch(t.Context(), metav1.ListOptions{})
+		require.NoError(t, err)
+		defer w.Stop()
+		_, err = jobs.Create(t.Context(), exampleJob(), metav1.CreateOptions{})
+		require.NoError(t, err)
+		for e := range w.ResultChan() {
+			if e.Object.(*batchv1.Job).Status.Succeeded == 1 {
+				break
+			}
+		}
+		require.Equal(t, time.Hour, time.Since(began).Round(time.Minute))
+	})
+}
+
+// In a bubble of testing/synctest an hour's wait takes no time. A bubble needs a *testing.T,
+// which an Example does not have: TestWatchInABubble runs the function that is shown here.
+func Example_bubble() {
+	_ = watchInABubble
+}
