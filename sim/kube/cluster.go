@@ -121,9 +121,15 @@ func (k *Cluster) touch() {
 // Jobs, CronJobs and Pods are those of the simulation; objects of all other kinds are
 // in a stock tracker. Kinds that client-go does not know, such as an operator's own, need
 // the scheme that was given to the client. An object that is created or updated is filled
-// with what was stored, as controller-runtime's client does. One that is added keeps its UID
-// and its status. Trackers are given neither subresources nor, by controller-runtime's fake
-// client, the options of a deletion: package fakeclient has a builder with which they arrive.
+// with what was stored, as controller-runtime's client does. For Add see Fixtures in the
+// package's overview.
+//
+// Prefer the builder of package fakeclient. With a tracker alone controller-runtime's fake client
+//   - drops the options of deletions and evictions;
+//   - gives an Unstructured neither its UID nor its resourceVersion until it is read;
+//   - hands on nothing else of an update that takes the last finalizer off a terminating
+//     object, and later updates of a terminating pod are refused;
+//   - may report a conflict for a patch while time passes.
 func (k *Cluster) Tracker(more ...*runtime.Scheme) clienttesting.ObjectTracker {
 	k.known.add(more...)
 	return &tracker{cluster: k, fills: true}

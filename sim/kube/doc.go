@@ -20,6 +20,19 @@
 // beside it and comes back with the object, and on the pods that are made from a
 // template.
 //
+// # Fixtures
+//
+// A Job, CronJob or Pod that a test adds (Add of the tracker, WithObjects of controller-runtime)
+// keeps its UID, its creationTimestamp and its status. The spec is checked, the status is not. The
+// order does not matter, as long as all are added before time passes and before [Cluster.Follow].
+// A running container goes on, and its workload begins then. Times and names of nodes are taken
+// as they are: choose Start and Nodes of the [sim.Config] to fit, since a pod on an unknown node
+// is removed as in any cluster.
+//
+// An added object that has a resourceVersion, as WithObjects gives one to each, is filled with what
+// was stored, so that it can be updated: give each cluster a copy of its own. An Unstructured
+// of WithObjects has to be read first.
+//
 // # Time
 //
 // Time passes in [Cluster.Run], [Cluster.RunFor] and [Cluster.RunUntil], or while a
@@ -34,10 +47,14 @@
 //
 // # What is not there
 //
-// A server-side apply of what is simulated, and subresources other than status, are
-// refused in one sentence. Events of the simulation are listed, but a watch has only those
-// that clients write. What the simulation has no field for is not validated, and a change of
-// nothing else has no revision. A Job outlives its owner, unless that is a CronJob: objects of other kinds are
+// A server-side apply of what is simulated, and subresources other than status and eviction, are
+// refused in one sentence. No PodDisruptionBudget holds an eviction up. Events of the simulation
+// can be read and watched only; they have no resourceVersion, and no watch shows that one expires.
+// What the simulation has no field for gets no defaults and is not validated, except that it is
+// immutable in the template of a Job and the spec of a pod; elsewhere a change of nothing else
+// has no revision.
+//
+// A Job outlives its owner, unless that is a CronJob: objects of other kinds are
 // not garbage collected, nor is what they own. Watches of other kinds are client-go's: one that does not
 // receive panics after 100 events.
 package kube
