@@ -86,11 +86,11 @@ func (jc *jobController) jobChanged(n notice[job.Job, jobDerived]) {
 	jc.unfinished += count(n.kind != Deleted && !finished) - count(n.old != nil && !n.old.Status.Finished())
 	switch {
 	case n.kind == Added:
+		jc.jobs.add(keyOfJob(r))
 		for _, p := range jc.cluster.imports.podsBefore(r, jc.view.jobs, jc.view.pods) {
 			jc.assign(p, r)
 			sync.pods.follow(p, r.get().Spec.Selector)
 		}
-		jc.jobs.add(keyOfJob(r))
 	case n.kind == Deleted:
 		sync.record, sync.template = backoff.Record{}, nil
 		jc.forgetWrites(r)

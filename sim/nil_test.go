@@ -94,6 +94,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Cluster.UpdateStatus":             (*sim.Cluster).UpdateStatus,
 			"Cluster.UpdateJob":                (*sim.Cluster).UpdateJob,
 			"Cluster.Watch":                    (*sim.Cluster).Watch,
+			"Cluster.WatchEvents":              (*sim.Cluster).WatchEvents,
 			"Cluster.Why":                      (*sim.Cluster).Why,
 			"Cluster.WhyCronJob":               (*sim.Cluster).WhyCronJob,
 			"Cluster.WhyJob":                   (*sim.Cluster).WhyJob,

@@ -86,7 +86,7 @@ func TestJobsOfOtherGoTypes(t *testing.T) {
 	}
 }
 
-// hasty is a clock that is five seconds later whenever it is read, and wakes nobody.
+// hasty is a clock that is five seconds later whenever it is read, and whose timers never fire.
 type hasty struct{ readings atomic.Int64 }
 
 func (h *hasty) Now() time.Time                     { return time.Unix(5*h.readings.Add(1), 0) }
