@@ -65,11 +65,31 @@ func (w *podWorker) resume(c *Cluster) {
 		return
 	}
 	delete(c.imports.unseen, p.UID)
+	if w.rejection != nil {
+		return
+	}
 	for s := range p.Status.AllContainers() {
 		for i := range w.containers {
-			if k := &w.containers[i]; k.spec().Name == s.Name && w.rejection == nil {
+			if k := &w.containers[i]; k.spec().Name == s.Name {
 				k.resume(c, s)
 			}
+		}
+	}
+	if p.Status.Phase == pod.Running {
+		w.passInit(c)
+	}
+}
+
+// passInit is for a running pod whose status leaves init containers out: they have succeeded,
+// and sidecars run.
+func (w *podWorker) passInit(c *Cluster) {
+	for i := range w.pod.get().Spec.InitContainers {
+		switch k := &w.containers[i]; {
+		case k.run().State != kubelet.NotStarted:
+		case k.spec().IsSidecar():
+			k.goOn(c, &pod.ContainerStatus{Ready: true, State: pod.ContainerState{Running: &pod.ContainerStateRunning{}}})
+		default:
+			*k.run() = endedRun(&pod.ContainerStateTerminated{StartedAt: c.Now(), FinishedAt: c.Now()}, 0)
 		}
 	}
 }

@@ -48,3 +48,18 @@ func TestImportAtAnyMoment(t *testing.T) {
 		}
 	}
 }
+
+// A pod written by hand need not say that its init containers have succeeded.
+func TestImportWithoutInitStatuses(t *testing.T) {
+	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "pi"}, Spec: job.New("pi", "perl:5.34").Spec.Template.Spec}
+	p.Spec.InitContainers = []pod.Container{{Name: "init", Image: "busybox:1"}}
+	p.Status = pod.Status{Phase: pod.Running, ContainerStatuses: []pod.ContainerStatus{
+		{Name: p.Spec.Containers[0].Name, State: pod.ContainerState{Running: &pod.ContainerStateRunning{}}},
+	}}
+	c, err := sim.New(sim.Config{})
+	require.NoError(t, err)
+	_, err = sim.Import(c, p)
+	require.NoError(t, err)
+	require.NoError(t, c.Run())
+	require.Equal(t, pod.Succeeded, c.Pod("default", "pi").Status.Phase)
+}
