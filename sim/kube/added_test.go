@@ -21,7 +21,7 @@ import (
 // halfway is a Job of two completions as another cluster has had it, with the pod that has
 // succeeded there.
 func halfway() (*batchv1.Job, *corev1.Pod) {
-	began := metav1.NewTime(time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC))
+	began := metav1.NewTime(time.Date(2025, 3, 1, 12, 0, 0, 0, time.UTC))
 	j := pi()
 	j.UID = "0b1e5c2a-0000-4000-8000-000000000001"
 	j.Spec.Completions = new(int32(2))
