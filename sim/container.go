@@ -59,6 +59,7 @@ const (
 	starting
 	working
 	retrying
+	unnoticed // it could not be started, which the kubelet has not seen yet
 )
 
 func (k *container) run() *kubelet.Run { return &k.worker.runs[k.index] }
@@ -165,7 +166,7 @@ func (k *container) act(c *Cluster, a kubelet.Action) bool {
 			return true
 		}
 		k.run().Apply(a, c.Now())
-		return k.soon(c, starting, c.latency(k.worker.pod.get()).Start, k.started)
+		return k.soon(c, starting, c.latency(k.worker.pod.get()).Start, k.started) && k.isStartSeen(c)
 	case kubelet.Reset, kubelet.Mark, kubelet.Abandon:
 		k.run().Apply(a, c.Now())
 		k.worker.rebooted = a.Kind == kubelet.Abandon

@@ -29,6 +29,17 @@ func (k *container) untilSeen(c *Cluster) time.Duration {
 	return cadence.NextRelist(c.Now()).Sub(c.Now())
 }
 
+// isStartSeen reports whether the kubelet sees at once what has come of a start. One that has failed it sees at the
+// relist after that (upstream: SyncPod asks for a relist only where it has no error).
+func (k *container) isStartSeen(c *Cluster) bool {
+	cadence := k.worker.cadence(c)
+	if cadence == nil || !k.run().StartFailed {
+		return true
+	}
+	k.later(c, unnoticed, cadence.NextRelist(c.Now().Add(1)).Sub(c.Now()))
+	return false
+}
+
 // configRetry is how long the kubelet waits before it tries again to create a
 // container that could not be created (upstream: pod workers' backOffPeriod).
 func (w *podWorker) configRetry(c *Cluster) time.Duration {

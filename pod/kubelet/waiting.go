@@ -48,7 +48,7 @@ func (s *podSync) waiting(i int, old *pod.ContainerStatus) *pod.ContainerStateWa
 	r, c := s.run(i), s.container(i)
 	switch next := s.step(i); next.stage {
 	case stageCrashWait:
-		if r.StartFailed && s.justFailed(r.FinishedAt) {
+		if r.StartFailed && (s.justFailed(r.FinishedAt) || s.cadence != nil && !r.endShownBy(old)) {
 			return wait(old, pod.ReasonRunContainerError, r.Message)
 		}
 		if s.cadence != nil && !r.endShownBy(old) && !r.Replacing {

@@ -34,9 +34,13 @@ func TestWholeKubelet(t *testing.T) {
 //   - probes, whose answers depend on when the first is asked for, but for one livenessProbe that fails halfway
 //     between two; that too where something else ends the pod;
 //   - ConfigMaps that are missing, since a kubelet tries to create the container whenever it looks;
+//   - a deletion without a grace period: a kubelet has the event Killing for a pod that is gone, and jobsim has not;
 //   - reboots, and restarts of the kubelet: node.run alone can do them.
 func unhurried(s *Scenario) *Scenario {
 	s.Until, s.Reboot, s.Restart = 10*time.Minute, 0, 0
+	if grace := s.Spec.TerminationGracePeriodSeconds; grace != nil {
+		*grace = max(1, *grace)
+	}
 	isEnded := s.Delete+s.Evict > 0
 	if isEnded {
 		s.Spec.ActiveDeadlineSeconds = nil
