@@ -27,6 +27,10 @@ type prober struct {
 	// again: the kubelet looks at a container that it has not probed before, and then makes
 	// another probe.
 	again bool
+	// noticed is the latest run that a readinessProbe has seen before its startupProbe had succeeded, and
+	// notices says that the pending task is for that alone.
+	noticed int32
+	notices bool
 	// asked is the run whose answer is awaited; 0: none. answer is that.
 	asked  int32
 	answer answer
@@ -118,7 +122,7 @@ func (p *prober) isDue() bool {
 // its next tick it is not made, but has the kubelet look at the pod (upstream: doProbe sets the initial value).
 func (p *prober) awaitsStartup() bool {
 	run := p.container.run()
-	return p.memory.Kind == kubelet.ReadinessProbe && run.State == kubelet.Running && p.memory.IsNew(run) && !p.isDue()
+	return p.memory.Kind == kubelet.ReadinessProbe && run.State == kubelet.Running && p.noticed != run.Number && p.memory.IsNew(run) && !p.isDue()
 }
 
 // begins is when initialDelaySeconds are over. They count from the whole second of the start.
@@ -130,12 +134,13 @@ func (p *prober) begins(c *Cluster) time.Duration {
 // arm schedules the next probe that may change something.
 func (p *prober) arm(c *Cluster) {
 	at := never
+	p.notices = p.awaitsStartup()
 	switch {
 	case p.asked > 0:
 		return
 	case p.isDue():
 		at = p.next(c)
-	case p.awaitsStartup():
+	case p.notices:
 		at = p.tickFrom(max(c.now, p.container.run().StartedAt.Sub(c.cfg.Start)+1))
 	}
 	if at == p.at {
@@ -189,8 +194,8 @@ func (p *prober) fire(c *Cluster, token uint32) {
 		return
 	}
 	p.tick = c.now + p.period()
-	if p.awaitsStartup() {
-		p.memory.Look(p.container.run())
+	if p.notices {
+		p.noticed = p.container.run().Number
 		c.kubelets.resync(c, p.container.worker)
 		return
 	}

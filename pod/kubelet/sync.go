@@ -165,8 +165,8 @@ func (s *podSync) act() {
 		if !s.stopping && s.restart != restartGoesOn {
 			s.becauseOfRule(i, old)
 		}
-		if s.stopping && !s.stoppedBefore && s.wasStopped(i) && s.backsOff(i) {
-			s.note(noteBackOff, i, "") // the kubelet had to stop the pod only after that
+		if !s.stoppedBefore && s.wasStopped(i) && s.backsOff(i) && (s.stopping || s.endedForGood(i) && !s.isReplacing()) {
+			s.note(noteBackOff, i, "") // that it is not restarted the kubelet finds only after that
 		}
 		switch {
 		case s.isRestartingAll():

@@ -84,6 +84,7 @@ func (r random) restartRules(s *Scenario) {
 	if s.Spec.AllContainersCouldRestart() {
 		s.Until = 10 * time.Minute // there is no back-off
 		for _, c := range s.Containers {
+			s.Until = min(s.Until, 150*c.Run(len(c.Runs)).After) // the nanoseconds of all starts are less than a microsecond
 			for i := range c.Runs {
 				c.Runs[i].StartFails = false // jobsim waits a second then, as a real kubelet does for its next look
 			}
@@ -149,10 +150,10 @@ func (r random) probes(s *Scenario) {
 		if i < len(s.Spec.InitContainers) && !c.IsSidecar() {
 			continue
 		}
-		// A sidecar that stops because its pod is being deleted may pass its startupProbe yet, and whether the pod counts
+		// A sidecar that stops because its pod is being deleted, or past its deadline, may pass its startupProbe yet, and whether the pod counts
 		// as initialized then depends on which revision the kubelet has; and if it ends, a kubelet reports it as not
 		// ready before the others have ended, and jobsim does not.
-		stopsLate := s.Delete+s.Evict > 0 && c.IsSidecar()
+		stopsLate := (s.Delete+s.Evict > 0 || s.Spec.ActiveDeadlineSeconds != nil) && c.IsSidecar()
 		if r.percent(30) {
 			if c.StartupProbe = r.probe("startup"); stopsLate {
 				c.StartupProbe = nil

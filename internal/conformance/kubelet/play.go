@@ -145,7 +145,7 @@ func (n *node) next(p *corev1.Pod) time.Duration {
 	for i := range n.scenario.Containers {
 		c := container(p, i)
 		if last := status.FindContainerStatusByName(c.Name); last != nil && last.State == kubecontainer.ContainerStateExited &&
-			podutil.ContainerShouldRestart(*c, p.Spec, int32(last.ExitCode)) {
+			podutil.ContainerShouldRestart(*c, p.Spec, int32(last.ExitCode)) && !n.isDone(i, last) {
 			moments = append(moments, last.FinishedAt.Add(n.crashLoop.Get(kuberuntime.GetBackoffKey(p, c))))
 		}
 		tried := n.attempts.of(i)
@@ -162,6 +162,11 @@ func (n *node) next(p *corev1.Pod) time.Duration {
 		}
 	}
 	return next
+}
+
+// isDone reports whether an init container has succeeded, which only a reboot runs again.
+func (n *node) isDone(i int, last *kubecontainer.Status) bool {
+	return i < len(n.scenario.Spec.InitContainers) && !n.scenario.Spec.Container(i).IsSidecar() && last.ExitCode == 0 && n.scenario.Reboot == 0
 }
 
 // container is the i-th container of the pod, first the init containers.

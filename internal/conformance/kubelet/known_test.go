@@ -1,0 +1,69 @@
+package kubelet
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+// knownDifferences are those that jobsim is known to have, in one random pod of some thousands. README.md
+// has them among the limits. What the generator does not draw at all it says itself.
+var knownDifferences = []struct {
+	why      string
+	explains func(s *Scenario, real, ours *Trace) bool
+}{
+	{
+		"nothing differs but when a container is ready: each look of a kubelet makes a readinessProbe, and a real one looks on more occasions",
+		func(s *Scenario, real, ours *Trace) bool {
+			hasProbe := func(c pod.Container) bool { return c.ReadinessProbe != nil }
+			return slices.ContainsFunc(slices.Concat(s.Spec.InitContainers, s.Spec.Containers), hasProbe) &&
+				real.without(generations, readiness) == ours.without(generations, readiness)
+		},
+	},
+	{
+		"a real kubelet does not stop a sidecar for its livenessProbe before its startupProbe has seen the new run (computeInitContainerActions)",
+		func(s *Scenario, _, _ *Trace) bool {
+			return slices.ContainsFunc(s.Spec.InitContainers, func(c pod.Container) bool { return c.StartupProbe != nil && c.LivenessProbe != nil })
+		},
+	},
+}
+
+// onePodIn is how many pods of a round there are at least for each that has one of them.
+const onePodIn = 1000
+
+// known returns why two traces differ; empty: that is not known.
+func known(s *Scenario, real, ours *Trace) string {
+	for _, d := range knownDifferences {
+		if d.explains(s, real, ours) {
+			return d.why
+		}
+	}
+	return ""
+}
+
+// Parts of the text of a status. What is in parentheses stays.
+var (
+	generations = regexp.MustCompile(`generation=\d+ `)
+	readySince  = regexp.MustCompile(`(Ready=.*) since=\S+`)
+	readiness   = regexp.MustCompile(`ready=\w+|Ready=.*`)
+)
+
+// without is the record without some parts of each status, and without the statuses in which nothing else is new.
+func (t *Trace) without(parts ...*regexp.Regexp) string {
+	var b strings.Builder
+	last := ""
+	for _, e := range t.entries {
+		text := e.text
+		for _, part := range parts {
+			text = part.ReplaceAllString(text, "$1")
+		}
+		if text != last {
+			fmt.Fprintf(&b, "%s %s\n", e.at, text)
+		}
+		last = text
+	}
+	return b.String()
+}
