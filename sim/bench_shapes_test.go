@@ -36,6 +36,9 @@ var failsOnce = workload.Attempts(workload.Range{First: 1, Last: 1, Do: workload
 var shapes = []shape{
 	{"all-at-once", 1, oneJob(sim.Config{Workload: anHour}, 1)},
 	{"four-waves", 4, oneJob(sim.Config{Workload: anHour}, 4)},
+	{"collected", 2, func(b *testing.B, n int) (*sim.Cluster, func()) {
+		return oneJob(sim.Config{TerminatedPodGCThreshold: n}, 2*n)(b, 1)
+	}},
 	{"restarts", 1, oneJob(sim.Config{Workload: failsOnce}, 1, onFailure)},
 	{"full-node", 1, oneJob(sim.Config{Nodes: []sim.Node{{Name: "small", Pods: 110}}}, 1)},
 	{"no-node", 1, func(b *testing.B, n int) (*sim.Cluster, func()) {

@@ -132,7 +132,7 @@ const (
 	DefaultNode              = "node-1"
 	DefaultMaxTime           = 10 * 365 * 24 * time.Hour
 	DefaultMaxSteps    int64 = 100_000_000
-	DefaultMaxBytes    int64 = 512 << 20 // some 1,000,000 pods that have ended and have no completion index
+	DefaultMaxBytes    int64 = 512 << 20 // some 1,000,000 pods that have ended
 	DefaultKeepRemoved       = 1_000
 
 	DefaultTerminatedPodGCThreshold = 12_500

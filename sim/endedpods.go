@@ -5,7 +5,6 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/podrecord"
-	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -35,17 +34,13 @@ func startEndedPods(c *Cluster) {
 func (a *endedPods) podChanged(n notice[pod.Pod, podDerived]) {
 	r := n.row
 	r.derived.record = nil
-	if n.kind != Deleted && isAtRest(r.get()) && !hasIndex(r.get()) {
+	if n.kind != Deleted && isAtRest(r.get()) {
 		a.waiting = append(a.waiting, r)
 	}
 }
 
 // isAtRest reports whether a pod will hardly change any more.
 func isAtRest(p *pod.Pod) bool { return hasEnded(p) && p.DeletionTimestamp == nil }
-
-// hasIndex reports whether a pod has a completion index, by which its labels differ from those of
-// all others: it is like none.
-func hasIndex(p *pod.Pod) bool { return p.Annotations[job.CompletionIndexAnnotation] != "" }
 
 // putAway is called between two steps.
 func (a *endedPods) putAway(c *Cluster) {

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 )
@@ -32,15 +33,21 @@ func TestEndedPodsOfManyNodesAndJobs(t *testing.T) {
 	assert.Less(t, waiting, 64)
 }
 
-// Pods with a completion index are like no other, and it is not tried to find one.
+// Pods with a completion index are records too, and come back as they were.
 func TestEndedPodsWithAnIndex(t *testing.T) {
 	c, err := sim.New(sim.Config{})
 	require.NoError(t, err)
 	j := job.New("indexed", "busybox")
 	j.Spec.CompletionMode = new(job.Indexed)
-	j.Spec.Completions, j.Spec.Parallelism = new(int32(10)), new(int32(10))
+	j.Spec.Completions, j.Spec.Parallelism = new(int32(128)), new(int32(128))
+	last := map[string]jobsim.Object{}
+	c.Watch(func(e sim.WatchEvent) { last[e.Object.GetObjectMeta().Name] = e.Object })
 	require.NoError(t, c.Create(j))
 	require.NoError(t, c.Run())
 	records, waiting := c.Records()
-	assert.Zero(t, records+waiting)
+	assert.Equal(t, 127, records, "all but the model")
+	assert.Zero(t, waiting)
+	for _, p := range c.Pods("default") {
+		assert.Equal(t, last[p.Name], p)
+	}
 }

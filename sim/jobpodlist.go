@@ -33,6 +33,7 @@ type placeOfPod struct {
 	number  uint32 // grows from pod to pod; 0: the pod is history, or of no Job
 	counted bool   // in jobPods.counts, as the pod was at its latest revision
 	notable bool   // in jobPods.notable
+	matched bool   // the selector matches its labels, which have not changed since
 }
 
 // add puts a pod at the end.
@@ -69,8 +70,8 @@ func (s *jobPods) follow(r *podRow, selector *jobsim.LabelSelector) {
 	case place.number == 0:
 	case r.removed:
 		s.drop(r)
-	case p.IsActive() && s.matches(p, selector):
-		place.counted = true
+	case p.IsActive() && (place.matched || s.matches(p, selector)):
+		place.counted, place.matched = true, true
 		s.counts.Count(p, 1)
 	case !place.notable:
 		place.notable = true
@@ -98,7 +99,7 @@ func (s *jobPods) look(rows []*podRow, j *job.Job) []*podRow {
 		case place.number != e.number:
 		case place.counted:
 			place.notable = false
-		case j.IsHistory(e.row.outline()) && !e.row.derived.lost(j.Spec.Selector, e.row.outline()):
+		case j.IsHistory(e.row.outline()) && !isLost(e.row, j.Spec.Selector):
 			s.drop(e.row)
 		default:
 			left = append(left, e)

@@ -17,6 +17,9 @@ func (jc *jobController) podChanged(n notice[pod.Pod, podDerived]) {
 		before.derived.sync.pods.forget(r, n.old)
 	}
 	relabelled := n.kind == Modified && !sameLabels(n.old.Labels, r.get().Labels)
+	if relabelled {
+		r.derived.place.matched = false
+	}
 	if reassigned(n) {
 		jc.assign(r, controllerOf(jc.view.jobs, r.get()))
 	}
@@ -156,10 +159,11 @@ func (jc *jobController) observe(r *jobRow) []*pod.Pod {
 // hasEnded reports whether the pod has ended and is counted.
 func hasEnded(p *pod.Pod) bool { return p.IsTerminal() && !p.HasFinalizer(job.TrackingFinalizer) }
 
-// lost reports whether the labels of the pod have changed so that the selector of
+// isLost reports whether the labels of the pod have changed so that the selector of
 // its owner no longer matches.
-func (d *podDerived) lost(selector *jobsim.LabelSelector, p *pod.Pod) bool {
-	d.relabelled = d.relabelled && !selector.Matches(p.Labels)
+func isLost(r *podRow, selector *jobsim.LabelSelector) bool {
+	d := &r.derived
+	d.relabelled = d.relabelled && !selector.Matches(r.get().Labels)
 	return d.relabelled
 }
 

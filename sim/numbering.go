@@ -104,8 +104,9 @@ func (n *numbering) podChanged(e notice[pod.Pod, podDerived]) {
 func (n *numbering) number(r *podRow) {
 	owner := controllerOf(n.cluster.jobs, r.get())
 	if owner != nil && owner != r.derived.owner {
-		r.derived.replica = owner.derived.numbers.next(job.CompletionIndex(r.get()))
-		owner.derived.numbers.got(job.CompletionIndex(r.get()))
+		index := job.CompletionIndex(r.get())
+		r.derived.replica = owner.derived.numbers.next(index)
+		owner.derived.numbers.got(index)
 	}
 	r.derived.owner = owner
 }

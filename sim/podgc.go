@@ -26,6 +26,8 @@ type podGC struct {
 	isFound map[*podRow]bool  // nil: none
 	gone    workQueue[string] // nodes that are there no longer
 	off     workQueue[*node]  // nodes whose machines are off
+	// terminated is kept from the first look at a crowded cluster on; nil: there was none.
+	terminated *terminatedPods
 }
 
 func startPodGC(c *Cluster) controller {
@@ -45,6 +47,9 @@ func (*podGC) busy() bool { return false }
 
 func (g *podGC) podChanged(n notice[pod.Pod, podDerived]) {
 	untilLook := podGCPeriod - g.cluster.now%podGCPeriod
+	if g.terminated != nil {
+		g.terminated.update(n.row)
+	}
 	if g.isCrowded() && n.row.outline().IsTerminal() {
 		g.looks.addAfter(struct{}{}, untilLook)
 	}

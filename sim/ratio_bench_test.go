@@ -1,8 +1,8 @@
 package sim_test
 
 import (
-	"math"
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 
@@ -14,8 +14,7 @@ import (
 
 // BenchmarkIndexedRatio runs Jobs of 100,000 pods with and without indexes by
 // turns, so that both meet the same machine, and reports how many times as long
-// the Indexed one takes. The fastest run of each counts, since whatever else the
-// machine does only adds to it.
+// the Indexed one takes. The figures are medians.
 func BenchmarkIndexedRatio(b *testing.B) {
 	const pods = 100_000
 	run := func(mode job.CompletionMode) time.Duration {
@@ -28,11 +27,13 @@ func BenchmarkIndexedRatio(b *testing.B) {
 		require.NoError(b, c.Run())
 		return time.Since(began)
 	}
-	plain, indexed := time.Duration(math.MaxInt64), time.Duration(math.MaxInt64)
+	var plain, indexed, ratios []float64
 	for b.Loop() {
-		plain, indexed = min(plain, run(job.NonIndexed)), min(indexed, run(job.Indexed))
+		without, with := float64(run(job.NonIndexed)), float64(run(job.Indexed))
+		plain, indexed, ratios = append(plain, without/pods), append(indexed, with/pods), append(ratios, with/without)
 	}
-	b.ReportMetric(float64(plain.Nanoseconds())/pods, "ns/pod")
-	b.ReportMetric(float64(indexed.Nanoseconds())/pods, "ns/indexed-pod")
-	b.ReportMetric(float64(indexed)/float64(plain), "times")
+	median := func(list []float64) float64 { return slices.Sorted(slices.Values(list))[len(list)/2] }
+	b.ReportMetric(median(plain), "ns/pod")
+	b.ReportMetric(median(indexed), "ns/indexed-pod")
+	b.ReportMetric(median(ratios), "times")
 }

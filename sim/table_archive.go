@@ -11,7 +11,7 @@ import (
 type archive[T, D any] interface {
 	// read makes o the object of the row.
 	read(r *row[T, D], o *T)
-	// outline is an object that differs from that of the row in the name, the UID and times at
+	// outline is an object that differs from that of the row in the name, the UID, the completion index and times at
 	// most. It costs nothing.
 	outline(*row[T, D]) *T
 	name(*row[T, D]) string
@@ -51,7 +51,7 @@ func (t *table[T, D]) memory() *T {
 }
 
 // outline is the object for a look at what the objects of a template have in common: its name,
-// UID and times may be those of another one.
+// UID, completion index and times may be those of another one.
 func (r *row[T, D]) outline() *T {
 	if r.object == nil {
 		return r.table.archive.outline(r)

@@ -8,25 +8,34 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// isLike reports whether two pods are equal but for names, UIDs, the times of timesOf and the
+// isLike reports whether a pod is equal to the model but for names, UIDs, its index, the times of timesOf and the
 // lists of the status, for which there is areListsLike. Lists and maps that come from the
 // template have to be the same ones: those of pods that were created by themselves, or edited,
 // are not compared.
-func isLike(a, b *pod.Pod) bool {
+func (m *model) isLike(a *pod.Pod) bool {
+	b := &m.pod
 	return a.TypeMeta == b.TypeMeta && isLikeMeta(&a.ObjectMeta, &b.ObjectMeta) &&
-		isLikeSpec(&a.Spec, &b.Spec) && isLikeStatus(&a.Status, &b.Status)
+		isLikeSpec(&a.Spec, &b.Spec) && isLikeStatus(&a.Status, &b.Status) && m.isLabelledLike(a)
+}
+
+// isLabelledLike compares that in which the pods of two indexes differ.
+func (m *model) isLabelledLike(p *pod.Pod) bool {
+	if m.others != nil {
+		return m.others.match(p)
+	}
+	return p.GenerateName == m.pod.GenerateName && p.Spec.Hostname == m.pod.Spec.Hostname &&
+		field.SameMap(p.Labels, m.pod.Labels) && field.SameMap(p.Annotations, m.pod.Annotations)
 }
 
 func isLikeMeta(a, b *jobsim.ObjectMeta) bool {
-	return a.GenerateName == b.GenerateName && a.Namespace == b.Namespace && a.ResourceVersion == b.ResourceVersion &&
+	return a.Namespace == b.Namespace && a.ResourceVersion == b.ResourceVersion &&
 		a.Generation == b.Generation && a.DeletionTimestamp == b.DeletionTimestamp &&
 		a.DeletionGracePeriodSeconds == b.DeletionGracePeriodSeconds &&
-		field.SameMap(a.Labels, b.Labels) && field.SameMap(a.Annotations, b.Annotations) &&
 		isSame(a.OwnerReferences, b.OwnerReferences) && isSame(a.Finalizers, b.Finalizers)
 }
 
 func isLikeSpec(a, b *pod.Spec) bool {
-	return a.NodeName == b.NodeName && a.RestartPolicy == b.RestartPolicy && a.Hostname == b.Hostname &&
+	return a.NodeName == b.NodeName && a.RestartPolicy == b.RestartPolicy &&
 		a.PriorityClassName == b.PriorityClassName && a.Affinity == b.Affinity &&
 		a.TerminationGracePeriodSeconds == b.TerminationGracePeriodSeconds && a.ActiveDeadlineSeconds == b.ActiveDeadlineSeconds &&
 		isSame(a.InitContainers, b.InitContainers) && isSame(a.Containers, b.Containers) &&

@@ -1,7 +1,6 @@
 // Package podrecord keeps pods that have ended in 48 bytes each, beside their names and times. Pods
 // of one template that went the same way on a node differ in their names, UIDs and times. A Record
-// has these, and a model has the rest for all of them. Pods with a completion index differ in
-// more, and have no Record.
+// has these, and a model has the rest for all of them. A completion index follows from the name.
 package podrecord
 
 import (
@@ -32,6 +31,8 @@ const maxTimes = 6
 // model is a pod to which others are alike. The pod and the positions are never changed.
 type model struct {
 	pod pod.Pod
+	// others is for a pod with a completion index; nil: it has none.
+	others *others
 	// positions are those in Record.times of each time of the pod, in the order of timesOf.
 	positions []uint8
 	// latest has the times of the last pod matched. A pod that was created at the same time and has
@@ -112,7 +113,7 @@ func (s *Records) Of(p *pod.Pod) *Record {
 func (s *Records) timesBy(m *model, p *pod.Pod) *moments {
 	latest := &m.latest
 	switch {
-	case !isLike(p, &m.pod):
+	case !m.isLike(p):
 		return nil
 	case latest.times != nil && latest.created == p.CreationTimestamp && areSameLists(&latest.status, &p.Status):
 		return latest.times
@@ -130,7 +131,7 @@ func (s *Records) timesBy(m *model, p *pod.Pod) *moments {
 
 // newModel returns the pod as a model; nil: it has too many times.
 func newModel(p *pod.Pod, times []*time.Time) *model {
-	m := &model{pod: *p, positions: make([]uint8, len(times))}
+	m := &model{pod: *p, others: othersOf(p), positions: make([]uint8, len(times))}
 	var different []time.Time
 	for i, t := range times {
 		position := slices.Index(different, *t)
@@ -190,7 +191,7 @@ func (r *Record) UID() jobsim.UID { return jobsim.UID(uuid.Text(r.uid)) }
 // Created returns the creation time of the pod, the first one of timesOf.
 func (r *Record) Created() time.Time { return r.model.time(r.times[r.model.positions[0]]) }
 
-// Model returns a pod that differs from that of the record in its name, UID and times alone. It
+// Model returns a pod that differs from that of the record in its name, UID, index and times alone. It
 // must not be changed.
 func (r *Record) Model() *pod.Pod { return &r.model.pod }
 
@@ -198,6 +199,9 @@ func (r *Record) Model() *pod.Pod { return &r.model.pod }
 func (r *Record) Read(p *pod.Pod) {
 	*p = r.model.pod
 	p.Name, p.UID = r.name, r.UID()
+	if r.model.others != nil {
+		setIndex(p)
+	}
 	p.Status.StartTime = copied(p.Status.StartTime)
 	p.Status.Conditions = slices.Clone(p.Status.Conditions)
 	p.Status.InitContainerStatuses = slices.Clone(p.Status.InitContainerStatuses)

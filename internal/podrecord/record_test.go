@@ -13,6 +13,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -230,4 +231,35 @@ func TestPodsTakeTurns(t *testing.T) {
 	assert.Len(t, records.models, nodes*templates)
 	records.Limit(nodes*templates - 1)
 	assert.Empty(t, records.models)
+}
+
+func TestRecordWithAnIndex(t *testing.T) {
+	template := ended()
+	ofIndex := func(index int) *pod.Pod {
+		p := another(template)
+		job.Creation{Index: &index}.SetIndex(job.New("work", "busybox"), p)
+		p.Name = p.GenerateName + "abcde"
+		return p
+	}
+	for _, test := range []struct {
+		change func(*pod.Pod)
+		isLike bool
+		why    string
+	}{
+		{func(*pod.Pod) {}, true, "only the index differs"},
+		{func(p *pod.Pod) { p.Labels[indexKey] = "8" }, false, "the label is not what the name says"},
+		{func(p *pod.Pod) { p.Annotations[indexKey] = "8" }, false, "nor is the annotation"},
+		{func(p *pod.Pod) { p.Spec.Hostname = "worker-17" }, false, "nor the hostname, as where the name was cut"},
+		{func(p *pod.Pod) { p.GenerateName = "" }, false, "the name was not generated"},
+		{func(p *pod.Pod) { p.Labels["app"] = "play" }, false, "another label"},
+		{func(p *pod.Pod) { p.Annotations["note"] = "" }, false, "one more annotation"},
+	} {
+		var records Records
+		records.Of(ofIndex(0))
+		p := ofIndex(17)
+		test.change(p)
+		if r := records.Of(p); assert.Equal(t, test.isLike, r != nil, test.why) && test.isLike {
+			assert.Equal(t, p, read(r))
+		}
+	}
 }
