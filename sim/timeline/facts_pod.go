@@ -20,8 +20,9 @@ type podFacts struct {
 	bound time.Time
 	// unschedulable is why it had no node, as the scheduler said last.
 	unschedulable string
-	// ended is when it had succeeded or failed.
-	ended time.Time
+	// ended is when it had succeeded or failed, by its containers. reported is when its status said so; zero: that is
+	// not known.
+	ended, reported time.Time
 	// stopping is when its deletion was asked for, and grace how long it may take.
 	stopping time.Time
 	grace    time.Duration
@@ -86,6 +87,9 @@ func (f *podFacts) observe(v revision) {
 	}
 	if f.ended.IsZero() && p.IsTerminal() {
 		f.ended = v.moment(f.latestFinish())
+		if v.exact {
+			f.reported = v.at
+		}
 	}
 	if v.deleted {
 		f.removed, f.exact = later(v.at, f.ended), v.exact

@@ -98,6 +98,16 @@ func TestWaits(t *testing.T) {
 		assert.Contains(t, spansOf(p, timeline.CrashLoop)[1].Why, "waits 20s after run 3 had ended with exit code 1; CrashLoopBackOff: container")
 		assert.Len(t, spansOf(p, timeline.RunFailed), 3)
 	})
+	t.Run("a crash loop that a deadline ends", func(t *testing.T) {
+		for _, cadence := range []bool{false, true} {
+			j := oneJob()
+			j.Spec.Template.Spec.RestartPolicy, j.Spec.ActiveDeadlineSeconds = "OnFailure", new(int64(40))
+			waits := spansOf(record(t, sim.Config{KubeletCadence: cadence, Workload: workload.After(5*time.Second, workload.Fail())}, j, nil), timeline.CrashLoop)
+			require.Len(t, waits, 2)
+			assert.Equal(t, 40*time.Second, waits[1].To)
+			assert.Contains(t, waits[1].Why, "restarts 20s after run 3 ended")
+		}
+	})
 	t.Run("a suspension, and an edit", func(t *testing.T) {
 		j := oneJob()
 		j.Spec.Suspend = new(true)

@@ -132,7 +132,7 @@ func (s *podSpanner) container(c *containerFacts) {
 			continue
 		}
 		if next.IsZero() {
-			next = s.f.over()
+			next = later(s.f.over(), s.f.reported)
 		}
 		s.crashLoop(c, r, next)
 	}
