@@ -34,6 +34,9 @@ type dependents struct {
 	count, blocking, unmarked int
 	// absent: the owner is known to be gone (upstream: absentOwnerCache).
 	absent bool
+	// areDue: the owner is gone or has begun to wait, and all of them are to be looked at. Later only those are for which it
+	// waits (upstream: processTransitions, processDeletingDependentsItem).
+	areDue bool
 }
 
 // controllerBackOff is the wait before work that failed is tried again, of
@@ -70,12 +73,15 @@ func (g *garbageCollector) changed(n anyNotice) {
 	if !now.same(before) {
 		g.follow(n, before, now)
 	}
-	if n.kind != Deleted {
-		if startsToWait(m, n.old) {
-			g.owners.add(n.row)
-		}
-	} else if d := g.byOwner.At(m.UID); d != nil {
-		d.absent = true
+	isGone := n.kind == Deleted
+	if !isGone && !startsToWait(m, n.old) {
+		return
+	}
+	d := g.byOwner.At(m.UID)
+	if d != nil {
+		d.absent, d.areDue = d.absent || isGone, true
+	}
+	if d != nil || !isGone {
 		g.owners.add(n.row)
 	}
 }
@@ -174,6 +180,13 @@ func refers(r stored, owner jobsim.UID) bool {
 	return !r.isRemoved() && refersTo(r.outlineMeta().OwnerReferences, owner)
 }
 
+// blocks reports whether the owner has to wait for it.
+func blocks(r stored, owner jobsim.UID) bool {
+	return slices.ContainsFunc(r.outlineMeta().OwnerReferences, func(ref jobsim.OwnerReference) bool {
+		return ref.UID == owner && ref.BlockOwnerDeletion != nil && *ref.BlockOwnerDeletion
+	})
+}
+
 // tally counts a reference, once or minus once.
 func (d *dependents) tally(ref *jobsim.OwnerReference, marked bool, n int) {
 	d.count += n
@@ -199,14 +212,17 @@ func (g *garbageCollector) collect(owner stored) error {
 		return nil // the finalizer was taken off meanwhile
 	}
 	orphan := !owner.isRemoved() && m.HasFinalizer(orphanFinalizer)
+	d := g.byOwner.At(m.UID)
 	for _, r := range g.dependentsOf(m.UID) {
 		if orphan {
 			errs.add(g.patch(r, metaChange{removeOwners: []jobsim.UID{m.UID}}))
-		} else {
+		} else if d.areDue || blocks(r, m.UID) {
 			errs.add(g.collectDependent(r))
 		}
 	}
-	d := g.byOwner.At(m.UID)
+	if d = g.byOwner.At(m.UID); d != nil && len(errs) == 0 && !owner.isRemoved() {
+		d.areDue = false
+	}
 	switch {
 	case len(errs) > 0 || owner.isRemoved():
 	case orphan:

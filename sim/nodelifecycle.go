@@ -78,6 +78,13 @@ func (l *nodeLifecycle) recovered(n *node) {
 	l.taints.add(struct{}{})
 }
 
+func (l *nodeLifecycle) removed(n *node) {
+	if n.unreachable && !n.tainted {
+		l.zones.Removed(n.zone())
+	}
+	l.recovered(n)
+}
+
 // miss notices that a node has been silent for too long.
 func (l *nodeLifecycle) miss(n *node) error {
 	if n.lost {

@@ -52,7 +52,7 @@ func (n *node) object() jobsim.Object {
 		ready = jobsim.ConditionUnknown
 	}
 	o.Status.Conditions = []nodeCondition{{"Ready", ready}}
-	for i, until := range n.short {
+	for i, until := range n.reported {
 		if until > 0 && !n.unreachable {
 			o.Status.Conditions = append(o.Status.Conditions, nodeCondition{pressures[i].condition, jobsim.ConditionTrue})
 		}

@@ -60,7 +60,7 @@ type node struct {
 	// tainted: those that are there are to be evicted.
 	unreachable, tainted bool
 	outOfService         bool     // the machine is off, and the node has the taint that says so
-	short                shortage // what has run out there
+	short, reported      shortage // what has run out there, and what the API server knows of that
 	// orphans are the workers of pods that were removed while the node was cut off.
 	orphans []*podWorker
 	// scheduled is the event of every pod that is bound to the node.
@@ -284,7 +284,7 @@ func (c *Cluster) LoseNode(name string) error {
 func (c *Cluster) RecoverNode(name string) error {
 	return c.setNode(name, func(n *node) {
 		before := *n
-		n.lost, n.outOfService = false, false
+		n.lost, n.outOfService, n.reported = false, false, n.short
 		c.nodeLifecycle.taintsChanged(&before, n)
 		for r := range c.podsOn(n) {
 			c.kubelets.reconnect(c, r)

@@ -88,6 +88,8 @@ func (c *Cluster) relieve(n *node) {
 
 func (c *Cluster) setShortage(n *node, of int, until time.Duration) {
 	before := *n
-	n.short[of] = until
+	if n.short[of] = until; !n.lost {
+		n.reported = n.short
+	}
 	c.scheduler.nodeChanged(&before, n)
 }

@@ -8,7 +8,7 @@ import "slices"
 // DisruptionTarget, and deleted (upstream: gcOrphaned).
 func (c *Cluster) RemoveNode(name string) error {
 	return c.setNode(name, func(n *node) {
-		c.nodeLifecycle.recovered(n)
+		c.nodeLifecycle.removed(n)
 		n.short = shortage{}
 		c.scheduler.nodes = slices.DeleteFunc(c.scheduler.nodes, func(other *node) bool { return other == n })
 		for r := range c.podsOn(n) {

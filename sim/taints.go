@@ -27,7 +27,7 @@ const defaultToleration = 300
 
 // hasTaints is whether there are any.
 func (n *node) hasTaints() bool {
-	return n.Unschedulable || n.unreachable || n.tainted || n.outOfService || n.short != shortage{} || len(n.Taints) > 0
+	return n.Unschedulable || n.unreachable || n.tainted || n.outOfService || n.reported != shortage{} || len(n.Taints) > 0
 }
 
 // taints are all that the node has.
@@ -39,7 +39,7 @@ func (n *node) taints() []pod.Taint {
 	if n.unreachable {
 		all = append(all, pod.Taint{Key: unreachableTaint, Effect: pod.NoSchedule})
 	} else {
-		all = append(all, n.short.taints()...)
+		all = append(all, n.reported.taints()...)
 	}
 	if n.tainted {
 		all = append(all, pod.Taint{Key: unreachableTaint, Effect: pod.NoExecute})

@@ -224,7 +224,7 @@ var clusterMutants = []mutant{
 	},
 	{
 		name: "nodes that are lost at once are tainted at once",
-		file: "internal/outage/outage.go", in: "zone.taint",
+		file: "internal/outage/outage.go", in: "zone.takeTurn",
 		old: "z.next > now", new: "z.next == Never",
 		why: "one in ten seconds (--node-eviction-rate)",
 	},

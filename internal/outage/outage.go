@@ -45,6 +45,8 @@ type zone struct {
 	state state
 	// silent and all are how many nodes there are.
 	silent, all int
+	// removed is how many nodes wait for their taint that are not there any more.
+	removed int
 	// interval is the time between two taints; 0: that of a zone in which all is well.
 	interval time.Duration
 	// next is when the next node may be tainted.
@@ -74,6 +76,16 @@ func (z *Zones) Look(now time.Duration, nodes []Node) (again time.Duration) {
 		again = min(again, one.taint(now, nodes))
 	}
 	return again
+}
+
+// Removed is to be called when a node goes that waits for its taint. It has its turn all the same, before the
+// others (upstream: doNoExecuteTaintingPass).
+func (z *Zones) Removed(zone string) {
+	for _, one := range z.list {
+		if one.name == zone {
+			one.removed++
+		}
+	}
 }
 
 // count finds the zones, and how many nodes of each are silent.
@@ -157,15 +169,28 @@ func (z *zone) limit(now, to time.Duration) {
 
 // taint gives silent nodes of the zone the taint, as many as there may be by now.
 func (z *zone) taint(now time.Duration, nodes []Node) (again time.Duration) {
+	for ; z.removed > 0; z.removed-- {
+		if !z.takeTurn(now) {
+			return z.next
+		}
+	}
 	for i := range nodes {
 		if nodes[i].Zone != z.name || !nodes[i].Silent || nodes[i].Tainted {
 			continue
 		}
-		if z.next > now {
+		if !z.takeTurn(now) {
 			return z.next
 		}
 		nodes[i].Tainted = true
-		z.next = now + max(z.interval, interval)
 	}
 	return Never
+}
+
+// takeTurn reports whether a node may have its taint now, and has the next one wait then.
+func (z *zone) takeTurn(now time.Duration) bool {
+	if z.next > now {
+		return false
+	}
+	z.next = now + max(z.interval, interval)
+	return true
 }

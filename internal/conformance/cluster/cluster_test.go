@@ -29,19 +29,26 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// judge plays a scenario on both sides and compares all that could be seen.
+// judge plays a scenario on both sides and compares all that could be seen. The garbage collector takes the
+// dependents of an owner in the order of a map: what jobsim does has to be one of the ways.
 func judge(t *testing.T, s *Scenario) {
 	t.Helper()
 	o, err := playOurs(s)
 	require.NoError(t, err)
-	synctest.Test(t, func(t *testing.T) {
-		real, err := playReal(s, o)
-		require.NoError(t, err)
-		if *show {
-			t.Log("\n" + real.String())
+	var real *Trace
+	for range 1 + 2*len(s.Owners) {
+		synctest.Test(t, func(t *testing.T) {
+			real, err = playReal(s, o)
+			require.NoError(t, err)
+		})
+		if real.String() == o.String() {
+			break
 		}
-		assert.Equal(t, real.String(), o.String(), "%+v", s)
-	})
+	}
+	if *show {
+		t.Log("\n" + real.String())
+	}
+	assert.Equal(t, real.String(), o.String(), "%+v", s)
 }
 
 // TestClusters plays random clusters. Every change of a pod has to be the same, field by
@@ -146,6 +153,15 @@ func TestDivergences(t *testing.T) {
 		{"a node that has run out of memory", Scenario{Nodes: 1, Pods: []Pod{hangs, {Create: 3 * moment}, {Create: 3 * moment, Tolerations: []pod.Toleration{{Operator: pod.TolerationExists}}}}, Actions: []Action{
 			{At: moment, Verb: EvictPod}, {At: 4 * moment, Verb: EvictPod, Of: 2}, {At: 10 * moment, Verb: Lose}, {At: 20 * moment, Verb: Recover},
 		}}},
+		{"a lost node cannot say that it has memory again", Scenario{Nodes: 1, Pods: []Pod{hangs, {Create: 3 * moment}}, Actions: []Action{
+			{At: moment, Verb: EvictPod}, {At: 28 * moment, Verb: Lose}, {At: 32 * moment, Verb: Recover},
+		}}},
+		{"a node that was removed while it waited for its taint has its turn all the same", Scenario{Nodes: 4, Pods: []Pod{hangs, hangs, hangs}, Actions: []Action{
+			lose(0), lose(1), lose(2), {At: 9 * moment, Verb: RemoveNode},
+		}}},
+		{"an owner that waits leaves a new dependent alone for which it need not wait", Scenario{Nodes: 1, Owners: []Owner{{Create: time.Second, Held: true}}, Pods: []Pod{
+			{Create: 2 * time.Second, Stop: 20 * time.Second, Refs: []Ref{{Blocks: true}}}, {Create: 2 * moment, Refs: []Ref{{}}},
+		}, Actions: []Action{{At: moment, Verb: DeleteOwner, Policy: jobsim.PropagateForeground}}}},
 		{"an eviction is tried five times", Scenario{Nodes: 2, Pods: []Pod{hangs}, Actions: []Action{lose(0)}, Faults: []sim.Fault{
 			{Component: sim.ComponentTaintEviction, Verb: sim.VerbDelete, Kind: pod.Kind, Last: 5, Until: time.Hour, Failure: sim.Conflict},
 		}}},

@@ -155,7 +155,7 @@ func (n *nodeControllers) recover(name string) error {
 	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(t corev1.Taint) bool { return t.Key == outOfService && t.Value == switchedOff })
 	for i := range node.Status.Conditions {
 		if c := &node.Status.Conditions[i]; c.Type == corev1.NodeReady {
-			c.LastHeartbeatTime = metav1.Now()
+			c.LastHeartbeatTime = metav1.Unix(time.Now().Unix(), 0) // as the next patch leaves it, which else counts as a heartbeat
 			if c.Status != corev1.ConditionTrue {
 				c.Status, c.Reason, c.Message, c.LastTransitionTime = corev1.ConditionTrue, "KubeletReady", "", metav1.Now()
 			}
