@@ -28,6 +28,9 @@ func (jc *jobController) wrote(key jobKey, w ownWrite) {
 		w.revision = max(w.revision, before.revision)
 	}
 	few.Put(&jc.written, key, w)
+	if jc.view.jobs.find(key.namespace, key.name) == nil { // no sync may come that forgets it
+		jc.cluster.after(jc.view.watch.lag, taskFunc(func(*Cluster) { _ = jc.ensureReady(key) }), 0)
+	}
 }
 
 // ensureReady returns errStaleCache as long as a sync has to wait.

@@ -87,9 +87,9 @@ func (m *memory) released(uid jobsim.UID) {
 // expectationsTimeout is how long a controller waits for what it expects (upstream: ExpectationsTimeout).
 const expectationsTimeout = 5 * time.Minute
 
-// expected returns what a sync has not seen yet; it is to be asked before the pods are listed. Where no
+// beginSync returns what a sync has not seen yet; it is to be asked before the pods are listed. Where no
 // creation or deletion is left they are counted anew.
-func (m *memory) expected(now time.Time) (pods int, releasing map[jobsim.UID]bool) {
+func (m *memory) beginSync(now time.Time) (pods int, releasing map[jobsim.UID]bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	pods = max(0, m.creations) + max(0, m.deletions)

@@ -124,7 +124,7 @@ func each[E any](inTurn bool, list []E, call func(E) error) []error {
 // observe lists the Job's pods, but for those that are history, and those that it may adopt.
 func (s *jobSync) observe() job.Observation {
 	o := job.Observation{Now: time.Now(), Job: s.job, Backoff: s.memory.backoff}
-	o.PodsExpected, o.Releasing = s.memory.expected(o.Now)
+	o.PodsExpected, o.Releasing = s.memory.beginSync(o.Now)
 	for _, stored := range podsAt(s.pods, string(s.stored.UID), withoutController(s.stored.Namespace)) {
 		isOwn, matches := metav1.GetControllerOfNoCopy(stored) != nil, s.job.Spec.Selector.Matches(stored.Labels)
 		if !isOwn && !matches {
@@ -219,7 +219,7 @@ func (s *jobSync) create(c job.Creation) error {
 		s.on(s.stored, job.RefusedEvent(err))
 		return err
 	}
-	s.writes.notePod(p)
+	s.writes.notePod(p, s.pods)
 	s.on(s.stored, job.CreatedEvent(p.Name))
 	return nil
 }
@@ -311,7 +311,7 @@ func (r *jobs) patch(ctx context.Context, namespace, name, uid string, metadata 
 	}
 	answer, err := r.Client.CoreV1().Pods(namespace).Patch(ctx, name, types.StrategicMergePatchType, data, metav1.PatchOptions{})
 	if err == nil {
-		r.writes.notePod(answer)
+		r.writes.notePod(answer, r.pods)
 	}
 	return err
 }

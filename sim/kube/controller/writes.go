@@ -39,9 +39,9 @@ func (w *writes) note(key string, now written) {
 	w.all[key] = now
 }
 
-// notePod adds the answer to a write of a pod.
-func (w *writes) notePod(p *corev1.Pod) {
-	if by := metav1.GetControllerOfNoCopy(p); by != nil {
+// notePod adds the answer to a write of a pod, unless the cache was quicker.
+func (w *writes) notePod(p *corev1.Pod, pods cache.Store) {
+	if by := metav1.GetControllerOfNoCopy(p); by != nil && !version(p.ResourceVersion).isIn(pods) {
 		w.note(p.Namespace+"/"+by.Name, written{uid: by.UID, pod: version(p.ResourceVersion)})
 	}
 }
