@@ -100,7 +100,7 @@ func (k *container) fire(c *Cluster, token uint32) {
 		return
 	}
 	if wait := k.untilSeen(c); wait > 0 {
-		w.unseen = true
+		w.unseen, w.expectsNews = false, true
 		c.after(wait, w, w.token)
 		return
 	}
@@ -167,10 +167,13 @@ func (k *container) act(c *Cluster, a kubelet.Action) bool {
 		}
 		k.run().Apply(a, c.Now())
 		return k.soon(c, starting, c.latency(k.worker.pod.get()).Start, k.started) && k.isStartSeen(c)
-	case kubelet.Reset, kubelet.Mark, kubelet.Abandon:
+	case kubelet.Abandon:
 		k.run().Apply(a, c.Now())
-		k.worker.rebooted = a.Kind == kubelet.Abandon
-		return a.Kind != kubelet.Mark
+		k.worker.rebooted = true
+		return true
+	case kubelet.Reset, kubelet.Mark:
+		k.run().Apply(a, c.Now())
+		return a.Kind == kubelet.Reset
 	}
 	k.run().Apply(a, c.Now())
 	return k.stop(c, a)

@@ -57,11 +57,14 @@ type podWorker struct {
 	// void. queued: it is due at this moment.
 	token  uint32
 	queued bool
-	// unseen: a container has changed since the latest look, and another is about to, or the next relist is awaited.
-	unseen   bool
-	stopping bool   // according to the latest look
-	looks    uint32 // of the kubelet so far, also at earlier pods of the worker
-	view     podView
+	// unseen: a container has changed since the latest look, and another is about to.
+	unseen bool
+	// expectsNews: the next look finds something new, since the pod stops, or a container has ended before a relist.
+	expectsNews bool
+	// looked are the moments of the latest look and of the one before, where there is a cadence.
+	looked [2]time.Time
+	looks  uint32 // of the kubelet so far, also at earlier pods of the worker
+	view   podView
 	// eviction is that of the pod; nil: it was not evicted.
 	eviction *kubelet.Eviction
 	// admitted: the kubelet has looked whether it runs the pod. rejection is why it does not; nil: it does.
@@ -161,7 +164,8 @@ func (k *kubelets) release(w *podWorker) {
 	}
 	clear(w.runs)
 	w.view.offline, w.unseen, w.eviction, w.rebooted = false, false, nil, false
-	w.admitted, w.rejection, w.restarts, w.stopping = false, nil, 0, false
+	w.admitted, w.rejection, w.restarts, w.expectsNews = false, nil, 0, false
+	clear(w.looked[:])
 	w.leave()
 	w.view.stored(k.cluster.memory)
 	k.cluster.memory.workers = append(k.cluster.memory.workers, w)
@@ -223,12 +227,13 @@ func (w *podWorker) fire(c *Cluster, token uint32) {
 func (k *kubelets) sync(c *Cluster, w *podWorker) {
 	w.unseen = false
 	w.looks++
+	w.noteLook(c)
 	if !w.admitted && !w.view.offline {
 		k.admit(c, w)
 		w.resume(c)
 	}
 	d := k.decide(c, w)
-	w.stopping = d.IsStopping
+	w.expectsNews = d.IsStopping
 	w.voidLook()
 	if d.RequeueAfter > 0 {
 		c.after(d.RequeueAfter, w, w.token)

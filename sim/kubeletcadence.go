@@ -16,7 +16,14 @@ func (w *podWorker) cadence(c *Cluster) *kubelet.Cadence {
 	p, id := w.pod.get(), random.New(c.cfg.Seed).Name("kubelet cadence")
 	offset := id.Name(p.Spec.NodeName).Source()
 	jitter := id.Name(p.Namespace).Name(p.Name).Number(int64(c.now)).Source()
-	return &kubelet.Cadence{Offset: time.Duration(offset.Uint64()%1000) * time.Millisecond, Jitter: uint16(jitter.Uint64())}
+	return &kubelet.Cadence{Offset: time.Duration(offset.Uint64()%1000) * time.Millisecond, Jitter: uint16(jitter.Uint64()), Synced: w.looked[1]}
+}
+
+// noteLook is called when the kubelet looks at the pod.
+func (w *podWorker) noteLook(c *Cluster) {
+	if c.cfg.KubeletCadence && !w.looked[0].Equal(c.Now()) {
+		w.looked = [2]time.Time{c.Now(), w.looked[0]}
+	}
 }
 
 // untilSeen is how long it takes the kubelet to see what has just become of the container. It

@@ -74,7 +74,7 @@ func (w *podWorker) prospect(c *Cluster, e *entry) prospect {
 		return nothing
 	}
 	p := w.view.of(w.pod)
-	if w.unseen || w.stopping || w.view.held && !w.view.offline || w.eviction != nil || w.rejection != nil || p.DeletionTimestamp != nil || p.Spec.ActiveDeadlineSeconds != nil {
+	if w.expectsNews || w.view.held && !w.view.offline || w.eviction != nil || w.rejection != nil || p.DeletionTimestamp != nil || p.Spec.ActiveDeadlineSeconds != nil {
 		return anything
 	}
 	for i := range w.containers {
@@ -108,6 +108,7 @@ func (k *container) prospect(c *Cluster, e *entry) prospect {
 	case e.token&killBit != 0:
 		return anything
 	case k.doing == retrying && c.workload.Lasts(k.attempt, k.outcome),
+		k.doing == unnoticed && k.isLooping(c, k.run().FinishedAt),
 		k.doing == working && k.outcome.Next == nil && !k.outcome.Hang && k.isLooping(c, c.cfg.Start.Add(e.at)):
 		return repetition
 	}

@@ -190,5 +190,10 @@ func waitOf(p *pod.Pod) Wait {
 			w.Container = c.Name
 		}
 	}
+	for c := range p.Status.AllContainers() { // with the kubelet's cadence a crash loop shows late
+		if end := c.State.Terminated; end != nil && c.RestartCount > 0 && w.Container == "" {
+			w.Container, w.Reason, w.Message = c.Name, end.Reason, end.Message
+		}
+	}
 	return w
 }

@@ -1,6 +1,10 @@
 package kubelet
 
-import "time"
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/pod"
+)
 
 // Cadence is the timing of a real kubelet, where an ideal one reacts at the very instant.
 // A real one asks the container runtime once a second what has changed: a relist. So
@@ -10,7 +14,9 @@ import "time"
 //     gets its terminal phase;
 //   - a back-off ends up to half as late again, and at most 30 s late;
 //   - a container in a crash loop shows how it has ended, and CrashLoopBackOff only from
-//     the next Sync on, which in a wait of up to a minute is the one that restarts it.
+//     the next Sync on, which in a wait of up to a minute is the one that restarts it;
+//   - an image that is missing is looked after every 10 to 15 s, and what has come of that shows
+//     at the next time.
 //
 // The caller calls Sync for a container that has ended by itself at [Cadence.NextRelist].
 // The zero Cadence relists at whole seconds and has no jitter.
@@ -20,6 +26,8 @@ type Cadence struct {
 	// Jitter is by how much a retry is late, from 0, not at all, to 65535, by half of its wait.
 	// The caller draws it anew for each moment, each value as likely as any other.
 	Jitter uint16
+	// Synced is the latest moment before this one at which the pod was synced; zero: there was none.
+	Synced time.Time
 }
 
 // The periods of a kubelet (upstream: genericPlegRelistPeriod and backOffPeriod in kubelet.go,
@@ -67,12 +75,28 @@ func (s *podSync) wakeForRestart(r *Run, left time.Duration) {
 
 // wakeForPull asks for the next Sync of a container that has to wait for another pull. A real
 // pod worker does not know how long that is (upstream: only doBackOff returns a BackoffError).
-func (s *podSync) wakeForPull(r *Run, left time.Duration) {
-	if s.cadence != nil {
-		left = s.cadence.RetryAfter(s.now, backOffPeriod)
+func (s *podSync) wakeForPull(i int, left time.Duration) {
+	r := s.run(i)
+	if s.cadence == nil {
+		s.wake(left)
+		s.wake(errorShown - s.now.Sub(r.PullFailed))
+		return
 	}
-	s.wake(left)
-	s.wake(errorShown - s.now.Sub(r.PullFailed))
+	s.wake(s.cadence.RetryAfter(s.now, backOffPeriod))
+	if isFirst := r.Number == 0 && r.ImagePull.Delay == 0 && (i == 0 || s.inits == 0); isFirst {
+		s.wake(s.seen(r.PullFailed.Add(1)).Sub(s.now)) // the relist finds the new sandbox
+	}
+}
+
+// pullShownLate is what the Sync before has found of an image that could not be pulled (upstream: ReasonCache).
+func (s *podSync) pullShownLate(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
+	switch r := s.run(i); s.cadence.Synced.Compare(r.PullFailed) {
+	case -1:
+		return s.held(i, old)
+	case 0:
+		return wait(old, pod.ReasonErrImagePull, r.PullError)
+	}
+	return s.imagePullBackOff(i, old)
 }
 
 // waitsToStop reports whether a pod whose containers have ended stays as it is until the next relist: a

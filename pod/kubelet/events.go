@@ -70,19 +70,27 @@ func (s *podSync) noteCrashWait(i int, old *pod.ContainerStatus, wait step) {
 // notePullWait notes that a pull has failed, and a moment later that the next
 // one has to wait.
 func (s *podSync) notePullWait(i int, old *pod.ContainerStatus, wait step) {
-	shown := waitingReason(old)
-	if shown == pod.ReasonImagePullBackOff && !s.justFailed(s.run(i).PullFailed) {
-		return
-	}
-	if shown != pod.ReasonErrImagePull {
+	hasFailed, backsOff := s.newOfPull(s.run(i), waitingReason(old))
+	if hasFailed {
 		s.note(notePullFailed, i, s.run(i).PullError)
 		s.note(noteError, i, pod.ReasonErrImagePull)
 		s.becauseImagePull(i, wait)
 	}
-	if !s.justFailed(s.run(i).PullFailed) {
+	if backsOff {
 		s.note(notePullBackOff, i, "")
 		s.note(noteError, i, pod.ReasonImagePullBackOff)
 	}
+}
+
+// newOfPull says which of the two is new. With a cadence the status does not show that, and each Sync has its event.
+func (s *podSync) newOfPull(r *Run, shown string) (hasFailed, backsOff bool) {
+	switch {
+	case s.cadence != nil:
+		return s.now.Equal(r.PullFailed), s.now.After(r.PullFailed)
+	case shown == pod.ReasonImagePullBackOff && !s.justFailed(r.PullFailed):
+		return false, false
+	}
+	return shown != pod.ReasonErrImagePull, !s.justFailed(r.PullFailed)
 }
 
 // justFailed reports whether an error of that time is still shown as itself.

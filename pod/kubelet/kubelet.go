@@ -85,7 +85,7 @@ const (
 	// the pod, but that it counts as a restart.
 	Reset
 	// Abandon the sandbox in which the container has run. It is ordered for all containers, and takes effect
-	// at once: the next Observation is Rebooted.
+	// at once: the caller sets Observation.Rebooted, and calls Sync again.
 	Abandon
 )
 
@@ -140,7 +140,7 @@ type Decision struct {
 	// reported when the state begins.
 	Events []jobsim.EventNote
 	// RequeueAfter is when to call Sync again if nothing else happens; 0:
-	// only when something happens.
+	// only when something happens. A nanosecond: as soon as Status is stored.
 	RequeueAfter time.Duration
 	// Why gives the rules that decided, of [Rules], when they begin to apply;
 	// nil: only the usual has happened.

@@ -103,7 +103,7 @@ func (s *podSync) advance(i int, old *pod.ContainerStatus) {
 		s.note(notePulling, i, "")
 	case stagePullWait:
 		s.notePullWait(i, old, next)
-		s.wakeForPull(s.run(i), next.left)
+		s.wakeForPull(i, next.left)
 	case stageNeverPull:
 		s.noteNeverPull(i, old)
 	case stageConfigError:

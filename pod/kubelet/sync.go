@@ -176,7 +176,7 @@ func (s *podSync) act() {
 		case s.unhealthy != nil && !s.anew:
 			// The kubelet does nothing else until that container has stopped.
 		case s.due(i) && s.mustShowEnd(i, old):
-			s.wake(time.Nanosecond)
+			s.wake(whenStored)
 		case s.due(i):
 			s.advance(i, old)
 		}
@@ -217,6 +217,9 @@ func (s *podSync) order(a Action) {
 	}
 	s.actions = append(s.actions, a)
 }
+
+// whenStored is the wait for a Sync that is not to be of this moment, so that the status is stored first.
+const whenStored = time.Nanosecond
 
 // wake asks for another Sync after d, unless one is due sooner.
 func (s *podSync) wake(d time.Duration) {

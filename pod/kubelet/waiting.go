@@ -46,6 +46,9 @@ func (s *podSync) held(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiti
 // its last run is shown instead.
 func (s *podSync) waiting(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
 	r, c := s.run(i), s.container(i)
+	if s.cadence != nil && r.Image == ImageFailed && c.ImagePullPolicy != pod.PullNever {
+		return s.pullShownLate(i, old)
+	}
 	switch next := s.step(i); next.stage {
 	case stageCrashWait:
 		if r.StartFailed && (s.justFailed(r.FinishedAt) || s.cadence != nil && !r.endShownBy(old)) {
@@ -62,13 +65,7 @@ func (s *podSync) waiting(i int, old *pod.ContainerStatus) *pod.ContainerStateWa
 		if s.justFailed(r.PullFailed) {
 			return wait(old, pod.ReasonErrImagePull, r.PullError)
 		}
-		if waitingReason(old) == pod.ReasonImagePullBackOff && strings.HasSuffix(old.State.Waiting.Message, r.PullError) {
-			return old.State.Waiting
-		}
-		return &pod.ContainerStateWaiting{
-			Reason:  pod.ReasonImagePullBackOff,
-			Message: `Back-off pulling image "` + c.Image + `": ` + pod.ReasonErrImagePull + ": " + r.PullError,
-		}
+		return s.imagePullBackOff(i, old)
 	case stageNeverPull:
 		if waitingReason(old) == pod.ReasonErrImageNeverPull {
 			return old.State.Waiting
@@ -84,6 +81,17 @@ func (s *podSync) waiting(i int, old *pod.ContainerStatus) *pod.ContainerStateWa
 		return wait(old, pod.ReasonRunContainerError, r.Message)
 	}
 	return s.held(i, old)
+}
+
+func (s *podSync) imagePullBackOff(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
+	failure := s.run(i).PullError
+	if waitingReason(old) == pod.ReasonImagePullBackOff && strings.HasSuffix(old.State.Waiting.Message, failure) {
+		return old.State.Waiting
+	}
+	return &pod.ContainerStateWaiting{
+		Reason:  pod.ReasonImagePullBackOff,
+		Message: `Back-off pulling image "` + s.container(i).Image + `": ` + pod.ReasonErrImagePull + ": " + failure,
+	}
 }
 
 func (s *podSync) crashLoopBackOff(i int, delay time.Duration) *pod.ContainerStateWaiting {

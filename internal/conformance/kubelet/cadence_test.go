@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -28,8 +29,28 @@ func momentsOf(t *Trace) moments {
 			}
 		}
 	}
+	m.addPulls(t)
 	return m
 }
+
+// addPulls adds each time that a container begins to show ErrImagePull or ImagePullBackOff, and not only for an instant.
+func (m moments) addPulls(t *Trace) {
+	shown, times := map[string]string{}, map[string]int{}
+	for i, seen := range t.statuses {
+		if seen.status == nil || i+1 < len(t.statuses) && t.statuses[i+1].at-seen.at < time.Millisecond {
+			continue
+		}
+		for c := range seen.status.AllContainers() {
+			if w := c.State.Waiting; w != nil && strings.Contains(w.Reason, "ImagePull") && shown[c.Name] != w.Reason {
+				shown[c.Name] = w.Reason
+				times[c.Name]++
+				m[fmt.Sprintf("%s, change %d, shows %s", c.Name, times[c.Name], w.Reason)] = seen.at
+			}
+		}
+	}
+}
+
+const podHasEnded = "the pod has ended"
 
 func shownBy(s *pod.Status) []string {
 	if s == nil {
@@ -37,7 +58,7 @@ func shownBy(s *pod.Status) []string {
 	}
 	var shown []string
 	if s.Phase == pod.Succeeded || s.Phase == pod.Failed {
-		shown = append(shown, "the pod has ended")
+		shown = append(shown, podHasEnded)
 	}
 	for _, c := range slices.Concat(s.InitContainerStatuses, s.ContainerStatuses) {
 		for stage := range int(c.RestartCount)*len(stages) + stageOf(&c) {
@@ -79,7 +100,7 @@ func outside(t *testing.T, s *Scenario, real moments) moments {
 			if reached && then <= at+tick {
 				delete(early, what)
 			}
-			if !reached || then >= at-tick {
+			if _, isOver := ours[podHasEnded]; reached && then >= at-tick || !reached && !isOver {
 				delete(late, what)
 			}
 		}
@@ -138,5 +159,26 @@ func TestCadenceOnAverage(t *testing.T) {
 	for _, what := range slices.Sorted(maps.Keys(real)) {
 		t.Logf("%-32s Kubernetes %6.1f s, jobsim %6.1f s, without the cadence %6.1f s", what, real[what].Seconds(), ours[what].Seconds(), momentsOf(ideal.Trace)[what].Seconds())
 		assert.InDelta(t, real[what].Seconds(), ours[what].Seconds(), (2*tick + real[what]/25).Seconds(), what)
+	}
+}
+
+// TestCadence plays what unhurried leaves out of random pods, where it comes to the same end at any pace.
+func TestCadence(t *testing.T) {
+	for name, s := range map[string]*Scenario{
+		"a pod whose container ends just before its deadline has failed": {
+			Spec: withDeadline(podOf(pod.RestartNever, 0, 0, 1), 10), Containers: []Container{thenEnds(9500*time.Millisecond, 0, 0)},
+		},
+		"a container that cannot be created at first": {
+			Spec: podOf(pod.RestartNever, 0, 1, 1), Containers: []Container{thenEnds(4500*time.Millisecond, 0, 0), {Runs: []Run{{After: 4500 * time.Millisecond, ConfigFailures: 3}}}},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s.Until = 3 * time.Minute
+			o, err := playOursOn(sim.Config{KubeletCadence: true}, s)
+			require.NoError(t, err)
+			real := playWhole(t, s, o)
+			judgeCadence(t, s, o, real)
+			assert.Equal(t, courseOf(s, real).phases, courseOf(s, o.Trace).phases)
+		})
 	}
 }

@@ -2,9 +2,11 @@ package kubelet
 
 import (
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim/pod"
 )
@@ -25,13 +27,19 @@ var knownDifferences = []struct {
 	},
 	{
 		"a real kubelet does not stop a sidecar for its livenessProbe before its startupProbe has seen the new run (computeInitContainerActions)",
-		func(s *Scenario, _, _ *Trace) bool {
-			return slices.ContainsFunc(s.Spec.InitContainers, func(c pod.Container) bool { return c.StartupProbe != nil && c.LivenessProbe != nil })
+		func(s *Scenario, real, ours *Trace) bool {
+			at := firstDifference(real, ours)
+			for i, c := range s.Spec.InitContainers {
+				if c.StartupProbe != nil && c.LivenessProbe != nil && real.sidecarAt(i, at) > 0 && ours.sidecarAt(i, at) != real.sidecarAt(i, at) {
+					return true
+				}
+			}
+			return false
 		},
 	},
 }
 
-// onePodIn is how many pods of a round there are at least for each that has one of them.
+// onePodIn is how many pods of a round there are at least for each further one that has one of them.
 const onePodIn = 1000
 
 // known returns why two traces differ; empty: that is not known.
@@ -42,6 +50,30 @@ func known(s *Scenario, real, ours *Trace) string {
 		}
 	}
 	return ""
+}
+
+// firstDifference is the first moment at which two traces differ.
+func firstDifference(a, b *Trace) time.Duration {
+	for i := range min(len(a.entries), len(b.entries)) {
+		if a.entries[i] != b.entries[i] {
+			return min(a.entries[i].at, b.entries[i].at)
+		}
+	}
+	return math.MaxInt64
+}
+
+// sidecarAt is how often an init container that runs at a moment has been restarted; -1: it does not run.
+func (t *Trace) sidecarAt(i int, at time.Duration) int32 {
+	for _, seen := range slices.Backward(t.statuses) {
+		if seen.at > at || seen.status == nil || i >= len(seen.status.InitContainerStatuses) {
+			continue
+		}
+		if c := seen.status.InitContainerStatuses[i]; c.State.Running != nil {
+			return c.RestartCount
+		}
+		break
+	}
+	return -1
 }
 
 // Parts of the text of a status. What is in parentheses stays.

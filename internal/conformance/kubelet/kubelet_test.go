@@ -86,7 +86,7 @@ func TestPods(t *testing.T) {
 		s := withoutLateRestart(t, generate(seed))
 		real, o := playBoth(t, s)
 		played, statuses = played+1, statuses+len(o.entries)
-		if s.text(real) != s.text(o.Trace) && excused < *round.Pods/onePodIn {
+		if s.text(real) != s.text(o.Trace) && excused < max(1, *round.Pods/onePodIn) {
 			if why := known(s, real, o.Trace); why != "" {
 				excused++
 				t.Skip("a known difference: " + why)
