@@ -1,7 +1,9 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/few"
@@ -14,6 +16,8 @@ import (
 // test. It keeps the UID, the creationTimestamp and the status that it has; the status is not
 // checked. Pods belong to their Job whichever is imported first, if the cluster does not run in
 // between. A container that the status shows as running goes on: its workload begins now.
+//
+// A Job that has not finished is refused if its startTime is after [Cluster.Now]: set [Config.Start].
 func Import[O jobsim.Object](c *Cluster, object O) (O, error) {
 	created, err := c.create(&batch{imports: true}, []jobsim.Object{object})
 	if err != nil {
@@ -25,6 +29,24 @@ func Import[O jobsim.Object](c *Cluster, object O) (O, error) {
 		c.imports.note(c, p.row)
 	}
 	return created[0].toKeep().(O), nil
+}
+
+// admit refuses an object with which the cluster could not go on.
+func (i *imports) admit(c *Cluster, o jobsim.Object) error {
+	if j, ok := o.(*job.Job); ok {
+		return checkStart(j, c.Now())
+	}
+	return nil
+}
+
+// checkStart refuses a Job that cannot finish now: a completionTime before the startTime is invalid.
+func checkStart(j *job.Job, now time.Time) error {
+	start := j.Status.StartTime
+	if start == nil || !start.After(now) || j.Status.Finished() {
+		return nil
+	}
+	return fmt.Errorf("sim: Job %s: status.startTime %s is after the cluster's present, %s: set Config.Start to that time or a later one",
+		j.Name, start.UTC().Format(time.RFC3339Nano), now.UTC().Format(time.RFC3339Nano))
 }
 
 // imports is what sets imported pods apart from those that began in the cluster.

@@ -63,3 +63,21 @@ func TestImportWithoutInitStatuses(t *testing.T) {
 	require.NoError(t, c.Run())
 	require.Equal(t, pod.Succeeded, c.Pod("default", "pi").Status.Phase)
 }
+
+func TestImportOfAJobThatStartsLater(t *testing.T) {
+	c, err := sim.New(sim.Config{})
+	require.NoError(t, err)
+	j, start := job.New("pi", "perl:5.34"), c.Now().Add(time.Hour)
+	j.Status.StartTime = &start
+	_, err = sim.Import(c, j)
+	require.ErrorContains(t, err, "set Config.Start")
+	require.Nil(t, c.Job("default", "pi"))
+
+	later, err := sim.New(sim.Config{Start: start})
+	require.NoError(t, err)
+	_, err = sim.Import(later, j)
+	require.NoError(t, err)
+	require.NoError(t, later.Run())
+	_, err = sim.Import(c, later.Job("default", "pi"))
+	require.NoError(t, err, "it has finished")
+}

@@ -19,6 +19,11 @@ func (t *table[T, D]) admit(c *Cluster, b *batch, given jobsim.Object) (admitted
 	if b.isTaken(t.kind, m.Namespace, m.Name) {
 		return nil, alreadyExists(t.kind, m.Name, false)
 	}
+	if b.imports {
+		if err := c.imports.admit(c, given); err != nil {
+			return nil, err
+		}
+	}
 	b.take(t.kind, m.Namespace, m.Name)
 	n.request.ahead = 0
 	return n, nil

@@ -24,7 +24,7 @@ func TestAddedWhileRunning(t *testing.T) {
 	j := read(t, c, newJob(p.OwnerReferences[0].Name))
 	cron = read(t, c, cron)
 	for _, objects := range [][]client.Object{{cron.DeepCopy(), j.DeepCopy(), p.DeepCopy()}, {p.DeepCopy(), j.DeepCopy(), cron.DeepCopy()}} {
-		k, c := start(t, objects...)
+		k, c := startAt(t, j.Status.StartTime.Add(5*time.Second), objects...)
 		require.NoError(t, k.RunFor(10*time.Minute))
 		assert.Len(t, podsOf(t, c), 1)
 		assert.Equal(t, corev1.PodSucceeded, read(t, c, p).Status.Phase)

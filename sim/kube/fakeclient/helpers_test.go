@@ -17,7 +17,13 @@ import (
 // start returns a cluster whose containers succeed after a minute, and its client.
 func start(t *testing.T, objects ...client.Object) (*kube.Cluster, client.Client) {
 	t.Helper()
-	k, err := kube.New(sim.Config{Workload: workload.After(time.Minute, workload.Succeed())})
+	return startAt(t, time.Time{}, objects...)
+}
+
+// startAt is start with a Config.Start.
+func startAt(t *testing.T, at time.Time, objects ...client.Object) (*kube.Cluster, client.Client) {
+	t.Helper()
+	k, err := kube.New(sim.Config{Start: at, Workload: workload.After(time.Minute, workload.Succeed())})
 	require.NoError(t, err)
 	return k, fakeclient.NewClientBuilder(k, nil).WithObjects(objects...).Build()
 }
