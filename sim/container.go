@@ -246,8 +246,13 @@ func (k *container) next(c *Cluster) workload.Outcome {
 	if o.Err == nil {
 		return o
 	}
-	c.fail(fmt.Errorf("at %s: workload: %w (seed %d)", c.now, o.Err, c.cfg.Seed))
-	return workload.Outcome{ExitCode: exitNotStarted, StartError: o.Err.Error(), Message: o.Err.Error()}
+	return c.failWorkload(o.Err)
+}
+
+// failWorkload stops the cluster, and returns the outcome of a run that cannot start.
+func (c *Cluster) failWorkload(err error) workload.Outcome {
+	c.fail(fmt.Errorf("at %s: workload: %w (seed %d)", c.now, err, c.cfg.Seed))
+	return workload.Outcome{ExitCode: exitNotStarted, StartError: err.Error(), Message: err.Error()}
 }
 
 // The exit codes of a process that a signal ended, and of one that could not be

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -15,7 +16,8 @@ import (
 // Import does as [Create] for an object that comes from another cluster, or is the fixture of a
 // test. It keeps the UID, the creationTimestamp and the status that it has; the status is not
 // checked. Pods belong to their Job whichever is imported first, if the cluster does not run in
-// between. A container that the status shows as running goes on: its workload begins now.
+// between. A container that the status shows as running goes on: its workload begins now. If
+// that is one which cannot start, such as a missing image, the run stops with an error.
 //
 // A Job that has not finished is refused if its startTime is after [Cluster.Now]: set [Config.Start].
 func Import[O jobsim.Object](c *Cluster, object O) (O, error) {
@@ -136,6 +138,10 @@ func (k *container) goOn(c *Cluster, s *pod.ContainerStatus) {
 	run := k.run()
 	run.Image, run.Number = kubelet.ImagePresent, max(0, s.RestartCount)
 	k.ask(c)
+	if why := cmp.Or(k.outcome.PullError, k.outcome.ConfigError, k.outcome.StartError); why != "" {
+		k.drop(c)
+		k.outcome = c.failWorkload(fmt.Errorf("container %s of pod %s was imported as running, but its workload does not start: %s", k.attempt.Container, k.attempt.Pod, why))
+	}
 	run.Apply(kubelet.Action{Kind: kubelet.Start, KeepsStarted: s.Ready || s.Started != nil && *s.Started}, c.Now())
 	if s.Ready {
 		run.Readiness = kubelet.ProbeSuccess

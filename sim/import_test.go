@@ -49,13 +49,19 @@ func TestImportAtAnyMoment(t *testing.T) {
 	}
 }
 
-// A pod written by hand need not say that its init containers have succeeded.
-func TestImportWithoutInitStatuses(t *testing.T) {
+// podByHand is a running pod with the least status that says so.
+func podByHand() *pod.Pod {
 	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "pi"}, Spec: job.New("pi", "perl:5.34").Spec.Template.Spec}
-	p.Spec.InitContainers = []pod.Container{{Name: "init", Image: "busybox:1"}}
 	p.Status = pod.Status{Phase: pod.Running, ContainerStatuses: []pod.ContainerStatus{
 		{Name: p.Spec.Containers[0].Name, State: pod.ContainerState{Running: &pod.ContainerStateRunning{}}},
 	}}
+	return p
+}
+
+// A pod written by hand need not say that its init containers have succeeded.
+func TestImportWithoutInitStatuses(t *testing.T) {
+	p := podByHand()
+	p.Spec.InitContainers = []pod.Container{{Name: "init", Image: "busybox:1"}}
 	c, err := sim.New(sim.Config{})
 	require.NoError(t, err)
 	_, err = sim.Import(c, p)
@@ -80,4 +86,14 @@ func TestImportOfAJobThatStartsLater(t *testing.T) {
 	require.NoError(t, later.Run())
 	_, err = sim.Import(c, later.Job("default", "pi"))
 	require.NoError(t, err, "it has finished")
+}
+
+func TestImportWithAWorkloadThatCannotStart(t *testing.T) {
+	for _, o := range []workload.Outcome{{PullError: "missing"}, {ConfigError: "missing"}, {StartError: "missing"}} {
+		c, err := sim.New(sim.Config{Workload: workload.Func(func(workload.Attempt) workload.Outcome { return o })})
+		require.NoError(t, err)
+		_, err = sim.Import(c, podByHand())
+		require.NoError(t, err)
+		require.ErrorContains(t, c.Run(), "pod pi was imported as running, but its workload does not start: missing")
+	}
 }
