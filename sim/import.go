@@ -17,7 +17,11 @@ import (
 // test. It keeps the UID, the creationTimestamp and the status that it has; the status is not
 // checked. Pods belong to their Job whichever is imported first, if the cluster does not run in
 // between. A container that the status shows as running goes on: its workload begins now. If
-// that is one which cannot start, such as a missing image, the run stops with an error.
+// that is one which cannot start, such as a missing image, the run stops with an error. The
+// back-offs of containers begin anew, as after [Cluster.RestartKubelet].
+//
+// An object with a status makes two revisions: a watch sees it Added as Create would store it, a
+// pod as Pending, and then Modified with its status.
 //
 // A Job that has not finished is refused if its startTime is after [Cluster.Now]: set [Config.Start].
 func Import[O jobsim.Object](c *Cluster, object O) (O, error) {

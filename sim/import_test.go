@@ -14,7 +14,8 @@ import (
 )
 
 // Whenever a Job and its pod are copied into another cluster, in either order, they end as they
-// would have: during the init container, a run, the wait for a restart, or after the end.
+// would have: during the init container, a run, the wait for a restart, or after the end. The times
+// may differ, since workloads and back-offs begin anew.
 func TestImportAtAnyMoment(t *testing.T) {
 	config := sim.Config{Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
 		if a.Container != "init" && a.Run < 3 {

@@ -28,6 +28,7 @@
 // A running container goes on, and its workload begins then. Times and names of nodes are taken
 // as they are: choose Start and Nodes of the [sim.Config] to fit, since a pod on an unknown node
 // is removed as in any cluster, and an unfinished Job whose startTime is yet to come is refused.
+// A watch that is open sees the object added without its status, and then modified. See [sim.Import].
 //
 // An added object that has a resourceVersion, as WithObjects gives one to each, is filled with what
 // was stored, so that it can be updated: give each cluster a copy of its own. An Unstructured
