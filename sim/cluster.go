@@ -130,6 +130,7 @@ type podDerived struct {
 	relabelled bool
 	alive      bool              // the quotas: the pod is there and has not ended
 	charged    bool              // the quotas: it counts for those of its namespace
+	imported   bool              // the imports: its containers have yet to get the runs that its status shows
 	place      placeOfPod        // the Job controller: among the pods of job
 	job        *jobRow           // the Job controller: the Job that has the pod in its live ones
 	node       *node             // the scheduler: where the pod is, until it has ended

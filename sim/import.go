@@ -23,7 +23,8 @@ import (
 // An object with a status makes two revisions: a watch sees it Added as Create would store it, a
 // pod as Pending, and then Modified with its status.
 //
-// A Job that has not finished is refused if its startTime is after [Cluster.Now]: set [Config.Start].
+// A UID that another object has is refused. So is a Job that has not finished and whose startTime
+// is after [Cluster.Now]: set [Config.Start].
 func Import[O jobsim.Object](c *Cluster, object O) (O, error) {
 	created, err := c.create(&batch{imports: true}, []jobsim.Object{object})
 	if err != nil {
@@ -39,6 +40,10 @@ func Import[O jobsim.Object](c *Cluster, object O) (O, error) {
 
 // admit refuses an object with which the cluster could not go on.
 func (i *imports) admit(c *Cluster, o jobsim.Object) error {
+	i.start(c)
+	if m := o.GetObjectMeta(); i.uids[m.UID] {
+		return fmt.Errorf("sim: %s: metadata.uid %q is that of another object: give each its own, or none", m.Name, m.UID)
+	}
 	if j, ok := o.(*job.Job); ok {
 		return checkStart(j, c.Now())
 	}
@@ -59,8 +64,29 @@ func checkStart(j *job.Job, now time.Time) error {
 type imports struct {
 	// early are the names of the pods that came before their Job, by the UID of that.
 	early map[jobsim.UID][]string
-	// unseen are the pods that have not ended, and at which no kubelet has looked yet.
-	unseen map[jobsim.UID]bool
+	// uids are those of all stored objects; nil: nothing was imported yet.
+	uids map[jobsim.UID]bool
+}
+
+// start follows the store from the first import on: other clusters do not pay for it.
+func (i *imports) start(c *Cluster) {
+	if i.uids != nil {
+		return
+	}
+	i.uids = map[jobsim.UID]bool{}
+	for _, t := range c.tables {
+		t.each("", func(r stored) { i.uids[r.uid()] = true })
+		t.observe(func(c *Cluster, n anyNotice) { c.imports.changed(n) })
+	}
+}
+
+func (i *imports) changed(n anyNotice) {
+	switch n.kind {
+	case Added:
+		i.uids[n.row.uid()] = true
+	case Deleted:
+		delete(i.uids, n.row.uid())
+	}
 }
 
 // note is called for a pod that was imported.
@@ -70,7 +96,7 @@ func (i *imports) note(c *Cluster, r *podRow) {
 		few.Put(&i.early, ref.UID, append(i.early[ref.UID], p.Name))
 	}
 	if !p.IsTerminal() {
-		few.Put(&i.unseen, p.UID, true)
+		r.derived.imported = true
 	} else if w := r.derived.worker; w != nil {
 		c.kubelets.end(w) // it would report containers that it has never run
 	}
@@ -89,10 +115,10 @@ func (i *imports) podsBefore(owner *jobRow, jobs *table[job.Job, jobDerived], po
 // resume gives the containers of an imported pod the runs that its status shows.
 func (w *podWorker) resume(c *Cluster) {
 	p := w.pod.get()
-	if !c.imports.unseen[p.UID] {
+	if !w.pod.derived.imported {
 		return
 	}
-	delete(c.imports.unseen, p.UID)
+	w.pod.derived.imported = false
 	if w.rejection != nil {
 		return
 	}

@@ -98,3 +98,23 @@ func TestImportWithAWorkloadThatCannotStart(t *testing.T) {
 		require.ErrorContains(t, c.Run(), "pod pi was imported as running, but its workload does not start: missing")
 	}
 }
+
+func TestImportOfAUIDThatIsTaken(t *testing.T) {
+	c, err := sim.New(sim.Config{})
+	require.NoError(t, err)
+	j, err := sim.Create(c, job.New("pi", "perl:5.34"))
+	require.NoError(t, err)
+	p := podByHand()
+	p.UID = j.UID
+	_, err = sim.Import(c, p)
+	require.ErrorContains(t, err, "is that of another object")
+
+	require.NoError(t, c.DeleteJob("default", "pi", jobsim.PropagateBackground))
+	_, err = sim.Import(c, p)
+	require.NoError(t, err)
+	_, err = sim.Import(c, p)
+	require.ErrorContains(t, err, "already exists")
+	p.Name = "twin"
+	_, err = sim.Import(c, p)
+	require.ErrorContains(t, err, "is that of another object")
+}
