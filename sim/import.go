@@ -3,7 +3,6 @@ package sim
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -62,8 +61,9 @@ func checkStart(j *job.Job, now time.Time) error {
 
 // imports is what sets imported pods apart from those that began in the cluster.
 type imports struct {
-	// early are the names of the pods that came before their Job, by the UID of that.
-	early map[jobsim.UID][]string
+	// early are the pods that came before their Job, by the UID of that. A list is kept until the
+	// Job controller has seen the Job, or none of the pods refers to it any more.
+	early map[jobsim.UID][]*podRow
 	// uids are those of all stored objects; nil: nothing was imported yet.
 	uids map[jobsim.UID]bool
 }
@@ -87,13 +87,28 @@ func (i *imports) changed(n anyNotice) {
 	case Deleted:
 		delete(i.uids, n.row.uid())
 	}
+	if old, ok := n.old.(*pod.Pod); ok && old.ControllerOf() != nil {
+		i.trimEarly(old.ControllerOf().UID)
+	}
 }
+
+// trimEarly drops the first of the early pods of a Job while they are gone, or no longer its own.
+func (i *imports) trimEarly(owner jobsim.UID) {
+	for len(i.early[owner]) > 0 && !refers(i.early[owner][0], owner) {
+		i.early[owner] = i.early[owner][1:]
+	}
+	if len(i.early[owner]) == 0 {
+		i.forgetEarly(owner)
+	}
+}
+
+func (i *imports) forgetEarly(owner jobsim.UID) { delete(i.early, owner) }
 
 // note is called for a pod that was imported.
 func (i *imports) note(c *Cluster, r *podRow) {
 	p := r.get()
-	if ref := p.ControllerOf(); ref != nil && r.derived.owner == nil {
-		few.Put(&i.early, ref.UID, append(i.early[ref.UID], p.Name))
+	if ref := p.ControllerOf(); ref != nil && ref.Kind == job.Kind && r.derived.owner == nil {
+		few.Put(&i.early, ref.UID, append(i.early[ref.UID], r))
 	}
 	if !p.IsTerminal() {
 		r.derived.imported = true
@@ -104,8 +119,8 @@ func (i *imports) note(c *Cluster, r *podRow) {
 
 // podsBefore are the pods of a new Job that were imported before it, as the tables have them.
 func (i *imports) podsBefore(owner *jobRow, jobs *table[job.Job, jobDerived], pods *table[pod.Pod, podDerived]) (found []*podRow) {
-	for _, name := range i.early[owner.get().UID] {
-		if r := pods.find(owner.get().Namespace, name); r != nil && controllerOf(jobs, r.get()) == owner && !slices.Contains(found, r) {
+	for _, p := range i.early[owner.get().UID] {
+		if r := pods.find(p.namespace(), p.name()); r != nil && r.origin() == p && controllerOf(jobs, r.get()) == owner {
 			found = append(found, r)
 		}
 	}

@@ -91,6 +91,7 @@ func (jc *jobController) jobChanged(n notice[job.Job, jobDerived]) {
 			jc.assign(p, r)
 			sync.pods.follow(p, r.get().Spec.Selector)
 		}
+		jc.cluster.imports.forgetEarly(r.get().UID) // the numbering has had them before
 	case n.kind == Deleted:
 		sync.record, sync.template = backoff.Record{}, nil
 		jc.forgetWrites(r)
