@@ -132,7 +132,7 @@ type watcher struct {
 	kind      *kind // nil: it is one of events
 	namespace string
 	picked    func(object) bool
-	seen      map[types.NamespacedName]bool // the objects that the receiver knows of
+	seen      map[types.NamespacedName]bool // the objects that the receiver knows of; events are not noted
 
 	mu      sync.Mutex
 	queue   []watch.Event
@@ -166,6 +166,11 @@ func (w *watcher) observe(c change) {
 	}
 	o, name := c.object(), nameOf(c.event.Object.GetObjectMeta())
 	before, now := w.seen[name], c.event.Type != sim.Deleted && w.picked(o)
+	if now {
+		w.seen[name] = true
+	} else {
+		delete(w.seen, name)
+	}
 	switch {
 	case before && now && c.event.Type != sim.Added:
 		w.deliver(watch.Modified, o)
@@ -182,10 +187,6 @@ func (w *watcher) isOf(c change) bool {
 }
 
 func (w *watcher) deliver(t watch.EventType, o object) {
-	name := types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}
-	if w.seen[name] = true; t == watch.Deleted {
-		delete(w.seen, name)
-	}
 	w.mu.Lock()
 	w.queue = append(w.queue, watch.Event{Type: t, Object: runtime.Object(o)})
 	w.mu.Unlock()
