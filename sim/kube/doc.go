@@ -50,7 +50,8 @@
 //
 // A server-side apply of what is simulated, and subresources other than status and eviction, are
 // refused in one sentence. No PodDisruptionBudget holds an eviction up. Events of the simulation
-// can be read and watched only; they have no resourceVersion, and no watch shows that one expires.
+// can be read and watched only, and no watch shows that one expires. A watch can go on from their
+// resourceVersion, but not from an event that a client wrote: the cluster gives that none.
 // What the simulation has no field for gets no defaults and is not validated, except that it is
 // immutable in the template of a Job and the spec of a pod; elsewhere a change of nothing else
 // has no revision.

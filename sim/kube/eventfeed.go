@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/jobsim/jobsim"
@@ -13,12 +14,14 @@ import (
 )
 
 // eventFeed numbers the changes of events, by the simulation and by clients, and gives them to
-// watches. It begins with the first list or watch: until then it costs nothing.
+// watches. It begins with the first read or watch: until then it costs nothing.
 type eventFeed struct {
 	written  <-chan watch.Event // what clients write to the stock tracker; nil: it has not begun
 	revision int64              // the number of changes so far
 	history  []watch.Event      // the latest of them
 	watches  []*watcher
+	// changed is the revision of each simulated event; 0: it has not changed since the feed began.
+	changed map[types.NamespacedName]int64
 }
 
 // startFeed begins the feed of events, unless it has begun.
@@ -30,11 +33,11 @@ func (s *others) startFeed(c *sim.Cluster) error {
 	if err != nil {
 		return err
 	}
-	s.events.written = w.ResultChan()
+	s.events.written, s.events.changed = w.ResultChan(), map[types.NamespacedName]int64{}
 	c.WatchEvents(func(e sim.WatchEvent) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.events.publish(watch.Event{Type: watch.EventType(e.Type), Object: toEvent(e.Object.(*jobsim.Event))})
+		s.events.publishSimulated(watch.EventType(e.Type), e.Object.(*jobsim.Event))
 	})
 	return nil
 }
@@ -44,6 +47,12 @@ func (f *eventFeed) takeWritten() {
 	for len(f.written) > 0 {
 		f.publish(<-f.written)
 	}
+}
+
+// publishSimulated gives an event the next revision, so that a watch can go on from its resourceVersion.
+func (f *eventFeed) publishSimulated(t watch.EventType, e *jobsim.Event) {
+	f.changed[nameOf(&e.ObjectMeta)] = f.revision + 1
+	f.publish(watch.Event{Type: t, Object: f.toEvent(e)})
 }
 
 func (f *eventFeed) publish(e watch.Event) {

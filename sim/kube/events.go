@@ -49,7 +49,7 @@ func (k *Cluster) withEvents(ns string, picked func(object) bool, f func([]corev
 		if err != nil {
 			return err
 		}
-		all := append(simulatedEvents(c, ns), written.(*corev1.EventList).Items...)
+		all := append(k.others.events.simulated(c, ns), written.(*corev1.EventList).Items...)
 		return f(slices.DeleteFunc(all, func(e corev1.Event) bool { return !picked(&e) }), &k.others.events)
 	})
 }
@@ -60,31 +60,29 @@ func (k *Cluster) getOther(gvr schema.GroupVersionResource, ns, name string, opt
 	if gvr != eventsResource || !apierrors.IsNotFound(err) {
 		return found, err
 	}
-	var simulated []corev1.Event
-	if failed := k.do(func(c *sim.Cluster) error {
-		simulated = simulatedEvents(c, ns)
-		return nil
-	}); failed != nil {
-		return nil, failed
-	}
-	for i := range simulated {
-		if simulated[i].Name == name {
-			return &simulated[i], nil
+	named := func(o object) bool { return o.GetName() == name }
+	notFound := err
+	err = k.withEvents(ns, named, func(present []corev1.Event, _ *eventFeed) error {
+		if len(present) == 0 {
+			return notFound
 		}
-	}
-	return nil, err
+		found = &present[0]
+		return nil
+	})
+	return found, err
 }
 
-// simulatedEvents are those of the simulation in a namespace; empty: in all.
-func simulatedEvents(c *sim.Cluster, ns string) (all []corev1.Event) {
+// simulated are the events of the simulation in a namespace; empty: in all.
+func (f *eventFeed) simulated(c *sim.Cluster, ns string) (all []corev1.Event) {
 	for _, e := range c.Events(ns) {
-		all = append(all, *toEvent(&e))
+		all = append(all, *f.toEvent(&e))
 	}
 	return all
 }
 
-func toEvent(e *jobsim.Event) *corev1.Event {
+func (f *eventFeed) toEvent(e *jobsim.Event) *corev1.Event {
 	event := over(e, new(corev1.Event))
 	event.TypeMeta = metav1.TypeMeta{} // as typed clients return it
+	event.ResourceVersion = outerOf(f.changed[nameOf(&e.ObjectMeta)])
 	return event
 }

@@ -11,6 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // A watch that follows a list comes to what a later list has: the events of the simulation, their
@@ -52,5 +54,31 @@ func TestWatchOfEvents(t *testing.T) {
 		require.NoError(t, events.Delete(ctx, "mine", metav1.DeleteOptions{}))
 		assert.Equal(t, watch.Added, (<-some.ResultChan()).Type)
 		assert.Equal(t, watch.Deleted, (<-some.ResultChan()).Type)
+	})
+}
+
+// A watch goes on from the resourceVersion of any event, also of a repeat, as a RetryWatcher does.
+func TestVersionsOfEvents(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := newCluster(t, workload.ImageCannotBePulled())
+		events := k.Clientset().CoreV1().Events("default")
+		first, err := events.List(ctx, metav1.ListOptions{})
+		require.NoError(t, err)
+		require.NoError(t, k.Tracker().Add(pi()))
+		require.NoError(t, k.RunFor(time.Minute))
+		all, err := events.Watch(ctx, metav1.ListOptions{ResourceVersion: first.ResourceVersion})
+		require.NoError(t, err)
+		defer all.Stop()
+		for change := <-all.ResultChan(); ; {
+			e := change.Object.(*corev1.Event)
+			again, err := events.Watch(ctx, metav1.ListOptions{ResourceVersion: e.ResourceVersion})
+			require.NoError(t, err)
+			change = <-again.ResultChan()
+			again.Stop()
+			require.Equal(t, <-all.ResultChan(), change)
+			if e.Count > 1 {
+				return
+			}
+		}
 	})
 }
