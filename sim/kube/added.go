@@ -6,8 +6,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Add puts an object in with its UID, its age and its status: a list is one of objects. One
-// that has a resourceVersion is filled with what was stored, so that it can be updated.
+// Add puts an object in with its UID, its age and its status: a list is one of objects. With
+// t.fills, one of a simulated kind that has a resourceVersion is filled with what was stored, so
+// that it can be updated.
 func (t *tracker) Add(o runtime.Object) error {
 	if meta.IsListType(o) {
 		return meta.EachListItem(o, t.Add)

@@ -14,28 +14,6 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Delete deletes an object with the options of a deletion, which controller-runtime's
-// fake client does not hand on to a tracker. Package fakeclient calls it. It handles the
-// kinds that are simulated.
-func (k *Cluster) Delete(o runtime.Object, opts *metav1.DeleteOptions) (handled bool, err error) {
-	of := kindOfObject(o)
-	if of == nil {
-		return false, nil
-	}
-	m := o.(object)
-	return true, (&tracker{cluster: k}).Delete(of.gvr, m.GetNamespace(), m.GetName(), valueOf(opts))
-}
-
-// DeleteCollection is [Cluster.Delete] for all objects of a kind in a namespace that the
-// selectors of list pick.
-func (k *Cluster) DeleteCollection(of runtime.Object, namespace string, opts *metav1.DeleteOptions, list *metav1.ListOptions) (handled bool, err error) {
-	kind := kindOfObject(of)
-	if kind == nil {
-		return false, nil
-	}
-	return true, (&tracker{cluster: k}).deleteAll(kind, namespace, valueOf(opts), valueOf(list))
-}
-
 func valueOf[T any](options *T) (value T) {
 	if options != nil {
 		value = *options

@@ -52,6 +52,7 @@ func TestDeletionOptions(t *testing.T) {
 	require.NoError(t, c.DeleteAllOf(t.Context(), &batchv1.Job{}, client.InNamespace("default"), client.MatchingLabels{"app": "two"},
 		client.PropagationPolicy(metav1.DeletePropagationBackground)))
 	assert.Equal(t, 1, pods())
+	require.Error(t, c.DeleteAllOf(t.Context(), &batchv1.Job{}, client.MatchingLabels{"app": "not valid"}))
 
 	settings := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "settings", Namespace: "default"}}
 	require.NoError(t, c.Create(t.Context(), settings))

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"reflect"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clienttesting "k8s.io/client-go/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -78,19 +79,23 @@ func (w writer) askPatch(sub string, o, body client.Object, p client.Patch, opts
 }
 
 func (w writer) delete(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
-	all := new(client.DeleteOptions).ApplyOptions(opts)
-	if handled, err := w.cluster.Delete(o, all.AsDeleteOptions()); handled {
-		return err
+	resource, simulated := kube.ResourceOf(o)
+	if !simulated {
+		return c.Delete(ctx, o, opts...)
 	}
-	return c.Delete(ctx, o, opts...)
+	all := new(client.DeleteOptions).ApplyOptions(opts)
+	return w.ask(clienttesting.NewDeleteActionWithOptions(resource, o.GetNamespace(), o.GetName(), *all.AsDeleteOptions()), o)
 }
 
 func (w writer) deleteAll(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteAllOfOption) error {
-	all := new(client.DeleteAllOfOptions).ApplyOptions(opts)
-	if handled, err := w.cluster.DeleteCollection(o, all.Namespace, all.AsDeleteOptions(), all.AsListOptions()); handled {
-		return err
+	resource, simulated := kube.ResourceOf(o)
+	if !simulated {
+		return c.DeleteAllOf(ctx, o, opts...)
 	}
-	return c.DeleteAllOf(ctx, o, opts...)
+	all := new(client.DeleteAllOfOptions).ApplyOptions(opts)
+	action := clienttesting.NewDeleteCollectionActionWithOptions(resource, all.Namespace, *all.AsDeleteOptions(), metav1.ListOptions{})
+	action.ListOptions = *all.AsListOptions() // the constructor would panic on an invalid selector
+	return w.ask(action, o)
 }
 
 // ask has the cluster carry out an action, and fills the caller's object with the answer.
