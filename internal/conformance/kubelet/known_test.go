@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// knownDifferences are those that jobsim is known to have, in one random pod of some thousands. README.md
+// knownDifferences are those that jobsim is known to have, in about one random pod of a thousand. README.md
 // has them among the limits. What the generator does not draw at all it says itself.
 var knownDifferences = []struct {
 	why      string
@@ -23,6 +23,14 @@ var knownDifferences = []struct {
 			hasProbe := func(c pod.Container) bool { return c.ReadinessProbe != nil }
 			return slices.ContainsFunc(slices.Concat(s.Spec.InitContainers, s.Spec.Containers), hasProbe) &&
 				real.without(generations, readiness) == ours.without(generations, readiness)
+		},
+	},
+	{
+		"nothing differs but when the pod counts as initialized: a kubelet that was restarted takes a sidecar for started until it has " +
+			"probed it (isContainerStarted), and ends a pod by the status with which it found it (hasPodInitialized)",
+		func(s *Scenario, real, ours *Trace) bool {
+			return s.Restart > 0 && len(s.Spec.InitContainers) > 0 &&
+				real.without(generations, readySince, initialization) == ours.without(generations, readySince, initialization)
 		},
 	},
 	{
@@ -40,7 +48,7 @@ var knownDifferences = []struct {
 }
 
 // onePodIn is how many pods of a round there are at least for each further one that has one of them.
-const onePodIn = 1000
+const onePodIn = 500
 
 // known returns why two traces differ; empty: that is not known.
 func known(s *Scenario, real, ours *Trace) string {
@@ -78,9 +86,10 @@ func (t *Trace) sidecarAt(i int, at time.Duration) int32 {
 
 // Parts of the text of a status. What is in parentheses stays.
 var (
-	generations = regexp.MustCompile(`generation=\d+ `)
-	readySince  = regexp.MustCompile(`(Ready=.*) since=\S+`)
-	readiness   = regexp.MustCompile(`ready=\w+|Ready=.*`)
+	generations    = regexp.MustCompile(`generation=\d+ `)
+	readySince     = regexp.MustCompile(`(Ready=.*) since=\S+`)
+	readiness      = regexp.MustCompile(`ready=\w+|Ready=.*`)
+	initialization = regexp.MustCompile(`Initialized=.*|.*(?:PodInitializing|when the pod was terminated).*`)
 )
 
 // without is the record without some parts of each status, and without the statuses in which nothing else is new.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -97,15 +98,15 @@ func TestPods(t *testing.T) {
 	t.Logf("%d pods had %d statuses; %d of them had a known difference", played, statuses, excused)
 }
 
-// withoutLateRestart leaves the kubelet running if a pod with init containers has ended by then. A new one works its status out
-// again, and shows how a sidecar has ended of which the one before could not say it. In jobsim such a pod stays as it is.
+// withoutLateRestart leaves the kubelet running if the pod has ended by then while a container waited. A new one works its status out
+// again, and shows how that had ended, in the place of ContainerStatusUnknown. In jobsim such a pod stays as it is.
 func withoutLateRestart(t *testing.T, s *Scenario) *Scenario {
-	if s.Restart == 0 || len(s.Spec.InitContainers) == 0 {
+	if s.Restart == 0 {
 		return s
 	}
 	o, err := playOurs(s)
 	require.NoError(t, err)
-	if over := courseOf(s, o.Trace).over; over > 0 && over < s.Restart {
+	if over := courseOf(s, o.Trace).over; over > 0 && over < s.Restart && strings.Contains(o.String(), pod.ReasonContainerStatusUnknown) {
 		s.Restart = 0
 	}
 	return s
