@@ -96,7 +96,8 @@ func startsToWait(m *jobsim.ObjectMeta, old jobsim.Object) bool {
 		return true
 	}
 	before := old.GetObjectMeta()
-	return before.DeletionTimestamp == nil || !slices.Equal(before.Finalizers, m.Finalizers)
+	hasChanged := func(finalizer string) bool { return before.HasFinalizer(finalizer) != m.HasFinalizer(finalizer) }
+	return before.DeletionTimestamp == nil || hasChanged(orphanFinalizer) || hasChanged(foregroundFinalizer)
 }
 
 // references are the owner references of an object at one revision.

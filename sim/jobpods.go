@@ -101,7 +101,9 @@ func (jc *jobController) assign(r *podRow, owner *jobRow) {
 		return
 	}
 	if before != nil {
-		delete(before.derived.sync.expected.releasing, r.get().UID)
+		if !r.get().HasFinalizer(job.TrackingFinalizer) { // otherwise that stays expected, also if the Job adopts it again
+			delete(before.derived.sync.expected.releasing, r.get().UID)
+		}
 		before.derived.sync.pods.drop(r)
 		if !before.removed && r.get().DeletionTimestamp == nil {
 			jc.syncLater(before)

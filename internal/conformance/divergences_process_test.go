@@ -31,6 +31,11 @@ func TestLateControllers(t *testing.T) {
 			s.Behaviors[0].Runs[0].Hang = true
 			s.Actions = []scenario.Action{{At: 12147 * time.Millisecond, Verb: scenario.Scale, N: 2}}
 		}},
+		{"a pod that loses its owner before its finalizer is not counted again", func(s *scenario.Scenario) {
+			s.Job.Spec.Completions = to(int32(4))
+			s.Behaviors[0].Runs[0].After = 10 * time.Second
+			s.Actions = []scenario.Action{{At: 12700 * time.Millisecond, Verb: scenario.EditPod, Patch: `{"metadata":{"ownerReferences":null}}`}}
+		}},
 		{"a pod is made for a Job that is gone", func(s *scenario.Scenario) {
 			s.Actions = []scenario.Action{{At: 1, Verb: scenario.DeleteBackground}}
 		}},

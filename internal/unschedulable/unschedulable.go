@@ -3,7 +3,10 @@
 // plugins' EventsToRegister).
 package unschedulable
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Reasons are those for which nodes do not take a pod. They are combined with |.
 type Reasons uint8
@@ -38,8 +41,10 @@ type Pods[P comparable] struct {
 	// outdated: a node has changed since some of them were refused, so that the words for it
 	// would be others now.
 	outdated bool
-	refused  map[Refusal]*refused
-	taken    int // how often Retry has begun, or there was another chance since
+	// mixed: one that does not wait for room may be behind one that does.
+	mixed   bool
+	refused map[Refusal]*refused
+	taken   int // how often Retry has begun, or there was another chance since
 }
 
 type waiting[P comparable] struct {
@@ -74,6 +79,7 @@ func (w *Pods[P]) note(r Refusal) *refused {
 		w.refused[r] = alike
 	}
 	alike.pods++
+	w.mixed = w.mixed || r.Reasons&Full == 0
 	return alike
 }
 
@@ -124,6 +130,7 @@ func (w *Pods[P]) Room(takes func(P) bool) []P {
 		w.outdated = false
 		return w.Again(func(_ P, reasons Reasons) bool { return reasons&Full != 0 })
 	}
+	w.moveBack()
 	for i, one := range w.waiting {
 		if one.Reasons&Full != 0 && takes(one.pod) {
 			w.take(i)
@@ -139,6 +146,7 @@ func (w *Pods[P]) Room(takes func(P) bool) []P {
 // before, only the first is tried.
 func (w *Pods[P]) Retry(try func(P, Refusal) (again Refusal, refused bool)) {
 	w.taken++
+	w.moveBack()
 	tried, kept := 0, 0
 	for ; tried < len(w.waiting); tried++ {
 		one := w.waiting[tried]
@@ -165,6 +173,18 @@ func (w *Pods[P]) Retry(try func(P, Refusal) (again Refusal, refused bool)) {
 	copy(w.waiting[gone:tried], w.waiting[:kept]) // most of those that wait are behind
 	clear(w.waiting[:gone])
 	w.waiting = w.waiting[gone:]
+}
+
+// moveBack puts the pods that wait for room behind the others of their priority, since they are refused anew
+// (upstream: AddUnschedulableIfNotPresent sets the Timestamp).
+func (w *Pods[P]) moveBack() {
+	if !w.mixed {
+		return
+	}
+	w.mixed = false
+	slices.SortStableFunc(w.waiting, func(a, b waiting[P]) int {
+		return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Reasons&Full, b.Reasons&Full))
+	})
 }
 
 // take takes the i-th out. It is mostly the first, which costs the same however many wait.

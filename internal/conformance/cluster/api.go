@@ -92,10 +92,14 @@ func makeLike(node *corev1.Node, like sim.Node) {
 	node.Labels = map[string]string{corev1.LabelHostname: node.Name, corev1.LabelOSStable: "linux", corev1.LabelArchStable: "amd64"}
 	maps.Copy(node.Labels, before)
 	maps.Copy(node.Labels, like.Labels)
-	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(t corev1.Taint) bool { return !strings.HasPrefix(t.Key, ownPrefix) })
+	var taints []corev1.Taint
 	for _, t := range like.Taints {
-		node.Spec.Taints = append(node.Spec.Taints, corev1.Taint{Key: t.Key, Value: t.Value, Effect: corev1.TaintEffect(t.Effect)})
+		taints = append(taints, corev1.Taint{Key: t.Key, Value: t.Value, Effect: corev1.TaintEffect(t.Effect)})
 	}
+	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(t corev1.Taint) bool { // another order would count as a change
+		return !strings.HasPrefix(t.Key, ownPrefix) && !slices.Contains(taints, t)
+	})
+	node.Spec.Taints = append(node.Spec.Taints, slices.DeleteFunc(taints, func(t corev1.Taint) bool { return slices.Contains(node.Spec.Taints, t) })...)
 	allocatable := corev1.ResourceList{corev1.ResourcePods: node.Status.Allocatable[corev1.ResourcePods]}
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
 		allocatable[name] = resource.MustParse("1P") // more than all pods ask for

@@ -27,10 +27,23 @@ var knownDifferences = []struct {
 	},
 	{
 		"nothing differs but when the pod counts as initialized: a kubelet that was restarted takes a sidecar for started until it has " +
-			"probed it (isContainerStarted), and ends a pod by the status with which it found it (hasPodInitialized)",
+			"probed it (isContainerStarted), and one that begins anew ends a pod by the status that it had before (hasPodInitialized)",
 		func(s *Scenario, real, ours *Trace) bool {
-			return s.Restart > 0 && len(s.Spec.InitContainers) > 0 &&
+			return (s.Restart > 0 || s.Spec.AllContainersCouldRestart()) && len(s.Spec.InitContainers) > 0 &&
 				real.without(generations, readySince, initialization) == ours.without(generations, readySince, initialization)
+		},
+	},
+	{
+		"nothing differs but a lastState after a reboot: a real kubelet forgets the runs of a sidecar that it could not report (pruneInitContainersBeforeStart)",
+		func(s *Scenario, real, ours *Trace) bool {
+			return s.Reboot > 0 && len(s.Spec.InitContainers) > 1 && real.without(lastState) == ours.without(lastState)
+		},
+	},
+	{
+		"nothing differs but the place of DisruptionTarget among the conditions, which depends on how many statuses are sent at the end (mergePodStatus)",
+		func(_ *Scenario, real, ours *Trace) bool {
+			return real.without(disruption) == ours.without(disruption) &&
+				slices.Equal(disruption.FindAllString(real.String(), -1), disruption.FindAllString(ours.String(), -1))
 		},
 	},
 	{
@@ -89,6 +102,8 @@ var (
 	generations    = regexp.MustCompile(`generation=\d+ `)
 	readySince     = regexp.MustCompile(`(Ready=.*) since=\S+`)
 	readiness      = regexp.MustCompile(`ready=\w+|Ready=.*`)
+	lastState      = regexp.MustCompile(`last \{.*`)
+	disruption     = regexp.MustCompile(`\s+DisruptionTarget=.*`)
 	initialization = regexp.MustCompile(`Initialized=.*|.*(?:PodInitializing|when the pod was terminated).*`)
 )
 
