@@ -73,17 +73,31 @@ func (m mutation) seen(o job.Observation) job.Observation {
 // seed by which the judge notices; 0: none of the first n.
 func (m mutation) caughtBy(t *testing.T, run uint64, n int) int {
 	for i := range n {
-		one := m
-		if m.start != nil {
-			one = m.start()
-		}
 		s := scenario.Generate(round.SeedOf(run, "scenario", i))
-		one.right = ours.Controller(s.Limits)
-		if _, diff := compare(t, s, one); diff != "" {
+		if i >= 50 && !m.changes(s) {
+			continue // TestJobs plays it; that the judge is not red without a reason the first ones show
+		}
+		if _, diff := compare(t, s, m.of(s)); diff != "" {
 			return i + 1
 		}
 	}
 	return 0
+}
+
+// of returns the wrong controller for one run of a scenario.
+func (m mutation) of(s *scenario.Scenario) mutation {
+	if m.start != nil {
+		m = m.start()
+	}
+	m.right = ours.Controller(s.Limits)
+	return m
+}
+
+// changes reports whether jobsim does anything else in the scenario with the wrong rule.
+func (m mutation) changes(s *scenario.Scenario) bool {
+	right, err := ours.Play(s, nil)
+	wrong, wrongErr := ours.Play(s, m.of(s))
+	return err != nil || wrongErr != nil || !scenario.Same(right, wrong)
 }
 
 // original is the observed pod of which p may be a changed copy.
