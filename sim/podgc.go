@@ -55,7 +55,7 @@ func (g *podGC) podChanged(n notice[pod.Pod, podDerived]) {
 	}
 	switch on := n.row.derived.node; {
 	case n.kind == Added && g.isOrphan(n.row.get()):
-		g.gone.addAfter(n.row.get().Spec.NodeName, untilLook+quarantine)
+		g.quarantineAtLook(n.row, untilLook)
 	case n.kind != Modified || n.row.get().DeletionTimestamp == nil:
 	case on != nil:
 		g.nodeChanged(on)

@@ -32,6 +32,15 @@ func (g *podGC) isOrphan(p *pod.Pod) bool {
 	return p.Spec.NodeName != "" && g.cluster.scheduler.node(p.Spec.NodeName) == nil
 }
 
+// quarantineAtLook begins the quarantine of that node at the next look, if the pod is still there.
+func (g *podGC) quarantineAtLook(r *podRow, untilLook time.Duration) {
+	g.cluster.after(untilLook, taskFunc(func(*Cluster) {
+		if !r.removed {
+			g.gone.addAfter(r.outline().Spec.NodeName, quarantine)
+		}
+	}), 0)
+}
+
 // nodeGone has the pods of a node deleted that is there no longer.
 func (g *podGC) nodeGone(name string) {
 	untilLook := (podGCPeriod - g.cluster.now%podGCPeriod) % podGCPeriod

@@ -193,8 +193,10 @@ func (a *audit) checkPod(t sim.WatchType, p *pod.Pod) {
 	a.requireSameIdentity("pod", &old.ObjectMeta, &p.ObjectMeta)
 	a.require(!old.IsTerminal() || old.Status.Phase == p.Status.Phase, "pod %s leaves %s for %s", p.Name, old.Status.Phase, p.Status.Phase)
 	// After a reboot the init containers of a pod that is restarted Always run again (upstream: getPhase;
-	// of others the status manager refuses to say so, in checkContainerStateTransition).
-	begins := p.Spec.RestartPolicy == pod.RestartAlways && len(p.Spec.InitContainers) > 0
+	// of others the status manager refuses to say so, in checkContainerStateTransition, until one has failed).
+	runsAgain := func(c pod.ContainerStatus) bool { return c.RestartCount > 1 && c.State.Running != nil && !c.Ready }
+	begins := p.Spec.RestartPolicy == pod.RestartAlways && len(p.Spec.InitContainers) > 0 ||
+		slices.ContainsFunc(p.Status.InitContainerStatuses, runsAgain)
 	a.require(old.Status.Phase != pod.Running || p.Status.Phase != pod.Pending || begins, "pod %s goes back to Pending", p.Name)
 	a.require(old.Spec.NodeName == "" || old.Spec.NodeName == p.Spec.NodeName, "pod %s moves from %q to %q", p.Name, old.Spec.NodeName, p.Spec.NodeName)
 	for _, lists := range [][2][]pod.ContainerStatus{

@@ -32,8 +32,9 @@ type scheduler struct {
 	}
 	// nominated are the pods that wait for a node on which others were ended for them.
 	nominated []nomination
-	// round: the pods that wait for room are to be tried one after the other.
-	round bool
+	// round: the pods that wait for room are to be tried one after the other, since roundAsked.
+	round      bool
+	roundAsked time.Duration
 	// scheduled is the condition of all pods that are bound in this second.
 	scheduled []pod.Condition
 	// failed are the pods whose latest attempt to bind them has failed; nil: none.
@@ -100,7 +101,7 @@ func (s *scheduler) offer(n *node) {
 	case c.cfg.PodLatency != nil: // each has a turn of its own
 		s.tryAgain(s.waiting.Again(func(_ *podRow, reasons unschedulable.Reasons) bool { return reasons&unschedulable.Full != 0 }))
 	case !s.round:
-		s.round = true
+		s.round, s.roundAsked = true, c.now
 		c.after(c.cfg.Latency.Schedule, taskFunc((*Cluster).retryPods), 0)
 	}
 }
@@ -288,7 +289,7 @@ func (s *scheduler) tryAgain(rows []*podRow) {
 // the node as it was; nil: it is new. Whom no node has refused, since there was none, is
 // tried at each change (upstream: isPodWorthRequeuing).
 func (s *scheduler) nodeChanged(before, n *node) {
-	s.tryAgain(s.waiting.Again(func(r *podRow, reasons unschedulable.Reasons) bool {
+	concerns := func(r *podRow, reasons unschedulable.Reasons) bool {
 		a := s.applicant(r.get())
 		ended := func(reason unschedulable.Reasons, holds func(*node) bool) bool {
 			return reasons&reason != 0 && !holds(n) && (before == nil || holds(before))
@@ -298,6 +299,24 @@ func (s *scheduler) nodeChanged(before, n *node) {
 			ended(unschedulable.Tainted, func(n *node) bool { return !n.isTolerated(a.Pod) }) ||
 			ended(unschedulable.Unselected, func(n *node) bool { return !n.isSelected(a.Pod) }) ||
 			reasons&unschedulable.Full != 0 && n.hasGrown(before, a)
-	}))
+	}
+	switch c := s.cluster; {
+	case !s.measures || c.cfg.PodLatency != nil:
+		s.tryAgain(s.waiting.Again(concerns))
+	case s.waiting.Wake(concerns):
+		c.after(c.cfg.Latency.Schedule, taskFunc((*Cluster).tryWoken), 0)
+	}
 	s.waiting.Outdate()
+}
+
+// tryWoken tries the pods that a change of a node has woken. If room has come at the same moment that is
+// left to the round of those that wait for it: all are in one queue.
+func (c *Cluster) tryWoken() {
+	s := &c.scheduler
+	if s.round && s.roundAsked == c.now-c.cfg.Latency.Schedule {
+		return
+	}
+	for _, r := range s.waiting.Again(func(_ *podRow, reasons unschedulable.Reasons) bool { return reasons&unschedulable.Woken != 0 }) {
+		s.schedule(r)
+	}
 }

@@ -21,6 +21,8 @@ const (
 	Unselected
 	// Full is a node that has as many pods as it may have, or too little left of a resource.
 	Full
+	// Woken is no reason of a node: the pod is about to be tried again, in its turn among those that wait for room.
+	Woken
 )
 
 // Refusal is what the scheduler says of a pod that no node takes.
@@ -119,6 +121,18 @@ func (w *Pods[P]) Again(concerns func(P, Reasons) bool) []P {
 		return true
 	})
 	return again
+}
+
+// Wake marks the pods that a change concerns as Woken, and reports whether there are any.
+func (w *Pods[P]) Wake(concerns func(P, Reasons) bool) (some bool) {
+	for i, one := range w.waiting {
+		if r := one.Refusal; concerns(one.pod, r.Reasons) {
+			r.Reasons |= Full | Woken
+			w.forget(one.refused)
+			w.waiting[i].refused, w.mixed, some = w.note(r), true, true
+		}
+	}
+	return some
 }
 
 // Room takes out the pods that are to be tried since there is room for one more on a node. A

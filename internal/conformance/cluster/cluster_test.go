@@ -179,8 +179,10 @@ func TestDivergences(t *testing.T) {
 // TestClustersThatDiffered plays random clusters in which jobsim once did otherwise, where that takes many things at once.
 func TestClustersThatDiffered(t *testing.T) {
 	for name, seed := range map[string]uint64{
-		"a pod that was tried again for room goes behind one that was not":  0x21a24a48d76c5518,
-		"an owner that loses another finalizer does not begin anew to wait": 0x93aa2c2c4e009bd2,
+		"a pod that was tried again for room goes behind one that was not":             0x21a24a48d76c5518,
+		"an owner that loses another finalizer does not begin anew to wait":            0x93aa2c2c4e009bd2,
+		"pods that waited for room and for a node that is back are tried in one order": 0xc53f2011bd1a5721,
+		"a pod that is gone before the next look begins no quarantine":                 0x0ff856ce9b97cfc6,
 	} {
 		t.Run(name, func(t *testing.T) { judge(t, generate(seed)) })
 	}
