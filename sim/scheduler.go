@@ -32,9 +32,8 @@ type scheduler struct {
 	}
 	// nominated are the pods that wait for a node on which others were ended for them.
 	nominated []nomination
-	// round: the pods that wait for room are to be tried one after the other, since roundAsked.
-	round      bool
-	roundAsked time.Duration
+	// round: the pods that wait for room are to be tried one after the other. woken: so are some for a change of a node.
+	round, woken bool
 	// scheduled is the condition of all pods that are bound in this second.
 	scheduled []pod.Condition
 	// failed are the pods whose latest attempt to bind them has failed; nil: none.
@@ -96,12 +95,12 @@ func (s *scheduler) isFreed(n notice[pod.Pod, podDerived]) bool {
 func (s *scheduler) offer(n *node) {
 	c := s.cluster
 	switch {
-	case !s.measures:
+	case !s.measures && !s.woken:
 		s.tryAgain(s.waiting.Room(func(r *podRow) bool { return n != nil && n.refuses(s.applicant(r.get())) == 0 }))
-	case c.cfg.PodLatency != nil: // each has a turn of its own
+	case c.cfg.PodLatency != nil, s.woken: // each has a turn of its own; all are in one queue
 		s.tryAgain(s.waiting.Again(func(_ *podRow, reasons unschedulable.Reasons) bool { return reasons&unschedulable.Full != 0 }))
 	case !s.round:
-		s.round, s.roundAsked = true, c.now
+		s.round = true
 		c.after(c.cfg.Latency.Schedule, taskFunc((*Cluster).retryPods), 0)
 	}
 }
@@ -301,22 +300,19 @@ func (s *scheduler) nodeChanged(before, n *node) {
 			reasons&unschedulable.Full != 0 && n.hasGrown(before, a)
 	}
 	switch c := s.cluster; {
-	case !s.measures || c.cfg.PodLatency != nil:
+	case c.cfg.PodLatency != nil:
 		s.tryAgain(s.waiting.Again(concerns))
 	case s.waiting.Wake(concerns):
-		c.after(c.cfg.Latency.Schedule, taskFunc((*Cluster).tryWoken), 0)
+		s.woken = true
+		c.after(0, taskFunc((*Cluster).tryWoken), 0)
 	}
 	s.waiting.Outdate()
 }
 
-// tryWoken tries the pods that a change of a node has woken. If room has come at the same moment that is
-// left to the round of those that wait for it: all are in one queue.
+// tryWoken gives the pods a turn that a change of a node has woken. It is left to a task of the same moment, since the
+// change may bring room, too: a node that is back reports which of its pods have ended.
 func (c *Cluster) tryWoken() {
 	s := &c.scheduler
-	if s.round && s.roundAsked == c.now-c.cfg.Latency.Schedule {
-		return
-	}
-	for _, r := range s.waiting.Again(func(_ *podRow, reasons unschedulable.Reasons) bool { return reasons&unschedulable.Woken != 0 }) {
-		s.schedule(r)
-	}
+	s.woken = false
+	s.tryAgain(s.waiting.Again(func(_ *podRow, reasons unschedulable.Reasons) bool { return reasons&unschedulable.Woken != 0 }))
 }

@@ -30,13 +30,13 @@ func TestMain(m *testing.M) {
 }
 
 // judge plays a scenario on both sides and compares all that could be seen. The garbage collector takes the
-// dependents of an owner in the order of a map: what jobsim does has to be one of the ways.
+// dependents of an owner in the order of a map, and the taint manager races with itself: what jobsim does has to be one of the ways.
 func judge(t *testing.T, s *Scenario) {
 	t.Helper()
 	o, err := playOurs(s)
 	require.NoError(t, err)
 	var real *Trace
-	for range 1 + 2*len(s.Owners) {
+	for range 3 + 2*len(s.Owners) {
 		synctest.Test(t, func(t *testing.T) {
 			real, err = playReal(s, o)
 			require.NoError(t, err)
@@ -182,6 +182,7 @@ func TestClustersThatDiffered(t *testing.T) {
 		"a pod that was tried again for room goes behind one that was not":             0x21a24a48d76c5518,
 		"an owner that loses another finalizer does not begin anew to wait":            0x93aa2c2c4e009bd2,
 		"pods that waited for room and for a node that is back are tried in one order": 0xc53f2011bd1a5721,
+		"so they are where they take nothing but a place":                              0xe09fa537e8bde916,
 		"a pod that is gone before the next look begins no quarantine":                 0x0ff856ce9b97cfc6,
 	} {
 		t.Run(name, func(t *testing.T) { judge(t, generate(seed)) })

@@ -110,7 +110,7 @@ func (r *recorder) Event(about runtime.Object, kind, reason, message string) {
 	case strings.HasPrefix(message, "Cancelling deletion"):
 		// The controller races with itself where a pod is gone at once: it may see that before
 		// its request has returned, and cancels what it has just done.
-		if at, ok := r.marked.Load(name); ok && now.Sub(at.(time.Time)) < 50*time.Millisecond { // five tries
+		if at, ok := r.marked.Load(name); ok && now.Equal(at.(time.Time)) {
 			return
 		}
 	}
