@@ -187,9 +187,9 @@ func (l *nodeLifecycle) podChanged(n notice[pod.Pod, podDerived]) {
 	}
 }
 
-// spare does not evict a pod that was to be.
+// spare does not evict a pod that was to be. Tries that have begun go on (upstream: CancelWork).
 func (l *nodeLifecycle) spare(r *podRow) {
-	if l.evict.waits(r) {
+	if l.evict.waits(r) && l.evict.failures(r) == 0 {
 		l.evict.drop(r)
 		l.spared.add(r)
 	}

@@ -182,6 +182,7 @@ func TestClustersThatDiffered(t *testing.T) {
 		"a pod that was tried again for room goes behind one that was not":             0x21a24a48d76c5518,
 		"an owner that loses another finalizer does not begin anew to wait":            0x93aa2c2c4e009bd2,
 		"pods that waited for room and for a node that is back are tried in one order": 0xc53f2011bd1a5721,
+		"an eviction that is being tried is not called off":                            0xac307dbfd7260670,
 		"so they are where they take nothing but a place":                              0xe09fa537e8bde916,
 		"a pod that is gone before the next look begins no quarantine":                 0x0ff856ce9b97cfc6,
 	} {
