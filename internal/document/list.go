@@ -54,11 +54,16 @@ func parseList(doc stretch, size int) *Node {
 // itemsLine is the line after which the items begin, with the end of the line before it.
 var itemsLine = regexp.MustCompile(`\nitems:\r?\n`)
 
+// hasOtherBreaks reports whether a line ends, for YAML, with something else than LF or CRLF.
+func hasOtherBreaks(data []byte) bool {
+	return bytes.Count(data, []byte("\r")) > bytes.Count(data, []byte("\r\n")) || bytes.ContainsAny(data, "\u0085\u2028\u2029")
+}
+
 // cutItems cuts a document in what goes before the items, the items in parts of that size and
 // a little more, and the rest.
 func cutItems(doc stretch, partSize int) (head stretch, items []stretch, tail stretch) {
 	field := itemsLine.FindIndex(doc.data)
-	if field == nil || len(doc.data) < 2*partSize {
+	if field == nil || len(doc.data) < 2*partSize || hasOtherBreaks(doc.data) {
 		return doc, nil, stretch{}
 	}
 	rest := doc
