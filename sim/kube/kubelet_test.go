@@ -192,6 +192,7 @@ func TestKubeletShortensTheGracePeriod(t *testing.T) {
 			require.NoError(t, err)
 		}
 		time.Sleep(10 * time.Second)
+		synctest.Wait()
 		assert.Equal(t, []int64{300, 60}, seen)
 	})
 }

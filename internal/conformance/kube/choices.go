@@ -169,10 +169,20 @@ func (s uncountedPods) list(turns map[string]int, turn int) {
 // turnOf is that of a pod among those to be counted. The one for which the other side's Job
 // fails comes first, unless a sync counts few and has not counted it yet.
 func (c *choices) turnOf(label string, p *corev1.Pod, counting map[string]int) int {
-	if c.blamed[c.now()][label] && (!c.countsFew || !slices.Contains(p.Finalizers, job.TrackingFinalizer)) {
+	if c.blamed[c.now()][label] && (!c.countsFew || !slices.Contains(p.Finalizers, job.TrackingFinalizer) || isCountedWithAnother(counting, label)) {
 		return blamedNow
 	}
 	return turn(counting, label)
+}
+
+// isCountedWithAnother reports whether a pod is counted now and need not be the last one of its sync.
+func isCountedWithAnother(counting map[string]int, label string) bool {
+	for other, turn := range counting {
+		if other != label && turn == countedNow {
+			return counting[label] == countedNow
+		}
+	}
+	return false
 }
 
 func turn(counting map[string]int, label string) int {
