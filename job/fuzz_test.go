@@ -3,6 +3,7 @@ package job_test
 import (
 	"encoding/json"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -20,7 +21,11 @@ func FuzzReconcile(f *testing.F) {
 		if err != nil {
 			f.Fatal(err)
 		}
-		podsJSON, err := json.Marshal(newPods(j, words...))
+		pods := newPods(j, words...)
+		for i, p := range pods {
+			p.Annotations = map[string]string{job.CompletionIndexAnnotation: strconv.Itoa(i)}
+		}
+		podsJSON, err := json.Marshal(pods)
 		if err != nil {
 			f.Fatal(err)
 		}
@@ -31,6 +36,15 @@ func FuzzReconcile(f *testing.F) {
 	add(queue(5), 9, "ready", "succeeded@2")
 	add(both(limit(0), deadline(3)), 4, "failed@3", "pending")
 	add(suspendedJob, 4, "running")
+	add(func(j *job.Job) {
+		const fields = `{"spec":{"completionMode":"Indexed","completions":9,"parallelism":3,"backoffLimitPerIndex":1,"maxFailedIndexes":2,
+			"successPolicy":{"rules":[{"succeededIndexes":"0-5","succeededCount":4}]},
+			"podFailurePolicy":{"rules":[{"action":"FailIndex","onExitCodes":{"operator":"In","values":[1]}}]}},
+			"status":{"completedIndexes":"3-4,7","failedIndexes":"8"}}`
+		if err := json.Unmarshal([]byte(fields), j); err != nil {
+			f.Fatal(err)
+		}
+	}, 5, "running", "failed@1", "succeeded@2")
 	f.Add([]byte(`{}`), []byte(`[null,{}]`), int64(1), int32(1<<30), 7)
 	f.Add([]byte(`{"spec":{"parallelism":-1,"completions":-9}}`), []byte(`[]`), int64(-1), int32(-1), -1)
 

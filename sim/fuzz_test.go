@@ -14,9 +14,10 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// FuzzUpdate creates an object and makes another of it: by an update, and by one of its
+// FuzzUpdate creates an object and lays another over it while it runs: by an update, and by one of its
 // status. What is refused changes nothing and has words; what is accepted runs on.
 func FuzzUpdate(f *testing.F) {
 	const template = `"template":{"spec":{"restartPolicy":"Never","containers":[{"name":"c","image":"i"}]}}`
@@ -24,18 +25,22 @@ func FuzzUpdate(f *testing.F) {
 	f.Add(uint8(0), `{"metadata":{"name":"a"},"spec":{"completionMode":"Indexed","completions":4,`+template+`}}`, `{"metadata":{"name":"a"},"spec":{"suspend":true,`+template+`},"status":{"completedIndexes":"1-3","succeeded":3}}`)
 	f.Add(uint8(1), `{"metadata":{"name":"a"},"spec":{"containers":[{"name":"c","image":"i"}]}}`, `{"metadata":{"name":"a","labels":{"a":"b"}},"spec":{"activeDeadlineSeconds":3},"status":{"phase":"Failed","containerStatuses":[{"name":"c"}]}}`)
 	f.Add(uint8(2), `{"metadata":{"name":"a"},"spec":{"schedule":"* * * * *","jobTemplate":{"spec":{`+template+`}}}}`, `{"metadata":{"name":"a"},"spec":{"schedule":"TZ=0 1 * * *"},"status":{"active":[{"name":"x"}]}}`)
+	f.Add(uint8(0), `{"metadata":{"name":"a"},"spec":{"completionMode":"Indexed","completions":4,"parallelism":4,"backoffLimitPerIndex":1,"maxFailedIndexes":1,"successPolicy":{"rules":[{"succeededIndexes":"0-1"}]},`+template+`}}`, `{"spec":{"completions":2,"parallelism":2,"ttlSecondsAfterFinished":1},"status":{"startTime":"2026-01-01T00:00:00Z","failedIndexes":"1","uncountedTerminatedPods":{"failed":["x"]}}}`)
 	f.Fuzz(func(t *testing.T, kind uint8, first, second string) {
-		made, changed := objectOf(kind), objectOf(kind)
-		if json.Unmarshal([]byte(first), made) != nil || json.Unmarshal([]byte(second), changed) != nil {
+		made := objectOf(kind)
+		if json.Unmarshal([]byte(first), made) != nil || json.Unmarshal([]byte(second), objectOf(kind)) != nil {
 			t.Skip()
 		}
-		c, err := sim.New(sim.Config{MaxSteps: 20_000, MaxBytes: 50 << 20})
+		c, err := sim.New(sim.Config{Workload: workload.After(5*time.Minute, workload.Succeed()), MaxSteps: 20_000, MaxBytes: 50 << 20})
 		require.NoError(t, err)
-		if err := c.Create(made); err != nil {
+		changed, err := sim.Create(c, made)
+		if err != nil {
 			require.NotEmpty(t, err.Error())
 			return
 		}
 		runs(t, c)
+		changed.GetObjectMeta().ResourceVersion = ""
+		require.NoError(t, json.Unmarshal([]byte(second), changed))
 		name := changed.GetObjectMeta().Name
 		refused := func(err error, before []jobsim.Object) {
 			if err != nil {
@@ -47,6 +52,8 @@ func FuzzUpdate(f *testing.F) {
 		switch o := changed.(type) {
 		case *job.Job:
 			refused(c.UpdateJob("default", name, func(stored *job.Job) { stored.Spec, stored.Labels = o.Spec, o.Labels }), before)
+		case *pod.Pod:
+			refused(c.Update(pod.Kind, "default", name, func(stored jobsim.Object) { stored.(*pod.Pod).Spec, stored.(*pod.Pod).Labels = o.Spec, o.Labels }), before)
 		case *cronjob.CronJob:
 			refused(c.UpdateCronJob("default", name, func(stored *cronjob.CronJob) { stored.Spec, stored.Labels = o.Spec, o.Labels }), before)
 		}

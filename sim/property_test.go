@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/jobsim/jobsim/internal/fuzz"
 	"github.com/jobsim/jobsim/sim"
 )
 
@@ -28,16 +29,19 @@ func TestWhateverHappens(t *testing.T) {
 }
 
 // FuzzHistory plays histories that a fuzzer looks for, some of them with controllers that
-// see the revisions late, and each twice: the revisions are the same to the byte.
+// see the revisions late or calls that fail, and each twice: the revisions are the same to the byte.
 func FuzzHistory(f *testing.F) {
-	f.Fuzz(rapid.MakeFuzz(func(t *rapid.T) {
+	fuzz.Property(f, 8<<10, func(t *rapid.T) {
 		h := drawHistory(t)
 		if rapid.Bool().Draw(t, "late") {
 			h.late(t)
 		}
+		if rapid.Bool().Draw(t, "faulty") {
+			h.faulty(t)
+		}
 		h.check(t)
 		h.twice(t)
-	}))
+	})
 }
 
 // TestWhateverHappensLate plays random histories in which controllers see the

@@ -61,6 +61,7 @@ var mayImport = map[string][]string{
 	"internal/document":   {"internal/legible"},
 	"internal/few":        {},
 	"internal/field":      {".", "internal/legible"},
+	"internal/fuzz":       {},
 	"internal/gate":       {},
 	"internal/image":      {},
 	"internal/jsonpath":   {},

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/fuzz"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -172,7 +173,7 @@ func drawStatus(t *rapid.T) pod.Status {
 // and what it answers is possible.
 func TestAnyObservationHasADecision(t *testing.T) { rapid.Check(t, checkAnyObservation) }
 
-func FuzzSync(f *testing.F) { f.Fuzz(rapid.MakeFuzz(checkAnyObservation)) }
+func FuzzSync(f *testing.F) { fuzz.Property(f, 8<<10, checkAnyObservation) }
 
 func checkAnyObservation(t *rapid.T) {
 	p := drawPod(t)
