@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -128,18 +129,27 @@ func TestRunModifiesNothing(t *testing.T) {
 	assert.Equal(t, readFixture(t), f)
 }
 
-// No command line makes kubectl panic, and an error has words.
+// No command line makes kubectl panic, or the cluster after it, and an error has words.
 func FuzzRun(f *testing.F) {
 	for _, seed := range []string{
 		"get pods -A -o wide --sort-by=.status.phase", "get all -l a!=b", "describe pods l", "logs loop -p --tail=1",
 		"delete jobs,pods -l a --cascade=orphan --now", "events --for job/pi --types=Normal", "get -", "get -- -x", "get --=", "logs -c",
 		"get pods --sort-by={.a['b'].c[7]}", "get ,", "get pods/ /", "get pods -Ao=yaml", "get pods -lapp=loop",
+		`patch job pi -p {"spec":{"parallelism":3}}`, `patch job pi --type=json -p [{"op":"remove","path":"/spec/template"}]`,
+		"label pods --all job-name- a=b --overwrite", "annotate job/pi a=b --dry-run=server -o yaml", "scale job pi --replicas=2",
+		"create job a --image=b -- c", "create cronjob a --image=b '--schedule=* * * * *'", "run a --image=b --restart=Never --env=c=d",
+		"wait job/pi --for=condition=Complete --timeout=1m", "wait pods --all --for=jsonpath={.status.phase}=Failed", "logs job/pi --since=1h",
+		"get jobs -o jsonpath={.items[?(@.spec.parallelism>0)]..name}", "get pods -o custom-columns=A:.spec --field-selector=status.phase!=a",
 	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, line string) {
-		if err := kubectl.Run(readFixture(t), io.Discard, words(line)...); err != nil {
-			assert.NotEmpty(t, err.Error())
+		c := finished(t)
+		for _, cluster := range []kubectl.Cluster{readFixture(t), c} {
+			if err := kubectl.Run(cluster, io.Discard, words(line)...); err != nil {
+				assert.NotEmpty(t, err.Error())
+			}
 		}
+		assert.NoError(t, c.RunFor(time.Minute))
 	})
 }
