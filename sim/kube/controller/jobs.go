@@ -184,7 +184,7 @@ func isFinished(j *batchv1.Job) bool {
 
 func hasFinalizer(p *corev1.Pod) bool { return slices.Contains(p.Finalizers, job.TrackingFinalizer) }
 
-// podsAt are the pods that the controllerIndex has for the values, in the order of their creation.
+// podsAt are the pods that the controllerIndex has for the values, in any order.
 func podsAt(pods cache.Indexer, values ...string) []*corev1.Pod {
 	var list []*corev1.Pod
 	for _, value := range values {
@@ -193,6 +193,5 @@ func podsAt(pods cache.Indexer, values ...string) []*corev1.Pod {
 			list = append(list, o.(*corev1.Pod))
 		}
 	}
-	slices.SortFunc(list, byAge)
 	return list
 }

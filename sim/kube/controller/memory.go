@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/jobsim/jobsim"
@@ -13,8 +14,11 @@ import (
 
 // memory is what the controller keeps of a Job from sync to sync.
 type memory struct {
-	uid     types.UID
-	backoff backoff.Record // only syncs use it, of which there is one at a time
+	uid types.UID
+	// Only syncs use these, of which there is one at a time. history are pods of the cache that were found to be
+	// history; each revision of a pod is another object there.
+	backoff backoff.Record
+	history map[*corev1.Pod]bool
 
 	mu sync.Mutex // for what is expected, which the informer of pods strikes out
 	// creations and deletions are those of pods that were asked for since then, and not seen yet (upstream:
@@ -42,7 +46,7 @@ func (m *memories) of(key string, uid types.UID) *memory {
 	if m.all == nil {
 		m.all = map[string]*memory{}
 	}
-	m.all[key] = &memory{uid: uid, releasing: map[jobsim.UID]bool{}}
+	m.all[key] = &memory{uid: uid, history: map[*corev1.Pod]bool{}, releasing: map[jobsim.UID]bool{}}
 	return m.all[key]
 }
 

@@ -125,16 +125,30 @@ func each[E any](inTurn bool, list []E, call func(E) error) []error {
 func (s *jobSync) observe() job.Observation {
 	o := job.Observation{Now: time.Now(), Job: s.job, Backoff: s.memory.backoff}
 	o.PodsExpected, o.Releasing = s.memory.beginSync(o.Now)
-	for _, stored := range podsAt(s.pods, string(s.stored.UID), withoutController(s.stored.Namespace)) {
+	for _, stored := range s.candidates() {
 		isOwn, matches := metav1.GetControllerOfNoCopy(stored) != nil, s.job.Spec.Selector.Matches(stored.Labels)
 		if !isOwn && !matches {
 			continue
 		}
 		if p := kube.FromPod(stored); !isOwn || !matches || !s.job.IsHistory(p) {
 			o.Pods = append(o.Pods, p)
+		} else {
+			s.memory.history[stored] = true
 		}
 	}
 	return o
+}
+
+// candidates are the pods of the Job and those of nobody, in the order of their creation, without those that are
+// known to be history.
+func (s *jobSync) candidates() []*corev1.Pod {
+	pods := podsAt(s.pods, string(s.stored.UID), withoutController(s.stored.Namespace))
+	if len(s.memory.history) > 2*len(pods) { // most of them have left the cache
+		clear(s.memory.history)
+	}
+	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return s.memory.history[p] })
+	slices.SortFunc(pods, byAge)
+	return pods
 }
 
 func byAge(a, b *corev1.Pod) int {
