@@ -30,7 +30,8 @@ type node struct {
 	// unreachable: the control plane has noticed that, and the node takes no new pods.
 	// tainted: those that are there are to be evicted.
 	unreachable, tainted bool
-	short                time.Time // until when the node shows that it has run out of memory, and takes no new pods
+	short                time.Time // until when its kubelet says that memory has run out
+	pressed              bool      // the API server knows that: the node takes no new pods
 	taints               int       // how often it was tainted: what was planned for an earlier taint is void
 }
 
@@ -113,8 +114,7 @@ func (n *nodes) lose(one *node) {
 		if !one.lost || one.losses != loss {
 			return
 		}
-		one.unreachable = true
-		n.waiting.Outdate()
+		n.change(one, func() { one.unreachable = true })
 		for _, w := range n.on(one) {
 			w.markNotReady()
 		}
@@ -136,7 +136,7 @@ func (n *nodes) taint() {
 		if one.tainted == nodes[i].Tainted {
 			continue
 		}
-		one.tainted = nodes[i].Tainted
+		n.change(one, func() { one.tainted = nodes[i].Tainted })
 		one.taints++
 		if taint := one.taints; one.tainted {
 			// After the garbage collector, which may have something to do at the same moment.
@@ -158,7 +158,6 @@ func (n *nodes) evictAll(one *node) {
 // recover brings a node back: its kubelet reports what has happened, and stops what
 // was to be deleted.
 func (n *nodes) recover(one *node) {
-	one.lost, one.unreachable = false, false
 	for _, w := range n.on(one) {
 		if w.isRoom {
 			w.offline = false
@@ -166,7 +165,7 @@ func (n *nodes) recover(one *node) {
 		}
 	}
 	n.agenda.after(0, n.taint) // a pod that is to be evicted at this moment is
-	n.retry(one)
+	n.change(one, func() { one.lost, one.unreachable = false, false })
 }
 
 // pressureTransition is how long a node shows that it has run out of memory (KubeletConfiguration:
@@ -176,25 +175,27 @@ const pressureTransition = 5 * time.Minute
 // runOut has a node show that it has run out of memory.
 func (n *nodes) runOut(one *node) {
 	until := time.Now().Add(pressureTransition)
-	one.short = until
-	n.waiting.Outdate()
+	n.change(one, func() { one.short = until })
 	n.agenda.after(pressureTransition, func() {
 		if one.short.Equal(until) {
-			one.short = time.Time{}
-			n.retry(one)
+			n.change(one, func() { one.short = time.Time{} })
 		}
 	})
 }
 
 // keepsAway reports whether the node has a taint that keeps new pods away.
-func (n *node) keepsAway() bool { return n.unreachable || !n.short.IsZero() }
+func (n *node) keepsAway() bool { return n.unreachable || n.pressed }
 
-// retry gives the pods another turn which a node has refused that may have no such taint any more.
-func (n *nodes) retry(one *node) {
-	if one.keepsAway() {
-		n.changed(0)
-	} else {
+// change changes a node. If that takes off the last such taint, the pods have another turn which a taint has kept away.
+func (n *nodes) change(one *node, do func()) {
+	keptAway := one.keepsAway()
+	if do(); !one.lost {
+		one.pressed = !one.short.IsZero()
+	}
+	if keptAway && !one.keepsAway() {
 		n.changed(unschedulable.Tainted)
+	} else {
+		n.changed(0)
 	}
 }
 
@@ -226,8 +227,7 @@ func (n *nodes) reboot(one *node) {
 		n.agenda.then(w.sync)
 	}
 	if !one.short.IsZero() {
-		one.short = time.Time{}
-		n.retry(one)
+		n.change(one, func() { one.short = time.Time{} })
 	}
 }
 

@@ -1,0 +1,34 @@
+package conformance
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/conformance/scenario"
+)
+
+// drawnDivergences are differences that show only with the very latencies and moments that were drawn. What
+// a feature draws depends on the seed and its own name, so new features leave these as they are.
+var drawnDivergences = []struct {
+	seed           uint64
+	features, name string
+}{
+	{0x341f875aad6d7f2f, "many pods;two nodes;node lost again;another Job;another pod evicted", "a node that is back before it was missed has no pod tried again"},
+	{0xd72c34857812794b, "pods that always fail;two nodes;node lost;node lost again;another Job;a Job of the same name in another namespace", "the taint that evicts is a change of a node"},
+}
+
+func TestDrawnDivergences(t *testing.T) {
+	for _, d := range drawnDivergences {
+		t.Run(d.name, func(t *testing.T) {
+			with := strings.Split(d.features, ";")
+			others := slices.DeleteFunc(scenario.FeatureNames(), func(name string) bool { return slices.Contains(with, name) })
+			s := scenario.GenerateWith(d.seed, with, others...)
+			require.ElementsMatch(t, with, s.Features)
+			_, diff := compare(t, s, nil)
+			require.Empty(t, diff)
+		})
+	}
+}
