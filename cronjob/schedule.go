@@ -94,7 +94,13 @@ func cutZone(text string) (name, fields string, found bool) {
 	return "", "", false
 }
 
+// maxSchedule is the size of the largest object that etcd stores by default.
+const maxSchedule = 3 << 19
+
 func parseStandard(text string) (s cron.Schedule, err error) {
+	if len(text) > maxSchedule {
+		return nil, fmt.Errorf("may not be more than %d bytes", maxSchedule)
+	}
 	defer func() {
 		if r := recover(); r != nil {
 			s, err = nil, fmt.Errorf("invalid schedule format: %v", r)

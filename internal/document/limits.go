@@ -13,9 +13,11 @@ const (
 	// maxDepth is how deep lists and objects may nest. A Job reaches about 15;
 	// Kubernetes itself stops at 10,000.
 	maxDepth = 500
-	// maxAliased is how many values may come from YAML aliases in a document.
-	// Ten aliases of ten aliases of … ("a billion laughs") end here.
-	maxAliased = 40_000
+	// maxAliased is how many values may come from YAML aliases in a document; a text counts once more
+	// for each bytesPerAliased. Ten aliases of ten aliases of … ("a billion laughs") end here. In a file there
+	// may be as many, and one more for each bytesPerValue.
+	maxAliased      = 40_000
+	bytesPerAliased = 64
 	// freeValues is how many values, keys included, any document may hold. A larger one may
 	// hold more, one for so many of its bytes: JSON, a List in YAML, and all other YAML, whose
 	// trees cost most. So reading takes at most 64 MB and 20 times the input: TestMemory of

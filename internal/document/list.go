@@ -20,7 +20,7 @@ func parseList(doc stretch, size int) *Node {
 	if len(items) == 0 || bytes.Contains(head.data, []byte("<<")) || bytes.Contains(tail.data, []byte("<<")) {
 		return nil
 	}
-	var r yamlReader
+	r := yamlReader{left: doc.aliases}
 	root, err := r.read(head, 0)
 	if err != nil || root == nil || len(root.Fields) == 0 {
 		return nil

@@ -70,7 +70,9 @@ func Read(data []byte) iter.Seq2[Value, *SyntaxError] {
 				return
 			}
 		}
+		aliases := maxAliased + len(data)/bytesPerValue
 		for _, s := range stretches {
+			s.aliases = &aliases
 			values, err := parse(s)
 			if err != nil && !yield(Value{}, err) {
 				return

@@ -15,6 +15,8 @@ type stretch struct {
 	line   int // of the first byte, from 1
 	offset int // of the first byte in the file, from 0
 	data   []byte
+	// aliases is how many more values may come from aliases in the file; nil: the document is alone.
+	aliases *int
 }
 
 // separator begins a YAML document, terminator may end one. Kubernetes looks

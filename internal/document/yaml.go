@@ -31,7 +31,7 @@ func parseYAML(doc stretch) ([]Value, *SyntaxError) {
 	}
 	if value == nil {
 		var err *SyntaxError
-		if value, err = (&yamlReader{}).read(doc, 0); value == nil || err != nil {
+		if value, err = (&yamlReader{left: doc.aliases}).read(doc, 0); value == nil || err != nil {
 			return nil, err
 		}
 	}
@@ -108,6 +108,7 @@ type yamlReader struct {
 	line    int                 // of the value that is being read
 	open    map[*yaml.Node]bool // anchors whose alias is being followed
 	aliased int                 // values read from aliases so far
+	left    *int                // see stretch.aliases
 	kept    int                 // how many anchors the value stands in: an alias may need it again
 }
 
@@ -135,10 +136,8 @@ func (r *yamlReader) value(y *yaml.Node, depth int) (*Node, error) {
 	if y.Kind == yaml.AliasNode {
 		return follow(r, y, func(target *yaml.Node) (*Node, error) { return r.value(target, depth) })
 	}
-	if len(r.open) > 0 {
-		if r.aliased++; r.aliased > maxAliased {
-			return nil, errTooAliased
-		}
+	if len(r.open) > 0 && !r.mayRepeat(1, y.Value) {
+		return nil, errTooAliased
 	}
 	if y.Anchor != "" {
 		r.kept++
@@ -153,6 +152,16 @@ func (r *yamlReader) value(y *yaml.Node, depth int) (*Node, error) {
 	}
 	v, err := resolveScalar(y)
 	return &Node{Kind: v.kind, Line: r.line, Value: v.value, Written: y.Value}, err
+}
+
+// mayRepeat counts values and a text that come from an alias, and reports whether that is within the bounds.
+func (r *yamlReader) mayRepeat(values int, text string) bool {
+	values += len(text) / bytesPerAliased
+	r.aliased += values
+	if r.left != nil {
+		*r.left -= values
+	}
+	return r.aliased <= maxAliased && (r.left == nil || *r.left >= 0)
 }
 
 // follow hands the target of an alias to read, unless that is being read
@@ -198,6 +207,9 @@ func (r *yamlReader) mapping(y *yaml.Node, depth int) (*Node, error) {
 		r.line = f.Line
 		if f.Name, err = keyName(key); err != nil {
 			return nil, err
+		}
+		if (len(r.open) > 0 || key.Kind == yaml.AliasNode) && !r.mayRepeat(0, f.Name) {
+			return nil, errTooAliased
 		}
 		if f.Value, err = r.value(value, depth+1); err != nil {
 			return nil, err

@@ -211,7 +211,7 @@ func (in *Input) addDocument(raw manifest.Raw) error {
 	}
 	document, err := setup.ParseAt(raw.File, raw.Line, raw.Data)
 	if err == nil && in.Setup != nil {
-		return fmt.Errorf("%s:%d: there is a second document of kind %s: a run has one cluster", raw.File, raw.Line, setup.Kind)
+		return fmt.Errorf("%s:%d: there is a second document of kind %s: a run has one cluster", legible.Line(raw.File), raw.Line, setup.Kind)
 	}
 	in.Setup = document
 	return err
@@ -227,6 +227,8 @@ func (in *Input) addRules(name string, line int, data []byte) error {
 	if in.Workload == nil {
 		in.Workload = &workload.Script{Name: script.Name}
 	}
-	in.Workload.Rules = append(in.Workload.Rules, script.Rules...)
+	if err := in.Workload.Append(script); err != nil {
+		return fmt.Errorf("%s:%d: %w", legible.Line(name), line, err)
+	}
 	return nil
 }

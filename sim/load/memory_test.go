@@ -30,6 +30,8 @@ spec:
       containers: [{name: main, image: perl}]
 `
 
+const aWorkload = "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: "
+
 // What reading may take: so much in any case, and so many times the input.
 const (
 	memoryInAnyCase = 64 << 20
@@ -82,7 +84,14 @@ func TestMemory(t *testing.T) {
 		{"very many small pods", many(30_000, "---\napiVersion: v1\nkind: Pod\nmetadata: {name: pod-%d}\nspec: {containers: [{image: perl, name: main}]}\n")},
 		{"labels", strings.Replace(aJob, "{name: pi}", "{name: pi, labels: {"+many(24_000, "a%d: a,")+"b: c}}", 1)},
 		{"items without a kind", "apiVersion: v1\nkind: List\nitems:\n" + many(29_000, "- {}\n")},
-		{"rules", aJob + "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [" + many(15_000, "{run: hang},") + "{run: hang}]"},
+		{"rules", aJob + aWorkload + "[" + many(15_000, "{run: hang},") + "{run: hang}]"},
+		{"aliases of a long text", containers("[{name: main, image: perl, args: [&a " + many(500_000, "x") + many(900, ", *a") + "]}]")},
+		{"aliases in many documents", many(100, "---"+containers("[&c {name: a%d, image: perl, env: [&e {name: a}"+many(130, ",*e")+"]}"+many(130, ",*c")+"]"))},
+		{"many documents of empty containers", many(20, "---"+containers("["+many(20_000, "{},")+"{name: a%d}]"))},
+		{"a long line of a workload", aJob + aWorkload + "[{run: '" + many(800_000, "fail,") + "hang'}]"},
+		{"aliases of such a line", aJob + aWorkload + "[{run: &a '" + many(5_000, "fail,") + "hang'}" + many(90, ",{run: *a}") + "]"},
+		{"many documents with such lines", aJob + many(100, aWorkload+"[{run: '"+many(5_000, "fail,")+"hang'}]\n")},
+		{"a long schedule", "{apiVersion: batch/v1, kind: CronJob, metadata: {name: a}, spec: {schedule: '" + many(2_000_000, "1,") + "1 * * * *'}}"},
 		{"pods", "apiVersion: v1\nkind: List\nitems:\n" + many(5_000, "- apiVersion: v1\n  kind: Pod\n  metadata:\n    name: pod-%d\n  spec:\n    containers:\n    - image: perl\n      name: main\n    restartPolicy: Never\n")},
 	} {
 		t.Run(c.what, func(t *testing.T) {

@@ -54,6 +54,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Rand.IntN":            (*workload.Rand).IntN,
 			"Rand.Uint64":          (*workload.Rand).Uint64,
 			"Range.String":         workload.Range.String,
+			"Script.Append":        (*workload.Script).Append,
 			"Script.Run":           (*workload.Script).Run,
 			"Sequence":             workload.Sequence,
 			"Start":                workload.Start,

@@ -1,6 +1,8 @@
 package workload
 
 import (
+	"errors"
+	"fmt"
 	"path"
 	"slices"
 	"strconv"
@@ -74,6 +76,27 @@ type Script struct {
 	// Else is what a container does that no rule matches. With nil it stops the
 	// cluster with an [*UnmatchedError]. A document has no field for it.
 	Else Workload
+
+	words int // in the lines of the documents
+}
+
+// maxWords is how many words the lines of a Script's documents may have, commas included: each takes
+// far more memory than its text.
+const maxWords = 100_000
+
+var errTooManyWords = fmt.Errorf("too many words in the lines of workloads: limit is %d", maxWords)
+
+// Append puts the rules of another Script behind those of this one. It refuses documents that
+// together are larger than one may be.
+func (s *Script) Append(other *Script) error {
+	switch {
+	case s == nil || other == nil:
+		return errors.New("workload: Append: a Script is nil")
+	case s.words+other.words > maxWords:
+		return errTooManyWords
+	}
+	s.Rules, s.words = append(s.Rules, other.Rules...), s.words+other.words
+	return nil
 }
 
 // ScriptRule is what the containers do that match all of its patterns. A

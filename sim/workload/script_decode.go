@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"fmt"
 	"math"
 	"path"
 	"strconv"
@@ -15,7 +14,10 @@ import (
 )
 
 // scriptDecoder reads one document.
-type scriptDecoder struct{ *strict.Decoder }
+type scriptDecoder struct {
+	*strict.Decoder
+	words *int // in the lines so far, of all documents
+}
 
 // The methods of scriptDecoder that are named after a part of the document
 // turn that part into what it stands for. They note what is wrong and go on,
@@ -140,9 +142,12 @@ func (d scriptDecoder) line(v strict.Value) Task {
 		d.WrongType(v, "must be a text")
 		return invalidf("noted")
 	}
-	t, err := ParseRun(v.Value)
+	if *d.words > maxWords {
+		return invalidf("noted")
+	}
+	t, err := parseRun(v.Value, d.words)
 	if err != nil {
-		d.Invalid(v, strings.TrimPrefix(err.Error(), fmt.Sprintf("invalid run %q: ", v.Value)))
+		d.Invalid(v, err.Error())
 		return invalidf("noted")
 	}
 	return t

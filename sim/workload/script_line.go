@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/jobsim/jobsim/internal/legible"
 )
 
 // ParseRun reads a workload from one line, short enough for a comment or a
@@ -35,16 +37,24 @@ import (
 // A probability before a step, and else with another step after it, throw a
 // coin for each run. Repeat both together, at the end.
 func ParseRun(line string) (Task, error) {
-	words, err := splitLine(line)
+	t, err := parseRun(line, new(int))
 	if err != nil {
-		return Task{}, fmt.Errorf("invalid run %q: %w", line, err)
-	}
-	p := lineParser{words: words}
-	t, err := p.line()
-	if err != nil {
-		return Task{}, fmt.Errorf("invalid run %q: %w", line, err)
+		return Task{}, fmt.Errorf("invalid run %q: %w", legible.Short(line, legible.MaxText), err)
 	}
 	return t, nil
+}
+
+// parseRun adds the words of the line to those that were read so far.
+func parseRun(line string, read *int) (Task, error) {
+	words, err := splitLine(line)
+	if err != nil {
+		return Task{}, err
+	}
+	if *read += len(words); *read > maxWords {
+		return Task{}, errTooManyWords
+	}
+	p := lineParser{words: words}
+	return p.line()
 }
 
 // word is a piece of a line: a bare word, a comma, or a text in quotes.
@@ -57,7 +67,7 @@ func splitLine(line string) ([]word, error) {
 	var words []word
 	for {
 		line = strings.TrimLeft(line, " \t\r\n")
-		if line == "" {
+		if line == "" || len(words) > maxWords {
 			return words, nil
 		}
 		if line[0] == '\'' { // as in a shell: all up to the next one

@@ -22,8 +22,9 @@ func Parse(name string, data []byte) (*Script, error) { return ParseAt(name, 1, 
 // document inside a manifest (manifest.Raw).
 func ParseAt(name string, line int, data []byte) (*Script, error) {
 	var script *Script
+	words := 0
 	err := strict.Read(name, line, data, Kind, func(d *strict.Decoder, v strict.Value) string {
-		next := scriptDecoder{d}.script(v)
+		next := scriptDecoder{d, &words}.script(v)
 		if script == nil {
 			script = next
 		} else {
@@ -37,5 +38,6 @@ func ParseAt(name string, line int, data []byte) (*Script, error) {
 	case script == nil:
 		return nil, fmt.Errorf("%shas no document; want one with apiVersion: %s and kind: %s", document.At(name, 0), APIVersion, Kind)
 	}
+	script.words = words
 	return script, nil
 }

@@ -336,12 +336,15 @@ func FuzzScript(f *testing.F) {
 }
 
 func FuzzParseRun(f *testing.F) {
-	for _, line := range []string{"fail x3, succeed", `0.4 fail saying "a" else exit 3 after 1s..2s`, "succeed after exponential 1s"} {
+	for _, line := range []string{"fail x3, succeed", `0.4 fail saying "a" else exit 3 after 1s..2s`, "succeed after exponential 1s", "fail after 0..1.5ms..2562047h", "fail after exponential 2562047h47m"} {
 		f.Add(line)
 	}
 	f.Fuzz(func(t *testing.T, line string) {
 		if w, err := ParseRun(line); err == nil {
-			start(t, w).Run(replica(1))
+			o := start(t, w).Run(replica(1))
+			assert.NoError(t, o.Err)
+			assert.GreaterOrEqual(t, o.After, time.Duration(0))
+			assert.NoError(t, checkExitCode(o.ExitCode))
 		}
 	})
 }
