@@ -53,12 +53,18 @@ func validateObservedGeneration(errs *field.Errors, p field.Path, n int64) {
 // (upstream: ValidateContainerStateTransition,
 // ValidateInitContainerStateTransition).
 func validateStates(errs *field.Errors, p field.Path, s *Spec, containers []Container, statuses, old []ContainerStatus) {
+	if s.AllContainersCouldRestart() {
+		return
+	}
 	for i := range old {
 		end := old[i].State.Terminated
-		if end == nil || s.AllContainersCouldRestart() {
+		if end == nil {
 			continue
 		}
-		k := slices.IndexFunc(statuses, func(c ContainerStatus) bool { return c.Name == old[i].Name })
+		k := i // a kubelet keeps the order
+		if k >= len(statuses) || statuses[k].Name != old[i].Name {
+			k = slices.IndexFunc(statuses, func(c ContainerStatus) bool { return c.Name == old[i].Name })
+		}
 		if k < 0 || statuses[k].State.Terminated != nil {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/apitime"
+	"github.com/jobsim/jobsim/internal/gate"
 	"github.com/jobsim/jobsim/internal/podrecord"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -47,6 +48,7 @@ type Cluster struct {
 	decided  string            // what a Reconciler of the user's decides about
 	broken   error             // the panic after which the cluster is of no use
 	live     *Live             // that drives the cluster; nil: none
+	followed gate.Mutex        // is locked for as long: another goroutine may ask that
 	planned  int               // functions given to At that have not been called yet
 	// looksAgain is the step from which on it is looked whether only retries are pending.
 	looksAgain int64

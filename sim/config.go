@@ -92,11 +92,11 @@ type Config struct {
 	// apart, and holds its later events up meanwhile.
 	Intercept func(call Call, do func() error) error
 	// MaxTime is how far from Start a run may go; zero means
-	// [DefaultMaxTime]. No run goes beyond the year 9998.
+	// [DefaultMaxTime]. No run goes beyond the year 9699.
 	MaxTime time.Duration
 	// MaxSteps is how many steps the cluster may take in all; zero means
 	// [DefaultMaxSteps]. A step is one thing that is due: a look of a kubelet, a
-	// sync of a Job, the end of a container.
+	// sync of a Job, the end of a container. A look at a pod of many containers counts as several.
 	MaxSteps int64
 	// MaxBytes is how much the cluster may keep, roughly counted: objects with their
 	// statuses, reasons, logs and events; zero means [DefaultMaxBytes]. The process
@@ -149,9 +149,9 @@ var (
 // second of 2026, in UTC.
 var DefaultStart = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// lastMoment is a year before the last that JSON can say (RFC 3339 has four digits for a
+// lastMoment is the longest Duration, 292 years, before the last that JSON can say (RFC 3339 has four digits for a
 // year), so that times which lie ahead, such as that of a deletion, can be said too.
-var lastMoment = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
+var lastMoment = time.Date(9700, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // Latency is how long the parts of the cluster take; zero is at once.
 type Latency struct {
@@ -209,7 +209,7 @@ func (cfg Config) withDefaults() (Config, error) {
 func (cfg Config) validate() error {
 	var errs errorList
 	if year := cfg.Start.Year(); year < 1 || !cfg.Start.Before(lastMoment) {
-		errs.add(fmt.Errorf("sim.Config.Start: Invalid value: year %d: must be between 1 and 9998", year))
+		errs.add(fmt.Errorf("sim.Config.Start: Invalid value: year %d: must be between 1 and 9699", year))
 	}
 	notNegative(&errs, "Latency.Schedule", cfg.Latency.Schedule)
 	notNegative(&errs, "Latency.Pull", cfg.Latency.Pull)

@@ -196,7 +196,7 @@ func (k *container) ask(c *Cluster) {
 	}
 	k.asked, k.steps = true, 0
 	k.tries++
-	if k.tries > 1 && c.workload.Lasts(k.attempt, k.outcome) {
+	if k.tries > 1 && k.lasts(c) {
 		k.attempt.Try = k.tries
 		return
 	}
@@ -327,7 +327,7 @@ func (k *container) exit(c *Cluster, code int32, reason, message string) {
 	wasRunning := run.State == kubelet.Running
 	run.State, run.FinishedAt = kubelet.Exited, c.Now()
 	run.ExitCode, run.Reason, run.Message = code, reason, message
-	c.weight.texts += int64(len(message))
+	c.weight.added += int64(len(message))
 	if wasRunning {
 		c.totals.ended(run, k.spec().IsSidecar())
 	}
@@ -422,7 +422,7 @@ func (k *container) interrupt(c *Cluster) {
 // log keeps what the run writes.
 func (k *container) log(c *Cluster, lines []string) {
 	if len(lines) > 0 {
-		c.weight.texts += textWeight(lines)
+		c.weight.added += textWeight(lines)
 		k.worker.log(k.index, k.run().Number, c.now, lines)
 	}
 }

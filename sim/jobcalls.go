@@ -123,6 +123,11 @@ func (jc *jobController) delete(r *jobRow, d job.Deletion) error {
 
 // create makes one pod.
 func (jc *jobController) create(r *jobRow, creation job.Creation) error {
+	if t := &r.get().Spec.Template; creation.Index != nil {
+		if err := jc.cluster.makeRoom(labelWeight(t.Labels, t.Annotations)); err != nil {
+			return err
+		}
+	}
 	made := jc.newPod(r, creation)
 	p, err := jc.cluster.createPod(r, &made)
 	expected := &r.derived.sync.expected

@@ -80,6 +80,7 @@ type podWorker struct {
 // begin gives a pod that was bound to a node to its kubelet.
 func (k *kubelets) begin(c *Cluster, r *podRow) {
 	k.working++
+	c.weight.added += containerWeight(r.get())
 	n := len(r.get().Spec.InitContainers) + len(r.get().Spec.Containers)
 	w := k.worker(n)
 	w.pod, r.derived.worker = r, w
@@ -284,12 +285,15 @@ func (k *kubelets) decide(c *Cluster, w *podWorker) kubelet.Decision {
 		for _, a := range d.Actions {
 			again = w.containers[a.Container].act(c, a) || again
 		}
-		c.steps++ // so that rules which never settle meet the bound on events
+		c.steps += 1 + int64(len(w.containers)/containersPerStep) // so that rules which never settle meet MaxSteps
 		if !again || c.steps > c.cfg.MaxSteps {
 			return d
 		}
 	}
 }
+
+// containersPerStep is for how many containers a look at a pod counts as one more step: it costs what its status has.
+const containersPerStep = 16
 
 // report records the events of a decision and its reasons. Those of a node that
 // is cut off do not arrive.

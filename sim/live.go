@@ -70,7 +70,7 @@ func Follow(c *Cluster, clock Clock) *Live {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if err := mayFollow(c, clock); err != nil {
+	if err := claim(c, clock); err != nil {
 		l.end(err)
 		return l
 	}
@@ -82,14 +82,21 @@ func Follow(c *Cluster, clock Clock) *Live {
 	return l
 }
 
-func mayFollow(c *Cluster, clock Clock) error {
+// claim takes a cluster for one Live, if it may follow the clock.
+func claim(c *Cluster, clock Clock) error {
 	switch {
 	case c == nil:
 		return errors.New("sim: Follow: the cluster is nil")
 	case nils.Is(clock):
 		return errors.New("sim: Follow: the clock is nil")
+	case !c.followed.TryLock():
+		return errFollowed
 	}
-	return c.mayRun()
+	err := c.mayRun()
+	if err != nil {
+		c.followed.Unlock()
+	}
+	return err
 }
 
 var errFollowed = errors.New("sim: a clock drives the cluster: use Live.Do and Live.Wait, or Live.Stop first")
@@ -219,6 +226,7 @@ func (l *Live) Stop() {
 func (l *Live) end(err error) {
 	if l.err = err; l.cluster != nil {
 		l.cluster.live = nil
+		l.cluster.followed.Unlock()
 		l.cluster = nil
 	}
 	close(l.stop)

@@ -148,3 +148,19 @@ func TestLiveStopsInAJump(t *testing.T) {
 		<-live.Done()
 	})
 }
+
+// Of two goroutines that follow one cluster one is refused, and the race detector sees nothing.
+func TestFollowTwiceAtOnce(t *testing.T) {
+	for range 200 {
+		c := newCluster(t, sim.Config{}, task("pi"))
+		lives := make(chan *sim.Live)
+		for range 2 {
+			go func() { lives <- sim.Follow(c, sim.RealClock{}) }()
+		}
+		a, b := <-lives, <-lives
+		nothing := func(*sim.Cluster) error { return nil }
+		assert.NotEqual(t, a.Do(nothing) == nil, b.Do(nothing) == nil)
+		a.Stop()
+		b.Stop()
+	}
+}

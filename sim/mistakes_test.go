@@ -3,6 +3,7 @@ package sim_test
 import (
 	"context"
 	"errors"
+	"runtime"
 	"testing"
 	"time"
 
@@ -32,6 +33,29 @@ func TestAWorkloadThatPanics(t *testing.T) {
 	assert.Equal(t, err, c.Run())
 	assert.Equal(t, err, c.RunFor(time.Second))
 	assert.Equal(t, err, c.Create(job.New("other", "perl")))
+}
+
+// unsure is a Workload that panics when it is asked about its future.
+type unsure struct{ workload.Task }
+
+func (unsure) Lasts(workload.Attempt, workload.Outcome) bool { panic("boom") }
+
+func TestALastingWorkloadThatPanics(t *testing.T) {
+	for _, w := range []workload.Task{workload.ImageCannotBePulled(), workload.ConfigMapMissing("a")} { // in a step, between two
+		c := newCluster(t, sim.Config{Workload: unsure{w}}, job.New("pi", "perl"))
+		err := c.Run()
+		assert.ErrorContains(t, err, "container pi: panic: boom (seed 0)")
+		_, again := c.Done()
+		assert.Equal(t, err, again)
+	}
+}
+
+func TestAWorkloadThatEndsItsGoroutine(t *testing.T) {
+	c := newCluster(t, sim.Config{Workload: workload.Func(func(workload.Attempt) (o workload.Outcome) { runtime.Goexit(); return o })}, task("pi"))
+	ended := make(chan struct{})
+	go func() { defer close(ended); _ = c.Run() }()
+	<-ended
+	assert.ErrorContains(t, c.Run(), "it has ended its goroutine")
 }
 
 // A cluster is driven by one clock, and by nothing else meanwhile.

@@ -140,6 +140,7 @@ func (c *Cluster) start(cfg Config, m *memory) error {
 	startNumbering(c)
 	startTotals(c)
 	startEndedPods(c)
+	startWeighing(c)
 	for _, start := range controllers {
 		c.controllers = append(c.controllers, start(c))
 	}

@@ -40,6 +40,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Cluster.EachObject":               (*sim.Cluster).EachObject,
 			"Cluster.Elapsed":                  (*sim.Cluster).Elapsed,
 			"Cluster.Events":                   (*sim.Cluster).Events,
+			"Cluster.EventsWhere":              (*sim.Cluster).EventsWhere,
 			"Cluster.EventsOn":                 (*sim.Cluster).EventsOn,
 			"Cluster.DrainNode":                (*sim.Cluster).DrainNode,
 			"Cluster.EvictByAPI":               (*sim.Cluster).EvictByAPI,

@@ -54,18 +54,20 @@ func (c *Cluster) catch() {
 		return
 	}
 	value := recover()
-	if value == nil { // the function has ended its goroutine, as t.FailNow does
+	if value == nil && (c.called == anEdit || c.broken != nil) { // a function of At has recovered from it
 		return
 	}
-	c.halfDone(value)
+	if value == nil {
+		value = "it has ended its goroutine, as t.FailNow does"
+	}
+	c.halfDone(value, c.called)
 	c.failure = c.broken
 }
 
-// halfDone makes the cluster refuse further use after a panic of the function that was called
-// latest.
-func (c *Cluster) halfDone(value any) {
-	e := &PanicError{At: c.now, During: c.called, Object: c.decided, Value: value, Stack: debug.Stack(), Seed: c.cfg.Seed}
-	if c.called == aWorkload && c.asked != nil {
+// halfDone makes the cluster refuse further use after a panic of a function that it has called.
+func (c *Cluster) halfDone(value any, during string) {
+	e := &PanicError{At: c.now, During: during, Object: c.decided, Value: value, Stack: debug.Stack(), Seed: c.cfg.Seed}
+	if during == aWorkload && c.asked != nil {
 		e.Pod, e.Container = c.asked.Namespace+"/"+c.asked.Pod, c.asked.Container
 	}
 	c.broken = e
@@ -77,7 +79,7 @@ func (c *Cluster) passOn() {
 		return // serve catches it, or there is none, or nothing has changed
 	}
 	if value := recover(); value != nil {
-		c.halfDone(value)
+		c.halfDone(value, c.called)
 		panic(value)
 	}
 }

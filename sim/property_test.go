@@ -1,8 +1,10 @@
 package sim_test
 
 import (
+	"errors"
 	"flag"
 	"testing"
+	"time"
 
 	"github.com/benbjohnson/clock"
 	"github.com/google/go-cmp/cmp"
@@ -83,9 +85,26 @@ func (h *history) check(t *rapid.T) {
 		return
 	}
 	a.guard.Stop() // what is left may go on for half a day
-	if err := c.Run(); err != nil && !sim.IsBound(err) {
+	err := c.Run()
+	if err != nil && !sim.IsBound(err) {
 		t.Fatalf("a run does not end: %v\n%s", err, h)
 	}
+	if _, idle := errors.AsType[*sim.IdleError](err); idle {
+		before := unfinished(c)
+		if c.RunFor(time.Hour) == nil {
+			require.Equal(t, before, unfinished(c), "they were said to wait for ever\n%s", h)
+		}
+	}
+}
+
+// unfinished are the names of the pods that have not ended.
+func unfinished(c *sim.Cluster) (names []string) {
+	for _, p := range c.Pods("") {
+		if !p.IsTerminal() {
+			names = append(names, p.Name)
+		}
+	}
+	return names
 }
 
 // TestWhateverHappensTwice plays histories twice: the revisions are the same to

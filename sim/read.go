@@ -141,9 +141,8 @@ func (c *Cluster) EachObject(kind, namespace string) iter.Seq[jobsim.Object] {
 
 func (c *Cluster) eachEvent(namespace string) iter.Seq[jobsim.Object] {
 	return func(yield func(jobsim.Object) bool) {
-		events := c.Events(namespace)
-		for i := range events {
-			if !yield(&events[i]) {
+		for e := range c.EventsWhere(namespace, nil) {
+			if !yield(&e) {
 				return
 			}
 		}

@@ -1,11 +1,9 @@
 package sim
 
 import (
-	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/apitime"
 	"github.com/jobsim/jobsim/internal/block"
 	"github.com/jobsim/jobsim/internal/correlate"
 	"github.com/jobsim/jobsim/pod"
@@ -146,7 +144,7 @@ func (rec *recorder) append(e *eventWrite) int32 {
 	chunk := rec.chunks[last]
 	chunk.add(&e.eventRecord)
 	chunk.texts += own
-	rec.cluster.weight.texts += own
+	rec.cluster.weight.added += own
 	if e.count > 1 || e.last != e.first {
 		chunk.repeat(len(chunk.records)-1, repeats{e.last, e.count, e.note})
 	}
@@ -225,76 +223,4 @@ func (rec *recorder) beginRepeats(events *objectEvents) {
 // observed is the event as it was reported first.
 func observed(e *eventRecord, note *jobsim.EventNote) correlate.Event {
 	return correlate.Event{EventNote: *note, Source: string(e.source), At: e.first}
-}
-
-// Events returns the events on the objects of a namespace, or of all if it is
-// empty, in the order in which they were written first. Unlike an API server's
-// they are kept for ever, unless [Config.EventTTL] says otherwise.
-func (c *Cluster) Events(namespace string) []jobsim.Event {
-	return c.orZero().eventsWhere(func(o *objectIdentity) bool { return namespace == "" || namespace == o.namespace })
-}
-
-// EventsOn returns the events on objects of that kind and name, as Events does: on the one
-// that there is, and on earlier ones, which had other UIDs. It costs little more than what it
-// returns.
-func (c *Cluster) EventsOn(kind, namespace, name string) []jobsim.Event {
-	return c.orZero().eventsWhere(func(o *objectIdentity) bool {
-		return o.name == name && o.namespace == namespace && o.kind.name == kind
-	})
-}
-
-// eventsWhere returns the events on the objects that are wanted.
-func (c *Cluster) eventsWhere(wanted func(*objectIdentity) bool) []jobsim.Event {
-	var events []jobsim.Event
-	var about objectIdentity
-	index := 0
-	for _, chunk := range c.recorder.chunks {
-		if chunk == nil {
-			index += chunkSize
-			continue
-		}
-		for i := range chunk.records {
-			index++
-			if about = chunk.abouts[chunk.records[i].about].of.identity(); !wanted(&about) {
-				continue
-			}
-			if e := c.recorder.at(int32(index)); !c.recorder.expired(e.last, c.now) {
-				events = append(events, c.event(&e, &about, index))
-			}
-		}
-	}
-	return events
-}
-
-// event is the event as the API server has it.
-func (c *Cluster) event(e *eventRecord, about *objectIdentity, index int) jobsim.Event {
-	event := jobsim.Event{
-		TypeMeta:            jobsim.TypeMeta{APIVersion: "v1", Kind: KindEvent},
-		Type:                e.note.Type,
-		Reason:              e.note.Reason,
-		Message:             strings.Replace(e.note.Message, objectName, about.namespace+"/"+about.name, 1),
-		Count:               e.count,
-		FirstTimestamp:      apitime.Whole(c.cfg.Start.Add(e.first)),
-		LastTimestamp:       apitime.Whole(c.cfg.Start.Add(e.last)),
-		Source:              jobsim.EventSource{Component: string(e.source)},
-		ReportingController: string(e.source),
-	}
-	event.InvolvedObject = jobsim.ObjectReference{
-		APIVersion: about.kind.apiVersion, Kind: about.kind.name,
-		Namespace: about.namespace, Name: about.name, UID: e.about.of.uid(), FieldPath: e.note.FieldPath,
-	}
-	if e.source == ComponentKubelet {
-		event.Source.Host, event.ReportingInstance = about.node, about.node
-	}
-	if strings.HasPrefix(e.note.Message, correlate.CombinedPrefix) {
-		// client-go's EventAggregator makes an event of its own, without them.
-		event.ReportingController, event.ReportingInstance = "", ""
-	}
-	if e.source == ComponentTaintEviction {
-		event.InvolvedObject.UID = "" // it has only the name of the pod (upstream: emitPodDeletionEvent)
-	}
-	event.Namespace = about.namespace
-	event.Name = c.eventName(e, index)
-	event.CreationTimestamp = event.FirstTimestamp
-	return event
 }

@@ -92,7 +92,7 @@ func (k *container) waitsAsBefore(c *Cluster) bool {
 	switch {
 	case run.Image == kubelet.ImageFailed:
 		next := c.cfg.Kubelet.ImagePull.Next(run.ImagePull, run.PullFailed, run.PullFailed)
-		return next.Delay == run.ImagePull.Delay && c.workload.Lasts(k.attempt, k.outcome)
+		return next.Delay == run.ImagePull.Delay && k.lasts(c)
 	case run.State == kubelet.Exited:
 		restarts := k.worker.pod.get().Spec.ContainerShouldRestart(k.spec(), run.ExitCode)
 		return !restarts || k.isLooping(c, run.FinishedAt)
@@ -107,7 +107,7 @@ func (k *container) prospect(c *Cluster, e *entry) prospect {
 		return nothing
 	case e.token&killBit != 0:
 		return anything
-	case k.doing == retrying && c.workload.Lasts(k.attempt, k.outcome),
+	case k.doing == retrying && k.lasts(c),
 		k.doing == unnoticed && k.isLooping(c, k.run().FinishedAt),
 		k.doing == working && k.outcome.Next == nil && !k.outcome.Hang && k.isLooping(c, c.cfg.Start.Add(e.at)):
 		return repetition
@@ -129,14 +129,36 @@ func (k *container) isLooping(c *Cluster, finished time.Time) bool {
 		return k.worker.beginsAnewAsBefore(c)
 	}
 	entry := k.run().CrashLoop
-	return c.cfg.Kubelet.CrashLoop.Next(entry, finished, finished).Delay == entry.Delay &&
-		(p.Spec.RestartPolicyOf(spec) == pod.RestartAlways || c.workload.Lasts(k.attempt, k.outcome))
+	return c.cfg.Kubelet.CrashLoop.Next(entry, finished, finished).Delay == entry.Delay && k.leadsNowhere(c)
+}
+
+// leadsNowhere reports whether no later run of a container that is restarted will bring its pod further.
+func (k *container) leadsNowhere(c *Cluster) bool {
+	p, spec := k.worker.pod.get(), k.spec()
+	if spec.IsSidecar() && p.Status.Phase == pod.Pending {
+		// The others may wait until it has started. A run that ends by itself may be probed in time some day.
+		return k.lasts(c) && (spec.StartupProbe == nil || k.run().StartFailed || k.run().Startup == kubelet.ProbeFailure)
+	}
+	return p.Spec.RestartPolicyOf(spec) == pod.RestartAlways && len(spec.RestartPolicyRules) == 0 || k.lasts(c)
+}
+
+// lasts asks the workload whether all later attempts come to what the latest one came to. That is
+// done between two steps too, so it catches a panic itself.
+func (k *container) lasts(c *Cluster) bool {
+	defer func() {
+		if value := recover(); value != nil {
+			c.halfDone(value, aWorkload)
+			c.fail(c.broken)
+		}
+	}()
+	c.asked = &k.attempt
+	return c.workload.Lasts(k.attempt, k.outcome)
 }
 
 // beginsAnewAsBefore reports whether all containers that have run will do the same again.
 func (w *podWorker) beginsAnewAsBefore(c *Cluster) bool {
 	for i := range w.containers {
-		if k := &w.containers[i]; k.run().Number > 0 && !c.workload.Lasts(k.attempt, k.outcome) {
+		if k := &w.containers[i]; k.run().Number > 0 && !k.lasts(c) {
 			return false
 		}
 	}

@@ -61,6 +61,11 @@ func TestRunEndsWhereOnlyRetriesAreLeft(t *testing.T) {
 	t.Run("a pod that is restarted whatever it does", func(t *testing.T) {
 		waitsFor(single(pod.RestartAlways), workload.After(time.Hour, workload.Chance(0.5, workload.Succeed(), workload.Fail())))
 	})
+	t.Run("a sidecar that never starts", func(t *testing.T) {
+		j := job.New("pi", "perl")
+		probedSidecar(j, nil)
+		waitsFor(j, besideSidecar(neverAnswers))
+	})
 	t.Run("rules that no limit counts", func(t *testing.T) {
 		for _, action := range []pod.ContainerRestartRuleAction{pod.ActionRestart, pod.ActionRestartAllContainers} {
 			j := job.New("pi", "perl")
@@ -86,6 +91,19 @@ func TestRunEndsWhereOnlyRetriesAreLeft(t *testing.T) {
 	})
 }
 
+var neverAnswers = workload.OnProbe(workload.Health{AnswersAfter: time.Hour}, workload.Hang())
+
+func besideSidecar(w workload.Workload) workload.Workload {
+	return workload.PerContainer(map[string]workload.Workload{"proxy": w}).Else(workload.Succeed())
+}
+
+func probedSidecar(j *job.Job, _ *sim.Cluster) {
+	j.Spec.Template.Spec.InitContainers = []pod.Container{{
+		Name: "proxy", Image: "envoy", RestartPolicy: new(pod.RestartAlways), StartupProbe: &pod.Probe{},
+	}}
+	j.Spec.Template.Spec.InitContainers[0].StartupProbe.Exec = &pod.ExecAction{Command: []string{"ping"}}
+}
+
 // These look like waits for ever for hours, and end.
 func TestRunSeesRetriesThatEnd(t *testing.T) {
 	for name, run := range map[string]struct {
@@ -108,6 +126,12 @@ func TestRunSeesRetriesThatEnd(t *testing.T) {
 		"the limit of the Job": {workload.Fail(), func(j *job.Job, _ *sim.Cluster) {
 			j.Spec.Template.Spec.RestartPolicy, j.Spec.BackoffLimit = pod.RestartOnFailure, new(int32(50))
 		}},
+		"a sidecar that starts at last": {besideSidecar(workload.Attempts(
+			workload.Range{First: 1, Last: 20, Do: neverAnswers}, workload.Range{First: 21, Do: workload.Hang()},
+		)), probedSidecar},
+		"a sidecar that is probed in time at last": {besideSidecar(workload.OnProbe(
+			workload.Health{AnswersAfter: 500 * time.Millisecond}, workload.After(700*time.Millisecond, workload.Fail()),
+		)), probedSidecar},
 		"what is planned": {workload.ImageCannotBePulled(), func(_ *job.Job, c *sim.Cluster) {
 			c.At(25*time.Hour, func(c *sim.Cluster) error { return c.DeleteJob("default", "pi", jobsim.PropagateBackground) })
 		}},
@@ -161,4 +185,27 @@ func TestRunUntilSaysThatOnlyRetriesAreLeft(t *testing.T) {
 	require.ErrorAs(t, c.RunUntil(sim.JobFinished("default", "pi")), &idle)
 	assert.True(t, idle.Repeats)
 	assert.Greater(t, idle.At, 47*time.Hour)
+}
+
+// BenchmarkRetries reports what a year costs of a pod that is tried again for ever.
+func BenchmarkRetries(b *testing.B) {
+	for _, loop := range []struct {
+		name string
+		work workload.Workload
+	}{
+		{"image", workload.ImageCannotBePulled()},
+		{"config", workload.ConfigMapMissing("settings")},
+		{"crash", workload.Fail()},
+	} {
+		b.Run(loop.name, func(b *testing.B) {
+			b.ReportAllocs()
+			for b.Loop() {
+				p := labelledPod(0)
+				p.Spec.RestartPolicy = pod.RestartOnFailure
+				c := newCluster(b, sim.Config{Workload: loop.work})
+				require.NoError(b, c.Create(p))
+				require.NoError(b, c.RunFor(365*24*time.Hour))
+			}
+		})
+	}
 }

@@ -215,7 +215,7 @@ func (c *Cluster) step(at time.Duration) error {
 		return c.bounded(StepBound, fmt.Sprintf("%d steps", c.cfg.MaxSteps))
 	}
 	if c.tooHeavy() {
-		return c.bounded(ByteBound, fmt.Sprintf("%d bytes that are kept", c.cfg.MaxBytes))
+		return c.byteBound()
 	}
 	c.ended.putAway(c)
 	c.steps++

@@ -31,6 +31,9 @@ func (c *Cluster) Done() (bool, error) {
 	if c.isZero() {
 		return true, errZeroCluster
 	}
+	if c.broken != nil {
+		return true, c.broken
+	}
 	return c.isOver()
 }
 

@@ -73,8 +73,7 @@ func (c *Cluster) notifyOfEvent(t WatchType, index int32) {
 		return
 	}
 	e := c.recorder.at(index)
-	about := e.about.of.identity()
-	c.callWatchers(c.eventWatchers, WatchEvent{At: c.now, Type: t, Object: new(c.event(&e, &about, int(index)))})
+	c.callWatchers(c.eventWatchers, WatchEvent{At: c.now, Type: t, Object: new(c.event(&e, int(index)))})
 }
 
 func (c *Cluster) callWatchers(list []*watcher, e WatchEvent) {

@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"unsafe"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -16,8 +18,8 @@ import (
 type weight struct {
 	bytes int64 // at the latest look
 	next  int64 // the step of the next look
-	// texts are the bytes of logs and messages that came since, which may be long.
-	texts int64
+	// added are the bytes that came since of what may be large: logs, messages, labels, containers.
+	added int64
 }
 
 // weighEvery is how many steps go by at least between two looks.
@@ -26,7 +28,7 @@ const weighEvery = 10_000
 // tooHeavy reports whether the cluster keeps more than its Config allows.
 func (c *Cluster) tooHeavy() bool {
 	w := &c.weight
-	if c.steps < w.next && w.texts < c.cfg.MaxBytes/8 {
+	if c.steps < w.next && w.added < c.cfg.MaxBytes/8 {
 		return w.bytes > c.cfg.MaxBytes
 	}
 	objects := int64(0)
@@ -39,14 +41,36 @@ func (c *Cluster) tooHeavy() bool {
 	return w.bytes > c.cfg.MaxBytes
 }
 
+// burst is how much a step may add whatever the bound is.
+const burst = 64 << 20
+
+// makeRoom counts bytes that are about to be added. A step ends in its middle with the error of the
+// bound where it alone would go beyond it, as may a sync that creates 500 pods with many labels.
+func (c *Cluster) makeRoom(bytes int64) error {
+	if c.weight.added += bytes; c.weight.added <= max(burst, c.cfg.MaxBytes) {
+		return nil
+	}
+	if c.failure == nil {
+		c.fail(c.byteBound())
+	}
+	return c.failure
+}
+
+func (c *Cluster) byteBound() error {
+	return c.bounded(ByteBound, fmt.Sprintf("%d bytes that are kept", c.cfg.MaxBytes))
+}
+
 // weight is how many objects the table keeps, and their bytes.
 func (t *table[T, D]) weight() (objects, bytes int64) {
 	var pods podWeights
 	add := func(r *row[T, D]) {
 		objects++
 		bytes += perObject
-		if p, ok := any(r).(*podRow); ok {
-			bytes += pods.of(p)
+		switch r := any(r).(type) {
+		case *podRow:
+			bytes += pods.of(r)
+		case *jobRow:
+			bytes += jobWeight(r.get())
 		}
 		if d, ok := any(&r.derived).(interface{ weight() int64 }); ok {
 			bytes += d.weight()
@@ -68,12 +92,46 @@ const (
 	perRecord      = 320  // one that is kept as a record
 	perJob         = 500  // what a Job or CronJob takes more than a pod
 	perContainer   = 1400 // the status of each further container, and what combines its events
+	perSpec        = 300  // a container of a template
+	perEntry       = 64   // a label, a variable, a toleration
 	perNotes       = 80   // moreNotes
 	perExplanation = 32
 	perReason      = 152
 	perEvent       = 32
 	perText        = 16 // beside what is in it
 )
+
+func startWeighing(c *Cluster) {
+	c.jobs.subscribe(func(c *Cluster, n notice[job.Job, jobDerived]) {
+		if n.kind == Added {
+			c.weight.added += jobWeight(n.row.get())
+		}
+	})
+}
+
+// jobWeight is that of the lists and maps of which each Job of a CronJob has copies; texts are shared.
+func jobWeight(j *job.Job) int64 {
+	t := &j.Spec.Template
+	bytes := labelWeight(j.Labels, j.Annotations) + labelWeight(t.Labels, t.Annotations) +
+		int64(len(t.Spec.Tolerations)+len(t.Spec.NodeSelector))*perEntry
+	for i := range len(t.Spec.InitContainers) + len(t.Spec.Containers) {
+		c := t.Spec.Container(i)
+		bytes += perSpec + int64(len(c.Env))*perEntry + int64(len(c.Command)+len(c.Args))*perText
+	}
+	return bytes
+}
+
+func labelWeight(labels, annotations map[string]string) int64 {
+	return int64(len(labels)+len(annotations)) * perEntry
+}
+
+// containerWeight is what the further containers of a pod take once it has a node.
+func containerWeight(p *pod.Pod) int64 {
+	if p.Spec.NodeName == "" {
+		return 0
+	}
+	return int64(len(p.Spec.InitContainers)+len(p.Spec.Containers)-1) * perContainer
+}
 
 func (d *jobDerived) weight() int64 { return perJob + d.why.weight() + d.cleanup.weight() }
 
@@ -101,12 +159,15 @@ func (w *podWeights) ofMessage(text string) int64 {
 }
 
 func (w *podWeights) of(r *podRow) (bytes int64) {
-	s, notes := &r.outline().Status, r.derived.notes
-	bytes = int64(max(0, len(s.InitContainerStatuses)+len(s.ContainerStatuses)-1)) * perContainer
-	if r.derived.record != nil {
+	p, notes := r.outline(), r.derived.notes
+	bytes = containerWeight(p)
+	switch {
+	case r.derived.record != nil:
 		bytes += perRecord - perObject
-	} else {
-		bytes += w.messageWeight(s)
+	case job.CompletionIndex(p) >= 0: // others have the labels of their template
+		bytes += w.messageWeight(&p.Status) + labelWeight(p.Labels, p.Annotations)
+	default:
+		bytes += w.messageWeight(&p.Status)
 	}
 	if notes == nil {
 		return bytes

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -35,6 +36,8 @@ var heavy = []struct {
 	{"messages", func(j *job.Job) { j.Spec.Parallelism = new(int32(100)) }, workload.Func(func(a workload.Attempt) workload.Outcome {
 		return workload.Outcome{ExitCode: 1, Message: strings.Repeat(strconv.Itoa(a.Replica), 1000)}
 	})},
+	{"many containers at once", func(j *job.Job) { j.Spec.Template, j.Spec.Parallelism = jobOf(200).Spec.Template, new(int32(1000)) }, workload.Hang()},
+	{"labels", indexedWithLabels(100), workload.Hang()},
 	{"containers", func(j *job.Job) { j.Spec.Template = jobOf(50).Spec.Template }, workload.Succeed()},
 }
 
@@ -78,4 +81,27 @@ func TestMaxBytesSharedMessage(t *testing.T) {
 	j.Spec.CompletionMode = new(job.Indexed)
 	require.NoError(t, c.Create(j))
 	require.NoError(t, c.Run())
+}
+
+func indexedWithLabels(n int) func(*job.Job) {
+	return func(j *job.Job) {
+		j.Spec.CompletionMode, j.Spec.Parallelism = new(job.Indexed), new(int32(100_000))
+		j.Spec.Template.Labels = map[string]string{}
+		for i := range n {
+			j.Spec.Template.Labels[strconv.Itoa(i)] = "a"
+		}
+	}
+}
+
+// What is copied for each pod or Job ends a run after a few of them.
+func TestMaxBytesOfLargeTemplates(t *testing.T) {
+	j, cj := heavyJob(indexedWithLabels(20_000)), newCronJob("often", "* * * * *")
+	cj.Spec.JobTemplate.Spec.Template.Labels = j.Spec.Template.Labels
+	for _, o := range []jobsim.Object{j, cj} {
+		c, err := sim.New(sim.Config{Workload: workload.Hang(), MaxBytes: 10 << 20})
+		require.NoError(t, err)
+		require.NoError(t, c.Create(o))
+		assert.ErrorContains(t, c.RunFor(2*time.Hour), "the bound of 10485760 bytes that are kept was reached")
+		assert.Less(t, c.Totals().Pods, int64(60))
+	}
 }

@@ -121,7 +121,7 @@ func jobNamed(in *load.Input, name string) (found *job.Job, err error) {
 		}
 	}
 	if found == nil {
-		return nil, errors.New(strings.TrimSpace("there is no Job " + name))
+		return nil, errors.New(strings.TrimSpace("there is no Job " + legible.Line(name)))
 	}
 	return found, nil
 }

@@ -46,9 +46,9 @@ func (s *simulation) whyStopped(err error) string {
 	case idle != nil:
 		return fmt.Sprintf("stopped at %s: nothing is left to happen, and what is not finished will wait for ever%s", at, listed(idle.Going))
 	case bounded && bound.Kind == sim.StepBound:
-		return fmt.Sprintf("stopped at %s of virtual time after %d steps, with %s so far: --max-steps raises this bound, --until sets one in virtual time%s", at, s.maxSteps, legible.Count(s.cluster.Totals().Pods, "pod"), listed(bound.Going))
+		return fmt.Sprintf("stopped at %s of virtual time after %d steps%s: --max-steps raises this bound, --until sets one in virtual time%s", at, s.maxSteps, s.podsSoFar(), listed(bound.Going))
 	case bounded && bound.Kind == sim.ByteBound:
-		return fmt.Sprintf("stopped at %s of virtual time with %s so far: the cluster keeps more than %d bytes: --max-bytes raises this bound%s", at, legible.Count(s.cluster.Totals().Pods, "pod"), s.maxBytes, listed(bound.Going))
+		return fmt.Sprintf("stopped at %s of virtual time%s: the cluster keeps more than %d bytes: --max-bytes raises this bound%s", at, s.podsSoFar(), s.maxBytes, listed(bound.Going))
 	case bounded:
 		return fmt.Sprintf("stopped at %s: what comes next lies beyond the end of time%s", at, listed(bound.Going))
 	case err == nil && !s.cluster.Settled() && s.untilAssumed:
@@ -65,8 +65,8 @@ func isIdle(err error) bool {
 	return is
 }
 
-// mostGoing is how many lines an error has of what is not finished.
-const mostGoing = 5
+// mostGoing is how many lines an error has of what is not finished: as many as those of package sim.
+const mostGoing = 10
 
 // stillGoing lists the Jobs that are not finished.
 func (s *simulation) stillGoing() string {
@@ -77,23 +77,29 @@ func (s *simulation) stillGoing() string {
 		}
 	}
 	for o := range s.cluster.EachObject(pod.Kind, "") {
-		if p := o.(*pod.Pod); p.Status.Phase == "Pending" && len(lines) <= mostGoing {
+		if p := o.(*pod.Pod); isWorthNaming(p) {
 			lines = append(lines, fmt.Sprintf("pod %s/%s: %s", p.Namespace, p.Name, podWaits(p)))
 		}
 	}
-	return listed(lines)
+	return listed(legible.Items(lines, mostGoing))
+}
+
+// isWorthNaming reports whether a pod goes on in a way that no line about a Job shows.
+func isWorthNaming(p *pod.Pod) bool {
+	return !p.IsTerminal() && (p.ControllerOf() == nil || podWaits(p) != string(pod.Running))
+}
+
+// podsSoFar says how many pods the Jobs have had, if any.
+func (s *simulation) podsSoFar() string {
+	if n := s.cluster.Totals().Pods; n > 0 {
+		return ", with " + legible.Count(n, "pod") + " so far"
+	}
+	return ""
 }
 
 func listed(lines []string) string {
 	if len(lines) == 0 {
 		return ""
 	}
-	shown := make([]string, min(len(lines), mostGoing))
-	for i := range shown {
-		shown[i] = legible.Line(lines[i])
-	}
-	if more := len(lines) - mostGoing; more > 0 {
-		shown = append(shown, fmt.Sprintf("and %d more", more))
-	}
-	return "; not finished:\n  " + strings.Join(shown, "\n  ")
+	return "; not finished:\n  " + strings.Join(legible.Each(lines, legible.Line), "\n  ")
 }

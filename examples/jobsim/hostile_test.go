@@ -6,8 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/legible"
 )
 
 // forged is a text that a message may have to show: it colours the terminal, writes over
@@ -59,6 +62,27 @@ func TestNamesOnTheCommandLine(t *testing.T) {
 		assert.NotContains(t, stdout+stderr, "\x1b", args)
 		assert.NotContains(t, stdout+stderr, "\r", args)
 		assert.NotContains(t, stderr, "\nerror: forged", args)
+	}
+}
+
+// No value of any flag begins a line of its own, or fills the screen.
+func TestValuesOfFlags(t *testing.T) {
+	inDirectory(t, good)
+	lines := []string{
+		"run @", "run http://@", "run in.yaml --set=backoffLimit=1 --job @",
+		"run in.yaml -- kubectl get pod @", "run in.yaml -- kubectl get pods -n @", "run in.yaml -- kubectl events -n @",
+	}
+	for _, command := range commands {
+		cmd := command(&environment{})
+		cmd.Flags().VisitAll(func(f *pflag.Flag) { lines = append(lines, cmd.Name()+" in.yaml --"+f.Name+"=@") })
+	}
+	for _, line := range lines {
+		for _, value := range []string{"x/x\nerror: forged", strings.Repeat("x", 100_000)} {
+			args := legible.Each(strings.Fields(line), func(word string) string { return strings.Replace(word, "@", value, 1) })
+			_, _, stderr := invoke(args...)
+			assert.NotContains(t, stderr, "\nerror: forged", line)
+			assert.Less(t, len(stderr), 30_000, line)
+		}
 	}
 }
 
@@ -121,14 +145,14 @@ func TestZeroIsNotLeftOut(t *testing.T) {
 	for _, c := range []struct{ flag, want string }{
 		{"--until=0s", `--until: Invalid value: "0s": must be greater than 0`},
 		{"--start=0001-01-01T00:00:00Z", `--start: Invalid value: "0001-01-01T00:00:00Z": must be later than 0001-01-01T00:00:00Z`},
-		{"--start=9999-12-31T23:59:58Z", "sim.Config.Start: Invalid value: year 9999: must be between 1 and 9998"},
+		{"--start=9999-12-31T23:59:58Z", "sim.Config.Start: Invalid value: year 9999: must be between 1 and 9699"},
 	} {
 		status, stdout, stderr := program(t, []string{c.flag, "-o", "json"}, good)
 		assert.Equal(t, exitUsage, status, c.flag)
 		assert.Empty(t, stdout, c.flag)
 		assert.Contains(t, stderr, c.want)
 	}
-	status, _, stderr := program(t, []string{"--start=9998-12-31T23:59:58Z", "-o", "json"}, good)
+	status, _, stderr := program(t, []string{"--start=9699-12-31T23:59:58Z", "-o", "json"}, good)
 	assert.Equal(t, exitBound, status)
 	assert.Contains(t, stderr, "beyond the end of time")
 }
@@ -138,4 +162,13 @@ func TestStoriesWithoutEnd(t *testing.T) {
 	status, _, stderr := invoke("play", "/dev/zero")
 	assert.Equal(t, exitUsage, status)
 	assert.Equal(t, "error: /dev/zero: request entity too large: limit is 33554432\n", stderr)
+}
+
+// What is not finished is counted, whatever has stopped the run.
+func TestWhatIsNotFinishedIsCounted(t *testing.T) {
+	many := strings.Replace(good, "backoffLimit: 0", "parallelism: 50", 1)
+	for _, run := range []string{"hang", "imageCannotBePulled"} {
+		_, _, stderr := program(t, []string{"--do", run}, many)
+		assert.Contains(t, stderr, "\n  and 41 more\n", run)
+	}
 }

@@ -67,7 +67,7 @@ type environment struct {
 // warn prints a warning in a line of its own, the first hundred of them.
 func (e *environment) warn(text string) {
 	if e.warnings++; e.warnings <= legible.MaxItems {
-		line := "Warning: " + legible.Escape(text, "") + "\n"
+		line := "Warning: " + legible.Escape(legible.Short(text, longestLine), "") + "\n"
 		io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // no place is left for the error
 	}
 }
@@ -136,7 +136,11 @@ func withWordError(err error) string {
 	if _, ok := errors.AsType[*kubectl.Error](err); ok {
 		return err.Error()
 	}
-	return "error: " + strings.TrimPrefix(err.Error(), "error: ")
+	text := strings.TrimPrefix(err.Error(), "error: ")
+	if about, ok := errors.AsType[*os.PathError](err); ok {
+		text = strings.ReplaceAll(text, about.Path, legible.Line(about.Path))
+	}
+	return "error: " + text
 }
 
 // newRoot is the command without a word behind it.
@@ -237,15 +241,26 @@ func unknownCommand(root *cobra.Command, word string) string {
 }
 
 // textWriter writes text to a terminal, which is to do nothing but show it: what is not
-// printed, but for line ends and tabs, becomes an escape.
+// printed, but for line ends and tabs, becomes an escape, and a line that would fill the screen loses its middle.
 type textWriter struct{ to io.Writer }
 
 func (w textWriter) Write(p []byte) (int, error) {
-	if _, err := io.WriteString(w.to, legible.Escape(string(p), "\n\t")); err != nil {
+	var text strings.Builder
+	for line := range strings.Lines(string(p)) {
+		most := longestLine
+		if strings.Contains(line, "Invalid value: {") {
+			most += legible.MaxObject
+		}
+		text.WriteString(legible.Escape(legible.Short(line, most), "\n\t"))
+	}
+	if _, err := io.WriteString(w.to, text.String()); err != nil {
 		return 0, err
 	}
 	return len(p), nil
 }
+
+// longestLine has room for a file, an object, a field and a value that were each made short.
+const longestLine = 5 * legible.MaxText
 
 // stickyWriter writes until it cannot, and remembers why.
 type stickyWriter struct {

@@ -181,9 +181,14 @@ func (o *playOptions) say(w io.Writer, r *story.Result) (failed bool) {
 	if o.print {
 		fmt.Fprintln(w, r.Story)
 	}
-	for _, failure := range r.Failures {
-		fmt.Fprint(w, failure)
+	for i, failure := range r.Failures {
+		if i < legible.MaxItems {
+			fmt.Fprint(textWriter{w}, failure)
+		}
 		failed = failed || !o.rewrite || !failure.Step.Shown
+	}
+	if more := len(r.Failures) - legible.MaxItems; more > 0 {
+		fmt.Fprintf(w, "and %d more\n", more)
 	}
 	word := "ok  "
 	if failed {

@@ -27,7 +27,10 @@ func (s *simulation) watchRevisions() {
 		encoder := json.NewEncoder(s.stdout)
 		encoder.SetEscapeHTML(false)
 		s.cluster.Watch(func(e sim.WatchEvent) {
-			_ = encoder.Encode(revision{At: seconds(e.At), Type: string(e.Type), Object: e.Object}) // stdout remembers what went wrong
+			err := encoder.Encode(revision{At: seconds(e.At), Type: string(e.Type), Object: e.Object})
+			if _, is := errors.AsType[*json.MarshalerError](err); is { // stdout remembers what else went wrong
+				s.cluster.At(e.At, func(*sim.Cluster) error { return err })
+			}
 		})
 	case s.output == "text" && s.watch:
 		table := kubectl.NewWatch(s.stdout, kubectl.TableOptions{})

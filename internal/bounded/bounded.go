@@ -43,7 +43,7 @@ func ReadFile(name string, stdin io.Reader, limit int64) ([]byte, error) {
 // Open opens a file for reading. What kubectl would read from the network is refused as such.
 func Open(name string) (*os.File, error) {
 	if IsURL(name) {
-		return nil, fmt.Errorf("%s: jobsim reads no URLs: save it to a file, or give it to standard input, as in: curl -L URL | jobsim run -f -", name)
+		return nil, fmt.Errorf("%s: jobsim reads no URLs: save it to a file, or give it to standard input, as in: curl -L URL | jobsim run -f -", legible.Line(name))
 	}
 	f, err := os.Open(name)
 	if wrong, ok := errors.AsType[*os.PathError](err); ok {

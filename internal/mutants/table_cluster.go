@@ -391,14 +391,14 @@ var clusterMutants = []mutant{
 	},
 	{
 		name: "combined events have a reporting controller",
-		file: "sim/recorder.go", in: "Cluster.event",
+		file: "sim/events.go", in: "eventRecord.outline",
 		old: "strings.HasPrefix(e.note.Message, correlate.CombinedPrefix)", new: "strings.HasPrefix(e.note.Message, \" \"+correlate.CombinedPrefix)",
 		why: "EventAggregator makes an event without it",
 	},
 	{
 		name: "an event of the kubelet does not name its node",
-		file: "sim/recorder.go", in: "Cluster.event",
-		old: "event.Source.Host, event.ReportingInstance = about.node, about.node", new: "event.ReportingInstance = about.node",
+		file: "sim/events.go", in: "eventRecord.outline",
+		old: "event.Source.Host = about.node", new: `event.Source.Host = ""`,
 		why: "source.host is the node",
 	},
 

@@ -54,8 +54,9 @@ type Cluster interface {
 type finder interface {
 	// Object returns the object of a name, or nil.
 	Object(kind, namespace, name string) jobsim.Object
-	// EventsOn returns the events on objects of that kind and name, whatever their UIDs.
-	EventsOn(kind, namespace, name string) []jobsim.Event
+	// EventsWhere returns the events of a namespace that are wanted. The function need not see their
+	// names, messages and times, nor the UIDs of their objects.
+	EventsWhere(namespace string, wanted func(*jobsim.Event) bool) iter.Seq[jobsim.Event]
 }
 
 // lister is a Cluster that has its objects copied one at a time, as sim.Cluster does.

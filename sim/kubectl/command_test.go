@@ -143,9 +143,10 @@ func FuzzRun(f *testing.F) {
 	} {
 		f.Add(seed)
 	}
+	objects := readFixture(f)
 	f.Fuzz(func(t *testing.T, line string) {
 		c := finished(t)
-		for _, cluster := range []kubectl.Cluster{readFixture(t), c} {
+		for _, cluster := range []kubectl.Cluster{new(*objects), c} {
 			if err := kubectl.Run(cluster, io.Discard, words(line)...); err != nil {
 				assert.NotEmpty(t, err.Error())
 			}

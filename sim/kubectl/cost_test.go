@@ -30,6 +30,9 @@ func TestDescribeCostsWhatItShows(t *testing.T) {
 	for _, args := range [][]string{
 		{"describe", "job", "pi"},
 		{"events", "--for", "job/pi"},
+		{"events", "--types=Warning"},
+		{"get", "events", "--field-selector=type!=Normal"},
+		{"get", "events", "--field-selector=involvedObject.name=pi", "-o", "json"},
 		{"get", "job", "pi"},
 		{"get", "jobs"},
 	} {

@@ -84,7 +84,7 @@ func (s *session) described(o jobsim.Object, showEvents bool) (string, error) {
 func (s *session) eventsOf(o jobsim.Object) []*jobsim.Event {
 	r, m := s.kinds.of(o), o.GetObjectMeta()
 	var found []*jobsim.Event
-	for _, e := range eventsOn(s.cluster, r.kind, m.Namespace, m.Name) {
+	for _, e := range eventsWhere(s.cluster, m.Namespace, func(e *jobsim.Event) bool { return e.InvolvedObject.Name == m.Name }) {
 		ref := &e.InvolvedObject
 		if ref.Name != m.Name || ref.Namespace != m.Namespace {
 			continue

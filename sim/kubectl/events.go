@@ -3,6 +3,7 @@ package kubectl
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,34 +24,35 @@ var events = &resource{
 	},
 }
 
-// eventsOn returns the events of a namespace in the order of the API server: those on the
-// objects of a kind and name, where the cluster finds them, or all.
-func eventsOn(c Cluster, kind, namespace, name string) []*jobsim.Event {
-	f, finds := c.(finder)
-	if !finds || namespace == "" {
-		return eventsIn(c, namespace)
+// eventsWhere returns the events of a namespace that are wanted, in the order of the API server. What the
+// function may look at is said at finder.
+func eventsWhere(c Cluster, namespace string, wanted func(*jobsim.Event) bool) (list []*jobsim.Event) {
+	for o := range eachEvent(c, namespace, wanted) {
+		list = append(list, o.(*jobsim.Event))
 	}
-	found := f.EventsOn(kind, namespace, name)
-	list := make([]jobsim.Object, len(found))
-	for i := range found {
-		list[i] = &found[i]
-	}
-	return asEvents(byKey(list))
+	return byKey(list)
 }
 
-// eventsIn returns the events of a namespace in the order of the API server.
-func eventsIn(c Cluster, namespace string) []*jobsim.Event {
-	return asEvents(events.objects(c, namespace))
-}
-
-func asEvents(objects []jobsim.Object) []*jobsim.Event {
-	var list []*jobsim.Event
-	for _, o := range objects {
-		if e, ok := o.(*jobsim.Event); ok {
-			list = append(list, e)
+// eachEvent are the same events, one after the other and in any order.
+func eachEvent(c Cluster, namespace string, wanted func(*jobsim.Event) bool) iter.Seq[jobsim.Object] {
+	return func(yield func(jobsim.Object) bool) {
+		if f, finds := c.(finder); finds {
+			f.EventsWhere(namespace, wanted)(func(e jobsim.Event) bool { return yield(&e) })
+			return
+		}
+		for o := range events.each(c, namespace) {
+			if e, ok := o.(*jobsim.Event); ok && wanted(e) && !yield(e) {
+				return
+			}
 		}
 	}
-	return list
+}
+
+// mayPick reports whether the selector may pick an event, by what a finder shows of it.
+func (s fieldSelector) mayPick(e *jobsim.Event) bool {
+	return !slices.ContainsFunc(s, func(t fieldTerm) bool {
+		return t.field != "metadata.name" && t.field != "involvedObject.uid" && !fieldSelector{t}.matches(events, e)
+	})
 }
 
 func eventCells(now time.Time, o jobsim.Object) []string {

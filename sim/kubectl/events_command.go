@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/legible"
 )
 
 // events is kubectl events: like get events, in the order of time.
@@ -20,7 +21,7 @@ func (s *session) events() error {
 		return err
 	}
 	isAsked := func(e *jobsim.Event) bool {
-		return (len(types) == 0 || types[strings.ToLower(string(e.Type))]) &&
+		return (len(types) == 0 || slices.ContainsFunc(types, func(t string) bool { return strings.EqualFold(t, string(e.Type)) })) &&
 			(object.resource == nil || object.isOf(&e.InvolvedObject))
 	}
 	o := TableOptions{NoHeaders: s.flag("no-headers"), WithNamespace: s.flag("all-namespaces")}
@@ -36,7 +37,7 @@ func (s *session) events() error {
 			return nil
 		})
 	}
-	list := slices.DeleteFunc(s.eventsAbout(object), func(e *jobsim.Event) bool { return !isAsked(e) })
+	list := eventsWhere(s.cluster, s.listedNamespace(), isAsked)
 	if len(list) > 0 {
 		_, err := eventList(s.now, list, o).write(newTabber(s.out, o), o)
 		return err
@@ -44,15 +45,7 @@ func (s *session) events() error {
 	if s.flag("all-namespaces") {
 		return say(s.errOut, "No events found.")
 	}
-	return say(s.errOut, "No events found in %s namespace.", s.namespace)
-}
-
-// eventsAbout returns the events on an object, or all where none is named.
-func (s *session) eventsAbout(t target) []*jobsim.Event {
-	if t.resource == nil {
-		return eventsIn(s.cluster, s.listedNamespace())
-	}
-	return eventsOn(s.cluster, t.resource.kind, s.listedNamespace(), t.name)
+	return say(s.errOut, "No events found in %s namespace.", legible.Line(s.namespace))
 }
 
 func (t *target) isOf(ref *jobsim.ObjectReference) bool {
@@ -77,14 +70,14 @@ func (s *session) eventObject() (target, error) {
 }
 
 // eventTypes reads --types, in lower case.
-func (s *session) eventTypes() (map[string]bool, error) {
-	types := map[string]bool{}
+func (s *session) eventTypes() ([]string, error) {
+	var types []string
 	for _, t := range s.list("types") {
 		t = strings.ToLower(t)
 		if t != "normal" && t != "warning" {
 			return nil, errorf("valid --types are Normal or Warning")
 		}
-		types[t] = true
+		types = append(types, t)
 	}
 	return types, nil
 }
@@ -99,7 +92,8 @@ func (s *session) watchEvents(isAsked func(*jobsim.Event) bool, write eventWrite
 	type key struct{ namespace, name string }
 	counts := map[key]int32{} // how often each event has come
 	look := func() (news []*jobsim.Event) {
-		for _, e := range asEvents(s.cluster.Objects(events.kind, s.listedNamespace())) {
+		for o := range eachEvent(s.cluster, s.listedNamespace(), func(*jobsim.Event) bool { return true }) {
+			e := o.(*jobsim.Event)
 			k := key{e.Namespace, e.Name}
 			if count, known := counts[k]; known && count == e.Count {
 				continue

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/legible"
 )
 
 // get is kubectl get.
@@ -181,7 +182,7 @@ func (s *session) nothingFound() error {
 	if s.flag("all-namespaces") {
 		return say(s.errOut, "No resources found")
 	}
-	return say(s.errOut, "No resources found in %s namespace.", s.namespace)
+	return say(s.errOut, "No resources found in %s namespace.", legible.Line(s.namespace))
 }
 
 // getObjects prints whole objects. One that is asked for by name is printed by

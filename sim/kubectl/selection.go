@@ -202,13 +202,17 @@ func (sel *selection) refuseNames(names []string) error {
 
 // listed returns the objects of one resource that are picked.
 func (s *session) listed(r *resource, sel *selection) []jobsim.Object {
-	return slices.DeleteFunc(r.objects(s.cluster, s.listedNamespace()), func(o jobsim.Object) bool { return !sel.picks(r, o) })
+	return byKey(slices.Collect(s.eachListed(r, sel)))
 }
 
 // eachListed are the same objects, one after the other and in any order.
 func (s *session) eachListed(r *resource, sel *selection) iter.Seq[jobsim.Object] {
 	return func(yield func(jobsim.Object) bool) {
-		for o := range r.each(s.cluster, s.listedNamespace()) {
+		objects := r.each(s.cluster, s.listedNamespace())
+		if r == events {
+			objects = eachEvent(s.cluster, s.listedNamespace(), sel.fields.mayPick)
+		}
+		for o := range objects {
 			if sel.picks(r, o) && !yield(o) {
 				return
 			}

@@ -146,7 +146,7 @@ func (s Scenario) detached() (Scenario, *form, error) {
 		}
 	}
 	if found == nil {
-		return s, nil, errors.New(strings.TrimSpace("there is no Job " + s.Job))
+		return s, nil, errors.New(strings.TrimSpace("there is no Job " + legible.Line(s.Job)))
 	}
 	s.Objects = objects
 	return s, found, nil

@@ -139,7 +139,7 @@ func (s *jobSync) observe() job.Observation {
 	return o
 }
 
-// candidates are the pods of the Job and those of nobody, in the order of their creation, without those that are
+// candidates are the pods of the Job and those without a controller, in the order of their creation, without those that are
 // known to be history.
 func (s *jobSync) candidates() []*corev1.Pod {
 	pods := podsAt(s.pods, string(s.stored.UID), withoutController(s.stored.Namespace))
