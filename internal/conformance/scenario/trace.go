@@ -237,11 +237,16 @@ func equal(real, ours *Trace) bool {
 }
 
 // withCombinedCounted is the trace with one event for all those of a kind that have a
-// combined one among them.
+// combined one among them. So it is too for pods that were deleted twice while events were dropped: the
+// deletions of a sync are made at the same time, so that any of them may be the last that is reported.
 func (t *Trace) withCombinedCounted() *Trace {
-	counts := map[string]int32{}
+	counts, reported := map[string]int32{}, map[string]int32{}
 	for _, e := range t.Events {
-		if strings.HasPrefix(e.Message, correlate.CombinedPrefix) {
+		reported[e.Object] += e.N
+	}
+	for _, e := range t.Events {
+		isRace := e.Kind == "Normal SuccessfulDelete" && e.N > 1 && reported[e.Object] >= manyEvents
+		if isRace || strings.HasPrefix(e.Message, correlate.CombinedPrefix) {
 			counts[e.Object+e.Kind] = 0
 		}
 	}
