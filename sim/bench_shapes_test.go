@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/cputime"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -67,9 +68,9 @@ func BenchmarkShapes(b *testing.B) {
 			cost := func(n int) float64 {
 				c, run := s.begin(b, n)
 				runtime.GC()
-				before := cpuTime()
+				before := cputime.Used()
 				run()
-				used := cpuTime() - before
+				used := cputime.Used() - before
 				runtime.KeepAlive(c)
 				return float64(used.Nanoseconds()) / float64(s.pods*n)
 			}

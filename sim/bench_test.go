@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/cputime"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -27,9 +28,9 @@ func BenchmarkJob(b *testing.B) {
 			for b.Loop() {
 				runtime.GC()
 				runtime.ReadMemStats(&before)
-				began := cpuTime()
+				began := cputime.Used()
 				c, n := runJob(b, pods)
-				used += cpuTime() - began
+				used += cputime.Used() - began
 				runtime.GC()
 				runtime.ReadMemStats(&after)
 				runtime.KeepAlive(c)

@@ -28,6 +28,7 @@ const manyEnded = 64
 const podsOfOrigin = 16
 
 func startEndedPods(c *Cluster) {
+	c.ended.waiting = c.memory.ended
 	c.pods.subscribe(func(c *Cluster, n notice[pod.Pod, podDerived]) { c.ended.podChanged(n) })
 }
 

@@ -63,6 +63,7 @@ type memory struct {
 	// rows and observed are room for a sync of the Job controller.
 	rows     []*podRow
 	observed []*pod.Pod
+	ended    []*podRow // room for endedPods.waiting
 }
 
 // sharingKubelet decides as a Kubelet does. What pods have in common it makes once.
@@ -76,6 +77,7 @@ func newMemory() *memory { return &memory{kubelet: share.NewKubelet().(sharingKu
 func (m *memory) take(c *Cluster) {
 	m.events = c.recorder.first.emptied()
 	m.rows, m.observed = emptied(c.jobController.rows), emptied(c.jobController.observed)
+	m.ended = emptied(c.ended.waiting)
 	m.view = nil // it has the last pod that was copied
 	kept := min(len(m.workers), mostWorkers)
 	clear(m.workers[kept:])

@@ -2,59 +2,77 @@ package conformance
 
 import (
 	"fmt"
+	"runtime"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/conformance/kube"
-	"github.com/jobsim/jobsim/internal/conformance/ours"
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
+	"github.com/jobsim/jobsim/internal/cputime"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // BenchmarkBoth runs one Job on both sides, pods of 5 s of which every tenth
-// fails, 20 at once, and reports how many times as long the real controller
-// takes for a pod. Both times include the recording of every revision.
+// fails, and reports how many times the processor time a pod takes in the real controller with the
+// real registries. Nothing is recorded on either side.
 func BenchmarkBoth(b *testing.B) {
-	for _, pods := range []int32{1_000, 4_000} {
-		b.Run(fmt.Sprintf("pods=%d", pods), func(b *testing.B) {
-			s := large(pods)
-			var real, simulated time.Duration
-			made := 0
-			for b.Loop() {
-				start := time.Now()
-				created := playReal(s).Created()
-				real += time.Since(start)
-				made += created
-
-				start = time.Now()
-				trace, err := ours.Play(s, nil)
-				simulated += time.Since(start)
-				if err != nil || trace.Created() != created || created < int(*s.Job.Spec.Completions) {
-					b.Fatalf("%d pods in Kubernetes, %d in jobsim: %v", created, trace.Created(), err)
-				}
+	const pods = 1000
+	for _, parallelism := range []int32{20, 100} {
+		b.Run(fmt.Sprintf("parallelism=%d", parallelism), func(b *testing.B) {
+			s := large(pods, parallelism)
+			cost := func(succeeded func(*testing.B, *scenario.Scenario) int) float64 {
+				runtime.GC()
+				before := cputime.Used()
+				require.EqualValues(b, *s.Job.Spec.Completions, succeeded(b, s))
+				return float64(cputime.Used()-before) / pods
 			}
-			b.ReportMetric(float64(real.Nanoseconds())/float64(made), "kubernetes-ns/pod")
-			b.ReportMetric(float64(simulated.Nanoseconds())/float64(made), "jobsim-ns/pod")
-			b.ReportMetric(float64(real)/float64(simulated), "ratio")
+			var real, simulated float64
+			for b.Loop() {
+				real += cost(runReal)
+				simulated += cost(runSimulated)
+			}
+			b.ReportMetric(real/float64(b.N), "kubernetes-ns/pod")
+			b.ReportMetric(simulated/float64(b.N), "jobsim-ns/pod")
+			b.ReportMetric(real/simulated, "ratio")
 		})
 	}
 }
 
-// playReal plays the scenario in Kubernetes. A bubble of virtual time needs a
+// runReal runs the Job in Kubernetes. A bubble of virtual time needs a
 // *testing.T, which a benchmark does not have.
-func playReal(s *scenario.Scenario) (trace *scenario.Trace) {
+func runReal(_ *testing.B, s *scenario.Scenario) (succeeded int) {
 	everything := func(string, string) (bool, error) { return true, nil }
 	testing.RunTests(everything, []testing.InternalTest{{
-		Name: "bubble", F: func(t *testing.T) { trace = kube.Play(t, s, kube.Plan{}) },
+		Name: "bubble", F: func(t *testing.T) {
+			if succeeded == 0 { // RunTests obeys -count
+				kube.Play(t, s, kube.Plan{Count: &succeeded})
+			}
+		},
 	}})
-	return trace
+	return succeeded
+}
+
+// runSimulated runs it in jobsim.
+func runSimulated(b *testing.B, s *scenario.Scenario) (succeeded int) {
+	c, err := sim.New(sim.Config{Latency: sim.Latency{Start: s.Latency.Start}, Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
+		run := s.Behaviors[(a.Replica-1)%len(s.Behaviors)].Runs[0]
+		return workload.Outcome{After: run.After, ExitCode: run.ExitCode}
+	})})
+	require.NoError(b, err)
+	require.NoError(b, c.Create(s.Job))
+	require.NoError(b, c.Run())
+	return int(c.Job(s.Job.Namespace, s.Job.Name).Status.Succeeded)
 }
 
 // large is a Job of so many pods.
-func large(pods int32) *scenario.Scenario {
-	parallelism, completions, limit := int32(20), pods-pods/10, pods
+func large(pods, parallelism int32) *scenario.Scenario {
+	completions, limit := pods-pods/10, pods
 	s := &scenario.Scenario{
 		Job: &job.Job{
 			ObjectMeta: jobsim.ObjectMeta{Name: scenario.JobName, Namespace: scenario.Namespace},
@@ -67,7 +85,7 @@ func large(pods int32) *scenario.Scenario {
 			},
 		},
 		Latency: scenario.Latency{Start: 137 * time.Millisecond},
-		Until:   30 * 24 * time.Hour,
+		Until:   10 * time.Hour,
 	}
 	for i := range 10 {
 		run := scenario.Run{After: 5 * time.Second}

@@ -59,6 +59,7 @@ var mayImport = map[string][]string{
 	"internal/nils":       {},
 	"internal/correlate":  {"."},
 	"internal/document":   {"internal/legible"},
+	"internal/cputime":    {},
 	"internal/few":        {},
 	"internal/field":      {".", "internal/legible"},
 	"internal/fuzz":       {},

@@ -47,6 +47,8 @@ type choices struct {
 	identities *scenario.Identities
 	// countsFew: a sync counts fewer pods than there may be.
 	countsFew bool
+	// free: none are made.
+	free bool
 	// indexed has the UID of each Indexed Job that there was.
 	indexed sync.Map
 	// removed are the labels of the pods that were let go of or deleted at a moment on the
@@ -214,6 +216,9 @@ const (
 // is the same each time. Many of an Indexed Job are in the order of their indexes: what is
 // sorted already the controller's own sort, which is not stable beyond 12, leaves as it is.
 func (c *choices) order(pods []*corev1.Pod) {
+	if c.free {
+		return
+	}
 	counting := c.counting()
 	list := make([]listed, len(pods))
 	isIndexed := slices.ContainsFunc(pods, c.isOfIndexed)

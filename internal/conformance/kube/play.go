@@ -36,6 +36,9 @@ type Plan struct {
 	// Adapter is jobsim's controller for API servers, which runs in the place of
 	// Kubernetes' own Job controller; nil: that runs.
 	Adapter *controller.Controller
+	// Count, for a benchmark, is where the pods are counted that succeed. Nothing is recorded then, and
+	// no choice is made for the controller.
+	Count *int
 }
 
 // Play plays the scenario and returns what could be seen. The same scenario with
@@ -59,6 +62,7 @@ type cluster struct {
 	nodes    *nodes
 	garbage  *garbageCollector
 	recorder *scenario.Recorder
+	count    *int                      // that of the Plan
 	actions  int                       // how many have been done
 	keys     map[scenario.Identity]key // of pods
 	faults   *scenario.Faults
@@ -75,11 +79,11 @@ var _, printsAsReference = reflect.TypeFor[core.PodSpec]().FieldByName("Deprecat
 
 func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	time.Sleep(s.Begin)
-	c := &cluster{scenario: s, faults: s.NewFaults(), interrupts: newAgenda(), start: time.Now(), keys: map[scenario.Identity]key{}}
+	c := &cluster{scenario: s, count: p.Count, faults: s.NewFaults(), interrupts: newAgenda(), start: time.Now(), keys: map[scenario.Identity]key{}}
 	c.recorder = scenario.NewRecorder(c.start)
 	c.recorder.Trace.OtherWords = !printsAsReference
 	c.agenda = newAgenda()
-	c.choices = &choices{now: c.now, identities: c.recorder.Identities, countsFew: s.Limits.MaxUncountedPods > 0}
+	c.choices = &choices{now: c.now, identities: c.recorder.Identities, countsFew: s.Limits.MaxUncountedPods > 0, free: p.Count != nil}
 	c.choices.alike(p.Like)
 	c.order = &creations{agenda: c.agenda}
 	c.turns = &turns{
@@ -92,7 +96,11 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 			return p.ActionsSync && slices.ContainsFunc(s.Actions, func(a scenario.Action) bool { return a.At == at })
 		}
 	}
-	c.server = NewServer(c.observe)
+	observe := c.observe
+	if p.Count != nil {
+		observe = c.onlyCount
+	}
+	c.server = NewServer(observe)
 	c.nodes = &nodes{server: c.server, agenda: c.agenda, scenario: s, workers: map[types.UID]*worker{}, start: c.start}
 	defer c.nodes.startAll()()
 	c.garbage = &garbageCollector{server: c.server, agenda: c.agenda, gone: map[types.UID]object{}, owners: map[types.UID]held{}, owned: map[types.UID][]metav1.OwnerReference{}}
@@ -115,6 +123,9 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 		c.agenda.after(a.At, func() { c.perform(a) })
 	}
 	c.run(c.start.Add(s.Until + 1)) // the last moment included
+	if p.Count != nil {
+		return nil
+	}
 	for _, e := range c.server.Events() {
 		c.recorder.Event(wire.Over[corev1.Event, jobsim.Event](e))
 	}
@@ -183,4 +194,15 @@ func (c *cluster) observe(kind watch.EventType, o object) {
 		return
 	}
 	c.garbage.observe(kind, o)
+}
+
+// onlyCount stands for observe in a benchmark.
+func (c *cluster) onlyCount(kind watch.EventType, o object) {
+	switch o := o.(type) {
+	case *batchv1.Job:
+		*c.count = int(o.Status.Succeeded)
+	case *corev1.Pod:
+		p := podOf(o)
+		c.nodes.observe(kind, o, p, c.recorder.Identities.Of(p))
+	}
 }

@@ -1,15 +1,15 @@
 //go:build unix
 
-package sim_test
+package cputime
 
 import (
 	"syscall"
 	"time"
 )
 
-// cpuTime is how long processors have worked for this process, garbage collection
+// Used is how long processors have worked for this process, garbage collection
 // included: what else the machine does adds little to it.
-func cpuTime() time.Duration {
+func Used() time.Duration {
 	var used syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &used); err != nil {
 		panic(err)

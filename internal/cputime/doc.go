@@ -1,0 +1,2 @@
+// Package cputime is the clock of benchmarks on a machine that does other things too.
+package cputime
