@@ -19,6 +19,8 @@ var drawnDivergences = []struct {
 	{0x341f875aad6d7f2f, "many pods;two nodes;node lost again;another Job;another pod evicted", "a node that is back before it was missed has no pod tried again"},
 	{0xd72c34857812794b, "pods that always fail;two nodes;node lost;node lost again;another Job;a Job of the same name in another namespace", "the taint that evicts is a change of a node"},
 	{0x532a9ac5f054c202, "suspended at first;matchExpressions in the selector;an index without its pod;limit and deadline in one sync;slow start;refused at first;suspended again;deadline cleared;pod evicted;stray pod;two actions at one moment;controller sees changes late;resized again and again", "any deletion of a sync may be the last event before they are dropped"},
+	{0x0250574f2f9814b9, "many pods;parallelism 0 at first;completions and parallelism changed together again;two nodes;scaled up and down", "a pod gets the name of one that is gone"},
+	{0x09d68e35bdcf62f2, "parallelism;ttlSecondsAfterFinished;image errors;slow start;uneven nodes;job deleted, foreground;controller sees changes late;creation of pods fails;pods edited at will", "a pod is created for a Job that waits for its dependents, just after one has gone"},
 }
 
 func TestDrawnDivergences(t *testing.T) {

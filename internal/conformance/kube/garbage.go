@@ -62,11 +62,18 @@ func (g *garbageCollector) observe(kind watch.EventType, o object) {
 			delete(g.owned, o.UID)
 		}
 		for _, ref := range before {
-			if g.owners[ref.UID].key.Name != "" && !slices.ContainsFunc(g.owned[o.UID], func(r metav1.OwnerReference) bool { return r.UID == ref.UID }) {
+			if g.owners[ref.UID].key.Name != "" && !slices.ContainsFunc(g.owned[o.UID], func(r metav1.OwnerReference) bool { return r.UID == ref.UID }) && g.hasWork(ref.UID) {
 				g.agenda.after(0, func() { g.finalize(ref.UID) })
 			}
 		}
 	}
+}
+
+// hasWork reports whether an owner may go, or has a pod to be deleted. That is asked when one has left it, before
+// the sync that let go of it creates another.
+func (g *garbageCollector) hasWork(owner types.UID) bool {
+	left := g.dependents(owner)
+	return len(left) == 0 || slices.ContainsFunc(left, func(p *corev1.Pod) bool { return p.DeletionTimestamp == nil })
 }
 
 // dependents are the pods that name the owner.

@@ -32,18 +32,18 @@ func Play(s *scenario.Scenario, reconciler job.Reconciler) (*scenario.Trace, err
 
 // PlayThrough is Play, but what can be seen is changed by a Lens.
 func PlayThrough(l Lens, s *scenario.Scenario, reconciler job.Reconciler) (*scenario.Trace, error) {
-	return play(l, s, reconcilers{job: reconciler}, nil)
+	return trace(l, s, reconcilers{job: reconciler})
 }
 
 // PlayCron is Play with a CronJob controller.
 func PlayCron(s *scenario.Scenario, reconciler cronjob.Reconciler) (*scenario.Trace, error) {
-	return play(Lens{}, s, reconcilers{cronJob: reconciler}, nil)
+	return trace(Lens{}, s, reconcilers{cronJob: reconciler})
 }
 
 // PlayWatched is Play with jobsim's controllers, and the trace also says what they did
 // in which order.
 func PlayWatched(s *scenario.Scenario) (*scenario.Trace, error) {
-	return play(Lens{}, s, reconcilers{job: Controller(s.Limits)}, nil)
+	return trace(Lens{}, s, reconcilers{job: Controller(s.Limits)})
 }
 
 // reconcilers are those of a run; nil: jobsim's. If one is given, both are watched.
@@ -55,7 +55,19 @@ type reconcilers struct {
 // start is when a run begins.
 var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// play is Play. With an observer the trace stays empty: the revisions are for the
+// trace is Play. A pod may by chance get the name of one that is gone, as in a cluster, and then a trace
+// cannot tell the two apart: other names are drawn.
+func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error) {
+	played, err := play(l, s, r, nil)
+	if err != nil || !played.HasNamesakes {
+		return played, err
+	}
+	other := *s
+	other.Names++
+	return play(l, &other, r, nil)
+}
+
+// play plays a scenario once. With an observer the trace stays empty: the revisions are for the
 // observer alone.
 func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEvent)) (*scenario.Trace, error) {
 	p := &player{scenario: s, lens: l, names: map[scenario.Identity]string{}, identities: map[string]scenario.Identity{}}
@@ -63,7 +75,7 @@ func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEve
 		r = p.watch(r)
 	}
 	c, err := sim.New(sim.Config{
-		Seed:       s.Seed,
+		Seed:       s.Seed + s.Names,
 		Start:      start.Add(s.Begin),
 		Workload:   p.workload(),
 		Controller: Controller(s.Limits),
@@ -242,6 +254,9 @@ func (p *player) count(e sim.WatchEvent) {
 		p.created = append(p.created, j.Name)
 	}
 	if o, ok := e.Object.(*pod.Pod); ok && e.Type == sim.Added {
+		if _, had := p.identities[o.Namespace+"/"+o.Name]; had && o.GenerateName != "" {
+			p.recorder.Trace.HasNamesakes = true
+		}
 		id := p.recorder.Identities.Of(o)
 		p.names[id], p.identities[o.Namespace+"/"+o.Name] = o.Name, id
 	}

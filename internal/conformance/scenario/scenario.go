@@ -19,6 +19,8 @@ import (
 type Scenario struct {
 	// Seed is what the generator drew it from; 0 for one written by hand.
 	Seed uint64
+	// Names has jobsim draw other names of pods, and changes nothing else.
+	Names uint64
 	// Features are what the generator drew, Without what it was to leave out, and
 	// With what it was not to.
 	Features, Without, With []string

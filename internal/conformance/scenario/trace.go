@@ -25,6 +25,8 @@ type Trace struct {
 	// Raced is set where Kubernetes did something else until its controllers followed
 	// those of jobsim.
 	Raced bool
+	// HasNamesakes is set where one name was drawn for two pods.
+	HasNamesakes bool
 	// OtherWords is set on a release of Kubernetes that prints specs otherwise
 	// than jobsim's reference does: what a refusal prints of them is then left out.
 	OtherWords bool
