@@ -95,10 +95,10 @@ func Parse(name string, text []byte) (*Story, error) {
 // byteOrderMark begins a text that some editors have saved.
 const byteOrderMark = "\ufeff"
 
-// returns are before the line feed, as on Windows.
-var returns = regexp.MustCompile(`\r+\n`)
+// returns are at the end of a line, as on Windows.
+var returns = regexp.MustCompile(`(?m)\r+$`)
 
-func withoutReturns(text string) string { return returns.ReplaceAllString(text, "\n") }
+func withoutReturns(text string) string { return returns.ReplaceAllString(text, "") }
 
 // reader goes through the lines of a story. Each has its line feed; the last may be empty.
 type reader struct {
