@@ -48,7 +48,7 @@ type Cluster struct {
 	decided  string            // what a Reconciler of the user's decides about
 	broken   error             // the panic after which the cluster is of no use
 	live     *Live             // that drives the cluster; nil: none
-	followed gate.Mutex        // is locked for as long: another goroutine may ask that
+	followed gate.Mutex        // is held while a Live drives the cluster
 	planned  int               // functions given to At that have not been called yet
 	// looksAgain is the step from which on it is looked whether only retries are pending.
 	looksAgain int64

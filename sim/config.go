@@ -149,7 +149,7 @@ var (
 // second of 2026, in UTC.
 var DefaultStart = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// lastMoment is the longest Duration, 292 years, before the last that JSON can say (RFC 3339 has four digits for a
+// lastMoment is more than the longest Duration, 292 years, before the last that JSON can say (RFC 3339 has four digits for a
 // year), so that times which lie ahead, such as that of a deletion, can be said too.
 var lastMoment = time.Date(9700, time.January, 1, 0, 0, 0, 0, time.UTC)
 

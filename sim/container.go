@@ -25,6 +25,7 @@ type container struct {
 	changedAt uint32 // the number of looks, podWorker.looks, at the latest change
 	// asked: outcome is that of the next run, which has not started.
 	asked   bool
+	alike   uint8 // how many outcomes before it took just as long, up to surelyAlike
 	outcome workload.Outcome
 
 	attempt workload.Attempt
@@ -196,7 +197,7 @@ func (k *container) ask(c *Cluster) {
 	}
 	k.asked, k.steps = true, 0
 	k.tries++
-	if k.tries > 1 && k.lasts(c) {
+	if k.tries > 1 && k.failsAsBefore(c) {
 		k.attempt.Try = k.tries
 		return
 	}
@@ -215,8 +216,19 @@ func (k *container) ask(c *Cluster) {
 	if owner := r.derived.owner; owner != nil {
 		k.attempt.Job, k.namesakes = owner.get().Name, owner.derived.numbers.namesakes
 	}
-	k.outcome = k.next(c)
+	before := k.outcome.After
+	k.outcome, k.alike = k.next(c), min(k.alike+1, surelyAlike)
+	if k.outcome.After != before {
+		k.alike = 0
+	}
 	k.term, k.health = terminatedAtOnce, nil
+}
+
+// failsAsBefore asks the workload whether this try comes to what the one before came to.
+func (k *container) failsAsBefore(c *Cluster) (lasts bool) {
+	c.asked = &k.attempt
+	c.call(aWorkload, func() { lasts = c.workload.Lasts(k.attempt, k.outcome) })
+	return lasts
 }
 
 // terminatedAtOnce is what SIGTERM does to a process that does not handle it.

@@ -124,7 +124,7 @@ func (jc *jobController) delete(r *jobRow, d job.Deletion) error {
 // create makes one pod.
 func (jc *jobController) create(r *jobRow, creation job.Creation) error {
 	if t := &r.get().Spec.Template; creation.Index != nil {
-		if err := jc.cluster.makeRoom(labelWeight(t.Labels, t.Annotations)); err != nil {
+		if err := jc.cluster.charge(labelWeight(t.Labels, t.Annotations)); err != nil {
 			return err
 		}
 	}

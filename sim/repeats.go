@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"github.com/jobsim/jobsim/internal/apitime"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
@@ -135,15 +136,31 @@ func (k *container) isLooping(c *Cluster, finished time.Time) bool {
 // leadsNowhere reports whether no later run of a container that is restarted will bring its pod further.
 func (k *container) leadsNowhere(c *Cluster) bool {
 	p, spec := k.worker.pod.get(), k.spec()
-	if spec.IsSidecar() && p.Status.Phase == pod.Pending {
-		// The others may wait until it has started. A run that ends by itself may be probed in time some day.
-		return k.lasts(c) && (spec.StartupProbe == nil || k.run().StartFailed || k.run().Startup == kubelet.ProbeFailure)
+	if spec.IsSidecar() && k.holdsBackNext() {
+		return k.lasts(c) && (spec.StartupProbe == nil || k.neverStartsUp())
 	}
 	return p.Spec.RestartPolicyOf(spec) == pod.RestartAlways && len(spec.RestartPolicyRules) == 0 || k.lasts(c)
 }
 
+// holdsBackNext reports whether the kubelet has not come to the container after this one.
+func (k *container) holdsBackNext() bool {
+	next := &k.worker.runs[k.index+1]
+	return next.Number == 0 && next.Image != kubelet.ImageFailed && next.ConfigError == ""
+}
+
+// surelyAlike is after how many runs of exactly the same length that is taken to be no chance.
+const surelyAlike = 64
+
+// neverStartsUp reports whether no run like the latest passes its startupProbe. One that ends by itself
+// may be probed in time some day, unless it is always too short for that.
+func (k *container) neverStartsUp() bool {
+	delay := apitime.Seconds(int64(k.spec().StartupProbe.InitialDelaySeconds)) - time.Second // since a start in whole seconds
+	isTooShort := k.alike == surelyAlike && !k.outcome.Hang && k.outcome.After < max(delay, k.healthy().AnswersAfter)
+	return isTooShort || k.run().StartFailed || k.run().Startup == kubelet.ProbeFailure
+}
+
 // lasts asks the workload whether all later attempts come to what the latest one came to. That is
-// done between two steps too, so it catches a panic itself.
+// done between two steps, so it catches a panic itself.
 func (k *container) lasts(c *Cluster) bool {
 	defer func() {
 		if value := recover(); value != nil {

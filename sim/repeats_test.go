@@ -65,6 +65,13 @@ func TestRunEndsWhereOnlyRetriesAreLeft(t *testing.T) {
 		j := job.New("pi", "perl")
 		probedSidecar(j, nil)
 		waitsFor(j, besideSidecar(neverAnswers))
+		j.Spec.Template.Spec.InitContainers[0].StartupProbe.InitialDelaySeconds = 10
+		waitsFor(j, besideSidecar(workload.After(time.Second, workload.Fail())))
+	})
+	t.Run("a sidecar in a crash loop beside an image that is never there", func(t *testing.T) {
+		j := job.New("pi", "perl")
+		probedSidecar(j, nil)
+		waitsFor(j, workload.PerContainer(map[string]workload.Workload{"pi": workload.ImageCannotBePulled(), "proxy": workload.After(time.Minute, workload.Fail())}))
 	})
 	t.Run("rules that no limit counts", func(t *testing.T) {
 		for _, action := range []pod.ContainerRestartRuleAction{pod.ActionRestart, pod.ActionRestartAllContainers} {

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -57,7 +58,7 @@ func (c *Cluster) RunUntil(condition func(*Cluster) bool) error {
 			return c.idle(true)
 		}
 		if err != nil {
-			return err
+			return cmp.Or(c.broken, err)
 		}
 	}
 	return nil
@@ -106,7 +107,7 @@ func (c *Cluster) isOver() (bool, error) {
 	if c.onlyRepeats() {
 		return true, c.idle(true)
 	}
-	return false, nil
+	return c.broken != nil, c.broken
 }
 
 // endless is an error if a controller will keep the cluster going for ever.

@@ -25,7 +25,7 @@ func (c *Cluster) Next() (at time.Duration, ok bool) {
 func (c *Cluster) Step() error { return c.runStep() }
 
 // Done reports whether [Cluster.Run] would return now. The error is the one that
-// Run would return: an [*EndlessError], or an [*IdleError] where only retries are left.
+// Run would return: a [*PanicError], an [*EndlessError], or an [*IdleError] where only retries are left.
 func (c *Cluster) Done() (bool, error) {
 	c = c.orZero()
 	if c.isZero() {

@@ -44,9 +44,9 @@ func (c *Cluster) tooHeavy() bool {
 // burst is how much a step may add whatever the bound is.
 const burst = 64 << 20
 
-// makeRoom counts bytes that are about to be added. A step ends in its middle with the error of the
+// charge counts bytes that are about to be added. A step ends in its middle with the error of the
 // bound where it alone would go beyond it, as may a sync that creates 500 pods with many labels.
-func (c *Cluster) makeRoom(bytes int64) error {
+func (c *Cluster) charge(bytes int64) error {
 	if c.weight.added += bytes; c.weight.added <= max(burst, c.cfg.MaxBytes) {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
 // forged is a text that a message may have to show: it colours the terminal, writes over
@@ -71,6 +72,12 @@ func TestValuesOfFlags(t *testing.T) {
 	lines := []string{
 		"run @", "run http://@", "run in.yaml --set=backoffLimit=1 --job @",
 		"run in.yaml -- kubectl get pod @", "run in.yaml -- kubectl get pods -n @", "run in.yaml -- kubectl events -n @",
+		"sweep in.yaml --vary @=1,2", "sweep in.yaml --vary backoffLimit=1,@", "run in.yaml -- kubectl get pods -o jsonpath={@",
+	}
+	for _, verb := range kubectl.Verbs() {
+		kubectl.Flags(verb).VisitAll(func(f *pflag.Flag) {
+			lines = append(lines, "run in.yaml -- kubectl "+verb+" job/pi --"+f.Name+"=@", "run in.yaml -- kubectl "+verb+" jobs --"+f.Name+"=@")
+		})
 	}
 	for _, command := range commands {
 		cmd := command(&environment{})

@@ -118,7 +118,7 @@ func runProgram(ctx context.Context, args []string, stdin io.Reader, stdout, std
 			status = s.status
 		}
 		if text := err.Error(); text != "" && !errors.Is(err, e.stdout.err) {
-			fmt.Fprintln(e.stderr, withWordError(err))
+			fmt.Fprintln(e.stderr, unforged(withWordError(err), args))
 		}
 	}
 	if errors.Is(e.stdout.err, syscall.EPIPE) {
@@ -136,11 +136,15 @@ func withWordError(err error) string {
 	if _, ok := errors.AsType[*kubectl.Error](err); ok {
 		return err.Error()
 	}
-	text := strings.TrimPrefix(err.Error(), "error: ")
-	if about, ok := errors.AsType[*os.PathError](err); ok {
-		text = strings.ReplaceAll(text, about.Path, legible.Line(about.Path))
+	return "error: " + strings.TrimPrefix(err.Error(), "error: ")
+}
+
+// unforged is a message in one line if an argument, which it may repeat, has several.
+func unforged(message string, args []string) string {
+	if strings.Contains(strings.Join(args, ""), "\n") {
+		return legible.Escape(message, "")
 	}
-	return "error: " + text
+	return message
 }
 
 // newRoot is the command without a word behind it.

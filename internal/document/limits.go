@@ -14,10 +14,11 @@ const (
 	// Kubernetes itself stops at 10,000.
 	maxDepth = 500
 	// maxAliased is how many values may come from YAML aliases in a document; a text counts once more
-	// for each bytesPerAliased. Ten aliases of ten aliases of … ("a billion laughs") end here. In a file there
-	// may be as many, and one more for each bytesPerValue.
-	maxAliased      = 40_000
-	bytesPerAliased = 64
+	// for each aliasedText bytes. Ten aliases of ten aliases of … ("a billion laughs") end here. In a file there
+	// may be as many, and one more for each bytesPerAlias.
+	maxAliased    = 40_000
+	aliasedText   = 64
+	bytesPerAlias = 4
 	// freeValues is how many values, keys included, any document may hold. A larger one may
 	// hold more, one for so many of its bytes: JSON, a List in YAML, and all other YAML, whose
 	// trees cost most. So reading takes at most 64 MB and 20 times the input: TestMemory of
@@ -37,6 +38,7 @@ var (
 	errTooDeep    = fmt.Errorf("exceeded max depth of %d", maxDepth)
 	errTooAliased = errors.New("yaml: document contains excessive aliasing")
 	errTooLarge   = fmt.Errorf("request entity too large: limit is %d", MaxBytes)
+	errAllAliases = fmt.Errorf("too many values from aliases in one file: limit is %d, and 1 more for each %d bytes", maxAliased, bytesPerAlias)
 	errTooSplit   = fmt.Errorf("too many documents: limit is %d", maxDocuments)
 )
 

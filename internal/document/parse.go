@@ -9,6 +9,7 @@ package document
 
 import (
 	"bytes"
+	"errors"
 	"iter"
 	"strconv"
 	"unicode"
@@ -70,10 +71,14 @@ func Read(data []byte) iter.Seq2[Value, *SyntaxError] {
 				return
 			}
 		}
-		aliases := maxAliased + len(data)/bytesPerValue
+		aliases := maxAliased + len(data)/bytesPerAlias
 		for _, s := range stretches {
 			s.aliases = &aliases
 			values, err := parse(s)
+			if err != nil && errors.Is(err.Err, errAllAliases) {
+				yield(Value{}, err)
+				return
+			}
 			if err != nil && !yield(Value{}, err) {
 				return
 			}

@@ -136,8 +136,10 @@ func (r *yamlReader) value(y *yaml.Node, depth int) (*Node, error) {
 	if y.Kind == yaml.AliasNode {
 		return follow(r, y, func(target *yaml.Node) (*Node, error) { return r.value(target, depth) })
 	}
-	if len(r.open) > 0 && !r.mayRepeat(1, y.Value) {
-		return nil, errTooAliased
+	if len(r.open) > 0 {
+		if err := r.repeat(1, y.Value); err != nil {
+			return nil, err
+		}
 	}
 	if y.Anchor != "" {
 		r.kept++
@@ -154,14 +156,18 @@ func (r *yamlReader) value(y *yaml.Node, depth int) (*Node, error) {
 	return &Node{Kind: v.kind, Line: r.line, Value: v.value, Written: y.Value}, err
 }
 
-// mayRepeat counts values and a text that come from an alias, and reports whether that is within the bounds.
-func (r *yamlReader) mayRepeat(values int, text string) bool {
-	values += len(text) / bytesPerAliased
-	r.aliased += values
-	if r.left != nil {
-		*r.left -= values
+// repeat counts values and a text that come from an alias. The error says that they are too many.
+func (r *yamlReader) repeat(values int, text string) error {
+	values += len(text) / aliasedText
+	if r.aliased += values; r.aliased > maxAliased {
+		return errTooAliased
 	}
-	return r.aliased <= maxAliased && (r.left == nil || *r.left >= 0)
+	if r.left != nil {
+		if *r.left -= values; *r.left < 0 {
+			return errAllAliases
+		}
+	}
+	return nil
 }
 
 // follow hands the target of an alias to read, unless that is being read
@@ -208,8 +214,10 @@ func (r *yamlReader) mapping(y *yaml.Node, depth int) (*Node, error) {
 		if f.Name, err = keyName(key); err != nil {
 			return nil, err
 		}
-		if (len(r.open) > 0 || key.Kind == yaml.AliasNode) && !r.mayRepeat(0, f.Name) {
-			return nil, errTooAliased
+		if len(r.open) > 0 || key.Kind == yaml.AliasNode {
+			if err := r.repeat(0, f.Name); err != nil {
+				return nil, err
+			}
 		}
 		if f.Value, err = r.value(value, depth+1); err != nil {
 			return nil, err

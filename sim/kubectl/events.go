@@ -33,7 +33,7 @@ func eventsWhere(c Cluster, namespace string, wanted func(*jobsim.Event) bool) (
 	return byKey(list)
 }
 
-// eachEvent are the same events, one after the other and in any order.
+// eachEvent are the same events, one after the other and in the order in which the cluster has them.
 func eachEvent(c Cluster, namespace string, wanted func(*jobsim.Event) bool) iter.Seq[jobsim.Object] {
 	return func(yield func(jobsim.Object) bool) {
 		if f, finds := c.(finder); finds {

@@ -92,15 +92,13 @@ func (s *session) watchEvents(isAsked func(*jobsim.Event) bool, write eventWrite
 	type key struct{ namespace, name string }
 	counts := map[key]int32{} // how often each event has come
 	look := func() (news []*jobsim.Event) {
-		for o := range eachEvent(s.cluster, s.listedNamespace(), func(*jobsim.Event) bool { return true }) {
+		for o := range eachEvent(s.cluster, s.listedNamespace(), isAsked) {
 			e := o.(*jobsim.Event)
 			k := key{e.Namespace, e.Name}
 			if count, known := counts[k]; known && count == e.Count {
 				continue
 			}
-			if counts[k] = e.Count; isAsked(e) {
-				news = append(news, e)
-			}
+			counts[k], news = e.Count, append(news, e)
 		}
 		return news
 	}

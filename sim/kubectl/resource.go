@@ -127,12 +127,7 @@ func (r *resource) isNamed(word string) bool {
 	return slices.Contains(r.aliases, word)
 }
 
-// objects returns the objects of a namespace in the order of the API server.
-func (r *resource) objects(c Cluster, namespace string) []jobsim.Object {
-	return byKey(c.Objects(r.kind, namespace))
-}
-
-// each are the same objects, one after the other and in any order.
+// each are the objects of a namespace, one after the other and in any order.
 func (r *resource) each(c Cluster, namespace string) iter.Seq[jobsim.Object] {
 	if l, ok := c.(lister); ok {
 		return l.EachObject(r.kind, namespace)

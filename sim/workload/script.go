@@ -86,8 +86,8 @@ const maxWords = 100_000
 
 var errTooManyWords = fmt.Errorf("too many words in the lines of workloads: limit is %d", maxWords)
 
-// Append puts the rules of another Script behind those of this one. It refuses documents that
-// together are larger than one may be.
+// Append puts the rules of another Script behind those of this one; its Name and Else are left out. It
+// refuses where the lines that were parsed for both have more than 100,000 words, as [Parse] would.
 func (s *Script) Append(other *Script) error {
 	switch {
 	case s == nil || other == nil:

@@ -56,7 +56,7 @@ type reconcilers struct {
 var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // trace is Play. A pod may by chance get the name of one that is gone, as in a cluster, and then a trace
-// cannot tell the two apart: other names are drawn.
+// cannot distinguish the two: other names are drawn.
 func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error) {
 	played, err := play(l, s, r, nil)
 	if err != nil || !played.HasNamesakes {
