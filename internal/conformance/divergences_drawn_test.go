@@ -21,6 +21,7 @@ var drawnDivergences = []struct {
 	{0x532a9ac5f054c202, "suspended at first;matchExpressions in the selector;an index without its pod;limit and deadline in one sync;slow start;refused at first;suspended again;deadline cleared;pod evicted;stray pod;two actions at one moment;controller sees changes late;resized again and again", "any deletion of a sync may be the last event before they are dropped"},
 	{0x0250574f2f9814b9, "many pods;parallelism 0 at first;completions and parallelism changed together again;two nodes;scaled up and down", "a pod gets the name of one that is gone"},
 	{0x09d68e35bdcf62f2, "parallelism;ttlSecondsAfterFinished;image errors;slow start;uneven nodes;job deleted, foreground;controller sees changes late;creation of pods fails;pods edited at will", "a pod is created for a Job that waits for its dependents, just after one has gone"},
+	{0x0ec38d4e2e00ae7a, "many pods;backoffLimit;restartPolicy OnFailure;an index without its pod;failing pods;long runs;slow start;made anew;a Job with the same selector in another namespace", "the last deletion that is reported is a repeat on one side alone"},
 }
 
 func TestDrawnDivergences(t *testing.T) {

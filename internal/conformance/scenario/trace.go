@@ -235,20 +235,34 @@ func Same(real, ours *Trace) bool {
 // it leaves to chance which messages stand alone when they come again (EventAggregator
 // forgets any of ten), but not how many there are, as far as none are dropped.
 func equal(real, ours *Trace) bool {
-	return slices.Equal(real.lines(), ours.lines()) || slices.Equal(real.withCombinedCounted().lines(), ours.withCombinedCounted().lines())
+	if slices.Equal(real.lines(), ours.lines()) {
+		return true
+	}
+	raced := append(real.racedDeletions(), ours.racedDeletions()...)
+	return slices.Equal(real.withCombinedCounted(raced).lines(), ours.withCombinedCounted(raced).lines())
 }
 
-// withCombinedCounted is the trace with one event for all those of a kind that have a
-// combined one among them. So it is too for pods that were deleted twice while events were dropped: the
-// deletions of a sync are made at the same time, so that any of them may be the last that is reported.
-func (t *Trace) withCombinedCounted() *Trace {
-	counts, reported := map[string]int32{}, map[string]int32{}
+// racedDeletions are object and kind of the events that say twice of one name that it was deleted, while others
+// were dropped. The deletions of a sync are made at the same time, so any of them may be the last that is reported.
+func (t *Trace) racedDeletions() (raced []string) {
+	reported := map[string]int32{}
 	for _, e := range t.Events {
 		reported[e.Object] += e.N
 	}
 	for _, e := range t.Events {
-		isRace := e.Kind == "Normal SuccessfulDelete" && e.N > 1 && reported[e.Object] >= manyEvents
-		if isRace || strings.HasPrefix(e.Message, correlate.CombinedPrefix) {
+		if e.Kind == "Normal SuccessfulDelete" && e.N > 1 && reported[e.Object] >= manyEvents && !strings.HasPrefix(e.Message, correlate.CombinedPrefix) {
+			raced = append(raced, e.Object+e.Kind)
+		}
+	}
+	return raced
+}
+
+// withCombinedCounted is the trace with one event for all those of a kind that have a
+// combined one among them, or have raced.
+func (t *Trace) withCombinedCounted(raced []string) *Trace {
+	counts := map[string]int32{}
+	for _, e := range t.Events {
+		if strings.HasPrefix(e.Message, correlate.CombinedPrefix) || slices.Contains(raced, e.Object+e.Kind) {
 			counts[e.Object+e.Kind] = 0
 		}
 	}
