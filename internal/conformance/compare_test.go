@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -38,11 +39,15 @@ func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, 
 	require.NoError(t, err)
 	played.OtherWords = real.OtherWords // what it leaves out is left out of played by now
 	require.Empty(t, scenario.Diff(played, watched), "a controller that is only watched does something else")
-	real, diff := playLike(t, s, kube.Plan{Like: watched, Adapter: adapter})
-	if diff != "" { // why jobsim synced an object at the moment of an action was guessed
-		real, diff = playLike(t, s, kube.Plan{Like: watched, Adapter: adapter, ActionsSync: true})
+	var diff string
+	for _, guess := range []kube.Plan{{}, {ActionsSync: true}, {OlderFirst: true}} { // of what a trace does not say
+		guess.Like, guess.Adapter = watched, adapter
+		raced, left := playLike(t, s, guess)
+		if raced.Raced = true; left == "" {
+			return raced, ""
+		}
+		diff = cmp.Or(diff, left)
 	}
-	real.Raced = true
 	return real, diff
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -54,6 +55,14 @@ var namedCases = []struct {
 		s.Behaviors[0].Runs[0] = scenario.Run{After: 10 * time.Second, ExitCode: 1}
 		s.Actions = []scenario.Action{{At: 2*time.Second + odd, Verb: scenario.SetCondition, Patch: "DisruptionTarget=False"}}
 	}},
+	{"a stray pod of an index ends later than one with more failures", with(perIndex(1, 1, 9), func(s *scenario.Scenario) {
+		labels := map[string]string{"app": "judged"}
+		s.Job.Spec.ManualSelector, s.Job.Spec.Selector, s.Job.Spec.Template.Labels = new(true), &jobsim.LabelSelector{MatchLabels: labels}, labels
+		for i := range s.Behaviors {
+			s.Behaviors[i].Runs[0] = scenario.Run{After: 100 * time.Millisecond, ExitCode: 1}
+		}
+		s.Actions = []scenario.Action{{At: 50*time.Second + odd, Verb: scenario.CreateStray, Patch: `{"metadata":{"annotations":{"batch.kubernetes.io/job-completion-index":"0"}}}`}}
+	})},
 	{"each index may fail once, and not again", with(perIndex(3, 2, 0), failing(1))},
 	{"no index may fail", with(perIndex(3, 1, 0), func(s *scenario.Scenario) {
 		s.Job.Spec.MaxFailedIndexes = new(int32)

@@ -47,6 +47,8 @@ type choices struct {
 	identities *scenario.Identities
 	// countsFew: a sync counts fewer pods than there may be.
 	countsFew bool
+	// olderFirst is that of the Plan.
+	olderFirst bool
 	// free: none are made.
 	free bool
 	// indexed has the UID of each Indexed Job that there was.
@@ -229,6 +231,9 @@ func (c *choices) order(pods []*corev1.Pod) {
 			index = scenario.Index(p.Annotations)
 		}
 		list[i] = listed{p, index, c.turnOf(id.String(), p, counting), !c.blamed[c.now()][id.String()], classOf(p), c.lateness(id.String(), p), age}
+		if one := &list[i]; c.olderFirst && isIndexed && one.class == ended && one.turn != blamedNow {
+			one.turn, one.late = notCounted, 0
+		}
 	}
 	slices.SortStableFunc(list, compareListed)
 	for i := range list {

@@ -33,6 +33,9 @@ type Plan struct {
 	// ActionsSync says that what was synced there at the moment of an action was synced because of that
 	// alone. Otherwise it was because a delay had ended: the trace does not say which.
 	ActionsSync bool
+	// OlderFirst lists the ended pods of an index by their age, and not by when they were counted. Of two where one
+	// has more failures and the other ended later, the first is the index's last failure (getPodsWithDelayedDeletionPerIndex).
+	OlderFirst bool
 	// Adapter is jobsim's controller for API servers, which runs in the place of
 	// Kubernetes' own Job controller; nil: that runs.
 	Adapter *controller.Controller
@@ -83,7 +86,7 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	c.recorder = scenario.NewRecorder(c.start)
 	c.recorder.Trace.OtherWords = !printsAsReference
 	c.agenda = newAgenda()
-	c.choices = &choices{now: c.now, identities: c.recorder.Identities, countsFew: s.Limits.MaxUncountedPods > 0, free: p.Count != nil}
+	c.choices = &choices{now: c.now, identities: c.recorder.Identities, countsFew: s.Limits.MaxUncountedPods > 0, olderFirst: p.OlderFirst, free: p.Count != nil}
 	c.choices.alike(p.Like)
 	c.order = &creations{agenda: c.agenda}
 	c.turns = &turns{
