@@ -2,15 +2,12 @@ package conformance
 
 import (
 	"cmp"
-	"strings"
+	"fmt"
 	"testing"
-
-	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/conformance/kube"
 	"github.com/jobsim/jobsim/internal/conformance/ours"
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
-	"github.com/jobsim/jobsim/internal/correlate"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
@@ -32,13 +29,13 @@ func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, 
 		return kube.Play(t, s, kube.Plan{Adapter: adapter}), err.Error()
 	}
 	real := kube.Play(t, s, kube.Plan{Like: played, Adapter: adapter})
-	if scenario.Same(real, played) || len(played.Work) > 0 {
-		return real, scenario.Diff(real, played)
+	if scenario.Same(real, played) {
+		return real, ""
 	}
-	watched, err := ours.PlayWatched(s)
-	require.NoError(t, err)
-	played.OtherWords = real.OtherWords // what it leaves out is left out of played by now
-	require.Empty(t, scenario.Diff(played, watched), "a controller that is only watched does something else")
+	watched, err := withWork(s, played, real)
+	if err != nil {
+		return real, err.Error()
+	}
 	var diff string
 	for _, guess := range []kube.Plan{{}, {ActionsSync: true}, {OlderFirst: true}} { // of what a trace does not say
 		guess.Like, guess.Adapter = watched, adapter
@@ -51,18 +48,29 @@ func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, 
 	return real, diff
 }
 
+// withWork is the trace that was played, with what the controllers did in which order.
+func withWork(s *scenario.Scenario, played, real *scenario.Trace) (*scenario.Trace, error) {
+	if len(played.Work) > 0 {
+		return played, nil
+	}
+	watched, err := ours.PlayWatched(s)
+	if err != nil {
+		return nil, err
+	}
+	played.OtherWords = real.OtherWords // what it leaves out is left out of played by now
+	if diff := scenario.Diff(played, watched); diff != "" {
+		return nil, fmt.Errorf("a controller that is only watched does something else:\n%s", diff)
+	}
+	return watched, nil
+}
+
 // playLike plays a scenario in Kubernetes until it is like the plan's trace, or differs by more than chance.
 func playLike(t *testing.T, s *scenario.Scenario, p kube.Plan) (real *scenario.Trace, diff string) {
 	for range 21 {
 		real = kube.Play(t, s, p)
-		if diff = scenario.Diff(real, p.Like); !isChance(diff) {
+		if diff = scenario.Diff(real, p.Like); diff == "" || !scenario.MayBeChance(real, p.Like) {
 			break
 		}
 	}
 	return real, diff
 }
-
-// isChance reports whether a difference may be one of luck: which of ten similar messages
-// client-go's recorder forgets is random, and decides whether one that comes again is combined
-// with others (EventAggregator.EventAggregate).
-func isChance(diff string) bool { return strings.Contains(diff, correlate.CombinedPrefix) }

@@ -25,8 +25,8 @@
 // what each revision of a Job and of a pod changes, field by field, with all of
 // metadata, spec and status that jobsim's types have; the words in which the API
 // server refuses a Job or an action; and the events on Jobs and pods as they are
-// stored at the end. Left out are resourceVersion and managed fields, the random
-// part of names, and status.qosClass of pods (see scenario.Recorder). What is
+// stored at the end. Left out are resourceVersion and managed fields, and the random
+// part of names (see scenario.Recorder). What is
 // compared as a set, and why, is documented at Trace.canonical in package
 // scenario.
 //
@@ -47,6 +47,8 @@
 //   - Among pods of equal rank the real controller chooses by the order of a Go
 //     map. Its informer lists pods in an order that may occur and in which those
 //     come first that jobsim chose (kube/choices.go).
+//   - It makes the calls of a sync for pods at once. They reach the API server one by
+//     one, in the order of jobsim's (kube/podcalls.go).
 //   - A sync and something else may be due at the same nanosecond. The usual
 //     order is that the other goes first. Where the sides differ then, the scenario is
 //     played once more, and the real controllers do their work in the order in which

@@ -27,6 +27,7 @@ func TestJobs(t *testing.T) {
 	})
 	t.Log(total.table())
 	total.checkFeatures(t)
+	total.checkLeniency(t)
 }
 
 // judge plays a scenario on both sides and reports whether they agree.
@@ -79,7 +80,7 @@ const countedFrom, rarest = 2000, 40
 
 // checkFeatures fails where a feature is in too few scenarios.
 func (c *coverage) checkFeatures(t *testing.T) {
-	if c.played < countedFrom || len(round.LeftOut())+len(round.Drawn()) > 0 {
+	if !c.isRepresentative() {
 		return
 	}
 	for _, name := range scenario.FeatureNames() {
@@ -88,6 +89,34 @@ func (c *coverage) checkFeatures(t *testing.T) {
 			t.Errorf("%d of %d scenarios have %q", n, c.played, name)
 		}
 	}
+}
+
+// lenient are the ways in which a scenario passes other than at once and whole, and in how many of a
+// thousand each may be taken.
+var lenient = []struct {
+	outcome string
+	most    int
+}{
+	{scenario.OnlyCounted, 3},
+	{scenario.Raced, 50},
+}
+
+// checkLeniency fails where one of these is taken too often.
+func (c *coverage) checkLeniency(t *testing.T) {
+	if !c.isRepresentative() {
+		return
+	}
+	for _, l := range lenient {
+		if n := c.counts[l.outcome]; n > c.played*l.most/1000 {
+			round.Note(t, "too often: "+l.outcome)
+			t.Errorf("%d of %d scenarios have %s; %d in a thousand may", n, c.played, l.outcome, l.most)
+		}
+	}
+}
+
+// isRepresentative reports whether the round is long enough for shares, and drawn as usual.
+func (c *coverage) isRepresentative() bool {
+	return c.played >= countedFrom && len(round.LeftOut())+len(round.Drawn()) == 0
 }
 
 func (c *coverage) table() string {

@@ -69,6 +69,6 @@ func TestTheRealSideIsDeterminate(t *testing.T) {
 		s := scenario.Generate(seed, round.LeftOut()...)
 		once, again := kube.Play(t, s, kube.Plan{}), kube.Play(t, s, kube.Plan{})
 		diff := scenario.Diff(once, again)
-		require.True(t, diff == "" || isChance(diff), "%s differs from time to time\n%s", round.Name(seed), diff)
+		require.True(t, diff == "" || scenario.MayBeChance(once, again), "%s differs from time to time\n%s", round.Name(seed), diff)
 	}
 }

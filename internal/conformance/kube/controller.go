@@ -7,6 +7,7 @@ import (
 	"github.com/go-logr/logr"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
@@ -25,10 +26,14 @@ func init() {
 // startController runs Kubernetes' Job controller with the client until stop is
 // called. A controller that is started again begins with empty caches and
 // queues.
-func startController(client *fake.Clientset, t *turns, c *choices, order *creations) (stop func()) {
+func startController(client *fake.Clientset, t *turns, c *choices, order *podCalls) (stop func()) {
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
 	jobs, pods := informers.NewSharedInformerFactory(client, 0), informers.NewSharedInformerFactory(client, 0)
-	controller, err := jobcontroller.NewController(ctx, orderedClient{client, order},
+	var caller kubernetes.Interface = orderedClient{client, order}
+	if c.free {
+		caller = client
+	}
+	controller, err := jobcontroller.NewController(ctx, caller,
 		podInformer{pods.Core().V1().Pods(), c.order}, jobInformer{jobs.Batch().V1().Jobs()}, nil, nil)
 	must(err)
 	t.jobs = gated(controller, "queue", workqueue.NewTypedItemExponentialFailureRateLimiter[string](

@@ -61,13 +61,14 @@ type cluster struct {
 	agenda   *agenda
 	turns    *turns
 	choices  *choices
-	order    *creations
+	order    *podCalls
 	nodes    *nodes
 	garbage  *garbageCollector
 	recorder *scenario.Recorder
 	count    *int                      // that of the Plan
 	actions  int                       // how many have been done
 	keys     map[scenario.Identity]key // of pods
+	uids     map[key]jobsim.UID        // of the newest pod of each key
 	faults   *scenario.Faults
 	// interrupts are the tasks that come before all others: a late revision arrives, a process ends.
 	interrupts *agenda
@@ -82,13 +83,15 @@ var _, printsAsReference = reflect.TypeFor[core.PodSpec]().FieldByName("Deprecat
 
 func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	time.Sleep(s.Begin)
-	c := &cluster{scenario: s, count: p.Count, faults: s.NewFaults(), interrupts: newAgenda(), start: time.Now(), keys: map[scenario.Identity]key{}}
+	c := &cluster{scenario: s, count: p.Count, faults: s.NewFaults(), interrupts: newAgenda(), start: time.Now()}
+	c.keys, c.uids = map[scenario.Identity]key{}, map[key]jobsim.UID{}
 	c.recorder = scenario.NewRecorder(c.start)
 	c.recorder.Trace.OtherWords = !printsAsReference
 	c.agenda = newAgenda()
 	c.choices = &choices{now: c.now, identities: c.recorder.Identities, countsFew: s.Limits.MaxUncountedPods > 0, olderFirst: p.OlderFirst, free: p.Count != nil}
 	c.choices.alike(p.Like)
-	c.order = &creations{agenda: c.agenda}
+	c.order = &podCalls{agenda: c.agenda, now: c.now, pod: c.podAt}
+	c.order.alike(p.Like)
 	c.turns = &turns{
 		agenda: c.agenda, start: c.start, first: c.choices.firstJob,
 		isSeen: c.isSeen, pod: func(id scenario.Identity) key { return c.keys[id] },
@@ -133,6 +136,12 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 		c.recorder.Event(wire.Over[corev1.Event, jobsim.Event](e))
 	}
 	return &c.recorder.Trace
+}
+
+// podAt is the newest pod of a key, and how many were created before it.
+func (c *cluster) podAt(k key) (id scenario.Identity, age int) {
+	id, age, _ = c.recorder.Identities.Known(c.uids[k])
+	return id, age
 }
 
 // isSeen reports whether all can be seen that could be seen on the other side when a
@@ -186,7 +195,7 @@ func (c *cluster) observe(kind watch.EventType, o object) {
 	case *corev1.Pod:
 		p := podOf(o)
 		id := c.recorder.Identities.Of(p)
-		c.keys[id] = keyOf(o)
+		c.keys[id], c.uids[keyOf(o)] = keyOf(o), p.UID
 		c.nodes.observe(kind, o, p, id)
 		if kind == watch.Deleted {
 			c.recorder.PodRemoved(c.now(), p)

@@ -218,6 +218,7 @@ func (p *player) intercept() func(sim.Call, func() error) error {
 		}
 		p.synced(c)
 		p.released(c)
+		p.called(which, c)
 		f := faults.Next(p.cluster.Elapsed(), which)
 		switch {
 		case f == nil && which == scenario.UpdateStatus:
@@ -245,6 +246,14 @@ func (p *player) synced(c sim.Call) {
 		}
 		p.recorder.Trace.Synced = append(p.recorder.Trace.Synced, scenario.Synced{At: p.cluster.Elapsed(), Job: c.Namespace + "/" + name})
 		return
+	}
+}
+
+// called notes a call that changes or deletes a pod.
+func (p *player) called(which scenario.Call, c sim.Call) {
+	if which == scenario.PatchPod || which == scenario.RemovePod {
+		t := &p.recorder.Trace
+		t.PodCalls = append(t.PodCalls, scenario.PodCall{At: p.cluster.Elapsed(), Call: which, Pod: p.identities[c.Namespace+"/"+c.Name]})
 	}
 }
 

@@ -35,6 +35,8 @@ const (
 	// Raced is a scenario in which another turn than the usual one had to be
 	// tried at some moment, see kube.Turn.
 	Raced = "(race: jobsim takes another turn than the usual one)"
+	// OnlyCounted is a scenario of which some events were compared by their number alone.
+	OnlyCounted = "(left out: all but the number of events that chance has combined)"
 	// OtherWords is a scenario on a release that prints specs in another form than
 	// jobsim's reference, see Trace.
 	OtherWords = "(left out: the specs that refusals print, in the form of another release)"
@@ -42,7 +44,7 @@ const (
 
 // OutcomeNames lists all outcomes.
 func OutcomeNames() []string {
-	names := []string{Raced, OtherWords}
+	names := []string{Raced, OnlyCounted, OtherWords}
 	for _, o := range outcomes {
 		names = append(names, o.name)
 	}
@@ -73,6 +75,9 @@ func (t *Trace) Outcomes() []string {
 	}
 	if t.leavesOut {
 		seen = append(seen, OtherWords)
+	}
+	if t.onlyCounted {
+		seen = append(seen, OnlyCounted)
 	}
 	if t.Raced {
 		seen = append(seen, Raced)

@@ -46,9 +46,8 @@ type Recorder struct {
 // is written as one line.
 var notOfJobs = []string{"metadata.name", "metadata.namespace", "metadata.uid", "metadata.resourceVersion", "status"}
 
-// notOfPods are those of a pod: its identity, and the class of its resources,
-// of which jobsim keeps none.
-var notOfPods = []string{"metadata.name", "metadata.uid", "metadata.resourceVersion", "status.qosClass"}
+// notOfPods are those of a pod: its identity.
+var notOfPods = []string{"metadata.name", "metadata.uid", "metadata.resourceVersion"}
 
 // NewRecorder returns a Recorder for a run that starts then.
 func NewRecorder(start time.Time) *Recorder {
@@ -270,6 +269,9 @@ var nameOrUID = regexp.MustCompile(`[0-9A-Za-z]+(-[0-9A-Za-z]+)+`)
 
 // known replaces what is random in a text by what is not.
 func (r *Recorder) known(text string) string {
+	if !strings.Contains(text, "-") { // as most are
+		return text
+	}
 	text = nameOrUID.ReplaceAllStringFunc(text, func(word string) string {
 		if label, ok := r.labels[word]; ok {
 			return label
@@ -302,10 +304,6 @@ func Index(annotations map[string]string) int {
 	}
 	return n
 }
-
-// manySimilar is how many events of one type and reason may stand alone;
-// client-go combines those beyond (EventAggregator, less one to be safe).
-const manySimilar = 9
 
 // manyEvents is how many events on one object may be reported; client-go drops
 // those beyond for minutes (EventSourceObjectSpamFilter).

@@ -20,6 +20,8 @@ type Trace struct {
 	// Synced are the Jobs for whose sake the Job controller of jobsim made calls, in
 	// their order, also of calls that failed.
 	Synced []Synced
+	// PodCalls are those of the Job controller of jobsim, in their order, also those that failed.
+	PodCalls []PodCall
 	// Work is what the controllers of jobsim did, in its order; empty: it is not known.
 	Work []Work
 	// Raced is set where Kubernetes did something else until its controllers followed
@@ -31,12 +33,21 @@ type Trace struct {
 	// than jobsim's reference does: what a refusal prints of them is then left out.
 	OtherWords bool
 	leavesOut  bool // there was something to leave out
+	// onlyCounted is set where some of its events were like the other side's only in their number; see equal.
+	onlyCounted bool
 }
 
 // Synced is a call that was made for the sake of a Job.
 type Synced struct {
 	At  time.Duration
 	Job string // its key
+}
+
+// PodCall is a call that changes or deletes a pod.
+type PodCall struct {
+	At   time.Duration
+	Call Call
+	Pod  Identity
 }
 
 // Work is one piece of work of a controller.
@@ -169,13 +180,9 @@ func (e Entry) String() string { return fmt.Sprintf("%16.9f %s", e.At.Seconds(),
 //
 //   - Revisions of a Job and of its status keep their order: one worker at a time
 //     writes them. Those of two Jobs have none: the controller has several workers.
-//   - Pods' creations, deletions, releases and changes of one moment are a set:
-//     the real controller does them from a goroutine for each pod, slow-start
-//     batch by batch.
-//   - Events are a set, as they are at the end: the same goroutines report
-//     them. Where there are so many that client-go combines or drops some, it is
-//     not determined which, and the names of pods in them do not count (see
-//     eventLines).
+//   - Revisions of a pod keep their order. Those of two pods have none: the real
+//     controller has a goroutine for each pod, and so has a kubelet.
+//   - Events are a set, as they are at the end.
 //   - Statuses and pods are not ordered against each other: they are
 //     watched through two watches, which have no common order.
 //   - The UIDs in uncountedTerminatedPods are a set (see Recorder): the
@@ -193,7 +200,7 @@ func (t *Trace) canonical() {
 		case a.Kind == StatusEntry:
 			return a.Job < b.Job
 		}
-		return a.Text < b.Text
+		return a.Pod < b.Pod
 	})
 }
 
@@ -231,54 +238,50 @@ func Same(real, ours *Trace) bool {
 	return equal(real, ours)
 }
 
-// equal compares two prepared traces. Of the events of a kind that client-go has combined,
-// it leaves to chance which messages stand alone when they come again (EventAggregator
-// forgets any of ten), but not how many there are, as far as none are dropped.
+// equal compares two prepared traces. Whether a message that comes again is combined with similar ones is left
+// to chance by client-go (EventAggregator forgets any of ten). Where that is all that differs, such
+// events are only counted, and the trace says so: a round fails if that is not rare.
 func equal(real, ours *Trace) bool {
 	if slices.Equal(real.lines(), ours.lines()) {
 		return true
 	}
-	raced := append(real.racedDeletions(), ours.racedDeletions()...)
-	return slices.Equal(real.withCombinedCounted(raced).lines(), ours.withCombinedCounted(raced).lines())
+	real.onlyCounted = slices.Equal(real.withCombinedCounted().lines(), ours.withCombinedCounted().lines())
+	return real.onlyCounted
 }
 
-// racedDeletions are object and kind of the events that say twice of one name that it was deleted, while others
-// were dropped. The deletions of a sync are made at the same time, so any of them may be the last that is reported.
-func (t *Trace) racedDeletions() (raced []string) {
-	reported := map[string]int32{}
-	for _, e := range t.Events {
-		reported[e.Object] += e.N
-	}
-	for _, e := range t.Events {
-		if e.Kind == "Normal SuccessfulDelete" && e.N > 1 && reported[e.Object] >= manyEvents && !strings.HasPrefix(e.Message, correlate.CombinedPrefix) {
-			raced = append(raced, e.Object+e.Kind)
-		}
-	}
-	return raced
+// isByChance reports whether the event stands for several, of which one may have come again. An object is created once.
+func (e Event) isByChance() bool {
+	return strings.HasPrefix(e.Message, correlate.CombinedPrefix) && e.Kind != "Normal SuccessfulCreate"
 }
 
-// withCombinedCounted is the trace with one event for all those of a kind that have a
-// combined one among them, or have raced.
-func (t *Trace) withCombinedCounted(raced []string) *Trace {
-	counts := map[string]int32{}
+// withCombinedCounted is the trace with one event for all of an object and a kind that chance may have combined.
+func (t *Trace) withCombinedCounted() *Trace {
+	similar := func(e Event) Event { return Event{Object: e.Object, Kind: e.Kind} }
+	counts := map[Event]int32{}
 	for _, e := range t.Events {
-		if strings.HasPrefix(e.Message, correlate.CombinedPrefix) || slices.Contains(raced, e.Object+e.Kind) {
-			counts[e.Object+e.Kind] = 0
+		if e.isByChance() {
+			counts[similar(e)] = 0
 		}
 	}
 	counted := &Trace{Entries: t.Entries}
 	for _, e := range t.Events {
-		if n, combined := counts[e.Object+e.Kind]; combined {
-			counts[e.Object+e.Kind] = n + e.N
+		if _, combined := counts[similar(e)]; combined {
+			counts[similar(e)] += e.N
 		} else {
 			counted.Events = append(counted.Events, e)
 		}
 	}
-	for kind, n := range counts {
-		n = min(n, manyEvents)
-		counted.Events = append(counted.Events, Event{Kind: kind, N: n, Count: fmt.Sprintf("count=%d", n)})
+	for e, n := range counts {
+		e.Count = fmt.Sprintf("count=%d", min(n, manyEvents))
+		counted.Events = append(counted.Events, e)
 	}
 	return counted
+}
+
+// MayBeChance reports whether two traces that were compared may differ by luck alone: in nothing but events, of which
+// chance may have combined some.
+func MayBeChance(a, b *Trace) bool {
+	return slices.Equal(a.Entries, b.Entries) && slices.ContainsFunc(slices.Concat(a.Events, b.Events), Event.isByChance)
 }
 
 // Diff returns "" where the traces agree, and otherwise both side by side,
@@ -300,19 +303,9 @@ func (t *Trace) lines() []string {
 	return append(lines, t.eventLines()...)
 }
 
-var podLabel = regexp.MustCompile(`[^\s",]*#[0-9]+`)
-
 func (t *Trace) eventLines() []string {
-	similar, reported := map[string]int{}, map[string]int32{}
-	for _, e := range t.Events {
-		similar[e.Object+e.Kind]++
-		reported[e.Object] += e.N
-	}
 	var lines []string
 	for _, e := range t.Events {
-		if similar[e.Object+e.Kind] >= manySimilar || reported[e.Object] >= manyEvents {
-			e.Message = podLabel.ReplaceAllString(e.Message, "*")
-		}
 		lines = append(lines, fmt.Sprintf("event %s %q %s on %s %s", e.Kind, e.Message, e.Count, e.Object, e.Source))
 	}
 	sort.Strings(lines)

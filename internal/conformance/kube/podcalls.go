@@ -1,0 +1,157 @@
+package kube
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"github.com/jobsim/jobsim/internal/conformance/scenario"
+)
+
+// podCalls puts the calls for pods in order that the Job controller makes at once. It
+// has a goroutine for each pod, so that any order may occur in a cluster. The order decides which
+// of them a quota or a fault refuses, and which events are combined or dropped. Here pods are
+// created by their indexes, and changed and deleted as on the other side, or else by their age.
+type podCalls struct {
+	agenda *agenda
+	now    func() time.Duration
+	// pod is the newest pod of a key, and how many were created before it.
+	pod func(key) (id scenario.Identity, age int)
+	// like are the calls of the other side that are still to be made here.
+	like map[time.Duration][]scenario.PodCall
+
+	mu   sync.Mutex
+	held []heldCall
+}
+
+// heldCall is one that waits for its turn.
+type heldCall struct {
+	call  scenario.Call
+	index int           // of a pod that is created
+	pod   key           // that is changed or deleted
+	turn  chan struct{} // closed when it may go on
+}
+
+// alike notes the calls of the other side.
+func (c *podCalls) alike(other *scenario.Trace) {
+	c.like = map[time.Duration][]scenario.PodCall{}
+	if other == nil {
+		return
+	}
+	for _, call := range other.PodCalls {
+		c.like[call.At] = append(c.like[call.At], call)
+	}
+}
+
+// hold returns when it is the turn of the call.
+func (c *podCalls) hold(ctx context.Context, h heldCall) error {
+	h.turn = make(chan struct{})
+	c.mu.Lock()
+	c.held = append(c.held, h)
+	c.mu.Unlock()
+	c.agenda.alert()
+	select {
+	case <-h.turn:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// next lets one call go on, once all are held that are made at once. It reports whether there was one.
+func (c *podCalls) next() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.held) == 0 {
+		return false
+	}
+	first := c.followed()
+	if first < 0 {
+		first = slices.Index(c.held, slices.MinFunc(c.held, c.compare))
+	}
+	close(c.held[first].turn)
+	c.held = slices.Delete(c.held, first, first+1)
+	return true
+}
+
+// followed takes the other side's first call of this moment that is held, and returns where; -1: none is.
+func (c *podCalls) followed() int {
+	now := c.now()
+	held := map[scenario.PodCall]int{}
+	for i, h := range c.held {
+		id, _ := c.pod(h.pod)
+		held[scenario.PodCall{At: now, Call: h.call, Pod: id}] = i
+	}
+	for n, call := range c.like[now] {
+		if i, ok := held[call]; ok {
+			c.like[now] = slices.Delete(c.like[now], n, n+1)
+			return i
+		}
+	}
+	return -1
+}
+
+func (c *podCalls) compare(a, b heldCall) int {
+	_, age := c.pod(a.pod)
+	_, than := c.pod(b.pod)
+	return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(age, than))
+}
+
+// orderedClient is a client whose calls for pods have an order.
+type orderedClient struct {
+	kubernetes.Interface
+	calls *podCalls
+}
+
+// CoreV1 implements kubernetes.Interface.
+func (c orderedClient) CoreV1() typedcorev1.CoreV1Interface {
+	return orderedCore{c.Interface.CoreV1(), c.calls}
+}
+
+type orderedCore struct {
+	typedcorev1.CoreV1Interface
+	calls *podCalls
+}
+
+// Pods implements typedcorev1.CoreV1Interface.
+func (c orderedCore) Pods(namespace string) typedcorev1.PodInterface {
+	return orderedPods{c.CoreV1Interface.Pods(namespace), namespace, c.calls}
+}
+
+type orderedPods struct {
+	typedcorev1.PodInterface
+	namespace string
+	calls     *podCalls
+}
+
+// Create implements typedcorev1.PodInterface.
+func (c orderedPods) Create(ctx context.Context, p *corev1.Pod, o metav1.CreateOptions) (*corev1.Pod, error) {
+	if err := c.calls.hold(ctx, heldCall{call: scenario.CreatePod, index: scenario.Index(p.Annotations)}); err != nil {
+		return nil, err
+	}
+	return c.PodInterface.Create(ctx, p, o)
+}
+
+// Patch implements typedcorev1.PodInterface.
+func (c orderedPods) Patch(ctx context.Context, name string, as types.PatchType, patch []byte, o metav1.PatchOptions, sub ...string) (*corev1.Pod, error) {
+	if err := c.calls.hold(ctx, heldCall{call: scenario.PatchPod, pod: key{Namespace: c.namespace, Name: name}}); err != nil {
+		return nil, err
+	}
+	return c.PodInterface.Patch(ctx, name, as, patch, o, sub...)
+}
+
+// Delete implements typedcorev1.PodInterface.
+func (c orderedPods) Delete(ctx context.Context, name string, o metav1.DeleteOptions) error {
+	if err := c.calls.hold(ctx, heldCall{call: scenario.RemovePod, pod: key{Namespace: c.namespace, Name: name}}); err != nil {
+		return err
+	}
+	return c.PodInterface.Delete(ctx, name, o)
+}
