@@ -189,6 +189,38 @@ func TestRevisionsEndWithTheError(t *testing.T) {
 	require.ErrorAs(t, last, &idle)
 }
 
+func TestRevisionsOfTheStepThatFails(t *testing.T) {
+	c := newCluster(t, sim.Config{})
+	c.At(time.Second, func(c *sim.Cluster) error {
+		require.NoError(t, c.Create(task("x")))
+		return assert.AnError
+	})
+	var types []sim.WatchType
+	var last error
+	for e, err := range c.Revisions() {
+		types, last = append(types, e.Type), err
+	}
+	assert.Equal(t, []sim.WatchType{sim.Added, ""}, types)
+	assert.ErrorIs(t, last, assert.AnError)
+}
+
+func TestPodOfAnIndexedJobThatIsDeleted(t *testing.T) {
+	indexed := func(j *job.Job) { j.Spec.CompletionMode = new(job.Indexed) }
+	c := newCluster(t, sim.Config{Workload: workload.Hang()}, task("x", parallel(3, 3), indexed))
+	check := func(when string) {
+		for index := range 3 {
+			assert.Equal(t, index, job.CompletionIndex(c.PodOf("default", "x", index+1)), when)
+		}
+	}
+	require.NoError(t, c.RunFor(time.Minute))
+	check("while they run")
+	require.NoError(t, c.DeleteJob("default", "x", jobsim.PropagateBackground))
+	require.Len(t, c.Pods("default"), 3)
+	check("when the Job is gone")
+	require.NoError(t, c.Run())
+	check("when they are gone, too")
+}
+
 func TestCreateReturnsWhatWasStored(t *testing.T) {
 	c := newCluster(t, sim.Config{})
 	given := task("x")
@@ -284,6 +316,7 @@ func TestTheZeroClusterReturnsErrors(t *testing.T) {
 
 func TestNilFunctions(t *testing.T) {
 	c := newCluster(t, sim.Config{}, task("x"))
+	require.EqualError(t, c.UpdateNode(sim.DefaultNode, nil), "sim: Update: the function is nil")
 	require.EqualError(t, c.UpdateJob("default", "x", nil), "sim: Update: the function is nil")
 	require.EqualError(t, c.Update("Job", "default", "x", nil), "sim: Update: the function is nil")
 	require.EqualError(t, c.RunUntil(nil), "sim: RunUntil: the condition is nil")

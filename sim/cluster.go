@@ -119,10 +119,11 @@ type cronJobDerived struct {
 // podDerived is what is derived of a pod, by whom.
 type podDerived struct {
 	// owner, of the numbering, is the Job that controls the pod, which may be
-	// gone; nil: none. replica counts the pods that owner has got, or the last
-	// owner that the pod had, from 1; 0 for a pod that never had one.
-	owner   *jobRow
-	replica int32
+	// gone; nil: none. ordinal counts the pods that owner has got, or the last
+	// owner that the pod had, from 1; 0 for a pod that never had one. replica counts
+	// those of its completion index alone.
+	owner            *jobRow
+	ordinal, replica int32
 	// stray and left, of the Job controller, are the numbers of the pod in
 	// strays.pods and in orphans.left; 0: it is not there.
 	stray, left uint32

@@ -154,7 +154,8 @@ func (l *Live) leave() {
 // Wait blocks until the condition holds. It looks whenever something has happened. In
 // the condition a run is refused, as in [Live.Do]. Wait returns the error of the
 // context when that is done, the error with which the drive has ended, [ErrStopped]
-// included, and an [*IdleError] when nothing is left to happen. It does not ask the
+// included, and an [*IdleError] when nothing is left to happen. Retries that come to nothing, such as
+// the pull of an image that is never there, keep it waiting. It does not ask the
 // condition once the drive has ended.
 func (l *Live) Wait(ctx context.Context, condition func(*Cluster) bool) error {
 	switch {

@@ -195,6 +195,9 @@ func (c *Cluster) AddNode(n Node) error {
 // or to give it more room. Its name stays. Pods that are there stay as well, unless they are evicted by a new
 // taint with the effect NoExecute.
 func (c *Cluster) UpdateNode(name string, edit func(*Node)) error {
+	if edit == nil {
+		return errNilEdit
+	}
 	return c.set(func() error {
 		n := c.scheduler.node(name)
 		if n == nil {

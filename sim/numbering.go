@@ -31,7 +31,8 @@ const rememberedNames = 10_000
 
 // jobNumbers are those of one Job.
 type jobNumbers struct {
-	replicas int32 // pods that the Job has got so far, those of an index left out
+	pods     int32 // that the Job has got so far
+	replicas int32 // those of them without an index
 	// The indexes below begun have had a pod, as have those in others. repeats is
 	// how many those have had that had more than one.
 	begun   int
@@ -107,6 +108,7 @@ func (n *numbering) number(r *podRow) {
 		index := job.CompletionIndex(r.get())
 		r.derived.replica = owner.derived.numbers.next(index)
 		owner.derived.numbers.got(index)
+		r.derived.ordinal = owner.derived.numbers.pods
 	}
 	r.derived.owner = owner
 }
@@ -125,6 +127,7 @@ func (n *jobNumbers) next(index int) int32 {
 
 // got counts one more pod of an index.
 func (n *jobNumbers) got(index int) {
+	n.pods++
 	number := n.next(index)
 	switch {
 	case index < 0:

@@ -41,8 +41,8 @@ func startPodGC(c *Cluster) controller {
 	return &c.podGC
 }
 
-// busy is false: the pods that the collector looks for have not ended, which
-// keeps a run going by itself.
+// busy is false: a pod that has not ended keeps a run going by itself, and a run does not wait
+// for one that has ended to be cleared away, as it does not for the time to live of a Job.
 func (*podGC) busy() bool { return false }
 
 func (g *podGC) podChanged(n notice[pod.Pod, podDerived]) {

@@ -60,15 +60,18 @@ func (c *Cluster) PodsOf(namespace, name string) []*pod.Pod {
 func (c *Cluster) PodOf(namespace, name string, n int) *pod.Pod {
 	c = c.orZero()
 	owner := c.jobs.find(namespace, name)
+	isWanted := func(r *podRow) bool {
+		o := r.derived.owner
+		return int(r.derived.ordinal) == n && o != nil && (o == owner || owner == nil) && o.namespace() == namespace && o.name() == name
+	}
 	for r := range c.pods.all(namespace) {
-		if owner != nil && r.derived.owner == owner && int(r.derived.replica) == n {
+		if isWanted(r) {
 			return r.copied()
 		}
 	}
 	var latest *podRow
 	for r := range c.pods.removedRows() {
-		if o := r.derived.owner; int(r.derived.replica) == n && o != nil && (o == owner || owner == nil) &&
-			o.get().Namespace == namespace && o.get().Name == name {
+		if isWanted(r) {
 			latest = r
 		}
 	}

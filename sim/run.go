@@ -90,7 +90,9 @@ func (c *Cluster) Run() error {
 }
 
 // Settled reports whether every Job is finished, every pod has ended, and
-// garbage collection has nothing left to do.
+// the garbage collector has nothing left to delete with an owner. What has ended may still be
+// cleared away later: a Job by its time to live, and pods whose node was removed or that are more than
+// Config.TerminatedPodGCThreshold.
 func (c *Cluster) Settled() bool {
 	c = c.orZero()
 	return !slices.ContainsFunc(c.controllers, controller.busy) && !slices.ContainsFunc(c.watches, (*watch).pending)

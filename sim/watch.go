@@ -106,14 +106,14 @@ func (c *Cluster) Revisions() iter.Seq2[WatchEvent, error] {
 		stop := c.Watch(func(e WatchEvent) { made = append(made, e) })
 		defer stop()
 		for {
+			done, err := c.isOver()
+			if !done {
+				err = c.runStep()
+			}
 			for ; len(made) > 0; made = made[1:] {
 				if !yield(made[0], nil) {
 					return
 				}
-			}
-			done, err := c.isOver()
-			if !done {
-				err = c.runStep()
 			}
 			if err != nil {
 				yield(WatchEvent{}, err)
