@@ -9,6 +9,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -109,4 +110,33 @@ func TestRestartedCronJobControllerLists(t *testing.T) {
 	c.At(30*time.Second, (*sim.Cluster).RestartCronJobController)
 	require.NoError(t, c.RunFor(90*time.Second))
 	assert.Len(t, c.Jobs("default"), 1)
+}
+
+// countedSyncs is the CronJob controller, and counts how often it looks.
+type countedSyncs struct {
+	cronjob.Controller
+	n int
+}
+
+func (s *countedSyncs) Plan(o cronjob.Observation) cronjob.Plan {
+	s.n++
+	return s.Controller.Plan(o)
+}
+
+// Each sync repeats the warnings of a CronJob, so it shows which changes of a Job lead to one.
+func TestWhichOwnersOfAJobAreSynced(t *testing.T) {
+	syncs := new(countedSyncs)
+	c := newCluster(t, sim.Config{Workload: workload.Hang(), CronJobReconciler: syncs}, newCronJob("hello", "0 * * * *"))
+	require.NoError(t, c.RunFor(time.Hour+time.Minute))
+	name := c.Jobs("default")[0].Name
+	syncsFor := func(owners ...jobsim.OwnerReference) int {
+		syncs.n = 0
+		require.NoError(t, c.UpdateJob("default", name, func(j *job.Job) { j.OwnerReferences = owners }))
+		require.NoError(t, c.RunFor(time.Minute))
+		return syncs.n
+	}
+	namesake := c.CronJob("default", "hello").ControllerReference()
+	namesake.UID = "another"
+	assert.NotZero(t, syncsFor(), "the one that has lost the Job")
+	assert.Zero(t, syncsFor(namesake), "not one that only has the name of its owner")
 }

@@ -257,15 +257,13 @@ var cronJobControlMutants = []mutant{
 		name: "the controller that loses a Job does not look",
 		file: "sim/cronjobview.go", in: "cronJobController.jobChanged",
 		old: "cc.queueController(n.row, before)", new: "",
-		why:      "a changed controllerRef queues the old one (updateJob)",
-		survives: "unobservable: the sync finds the Job by its name, and changes nothing",
+		why: "a changed controllerRef queues the old one (updateJob)",
 	},
 	{
 		name: "a CronJob of the same name is queued for another's Job",
 		file: "sim/cronjobview.go", in: "cronJobController.queueController",
 		old: "if owner != nil && owner.get().UID == by.UID {", new: "if owner != nil {",
-		why:      "the UID has to match (resolveControllerRef)",
-		survives: "unobservable: a sync of a CronJob that nothing has changed for finds nothing to do",
+		why: "the UID has to match (resolveControllerRef)",
 	},
 	{
 		name: "a CronJob that is being deleted keeps a run from its end",
