@@ -31,16 +31,13 @@ const (
 	RemoveExpired Call = "delete expired job"
 )
 
-// Fault lets a controller's API calls of a kind fail for a while. Which of the
-// calls about different pods the Job controller makes first is up to goroutines,
-// so a Fault of such calls takes all of a moment.
+// Fault lets a controller's API calls of a kind fail for a while.
 type Fault struct {
 	Call Call
 	// From and For are when: the calls at From and less than For later.
 	From, For time.Duration
 	// Skip is how many of these calls pass first, and Count how many then fail;
-	// 0: all. Only for calls whose order is determined, or which are alike: not
-	// for PatchPod and RemovePod.
+	// 0: all.
 	Skip, Count int
 	// After says that the call takes effect, and only its answer is an error.
 	After bool

@@ -128,6 +128,7 @@ var actionFeatures = []feature{
 	{"creation of pods fails", 8, fault(CreatePod)},
 	{"change of pods fails", 8, fault(PatchPod)},
 	{"deletion of pods fails", 8, fault(RemovePod)},
+	{"some calls for pods fail", 8, someCallsFail},
 	{"update of the status fails", 8, fault(UpdateStatus)},
 	{"deletion after the ttl fails", 8, func(r *random, s *Scenario) {
 		s.Job.Spec.TTLSecondsAfterFinished = r.int32(0, 30)
@@ -173,6 +174,14 @@ func fault(call Call) func(*random, *Scenario) {
 		}
 		s.Faults = append(s.Faults, f)
 	}
+}
+
+// someCallsFail lets some of the changes or deletions of pods fail that a sync makes at once, and others pass.
+func someCallsFail(r *random, s *Scenario) {
+	s.Faults = append(s.Faults, Fault{
+		Call: oneOf(r, PatchPod, RemovePod), For: 2 * time.Hour, Skip: r.IntN(oneOf(r, 3, 12)), Count: 1 + r.IntN(3),
+		After: r.percent(30), Reason: oneOf(r, "Conflict", "Timeout", "InternalError", "Forbidden"),
+	})
 }
 
 // whichJob draws which Job an action is about; mostly the first.

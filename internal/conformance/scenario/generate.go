@@ -48,7 +48,21 @@ func draw(s *Scenario, features []feature, without []string) *Scenario {
 		}
 	}
 	sort.SliceStable(s.Actions, func(i, j int) bool { return s.Actions[i].At < s.Actions[j].At })
+	s.endBeforeThousandsOfPods()
 	return s
+}
+
+// endBeforeThousandsOfPods has a scenario end soon after its last action, if a policy may ignore failures
+// for ever and the back-off is short: the real controller looks at all pods in each sync, which would take minutes.
+func (s *Scenario) endBeforeThousandsOfPods() {
+	if s.Limits.MaxPodFailureBackOff == 0 || s.Job.Spec.PodFailurePolicy == nil {
+		return
+	}
+	var last time.Duration
+	for _, a := range s.Actions {
+		last = max(last, a.At)
+	}
+	s.Until = min(s.Until, last+10*time.Minute)
 }
 
 func hash(name string) uint64 {

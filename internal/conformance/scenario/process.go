@@ -17,9 +17,7 @@ func (p Process) String() string { return fmt.Sprintf("{Lag:%s Crash:%+v}", p.La
 
 // Crash ends a controller at one of its calls.
 type Crash struct {
-	// Call is the kind of that call, and Number which one of them it is, from 1. It is not
-	// PatchPod or RemovePod, whose order is up to goroutines: a crash before or after all of these
-	// is one at an UpdateStatus.
+	// Call is the kind of that call, and Number which one of them it is, from 1.
 	Call   Call
 	Number int
 	// After says that the call takes effect.
