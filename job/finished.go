@@ -12,9 +12,9 @@ import (
 )
 
 // FinishedPod is a pod with the TrackingFinalizer that the Job may let go of, and
-// how it counts. All that depends on the pods that finished derives from a list of
-// these: limits, the record of failures, the uncounted pods, and the finalizers to
-// be removed.
+// how it counts. The limit, the record of failures, the uncounted pods, and the
+// finalizers to be removed derive from a list of these. As upstream, the lists of indexes and the
+// action FailJob look at more pods: also at those that are being let go of, or are counted.
 type FinishedPod struct {
 	// Pod is one of Observation.Pods.
 	Pod *pod.Pod

@@ -70,8 +70,11 @@ func (s *planContext) creations(n int32) []Creation {
 	indexes := s.firstPendingIndexes(n)
 	if s.job.hasBackoffLimitPerIndex() {
 		now, wait := s.indexesToAddNow(indexes)
-		if wait.left > 0 {
+		switch {
+		case wait.left > 0 && len(now) == 0:
 			s.waitFor(wait)
+		case wait.left > 0:
+			s.because(wait.why) // the new pods bring the next sync
 		}
 		indexes = now
 	}

@@ -98,8 +98,8 @@ func (s *planContext) setFailureCounts(creations []Creation) {
 	}
 }
 
-// indexesToAddNow are those of the indexes whose delay has passed; where none has,
-// what is left of the shortest (upstream: getPodCreationInfoForIndependentIndexes).
+// indexesToAddNow are those of the indexes whose delay has passed, and what is left of the
+// shortest of the others (upstream: getPodCreationInfoForIndependentIndexes).
 func (s *planContext) indexesToAddNow(indexes []int) (now []int, wait delay) {
 	var soonest *FinishedPod
 	least := time.Duration(math.MaxInt64)
@@ -116,10 +116,10 @@ func (s *planContext) indexesToAddNow(indexes []int) (now []int, wait delay) {
 			least, soonest = left, f
 		}
 	}
-	if len(now) > 0 || soonest == nil {
+	if soonest == nil {
 		return now, delay{}
 	}
-	return nil, s.delay(least, indexRecord(soonest.Pod), "index {2} has had {0 failure|failures}: its next pod is created {1s} after the last one", num(soonest.Index))
+	return now, s.delay(least, indexRecord(soonest.Pod), "index {2} has had {0 failure|failures}: its next pod is created {1s} after the last one", num(soonest.Index))
 }
 
 // indexRecord is the record of failures of the index of a pod that has failed.

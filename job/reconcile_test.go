@@ -355,7 +355,8 @@ func TestSettings(t *testing.T) {
 	assert.Equal(t, int32(500), d.Final.Failed)
 }
 
-// A reconcile that decides nothing allocates nothing, however many pods run.
+// A reconcile that decides nothing allocates nothing, however many pods run. That of an Indexed Job
+// makes its lists of indexes.
 func TestNothingToDoAllocatesNothing(t *testing.T) {
 	words := make([]string, 1000)
 	for i := range words {

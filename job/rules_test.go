@@ -98,7 +98,10 @@ func TestReasons(t *testing.T) {
 		{why: "pods without an index", change: indexedJob(3, 2), pods: []string{"running"},
 			want: []string{"act spec.completionMode: deleting 1 pod that has no index of the Job, or one that another pod has"}},
 		{why: "an index has had a failure", change: both(indexedJob(3, 2), perIndex(2)), pods: []string{"failed@9"}, edit: ofIndex(0, 1),
-			want: []string{"act spec.parallelism: 0 pods are active, 2 are wanted: creating 1"}},
+			want: []string{
+				"state pod failure back-off: index 0 has had 2 failures: its next pod is created 20s after the last one",
+				"act spec.parallelism: 0 pods are active, 2 are wanted: creating 1",
+			}},
 		{why: "all indexes have had a failure", change: both(indexedJob(1, 1), perIndex(2)), pods: []string{"failed@9"}, edit: ofIndex(0, 1),
 			want: []string{"state pod failure back-off: index 0 has had 2 failures: its next pod is created 20s after the last one"}},
 		{why: "an index fails", change: both(indexedJob(3, 1), perIndex(1)), pods: []string{"failed@9"}, edit: ofIndex(1, 1),
