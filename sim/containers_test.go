@@ -54,6 +54,30 @@ func BenchmarkContainers(b *testing.B) {
 	}
 }
 
+// BenchmarkSidecars reports the cost of each container at each look. Sidecars start and stop one after
+// the other, and each is a revision with the statuses of all.
+func BenchmarkSidecars(b *testing.B) {
+	for _, n := range []int{100, 1000} {
+		b.Run(fmt.Sprint(n), func(b *testing.B) {
+			j := jobOf(2 * n)
+			spec := &j.Spec.Template.Spec
+			spec.InitContainers, spec.Containers = spec.Containers[:n], spec.Containers[n:]
+			sidecars := map[string]bool{}
+			for i := range spec.InitContainers {
+				spec.InitContainers[i].RestartPolicy = new(pod.RestartAlways)
+				sidecars[spec.InitContainers[i].Name] = true
+			}
+			work := workload.Func(func(a workload.Attempt) workload.Outcome {
+				return workload.Outcome{After: time.Second, Hang: sidecars[a.Container]}
+			})
+			for b.Loop() {
+				require.NoError(b, newCluster(b, sim.Config{Workload: work}, j).Run())
+			}
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n*n), "ns/container/look")
+		})
+	}
+}
+
 // A sidecar that ends as soon as it runs has run: the containers start beside its
 // restarts, also where the start of each takes a while.
 func TestSidecarThatEndsAtOnce(t *testing.T) {

@@ -47,13 +47,13 @@ var stopMutants = []mutant{
 	{
 		name: "sidecars stop in the order of their start",
 		file: "pod/kubelet/stop.go", in: "podSync.isTurn",
-		old: "!ran || !r.alive() && !s.waitsForHook(i) && s.isTurn(i, since)", new: "!ran || true",
+		old: "next := s.nextSidecar(sidecar)", new: "next := s.inits",
 		why: "in the reverse order (terminationOrdering)",
 	},
 	{
 		name: "a sidecar that has ended by itself keeps none waiting",
 		file: "pod/kubelet/stop.go", in: "podSync.isTurn",
-		old: "!r.alive() && !s.waitsForHook(i) && s.isTurn(i, since)", new: "!r.alive()",
+		old: "r.State == Exited && r.FinishedAt.After(since)", new: "false",
 		why: "those before it wait until its turn would have come (terminationOrdering)",
 	},
 	{
@@ -125,7 +125,7 @@ var stopMutants = []mutant{
 	{
 		name: "with the cadence a pod ends with its container",
 		file: "pod/kubelet/cadence.go", in: "podSync.waitsToStop",
-		old: "s.seen(last).Add(relistPeriod)", new: "s.seen(last)",
+		old: "s.seen(s.lastEnd).Add(relistPeriod)", new: "s.seen(s.lastEnd)",
 		why: "podWorkerLoop waits for a newer status",
 	},
 	{

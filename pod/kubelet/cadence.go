@@ -108,13 +108,7 @@ func (s *podSync) waitsToStop() bool {
 	if s.stoppedBefore && (s.alive || !s.wasGivenUp()) {
 		return false // it is stopping the pod already, and not only containers that have failed a probe
 	}
-	var last time.Time
-	for i := range s.size {
-		if r := s.run(i); r.FinishedAt.After(last) && (r.Stopping || !s.isSidecar(i)) {
-			last = r.FinishedAt
-		}
-	}
-	left := s.seen(last).Add(relistPeriod).Sub(s.now)
+	left := s.seen(s.lastEnd).Add(relistPeriod).Sub(s.now)
 	s.wake(left)
 	return left > 0
 }

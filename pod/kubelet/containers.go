@@ -18,20 +18,28 @@ const maxTerminationMessage = 12 * 1024
 
 // oldStatus returns the observed status of the i-th container, or nil.
 func (s *podSync) oldStatus(i int) *pod.ContainerStatus {
-	statuses, at := s.old.InitContainerStatuses, i
+	if statuses, at := s.oldPlace(i); at >= 0 {
+		return &statuses[at]
+	}
+	return nil
+}
+
+// oldPlace returns the observed list that is to have the i-th container, and where it has it; -1: nowhere.
+func (s *podSync) oldPlace(i int) (statuses []pod.ContainerStatus, at int) {
+	statuses, at = s.old.InitContainerStatuses, i
 	if i >= s.inits {
 		statuses, at = s.old.ContainerStatuses, s.rank(i-s.inits)
 	}
 	name := s.container(i).Name
 	if at < len(statuses) && statuses[at].Name == name {
-		return &statuses[at]
+		return statuses, at
 	}
 	for j := range statuses {
 		if statuses[j].Name == name {
-			return &statuses[j]
+			return statuses, j
 		}
 	}
-	return nil
+	return statuses, -1
 }
 
 // fewContainers is up to how many of them it costs less to compare names than to sort.

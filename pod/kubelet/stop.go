@@ -75,20 +75,33 @@ func (s *podSync) waitsForHook(i int) bool {
 // to stop, and for one that has ended since then it waits until its turn has come
 // (upstream: newTerminationOrdering).
 func (s *podSync) isTurn(sidecar int, since time.Time) bool {
+	next := s.nextSidecar(sidecar)
+	if next < s.inits && s.run(next).alive() { // as for all but one of many
+		return false
+	}
 	for i := s.inits; i < s.size; i++ {
 		if s.run(i).alive() || s.waitsForHook(i) {
 			return false
 		}
 	}
-	for i := sidecar + 1; i < s.inits; i++ {
-		if !s.isSidecar(i) {
-			continue
-		}
+	for i := next; i < s.inits; i = s.nextSidecar(i) {
 		r := s.run(i)
-		ran := r.alive() || r.State == Exited && r.FinishedAt.After(since)
-		return !ran || !r.alive() && !s.waitsForHook(i) && s.isTurn(i, since)
+		if ran := r.alive() || r.State == Exited && r.FinishedAt.After(since); !ran {
+			break
+		}
+		if r.alive() || s.waitsForHook(i) {
+			return false
+		}
 	}
 	return true
+}
+
+// nextSidecar is the sidecar after the i-th container; s.inits: there is none.
+func (s *podSync) nextSidecar(i int) int {
+	for i++; i < s.inits && !s.isSidecar(i); {
+		i++
+	}
+	return i
 }
 
 // graceSeconds is how long the pod as a whole may take to stop (upstream:
@@ -109,11 +122,8 @@ func (s *podSync) graceSeconds() int64 {
 // take together from then on. Another grace period comes too late for that (upstream:
 // SyncTerminatingPod).
 func (s *podSync) stoppingSince() (since time.Time, graceSeconds int64) {
-	since, graceSeconds = s.now, s.graceSeconds()
-	for i := range s.size {
-		if r := s.run(i); r.Stopping && r.StopOrdered.Before(since) {
-			since, graceSeconds = r.StopOrdered, r.PodGraceSeconds
-		}
+	if r := s.firstStopped; r != nil {
+		return r.StopOrdered, r.PodGraceSeconds
 	}
-	return since, graceSeconds
+	return s.now, s.graceSeconds()
 }

@@ -89,7 +89,9 @@ type podSync struct {
 	alive    bool // a container runs or is starting, or the kubelet waits for its preStop hook or for a relist
 	// stoppedBefore: an earlier Sync has ordered containers to stop for good.
 	stoppedBefore bool
-	ended         bool // stopping, and nothing is alive
+	firstStopped  *Run      // the run that was ordered to stop first; nil: none was before this moment
+	lastEnd       time.Time // when the latest run ended, but for sidecars that ended by themselves
+	ended         bool      // stopping, and nothing is alive
 	progress      progress
 	restart       restartStage
 	named         bool // a text of the decision names the pod
@@ -110,10 +112,7 @@ type podSync struct {
 func (s *podSync) findStage() {
 	s.deleted = s.pod.DeletionTimestamp != nil
 	s.terminal = s.pod.IsTerminal()
-	for i := range s.size {
-		s.alive = s.alive || s.run(i).alive()
-		s.stoppedBefore = s.stoppedBefore || s.run(i).Stopping
-	}
+	s.readRuns()
 	s.progress = s.measure()
 	s.unhealthy = s.findUnhealthy()
 	s.overdue = !s.terminal && s.pastDeadline()
@@ -134,6 +133,22 @@ func (s *podSync) findStage() {
 	}
 	s.alive = s.alive || s.stopping && s.waitsToStop()
 	s.ended = s.stopping && !s.alive
+}
+
+// readRuns notes what the rules ask of all runs, once for all containers.
+func (s *podSync) readRuns() {
+	first := s.now
+	for i := range s.size {
+		r := s.run(i)
+		s.alive = s.alive || r.alive()
+		s.stoppedBefore = s.stoppedBefore || r.Stopping
+		if r.Stopping && r.StopOrdered.Before(first) {
+			first, s.firstStopped = r.StopOrdered, r
+		}
+		if r.FinishedAt.After(s.lastEnd) && (r.Stopping || !s.isSidecar(i)) {
+			s.lastEnd = r.FinishedAt
+		}
+	}
 }
 
 // hadFailed reports whether the pod has ended or was to end before it could be evicted: it was past

@@ -189,7 +189,7 @@ func (s *podSync) entryOfReplaced(r *Run) backoff.Entry {
 // reportProbes writes into the status, which else stays as it was, what probes have found, and
 // reports whether there is something new (upstream: SetContainerStartup, SetContainerReadiness).
 func (s *podSync) reportProbes(next *pod.Status) bool {
-	inits, mains := s.withProbes(s.old.InitContainerStatuses), s.withProbes(s.old.ContainerStatuses)
+	inits, mains := s.withProbes(s.old.InitContainerStatuses, 0, s.inits), s.withProbes(s.old.ContainerStatuses, s.inits, s.size)
 	if sameSlice(inits, s.old.InitContainerStatuses) && sameSlice(mains, s.old.ContainerStatuses) {
 		return false
 	}
@@ -209,14 +209,17 @@ func (s *podSync) reportProbes(next *pod.Status) bool {
 	return true
 }
 
-// withProbes returns the old statuses with what probes have found: the old slice if that is
-// nothing new.
-func (s *podSync) withProbes(old []pod.ContainerStatus) []pod.ContainerStatus {
+// withProbes returns the old statuses, those of the containers from first to before end, with what
+// probes have found: the old slice if that is nothing new.
+func (s *podSync) withProbes(old []pod.ContainerStatus, first, end int) []pod.ContainerStatus {
 	fresh := old
-	for i := range s.size {
+	for i := first; i < end; i++ {
 		c, r := s.container(i), s.run(i)
-		at := slices.IndexFunc(old, func(status pod.ContainerStatus) bool { return status.Name == c.Name })
-		if !c.HasProbes() || r.State != Running || at < 0 || old[at].State.Running == nil {
+		if !c.HasProbes() || r.State != Running {
+			continue
+		}
+		_, at := s.oldPlace(i)
+		if at < 0 || old[at].State.Running == nil {
 			continue
 		}
 		status := old[at]
