@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/nils"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -191,6 +192,7 @@ func (cfg Config) withDefaults() (Config, error) {
 	if len(cfg.Nodes) == 0 {
 		cfg.Nodes = defaultNodes
 	}
+	cfg.Controller, cfg.CronJobController = ownCopy(cfg.Controller), ownCopy(cfg.CronJobController)
 	if cfg.Reconciler == nil {
 		cfg.Reconciler = defaultJobRules
 		if cfg.Controller != (job.Controller{}) {
@@ -204,6 +206,14 @@ func (cfg Config) withDefaults() (Config, error) {
 		}
 	}
 	return cfg, cfg.validate()
+}
+
+// ownCopy returns settings that share nothing with those of the caller, who may change them later.
+func ownCopy[T comparable](settings T) (none T) {
+	if settings == none {
+		return none
+	}
+	return *clone.Of(new(settings))
 }
 
 func (cfg Config) validate() error {

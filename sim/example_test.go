@@ -124,7 +124,8 @@ func (f fast) Now() time.Time { return f.began.Add(1000 * time.Since(f.began)) }
 func (fast) After(d time.Duration) <-chan time.Time { return time.After(d / 1000) }
 
 // Any clock that has Now and After drives a cluster: RealClock, or one's own. In a
-// bubble of testing/synctest RealClock is virtual.
+// bubble of testing/synctest RealClock is virtual. A bubble needs a *testing.T, which an
+// Example does not have: examples/synctest shows it.
 func ExampleFollow() {
 	c, err := sim.New(sim.Config{})
 	must(err)

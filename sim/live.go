@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -256,12 +257,7 @@ func (l *Live) catchUp() {
 	}
 	steps := l.cluster.steps
 	if d := l.base + l.clock.Now().Sub(l.began) - l.cluster.Elapsed(); d >= 0 {
-		l.serving = true
-		done := l.mu.Calls()
-		err := l.cluster.RunFor(d)
-		done()
-		if l.serving = false; err != nil {
-			l.end(err)
+		if l.runFor(d); l.err != nil {
 			return
 		}
 	}
@@ -276,6 +272,21 @@ func (l *Live) catchUp() {
 	default:
 	}
 }
+
+// runFor runs the cluster, and ends the drive if that fails or does not return.
+func (l *Live) runFor(d time.Duration) {
+	err := errNotReturned
+	l.serving = true
+	defer func() {
+		if l.serving = false; err != nil {
+			l.end(cmp.Or(l.cluster.broken, err))
+		}
+	}()
+	defer l.mu.Calls()()
+	err = l.cluster.RunFor(d)
+}
+
+var errNotReturned = errors.New("sim: Live: a function of At has not returned: it has panicked, or ended its goroutine, as t.FailNow does")
 
 // next is when the next thing is due, in virtual time; never: nothing is.
 func (l *Live) next() time.Duration {
@@ -316,15 +327,20 @@ func (l *Live) drive() {
 		alarm := l.arm()
 		select {
 		case <-alarm:
-			l.mu.Lock()
-			l.catchUp()
-			l.leave()
+			l.serve()
 		case <-l.moved:
 			go l.drain(alarm)
 		case <-l.stop:
 			return
 		}
 	}
+}
+
+// serve is catchUp for the goroutine of the Live.
+func (l *Live) serve() {
+	l.mu.Lock()
+	defer l.leave()
+	l.catchUp()
 }
 
 // drain receives from a channel that is waited for no longer. The mock of

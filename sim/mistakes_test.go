@@ -5,6 +5,7 @@ import (
 	"errors"
 	"runtime"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/benbjohnson/clock"
@@ -56,6 +57,31 @@ func TestAWorkloadThatEndsItsGoroutine(t *testing.T) {
 	go func() { defer close(ended); _ = c.Run() }()
 	<-ended
 	assert.ErrorContains(t, c.Run(), "it has ended its goroutine")
+}
+
+// Under a clock that is the goroutine of the Live: the drive ends, and nothing waits for it.
+func TestAFunctionThatEndsTheGoroutineOfALive(t *testing.T) {
+	for want, cfg := range map[string]sim.Config{
+		"a Workload: pod default/pi-": {Workload: workload.Func(func(workload.Attempt) (o workload.Outcome) { runtime.Goexit(); return o })},
+		"a function of At has not":    {},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			cfg.Latency.Schedule = time.Second
+			c := newCluster(t, cfg, task("pi"))
+			c.At(time.Minute, func(*sim.Cluster) error { runtime.Goexit(); return nil })
+			live := sim.Follow(c, sim.RealClock{})
+			<-live.Done()
+			assert.ErrorContains(t, live.Do(func(*sim.Cluster) error { return nil }), want)
+		})
+	}
+}
+
+func TestSettingsThatAreChangedAfterNew(t *testing.T) {
+	period := time.Second
+	c := newCluster(t, sim.Config{Controller: job.Controller{SyncJobBatchPeriod: &period}}, task("pi"))
+	period = time.Hour
+	require.NoError(t, c.Run())
+	assert.Less(t, c.Elapsed(), time.Minute)
 }
 
 // A cluster is driven by one clock, and by nothing else meanwhile.

@@ -194,6 +194,24 @@ func TestRunUntilSaysThatOnlyRetriesAreLeft(t *testing.T) {
 	assert.Greater(t, idle.At, 47*time.Hour)
 }
 
+// Each sync of a Job with a deadline asks for another at that time, and each look at a pod with
+// one. The first keeps nothing, and the bound sees what the second keeps.
+func TestRetriesBeforeADeadline(t *testing.T) {
+	const far = 2_000_000_000
+	cfg := sim.Config{Workload: workload.ImageCannotBePulled(), MaxBytes: 1 << 20, EventTTL: time.Hour}
+	c := newCluster(t, cfg, task("pi", func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = new(int64(far)) }))
+	assert.NoError(t, c.RunFor(year/3))
+
+	p := labelledPod(0)
+	p.Spec.RestartPolicy, p.Spec.ActiveDeadlineSeconds = pod.RestartOnFailure, new(int64(far))
+	cfg.Workload = workload.After(time.Second, workload.Fail())
+	c = newCluster(t, cfg)
+	require.NoError(t, c.Create(p))
+	var bound *sim.BoundError
+	require.ErrorAs(t, c.RunFor(year/3), &bound)
+	assert.Equal(t, sim.ByteBound, bound.Kind)
+}
+
 // BenchmarkRetries reports what a year costs of a pod that is tried again for ever.
 func BenchmarkRetries(b *testing.B) {
 	for _, loop := range []struct {

@@ -11,7 +11,7 @@ import (
 )
 
 // A cluster counts how many bytes it keeps, roughly and in the same way on every
-// machine: objects and their statuses, reasons, logs and events. It walks over all of
+// machine: objects and their statuses, reasons, logs, events and pending tasks. It walks over all of
 // them once they may have grown by an eighth, so that a step costs no more than before.
 
 // weight is what is known of it.
@@ -32,7 +32,7 @@ func (c *Cluster) tooHeavy() bool {
 		return w.bytes > c.cfg.MaxBytes
 	}
 	objects := int64(0)
-	*w = weight{bytes: c.recorder.weight()}
+	*w = weight{bytes: c.recorder.weight() + int64(len(c.queue.heap))*perTask}
 	for _, t := range c.tables {
 		n, bytes := t.weight()
 		objects, w.bytes = objects+n, w.bytes+bytes
@@ -98,6 +98,7 @@ const (
 	perExplanation = 32
 	perReason      = 152
 	perEvent       = 32
+	perTask        = 48 // in the queue, where one that is overtaken stays until its time
 	perText        = 16 // beside what is in it
 )
 

@@ -46,6 +46,9 @@ type workItem[K comparable] struct {
 	queuedInBackground bool
 	retries            int // failures in a row
 	tasks              int // in the cluster's queue, overtaken ones included
+	// farthest is the latest moment for which there has been such a task. One that was overtaken
+	// serves again, so that the deadline of a Job does not get another at each sync.
+	farthest time.Duration
 }
 
 // never is no moment of a cluster's time.
@@ -118,7 +121,8 @@ func (q *workQueue[K]) addWake(key K, d time.Duration, background bool) {
 		at, background = min(at, it.wake), background && it.background
 	}
 	it.setWake(at, background)
-	if sooner {
+	if sooner && at != it.farthest {
+		it.farthest = max(it.farthest, at)
 		q.schedule(it, at, itemWake)
 	}
 }
