@@ -42,8 +42,11 @@ func (d *Decoder) Time(o Object, field string) time.Time {
 		return time.Time{}
 	}
 	at, err := time.Parse(time.RFC3339, ScalarText(v.Node))
-	if err != nil {
+	switch {
+	case err != nil:
 		d.Invalid(v, "must be a time such as 2026-01-31T18:30:00Z")
+	case at.IsZero():
+		d.Invalid(v, "must be later than 0001-01-01T00:00:00Z")
 	}
 	return at
 }

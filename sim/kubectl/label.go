@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/legible"
 )
 
 // marks are labels or annotations, as kubectl label and kubectl annotate change them.
@@ -104,7 +105,7 @@ func (s *session) markObject(k *marks, o jobsim.Object, set map[string]string, r
 	for _, key := range slices.Sorted(maps.Keys(set)) {
 		is, there := has[key]
 		if there && is != set[key] {
-			taken = append(taken, fmt.Sprintf("'%s' already has a value (%s)", key, is))
+			taken = append(taken, fmt.Sprintf("'%s' already has a value (%s)", key, legible.Line(is)))
 		}
 		added = added || !there || is != set[key]
 		has[key] = set[key]

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/story"
 )
 
 const aJob = `
@@ -31,6 +32,9 @@ spec:
 `
 
 const aWorkload = "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: "
+
+// aStory begins the inputs that are read as stories.
+const aStory = "# A story.\n"
 
 // What reading may take: so much in any case, and so many times the input.
 const (
@@ -92,6 +96,11 @@ func TestMemory(t *testing.T) {
 		{"aliases of such a line", aJob + aWorkload + "[{run: &a '" + many(5_000, "fail,") + "hang'}" + many(90, ",{run: *a}") + "]"},
 		{"many documents with such lines", aJob + many(100, aWorkload+"[{run: '"+many(5_000, "fail,")+"hang'}]\n")},
 		{"a long schedule", "{apiVersion: batch/v1, kind: CronJob, metadata: {name: a}, spec: {schedule: '" + many(2_000_000, "1,") + "1 * * * *'}}"},
+		{"a story of empty lines", aStory + many(4_000_000, "\n")},
+		{"a story of commands", aStory + many(99_000, "run 1s\n")},
+		{"a story of long commands", aStory + many(20, "get "+many(60_000, "a ")+"\n")},
+		{"a story of commands in commands", aStory + many(20_000, "at 1s ") + "get pods"},
+		{"a story of nodes", aStory + many(5, "cluster nodes="+many(60_000, "a,")+"b\n")},
 		{"pods", "apiVersion: v1\nkind: List\nitems:\n" + many(5_000, "- apiVersion: v1\n  kind: Pod\n  metadata:\n    name: pod-%d\n  spec:\n    containers:\n    - image: perl\n      name: main\n    restartPolicy: Never\n")},
 	} {
 		t.Run(c.what, func(t *testing.T) {
@@ -116,6 +125,9 @@ const inputOfChild = "JOBSIM_TEST_INPUT"
 // stands still while its garbage is collected, so that the figure does not depend on how busy the machine is.
 func memoryOf(t *testing.T, in string) int {
 	name := filepath.Join(t.TempDir(), "in.yaml")
+	if strings.HasPrefix(in, aStory) {
+		name += ".story"
+	}
 	require.NoError(t, os.WriteFile(name, []byte(in), 0o600))
 	child := exec.Command(os.Args[0], "-test.run=^TestMemoryOfChild$", "-test.v")
 	child.Env = append(os.Environ(), inputOfChild+"="+name, "GODEBUG=gcstoptheworld=2", "GOGC=100")
@@ -133,8 +145,20 @@ func TestMemoryOfChild(t *testing.T) {
 	if name == "" {
 		t.Skip("is run by TestMemory")
 	}
-	_, _ = load.Files(name) // which may say that the input is wrong
+	read(t, name)
 	status, err := os.ReadFile("/proc/self/status")
 	require.NoError(t, err)
 	fmt.Print(string(status))
+}
+
+// read reads a story or a manifest, and may find that it is wrong.
+func read(t *testing.T, name string) {
+	if filepath.Ext(name) != ".story" {
+		_, _ = load.Files(name)
+		return
+	}
+	text, err := os.ReadFile(name)
+	require.NoError(t, err)
+	s, _ := story.Parse(name, text)
+	_ = s.Check(filepath.Dir(name))
 }

@@ -45,10 +45,10 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 		PriorityClasses: d.priorityClasses(o),
 		Quotas:          d.quotas(o),
 		WatchLag:        d.watchLag(o),
-		EventTTL:        valueOf(d.Duration(o, "eventTTL")),
+		EventTTL:        d.positiveDuration(o, "eventTTL"),
 		Faults:          d.faults(o),
 
-		TerminatedPodGCThreshold: d.number(o, "terminatedPodGCThreshold", false),
+		TerminatedPodGCThreshold: d.podGCThreshold(o),
 	}
 	d.jobController(o, &c.config.Controller)
 	d.cronJobController(o, &c.config)
@@ -98,6 +98,41 @@ func (d *decoder) isMissing(o strict.Object, field string) bool {
 
 func (d *decoder) number(o strict.Object, field string, needed bool) int {
 	return int(d.Integer(o, field, needed && o.IsMapping(), math.MaxInt32))
+}
+
+// positiveNumber and positiveDuration take a field of which sim.Config reads 0 as not given.
+func (d *decoder) positiveNumber(o strict.Object, field string) int {
+	if isZero(o.Get(field)) {
+		d.Invalid(o.Get(field), "must be greater than 0")
+		return 0
+	}
+	return d.number(o, field, false)
+}
+
+func (d *decoder) positiveDuration(o strict.Object, field string) time.Duration {
+	length := d.Duration(o, field)
+	if length != nil && *length == 0 {
+		d.Invalid(o.Get(field), "must be greater than 0")
+	}
+	return valueOf(length)
+}
+
+func isZero(v strict.Value) bool {
+	if !v.Given() {
+		return false
+	}
+	n, err := strconv.ParseInt(strict.ScalarText(v.Node), 10, 64)
+	return err == nil && n == 0
+}
+
+// podGCThreshold reads 0 as the flag --terminated-pod-gc-threshold does: all pods are kept.
+func (d *decoder) podGCThreshold(o strict.Object) int {
+	const field = "terminatedPodGCThreshold"
+	n := d.number(o, field, false)
+	if n == 0 && o.Get(field).Given() {
+		return -1
+	}
+	return n
 }
 
 func (d *decoder) latency(o strict.Object) sim.Latency {
@@ -161,15 +196,15 @@ func (d *decoder) jobController(o strict.Object, c *job.Controller) {
 	s := d.section(o, "jobController", "podFailureBackOff", "ignoreBackoffLimit", "maxPodCreateDeletePerSync", "maxUncountedPods", "syncJobBatchPeriod", "apiBackOff")
 	c.PodFailureBackOff = d.exponential(s, "podFailureBackOff")
 	c.IgnoreBackoffLimit = d.Boolean(s, "ignoreBackoffLimit")
-	c.MaxPodCreateDeletePerSync = d.number(s, "maxPodCreateDeletePerSync", false)
-	c.MaxUncountedPods = d.number(s, "maxUncountedPods", false)
+	c.MaxPodCreateDeletePerSync = d.positiveNumber(s, "maxPodCreateDeletePerSync")
+	c.MaxUncountedPods = d.positiveNumber(s, "maxUncountedPods")
 	c.SyncJobBatchPeriod = d.Duration(s, "syncJobBatchPeriod")
 	c.APIBackOff = d.exponential(s, "apiBackOff")
 }
 
 func (d *decoder) cronJobController(o strict.Object, cfg *sim.Config) {
 	s := d.section(o, "cronJobController", "timeZone", "nextScheduleDelta", "apiBackOff", "resyncPeriod")
-	cfg.ResyncPeriod = valueOf(d.Duration(s, "resyncPeriod"))
+	cfg.ResyncPeriod = d.positiveDuration(s, "resyncPeriod")
 	cfg.CronJobController = cronjob.Controller{
 		TimeZone: d.OptionalText(s, "timeZone"), NextScheduleDelta: d.Duration(s, "nextScheduleDelta"), APIBackOff: d.exponential(s, "apiBackOff"),
 	}
@@ -190,7 +225,11 @@ func (d *decoder) exponential(o strict.Object, field string) *backoff.Exponentia
 		return nil
 	}
 	wait := d.Object(o.Get(field), "initial", "max")
-	return &backoff.Exponential{Initial: d.RequiredDuration(wait, "initial"), Max: valueOf(d.Duration(wait, "max"))}
+	initial := d.RequiredDuration(wait, "initial")
+	if initial == 0 { // no wait at all, whatever the most is
+		return &backoff.Exponential{Max: valueOf(d.Duration(wait, "max"))}
+	}
+	return &backoff.Exponential{Initial: initial, Max: d.positiveDuration(wait, "max")}
 }
 
 func (d *decoder) crashLoop(o strict.Object, field string) backoff.CrashLoop {

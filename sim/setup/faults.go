@@ -37,13 +37,13 @@ func (d *decoder) faults(o strict.Object) []sim.Fault {
 			Verb:      sim.Verb(d.Choice(f, "verb", callVerbs...)),
 			Kind:      d.Choice(f, "kind", callKinds...),
 			From:      valueOf(d.Duration(f, "from")),
-			Until:     valueOf(d.Duration(f, "until")),
-			First:     d.number(f, "first", false),
-			Last:      d.number(f, "last", false),
+			Until:     d.positiveDuration(f, "until"),
+			First:     d.positiveNumber(f, "first"),
+			Last:      d.positiveNumber(f, "last"),
 			Chance:    d.chance(f),
 			Lasting:   valueOf(d.Duration(f, "lasting")),
 			Failure:   sim.Failure(d.Choice(f, "failure", textsOf(sim.AllFailures()...)...)),
-			Down:      valueOf(d.Duration(f, "down")),
+			Down:      d.positiveDuration(f, "down"),
 		})
 		d.crash(f, &faults[len(faults)-1])
 	}

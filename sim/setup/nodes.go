@@ -33,7 +33,7 @@ func (d *decoder) nodeList(o strict.Object) []sim.Node {
 // room reads how many pods a node takes: any number, if that is left out.
 func (d *decoder) room(o strict.Object) int {
 	n := d.number(o, "pods", false)
-	if given := o.Get("pods"); given.Given() && strict.ScalarText(given.Node) == "0" {
+	if given := o.Get("pods"); isZero(given) {
 		d.Invalid(given, "must be greater than 0; unschedulable: true keeps new pods away")
 	}
 	return n

@@ -170,6 +170,12 @@ steps: [{at: 15s, chance: 30%, cordonNode: east}]
 	assert.NoError(t, (*Cluster)(nil).Check(nil))
 }
 
+func TestAThresholdOfZeroKeepsAllPods(t *testing.T) {
+	d, err := Parse("in", []byte(head+"terminatedPodGCThreshold: 0"))
+	require.NoError(t, err)
+	assert.Negative(t, d.Config(sim.Config{}).TerminatedPodGCThreshold)
+}
+
 func TestMistakes(t *testing.T) {
 	for _, test := range []struct{ document, want string }{
 		{"nods: []", `in:3: Cluster: nods: Forbidden: unknown field "nods": allowed here are "apiVersion"`},
@@ -226,6 +232,14 @@ func TestMistakes(t *testing.T) {
 		{"faults: [{chance: 0}]", `in:3: Cluster: faults[0].chance: Invalid value: 0: must be above 0`},
 		{"faults: [{failure: odd, down: 1s}]", `in:3: Cluster: faults[0].failure: Unsupported value: "odd": supported values: "connectionRefused"`},
 		{"faults: [{down: 1s}]", `in:3: Cluster: faults[0].down: Forbidden: may only be given together with`},
+		{"start: 0001-01-01T00:00:00Z", `in:3: Cluster: start: Invalid value: "0001-01-01T00:00:00Z": must be later than`},
+		{"eventTTL: 0s", `in:3: Cluster: eventTTL: Invalid value: "0s": must be greater than 0`},
+		{"faults: [{until: 0s}]", `in:3: Cluster: faults[0].until: Invalid value: "0s": must be greater than 0`},
+		{"faults: [{last: 0}]", `in:3: Cluster: faults[0].last: Invalid value: 0: must be greater than 0`},
+		{"faults: [{component: job-controller, failure: crash, down: 0}]", `in:3: Cluster: faults[0].down: Invalid value: 0: must be greater than 0`},
+		{"jobController: {maxUncountedPods: 0}", `in:3: Cluster: jobController.maxUncountedPods: Invalid value: 0: must be greater than 0`},
+		{"jobController: {apiBackOff: {initial: 1s, max: 0s}}", `in:3: Cluster: jobController.apiBackOff.max: Invalid value: "0s": must be greater than 0`},
+		{"cronJobController: {resyncPeriod: 0s}", `in:3: Cluster: cronJobController.resyncPeriod: Invalid value: "0s": must be greater than 0`},
 		{"---\n" + head, `Cluster: <root>: Forbidden: there is a second document: a run has one cluster`},
 	} {
 		_, err := Parse("in", []byte(head+test.document))

@@ -26,8 +26,11 @@ func (s *Session) newCluster(c *call) (string, error) {
 	}
 	if text, ok := c.option("at"); ok {
 		at, err := time.Parse(time.RFC3339, text)
-		if err != nil {
+		switch {
+		case err != nil:
 			c.fail("at: Invalid value: %q: must be a time such as 2026-01-31T18:30:00Z", text)
+		case at.IsZero(): // which would mean that none is given
+			c.fail("at: Invalid value: %q: must be later than 0001-01-01T00:00:00Z", text)
 		}
 		to.Start = at
 	}

@@ -278,6 +278,11 @@ func (s *Session) inner(c *call, later bool) *call {
 		c.miss("COMMAND")
 		return nil
 	}
+	if depth(c.args) >= maxDepth {
+		c.fail("too many times at and within before one command: limit is %d", maxDepth)
+		c.args = nil
+		return nil
+	}
 	_, line, _ := strings.Cut(c.line, " ")
 	command := strings.TrimSpace(line) + "\n" + c.text
 	inner, err := parseCall(command)
@@ -289,6 +294,17 @@ func (s *Session) inner(c *call, later bool) *call {
 	}
 	c.args = nil
 	return inner
+}
+
+// maxDepth is how often at and within may stand before a command. Each of them reads the rest.
+const maxDepth = 8
+
+// depth is how often they stand at the beginning of the words, each with its time.
+func depth(words []string) (n int) {
+	for ; len(words) >= 2 && (words[0] == "at" || words[0] == "within"); words = words[2:] {
+		n++
+	}
+	return n
 }
 
 // plan is the command at.

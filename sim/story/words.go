@@ -9,10 +9,16 @@ import (
 	"time"
 )
 
+// maxLine is how long a command may be without the text below it: as long as an argument in Linux.
+const maxLine = 128 << 10
+
 // words splits a line as a shell does: at spaces outside of quotes, single or double. A
 // backslash keeps the character behind it; in double quotes only another one or a double
 // quote, and in single quotes none. A | outside of quotes is a word.
 func words(line string) ([]string, error) {
+	if len(line) > maxLine {
+		return nil, fmt.Errorf("the line is too long: limit is %d bytes", maxLine)
+	}
 	var list []string
 	var word strings.Builder
 	var quote rune

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 	"sort"
 	"strconv"
 	"time"
@@ -169,7 +171,7 @@ func (s *search) guess(ctx context.Context) (int32, error) {
 		if ok || limit == s.MaxLimit {
 			break
 		}
-		below, limit = limit, min(s.MaxLimit, max(1, 2*limit))
+		below, limit = limit, limit+min(s.MaxLimit-limit, max(1, limit))
 	}
 	for limit-below > 1 {
 		middle := below + (limit-below)/2
@@ -247,11 +249,8 @@ func (s *search) choice(found *Trial) *Choice {
 		c.Deadline, c.Cost = deadlineFor(found.CompleteDuration.Max()), NewOdds(0, found.Complete)
 		c.ShorterDeadline = deadlineFor(found.CompleteDuration.Quantile(99, 100))
 	}
-	for limit := range s.MaxLimit + 1 {
+	for _, limit := range slices.Sorted(maps.Keys(s.trials)) {
 		t := s.trials[limit]
-		if t == nil {
-			continue
-		}
 		c.Trials = append(c.Trials, *t)
 		if c.MayDo < 0 && t.Odds.P >= s.Want && t.Odds.Low < s.Want {
 			c.MayDo = limit

@@ -70,10 +70,13 @@ func (s Sweep) Run(ctx context.Context) (*Result, error) {
 
 func (s *Sweep) workers() int {
 	if s.Workers > 0 {
-		return s.Workers
+		return min(s.Workers, maxWorkers)
 	}
 	return runtime.GOMAXPROCS(0)
 }
+
+// maxWorkers is more than any machine has use for. Each takes memory, also without a run.
+const maxWorkers = 1024
 
 func newRunner(s *Sweep, points []point) *runner {
 	r := &runner{sweep: s, points: points, tallies: make([]Tally, len(points))}

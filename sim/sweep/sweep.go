@@ -28,7 +28,7 @@ type Sweep struct {
 	// count as 1.
 	Shard, Shards int64
 	// Workers is how many runs are under way at the same time; 0 is as many as
-	// there are processors. The result does not depend on it.
+	// there are processors, and more than 1,024 are that many. The result does not depend on it.
 	Workers int
 	// Worst is how many of the worst runs are kept for each point; 0 is
 	// DefaultWorst, a negative number none.

@@ -339,12 +339,13 @@ func parseSpan(text string) (span, error) {
 		return span{mean: d}, nil
 	}
 	var s span
-	for _, word := range strings.Split(text, "..") {
+	valid := true
+	for word := range strings.SplitSeq(text, "..") {
 		d, ok := parseTime(word)
-		s.points = append(s.points, d)
-		if !ok || !areQuantiles(s.points) {
-			return span{}, fmt.Errorf("invalid time %q: %s", text, spanWanted)
-		}
+		s.points, valid = append(s.points, d), valid && ok
+	}
+	if !valid || !areQuantiles(s.points) {
+		return span{}, fmt.Errorf("invalid time %q: %s", text, spanWanted)
 	}
 	return s, nil
 }
