@@ -38,7 +38,7 @@ var cronOutputs = []string{"text", "wide", "json"}
 
 // define adds the flags to those of a command.
 func (o *cronOptions) define(cmd *cobra.Command) {
-	*o = cronOptions{output: "text", start: sim.DefaultStart, length: aYear}
+	*o = cronOptions{output: "text", length: aYear}
 	o.input.define(cmd)
 	flags := cmd.Flags()
 	flags.Var((*durationValue)(&o.length), "for", "how much virtual time to look at")

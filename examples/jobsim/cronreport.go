@@ -16,6 +16,8 @@ import (
 const (
 	nextSlots   = 10 // of the beginning that are shown
 	maxOddSlots = 20 // that are shown, except as JSON
+	// maxOddInJSON is as many for that, which is kept until the end; -o wide has all.
+	maxOddInJSON = 10_000
 	// onTime is how long after its slot a Job may be created without being late.
 	onTime = time.Second
 )
@@ -132,7 +134,7 @@ func (r *cronReport) add(s sim.Slot) {
 	if isOdd {
 		r.OddSlots++
 	}
-	isShown := isOdd && (len(r.Odd) < maxOddSlots || r.output == "json")
+	isShown := isOdd && (len(r.Odd) < maxOddSlots || r.output == "json" && len(r.Odd) < maxOddInJSON)
 	if r.output == "wide" || !isNext && !isShown {
 		return
 	}

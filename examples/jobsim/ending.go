@@ -45,6 +45,8 @@ func (s *simulation) whyStopped(err error) string {
 		return fmt.Sprintf("stopped at %s: it will wait for ever: nothing is left to happen but the same retries, and no deadline ends them (--until looks further)%s", at, s.stillGoing())
 	case idle != nil:
 		return fmt.Sprintf("stopped at %s: nothing is left to happen, and what is not finished will wait for ever%s", at, listed(idle.Going))
+	case bound == errPictureTooLarge:
+		return fmt.Sprintf("stopped at %s of virtual time%s: the picture takes more than %d bytes: --max-bytes raises this bound%s", at, s.podsSoFar(), s.maxBytes, s.stillGoing())
 	case bounded && bound.Kind == sim.StepBound:
 		return fmt.Sprintf("stopped at %s of virtual time after %d steps%s: --max-steps raises this bound, --until sets one in virtual time%s", at, s.maxSteps, s.podsSoFar(), listed(bound.Going))
 	case bounded && bound.Kind == sim.ByteBound:

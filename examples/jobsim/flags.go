@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/sim"
 )
 
 // The values of flags. What Set returns is the end of a sentence that begins with the
@@ -38,11 +40,13 @@ func (d *durationValue) Set(text string) error {
 	return nil
 }
 
-// timeValue is a moment.
+// timeValue is the start of a cluster; zero: it is not given, so that a document may say it.
 type timeValue time.Time
 
-func (t *timeValue) String() string { return time.Time(*t).Format(time.RFC3339) }
-func (t *timeValue) Type() string   { return "TIME" }
+func (t *timeValue) String() string {
+	return cmp.Or(time.Time(*t), sim.DefaultStart).Format(time.RFC3339)
+}
+func (t *timeValue) Type() string { return "TIME" }
 func (t *timeValue) Set(text string) error {
 	value, err := time.Parse(time.RFC3339, text)
 	if err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -63,6 +64,61 @@ func TestNamesOnTheCommandLine(t *testing.T) {
 		assert.NotContains(t, stdout+stderr, "\x1b", args)
 		assert.NotContains(t, stdout+stderr, "\r", args)
 		assert.NotContains(t, stderr, "\nerror: forged", args)
+	}
+}
+
+// A message of kubectl may quote what is stored, or what an escape in an argument stands for.
+func TestWhatKubectlQuotes(t *testing.T) {
+	inDirectory(t, strings.Replace(good, "name: pi", "name: pi, annotations: {a: "+forged+"}", 1))
+	for _, args := range [][]string{
+		{"annotate", "job/pi", "a=b"},
+		{"patch", "job/pi", "-p", `{"spec":{"$patch":"a\nerror: forged"}}`},
+	} {
+		_, _, stderr := invoke(append([]string{"run", "in.yaml", "--"}, args...)...)
+		assert.Contains(t, stderr, `\nerror: forged`, args)
+		assert.NotContains(t, stderr, "\nerror: forged", args)
+	}
+	assert.Equal(t, "error: a\\nError from server\n  b\nerror: c", withWordError(errors.Join(errors.New("a\nError from server\n  b"), errors.New("error: c"))))
+}
+
+func TestTheNameOfAStoryInADirectory(t *testing.T) {
+	inDirectory(t, good)
+	require.NoError(t, os.WriteFile("x\x1b[31m\nerror: forged.story", []byte("run 1s\n"), 0o600))
+	_, stdout, _ := invoke("play", ".")
+	assert.Equal(t, `ok    x\x1b[31m\nerror: forged.story  1 command`+"\n", stdout)
+}
+
+// Each of very many arguments may be wrong.
+func TestErrorsOfManyArguments(t *testing.T) {
+	inDirectory(t, good)
+	var names []string
+	for i := range 500 {
+		names = append(names, fmt.Sprint("missing", i))
+	}
+	for _, command := range []string{"run", "play", "merge", "run in.yaml --do succeed -- get pods", "run in.yaml --do succeed -- delete jobs"} {
+		_, _, stderr := invoke(append(strings.Fields(command), names...)...)
+		assert.Equal(t, 101, strings.Count(stderr, "\n"), command)
+		assert.True(t, strings.HasSuffix(stderr, "\nand 400 more\n"), command)
+	}
+}
+
+// A picture grows with all that happens, also where the cluster does not.
+func TestThePictureHasABound(t *testing.T) {
+	status, _, stderr := program(t, []string{"--do=imageCannotBePulled", "--until=10000h", "--max-bytes=1000000", "--timeline=t.svg"}, good)
+	assert.Equal(t, exitBound, status)
+	assert.Contains(t, stderr, "the picture takes more than 1000000 bytes: --max-bytes raises this bound")
+}
+
+// A flag goes before a document, also where it says what the default is.
+func TestStartOfFlagAndDocument(t *testing.T) {
+	in := good + "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, start: 2016-01-01T00:00:00Z}\n" +
+		"---\n{apiVersion: batch/v1, kind: CronJob, metadata: {name: c}, spec: {schedule: '@daily', jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: b}]}}}}}}\n"
+	inDirectory(t, in)
+	for _, command := range []string{"run", "cron"} {
+		_, stdout, _ := invoke(command, "in.yaml", "-o", "json")
+		assert.Contains(t, stdout, `"2016-01-01T00:00:00Z"`, command)
+		_, stdout, _ = invoke(command, "in.yaml", "-o", "json", "--start=2026-01-01T00:00:00Z")
+		assert.NotContains(t, stdout, "2016-", command)
 	}
 }
 

@@ -33,6 +33,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"reflect"
+	"regexp"
 	"strings"
 	"syscall"
 
@@ -133,11 +135,37 @@ func runProgram(ctx context.Context, args []string, stdin io.Reader, stdout, std
 
 // withWordError is an error as it is printed. Those of kubectl have their own beginning.
 func withWordError(err error) string {
-	if _, ok := errors.AsType[*kubectl.Error](err); ok {
-		return err.Error()
+	list := messages(nil, err)
+	if len(list) > legible.MaxItems+1 { // a list that was made short has a line that says so
+		list = legible.Items(list, legible.MaxItems)
 	}
-	return "error: " + strings.TrimPrefix(err.Error(), "error: ")
+	text := strings.Join(list, "\n")
+	if _, ok := errors.AsType[*kubectl.Error](err); ok {
+		return text
+	}
+	return "error: " + strings.TrimPrefix(text, "error: ")
 }
+
+// messages appends those that are joined in an error. No further line of one looks like the
+// beginning of another, whatever it quotes.
+func messages(list []string, err error) []string {
+	if s, ok := err.(*statusError); ok && s.err != nil {
+		err = s.err
+	}
+	if !isJoined(err) {
+		return append(list, beginnings.ReplaceAllString(err.Error(), `\n$1`))
+	}
+	for _, one := range err.(interface{ Unwrap() []error }).Unwrap() {
+		list = messages(list, one)
+	}
+	return list
+}
+
+// isJoined reports whether an error is one of errors.Join, which has no words of its own.
+func isJoined(err error) bool { return reflect.TypeOf(err) == reflect.TypeOf(errors.Join(io.EOF)) }
+
+// beginnings are the lines with which errors and warnings begin, after a line end.
+var beginnings = regexp.MustCompile(`\n((?i:error|warning)\b)`)
 
 // unforged is a message in one line if an argument, which it may repeat, has several.
 func unforged(message string, args []string) string {

@@ -194,7 +194,7 @@ func (o *playOptions) say(w io.Writer, r *story.Result) (failed bool) {
 	if failed {
 		word = "FAIL"
 	}
-	fmt.Fprintf(w, "%s  %s  %s\n", word, r.Story.Name, legible.Count(len(r.Story.Steps), "command"))
+	fmt.Fprintf(w, "%s  %s  %s\n", word, legible.Line(r.Story.Name), legible.Count(len(r.Story.Steps), "command"))
 	return failed
 }
 
@@ -253,6 +253,6 @@ func rewrite(w io.Writer, r *story.Result) error {
 	if err := file.write(func(w io.Writer) error { _, err := io.WriteString(w, r.Story.String()); return err }); err != nil {
 		return err
 	}
-	fmt.Fprintf(w, "%s is rewritten\n", r.Story.Name)
+	fmt.Fprintf(w, "%s is rewritten\n", legible.Line(r.Story.Name))
 	return nil
 }

@@ -62,7 +62,7 @@ func (o *options) define(cmd *cobra.Command) {
 
 // defineRun adds the flags that say what runs, and not what is printed.
 func (o *options) defineRun(cmd *cobra.Command) {
-	*o = options{show: []string{"jobs", "pods", "why"}, output: "text", start: sim.DefaultStart, color: "auto"}
+	*o = options{show: []string{"jobs", "pods", "why"}, output: "text", color: "auto"}
 	o.input.define(cmd)
 	flags := cmd.Flags()
 	flags.Var((*durationValue)(&o.until), "until", "stop when that much virtual time has passed (10m, 2h30m); otherwise when every Job is finished, and with a CronJob after 24h")

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -255,72 +253,4 @@ func (s *simulation) shorten(text string) string {
 	return strings.Join(lines[:listFirst], "") +
 		fmt.Sprintf("… %d more lines; --all prints them\n", len(lines)-listFirst-listLast) +
 		strings.Join(lines[len(lines)-listLast:], "") + "\n"
-}
-
-// result is a run as one object.
-type result struct {
-	Seed    uint64          `json:"seed"`
-	Start   time.Time       `json:"start"`
-	End     time.Time       `json:"end"`
-	Objects []jobsim.Object `json:"objects"`
-	Events  []jobsim.Event  `json:"events"`
-	// Removed are the Jobs that are there no longer because their time to live is over, and
-	// their pods, as they were last.
-	Removed []jobsim.Object `json:"removed,omitempty"`
-}
-
-// printObjects writes the end as one object.
-func (s *simulation) printObjects() error {
-	end := result{Seed: s.seed, Start: s.cluster.Start(), End: s.cluster.Now(), Objects: []jobsim.Object{}, Events: s.cluster.Events("")}
-	for _, kind := range s.cluster.Kinds() {
-		if kind != "Event" {
-			end.Objects = append(end.Objects, s.cluster.Objects(kind, "")...)
-		}
-	}
-	for _, j := range s.expired() {
-		end.Removed = append(end.Removed, j)
-	}
-	for _, p := range s.expiredPods() {
-		end.Removed = append(end.Removed, p)
-	}
-	if s.output == "yaml" {
-		return writeYAML(s.stdout, end)
-	}
-	return writeJSON(s.stdout, end)
-}
-
-// writeYAML writes a result as yaml.Marshal does, but one object after the other: it takes a
-// hundred times the text.
-func writeYAML(w io.Writer, r result) error {
-	return errors.Join(
-		writePart(w, map[string]any{"end": r.End}),
-		writeItems(w, "events", r.Events),
-		writeItems(w, "objects", r.Objects),
-		writeItems(w, "removed", r.Removed),
-		writePart(w, map[string]any{"seed": r.Seed, "start": r.Start}),
-	)
-}
-
-func writeItems[T any](w io.Writer, name string, items []T) error {
-	if len(items) == 0 {
-		if name == "removed" { // which is left out then
-			return nil
-		}
-		return writePart(w, map[string]any{name: items})
-	}
-	io.WriteString(w, name+":\n") // stdout remembers what went wrong
-	for i := range items {
-		if err := writePart(w, items[i:i+1]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func writePart(w io.Writer, part any) error {
-	text, err := yaml.Marshal(part)
-	if err == nil {
-		_, err = w.Write(text)
-	}
-	return err
 }

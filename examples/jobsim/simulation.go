@@ -31,6 +31,7 @@ type simulation struct {
 	work    *workload.Instance
 	// recorder is of the picture; nil: none is asked for.
 	recorder *timeline.Recorder
+	drawn    int64     // revisions that it has taken in
 	stdout   io.Writer // the environment's, in colour if that is asked for
 	screen   screen
 	// cutShort: the run was stopped while something was still to come.
@@ -55,10 +56,7 @@ func newSimulation(ctx context.Context, o *options, in *load.Input, e *environme
 	if err != nil {
 		return nil, err
 	}
-	cfg := sim.Config{Seed: o.seed, Workload: as.assuming(work), MaxSteps: o.maxSteps, MaxBytes: o.maxBytes, MaxTime: math.MaxInt64}
-	if !o.start.Equal(sim.DefaultStart) { // otherwise a document may say when it begins
-		cfg.Start = o.start
-	}
+	cfg := sim.Config{Seed: o.seed, Start: o.start, Workload: as.assuming(work), MaxSteps: o.maxSteps, MaxBytes: o.maxBytes, MaxTime: math.MaxInt64}
 	c, err := sim.New(in.Config(cfg))
 	if err != nil {
 		return nil, err
@@ -71,6 +69,7 @@ func newSimulation(ctx context.Context, o *options, in *load.Input, e *environme
 	s.watchRevisions()
 	if o.timeline != "" {
 		s.recorder = timeline.Record(c)
+		c.Watch(func(sim.WatchEvent) { s.drawn++ })
 	}
 	if s.created, err = c.CreateAll(in.Objects...); err != nil {
 		return nil, err
@@ -171,6 +170,8 @@ func (s *simulation) advance(limit time.Duration, over func() bool) error {
 		case progress.steps%1024 == 0 && ctx.Err() != nil:
 			s.ctx = ctx // time does not go on after it
 			return errInterrupted
+		case s.drawn > s.maxBytes/perRevisionDrawn:
+			return errPictureTooLarge
 		case limited && (!more || at > end):
 			return s.cluster.RunFor(max(0, end-s.cluster.Elapsed()))
 		}
@@ -181,6 +182,11 @@ func (s *simulation) advance(limit time.Duration, over func() bool) error {
 	}
 	return nil
 }
+
+// perRevisionDrawn is about how many bytes a picture takes for each revision in it.
+const perRevisionDrawn = 500
+
+var errPictureTooLarge = &sim.BoundError{Kind: sim.ByteBound}
 
 // follow lets time pass for a command of kubectl; see kubectl.Command.
 func (s *simulation) follow(limit time.Duration, over func(jobsim.Object) bool) error {

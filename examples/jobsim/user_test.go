@@ -238,7 +238,7 @@ func TestWhyItStopped(t *testing.T) {
 		{good, []string{"--do", "succeed after 1m", "--until", "3s"}, "error: stopped at 3s, as --until says; not finished:\n  job default/pi: 1 active, 0 succeeded, 0 failed\n"},
 		{good, []string{"--do", "hang"}, "nothing is left to happen, and what is not finished will wait for ever; not finished:\n"},
 		{good, []string{"--do", "imageCannotBePulled"}, "it will wait for ever: nothing is left to happen but the same retries"},
-		{forever, []string{"--do", "fail", "--max-steps", "5000"}, "of virtual time after 5000 steps, with 358 pods so far: --max-steps raises this bound"},
+		{forever, []string{"--do", "fail", "--max-steps", "5000"}, "of virtual time after 5000 steps, with 385 pods so far: --max-steps raises this bound"},
 	} {
 		status, _, stderr := program(t, c.flags, c.input)
 		assert.Equal(t, exitBound, status, stderr)

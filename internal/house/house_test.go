@@ -69,7 +69,7 @@ var mayImport = map[string][]string{
 	"internal/mutants":    {},
 	"internal/legible":    {},
 	"internal/near":       {},
-	"internal/patch":      {},
+	"internal/patch":      {"internal/legible"},
 	"internal/podrecord":  {".", "pod", "job", "internal/field", "internal/uuid"},
 	"internal/random":     {},
 	"internal/share":      {".", "pod", "internal/block"},

@@ -1,9 +1,12 @@
 package patch
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/jobsim/jobsim/internal/legible"
 )
 
 // The fields of a strategic merge patch that say how to merge, with the values of the first. The
@@ -51,7 +54,7 @@ func Strategic(current, patch map[string]any) (map[string]any, error) {
 }
 
 func unknownDirective(to any, in map[string]any) *Error {
-	return failed("unknown patch type: %v in map: %v", to, in)
+	return failed("unknown patch type: %s in map: %s", legible.Line(fmt.Sprint(to)), legible.Line(fmt.Sprint(in)))
 }
 
 // retain removes the fields that a patch with $retainKeys does not name there.
