@@ -278,11 +278,6 @@ func (s *Session) inner(c *call, later bool) *call {
 		c.miss("COMMAND")
 		return nil
 	}
-	if depth(c.args) >= maxDepth {
-		c.fail("too many times at and within before one command: limit is %d", maxDepth)
-		c.args = nil
-		return nil
-	}
 	_, line, _ := strings.Cut(c.line, " ")
 	command := strings.TrimSpace(line) + "\n" + c.text
 	inner, err := parseCall(command)

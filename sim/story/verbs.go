@@ -129,6 +129,9 @@ func parseCall(command string) (*call, error) {
 		return nil, err
 	}
 	args, err := words(rest)
+	if depth(append([]string{v.name}, args...)) > maxDepth {
+		err = fmt.Errorf("too many times at and within before one command: limit is %d", maxDepth)
+	}
 	if err != nil {
 		return nil, &usageError{verb: v, err: err}
 	}
