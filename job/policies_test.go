@@ -18,6 +18,7 @@ func TestPodFailurePolicyMatches(t *testing.T) {
 		return job.PodFailurePolicyRule{OnExitCodes: &job.PodFailurePolicyOnExitCodes{Operator: operator, Values: []int32{3}, ContainerName: container}}
 	}
 	broken := job.PodFailurePolicyRule{OnPodConditions: []job.PodFailurePolicyOnPodCondition{{Type: "Broken", Status: jobsim.ConditionTrue}}}
+	either := job.PodFailurePolicyRule{OnPodConditions: append([]job.PodFailurePolicyOnPodCondition{{Type: "Other", Status: jobsim.ConditionTrue}}, broken.OnPodConditions...)}
 	condition := func(status jobsim.ConditionStatus) func(*pod.Pod) {
 		return func(p *pod.Pod) { p.Status.Conditions = []pod.Condition{{Type: "Broken", Status: status}} }
 	}
@@ -39,6 +40,8 @@ func TestPodFailurePolicyMatches(t *testing.T) {
 		{"another container", codes(job.ExitCodesIn, new("init")), exited(3), ""},
 		{"an init container", codes(job.ExitCodesIn, nil), initExited, "Container init for pod default/pi-1 failed with exit code 3 matching FailJob rule at index 0"},
 		{"a condition", broken, condition(jobsim.ConditionTrue), "Pod default/pi-1 has condition Broken matching FailJob rule at index 0"},
+		{"the second of two conditions", either, condition(jobsim.ConditionTrue), "Pod default/pi-1 has condition Broken matching FailJob rule at index 0"},
+		{"containers before init containers", codes(job.ExitCodesIn, nil), func(p *pod.Pod) { initExited(p); exited(3)(p) }, "Container main for pod default/pi-1 failed with exit code 3 matching FailJob rule at index 0"},
 		{"a condition with another status", broken, condition(jobsim.ConditionFalse), ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {

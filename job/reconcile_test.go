@@ -2,6 +2,7 @@ package job_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -206,6 +207,21 @@ func TestRestartsReachTheLimit(t *testing.T) {
 		d := job.Controller{}.Reconcile(job.Observation{Now: at(1), Job: j, Pods: pods})
 		assert.Equal(t, test.failed, announcedReason(d) == "BackoffLimitExceeded", test.why)
 	}
+}
+
+func TestRestartsOfSidecarsCount(t *testing.T) {
+	j := newJob(both(onFailure, limit(2)))
+	pods := newPods(j, "running")
+	pods[0].Spec.InitContainers = []pod.Container{{Name: "proxy", RestartPolicy: new(pod.RestartAlways)}}
+	pods[0].Status.InitContainerStatuses = []pod.ContainerStatus{{Name: "proxy", RestartCount: 2}}
+	assert.Equal(t, "BackoffLimitExceeded", announcedReason(job.Controller{}.Reconcile(job.Observation{Now: at(1), Job: j, Pods: pods})))
+}
+
+// The limit of 500 deletions a sync is for surplus pods alone (upstream: manageJob).
+func TestAJobThatEndsDeletesAllAtOnce(t *testing.T) {
+	j := newJob(both(parallel(700, 700), deadline(10)))
+	pods := newPods(j, slices.Repeat([]string{"running"}, 700)...)
+	assert.Len(t, job.Controller{}.Plan(job.Observation{Now: at(20), Job: j, Pods: pods}).Delete, 700)
 }
 
 // The restarts of a pod that has ended are history (upstream:

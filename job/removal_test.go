@@ -46,6 +46,7 @@ func TestRemovalOrder(t *testing.T) {
 		{"ready for a shorter time", ready(at(2)), ready(at(1))},
 		{"ready at an unknown time", ready(time.Time{}), ready(at(1))},
 		{"more restarts", restarts("main", 2), restarts("main", 1)},
+		{"more restarts of the second container", func(p *pod.Pod) { p.Status.ContainerStatuses = []pod.ContainerStatus{{}, {RestartCount: 2}} }, restarts("main", 1)},
 		{"more restarts of a sidecar", restarts("sidecar", 2), restarts("sidecar", 1)},
 		{"restarts of an init container do not count: the younger goes", created(at(1)), restarts("init", 3)},
 		{"the containers count before the sidecars", restarts("main", 1), restarts("sidecar", 5)},

@@ -40,3 +40,27 @@ func TestAPodThatIsGoneIsNotAdopted(t *testing.T) {
 	assert.Len(t, c.PodsOf("default", "pi"), 1)
 	assert.Empty(t, c.Pod("default", "stray").OwnerReferences)
 }
+
+// The Job controller takes its finalizer off no pod that another controller is in charge of
+// (upstream: handleSingleOrphanPod).
+func TestPodsOfOtherControllersKeepTheFinalizer(t *testing.T) {
+	foreign := task("foreign", func(j *job.Job) { j.Spec.ManagedBy = new("example.com/other") })
+	c := newCluster(t, sim.Config{}, foreign)
+	foreign = c.Job("default", "foreign")
+	now := c.Now()
+	foreign.Status = job.Status{StartTime: &now, Conditions: []job.Condition{
+		{Type: job.FailureTarget, Status: jobsim.ConditionTrue}, {Type: job.Failed, Status: jobsim.ConditionTrue},
+	}}
+	require.NoError(t, c.UpdateStatus(foreign))
+	for name, owner := range map[string]jobsim.OwnerReference{
+		"of-a-finished-job": foreign.ControllerReference(),
+		"of-another-kind":   {APIVersion: "example.com/v1", Kind: "Other", Name: "other", UID: "7", Controller: new(true)},
+	} {
+		p := labelledPod(0)
+		p.Name, p.OwnerReferences, p.Finalizers = name, []jobsim.OwnerReference{owner}, []string{job.TrackingFinalizer}
+		require.NoError(t, c.Create(p))
+		require.NoError(t, c.DeletePod("default", name, nil))
+		require.NoError(t, c.RunFor(time.Minute))
+		assert.NotNil(t, c.Pod("default", name), name)
+	}
+}

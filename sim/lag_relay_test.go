@@ -83,6 +83,6 @@ func TestExpectationsExpire(t *testing.T) {
 	var e expectations
 	e.begin(time.Hour)
 	e.creations, e.deletions = 2, -1
-	require.Equal(t, 2, e.pods(time.Hour+expectationsTimeout))
-	require.Equal(t, 0, e.pods(time.Hour+expectationsTimeout+1))
+	require.Equal(t, 2, e.pods(time.Hour+5*time.Minute))
+	require.Equal(t, 0, e.pods(time.Hour+5*time.Minute+1))
 }

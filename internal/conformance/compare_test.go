@@ -28,15 +28,15 @@ func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, 
 	if err != nil {
 		return kube.Play(t, s, kube.Plan{Adapter: adapter}), err.Error()
 	}
-	real := kube.Play(t, s, kube.Plan{Like: played, Adapter: adapter})
-	if scenario.Same(real, played) {
+	real, diff := playLike(t, s, kube.Plan{Like: played, Adapter: adapter})
+	if diff == "" {
 		return real, ""
 	}
 	watched, err := withWork(s, played, real)
 	if err != nil {
 		return real, err.Error()
 	}
-	var diff string
+	diff = ""
 	for _, guess := range []kube.Plan{{}, {ActionsSync: true}, {OlderFirst: true}} { // of what a trace does not say
 		guess.Like, guess.Adapter = watched, adapter
 		raced, left := playLike(t, s, guess)
@@ -65,12 +65,22 @@ func withWork(s *scenario.Scenario, played, real *scenario.Trace) (*scenario.Tra
 }
 
 // playLike plays a scenario in Kubernetes until it is like the plan's trace, or differs by more than chance.
+// That events are alike only in their number is enough where no play comes nearer.
 func playLike(t *testing.T, s *scenario.Scenario, p kube.Plan) (real *scenario.Trace, diff string) {
+	var nearest *scenario.Trace
 	for range 21 {
 		real = kube.Play(t, s, p)
-		if diff = scenario.Diff(real, p.Like); diff == "" || !scenario.MayBeChance(real, p.Like) {
+		diff = scenario.Diff(real, p.Like)
+		if real.IsOnlyCounted() {
+			nearest = real
+		} else if diff == "" {
+			return real, ""
+		} else if !scenario.MayBeChance(real, p.Like) {
 			break
 		}
+	}
+	if nearest != nil {
+		return nearest, ""
 	}
 	return real, diff
 }

@@ -50,6 +50,13 @@ var otherDivergences = []struct {
 		s.Actions = []scenario.Action{{At: 8*time.Second + odd, Verb: scenario.EditPod, N: 0,
 			Patch: `{"metadata":{"finalizers":["batch.kubernetes.io/job-tracking"]}}`}}
 	}},
+	{"a pod of a controller that is none of Jobs keeps the tracking finalizer", func(s *scenario.Scenario) {
+		s.Actions = []scenario.Action{
+			{At: time.Second + odd, Verb: scenario.EditPod, Patch: `{"metadata":{"ownerReferences":` +
+				`[{"apiVersion":"example.com/v1","kind":"Other","name":"other","uid":"7","controller":true}]}}`},
+			{At: 2*time.Second + odd, Verb: scenario.DeletePod},
+		}
+	}},
 	{"a finalizer of the garbage collector means nothing before the deletion", func(s *scenario.Scenario) {
 		s.Actions = []scenario.Action{
 			{At: 2*time.Second + odd, Verb: scenario.Edit, Patch: `{"metadata":{"finalizers":["foregroundDeletion"]}}`},

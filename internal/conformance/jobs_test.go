@@ -80,7 +80,7 @@ const countedFrom, rarest = 2000, 40
 
 // checkFeatures fails where a feature is in too few scenarios.
 func (c *coverage) checkFeatures(t *testing.T) {
-	if !c.isRepresentative() {
+	if c.played < countedFrom || len(round.LeftOut())+len(round.Drawn()) > 0 {
 		return
 	}
 	for _, name := range scenario.FeatureNames() {
@@ -101,22 +101,18 @@ var lenient = []struct {
 	{scenario.Raced, 50},
 }
 
-// checkLeniency fails where one of these is taken too often.
+// checkLeniency fails where one of these is taken too often. A short round may have as many as one
+// in which features are counted.
 func (c *coverage) checkLeniency(t *testing.T) {
-	if !c.isRepresentative() {
+	if len(round.Drawn()) > 0 {
 		return
 	}
 	for _, l := range lenient {
-		if n := c.counts[l.outcome]; n > c.played*l.most/1000 {
+		if n := c.counts[l.outcome]; n > max(c.played, countedFrom)*l.most/1000 {
 			round.Note(t, "too often: "+l.outcome)
 			t.Errorf("%d of %d scenarios have %s; %d in a thousand may", n, c.played, l.outcome, l.most)
 		}
 	}
-}
-
-// isRepresentative reports whether the round is long enough for shares, and drawn as usual.
-func (c *coverage) isRepresentative() bool {
-	return c.played >= countedFrom && len(round.LeftOut())+len(round.Drawn()) == 0
 }
 
 func (c *coverage) table() string {

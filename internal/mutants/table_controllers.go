@@ -323,4 +323,58 @@ var controllerMutants = []mutant{
 		old: "cc.stopped || ", new: "",
 		why: "StopCronJobController holds until StartCronJobController",
 	},
+	{
+		name: "a pod of another kind of controller is released",
+		file: "sim/joborphans.go", in: "orphans.release",
+		old: "ref != nil && (", new: "ref != nil && false && (",
+		why: "it is none of the Job controller's (handleSingleOrphanPod)",
+	},
+	{
+		name: "pods of a finished Job of another controller are released",
+		file: "sim/joborphans.go", in: "orphans.counted",
+		old: " || owner.get().ManagedByExternalController()", new: "",
+		why: "managedBy comes first (handleSingleOrphanPod)",
+	},
+	{
+		name: "expectations last ten minutes",
+		file: "sim/expectations.go", in: "expectations.pods",
+		old: "> expectationsTimeout", new: "> 2*expectationsTimeout",
+		why: "five (ExpectationsTimeout)",
+	},
+	{
+		name: "an edited deadline queues no sync of its own",
+		file: "sim/jobcontroller.go", in: "jobController.jobChanged",
+		old: "jc.syncAtDeadline(r, n.old)", new: "",
+		why: "updateJob adds the key for the new deadline",
+	},
+	{
+		name: "a Job that is being deleted unseen adopts",
+		file: "sim/jobcalls.go", in: "jobController.canAdopt",
+		old: "case fresh.meta().DeletionTimestamp != nil:", new: "case false:",
+		why: "the stored Job is asked (RecheckDeletionTimestamp)",
+	},
+	{
+		name: "the deletion of a pod that is gone fails the sync",
+		file: "sim/jobcalls.go", in: "jobController.delete",
+		old: "case isNotFound(err):", new: "case false:",
+		why: "NotFound is no error (deleteActivePods, deleteJobPods)",
+	},
+	{
+		name: "orphaning a pod that is gone fails the sync",
+		file: "sim/jobcalls.go", in: "jobController.claim",
+		old: "ignoreNotFound(jc.patch(row, m))", new: "jc.patch(row, m)",
+		why: "NotFound is no error (ReleasePod)",
+	},
+	{
+		name: "a counted pod with other labels stays the Job's",
+		file: "sim/jobpods.go", in: "isLost",
+		old: "return d.relabelled", new: "return false",
+		why: "all pods are claimed at each sync (ClaimPods)",
+	},
+	{
+		name: "a Job is synced before its end shows in the cache",
+		file: "sim/jobcontroller.go", in: "jobController.sync",
+		old: "r.derived.sync.expected.finished &&", new: "false &&",
+		why: "finishedJobExpectations in syncJob",
+	},
 }

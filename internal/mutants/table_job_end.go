@@ -196,4 +196,22 @@ var jobEndMutants = []mutant{
 		old: "finished.LastTransitionTime.IsZero()", new: "false",
 		why: "jobFinishTime: unable to find the time when the Job finished",
 	},
+	{
+		name: "only the first of onPodConditions counts",
+		file: "job/failurepolicy.go", in: "matchOnPodConditions",
+		old: "range patterns {", new: "range patterns[:min(1, len(patterns))] {",
+		why: "any of them may match (matchOnPodConditions)",
+	},
+	{
+		name: "restarts of a pod with a sidecar do not count",
+		file: "job/counted.go", in: "PodCounts.Count",
+		old: "p.Status.Restarts()", new: "p.Status.Restarts() * int64(1-min(1, len(p.Spec.InitContainers)))",
+		why: "those of all init containers count (pastBackoffLimitOnFailure)",
+	},
+	{
+		name: "a Job that ends deletes 500 pods a sync",
+		file: "job/manage.go", in: "planContext.deleteActivePods",
+		old: "s.activePods(),", new: "s.activePods()[:min(500, found.Active)],",
+		why: "it deletes all (deleteActivePods)",
+	},
 }

@@ -154,6 +154,7 @@ var containerFeatures = []feature{
 		r.some(s, func(b *Behavior) { b.Runs[r.IntN(len(b.Runs))].ConfigFailures = oneOf(r, 1, 1, 2, 4, 30) })
 		s.endSometime(r)
 	}},
+	{"sidecar that ends", 8, sidecarThatEnds},
 	{"limit and deadline in one sync", 8, limitAtDeadline},
 	{"limit and completions in one sync", 8, limitAtCompletions},
 }
@@ -289,6 +290,19 @@ func sidecar(_ *random, s *Scenario) {
 	c := container("sidecar")
 	c.RestartPolicy = to(pod.RestartAlways)
 	s.template().InitContainers = append(s.template().InitContainers, c)
+}
+
+// sidecarThatEnds has a sidecar restarted a few times, which counts for the limit under OnFailure.
+func sidecarThatEnds(r *random, s *Scenario) {
+	if !s.template().HasSidecar("sidecar") {
+		sidecar(r, s)
+	}
+	if s.Job.Spec.PodFailurePolicy == nil && r.percent(50) {
+		s.template().RestartPolicy = pod.RestartOnFailure
+	}
+	for range 1 + r.IntN(3) {
+		s.SidecarRuns = append(s.SidecarRuns, Run{After: r.upTo(5), ExitCode: r.Int32N(3)})
+	}
 }
 
 // selectByHand gives a Job a selector of the user's.

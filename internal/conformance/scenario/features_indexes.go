@@ -123,6 +123,9 @@ func failureRule(r *random, s *Scenario) job.PodFailurePolicyRule {
 		if r.percent(30) {
 			rule.OnPodConditions[0].Status = oneOf(r, jobsim.ConditionTrue, jobsim.ConditionFalse)
 		}
+		if r.percent(30) { // which holds for most pods that have failed
+			rule.OnPodConditions = append(rule.OnPodConditions, job.PodFailurePolicyOnPodCondition{Type: pod.Ready, Status: jobsim.ConditionFalse})
+		}
 		return rule
 	}
 	rule.OnExitCodes = &job.PodFailurePolicyOnExitCodes{

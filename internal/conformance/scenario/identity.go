@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -101,7 +102,7 @@ func (all *Identities) Known(uid jobsim.UID) (id Identity, age int, ok bool) {
 }
 
 // Behavior returns what a container of the pod does. The containers of a pod
-// count from 0, first the init containers. A sidecar runs until it is stopped.
+// count from 0, first the init containers. A sidecar runs until it is stopped, after the SidecarRuns.
 // Pods that the Job did not make have the Behaviors from the last one on, and those of a
 // CronJob's Jobs others in each Job.
 func (s *Scenario) Behavior(id Identity, container int) Behavior {
@@ -118,7 +119,7 @@ func (s *Scenario) Behavior(id Identity, container int) Behavior {
 	}
 	behavior := s.Behaviors[n]
 	if inits := s.Job.Spec.Template.Spec.InitContainers; container < len(inits) && inits[container].IsSidecar() {
-		behavior.Runs = []Run{{Hang: true}}
+		behavior.Runs = append(slices.Clip(s.SidecarRuns), Run{Hang: true})
 	}
 	return behavior
 }

@@ -31,7 +31,9 @@ type Scenario struct {
 	// Behaviors are what the containers do: Scenario.Behavior chooses one for
 	// each container of each pod.
 	Behaviors []Behavior
-	Latency   Latency
+	// SidecarRuns are the first runs of each sidecar, which end by themselves.
+	SidecarRuns []Run
+	Latency     Latency
 	// Nodes are for how many pods each node has room, 0: for any number. Empty: there
 	// is one, for any number.
 	Nodes []int

@@ -20,6 +20,9 @@ func (s *Scenario) String() string {
 	for i, behavior := range s.Behaviors {
 		fmt.Fprintf(&b, "behavior %d: %+v\n", i, behavior)
 	}
+	if len(s.SidecarRuns) > 0 {
+		fmt.Fprintf(&b, "sidecars at first: %+v\n", s.SidecarRuns)
+	}
 	fmt.Fprintf(&b, "latency %+v\n", s.Latency)
 	if len(s.Nodes) > 0 {
 		fmt.Fprintf(&b, "nodes with room for %d\n", s.Nodes)

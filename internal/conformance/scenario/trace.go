@@ -249,6 +249,9 @@ func equal(real, ours *Trace) bool {
 	return real.onlyCounted
 }
 
+// IsOnlyCounted reports whether the trace was like another only where some events were counted.
+func (t *Trace) IsOnlyCounted() bool { return t.onlyCounted }
+
 // isByChance reports whether the event stands for several, of which one may have come again. An object is created once.
 func (e Event) isByChance() bool {
 	return strings.HasPrefix(e.Message, correlate.CombinedPrefix) && e.Kind != "Normal SuccessfulCreate"
