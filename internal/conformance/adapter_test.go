@@ -18,7 +18,7 @@ const adapterShare = 10
 func TestAdapter(t *testing.T) {
 	playAll(t, round.Seeds("adapter", *round.Scenarios/adapterShare), maxFailures, func(t *testing.T, seed uint64) bool {
 		compare := func(s *scenario.Scenario) string {
-			_, diff := compareWith(t, s, nil, &controller.Controller{Jobs: ours.Controller(s.Limits), InTurn: true})
+			_, diff := compareWith(t, s, nil, &controller.Controller{Jobs: ours.Controller(s.Limits)})
 			return diff
 		}
 		s := scenario.GenerateWith(seed, round.Drawn(), round.LeftOut()...)

@@ -34,7 +34,7 @@ func (c *cluster) jobControllerOf(p Plan) func(*fake.Clientset) (stop func()) {
 func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Controller) (stop func()) {
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
 	jobs, pods := informers.NewSharedInformerFactory(client, 0), informers.NewSharedInformerFactory(client, 0)
-	adapter.Client, adapter.NewQueue = client, c.newQueue
+	adapter.Client, adapter.NewQueue = orderedClient{client, c.order}, c.newQueue
 	adapter.JobReconciler = ordered{adapter.Jobs, c.choices}
 	jobs.Batch().V1().Jobs().Informer()
 	pods.Core().V1().Pods().Informer()
