@@ -375,6 +375,7 @@ var controllerMutants = []mutant{
 		name: "a Job is synced before its end shows in the cache",
 		file: "sim/jobcontroller.go", in: "jobController.sync",
 		old: "r.derived.sync.expected.finished &&", new: "false &&",
-		why: "finishedJobExpectations in syncJob",
+		why:      "finishedJobExpectations in syncJob",
+		survives: "unobservable: with the gate StaleControllerConsistencyJob, which is on, the sync waits for that write anyway",
 	},
 }
