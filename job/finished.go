@@ -96,7 +96,7 @@ func (s *planContext) findFinishedPods() {
 }
 
 // releaseAllPods makes all pods with the finalizer candidates for its removal:
-// the Job ends or is being deleted.
+// the Job ends or may end, or is being deleted.
 func (s *planContext) releaseAllPods() {
 	finished := s.trackedPods(true)
 	for i := range finished {

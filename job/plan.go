@@ -65,6 +65,11 @@ func (s *planContext) changePods() {
 	default:
 		found.Managed = true
 		s.manageJob()
+		if n := len(s.plan.Delete); n > 0 && n == int(found.Active) {
+			// Without them the Job may be complete. Upstream then removes their finalizers once more,
+			// since it goes by the pods as they were before the calls (canRemoveFinalizer).
+			s.releaseAllPods()
+		}
 	}
 }
 

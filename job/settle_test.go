@@ -225,6 +225,17 @@ func TestAPodDeletedAfterSuccessDoesNotCount(t *testing.T) {
 	assert.Empty(t, d.Status.UncountedTerminatedPods.Failed)
 }
 
+// A sync that completes the Job by deleting its last pods asks once more for the removal of their
+// finalizers. If that call fails, so does the sync.
+func TestSurplusPodsOfAJobThatIsCompleteThen(t *testing.T) {
+	for completions, want := range map[int32]int{0: 1, 1: 0} {
+		j := newJob(parallel(completions, 0))
+		d := job.Controller{}.Reconcile(job.Observation{Now: at(9), Job: j, Pods: newPods(j, "running")})
+		assert.Len(t, d.Delete, 1)
+		assert.Len(t, d.Release, want, "of %d completions", completions)
+	}
+}
+
 // A deadline is on the time that a Job is active without a break, so a
 // suspended Job has no start time and a resumed one a new one.
 func TestStartTime(t *testing.T) {

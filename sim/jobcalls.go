@@ -166,7 +166,7 @@ func (jc *jobController) release(r *jobRow, pods []*pod.Pod) ([]error, error) {
 	var errs []error
 	next := 0
 	for i, p := range pods {
-		row := jc.rowAfter(jc.rows, &next, p)
+		row := jc.rowAfter(&next, p)
 		if row == nil {
 			continue
 		}

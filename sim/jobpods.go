@@ -2,6 +2,7 @@ package sim
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/field"
@@ -145,14 +146,12 @@ func (jc *jobController) decide(r *jobRow, o *job.Observation) job.Plan {
 	return jc.rules.Plan(*o)
 }
 
-// observe lists the pods of jc.rows, and those without a controller that the Job's
+// observe lists the pods of jc.rows, after it has added those without a controller that the Job's
 // selector matches.
 func (jc *jobController) observe(r *jobRow) []*pod.Pod {
+	jc.rows = append(jc.rows, jc.strays.podsFor(r.get())...)
 	jc.observed = jc.observed[:0]
 	for _, p := range jc.rows {
-		jc.observed = append(jc.observed, p.get())
-	}
-	for _, p := range jc.strays.podsFor(r.get()) {
 		jc.observed = append(jc.observed, p.get())
 	}
 	return jc.observed
@@ -181,14 +180,19 @@ func (jc *jobController) row(p *pod.Pod) *podRow {
 	return r
 }
 
-// rowAfter finds the row of a pod that stands in the list at next or after it,
-// where most do, and moves next there.
-func (jc *jobController) rowAfter(list []*podRow, next *int, p *pod.Pod) *podRow {
-	for i := *next; i < len(list); i++ {
-		if list[i].get() == p {
-			*next = i + 1
-			return list[i]
-		}
+// rowAfter finds the row of a pod that the sync has observed, also if it has removed it since. Most
+// stand in jc.rows at next or after it, and next is moved there.
+func (jc *jobController) rowAfter(next *int, p *pod.Pod) *podRow {
+	isOfPod := func(r *podRow) bool { return p != nil && r.get().UID == p.UID }
+	if i := slices.IndexFunc(jc.rows[*next:], isOfPod); i >= 0 {
+		*next += i + 1
+		return jc.rows[*next-1]
 	}
-	return jc.row(p)
+	if r := jc.row(p); r != nil {
+		return r
+	}
+	if i := slices.IndexFunc(jc.rows[:*next], isOfPod); i >= 0 {
+		return jc.rows[i]
+	}
+	return nil
 }

@@ -22,6 +22,9 @@ var drawnDivergences = []struct {
 	{0x0250574f2f9814b9, "many pods;parallelism 0 at first;completions and parallelism changed together again;two nodes;scaled up and down", "a pod gets the name of one that is gone"},
 	{0x09d68e35bdcf62f2, "parallelism;ttlSecondsAfterFinished;image errors;slow start;uneven nodes;job deleted, foreground;controller sees changes late;creation of pods fails;pods edited at will", "a pod is created for a Job that waits for its dependents, just after one has gone"},
 	{0x0ec38d4e2e00ae7a, "many pods;backoffLimit;restartPolicy OnFailure;an index without its pod;failing pods;long runs;slow start;made anew;a Job with the same selector in another namespace", "the last deletion that is reported is a repeat on one side alone"},
+	{0x0519468f825b5aaf, "many pods;few pods counted a sync;ttl changed;some calls for pods fail", "a pod whose release fails again is among the few that a sync takes"},
+	{0x8b34f2983e62caf2, "many pods;restartPolicy OnFailure;init container;failing pods;made anew;some calls for pods fail", "orphans are released in an order, and the first calls fail"},
+	{0x2aaf73f25608949c, "completions;sidecar that ends;another Job with the same selector;stray pod;some calls for pods fail", "a pod is adopted, deleted and released in one sync"},
 }
 
 func TestDrawnDivergences(t *testing.T) {

@@ -57,6 +57,13 @@ var otherDivergences = []struct {
 			{At: 2*time.Second + odd, Verb: scenario.DeletePod},
 		}
 	}},
+	{"a sync that completes the Job removes the finalizer of a surplus pod twice", func(s *scenario.Scenario) {
+		s.Job.Spec.Completions, s.Job.Spec.Parallelism = to(int32(1)), to(int32(1))
+		s.Job.Spec.CompletionMode = to(job.Indexed)
+		s.Actions = []scenario.Action{{At: time.Second + odd, Verb: scenario.Edit, Patch: `{"spec":{"completions":0,"parallelism":0}}`}}
+		s.Faults = []scenario.Fault{{Call: scenario.PatchPod, For: time.Hour, Skip: 1, Count: 1, Reason: "Conflict"}}
+		s.Behaviors[0].Runs[0].After, s.Behaviors[0].Stop = time.Minute, 0
+	}},
 	{"a finalizer of the garbage collector means nothing before the deletion", func(s *scenario.Scenario) {
 		s.Actions = []scenario.Action{
 			{At: 2*time.Second + odd, Verb: scenario.Edit, Patch: `{"metadata":{"finalizers":["foregroundDeletion"]}}`},

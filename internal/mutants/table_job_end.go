@@ -214,4 +214,10 @@ var jobEndMutants = []mutant{
 		old: "s.activePods(),", new: "s.activePods()[:min(500, found.Active)],",
 		why: "it deletes all (deleteActivePods)",
 	},
+	{
+		name: "the last surplus pods of a complete Job are released once",
+		file: "job/plan.go", in: "planContext.changePods",
+		old: "n > 0 &&", new: "n < 0 &&",
+		why: "the sync goes by the pods as they were before its calls (canRemoveFinalizer)",
+	},
 }

@@ -34,8 +34,7 @@ import (
 //   - active pods by the controller's own rank, so that its sort leaves them as
 //     they are (that of package sort is not stable beyond 12 elements);
 //   - then the pods that the other side's trace shows as let go of or deleted at this
-//     moment, then those without the tracking finalizer: a deletion of them that fails
-//     leaves no trace;
+//     moment, or for which that failed, then those without the tracking finalizer;
 //   - then the older pod.
 //
 // So wherever the controller is free to choose it chooses as jobsim did, and
@@ -54,7 +53,7 @@ type choices struct {
 	// indexed has the UID of each Indexed Job that there was.
 	indexed sync.Map
 	// removed are the labels of the pods that were let go of or deleted at a moment on the
-	// other side.
+	// other side, or for which that was tried.
 	removed map[time.Duration]map[string]bool
 	// released are those of which the controller let go.
 	released map[time.Duration]map[string]bool
@@ -86,6 +85,14 @@ func (c *choices) alike(other *scenario.Trace) {
 	}
 	for _, s := range other.Synced {
 		c.synced[s.At] = append(c.synced[s.At], s.Job)
+	}
+	for _, call := range other.PodCalls {
+		if call.Failed {
+			note(c.removed, call.At, call.Pod.String())
+		}
+		if call.Failed && call.Call == scenario.PatchPod {
+			note(c.released, call.At, call.Pod.String())
+		}
 	}
 	for _, e := range other.Entries {
 		if job, pods, ok := e.Uncounted(); ok {

@@ -53,7 +53,8 @@ func (i ownedJobInformer) Informer() cache.SharedIndexInformer {
 // podInformer is an informer of pods.
 type podInformer struct {
 	coreinformers.PodInformer
-	order func([]*corev1.Pod)
+	// order is that of the pods of a Job, and then orphans that of the pods of a selector.
+	order, orphans func([]*corev1.Pod)
 }
 
 // Informer implements coreinformers.PodInformer.
@@ -99,7 +100,7 @@ func (i joinedIndexer) ByIndex(index, value string) ([]any, error) {
 
 // Lister implements coreinformers.PodInformer.
 func (i podInformer) Lister() corelisters.PodLister {
-	return podLister{i.PodInformer.Lister(), i.order}
+	return podLister{i.PodInformer.Lister(), func(pods []*corev1.Pod) { i.order(pods); i.orphans(pods) }}
 }
 
 type podLister struct {

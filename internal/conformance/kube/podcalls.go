@@ -47,6 +47,7 @@ func (c *podCalls) alike(other *scenario.Trace) {
 		return
 	}
 	for _, call := range other.PodCalls {
+		call.Failed = false // a call that is held does not know
 		c.like[call.At] = append(c.like[call.At], call)
 	}
 }
@@ -97,6 +98,22 @@ func (c *podCalls) followed() int {
 		}
 	}
 	return -1
+}
+
+// asPatched puts pods in the order in which the other side patches them next at this moment, and
+// the others behind. It is for orphans, which the controller releases one by one.
+func (c *podCalls) asPatched(pods []*corev1.Pod) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	calls := c.like[c.now()]
+	place := func(p *corev1.Pod) int {
+		id, _ := c.pod(keyOf(p))
+		if n := slices.Index(calls, scenario.PodCall{At: c.now(), Call: scenario.PatchPod, Pod: id}); n >= 0 {
+			return n
+		}
+		return len(calls)
+	}
+	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return cmp.Compare(place(a), place(b)) })
 }
 
 func (c *podCalls) compare(a, b heldCall) int {

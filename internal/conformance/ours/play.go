@@ -218,8 +218,8 @@ func (p *player) intercept() func(sim.Call, func() error) error {
 		}
 		p.synced(c)
 		p.released(c)
-		p.called(which, c)
 		f := faults.Next(p.cluster.Elapsed(), which)
+		p.called(which, c, f != nil)
 		switch {
 		case f == nil && which == scenario.UpdateStatus:
 			return p.statusRefused(do())
@@ -250,10 +250,10 @@ func (p *player) synced(c sim.Call) {
 }
 
 // called notes a call that changes or deletes a pod.
-func (p *player) called(which scenario.Call, c sim.Call) {
+func (p *player) called(which scenario.Call, c sim.Call, failed bool) {
 	if which == scenario.PatchPod || which == scenario.RemovePod {
 		t := &p.recorder.Trace
-		t.PodCalls = append(t.PodCalls, scenario.PodCall{At: p.cluster.Elapsed(), Call: which, Pod: p.identities[c.Namespace+"/"+c.Name]})
+		t.PodCalls = append(t.PodCalls, scenario.PodCall{At: p.cluster.Elapsed(), Call: which, Pod: p.identities[c.Namespace+"/"+c.Name], Failed: failed})
 	}
 }
 

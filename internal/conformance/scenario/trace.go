@@ -48,6 +48,8 @@ type PodCall struct {
 	At   time.Duration
 	Call Call
 	Pod  Identity
+	// Failed is set where the call met a fault: no entry need show which pod was chosen for it.
+	Failed bool
 }
 
 // Work is one piece of work of a controller.
