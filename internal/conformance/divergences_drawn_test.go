@@ -25,6 +25,7 @@ var drawnDivergences = []struct {
 	{0x0519468f825b5aaf, "many pods;few pods counted a sync;ttl changed;some calls for pods fail", "a pod whose release fails again is among the few that a sync takes"},
 	{0x8b34f2983e62caf2, "many pods;restartPolicy OnFailure;init container;failing pods;made anew;some calls for pods fail", "orphans are released in an order, and the first calls fail"},
 	{0x2aaf73f25608949c, "completions;sidecar that ends;another Job with the same selector;stray pod;some calls for pods fail", "a pod is adopted, deleted and released in one sync"},
+	{0x8feb205d7361f1d3, "many pods;few pods counted a sync;pod deleted at once;pod edited;job deleted, orphan", "a sync releases active pods before they are orphaned"},
 }
 
 func TestDrawnDivergences(t *testing.T) {

@@ -57,7 +57,7 @@ type choices struct {
 	removed map[time.Duration]map[string]bool
 	// released are those of which the controller let go.
 	released map[time.Duration]map[string]bool
-	// orphaned are those that lost their owner: if they were released at the same
+	// orphaned are those that lost their owner before they were released: if that was at the same
 	// moment, it was as orphans, unless they were counted.
 	orphaned map[time.Duration]map[string]bool
 	// uncounted are those that the statuses of each Job list as uncounted, in the
@@ -86,14 +86,6 @@ func (c *choices) alike(other *scenario.Trace) {
 	for _, s := range other.Synced {
 		c.synced[s.At] = append(c.synced[s.At], s.Job)
 	}
-	for _, call := range other.PodCalls {
-		if call.Failed {
-			note(c.removed, call.At, call.Pod.String())
-		}
-		if call.Failed && call.Call == scenario.PatchPod {
-			note(c.released, call.At, call.Pod.String())
-		}
-	}
 	for _, e := range other.Entries {
 		if job, pods, ok := e.Uncounted(); ok {
 			c.uncounted[job] = append(c.uncounted[job], uncountedPods{e.At, pods})
@@ -103,14 +95,22 @@ func (c *choices) alike(other *scenario.Trace) {
 			note(c.blamed, e.At, e.Blamed())
 			continue
 		}
+		if e.Orphaned() && !c.released[e.At][e.Pod] {
+			note(c.orphaned, e.At, e.Pod)
+		}
 		if e.Released() {
 			note(c.released, e.At, e.Pod)
 		}
 		if e.Released() || e.Deleted() {
 			note(c.removed, e.At, e.Pod)
 		}
-		if e.Orphaned() {
-			note(c.orphaned, e.At, e.Pod)
+	}
+	for _, call := range other.PodCalls {
+		if call.Failed {
+			note(c.removed, call.At, call.Pod.String())
+		}
+		if call.Failed && call.Call == scenario.PatchPod {
+			note(c.released, call.At, call.Pod.String())
 		}
 	}
 }
