@@ -40,9 +40,8 @@
 //
 // # Where Kubernetes is free
 //
-// A few scenarios have more than one right outcome. Nothing is left out for
-// that: the real side is made to take the way that jobsim took, if it can take
-// it at all, and is then compared to the end.
+// A few scenarios have more than one right outcome. The real side is made to take the way that
+// jobsim took, if it can take it at all, and is then compared to the end.
 //
 //   - Among pods of equal rank the real controller chooses by the order of a Go
 //     map. Its informer lists pods in an order that may occur and in which those
@@ -51,9 +50,12 @@
 //     one, in the order of jobsim's (kube/podcalls.go).
 //   - A sync and something else may be due at the same nanosecond. The usual
 //     order is that the other goes first. Where the sides differ then, the scenario is
-//     played once more, and the real controllers do their work in the order in which
+//     played again, up to three times, and the real controllers do their work in the order in which
 //     jobsim's did it (kube/turns.go). TestRaces plays scenarios in which all actions
 //     fall on syncs, and TestOrders named ones.
+//   - client-go leaves to chance whether a message that comes again is combined with similar ones.
+//     The real side is played until it goes jobsim's way, 21 times at most; after that such
+//     events are compared by their number. TestJobs fails where this, or another order, is not rare.
 //   - What a pod does belongs to its Identity (scenario/identity.go), which does
 //     not depend on names, nor on other pods.
 //
