@@ -66,7 +66,7 @@ func (s *planContext) changePods() {
 		found.Managed = true
 		s.manageJob()
 		if n := len(s.plan.Delete); n > 0 && n == int(found.Active) {
-			// Without them the Job may be complete. Upstream then removes their finalizers once more,
+			// Once all active pods are deleted the Job may be complete. Upstream then removes their finalizers again,
 			// since it goes by the pods as they were before the calls (canRemoveFinalizer).
 			s.releaseAllPods()
 		}

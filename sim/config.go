@@ -210,7 +210,7 @@ func (cfg Config) withDefaults() (Config, error) {
 
 // ownCopy returns settings that share nothing with those of the caller, who may change them later.
 func ownCopy[T comparable](settings T) (none T) {
-	if settings == none {
+	if settings == none { // as in most runs of a sweep, which a copy would cost an allocation
 		return none
 	}
 	return *clone.Of(new(settings))

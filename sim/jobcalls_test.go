@@ -63,9 +63,11 @@ func TestDeletingAPodThatIsGoneIsNoFailure(t *testing.T) {
 	require.NoError(t, c.RunFor(time.Minute))
 	require.NoError(t, c.UpdateJob("default", "x", func(j *job.Job) { j.Spec.Suspend = new(true) }))
 	require.NoError(t, c.RunFor(0))
+	var reasons []string
 	for _, e := range c.EventsOn(job.Kind, "default", "x") {
-		assert.Equal(t, jobsim.EventNormal, e.Type, e.Message)
+		reasons = append(reasons, e.Reason)
 	}
+	assert.Equal(t, []string{"SuccessfulCreate", "Suspended"}, reasons, "neither SuccessfulDelete nor FailedDelete")
 }
 
 func TestOrphaningAPodThatIsGoneIsNoFailure(t *testing.T) {

@@ -180,10 +180,14 @@ func (jc *jobController) row(p *pod.Pod) *podRow {
 	return r
 }
 
-// rowAfter finds the row of a pod that the sync has observed, also if it has removed it since. Most
-// stand in jc.rows at next or after it, and next is moved there.
+// rowAfter finds the row of a pod that the sync has observed, also of one that is gone since. Most
+// stand in jc.rows at next or after it, and next is moved there. Others are found by their name, and
+// only those that are gone need the rest of the list.
 func (jc *jobController) rowAfter(next *int, p *pod.Pod) *podRow {
-	isOfPod := func(r *podRow) bool { return p != nil && r.get().UID == p.UID }
+	if p == nil {
+		return nil
+	}
+	isOfPod := func(r *podRow) bool { return r.get().UID == p.UID }
 	if i := slices.IndexFunc(jc.rows[*next:], isOfPod); i >= 0 {
 		*next += i + 1
 		return jc.rows[*next-1]

@@ -46,8 +46,8 @@ type workItem[K comparable] struct {
 	queuedInBackground bool
 	retries            int // failures in a row
 	tasks              int // in the cluster's queue, overtaken ones included
-	// farthest is the latest moment for which there has been such a task. One that was overtaken
-	// serves again, so that the deadline of a Job does not get another at each sync.
+	// farthest is the latest moment for which there has been such a task. That task is still queued,
+	// so a wake for that moment needs no new one: each sync of a Job asks for its deadline again.
 	farthest time.Duration
 }
 

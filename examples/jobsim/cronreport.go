@@ -16,7 +16,7 @@ import (
 const (
 	nextSlots   = 10 // of the beginning that are shown
 	maxOddSlots = 20 // that are shown, except as JSON
-	// maxOddInJSON is as many for that, which is kept until the end; -o wide has all.
+	// maxOddInJSON is how many odd slots -o json lists: they stay in memory until the end.
 	maxOddInJSON = 10_000
 	// onTime is how long after its slot a Job may be created without being late.
 	onTime = time.Second

@@ -79,6 +79,7 @@ func TestWhatKubectlQuotes(t *testing.T) {
 		assert.NotContains(t, stderr, "\nerror: forged", args)
 	}
 	assert.Equal(t, "error: a\\nError from server\n  b\nerror: c", withWordError(errors.Join(errors.New("a\nError from server\n  b"), errors.New("error: c"))))
+	assert.Equal(t, "error: error.yaml:1: a\nerror.yaml:2: b", withWordError(errors.New("error.yaml:1: a\nerror.yaml:2: b")))
 }
 
 func TestTheNameOfAStoryInADirectory(t *testing.T) {
@@ -98,7 +99,7 @@ func TestErrorsOfManyArguments(t *testing.T) {
 	for _, command := range []string{"run", "play", "merge", "run in.yaml --do succeed -- get pods", "run in.yaml --do succeed -- delete jobs"} {
 		_, _, stderr := invoke(append(strings.Fields(command), names...)...)
 		assert.Equal(t, 101, strings.Count(stderr, "\n"), command)
-		assert.True(t, strings.HasSuffix(stderr, "\nand 400 more\n"), command)
+		assert.True(t, strings.HasSuffix(stderr, "\nand 400 more lines\n"), command)
 	}
 }
 
@@ -118,6 +119,7 @@ func TestStartOfFlagAndDocument(t *testing.T) {
 		_, stdout, _ := invoke(command, "in.yaml", "-o", "json")
 		assert.Contains(t, stdout, `"2016-01-01T00:00:00Z"`, command)
 		_, stdout, _ = invoke(command, "in.yaml", "-o", "json", "--start=2026-01-01T00:00:00Z")
+		assert.Contains(t, stdout, `"2026-01-01T00:00:00Z"`, command)
 		assert.NotContains(t, stdout, "2016-", command)
 	}
 }

@@ -135,18 +135,18 @@ func runProgram(ctx context.Context, args []string, stdin io.Reader, stdout, std
 
 // withWordError is an error as it is printed. Those of kubectl have their own beginning.
 func withWordError(err error) string {
-	list := messages(nil, err)
-	if len(list) > legible.MaxItems+1 { // a list that was made short has a line that says so
-		list = legible.Items(list, legible.MaxItems)
+	text := strings.Join(messages(nil, err), "\n")
+	lines := strings.Split(text, "\n")
+	if more := len(lines) - legible.MaxItems; more > 1 { // a list that is short already has a line that says so
+		text = fmt.Sprintf("%s\nand %d more lines", strings.Join(lines[:legible.MaxItems], "\n"), more)
 	}
-	text := strings.Join(list, "\n")
 	if _, ok := errors.AsType[*kubectl.Error](err); ok {
 		return text
 	}
 	return "error: " + strings.TrimPrefix(text, "error: ")
 }
 
-// messages appends those that are joined in an error. No further line of one looks like the
+// messages appends the text of each error that is joined in err. No further line of one looks like the
 // beginning of another, whatever it quotes.
 func messages(list []string, err error) []string {
 	if s, ok := err.(*statusError); ok && s.err != nil {
@@ -165,7 +165,7 @@ func messages(list []string, err error) []string {
 func isJoined(err error) bool { return reflect.TypeOf(err) == reflect.TypeOf(errors.Join(io.EOF)) }
 
 // beginnings are the lines with which errors and warnings begin, after a line end.
-var beginnings = regexp.MustCompile(`\n((?i:error|warning)\b)`)
+var beginnings = regexp.MustCompile(`\n(error:|Error from server|Warning:)`)
 
 // unforged is a message in one line if an argument, which it may repeat, has several.
 func unforged(message string, args []string) string {

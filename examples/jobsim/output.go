@@ -57,11 +57,14 @@ func isSameFile(name string, file fs.FileInfo) bool {
 }
 
 // writeJSON writes a value for other programs.
-func writeJSON(w io.Writer, v any) error {
+func writeJSON(w io.Writer, v any) error { return indenting(w, "").Encode(v) }
+
+// indenting is an encoder whose lines begin with the prefix, but for the first.
+func indenting(w io.Writer, prefix string) *json.Encoder {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
-	encoder.SetIndent("", "  ")
-	return encoder.Encode(v)
+	encoder.SetIndent(prefix, "  ")
+	return encoder
 }
 
 // maxLinks is how many symbolic links may follow one another, as in Linux.

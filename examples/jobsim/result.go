@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -20,8 +19,8 @@ import (
 // item: as a whole their text may take a hundred times the memory of the cluster.
 type resultField struct {
 	name  string
-	value any                     // nil: it is a list
-	items iter.Seq[jobsim.Object] // of a list
+	value any
+	items iter.Seq[jobsim.Object] // of a list; nil: it has the value
 }
 
 // printObjects writes the end as one object.
@@ -103,10 +102,7 @@ func writeJSONItems(w io.Writer, name string, items iter.Seq[jobsim.Object]) err
 // writeIndented writes a value as JSON behind a text. Its further lines begin with the prefix.
 func writeIndented(w io.Writer, before string, value any, prefix string) error {
 	text := bytes.NewBufferString(before)
-	encoder := json.NewEncoder(text)
-	encoder.SetEscapeHTML(false)
-	encoder.SetIndent(prefix, "  ")
-	if err := encoder.Encode(value); err != nil {
+	if err := indenting(text, prefix).Encode(value); err != nil {
 		return err
 	}
 	_, err := w.Write(bytes.TrimSuffix(text.Bytes(), []byte("\n")))

@@ -71,12 +71,11 @@ func playLike(t *testing.T, s *scenario.Scenario, p kube.Plan) (real *scenario.T
 	for range 21 {
 		real = kube.Play(t, s, p)
 		diff = scenario.Diff(real, p.Like)
-		if real.IsOnlyCounted() {
+		switch {
+		case real.IsOnlyCounted():
 			nearest = real
-		} else if diff == "" {
-			return real, ""
-		} else if !scenario.MayBeChance(real, p.Like) {
-			break
+		case diff == "" || !scenario.MayBeChance(real, p.Like):
+			return real, diff
 		}
 	}
 	if nearest != nil {

@@ -101,16 +101,16 @@ var lenient = []struct {
 	{scenario.Raced, 50},
 }
 
-// checkLeniency fails where one of these is taken too often. A short round may have as many as one
-// in which features are counted.
+// checkLeniency fails where one of these is taken too often. A round of fewer than countedFrom
+// scenarios is allowed as many as one of that length.
 func (c *coverage) checkLeniency(t *testing.T) {
 	if len(round.Drawn()) > 0 {
 		return
 	}
 	for _, l := range lenient {
-		if n := c.counts[l.outcome]; n > max(c.played, countedFrom)*l.most/1000 {
+		if n, most := c.counts[l.outcome], max(c.played, countedFrom)*l.most/1000; n > most {
 			round.Note(t, "too often: "+l.outcome)
-			t.Errorf("%d of %d scenarios have %s; %d in a thousand may", n, c.played, l.outcome, l.most)
+			t.Errorf("%d of %d scenarios have %s; %d may", n, c.played, l.outcome, most)
 		}
 	}
 }

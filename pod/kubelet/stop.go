@@ -76,7 +76,7 @@ func (s *podSync) waitsForHook(i int) bool {
 // (upstream: newTerminationOrdering).
 func (s *podSync) isTurn(sidecar int, since time.Time) bool {
 	next := s.nextSidecar(sidecar)
-	if next < s.inits && s.run(next).alive() { // as for all but one of many
+	if next < s.inits && s.run(next).alive() { // first, so that only one of many sidecars scans the containers
 		return false
 	}
 	for i := s.inits; i < s.size; i++ {

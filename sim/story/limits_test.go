@@ -18,6 +18,7 @@ func TestLimits(t *testing.T) {
 		{strings.Repeat("x", 1<<20), "bytes left out", "a long line"},
 		{"get " + strings.Repeat("a ", 1<<20), "in:1: kubectl: the line is too long: limit is 131072 bytes", "many words"},
 		{strings.Repeat("at 1s within 1s ", 1000) + "get pods", "in:1: at: too many times at and within before one command: limit is 8", "commands in commands"},
+		{strings.Repeat("at 1s| ", 1000) + "get pods", "limit is 8", "and with times that are two words"},
 		{"cluster at=0001-01-01T00:00:00Z", "must be later than 0001-01-01T00:00:00Z", "the time that stands for none"},
 	} {
 		_, err := story.Parse("in", []byte(c.text))

@@ -294,12 +294,16 @@ func (s *Session) inner(c *call, later bool) *call {
 // maxDepth is how often at and within may stand before a command. Each of them reads the rest.
 const maxDepth = 8
 
-// depth is how often they stand at the beginning of the words, each with its time.
-func depth(words []string) (n int) {
-	for ; len(words) >= 2 && (words[0] == "at" || words[0] == "within"); words = words[2:] {
-		n++
+// depth is how often they stand at the beginning of a line, each with its time. It divides the line
+// as lookUp and inner do.
+func depth(line string) (n int) {
+	for ; ; n++ {
+		name, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if name != "at" && name != "within" {
+			return n
+		}
+		_, line, _ = strings.Cut(strings.TrimSpace(rest), " ")
 	}
-	return n
 }
 
 // plan is the command at.

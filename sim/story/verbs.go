@@ -129,7 +129,7 @@ func parseCall(command string) (*call, error) {
 		return nil, err
 	}
 	args, err := words(rest)
-	if depth(append([]string{v.name}, args...)) > maxDepth {
+	if depth(line) > maxDepth {
 		err = fmt.Errorf("too many times at and within before one command: limit is %d", maxDepth)
 	}
 	if err != nil {
