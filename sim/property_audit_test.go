@@ -769,14 +769,27 @@ func (a *audit) finish(c *sim.Cluster) {
 }
 
 // isStranded reports whether a pod of the Job is never restarted, and has lost its sandbox in a reboot while
-// a sidecar ran: then nothing starts in it any more, and it does not end (upstream: computePodActions).
+// a sidecar ran or a container waited for its restart by a rule: then nothing starts in it any more, and it does not end (upstream: computePodActions).
 func isStranded(c *sim.Cluster, j *job.Job) bool {
 	return slices.ContainsFunc(c.Pods(j.Namespace), func(p *pod.Pod) bool {
 		ref, sandbox := p.ControllerOf(), p.Status.Condition(pod.ReadyToStartContainers)
 		return ref != nil && ref.UID == j.UID && !p.IsTerminal() && p.Spec.RestartPolicy == pod.RestartNever &&
-			slices.ContainsFunc(p.Spec.InitContainers, func(one pod.Container) bool { return one.IsSidecar() }) &&
+			(slices.ContainsFunc(p.Spec.InitContainers, func(one pod.Container) bool { return one.IsSidecar() }) || isToRestart(p)) &&
 			sandbox != nil && sandbox.Status == jobsim.ConditionFalse
 	})
+}
+
+// isToRestart reports whether a container of the pod has ended with an exit code for which it is restarted.
+func isToRestart(p *pod.Pod) bool {
+	for i := range len(p.Spec.InitContainers) + len(p.Spec.Containers) {
+		c := p.Spec.Container(i)
+		for status := range p.Status.AllContainers() {
+			if end := status.State.Terminated; status.Name == c.Name && end != nil && p.Spec.ContainerShouldRestart(c, end.ExitCode) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // checkProgress: long after the last trouble, every Job that may run has ended,

@@ -18,7 +18,7 @@ func (c *Cluster) RestartKubelet(name string) error {
 // RebootNode reboots a machine, which is back before it is missed. Its containers have ended, with
 // the exit code 255 and the reason Unknown that containerd gives them then; what follows is what
 // their restart policies say. A pod that goes on begins anew, with its init containers. In one whose own
-// policy is Never nothing starts again.
+// policy is Never nothing starts again: if a container of it is to be restarted, it stays Running for ever.
 func (c *Cluster) RebootNode(name string) error {
 	return c.setNode(name, func(n *node) {
 		for w := range c.kubelets.on(c, n) {

@@ -292,6 +292,8 @@ func TestDivergences(t *testing.T) {
 			Scenario{Spec: restartedIfStopped(podOf(pod.RestartNever, 1, 0, 1), 1), Containers: []Container{hangs(time.Second), unhealthyAfter(3*moment, time.Second)}}},
 		{"with OnFailure it does, in another sandbox",
 			Scenario{Spec: restartedIfStopped(podOf(pod.RestartOnFailure, 0, 0, 1), 0), Containers: []Container{unhealthyAfter(3*moment, 1300*time.Millisecond)}, Until: 20 * moment}},
+		{"a container that waits for its restart by a rule waits for ever after a reboot, in a pod with Never",
+			Scenario{Spec: withRule(podOf(pod.RestartNever, 0, 0, 2), 1, pod.ActionRestart), Containers: []Container{again(time.Second, 1), again(time.Second, 42)}, Reboot: moment}},
 		{"a pod begins anew after a reboot",
 			Scenario{Spec: podOf(pod.RestartOnFailure, 1, 1, 2), Containers: []Container{hangs(0), again(2*time.Second, 0), again(time.Second, 0), again(time.Minute, 0)}, Reboot: moment}},
 	} {
