@@ -26,6 +26,7 @@ var drawnDivergences = []struct {
 	{0x8b34f2983e62caf2, "many pods;restartPolicy OnFailure;init container;failing pods;made anew;some calls for pods fail", "orphans are released in an order, and the first calls fail"},
 	{0x2aaf73f25608949c, "completions;sidecar that ends;another Job with the same selector;stray pod;some calls for pods fail", "a pod is adopted, deleted and released in one sync"},
 	{0x8feb205d7361f1d3, "many pods;few pods counted a sync;pod deleted at once;pod edited;job deleted, orphan", "a sync releases active pods before they are orphaned"},
+	{0x0090b6bc014dff5a, "podFailurePolicy;made anew;another Job with the same selector;some calls for pods fail", "pods are adopted in an order, and one of the calls fails"},
 }
 
 func TestDrawnDivergences(t *testing.T) {

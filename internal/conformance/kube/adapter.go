@@ -43,7 +43,7 @@ func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Contro
 	synctest.Wait() // with full caches the controller starts at once
 	return running(ctx, cancel, func(ctx context.Context, workers int) {
 		adapter.Workers = workers
-		must(adapter.RunJobs(ctx, podInformer{pods.Core().V1().Pods(), c.choices.order, c.order.asPatched}, jobs.Batch().V1().Jobs()))
+		must(adapter.RunJobs(ctx, podInformer{pods.Core().V1().Pods(), c.choices, c.order}, jobs.Batch().V1().Jobs()))
 	}, jobs, pods)
 }
 

@@ -106,10 +106,11 @@ func (c *choices) alike(other *scenario.Trace) {
 		}
 	}
 	for _, call := range other.PodCalls {
-		if call.Failed {
-			note(c.removed, call.At, call.Pod.String())
+		if !call.Failed || call.Claims {
+			continue
 		}
-		if call.Failed && call.Call == scenario.PatchPod {
+		note(c.removed, call.At, call.Pod.String())
+		if call.Call == scenario.PatchPod {
 			note(c.released, call.At, call.Pod.String())
 		}
 	}

@@ -34,7 +34,7 @@ func startController(client *fake.Clientset, t *turns, c *choices, order *podCal
 		caller = client
 	}
 	controller, err := jobcontroller.NewController(ctx, caller,
-		podInformer{pods.Core().V1().Pods(), c.order, order.asPatched}, jobInformer{jobs.Batch().V1().Jobs()}, nil, nil)
+		podInformer{pods.Core().V1().Pods(), c, order}, jobInformer{jobs.Batch().V1().Jobs()}, nil, nil)
 	must(err)
 	t.jobs = gated(controller, "queue", workqueue.NewTypedItemExponentialFailureRateLimiter[string](
 		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.agenda)

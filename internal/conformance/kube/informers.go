@@ -53,13 +53,13 @@ func (i ownedJobInformer) Informer() cache.SharedIndexInformer {
 // podInformer is an informer of pods.
 type podInformer struct {
 	coreinformers.PodInformer
-	// order is that of the pods of a Job, and then orphans that of the pods of a selector.
-	order, orphans func([]*corev1.Pod)
+	choices *choices
+	calls   *podCalls
 }
 
 // Informer implements coreinformers.PodInformer.
 func (i podInformer) Informer() cache.SharedIndexInformer {
-	return joinedInformer{i.PodInformer.Informer(), i.order}
+	return joinedInformer{i.PodInformer.Informer(), func(pods []*corev1.Pod) { i.choices.order(pods); i.calls.asClaimed(pods) }}
 }
 
 // joinedInformer is an informer of pods whose index lists those without a controller
@@ -100,7 +100,7 @@ func (i joinedIndexer) ByIndex(index, value string) ([]any, error) {
 
 // Lister implements coreinformers.PodInformer.
 func (i podInformer) Lister() corelisters.PodLister {
-	return podLister{i.PodInformer.Lister(), func(pods []*corev1.Pod) { i.order(pods); i.orphans(pods) }}
+	return podLister{i.PodInformer.Lister(), func(pods []*corev1.Pod) { i.choices.order(pods); i.calls.asPatched(pods) }}
 }
 
 type podLister struct {

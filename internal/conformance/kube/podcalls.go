@@ -47,7 +47,6 @@ func (c *podCalls) alike(other *scenario.Trace) {
 		return
 	}
 	for _, call := range other.PodCalls {
-		call.Failed = false // a call that is held does not know
 		c.like[call.At] = append(c.like[call.At], call)
 	}
 }
@@ -92,7 +91,7 @@ func (c *podCalls) followed() int {
 		held[scenario.PodCall{At: now, Call: h.call, Pod: id}] = i
 	}
 	for n, call := range c.like[now] {
-		if i, ok := held[call]; ok {
+		if i, ok := held[scenario.PodCall{At: now, Call: call.Call, Pod: call.Pod}]; ok {
 			c.like[now] = slices.Delete(c.like[now], n, n+1)
 			return i
 		}
@@ -108,12 +107,25 @@ func (c *podCalls) asPatched(pods []*corev1.Pod) {
 	calls := c.like[c.now()]
 	place := func(p *corev1.Pod) int {
 		id, _ := c.pod(keyOf(p))
-		if n := slices.Index(calls, scenario.PodCall{At: c.now(), Call: scenario.PatchPod, Pod: id}); n >= 0 {
+		if n := slices.IndexFunc(calls, func(call scenario.PodCall) bool { return call.Call == scenario.PatchPod && call.Pod == id }); n >= 0 {
 			return n
 		}
 		return len(calls)
 	}
 	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return cmp.Compare(place(a), place(b)) })
+}
+
+// asClaimed is asPatched for the pods of a sync that fails at one of them as it adopts and orphans
+// them, one by one. Nothing else of such a sync depends on their order.
+func (c *podCalls) asClaimed(pods []*corev1.Pod) {
+	c.mu.Lock()
+	fails := slices.ContainsFunc(c.like[c.now()], func(call scenario.PodCall) bool {
+		return call.Claims && slices.ContainsFunc(pods, func(p *corev1.Pod) bool { id, _ := c.pod(keyOf(p)); return id == call.Pod })
+	})
+	c.mu.Unlock()
+	if fails {
+		c.asPatched(pods)
+	}
 }
 
 func (c *podCalls) compare(a, b heldCall) int {

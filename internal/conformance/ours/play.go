@@ -253,8 +253,21 @@ func (p *player) synced(c sim.Call) {
 func (p *player) called(which scenario.Call, c sim.Call, failed bool) {
 	if which == scenario.PatchPod || which == scenario.RemovePod {
 		t := &p.recorder.Trace
-		t.PodCalls = append(t.PodCalls, scenario.PodCall{At: p.cluster.Elapsed(), Call: which, Pod: p.identities[c.Namespace+"/"+c.Name], Failed: failed})
+		t.PodCalls = append(t.PodCalls, scenario.PodCall{
+			At: p.cluster.Elapsed(), Call: which, Pod: p.identities[c.Namespace+"/"+c.Name],
+			Failed: failed, Claims: failed && which == scenario.PatchPod && p.isToBeClaimed(c.Namespace, c.Name),
+		})
 	}
+}
+
+// isToBeClaimed reports whether a pod has no controller, or a Job whose selector does not match it.
+func (p *player) isToBeClaimed(namespace, name string) bool {
+	o := p.cluster.Pod(namespace, name)
+	if o == nil || o.ControllerOf() == nil {
+		return o != nil
+	}
+	j := p.cluster.Job(namespace, o.ControllerOf().Name)
+	return j != nil && !j.Spec.Selector.Matches(o.Labels)
 }
 
 // count notes which pod is which.

@@ -50,6 +50,8 @@ type PodCall struct {
 	Pod  Identity
 	// Failed is set where the call met a fault: no entry need show which pod was chosen for it.
 	Failed bool
+	// Claims is set where such a call was to adopt the pod or to orphan it, which ends the sync.
+	Claims bool
 }
 
 // Work is one piece of work of a controller.
