@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -254,6 +255,22 @@ func FuzzRead(f *testing.F) {
 			assert.ErrorIs(t, err, learn.ErrNothing)
 		}
 	})
+}
+
+// A name that no API server takes is neither a pattern nor a line of the workload.
+func TestOddNames(t *testing.T) {
+	for _, name := range []string{"p[oxy", "a*", `a\`, "a\nrules: 3", "a\x00", "a\u0085b"} {
+		p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: name}}
+		p.Spec.Containers = []pod.Container{{Name: name}}
+		p.Status.ContainerStatuses = []pod.ContainerStatus{{Name: name, State: pod.ContainerState{Terminated: &pod.ContainerStateTerminated{Reason: name}}}}
+		script, err := learn.From([]*pod.Pod{p}).Script()
+		require.NoError(t, err, "%q", name)
+		for candidate, want := range map[string]bool{name: true, name + "b": false} {
+			matches, err := path.Match(script.Rules[0].Container, candidate)
+			require.NoError(t, err)
+			assert.Equal(t, want, matches, "%q", candidate)
+		}
+	}
 }
 
 func TestNothingToLearn(t *testing.T) {

@@ -73,8 +73,9 @@ func (d *writer) line(format string, args ...any) {
 	fmt.Fprintf(&d.text, blanks+format+"\n", args...)
 }
 
+// comment writes a comment, which no name or reason in it can end.
 func (d *writer) comment(format string, args ...any) {
-	fmt.Fprintf(&d.text, strings.Repeat("  ", d.indent)+"# "+format+"\n", args...)
+	fmt.Fprintf(&d.text, "%s# %s\n", strings.Repeat("  ", d.indent), legible.Line(fmt.Sprintf(format, args...)))
 }
 
 // inside writes lines that are indented more than those around them.
@@ -149,7 +150,7 @@ func (d *writer) about(r *Rule) {
 		d.comment("Of %s only the failure is known: a pod shows the last two runs of a container.", legible.Count(r.Forgotten, "run"))
 	}
 	for _, c := range r.LeftOut {
-		d.comment("Left out, as they were ended from outside: %s (%s).", legible.Count(c.Seen, "run"), oneLine(c.Why))
+		d.comment("Left out, as they were ended from outside: %s (%s).", legible.Count(c.Seen, "run"), c.Why)
 	}
 	if r.Going > 0 {
 		d.comment("Left out, as still going: %s, the longest for %s or more.", legible.Count(r.Going, "run"), r.Longest)
@@ -158,7 +159,7 @@ func (d *writer) about(r *Rule) {
 		}
 	}
 	for _, c := range r.Waiting {
-		d.comment("Never ran: %s (%s).", legible.Count(c.Seen, "container"), oneLine(c.Why))
+		d.comment("Never ran: %s (%s).", legible.Count(c.Seen, "container"), c.Why)
 	}
 	if r.RestartPolicy == pod.RestartOnFailure && r.Job != "" {
 		d.comment("OnFailure: a Job that fails at its limit deletes its pod: such failures are not among these.")
@@ -350,9 +351,6 @@ func (e *End) verb() (verb string, saysReason bool) {
 func percent(o sweep.Odds) string {
 	return fmt.Sprintf("%.1f%% (%.1f%% to %.1f%%)", o.P*100, o.Low*100, o.High*100)
 }
-
-// oneLine keeps a reason from ending a comment.
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // plain is a name that YAML takes as a text without quotes.
 var plain = regexp.MustCompile(`^[a-z][a-z0-9.*-]*$`)
