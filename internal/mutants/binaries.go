@@ -90,6 +90,18 @@ func (s *suite) build(b *binary) error {
 	return nil
 }
 
+// testsOf lists the tests, the examples and the fuzz targets of a binary that is built.
+func (s *suite) testsOf(b binary) ([]string, error) {
+	list := exec.Command(b.path, "-test.list=^(Test|Example|Fuzz)")
+	list.Dir = filepath.Join(s.root, filepath.FromSlash(b.dir))
+	out, err := list.Output()
+	s.count(list)
+	if err != nil {
+		return nil, fmt.Errorf("listing the tests of %s: %w", b.dir, err)
+	}
+	return strings.Fields(string(out)), nil
+}
+
 // dirOf is the directory of a package of ours, from the root.
 func dirOf(path string) string {
 	if path == module {

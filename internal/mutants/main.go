@@ -11,9 +11,9 @@
 // variable. So the tests are built once, and nothing of this is part of jobsim.
 // With no mutant switched on the copy passes all tests; that is checked first.
 //
-// Each mutant is given to the tests that run its package, the cheap ones first:
-// the tests of the package itself, those of the other packages of the root
-// module, and, if all of them pass, those of internal/conformance, which compare
+// Each mutant is given to the tests that run the function which it changes, those
+// first that are cheap and have killed others of its package: to the tests of the
+// root module and, if all of them pass, to those of internal/conformance, which compare
 // with Kubernetes: the rounds of random Jobs, first of 200 and then of 1,000
 // scenarios, and the comparisons of the API and of kubectl's output. The first
 // test that fails kills the mutant. A run that takes far longer than without
@@ -76,12 +76,12 @@ func run() error {
 	} else {
 		defer os.RemoveAll(dir)
 	}
-	s, err := build(dir, numbers, max(1, runtime.NumCPU() / *workers))
+	s, err := build(dir, numbers, max(1, *workers))
 	if err != nil {
 		return err
 	}
 	fmt.Printf("%d mutants; the copy is built and passes all tests without one (%s)\n", len(numbers), time.Since(start).Round(time.Second))
-	results := s.killAll(numbers, *workers, options{noJudge: *noJudge, alwaysJudge: *judge}, func(r result) { fmt.Println(r.line()) })
+	results := s.killAll(numbers, options{noJudge: *noJudge, alwaysJudge: *judge}, func(r result) { fmt.Println(r.line()) })
 	if n := report(os.Stdout, results, time.Since(start), time.Duration(s.cpu.Load())); n > 0 {
 		return fmt.Errorf("%d mutants are not as the table says", n)
 	}
@@ -114,7 +114,7 @@ func choose(match string, isShort bool, part string) ([]int, error) {
 }
 
 // build makes the instrumented copy in dir and its tests.
-func build(dir string, numbers []int, procs int) (*suite, error) {
+func build(dir string, numbers []int, workers int) (*suite, error) {
 	source, err := moduleRoot()
 	if err != nil {
 		return nil, err
@@ -123,7 +123,7 @@ func build(dir string, numbers []int, procs int) (*suite, error) {
 	for i, n := range numbers {
 		chosen[i] = table[n-1]
 	}
-	s := &suite{mutants: chosen, root: filepath.Join(dir, "module"), bins: filepath.Join(dir, "bin"), procs: procs}
+	s := &suite{mutants: chosen, root: filepath.Join(dir, "module"), bins: filepath.Join(dir, "bin"), workers: workers}
 	for _, d := range []string{s.root, s.bins} {
 		if err := os.Mkdir(d, 0o755); err != nil {
 			return nil, err

@@ -37,7 +37,7 @@ var judgedDirs = []string{"backoff", "job", "sim"}
 func (s *suite) kill(number int, m mutant, o options) result {
 	start := time.Now()
 	r := result{number: number, mutant: m}
-	r.root = s.first(s.ordered(m), number)
+	r.root = s.first(s.own, number, m)
 	if r.judged = !o.noJudge && (r.root == "" || o.alwaysJudge && slices.Contains(judgedDirs, m.dir())); r.judged {
 		r.judge, r.err = s.askJudge(number, m)
 	}
@@ -55,11 +55,11 @@ func (s *suite) askJudge(number int, m mutant) (string, error) {
 		if !t.sees(m) {
 			continue
 		}
-		units, err := s.unitsOf(t)
+		units, err := t.units()
 		if err != nil {
 			return "", err
 		}
-		if by := s.first(units, number); by != "" {
+		if by := s.first(units, number, m); by != "" {
 			return by, nil
 		}
 	}
@@ -68,21 +68,19 @@ func (s *suite) askJudge(number int, m mutant) (string, error) {
 
 // first returns the first failure of the units; empty: all pass. Those to which
 // the mutant makes no difference are not run.
-func (s *suite) first(units []unit, number int) string {
-	for _, u := range units {
-		if !u.reached[number] {
-			continue
-		}
+func (s *suite) first(units []unit, number int, m mutant) string {
+	for _, u := range ordered(units, number, m) {
 		if o := s.play(u, number); !o.passed {
+			u.kills.add(m)
 			return u.title + ": " + o.by
 		}
 	}
 	return ""
 }
 
-// killAll gives each mutant of these numbers to workers and passes the results
+// killAll gives each mutant of these numbers to a worker and passes the results
 // as they come.
-func (s *suite) killAll(numbers []int, workers int, o options, pass func(result)) []result {
+func (s *suite) killAll(numbers []int, o options, pass func(result)) []result {
 	todo := make(chan int)
 	go func() {
 		defer close(todo)
@@ -95,7 +93,7 @@ func (s *suite) killAll(numbers []int, workers int, o options, pass func(result)
 		results []result
 		wait    sync.WaitGroup
 	)
-	for range workers {
+	for range s.workers {
 		wait.Go(func() {
 			for n := range todo {
 				r := s.kill(n, table[n-1], o)

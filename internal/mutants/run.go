@@ -9,17 +9,18 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"time"
 )
 
-// unit is some tests of one binary: what is run at once.
+// unit is one test of a binary, with its subtests: what a process runs.
 type unit struct {
 	binary
 	// title names the unit in the report.
 	title string
-	// run and skip are patterns of test names; empty: all, none.
-	run, skip string
+	// test is the name of the test, the example or the fuzz target.
+	test string
 	// more are arguments besides those of the binary, env variables besides ours.
 	more, env []string
 	// took is how long the unit takes while no mutant is on.
@@ -27,6 +28,7 @@ type unit struct {
 	// reached are the mutants that can make a difference: while none is on, the
 	// unit uses what they change.
 	reached map[int]bool
+	kills   *killCount
 }
 
 // limit is how long the unit may take while a mutant is on. Longer is a hang.
@@ -68,19 +70,13 @@ func (s *suite) play(u unit, number int) outcome {
 }
 
 func (s *suite) playFor(limit time.Duration, u unit, number int) outcome {
-	args := []string{"-test.failfast", fmt.Sprintf("-test.timeout=%s", limit)}
-	if u.run != "" {
-		args = append(args, "-test.run="+u.run)
-	}
-	if u.skip != "" {
-		args = append(args, "-test.skip="+u.skip)
-	}
+	args := []string{"-test.failfast", fmt.Sprintf("-test.timeout=%s", limit), "-test.run=^" + u.test + "$"}
 	args = append(append(args, u.args...), u.more...)
 	ctx, cancel := context.WithTimeout(context.Background(), limit+grace)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, u.path, args...)
 	cmd.Dir = filepath.Join(s.root, filepath.FromSlash(u.dir))
-	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d", switchVariable, number), fmt.Sprintf("GOMAXPROCS=%d", s.procs))
+	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d", switchVariable, number), fmt.Sprintf("GOMAXPROCS=%d", max(1, runtime.NumCPU()/s.workers)))
 	cmd.Env = append(cmd.Env, u.env...)
 	cmd.WaitDelay = time.Second
 	var out beginning

@@ -6,27 +6,26 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path"
-	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // suite is the tests of the instrumented copy, ready to run.
 type suite struct {
 	root    string   // of the copy
 	bins    string   // where the binaries are
-	procs   int      // GOMAXPROCS of a process
+	workers int      // how many processes run at once
 	mutants []mutant // that are played
 
 	own []unit // the tests of the root module
 	// judge lists the packages of internal/conformance with tests, when it is
 	// first called.
-	judge func() ([]*lazyTests, error)
+	judge func() ([]lazyTests, error)
 
 	cpu atomic.Int64 // nanoseconds of the processor that builds and tests took
 }
@@ -52,16 +51,11 @@ const (
 // found the mutant yet.
 var judgeRounds = []int{200, 1000}
 
-// notKillers are the tests of the judge that do not judge jobsim as it is.
-const notKillers = "^(TestMutations|TestMutationsOfNothing|TestTheRealSideIsDeterminate)$"
-
-// countAllocations are the tests of the root module that do so: the instrumented copy may allocate where
-// the module does not.
-const countAllocations = "^(TestNothingToDoAllocatesNothing|TestMemory)$"
-
-// slow is how long a test may take to be run with all others of its package. A
-// slower one is run when the quick ones of all packages have found nothing.
-const slow = time.Second
+// notKillers are the tests that say nothing of a mutant.
+var notKillers = []string{
+	"TestMutations", "TestMutationsOfNothing", "TestTheRealSideIsDeterminate", // they do not judge jobsim as it is
+	"TestNothingToDoAllocatesNothing", "TestMemory", // the instrumented copy may allocate where the module does not
+}
 
 // prepare builds the tests of the root module that see one of the mutants, and
 // runs them without any.
@@ -71,120 +65,82 @@ func (s *suite) prepare() error {
 	if err != nil {
 		return err
 	}
-	for _, b := range listed {
-		if err := s.build(&b); err != nil {
+	units := make([][]unit, len(listed))
+	var all errgroup.Group
+	all.SetLimit(s.workers)
+	for i, b := range listed {
+		all.Go(func() (err error) {
+			units[i], err = s.unitsOf(b)
 			return err
-		}
-		units, err := s.split(unit{binary: b, title: b.dir, skip: countAllocations})
-		if err != nil {
-			return err
-		}
-		s.own = append(s.own, units...)
+		})
 	}
-	return nil
+	err = all.Wait()
+	s.own = slices.Concat(units...)
+	return err
 }
 
 // lazyTests are the tests of one package, built when they are first needed.
 type lazyTests struct {
 	binary
-	once  sync.Once
-	units []unit
-	err   error
+	units func() ([]unit, error)
 }
 
 // judgeTests lists the packages of internal/conformance whose tests see one of
 // the mutants, that with the random scenarios first.
-func (s *suite) judgeTests() ([]*lazyTests, error) {
+func (s *suite) judgeTests() ([]lazyTests, error) {
 	listed, err := s.list(conformance)
-	if err != nil {
-		return nil, err
-	}
-	all := make([]*lazyTests, len(listed))
+	all := make([]lazyTests, len(listed))
 	for i, b := range listed {
-		all[i] = &lazyTests{binary: b}
+		all[i] = lazyTests{b, sync.OnceValues(func() ([]unit, error) { return s.unitsOf(b) })}
 	}
-	return all, nil
-}
-
-// unitsOf builds the tests of a package of internal/conformance and runs them
-// without a mutant, the first time that it is called.
-func (s *suite) unitsOf(t *lazyTests) ([]unit, error) {
-	t.once.Do(func() {
-		if t.err = s.build(&t.binary); t.err == nil {
-			t.units, t.err = s.judgeUnits(t.binary)
-		}
-	})
-	return t.units, t.err
-}
-
-func (s *suite) judgeUnits(b binary) ([]unit, error) {
-	rest := unit{binary: b, title: path.Base(b.dir), skip: notKillers}
-	if b.dir != conformance {
-		return s.split(rest)
-	}
-	var all []unit
-	for _, n := range judgeRounds {
-		round := unit{binary: b, title: fmt.Sprintf("judge of %d", n), run: "^" + judgeTest + "$", more: []string{"-scenarios", strconv.Itoa(n)}}
-		units, err := s.split(round)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, units...)
-	}
-	rest.skip += "|^" + judgeTest + "$"
-	units, err := s.split(rest)
-	all = append(all, units...)
-	slices.SortStableFunc(all, func(a, b unit) int { return cmp.Compare(a.took, b.took) })
 	return all, err
 }
 
-var passed = regexp.MustCompile(`(?m)^--- PASS: (\S+) \(([0-9.]+)s\)`)
-
-// split runs a unit without a mutant and parts the slow tests from the others.
-func (s *suite) split(u unit) ([]unit, error) {
-	notes, err := os.CreateTemp(s.bins, "reached")
+// unitsOf builds the tests of a package, and runs each without a mutant.
+func (s *suite) unitsOf(b binary) ([]unit, error) {
+	if err := s.build(&b); err != nil {
+		return nil, err
+	}
+	names, err := s.testsOf(b)
 	if err != nil {
 		return nil, err
 	}
+	var units []unit
+	for _, name := range names {
+		switch {
+		case b.dir == conformance && name == judgeTest:
+			for _, n := range judgeRounds {
+				units = append(units, unit{binary: b, title: fmt.Sprintf("judge of %d", n), test: name, more: []string{"-scenarios", strconv.Itoa(n)}})
+			}
+		case !slices.Contains(notKillers, name):
+			units = append(units, unit{binary: b, title: b.dir, test: name})
+		}
+	}
+	for i := range units {
+		if err := s.measure(&units[i]); err != nil {
+			return nil, err
+		}
+	}
+	return units, nil
+}
+
+// measure runs a unit without a mutant, and notes how long it takes and what it reaches.
+func (s *suite) measure(u *unit) error {
+	notes, err := os.CreateTemp(s.bins, "reached")
+	if err != nil {
+		return err
+	}
 	defer notes.Close()
-	timed := u
-	timed.more = append(slices.Clone(u.more), "-test.v")
-	timed.env = []string{reachedVariable + "=" + notes.Name()}
-	o := s.play(timed, 0)
+	noting := *u
+	noting.env = []string{reachedVariable + "=" + notes.Name()}
+	o := s.play(noting, 0)
 	if !o.passed {
-		return nil, fmt.Errorf("%s fails in the instrumented copy while no mutant is on: %s\n%s", u.title, o.by, o.output)
+		return fmt.Errorf("%s fails in the instrumented copy while no mutant is on: %s\n%s", u.title, o.by, o.output)
 	}
-	// On a busy machine the clock says little: what counts is the processor.
-	share := min(1, float64(o.cpu)/float64(o.took))
-	u.took = time.Duration(share * float64(o.took))
-	if u.reached, err = numbersIn(notes); err != nil {
-		return nil, err
-	}
-	if u.run != "" {
-		return []unit{u}, nil
-	}
-	var slowOnes []unit
-	var names []string
-	for _, match := range passed.FindAllStringSubmatch(o.output, -1) {
-		seconds, err := strconv.ParseFloat(match[2], 64)
-		took := time.Duration(share * seconds * float64(time.Second))
-		if err != nil || took < slow {
-			continue
-		}
-		one := u
-		one.run, one.skip, one.took = "^"+match[1]+"$", "", took
-		slowOnes = append(slowOnes, one)
-		names = append(names, match[1])
-		u.took -= took
-	}
-	if len(names) > 0 {
-		skip := "^(" + strings.Join(names, "|") + ")$"
-		if u.skip != "" {
-			skip = u.skip + "|" + skip
-		}
-		u.skip, u.took = skip, max(u.took, time.Millisecond)
-	}
-	return append([]unit{u}, slowOnes...), nil
+	u.took = max(time.Millisecond, o.cpu) // on a busy machine the clock says little
+	u.kills = &killCount{}
+	u.reached, err = numbersIn(notes)
+	return err
 }
 
 // numbersIn reads the numbers that the instrumented copy has written.
@@ -203,24 +159,50 @@ func numbersIn(r io.Reader) (map[int]bool, error) {
 	}
 }
 
-// ordered is the units of the root module, those that are likely to find the
-// mutant cheaply first: the quick ones of its package, the quick
-// ones of the others, and then the slow ones.
-func (s *suite) ordered(m mutant) []unit {
-	units := slices.Clone(s.own)
-	rank := func(u unit) int {
-		switch own := u.dir == m.dir(); {
-		case own && u.took < slow:
-			return 0
-		case u.took < slow:
-			return 1
-		case own:
-			return 2
-		}
-		return 3
+// killCount counts the mutants that a unit has killed, by their package. Its methods may be
+// called at the same time.
+type killCount struct {
+	mu    sync.Mutex
+	byDir map[string]int
+}
+
+func (k *killCount) add(m mutant) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.byDir == nil {
+		k.byDir = map[string]int{}
 	}
-	slices.SortStableFunc(units, func(a, b unit) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.took, b.took))
-	})
+	k.byDir[m.dir()]++
+}
+
+func (k *killCount) beside(m mutant) int {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.byDir[m.dir()]
+}
+
+// ordered is the units that reach a mutant, those first that are likely to kill it cheaply:
+// that take little time, are of its package, and have killed others of that package.
+func ordered(units []unit, number int, m mutant) []unit {
+	type priced struct {
+		unit
+		price time.Duration
+	}
+	var list []priced
+	for _, u := range units {
+		if !u.reached[number] {
+			continue
+		}
+		promise := 1 + 4*u.kills.beside(m)
+		if u.dir == m.dir() {
+			promise += 3
+		}
+		list = append(list, priced{u, u.took / time.Duration(promise)})
+	}
+	slices.SortStableFunc(list, func(a, b priced) int { return cmp.Compare(a.price, b.price) })
+	units = make([]unit, len(list))
+	for i, p := range list {
+		units[i] = p.unit
+	}
 	return units
 }
