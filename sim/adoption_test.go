@@ -64,3 +64,19 @@ func TestPodsOfOtherControllersKeepTheFinalizer(t *testing.T) {
 		assert.NotNil(t, c.Pod("default", name), name)
 	}
 }
+
+// A pod without labels queues no Job, also none whose selector matches it (upstream: GetPodJobs).
+// Such a Job adopts it at a sync that it has for another reason.
+func TestAPodWithoutLabelsQueuesNoJob(t *testing.T) {
+	c := newCluster(t, sim.Config{Workload: workload.Hang()}, task("x", parallel(9, 1), func(j *job.Job) {
+		j.Spec.ManualSelector = new(true)
+		j.Spec.Selector = &jobsim.LabelSelector{MatchExpressions: []jobsim.LabelSelectorRequirement{{Key: "other", Operator: "DoesNotExist"}}}
+	}))
+	require.NoError(t, c.RunFor(time.Minute))
+	require.NoError(t, c.Create(&pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "bare"}, Spec: task("x").Spec.Template.Spec}))
+	require.NoError(t, c.RunFor(time.Minute))
+	assert.Nil(t, c.Pod("default", "bare").ControllerOf())
+	require.NoError(t, c.UpdateJob("default", "x", parallel(9, 2)))
+	require.NoError(t, c.RunFor(0))
+	assert.NotNil(t, c.Pod("default", "bare").ControllerOf())
+}

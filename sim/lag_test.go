@@ -166,6 +166,17 @@ func TestAControllerDoesNotActOnACacheOlderThanItsWrites(t *testing.T) {
 	}
 }
 
+// The Job is deleted at 1 s and made anew at 1.5 s. At 2 s the controller creates a pod for the
+// first, which it will see at 4 s. It stops waiting for that when it sees the deletion, and so
+// begins with the second Job as soon as it sees it.
+func TestAJobDoesNotWaitForWritesToOneThatIsGone(t *testing.T) {
+	c, lines := late(t, sim.Config{}, 1)
+	c.At(time.Second, func(c *sim.Cluster) error { return c.DeleteJob("default", "x", jobsim.PropagateBackground) })
+	c.At(1500*time.Millisecond, func(c *sim.Cluster) error { return c.Create(task("x")) })
+	require.NoError(t, c.RunFor(10*time.Second))
+	assert.Subset(t, *lines, []string{"   2s pod 1 Pending", " 3.5s pod 2 Pending"})
+}
+
 // A controller that is restarted knows nothing of what it has done, and lists
 // what there is: it creates no pod a second time.
 func TestARestartedControllerListsAnew(t *testing.T) {

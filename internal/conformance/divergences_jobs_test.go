@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -289,6 +290,38 @@ var otherDivergences = []struct {
 		s.Actions = []scenario.Action{
 			{At: 2*time.Second + odd, Verb: scenario.DeleteOrphan},
 			{At: 2*time.Second + odd + 1, Verb: scenario.Create},
+		}
+	}},
+	{"a Job is made anew while the controller is late: it does not wait for what was written for the one before", func(s *scenario.Scenario) {
+		s.JobController.Lag = 2 * time.Second
+		s.Actions = []scenario.Action{
+			{At: time.Second + odd, Verb: scenario.DeleteBackground},
+			{At: 1500*time.Millisecond + odd, Verb: scenario.Create},
+		}
+	}},
+	{"a pod without labels queues no Job, though a selector matches it", func(s *scenario.Scenario) {
+		adopting(s)
+		s.Behaviors[0].Runs[0].After = time.Minute
+		s.Job.Spec.Selector = &jobsim.LabelSelector{MatchExpressions: []jobsim.LabelSelectorRequirement{{Key: "other", Operator: "DoesNotExist"}}}
+		s.Actions = []scenario.Action{{At: 10*time.Second + odd, Verb: scenario.CreateStray, Patch: `{"metadata":{"labels":null}}`}}
+	}},
+	{"pods end at the nanosecond at which a sync is due for the end of another", func(s *scenario.Scenario) {
+		s.Job.Spec.Parallelism, s.Job.Spec.Completions = to(int32(3)), to(int32(9))
+		s.Behaviors = []scenario.Behavior{
+			{Runs: []scenario.Run{{After: 2 * time.Second}}, Stop: odd},
+			{Runs: []scenario.Run{{After: 3 * time.Second, ExitCode: 1}}, Stop: odd},
+			{Runs: []scenario.Run{{After: 4 * time.Second}}, Stop: odd},
+		}
+	}},
+	{"a stray pod comes after another was deleted", func(s *scenario.Scenario) {
+		adopting(s)
+		s.Job.Spec.Parallelism, s.Job.Spec.Completions = to(int32(0)), to(int32(3))
+		s.Behaviors = append(s.Behaviors, scenario.Behavior{Runs: []scenario.Run{{After: time.Second, ExitCode: 1}}, Stop: odd})
+		s.Actions = []scenario.Action{
+			{At: 2*time.Second + odd, Verb: scenario.CreateStray},
+			{At: 2500*time.Millisecond + odd, Verb: scenario.DeletePod},
+			{At: 6*time.Second + odd, Verb: scenario.CreateStray, N: 1},
+			{At: 9*time.Second + odd, Verb: scenario.CreateStray},
 		}
 	}},
 	{"two Jobs are due at one nanosecond", func(s *scenario.Scenario) {

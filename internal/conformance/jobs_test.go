@@ -75,8 +75,9 @@ func (c *coverage) addNames(real *scenario.Trace, names []string) {
 
 // A round in which features are counted has as many scenarios at least, and each
 // feature in at least so many of a thousand: each is drawn in 70, so that chance
-// alone makes none too rare (40 are five standard deviations less).
-const countedFrom, rarest = 2000, 40
+// alone makes none too rare (40 are five standard deviations less). So it is with
+// more than ten pods, which a third has.
+const countedFrom, rarest, withMany = 2000, 40, 280
 
 // checkFeatures fails where a feature is in too few scenarios.
 func (c *coverage) checkFeatures(t *testing.T) {
@@ -88,6 +89,10 @@ func (c *coverage) checkFeatures(t *testing.T) {
 			round.Note(t, "too rare: "+name)
 			t.Errorf("%d of %d scenarios have %q", n, c.played, name)
 		}
+	}
+	if n := c.WithMany(); n < c.played*withMany/1000 {
+		round.Note(t, "too rare: more than ten pods")
+		t.Errorf("%d of %d scenarios have more than ten pods", n, c.played)
 	}
 }
 

@@ -133,6 +133,12 @@ var controllerMutants = []mutant{
 		why: "an update of a pod that is being deleted counts as its deletion, of which its present controller is told (updatePod: deletePod)",
 	},
 	{
+		name: "a pod without labels is offered to Jobs",
+		file: "sim/jobstrays.go", in: "strays.jobsFor",
+		old: "len(p.Labels) == 0", new: "false",
+		why: "no Job is looked for where a pod has no labels (GetPodJobs)",
+	},
+	{
 		name: "a pod without a controller is offered to no Job",
 		file: "sim/jobstrays.go", in: "strays.jobsFor",
 		old: "e.row.get().Spec.Selector.Matches(p.Labels)", new: "e.row.get().Spec.Selector.Matches(p.Labels) && p.IsTerminal()",

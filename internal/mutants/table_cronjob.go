@@ -349,6 +349,12 @@ var cachesMutants = []mutant{
 		why: "a controller waits for its own writes (ConsistencyStore)",
 	},
 	{
+		name: "writes for a Job that is gone are waited for",
+		file: "sim/jobconsistency.go", in: "jobController.forgetWrites",
+		old: "jc.written[key].job == r.get().UID", new: "false",
+		why: "they are forgotten with the Job (deleteJob: ConsistencyStore.Clear)",
+	},
+	{
 		name: "expectations of earlier syncs stay",
 		file: "sim/expectations.go", in: "expectations.begin",
 		old: "e.creations, e.deletions, e.since = 0, 0, now", new: "e.since = now",

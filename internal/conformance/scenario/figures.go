@@ -36,6 +36,9 @@ func (f *Figures) Add(t *Trace) {
 	f.longest = append(f.longest, last)
 }
 
+// WithMany is how many scenarios made more than ten pods.
+func (f *Figures) WithMany() int { return f.withMany }
+
 // ends reports whether an entry shows the end of a Job.
 func ends(e Entry) bool {
 	return strings.Contains(e.Text, "[Complete=True") || strings.Contains(e.Text, "[Failed=True") || strings.Contains(e.Text, "job removed")
