@@ -136,7 +136,7 @@ var cronMutations = []cronMutation{
 func TestCronMutations(t *testing.T) {
 	left := slices.Clone(cronMutations)
 	for i := 0; i < withinCronScenarios && len(left) > 0; i++ {
-		s := scenario.GenerateCron(round.SeedOf(*round.Seed, "cron scenario", i), nil)
+		s := scenario.GenerateCron(round.SeedOf(*mutationSeed, "cron scenario", i), nil)
 		real, diff := compare(t, s, nil)
 		require.Empty(t, diff, "scenario %d: the sides differ without a wrong rule, see TestCronJobs", i+1)
 		left = slices.DeleteFunc(left, func(m cronMutation) bool {

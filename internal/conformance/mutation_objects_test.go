@@ -282,7 +282,7 @@ func TestObjectMutations(t *testing.T) {
 	}
 	require.Len(t, left, len(objectMutations), "two mutations have one name")
 	for i := 0; i < withinScenarios && len(left) > 0; i++ {
-		s := scenario.Generate(round.SeedOf(*round.Seed, "scenario", i))
+		s := scenario.Generate(round.SeedOf(*mutationSeed, "scenario", i))
 		real, diff := compare(t, s, nil)
 		require.Empty(t, diff, "%s\n%s", s, diff)
 		for _, m := range objectMutations {

@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"flag"
 	"math"
 	"slices"
 	"testing"
@@ -17,6 +18,10 @@ import (
 
 // withinScenarios is how many scenarios the judge may need to see a wrong rule.
 const withinScenarios = 500
+
+// mutationSeed is not that of the rounds: whether so many scenarios meet a rule is a matter of chance, and
+// a miss is no divergence.
+var mutationSeed = flag.Uint64("mutation-seed", 1, "the `seed` of the scenarios that have to catch the wrong rules")
 
 // mutation is a controller with a wrong rule: it looks at something else than
 // what is there, or changes what follows. The zero mutation has none.
@@ -137,7 +142,7 @@ func TestMutations(t *testing.T) {
 	for _, m := range slices.Concat(mutations, editMutations, removalMutations()) {
 		t.Run(m.rule, func(t *testing.T) {
 			t.Parallel()
-			n := m.caughtBy(t, *round.Seed, withinScenarios)
+			n := m.caughtBy(t, *mutationSeed, withinScenarios)
 			require.NotZero(t, n, "not caught")
 			t.Logf("caught by scenario %d", n)
 		})

@@ -40,8 +40,12 @@ func init() {
 // calmFeatures are situations that most other features would end before they matter.
 // A scenario that has one has few others.
 var calmFeatures = []feature{
-	{"surplus among pods of all phases", 8, func(r *random, s *Scenario) {
+	{"surplus among pods of all phases", 10, func(r *random, s *Scenario) {
 		s.calm = true
+		if r.percent(25) {
+			surplusByRestarts(r, s)
+			return
+		}
 		surplusOfAllPhases(r, s)
 	}},
 }
@@ -224,6 +228,23 @@ func surplusBesideCrashLoops(r *random, s *Scenario) {
 	more := 9*time.Second + r.below(3*time.Second)
 	s.act(Action{At: more, Verb: Scale, N: *r.int64(5, 8)})
 	s.act(Action{At: more + 200*time.Millisecond + r.below(1500*time.Millisecond), Verb: Scale, N: *r.int64(1, 4)})
+}
+
+// surplusByRestarts has the Job delete some of its pods when they differ in nothing but how often they
+// were restarted: all wait, some after three runs of some seconds, the others after four short ones.
+func surplusByRestarts(r *random, s *Scenario) {
+	s.template().RestartPolicy, s.Job.Spec.BackoffLimit = pod.RestartOnFailure, to(int32(100))
+	s.Job.Spec.Parallelism, s.Job.Spec.Completions = r.int32(6, 12), r.int32(12, 14)
+	isShort := r.percent(50)
+	s.each(func(b *Behavior) {
+		failure := Run{After: r.below(time.Second), ExitCode: 1}
+		if isShort = !isShort; !isShort {
+			failure.After += 7 * time.Second
+		}
+		b.Runs = []Run{failure, failure, failure, failure, {After: r.upTo(15)}}
+	})
+	// The waits are 0, 10, 20 and 40 seconds: the first kind waits from 35 to 51 at least, the other to 70.
+	s.act(Action{At: 37*time.Second + r.below(12*time.Second), Verb: Scale, N: *r.int64(2, 4)})
 }
 
 // restarting makes the first containers restart, so that pods differ in how often
