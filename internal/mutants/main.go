@@ -14,7 +14,7 @@
 // Each mutant is given to the tests that run the function which it changes, those
 // first that are cheap and have killed others of its package: to the tests of the
 // root module and, if all of them pass, to those of internal/conformance, which compare
-// with Kubernetes: the rounds of random Jobs, first of 200 and then of 1,000
+// with Kubernetes: the rounds of random Jobs, of 200 and of 1,000
 // scenarios, and the comparisons of the API and of kubectl's output. The first
 // test that fails kills the mutant. A run that takes far longer than without
 // the mutant counts as failed, too, and is reported as a timeout. The tests that

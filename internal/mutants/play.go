@@ -2,14 +2,14 @@ package main
 
 import (
 	"slices"
+	"strings"
 	"sync"
 	"time"
 )
 
 // result is what became of a mutant.
 type result struct {
-	number int
-	mutant
+	numbered
 	// root and judge name the first test that killed the mutant, of the root
 	// module and of internal/conformance; empty: none.
 	root, judge string
@@ -34,33 +34,33 @@ type options struct {
 var judgedDirs = []string{"backoff", "job", "sim"}
 
 // kill runs the tests that see a mutant until one fails.
-func (s *suite) kill(number int, m mutant, o options) result {
+func (s *suite) kill(m numbered, o options) result {
 	start := time.Now()
-	r := result{number: number, mutant: m}
-	r.root = s.first(s.own, number, m)
-	if r.judged = !o.noJudge && (r.root == "" || o.alwaysJudge && slices.Contains(judgedDirs, m.dir())); r.judged {
-		r.judge, r.err = s.askJudge(number, m)
+	r := result{numbered: m}
+	r.root, r.err = s.first(s.own, m)
+	if r.judged = r.err == nil && !o.noJudge && (r.root == "" || o.alwaysJudge && slices.Contains(judgedDirs, m.dir())); r.judged {
+		r.judge, r.err = s.askJudge(m)
 	}
 	r.took = time.Since(start)
 	return r
 }
 
 // askJudge returns the first failure of internal/conformance; empty: all pass.
-func (s *suite) askJudge(number int, m mutant) (string, error) {
+func (s *suite) askJudge(m numbered) (string, error) {
 	packages, err := s.judge()
 	if err != nil {
 		return "", err
 	}
 	for _, t := range packages {
-		if !t.sees(m) {
+		if !t.sees(m.mutant) {
 			continue
 		}
 		units, err := t.units()
 		if err != nil {
 			return "", err
 		}
-		if by := s.first(units, number, m); by != "" {
-			return by, nil
+		if by, err := s.first(units, m); by != "" || err != nil {
+			return by, err
 		}
 	}
 	return "", nil
@@ -68,14 +68,22 @@ func (s *suite) askJudge(number int, m mutant) (string, error) {
 
 // first returns the first failure of the units; empty: all pass. Those to which
 // the mutant makes no difference are not run.
-func (s *suite) first(units []unit, number int, m mutant) string {
-	for _, u := range ordered(units, number, m) {
-		if o := s.play(u, number); !o.passed {
-			u.kills.add(m)
-			return u.title + ": " + o.by
+func (s *suite) first(units []unit, m numbered) (string, error) {
+	for _, u := range ordered(units, m) {
+		o := s.play(u, m.number)
+		if o.err != nil {
+			return "", o.err
 		}
+		if o.passed {
+			continue
+		}
+		u.kills.add(m.mutant)
+		if !strings.HasPrefix(o.by, u.test) {
+			o.by = u.test + ": " + o.by
+		}
+		return u.title + ": " + o.by, nil
 	}
-	return ""
+	return "", nil
 }
 
 // killAll gives each mutant of these numbers to a worker and passes the results
@@ -96,7 +104,7 @@ func (s *suite) killAll(numbers []int, o options, pass func(result)) []result {
 	for range s.workers {
 		wait.Go(func() {
 			for n := range todo {
-				r := s.kill(n, table[n-1], o)
+				r := s.kill(numbered{n, table[n-1]}, o)
 				mu.Lock()
 				results = append(results, r)
 				pass(r)

@@ -23,8 +23,8 @@ type unit struct {
 	test string
 	// more are arguments besides those of the binary, env variables besides ours.
 	more, env []string
-	// took is how long the unit takes while no mutant is on.
-	took time.Duration
+	// cpu is the time of the processor that the unit takes while no mutant is on.
+	cpu time.Duration
 	// reached are the mutants that can make a difference: while none is on, the
 	// unit uses what they change.
 	reached map[int]bool
@@ -34,10 +34,10 @@ type unit struct {
 // limit is how long the unit may take while a mutant is on. Longer is a hang.
 // How long it takes without one is not known before it was run.
 func (u unit) limit() time.Duration {
-	if u.took == 0 {
+	if u.cpu == 0 {
 		return 10 * time.Minute
 	}
-	return 20*time.Second + 8*u.took
+	return 20*time.Second + 8*u.cpu
 }
 
 // grace is what a process is given to print its stacks before it is stopped.
@@ -50,8 +50,10 @@ type outcome struct {
 	by string
 	// output is what the tests printed.
 	output string
-	// took is by the clock, cpu is the time of the processor.
-	took, cpu time.Duration
+	// cpu is the time of the processor.
+	cpu time.Duration
+	// err says that the tests could not be run: they have neither passed nor failed.
+	err error
 }
 
 // timedOut is what happened instead of a failure where a unit took too long.
@@ -81,10 +83,12 @@ func (s *suite) playFor(limit time.Duration, u unit, number int) outcome {
 	cmd.WaitDelay = time.Second
 	var out beginning
 	cmd.Stdout, cmd.Stderr = &out, &out
-	start := time.Now()
 	err := cmd.Run()
-	o := outcome{passed: err == nil, output: out.String(), took: time.Since(start), cpu: s.count(cmd)}
-	if !o.passed {
+	o := outcome{passed: err == nil || errors.Is(err, exec.ErrWaitDelay), output: out.kept.String(), cpu: s.count(cmd)}
+	switch {
+	case cmd.ProcessState == nil:
+		o.err = fmt.Errorf("running %s of %s: %w", u.test, u.dir, err)
+	case !o.passed:
 		o.by = firstFailure(o.output, err)
 	}
 	return o
@@ -118,13 +122,13 @@ func firstFailure(output string, err error) string {
 
 // beginning keeps the beginning of what is written to it, which names the first
 // failure: a mutant that prints without end does no harm.
-type beginning struct{ bytes.Buffer }
+type beginning struct{ kept bytes.Buffer } // not embedded: io.Copy would take its ReadFrom
 
 const keptOutput = 4 << 20
 
 func (b *beginning) Write(p []byte) (int, error) {
-	if room := keptOutput - b.Len(); room > 0 {
-		b.Buffer.Write(p[:min(len(p), room)])
+	if room := keptOutput - b.kept.Len(); room > 0 {
+		b.kept.Write(p[:min(len(p), room)])
 	}
 	return len(p), nil
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strconv"
 	"sync"
@@ -47,15 +48,13 @@ const (
 	judgeTest   = "TestJobs"
 )
 
-// judgeRounds are how many scenarios the judge plays, as often as it has not
-// found the mutant yet.
+// judgeRounds are how many scenarios the judge plays: most mutants need only the
+// short round.
 var judgeRounds = []int{200, 1000}
 
-// notKillers are the tests that say nothing of a mutant.
-var notKillers = []string{
-	"TestMutations", "TestMutationsOfNothing", "TestTheRealSideIsDeterminate", // they do not judge jobsim as it is
-	"TestNothingToDoAllocatesNothing", "TestMemory", // the instrumented copy may allocate where the module does not
-}
+// notKillers matches the tests that say nothing of a mutant: those that do not judge jobsim as it is, and
+// those that count allocations, since the instrumented copy may allocate where the module does not.
+var notKillers = regexp.MustCompile(`^Test(.*Mutations.*|TheRealSideIsDeterminate|.*Allocates?Nothing|.*DoesNotAllocate|Memory)$`)
 
 // prepare builds the tests of the root module that see one of the mutants, and
 // runs them without any.
@@ -112,7 +111,7 @@ func (s *suite) unitsOf(b binary) ([]unit, error) {
 			for _, n := range judgeRounds {
 				units = append(units, unit{binary: b, title: fmt.Sprintf("judge of %d", n), test: name, more: []string{"-scenarios", strconv.Itoa(n)}})
 			}
-		case !slices.Contains(notKillers, name):
+		case !notKillers.MatchString(name):
 			units = append(units, unit{binary: b, title: b.dir, test: name})
 		}
 	}
@@ -134,10 +133,13 @@ func (s *suite) measure(u *unit) error {
 	noting := *u
 	noting.env = []string{reachedVariable + "=" + notes.Name()}
 	o := s.play(noting, 0)
+	if o.err != nil {
+		return o.err
+	}
 	if !o.passed {
 		return fmt.Errorf("%s fails in the instrumented copy while no mutant is on: %s\n%s", u.title, o.by, o.output)
 	}
-	u.took = max(time.Millisecond, o.cpu) // on a busy machine the clock says little
+	u.cpu = max(time.Millisecond, o.cpu) // on a busy machine the clock says little
 	u.kills = &killCount{}
 	u.reached, err = numbersIn(notes)
 	return err
@@ -175,29 +177,30 @@ func (k *killCount) add(m mutant) {
 	k.byDir[m.dir()]++
 }
 
-func (k *killCount) beside(m mutant) int {
+func (k *killCount) inPackageOf(m mutant) int {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.byDir[m.dir()]
 }
 
 // ordered is the units that reach a mutant, those first that are likely to kill it cheaply:
-// that take little time, are of its package, and have killed others of that package.
-func ordered(units []unit, number int, m mutant) []unit {
+// that take little time, are of its package, and have killed others of that package. A test of
+// the package may take four times as long as another, and each kill is worth about as much again.
+func ordered(units []unit, m numbered) []unit {
 	type priced struct {
 		unit
 		price time.Duration
 	}
 	var list []priced
 	for _, u := range units {
-		if !u.reached[number] {
+		if !u.reached[m.number] {
 			continue
 		}
-		promise := 1 + 4*u.kills.beside(m)
+		promise := 1 + 4*u.kills.inPackageOf(m.mutant)
 		if u.dir == m.dir() {
 			promise += 3
 		}
-		list = append(list, priced{u, u.took / time.Duration(promise)})
+		list = append(list, priced{u, u.cpu / time.Duration(promise)})
 	}
 	slices.SortStableFunc(list, func(a, b priced) int { return cmp.Compare(a.price, b.price) })
 	units = make([]unit, len(list))
