@@ -77,7 +77,7 @@ func (c *coverage) addNames(real *scenario.Trace, names []string) {
 // feature in at least so many of a thousand: each is drawn in 70, so that chance
 // alone makes none too rare (40 are five standard deviations less). So it is with
 // more than ten pods, which a third has.
-const countedFrom, rarest, withMany = 2000, 40, 280
+const countedFrom, rarest, rarestLarge = 2000, 40, 280
 
 // checkFeatures fails where a feature is in too few scenarios.
 func (c *coverage) checkFeatures(t *testing.T) {
@@ -90,7 +90,7 @@ func (c *coverage) checkFeatures(t *testing.T) {
 			t.Errorf("%d of %d scenarios have %q", n, c.played, name)
 		}
 	}
-	if n := c.WithMany(); n < c.played*withMany/1000 {
+	if n := c.WithMany(); n < c.played*rarestLarge/1000 {
 		round.Note(t, "too rare: more than ten pods")
 		t.Errorf("%d of %d scenarios have more than ten pods", n, c.played)
 	}

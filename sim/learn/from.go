@@ -149,23 +149,23 @@ var ofCronJob = regexp.MustCompile(`^(.+-)[0-9]{8}$`)
 // keyOf is the key of a pod's containers, but for their name.
 func keyOf(p *pod.Pod) key {
 	name, _ := owner(p)
-	k := key{namespace: only(p.Namespace)}
+	k := key{namespace: literal(p.Namespace)}
 	switch match := ofCronJob.FindStringSubmatch(name); {
 	case match != nil:
-		k.job = only(match[1]) + "*"
+		k.job = literal(match[1]) + "*"
 	case name != "":
-		k.job = only(name)
+		k.job = literal(name)
 	case p.GenerateName != "":
-		k.pod = only(p.GenerateName) + "*"
+		k.pod = literal(p.GenerateName) + "*"
 	default:
-		k.pod = only(p.Name)
+		k.pod = literal(p.Name)
 	}
 	return k
 }
 
-// only is the pattern that matches a name and no other. That is the name itself, unless it
+// literal is the pattern that matches a name and no other. That is the name itself, unless it
 // is one that no API server takes.
-var only = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace
+var literal = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace
 
 // teach gives what the pod's containers did to the learners.
 func (h *history) teach(learned map[key]*learner) {
@@ -173,7 +173,7 @@ func (h *history) teach(learned map[key]*learner) {
 	k := keyOf(p)
 	for i := 0; p.Spec.Container(i) != nil; i++ {
 		c := p.Spec.Container(i)
-		k.container = only(c.Name)
+		k.container = literal(c.Name)
 		l := learned[k]
 		if l == nil {
 			l = &learner{attempts: map[int]*Attempt{}, leftOut: map[string]int{}, waiting: map[string]int{}}

@@ -235,12 +235,13 @@ func surplusBesideCrashLoops(r *random, s *Scenario) {
 func surplusByRestarts(r *random, s *Scenario) {
 	s.template().RestartPolicy, s.Job.Spec.BackoffLimit = pod.RestartOnFailure, to(int32(100))
 	s.Job.Spec.Parallelism, s.Job.Spec.Completions = r.int32(6, 12), r.int32(12, 14)
-	isShort := r.percent(50)
+	isLong := r.percent(50)
 	s.each(func(b *Behavior) {
 		failure := Run{After: r.below(time.Second), ExitCode: 1}
-		if isShort = !isShort; !isShort {
+		if isLong {
 			failure.After += 7 * time.Second
 		}
+		isLong = !isLong
 		b.Runs = []Run{failure, failure, failure, failure, {After: r.upTo(15)}}
 	})
 	// The waits are 0, 10, 20 and 40 seconds: the first kind waits from 35 to 51 at least, the other to 70.
