@@ -177,6 +177,18 @@ func TestAJobDoesNotWaitForWritesToOneThatIsGone(t *testing.T) {
 	assert.Subset(t, *lines, []string{"   2s pod 1 Pending", " 3.5s pod 2 Pending"})
 }
 
+// Somebody deletes a pod at 10 s, which the controller has not expected. That does not count for
+// the deletion that it makes at 92 s: half a second later it has not seen that one, and deletes no other.
+func TestADeletionThatWasNotExpectedCountsForNoLaterOne(t *testing.T) {
+	c, _ := late(t, sim.Config{Workload: workload.Hang()}.WithoutConsistency(), 4)
+	c.At(10*time.Second, func(c *sim.Cluster) error { return c.DeletePod("default", c.Pods("")[0].Name, nil) })
+	c.At(90*time.Second, func(c *sim.Cluster) error { return c.UpdateJob("default", "x", parallel(4, 1)) })
+	c.At(90500*time.Millisecond, func(c *sim.Cluster) error { return c.UpdateJob("default", "x", parallel(4, 0)) })
+	require.NoError(t, c.RunFor(92500*time.Millisecond))
+	why := c.WhyJob("default", "x")
+	assert.Equal(t, "[expectations: 1 creation or deletion is not seen yet: no pod is created or deleted]", fmt.Sprint(why[len(why)-1].Reasons))
+}
+
 // A controller that is restarted knows nothing of what it has done, and lists
 // what there is: it creates no pod a second time.
 func TestARestartedControllerListsAnew(t *testing.T) {
