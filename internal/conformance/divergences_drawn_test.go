@@ -27,6 +27,11 @@ var drawnDivergences = []struct {
 	{0x2aaf73f25608949c, "completions;sidecar that ends;another Job with the same selector;stray pod;some calls for pods fail", "a pod is adopted, deleted and released in one sync"},
 	{0x8feb205d7361f1d3, "many pods;few pods counted a sync;pod deleted at once;pod edited;job deleted, orphan", "a sync releases active pods before they are orphaned"},
 	{0x0090b6bc014dff5a, "podFailurePolicy;made anew;another Job with the same selector;some calls for pods fail", "pods are adopted in an order, and one of the calls fails"},
+	{0xabebb10c2baf88b1, "restartPolicy OnFailure;two containers;sidecar;config errors;node rebooted;another Job with the same selector", "two containers of a pod can be created at one moment, after a reboot"},
+	{0xdb5b8e26d4b75a3e, "restartPolicy OnFailure;activeDeadlineSeconds;init container;pods that always fail;equal behaviors;config errors;node rebooted;refused at first", "a kubelet that can create a container after a reboot looks once"},
+	{0x7fd60dd079c56ef2, "two containers;maxFailedIndexes;equal behaviors;config errors;full node;node rebooted;refused at first", "a reboot lets two containers be created that never ran"},
+	{0x0c675244437e7b13, "many pods;equal behaviors;config errors;node lost again;another Job with the same selector;pod released and returned;job deleted, orphan", "a Job adopts pods that were released as orphans, and deletes its own as surplus"},
+	{0x0a3895deede1cb0f, "many pods;pod activeDeadlineSeconds;full node;node lost again;made anew;another Job;controller sees changes late", "a late controller syncs a Job that is gone before it releases its pods"},
 }
 
 func TestDrawnDivergences(t *testing.T) {

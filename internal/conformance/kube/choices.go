@@ -33,8 +33,8 @@ import (
 //   - ended pods before active ones before those that are being deleted;
 //   - active pods by the controller's own rank, so that its sort leaves them as
 //     they are (that of package sort is not stable beyond 12 elements);
-//   - then the pods that the other side's trace shows as let go of or deleted at this
-//     moment, or for which that failed, then those without the tracking finalizer;
+//   - then the pods that the other side's trace shows as deleted at this moment, or for which
+//     a call failed, then those that it let go of, then those without the tracking finalizer;
 //   - then the older pod.
 //
 // So wherever the controller is free to choose it chooses as jobsim did, and
@@ -55,6 +55,8 @@ type choices struct {
 	// removed are the labels of the pods that were let go of or deleted at a moment on the
 	// other side, or for which that was tried.
 	removed map[time.Duration]map[string]bool
+	// surplus are those of them that were not only let go of.
+	surplus map[time.Duration]map[string]bool
 	// released are those of which the controller let go.
 	released map[time.Duration]map[string]bool
 	// orphaned are those that lost their owner before they were released: if that was at the same
@@ -78,6 +80,7 @@ type uncountedPods struct {
 // alike notes what the other side did when.
 func (c *choices) alike(other *scenario.Trace) {
 	c.removed, c.released = map[time.Duration]map[string]bool{}, map[time.Duration]map[string]bool{}
+	c.surplus = map[time.Duration]map[string]bool{}
 	c.orphaned, c.blamed = map[time.Duration]map[string]bool{}, map[time.Duration]map[string]bool{}
 	c.uncounted, c.synced = map[string][]uncountedPods{}, map[time.Duration][]string{}
 	if other == nil {
@@ -104,12 +107,16 @@ func (c *choices) alike(other *scenario.Trace) {
 		if e.Released() || e.Deleted() {
 			note(c.removed, e.At, e.Pod)
 		}
+		if e.Deleted() {
+			note(c.surplus, e.At, e.Pod)
+		}
 	}
 	for _, call := range other.PodCalls {
 		if !call.Failed || call.Claims {
 			continue
 		}
 		note(c.removed, call.At, call.Pod.String())
+		note(c.surplus, call.At, call.Pod.String())
 		if call.Call == scenario.PatchPod {
 			note(c.released, call.At, call.Pod.String())
 		}
@@ -252,12 +259,14 @@ func (c *choices) order(pods []*corev1.Pod) {
 // lateness is how many kinds of pods are to be deleted as surplus before this one.
 func (c *choices) lateness(label string, p *corev1.Pod) int {
 	switch {
-	case c.removed[c.now()][label]:
+	case c.surplus[c.now()][label] && classOf(p) == active:
 		return 0
-	case !slices.Contains(p.Finalizers, job.TrackingFinalizer):
+	case c.removed[c.now()][label]: // perhaps as an orphan, and adopted since
 		return 1
+	case !slices.Contains(p.Finalizers, job.TrackingFinalizer):
+		return 2
 	}
-	return 2
+	return 3
 }
 
 // isOfIndexed reports whether the pod is that of an Indexed Job: others may have indexes too.

@@ -447,10 +447,11 @@ func (w *worker) tryConfigAfter(d time.Duration, container int) {
 	w.planned++
 	number := w.planned
 	w.tries[container].next = number
-	w.nodes.agenda.after(d, func() {
+	w.nodes.agenda.change(d, w, func() {
 		if w.tries[container].next == number {
 			w.tryConfig(container)
 		}
+		w.look()
 	})
 }
 
@@ -467,7 +468,7 @@ func (w *worker) tryConfig(container int) {
 		w.tryConfigAfter(configRetry, container)
 	}
 	if r.ConfigError != before { // otherwise there is nothing to report, and a pod that is stopped is not looked at
-		w.sync()
+		w.unseen = true
 	}
 }
 
@@ -485,12 +486,16 @@ func (w *worker) later(d time.Duration, r *kubelet.Run, happen func(*kubelet.Run
 			happen(r)
 			w.unseen = true
 		}
-		// What containers do at one moment the kubelet sees at one look.
-		if w.unseen && !w.nodes.agenda.changesNext(w) {
-			w.sync()
-		}
+		w.look()
 	})
 	return false
+}
+
+// look syncs after a change of a container. What containers do at one moment the kubelet sees at one look.
+func (w *worker) look() {
+	if w.unseen && !w.nodes.agenda.changesNext(w) {
+		w.sync()
+	}
 }
 
 func (w *worker) started(r *kubelet.Run, behavior scenario.Behavior) {

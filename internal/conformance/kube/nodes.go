@@ -224,7 +224,11 @@ func (n *nodes) reboot(one *node) {
 		}
 		w.rebooted, w.admitted = true, false
 		w.eviction, w.restarts = nil, w.restarts+1
-		n.agenda.then(w.sync)
+		n.agenda.then(func() {
+			if w.rebooted { // otherwise it has looked, because a container could be created
+				w.sync()
+			}
+		})
 	}
 	if !one.short.IsZero() {
 		n.change(one, func() { one.short = time.Time{} })

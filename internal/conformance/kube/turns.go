@@ -47,6 +47,8 @@ type orphanKey struct {
 	namespace, value string
 }
 
+func (k orphanKey) isSelector() bool { return k.kind != 0 }
+
 // orphanQueue is a gate of the queue of orphans.
 type orphanQueue interface {
 	waiting() []orphanKey
@@ -111,6 +113,8 @@ func (t *turns) nextOfWork() bool {
 		case w.At < now:
 		case isMore && !t.isSeen(w):
 			return t.expire()
+		case w.Sort == scenario.ReleaseOrphan && t.syncWhatIsGone(now):
+			return true
 		case t.begin(w):
 			t.work = t.work[1:]
 			return true
@@ -122,6 +126,18 @@ func (t *turns) nextOfWork() bool {
 		return t.expire()
 	}
 	return t.jobs.serve() || t.orphans.serve() || t.cronJobs.serve()
+}
+
+// syncWhatIsGone lets the Job controller take up the key of a Job whose pods are about to be released by
+// its selector, if the other side made no plan for it. There the key came first, too, but a sync that finds no Job
+// is not noted. After the releases it would fail, since the cache does not show them yet.
+func (t *turns) syncWhatIsGone(now time.Duration) bool {
+	if !slices.ContainsFunc(t.orphans.waiting(), orphanKey.isSelector) {
+		return false
+	}
+	waiting := t.jobs.waiting()
+	i := slices.IndexFunc(waiting, func(key string) bool { return !t.syncs[syncing{now, scenario.SyncJob, key}] })
+	return i >= 0 && t.jobs.next(waiting[i])
 }
 
 // expire lets the TTL controller go on, which follows no other.
@@ -139,6 +155,6 @@ func (t *turns) begin(w scenario.Work) bool {
 	if k := (orphanKey{0, pod.Namespace, pod.Name}); !w.Several && slices.Contains(waiting, k) {
 		return t.orphans.next(k)
 	}
-	bySelector := slices.IndexFunc(waiting, func(k orphanKey) bool { return k.kind != 0 })
+	bySelector := slices.IndexFunc(waiting, orphanKey.isSelector)
 	return bySelector >= 0 && t.orphans.next(waiting[bySelector])
 }
