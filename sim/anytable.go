@@ -129,7 +129,7 @@ func (r *row[T, D]) askMeta(c *Cluster, who Component, m metaChange) error {
 }
 
 // askPatch is askMeta with the answer: the outline of the metadata, and its revision. If the object is gone with the
-// change, that is the revision which it had before (upstream: deleteDuringUpdate).
+// change, the answer shows the change, with the revision which it had before (upstream: deleteDuringUpdate).
 func (r *row[T, D]) askPatch(c *Cluster, who Component, m metaChange) (answer *jobsim.ObjectMeta, revision int64, err error) {
 	stored := r.origin()
 	revision = stored.revision
@@ -137,9 +137,11 @@ func (r *row[T, D]) askPatch(c *Cluster, who Component, m metaChange) (answer *j
 		return nil, 0, err
 	}
 	if !stored.removed {
-		revision = stored.revision
+		return stored.outlineMeta(), stored.revision, nil
 	}
-	return stored.outlineMeta(), revision, nil
+	last := *stored.get()
+	ofMeta[T](m).apply(&last)
+	return any(&last).(jobsim.Object).GetObjectMeta(), revision, nil
 }
 
 // metaWriting is the effect of askMeta.
