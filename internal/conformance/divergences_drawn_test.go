@@ -32,6 +32,9 @@ var drawnDivergences = []struct {
 	{0x7fd60dd079c56ef2, "two containers;maxFailedIndexes;equal behaviors;config errors;full node;node rebooted;refused at first", "a reboot lets two containers be created that never ran"},
 	{0x0c675244437e7b13, "many pods;equal behaviors;config errors;node lost again;another Job with the same selector;pod released and returned;job deleted, orphan", "a Job adopts pods that were released as orphans, and deletes its own as surplus"},
 	{0x0a3895deede1cb0f, "many pods;pod activeDeadlineSeconds;full node;node lost again;made anew;another Job;controller sees changes late", "a late controller syncs a Job that is gone before it releases its pods"},
+	{0x31f52e6af492aa61, "many pods;ttlSecondsAfterFinished;limit and deadline in one sync;slow scheduling;pod released;two actions at one moment;controller sees changes late;resized again and again", "a pod is gone with the patch that orphans it: the answer names no Job, which waits for nothing"},
+	{0x392fa91fb44b2a50, "parallelism 0 at first;image errors;slow start;refused at first;suspended and scaled in one edit;pod released;controller sees changes late", "a Job past its deadline does not wait for a pod that is gone as it is orphaned"},
+	{0x5ac0547b7151b6ba, "finalizers of the template;two nodes;node lost;resumed;scaled up and down;pod deleted;another pod deleted;pod quota", "pods that end when they are overdue count for the quota until it is worked out anew"},
 }
 
 func TestDrawnDivergences(t *testing.T) {

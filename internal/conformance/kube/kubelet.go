@@ -77,9 +77,7 @@ type worker struct {
 // held, so it only makes plans.
 func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id scenario.Identity) {
 	w := n.workers[p.UID]
-	if now := time.Now(); kind == watch.Deleted || w != nil && countsForQuota(w.stored, now) && !countsForQuota(p, now) {
-		n.server.recounted[p.Namespace] = now
-	}
+	n.server.usage.observe(kind, p)
 	if w != nil {
 		w.seen, w.stored = seen, p
 		n.count(w, kind, p)

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -31,7 +30,8 @@ func (s *Server) createPod(namespace string, p *corev1.Pod) (object, error) {
 func (s *Server) setQuota(namespace string, pods int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.quotas[namespace], s.recounted[namespace] = pods, time.Now()
+	s.quotas[namespace] = pods
+	s.usage.recount(namespace)
 	if pods < 0 {
 		delete(s.quotas, namespace)
 	}
@@ -44,33 +44,12 @@ func (s *Server) checkQuota(_ context.Context, o runtime.Object) error {
 	if !ok {
 		return nil
 	}
-	recounted := time.Now().Add(-(time.Since(s.started) % quotaSyncPeriod))
-	if at := s.recounted[asked.Namespace]; at.After(recounted) {
-		recounted = at
-	}
-	used := int64(0)
-	for o := range s.pods.all() {
-		if p := o.(*corev1.Pod); p.Namespace == asked.Namespace && countsForQuota(p, recounted) {
-			used++
-		}
-	}
+	used := s.usage.of(asked.Namespace)
 	if used+1 <= limit {
 		return nil
 	}
 	return apierrors.NewForbidden(s.pods.resource, asked.Name, fmt.Errorf("exceeded quota: %s, requested: pods=1, used: pods=%d, limited: pods=%d",
 		scenario.QuotaName, used, limit))
-}
-
-// quotaSyncPeriod is how often the usage of all quotas is worked out anew
-// (kube-controller-manager: --resource-quota-sync-period).
-const quotaSyncPeriod = 5 * time.Minute
-
-// countsForQuota reports whether a pod counts (upstream: QuotaV1Pod, a package with too many
-// others behind it): one that is being deleted does until it should have been gone, for a
-// second grace period. At the moment itself it no longer does, since the quota controller
-// always looks a little later.
-func countsForQuota(p *corev1.Pod, now time.Time) bool {
-	return !isTerminal(p) && (p.DeletionTimestamp == nil || now.Before(p.DeletionTimestamp.Add(time.Duration(*p.DeletionGracePeriodSeconds)*time.Second)))
 }
 
 // updatePod stores what change makes of a pod, but for its status.

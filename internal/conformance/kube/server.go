@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"strconv"
-	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -40,16 +39,13 @@ type Server struct {
 	// quotas are how many pods that have not ended a namespace may have; one that has
 	// none may have any number.
 	quotas map[string]int64
-	// started is when the server did, and recounted when the usage of a namespace's
-	// quota was last worked out anew, but for the periodic times.
-	started   time.Time
-	recounted map[string]time.Time
+	usage  usage
 }
 
 // NewServer returns a server without objects. It calls observe for each revision of an
 // object, in order.
 func NewServer(observe func(watch.EventType, object)) *Server {
-	s := &Server{combined: map[string]string{}, quotas: map[string]int64{}, started: time.Now(), recounted: map[string]time.Time{}}
+	s := &Server{combined: map[string]string{}, quotas: map[string]int64{}, usage: newUsage()}
 	s.observe = observe
 	s.revision = 1 // as in etcd: client-go cannot compare a resourceVersion with 0
 	s.tables = map[schema.GroupResource]*table{}
