@@ -35,6 +35,7 @@ var drawnDivergences = []struct {
 	{0x31f52e6af492aa61, "many pods;ttlSecondsAfterFinished;limit and deadline in one sync;slow scheduling;pod released;two actions at one moment;controller sees changes late;resized again and again", "a pod is gone with the patch that orphans it: the answer names no Job, which waits for nothing"},
 	{0x392fa91fb44b2a50, "parallelism 0 at first;image errors;slow start;refused at first;suspended and scaled in one edit;pod released;controller sees changes late", "a Job past its deadline does not wait for a pod that is gone as it is orphaned"},
 	{0x5ac0547b7151b6ba, "finalizers of the template;two nodes;node lost;resumed;scaled up and down;pod deleted;another pod deleted;pod quota", "pods that end when they are overdue count for the quota until it is worked out anew"},
+	{0x12db156ac5adb3cb, "pod activeDeadlineSeconds;limit and deadline in one sync;slow start;slow scheduling;short back-off;node lost again;another Job with the same selector;another Job, without pods;policy changed;another pod evicted;controller restarted;job deleted, foreground;controller sees changes late", "the garbage collector finds nothing to do before a late sync creates a pod"},
 }
 
 func TestDrawnDivergences(t *testing.T) {

@@ -18,6 +18,8 @@ import (
 type garbageCollector struct {
 	server *Server
 	agenda *agenda
+	// isFirst is Plan.CollectorFirst.
+	isFirst bool
 	// owners are the Jobs that are held, with the finalizers that do it.
 	owners map[types.UID]held
 	// gone is what was removed. A controller that sees that late still makes dependents of it.
@@ -52,6 +54,9 @@ func (g *garbageCollector) observe(kind watch.EventType, o object) {
 			g.jobGone()
 		case o.DeletionTimestamp != nil && g.owners[o.UID] != now:
 			g.owners[o.UID] = now
+			if g.isFirst && slices.Contains(o.Finalizers, metav1.FinalizerDeleteDependents) && !g.hasWork(o.UID) {
+				return
+			}
 			g.agenda.after(0, func() { g.finalize(o.UID) })
 		}
 	case *batchv1.CronJob:

@@ -36,6 +36,9 @@ type Plan struct {
 	// OlderFirst lists the ended pods of an index by their age, and not by when they were counted. Of two where one
 	// has more failures and the other ended later, the first is the index's last failure (getPodsWithDelayedDeletionPerIndex).
 	OlderFirst bool
+	// CollectorFirst says that the garbage collector looked at a Job that is deleted in the foreground before it was
+	// synced at that moment. Where it found nothing to do, the trace does not show that.
+	CollectorFirst bool
 	// Adapter is jobsim's controller for API servers, which runs in the place of
 	// Kubernetes' own Job controller; nil: that runs.
 	Adapter *controller.Controller
@@ -109,7 +112,10 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	c.server = NewServer(observe)
 	c.nodes = &nodes{server: c.server, agenda: c.agenda, scenario: s, workers: map[types.UID]*worker{}, start: c.start}
 	defer c.nodes.startAll()()
-	c.garbage = &garbageCollector{server: c.server, agenda: c.agenda, gone: map[types.UID]object{}, owners: map[types.UID]held{}, owned: map[types.UID][]metav1.OwnerReference{}}
+	c.garbage = &garbageCollector{
+		server: c.server, agenda: c.agenda, isFirst: p.CollectorFirst,
+		gone: map[types.UID]object{}, owners: map[types.UID]held{}, owned: map[types.UID][]metav1.OwnerReference{},
+	}
 	c.server.refused = func(err error) { c.recorder.StatusRefused(c.now(), refusal(err)) }
 	c.jobController = c.startProcess(s.JobController, jobCalls, c.jobControllerOf(p))
 	defer c.jobController.stop()
