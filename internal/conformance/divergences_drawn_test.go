@@ -36,6 +36,7 @@ var drawnDivergences = []struct {
 	{0x392fa91fb44b2a50, "parallelism 0 at first;image errors;slow start;refused at first;suspended and scaled in one edit;pod released;controller sees changes late", "a Job past its deadline does not wait for a pod that is gone as it is orphaned"},
 	{0x5ac0547b7151b6ba, "finalizers of the template;two nodes;node lost;resumed;scaled up and down;pod deleted;another pod deleted;pod quota", "pods that end when they are overdue count for the quota until it is worked out anew"},
 	{0x12db156ac5adb3cb, "pod activeDeadlineSeconds;limit and deadline in one sync;slow start;slow scheduling;short back-off;node lost again;another Job with the same selector;another Job, without pods;policy changed;another pod evicted;controller restarted;job deleted, foreground;controller sees changes late", "the garbage collector finds nothing to do before a late sync creates a pod"},
+	{0xac77d165c8c6e586, "many pods;manualSelector;maxFailedIndexes;failing pods;few pods counted a sync;other batch period;made anew", "an Indexed Job adopts many pods that have ended, and counts few of them"},
 }
 
 func TestDrawnDivergences(t *testing.T) {

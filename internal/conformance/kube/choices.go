@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/kubernetes/pkg/controller"
 
 	"github.com/jobsim/jobsim"
@@ -232,13 +233,15 @@ const (
 // order puts a list of pods into an order that is right for a Go map, and that
 // is the same each time. Many of an Indexed Job are in the order of their indexes: what is
 // sorted already the controller's own sort, which is not stable beyond 12, leaves as it is.
-func (c *choices) order(pods []*corev1.Pod) {
+// The owner is the Job that asks, and may adopt them; empty: none does.
+func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 	if c.free {
 		return
 	}
 	counting := c.counting()
 	list := make([]listed, len(pods))
-	isIndexed := slices.ContainsFunc(pods, c.isOfIndexed)
+	_, isIndexed := c.indexed.Load(owner)
+	isIndexed = isIndexed || slices.ContainsFunc(pods, c.isOfIndexed)
 	for i, p := range pods {
 		id, age, _ := c.identities.Known(jobsim.UID(p.UID))
 		index := 0

@@ -2,12 +2,14 @@ package kube
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strings"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
 	batchinformers "k8s.io/client-go/informers/batch/v1"
 	coreinformers "k8s.io/client-go/informers/core/v1"
 	batchlisters "k8s.io/client-go/listers/batch/v1"
@@ -59,7 +61,10 @@ type podInformer struct {
 
 // Informer implements coreinformers.PodInformer.
 func (i podInformer) Informer() cache.SharedIndexInformer {
-	return joinedInformer{i.PodInformer.Informer(), func(pods []*corev1.Pod) { i.choices.order(pods); i.calls.asClaimed(pods) }}
+	return joinedInformer{i.PodInformer.Informer(), func(owner types.UID, pods []*corev1.Pod) {
+		i.choices.order(owner, pods)
+		i.calls.asClaimed(pods)
+	}}
 }
 
 // joinedInformer is an informer of pods whose index lists those without a controller
@@ -68,7 +73,7 @@ func (i podInformer) Informer() cache.SharedIndexInformer {
 // sorted already stays as it is.
 type joinedInformer struct {
 	cache.SharedIndexInformer
-	order func([]*corev1.Pod)
+	order func(owner types.UID, pods []*corev1.Pod)
 }
 
 // GetIndexer implements cache.SharedIndexInformer.
@@ -78,7 +83,7 @@ func (i joinedInformer) GetIndexer() cache.Indexer {
 
 type joinedIndexer struct {
 	cache.Indexer
-	order func([]*corev1.Pod)
+	order func(owner types.UID, pods []*corev1.Pod)
 }
 
 // ByIndex implements cache.Indexer.
@@ -95,12 +100,13 @@ func (i joinedIndexer) ByIndex(index, value string) ([]any, error) {
 		return nil, err
 	}
 	others, err := i.Indexer.ByIndex(index, controller.PodControllerIndexKey(namespace, nil))
-	return inOrder(append(owned, others...), i.order), err
+	owner := types.UID(path.Base(value))
+	return inOrder(append(owned, others...), func(pods []*corev1.Pod) { i.order(owner, pods) }), err
 }
 
 // Lister implements coreinformers.PodInformer.
 func (i podInformer) Lister() corelisters.PodLister {
-	return podLister{i.PodInformer.Lister(), func(pods []*corev1.Pod) { i.choices.order(pods); i.calls.asPatched(pods) }}
+	return podLister{i.PodInformer.Lister(), func(pods []*corev1.Pod) { i.choices.order("", pods); i.calls.asPatched(pods) }}
 }
 
 type podLister struct {
