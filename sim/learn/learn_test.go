@@ -246,6 +246,7 @@ func FuzzRead(f *testing.F) {
 	require.NoError(f, err)
 	f.Add(data)
 	f.Add([]byte("kind: Pod\nspec: {containers: [{name: a}]}\nstatus: {containerStatuses: [{name: a, restartCount: 2000000000}]}"))
+	f.Add([]byte("kind: Pod\nspec: {containers: [{name: 'p[oxy'}]}\nstatus: {containerStatuses: [{name: 'p[oxy', state: {terminated: {exitCode: 1}}}]}"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		pods, err := learn.Read("", data)
 		if err != nil {

@@ -45,8 +45,7 @@ type worker struct {
 	key       key
 	uid       types.UID
 	spec      *corev1.PodSpec
-	seen      *pod.Pod    // the latest revision
-	stored    *corev1.Pod // the same
+	seen      *pod.Pod // the latest revision
 	latency   scenario.Latency
 	behaviors []scenario.Behavior // of each container, like runs
 	runs      []kubelet.Run
@@ -79,7 +78,7 @@ func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id s
 	w := n.workers[p.UID]
 	n.server.usage.observe(kind, p)
 	if w != nil {
-		w.seen, w.stored = seen, p
+		w.seen = seen
 		n.count(w, kind, p)
 		n.queue(w, p)
 	}
@@ -90,7 +89,7 @@ func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id s
 	case kind == watch.Added:
 		containers := len(p.Spec.InitContainers) + len(p.Spec.Containers)
 		w = &worker{
-			nodes: n, key: keyOf(p), uid: p.UID, spec: &p.Spec, seen: seen, stored: p, latency: n.scenario.LatencyOf(id),
+			nodes: n, key: keyOf(p), uid: p.UID, spec: &p.Spec, seen: seen, latency: n.scenario.LatencyOf(id),
 			runs: make([]kubelet.Run, containers), tries: make([]tries, containers),
 		}
 		for i := range w.runs {
