@@ -37,7 +37,7 @@ func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, 
 		return real, err.Error()
 	}
 	diff = ""
-	for _, guess := range []kube.Plan{{}, {ActionsSync: true}, {OlderFirst: true}, {CollectorFirst: true}} { // of what a trace does not say
+	for _, guess := range []kube.Plan{{}, {ActionsSync: true}, {CollectorFirst: true}, {AsListed: true}} {
 		guess.Like, guess.Adapter = watched, adapter
 		raced, left := playLike(t, s, guess)
 		if raced.Raced = true; left == "" {

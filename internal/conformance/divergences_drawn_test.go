@@ -37,6 +37,9 @@ var drawnDivergences = []struct {
 	{0x5ac0547b7151b6ba, "finalizers of the template;two nodes;node lost;resumed;scaled up and down;pod deleted;another pod deleted;pod quota", "pods that end when they are overdue count for the quota until it is worked out anew"},
 	{0x12db156ac5adb3cb, "pod activeDeadlineSeconds;limit and deadline in one sync;slow start;slow scheduling;short back-off;node lost again;another Job with the same selector;another Job, without pods;policy changed;another pod evicted;controller restarted;job deleted, foreground;controller sees changes late", "the garbage collector finds nothing to do before a late sync creates a pod"},
 	{0xac77d165c8c6e586, "many pods;manualSelector;maxFailedIndexes;failing pods;few pods counted a sync;other batch period;made anew", "an Indexed Job adopts many pods that have ended, and counts few of them"},
+	{0x51e9bcb9abf8772a, "long runs;another Job with the same selector;another pod evicted;another stray pod;controller sees changes late;some calls for pods fail", "a late controller adopts one pod for two Jobs, and the second call is refused and times out"},
+	{0xdd3fde7d2bcfc2a3, "parallelism;finalizers of the template;ttlSecondsAfterFinished;podFailurePolicy;an index without its pod;pods that always fail;few pods counted a sync;pod released and returned", "a pod fails the Job that adopts it, and is not among the few that are counted"},
+	{0xa555298efc937b53, "parallelism;backoffLimit;pod activeDeadlineSeconds;slow start;uneven nodes;few creations and deletions a sync;another Job of the same name;limit changed;another pod deleted", "a sync comes between the deadlines of two pods at one moment"},
 }
 
 func TestDrawnDivergences(t *testing.T) {

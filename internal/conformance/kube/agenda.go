@@ -23,9 +23,11 @@ type task struct {
 	follows bool
 	// isAhead: it comes before those that were put in earlier.
 	isAhead bool
-	// of is the worker whose containers change; nil: it is about something else.
+	// of is the worker whose pod it is about; nil: it is about something else.
 	of *worker
-	do func()
+	// changes: it is a change of one of that pod's containers.
+	changes bool
+	do      func()
 }
 
 func newAgenda() *agenda { return &agenda{wake: make(chan struct{}, 1)} }
@@ -34,11 +36,18 @@ func newAgenda() *agenda { return &agenda{wake: make(chan struct{}, 1)} }
 func (a *agenda) after(d time.Duration, do func()) { a.put(d, task{follows: d <= 0, do: do}) }
 
 // change puts in a change of a container for d from now.
-func (a *agenda) change(d time.Duration, of *worker, do func()) { a.put(d, task{of: of, do: do}) }
+func (a *agenda) change(d time.Duration, of *worker, do func()) {
+	a.put(d, task{of: of, changes: true, do: do})
+}
+
+// afterFor is after for a task about a single pod.
+func (a *agenda) afterFor(d time.Duration, of *worker, do func()) {
+	a.put(d, task{follows: d <= 0, of: of, do: do})
+}
 
 // then puts in a task for this moment that controllers wait for, such as what a
-// kubelet does when it sees a pod.
-func (a *agenda) then(do func()) { a.put(0, task{do: do}) }
+// kubelet does when it sees a pod. The worker is that pod's; nil: it is not about a single one.
+func (a *agenda) then(of *worker, do func()) { a.put(0, task{of: of, do: do}) }
 
 // ahead puts in a task for this moment that comes before all others, but not before a
 // controller that has something to do.
@@ -74,6 +83,24 @@ func (a *agenda) due() (do func(), ok bool) {
 	return heap.Pop(&a.tasks).(task).do, true
 }
 
+// postpone puts what is due for some pods behind all else that is due. Pods know nothing of each
+// other, so their order is free.
+func (a *agenda) postpone(waits func(*worker) bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	var due []task
+	for a.isDue() {
+		due = append(due, heap.Pop(&a.tasks).(task))
+	}
+	for _, t := range due {
+		if t.of != nil && waits(t.of) {
+			a.count++
+			t.order = a.count
+		}
+		heap.Push(&a.tasks, t)
+	}
+}
+
 // isDue reports whether something is to be done at this moment.
 func (a *agenda) isDue() bool { return len(a.tasks) > 0 && !a.tasks[0].at.After(time.Now()) }
 
@@ -82,7 +109,7 @@ func (a *agenda) isDue() bool { return len(a.tasks) > 0 && !a.tasks[0].at.After(
 func (a *agenda) changesNext(of *worker) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.isDue() && a.tasks[0].of == of
+	return a.isDue() && a.tasks[0].changes && a.tasks[0].of == of
 }
 
 // hasDue is isDue for others.

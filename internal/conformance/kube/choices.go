@@ -41,14 +41,16 @@ import (
 // So wherever the controller is free to choose it chooses as jobsim did, and
 // both sides go on with the same pods. Where it is not free the list's order
 // makes no difference, and a wrong choice of jobsim's shows.
+//
+// A trace does not always say why a pod was chosen. So the Plan may ask for the other side's own order instead.
 type choices struct {
 	now func() time.Duration
 	// identities are those of all pods that were created.
 	identities *scenario.Identities
 	// countsFew: a sync counts fewer pods than there may be.
 	countsFew bool
-	// olderFirst is that of the Plan.
-	olderFirst bool
+	// listed, if it is not nil, are the pods that the other side listed for the sync that runs.
+	listed func() []scenario.Identity
 	// free: none are made.
 	free bool
 	// indexed has the UID of each Indexed Job that there was.
@@ -245,17 +247,47 @@ func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 	for i, p := range pods {
 		id, age, _ := c.identities.Known(jobsim.UID(p.UID))
 		index := 0
-		if isIndexed && (len(pods) > 12 || scenario.Index(p.Annotations) < 0) {
+		if isIndexed && (len(pods) > stableUpTo || scenario.Index(p.Annotations) < 0) {
 			index = scenario.Index(p.Annotations)
 		}
 		list[i] = listed{p, index, c.turnOf(id.String(), p, counting), !c.blamed[c.now()][id.String()], classOf(p), c.lateness(id.String(), p), age}
-		if one := &list[i]; c.olderFirst && isIndexed && one.class == ended && one.turn != blamedNow {
-			one.turn, one.late = notCounted, 0
-		}
 	}
 	slices.SortStableFunc(list, compareListed)
 	for i := range list {
 		pods[i] = list[i].pod
+	}
+	if c.listed != nil && owner != "" {
+		c.asListed(pods, isIndexed)
+	}
+}
+
+// stableUpTo is the length up to which package sort leaves equal elements in their order.
+const stableUpTo = 12
+
+// asListed puts pods in the order in which the other side listed them, and those that it left out behind.
+// jobsim's sorts are stable. So where the controller's would not be, the list comes sorted.
+func (c *choices) asListed(pods []*corev1.Pod, isIndexed bool) {
+	other := c.listed()
+	place := func(p *corev1.Pod) uint {
+		id, _, _ := c.identities.Known(jobsim.UID(p.UID))
+		return uint(slices.Index(other, id)) // -1 is the greatest
+	}
+	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return cmp.Compare(place(a), place(b)) })
+	if isIndexed && len(pods) > stableUpTo {
+		slices.SortStableFunc(pods, func(a, b *corev1.Pod) int {
+			return cmp.Compare(scenario.Index(a.Annotations), scenario.Index(b.Annotations))
+		})
+		return
+	}
+	ranked := slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool { return classOf(p) != active })
+	if len(ranked) <= stableUpTo {
+		return
+	}
+	slices.SortStableFunc(ranked, compareRank)
+	for i, p := range pods {
+		if classOf(p) == active {
+			pods[i], ranked = ranked[0], ranked[1:]
+		}
 	}
 }
 

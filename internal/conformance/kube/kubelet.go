@@ -43,6 +43,7 @@ type worker struct {
 	isRoom    bool  // the pod takes room on its node: it has not ended
 	queued    bool  // it had its first turn with the scheduler, or is to have it
 	key       key
+	label     string // of the pod in a trace
 	uid       types.UID
 	spec      *corev1.PodSpec
 	seen      *pod.Pod // the latest revision
@@ -72,6 +73,9 @@ type worker struct {
 	copy          pod.Pod
 }
 
+// isIn reports whether an entry is about the pod.
+func (w *worker) isIn(e scenario.Entry) bool { return e.Pod == w.label }
+
 // observe looks at each revision of a pod. It is called with the server's lock
 // held, so it only makes plans.
 func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id scenario.Identity) {
@@ -89,7 +93,7 @@ func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id s
 	case kind == watch.Added:
 		containers := len(p.Spec.InitContainers) + len(p.Spec.Containers)
 		w = &worker{
-			nodes: n, key: keyOf(p), uid: p.UID, spec: &p.Spec, seen: seen, latency: n.scenario.LatencyOf(id),
+			nodes: n, key: keyOf(p), label: id.String(), uid: p.UID, spec: &p.Spec, seen: seen, latency: n.scenario.LatencyOf(id),
 			runs: make([]kubelet.Run, containers), tries: make([]tries, containers),
 		}
 		for i := range w.runs {
@@ -99,12 +103,12 @@ func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id s
 		n.queue(w, p)
 	case w != nil && !w.offline && p.DeletionTimestamp != nil && p.Spec.NodeName != "" && (w.asked == nil || *w.asked != *p.DeletionGracePeriodSeconds):
 		w.asked = p.DeletionGracePeriodSeconds
-		n.agenda.then(w.sync)
+		n.agenda.then(w, w.sync)
 	case w != nil && unscheduledTerminating(p) && len(p.Finalizers) > 0 && !w.swept:
 		w.swept = true
 		if n.swept = append(n.swept, w); len(n.swept) == 1 {
 			// What is deleted at the moment of a look is found by it, as in jobsim.
-			n.agenda.after(podGCPeriod-time.Since(n.start)%podGCPeriod, func() { n.agenda.then(n.sweep) })
+			n.agenda.after(podGCPeriod-time.Since(n.start)%podGCPeriod, func() { n.agenda.then(nil, n.sweep) })
 		}
 	}
 }
@@ -274,7 +278,7 @@ func (w *worker) decide(p *pod.Pod) {
 		}
 		if w.alarm++; d.RequeueAfter > 0 {
 			alarm := w.alarm
-			w.nodes.agenda.after(d.RequeueAfter, func() {
+			w.nodes.agenda.afterFor(d.RequeueAfter, w, func() {
 				if alarm == w.alarm {
 					w.sync()
 				}

@@ -161,7 +161,7 @@ func (n *nodes) recover(one *node) {
 	for _, w := range n.on(one) {
 		if w.isRoom {
 			w.offline = false
-			n.agenda.then(w.sync)
+			n.agenda.then(w, w.sync)
 		}
 	}
 	n.agenda.after(0, n.taint) // a pod that is to be evicted at this moment is
@@ -224,7 +224,7 @@ func (n *nodes) reboot(one *node) {
 		}
 		w.rebooted, w.admitted = true, false
 		w.eviction, w.restarts = nil, w.restarts+1
-		n.agenda.then(func() {
+		n.agenda.then(w, func() {
 			if w.rebooted { // otherwise it has looked, because a container could be created
 				w.sync()
 			}

@@ -33,9 +33,8 @@ type Plan struct {
 	// ActionsSync says that what was synced there at the moment of an action was synced because of that
 	// alone. Otherwise it was because a delay had ended: the trace does not say which.
 	ActionsSync bool
-	// OlderFirst lists the ended pods of an index by their age, and not by when they were counted. Of two where one
-	// has more failures and the other ended later, the first is the index's last failure (getPodsWithDelayedDeletionPerIndex).
-	OlderFirst bool
+	// AsListed lists the pods for a sync as they were listed for it there, and not by what became of them.
+	AsListed bool
 	// CollectorFirst says that the garbage collector looked at a Job that is deleted in the foreground before it was
 	// synced at that moment. Where it found nothing to do, the trace does not show that.
 	CollectorFirst bool
@@ -91,19 +90,22 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	c.recorder = scenario.NewRecorder(c.start)
 	c.recorder.Trace.OtherWords = !printsAsReference
 	c.agenda = newAgenda()
-	c.choices = &choices{now: c.now, identities: c.recorder.Identities, countsFew: s.Limits.MaxUncountedPods > 0, olderFirst: p.OlderFirst, free: p.Count != nil}
+	c.choices = &choices{now: c.now, identities: c.recorder.Identities, countsFew: s.Limits.MaxUncountedPods > 0, free: p.Count != nil}
 	c.choices.alike(p.Like)
 	c.order = &podCalls{agenda: c.agenda, now: c.now, pod: c.podAt}
 	c.order.alike(p.Like)
 	c.turns = &turns{
 		agenda: c.agenda, start: c.start, first: c.choices.firstJob,
-		isSeen: c.isSeen, pod: func(id scenario.Identity) key { return c.keys[id] },
+		unseen: c.unseen, pod: func(id scenario.Identity) key { return c.keys[id] },
 	}
 	if p.Like != nil && len(p.Like.Work) > 0 {
 		c.turns.follow(p.Like.Work)
 		c.turns.isActed = func(at time.Duration) bool {
 			return p.ActionsSync && slices.ContainsFunc(s.Actions, func(a scenario.Action) bool { return a.At == at })
 		}
+	}
+	if p.AsListed {
+		c.choices.listed = c.turns.listed
 	}
 	observe := c.observe
 	if p.Count != nil {
@@ -150,10 +152,11 @@ func (c *cluster) podAt(k key) (id scenario.Identity, age int) {
 	return id, age
 }
 
-// isSeen reports whether all can be seen that could be seen on the other side when a
-// piece of work began there.
-func (c *cluster) isSeen(w scenario.Work) bool {
-	return c.actions >= w.Actions && c.recorder.Trace.Shows(w.At, w.Seen)
+// unseen reports whether something cannot be seen yet that could be seen on the other side when a
+// piece of work began there, and returns the entries among it.
+func (c *cluster) unseen(w scenario.Work) ([]scenario.Entry, bool) {
+	missing := c.recorder.Trace.Lacks(w.At, w.Seen)
+	return missing, len(missing) > 0 || c.actions < w.Actions
 }
 
 // run lets time pass. All comes to rest after each task.

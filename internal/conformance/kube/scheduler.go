@@ -41,7 +41,7 @@ func (w *worker) schedule() {
 	case taken && chosen.lost: // the kubelet sees it when the node is back
 		w.goOffline()
 	case taken: // the kubelet, another component, sees it after the Job controller may have
-		n.agenda.then(w.sync)
+		n.agenda.then(w, w.sync)
 	case chosen != nil: // the room was meant for this one
 		n.offer(chosen)
 	}

@@ -34,8 +34,11 @@ type turns struct {
 	syncs map[syncing]bool
 	// isActed reports whether an action was the cause of what was synced at a moment.
 	isActed func(time.Duration) bool
-	// isSeen reports whether all can be seen that could be seen there when the work began.
-	isSeen func(scenario.Work) bool
+	// unseen reports whether something cannot be seen yet that could be seen there when the work began,
+	// with the entries among it.
+	unseen func(scenario.Work) ([]scenario.Entry, bool)
+	// begun is the latest work that was followed.
+	begun scenario.Work
 	// pod is the key of a pod.
 	pod func(scenario.Identity) key
 }
@@ -64,14 +67,17 @@ type syncing struct {
 }
 
 // follow makes the controllers do their work in the order in which those of jobsim did
-// it. Work waits until all can be seen that could be seen there when it began. What was
-// not done there at that moment, they do last.
+// it. Work waits until all can be seen that could be seen there when it began, and the pods
+// wait that had not changed there yet. What was not done there at that moment, they do last.
 func (t *turns) follow(work []scenario.Work) {
 	t.work, t.syncs = work, map[syncing]bool{}
 	for _, w := range work {
 		t.syncs[syncing{w.At, w.Sort, w.Key}] = true
 	}
 }
+
+// listed are the pods that were listed there for the latest sync.
+func (t *turns) listed() []scenario.Identity { return t.begun.Listed }
 
 // isBefore returns a function that reports whether no delay of an object of the sort ended
 // at a moment: it was not synced then, or for another reason; nil: nothing is followed.
@@ -109,9 +115,13 @@ func (t *turns) nextOfWork() bool {
 	now, isMore := time.Since(t.start), t.agenda.hasDue() || len(t.expired.waiting()) > 0
 	for ; len(t.work) > 0 && t.work[0].At <= now; t.work = t.work[1:] {
 		w := t.work[0]
+		if w.At < now {
+			continue
+		}
+		missing, isEarly := t.unseen(w)
 		switch {
-		case w.At < now:
-		case isMore && !t.isSeen(w):
+		case isMore && isEarly:
+			t.agenda.postpone(func(of *worker) bool { return !slices.ContainsFunc(missing, of.isIn) })
 			return t.expire()
 		case w.Sort == scenario.ReleaseOrphan && t.syncWhatIsGone(now):
 			return true
@@ -145,6 +155,7 @@ func (t *turns) expire() bool { return !t.agenda.goesFirst() && t.expired.serve(
 
 // begin lets a controller begin a piece of work, if that waits.
 func (t *turns) begin(w scenario.Work) bool {
+	t.begun = w
 	switch w.Sort {
 	case scenario.SyncJob:
 		return slices.Contains(t.jobs.waiting(), w.Key) && t.jobs.next(w.Key)

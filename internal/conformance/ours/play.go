@@ -220,14 +220,13 @@ func (p *player) intercept() func(sim.Call, func() error) error {
 		p.released(c)
 		f := faults.Next(p.cluster.Elapsed(), which)
 		p.called(which, c, f != nil)
-		switch {
-		case f == nil && which == scenario.UpdateStatus:
-			return p.statusRefused(do())
-		case f == nil:
-			return nil
-		case f.After:
-			if err := do(); err != nil {
-				return p.statusRefused(err)
+		if f == nil || f.After {
+			err := do()
+			if which == scenario.UpdateStatus {
+				p.statusRefused(err)
+			}
+			if f == nil || err != nil {
+				return err
 			}
 		}
 		return &sim.APIError{Reason: f.Reason, Message: f.Message()}
@@ -339,12 +338,11 @@ func (p *player) createJob(j *job.Job) {
 }
 
 // statusRefused records the refusal of a status for what is in it.
-func (p *player) statusRefused(err error) error {
+func (p *player) statusRefused(err error) {
 	var invalid *jobsim.InvalidError
 	if errors.As(err, &invalid) {
 		p.refused(err, func(why []string) { p.recorder.StatusRefused(p.cluster.Elapsed(), why) })
 	}
-	return err
 }
 
 // refused records a refusal, unless the Lens hides it.

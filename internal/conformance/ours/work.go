@@ -33,7 +33,12 @@ type watchedJobs struct {
 
 // Plan implements job.Reconciler.
 func (w watchedJobs) Plan(o job.Observation) job.Plan {
-	w.player.note(scenario.Work{Sort: scenario.SyncJob, Key: o.Job.Namespace + "/" + o.Job.Name})
+	sync := scenario.Work{Sort: scenario.SyncJob, Key: o.Job.Namespace + "/" + o.Job.Name}
+	for _, p := range o.Pods {
+		id, _, _ := w.player.recorder.Identities.Known(p.UID)
+		sync.Listed = append(sync.Listed, id)
+	}
+	w.player.note(sync)
 	return w.Reconciler.Plan(o)
 }
 
@@ -88,7 +93,7 @@ func (p *player) note(w scenario.Work) {
 		if e.At < w.At {
 			break
 		}
-		w.Seen = append(w.Seen, e.Text)
+		w.Seen = append(w.Seen, e)
 	}
 	p.recorder.Trace.Work = append(p.recorder.Trace.Work, w)
 }

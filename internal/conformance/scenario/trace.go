@@ -64,9 +64,11 @@ type Work struct {
 	// Pod is the one that was released, or the first of several.
 	Pod     Identity
 	Several bool
-	// Seen are the texts of the entries of this moment that there were when the work
+	// Listed are the pods that the sync of a Job looked at, in their order.
+	Listed []Identity
+	// Seen are the entries of this moment that there were when the work
 	// began, and Actions how many actions had been done since the start.
-	Seen    []string
+	Seen    []Entry
 	Actions int
 }
 
@@ -81,19 +83,18 @@ const (
 	ReleaseOrphan
 )
 
-// Shows reports whether the trace has, so far, entries of the latest moment with these
-// texts.
-func (t *Trace) Shows(at time.Duration, texts []string) bool {
-	missing := slices.Clone(texts)
+// Lacks returns those of some entries of the latest moment that the trace does not have so far.
+func (t *Trace) Lacks(at time.Duration, entries []Entry) []Entry {
+	missing := slices.Clone(entries)
 	for _, e := range slices.Backward(t.Entries) {
 		if e.At < at || len(missing) == 0 {
 			break
 		}
-		if i := slices.Index(missing, e.Text); i >= 0 {
+		if i := slices.Index(missing, e); i >= 0 {
 			missing = slices.Delete(missing, i, i+1)
 		}
 	}
-	return len(missing) == 0
+	return missing
 }
 
 // Entry is one thing that could be seen.
