@@ -247,6 +247,25 @@ func TestTwoLateControllersAdoptOnePod(t *testing.T) {
 	assert.Len(t, c.Pods(""), 2, "b has created one")
 }
 
+// At 12 s the controller orphans a pod whose labels have changed. That has been deleted meanwhile, and is gone
+// with the finalizer. The answer names no owner, so it is no write for the Job, whose status is refused too: at 13 s
+// there is nothing to wait for, and the Job gets the pod that the user has asked for.
+func TestAJobDoesNotWaitForAPodThatIsGoneAsItIsOrphaned(t *testing.T) {
+	c, lines := late(t, sim.Config{Workload: workload.Hang()}, 2)
+	scale := func(n int32) error {
+		return c.UpdateJob("default", "x", func(j *job.Job) { j.Spec.Parallelism = &n })
+	}
+	require.NoError(t, c.RunFor(10*time.Second))
+	name := c.Pods("default")[0].Name
+	require.NoError(t, c.Update(pod.Kind, "default", name, func(o jobsim.Object) { o.GetObjectMeta().Labels = nil }))
+	require.NoError(t, scale(1))
+	c.At(11*time.Second, func(*sim.Cluster) error { return scale(2) })
+	c.At(11500*time.Millisecond, func(*sim.Cluster) error { return c.DeletePod("default", name, new(int64)) })
+	require.NoError(t, c.RunFor(10*time.Second))
+	assert.Contains(t, *lines, "  12s pod 1 Failed, gone")
+	assert.Contains(t, *lines, "  13s pod 3 Pending")
+}
+
 // observing notes what its observations expect, where they expect anything.
 type observing struct {
 	job.Controller

@@ -355,6 +355,12 @@ var cachesMutants = []mutant{
 		why: "they are forgotten with the Job (deleteJob: ConsistencyStore.Clear)",
 	},
 	{
+		name: "a pod that is gone with a patch is answered as it was before",
+		file: "sim/anytable.go", in: "row.askPatch",
+		old: "ofMeta[T](m).apply(&last)", new: "_ = m",
+		why: "the answer shows the patch (deleteDuringUpdate)",
+	},
+	{
 		name: "expectations of earlier syncs stay",
 		file: "sim/expectations.go", in: "expectations.begin",
 		old: "e.creations, e.deletions, e.since = 0, 0, now", new: "e.since = now",
