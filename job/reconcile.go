@@ -41,8 +41,8 @@ type Observation struct {
 	Job *Job
 	// Pods are the Job's pods, but for those that are history ([Job.IsHistory]):
 	// they may be left out, so that a sync costs what is active plus what just
-	// finished. Pods of the Job's namespace without a controller may be put in: the
-	// Job adopts those that its selector matches.
+	// finished. Pods of the Job's namespace without a controller may be put in, behind
+	// its own (upstream: FilterPodsByOwner): the Job adopts those that its selector matches.
 	Pods []*pod.Pod
 	// PodsExpected counts the creations and deletions that earlier syncs asked
 	// for and that Pods does not show yet, where Pods comes from a cache.
@@ -62,20 +62,20 @@ type Observation struct {
 // Plan is the calls to make first, in the order of the fields, and what they
 // rest on. The zero Plan has no calls.
 //
-// Try to adopt and to orphan all pods that are named. If one cannot be, stop
+// Try to orphan and to adopt all pods that are named. If one cannot be, stop
 // then: the sync has failed, and is to be tried again after
 // [Controller.RetryAfter] (upstream: ClaimPods, getPodsForJob). The creations
 // and deletions are all tried, but see [SlowStart]; what became of them goes
 // into [Results].
 type Plan struct {
+	// Orphan are pods of the Job that its selector no longer matches: remove
+	// the owner reference and the TrackingFinalizer.
+	Orphan []*pod.Pod
 	// Adopt are pods without a controller that the selector matches: add the
 	// Job's [Job.ControllerReference] and the TrackingFinalizer. One that turns out
 	// to be gone is not the Job's: plan again without it, and adopt no more
 	// (upstream: ClaimObject).
 	Adopt []*pod.Pod
-	// Orphan are pods of the Job that its selector no longer matches: remove
-	// the owner reference and the TrackingFinalizer.
-	Orphan []*pod.Pod
 	// Delete are pods to be deleted. Report each with [DeletedEvent] or
 	// [FailedDeleteEvent].
 	Delete []Deletion

@@ -80,3 +80,26 @@ func TestAPodWithoutLabelsQueuesNoJob(t *testing.T) {
 	require.NoError(t, c.RunFor(0))
 	assert.NotNil(t, c.Pod("default", "bare").ControllerOf())
 }
+
+// The controller lists the pods of a Job before those without a controller, and claims them
+// one by one (upstream: FilterPodsByOwner, ClaimPods).
+func TestASyncOrphansBeforeItAdopts(t *testing.T) {
+	var patched []string
+	c := newCluster(t, sim.Config{
+		Workload: workload.Hang(),
+		Intercept: func(call sim.Call, _ func() error) error {
+			if call.Verb == sim.VerbPatch && call.Kind == pod.Kind {
+				patched = append(patched, call.Name)
+			}
+			return nil
+		},
+	}, task("x"))
+	require.NoError(t, c.RunFor(time.Minute))
+	own := c.Pods("default")[0]
+	stray := &pod.Pod{Spec: c.Job("default", "x").Spec.Template.Spec}
+	stray.Name, stray.Labels = "stray", own.Labels
+	require.NoError(t, c.Create(stray))
+	require.NoError(t, c.Update(pod.Kind, "default", own.Name, func(o jobsim.Object) { o.GetObjectMeta().Labels = nil }))
+	require.NoError(t, c.RunFor(time.Second))
+	assert.Equal(t, []string{own.Name, "stray"}, patched)
+}

@@ -26,11 +26,17 @@ func (jc *jobController) carryOut(r *jobRow, plan job.Plan) (results job.Results
 	return results
 }
 
-// claim adopts and orphans pods. It tries them all, and returns those to be adopted
+// claim orphans and adopts pods. It tries them all, and returns those to be adopted
 // that are gone, although the cache does not show it yet: they are not the Job's
 // (upstream: ClaimPods). An error means that the rest of the plan is void.
 func (jc *jobController) claim(r *jobRow, plan job.Plan) (gone []jobsim.UID, err error) {
 	var errs errorList
+	for _, p := range plan.Orphan {
+		if row := jc.row(p); row != nil {
+			m := metaChange{removeOwners: []jobsim.UID{r.get().UID}, removeFinalizer: job.TrackingFinalizer}
+			errs.add(ignoreNotFound(jc.patch(row, m)))
+		}
+	}
 	if len(plan.Adopt) > 0 {
 		if err := jc.canAdopt(r); err != nil {
 			errs.add(err)
@@ -44,12 +50,6 @@ func (jc *jobController) claim(r *jobRow, plan job.Plan) (gone []jobsim.UID, err
 			continue
 		}
 		errs.add(err)
-	}
-	for _, p := range plan.Orphan {
-		if row := jc.row(p); row != nil {
-			m := metaChange{removeOwners: []jobsim.UID{r.get().UID}, removeFinalizer: job.TrackingFinalizer}
-			errs.add(ignoreNotFound(jc.patch(row, m)))
-		}
 	}
 	return gone, errs.err()
 }

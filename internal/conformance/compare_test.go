@@ -21,6 +21,9 @@ func compare(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler) (*sc
 	return compareWith(t, s, reconciler, nil)
 }
 
+// guesses are the ways to follow jobsim in what its trace does not say.
+var guesses = []kube.Plan{{}, {ActionsSync: true}, {CollectorFirst: true}, {AsListed: true}}
+
 // compareWith is compare with an adapter in the place of Kubernetes' own Job controller;
 // nil: with that.
 func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, adapter *controller.Controller) (*scenario.Trace, string) {
@@ -37,7 +40,7 @@ func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, 
 		return real, err.Error()
 	}
 	diff = ""
-	for _, guess := range []kube.Plan{{}, {ActionsSync: true}, {CollectorFirst: true}, {AsListed: true}} {
+	for _, guess := range guesses {
 		guess.Like, guess.Adapter = watched, adapter
 		raced, left := playLike(t, s, guess)
 		if raced.Raced = true; left == "" {

@@ -36,6 +36,12 @@ func TestLateControllers(t *testing.T) {
 			s.Behaviors[0].Runs[0].After = 10 * time.Second
 			s.Actions = []scenario.Action{{At: 12700 * time.Millisecond, Verb: scenario.EditPod, Patch: `{"metadata":{"ownerReferences":null}}`}}
 		}},
+		{"a sync orphans pods before it adopts others", func(s *scenario.Scenario) {
+			adopting(s)
+			s.Behaviors[0].Runs[0].Hang = true
+			s.Faults = []scenario.Fault{{Call: scenario.PatchPod, For: time.Minute, Count: 1, Reason: "InternalError"}}
+			s.Actions = []scenario.Action{{At: 9*time.Second + odd, Verb: scenario.CreateStray}, {At: 9*time.Second + 2*odd, Verb: scenario.ReleasePod}}
+		}},
 		{"a pod is made for a Job that is gone", func(s *scenario.Scenario) {
 			s.Actions = []scenario.Action{{At: 1, Verb: scenario.DeleteBackground}}
 		}},

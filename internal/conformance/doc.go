@@ -45,12 +45,13 @@
 //
 //   - Among pods of equal rank the real controller chooses by the order of a Go
 //     map. Its informer lists pods in an order that may occur and in which those
-//     come first that jobsim chose (kube/choices.go).
+//     come first that jobsim chose, or else as jobsim listed them (kube/choices.go). One order that may not occur
+//     is allowed: among more than twelve, pods that are to be adopted may come before the Job's own (kube/informers.go).
 //   - It makes the calls of a sync for pods at once. They reach the API server one by
 //     one, in the order of jobsim's (kube/podcalls.go).
 //   - A sync and something else may be due at the same nanosecond. The usual
 //     order is that the other goes first. Where the sides differ then, the scenario is
-//     played again, up to three times, and the real controllers do their work in the order in which
+//     played again, up to four times, and the real controllers and the kubelets do their work in the order in which
 //     jobsim's did it (kube/turns.go). TestRaces plays scenarios in which all actions
 //     fall on syncs, and TestOrders named ones.
 //   - client-go leaves to chance whether a message that comes again is combined with similar ones.

@@ -7,7 +7,7 @@ import (
 )
 
 // agenda is what is to be done at which time. What is due at one moment is
-// done in the order in which it was put in.
+// done in the order in which it was put in, unless it is postponed.
 type agenda struct {
 	mu    sync.Mutex
 	tasks taskHeap
@@ -23,7 +23,7 @@ type task struct {
 	follows bool
 	// isAhead: it comes before those that were put in earlier.
 	isAhead bool
-	// of is the worker whose pod it is about; nil: it is about something else.
+	// of is the worker whose pod a kubelet looks at; nil: it is no such look, and is never postponed.
 	of *worker
 	// changes: it is a change of one of that pod's containers.
 	changes bool
@@ -40,10 +40,8 @@ func (a *agenda) change(d time.Duration, of *worker, do func()) {
 	a.put(d, task{of: of, changes: true, do: do})
 }
 
-// afterFor is after for a task about a single pod.
-func (a *agenda) afterFor(d time.Duration, of *worker, do func()) {
-	a.put(d, task{follows: d <= 0, of: of, do: do})
-}
+// requeue puts in another look of a kubelet at a pod for d from now.
+func (a *agenda) requeue(d time.Duration, of *worker, do func()) { a.put(d, task{of: of, do: do}) }
 
 // then puts in a task for this moment that controllers wait for, such as what a
 // kubelet does when it sees a pod. The worker is that pod's; nil: it is not about a single one.
@@ -83,8 +81,7 @@ func (a *agenda) due() (do func(), ok bool) {
 	return heap.Pop(&a.tasks).(task).do, true
 }
 
-// postpone puts what is due for some pods behind all else that is due. Pods know nothing of each
-// other, so their order is free.
+// postpone puts the looks at some pods that are due behind all else that is due.
 func (a *agenda) postpone(waits func(*worker) bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

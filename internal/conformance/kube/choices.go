@@ -42,7 +42,8 @@ import (
 // both sides go on with the same pods. Where it is not free the list's order
 // makes no difference, and a wrong choice of jobsim's shows.
 //
-// A trace does not always say why a pod was chosen. So the Plan may ask for the other side's own order instead.
+// A trace does not show each choice, such as which of two failed pods is the last one of its index
+// (upstream: getPodsWithDelayedDeletionPerIndex). So the Plan may ask for the other side's own order instead.
 type choices struct {
 	now func() time.Duration
 	// identities are those of all pods that were created.
@@ -214,8 +215,8 @@ func turn(counting map[string]int, label string) int {
 	return notCounted
 }
 
-// listed is a pod in a list, with what it is sorted by.
-type listed struct {
+// sortKey is a pod with what it is sorted by.
+type sortKey struct {
 	pod    *corev1.Pod
 	index  int  // by which the controller sorts the pods of an Indexed Job
 	turn   int  // among those to be counted
@@ -241,7 +242,7 @@ func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 		return
 	}
 	counting := c.counting()
-	list := make([]listed, len(pods))
+	list := make([]sortKey, len(pods))
 	_, isIndexed := c.indexed.Load(owner)
 	isIndexed = isIndexed || slices.ContainsFunc(pods, c.isOfIndexed)
 	for i, p := range pods {
@@ -250,9 +251,9 @@ func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 		if isIndexed && (len(pods) > stableUpTo || scenario.Index(p.Annotations) < 0) {
 			index = scenario.Index(p.Annotations)
 		}
-		list[i] = listed{p, index, c.turnOf(id.String(), p, counting), !c.blamed[c.now()][id.String()], classOf(p), c.lateness(id.String(), p), age}
+		list[i] = sortKey{p, index, c.turnOf(id.String(), p, counting), !c.blamed[c.now()][id.String()], classOf(p), c.lateness(id.String(), p), age}
 	}
-	slices.SortStableFunc(list, compareListed)
+	slices.SortStableFunc(list, compareKeys)
 	for i := range list {
 		pods[i] = list[i].pod
 	}
@@ -268,11 +269,10 @@ const stableUpTo = 12
 // jobsim's sorts are stable. So where the controller's would not be, the list comes sorted.
 func (c *choices) asListed(pods []*corev1.Pod, isIndexed bool) {
 	other := c.listed()
-	place := func(p *corev1.Pod) uint {
+	sortByPlace(pods, func(p *corev1.Pod) int {
 		id, _, _ := c.identities.Known(jobsim.UID(p.UID))
-		return uint(slices.Index(other, id)) // -1 is the greatest
-	}
-	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return cmp.Compare(place(a), place(b)) })
+		return slices.Index(other, id)
+	})
 	if isIndexed && len(pods) > stableUpTo {
 		slices.SortStableFunc(pods, func(a, b *corev1.Pod) int {
 			return cmp.Compare(scenario.Index(a.Annotations), scenario.Index(b.Annotations))
@@ -324,7 +324,7 @@ func classOf(p *corev1.Pod) int {
 	return active
 }
 
-func compareListed(a, b listed) int {
+func compareKeys(a, b sortKey) int {
 	rank := 0
 	if a.class == active && b.class == active && a.index >= 0 { // without an index all are surplus, in the order of the list
 		rank = compareRank(a.pod, b.pod)

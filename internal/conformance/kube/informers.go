@@ -8,6 +8,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	batchinformers "k8s.io/client-go/informers/batch/v1"
@@ -16,6 +17,8 @@ import (
 	corelisters "k8s.io/client-go/listers/core/v1"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/kubernetes/pkg/controller"
+
+	"github.com/jobsim/jobsim/internal/podorder"
 )
 
 // The controllers get client-go's informers with one addition: what they list is in
@@ -63,14 +66,24 @@ type podInformer struct {
 func (i podInformer) Informer() cache.SharedIndexInformer {
 	return joinedInformer{i.PodInformer.Informer(), func(owner types.UID, pods []*corev1.Pod) {
 		i.choices.order(owner, pods)
-		i.calls.asClaimed(pods)
+		if i.calls.asClaimed(pods) || len(pods) <= stableUpTo {
+			ownedFirst(pods)
+		}
 	}}
 }
 
+// ownedFirst puts the pods without a controller behind those of the Job. That is not left to a Go map (upstream:
+// FilterPodsByOwner).
+func ownedFirst(pods []*corev1.Pod) {
+	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int {
+		return podorder.FalseFirst(metav1.GetControllerOf(a) == nil, metav1.GetControllerOf(b) == nil)
+	})
+}
+
 // joinedInformer is an informer of pods whose index lists those without a controller
-// together with those of a Job, in one order. The Job controller asks for the two one after
-// the other, and sorts what it got of both: where there are more than 12, only what is
-// sorted already stays as it is.
+// together with those of a Job. The Job controller asks for the two one after the other, and
+// sorts what it got of both. Where there are more than stableUpTo, only what is sorted already
+// stays as it is: there, and only there, the two are mixed, which in a cluster they are not.
 type joinedInformer struct {
 	cache.SharedIndexInformer
 	order func(owner types.UID, pods []*corev1.Pod)

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -73,8 +74,11 @@ type worker struct {
 	copy          pod.Pod
 }
 
-// isIn reports whether an entry is about the pod.
-func (w *worker) isIn(e scenario.Entry) bool { return e.Pod == w.label }
+// mayWaitFor reports whether the pod can be left as it is until these entries have come about: none is about it.
+// A kubelet looks at its pods in any order, once it has admitted them.
+func (w *worker) mayWaitFor(entries []scenario.Entry) bool {
+	return w.admitted && !slices.ContainsFunc(entries, func(e scenario.Entry) bool { return e.Pod == w.label })
+}
 
 // observe looks at each revision of a pod. It is called with the server's lock
 // held, so it only makes plans.
@@ -278,7 +282,7 @@ func (w *worker) decide(p *pod.Pod) {
 		}
 		if w.alarm++; d.RequeueAfter > 0 {
 			alarm := w.alarm
-			w.nodes.agenda.afterFor(d.RequeueAfter, w, func() {
+			w.nodes.agenda.requeue(d.RequeueAfter, w, func() {
 				if alarm == w.alarm {
 					w.sync()
 				}

@@ -96,7 +96,7 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	c.order.alike(p.Like)
 	c.turns = &turns{
 		agenda: c.agenda, start: c.start, first: c.choices.firstJob,
-		unseen: c.unseen, pod: func(id scenario.Identity) key { return c.keys[id] },
+		missing: c.missing, pod: func(id scenario.Identity) key { return c.keys[id] },
 	}
 	if p.Like != nil && len(p.Like.Work) > 0 {
 		c.turns.follow(p.Like.Work)
@@ -105,7 +105,7 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 		}
 	}
 	if p.AsListed {
-		c.choices.listed = c.turns.listed
+		c.choices.listed = func() []scenario.Identity { return c.turns.listed }
 	}
 	observe := c.observe
 	if p.Count != nil {
@@ -152,11 +152,11 @@ func (c *cluster) podAt(k key) (id scenario.Identity, age int) {
 	return id, age
 }
 
-// unseen reports whether something cannot be seen yet that could be seen on the other side when a
-// piece of work began there, and returns the entries among it.
-func (c *cluster) unseen(w scenario.Work) ([]scenario.Entry, bool) {
-	missing := c.recorder.Trace.Lacks(w.At, w.Seen)
-	return missing, len(missing) > 0 || c.actions < w.Actions
+// missing returns the entries that the other side had when a piece of work began, and that this one lacks.
+// It is early for the work as long as an entry or an action is missing.
+func (c *cluster) missing(w scenario.Work) (entries []scenario.Entry, isEarly bool) {
+	entries = c.recorder.Trace.Lacks(w.At, w.Seen)
+	return entries, len(entries) > 0 || c.actions < w.Actions
 }
 
 // run lets time pass. All comes to rest after each task.

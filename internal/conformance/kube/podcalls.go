@@ -14,6 +14,7 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
+	"github.com/jobsim/jobsim/internal/podorder"
 )
 
 // podCalls puts the calls for pods in order that the Job controller makes at once. It
@@ -107,25 +108,31 @@ func (c *podCalls) asPatched(pods []*corev1.Pod) {
 	calls := c.like[c.now()]
 	place := func(p *corev1.Pod) int {
 		id, _ := c.pod(keyOf(p))
-		if n := slices.IndexFunc(calls, func(call scenario.PodCall) bool { return call.Call == scenario.PatchPod && call.Pod == id }); n >= 0 {
-			return n
-		}
-		return len(calls)
+		return slices.IndexFunc(calls, func(call scenario.PodCall) bool { return call.Call == scenario.PatchPod && call.Pod == id })
 	}
-	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return cmp.Compare(place(a), place(b)) })
+	sortByPlace(pods, place)
+}
+
+// sortByPlace sorts pods by their places in a list, and those behind that have none: -1.
+func sortByPlace(pods []*corev1.Pod, place func(*corev1.Pod) int) {
+	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int {
+		i, j := place(a), place(b)
+		return cmp.Or(podorder.FalseFirst(i < 0, j < 0), cmp.Compare(i, j))
+	})
 }
 
 // asClaimed is asPatched for the pods of a sync that fails at one of them as it adopts and orphans
-// them, one by one. Nothing else of such a sync depends on their order.
-func (c *podCalls) asClaimed(pods []*corev1.Pod) {
+// them, one by one. Nothing else of such a sync depends on their order. It reports whether the sync is one.
+func (c *podCalls) asClaimed(pods []*corev1.Pod) (fails bool) {
 	c.mu.Lock()
-	fails := slices.ContainsFunc(c.like[c.now()], func(call scenario.PodCall) bool {
+	fails = slices.ContainsFunc(c.like[c.now()], func(call scenario.PodCall) bool {
 		return call.Claims && slices.ContainsFunc(pods, func(p *corev1.Pod) bool { id, _ := c.pod(keyOf(p)); return id == call.Pod })
 	})
 	c.mu.Unlock()
 	if fails {
 		c.asPatched(pods)
 	}
+	return fails
 }
 
 func (c *podCalls) compare(a, b heldCall) int {

@@ -34,11 +34,10 @@ type turns struct {
 	syncs map[syncing]bool
 	// isActed reports whether an action was the cause of what was synced at a moment.
 	isActed func(time.Duration) bool
-	// unseen reports whether something cannot be seen yet that could be seen there when the work began,
-	// with the entries among it.
-	unseen func(scenario.Work) ([]scenario.Entry, bool)
-	// begun is the latest work that was followed.
-	begun scenario.Work
+	// missing is cluster.missing.
+	missing func(scenario.Work) (entries []scenario.Entry, isEarly bool)
+	// listed are the pods that were listed there for the sync that runs; nil: it follows none.
+	listed []scenario.Identity
 	// pod is the key of a pod.
 	pod func(scenario.Identity) key
 }
@@ -67,17 +66,14 @@ type syncing struct {
 }
 
 // follow makes the controllers do their work in the order in which those of jobsim did
-// it. Work waits until all can be seen that could be seen there when it began, and the pods
-// wait that had not changed there yet. What was not done there at that moment, they do last.
+// it. Work waits for what had happened there when it began, and for no pod that changed only
+// afterwards. What was not done there at that moment, they do last.
 func (t *turns) follow(work []scenario.Work) {
 	t.work, t.syncs = work, map[syncing]bool{}
 	for _, w := range work {
 		t.syncs[syncing{w.At, w.Sort, w.Key}] = true
 	}
 }
-
-// listed are the pods that were listed there for the latest sync.
-func (t *turns) listed() []scenario.Identity { return t.begun.Listed }
 
 // isBefore returns a function that reports whether no delay of an object of the sort ended
 // at a moment: it was not synced then, or for another reason; nil: nothing is followed.
@@ -100,7 +96,7 @@ func (t *turns) next() bool {
 		return false
 	}
 	if waiting := t.jobs.waiting(); len(waiting) > 0 {
-		return t.jobs.next(t.first(waiting))
+		return t.sync(t.first(waiting), nil)
 	}
 	return t.orphans.serve() || t.cronJobs.serve() || t.expired.serve()
 }
@@ -118,10 +114,10 @@ func (t *turns) nextOfWork() bool {
 		if w.At < now {
 			continue
 		}
-		missing, isEarly := t.unseen(w)
+		missing, isEarly := t.missing(w)
 		switch {
 		case isMore && isEarly:
-			t.agenda.postpone(func(of *worker) bool { return !slices.ContainsFunc(missing, of.isIn) })
+			t.agenda.postpone(func(of *worker) bool { return of.mayWaitFor(missing) })
 			return t.expire()
 		case w.Sort == scenario.ReleaseOrphan && t.syncWhatIsGone(now):
 			return true
@@ -135,7 +131,16 @@ func (t *turns) nextOfWork() bool {
 	if isMore {
 		return t.expire()
 	}
-	return t.jobs.serve() || t.orphans.serve() || t.cronJobs.serve()
+	if waiting := t.jobs.waiting(); len(waiting) > 0 && t.sync(waiting[0], nil) {
+		return true
+	}
+	return t.orphans.serve() || t.cronJobs.serve()
+}
+
+// sync lets the Job controller take up a key, for which the other side listed these pods.
+func (t *turns) sync(key string, listed []scenario.Identity) bool {
+	t.listed = listed
+	return t.jobs.next(key)
 }
 
 // syncWhatIsGone lets the Job controller take up the key of a Job whose pods are about to be released by
@@ -147,7 +152,7 @@ func (t *turns) syncWhatIsGone(now time.Duration) bool {
 	}
 	waiting := t.jobs.waiting()
 	i := slices.IndexFunc(waiting, func(key string) bool { return !t.syncs[syncing{now, scenario.SyncJob, key}] })
-	return i >= 0 && t.jobs.next(waiting[i])
+	return i >= 0 && t.sync(waiting[i], nil)
 }
 
 // expire lets the TTL controller go on, which follows no other.
@@ -155,10 +160,9 @@ func (t *turns) expire() bool { return !t.agenda.goesFirst() && t.expired.serve(
 
 // begin lets a controller begin a piece of work, if that waits.
 func (t *turns) begin(w scenario.Work) bool {
-	t.begun = w
 	switch w.Sort {
 	case scenario.SyncJob:
-		return slices.Contains(t.jobs.waiting(), w.Key) && t.jobs.next(w.Key)
+		return slices.Contains(t.jobs.waiting(), w.Key) && t.sync(w.Key, w.Listed)
 	case scenario.SyncCronJob:
 		return slices.Contains(t.cronJobs.waiting(), w.Key) && t.cronJobs.next(w.Key)
 	}

@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/podorder"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/kube"
@@ -139,15 +140,17 @@ func (s *jobSync) observe() job.Observation {
 	return o
 }
 
-// candidates are the pods of the Job and those without a controller, in the order of their creation, without those that are
-// known to be history.
+// candidates are the pods of the Job and then those without a controller (upstream: FilterPodsByOwner), each in the order of
+// their creation, without those that are known to be history.
 func (s *jobSync) candidates() []*corev1.Pod {
 	pods := podsAt(s.pods, string(s.stored.UID), withoutController(s.stored.Namespace))
 	if len(s.memory.history) > 2*len(pods) { // most of them have left the cache
 		clear(s.memory.history)
 	}
 	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return s.memory.history[p] })
-	slices.SortFunc(pods, byAge)
+	slices.SortFunc(pods, func(a, b *corev1.Pod) int {
+		return cmp.Or(podorder.FalseFirst(metav1.GetControllerOfNoCopy(a) == nil, metav1.GetControllerOfNoCopy(b) == nil), byAge(a, b))
+	})
 	return pods
 }
 
@@ -155,9 +158,16 @@ func byAge(a, b *corev1.Pod) int {
 	return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 }
 
-// claim adopts and orphans pods. It returns those to be adopted that are gone.
+// claim orphans and adopts pods. It returns those to be adopted that are gone.
 func (s *jobSync) claim(plan job.Plan) (gone []*pod.Pod, err error) {
 	var errs []error
+	for _, p := range plan.Orphan {
+		m := withoutFinalizer()
+		m["ownerReferences"] = []map[string]any{{"$patch": "delete", "uid": s.stored.UID}}
+		if err := s.patchPod(p, m); !apierrors.IsInvalid(err) { // another pod has the name by now
+			errs = append(errs, ignoreNotFound(err))
+		}
+	}
 	if len(plan.Adopt) > 0 {
 		if err := s.mayAdopt(); err != nil {
 			errs, plan.Adopt = append(errs, err), nil
@@ -172,13 +182,6 @@ func (s *jobSync) claim(plan job.Plan) (gone []*pod.Pod, err error) {
 			gone, err = append(gone, p), nil
 		}
 		errs = append(errs, err)
-	}
-	for _, p := range plan.Orphan {
-		m := withoutFinalizer()
-		m["ownerReferences"] = []map[string]any{{"$patch": "delete", "uid": s.stored.UID}}
-		if err := s.patchPod(p, m); !apierrors.IsInvalid(err) { // another pod has the name by now
-			errs = append(errs, ignoreNotFound(err))
-		}
 	}
 	return gone, errors.Join(errs...)
 }
