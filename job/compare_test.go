@@ -48,6 +48,7 @@ func TestResultsAreEqualIfSettleMakesTheSameOfThem(t *testing.T) {
 		{job.Results{Create: []error{quota}}, job.Results{Delete: []error{quota}}, false, "another list"},
 		{job.Results{Create: []error{job.ErrNotTried}}, job.Results{Create: []error{errors.New(job.ErrNotTried.Error())}}, false, "tried and not tried"},
 		{job.Results{Delete: []error{job.ErrFinalizer}}, job.Results{Delete: []error{errors.New(job.ErrFinalizer.Error())}}, false, "the finalizer and the deletion"},
+		{job.Results{Delete: []error{job.ErrPodGone}}, job.Results{Delete: []error{errors.New(job.ErrPodGone.Error())}}, false, "gone and refused"},
 		{job.Results{Release: []error{quota}}, job.Results{}, false, "a release"},
 	} {
 		assert.Equal(t, c.want, c.a.Equal(c.b), c.why)

@@ -22,6 +22,13 @@ var ErrNotTried = errors.New("not tried, since another creation failed")
 // TrackingFinalizer could not be removed.
 var ErrFinalizer = errors.New("removing completion finalizer")
 
+// ErrPodGone is the result of a [Deletion] whose pod was not found when the TrackingFinalizer
+// was to be removed. That is no failure, but the sync goes on counting the pod as ready if it
+// was (upstream: deleteJobPods).
+var ErrPodGone = errors.New("the pod is gone")
+
+func isPodGone(err error) bool { return errors.Is(err, ErrPodGone) }
+
 func isFinalizerError(err error) bool { return errors.Is(err, ErrFinalizer) }
 
 func isNotTried(err error) bool { return errors.Is(err, ErrNotTried) }

@@ -139,16 +139,16 @@ type Deletion struct {
 	Pod *pod.Pod
 	// Uncounted is whether the TrackingFinalizer comes off first, so that the
 	// pod counts neither as failed nor as succeeded. If it cannot be removed,
-	// the pod is not deleted: report an error that wraps [ErrFinalizer]. A pod
-	// that is observed without it needs no such call, unless it is one that the
-	// same Plan adopts.
+	// the pod is not deleted: report an error that wraps [ErrFinalizer], or
+	// [ErrPodGone] if the pod was not found. A pod that is observed without it needs
+	// no such call, unless it is one that the same Plan adopts.
 	Uncounted bool
 	// Ready is whether the pod was ready.
 	Ready bool
 }
 
 // Results are what became of the calls, by position; an element or a slice
-// that is nil is a success. A call whose object is gone already succeeded, and
+// that is nil is a success. A call whose object is gone already succeeded (but see [ErrPodGone]), and
 // so does a creation that is refused because its namespace is being deleted.
 type Results struct {
 	// Create are the results of Plan.Create, as [SlowStart] returns them.
@@ -162,10 +162,10 @@ type Results struct {
 
 // Equal reports whether Settle makes the same of both: the same calls failed, with
 // errors of the same text and, for it, of the same kind ([ErrNotTried],
-// [ErrFinalizer]). With it go-cmp compares Results as they are, whatever types of
+// [ErrFinalizer], [ErrPodGone]). With it go-cmp compares Results as they are, whatever types of
 // errors are in them.
 func (r Results) Equal(other Results) bool {
-	return field.SameErrors(r.Create, other.Create, isNotTried) && field.SameErrors(r.Delete, other.Delete, isFinalizerError) &&
+	return field.SameErrors(r.Create, other.Create, isNotTried) && field.SameErrors(r.Delete, other.Delete, isFinalizerError, isPodGone) &&
 		field.SameErrors(r.Release, other.Release)
 }
 

@@ -87,10 +87,10 @@ func (s *settleContext) applyCreations(errs []error) (failed int) {
 func (s *settleContext) applyDeletions(errs []error) (failed int) {
 	for i, d := range s.plan.Delete {
 		err := field.ResultAt(errs, i)
-		if d.Ready && !isFinalizerError(err) {
+		if d.Ready && !isFinalizerError(err) && !isPodGone(err) {
 			s.ready--
 		}
-		if err != nil {
+		if err != nil && !isPodGone(err) {
 			failed++
 			continue
 		}

@@ -89,6 +89,8 @@ func TestResultsOfCalls(t *testing.T) {
 			results: job.Results{Delete: []error{refused}}, want: counts{1, 0, 0}, failed: true},
 		{why: "unless its finalizer could not be removed", change: parallel(5, 0), pods: []string{"ready"},
 			results: job.Results{Delete: []error{held}}, want: counts{1, 1, 0}, failed: true},
+		{why: "a pod that is gone before that is deleted, and still ready", change: parallel(5, 1), pods: []string{"ready", "ready"},
+			results: job.Results{Delete: []error{job.ErrPodGone}}, want: counts{1, 2, 1}},
 		{why: "a Job that fails says so once its pods are deleted", change: deadline(30), pods: []string{"ready"}, now: 30,
 			want: counts{0, 0, 1}, ends: "DeadlineExceeded"},
 		{why: "and not before", change: deadline(30), pods: []string{"ready"}, now: 30,

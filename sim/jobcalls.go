@@ -102,7 +102,10 @@ func (jc *jobController) delete(r *jobRow, d job.Deletion) error {
 	}
 	// One that was observed without a controller has been adopted since.
 	if d.Uncounted && (d.Pod.HasFinalizer(job.TrackingFinalizer) || d.Pod.ControllerOf() == nil) {
-		if err := ignoreNotFound(jc.patch(p, withoutFinalizer)); err != nil {
+		switch err := jc.patch(p, withoutFinalizer); {
+		case isNotFound(err):
+			return job.ErrPodGone
+		case err != nil:
 			return fmt.Errorf("%w: %w", job.ErrFinalizer, err)
 		}
 	}

@@ -266,6 +266,22 @@ func TestAJobDoesNotWaitForAPodThatIsGoneAsItIsOrphaned(t *testing.T) {
 	assert.Contains(t, *lines, "  13s pod 3 Pending")
 }
 
+// At 12 s the controller takes the finalizer off two surplus pods, one of which is gone. It makes no call to delete that one, and
+// still counts it as ready: the API server refuses a status with more ready pods than active ones (upstream: deleteJobPods).
+func TestASurplusPodThatIsGoneStaysReady(t *testing.T) {
+	c, lines := late(t, sim.Config{Workload: workload.Hang()}, 2)
+	require.NoError(t, c.RunFor(10*time.Second))
+	name := c.Pods("default")[0].Name
+	require.NoError(t, c.UpdateJob("default", "x", func(j *job.Job) { j.Spec.Parallelism = new(int32) }))
+	require.NoError(t, c.RunFor(time.Second))
+	require.NoError(t, c.Update(pod.Kind, "default", name, func(o jobsim.Object) { o.GetObjectMeta().Finalizers = nil }))
+	require.NoError(t, c.DeletePod("default", name, new(int64)))
+	require.NoError(t, c.RunFor(10*time.Second))
+	assert.Contains(t, *lines, "  12s pod 2 Running, let go of")
+	assert.NotContains(t, *lines, "  12s wants 0 of 2: 0 active, 0 succeeded")
+	assert.Contains(t, *lines, "  15s wants 0 of 2: 0 active, 0 succeeded")
+}
+
 // observing notes what its observations expect, where they expect anything.
 type observing struct {
 	job.Controller

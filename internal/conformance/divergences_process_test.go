@@ -42,6 +42,11 @@ func TestLateControllers(t *testing.T) {
 			s.Faults = []scenario.Fault{{Call: scenario.PatchPod, For: time.Minute, Count: 1, Reason: "InternalError"}}
 			s.Actions = []scenario.Action{{At: 9*time.Second + odd, Verb: scenario.CreateStray}, {At: 9*time.Second + 2*odd, Verb: scenario.ReleasePod}}
 		}},
+		{"a surplus pod that is gone when its finalizer is to come off stays ready", func(s *scenario.Scenario) {
+			s.Behaviors[0].Runs[0].Hang = true
+			s.Faults = []scenario.Fault{{Call: scenario.PatchPod, For: time.Minute, Count: 1, After: true, Reason: "Timeout"}}
+			s.Actions = []scenario.Action{{At: 9 * time.Second, Verb: scenario.Scale, N: 0}, {At: 10500 * time.Millisecond, Verb: scenario.DeletePodNow}}
+		}},
 		{"a pod is made for a Job that is gone", func(s *scenario.Scenario) {
 			s.Actions = []scenario.Action{{At: 1, Verb: scenario.DeleteBackground}}
 		}},

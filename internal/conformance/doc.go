@@ -46,7 +46,7 @@
 //   - Among pods of equal rank the real controller chooses by the order of a Go
 //     map. Its informer lists pods in an order that may occur and in which those
 //     come first that jobsim chose, or else as jobsim listed them (kube/choices.go). One order that may not occur
-//     is allowed: among more than twelve, pods that are to be adopted may come before the Job's own (kube/informers.go).
+//     is allowed: where the controller sorts more than twelve, pods that are to be adopted may come before the Job's own (kube/informers.go).
 //   - It makes the calls of a sync for pods at once. They reach the API server one by
 //     one, in the order of jobsim's (kube/podcalls.go).
 //   - A sync and something else may be due at the same nanosecond. The usual

@@ -362,8 +362,14 @@ var controllerMutants = []mutant{
 	{
 		name: "the deletion of a pod that is gone fails the sync",
 		file: "sim/jobcalls.go", in: "jobController.delete",
-		old: "case isNotFound(err):", new: "case false:",
+		old: "case isNotFound(err):\n\t\treturn nil", new: "case false:\n\t\treturn nil",
 		why: "NotFound is no error (deleteActivePods, deleteJobPods)",
+	},
+	{
+		name: "a surplus pod that is gone is not ready any more",
+		file: "sim/jobcalls.go", in: "jobController.delete",
+		old: "return job.ErrPodGone", new: "return nil",
+		why: "the sync is through with it before it looks at that (deleteJobPods)",
 	},
 	{
 		name: "orphaning a pod that is gone fails the sync",

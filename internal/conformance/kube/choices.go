@@ -265,6 +265,19 @@ func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 // stableUpTo is the length up to which package sort leaves equal elements in their order.
 const stableUpTo = 12
 
+// sortsStably reports whether the controller sorts no more than that of the pods: all of an
+// Indexed Job, the active ones of another.
+func (c *choices) sortsStably(owner types.UID, pods []*corev1.Pod) bool {
+	if _, isIndexed := c.indexed.Load(owner); !isIndexed {
+		pods = activeOf(pods)
+	}
+	return len(pods) <= stableUpTo
+}
+
+func activeOf(pods []*corev1.Pod) []*corev1.Pod {
+	return slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool { return classOf(p) != active })
+}
+
 // asListed puts pods in the order in which the other side listed them, and those that it left out behind.
 // jobsim's sorts are stable. So where the controller's would not be, the list comes sorted.
 func (c *choices) asListed(pods []*corev1.Pod, isIndexed bool) {
@@ -279,7 +292,7 @@ func (c *choices) asListed(pods []*corev1.Pod, isIndexed bool) {
 		})
 		return
 	}
-	ranked := slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool { return classOf(p) != active })
+	ranked := activeOf(pods)
 	if len(ranked) <= stableUpTo {
 		return
 	}

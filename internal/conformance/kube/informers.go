@@ -66,7 +66,7 @@ type podInformer struct {
 func (i podInformer) Informer() cache.SharedIndexInformer {
 	return joinedInformer{i.PodInformer.Informer(), func(owner types.UID, pods []*corev1.Pod) {
 		i.choices.order(owner, pods)
-		if i.calls.asClaimed(pods) || len(pods) <= stableUpTo {
+		if i.calls.asClaimed(pods) || i.choices.sortsStably(owner, pods) {
 			ownedFirst(pods)
 		}
 	}}
@@ -82,7 +82,7 @@ func ownedFirst(pods []*corev1.Pod) {
 
 // joinedInformer is an informer of pods whose index lists those without a controller
 // together with those of a Job. The Job controller asks for the two one after the other, and
-// sorts what it got of both. Where there are more than stableUpTo, only what is sorted already
+// sorts what it got of both. Where it sorts more than stableUpTo, only what is sorted already
 // stays as it is: there, and only there, the two are mixed, which in a cluster they are not.
 type joinedInformer struct {
 	cache.SharedIndexInformer

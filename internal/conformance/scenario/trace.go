@@ -191,7 +191,8 @@ func (e Entry) String() string { return fmt.Sprintf("%16.9f %s", e.At.Seconds(),
 //   - Statuses and pods are not ordered against each other: they are
 //     watched through two watches, which have no common order.
 //   - The UIDs in uncountedTerminatedPods are a set (see Recorder): the
-//     controller lists its pods in the order of a Go map.
+//     controller lists its pods in the order of a Go map. That it sorts those of an
+//     Indexed Job, and puts new UIDs behind old ones, is not compared.
 func (t *Trace) canonical() {
 	sort.SliceStable(t.Entries, func(i, j int) bool {
 		a, b := t.Entries[i], t.Entries[j]

@@ -94,7 +94,8 @@ func (s *jobSync) reconcile() error {
 		return err
 	}
 	s.on(s.stored, out.FinalEvents...)
-	return firstOf(results.Delete, results.Create, results.Release)
+	refused := slices.DeleteFunc(results.Delete, func(err error) bool { return errors.Is(err, job.ErrPodGone) })
+	return firstOf(refused, results.Create, results.Release)
 }
 
 // firstOf returns the first error of all: the others are mostly the same.
@@ -201,7 +202,10 @@ func (s *jobSync) mayAdopt() error {
 
 func (s *jobSync) delete(d job.Deletion) error {
 	if d.Uncounted && (d.Pod.HasFinalizer(job.TrackingFinalizer) || d.Pod.ControllerOf() == nil) {
-		if err := ignoreNotFound(s.patchPod(d.Pod, withoutFinalizer())); err != nil {
+		switch err := s.patchPod(d.Pod, withoutFinalizer()); {
+		case apierrors.IsNotFound(err):
+			return job.ErrPodGone
+		case err != nil:
 			return fmt.Errorf("%w: %w", job.ErrFinalizer, err)
 		}
 	}
