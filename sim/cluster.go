@@ -36,9 +36,10 @@ type Cluster struct {
 	cfg      Config
 	now      time.Duration // since cfg.Start
 	queue    queue
-	steps    int64 // tasks served so far
-	revision int64 // resourceVersion of the latest write
-	failure  error // that ends the run
+	steps    int64   // tasks served so far
+	revision int64   // resourceVersion of the latest write
+	failure  error   // that ends the run
+	stalled  *jobRow // the Job that keeps time from advancing, found during this step; or nil
 	running  bool
 	loops    int               // over revisions or slots, which go on with the run
 	serving  bool              // a task is served, and a panic in it is caught
@@ -100,6 +101,7 @@ type jobDerived struct {
 	sync    jobSync      // the Job controller
 	why     explanations // the Job controller; a restart leaves them
 	cleanup explanations // the TTL controller, once the Job is finished
+	burst   podBurst     // the run loop
 }
 
 // explained are the reasons of both controllers: those of the second come when the
@@ -221,11 +223,12 @@ func (c *Cluster) after(d time.Duration, t task, token uint32) {
 	c.queue.push(c.now, at, t, token)
 }
 
-// OnWarning sets what is called with warnings: those of the API server, as
-// kubectl prints them, and that a Job asks for something which is not
-// simulated. A nil function drops them.
+// OnWarning sets the function that receives the API server's warnings, as
+// kubectl prints them. A nil function drops them.
 func (c *Cluster) OnWarning(f func(string)) { c.orZero().warn = f }
 
+// warning reports a warning that a real API server would send. Stories record and compare
+// these, so a warning of jobsim's own must not be reported here.
 func (c *Cluster) warning(text string) {
 	if c.warn != nil && text != "" {
 		c.call("the function of OnWarning", func() { c.warn(text) })

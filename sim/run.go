@@ -226,6 +226,9 @@ func (c *Cluster) step(at time.Duration) error {
 	c.serve()
 	err := c.failure
 	c.failure = nil
+	if err == nil && c.stalled != nil {
+		return c.stallBound()
+	}
 	return err
 }
 

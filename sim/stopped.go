@@ -16,7 +16,7 @@ func (c *Cluster) bounded(kind BoundKind, bound string) error {
 	return &BoundError{Kind: kind, Bound: bound, At: c.now, Going: c.going(), Seed: c.cfg.Seed}
 }
 
-// BoundKind is the field of [Config] that bounds a run.
+// BoundKind identifies a bound on a run. Except for StallBound, it is the name of a field of [Config].
 type BoundKind string
 
 // The bounds of a run.
@@ -24,6 +24,9 @@ const (
 	TimeBound BoundKind = "MaxTime"
 	StepBound BoundKind = "MaxSteps"
 	ByteBound BoundKind = "MaxBytes"
+	// StallBound stops a Job that keeps virtual time from advancing: it has replaced more than
+	// 10,000 pods at one instant, and no pod has succeeded and no index has failed meanwhile.
+	StallBound BoundKind = "Stall"
 )
 
 // BoundError says that a run went as far as its Config lets it.
@@ -41,6 +44,10 @@ type BoundError struct {
 }
 
 func (e *BoundError) Error() string {
+	if e.Kind == StallBound {
+		return fmt.Sprintf("sim: stopped at %s: time does not advance: there were %s, because each pod fails at once and is replaced without delay; "+
+			"let the pods take time, as in \"fail after 1s\" (seed %d)%s", e.At, e.Bound, e.Seed, still(e.Going))
+	}
 	return fmt.Sprintf("sim: stopped at %s: the bound of %s was reached (seed %d)%s", e.At, e.Bound, e.Seed, still(e.Going))
 }
 

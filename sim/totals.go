@@ -54,6 +54,7 @@ func startTotals(c *Cluster) {
 	c.pods.subscribe(func(c *Cluster, n notice[pod.Pod, podDerived]) {
 		if n.kind == Added && n.row.derived.owner != nil {
 			c.totals.Pods++
+			c.noteNewPod(n.row.derived.owner)
 		}
 	})
 }

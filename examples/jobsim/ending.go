@@ -51,6 +51,8 @@ func (s *simulation) whyStopped(err error) string {
 		return fmt.Sprintf("stopped at %s of virtual time after %d steps%s: --max-steps raises this bound, --until sets one in virtual time%s", at, s.maxSteps, s.podsSoFar(), listed(bound.Going))
 	case bounded && bound.Kind == sim.ByteBound:
 		return fmt.Sprintf("stopped at %s of virtual time%s: the cluster keeps more than %d bytes: --max-bytes raises this bound%s", at, s.podsSoFar(), s.maxBytes, listed(bound.Going))
+	case bounded && bound.Kind == sim.StallBound:
+		return strings.TrimPrefix(bound.Error(), "sim: ")
 	case bounded:
 		return fmt.Sprintf("stopped at %s: what comes next lies beyond the end of time%s", at, listed(bound.Going))
 	case err == nil && !s.cluster.Settled() && s.untilAssumed:

@@ -38,7 +38,7 @@ func (s *Session) slots(c *call) (string, error) {
 		}
 	}
 	if s.interrupted {
-		if err := s.cluster.RunFor(0); err != nil {
+		if err := s.interrupt(); err != nil {
 			return "", plain(err)
 		}
 		return s.pass(lasting(0), false)

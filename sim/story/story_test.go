@@ -190,3 +190,18 @@ func TestInterrupt(t *testing.T) {
 		assert.Empty(t, result.Failures)
 	}
 }
+
+// An interrupt also ends a command that has a practically endless amount to do at one instant.
+func TestInterruptWithinAnInstant(t *testing.T) {
+	session := &story.Session{}
+	for _, command := range []string{"cluster release=1.2", "do succeed", "job pi completions=20000"} {
+		_, err := session.Do(t.Context(), command)
+		require.NoError(t, err)
+	}
+	interrupted, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	answer, err := session.Do(interrupted, "run 1m")
+	require.NoError(t, err)
+	assert.ErrorContains(t, answer.Refused, "interrupted at 0s with more still due")
+	assert.Zero(t, session.Cluster().Totals().Complete)
+}

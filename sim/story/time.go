@@ -128,11 +128,28 @@ func (s *Session) advance(far span) error {
 			s.Passing(s.cluster, lookEvery)
 		}
 		if s.ctx.Err() != nil {
-			s.interrupted = true
-			return s.cluster.RunFor(0)
+			return s.interrupt()
 		}
 	}
 	return nil
+}
+
+// stepsAfterInterrupt is how many more steps an interrupted command may take.
+const stepsAfterInterrupt = 50_000
+
+// interrupt ends a command that lets time pass. It first serves what is due at this instant, so
+// that a saved story can repeat the command exactly. If that takes too long it gives up.
+func (s *Session) interrupt() error {
+	s.interrupted = true
+	for range stepsAfterInterrupt {
+		if at, more := s.cluster.Next(); !more || at > s.cluster.Elapsed() {
+			return s.cluster.RunFor(0)
+		}
+		if err := s.cluster.Step(); err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("interrupted at %s with more still due at this instant; a saved story will not stop at the same point", s.cluster.Elapsed())
 }
 
 // within is the command within.
@@ -271,6 +288,15 @@ type done struct {
 	printed int // bytes, by the command that lets time pass, before it
 }
 
+// reported returns the refusal to report for d and the planned commands before it. That is the
+// first one, except that a mistake in the story overrides other refusals.
+func (d done) reported(earlier error) error {
+	if d.refused != nil && (earlier == nil || mistaken(earlier) == nil && mistaken(d.refused) != nil) {
+		return &printedError{d.refused}
+	}
+	return earlier
+}
+
 // inner takes the command that stands behind a time. One that is carried out later, or not at
 // all, is checked now.
 func (s *Session) inner(c *call, later bool) *call {
@@ -358,9 +384,7 @@ func (s *Session) print(act func(*strings.Builder) error, keep func(string) stri
 	from := 0
 	for _, d := range within {
 		all.WriteString(keep(b.String()[from:d.printed]) + d.text)
-		if from = d.printed; refused == nil && d.refused != nil {
-			refused = &printedError{d.refused}
-		}
+		from, refused = d.printed, d.reported(refused)
 	}
 	return all.String() + keep(b.String()[from:]), refused, err
 }
@@ -374,9 +398,7 @@ func (s *Session) happened(withEvents bool) (text string, refused error) {
 	for i := min(s.events, len(events)); i <= len(events); i++ {
 		for len(planned) > 0 && (planned[0].events <= i || i == len(events)) {
 			b.WriteString(planned[0].text)
-			if refused == nil && planned[0].refused != nil {
-				refused = &printedError{planned[0].refused}
-			}
+			refused = planned[0].reported(refused)
 			planned = planned[1:]
 		}
 		if withEvents && i < len(events) {
