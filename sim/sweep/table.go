@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -142,7 +143,8 @@ func counted(h *Histogram, percentile int64) string {
 	return strconv.FormatInt(h.Quantile(percentile, 100), 10)
 }
 
-// WriteCSV writes a line for each point, for spreadsheets: times are in seconds.
+// WriteCSV writes a line for each point, for spreadsheets: times are in seconds. Text that
+// starts with =, +, - or @ gets a leading apostrophe, so that it is not evaluated as a formula.
 func (r *Result) WriteCSV(w io.Writer) error {
 	if r == nil || w == nil {
 		return errNil
@@ -156,16 +158,29 @@ func (r *Result) WriteCSV(w io.Writer) error {
 			head = append(head, name+"_"+q)
 		}
 	}
-	if err := out.Write(head); err != nil {
+	if err := out.Write(legible.Each(head, csvCell)); err != nil {
 		return err
 	}
 	for i := range r.Points {
-		if err := out.Write(r.Points[i].record(reasons)); err != nil {
+		if err := out.Write(legible.Each(r.Points[i].record(reasons), csvCell)); err != nil {
 			return err
 		}
 	}
 	out.Flush()
 	return out.Error()
+}
+
+var (
+	formulaStart = regexp.MustCompile(`^\s*[-=+@]`)
+	signedNumber = regexp.MustCompile(`^[-+](\d+\.?\d*|\.\d+)([eE][-+]?\d+)?$`)
+)
+
+// csvCell returns the text in a form that a spreadsheet does not evaluate. Numbers are unchanged.
+func csvCell(text string) string {
+	if formulaStart.MatchString(text) && !signedNumber.MatchString(text) {
+		return "'" + text
+	}
+	return text
 }
 
 // record is the line of a point in a CSV file.
