@@ -45,7 +45,7 @@ func (s *Session) foresee(step *Step) error {
 	}
 	answer, err := s.Do(context.Background(), command)
 	mistake := mistaken(answer.Refused)
-	if err != nil || mistake == nil || step.Shown && strings.Contains(step.Output, withoutReturns(answer.Refused.Error())) {
+	if err != nil || mistake == nil || step.Shown && strings.Contains(compared(step.Output), compared(withoutReturns(answer.Refused.Error()))) {
 		return nil
 	}
 	return mistake

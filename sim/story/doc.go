@@ -29,6 +29,9 @@
 // This is the form of github.com/cockroachdb/datadriven, but for three things: a command may
 // go without output, only some take a text, and there are the longer lines of dashes.
 //
+// A story records and compares the warnings that Kubernetes or kubectl would print, but not
+// jobsim's own warnings; see [Result].
+//
 // # The commands
 //
 // [Help] lists them. Those of kubectl work as they are typed, with the word kubectl or without;

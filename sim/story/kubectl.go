@@ -82,7 +82,7 @@ func (s *Session) install(file string, in *load.Input) error {
 	if err := s.setUp(in); err != nil {
 		return err
 	}
-	s.warnings = append(s.warnings, in.Summary()...)
+	s.warnOwn(in.Summary()...)
 	if in.Workload == nil {
 		return nil
 	}

@@ -19,6 +19,9 @@ type Result struct {
 	Story *Story
 	// Failures are the commands that did not go as the story says, in their order.
 	Failures []Failure
+	// Warnings are jobsim's own warnings, such as about a field that it does not simulate. Each
+	// starts with the story's name and line. They are not recorded and never cause a failure.
+	Warnings []string
 }
 
 // Failure is a command that did not go as the story says: it printed something else, or it
@@ -40,7 +43,7 @@ func (f Failure) String() string {
 	line, _, _ := strings.Cut(f.Step.Command, "\n")
 	text := f.Got
 	if f.Step.Shown {
-		text = difference(f.Step.Output, f.Got)
+		text = difference(recordedWarning.ReplaceAllString(f.Step.Output, ""), f.Got)
 	}
 	return fmt.Sprintf("%s:%d: %s\n%s", legible.Line(f.Story), f.Step.Line, line, indented(text))
 }
@@ -90,11 +93,15 @@ func (s *Story) Play(ctx context.Context, session *Session) (*Result, error) {
 		if err != nil {
 			continue
 		}
-		if step.Shown && answer.Text != step.Output || !step.Shown && answer.Refused != nil {
-			r.Failures = append(r.Failures, Failure{s.Name, step, answer.Text, mistake})
+		for _, text := range session.own {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s:%d: %s", legible.Line(s.Name), step.Line, text))
+		}
+		got := answer.recorded()
+		if step.Shown && compared(got) != compared(step.Output) || !step.Shown && answer.Refused != nil {
+			r.Failures = append(r.Failures, Failure{s.Name, step, got, mistake})
 		}
 		if step.Shown {
-			step.Output = answer.Text
+			step.Output = got
 		}
 		r.Story.Steps = append(r.Story.Steps, step)
 	}

@@ -35,9 +35,10 @@ type Session struct {
 	work     work
 	cluster  *sim.Cluster // nil: nothing has happened since the last setting
 	tally    *tally
-	warnings []string
-	events   int    // printed so far, or passed over
-	planned  []done // by the command at, and not printed yet
+	warnings []string // from the API server; not printed yet
+	own      []string // jobsim's own warnings about the current command
+	events   int      // printed so far, or passed over
+	planned  []done   // by the command at, and not printed yet
 	// printing is what the command prints that lets time pass, as far as it has come; nil:
 	// there is none.
 	printing *strings.Builder
@@ -53,7 +54,8 @@ type Session struct {
 
 // Answer is what came of a command.
 type Answer struct {
-	// Text is what the command prints: empty, or whole lines.
+	// Text is what the command prints: empty, or whole lines. It starts with jobsim's own
+	// warnings, if there are any; [Story.Add] and [Story.Play] leave those out.
 	Text string
 	// Refused is why the command did not do what it says: a refusal of the API server
 	// or of kubectl, a run that was stopped before its end, an expectation that does not
@@ -62,6 +64,24 @@ type Answer struct {
 	// Command does the same when it is played again. It is the command that was given,
 	// except where a run was interrupted: then it runs as far as that one came.
 	Command string
+	// own is the start of Text: the lines with jobsim's own warnings.
+	own string
+}
+
+// recorded returns the part of Text that a story stores and compares.
+func (a Answer) recorded() string { return strings.TrimPrefix(a.Text, a.own) }
+
+// warnOwn adds warnings that neither Kubernetes nor kubectl would print. They are shown to the user,
+// but stories do not record or compare them. All warnings of jobsim's own must go through warnOwn.
+func (s *Session) warnOwn(texts ...string) { s.own = append(s.own, texts...) }
+
+// warningLines formats warnings as kubectl does.
+func warningLines(texts []string) string {
+	var b strings.Builder
+	for _, text := range texts {
+		b.WriteString("Warning: " + text + "\n")
+	}
+	return b.String()
 }
 
 // Cluster returns the cluster as it is, to look at; nil before the first command that
@@ -98,7 +118,7 @@ func (s *Session) Do(ctx context.Context, command string) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	s.ctx, s.end, s.interrupted, s.repeat = ctx, -1, false, ""
+	s.ctx, s.end, s.interrupted, s.repeat, s.own = ctx, -1, false, "", nil
 	from := s.cluster.Elapsed()
 	text, refused, err := s.carryOut(c)
 	if err != nil {
@@ -107,7 +127,8 @@ func (s *Session) Do(ctx context.Context, command string) (Answer, error) {
 	if s.interrupted {
 		command = fmt.Sprintf("within %s %s", s.cluster.Elapsed()-from, cmp.Or(s.repeat, withoutWithin(command)))
 	}
-	return Answer{Text: text, Refused: refused, Command: command}, nil
+	own := warningLines(s.own)
+	return Answer{Text: own + text, Refused: refused, Command: command, own: own}, nil
 }
 
 var errNil = errors.New("story: the Session and the Context are required")
@@ -149,10 +170,7 @@ func (s *Session) carryOut(c *call) (text string, refused, err error) {
 	if _, printed := errors.AsType[*printedError](refused); refused != nil && !printed {
 		text += refused.Error()
 	}
-	for i := len(s.warnings) - 1; i >= 0; i-- {
-		text = "Warning: " + s.warnings[i] + "\n" + text
-	}
-	s.warnings = nil
+	text, s.warnings = warningLines(s.warnings)+text, nil
 	if text != "" && !strings.HasSuffix(text, "\n") {
 		text += "\n"
 	}

@@ -68,7 +68,7 @@ func Parse(name string, text []byte) (*Story, error) {
 	if len(text) > bounded.MaxBytes {
 		return nil, fmt.Errorf("%s: request entity too large: limit is %d", name, bounded.MaxBytes)
 	}
-	r := reader{lines: strings.SplitAfter(withoutReturns(strings.TrimPrefix(string(text), byteOrderMark)), "\n")}
+	r := reader{lines: strings.SplitAfter(withLineFeeds(strings.TrimPrefix(string(text), byteOrderMark)), "\n")}
 	s := &Story{Name: name}
 	var errs []error
 	for {
@@ -99,6 +99,15 @@ const byteOrderMark = "\ufeff"
 var returns = regexp.MustCompile(`(?m)\r+$`)
 
 func withoutReturns(text string) string { return returns.ReplaceAllString(text, "") }
+
+// withLineFeeds converts CRLF and CR line ends to LF. A lone CR ends a line only if no LF does,
+// because the recorded output of a container may contain CRs.
+func withLineFeeds(text string) string {
+	if !strings.Contains(strings.TrimRight(text, "\r\n"), "\n") {
+		return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
+	}
+	return withoutReturns(text)
+}
 
 // reader goes through the lines of a story. Each has its line feed; the last may be empty.
 type reader struct {
@@ -214,8 +223,8 @@ func (r *reader) skipEmpty() {
 // empty lines.
 func (s *Story) Add(prose string, a Answer) {
 	s.Steps = append(s.Steps, Step{
-		Prose: prose, Command: a.Command, Output: a.Text,
-		Shown: a.Text != "" || strings.Contains(a.Command, "\n"), // a text below ends with the mark
+		Prose: prose, Command: a.Command, Output: a.recorded(),
+		Shown: a.recorded() != "" || strings.Contains(a.Command, "\n"), // a text below ends with the mark
 	})
 }
 

@@ -1,0 +1,17 @@
+package story
+
+import "regexp"
+
+// Stories do not record jobsim's own warnings (see Session.warnOwn), so those can change freely.
+// Stories written by the first release did record them, and some errors in those stories quote
+// the input. The two expressions describe that release's output: do not update them when a
+// message changes.
+var (
+	recordedWarning = regexp.MustCompile(`(?m)^ *Warning: .*(: not simulated; skipped|known to Kubernetes but not simulated; left out.*)\n`)
+	quotedInput     = regexp.MustCompile(`(Object '\w+' is missing|invalid Yaml document separator|<root>: Invalid value).*`)
+)
+
+// compared returns the part of a command's output that must match between a story and a run.
+func compared(output string) string {
+	return quotedInput.ReplaceAllString(recordedWarning.ReplaceAllString(output, ""), "$1")
+}

@@ -1,0 +1,80 @@
+package story_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/sim/story"
+)
+
+func read(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata/first-release", name))
+	require.NoError(t, err)
+	return string(text)
+}
+
+// failures plays a story beside a job.yaml, and returns the lines of the commands that fail.
+func failures(t *testing.T, text, manifest string) (lines []int) {
+	t.Helper()
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "job.yaml"), []byte(manifest), 0o600))
+	s, err := story.Parse("in.story", []byte(text))
+	require.NoError(t, err)
+	require.NoError(t, s.Check(dir))
+	result, err := s.Play(t.Context(), &story.Session{Dir: dir})
+	require.NoError(t, err)
+	for _, f := range result.Failures {
+		lines = append(lines, f.Step.Line)
+	}
+	return lines
+}
+
+// ownWarningsChanged returns variants of the manifest that differ only in jobsim's own warnings.
+func ownWarningsChanged(manifest string) map[string]string {
+	_, job, _ := strings.Cut(manifest, "---\n")
+	before, rest, _ := strings.Cut(job, "      hostNetwork")
+	return map[string]string{
+		"unchanged": manifest,
+		"reworded":  "# Moves every line.\n" + strings.Replace(manifest, "settings", "other", 1),
+		"added":     manifest + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: key}\n",
+		"removed":   before + rest[strings.Index(rest, "      containers"):],
+	}
+}
+
+func TestStoryOfTheFirstRelease(t *testing.T) {
+	text, manifest := read(t, "warnings.story.txt"), read(t, "job.yaml")
+	for name, changed := range ownWarningsChanged(manifest) {
+		assert.Empty(t, failures(t, text, changed), name)
+	}
+	for source, warning := range map[string]string{"API server": "a DNS label is recommended", "kubectl": "Immediate deletion"} {
+		require.Contains(t, text, warning)
+		assert.Len(t, failures(t, strings.Replace(text, warning, "other words", 1), manifest), 1, "a warning from %s is compared", source)
+	}
+}
+
+func TestOwnWarningsAreShownButNotRecorded(t *testing.T) {
+	session, s := &story.Session{Dir: "testdata/first-release"}, &story.Story{}
+	var shown strings.Builder
+	for _, command := range []string{"apply -f job.yaml", "at 1s apply -f job.yaml", "run 2s"} {
+		answer, err := session.Do(t.Context(), command)
+		require.NoError(t, err)
+		shown.WriteString(answer.Text)
+		s.Add("", answer)
+	}
+	assert.Equal(t, 2, strings.Count(shown.String(), "ConfigMap settings"))
+	assert.Equal(t, 1, strings.Count(s.String(), "Warning: "), "only the API server's:\n%s", s)
+	assert.Contains(t, s.String(), "a DNS label is recommended")
+	for name, changed := range ownWarningsChanged(read(t, "job.yaml")) {
+		assert.Empty(t, failures(t, s.String(), changed), name)
+	}
+
+	result, err := play(t, "testdata/first-release/new.story", s.String())
+	require.NoError(t, err)
+	assert.Contains(t, strings.Join(result.Warnings, "\n"), "new.story:1: job.yaml:1: ConfigMap settings")
+}
