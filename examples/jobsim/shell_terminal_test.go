@@ -91,7 +91,7 @@ func TestShellOnATerminal(t *testing.T) {
 	y.types("\x03", "4s> ") // and the text below a command
 	y.types("save typed.story\r", "typed.story: 4 commands")
 	y.waitFor("4s> ")
-	y.types("apply\rkind: Job\rstatus: {}\r\x04", `'apiVersion' is missing in '{"kind":"Job","status":{}}'`) // Ctrl-D ends the text, and then the shell
+	y.types("apply\rkind: Job\rstatus: {}\r\x04", `'apiVersion' is missing`) // Ctrl-D ends the text, and then the shell
 	y.waitFor("4s> ")
 	y.types("job e limit=2147483647\r", "4s> ")
 	y.types("do fail\r", "4s> ")

@@ -3,10 +3,8 @@ package document
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
+	"errors"
 	"unicode/utf16"
-
-	"github.com/jobsim/jobsim/internal/legible"
 )
 
 // stretch is a part of a file that holds one YAML document, or one or more JSON
@@ -27,6 +25,9 @@ var (
 	terminator = []byte("...")
 )
 
+// errSeparator does not quote the line, because the file may hold secrets.
+var errSeparator = errors.New("invalid Yaml document separator: only a comment may follow ---")
+
 // split cuts a file into its documents, empty ones included, and returns the
 // separators with more than a comment behind them as errors, in the words of
 // apimachinery's YAMLReader. It stops where there are more than maxDocuments.
@@ -45,7 +46,7 @@ func split(data []byte) (all []stretch, bad []*SyntaxError) {
 		switch rest, ok := bytes.CutPrefix(content, separator); {
 		case ok:
 			if rest = bytes.TrimSpace(rest); len(rest) > 0 && rest[0] != '#' {
-				bad = append(bad, &SyntaxError{Line: line, Err: fmt.Errorf("invalid Yaml document separator: %s", legible.Line(string(rest)))})
+				bad = append(bad, &SyntaxError{Line: line, Err: errSeparator})
 			}
 			cut(offset, next, line+1)
 		case bytes.Equal(bytes.TrimSpace(content), terminator) && content[0] == '.':

@@ -228,7 +228,11 @@ func (d *Decoder) Invalid(v Value, detail string) {
 
 // WrongType notes a value of a wrong type, such as a list for a text.
 func (d *Decoder) WrongType(v Value, detail string) {
-	d.Add(jobsim.ErrorTypeTypeInvalid, v.Line, v.Path, show(v.Node), detail)
+	shown := show(v.Node)
+	if v.Path == "" { // the whole of some other file, which may hold secrets
+		shown = strconv.Quote(v.Kind.String())
+	}
+	d.Add(jobsim.ErrorTypeTypeInvalid, v.Line, v.Path, shown, detail)
 }
 
 // Add notes what is wrong on a line of the text that was read. What is shown is the value.

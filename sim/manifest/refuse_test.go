@@ -25,12 +25,12 @@ func TestRead_Refuses(t *testing.T) {
 		{"- a\n- b\n", "in:1: couldn't get version/kind; json parse error: json: cannot unmarshal array into Go value of type v1.TypeMeta; a manifest is an object with apiVersion, kind and metadata", "a list without its object"},
 
 		// No kind, no version, no name.
-		{"\napiVersion: v1\n", `in:2: Object 'Kind' is missing in '{"apiVersion":"v1"}'`, "no kind"},
-		{"kind: Pod\nmetadata: {name: a}\n", `in:1: Pod a: Object 'apiVersion' is missing in '{"kind":"Pod","metadata":{"name":"a"}}'`, "no version"},
+		{"\napiVersion: v1\n", `in:2: Object 'Kind' is missing; a manifest is an object with apiVersion, kind and metadata`, "no kind"},
+		{"kind: Pod\nmetadata: {name: a}\n", `in:1: Pod a: Object 'apiVersion' is missing; a manifest is an object with apiVersion, kind and metadata`, "no version"},
 		{"apiVersion: v1\nkind: 3\n", "in:2: couldn't get version/kind; json parse error: json: cannot unmarshal number into Go struct field .kind of type string", "a kind that is no string"},
 		{"apiVersion: a/b/c\nkind: Pod\n", "in:1: Pod: unexpected GroupVersion string: a/b/c", "a version with two slashes"},
 		{"apiVersion: v1\nkind: Pod\n", `in: The Pod "" is invalid: metadata.name: Required value: name or generateName is required`, "no name"},
-		{"apiVersion: v1\nkind: List\nitems: [{metadata: {name: a}}]\n", `in:3: Object 'Kind' is missing in '{"metadata":{"name":"a"}}'`, "a List does not say what it holds"},
+		{"apiVersion: v1\nkind: List\nitems: [{metadata: {name: a}}]\n", `in:3: Object 'Kind' is missing; a manifest is an object with apiVersion, kind and metadata`, "a List does not say what it holds"},
 
 		// Kinds that are not read.
 		{"apiVersion: apps/v9\nkind: Deployment\nmetadata: {name: web}\n", `in:1: Deployment web: no matches for kind "Deployment" in version "apps/v9"` + read, "a version of another controller's kind that never was"},
@@ -44,7 +44,7 @@ func TestRead_Refuses(t *testing.T) {
 		{"a: b: c\n", "in:1: error converting YAML to JSON: yaml: mapping values are not allowed in this context", "broken YAML"},
 		{"# x\n---\na: 1\nb: [1,\nc: 2\n", "in:4: error converting YAML to JSON: yaml: line 4: did not find expected ',' or ']'", "the line is that of the file"},
 		{"a: 1\n\tb: 2\n", "in:2: error converting YAML to JSON: yaml: line 2: found a tab character that violates indentation", "a tab"},
-		{"--- a\nb: 1\n", "in:1: invalid Yaml document separator: a\nin:2: Object 'Kind' is missing in '{\"b\":1}'", "text behind a separator; the rest is read all the same"},
+		{"--- a\nb: 1\n", "in:1: invalid Yaml document separator: only a comment may follow ---\nin:2: Object 'Kind' is missing; a manifest is an object with apiVersion, kind and metadata", "text behind a separator; the rest is read all the same"},
 		{"{\"apiVersion\": \"v1\",\n \"kind\" \"Pod\"}", "in:2: json: offset 30: invalid character '\"' after object key", "broken JSON"},
 		{podB + "\n" + `{"apiVersion": `, "in:2: unexpected EOF", "JSON without an end"},
 		{podB + "\n}", "in:2: json: offset 64: invalid character '}' looking for beginning of value", "JSON with too much of an end"},

@@ -166,11 +166,13 @@ func (s *session) ownDocument(raw Raw) {
 	}
 }
 
-// whatIs returns apiVersion and kind of an object, or notes why it cannot.
+// whatIs returns apiVersion and kind of an object, or notes why it cannot. Unlike kubectl, it does
+// not quote the object: a file that is not a manifest may hold secrets.
 func (s *session) whatIs(n *document.Node) (groupVersionKind, bool) {
 	const start = "couldn't get version/kind; json parse error: json: cannot unmarshal "
+	const hint = "a manifest is an object with apiVersion, kind and metadata"
 	if n.Kind != document.Object {
-		s.fail(n.Line, ReasonNoKind, start+n.Kind.String()+" into Go value of type v1.TypeMeta", "a manifest is an object with apiVersion, kind and metadata")
+		s.fail(n.Line, ReasonNoKind, start+n.Kind.String()+" into Go value of type v1.TypeMeta", hint)
 		return groupVersionKind{}, false
 	}
 	for _, name := range []string{"apiVersion", "kind"} {
@@ -182,27 +184,15 @@ func (s *session) whatIs(n *document.Node) (groupVersionKind, bool) {
 	what := groupVersionKind{n.GetText("apiVersion"), n.GetText("kind")}
 	switch {
 	case what.kind == "":
-		s.failObject(n, finding{line: n.Line, reason: ReasonNoKind, text: "Object 'Kind' is missing in '" + excerpt(n) + "'"})
+		s.failObject(n, finding{line: n.Line, reason: ReasonNoKind, text: "Object 'Kind' is missing", hint: hint})
 	case what.apiVersion == "":
-		s.failObject(n, finding{line: n.Line, reason: ReasonNoKind, text: "Object 'apiVersion' is missing in '" + excerpt(n) + "'"})
+		s.failObject(n, finding{line: n.Line, reason: ReasonNoKind, text: "Object 'apiVersion' is missing", hint: hint})
 	case strings.Count(what.apiVersion, "/") > 1:
 		s.failObject(n, finding{line: n.Line, reason: ReasonNoKind, text: "unexpected GroupVersion string: " + what.apiVersion})
 	default:
 		return what, true
 	}
 	return what, false
-}
-
-// excerpt is the object as JSON, cut where it gets long.
-func excerpt(n *document.Node) string {
-	const enough = 200
-	shown := string(n.JSON())
-	for i := range shown { // at the beginning of a character
-		if i >= enough {
-			return shown[:i] + "…"
-		}
-	}
-	return shown
 }
 
 // list reads the items of a list, and checks what is around them.

@@ -149,7 +149,7 @@ func TestParseRefuses(t *testing.T) {
 			`rules[0].run: Duplicate value: "run": the field is given more than once`,
 		}},
 		{"entry twice", inScript("containers: {a: fail, '*': fail, '*': hang}"), []string{`rules[0].run.containers.*: Duplicate value: "*": the field is given more than once`}},
-		{"no mapping", "- 1", []string{`<root>: Invalid value: [1]: must be a mapping with the fields "apiVersion", "kind", "metadata", "rules"`}},
+		{"no mapping", "- 1", []string{`<root>: Invalid value: "array": must be a mapping with the fields "apiVersion", "kind", "metadata", "rules"`}},
 		{"nothing in it", "{}", []string{
 			`apiVersion: Required value: must be "jobsim.dev/v1alpha1"`, `kind: Required value: must be "Workload"`,
 			`rules: Required value: must have at least one entry`,

@@ -102,10 +102,7 @@ func TestMessages(t *testing.T) {
 		_, have := manifest.Read("a.yaml", []byte(input))
 		require.Error(t, want, input)
 		require.Error(t, have, input)
-		message := want.Error()
-		if strings.Contains(message, "is missing in") { // it shows the input, as JSON in kubectl
-			message, _, _ = strings.Cut(message, "{")
-		}
+		message, _, _ := strings.Cut(want.Error(), " in '{") // jobsim does not quote the input
 		assert.Contains(t, have.Error(), message, input)
 	}
 }
