@@ -73,7 +73,7 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	if err := o.out.spare("--to", in.Files); err != nil {
+	if err := o.out.spare(resultFile, in.Files); err != nil {
 		return err
 	}
 	withoutCluster("bounds", in, e)

@@ -103,7 +103,7 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	if err := out.spare("--to", in.Files); err != nil {
+	if err := out.spare(resultFile, in.Files); err != nil {
 		return err
 	}
 	o.chooser.Sweep.Scenario, o.chooser.Sweep.Input, o.chooser.Sweep.Worst = scenario, in.Sum, -1

@@ -147,5 +147,5 @@ func (in *input) flagsAgain() []string {
 
 // filesAgain are the files as words.
 func (in *input) filesAgain() []string {
-	return legible.Each(in.files, quote)
+	return legible.Each(in.files, quoteFile)
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/sim/story"
 )
 
@@ -43,12 +44,20 @@ type junitFailure struct {
 	Text    string `xml:",cdata"`
 }
 
+// newJUnitFailure escapes control characters and invalid UTF-8. XML does not allow them, and
+// encoding/xml copies them into a CDATA section unchanged.
+func newJUnitFailure(message, text string) *junitFailure {
+	return &junitFailure{legible.Escape(message, ""), legible.Escape(text, "\n\t")}
+}
+
 // writeJUnit writes the report.
 func writeJUnit(w io.Writer, list []played) error {
 	var report junitReport
 	for _, p := range list {
-		suite := mistakenSuite(p)
-		if p.err == nil {
+		var suite junitSuite
+		if p.err != nil {
+			suite = mistakenSuite(p)
+		} else {
 			suite = suiteOf(p.result)
 		}
 		report.Tests += suite.Tests
@@ -77,7 +86,7 @@ func suiteOf(r *story.Result) junitSuite {
 		c := junitCase{Class: s.Name, Name: fmt.Sprintf("%d: %s", step.Line, line), File: s.Name, Line: step.Line}
 		if len(failures) > 0 && failures[0].Step.Line == step.Line {
 			message, text, _ := strings.Cut(failures[0].String(), "\n")
-			c.Failure = &junitFailure{message, text}
+			c.Failure = newJUnitFailure(message, text)
 			failures = failures[1:]
 		}
 		suite.Cases = append(suite.Cases, c)
@@ -87,8 +96,8 @@ func suiteOf(r *story.Result) junitSuite {
 
 // mistakenSuite has one case, the mistake in a story.
 func mistakenSuite(p played) junitSuite {
-	c := junitCase{Class: p.name, Name: "mistake", File: p.name, Error: &junitFailure{Text: fmt.Sprint(p.err)}}
-	c.Error.Message, _, _ = strings.Cut(c.Error.Text, "\n")
+	message, _, _ := strings.Cut(p.err.Error(), "\n")
+	c := junitCase{Class: p.name, Name: "mistake", File: p.name, Error: newJUnitFailure(message, p.err.Error())}
 	if at, ok := errors.AsType[*story.Error](p.err); ok {
 		c.Line = at.Line
 	}

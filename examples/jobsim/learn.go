@@ -31,7 +31,7 @@ func learnCommand(e *environment) *cobra.Command {
 			if err := out.check(); err != nil {
 				return fmt.Errorf("--to: %w", err)
 			}
-			if err := out.spare("--to", files); err != nil {
+			if err := out.spare(learnedFile, files); err != nil {
 				return err
 			}
 			pods, err := readPods(files, e.stdin)

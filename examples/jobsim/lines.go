@@ -20,7 +20,7 @@ func newLineReader(e *environment, s *story.Session) lineReader {
 	in, isFile := e.stdin.(*os.File)
 	if !isFile || !term.IsTerminal(int(in.Fd())) || !screenOf(e.stdout.to).terminal {
 		from := &io.LimitedReader{R: e.stdin}
-		return &plainLines{bufio.NewReader(from), from}
+		return &plainLines{in: bufio.NewReader(from), from: from}
 	}
 	t := &terminalLines{in: in}
 	t.Terminal = term.NewTerminal(struct {
@@ -40,11 +40,23 @@ func newLineReader(e *environment, s *story.Session) lineReader {
 type plainLines struct {
 	in   *bufio.Reader
 	from *io.LimitedReader // that in reads from
+	rest string            // lines that were read with an earlier one, because a lone CR ended that line
 }
 
 func (p *plainLines) interactive() bool { return false }
 
 func (p *plainLines) read(string) (string, error) {
+	var err error
+	if p.rest == "" {
+		p.rest, err = p.untilLineFeed()
+	}
+	var line string
+	line, p.rest, _ = strings.Cut(p.rest, "\r")
+	return line, err
+}
+
+// untilLineFeed reads up to the next LF, and drops the line end.
+func (p *plainLines) untilLineFeed() (string, error) {
 	p.from.N = bounded.MaxBytes
 	line, err := p.in.ReadString('\n')
 	if p.from.N <= 0 && err != nil {

@@ -28,7 +28,7 @@ func mergeCommand(e *environment) *cobra.Command {
 			if len(files) == 0 {
 				return usageError(cmd, "no SHARD given")
 			}
-			if err := out.spare("--to", files); err != nil {
+			if err := out.spare(resultFile, files); err != nil {
 				return err
 			}
 			sum, err := mergeFiles(files, e.stdin)

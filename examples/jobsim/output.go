@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"slices"
 	"syscall"
 )
 
@@ -36,24 +35,6 @@ func (o output) check() error {
 		return err
 	}
 	return errors.Join(f.Close(), os.Remove(f.Name()))
-}
-
-// spare returns an error, which names the flag, if the file is one of those that the command reads.
-func (o output) spare(flag string, inputs []string) error {
-	target, err := os.Stat(o.path)
-	if err == nil && !o.isStdout() && slices.ContainsFunc(inputs, func(name string) bool { return isSameFile(name, target) }) {
-		return fmt.Errorf("%s: Invalid value: %q: would overwrite the input of this command", flag, o.path)
-	}
-	return nil
-}
-
-// isSameFile reports whether an input is that file; - is standard input.
-func isSameFile(name string, file fs.FileInfo) bool {
-	info, err := os.Stat(name)
-	if name == "-" {
-		info, err = os.Stdin.Stat()
-	}
-	return err == nil && os.SameFile(info, file)
 }
 
 // writeJSON writes a value for other programs.

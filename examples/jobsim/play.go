@@ -89,11 +89,11 @@ func (o *playOptions) run(ctx context.Context, e *environment) error {
 	if err := report.check(); err != nil {
 		return fmt.Errorf("--junit: %w", err)
 	}
-	if err := o.checkReport(); err != nil {
-		return err
-	}
 	names, err := storyFiles(o.files)
 	if err != nil {
+		return err
+	}
+	if err := report.spare(junitFile, names); err != nil {
 		return err
 	}
 	var list []played
@@ -140,8 +140,12 @@ func (o *playOptions) play(ctx context.Context, e *environment, name string) (*s
 	ctx, stop := untilInterrupt(ctx)
 	defer stop()
 	result, err := s.Play(ctx, session)
-	if !o.rewrite {
-		err = errors.Join(err, mistakes(result))
+	err = errors.Join(err, o.mistakes(result))
+	for _, text := range result.Warnings {
+		e.warn(text)
+	}
+	if len(s.Steps) == 0 {
+		e.warn(s.Name + ": the story has no commands, so it checks nothing")
 	}
 	if assumed := session.Assumed(); err == nil && len(assumed) > 0 {
 		e.warn(name + ": " + successAssumed(assumed))
@@ -149,28 +153,24 @@ func (o *playOptions) play(ctx context.Context, e *environment, name string) (*s
 	return result, err
 }
 
-// checkReport refuses to write the report over a file that is none, such as the first story where
-// --junit stands before *.story.
-func (o *playOptions) checkReport() error {
-	f, err := os.Open(o.junit)
-	if err != nil || o.junit == "-" { // there is none
-		return nil
-	}
-	defer f.Close()
-	begin := make([]byte, 1)
-	if n, err := f.Read(begin); n == 0 || err != nil || begin[0] == '<' {
-		return nil
-	}
-	return fmt.Errorf("--junit: Invalid value: %q: there is such a file, and it is no report: name another one, such as report.xml", o.junit)
-}
-
-// mistakes are those of commands for which a story shows something else.
-func mistakes(r *story.Result) error {
+// mistakes returns the errors of the failed commands that are wrong in themselves, or whose manifest
+// is wrong. --rewrite may record such an error where the story has no output to lose, unless the
+// error is that a file cannot be read.
+func (o *playOptions) mistakes(r *story.Result) error {
 	var errs []error
 	for _, f := range r.Failures {
-		if f.Mistake != nil {
-			errs = append(errs, &story.Error{Story: f.Story, Line: f.Step.Line, Err: f.Mistake})
+		_, unreadable := errors.AsType[*fs.PathError](f.Mistake)
+		err := f.Mistake
+		switch {
+		case err == nil:
+			continue
+		case !o.rewrite || unreadable:
+		case f.Step.Output == "":
+			continue
+		default:
+			err = fmt.Errorf("%w\nthe story is not rewritten; to record this error, first delete the output below the command", err)
 		}
+		errs = append(errs, &story.Error{Story: f.Story, Line: f.Step.Line, Err: err})
 	}
 	return errors.Join(errs...)
 }
@@ -191,8 +191,11 @@ func (o *playOptions) say(w io.Writer, r *story.Result) (failed bool) {
 		fmt.Fprintf(w, "and %d more\n", more)
 	}
 	word := "ok  "
-	if failed {
+	switch {
+	case failed:
 		word = "FAIL"
+	case len(r.Story.Steps) == 0:
+		word = "skip"
 	}
 	fmt.Fprintf(w, "%s  %s  %s\n", word, legible.Line(r.Story.Name), legible.Count(len(r.Story.Steps), "command"))
 	return failed
@@ -201,7 +204,7 @@ func (o *playOptions) say(w io.Writer, r *story.Result) (failed bool) {
 // readStory reads a story from a file.
 func readStory(name string, stdin io.Reader) (*story.Story, error) {
 	if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name)) {
-		return nil, fmt.Errorf("%s: this is a manifest, and no story: jobsim run %s", name, quote(name))
+		return nil, fmt.Errorf("%s: this is a manifest, and no story: jobsim run %s", name, quoteFile(name))
 	}
 	text, err := bounded.ReadFile(name, stdin, bounded.MaxBytes)
 	if err != nil {

@@ -102,9 +102,9 @@ in.story:5: the server doesn't have a resource type "pdos"
 		{"an editor has put a byte-order mark before it, and nothing behind the last line", "\ufeffjob e\n----\njob.batch/e created", 0, "ok    in.story  1 command\n", ""},
 		{"manifests are missing", "apply -f in.yaml -f a.yaml\nrun\ncreate -f b.yaml\nexpect pods<1\n", 2, "",
 			"error: in.story:1: open a.yaml: no such file or directory\nin.story:3: open b.yaml: no such file or directory\n"},
-		{"a manifest is wrong", "apply -f bad.yaml\nexpect pods<1\n", 2, "", "error: in.story:1: bad.yaml:1: Job: Object 'apiVersion' is missing in '{\"kind\":\"Job\"}'\n"},
-		{"the manifest below a command is wrong", "apply\nkind: Job\n----\n\nexpect pods<1\n", 2, "", "error: in.story:1: STDIN:1: Job: Object 'apiVersion' is missing in '{\"kind\":\"Job\"}'\n"},
-		{"it is shown to be taken", "apply\nkind: Job\n----\njob.batch/pi created\n", 2, "", "error: in.story:1: STDIN:1: Job: Object 'apiVersion' is missing in '{\"kind\":\"Job\"}'\n"},
+		{"a manifest is wrong", "apply -f bad.yaml\nexpect pods<1\n", 2, "", "error: in.story:1: bad.yaml:1: Job: Object 'apiVersion' is missing; a manifest is an object with apiVersion, kind and metadata\n"},
+		{"the manifest below a command is wrong", "apply\nkind: Job\n----\n\nexpect pods<1\n", 2, "", "error: in.story:1: STDIN:1: Job: Object 'apiVersion' is missing; a manifest is an object with apiVersion, kind and metadata\n"},
+		{"it is shown to be taken", "apply\nkind: Job\n----\njob.batch/pi created\n", 2, "", "error: in.story:1: STDIN:1: Job: Object 'apiVersion' is missing; a manifest is an object with apiVersion, kind and metadata\n"},
 		{"the API server would refuse a manifest", "apply -f invalid.yaml\n", 2, "",
 			"error: in.story:1: invalid.yaml:6: Job pi: spec.backoffLimit: Invalid value: -1: must be greater than or equal to 0\n"},
 		{"a missing manifest is what the story is about", "apply -f a.yaml\n----\nerror: the path \"a.yaml\" does not exist\n", 0, "ok    in.story  1 command\n", ""},
@@ -179,25 +179,6 @@ func TestJUnit(t *testing.T) {
 	assert.Equal(t, exitUsage, status)
 	assert.Empty(t, stdout, "that is found before anything is played")
 	assert.Contains(t, stderr, "--junit: open no/such/directory.xml: no such file or directory")
-}
-
-// The report does not take the place of a story, as where --junit stands before *.story.
-func TestReportOverAStory(t *testing.T) {
-	inDirectory(t, good)
-	require.NoError(t, os.WriteFile("a.story", []byte("job a\n"), 0o600))
-	for _, args := range []string{"a.story a.story", "a.story b.story", "in.yaml a.story"} {
-		status, stdout, stderr := invoke(append([]string{"play", "--junit"}, strings.Fields(args)...)...)
-		assert.Equal(t, exitUsage, status)
-		assert.Empty(t, stdout)
-		assert.Regexp(t, `^error: --junit: Invalid value: "[^"]+": there is such a file, and it is no report: name another one, such as report.xml\n$`, stderr)
-	}
-	text, err := os.ReadFile("a.story")
-	require.NoError(t, err)
-	assert.Equal(t, "job a\n", string(text))
-	for range 2 { // the second report takes the place of the first
-		status, _, stderr := invoke("play", "--junit", "report.xml", "a.story")
-		assert.Zero(t, status, stderr)
-	}
 }
 
 // An interrupt ends a story, and the command as it ends a run.

@@ -201,7 +201,7 @@ func (o *options) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	if err := (output{path: o.timeline}).spare("--timeline", in.Files); err != nil {
+	if err := (output{path: o.timeline}).spare(pictureFile, in.Files); err != nil {
 		return err
 	}
 	if err := o.applySettings(in); err != nil {

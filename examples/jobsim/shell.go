@@ -274,7 +274,7 @@ func (sh *shell) save(name string) error {
 		return err
 	}
 	sh.saved = place
-	fmt.Fprintf(sh.env.stdout, "%s: %s; replay it with: jobsim play %s\n", name, legible.Count(len(sh.story.Steps), "command"), quote(name))
+	fmt.Fprintf(sh.env.stdout, "%s: %s; replay it with: jobsim play %s\n", name, legible.Count(len(sh.story.Steps), "command"), quoteFile(name))
 	return nil
 }
 
@@ -324,6 +324,9 @@ func (sh *shell) open(ctx context.Context, name string) error {
 	}
 	if sh.saved, err = filepath.Abs(name); err != nil {
 		return err
+	}
+	for _, text := range result.Warnings {
+		sh.env.warn(text)
 	}
 	sh.story = result.Story
 	fmt.Fprintln(sh.env.stdout, sh.story)

@@ -147,10 +147,10 @@ func (s *simulation) printLogs() error {
 				args = append(args, "-n", p.Namespace)
 			}
 			if s.cluster.Pod(p.Namespace, p.Name) == nil {
-				fmt.Fprintf(&all, "\n# kubectl %s, before the pod was removed\n%s\n", strings.Join(args, " "), strings.Join(lines, "\n"))
+				fmt.Fprintf(&all, "\n# %s, before the pod was removed\n%s\n", kubectlLine(args), strings.Join(lines, "\n"))
 				continue
 			}
-			fmt.Fprintf(&all, "\n$ kubectl %s\n", strings.Join(args, " "))
+			fmt.Fprintf(&all, "\n$ %s\n", kubectlLine(args))
 			if err := s.ask(&all, args...); err != nil {
 				return err
 			}
@@ -184,7 +184,7 @@ func (s *simulation) askShown(args ...string) error {
 	if s.manyNamespaces() {
 		args = append(args, "-A")
 	}
-	fmt.Fprintf(s.stdout, "\n$ kubectl %s\n", strings.Join(args, " "))
+	fmt.Fprintf(s.stdout, "\n$ %s\n", kubectlLine(args))
 	var text strings.Builder
 	err := s.ask(&text, args...)
 	list := s.shorten(text.String())

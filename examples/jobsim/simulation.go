@@ -7,7 +7,6 @@ import (
 	"io"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -218,11 +217,11 @@ func creating(in *load.Input) string {
 }
 
 func (s *simulation) printBeginning() {
-	words := append([]string{"kubectl", creating(s.input)}, s.inNamespace()...)
+	words := append([]string{creating(s.input)}, s.inNamespace()...)
 	for _, name := range s.files {
 		words = append(words, "-f", name)
 	}
-	fmt.Fprintf(s.stdout, "$ %s\n", strings.Join(words, " "))
+	fmt.Fprintf(s.stdout, "$ %s\n", kubectlLine(words))
 	for _, o := range s.created {
 		fmt.Fprintf(s.stdout, "%s created\n", kubectl.Reference(o))
 	}

@@ -102,7 +102,7 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	if err := out.spare("--to", in.Files); err != nil {
+	if err := out.spare(resultFile, in.Files); err != nil {
 		return err
 	}
 	o.sweep.Scenario, o.sweep.Input, o.sweep.Replay = scenario, in.Sum, o.scenarioAgain(scenario.Objects)
@@ -200,15 +200,6 @@ func replay(r *sweep.Result, p sweep.Point, ran sweep.Ran) string {
 	}
 	words = append(words, "--seed", strconv.FormatUint(ran.Seed, 10), cmp.Or(r.Replay, "FILE..."))
 	return legible.Escape(strings.Join(words, " "), "")
-}
-
-// quote quotes a word for the shell if it needs that.
-func quote(word string) string {
-	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_=./:,@%+"
-	if word != "" && strings.Trim(word, plain) == "" {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
 // progress reports how far a sweep is, at most every two seconds.
