@@ -82,7 +82,7 @@ func (cc *cronJobController) sync(k cronJobKey) error {
 // reconcile is one sync, in the order that cronjob.Plan and cronjob.Outcome ask
 // for. An error means that it has failed and is to be tried again.
 func (cc *cronJobController) reconcile(k cronJobKey, r *cronJobRow) error {
-	observed := r.revision
+	observed, alive := r.revision, !cc.crashed()
 	o := cc.observe(r)
 	plan := cc.rules.Plan(o)
 	out := cc.rules.Settle(o, plan, cc.carryOut(r, o, plan))
@@ -92,8 +92,12 @@ func (cc *cronJobController) reconcile(k cronJobKey, r *cronJobRow) error {
 	for _, f := range cc.followers {
 		f.looked(r, out.SlotDecision)
 	}
-	for _, e := range out.Events {
-		cc.event(r, e)
+	if alive && cc.crashed() {
+		cc.recordUntilCrash(r, out.Events)
+	} else {
+		for _, e := range out.Events {
+			cc.event(r, e)
+		}
 	}
 	if err := cc.store(r, observed, out.Status); err != nil {
 		return err
@@ -200,10 +204,6 @@ func (cc *cronJobController) store(r *cronJobRow, observed int64, s *cronjob.Sta
 	return askAt(cc.cluster, ComponentCronJobController, VerbUpdateStatus, r, observed, cronJobStatus{s})
 }
 
-func (cc *cronJobController) event(r *cronJobRow, e jobsim.EventNote) {
-	cc.cluster.record(r, ComponentCronJobController, e)
-}
-
 // StopCronJobController stops the CronJob controller until
 // [Cluster.StartCronJobController]: time goes on, and Jobs that run go on, but
 // no CronJob is looked at.
@@ -251,7 +251,7 @@ func (cc *cronJobController) stop() {
 
 // start is a new process, which lists what there is. After a crash it has to wait for the lease.
 func (cc *cronJobController) start() {
-	if !cc.down || cc.stopped || slices.Contains(cc.cluster.crashed, ComponentCronJobController) {
+	if !cc.down || cc.stopped || cc.crashed() {
 		return
 	}
 	cc.view.relist()
