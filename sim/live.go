@@ -108,6 +108,7 @@ var errZeroLive = errors.New("sim: the zero Live is of no use: make one with Fol
 // that is due by then has happened. f may look and may change things; a run is
 // refused, and f must not keep the cluster. The error is that of f, or
 // the one with which the drive has ended, before f or by what f has caused.
+// It is not wrapped, unless there are both.
 func (l *Live) Do(f func(*Cluster) error) error {
 	switch {
 	case l == nil || l.stop == nil:
@@ -125,7 +126,10 @@ func (l *Live) Do(f func(*Cluster) error) error {
 	err := l.call(f)
 	l.catchUp()
 	l.wakeAll() // f may have changed what no task follows from
-	return errors.Join(err, l.err)
+	if err != nil && l.err != nil {
+		return errors.Join(err, l.err)
+	}
+	return cmp.Or(err, l.err)
 }
 
 // call calls a function of the user's, in which a run is refused.

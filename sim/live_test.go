@@ -164,3 +164,22 @@ func TestFollowTwiceAtOnce(t *testing.T) {
 		b.Stop()
 	}
 }
+
+// Do returns the error of its function unwrapped, so that callers can assert its type.
+func TestLiveDoReturnsTheErrorItself(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, err := sim.New(sim.Config{})
+		require.NoError(t, err)
+		live := sim.Follow(c, sim.RealClock{})
+		defer live.Stop()
+		own, ending := errors.New("own"), errors.New("ending")
+		assert.Same(t, own, live.Do(func(*sim.Cluster) error { return own }))
+
+		err = live.Do(func(c *sim.Cluster) error {
+			c.At(c.Elapsed(), func(*sim.Cluster) error { return ending })
+			return own
+		})
+		assert.ErrorIs(t, err, own)
+		assert.ErrorIs(t, err, ending)
+	})
+}
