@@ -28,7 +28,11 @@ import (
 
 // Kubelet runs the pods of an API server that has no nodes, such as that of envtest, in real
 // time: each is bound to a node, its containers do what the Workload says, and its status is
-// stored. For the Jobs there is package controller. A Kubelet must not run beside real ones.
+// stored. For the Jobs there is package controller.
+//
+// A Kubelet never touches a pod that is bound to a node it does not simulate. It knows its nodes
+// by name and, unless ManagedBy is set, binds every unbound pod to one of them, so it must not run
+// in a cluster that has real nodes.
 //
 // The pods run in a simulated cluster, which has a copy of each. Their events and logs are not
 // sent to the API server.
@@ -38,6 +42,9 @@ type Kubelet struct {
 	// Config is the cluster of the copies: what containers do, and its nodes. Its controllers
 	// of Jobs do nothing.
 	Config sim.Config
+	// ManagedBy restricts the Kubelet to the pods of Jobs with this spec.managedBy. If it is
+	// empty, the Kubelet also runs the pods of other Jobs and pods without a Job.
+	ManagedBy string
 }
 
 // Run runs pods until the context is done. It returns an error when the simulated cluster ends
@@ -61,6 +68,8 @@ func (l Kubelet) Run(ctx context.Context) error {
 	n := &copies{
 		server: l.Client, pods: factory.Core().V1().Pods().Lister(), jobs: factory.Batch().V1().Jobs().Lister(),
 		queue: workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[key]()),
+
+		managedBy: l.ManagedBy,
 	}
 	if err := n.observe(c, factory); err != nil {
 		return err
@@ -90,6 +99,8 @@ type copies struct {
 	jobs   batchlisters.JobLister
 	live   *sim.Live // the cluster
 	queue  workqueue.TypedRateLimitingInterface[key]
+
+	managedBy string // see Kubelet.ManagedBy
 }
 
 // observe queues what changes on either side.
@@ -174,13 +185,17 @@ func (n *copies) syncPod(ctx context.Context, at key) error {
 		return err
 	}
 	var run *pod.Pod
+	var foreign bool
 	if err := n.live.Do(func(c *sim.Cluster) error {
 		run = c.Pod(at.namespace, at.name)
+		foreign = isOnForeignNode(c, p, run)
 		return nil
 	}); err != nil {
 		return err
 	}
 	switch {
+	case foreign:
+		return n.forget(at) // there is a copy if another scheduler bound the pod first
 	case run == nil:
 		return n.begin(ctx, p)
 	case string(run.UID) != string(p.UID):
@@ -191,6 +206,16 @@ func (n *copies) syncPod(ctx context.Context, at key) error {
 		})
 	}
 	return n.report(ctx, p, run)
+}
+
+// isOnForeignNode reports whether p is bound to a node that c does not simulate. A node that was
+// removed from c still counts as simulated while run, the copy of p, is bound to it.
+func isOnForeignNode(c *sim.Cluster, p *corev1.Pod, run *pod.Pod) bool {
+	node := p.Spec.NodeName
+	if node == "" || run != nil && run.Spec.NodeName == node {
+		return false
+	}
+	return c.Object("Node", "", node) == nil
 }
 
 var errNamesake = errors.New("the copy of another object has the name")
@@ -221,17 +246,21 @@ func (n *copies) syncJob(at key) error {
 // copied is a finalizer of the copies: they stay until their pods are gone.
 const copied = "jobsim.dev/copy"
 
-// begin lets a copy of a pod run, unless the pod has ended or may not be scheduled yet.
+// begin lets a copy of a pod run, unless the pod is excluded by managedBy, has ended or may not be
+// scheduled yet.
 func (n *copies) begin(ctx context.Context, p *corev1.Pod) error {
+	owner, err := n.jobOf(ctx, p)
+	if err != nil {
+		return err
+	}
+	if n.managedBy != "" && (owner == nil || valueOf(owner.Spec.ManagedBy) != n.managedBy) {
+		return nil
+	}
 	if p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed {
 		return n.remove(ctx, p)
 	}
 	if len(p.Spec.SchedulingGates) > 0 {
 		return nil
-	}
-	owner, err := n.jobOf(ctx, p)
-	if err != nil {
-		return err
 	}
 	run := FromPod(p)
 	run.Finalizers, run.OwnerReferences = []string{copied}, nil
