@@ -1,16 +1,21 @@
 // Command controller runs the Jobs and CronJobs of a Kubernetes API server by jobsim's rules,
-// in the place of Kubernetes' own controllers:
+// in place of Kubernetes' own controllers:
 //
-//	controller --kubeconfig ~/.kube/config
+//	controller --kubeconfig envtest.yaml
 //
-// It is for an API server that has none, such as that of envtest. It must not run beside the
-// real ones: both would create pods for the same Jobs. With a name of its own it may, and
-// looks after the Jobs whose spec.managedBy has that name, and no CronJobs:
+// It is meant for a test API server without controllers, such as envtest's. Beside the real
+// controllers both would create pods for the same Jobs, so it starts only if the lease of
+// kube-controller-manager is missing or stale. A controller manager that runs with
+// --leader-elect=false holds no lease and is not detected.
 //
-//	controller --managed-by example.com/jobsim
+// With --managed-by it may run beside the real controllers. It then runs only the Jobs whose
+// spec.managedBy has that name, and no CronJobs:
 //
-// An API server without nodes runs no pods. With --pods the program does that too, in real time:
-// every container does what the line says.
+//	controller --kubeconfig test-cluster.yaml --managed-by example.com/jobsim
+//
+// An API server without nodes runs no pods. With --pods the program simulates them in real time,
+// and every container does what the line says. This is refused if the cluster has real Nodes.
+// Together with --managed-by, only the pods of those Jobs are run.
 //
 //	controller --kubeconfig envtest.yaml --pods 'fail x3, succeed after 2s'
 package main
@@ -19,13 +24,12 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"syscall"
-	"time"
 
 	"golang.org/x/sync/errgroup"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 
@@ -38,17 +42,21 @@ import (
 func main() {
 	kubeconfig := flag.String("kubeconfig", os.Getenv("KUBECONFIG"), "the `file` that says where the API server is; empty: that of the pod in which this runs")
 	managedBy := flag.String("managed-by", "", "look after the Jobs with this spec.managedBy, beside the real controller, and not in its place")
-	pods := flag.String("pods", "", "run the pods, too, whose containers do what this `line` says, such as 'succeed after 2s'; not beside real nodes")
+	pods := flag.String("pods", "", "run the pods, too, whose containers do what this `line` says, such as 'succeed after 2s'; refused if the cluster has real Nodes")
 	flag.Parse()
+	if flag.NArg() > 0 { // the flags after it, such as --kubeconfig, were not read
+		fmt.Fprintf(os.Stderr, "controller: unexpected argument %q: the program takes only flags; see --help\n", flag.Arg(0))
+		os.Exit(2)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if err := run(ctx, *kubeconfig, *managedBy, *pods); err != nil {
+	if err := run(ctx, os.Stderr, *kubeconfig, *managedBy, *pods); err != nil {
 		fmt.Fprintln(os.Stderr, "controller:", err)
 		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context, kubeconfig, managedBy, pods string) error {
+func run(ctx context.Context, log io.Writer, kubeconfig, managedBy, pods string) error {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
 		return err
@@ -58,32 +66,30 @@ func run(ctx context.Context, kubeconfig, managedBy, pods string) error {
 	if err != nil {
 		return err
 	}
+	fmt.Fprintln(log, "controller: using the API server at", config.Host)
 	if managedBy == "" {
-		if err := alone(ctx, client); err != nil {
+		if err := checkNoControllerManager(ctx, client); err != nil {
 			return err
 		}
-		fmt.Fprintln(os.Stderr, "controller: in charge of all Jobs and CronJobs: Kubernetes' own controllers must not run beside this one")
 	}
 	c := controller.Controller{Client: client, ManagedBy: managedBy}
-	if pods == "" {
-		return c.Run(ctx)
+	parts := []func(context.Context) error{c.Run}
+	if pods != "" {
+		runs, err := workload.ParseRun(pods)
+		if err != nil {
+			return fmt.Errorf("--pods: %w", err)
+		}
+		if err := checkNoNodes(ctx, client); err != nil {
+			return fmt.Errorf("--pods: %w", err)
+		}
+		parts = append(parts, kube.Kubelet{Client: client, Config: sim.Config{Workload: runs}, ManagedBy: managedBy}.Run)
 	}
-	runs, err := workload.ParseRun(pods)
-	if err != nil {
-		return fmt.Errorf("--pods: %w", err)
+	if managedBy == "" {
+		fmt.Fprintln(log, "controller: in charge of all Jobs and CronJobs: Kubernetes' own controllers must not run beside this one")
 	}
-	both, ctx := errgroup.WithContext(ctx)
-	both.Go(func() error { return c.Run(ctx) })
-	both.Go(func() error { return kube.Kubelet{Client: client, Config: sim.Config{Workload: runs}}.Run(ctx) })
-	return both.Wait()
-}
-
-// alone is an error if a kube-controller-manager is at work: it renews a lease every two
-// seconds.
-func alone(ctx context.Context, client kubernetes.Interface) error {
-	lease, err := client.CoordinationV1().Leases("kube-system").Get(ctx, "kube-controller-manager", metav1.GetOptions{})
-	if err != nil || lease.Spec.RenewTime == nil || time.Since(lease.Spec.RenewTime.Time) > time.Minute {
-		return nil // there is none, or it has stopped
+	group, ctx := errgroup.WithContext(ctx)
+	for _, part := range parts {
+		group.Go(func() error { return part(ctx) })
 	}
-	return fmt.Errorf("the cluster has a kube-controller-manager, whose Job controller would create the same pods: stop that, or give --managed-by a name")
+	return group.Wait()
 }
