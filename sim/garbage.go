@@ -6,6 +6,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/apikinds"
 	"github.com/jobsim/jobsim/internal/few"
 )
 
@@ -259,7 +260,7 @@ func (g *garbageCollector) collectDependent(r stored) error {
 	waitedFor := false
 	for i := range m.OwnerReferences {
 		ref := &m.OwnerReferences[i]
-		if g.view.of(ref.Kind) == nil {
+		if t := g.view.of(ref.Kind); t == nil || !apikinds.InGroupOf(t.of().apiVersion, ref.APIVersion, ref.Kind) {
 			return nil // upstream's restMappingError: there may be such an owner
 		}
 		owner, err := g.owner(m.Namespace, ref)

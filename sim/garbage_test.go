@@ -190,3 +190,35 @@ func TestAnOwnerThatNeverWas(t *testing.T) {
 	assert.Len(t, c.Job("default", "unknown").OwnerReferences, 1)
 	assert.Len(t, c.Job("default", "both").OwnerReferences, 2)
 }
+
+// An owner of another API group is not stored here, whatever its kind is called, so it may exist.
+// The earlier versions of a stored kind name that kind.
+func TestOwnerIsMatchedByGroupAndKind(t *testing.T) {
+	for _, test := range []struct {
+		apiVersion, kind string
+		kept             bool
+	}{
+		{"example.com/v1", "Job", true},
+		{"batch.tutorial.kubebuilder.io/v1", "CronJob", true},
+		{"example.com/v1", "Pod", true},
+		{"extensions/v1beta1", "CronJob", true},
+		{"v1", "Job", true},
+		{"v1", "Pod", false},
+		{"batch/v1", "CronJob", false},
+		{"batch/v1beta1", "CronJob", false},
+		{"batch/v2alpha1", "CronJob", false},
+		{"extensions/v1beta1", "Job", false},
+	} {
+		t.Run(test.apiVersion+" "+test.kind, func(t *testing.T) {
+			c := newCluster(t, sim.Config{}, task("child", func(j *job.Job) {
+				j.OwnerReferences = []jobsim.OwnerReference{{APIVersion: test.apiVersion, Kind: test.kind, Name: "parent", UID: "5e1f", Controller: new(true)}}
+			}))
+			require.NoError(t, c.RunFor(time.Minute))
+			j := c.Job("default", "child")
+			require.Equal(t, test.kept, j != nil)
+			if test.kept {
+				assert.True(t, j.Status.IsTrue(job.Complete))
+			}
+		})
+	}
+}

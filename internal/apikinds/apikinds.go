@@ -1,6 +1,6 @@
 // Package apikinds lists the kinds that an API server of Kubernetes has by itself and
 // that jobsim does not simulate, so that a file which holds one beside a Job is
-// no mistake.
+// no mistake. It also distinguishes kinds of the same name by their API group.
 package apikinds
 
 import (

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/kubernetes/scheme"
 	clienttesting "k8s.io/client-go/testing"
@@ -177,6 +178,9 @@ func (k *Cluster) baseOf(m *jobsim.ObjectMeta) object {
 	kind := kindNamed(owner.Kind)
 	base := k.bases[key{owner.Kind, m.Namespace, owner.Name}]
 	if kind == nil || kind.template == nil || base == nil {
+		return nil
+	}
+	if schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).Group != kind.gvk.Group {
 		return nil
 	}
 	return kind.template(base)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/apikinds"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -131,7 +132,7 @@ func latestEnd(p *pod.Pod) (end time.Time) {
 // owner is the Job that controls a pod; empty names: none does.
 func owner(p *pod.Pod) (name, uid string) {
 	switch o := p.ControllerOf(); {
-	case o != nil && o.Kind == job.Kind:
+	case o != nil && o.Kind == job.Kind && apikinds.InGroupOf(job.APIVersion, o.APIVersion, o.Kind):
 		return o.Name, string(o.UID)
 	case o != nil:
 		return "", ""

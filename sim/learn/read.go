@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/jobsim/jobsim/internal/apikinds"
 	"github.com/jobsim/jobsim/internal/document"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -75,14 +76,18 @@ func (r *reader) yaml(data []byte) error {
 // list says it.
 func (r *reader) object(raw json.RawMessage, kind string) error {
 	var head struct {
-		Kind  string            `json:"kind"`
-		Items []json.RawMessage `json:"items"`
+		APIVersion string            `json:"apiVersion"`
+		Kind       string            `json:"kind"`
+		Items      []json.RawMessage `json:"items"`
 	}
 	if err := json.Unmarshal(raw, &head); err != nil {
 		return err
 	}
 	if head.Kind == "" {
 		head.Kind = kind
+	}
+	if head.Kind != "List" && !apikinds.InGroupOf(pod.APIVersion, head.APIVersion, head.Kind) {
+		return nil
 	}
 	switch head.Kind {
 	case pod.Kind:

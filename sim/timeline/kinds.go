@@ -12,7 +12,7 @@ import (
 
 // objectKind is a kind of objects that a picture shows.
 type objectKind struct {
-	name string
+	apiVersion, name string
 	// object is an empty one, and facts are what is known of one that was not seen yet.
 	object func() jobsim.Object
 	facts  func() seen
@@ -22,9 +22,9 @@ type objectKind struct {
 
 // objectKinds are the kinds that a picture shows, owners first.
 var objectKinds = []objectKind{
-	{cronjob.Kind, func() jobsim.Object { return &cronjob.CronJob{} }, func() seen { return &cronFacts{} }, cronJobTimes},
-	{job.Kind, func() jobsim.Object { return &job.Job{} }, func() seen { return &jobFacts{} }, jobTimes},
-	{pod.Kind, func() jobsim.Object { return &pod.Pod{} }, func() seen { return &podFacts{} }, podTimes},
+	{cronjob.APIVersion, cronjob.Kind, func() jobsim.Object { return &cronjob.CronJob{} }, func() seen { return &cronFacts{} }, cronJobTimes},
+	{job.APIVersion, job.Kind, func() jobsim.Object { return &job.Job{} }, func() seen { return &jobFacts{} }, jobTimes},
+	{pod.APIVersion, pod.Kind, func() jobsim.Object { return &pod.Pod{} }, func() seen { return &podFacts{} }, podTimes},
 }
 
 // objectKindOf returns the row of a kind; nil: a picture does not show it.

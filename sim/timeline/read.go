@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/apikinds"
 	"github.com/jobsim/jobsim/internal/apitime"
 	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/internal/nils"
@@ -84,10 +85,11 @@ type document struct {
 	Start   time.Time `json:"start"`
 	End     time.Time `json:"end"`
 	// These are of an object that stands by itself.
-	Kind     string          `json:"kind"`
-	Metadata json.RawMessage `json:"metadata"`
-	Spec     json.RawMessage `json:"spec"`
-	Status   json.RawMessage `json:"status"`
+	APIVersion string          `json:"apiVersion"`
+	Kind       string          `json:"kind"`
+	Metadata   json.RawMessage `json:"metadata"`
+	Spec       json.RawMessage `json:"spec"`
+	Status     json.RawMessage `json:"status"`
 }
 
 // decoded is an object that was read where it stands, so that a large stream is not read
@@ -105,7 +107,7 @@ func (d *decoded) UnmarshalJSON(raw []byte) error {
 
 // itself is the object that the document is.
 func (d *document) itself() (*decoded, error) {
-	raw, err := json.Marshal(map[string]any{"kind": d.Kind, "metadata": d.Metadata, "spec": d.Spec, "status": d.Status})
+	raw, err := json.Marshal(map[string]any{"apiVersion": d.APIVersion, "kind": d.Kind, "metadata": d.Metadata, "spec": d.Spec, "status": d.Status})
 	if err != nil {
 		return nil, err
 	}
@@ -200,7 +202,11 @@ func decode(raw []byte) (jobsim.Object, error) {
 		return nil, nil
 	}
 	object := row.object()
-	if err := json.Unmarshal(raw, object); err != nil {
+	err = json.Unmarshal(raw, object)
+	if !apikinds.InGroupOf(row.apiVersion, object.GetTypeMeta().APIVersion, kind) {
+		return nil, nil // a custom resource of the same name, whose fields need not fit
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", kind, err)
 	}
 	return object, nil

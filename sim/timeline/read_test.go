@@ -173,3 +173,20 @@ func TestReadOfNothing(t *testing.T) {
 		assert.Empty(t, p.Groups, why)
 	}
 }
+
+// A custom resource is not drawn, even if its kind is called Job or CronJob.
+func TestReadMatchesGroupAndKind(t *testing.T) {
+	const metadata = `"metadata":{"name":"a","uid":"1","creationTimestamp":"2026-01-01T00:00:00Z"}`
+	for object, groups := range map[string]int{
+		`{"apiVersion":"example.com/v1","kind":"CronJob",` + metadata + `}`:                    0,
+		`{"apiVersion":"example.com/v1","kind":"Job",` + metadata + `,"status":{"active":[]}}`: 0,
+		`{"apiVersion":"extensions/v1beta1","kind":"Job",` + metadata + `}`:                    1,
+		`{"apiVersion":"batch/v2alpha1","kind":"CronJob",` + metadata + `}`:                    1,
+	} {
+		for _, input := range []string{object, `{"kind":"List","items":[` + object + `]}`} {
+			p, err := timeline.Read(strings.NewReader(input))
+			require.NoError(t, err, input)
+			assert.Len(t, p.Groups, groups, input)
+		}
+	}
+}

@@ -1,0 +1,32 @@
+package kube_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube"
+)
+
+// A pod whose owner is a Job of another API group takes nothing from the batch Job of that name,
+// and is not collected.
+func TestOwnerOfAnotherGroup(t *testing.T) {
+	k, err := kube.New(sim.Config{})
+	require.NoError(t, err)
+	c, j := k.Clientset(), pi()
+	j.Spec.Template.Spec.HostAliases = []corev1.HostAlias{{IP: "192.0.2.1", Hostnames: []string{"db"}}}
+	_, err = c.BatchV1().Jobs("default").Create(t.Context(), j, metav1.CreateOptions{})
+	require.NoError(t, err)
+	p := kube.FromPod(piPod())
+	p.OwnerReferences = []jobsim.OwnerReference{{APIVersion: "example.com/v1", Kind: "Job", Name: j.Name, UID: "5e1f", Controller: new(true)}}
+	require.NoError(t, k.Do(func(c *sim.Cluster) error { return c.Create(p) }))
+	assert.Empty(t, get(t, c).Spec.HostAliases)
+	require.NoError(t, k.RunFor(time.Minute))
+	assert.Equal(t, corev1.PodSucceeded, get(t, c).Status.Phase)
+}
