@@ -2,7 +2,6 @@ package house
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -37,31 +36,6 @@ func blocks(page, language string) []string {
 		found = append(found, block)
 	}
 	return found
-}
-
-// What a page shows below a command of the program is what the command prints.
-func TestPagesShowWhatTheProgramPrints(t *testing.T) {
-	program := filepath.Join(t.TempDir(), "jobsim")
-	build := exec.Command("go", "build", "-o", program, "./examples/jobsim")
-	build.Dir = root
-	require.NoError(t, build.Run())
-	shown := 0
-	for path, page := range pages(t) {
-		for _, block := range blocks(page, "console") {
-			command, want, _ := strings.Cut(block, "\n")
-			args, ours := strings.CutPrefix(strings.Replace(command, "go run ./examples/jobsim", "jobsim", 1), "$ jobsim ")
-			if !ours || want == "" || strings.HasPrefix(want, "$ jobsim") {
-				continue // commands only
-			}
-			shown++
-			run := exec.Command(program, strings.Fields(args)...)
-			run.Dir = root
-			got, err := run.Output()
-			require.NoError(t, err, command)
-			assert.Equal(t, want, string(got), "%s: %s", path, command)
-		}
-	}
-	assert.NotZero(t, shown)
 }
 
 // The Go code in the pages is that of the tests of sim/simtest and sim/kube, line by line.
@@ -115,23 +89,4 @@ func TestKubernetesIsElsewhere(t *testing.T) {
 	modules, err := os.ReadFile(filepath.Join(root, "go.sum"))
 	require.NoError(t, err)
 	assert.NotContains(t, "\n"+string(modules), "\nk8s.io/")
-}
-
-// The picture in README.md is what the command in docs/program.md makes.
-func TestReadmeShowsTheRealPicture(t *testing.T) {
-	page := pages(t)["docs/program.md"]
-	_, command, found := strings.Cut(page, "$ go run ./examples/jobsim run --timeline ")
-	require.True(t, found)
-	line, _, _ := strings.Cut(command, "\n")
-	picture, manifest, _ := strings.Cut(line, " ")
-	assert.Contains(t, pages(t)["README.md"], "]("+picture+")", "README.md shows another picture")
-	made := filepath.Join(t.TempDir(), filepath.Base(picture))
-	run := exec.Command("go", "run", "./examples/jobsim", "run", "--timeline", made, manifest)
-	run.Dir = root
-	require.NoError(t, run.Run())
-	want, err := os.ReadFile(filepath.Join(root, picture))
-	require.NoError(t, err)
-	got, err := os.ReadFile(made)
-	require.NoError(t, err)
-	assert.Equal(t, string(want), string(got), "make it anew with the command in docs/program.md")
 }

@@ -1,0 +1,18 @@
+# A poll each minute that takes longer than a minute at times: the next one
+# replaces it.
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: poll
+spec:
+  schedule: "* * * * *"
+  concurrencyPolicy: Replace
+  jobTemplate:
+    spec:
+      backoffLimit: 0
+      template:
+        spec:
+          restartPolicy: Never
+          containers:
+          - name: poll
+            image: example.com/poll:1.0
