@@ -38,7 +38,7 @@ func (b binary) sees(m mutant) bool { return slices.Contains(b.tests, m.dir()) }
 
 // readers are the packages whose tests read the source code instead of running
 // it.
-var readers = []string{"internal/house", "internal/mutants"}
+var readers = []string{"internal/house"}
 
 // rapidArgs make the random tests the same in every run, and short where they
 // fail.

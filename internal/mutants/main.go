@@ -1,8 +1,8 @@
 // Mutants measures the tests: it breaks one rule of jobsim after the other and
 // sees that a test fails.
 //
-//	go run ./internal/mutants            the whole table
-//	go run ./internal/mutants -short     a fixed thirty of it
+//	go -C internal/mutants run .         the whole table
+//	go -C internal/mutants run . -short  a fixed thirty of it
 //
 // A mutant is a row of a table: a declaration, a text in it, what replaces it,
 // and the rule that this breaks. All of them are built into one instrumented
@@ -29,6 +29,7 @@
 // it: the share that they find is the strength of the judge.
 //
 // That each row still applies to the source is an ordinary test of this package.
+// The tool is a module of its own so that go test ./... does not compile jobsim twice.
 package main
 
 import (
@@ -138,12 +139,11 @@ func build(dir string, numbers []int, workers int) (*suite, error) {
 	return s, s.prepare()
 }
 
-// moduleRoot is the directory of the module to which the working directory
-// belongs.
+// moduleRoot returns the directory of the root module, two levels above this one.
 func moduleRoot() (string, error) {
-	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", module).Output()
+	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}").Output()
 	if err != nil {
 		return "", fmt.Errorf("looking for the root of %s: %w", module, err)
 	}
-	return string(bytes.TrimSpace(out)), nil
+	return filepath.Join(string(bytes.TrimSpace(out)), "..", ".."), nil
 }
