@@ -62,6 +62,8 @@ var fieldErrorWords = map[FieldErrorType]string{
 	ErrorTypeTooLong:      "Too long",
 	ErrorTypeTooMany:      "Too many",
 	ErrorTypeTypeInvalid:  "Invalid value",
+	ErrorTypeNotFound:     "Not found",
+	ErrorTypeInternal:     "Internal error",
 }
 
 // Error returns the field, what is wrong, the value and what is allowed, in the words of

@@ -34,7 +34,7 @@ type Controller struct {
 	// is not allowed.
 	MaxUncountedPods int
 
-	// The last two are for the caller, who decides when a sync takes place.
+	// The next two are for the caller, who decides when a sync takes place.
 
 	// SyncJobBatchPeriod is the wait between a change of a pod or of the status
 	// and the sync that it causes, so that one sync serves many changes; nil:
@@ -45,6 +45,26 @@ type Controller struct {
 	// doubling to 60 s (upstream: DefaultJobApiBackOff, MaxJobApiBackOff). See
 	// [Controller.RetryAfter].
 	APIBackOff *backoff.Exponential
+
+	// PodFailureDelay applies if PodFailureBackOff is nil. A zero field has its
+	// default, and a negative Initial means no delay.
+	//
+	// Deprecated: Use PodFailureBackOff.
+	PodFailureDelay backoff.Exponential `json:"-"`
+	// MaxPodsPerSync applies if MaxPodCreateDeletePerSync is 0.
+	//
+	// Deprecated: Use MaxPodCreateDeletePerSync.
+	MaxPodsPerSync int `json:"-"`
+	// SyncBatchPeriod applies if SyncJobBatchPeriod is nil. Zero means the
+	// default, and a negative value means no delay.
+	//
+	// Deprecated: Use SyncJobBatchPeriod.
+	SyncBatchPeriod time.Duration `json:"-"`
+	// Retry applies if APIBackOff is nil. A zero field has its default, and a
+	// negative Initial means no delay.
+	//
+	// Deprecated: Use APIBackOff.
+	Retry backoff.Exponential `json:"-"`
 }
 
 // The values of a Controller's fields that are not set.
@@ -72,13 +92,13 @@ func WithoutLimitAndDelay() Controller {
 // is to be synced. A new Job, and one whose spec changed, is synced at once
 // (upstream: enqueueSyncJobBatched, enqueueSyncJobImmediately).
 func (c Controller) SyncDelay() time.Duration {
-	return max(0, field.ValueOr(c.SyncJobBatchPeriod, defaultSyncJobBatchPeriod))
+	return max(0, field.ValueOr(c.SyncJobBatchPeriod, deprecatedDuration(c.SyncBatchPeriod, defaultSyncJobBatchPeriod)))
 }
 
 // RetryAfter returns how long to wait before a sync is tried again after so
 // many failed ones in a row; 0 for none (upstream: AddRateLimited).
 func (c Controller) RetryAfter(failedSyncs int) time.Duration {
-	return field.ValueOr(c.APIBackOff, defaultAPIBackOff).After(failedSyncs)
+	return c.apiBackOff().After(failedSyncs)
 }
 
 // Validate returns an error for each field whose value is not allowed, named
@@ -99,11 +119,20 @@ func (c Controller) Validate() []*jobsim.FieldError {
 	number("MaxUncountedPods", int64(c.MaxUncountedPods))
 	number("SyncJobBatchPeriod", int64(field.ValueOr(c.SyncJobBatchPeriod, 0)))
 	delay("APIBackOff", c.APIBackOff)
+	number("MaxPodsPerSync", int64(c.MaxPodsPerSync))
 	return errs.List()
 }
 
 func (c Controller) podFailureBackOff() backoff.Exponential {
-	return field.ValueOr(c.PodFailureBackOff, backoff.PodFailure())
+	return field.ValueOr(c.PodFailureBackOff, deprecatedBackOff(c.PodFailureDelay, backoff.PodFailure()))
+}
+
+func (c Controller) apiBackOff() backoff.Exponential {
+	return field.ValueOr(c.APIBackOff, deprecatedBackOff(c.Retry, defaultAPIBackOff))
+}
+
+func (c Controller) maxPodsPerSync() int {
+	return positiveOr(c.MaxPodCreateDeletePerSync, positiveOr(c.MaxPodsPerSync, defaultMaxPodCreateDeletePerSync))
 }
 
 func positiveOr(n, otherwise int) int {

@@ -33,7 +33,7 @@ func (s *planContext) manageJob() {
 		s.suspend()
 		return
 	}
-	limit := int32(min(positiveOr(s.controller.MaxPodCreateDeletePerSync, defaultMaxPodCreateDeletePerSync), 1<<31-1))
+	limit := int32(min(s.controller.maxPodsPerSync(), 1<<31-1))
 	wanted, rule := s.wantedPods()
 	if surplus := s.activePodsForRemoval(max(0, active-wanted)); len(surplus) > 0 {
 		surplus = surplus[:min(int32(len(surplus)), limit)]

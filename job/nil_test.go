@@ -10,6 +10,11 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
+			// The functions of deprecated.go.
+			"Release12":               job.Release12,
+			"Job.GenerateSelector":    (*job.Job).GenerateSelector,
+			"Controller.WithDefaults": job.Controller.WithDefaults,
+
 			"Results.Equal":                   job.Results.Equal,
 			"CleanUp":                         job.CleanUp,
 			"CompletionIndex":                 job.CompletionIndex,

@@ -57,6 +57,12 @@ type Observation struct {
 	// Backoff is Outcome.Backoff of the last sync that stored its Status; zero
 	// after a restart of the controller.
 	Backoff backoff.Record
+	// Refused is the number of pods that the caller could not create for this
+	// same Observation. Only [Controller.Reconcile] reads it, and corrects the
+	// status accordingly.
+	//
+	// Deprecated: Pass the errors to [Controller.Settle] in Results.Create.
+	Refused int `json:"-"`
 }
 
 // Plan is the calls to make first, in the order of the fields, and what they
@@ -212,6 +218,10 @@ type Decision struct {
 	// Plan is carried out first, then Outcome.
 	Plan
 	Outcome
+	// Requeue is a copy of RequeueAfter.
+	//
+	// Deprecated: Use RequeueAfter.
+	Requeue time.Duration `json:"-"`
 }
 
 // Reconcile returns what the Job needs now: [Controller.Plan] and
@@ -220,5 +230,6 @@ type Decision struct {
 // pods that it reads, and what these need, are listed at [Observation].
 func (c Controller) Reconcile(o Observation) Decision {
 	p := c.Plan(o)
-	return Decision{p, c.Settle(o, p, Results{})}
+	out := c.Settle(o, p, refusedResults(&p, o.Refused))
+	return Decision{Plan: p, Outcome: out, Requeue: out.RequeueAfter}
 }

@@ -10,6 +10,9 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
+			// The functions of deprecated.go.
+			"ValidateTemplateUpdate": pod.ValidateTemplateUpdate,
+
 			"Container.HasProbes":             (*pod.Container).HasProbes,
 			"Port.MarshalJSON":                pod.Port.MarshalJSON,
 			"Port.String":                     pod.Port.String,

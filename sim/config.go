@@ -123,6 +123,17 @@ type Config struct {
 	// its cache is stale. Zero is at once.
 	WatchLag map[Component]time.Duration
 
+	// MaxEvents is the limit on steps if MaxSteps is zero.
+	//
+	// Deprecated: Use MaxSteps.
+	MaxEvents int64 `json:"-"`
+	// Reconcile replaces Controller.Reconcile if Reconciler is nil. If creations
+	// are refused, it is called again with Observation.Refused set. The cluster
+	// reads Requeue from the Decision, not RequeueAfter.
+	//
+	// Deprecated: Use Reconciler.
+	Reconcile func(job.Observation) job.Decision `json:"-"`
+
 	// inconsistent switches the gate StaleControllerConsistencyJob off, as
 	// before Kubernetes 1.36.
 	inconsistent bool
@@ -185,7 +196,7 @@ func (cfg Config) withDefaults() (Config, error) {
 	if left := lastMoment.Sub(cfg.Start); left > 0 && left < cfg.MaxTime {
 		cfg.MaxTime = left
 	}
-	cfg.MaxSteps = cmp.Or(cfg.MaxSteps, DefaultMaxSteps)
+	cfg.MaxSteps = cmp.Or(cfg.MaxSteps, max(0, cfg.MaxEvents), DefaultMaxSteps)
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, DefaultMaxBytes)
 	cfg.KeepRemoved = cmp.Or(cfg.KeepRemoved, DefaultKeepRemoved)
 	cfg.TerminatedPodGCThreshold = cmp.Or(cfg.TerminatedPodGCThreshold, DefaultTerminatedPodGCThreshold)
@@ -193,6 +204,9 @@ func (cfg Config) withDefaults() (Config, error) {
 		cfg.Nodes = defaultNodes
 	}
 	cfg.Controller, cfg.CronJobController = ownCopy(cfg.Controller), ownCopy(cfg.CronJobController)
+	if cfg.Reconciler == nil && cfg.Reconcile != nil {
+		cfg.Reconciler = &funcReconciler{reconcile: cfg.Reconcile}
+	}
 	if cfg.Reconciler == nil {
 		cfg.Reconciler = defaultJobRules
 		if cfg.Controller != (job.Controller{}) {
@@ -228,6 +242,7 @@ func (cfg Config) validate() error {
 	notNegative(&errs, "EventTTL", cfg.EventTTL)
 	notNegative(&errs, "ResyncPeriod", cfg.ResyncPeriod)
 	notNegative(&errs, "MaxSteps", cfg.MaxSteps)
+	notNegative(&errs, "MaxEvents", cfg.MaxEvents)
 	notNegative(&errs, "MaxBytes", cfg.MaxBytes)
 	checkNil := func(field string, value any) {
 		if nils.Is(value) {

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 )
 
 // WatchType is what a revision did to its object.
@@ -27,6 +29,15 @@ type WatchEvent struct {
 	// Object is the object as this revision left it, such as a *job.Job or a
 	// *pod.Pod. The receiver may keep it, and must not change it.
 	Object jobsim.Object
+
+	// Job is Object if that is a Job, and nil otherwise.
+	//
+	// Deprecated: Use a type assertion on Object.
+	Job *job.Job `json:"-"`
+	// Pod is Object if that is a pod, and nil otherwise.
+	//
+	// Deprecated: Use a type assertion on Object.
+	Pod *pod.Pod `json:"-"`
 }
 
 // watcher is a function given to Watch.
@@ -63,7 +74,7 @@ func addWatcher(list *[]*watcher, f func(WatchEvent)) (stop func()) {
 
 func (c *Cluster) notifyWatchers(n anyNotice) {
 	if len(c.watchers) > 0 {
-		c.callWatchers(c.watchers, WatchEvent{At: c.now, Type: n.kind, Object: n.row.toRead()})
+		c.callWatchers(c.watchers, WatchEvent{At: c.now, Type: n.kind, Object: n.row.toRead()}.withTypedObject())
 	}
 }
 

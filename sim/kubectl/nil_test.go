@@ -17,6 +17,19 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
+			// The functions of deprecated.go.
+			"DescribeJob":      kubectl.DescribeJob,
+			"DescribePod":      kubectl.DescribePod,
+			"WriteJobs":        kubectl.WriteJobs,
+			"WritePods":        kubectl.WritePods,
+			"WriteEvents":      kubectl.WriteEvents,
+			"Watch.Jobs":       (*kubectl.Watch).Jobs,
+			"Watch.Pods":       (*kubectl.Watch).Pods,
+			"Watch.Events":     (*kubectl.Watch).Events,
+			"ParseSelector":    kubectl.ParseSelector,
+			"Selector.Matches": kubectl.Selector.Matches,
+			"Selector.String":  kubectl.Selector.String,
+
 			"Command.Run":   (*kubectl.Command).Run,
 			"Creates":       kubectl.Creates,
 			"Describe":      kubectl.Describe,

@@ -1,6 +1,10 @@
 package manifest
 
-import "github.com/jobsim/jobsim"
+import (
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+)
 
 // Source is a file to read.
 type Source struct {
@@ -21,6 +25,15 @@ type Result struct {
 	// that were skipped: those of kinds that Kubernetes has and jobsim does not, such as
 	// a ConfigMap beside a Job.
 	Warnings []Warning
+
+	// Jobs are the Jobs among Objects.
+	//
+	// Deprecated: Use Of[*job.Job].
+	Jobs []*job.Job `json:"-"`
+	// Pods are the pods among Objects.
+	//
+	// Deprecated: Use Of[*pod.Pod].
+	Pods []*pod.Pod `json:"-"`
 }
 
 // Of returns the objects of one type, in their order:
@@ -92,5 +105,6 @@ func (r Reader) Read(sources ...Source) (*Result, error) {
 		return nil, s.errs
 	}
 	s.warnOfSkipped()
+	s.result.Jobs, s.result.Pods = Of[*job.Job](&s.result), Of[*pod.Pod](&s.result)
 	return &s.result, nil
 }

@@ -10,6 +10,10 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
+			// The functions of deprecated.go.
+			"Outcome.WithLog":    workload.Outcome.WithLog,
+			"Probability.String": workload.Probability.String,
+
 			"After":                workload.After,
 			"AfterExponential":     workload.AfterExponential,
 			"AfterQuantiles":       workload.AfterQuantiles,

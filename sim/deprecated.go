@@ -1,0 +1,415 @@
+package sim
+
+//lint:file-ignore SA1019 Config.Reconcile works with the deprecated fields of package job.
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// Attempt is one run of one container.
+//
+// Deprecated: Use [workload.Attempt].
+type Attempt = workload.Attempt
+
+// Beginner is a workload with state for each cluster.
+//
+// Deprecated: Use [workload.Beginner].
+type Beginner = workload.Beginner
+
+// Interrupter is a workload that is notified if its run is cut short.
+//
+// Deprecated: Use [workload.Interrupter].
+type Interrupter = workload.Interrupter
+
+// Outcome is the result of a run.
+//
+// Deprecated: Use [workload.Outcome].
+type Outcome = workload.Outcome
+
+// Probability is a number from 0 to 1.
+//
+// Deprecated: Use [workload.Probability].
+type Probability = workload.Probability
+
+// Rand is a reproducible stream of random numbers.
+//
+// Deprecated: Use [workload.Rand].
+type Rand = workload.Rand
+
+// Range assigns a workload to a range of attempts.
+//
+// Deprecated: Use [workload.Range].
+type Range = workload.Range
+
+// Rule assigns a workload to the containers that match its patterns.
+//
+// Deprecated: Use [workload.ScriptRule].
+type Rule = workload.ScriptRule
+
+// Termination is what a process does on SIGTERM.
+//
+// Deprecated: Use [workload.Termination].
+type Termination = workload.Termination
+
+// Workload decides what a container does.
+//
+// Deprecated: Use [workload.Workload].
+type Workload = workload.Workload
+
+// WorkloadFunc adapts a function to a Workload.
+//
+// Deprecated: Use [workload.Func].
+type WorkloadFunc = workload.Func
+
+// Propagation says what happens to the dependents of a deleted object.
+//
+// Deprecated: Use [jobsim.DeletionPropagation].
+type Propagation = jobsim.DeletionPropagation
+
+// Orphan keeps the pods of a deleted Job.
+//
+// Deprecated: Use [jobsim.PropagateOrphan].
+const Orphan = jobsim.PropagateOrphan
+
+// Background deletes a Job before its pods.
+//
+// Deprecated: Use [jobsim.PropagateBackground].
+const Background = jobsim.PropagateBackground
+
+// Foreground deletes a Job after its pods.
+//
+// Deprecated: Use [jobsim.PropagateForeground].
+const Foreground = jobsim.PropagateForeground
+
+// DefaultMaxEvents is the default limit on the steps of a cluster.
+//
+// Deprecated: Use [DefaultMaxSteps].
+const DefaultMaxEvents = DefaultMaxSteps
+
+// DefaultRunTime is how long a container runs without a workload.
+//
+// Deprecated: Use [workload.DefaultRunTime].
+const DefaultRunTime = workload.DefaultRunTime
+
+// ReasonOOMKilled is the reason of a container that ran out of memory.
+//
+// Deprecated: Use [pod.ReasonOOMKilled].
+const ReasonOOMKilled = pod.ReasonOOMKilled
+
+// ScriptAPIVersion is the apiVersion of a script's YAML document.
+//
+// Deprecated: Use [workload.APIVersion].
+const ScriptAPIVersion = workload.APIVersion
+
+// ScriptKind is the kind of a script's YAML document.
+//
+// Deprecated: Use [workload.Kind].
+const ScriptKind = workload.Kind
+
+// OrphanWarning is the warning for a Job that is deleted without a propagation policy.
+//
+// Deprecated: Receive the warning with [Cluster.OnWarning].
+const OrphanWarning = "child pods are preserved by default when jobs are deleted; " +
+	"set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning"
+
+// AnyOther is the key of [PerIndex] for all indexes that have no entry.
+//
+// Deprecated: Use [workload.Task.Else].
+const AnyOther = -1
+
+// Succeed returns a run that ends at once with exit code 0.
+//
+// Deprecated: Use [workload.Succeed].
+func Succeed() Outcome { return Outcome{} }
+
+// Fail returns a run that ends at once with exit code 1.
+//
+// Deprecated: Use [workload.Fail].
+func Fail() Outcome { return Exit(1) }
+
+// Exit returns a run that ends at once with this exit code.
+//
+// Deprecated: Use [workload.Exit].
+func Exit(code int32) Outcome { return Outcome{ExitCode: code} }
+
+// Hang returns a run that never ends by itself.
+//
+// Deprecated: Use [workload.Hang].
+func Hang() Outcome { return Outcome{Hang: true} }
+
+// OOMKilled returns a run whose process is killed for lack of memory.
+//
+// Deprecated: Use [workload.OOMKilled].
+func OOMKilled() Outcome { return workload.OOMKilled().Run(Attempt{}) }
+
+// OOMKilledChild returns a run that succeeds although a child process is killed for lack of memory.
+//
+// Deprecated: Use [workload.OOMKilledChild].
+func OOMKilledChild() Outcome { return workload.OOMKilledChild().Run(Attempt{}) }
+
+// CommandNotFound returns a run that cannot start because the image lacks the command.
+//
+// Deprecated: Use [workload.CommandNotFound].
+func CommandNotFound(command string) Outcome { return workload.CommandNotFound(command).Run(Attempt{}) }
+
+// ConfigMapMissing returns a run whose container refers to a ConfigMap that does not exist.
+//
+// Deprecated: Use [workload.ConfigMapMissing].
+func ConfigMapMissing(name string) Outcome { return workload.ConfigMapMissing(name).Run(Attempt{}) }
+
+// ImageCannotBePulled returns a workload whose image the registry does not have.
+//
+// Deprecated: Use [workload.ImageCannotBePulled].
+func ImageCannotBePulled() Workload { return workload.ImageCannotBePulled() }
+
+// DefaultWorkload returns a workload that succeeds after [DefaultRunTime].
+//
+// Deprecated: Use [workload.Default].
+func DefaultWorkload() Workload { return Outcome{After: DefaultRunTime} }
+
+// After makes each run of w take d longer.
+//
+// Deprecated: Use [workload.After].
+func After(d time.Duration, w Workload) Workload { return workload.After(d, w) }
+
+// AfterUniform makes each run of w take longer by a random time from lo to hi.
+//
+// Deprecated: Use [workload.AfterUniform].
+func AfterUniform(lo, hi time.Duration, w Workload) Workload { return workload.AfterUniform(lo, hi, w) }
+
+// AfterExponential makes each run of w take longer by an exponentially distributed time.
+//
+// Deprecated: Use [workload.AfterExponential].
+func AfterExponential(mean time.Duration, w Workload) Workload {
+	return workload.AfterExponential(mean, w)
+}
+
+// OnTerm sets what the process of w does on SIGTERM.
+//
+// Deprecated: Use [workload.OnTerm].
+func OnTerm(t Termination, w Workload) Workload { return workload.OnTerm(t, w) }
+
+// IgnoreTerm makes the process of w ignore SIGTERM.
+//
+// Deprecated: Use [workload.IgnoreTerm].
+func IgnoreTerm(w Workload) Workload { return workload.IgnoreTerm(w) }
+
+// WorkQueue returns a workload whose runs share a queue of items.
+//
+// Deprecated: Use [workload.WorkQueue].
+func WorkQueue(items int, item Workload) Workload { return workload.WorkQueue(items, item) }
+
+// Sequence uses one entry for each attempt, and the last entry for all later attempts.
+//
+// Deprecated: Use [workload.Sequence].
+func Sequence(entries ...Workload) Workload { return workload.Sequence(entries...) }
+
+// Attempts chooses a workload by attempt. Attempts in no range get [DefaultWorkload].
+//
+// Deprecated: Use [workload.Attempts] with [workload.Task.Else].
+func Attempts(ranges ...Range) Workload { return workload.Attempts(ranges...).Else(workload.Default()) }
+
+// Tries chooses a workload by Attempt.Try. Tries in no range get [DefaultWorkload].
+//
+// Deprecated: Use [workload.Tries] with [workload.Task.Else].
+func Tries(ranges ...Range) Workload { return workload.Tries(ranges...).Else(workload.Default()) }
+
+// PerContainer chooses a workload by container name. Other containers get the entry "*", or
+// [DefaultWorkload] if there is none.
+//
+// Deprecated: Use [workload.PerContainer] with [workload.Task.Else].
+func PerContainer(containers map[string]Workload) Workload {
+	return withWildcard(workload.PerContainer, containers, "*")
+}
+
+// PerJob chooses a workload by Job name. Other Jobs get the entry "*", or [DefaultWorkload] if
+// there is none.
+//
+// Deprecated: Use [workload.PerJob] with [workload.Task.Else].
+func PerJob(jobs map[string]Workload) Workload { return withWildcard(workload.PerJob, jobs, "*") }
+
+// PerIndex chooses a workload by completion index. Other indexes get the entry [AnyOther], or
+// [DefaultWorkload] if there is none.
+//
+// Deprecated: Use [workload.PerIndex] with [workload.Task.Else].
+func PerIndex(indexes map[int]Workload) Workload {
+	return withWildcard(workload.PerIndex, indexes, AnyOther)
+}
+
+// withWildcard calls choose with all entries except the wildcard, which becomes the Else.
+func withWildcard[K comparable](choose func(map[K]Workload) workload.Task, entries map[K]Workload, wildcard K) Workload {
+	others, ok := entries[wildcard]
+	if !ok {
+		others = workload.Default()
+	}
+	entries = maps.Clone(entries)
+	delete(entries, wildcard)
+	return choose(entries).Else(others)
+}
+
+// Chance chooses then with a probability such as "0.4", "40%" or "2/5", and otherwise in all other
+// runs. [New] reports text that is not a probability as NaN.
+//
+// Deprecated: Use [workload.Chance].
+func Chance(probability string, then, otherwise Workload) Workload {
+	p, err := workload.ParseProbability(probability)
+	if err != nil {
+		p = Probability(math.NaN()) // workload.Chance refuses it
+	}
+	return workload.Chance(p, then, otherwise)
+}
+
+// ParseProbability parses "0.4", "40%" or "2/5".
+//
+// Deprecated: Use [workload.ParseProbability].
+func ParseProbability(text string) (Probability, error) { return workload.ParseProbability(text) }
+
+// NewRand returns the random stream for a seed and an identity.
+//
+// Deprecated: Use [workload.NewRand].
+func NewRand(seed uint64, identity ...string) *Rand { return workload.NewRand(seed, identity...) }
+
+// ParseRun parses a one-line workload such as "fail x3, succeed after 2s".
+//
+// Deprecated: Use [workload.ParseRun].
+func ParseRun(line string) (Workload, error) {
+	task, err := workload.ParseRun(line)
+	if err != nil {
+		return nil, err
+	}
+	return task, nil
+}
+
+// Begin validates w and returns a copy of it with the state for one cluster.
+//
+// Deprecated: Use [workload.Start].
+func Begin(w Workload) (Workload, error) {
+	instance, err := workload.Start(w)
+	if err != nil {
+		return nil, err
+	}
+	return instance, nil
+}
+
+// Unused returns the entries of a result of [Begin] that no run has used.
+//
+// Deprecated: Use [workload.Instance.Unused] or [Cluster.Unused].
+func Unused(w Workload) []string {
+	if begun, ok := w.(interface{ Unused() []string }); ok {
+		return begun.Unused()
+	}
+	instance, _ := workload.Start(w) // an invalid workload gives a nil Instance, which has no entries
+	return instance.Unused()
+}
+
+// Script is a list of rules that say what containers do. A container that matches no rule gets
+// [DefaultWorkload].
+//
+// Deprecated: Use [workload.Script] and set its Else.
+type Script struct {
+	// Name is metadata.name of the document. It may be empty.
+	Name string
+	// Rules are tried in order.
+	Rules []Rule
+}
+
+// Run runs the workload of the first rule that matches.
+func (s *Script) Run(a Attempt) Outcome { return s.Begin().Run(a) }
+
+// Begin returns the equivalent [workload.Script], so that a cluster validates and tracks the rules.
+func (s *Script) Begin() Workload {
+	return &workload.Script{Name: s.Name, Rules: s.Rules, Else: workload.Default()}
+}
+
+// ParseScript parses YAML or JSON documents of kind Workload. The name appears in errors.
+//
+// Deprecated: Use [workload.Parse].
+func ParseScript(name string, data []byte) (*Script, error) {
+	s, err := workload.Parse(name, data)
+	if err != nil {
+		return nil, err
+	}
+	return &Script{Name: s.Name, Rules: s.Rules}, nil
+}
+
+// PodWhy returns the reasons for the kubelet's decisions about a pod.
+//
+// Deprecated: Use [Cluster.WhyPod].
+func (c *Cluster) PodWhy(namespace, name string) []Explanation { return c.WhyPod(namespace, name) }
+
+// SetNode sets how many pods a node may have, and adds the node if it does not exist. Zero means no
+// limit. A negative number cordons the node, and any other number uncordons it. If the change is
+// refused, the next run of the cluster returns the error.
+//
+// Deprecated: Use [Cluster.AddNode], [Cluster.SetNodePods] and [Cluster.Cordon].
+func (c *Cluster) SetNode(name string, pods int) {
+	edit := func(n *Node) { n.Name, n.Pods, n.Unschedulable = name, max(0, pods), pods < 0 }
+	var err error
+	if c.orZero().scheduler.node(name) != nil {
+		err = c.UpdateNode(name, edit)
+	} else {
+		var n Node
+		edit(&n)
+		err = c.AddNode(n)
+	}
+	if err != nil {
+		c.At(0, func(*Cluster) error { return fmt.Errorf("SetNode: %w", err) })
+	}
+}
+
+// withTypedObject returns e with the deprecated field Job or Pod set from Object.
+func (e WatchEvent) withTypedObject() WatchEvent {
+	e.Job, _ = e.Object.(*job.Job)
+	e.Pod, _ = e.Object.(*pod.Pod)
+	return e
+}
+
+// funcReconciler adapts Config.Reconcile to job.Reconciler. It belongs to one cluster.
+type funcReconciler struct {
+	reconcile func(job.Observation) job.Decision
+	decision  job.Decision // of the latest Plan
+}
+
+func (f *funcReconciler) Plan(o job.Observation) job.Plan {
+	f.decision = f.reconcile(o)
+	return f.decision.Plan
+}
+
+// Settle calls the function a second time if creations were refused. The function cannot be
+// informed of other failed calls, so Settle drops the parts of the decision that depend on them.
+func (f *funcReconciler) Settle(o job.Observation, _ job.Plan, r job.Results) job.Outcome {
+	o.Refused = countErrors(r.Create)
+	if o.Refused > 0 && r.Release == nil {
+		f.decision = f.reconcile(o)
+	}
+	out := f.decision.Outcome
+	out.RequeueAfter = f.decision.Requeue
+	notDeleted, notReleased := countErrors(r.Delete), countErrors(r.Release)
+	if notDeleted > 0 {
+		out.Status, out.Release, out.Backoff = nil, nil, o.Backoff
+	}
+	if notDeleted+notReleased > 0 {
+		out.Final, out.FinalEvents = nil, nil
+	}
+	out.Failed = out.Failed || o.Refused+notDeleted+notReleased > 0
+	return out
+}
+
+// countErrors returns the number of calls that failed.
+func countErrors(results []error) (n int) {
+	for _, err := range results {
+		if err != nil && !errors.Is(err, job.ErrPodGone) {
+			n++
+		}
+	}
+	return n
+}

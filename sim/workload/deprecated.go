@@ -1,0 +1,14 @@
+package workload
+
+import "fmt"
+
+// WithLog returns o with these lines as its log. They may contain the placeholders of
+// [Task.WithLog].
+//
+// Deprecated: Use [Task.WithLog], or set Log.
+func (o Outcome) WithLog(lines ...string) Outcome { return newLog(lines).apply(Attempt{}, o) }
+
+// String formats p as a number, such as "0.4".
+//
+// Deprecated: A Probability is a float64; format it with package fmt.
+func (p Probability) String() string { return fmt.Sprint(float64(p)) }
