@@ -198,7 +198,6 @@ waiting, and prints what becomes of them, as kubectl would.`,
 	}
 	root.SetVersionTemplate("{{.Version}}")
 	root.SuggestionsMinimumDistance = 1 // letters
-	root.SetArgs(args)
 	root.SetIn(e.stdin)
 	root.SetOut(e.stdout)
 	root.SetErr(e.stderr)
@@ -211,6 +210,7 @@ waiting, and prints what becomes of them, as kubectl would.`,
 	for _, command := range commands {
 		root.AddCommand(command(e))
 	}
+	root.SetArgs(respell(root, args))
 	completeChoices(root)
 	refuseUnknownTopics(root)
 	fitHelp(root, screenOf(e.stdout.to))
