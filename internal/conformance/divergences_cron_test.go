@@ -40,6 +40,21 @@ var cronDivergences = []struct {
 		s.Until = 30 * time.Hour
 		s.Faults = []scenario.Fault{{Call: scenario.UpdateCronJobStatus, From: 10 * time.Hour, For: 14 * time.Hour, Reason: "Forbidden"}}
 	}},
+	{"a crash between deleting and replacing a Job", func(s *scenario.Scenario) {
+		s.CronJob.Spec.ConcurrencyPolicy = cronjob.ReplaceConcurrent
+		s.Behaviors[0].Runs[0].After = 24 * time.Hour
+		s.CronJobController.Crash = &scenario.Crash{Call: scenario.CreateJob, Number: 2, Down: time.Minute + odd}
+	}},
+	{"a crash between two deletions from the history", func(s *scenario.Scenario) {
+		editedAt(210*time.Minute, `{"spec":{"successfulJobsHistoryLimit":0}}`)(s)
+		s.CronJobController.Crash = &scenario.Crash{Call: scenario.RemoveJob, Number: 2, After: true, Down: time.Minute + odd}
+	}},
+	{"a crash at the creation that follows a warning about missed slots", func(s *scenario.Scenario) {
+		s.CronJob.Spec.Schedule = "* * * * *"
+		s.Until = 190 * time.Minute
+		outage(90*time.Second, 3*time.Hour+30*time.Second)(s)
+		s.CronJobController.Crash = &scenario.Crash{Call: scenario.CreateJob, Number: 2, After: true, Down: time.Minute + odd}
+	}},
 }
 
 // TestCronDivergences plays those.

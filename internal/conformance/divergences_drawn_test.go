@@ -54,3 +54,18 @@ func TestDrawnDivergences(t *testing.T) {
 		})
 	}
 }
+
+// TestDrawnCronDivergences plays the random CronJob scenarios on which the two sides once differed.
+func TestDrawnCronDivergences(t *testing.T) {
+	for name, seed := range map[string]uint64{
+		"SuccessfulDelete before a crash, with an edited CronJob": 0xa46fff58ca6b1dd9,
+		"SuccessfulDelete before a crash, with calls that fail":   0x0765db5072310c65,
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := scenario.GenerateCron(seed, nil)
+			require.NotNil(t, s.CronJobController.Crash)
+			_, diff := compare(t, s, nil)
+			require.Empty(t, diff)
+		})
+	}
+}

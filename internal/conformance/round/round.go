@@ -24,7 +24,7 @@ var (
 	// Scenarios, Specs and Worlds are how many of them a test plays.
 	Scenarios = flag.Int("scenarios", 2000, "how many random scenarios `N` TestJobs plays")
 	// CronScenarios is how many of them have a CronJob, in TestCronJobs.
-	CronScenarios = flag.Int("cron-scenarios", 20, "how many random scenarios `N` TestCronJobs plays")
+	CronScenarios = flag.Int("cron-scenarios", 300, "how many random scenarios `N` TestCronJobs plays")
 	Specs         = flag.Int("specs", 3000, "how many random specs `N` each test of api compares")
 	Worlds        = flag.Int("worlds", 400, "how many random worlds `N` each test of kubectl compares")
 	// Draws are how many cases each test of package cronjob compares.
