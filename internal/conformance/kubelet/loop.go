@@ -49,7 +49,7 @@ func (n *node) loop(until time.Duration) {
 	n.api.trace.end()
 	n.api.subscribe(nil)
 	close(updates)
-	n.probes.CleanupPods(nil)
+	n.probes.end()
 	close(n.probes.stop)
 	time.Sleep(time.Minute) // the sync that goes on may wait for containers to stop
 	cleanupPodUpdates(within(n.workers), uid)

@@ -74,7 +74,7 @@ func (n *node) run(until time.Duration) {
 	n.work(until)
 	n.api.trace.end()
 	time.Sleep(time.Minute) // the sync that goes on may wait for containers to stop
-	n.probes.CleanupPods(nil)
+	n.probes.end()
 	time.Sleep(time.Minute) // a probe may be on its way
 	n.end()
 }

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/cri-client/pkg"
 	kubecontainer "k8s.io/kubernetes/pkg/kubelet/container"
 	"k8s.io/kubernetes/pkg/kubelet/prober"
@@ -24,9 +26,28 @@ type probes struct {
 	containers           *containers
 	live, ready, started results.Manager
 	stop                 chan struct{}
+	ended                atomic.Bool // set by end
 	// began is when the kubelet has started, as far as probes are concerned, and start is what the Manager has of it.
 	began time.Time
 	start *time.Time
+}
+
+// end stops the probe workers for good. CleanupPods alone does not: a pod sync that is under way
+// calls AddPod afterwards, and the worker that it starts would outlive the synctest bubble.
+func (p *probes) end() {
+	p.ended.Store(true)
+	p.CleanupPods(nil)
+}
+
+// add starts the probe workers of a pod, unless end has been called.
+func (p *probes) add(ctx context.Context, pod *corev1.Pod) {
+	if p.ended.Load() {
+		return
+	}
+	p.Manager.AddPod(ctx, pod)
+	if p.ended.Load() { // end ran concurrently and may have missed the new workers
+		p.CleanupPods(nil)
+	}
 }
 
 // probeOutput is what a probe says that fails.

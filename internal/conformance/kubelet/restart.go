@@ -18,7 +18,7 @@ var errGone = errors.New("the kubelet has ended")
 // leave ends the kubelet, whatever it is doing.
 func (n *node) leave() {
 	close(n.events.gone)
-	n.probes.CleanupPods(nil)
+	n.probes.end()
 	n.end()
 	n.probes.containers.release()
 }
@@ -63,11 +63,11 @@ func (c *containers) release() {
 // they begin at once, since the manager has started long ago until all of them have.
 func (p *probes) AddPod(ctx context.Context, pod *corev1.Pod) {
 	if time.Since(p.began) > longRun/2 {
-		p.Manager.AddPod(ctx, pod)
+		p.add(ctx, pod)
 		return
 	}
 	*p.start = p.began.Add(-longRun)
-	p.Manager.AddPod(ctx, pod)
+	p.add(ctx, pod)
 	time.Sleep(2)
 	*p.start = p.began
 }

@@ -27,6 +27,16 @@ func TestWholeKubelet(t *testing.T) {
 	t.Logf("of %d pods %d came to their end", played, ended)
 }
 
+// TestWholeKubeletEndsDuringASync ends the scenario while the pod's first sync still waits for the
+// container runtime. If that sync starts a probe worker afterwards, synctest panics.
+func TestWholeKubeletEndsDuringASync(t *testing.T) {
+	s := &Scenario{Spec: withProbe(podOf(pod.RestartNever, 0, 0, 1), 0, 10), Containers: []Container{{Runs: []Run{{Hang: true}}}}, Until: time.Minute}
+	o, err := playOurs(s)
+	require.NoError(t, err)
+	s.Until = time.Nanosecond
+	assert.Equal(t, []pod.Phase{pod.Pending}, courseOf(s, playWhole(t, s, o)).phases)
+}
+
 // unhurried makes a scenario of one in which nothing depends on what a container has come to at some
 // moment. Left out are
 //   - rules by which all containers begin anew: how far the others are then depends on when the kubelet looks;
