@@ -114,8 +114,8 @@ func (o *options) take(cmd *cobra.Command, args []string) error {
 }
 
 const runHelp = `Runs the Jobs, CronJobs and Pods of the files in virtual time and prints what becomes of
-them. What stands behind -- is asked of kubectl at the end; get -w, events -w and logs -f
-begin at the beginning.
+them. Arguments after -- are run as a kubectl command when the simulation ends. The
+commands get -w, events -w, logs -f and wait --timeout start with the simulation instead.
 
 Exit status: 0 all Jobs complete, 1 a Job failed, or the question to kubectl, 2 bad input or
 flags, or output that could not be written, 3 stopped before the end.`

@@ -91,7 +91,10 @@ func (s *simulation) play() error {
 	}
 	var asked error
 	takesTime := s.kubectl != nil && kubectl.TakesTime(s.kubectl...)
-	if takesTime {
+	if kubectl.TimedWait(s.kubectl...) { // it finds the pods that the controllers create at once
+		asked = s.follow(0, func(jobsim.Object) bool { return false })
+	}
+	if takesTime && asked == nil {
 		asked = s.printOutput()
 	}
 	stopped := s.runToEnd()

@@ -12,11 +12,17 @@ import (
 // forEver is no limit for Command.Follow.
 const forEver time.Duration = -1
 
-// TakesTime reports whether a command line watches or follows, so that it is of more use at the
-// beginning of a run than at its end.
+// TakesTime reports whether a command line watches objects, follows a log, or is a [TimedWait].
+// Such a command belongs at the start of a simulation rather than at its end.
 func TakesTime(args ...string) bool {
 	_, f := flagsOf(args)
-	return f != nil && (f.flag("watch") || f.flag("watch-only") || f.flag("follow"))
+	return f != nil && (f.flag("watch") || f.flag("watch-only") || f.flag("follow")) || TimedWait(args...)
+}
+
+// TimedWait reports whether a command line is kubectl wait with an explicit --timeout.
+func TimedWait(args ...string) bool {
+	verb, f := flagsOf(args)
+	return verb == "wait" && f.changed("timeout")
 }
 
 // FollowsLog reports whether a command line follows what a container writes: that comes to an end, as
