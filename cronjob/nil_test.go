@@ -10,6 +10,18 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
+			"CronJob.String":                         cronjob.CronJob.String,
+			"CronJob.GoString":                       cronjob.CronJob.GoString,
+			"Status.String":                          cronjob.Status.String,
+			"Status.GoString":                        cronjob.Status.GoString,
+			"CronJob.WithConcurrencyPolicy":          (*cronjob.CronJob).WithConcurrencyPolicy,
+			"CronJob.WithStartingDeadlineSeconds":    (*cronjob.CronJob).WithStartingDeadlineSeconds,
+			"CronJob.WithTimeZone":                   (*cronjob.CronJob).WithTimeZone,
+			"CronJob.WithSuspend":                    (*cronjob.CronJob).WithSuspend,
+			"CronJob.WithSuccessfulJobsHistoryLimit": (*cronjob.CronJob).WithSuccessfulJobsHistoryLimit,
+			"CronJob.WithFailedJobsHistoryLimit":     (*cronjob.CronJob).WithFailedJobsHistoryLimit,
+			"New":                                    cronjob.New,
+
 			"Results.Equal":               cronjob.Results.Equal,
 			"Reads.Equal":                 cronjob.Reads.Equal,
 			"Schedule.Equal":              cronjob.Schedule.Equal,

@@ -38,10 +38,14 @@ func alike(p, q *pod.Pod) bool {
 		reflect.ValueOf(p.Labels).UnsafePointer() == reflect.ValueOf(q.Labels).UnsafePointer()
 }
 
-// owns reports whether the pod is the Job's, and still should be.
+// owns reports whether the pod belongs to the Job and still matches its selector. A Job that was
+// not prepared has no selector, and keeps all pods that name it as their controller.
 func (s *planContext) owns(p *pod.Pod) bool {
-	ref := p.ControllerOf()
-	return ref != nil && ref.UID == s.job.UID && s.job.Spec.Selector.Matches(p.Labels)
+	ref, selector := p.ControllerOf(), s.job.Spec.Selector
+	if selector == nil {
+		return ref != nil && ref.UID == s.job.UID && ref.Name == s.job.Name
+	}
+	return ref != nil && ref.UID == s.job.UID && selector.Matches(p.Labels)
 }
 
 // claim reports whether the pod is the Job's or becomes so, and orders what
@@ -58,6 +62,7 @@ func (s *planContext) claim(p *pod.Pod) bool {
 	}
 	ref := p.ControllerOf()
 	switch {
+	case s.job.Spec.Selector == nil: // not prepared: the pod is another Job's, and none is adopted
 	case ref != nil && ref.UID == s.job.UID:
 		s.plan.Orphan = append(s.plan.Orphan, p)
 		s.because(ruleSelector.Reason("the labels of pod {0} no longer match: the Job lets go of it", jobsim.NameArg(p.Name)))

@@ -42,6 +42,7 @@ func (c Controller) PlanCounted(o Observation, rest PodCounts) (p Plan, ok bool)
 	case o.Job.isIndexed() || o.Job.Status.UncountedTerminatedPods.count() > 0:
 		return Plan{}, false
 	}
+	o.Job = o.Job.defaulted()
 	s := planContext{controller: c, observed: o, job: o.Job, rest: rest}
 	s.lookAtPods()
 	if s.choosesActivePods() {

@@ -1,6 +1,9 @@
 // Package job is the Kubernetes Job: its API types, defaults and validation,
 // and the decisions of its controller as pure functions.
 //
+// [New] and its With methods build a Job. To run a Job in your own scheduler, call [Job.Prepare]
+// and then [Controller.Reconcile] in a loop, as the scheduler example does.
+//
 // A caller who makes API calls asks [Controller.Plan] which to make, and
 // [Controller.Settle] what follows from their results, as raft's Ready and
 // Advance; one whose calls do not fail asks [Controller.Reconcile]. What decides

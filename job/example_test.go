@@ -3,6 +3,7 @@ package job_test
 import (
 	"errors"
 	"fmt"
+	"log"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -12,18 +13,10 @@ import (
 
 // exampleJob is a Job as an API server stores it.
 func exampleJob() *job.Job {
-	j := &job.Job{
-		ObjectMeta: jobsim.ObjectMeta{Name: "pi", Namespace: "default", UID: "1"},
-		Spec: job.Spec{
-			Completions: new(int32(5)), Parallelism: new(int32(3)),
-			Template: pod.Template{Spec: pod.Spec{
-				RestartPolicy: pod.RestartNever,
-				Containers:    []pod.Container{{Name: "main", Image: "perl:5.34"}},
-			}},
-		},
+	j := job.New("pi", "perl:5.34").WithCompletions(5).WithParallelism(3)
+	if err := j.Prepare(); err != nil {
+		log.Fatal(err)
 	}
-	j.SetDefaults()
-	j.PrepareForCreate()
 	return j
 }
 

@@ -5,9 +5,16 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// New returns a Job of one container, which has the name of the Job, and of one
-// pod with restartPolicy Never: what a test or an example starts from. The
-// command may be left out. Whatever else the Job is to have is set on it.
+// New returns a Job that runs one pod with restartPolicy Never. The pod has one container, which
+// is named after the Job. The command is optional.
+//
+// The With methods set the usual fields. Each returns a changed copy and leaves its receiver as it
+// is, so the cases of a table test can share one base Job:
+//
+//	base := job.New("pi", "perl:5.34").WithBackoffLimit(4)
+//	indexed := base.WithCompletions(8).WithCompletionMode(job.Indexed)
+//
+// Set any other field directly.
 func New(name, image string, command ...string) *Job {
 	return &Job{
 		TypeMeta:   jobsim.TypeMeta{APIVersion: APIVersion, Kind: Kind},

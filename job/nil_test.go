@@ -10,6 +10,25 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
+			"Job.String":                      job.Job.String,
+			"Job.GoString":                    job.Job.GoString,
+			"Status.String":                   job.Status.String,
+			"Status.GoString":                 job.Status.GoString,
+			"Job.WithRestartPolicy":           (*job.Job).WithRestartPolicy,
+			"Job.WithBackoffLimit":            (*job.Job).WithBackoffLimit,
+			"Job.WithCompletions":             (*job.Job).WithCompletions,
+			"Job.WithParallelism":             (*job.Job).WithParallelism,
+			"Job.WithActiveDeadlineSeconds":   (*job.Job).WithActiveDeadlineSeconds,
+			"Job.WithCompletionMode":          (*job.Job).WithCompletionMode,
+			"Job.WithBackoffLimitPerIndex":    (*job.Job).WithBackoffLimitPerIndex,
+			"Job.WithMaxFailedIndexes":        (*job.Job).WithMaxFailedIndexes,
+			"Job.WithSuspend":                 (*job.Job).WithSuspend,
+			"Job.WithTTLSecondsAfterFinished": (*job.Job).WithTTLSecondsAfterFinished,
+			"Job.WithContainer":               (*job.Job).WithContainer,
+			"Job.WithInitContainer":           (*job.Job).WithInitContainer,
+			"Job.WithSidecar":                 (*job.Job).WithSidecar,
+			"Job.Prepare":                     (*job.Job).Prepare,
+
 			// The functions of deprecated.go.
 			"Release12":               job.Release12,
 			"Job.GenerateSelector":    (*job.Job).GenerateSelector,

@@ -32,6 +32,7 @@ func (c Controller) Plan(o Observation) Plan {
 	if ignores(o.Job) {
 		return Plan{Findings: Findings{Why: whyIgnored(o.Job)}}
 	}
+	o.Job = o.Job.defaulted()
 	s := planContext{controller: c, observed: o, job: o.Job}
 	s.lookAtPods()
 	s.changePods()

@@ -22,10 +22,11 @@ type Reconciler interface {
 	Settle(Observation, Plan, Results) Outcome
 }
 
-// Observation is what a sync looks at. Plan and Settle change nothing in it.
+// Observation is the input of a sync. Plan and Settle do not change it.
 //
-// The Job has been through [Job.SetDefaults] and [Job.PrepareForCreate]: its
-// pods are found by the selector that the latter generates.
+// The Job should come from an API server or have been through [Job.Prepare]. A Job without a
+// selector, such as a result of [New], also works, but nothing has validated it: the defaults
+// apply, it owns the pods made by its [Job.NewPod], and it adopts no others.
 //
 // Of a pod these fields are read: in metadata name, namespace, uid, labels,
 // ownerReferences, finalizers, the times of creation and deletion with the

@@ -27,6 +27,7 @@ func (c Controller) Settle(o Observation, p Plan, r Results) Outcome {
 	if ignores(o.Job) {
 		return Outcome{Why: p.Findings.Why}
 	}
+	o.Job = o.Job.defaulted()
 	s := settleContext{controller: c, observed: o, job: o.Job, plan: p, status: o.Job.Status}
 	if s.status.StartTime == nil && !s.job.suspended() {
 		s.start()

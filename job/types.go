@@ -33,8 +33,7 @@ const (
 
 // Job is batch/v1 Job: run pods until a number of them has succeeded.
 //
-// The zero Job is not valid; SetDefaults and Validate do to it what the API
-// server does when it is created.
+// The zero Job is not valid. [New] returns a valid one.
 type Job struct {
 	// TypeMeta is that of APIVersion and Kind. ObjectMeta has the name, which is
 	// also a label of the pods, and the UID, by which they name their owner.

@@ -10,6 +10,11 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
+			"Pod.String":      pod.Pod.String,
+			"Pod.GoString":    pod.Pod.GoString,
+			"Status.String":   pod.Status.String,
+			"Status.GoString": pod.Status.GoString,
+
 			// The functions of deprecated.go.
 			"ValidateTemplateUpdate": pod.ValidateTemplateUpdate,
 

@@ -62,11 +62,9 @@ func newScheduler(name string, spec job.Spec, command ...string) (*scheduler, er
 		TerminationGracePeriodSeconds: new(int64(2)),
 		Containers:                    []pod.Container{{Name: "main", Image: "none", Command: command}},
 	}
-	j := &job.Job{ObjectMeta: jobsim.ObjectMeta{Name: name, Namespace: "default", UID: "1"}, Spec: spec}
-	j.SetDefaults()
-	j.PrepareForCreate()
-	if errs := job.Validate(j); len(errs) > 0 {
-		return nil, &jobsim.InvalidError{Kind: job.Kind, Name: j.Name, Errs: errs}
+	j := &job.Job{ObjectMeta: jobsim.ObjectMeta{Name: name}, Spec: spec}
+	if err := j.Prepare(); err != nil {
+		return nil, err
 	}
 	return &scheduler{
 		job: j,

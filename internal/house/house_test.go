@@ -31,7 +31,7 @@ var mayImport = map[string][]string{
 	"backoff":             {},
 	"pod":                 {".", "internal/clone", "internal/field", "internal/image"},
 	"pod/kubelet":         {".", "backoff", "pod", "internal/apitime", "internal/clone", "internal/conditions", "internal/share"},
-	"job":                 {".", "backoff", "pod", "internal/apitime", "internal/clone", "internal/field", "internal/legible", "internal/podorder"},
+	"job":                 {".", "backoff", "pod", "internal/apitime", "internal/clone", "internal/field", "internal/legible", "internal/podorder", "internal/uuid"},
 	"cronjob":             {".", "backoff", "pod", "job", "internal/apitime", "internal/clone", "internal/field", "internal/zones"},
 	"sim":                 {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/apikinds", "internal/apitime", "internal/block", "internal/clone", "internal/conditions", "internal/control", "internal/correlate", "internal/few", "internal/field", "internal/gate", "internal/random", "internal/legible", "internal/nils", "internal/podorder", "internal/podrecord", "internal/share", "internal/uuid"},
 	"sim/workload":        {".", "pod", "internal/document", "internal/image", "internal/random", "internal/legible", "internal/strict"},

@@ -223,7 +223,7 @@ var jobStatusMutants = []mutant{
 	{
 		name: "a pod whose labels no longer match stays",
 		file: "job/claim.go", in: "planContext.owns",
-		old: "ref.UID == s.job.UID && s.job.Spec.Selector.Matches(p.Labels)", new: "ref.UID == s.job.UID",
+		old: "ref.UID == s.job.UID && selector.Matches(p.Labels)", new: "ref.UID == s.job.UID",
 		why: "the Job releases a pod that its selector no longer matches (ClaimObject)",
 	},
 	{

@@ -1,0 +1,48 @@
+package job
+
+import (
+	"cmp"
+	"hash/fnv"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/uuid"
+)
+
+// Prepare does to a new Job what the API server does when it creates one. It sets the namespace,
+// the UID, the defaults and the selector, clears the status, and validates the result. Call it once
+// before you pass the Job to a [Controller] in your own scheduler. A Job that is created in a
+// simulated cluster does not need it.
+//
+// If the Job has no UID, Prepare derives one from the namespace and name. Set the UID first if a
+// Job may meet the pods of an earlier Job of the same name.
+//
+// If the Job is invalid, Prepare returns a *[jobsim.InvalidError] and leaves the Job unchanged.
+func (j *Job) Prepare() error {
+	p := clone.Of(j)
+	p.TypeMeta = jobsim.TypeMeta{APIVersion: APIVersion, Kind: Kind}
+	p.Namespace = cmp.Or(p.Namespace, "default")
+	if p.UID == "" {
+		h := fnv.New128a()
+		h.Write([]byte(p.Namespace + "/" + p.Name))
+		p.UID = jobsim.UID(uuid.Text([16]byte(h.Sum(nil))))
+	}
+	p.SetDefaults()
+	p.PrepareForCreate()
+	if errs := Validate(p); len(errs) > 0 {
+		return &jobsim.InvalidError{Kind: Kind, Name: p.Name, Errs: errs}
+	}
+	*j = *p
+	return nil
+}
+
+// defaulted returns j if it has been prepared, and otherwise a copy with the defaults. Every Job
+// that an API server has stored has a selector.
+func (j *Job) defaulted() *Job {
+	if j.Spec.Selector != nil {
+		return j
+	}
+	j = clone.Of(j)
+	j.Spec.setDefaults()
+	return j
+}

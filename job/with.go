@@ -1,0 +1,91 @@
+package job
+
+import (
+	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// with returns a deep copy of j whose spec has been passed to change.
+func (j *Job) with(change func(*Spec)) *Job {
+	j = clone.Of(j)
+	change(&j.Spec)
+	return j
+}
+
+// WithRestartPolicy returns a copy of j whose pods have the given restartPolicy.
+func (j *Job) WithRestartPolicy(policy pod.RestartPolicy) *Job {
+	return j.with(func(s *Spec) { s.Template.Spec.RestartPolicy = policy })
+}
+
+// WithBackoffLimit returns a copy of j that is retried at most n times.
+func (j *Job) WithBackoffLimit(n int32) *Job {
+	return j.with(func(s *Spec) { s.BackoffLimit = &n })
+}
+
+// WithCompletions returns a copy of j that needs n pods to succeed.
+func (j *Job) WithCompletions(n int32) *Job {
+	return j.with(func(s *Spec) { s.Completions = &n })
+}
+
+// WithParallelism returns a copy of j that runs at most n pods at once.
+func (j *Job) WithParallelism(n int32) *Job {
+	return j.with(func(s *Spec) { s.Parallelism = &n })
+}
+
+// WithActiveDeadlineSeconds returns a copy of j that fails once it has been active for the given
+// number of seconds.
+func (j *Job) WithActiveDeadlineSeconds(seconds int64) *Job {
+	return j.with(func(s *Spec) { s.ActiveDeadlineSeconds = &seconds })
+}
+
+// WithCompletionMode returns a copy of j with the given mode, such as [Indexed].
+func (j *Job) WithCompletionMode(mode CompletionMode) *Job {
+	return j.with(func(s *Spec) { s.CompletionMode = &mode })
+}
+
+// WithBackoffLimitPerIndex returns a copy of j in which each index is retried at most n times.
+// The Job must be [Indexed].
+func (j *Job) WithBackoffLimitPerIndex(n int32) *Job {
+	return j.with(func(s *Spec) { s.BackoffLimitPerIndex = &n })
+}
+
+// WithMaxFailedIndexes returns a copy of j that fails as soon as more than n indexes have failed.
+// The Job must have a backoffLimitPerIndex.
+func (j *Job) WithMaxFailedIndexes(n int32) *Job {
+	return j.with(func(s *Spec) { s.MaxFailedIndexes = &n })
+}
+
+// WithSuspend returns a copy of j that is suspended or not. A suspended Job runs no pods.
+func (j *Job) WithSuspend(suspend bool) *Job {
+	return j.with(func(s *Spec) { s.Suspend = &suspend })
+}
+
+// WithTTLSecondsAfterFinished returns a copy of j that is deleted the given number of seconds
+// after it finishes.
+func (j *Job) WithTTLSecondsAfterFinished(seconds int32) *Job {
+	return j.with(func(s *Spec) { s.TTLSecondsAfterFinished = &seconds })
+}
+
+// WithContainer returns a copy of j with one more container. The command is optional.
+func (j *Job) WithContainer(name, image string, command ...string) *Job {
+	return j.with(func(s *Spec) {
+		spec := &s.Template.Spec
+		spec.Containers = append(spec.Containers, pod.Container{Name: name, Image: image, Command: command})
+	})
+}
+
+// WithInitContainer returns a copy of j with one more init container, which must succeed before
+// the containers start. The command is optional.
+func (j *Job) WithInitContainer(name, image string, command ...string) *Job {
+	return j.withInit(pod.Container{Name: name, Image: image, Command: command})
+}
+
+// WithSidecar returns a copy of j with one more native sidecar: an init container that keeps
+// running until the containers have ended. The command is optional.
+func (j *Job) WithSidecar(name, image string, command ...string) *Job {
+	return j.withInit(pod.Container{Name: name, Image: image, Command: command, RestartPolicy: new(pod.RestartAlways)})
+}
+
+func (j *Job) withInit(c pod.Container) *Job {
+	return j.with(func(s *Spec) { s.Template.Spec.InitContainers = append(s.Template.Spec.InitContainers, c) })
+}

@@ -1,0 +1,39 @@
+package job_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+)
+
+func TestWithSetsFieldsOnACopy(t *testing.T) {
+	base := job.New("pi", "perl")
+	j := base.WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(1).WithCompletions(2).WithParallelism(3).
+		WithActiveDeadlineSeconds(4).WithCompletionMode(job.IndexedCompletion).WithBackoffLimitPerIndex(5).
+		WithMaxFailedIndexes(6).WithSuspend(true).WithTTLSecondsAfterFinished(7).
+		WithContainer("b", "busybox", "true").WithInitContainer("setup", "alpine").WithSidecar("proxy", "envoy")
+	assert.Equal(t, job.Spec{
+		BackoffLimit: new(int32(1)), Completions: new(int32(2)), Parallelism: new(int32(3)),
+		ActiveDeadlineSeconds: new(int64(4)), CompletionMode: new(job.Indexed), BackoffLimitPerIndex: new(int32(5)),
+		MaxFailedIndexes: new(int32(6)), Suspend: new(true), TTLSecondsAfterFinished: new(int32(7)),
+		Template: pod.Template{Spec: pod.Spec{
+			RestartPolicy:  pod.RestartOnFailure,
+			Containers:     []pod.Container{{Name: "pi", Image: "perl"}, {Name: "b", Image: "busybox", Command: []string{"true"}}},
+			InitContainers: []pod.Container{{Name: "setup", Image: "alpine"}, {Name: "proxy", Image: "envoy", RestartPolicy: new(pod.RestartAlways)}},
+		}},
+	}, j.Spec)
+
+	base.WithSuspend(true).Spec.Template.Spec.Containers[0].Image = "python"
+	assert.Equal(t, job.New("pi", "perl"), base)
+}
+
+func ExampleNew() {
+	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(4)
+	fmt.Println(j)
+	// Output:
+	// {"kind":"Job","apiVersion":"batch/v1","metadata":{"name":"pi"},"spec":{"backoffLimit":4,"template":{"spec":{"containers":[{"name":"pi","image":"perl:5.34"}],"restartPolicy":"OnFailure"}}}}
+}
