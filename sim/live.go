@@ -62,8 +62,12 @@ type Live struct {
 // ErrStopped is what a Live returns once it was stopped.
 var ErrStopped = errors.New("sim: the clock no longer drives the cluster: it was stopped")
 
-// Follow begins to drive the cluster by the clock. What is wrong with either
-// is what Do and Wait return.
+// Follow starts to drive the cluster by the clock. If either is unusable, Do and Wait return the
+// error.
+//
+// The cluster advances with the clock but keeps its own date, which begins at [Config.Start]. To
+// give both the same date, set a mock clock to c.Now() before you call Follow, or set Config.Start
+// to clock.Now().
 func Follow(c *Cluster, clock Clock) *Live {
 	l := &Live{
 		clock: clock, awaited: never,

@@ -31,6 +31,7 @@ func TestNightlySeesTheJobComplete(t *testing.T) {
 	c := simtest.New(t, sim.Config{Workload: workload.After(20*time.Minute, workload.Succeed())}, job.New("backup", "busybox:1.37"))
 
 	mock := clock.NewMock()
+	mock.Set(c.Now()) // a new mock is in 1970, and a new cluster in 2026
 	live := sim.Follow(c, mock)
 	defer live.Stop()
 	completed := func() (done bool) {
@@ -46,4 +47,7 @@ func TestNightlySeesTheJobComplete(t *testing.T) {
 	assert.False(t, completed(), "the pod runs for 20 minutes")
 	mock.Add(50 * time.Minute)
 	assert.True(t, <-completion)
+
+	live.Stop()
+	assert.WithinDuration(t, mock.Now(), c.Now(), 0)
 }
