@@ -37,7 +37,7 @@ var mayImport = map[string][]string{
 	"sim/workload":        {".", "pod", "internal/document", "internal/image", "internal/random", "internal/legible", "internal/strict"},
 	"sim/manifest":        {".", "pod", "job", "cronjob", "internal/apikinds", "internal/document", "internal/legible", "internal/near"},
 	"sim/kubectl":         {".", "pod", "job", "cronjob", "internal/apikinds", "internal/field", "internal/jsonpath", "internal/legible", "internal/near", "internal/patch", "internal/nils", "internal/podorder"},
-	"sim/timeline":        {".", "backoff", "pod", "job", "cronjob", "sim", "internal/apikinds", "internal/apitime", "internal/legible", "internal/nils"},
+	"sim/timeline":        {".", "pod", "job", "cronjob", "sim", "internal/apikinds", "internal/apitime", "internal/history", "internal/legible", "internal/nils"},
 	"sim/load":            {".", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/bounded", "internal/legible"},
 	"sim/setup":           {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/document", "internal/legible", "internal/strict"},
 	"sim/simtest":         {".", "sim", "sim/load"},
@@ -64,6 +64,7 @@ var mayImport = map[string][]string{
 	"internal/field":      {".", "internal/legible"},
 	"internal/fuzz":       {},
 	"internal/gate":       {},
+	"internal/history":    {".", "backoff", "pod", "job", "cronjob", "internal/apitime"},
 	"internal/image":      {},
 	"internal/jsonpath":   {},
 	"internal/mutants":    {},
@@ -100,7 +101,7 @@ func additionMayImport(room string) bool {
 var pure = []string{
 	".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/learn", "sim/lint", "sim/setup", "sim/sweep", "sim/workload", "internal/apitime", "internal/clone", "internal/conditions", "internal/podorder",
 	"internal/control", "internal/correlate", "internal/document", "internal/field", "internal/image", "internal/legible", "internal/patch", "internal/random", "internal/share", "internal/strict",
-	"internal/podrecord", "internal/uuid", "internal/zones",
+	"internal/history", "internal/podrecord", "internal/uuid", "internal/zones",
 }
 
 // edge are the files of pure rooms that meet a clock on purpose.

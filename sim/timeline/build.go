@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/history"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -22,7 +23,7 @@ func (r *Recorder) Picture() *Picture {
 		b.end = r.cluster.Now()
 	}
 	for _, f := range r.objects {
-		f.known().explain(r.cluster) // what is still there has more reasons now
+		r.explain(f.Base()) // what is still there has more reasons now
 	}
 	b.measure()
 	return b.picture()
@@ -40,13 +41,13 @@ type builder struct {
 
 // measure finds where the axis begins and ends.
 func (b *builder) measure() {
-	b.end = later(b.end, b.recorder.latest)
+	b.end = history.Later(b.end, b.recorder.latest)
 	first := time.Time{}
 	for _, o := range b.recorder.objects {
-		f := o.known()
-		first = earlier(first, f.created)
-		b.end = later(b.end, later(f.created, o.last()))
-		b.namespaces = b.namespaces || f.meta.Namespace != b.recorder.objects[0].known().meta.Namespace
+		f := o.Base()
+		first = history.Earlier(first, f.Created)
+		b.end = history.Later(b.end, history.Later(f.Created, o.Last()))
+		b.namespaces = b.namespaces || f.Meta.Namespace != b.recorder.objects[0].Base().Meta.Namespace
 	}
 	if b.start.IsZero() {
 		b.start = first
@@ -69,9 +70,9 @@ func (b *builder) name(m *jobsim.ObjectMeta) string {
 // family is a group while it is being made: its owner and all that it owns.
 type family struct {
 	created time.Time
-	cron    *cronFacts
-	jobs    []*jobFacts
-	pods    map[*jobFacts][]*podFacts // under nil: those without a Job
+	cron    *history.CronJob
+	jobs    []*history.Job
+	pods    map[*history.Job][]*history.Pod // under nil: those without a Job
 }
 
 func (b *builder) picture() *Picture {
@@ -100,7 +101,7 @@ const mostGroups = 20
 
 // jobsOf is one family of all the Jobs without a CronJob.
 func jobsOf(families []*family) *family {
-	all := &family{pods: map[*jobFacts][]*podFacts{}}
+	all := &family{pods: map[*history.Job][]*history.Pod{}}
 	for _, f := range families {
 		if f.cron == nil && len(f.jobs) > 0 {
 			all.jobs = append(all.jobs, f.jobs...)
@@ -117,8 +118,8 @@ func (b *builder) jobsGroup(f *family) Group {
 
 func (b *builder) nodes() []string {
 	var nodes []string
-	for _, f := range inOrder[*podFacts](b.recorder) {
-		if n := f.spec.NodeName; n != "" {
+	for _, f := range inOrder[*history.Pod](b.recorder) {
+		if n := f.Spec.NodeName; n != "" {
 			nodes = append(nodes, n)
 		}
 	}
@@ -130,32 +131,32 @@ func (b *builder) nodes() []string {
 // was not seen stands for itself.
 func (b *builder) families() []*family {
 	var list []*family
-	ofCron, ofJob := map[*cronFacts]*family{}, map[*jobFacts]*family{}
+	ofCron, ofJob := map[*history.CronJob]*family{}, map[*history.Job]*family{}
 	add := func(created time.Time) *family {
-		f := &family{created: created, pods: map[*jobFacts][]*podFacts{}}
+		f := &family{created: created, pods: map[*history.Job][]*history.Pod{}}
 		list = append(list, f)
 		return f
 	}
-	for _, c := range inOrder[*cronFacts](b.recorder) {
-		ofCron[c] = add(c.created)
+	for _, c := range inOrder[*history.CronJob](b.recorder) {
+		ofCron[c] = add(c.Created)
 		ofCron[c].cron = c
 	}
-	for _, j := range inOrder[*jobFacts](b.recorder) {
-		owner, _ := b.recorder.owner(&j.facts).(*cronFacts)
+	for _, j := range inOrder[*history.Job](b.recorder) {
+		owner, _ := b.recorder.owner(&j.Common).(*history.CronJob)
 		f := ofCron[owner]
 		if f == nil {
-			f = add(j.created)
+			f = add(j.Created)
 		}
 		f.jobs = append(f.jobs, j)
 		ofJob[j] = f
 	}
 	var alone *family
-	for _, p := range inOrder[*podFacts](b.recorder) {
-		j, _ := b.recorder.owner(&p.facts).(*jobFacts)
+	for _, p := range inOrder[*history.Pod](b.recorder) {
+		j, _ := b.recorder.owner(&p.Common).(*history.Job)
 		f := ofJob[j]
 		if f == nil {
 			if alone == nil {
-				alone = add(p.created)
+				alone = add(p.Created)
 			}
 			f, j = alone, nil
 		}
@@ -165,23 +166,23 @@ func (b *builder) families() []*family {
 	return list
 }
 
-func (b *builder) podGroup(pods []*podFacts) Group {
+func (b *builder) podGroup(pods []*history.Pod) Group {
 	g := Group{Kind: pod.Kind, Name: "Pods without a Job", Lanes: b.podLanes(pods)}
 	g.Own.Rows = 1
 	g.Summary = tally(pods)
 	return g
 }
 
-func (b *builder) jobGroup(j *jobFacts, pods []*podFacts) Group {
-	g := Group{Kind: job.Kind, Name: b.name(&j.meta), Own: b.jobLane(j)}
+func (b *builder) jobGroup(j *history.Job, pods []*history.Pod) Group {
+	g := Group{Kind: job.Kind, Name: b.name(&j.Meta), Own: b.jobLane(j)}
 	delays := b.delays(j, pods)
 	switch {
-	case j.indexed():
+	case j.Indexed():
 		g.Lanes = b.indexLanes(j, pods, delays)
 	default:
 		g.Lanes = b.podLanes(pods)
 	}
-	if !j.perIndex() {
+	if !j.PerIndex() {
 		g.Own.Spans = append(g.Own.Spans, withoutPod(delays)...)
 		sortSpans(g.Own.Spans)
 	}
@@ -191,9 +192,9 @@ func (b *builder) jobGroup(j *jobFacts, pods []*podFacts) Group {
 }
 
 func (b *builder) cronJobGroup(f *family) Group {
-	g := Group{Kind: cronjob.Kind, Name: b.name(&f.cron.meta), Own: b.cronJobLane(f)}
+	g := Group{Kind: cronjob.Kind, Name: b.name(&f.cron.Meta), Own: b.cronJobLane(f)}
 	g.Lanes = b.lanesOfJobs(f)
-	g.Summary = fmt.Sprintf("schedule %q: %s", f.cron.spec.Schedule, jobTally(f.jobs))
+	g.Summary = fmt.Sprintf("schedule %q: %s", f.cron.Spec.Schedule, jobTally(f.jobs))
 	return g
 }
 

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/jobsim/jobsim/internal/history"
 )
 
 // lanesOfJobs makes a lane for each Job, with all of its pods.
@@ -13,24 +15,24 @@ func (b *builder) lanesOfJobs(f *family) []Lane {
 	lanes := make([]Lane, 0, len(f.jobs))
 	for _, j := range f.jobs {
 		lane := b.jobLane(j)
-		lane.Name = b.name(&j.meta)
+		lane.Name = b.name(&j.Meta)
 		lane.Spans = slices.DeleteFunc(lane.Spans, func(s Span) bool { return s.Kind == Terminating })
 		lane.Spans = append(lane.Spans, withoutPod(b.delays(j, f.pods[j]))...)
 		lane.Rows = 1
 		b.addPods(&lane, f.pods[j])
-		lane.Note, lane.Result = j.outcome(), j.result()
+		lane.Note, lane.Result = jobOutcome(j), Result(j.Outcome())
 		lanes = append(lanes, lane)
 	}
 	return lanes
 }
 
 // podLanes makes a lane for each pod.
-func (b *builder) podLanes(pods []*podFacts) []Lane {
+func (b *builder) podLanes(pods []*history.Pod) []Lane {
 	lanes := make([]Lane, 0, len(pods))
 	for _, p := range pods {
-		lane := Lane{Name: b.name(&p.meta)}
-		b.addPods(&lane, []*podFacts{p})
-		lane.Note = p.outcome()
+		lane := Lane{Name: b.name(&p.Meta)}
+		b.addPods(&lane, []*history.Pod{p})
+		lane.Note = podOutcome(p)
 		lanes = append(lanes, lane)
 	}
 	return lanes
@@ -38,11 +40,11 @@ func (b *builder) podLanes(pods []*podFacts) []Lane {
 
 // indexLanes makes a lane for each index that has had a pod, with the delays of the
 // index where each has its own. Pods without an index come last.
-func (b *builder) indexLanes(j *jobFacts, pods []*podFacts, delays []Span) []Lane {
-	byIndex := map[string][]*podFacts{}
+func (b *builder) indexLanes(j *history.Job, pods []*history.Pod, delays []Span) []Lane {
+	byIndex := map[string][]*history.Pod{}
 	var indexes []string
 	for _, p := range pods {
-		i := p.index()
+		i := p.Index()
 		if byIndex[i] == nil {
 			indexes = append(indexes, i)
 		}
@@ -50,7 +52,7 @@ func (b *builder) indexLanes(j *jobFacts, pods []*podFacts, delays []Span) []Lan
 	}
 	slices.SortStableFunc(indexes, func(x, y string) int { return cmp.Compare(indexNumber(x), indexNumber(y)) })
 	delayOf := map[string][]Span{}
-	if j.perIndex() {
+	if j.PerIndex() {
 		for _, d := range delays {
 			delayOf[d.Pod] = append(delayOf[d.Pod], d)
 		}
@@ -65,7 +67,7 @@ func (b *builder) indexLanes(j *jobFacts, pods []*podFacts, delays []Span) []Lan
 		lane.Spans = append(lane.Spans, withoutPod(delayOf[i])...)
 		sortSpans(lane.Spans)
 		latest := byIndex[i][len(byIndex[i])-1]
-		lane.Note = latest.outcome()
+		lane.Note = podOutcome(latest)
 		if n := len(byIndex[i]); n > 1 {
 			lane.Note = fmt.Sprintf("%d pods; %s", n, lane.Note)
 		}
@@ -96,11 +98,11 @@ func indexNumber(text string) int64 {
 
 // addPods adds pods to a lane. Those that overlap in time get rows of their own. The
 // spans that a lane may have already are delays, which are over when a pod is created.
-func (b *builder) addPods(lane *Lane, pods []*podFacts) {
+func (b *builder) addPods(lane *Lane, pods []*history.Pod) {
 	var free []time.Duration // since when each row is free
 	for _, f := range pods {
-		p := Pod{Name: b.name(&f.meta), Node: f.spec.NodeName, Rows: f.rows(), Result: f.result()}
-		p.From, p.To = b.on(f.created), b.on(b.orEnd(later(f.over(), f.latestFinish())))
+		p := Pod{Name: b.name(&f.Meta), Node: f.Spec.NodeName, Rows: rowsOf(f), Result: Result(f.Outcome())}
+		p.From, p.To = b.on(f.Created), b.on(b.orEnd(history.Later(f.Over(), f.LatestFinish())))
 		p.Row = place(&free, p)
 		lane.Pods = append(lane.Pods, p)
 		lane.Spans = append(lane.Spans, b.podSpans(f, p)...)

@@ -13,6 +13,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/apikinds"
 	"github.com/jobsim/jobsim/internal/apitime"
+	"github.com/jobsim/jobsim/internal/history"
 	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/internal/nils"
 )
@@ -140,7 +141,7 @@ func (r *reader) document(d *document) error {
 	case d.Items != nil:
 		return r.list("items", "", d.Items)
 	case d.Objects != nil:
-		r.recorder.start, r.recorder.latest = earlier(r.recorder.start, d.Start), later(r.recorder.latest, d.End)
+		r.recorder.start, r.recorder.latest = history.Earlier(r.recorder.start, d.Start), history.Later(r.recorder.latest, d.End)
 		return errors.Join(r.list("removed", "DELETED", d.Removed), r.list("objects", "", d.Objects))
 	}
 	object, err := d.itself()
@@ -168,7 +169,7 @@ func (r *reader) revision(d *document) error {
 	if object == nil || d.Object.err != nil {
 		return d.Object.err
 	}
-	v := revision{deleted: d.Type == "DELETED", object: object}
+	v := history.Revision{Deleted: d.Type == "DELETED", Object: object}
 	if d.At != "" {
 		at, err := seconds(string(d.At))
 		if err != nil {
@@ -176,13 +177,13 @@ func (r *reader) revision(d *document) error {
 		}
 		if r.start.IsZero() { // the first revision of a run is the creation of an object
 			r.start = object.GetObjectMeta().CreationTimestamp.Add(-at.Truncate(time.Second))
-			r.recorder.start = earlier(r.recorder.start, r.start)
+			r.recorder.start = history.Earlier(r.recorder.start, r.start)
 		}
-		v.at, v.exact = r.start.Add(at), true
+		v.At, v.Exact = r.start.Add(at), true
 	} else {
 		k := keyOf(object)
-		v.at = later(r.last[k], latestTime(object))
-		r.last[k] = v.at
+		v.At = history.Later(r.last[k], history.LatestTime(object))
+		r.last[k] = v.At
 	}
 	r.recorder.observe(v)
 	return nil
@@ -197,13 +198,13 @@ func decode(raw []byte) (jobsim.Object, error) {
 	if kind == "" {
 		return nil, errors.New("kind: Required value: " + readable)
 	}
-	row := objectKindOf(kind)
+	row := history.KindOf(kind)
 	if row == nil {
 		return nil, nil
 	}
-	object := row.object()
+	object := row.NewObject()
 	err = json.Unmarshal(raw, object)
-	if !apikinds.InGroupOf(row.apiVersion, object.GetTypeMeta().APIVersion, kind) {
+	if !apikinds.InGroupOf(row.APIVersion, object.GetTypeMeta().APIVersion, kind) {
 		return nil, nil // a custom resource of the same name, whose fields need not fit
 	}
 	if err != nil {
@@ -250,19 +251,4 @@ func seconds(text string) (time.Duration, error) {
 		}
 	}
 	return apitime.Seconds(n) + time.Duration(nanos), nil
-}
-
-// latestTime is the latest time of a change that an object names.
-func latestTime(object jobsim.Object) time.Time {
-	m := object.GetObjectMeta()
-	t := m.CreationTimestamp
-	if m.DeletionTimestamp != nil {
-		t = later(t, m.DeletionTimestamp.Add(-graceOf(m)))
-	}
-	for _, at := range objectKindOf(object.GetTypeMeta().Kind).times(object) {
-		if at != nil {
-			t = later(t, *at)
-		}
-	}
-	return t
 }

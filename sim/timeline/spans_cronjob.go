@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/history"
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
@@ -16,22 +17,22 @@ import (
 func (b *builder) cronJobLane(f *family) Lane {
 	lane := Lane{Name: "cronjob", Rows: 1}
 	for _, j := range f.jobs {
-		slot, ok := cronjob.SlotOf(j.meta)
+		slot, ok := cronjob.SlotOf(j.Meta)
 		if !ok {
 			continue
 		}
-		why := cmp.Or(sentence(f.cron.why.acts(j.created)...), fmt.Sprintf("the slot of %s has come: Job %s is created", slot.UTC().Format(time.RFC3339), j.meta.Name))
-		why += fmt.Sprintf(", %s later", length(max(0, j.created.Sub(slot))))
+		why := cmp.Or(sentence(f.cron.Why.Acts(j.Created)...), fmt.Sprintf("the slot of %s has come: Job %s is created", slot.UTC().Format(time.RFC3339), j.Meta.Name))
+		why += fmt.Sprintf(", %s later", length(max(0, j.Created.Sub(slot))))
 		lane.Marks = append(lane.Marks, Mark{Kind: MarkSlot, At: b.on(slot), Label: "slot", Why: why})
 	}
-	for _, r := range f.cron.why {
+	for _, r := range f.cron.Why {
 		if !r.Standing || !isSlotRefusal(r.Rule().Name) {
 			continue
 		}
-		lane.Marks = append(lane.Marks, Mark{Kind: MarkSkipped, At: b.on(r.at), Label: "no Job", Why: r.String()})
+		lane.Marks = append(lane.Marks, Mark{Kind: MarkSkipped, At: b.on(r.At), Label: "no Job", Why: r.String()})
 	}
-	if !f.cron.removed.IsZero() {
-		lane.Marks = append(lane.Marks, Mark{Kind: MarkRemoved, At: b.on(f.cron.removed), Label: "removed", Why: "the CronJob is removed from the API server"})
+	if !f.cron.Removed.IsZero() {
+		lane.Marks = append(lane.Marks, Mark{Kind: MarkRemoved, At: b.on(f.cron.Removed), Label: "removed", Why: "the CronJob is removed from the API server"})
 	}
 	slices.SortStableFunc(lane.Marks, func(x, y Mark) int { return cmp.Compare(x.At, y.At) })
 	return lane
@@ -47,7 +48,7 @@ func isSlotRefusal(rule string) bool {
 }
 
 // jobTally counts Jobs by what became of them.
-func jobTally(jobs []*jobFacts) string {
+func jobTally(jobs []*history.Job) string {
 	if len(jobs) == 0 {
 		return "no Job"
 	}
@@ -55,10 +56,10 @@ func jobTally(jobs []*jobFacts) string {
 }
 
 // results says how many objects ended in which way; succeeded is the word for the good one.
-func results[F seen](list []F, succeeded string) string {
+func results[F history.Object](list []F, succeeded string) string {
 	counts := map[Result]int{}
 	for _, f := range list {
-		counts[f.result()]++
+		counts[Result(f.Outcome())]++
 	}
 	var parts []string
 	for _, r := range []struct {

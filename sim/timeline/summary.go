@@ -5,39 +5,40 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/history"
 	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/job"
 )
 
-// outcome is what the Job came to, in a few words.
-func (f *jobFacts) outcome() string {
-	if c := f.condition(job.Complete, job.Failed); c != nil {
+// jobOutcome is what the Job came to, in a few words.
+func jobOutcome(f *history.Job) string {
+	if c := f.Condition(job.Complete, job.Failed); c != nil {
 		if c.Type == job.Failed && c.Reason != "" {
 			return "Failed: " + c.Reason
 		}
 		return string(c.Type)
 	}
 	switch {
-	case !f.removed.IsZero():
+	case !f.Removed.IsZero():
 		return "removed"
-	case f.status.IsTrue(job.FailureTarget):
+	case f.Status.IsTrue(job.FailureTarget):
 		return "failing"
-	case f.status.IsTrue(job.Suspended):
+	case f.Status.IsTrue(job.Suspended):
 		return "suspended"
 	}
 	return "running"
 }
 
 // jobSummary is how the Job went, in a line.
-func (b *builder) jobSummary(j *jobFacts, pods []*podFacts, delays []Span, lanes []Lane) string {
+func (b *builder) jobSummary(j *history.Job, pods []*history.Pod, delays []Span, lanes []Lane) string {
 	end := "has not ended by " + length(b.end.Sub(b.start))
-	if c := j.condition(job.Complete, job.Failed); c != nil {
-		end = fmt.Sprintf("%s after %s", c.Type, length(c.at.Sub(j.created)))
+	if c := j.Condition(job.Complete, job.Failed); c != nil {
+		end = fmt.Sprintf("%s after %s", c.Type, length(c.At.Sub(j.Created)))
 		if c.Type == job.Failed && c.Reason != "" {
 			end += " (" + c.Reason + ")"
 		}
-	} else if !j.removed.IsZero() {
-		end = "removed after " + length(j.removed.Sub(j.created))
+	} else if !j.Removed.IsZero() {
+		end = "removed after " + length(j.Removed.Sub(j.Created))
 	}
 	parts := []string{end, tally(pods)}
 	var restarts []Span
@@ -75,11 +76,11 @@ func waits(spans []Span, what string) string {
 }
 
 // tally counts pods by their result, and runs where they are more.
-func tally(pods []*podFacts) string {
+func tally(pods []*history.Pod) string {
 	runs := 0
 	for _, p := range pods {
-		for i := range p.containers {
-			if n := int(p.containers[i].latestRun()); i == len(p.containers)-1 || n > 1 {
+		for i := range p.Containers {
+			if n := int(p.Containers[i].LatestRun()); i == len(p.Containers)-1 || n > 1 {
 				runs += n
 			}
 		}

@@ -1,0 +1,170 @@
+package history
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/jobsim/jobsim/backoff"
+)
+
+// Delay is a wait of the Job controller between a pod failure and the next pod.
+type Delay struct {
+	// Until may be in the future.
+	From, Until time.Time
+	// Index is the completion index, if each index has its own delay.
+	Index string
+	// Planned is the length that the back-off rule gives.
+	Planned time.Duration
+	// Reason is the controller's reason. CutShort says what ended the wait early, if anything did.
+	Reason   Reason
+	CutShort string
+	// Without the controller's reasons, a delay is inferred from the creation time of the pod Next,
+	// which followed so many Failures.
+	Next     *Pod
+	Failures int
+}
+
+// Delays returns the Job's delays, ordered by index and time. pods must be in order of creation.
+func (f *Job) Delays(pods []*Pod) []Delay {
+	byIndex := map[string][]*Pod{}
+	for _, p := range pods {
+		i := ""
+		if f.PerIndex() {
+			i = p.Index()
+		}
+		byIndex[i] = append(byIndex[i], p)
+	}
+	planned := f.plannedDelays()
+	var all []Delay
+	for _, i := range slices.Sorted(maps.Keys(byIndex)) {
+		delays := f.cutShort(planned[i], byIndex[i])
+		if len(f.Why) == 0 {
+			delays = inferredDelays(i, byIndex[i])
+		}
+		all = append(all, delays...)
+	}
+	return all
+}
+
+// plannedDelays returns the delays that the controller's reasons announce, by Delay.Index.
+func (f *Job) plannedDelays() map[string][]Delay {
+	planned := map[string][]Delay{}
+	for _, r := range f.Why {
+		if r.Rule().Name != "pod failure back-off" || r.Until.IsZero() {
+			continue
+		}
+		d := Delay{Until: r.Until, Planned: time.Duration(r.Args[1].Number), Reason: r}
+		d.From = d.Until.Add(-d.Planned)
+		if f.PerIndex() {
+			d.Index = indexArg(r)
+		}
+		planned[d.Index] = append(planned[d.Index], d)
+	}
+	return planned
+}
+
+// cutShort shortens the planned delays that something ended early, and returns them.
+func (f *Job) cutShort(delays []Delay, pods []*Pod) []Delay {
+	if len(delays) == 0 {
+		return nil
+	}
+	ends := successes(pods)
+	for n := range delays {
+		d := &delays[n]
+		if i := sort.Search(len(ends), func(i int) bool { return ends[i].Ended.After(d.Reason.At) }); i < len(ends) {
+			d.end(ends[i].Ended, "pod "+ends[i].Meta.Name+" succeeds, which ends the wait")
+		}
+		if n+1 < len(delays) {
+			d.end(delays[n+1].From, "another pod fails, and a new wait begins")
+		}
+		if i := sort.Search(len(pods), func(i int) bool { return pods[i].Created.After(d.Reason.At) }); i < len(pods) {
+			d.end(pods[i].Created, "pod "+pods[i].Meta.Name+" is created already")
+		}
+		d.end(f.Over(), "the Job is over, and with it the wait")
+	}
+	return delays
+}
+
+// end ends the delay at the given time, unless it has ended by then.
+func (d *Delay) end(at time.Time, cause string) {
+	if !at.IsZero() && at.Before(d.Until) {
+		d.Until, d.CutShort = at, cause
+	}
+}
+
+// inferredDelays finds the pods that were created as long after a failure as the default back-off
+// prescribes. tolerance allows for timestamps in whole seconds and the controller's latency.
+func inferredDelays(index string, pods []*Pod) []Delay {
+	const tolerance = 3 * time.Second
+	var delays []Delay
+	var before failedPods
+	for n, next := range pods {
+		if n > 0 {
+			before.rest = append(before.rest, pods[n-1])
+		}
+		last, failures := before.until(next.Created)
+		if failures == 0 || n > 0 && pods[n-1].Created.After(last) {
+			continue
+		}
+		wait := backoff.PodFailure().After(failures)
+		if gap := next.Created.Sub(last); gap >= wait-time.Second && gap <= wait+tolerance {
+			delays = append(delays, Delay{From: last, Until: next.Created, Index: index, Planned: wait, Next: next, Failures: failures})
+		}
+	}
+	return delays
+}
+
+// successes are the pods that succeeded, in the order in which they did. A success ends the
+// wait after the failures before it (upstream: newBackoffRecord in pkg/controller/job/backoff_utils.go).
+func successes(pods []*Pod) []*Pod {
+	var list []*Pod
+	for _, p := range pods {
+		if p.Outcome() == Succeeded && !p.Ended.IsZero() {
+			list = append(list, p)
+		}
+	}
+	slices.SortStableFunc(list, func(x, y *Pod) int { return x.Ended.Compare(y.Ended) })
+	return list
+}
+
+// indexArg is the index that a reason is about.
+func indexArg(r Reason) string {
+	if r.Args[2].Name != "" {
+		return r.Args[2].Name
+	}
+	return fmt.Sprint(r.Args[2].Number)
+}
+
+// failedPods are those of a Job's pods since the latest success, up to a moment that only
+// goes forward.
+type failedPods struct {
+	// rest are the pods that have not ended by then.
+	rest          []*Pod
+	success, last time.Time
+	ends          []time.Time
+}
+
+// until returns when the latest of the pods that had failed by then had done so, and how
+// many have since the latest success.
+func (f *failedPods) until(by time.Time) (last time.Time, n int) {
+	f.rest = slices.DeleteFunc(f.rest, func(p *Pod) bool {
+		if p.Ended.After(by) {
+			return false
+		}
+		if !p.Ended.After(f.success) {
+			return true
+		}
+		switch p.Outcome() {
+		case Succeeded:
+			f.success = p.Ended
+			f.ends = slices.DeleteFunc(f.ends, func(t time.Time) bool { return !t.After(f.success) })
+		case Failed:
+			f.ends, f.last = append(f.ends, p.Ended), Later(f.last, p.Ended)
+		}
+		return true
+	})
+	return f.last, len(f.ends)
+}

@@ -1,0 +1,136 @@
+// Package history derives what happened to pods, Jobs and CronJobs from their revisions: when
+// each container ran, how the run ended, and what was waited for. Timelines and results are both
+// built on it.
+//
+// A zero time means that the event has not happened, or that its time is unknown.
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim"
+)
+
+// Revision is one state of an object.
+type Revision struct {
+	// At is when the revision was made. If Exact is false, it is the latest time that the object
+	// itself names, in whole seconds.
+	At    time.Time
+	Exact bool
+	// Deleted is set in the last revision of an object.
+	Deleted bool
+	Object  jobsim.Object
+}
+
+// moment returns the time of a change that this revision is the first to show. stored is the
+// object's own timestamp of the change, in whole seconds, or zero. The time of an exact revision
+// within that second is more precise.
+func (v *Revision) moment(stored time.Time) time.Time {
+	if stored.IsZero() || v.Exact && !v.At.Before(stored) && v.At.Sub(stored) < time.Second {
+		return v.At
+	}
+	return stored
+}
+
+// Object is the history of one object: a *Pod, a *Job or a *CronJob.
+type Object interface {
+	Base() *Common
+	// Observe adds the next revision.
+	Observe(Revision)
+	Outcome() Outcome
+	// Last returns when the object ended or was removed, whichever came later.
+	Last() time.Time
+}
+
+// Outcome is how an object ended.
+type Outcome string
+
+// The outcomes. Removed means removed before it succeeded or failed.
+const (
+	NotEnded  Outcome = ""
+	Succeeded Outcome = "succeeded"
+	Failed    Outcome = "failed"
+	Removed   Outcome = "removed"
+)
+
+// Common is the part of a history that all kinds share.
+type Common struct {
+	Kind             string
+	Meta             jobsim.ObjectMeta // of the latest revision
+	Created, Removed time.Time
+	// Why is filled in by the caller, because revisions do not carry reasons.
+	Why Reasons
+}
+
+// Base implements [Object].
+func (f *Common) Base() *Common { return f }
+
+// Last implements [Object].
+func (f *Common) Last() time.Time { return f.Removed }
+
+// Observe implements [Object].
+func (f *Common) Observe(v Revision) {
+	m := v.Object.GetObjectMeta()
+	if f.Created.IsZero() {
+		f.Created = v.moment(m.CreationTimestamp)
+	}
+	f.Kind, f.Meta = v.Object.GetTypeMeta().Kind, *m
+	if v.Deleted {
+		f.Removed = v.At
+	}
+}
+
+// Outcome implements [Object].
+func (f *Common) Outcome() Outcome {
+	if f.Removed.IsZero() {
+		return NotEnded
+	}
+	return Removed
+}
+
+// Reasons are the reasons for the decisions about one object, in order.
+type Reasons []Reason
+
+// Reason is a reason and the time of its decision.
+type Reason struct {
+	At time.Time
+	jobsim.Reason
+}
+
+// At returns the reasons of one moment as sentences, except those of the named rules.
+func (list Reasons) At(t time.Time, except ...string) []string {
+	return list.sentences(t, func(r *jobsim.Reason) bool { return !slices.Contains(except, r.Rule().Name) })
+}
+
+// Acts returns the reasons for the actions of one moment as sentences.
+func (list Reasons) Acts(t time.Time) []string {
+	return list.sentences(t, func(r *jobsim.Reason) bool { return !r.Standing })
+}
+
+func (list Reasons) sentences(t time.Time, wanted func(*jobsim.Reason) bool) []string {
+	i, _ := slices.BinarySearchFunc(list, t, func(r Reason, t time.Time) int { return r.At.Compare(t) })
+	var texts []string
+	for ; i < len(list) && list[i].At.Equal(t); i++ {
+		if r := &list[i].Reason; wanted(r) {
+			texts = append(texts, r.String())
+		}
+	}
+	return texts
+}
+
+// Later returns the later of two times.
+func Later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// Earlier returns the earlier of two times, ignoring a zero one.
+func Earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}

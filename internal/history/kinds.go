@@ -1,0 +1,52 @@
+package history
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// Kind is a kind of object that has a history.
+type Kind struct {
+	APIVersion, Name string
+	// NewObject returns an empty object, and NewHistory an empty history.
+	NewObject  func() jobsim.Object
+	NewHistory func() Object
+	// times returns the timestamps in an object's status. Some may be nil or zero.
+	times func(jobsim.Object) []*time.Time
+}
+
+// Kinds lists the kinds that have a history, owners first.
+var Kinds = []Kind{
+	{cronjob.APIVersion, cronjob.Kind, func() jobsim.Object { return &cronjob.CronJob{} }, func() Object { return &CronJob{} }, cronJobTimes},
+	{job.APIVersion, job.Kind, func() jobsim.Object { return &job.Job{} }, func() Object { return &Job{} }, jobTimes},
+	{pod.APIVersion, pod.Kind, func() jobsim.Object { return &pod.Pod{} }, func() Object { return &Pod{} }, podTimes},
+}
+
+// KindOf returns the named kind, or nil if it has no history.
+func KindOf(name string) *Kind {
+	for i := range Kinds {
+		if Kinds[i].Name == name {
+			return &Kinds[i]
+		}
+	}
+	return nil
+}
+
+// LatestTime returns the time of the latest change that an object of one of the [Kinds] shows.
+func LatestTime(object jobsim.Object) time.Time {
+	m := object.GetObjectMeta()
+	t := m.CreationTimestamp
+	if m.DeletionTimestamp != nil {
+		t = Later(t, m.DeletionTimestamp.Add(-graceOf(m)))
+	}
+	for _, at := range KindOf(object.GetTypeMeta().Kind).times(object) {
+		if at != nil {
+			t = Later(t, *at)
+		}
+	}
+	return t
+}
