@@ -213,6 +213,9 @@ func (k *container) ask(c *Cluster) {
 		Try:       k.tries,
 		Start:     c.Now(),
 	}
+	if spec := k.spec(); len(spec.Command)+len(spec.Args) > 0 {
+		k.attempt.Spec = spec
+	}
 	if owner := r.derived.owner; owner != nil {
 		k.attempt.Job, k.namesakes = owner.get().Name, owner.derived.numbers.namesakes
 	}

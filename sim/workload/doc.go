@@ -24,6 +24,7 @@
 //	workload.PerContainer(map[string]workload.Workload{"main": workload.Exit(3)}).Else(workload.Hang())
 //	workload.Chance(0.4, workload.Succeed(), workload.Fail())
 //
+// [FromCommand] takes the run from a simple command such as "sleep 30; exit 1".
 // Anything else is a function of one's own, see [Func]. [Parse] reads the same
 // from YAML, [ParseRun] from one line.
 //

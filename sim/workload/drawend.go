@@ -33,6 +33,10 @@ func narrowed(w Workload, a Attempt, fails bool) (Workload, Probability) {
 		return w.narrowedEntry(a, fails)
 	case *Script:
 		return narrowed(w.choice(), a, fails)
+	case *fromCommand:
+		if w.traceOf(a.Spec) == nil {
+			return narrowed(w.otherwise, a, fails)
+		}
 	case *Instance:
 		return narrowed(w.work, a, fails)
 	}

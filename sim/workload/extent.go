@@ -31,8 +31,8 @@ var ErrNoExtent = errors.New("what the runs may come to is not known")
 
 var errProbes = fmt.Errorf("%w: probes may end them", ErrNoExtent)
 
-// ExtentOf returns the extent of the runs of one container: that of Namespace, Job and
-// Container of the Attempt, with whichever index, at whichever attempt, with whatever
+// ExtentOf returns the extent of the runs of one container: that of Namespace, Job, Container
+// and Spec of the Attempt, with whichever index, at whichever attempt, with whatever
 // is drawn. The error wraps [ErrNoExtent], or is what is wrong with the workload.
 func ExtentOf(w Workload, a Attempt) (Extent, error) {
 	if _, err := Start(w); err != nil {
@@ -61,6 +61,11 @@ func extentOf(w Workload, a Attempt) (Extent, error) {
 		return w.extent(a)
 	case *Script:
 		return w.choice().extent(a)
+	case *fromCommand:
+		if t := w.traceOf(a.Spec); t != nil {
+			return t.total().extent()
+		}
+		return extentOf(w.otherwise, a)
 	case *Instance:
 		return extentOf(w.work, a)
 	}

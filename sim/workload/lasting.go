@@ -33,6 +33,8 @@ func lasts(w Workload, a Attempt, o Outcome, counts unit) bool {
 		return w.Next == nil
 	case imageNotFound:
 		return true
+	case *fromCommand:
+		return w.traceOf(a.Spec) != nil || lasts(w.otherwise, a, o, counts)
 	case *modified:
 		return lasts(w.work, a, o, counts)
 	case *choice:

@@ -22,6 +22,8 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Attempts":             workload.Attempts,
 			"Chance":               workload.Chance,
 			"CommandNotFound":      workload.CommandNotFound,
+			"CommandOutcome":       workload.CommandOutcome,
+			"FromCommand":          workload.FromCommand,
 			"ConfigMapMissing":     workload.ConfigMapMissing,
 			"Default":              workload.Default,
 			"DrawEnd":              workload.DrawEnd,

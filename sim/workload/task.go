@@ -115,8 +115,8 @@ func (t Task) WithLog(lines ...string) Task {
 
 // Else returns the task with w for the runs that none of its entries matches;
 // without it they stop the cluster with an [*UnmatchedError]. It is for
-// [PerContainer], [PerJob], [PerIndex], [Attempts] and [Tries], whatever was put
-// around them since; on any other task it is an error that [Start] reports.
+// [PerContainer], [PerJob], [PerIndex], [Attempts], [Tries] and [FromCommand], whatever
+// was put around them since; on any other task it is an error that [Start] reports.
 // Called again, it replaces what was there.
 func (t Task) Else(w Workload) Task {
 	switch of := t.work.(type) {
@@ -124,6 +124,8 @@ func (t Task) Else(w Workload) Task {
 		return t
 	case *modified:
 		return Task{&modified{of.modifier, Task{of.work}.Else(w).work}}
+	case *fromCommand:
+		return Task{&fromCommand{otherwise: plain(w)}}
 	case *choice:
 		if of.unit != "" {
 			return Task{of.otherwise(w)}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"reflect"
 	"time"
+
+	"github.com/jobsim/jobsim/pod"
 )
 
 // Workload decides what a container does. It is to the cluster what an
@@ -51,6 +53,9 @@ type Attempt struct {
 	Namespace, Job, Pod, Container string
 	// Image is the container's image, as its spec names it.
 	Image string
+	// Spec is the container if it has a command or args, and nil otherwise.
+	// A workload must not modify it.
+	Spec *pod.Container
 	// Index is the completion index of the pod; -1 where it has none.
 	Index int
 	// Replica counts the pods of the Job, or of the Index where there is one,

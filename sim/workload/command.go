@@ -1,0 +1,145 @@
+package workload
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+// FromCommand returns a workload that does what the container's command says. It understands
+// sleep, exit, true, false, echo and date, run directly or in a script for sh -c, where they may
+// be joined by ;, &&, || and newlines:
+//
+//	command: [sh, -c, "echo start && sleep 30 && exit 42"]
+//
+// The command is parsed, never executed. Variables are not expanded: echo logs them as written.
+// SIGTERM ends the run at once, unless [OnTerm] says otherwise.
+//
+// A container with any other command, or with none, does [Default]. Use [Task.Else] to choose
+// another workload for those containers.
+func FromCommand() Task { return Task{&fromCommand{otherwise: defaultOutcome}} }
+
+// CommandOutcome returns the total run time and the end that [FromCommand] gives the container,
+// without the log. It reports false if FromCommand does not understand the command.
+func CommandOutcome(c *pod.Container) (Outcome, bool) {
+	if t := parseCommand(c); t != nil {
+		return t.total(), true
+	}
+	return Outcome{}, false
+}
+
+// fromCommand is the workload that FromCommand returns.
+type fromCommand struct {
+	otherwise Workload
+	// parsed holds the latest command of each container name. It is nil until the workload
+	// belongs to one cluster.
+	parsed map[string]parsedCommand
+}
+
+// parsedCommand is a container and its trace, which is nil if the command is not understood.
+type parsedCommand struct {
+	container *pod.Container
+	trace     *trace
+}
+
+// traceOf returns the trace of the container's command, or nil if it is not understood.
+func (f *fromCommand) traceOf(c *pod.Container) *trace {
+	if c == nil {
+		return nil
+	}
+	p := f.parsed[c.Name]
+	if old := p.container; old == nil || old.Image != c.Image || !slices.Equal(old.Command, c.Command) || !slices.Equal(old.Args, c.Args) {
+		p = parsedCommand{c, parseCommand(c)}
+		if f.parsed != nil {
+			f.parsed[c.Name] = p
+		}
+	}
+	return p.trace
+}
+
+func (f *fromCommand) Run(a Attempt) Outcome {
+	if t := f.traceOf(a.Spec); t != nil {
+		return t.Run(a)
+	}
+	return f.otherwise.Run(a)
+}
+
+func (f *fromCommand) parts() []part { return []part{{work: f.otherwise}} }
+
+func (f *fromCommand) begun(parts []part) Workload {
+	return &fromCommand{otherwise: parts[0].work, parsed: map[string]parsedCommand{}}
+}
+
+func (f *fromCommand) String() string { return "what the command says, else " + describe(f.otherwise) }
+
+// trace is what a command does from some point on: it sleeps, prints, and then continues with next
+// or ends.
+type trace struct {
+	sleep    time.Duration
+	prints   []printed
+	next     *trace
+	hangs    bool
+	exitCode int32
+}
+
+// printed is the output of one echo or date. For date, text is the format.
+type printed struct {
+	text   string
+	isDate bool
+}
+
+func (t *trace) Run(a Attempt) Outcome {
+	o := Outcome{After: t.sleep, Hang: t.hangs, ExitCode: t.exitCode}
+	if t.next != nil {
+		o.Next = t.next
+	}
+	var output strings.Builder
+	for _, p := range t.prints {
+		if p.isDate {
+			p.text = formatDate(p.text, a.Start.Add(a.Elapsed).Add(t.sleep).UTC())
+		}
+		output.WriteString(p.text)
+	}
+	for line := range strings.Lines(output.String()) {
+		o.Log = append(o.Log, strings.TrimSuffix(line, "\n"))
+	}
+	return o
+}
+
+// total returns the run time and the end of the whole trace.
+func (t *trace) total() (o Outcome) {
+	for ; t != nil; t = t.next {
+		o = Outcome{After: addTimes(o.After, t.sleep), Hang: t.hangs, ExitCode: t.exitCode}
+	}
+	return o
+}
+
+// dateLayouts are Go's layouts for the conversions of date(1).
+var dateLayouts = map[byte]string{
+	'a': "Mon", 'b': "Jan", 'd': "02", 'e': "_2", 'm': "01", 'Y': "2006", 'F': time.DateOnly,
+	'H': "15", 'M': "04", 'S': "05", 'T': time.TimeOnly, 'Z': "MST",
+}
+
+// formatDate formats a time as date(1) does. It leaves unknown conversions as they are.
+func formatDate(format string, t time.Time) string {
+	var b strings.Builder
+	for {
+		before, after, _ := strings.Cut(format, "%")
+		b.WriteString(before)
+		if after == "" {
+			return b.String()
+		}
+		switch layout, ok := dateLayouts[after[0]]; {
+		case ok:
+			b.WriteString(t.Format(layout))
+		case after[0] == 's':
+			b.WriteString(strconv.FormatInt(t.Unix(), 10))
+		default:
+			b.WriteString("%" + after[:1])
+		}
+		format = after[1:]
+	}
+}

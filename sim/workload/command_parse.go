@@ -1,0 +1,240 @@
+package workload
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+// maxScript is the length in bytes of the longest script that is parsed. It bounds the parser's
+// recursion.
+const maxScript = 8 << 10
+
+var (
+	shells = []string{"sh", "bash", "ash", "dash"}
+	// baseImages have no entry point, so their args are the whole command.
+	baseImages = regexp.MustCompile(`(^|/)(busybox|alpine|debian|ubuntu)([:@][^/]*)?$`)
+	shellFlags = regexp.MustCompile(`^-[celvx]+$`)
+	variable   = regexp.MustCompile(`^\$(\w+|\{\w+\})$`)
+	sleepTime  = regexp.MustCompile(`^(\d+\.?\d*|\.\d+)([smhd]?)$`)
+	// The escapes of a word outside quotes, and inside double quotes.
+	bareEscape   = regexp.MustCompile(`(?s)\\(.)`)
+	quotedEscape = regexp.MustCompile("\\\\([$`\"\\\\])")
+)
+
+// parseCommand returns the trace of a container's command, or nil if it is not understood.
+func parseCommand(c *pod.Container) *trace {
+	if c == nil || len(c.Command)+len(c.Args) == 0 {
+		return nil
+	}
+	words := slices.Concat(c.Command, c.Args)
+	first := &trace{}
+	sh := shell{last: first}
+	understood := false
+	switch name := programName(words[0]); {
+	case slices.Contains(shells, name):
+		understood = sh.start(words[1:])
+	case name == "exit": // only a shell has it
+	case len(c.Command) > 0 || baseImages.MatchString(c.Image):
+		understood = sh.call(words)
+	}
+	if !understood {
+		return nil
+	}
+	sh.last.exitCode = sh.status
+	return first
+}
+
+// programName returns the name of a program without a standard directory.
+func programName(word string) string {
+	if dir, name := path.Split(word); name != "exit" && (dir == "/bin/" || dir == "/usr/bin/") {
+		return name
+	}
+	return word
+}
+
+// shell records what a script does. Its methods report whether they understood their part.
+type shell struct {
+	script  string
+	last    *trace
+	status  int32 // of the latest command
+	errExit bool  // sh -e
+	ended   bool  // no further command runs
+}
+
+// start records a shell that is started with these arguments.
+func (sh *shell) start(args []string) bool {
+	flags := ""
+	for ; len(args) > 0 && shellFlags.MatchString(args[0]); args = args[1:] {
+		flags += args[0]
+	}
+	if len(args) > 0 && args[0] == "--" {
+		args = args[1:]
+	}
+	// The parser ignores a carriage return, but a shell takes it as part of a word.
+	if !strings.Contains(flags, "c") || len(args) == 0 || len(args[0]) > maxScript || strings.Contains(args[0], "\r") {
+		return false
+	}
+	sh.script, sh.errExit = args[0], strings.Contains(flags, "e")
+	file, err := syntax.NewParser().Parse(strings.NewReader(sh.script), "")
+	if err != nil {
+		return false
+	}
+	for _, s := range file.Stmts {
+		if !sh.statement(s, false) {
+			return false
+		}
+	}
+	return true
+}
+
+// statement records a statement. If tested is true, && or || follows it, so its failure does not
+// end sh -e.
+func (sh *shell) statement(s *syntax.Stmt, tested bool) bool {
+	if s.Negated || s.Background || s.Coprocess || len(s.Redirs) > 0 {
+		return false
+	}
+	if sh.ended { // the statement does not run, but it must be understood too
+		return (&shell{script: sh.script, last: &trace{}}).statement(s, tested)
+	}
+	switch cmd := s.Cmd.(type) {
+	case *syntax.BinaryCmd:
+		if cmd.Op != syntax.AndStmt && cmd.Op != syntax.OrStmt || !sh.statement(cmd.X, true) {
+			return false
+		}
+		if (sh.status == 0) != (cmd.Op == syntax.AndStmt) {
+			return (&shell{script: sh.script, ended: true}).statement(cmd.Y, tested)
+		}
+		return sh.statement(cmd.Y, tested)
+	case *syntax.CallExpr:
+		words := make([]string, len(cmd.Args))
+		for i, arg := range cmd.Args {
+			var ok bool
+			if words[i], ok = sh.unquote(arg.Parts, bareEscape); !ok {
+				return false
+			}
+		}
+		if len(cmd.Assigns) > 0 || !sh.call(words) {
+			return false
+		}
+		sh.ended = sh.ended || sh.errExit && !tested && sh.status != 0
+		return true
+	}
+	return false
+}
+
+// unquote returns a word without its quotes and escapes. Plain variables stay as written, which
+// only echo accepts.
+func (sh *shell) unquote(parts []syntax.WordPart, escape *regexp.Regexp) (word string, ok bool) {
+	for _, part := range parts {
+		text := ""
+		switch p := part.(type) {
+		case *syntax.Lit:
+			text, ok = escape.ReplaceAllString(p.Value, "$1"), true
+		case *syntax.SglQuoted:
+			text, ok = p.Value, !p.Dollar
+		case *syntax.DblQuoted:
+			text, ok = sh.unquote(p.Parts, quotedEscape)
+		default:
+			text = sh.script[min(int(p.Pos().Offset()), len(sh.script)):min(int(p.End().Offset()), len(sh.script))]
+			ok = variable.MatchString(text)
+		}
+		if !ok {
+			return "", false
+		}
+		word += text
+	}
+	return word, true
+}
+
+// call records one command.
+func (sh *shell) call(words []string) bool {
+	previous, args := sh.status, words[1:]
+	sh.status = 0
+	switch programName(words[0]) {
+	case "true":
+	case "false":
+		sh.status = 1
+	case "exit":
+		sh.status, sh.ended = previous, true
+		if len(args) > 0 {
+			code, err := strconv.ParseUint(args[0], 10, 8)
+			sh.status = int32(code)
+			return err == nil && len(args) == 1
+		}
+	case "echo":
+		sh.echo(args)
+	case "date":
+		return sh.date(args)
+	case "sleep":
+		return sh.sleep(args)
+	default:
+		return false
+	}
+	return true
+}
+
+func (sh *shell) echo(args []string) {
+	flags := ""
+	if len(args) > 0 && slices.Contains([]string{"-n", "-e", "-ne", "-en"}, args[0]) {
+		flags, args = args[0], args[1:]
+	}
+	text := strings.Join(args, " ")
+	if strings.Contains(flags, "e") {
+		text = strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\t`, "\t").Replace(text)
+	}
+	if !strings.Contains(flags, "n") {
+		text += "\n"
+	}
+	sh.last.prints = append(sh.last.prints, printed{text: text})
+}
+
+func (sh *shell) date(args []string) bool {
+	format := "%a %b %e %T %Z %Y"
+	for _, arg := range args {
+		if given, ok := strings.CutPrefix(arg, "+"); ok {
+			format = given
+		} else if arg != "-u" {
+			return false
+		}
+	}
+	sh.last.prints = append(sh.last.prints, printed{text: format + "\n", isDate: true})
+	return true
+}
+
+// sleepUnits are the suffixes of sleep, in seconds.
+var sleepUnits = map[string]float64{"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}
+
+// longestSleep is the longest sleep that ends, in seconds: a hundred years.
+const longestSleep = 100 * 365 * 86400
+
+func (sh *shell) sleep(args []string) bool {
+	seconds := 0.0
+	for _, arg := range args {
+		if m := sleepTime.FindStringSubmatch(arg); m != nil {
+			n, _ := strconv.ParseFloat(m[1], 64) // a number that is too large becomes +Inf
+			seconds += float64(n * sleepUnits[m[2]])
+		} else if arg == "infinity" || arg == "inf" {
+			seconds = longestSleep
+		} else {
+			return false
+		}
+	}
+	if seconds >= longestSleep {
+		sh.last.hangs, sh.ended = true, true
+		return true
+	}
+	if len(sh.last.prints) > 0 { // the output so far appears before the sleep
+		sh.last.next = &trace{}
+		sh.last = sh.last.next
+	}
+	sh.last.sleep = addTimes(sh.last.sleep, time.Duration(seconds*1e9).Round(time.Microsecond))
+	return len(args) > 0
+}

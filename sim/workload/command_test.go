@@ -1,0 +1,107 @@
+package workload_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+func shellContainer(script string) *pod.Container {
+	return &pod.Container{Name: "main", Command: []string{"/bin/sh", "-c"}, Args: []string{script}}
+}
+
+func TestCommandOutcomeOfScripts(t *testing.T) {
+	for script, want := range map[string]string{
+		"echo start && sleep 30 && exit 42": "exit 42 after 30s",
+		"sleep 1m 0.5\n# wait\nsleep 1h":    "exit 0 after 1h1m0.5s",
+		"false; true":                       "exit 0",
+		"false; exit":                       "exit 1",
+		"false && sleep 9":                  "exit 1",
+		"false && sleep 9 || exit 3":        "exit 3",
+		"true || sleep 9 && sleep 2":        "exit 0 after 2s",
+		"exit 2 || sleep 9; sleep 9":        "exit 2",
+		`"sleep" '4'; /bin/false`:           "exit 1 after 4s",
+		"echo $HOME ${USER}; exit 7":        "exit 7",
+		"sleep 3; sleep infinity; exit 1":   "hang after 3s",
+		"sleep 99999999999999999999d":       "hang",
+	} {
+		got, ok := workload.CommandOutcome(shellContainer(script))
+		assert.True(t, ok, script)
+		assert.Equal(t, want, got.String(), script)
+	}
+}
+
+func TestScriptsThatAreNotUnderstood(t *testing.T) {
+	for _, script := range []string{
+		"./migrate", "sleep 1; curl x", "exit 0; curl x", "true || curl x", "./sleep 1", "/bin/exit 1",
+		"sleep $N", "sleep $(N)", "sleep", "sleep -1", "sleep 1ms", "exit $?", "exit 256", "exit 1 2",
+		"echo $(curl x)", "echo `curl x`", "echo ${X:?}", "echo $((1/0))", "echo a > /file", "echo a | false",
+		"sleep 9 &", "! true", "(exit 1)", "X=1", "X=1 true", "while true; do sleep 1; done", "date -s now",
+		"echo 'open", "sleep 1\r\nexit 0", strings.Repeat("(", 1<<20),
+	} {
+		_, ok := workload.CommandOutcome(shellContainer(script))
+		assert.False(t, ok, "%.40q", script)
+	}
+}
+
+func TestCommandOutcomeOfCommandAndArgs(t *testing.T) {
+	for _, c := range []struct {
+		image         string
+		command, args []string
+		want          string // empty if the command is not understood
+	}{
+		{"x", []string{"sleep"}, []string{"10"}, "exit 0 after 10s"},
+		{"x", []string{"/bin/false"}, nil, "exit 1"},
+		{"x", []string{"bash", "-ec", "false || true; false && true; sleep 1; false; sleep 9"}, nil, "exit 1 after 1s"},
+		{"x", []string{"sh", "-c", "--", "exit 3", "name", "argument"}, nil, "exit 3"},
+		{"x", nil, []string{"sh", "-c", "exit 3"}, "exit 3"},
+		{"docker.io/library/busybox:1.36", nil, []string{"sleep", "10"}, "exit 0 after 10s"},
+		{"example.com/tool", nil, []string{"sleep", "10"}, ""},
+		{"x", []string{"python", "-c", "exit"}, nil, ""},
+		{"x", []string{"sh", "true"}, nil, ""},
+		{"x", []string{"sh", "-c"}, nil, ""},
+		{"x", []string{"exit", "1"}, nil, ""},
+		{"x", []string{"sleep 10"}, nil, ""},
+		{"x", nil, nil, ""},
+	} {
+		got, ok := workload.CommandOutcome(&pod.Container{Image: c.image, Command: c.command, Args: c.args})
+		if assert.Equal(t, c.want != "", ok, "%+v", c) && ok {
+			assert.Equal(t, c.want, got.String(), "%+v", c)
+		}
+	}
+}
+
+func TestFromCommandLogsBeforeAndAfterSleep(t *testing.T) {
+	work, err := workload.Start(workload.FromCommand())
+	require.NoError(t, err)
+	a := workload.Attempt{
+		Spec:  shellContainer(`echo -n "it's \"now\" "; date; sleep 90; echo a\ b  '$c'; date +%H:%M:%S; exit 4`),
+		Start: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
+	}
+	first := work.Run(a)
+	assert.Zero(t, first.After)
+	assert.Equal(t, []string{`it's "now" Fri Jan  2 03:04:05 UTC 2026`}, first.Log)
+	last := work.Continue(first, a)
+	assert.Equal(t, workload.Outcome{After: 90 * time.Second, Log: []string{"a b $c", "03:05:35"}, ExitCode: 4}, last)
+	assert.True(t, work.Lasts(a, last))
+
+	extent, err := workload.ExtentOf(work, a)
+	require.NoError(t, err)
+	assert.Equal(t, workload.Extent{Shortest: 90 * time.Second, Longest: 90 * time.Second, MayFail: true, ExitCodes: []int32{4}}, extent)
+
+	a.Spec = shellContainer("exit 5") // another Job with the same container name
+	assert.EqualValues(t, 5, work.Run(a).ExitCode)
+}
+
+func TestFromCommandElse(t *testing.T) {
+	for _, a := range []workload.Attempt{{}, {Spec: shellContainer("./migrate")}} {
+		assert.Equal(t, workload.Default().Run(a), workload.FromCommand().Run(a))
+		assert.True(t, workload.FromCommand().Else(workload.Hang()).Run(a).Hang)
+	}
+}
