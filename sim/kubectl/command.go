@@ -160,16 +160,20 @@ func (c *Command) Run(args ...string) error {
 	if !ok {
 		return errorf("unknown command %q for \"kubectl\"%s", args[0], didYouMean(args[0]))
 	}
+	name := args[0]
+	if name == "create" {
+		name, verb = narrowCreate(verb, args[1:])
+	}
 	known := verb.known()
 	if c.Legacy && args[0] == "get" {
 		known = append(known, showAllFlag)
 	}
 	parsed, err := parseFlags(known, verb.elsewhere+" "+flagsElsewhere, args[1:])
 	if errors.Is(err, pflag.ErrHelp) {
-		return say(c.Out, "%s", usageOf(args[0], known))
+		return say(c.Out, "%s", usageOf(name, known))
 	}
 	if err != nil {
-		return errorf("%w\nSee 'kubectl %s --help' for usage.", err, args[0])
+		return errorf("%w\nSee 'kubectl %s --help' for usage.", err, name)
 	}
 	return verb.run(c.session(parsed))
 }
@@ -189,9 +193,9 @@ func verbFirst(args []string) []string {
 	return args
 }
 
-// verbOf returns the command of a command line, which may have flags before it; empty: there is
-// none.
-func verbOf(args ...string) string {
+// Verb returns the command of a command line, such as "get", or "" if there is none. Flags may
+// precede the command.
+func Verb(args ...string) string {
 	if args = verbFirst(args); len(args) == 0 || strings.HasPrefix(args[0], "-") {
 		return ""
 	}

@@ -19,12 +19,31 @@ const instantiateAnnotation = "cronjob.kubernetes.io/instantiate"
 // created are the objects that kubectl create makes of its arguments, by their words there
 // (upstream: the aliases of the subcommands).
 var created = map[string]struct {
-	kind string
-	make func(*session, string, []string) (jobsim.Object, error)
+	kind  string
+	make  func(*session, string, []string) (jobsim.Object, error)
+	flags []flag
 }{
-	"job":     {"job", (*session).newJob},
-	"cronjob": {"cronjob", (*session).newCronJob},
-	"cj":      {"cronjob", (*session).newCronJob},
+	"job":     {"job", (*session).newJob, []flag{fromFlag}},
+	"cronjob": {"cronjob", (*session).newCronJob, []flag{scheduleFlag, restartFlag}},
+	"cj":      {"cronjob", (*session).newCronJob, []flag{scheduleFlag, restartFlag}},
+}
+
+// narrowCreate returns the name and the flags of the subcommand that the arguments of kubectl create
+// select. all has the flags of every subcommand.
+func narrowCreate(all verb, args []string) (string, verb) {
+	word := Verb(args...)
+	parsed, err := parseFlags(all.known(), "", args)
+	if err == nil && len(parsed.args) > 0 {
+		word = parsed.args[0]
+	} else if err == nil {
+		return "create", verb{all.run, []flag{outputFlag, filenameFlag, recursiveFlag, dryRunFlag}, all.elsewhere}
+	}
+	sub, ok := created[word]
+	if !ok {
+		return "create", all
+	}
+	const elsewhere = "allow-missing-template-keys field-manager save-config show-managed-fields template validate"
+	return "create " + sub.kind, verb{all.run, append([]flag{outputFlag, dryRunFlag, imageFlag}, sub.flags...), elsewhere}
 }
 
 // create is kubectl create -f, kubectl create job, of an image or from a CronJob, and kubectl
@@ -34,6 +53,9 @@ func (s *session) create() error {
 		return err
 	}
 	if s.changed("filename") {
+		if len(s.args) > 0 {
+			return errorf("Unexpected args: %v\nSee 'kubectl create -h' for help and examples", s.args)
+		}
 		return s.createFiles()
 	}
 	if len(s.args) == 0 || created[s.args[0]].make == nil {

@@ -1,6 +1,7 @@
 package kubectl
 
 import (
+	"cmp"
 	"errors"
 	"strconv"
 
@@ -35,18 +36,42 @@ func (s *session) delete() error {
 			failures = append(failures, err)
 		}
 	}
-	return errors.Join(failures...)
+	if len(failures) > 0 {
+		return errors.Join(failures...)
+	}
+	return s.awaitDeletion(objects)
+}
+
+// awaitDeletion waits until the objects are gone. Unlike kubectl, it does so only with an explicit
+// --wait or --timeout, so that a plain delete leaves time to look at the terminating objects.
+func (s *session) awaitDeletion(objects []jobsim.Object) error {
+	waits := s.flag("wait") || s.changed("timeout") && !s.changed("wait")
+	if !waits || s.dry != notDry || s.follow == nil {
+		return nil
+	}
+	w := &waiter{session: s, timeout: cmp.Or(s.duration("timeout", 0), waitsAtMost)}
+	for _, o := range objects {
+		if err := w.until(o, condition{deleted: true}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // deleteFiles deletes the objects that manifests name.
 func (s *session) deleteFiles(d *deletion) error {
-	list, err := s.manifests()
+	list, err := s.selectedManifests()
 	if err != nil {
 		return err
 	}
 	if err := d.check(s); err != nil {
 		return err
 	}
+	if len(list) == 0 && s.selects() {
+		return say(s.out, "No resources found")
+	}
+	ignoreMissing := s.flag("ignore-not-found") || s.selects() && !s.changed("ignore-not-found")
+	var deleted []jobsim.Object
 	var errs []error
 	for _, m := range list {
 		there, err := s.stored(m.object)
@@ -54,12 +79,15 @@ func (s *session) deleteFiles(d *deletion) error {
 		case m.object.GetObjectMeta().Name == "":
 			errs = append(errs, errNoName)
 		case err == nil:
-			errs = append(errs, s.deleteObject(there, d))
-		case !s.flag("ignore-not-found"):
+			deleted, errs = append(deleted, there), append(errs, s.deleteObject(there, d))
+		case !ignoreMissing:
 			errs = append(errs, whenDoing("deleting", m.from, err))
 		}
 	}
-	return errors.Join(errs...)
+	if err := errors.Join(errs...); err != nil {
+		return err
+	}
+	return s.awaitDeletion(deleted)
 }
 
 // deletion is how objects are to be deleted.

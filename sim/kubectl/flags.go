@@ -6,6 +6,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 )
@@ -18,6 +19,7 @@ const (
 	stringFlag
 	intFlag
 	int32Flag
+	durationFlag
 	// listFlag takes values with commas between, and adds to those before.
 	listFlag
 )
@@ -64,6 +66,15 @@ func (f *flags) number(name string, unset int64) int64 {
 		return unset
 	}
 	return n
+}
+
+// duration returns a durationFlag. Its value was checked by parseFlags.
+func (f *flags) duration(name string, unset time.Duration) time.Duration {
+	d, err := time.ParseDuration(f.text(name, ""))
+	if err != nil {
+		return unset
+	}
+	return d
 }
 
 // parseFlags reads a command line with spf13/pflag, as kubectl does: flags and arguments
@@ -138,7 +149,7 @@ func (v *flagValue) String() string { return "" }
 
 // Type is what pflag calls the sort of the value.
 func (v *flagValue) Type() string {
-	return [...]string{boolFlag: "bool", stringFlag: "string", intFlag: "int", int32Flag: "int32", listFlag: "strings"}[v.flag.kind]
+	return [...]string{boolFlag: "bool", stringFlag: "string", intFlag: "int", int32Flag: "int32", durationFlag: "duration", listFlag: "strings"}[v.flag.kind]
 }
 
 // Set checks one value.
@@ -151,6 +162,8 @@ func (v *flagValue) Set(value string) error {
 		_, err = strconv.ParseInt(value, 0, 64)
 	case int32Flag:
 		_, err = strconv.ParseInt(value, 0, 32)
+	case durationFlag:
+		_, err = time.ParseDuration(value)
 	}
 	if err != nil {
 		return err

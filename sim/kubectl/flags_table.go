@@ -13,6 +13,11 @@ var (
 	outputFlag        = flag{name: "output", short: "o", kind: stringFlag}
 	filenameFlag      = flag{name: "filename", short: "f", kind: listFlag}
 	recursiveFlag     = flag{name: "recursive", short: "R"}
+	timeoutFlag       = flag{name: "timeout", kind: durationFlag}
+	imageFlag         = flag{name: "image", kind: stringFlag}
+	fromFlag          = flag{name: "from", kind: stringFlag}
+	scheduleFlag      = flag{name: "schedule", kind: stringFlag}
+	restartFlag       = flag{name: "restart", kind: stringFlag}
 )
 
 // dryRunAlone is the value of --dry-run without one, as in kubectl.
@@ -79,21 +84,20 @@ var verbs = map[string]verb{
 		{name: "previous", short: "p"}, {name: "follow", short: "f"}, {name: "all-containers"}, {name: "prefix"},
 		{name: "timestamps"},
 		{name: "container", short: "c", kind: stringFlag}, {name: "tail", kind: intFlag},
-		{name: "since", kind: stringFlag}, {name: "since-time", kind: stringFlag},
-	}, `limit-bytes all-pods ignore-errors max-log-requests pod-running-timeout
-		insecure-skip-tls-verify-backend`},
+		{name: "since", kind: durationFlag}, {name: "since-time", kind: stringFlag},
+		{name: "all-pods"}, {name: "ignore-errors"}, {name: "max-log-requests", kind: intFlag},
+		{name: "pod-running-timeout", kind: durationFlag},
+	}, `limit-bytes insecure-skip-tls-verify-backend`},
 	"create": {(*session).create, []flag{
-		outputFlag, filenameFlag, recursiveFlag, dryRunFlag,
-		{name: "image", kind: stringFlag}, {name: "from", kind: stringFlag},
-		{name: "schedule", kind: stringFlag}, {name: "restart", kind: stringFlag},
+		outputFlag, filenameFlag, recursiveFlag, dryRunFlag, imageFlag, fromFlag, scheduleFlag, restartFlag,
 	}, `allow-missing-template-keys edit field-manager kustomize raw save-config selector
 		show-managed-fields template validate windows-line-endings`},
 	"delete": {(*session).delete, []flag{
 		selectorFlag, fieldSelectorFlag, allNamespacesFlag, ignoreFlag, outputFlag, filenameFlag, recursiveFlag,
-		dryRunFlag,
+		dryRunFlag, timeoutFlag,
 		{name: "all"}, {name: "now"}, {name: "force"}, {name: "wait"},
 		{name: "cascade", kind: stringFlag, alone: "background"}, {name: "grace-period", kind: intFlag},
-	}, `interactive raw timeout kustomize`},
+	}, `interactive raw kustomize`},
 	"replace": {(*session).replace, []flag{
 		outputFlag, filenameFlag, recursiveFlag, dryRunFlag,
 		{name: "force"},
@@ -105,7 +109,7 @@ var verbs = map[string]verb{
 	"run": {(*session).run, []flag{
 		outputFlag, dryRunFlag,
 		{name: "command"}, {name: "stdin", short: "i"}, {name: "tty", short: "t"}, {name: "quiet", short: "q"},
-		{name: "image", kind: stringFlag}, {name: "restart", kind: stringFlag},
+		imageFlag, restartFlag,
 		{name: "labels", short: "l", kind: stringFlag}, {name: "env", kind: stringFlag},
 	}, `annotations attach expose field-manager image-pull-policy leave-stdin-open override-type overrides
 		pod-running-timeout port privileged rm save-config show-managed-fields template`},
@@ -118,8 +122,8 @@ var verbs = map[string]verb{
 	"version": {(*session).version, []flag{{name: "client"}}, `output`},
 	"wait": {(*session).wait, []flag{
 		selectorFlag, fieldSelectorFlag, allNamespacesFlag, filenameFlag, recursiveFlag,
-		{name: "for", kind: stringFlag}, {name: "timeout", kind: stringFlag}, {name: "all"},
-	}, `local output template show-managed-fields`},
+		{name: "for", kind: stringFlag}, timeoutFlag, {name: "all"},
+	}, `allow-missing-template-keys local output template show-managed-fields`},
 }
 
 // markFlags are those of label and annotate.

@@ -49,14 +49,20 @@ func PrintsTable(args ...string) bool {
 	return f != nil && (verb == "get" || verb == "events") && (output == "" || output == "wide")
 }
 
+// NeedsLegacy reports whether a command line is get -a, which works only with [Command.Legacy].
+func NeedsLegacy(args ...string) bool {
+	verb, f := flagsOf(args)
+	return verb == "get" && f.changed("show-all")
+}
+
 // flagsOf reads a command line; nil: it is wrong, or not simulated.
 func flagsOf(args []string) (string, *flags) {
-	name := verbOf(args...)
+	name := Verb(args...)
 	verb, ok := verbs[name]
 	if !ok {
 		return "", nil
 	}
-	parsed, err := parseFlags(verb.known(), verb.elsewhere, verbFirst(args)[1:])
+	parsed, err := parseFlags(append(verb.known(), showAllFlag), verb.elsewhere, verbFirst(args)[1:])
 	if err != nil {
 		return "", nil
 	}
@@ -140,10 +146,13 @@ func (s *session) followLogs(source logSource, r logRequest) error {
 	if s.follow == nil {
 		return s.logsOf(source, r)
 	}
-	for end := s.cluster.Now().Add(podRunningTimeout); ; {
+	for end := s.cluster.Now().Add(s.podTimeout()); ; {
 		err := s.logsOf(source, r)
 		if err == nil {
 			return s.followLog(source, r)
+		}
+		if s.flag("ignore-errors") {
+			return err
 		}
 		refusal, ok := errors.AsType[*Error](err)
 		if !ok || refusal.Reason == "" {

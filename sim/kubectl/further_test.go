@@ -105,6 +105,7 @@ func TestWait(t *testing.T) {
 		{"wait --for=jsonpath={.status.succeeded}=1 job/pi", "job.batch/pi condition met\n", ""},
 		{"wait --for=jsonpath=.status.conditions[?(@.type==\"Failed\")] job/pi", "", "error: timed out waiting for the condition on jobs/pi"},
 		{"wait --for=create job/pi", "job.batch/pi condition met\n", ""},
+		{"wait --for=jsonpath= job/pi", "", "error: jsonpath expression cannot be empty"},
 		{"wait --for=luck job/pi", "", `error: unrecognized condition: "luck"`},
 		{"wait job/pi", "", "error: unrecognized condition: []"},
 		{"wait --for=Delete", "", missingResource},

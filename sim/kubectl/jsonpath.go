@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim"
@@ -91,32 +92,47 @@ func customCell(path jsonpath.Path, fields map[string]any) (string, error) {
 	return strings.Join(legible.Each(values, func(value any) string { return terminalEscaper.Replace(fmt.Sprint(value)) }), ","), nil
 }
 
-// singleEqual is an equal sign that is no operator of a filter.
-var singleEqual = regexp.MustCompile(`[^=!<>]=(?:[^=]|$)`)
+// equalSigns matches = and ==. Only the single sign separates a path from its value.
+var equalSigns = regexp.MustCompile(`==?`)
 
-// waitForValue reads jsonpath={PATH} or jsonpath={PATH}=VALUE of wait. Without a value any
-// will do.
+// waitForValue parses the {PATH} or {PATH}=VALUE of wait --for=jsonpath. Without a value, any value
+// meets the condition.
 func waitForValue(text string) (condition, error) {
+	signs := slices.DeleteFunc(equalSigns.FindAllStringIndex(text, -1), func(at []int) bool { return at[1]-at[0] > 1 })
 	path, want := text, ""
-	if at := singleEqual.FindStringIndex(text); at != nil {
-		path, want = text[:at[0]+1], strings.Trim(text[at[0]+2:], `'"`)
-		if want == "" {
-			return nil, errorf("jsonpath wait has to have a value after equal sign, like --for=jsonpath='{.status.readyReplicas}'=3")
-		}
+	if len(signs) > 0 {
+		path, want = text[:signs[0][0]], strings.Trim(text[signs[0][1]:], `'"`)
+	}
+	switch {
+	case len(signs) > 1:
+		return condition{}, errorf("jsonpath wait format must be --for=jsonpath='{.status.readyReplicas}'=3 or --for=jsonpath='{.status.readyReplicas}'")
+	case len(signs) == 1 && want == "":
+		return condition{}, errorf("jsonpath wait has to have a value after equal sign, like --for=jsonpath='{.status.readyReplicas}'=3")
+	case path == "":
+		return condition{}, errorf("jsonpath expression cannot be empty")
 	}
 	parsed, _, err := relaxedPath(path)
+	return condition{met: func(o jobsim.Object) (bool, error) { return hasValue(o, parsed, want) }}, err
+}
+
+// hasValue reports whether path finds the wanted value in o, or any value if want is empty.
+func hasValue(o jobsim.Object, path jsonpath.Path, want string) (bool, error) {
+	fields, err := fieldsOf(o)
 	if err != nil {
-		return nil, err
+		return false, err
 	}
-	return func(o jobsim.Object) bool {
-		if o == nil {
-			return false
-		}
-		fields, err := fieldsOf(o)
-		if err != nil {
-			return false
-		}
-		values, err := parsed.Find(fields)
-		return err == nil && len(values) == 1 && (want == "" || fmt.Sprint(values[0]) == want)
-	}, nil
+	values, err := path.Find(fields)
+	switch {
+	case err != nil:
+		return false, failedf("%w", err)
+	case len(values) > 1:
+		return false, failedf("given jsonpath expression matches more than one value")
+	case len(values) == 0 || want == "":
+		return len(values) == 1, nil
+	}
+	switch values[0].(type) {
+	case map[string]any, []any:
+		return false, failedf("jsonpath leads to a nested object or list which is not supported")
+	}
+	return strings.TrimSpace(fmt.Sprint(values[0])) == strings.TrimSpace(want), nil
 }

@@ -25,10 +25,7 @@ const logTime = "2006-01-02T15:04:05.000000000Z07:00"
 // readSince reads --since and --since-time.
 func (s *session) readSince(r *logRequest) error {
 	r.timestamps = s.flag("timestamps")
-	since, err := time.ParseDuration(s.text("since", "0"))
-	if err != nil {
-		return errorf("invalid argument %q for \"--since\" flag: %w", s.text("since", ""), err)
-	}
+	since := s.duration("since", 0)
 	at := s.text("since-time", "")
 	switch {
 	case at != "" && since != 0:
@@ -38,6 +35,7 @@ func (s *session) readSince(r *logRequest) error {
 	case since > 0:
 		r.since = s.now.Add(-since.Round(time.Second))
 	case at != "":
+		var err error
 		if r.since, err = time.Parse(time.RFC3339Nano, at); err != nil {
 			return errorf("%w", err)
 		}

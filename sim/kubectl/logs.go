@@ -1,6 +1,7 @@
 package kubectl
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +16,9 @@ const logsUsage = "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\n
 // selectorTail is how many lines a container shows when a selector picks the
 // pods and --tail is not given.
 const selectorTail = 10
+
+// defaultLogRequests is the default of --max-log-requests.
+const defaultLogRequests = 5
 
 // logRequest is what kubectl logs asks of one pod after the other.
 type logRequest struct {
@@ -52,8 +56,15 @@ func (s *session) logs() error {
 	if s.flag("follow") {
 		show = s.followLogs
 	}
+	if most := s.number("max-log-requests", defaultLogRequests); s.flag("follow") && int64(len(sources)) > max(most, 1) {
+		return failedf("you are attempting to follow %d log streams, but maximum allowed concurrency is %d, use --max-log-requests to increase the limit", len(sources), most)
+	}
 	for _, source := range sources {
-		if err := show(source, r); err != nil {
+		err := show(source, r)
+		if refusal, ok := errors.AsType[*Error](err); ok && refusal.Reason != "" && s.flag("ignore-errors") {
+			err = say(s.out, "error: %s", refusal.Message)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -67,6 +78,8 @@ func (s *session) checkLogArguments() error {
 		return errorf(logsUsage)
 	case n == 1 && selected:
 		return errorf("only a selector (-l) or a POD name is allowed\nSee 'kubectl logs -h' for help and examples")
+	case s.podTimeout() <= 0:
+		return errorf("--pod-running-timeout must be higher than zero")
 	}
 	return nil
 }
@@ -76,7 +89,7 @@ func (s *session) logRequest() (logRequest, error) {
 		container:     s.text("container", ""),
 		allContainers: s.flag("all-containers"),
 		previous:      s.flag("previous"),
-		prefix:        s.flag("prefix"),
+		prefix:        s.flag("prefix") || s.flag("all-pods"),
 		tail:          s.number("tail", -1),
 	}
 	if len(s.args) == 2 {
@@ -110,11 +123,15 @@ type logSource struct {
 // line of a log.
 func (s *session) logSources(objects []jobsim.Object, r logRequest) ([]logSource, error) {
 	var sources []logSource
+	var list []*pod.Pod
 	for _, o := range objects {
-		p, err := s.podForLogs(o)
+		found, err := s.podsForLogs(o)
 		if err != nil {
 			return nil, err
 		}
+		list = append(list, found...)
+	}
+	for _, p := range list {
 		if r.allContainers {
 			for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
 				sources = append(sources, logSource{p, c.Name})
@@ -159,7 +176,7 @@ func (s *session) logContainer(p *pod.Pod, name string) (string, error) {
 		return "", failedf("pod %s/%s does not have any containers", p.Namespace, p.Name)
 	}
 	name = p.Spec.Containers[0].Name
-	if len(all) == 1 {
+	if len(all) == 1 || s.flag("all-pods") {
 		return name, nil
 	}
 	return name, say(s.errOut, "Defaulted container %q out of: %s", name, containerNames(p))

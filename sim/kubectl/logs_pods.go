@@ -45,13 +45,17 @@ func (s *session) selectedPods() ([]jobsim.Object, error) {
 	return objects, nil
 }
 
-// podForLogs returns the pod whose logs are shown for an object.
-func (s *session) podForLogs(o jobsim.Object) (*pod.Pod, error) {
+// podsForLogs returns the pods whose logs are shown for an object.
+func (s *session) podsForLogs(o jobsim.Object) ([]*pod.Pod, error) {
 	r := s.kinds.of(o)
 	if r.logs == nil {
 		return nil, errorf("cannot get the logs from *v1.%s: selector for *v1.%s not implemented", r.kind, r.kind)
 	}
-	return r.logs(s, o)
+	p, err := r.logs(s, o)
+	if j, ok := o.(*job.Job); ok && s.flag("all-pods") {
+		return s.podsMatching(j), err
+	}
+	return []*pod.Pod{p}, err
 }
 
 // podOfJob returns the pod of a Job that kubectl logs picks: one that runs
@@ -61,7 +65,7 @@ func podOfJob(s *session, o jobsim.Object) (*pod.Pod, error) {
 	j := o.(*job.Job)
 	list := s.podsMatching(j)
 	if len(list) == 0 {
-		if err := s.passUntil(s.now.Add(podRunningTimeout), func() bool { return len(s.podsMatching(j)) > 0 }); err != nil {
+		if err := s.passUntil(s.now.Add(s.podTimeout()), func() bool { return len(s.podsMatching(j)) > 0 }); err != nil {
 			return nil, err
 		}
 		if err := s.passNow(); err != nil {
@@ -73,14 +77,16 @@ func podOfJob(s *session, o jobsim.Object) (*pod.Pod, error) {
 		return nil, failedf("timed out waiting for the condition")
 	}
 	slices.SortStableFunc(list, compareForLogs)
-	if len(list) == 1 {
+	if len(list) == 1 || s.flag("all-pods") {
 		return list[0], nil
 	}
 	return list[0], say(s.errOut, "Found %d pods, using pod/%s", len(list), list[0].Name)
 }
 
-// podRunningTimeout is the default of --pod-running-timeout: how long logs waits for a pod.
-const podRunningTimeout = 20 * time.Second
+// podTimeout returns how long logs waits for a pod.
+func (s *session) podTimeout() time.Duration {
+	return s.duration("pod-running-timeout", 20*time.Second)
+}
 
 func (s *session) podsMatching(j *job.Job) []*pod.Pod {
 	var list []*pod.Pod

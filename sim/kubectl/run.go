@@ -6,14 +6,15 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
 
 // restartPolicies are the values of --restart.
 var restartPolicies = []string{"Always", "OnFailure", "Never"}
 
-// run is kubectl run, which makes a Pod, whatever --restart is; up to release 1.17
-// OnFailure made a Job. Its terminal is not simulated: nothing is attached to -i.
+// run is kubectl run, which creates a Pod. With Legacy, --restart=OnFailure creates a Job, as it
+// did up to release 1.17. The flag -i attaches nothing.
 func (s *session) run() error {
 	if len(s.args) == 0 {
 		return errorf("NAME is required for run\nSee 'kubectl run -h' for help and examples")
@@ -52,8 +53,14 @@ func (s *session) run() error {
 		c.Env = append(c.Env, pod.EnvVar{Name: name, Value: value})
 	}
 	p.Spec.Containers = []pod.Container{c}
-	s.place(p)
-	made, err := s.createOne(p)
+	var o jobsim.Object = p
+	if s.legacy && p.Spec.RestartPolicy == pod.RestartOnFailure {
+		j := job.New(p.Name, image)
+		j.Labels, j.Spec.Template.Labels, j.Spec.Template.Spec = labels, labels, p.Spec
+		o = j
+	}
+	s.place(o)
+	made, err := s.createOne(o)
 	if err != nil {
 		return refused(err)
 	}

@@ -77,8 +77,25 @@ func (s *session) selects() bool {
 	return s.text("selector", "") != "" || s.text("field-selector", "") != ""
 }
 
-// inFiles selects the objects that manifests name (upstream: Builder.visitByPaths).
+// inFiles selects the objects that manifests name.
 func (s *session) inFiles() (*selection, error) {
+	list, err := s.selectedManifests()
+	if err != nil {
+		return nil, err
+	}
+	sel := &selection{stream: slices.Contains(s.list("filename"), "-")}
+	for _, m := range list {
+		meta := m.object.GetObjectMeta()
+		if meta.Name == "" {
+			return nil, errNoName
+		}
+		sel.named = append(sel.named, target{s.kinds.of(m.object), meta.Name, meta.Namespace})
+	}
+	return sel, nil
+}
+
+// selectedManifests reads the objects of -f that match -l (upstream: Builder.visitByPaths).
+func (s *session) selectedManifests() ([]manifest, error) {
 	switch {
 	case len(s.args) > 0 && strings.Contains(s.args[0], "/"):
 		return nil, errorf("resource/name arguments cannot be provided when a path is specified")
@@ -90,21 +107,7 @@ func (s *session) inFiles() (*selection, error) {
 		return nil, errorf("the provided selector %q is not valid: %w", s.text("selector", ""), err)
 	}
 	list, err := s.manifests()
-	if err != nil {
-		return nil, err
-	}
-	sel := &selection{}
-	for _, m := range list {
-		sel.stream = sel.stream || m.from == fromStdin
-		meta := m.object.GetObjectMeta()
-		if meta.Name == "" {
-			return nil, errNoName
-		}
-		if labels.matches(meta.Labels) {
-			sel.named = append(sel.named, target{s.kinds.of(m.object), meta.Name, meta.Namespace})
-		}
-	}
-	return sel, nil
+	return slices.DeleteFunc(list, func(m manifest) bool { return !labels.matches(m.object.GetObjectMeta().Labels) }), err
 }
 
 // arguments reads TYPE[,TYPE…] [NAME…], of which it returns the names, or

@@ -2,6 +2,7 @@ package kubectl
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,69 +16,135 @@ const (
 	waitsAtMost    = 168 * time.Hour
 )
 
-// condition is what --for asks of an object; nil stands for one that is gone.
-type condition func(jobsim.Object) bool
+// condition is the value of one --for flag.
+type condition struct {
+	// deleted is set for --for=delete. Otherwise met reports whether an object satisfies the condition.
+	deleted bool
+	met     func(jobsim.Object) (bool, error)
+}
 
-// wait is kubectl wait. The time is that of the cluster; where it stands still, wait looks
-// once.
+// waiter waits for conditions. All of them share one timeout.
+type waiter struct {
+	*session
+	timeout time.Duration
+	// expired is set once time has run out. kubectl then fails the remaining objects without a check.
+	expired bool
+}
+
+// wait is kubectl wait. If time cannot pass, it checks each condition once.
 func (s *session) wait() error {
-	if !s.changed("for") {
-		return errorf("unrecognized condition: []")
-	}
-	met, err := waitCondition(s.text("for", ""))
+	conditions, err := waitConditions(s.list("for"))
 	if err != nil {
 		return err
-	}
-	timeout, err := time.ParseDuration(s.text("timeout", waitsByDefault.String()))
-	if err != nil {
-		return errorf("invalid argument %q for \"--timeout\" flag: %w", s.text("timeout", ""), err)
-	}
-	if timeout < 0 {
-		timeout = waitsAtMost
 	}
 	sel, err := s.selection(false)
 	if err != nil {
 		return err
 	}
-	end := s.now.Add(timeout)
-	if strings.EqualFold(s.text("for", ""), "create") {
-		if err := s.passUntil(end, func() bool { objects, missing := s.resolved(sel); return len(objects) > 0 && len(missing) == 0 }); err != nil {
+	w := &waiter{session: s, timeout: s.duration("timeout", waitsByDefault)}
+	if w.timeout < 0 {
+		w.timeout = waitsAtMost
+	}
+	if s.waitsFor("create") {
+		if err := w.untilCreated(sel); err != nil {
 			return err
 		}
 	}
-	objects, missing := s.resolved(sel)
-	if met(nil) { // for=delete: what is not there is deleted
-		missing = nil
-	} else if len(objects) == 0 && len(missing) == 0 {
+	objects, errs := s.resolved(sel)
+	if s.waitsFor("delete") {
+		errs = nil
+	} else if len(objects) == 0 && len(errs) == 0 {
 		return failedf("no matching resources found")
 	}
 	for _, o := range objects {
-		missing = append(missing, s.waitFor(o, met, end))
+		errs = append(errs, w.untilAll(o, conditions))
 	}
-	return errors.Join(missing...)
+	return aggregate(errs)
 }
 
-// waitFor lets time pass until the condition of an object is met, or until the end.
-func (s *session) waitFor(o jobsim.Object, met condition, end time.Time) error {
-	r, m := s.kinds.of(o), o.GetObjectMeta()
-	now := func() jobsim.Object {
-		if o, err := s.find(r, m.Namespace, m.Name); err == nil && o.GetObjectMeta().UID == m.UID {
-			return o
+// waitsFor reports whether one of the --for flags is that keyword.
+func (s *session) waitsFor(keyword string) bool {
+	return slices.ContainsFunc(s.list("for"), func(text string) bool { return strings.EqualFold(text, keyword) })
+}
+
+// aggregate joins errors as kubectl prints them: if there are several, without the prefix "error: ".
+func aggregate(errs []error) error {
+	errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
+	for _, err := range errs {
+		if e, ok := errors.AsType[*Error](err); ok && e.Reason == "" && len(errs) > 1 {
+			e.bare = true
 		}
-		return nil
 	}
-	if err := s.passUntil(end, func() bool { o := now(); return o == nil || met(o) }); err != nil {
+	return errors.Join(errs...)
+}
+
+// untilCreated waits until the selected objects exist.
+func (w *waiter) untilCreated(sel *selection) error {
+	exist := func() bool {
+		objects, missing := w.resolved(sel)
+		return len(objects) > 0 && len(missing) == 0
+	}
+	if err := w.passUntil(w.now.Add(w.timeout), exist); err != nil || exist() {
 		return err
 	}
-	switch is := now(); {
-	case met(is):
-		return say(s.out, "%s condition met", Reference(o))
-	case is == nil:
-		return notFound(r, m.Name)
-	case s.follow != nil && s.cluster.Now().Before(end):
-		return failedf("interrupted while waiting for the condition on %s/%s", r.plural, m.Name)
+	return w.gaveUp("")
+}
+
+// untilAll waits for one condition after the other, and prints a line for each.
+func (w *waiter) untilAll(o jobsim.Object, conditions []condition) error {
+	for _, c := range conditions {
+		if err := w.until(o, c); err != nil {
+			return err
+		}
+		if err := say(w.out, "%s condition met", Reference(o)); err != nil {
+			return err
+		}
 	}
-	return failedf("timed out waiting for the condition on %s/%s", r.plural, m.Name)
+	return nil
+}
+
+// until waits until o satisfies c. kubectl watches the object by name, so it keeps waiting if the
+// object is deleted in the meantime.
+func (w *waiter) until(o jobsim.Object, c condition) error {
+	r, m := w.kinds.of(o), o.GetObjectMeta()
+	name := r.plural + "/" + m.Name
+	if w.expired {
+		return w.gaveUp(" on " + name)
+	}
+	if _, err := w.stored(o); err != nil && !c.deleted {
+		return err
+	}
+	var met bool
+	var failure error
+	over := func() bool {
+		switch current, err := w.stored(o); {
+		case met || failure != nil: // a later revision does not change the result
+		case c.deleted:
+			met = err != nil || current.GetObjectMeta().UID != m.UID
+		case err == nil:
+			met, failure = c.met(current)
+		}
+		return met || failure != nil
+	}
+	if w.timeout == 0 && !over() {
+		return failedf("condition not met for %s", name)
+	}
+	if err := w.passUntil(w.now.Add(w.timeout), over); err != nil {
+		return err
+	}
+	if over() {
+		return failure
+	}
+	return w.gaveUp(" on " + name)
+}
+
+// gaveUp returns the error of a wait that ended before its condition was met.
+func (w *waiter) gaveUp(on string) error {
+	w.expired = w.follow != nil && w.timeout > 0
+	if w.follow != nil && w.cluster.Now().Before(w.now.Add(w.timeout)) {
+		return failedf("interrupted while waiting for the condition%s", on)
+	}
+	return failedf("timed out waiting for the condition%s", on)
 }
 
 // passUntil lets time pass until over reports true, or until the end.
@@ -96,26 +163,35 @@ func (s *session) passNow() error {
 	return s.follow(0, func(jobsim.Object) bool { return false })
 }
 
-// waitCondition reads --for.
-func waitCondition(text string) (condition, error) {
-	switch strings.ToLower(text) {
-	case "delete":
-		return func(o jobsim.Object) bool { return o == nil }, nil
-	case "create":
-		return func(o jobsim.Object) bool { return o != nil }, nil
+// waitConditions parses the --for flags.
+func waitConditions(texts []string) ([]condition, error) {
+	if len(texts) == 0 {
+		return nil, errorf("unrecognized condition: []")
 	}
-	if expression, ok := strings.CutPrefix(text, "jsonpath="); ok {
-		return waitForValue(expression)
+	list := make([]condition, len(texts))
+	for i, text := range texts {
+		var err error
+		switch kind, value, hasValue := strings.Cut(text, "="); {
+		case strings.EqualFold(text, "delete"):
+			list[i].deleted = true
+		case strings.EqualFold(text, "create"):
+			list[i].met = func(jobsim.Object) (bool, error) { return true, nil }
+		case hasValue && kind == "jsonpath":
+			list[i], err = waitForValue(value)
+		case hasValue && kind == "condition":
+			name, status, given := strings.Cut(value, "=")
+			if !given {
+				status = string(jobsim.ConditionTrue)
+			}
+			list[i].met = func(o jobsim.Object) (bool, error) { return hasCondition(o, name, status), nil }
+		default:
+			err = errorf("unrecognized condition: %q", text)
+		}
+		if err != nil {
+			return nil, err
+		}
 	}
-	condition, ok := strings.CutPrefix(text, "condition=")
-	if !ok {
-		return nil, errorf("unrecognized condition: %q", text)
-	}
-	name, status, given := strings.Cut(condition, "=")
-	if !given {
-		status = string(jobsim.ConditionTrue)
-	}
-	return func(o jobsim.Object) bool { return o != nil && hasCondition(o, name, status) }, nil
+	return list, nil
 }
 
 // hasCondition reports whether the condition of that type, in any case, has the status.

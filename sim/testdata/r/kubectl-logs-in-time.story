@@ -45,3 +45,4 @@ error: at most one of `sinceTime` or `sinceSeconds` may be specified
 logs job/steps --since=soon
 ----
 error: invalid argument "soon" for "--since" flag: time: invalid duration "soon"
+See 'kubectl logs --help' for usage.
