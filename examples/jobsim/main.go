@@ -4,6 +4,7 @@
 //	jobsim run FILE…              runs Jobs, CronJobs and Pods
 //	jobsim run FILE… -- kubectl … asks kubectl about the end
 //	jobsim shell [FILE]           gives a cluster to play with
+//	jobsim lessons [NUMBER]       lists, prints and plays the built-in lessons
 //	jobsim play STORY…            plays stories, and compares what comes with what they show
 //	jobsim cron FILE…             shows what becomes of the slots of CronJobs
 //	jobsim sweep FILE…            counts over many seeds
@@ -100,7 +101,7 @@ func exit(status int) error {
 // commands are the subcommands, in the order in which help lists them. A new one is
 // a new row.
 var commands = []func(*environment) *cobra.Command{
-	runCommand, playCommand, shellCommand, applyCommand, getCommand, describeCommand, eventsCommand,
+	runCommand, playCommand, shellCommand, lessonsCommand, applyCommand, getCommand, describeCommand, eventsCommand,
 	cronCommand, timelineCommand, sweepCommand, mergeCommand, chooseCommand, boundsCommand,
 	learnCommand, lintCommand,
 	versionCommand,

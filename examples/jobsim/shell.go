@@ -9,10 +9,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/kubectl"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/story"
@@ -47,14 +49,8 @@ func shellCommand(e *environment) *cobra.Command {
 			if len(files) > 1 && slices.ContainsFunc(files, isStory) {
 				return usageError(cmd, "a story to go on from stands alone, without other files")
 			}
-			sh := &shell{env: e, story: &story.Story{}, out: e.stdout}
-			if screenOf(e.stdout.to).hasColors() {
-				sh.out = &painter{to: e.stdout}
-			}
-			sh.input = newLineReader(e, &sh.session)
-			if sh.input.interactive() {
-				fmt.Fprintln(e.stdout, "A cluster in which time stands still. Try: job pi, run 3s, get pods, why, help; end with exit.")
-			}
+			sh := newShell(e)
+			sh.greet()
 			for _, name := range files {
 				if err := sh.open(cmd.Context(), name); err != nil {
 					return err
@@ -90,6 +86,24 @@ type shell struct {
 	saved string
 	// unreadable is set when the input cannot be read, which ends the shell.
 	unreadable bool
+	// hinted is set once the user has been told that time must pass before there are pods.
+	hinted bool
+}
+
+func newShell(e *environment) *shell {
+	sh := &shell{env: e, story: &story.Story{}, out: e.stdout}
+	if screenOf(e.stdout.to).hasColors() {
+		sh.out = &painter{to: e.stdout}
+	}
+	sh.input = newLineReader(e, &sh.session)
+	return sh
+}
+
+// greet tells an interactive user how to begin.
+func (sh *shell) greet() {
+	if sh.input.interactive() {
+		fmt.Fprintln(sh.env.stdout, "This is a simulated cluster. Time passes only when a command lets it.\nTry: job pi, run 3s, get pods, why, help. Type exit to leave.")
+	}
 }
 
 var errQuit = errors.New("quit")
@@ -125,15 +139,20 @@ func (sh *shell) next(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	word, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
+	line, comment, err := sh.complete(line)
+	if err != nil {
+		return err
+	}
+	if comment != "" || line == "" {
+		sh.prose.WriteString(comment + "\n")
+	}
+	if line == "" {
+		return nil
+	}
+	word, rest, _ := strings.Cut(line, " ")
 	if own := shellVerbs[word]; own != nil {
 		return own(sh, strings.TrimSpace(rest))
 	}
-	if word == "" || strings.HasPrefix(word, "#") {
-		sh.prose.WriteString(line + "\n")
-		return nil
-	}
-	line = strings.TrimSpace(line)
 	takes, err := story.TakesText(line)
 	if err != nil {
 		return err
@@ -146,6 +165,24 @@ func (sh *shell) next(ctx context.Context) error {
 	return sh.do(ctx, line)
 }
 
+// complete reads the continuation lines of text, and splits the result into command and comment.
+func (sh *shell) complete(text string) (command, comment string, err error) {
+	for {
+		command, comment, more := story.Pasted(text)
+		if !more {
+			return command, comment, nil
+		}
+		line, err := sh.read("> ")
+		if errors.Is(err, io.EOF) {
+			err = errors.New("the input ends after a backslash")
+		}
+		if err != nil {
+			return "", "", err
+		}
+		text += "\n" + line
+	}
+}
+
 func (sh *shell) read(prompt string) (string, error) {
 	sh.line++
 	line, err := sh.input.read(prompt)
@@ -153,12 +190,13 @@ func (sh *shell) read(prompt string) (string, error) {
 	return line, err
 }
 
-// prompt shows the time.
+// prompt shows the virtual time: to a tenth of a second in the first minute, then to a second.
 func (sh *shell) prompt() string {
-	if c := sh.session.Cluster(); c != nil {
-		return c.Elapsed().String() + "> "
+	elapsed, unit := sh.session.Cluster().Elapsed(), time.Second
+	if elapsed < time.Minute {
+		unit /= 10
 	}
-	return "0s> "
+	return elapsed.Truncate(unit).String() + "> "
 }
 
 // promptBelow is the prompt of the text below a command.
@@ -199,11 +237,16 @@ func (sh *shell) do(ctx context.Context, command string) error {
 	}
 	text := answer.Text
 	line, _, _ := strings.Cut(command, "\n")
+	line, _, _ = strings.Cut(line, " | ")
 	words := strings.Fields(strings.TrimPrefix(line, "kubectl "))
-	if words[0] == "why" || kubectl.PrintsTable(words...) { // objects and logs stay as they are
+	if kubectl.Verb(words...) == "why" || kubectl.PrintsTable(words...) { // objects and logs stay as they are
 		text = screenOf(sh.env.stdout.to).wrap(text, "    ")
 	}
 	io.WriteString(sh.out, text) // stdout remembers what went wrong
+	if !sh.hinted && sh.input.interactive() && kubectl.Verb(words...) == "get" && sh.hasNewJob() {
+		fmt.Fprintln(sh.env.stderr, "Hint: a new Job has no pods until time passes. Try: run 1s")
+		sh.hinted = true
+	}
 	sh.refused = sh.refused || answer.Refused != nil
 	if assumed := sh.session.Assumed(); len(assumed) > sh.warned {
 		sh.env.warn(successAssumed(assumed[sh.warned:]))
@@ -212,6 +255,15 @@ func (sh *shell) do(ctx context.Context, command string) error {
 	sh.story.Add(sh.prose.String(), answer)
 	sh.prose.Reset()
 	return nil
+}
+
+// hasNewJob reports whether there is a Job that the controller has not synced yet.
+func (sh *shell) hasNewJob() bool {
+	c := sh.session.Cluster()
+	at, due := c.Next()
+	return due && at <= c.Elapsed() && slices.ContainsFunc(c.Jobs(""), func(j *job.Job) bool {
+		return j.Status.StartTime == nil && len(j.Status.Conditions) == 0
+	})
 }
 
 // shellVerbs are the commands of the shell itself.
@@ -318,11 +370,16 @@ func (sh *shell) open(ctx context.Context, name string) error {
 		return err
 	}
 	sh.session.Dir = filepath.Dir(name)
-	result, err := s.Play(ctx, &sh.session)
-	if err != nil {
+	if sh.saved, err = filepath.Abs(name); err != nil {
 		return err
 	}
-	if sh.saved, err = filepath.Abs(name); err != nil {
+	return sh.continueFrom(ctx, s)
+}
+
+// continueFrom plays and prints a story. Later commands are appended to it.
+func (sh *shell) continueFrom(ctx context.Context, s *story.Story) error {
+	result, err := s.Play(ctx, &sh.session)
+	if err != nil {
 		return err
 	}
 	for _, text := range result.Warnings {

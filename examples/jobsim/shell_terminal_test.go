@@ -80,6 +80,8 @@ func TestShellOnATerminal(t *testing.T) {
 	y.waitFor("0s> ")
 	y.types("app\t-f i\t\r", "job.batch/pi created")
 	y.waitFor("0s> ")
+	y.types("get pods\r", "Hint: a new Job has no pods until time passes")
+	y.waitFor("0s> ")
 	y.types("run 2s\r", "2s: now")
 	y.waitFor("2s> ")
 	y.types("\x1b[A\r", "4s: now") // the upward key
@@ -89,7 +91,7 @@ func TestShellOnATerminal(t *testing.T) {
 	y.types("apply\r", "---- ends> ")
 	y.types("kind: Job\r", "---- ends> ")
 	y.types("\x03", "4s> ") // and the text below a command
-	y.types("save typed.story\r", "typed.story: 4 commands")
+	y.types("save typed.story\r", "typed.story: 5 commands")
 	y.waitFor("4s> ")
 	y.types("apply\rkind: Job\rstatus: {}\r\x04", `'apiVersion' is missing`) // Ctrl-D ends the text, and then the shell
 	y.waitFor("4s> ")
@@ -113,7 +115,7 @@ func TestShellOnATerminal(t *testing.T) {
 	require.NoError(t, master.Close())
 	text, err := os.ReadFile("typed.story")
 	require.NoError(t, err)
-	assert.Equal(t, "apply -f in.yaml\n----\njob.batch/pi created\n\nrun 2s\n----\n2s: now\n\nrun 2s\n----\n4s: now\n\nget job/pi -o name\n----\njob.batch/pi\n", string(text))
+	assert.Equal(t, "apply -f in.yaml\n----\njob.batch/pi created\n\nget pods\n----\nNo resources found in default namespace.\n\nrun 2s\n----\n2s: now\n\nrun 2s\n----\n4s: now\n\nget job/pi -o name\n----\njob.batch/pi\n", string(text))
 	status, stdout, _ := invoke("play", "typed.story")
 	assert.Zero(t, status, stdout)
 }

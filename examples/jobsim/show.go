@@ -200,6 +200,9 @@ func (s *simulation) ask(w io.Writer, args ...string) error {
 	command := kubectl.Command{
 		Cluster: s.cluster, Out: w, ErrOut: s.env.stderr, Namespace: s.namespace, Legacy: s.old, Follow: s.follow, Files: s.manifests,
 	}
+	if !s.old && kubectl.NeedsLegacy(args...) {
+		s.env.warn("get -a needs --old-kubectl; or omit -a, because get now lists finished pods too")
+	}
 	return command.Run(args...)
 }
 

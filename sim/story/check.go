@@ -3,6 +3,7 @@ package story
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/legible"
@@ -47,6 +48,9 @@ func (s *Session) foresee(step *Step) error {
 	mistake := mistaken(answer.Refused)
 	if err != nil || mistake == nil || step.Shown && strings.Contains(compared(step.Output), compared(withoutReturns(answer.Refused.Error()))) {
 		return nil
+	}
+	for _, hint := range s.own {
+		mistake = fmt.Errorf("%w\n%s", mistake, hint)
 	}
 	return mistake
 }

@@ -11,7 +11,12 @@ var (
 	quotedInput     = regexp.MustCompile(`(Object '\w+' is missing|invalid Yaml document separator|<root>: Invalid value).*`)
 )
 
+// simulatedList matches the lists of commands and flags in kubectl's help and errors. They grow from
+// release to release.
+var simulatedList = regexp.MustCompile(`(?m)(^ *Usage: kubectl \w+)(?: \w+)?, with these flags simulated: .*|(; simulated are) .*`)
+
 // compared returns the part of a command's output that must match between a story and a run.
 func compared(output string) string {
+	output = simulatedList.ReplaceAllString(output, "$1$2")
 	return quotedInput.ReplaceAllString(recordedWarning.ReplaceAllString(output, ""), "$1")
 }

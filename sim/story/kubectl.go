@@ -2,7 +2,6 @@ package story
 
 import (
 	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -25,12 +24,18 @@ func (s *Session) apply(c *call) (string, error) {
 
 // kubectl is the command kubectl.
 func (s *Session) kubectl(c *call) (string, error) {
-	args, filter, err := pipe(c.args)
+	args, filters, err := pipe(c.args)
 	if err != nil {
 		return "", &usageError{verb: c.verb, err: err}
 	}
 	if c.onlyCheck {
 		return "", errChecked
+	}
+	if _, comment, _ := Pasted(c.line); strings.HasPrefix(comment, "# ") {
+		s.warnOwn("kubectl gets # as an argument: in a story, put a comment on its own line")
+	}
+	if !s.setting.legacy && kubectl.NeedsLegacy(args...) {
+		s.warnOwn(`get -a needs an old kubectl: start with "cluster release=1.2", or omit -a, because get now lists finished pods too`)
 	}
 	var remarks strings.Builder
 	k := &kubectl.Command{
@@ -47,14 +52,15 @@ func (s *Session) kubectl(c *call) (string, error) {
 			return in.Objects, nil
 		},
 	}
-	if !s.foresees {
+	// A command planned with at runs inside a step of the cluster, so delete cannot wait there.
+	if !s.foresees && (!s.inPlanned || kubectl.Verb(args...) != "delete") {
 		k.Follow = func(limit time.Duration, over func(jobsim.Object) bool) error {
 			err := s.follow(limit, over, kubectl.FollowsLog(args...))
 			return whyStopped(err, "within 5m "+c.line)
 		}
 	}
 	text, refused, err := s.print(func(b *strings.Builder) error {
-		if k.Out = b; filter != nil {
+		if k.Out = b; filters != nil {
 			k.ErrOut = &remarks // which a pipe does not take
 		}
 		err := k.Run(args...)
@@ -63,7 +69,7 @@ func (s *Session) kubectl(c *call) (string, error) {
 			err = k.Run(args...)
 		}
 		return err
-	}, filter)
+	}, filters)
 	text = remarks.String() + text
 	if err != nil {
 		text += err.Error() + "\n"
@@ -117,47 +123,6 @@ func (s *Session) follow(limit time.Duration, over func(jobsim.Object) bool, end
 		return nil
 	}
 	return err
-}
-
-// pipe splits "| grep TEXT" off a command line, and returns what grep -F would do with the
-// output; nil: there is no pipe.
-func pipe(args []string) (left []string, filter func(string) string, err error) {
-	i := slices.Index(args, "|")
-	if i < 0 {
-		return args, nil, nil
-	}
-	patterns, without, err := parseGrep(args[i+1:])
-	return args[:i], func(text string) string {
-		kept := ""
-		for line := range strings.Lines(text) {
-			if without != slices.ContainsFunc(patterns, func(p string) bool { return strings.Contains(line, p) }) {
-				kept += line
-			}
-		}
-		return kept
-	}, err
-}
-
-// parseGrep reads "grep [-v] TEXT" or "grep [-v] -e TEXT -e TEXT".
-func parseGrep(args []string) (patterns []string, without bool, err error) {
-	misused := fmt.Errorf("| %s: only grep [-v] TEXT and grep [-v] -e TEXT -e TEXT may stand behind |", strings.Join(args, " "))
-	if len(args) == 0 || args[0] != "grep" {
-		return nil, false, misused
-	}
-	args = args[1:]
-	if without = len(args) > 0 && args[0] == "-v"; without {
-		args = args[1:]
-	}
-	if len(args) == 1 && !strings.HasPrefix(args[0], "-") {
-		return args, without, nil
-	}
-	for ; len(args) >= 2 && args[0] == "-e"; args = args[2:] {
-		patterns = append(patterns, args[1])
-	}
-	if len(args) > 0 || len(patterns) == 0 {
-		return nil, false, misused
-	}
-	return patterns, without, nil
 }
 
 // kubectlTakesText reports whether kubectl reads standard input, which is the text below.

@@ -17,6 +17,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Help":                story.Help,
 			"HelpOn":              story.HelpOn,
 			"Parse":               story.Parse,
+			"Pasted":              story.Pasted,
 			"Session.Cluster":     (*story.Session).Cluster,
 			"Session.Complete":    (*story.Session).Complete,
 			"Session.Assumed":     (*story.Session).Assumed,

@@ -42,7 +42,9 @@ type Session struct {
 	// printing is what the command prints that lets time pass, as far as it has come; nil:
 	// there is none.
 	printing *strings.Builder
-	later    int // commands of at that are still to come
+	// inPlanned is set while a command planned with at runs.
+	inPlanned bool
+	later     int // commands of at that are still to come
 	// end is when the command within stops what it carries out, as time since the start;
 	// negative: there is no such end.
 	end         time.Duration

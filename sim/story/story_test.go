@@ -117,12 +117,12 @@ x.story:6: the text below the command has no end: a line ---- is missing`)
 		{"expect colour=red", `expect: Unsupported value: "colour": supported values: status, reason, restarts, duration, pods, succeeded, failed`},
 		{"cluster names=long nodes=a:b", `cluster: names: Unsupported value: "long": supported values: numbered; nodes: Invalid value: "b": must be a whole number of 0 or more`},
 		{"seed -1", `seed: Invalid value: "-1": must be a whole number of 0 or more`},
-		{"get pods|head", `kubectl: | head: only grep`},
-		{"get pods | head -3", `kubectl: | head -3: only grep [-v] TEXT and grep [-v] -e TEXT -e TEXT may stand behind |`},
-		{"get pods | grep -E a", `kubectl: | grep -E a: only grep [-v] TEXT`},
-		{"get pods | grep a b", `kubectl: | grep a b: only grep [-v] TEXT`},
-		{"get pods | grep", `kubectl: | grep: only grep [-v] TEXT`},
-		{"get pods |", `kubectl: | : only grep [-v] TEXT`},
+		{"get pods|sort", `kubectl: | sort: supported after | are grep`},
+		{"get pods | head -n x", `kubectl: | head -n x: supported after | are grep`},
+		{"get pods | grep -E '('", `kubectl: | grep -E (: error parsing regexp: missing closing )`},
+		{"get pods | grep a b", `kubectl: | grep a b: supported after | are grep`},
+		{"get pods | grep", `kubectl: | grep: supported after | are grep`},
+		{"get pods | head |", `kubectl: |: supported after | are grep`},
 		{`get "pods`, `kubectl: the quote " has no end`},
 	} {
 		s, err := story.Parse("x.story", []byte("\n"+test.line+"\n"))

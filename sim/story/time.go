@@ -352,7 +352,9 @@ func (s *Session) plan(c *call) (string, error) {
 		if s.printing != nil {
 			d.printed = s.printing.Len()
 		}
+		s.inPlanned = true
 		text, refused, err := s.carryOut(planned)
+		s.inPlanned = false
 		head := fmt.Sprintf("%s: %s\n", s.cluster.Elapsed(), planned.verb.typed(planned.line))
 		d.text, d.refused = head+indented(text), refused
 		s.planned = append(s.planned, d)
@@ -368,25 +370,27 @@ func indented(text string) string {
 	return "  " + strings.ReplaceAll(strings.TrimSuffix(text, "\n"), "\n", "\n  ") + "\n"
 }
 
-// print carries out what lets time pass and prints as it goes, and returns what that has printed
-// with what planned commands have printed at their places in between; and why the first of those
-// was refused that were. keep is what is left of a part of the output; nil: all of it.
-func (s *Session) print(act func(*strings.Builder) error, keep func(string) string) (text string, refused, err error) {
-	if keep == nil {
-		keep = func(text string) string { return text }
-	}
+// print calls act, which lets time pass and writes output as it goes. It returns that output after
+// the filters, interleaved with the output of planned commands, and the first refusal of such a command.
+func (s *Session) print(act func(*strings.Builder) error, filters []filter) (text string, refused, err error) {
 	var b, all strings.Builder
 	outer, before := s.printing, s.planned // where this command is itself a planned one
 	s.printing, s.planned = &b, nil
 	err = act(&b)
 	within := s.planned
 	s.printing, s.planned = outer, before
-	from := 0
+	lines := filtered(b.String(), filters)
 	for _, d := range within {
-		all.WriteString(keep(b.String()[from:d.printed]) + d.text)
-		from, refused = d.printed, d.reported(refused)
+		for ; len(lines) > 0 && lines[0].offset < d.printed; lines = lines[1:] {
+			all.WriteString(lines[0].text)
+		}
+		all.WriteString(d.text)
+		refused = d.reported(refused)
 	}
-	return all.String() + keep(b.String()[from:]), refused, err
+	for _, line := range lines {
+		all.WriteString(line.text)
+	}
+	return all.String(), refused, err
 }
 
 // happened returns what has happened since it was last called: what planned commands have

@@ -1,0 +1,9 @@
+// Package lessons embeds ten stories that teach how Jobs and CronJobs behave.
+package lessons
+
+import "embed"
+
+// Files contains the lessons, named like 01-one-shot.story. The first line of each is its title.
+//
+//go:embed *.story
+var Files embed.FS
