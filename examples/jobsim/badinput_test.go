@@ -98,3 +98,15 @@ func sentence(stderr string) string {
 	}
 	return "`" + strings.ReplaceAll(line, "|", `\|`) + "`"
 }
+
+// The API server also applies the rules for pods, which offer Always. Only kubectl repeats that.
+func TestRestartPolicyHasOneError(t *testing.T) {
+	for _, manifest := range []string{good, nightly} {
+		inDirectory(t, strings.Replace(manifest, "Never", "never", 1))
+		for _, command := range []string{"run", "lint", "sweep", "choose --want 0.5", "bounds", "cron"} {
+			status, _, stderr := invoke(strings.Fields(command + " in.yaml")...)
+			assert.Equal(t, exitUsage, status, command)
+			assert.Regexp(t, `^error: .*restartPolicy: Unsupported value: "never": supported values: "OnFailure", "Never"; did you mean Never\?\n$`, stderr, command)
+		}
+	}
+}

@@ -21,13 +21,18 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const boundsHelp = `Computes when the Job of the files ends at the earliest and at the latest, and how many
-pods it creates at most, with the path that leads there; of a CronJob it looks at one Job.
-Nothing is sampled: how long runs may last and how they may end is what the Workload allows,
-or the flags. A bound is exact if a run reaches it, and a safe one otherwise. All are
-safe ones where the Workload ties run times to ends, or either to attempts or indexes.
+const boundsHelp = `Computes the earliest and the latest time at which a Job can end, and the most
+pods that it can create. For a CronJob, it uses the jobTemplate.
 
-Exit status: 0, or 2 for bad input or flags, and for a Job that cannot be bounded.`
+Nothing is sampled. The bounds cover all run times and outcomes that the
+Workload allows, or those given with --run and --ends.
+
+A bound is "exact" if some run reaches it. Otherwise it is "safe": no run goes
+beyond it, but perhaps none reaches it. All bounds are only safe if the Workload
+ties run times to outcomes, or ties either to attempts or indexes.
+
+Exit status: 0 on success, 2 for invalid input or flags, or if the Job cannot be
+bounded.`
 
 // boundsOptions are what the command line of jobsim bounds asks for.
 type boundsOptions struct {
@@ -47,20 +52,21 @@ func (o *boundsOptions) define(cmd *cobra.Command) {
 	flags.Var(funcValue{"FROM..TO", func(s string) (err error) {
 		o.runTimes, err = parseRunTimes(s)
 		return err
-	}}, "run", "how long a run may last (10s..5m), in place of the workload's times")
+	}}, "run", "range of container run times, such as 10s..5m; overrides the Workload")
 	flags.Var(funcValue{"LIST", func(s string) error {
 		o.ends = strings.Split(s, ",")
 		return among([]string{"succeed", "fail", "hang"}, o.ends...)
-	}}, "ends", "how a run may end: succeed, fail, hang")
-	flags.StringVar(&o.job, "job", "", "the Job, where there are several; the others are left out")
-	flags.VarP(choiceValue{&o.format, []string{"text", "json"}}, "output", "o", "how to write it")
-	flags.StringVar(&o.out.path, "to", "", "the file to write, in place of standard output")
+	}}, "ends", "possible container outcomes, any of succeed,fail,hang; overrides the Workload")
+	flags.StringVar(&o.job, "job", "", "name of the Job, if there are several; the others are ignored")
+	flags.VarP(choiceValue{&o.format, []string{"text", "wide", "json"}}, "output", "o", "output format; wide shows the path to every bound")
+	flags.StringVar(&o.out.path, "to", "", "write to this file instead of standard output")
 }
 
 // boundsCommand is jobsim bounds.
 func boundsCommand(e *environment) *cobra.Command {
 	return reading(e, &boundsOptions{out: output{stdout: e.stdout}}, &cobra.Command{
-		Use: "bounds [FILE...] [flags]", Short: "Computes the earliest and the latest end of a Job, and its most pods", Long: boundsHelp,
+		Use: "bounds [FILE...] [flags]", Short: "Computes the best and worst case of a Job", Long: boundsHelp,
+		Example: "  jobsim bounds --run 1m..3m --ends succeed,fail job.yaml",
 	})
 }
 
@@ -73,7 +79,7 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	if err := o.out.spare(resultFile, in.Files); err != nil {
+	if err := o.out.spareResults(in.Files, nil); err != nil {
 		return err
 	}
 	withoutCluster("bounds", in, e)
@@ -90,7 +96,14 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	return o.out.write(func(w io.Writer) error { return writeBounds(w, b, ranges(containersOf(j), runs), o.format) })
+	return o.out.write(func(w io.Writer) error {
+		if o.format == "json" {
+			return writeJSON(w, b)
+		}
+		report := boundsReport(b, ranges(containersOf(j), runs), o.format == "wide")
+		_, err := io.WriteString(w, o.out.screen(e, "text").fit(report))
+		return err
+	})
 }
 
 // parseRunTimes reads "5s" or "1s..5m".
@@ -102,7 +115,7 @@ func parseRunTimes(text string) (*[2]time.Duration, error) {
 	shortest, err := time.ParseDuration(from)
 	longest, err2 := time.ParseDuration(to)
 	if err != nil || err2 != nil || shortest < 0 || longest < shortest {
-		return nil, errors.New("must be a time of 0 or more (5s), or two of them going upwards (1s..5m)")
+		return nil, errors.New("must be a duration of 0 or more (5s), or an ascending range (1s..5m)")
 	}
 	return &[2]time.Duration{shortest, longest}, nil
 }
@@ -141,7 +154,7 @@ func (o *boundsOptions) extents(j *job.Job, in *load.Input, e *environment) (run
 		if isAsked {
 			a.Container = name
 			if r, err = workload.ExtentOf(withDefault(in), a); err != nil {
-				return nil, fmt.Errorf("%w; --run and --ends say it instead", err)
+				return nil, fmt.Errorf("%w; give them with --run and --ends", err)
 			}
 		}
 		runs = append(runs, o.instead(r))
@@ -172,29 +185,46 @@ func (o *boundsOptions) instead(r workload.Extent) workload.Extent {
 	return r
 }
 
-// writeBounds writes the bounds with their paths.
-func writeBounds(w io.Writer, b *bounds.Bounds, ranges, format string) error {
-	if format == "json" {
-		return writeJSON(w, b)
-	}
-	var text strings.Builder
-	text.WriteString(ranges)
+// boundsReport returns the answer, followed by each bound and its reason. It shows the path to
+// the latest end, and with allPaths the other two paths as well.
+func boundsReport(b *bounds.Bounds, ranges string, allPaths bool) string {
+	text := boundsSummary(b) + "\n" + ranges
 	if b.IsWidened {
-		text.WriteString("These ranges may allow more than the workload does, so that it may be unable to take the paths below.\n")
-	}
-	writeBound(&text, "Earliest end", endOf(&b.Earliest), b.Earliest.IsExact, b.Earliest.Why, &b.Earliest.Path)
-	writeBound(&text, "Latest end", endOf(&b.Latest), b.Latest.IsExact, b.Latest.Why, &b.Latest.Path)
-	path := &b.Pods.Path
-	if len(path.Steps) > 0 && slices.Equal(path.Steps, b.Latest.Path.Steps) {
-		path = &bounds.Path{Pods: path.Pods, Steps: []string{"that of the latest end"}}
+		text += "These ranges may allow more than the workload does, so no bound is exact.\n"
 	}
 	most := fmt.Sprint(b.Pods.Most)
 	if b.Pods.IsEndless {
 		most = "any number"
 	}
-	writeBound(&text, "Most pods", most, b.Pods.IsExact, b.Pods.Why, path)
-	_, err := io.WriteString(w, text.String())
-	return err
+	text += "\n" + boundText("Earliest end", endOf(&b.Earliest), b.Earliest.IsExact, b.Earliest.Why) +
+		boundText("Latest end", endOf(&b.Latest), b.Latest.IsExact, b.Latest.Why) +
+		boundText("Most pods", most, b.Pods.IsExact, b.Pods.Why)
+	if allPaths {
+		text += pathText("the earliest end", b.Earliest.IsExact, &b.Earliest.Path)
+	}
+	text += pathText("the latest end", b.Latest.IsExact, &b.Latest.Path)
+	if allPaths {
+		text += pathText("the most pods", b.Pods.IsExact, &b.Pods.Path)
+	}
+	return text
+}
+
+// boundsSummary returns the bounds in one sentence.
+func boundsSummary(b *bounds.Bounds) string {
+	earliest, latest := endOf(&b.Earliest), endOf(&b.Latest)
+	ends := fmt.Sprintf("takes between %s and %s", earliest, latest)
+	switch {
+	case b.Earliest.IsEndless:
+		ends = "never ends"
+	case b.Latest.IsEndless:
+		ends = fmt.Sprintf("takes at least %s, may never end,", earliest)
+	case earliest == latest:
+		ends = "takes " + latest
+	}
+	if b.Pods.IsEndless {
+		return fmt.Sprintf("The Job %s and may create any number of pods.", ends)
+	}
+	return fmt.Sprintf("The Job %s and creates at most %s.", ends, legible.Count(b.Pods.Most, "pod"))
 }
 
 // ranges says what the runs of each container may come to, in one line if it is the same.
@@ -236,24 +266,28 @@ func endOf(e *bounds.End) string {
 	case e.IsEndless:
 		return "never"
 	case e.At == math.MaxInt64:
-		return "after more than 290 years"
+		return "more than 290 years"
 	}
 	return e.At.String()
 }
 
-// writeBound writes a bound, why it is one, and the path to it.
-func writeBound(w io.Writer, name, value string, isExact bool, why string, path *bounds.Path) {
-	kind, leads := "exact", "The path:"
+// boundText returns a bound and the reason for it.
+func boundText(name, value string, isExact bool, why string) string {
+	kind := "exact"
 	if !isExact {
-		kind, leads = "safe: no run goes beyond it, and perhaps none reaches it", "The nearest path that was found:"
+		kind = "safe: no run goes beyond it, but perhaps none reaches it"
 	}
-	fmt.Fprintf(w, "\n%s: %s (%s)\n  %s\n", name, value, kind, why)
+	return fmt.Sprintf("%s: %s (%s)\n  %s\n", name, value, kind, why)
+}
+
+// pathText returns the steps that lead to a bound, or that come closest to it.
+func pathText(to string, isExact bool, path *bounds.Path) string {
 	if len(path.Steps) == 0 {
-		fmt.Fprintln(w, "  No path is shown: it has too many runs.")
-		return
+		return fmt.Sprintf("\nNo path to %s is shown: it has too many runs.\n", to)
 	}
-	fmt.Fprintf(w, "  %s %s\n", leads, legible.Count(path.Pods, "pod"))
-	for _, step := range path.Steps {
-		fmt.Fprintf(w, "    %s\n", step)
+	title := "Path"
+	if !isExact {
+		title = "Closest path found"
 	}
+	return fmt.Sprintf("\n%s to %s (%s):\n  %s\n", title, to, legible.Count(path.Pods, "pod"), strings.Join(path.Steps, "\n  "))
 }

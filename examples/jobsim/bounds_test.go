@@ -18,26 +18,23 @@ func TestBounds(t *testing.T) {
 	status, stdout, stderr := invoke(args...)
 	require.Zero(t, status, stderr)
 	assert.Empty(t, stderr)
-	assert.Equal(t, `Each run lasts 1s to 3m0s and succeeds or fails.
+	assert.Equal(t, `The Job takes between 1s and 3m1s and creates at most 1 pod.
+Each run lasts 1s to 3m0s and succeeds or fails.
 
 Earliest end: 1s (exact)
-  each run is at its shortest, and no other number of failures ends sooner
-  The path: 1 pod
-    0s: pod 1 begins and succeeds after 1s
-    1s: Complete
-
+  every run is as short as possible, and no other number of failures ends sooner
 Latest end: 3m1s (exact)
-  each run is at its longest, and no other number of failures ends later
-  The path: 1 pod
-    0s: pod 1 begins and succeeds after 3m0s
-    3m1s: Complete
-
+  every run is as long as possible, and no other number of failures ends later
 Most pods: 1 (exact)
   each completion takes one pod
-  The path: 1 pod
-    0s: pod 1 begins and succeeds after 1s
-    1s: Complete
+
+Path to the latest end (1 pod):
+  0s: pod 1 begins and succeeds after 3m0s
+  3m1s: Complete
 `, stdout)
+	_, stdout, _ = invoke(append(args, "-o", "wide")...)
+	assert.Contains(t, stdout, "Path to the earliest end (1 pod):\n  0s: pod 1 begins and succeeds after 1s\n  1s: Complete\n")
+	assert.Contains(t, stdout, "Path to the most pods (1 pod):\n")
 
 	status, _, stderr = invoke(append(args, "-o", "json", "--to", "out.json")...)
 	require.Zero(t, status, stderr)
@@ -49,8 +46,8 @@ Most pods: 1 (exact)
 
 	status, stdout, _ = invoke("bounds", "in.yaml", "--ends", "hang")
 	require.Zero(t, status)
-	assert.Contains(t, stdout, "Each run hangs.\n\nEarliest end: never (")
-	assert.Contains(t, stdout, "Latest end: never (exact)\n  a run that hangs is waited for")
+	assert.Contains(t, stdout, "The Job never ends and creates at most 1 pod.\nEach run hangs.\n\nEarliest end: never (")
+	assert.Contains(t, stdout, "Latest end: never (exact)\n  the Job waits for a run that hangs")
 }
 
 func TestBoundsRefusals(t *testing.T) {
@@ -61,8 +58,8 @@ func TestBoundsRefusals(t *testing.T) {
 		"bounds":                                "no FILE given",
 		"bounds none.yaml":                      "none.yaml",
 		"bounds in.yaml --ends burn":            `--ends: Unsupported value: "burn"`,
-		"bounds in.yaml --run 5s..1s":           "must be a time of 0 or more (5s), or two of them going upwards",
-		"bounds in.yaml --run -5s":              "must be a time of 0 or more",
+		"bounds in.yaml --run 5s..1s":           "must be a duration of 0 or more (5s), or an ascending range",
+		"bounds in.yaml --run -5s":              "must be a duration of 0 or more",
 		"bounds in.yaml --job other":            "there is no Job other",
 		"bounds in.yaml other.yaml":             "there are several Jobs",
 		"bounds in.yaml --to none/x":            "--to: open none/x: no such file or directory",

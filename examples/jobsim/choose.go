@@ -7,26 +7,30 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"text/tabwriter"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const chooseHelp = `Finds the smallest backoffLimit with which the Job of the files completes as often
-as wanted (of a Job with backoffLimitPerIndex it is that, unless restartPolicy is
-OnFailure: it counts no restarts), and the activeDeadlineSeconds that go with it: they
-leave time for the longest run seen that completed. How long a run can take at most is what
-"jobsim bounds" says. What these fields are in the file does not matter; of a CronJob they
-are those of its jobTemplate. A probability counts as reached where the lower end of its
-95% interval is; --runs that are too few for that, even if all complete, are refused.
+const chooseHelp = `Finds the smallest backoffLimit with which a Job completes with the probability
+given by --want. It also suggests an activeDeadlineSeconds that is long enough
+for every simulated run that completed. For the worst case, see jobsim bounds.
 
-Exit status: 0, 1 if no limit reaches what is wanted, 2 for bad input or flags, 3 if it
-was interrupted.`
+The limit and the deadline in the manifest are ignored. For a Job that sets
+backoffLimitPerIndex and restartPolicy: Never, choose varies that limit instead.
+For a CronJob, it uses the jobTemplate.
+
+A limit is accepted if the lower end of its 95% confidence interval reaches
+--want. It is an error if --runs is too small for that to be possible.
+
+Exit status: 0 if a limit was found, 1 if none is enough, 2 for invalid input or
+flags, 3 if interrupted.`
 
 // chooseOptions are what the command line of jobsim choose asks for.
 type chooseOptions struct {
@@ -39,7 +43,7 @@ type chooseOptions struct {
 	quiet   bool
 }
 
-var chooseOutputs = []string{"text", "json"}
+var chooseOutputs = []string{"text", "wide", "json"}
 
 // define adds the flags to those of a command.
 func (o *chooseOptions) define(cmd *cobra.Command) {
@@ -49,29 +53,29 @@ func (o *chooseOptions) define(cmd *cobra.Command) {
 	flags.Var(funcValue{"P", func(s string) (err error) {
 		o.chooser.Want, err = parseWant(s)
 		return err
-	}}, "want", "the probability of Complete, such as 0.999 or 99.9%; required")
+	}}, "want", "probability with which the Job must complete, such as 0.999 or 99.9% (required)")
 	flags.Var(funcValue{"N", func(s string) (err error) {
 		o.chooser.Sweep.Runs, err = parseCount(s, 64)
 		return err
-	}}, "runs", "how many runs of each limit (default: forty for each failure that is allowed, and at least 1000)")
+	}}, "runs", "number of runs for each limit (default 40/(1-P), and at least 1000)")
 	flags.Var(funcValue{"N", func(s string) error {
 		n, err := parseCount(s, 32)
 		o.chooser.MaxLimit = int32(n)
 		return err
-	}}, "max-limit", "the largest limit to try (default 100)")
-	flags.StringVar(&o.job, "job", "", "the Job, where there are several; the others are left out")
-	flags.Uint64Var(&o.chooser.Sweep.Seed, "seed", 0, "the seed from which those of the runs follow")
-	flags.IntVar(&o.chooser.Sweep.Workers, "workers", 0, "runs at the same time, 0: one for each processor")
-	flags.Var((*durationValue)(&o.until), "until", "how much virtual time a run may take")
-	flags.VarP(choiceValue{&o.output, chooseOutputs}, "output", "o", "how to write it")
-	flags.StringVar(&o.to, "to", "", "the file to write, in place of standard output")
-	flags.BoolVarP(&o.quiet, "quiet", "q", false, "no progress on standard error")
+	}}, "max-limit", "largest limit to try (default 100)")
+	flags.StringVar(&o.job, "job", "", "name of the Job, if there are several; the others are ignored")
+	flags.Uint64Var(&o.chooser.Sweep.Seed, "seed", 0, "seed from which the seed of each run is derived")
+	flags.IntVar(&o.chooser.Sweep.Workers, "workers", 0, "number of concurrent runs, or 0 for one per CPU")
+	flags.Var((*durationValue)(&o.until), "until", "virtual time after which a run counts as unfinished")
+	flags.VarP(choiceValue{&o.output, chooseOutputs}, "output", "o", "output format; wide shows all columns")
+	flags.StringVar(&o.to, "to", "", "write to this file instead of standard output")
+	flags.BoolVarP(&o.quiet, "quiet", "q", false, "do not show progress")
 }
 
 // take makes files of the arguments.
 func (o *chooseOptions) take(cmd *cobra.Command, args []string) error {
 	if o.chooser.Want == 0 {
-		return usageError(cmd, "--want: Required value: the probability of Complete, such as 0.999")
+		return usageError(cmd, "--want: Required value: the probability with which the Job must complete, such as 0.999")
 	}
 	return o.input.take(cmd, args)
 }
@@ -88,7 +92,7 @@ func parseCount(text string, bits int) (int64, error) {
 // chooseCommand is jobsim choose.
 func chooseCommand(e *environment) *cobra.Command {
 	return reading(e, &chooseOptions{}, &cobra.Command{
-		Use: "choose --want P [FILE...] [flags]", Short: "Finds the smallest backoffLimit that completes as often as wanted", Long: chooseHelp,
+		Use: "choose --want P [FILE...] [flags]", Short: "Finds the smallest backoffLimit for a target probability", Long: chooseHelp,
 		Example: "  jobsim choose --want 0.999 job.yaml",
 	})
 }
@@ -103,23 +107,31 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	if err := out.spare(resultFile, in.Files); err != nil {
+	if err := out.spareResults(in.Files, nil); err != nil {
 		return err
 	}
 	o.chooser.Sweep.Scenario, o.chooser.Sweep.Input, o.chooser.Sweep.Worst = scenario, in.Sum, -1
 	if !o.quiet {
-		o.chooser.Sweep.Progress = newProgress(e.stderr, "one of the limits: ").report
+		o.chooser.Sweep.Progress = newProgress(e, "trying a limit: ").report
 	}
 	ctx, stop := untilInterrupt(ctx)
 	choice, err := o.chooser.Choose(ctx)
 	stop()
+	e.status.clear()
 	switch {
 	case errors.Is(err, context.Canceled):
 		return &statusError{exitBound, errors.New("interrupted before there was an answer")}
 	case err != nil:
 		return err
 	}
-	if err := out.write(func(w io.Writer) error { return writeChoice(w, choice, o.output, scenario.Config.Latency) }); err != nil {
+	err = out.write(func(w io.Writer) error {
+		if o.output == "json" {
+			return writeJSON(w, choice)
+		}
+		_, err := io.WriteString(w, choiceReport(choice, scenario.Config.Latency, out.screen(e, o.output)))
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	if !choice.Reached {
@@ -128,67 +140,78 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	return nil
 }
 
-// writeChoice writes the answer and what it rests on.
-func writeChoice(w io.Writer, c *sweep.Choice, format string, latency sim.Latency) error {
-	if format == "json" {
-		return writeJSON(w, c)
-	}
-	tw := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
-	fmt.Fprintf(tw, "%s\tRUNS\tCOMPLETE\t95%% FROM\tTO\tDURATION P50\tP99\tMAX\tREACHED\n", c.Field)
-	for i := range c.Trials {
-		t := &c.Trials[i]
-		mark := "no"
-		if t.Odds.Low >= c.Want {
-			mark = "yes"
-		}
-		d := &t.Duration
-		fmt.Fprintf(tw, "%d\t%d\t%.4f%%\t%.4f%%\t%.4f%%\t%s\t%s\t%s\t%s\n", t.Limit, t.Runs,
-			t.Odds.P*100, t.Odds.Low*100, t.Odds.High*100, wholeSeconds(d.Quantile(50, 100)), wholeSeconds(d.Quantile(99, 100)), wholeSeconds(d.Max()), mark)
-	}
-	if err := tw.Flush(); err != nil {
-		return err
-	}
-	text := "\n" + conclusion(c)
-	if c.Reached && latency == (sim.Latency{}) {
-		text += "\nScheduling, pulling and starting took 0s here, and the deadline leaves no time for them: give their latency in a document of kind Cluster.\n"
-	}
-	_, err := fmt.Fprint(w, text)
-	return err
-}
+// choiceReport returns the answer, the limits that were tried, and the caveats.
+func choiceReport(c *sweep.Choice, latency sim.Latency, s screen) string {
+	last := &c.Trials[len(c.Trials)-1]
+	want := strconv.FormatFloat(c.Want*100, 'g', 8, 64)
+	_, fraction, _ := strings.Cut(want, ".")
+	// With fewer decimals than want has, an interval that reaches it could seem not to.
+	decimals := max(legible.Decimals(last.Runs), min(len(fraction), 4))
+	want += "%"
 
-func wholeSeconds(nanoseconds int64) time.Duration {
-	return time.Duration(nanoseconds).Round(time.Second)
-}
-
-// conclusion is the answer in words, with the lines to paste.
-func conclusion(c *sweep.Choice) string {
-	want := strconv.FormatFloat(c.Want*100, 'g', 8, 64) + "%"
-	text := ""
-	last := c.Trials[len(c.Trials)-1]
-	if !c.Reached {
-		text = fmt.Sprintf("No %s up to %d reaches %s: with %d it is between %.4f%% and %.4f%% (95%%).\n", c.Field, last.Limit, want, last.Limit, last.Odds.Low*100, last.Odds.High*100)
+	var answer string
+	var notes []string
+	if c.Reached {
+		answer = fmt.Sprintf("With %s: %d, the Job completes at least %s of the time.\nSet these fields in %s:\n\n  %[1]s: %[2]d\n  activeDeadlineSeconds: %[5]d",
+			c.Field, c.Limit, want, c.Path, c.Deadline)
+		notes = deadlineNotes(c, want, decimals, latency)
+	} else {
+		answer = fmt.Sprintf("No %s up to %d reaches %s: with %[2]d, %[4]s of the runs completed.", c.Field, last.Limit, want, legible.Share(last.Complete, last.Runs, decimals))
 		if c.OfAll != nil {
-			text += fmt.Sprintf("The Job has a backoffLimit of %d, too. It counts the failures of all indexes, so that a higher backoffLimitPerIndex does not help: raise it, or leave it out.\n", *c.OfAll)
+			notes = append(notes, fmt.Sprintf("The Job also has a backoffLimit of %d, which counts the failures of all indexes. Raise or remove it: a higher backoffLimitPerIndex alone does not help.", *c.OfAll))
 		}
 		if last.Unfinished > 0 {
-			text += fmt.Sprintf("%d of %d runs did not end at all: a limit does not help against what hangs; activeDeadlineSeconds in the template of the pod does.\n", last.Unfinished, last.Runs)
-		}
-	} else {
-		chosen := c.Trials[slices.IndexFunc(c.Trials, func(t sweep.Trial) bool { return t.Limit == c.Limit })]
-		text = fmt.Sprintf("With these two lines in %s the Job completes in %.4f%% of %d runs: the odds are between %.4f%% and %.4f%% (95%%), and %s is wanted.\n\n  %s: %d\n  activeDeadlineSeconds: %d\n\nNo run seen that completes was longer; at most %.4f%% would be (95%%).\n",
-			c.Path, chosen.Odds.P*100, chosen.Runs, chosen.Odds.Low*100, chosen.Odds.High*100, want, c.Field, c.Limit, c.Deadline, c.Cost.High*100)
-		if c.ShorterDeadline < c.Deadline {
-			text += fmt.Sprintf("A shorter choice is activeDeadlineSeconds: %d, which ends at most 1%% of them", c.ShorterDeadline)
-			if sweep.NewOdds(chosen.Complete-chosen.Complete/100, chosen.Runs).Low < c.Want {
-				text += fmt.Sprintf(", so that %s may not be reached", want)
-			}
-			text += ".\n"
+			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all. If a container hangs, no limit helps: set activeDeadlineSeconds in the pod template.", last.Unfinished, last.Runs))
 		}
 	}
 	if c.MayDo >= 0 {
-		text += fmt.Sprintf("\n%s: %d may do, too: its share of complete runs reaches %s, but the interval does not. More --runs would tell.\n", c.Field, c.MayDo, want)
+		notes = append(notes, fmt.Sprintf("%s: %d may be enough, but it takes more --runs to be sure.", c.Field, c.MayDo))
 	}
-	return text
+	report := fmt.Sprintf("%s\n\n%s per limit:\n%s", answer, legible.Count(last.Runs, "run"), trialTable(c, decimals, s.width))
+	for _, note := range notes {
+		report += "\n" + note + "\n"
+	}
+	return s.fit(report)
+}
+
+// trialTable returns a table with a row for each limit that was tried.
+func trialTable(c *sweep.Choice, decimals, width int) string {
+	rows := [][]string{{c.Field, "COMPLETE", "95% INTERVAL", "REACHED", "DURATION P50", "P99", "MAX"}}
+	for i := range c.Trials {
+		t := &c.Trials[i]
+		reached := "no"
+		if t.Odds.Low >= c.Want {
+			reached = "yes"
+		}
+		interval := legible.AtLeast(t.Odds.Low, decimals) + "-" + legible.AtMost(t.Odds.High, decimals)
+		row := []string{fmt.Sprint(t.Limit), legible.Share(t.Complete, t.Runs, decimals), interval, reached}
+		for _, d := range []int64{t.Duration.Quantile(50, 100), t.Duration.Quantile(99, 100), t.Duration.Max()} {
+			if t.Duration.Count() == 0 {
+				row = append(row, "-")
+			} else {
+				row = append(row, legible.Duration(time.Duration(d)))
+			}
+		}
+		rows = append(rows, row)
+	}
+	return legible.Table(rows, width, 3)
+}
+
+// deadlineNotes explains the suggested deadline.
+func deadlineNotes(c *sweep.Choice, want string, decimals int, latency sim.Latency) []string {
+	notes := []string{fmt.Sprintf("The deadline is long enough for every run that completed here.\nIt would stop at most %s of such runs (95%% confidence).", legible.AtMost(c.Cost.High, decimals))}
+	if c.ShorterDeadline < c.Deadline {
+		notes[0] += fmt.Sprintf("\nA shorter activeDeadlineSeconds: %d would stop at most 1%% of them", c.ShorterDeadline)
+		chosen := &c.Trials[slices.IndexFunc(c.Trials, func(t sweep.Trial) bool { return t.Limit == c.Limit })]
+		if sweep.NewOdds(chosen.Complete-chosen.Complete/100, chosen.Runs).Low < c.Want {
+			notes[0] += ", and might miss " + want
+		}
+		notes[0] += "."
+	}
+	if latency == (sim.Latency{}) {
+		notes = append(notes, "The deadline allows no time for scheduling, image pulls or container starts.\nTo include them, set latency in a Cluster document (jobsim help cluster).")
+	}
+	return notes
 }
 
 // parseWant reads a probability that can be wanted: neither 0 nor 1.

@@ -58,11 +58,11 @@ func TestChooseForIndexes(t *testing.T) {
 	status, stdout, _ = invoke(args...)
 	assert.Equal(t, exitFailed, status)
 	assert.Contains(t, stdout, "No backoffLimitPerIndex up to 2 reaches 90%")
-	assert.Contains(t, stdout, "The Job has a backoffLimit of 2, too.")
+	assert.Contains(t, stdout, "The Job also has a backoffLimit of 2,")
 
 	inDirectory(t, strings.NewReplacer("OnFailure", "Never", "PerIndex: 1", "PerIndex: 1\n  backoffLimit: 0").Replace(indexed))
 	_, stdout, _ = invoke(args...)
-	assert.Contains(t, stdout, "The Job has a backoffLimit of 0, too.")
+	assert.Contains(t, stdout, "The Job also has a backoffLimit of 0,")
 }
 
 // The lines that are proposed do not contradict each other, and take nothing away.
@@ -72,7 +72,7 @@ func TestChosenLinesAreClean(t *testing.T) {
 		inDirectory(t, manifest)
 		status, stdout, stderr := invoke("choose", "--want", "0.9", "in.yaml")
 		require.Zero(t, status, stderr)
-		assert.Regexp(t, `No run seen that completes was longer; at most 0\.\d+% would be \(95%\)\.`, stdout)
+		assert.Regexp(t, `It would stop at most 0\.\d% of such runs`, stdout)
 		_, lines, _ := strings.Cut(stdout, "\n\n  backoffLimit: ")
 		lines, _, _ = strings.Cut(lines, "\n\n")
 		inDirectory(t, strings.Replace(manifest, "backoffLimit: 0", "backoffLimit: "+lines, 1))
@@ -86,10 +86,10 @@ func TestChooseWithARareLongRun(t *testing.T) {
 	inDirectory(t, strings.Replace(flakyGood, "50% succeed after 2s else fail after 3s", "0.5% succeed after 10h else succeed after 2s", 1))
 	status, stdout, stderr := invoke("choose", "--want", "0.9", "--runs", "1000", "in.yaml")
 	require.Zero(t, status, stderr)
-	assert.Contains(t, stdout, "With these two lines in spec the Job")
+	assert.Contains(t, stdout, "With backoffLimit: 0, the Job completes at least 90% of the time.\nSet these fields in spec:")
 	assert.Contains(t, stdout, "\n  activeDeadlineSeconds: 36003\n")
-	assert.Contains(t, stdout, "\nA shorter choice is activeDeadlineSeconds: 4, which ends at most 1% of them.\n")
-	assert.Contains(t, stdout, "Scheduling, pulling and starting took 0s here")
+	assert.Contains(t, stdout, "\nA shorter activeDeadlineSeconds: 4 would stop at most 1% of them.\n")
+	assert.Contains(t, stdout, "The deadline allows no time for scheduling")
 }
 
 func TestChooseAgainstAHang(t *testing.T) {

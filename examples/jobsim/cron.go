@@ -18,12 +18,14 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const cronHelp = `Shows what becomes of the slots of the CronJobs in the files: a summary, the
-slots that are odd, the next ten, gaps and overlaps. Where a Workload says what
-the containers do, that is simulated; without one it follows from the schedule
-alone. The CronJobs are created at the start.
+const cronHelp = `Shows when the CronJobs in the files run, and which runs are skipped, late or
+overlapping. Each time that a schedule names is called a slot. The report has a
+summary, the first ten slots, and the slots at which something unusual happens.
 
-Exit status: 0, or 2 for bad input or flags.`
+With a Workload or --do, the Jobs are simulated. Otherwise the report follows
+from the schedule alone. The CronJobs are created at --start.
+
+Exit status: 0 on success, 2 for invalid input or flags.`
 
 // cronOptions are what the command line of jobsim cron asks for.
 type cronOptions struct {
@@ -41,16 +43,17 @@ func (o *cronOptions) define(cmd *cobra.Command) {
 	*o = cronOptions{output: "text", length: aYear}
 	o.input.define(cmd)
 	flags := cmd.Flags()
-	flags.Var((*durationValue)(&o.length), "for", "how much virtual time to look at")
-	flags.Var((*timeValue)(&o.start), "start", "where it begins")
-	flags.Uint64Var(&o.seed, "seed", 0, "the seed of what is left to chance")
-	flags.VarP(choiceValue{&o.output, cronOutputs}, "output", "o", "how to write it; wide: with a line for each slot")
+	flags.Var((*durationValue)(&o.length), "for", "length of the period to report on")
+	flags.Var((*timeValue)(&o.start), "start", "start of the period")
+	flags.Uint64Var(&o.seed, "seed", 0, "seed for everything that is random")
+	flags.VarP(choiceValue{&o.output, cronOutputs}, "output", "o", "output format; wide lists every slot, followed by the summary")
 }
 
 // cronCommand is jobsim cron.
 func cronCommand(e *environment) *cobra.Command {
 	return reading(e, &cronOptions{}, &cobra.Command{
-		Use: "cron [FILE...] [flags]", Short: "Shows what becomes of the slots of CronJobs", Long: cronHelp,
+		Use: "cron [FILE...] [flags]", Short: "Shows when CronJobs run and which runs they skip", Long: cronHelp,
+		Example: "  jobsim cron --for 168h --do 'succeed after 20m..90m' cronjob.yaml",
 	})
 }
 
@@ -129,9 +132,10 @@ func (o *cronOptions) follow(c *sim.Cluster, slots iter.Seq2[sim.Slot, error], r
 		if r.out = &r.kept; i == 0 {
 			r.out = e.stdout
 		}
+		r.screen = screenOf(e.stdout.to)
 		r.begin(r.out)
 	}
-	progress := newRunProgress(e.terminal, o.length)
+	progress := newRunProgress(e, o.length)
 	defer progress.clear()
 	count := 0
 	for s, err := range slots {
@@ -141,7 +145,7 @@ func (o *cronOptions) follow(c *sim.Cluster, slots iter.Seq2[sim.Slot, error], r
 		r := byName[s.Namespace+"/"+s.CronJob]
 		count++
 		if r.add(s); o.output == "wide" {
-			writeLine(r.out, lineOf(s, remarks(&s)))
+			r.writeLine(r.out, lineOf(s, remarks(&s)))
 		} else if progress.isDue() {
 			progress.show(c, legible.Count(count, "slot"))
 		}

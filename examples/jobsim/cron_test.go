@@ -38,18 +38,19 @@ func TestCronFromTheScheduleAlone(t *testing.T) {
 	status, out, stderr := cron(t, nightly)
 	assert.Equal(t, 0, status)
 	assert.Empty(t, stderr)
-	assert.Contains(t, out, `cronjob default/nightly: "30 2 * * *" in America/New_York, Forbid
-2026-01-01T00:00:00Z to 2027-01-01T00:00:00Z, from the schedule alone
+	assert.Contains(t, out, `CronJob nightly runs at 364 of 365 scheduled times.
 
-365 slots: 364 Run, 1 LeftOut
-gaps between Jobs: 24h0m0s to 47h0m0s, the longest until Mon 2026-03-09 02:30:00 EDT
+Schedule:  "30 2 * * *" in America/New_York, concurrencyPolicy Forbid
+Period:    2026-01-01T00:00:00Z to 2027-01-01T00:00:00Z, from the schedule alone
+Slots:     364 Run, 1 LeftOut
+Gaps:      24h0m0s to 47h0m0s (longest before Mon 2026-03-09 02:30:00 EDT)
 
-The first 10:
+First slots:
   Thu 2026-01-01 02:30:00 EST  Run
 `)
 	assert.Contains(t, out, `
-Odd slots:
-  Sun 2026-03-08 02:30:00 EST  LeftOut          a clock change leaves it out
+Unusual slots:
+  Sun 2026-03-08 02:30:00 EST  LeftOut          a clock change skips this time
 `)
 }
 
@@ -64,19 +65,20 @@ func TestCronSimulated(t *testing.T) {
 	input := nightly + "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{job: nightly-*, run: {sequence: [succeed after 49h]}}]\n"
 	status, out, _ := cron(t, input, "--for", "96h", "-o", "wide")
 	assert.Equal(t, 0, status)
-	assert.Equal(t, `cronjob default/nightly: "30 2 * * *" in America/New_York, Forbid
-2026-01-01T00:00:00Z to 2026-01-05T00:00:00Z, simulated
+	assert.Equal(t, `Schedule:  "30 2 * * *" in America/New_York, concurrencyPolicy Forbid
+Period:    2026-01-01T00:00:00Z to 2026-01-05T00:00:00Z, simulated
 
   Thu 2026-01-01 02:30:00 EST  Run, Complete
-  Fri 2026-01-02 02:30:00 EST  Forbidden        the Job before it was active
-  Sat 2026-01-03 02:30:00 EST  Run, Unfinished  the Job came 1h0m1.1s late; the Job had not ended
-  Sun 2026-01-04 02:30:00 EST  Forbidden        the Job before it was active
+  Fri 2026-01-02 02:30:00 EST  Forbidden        the previous Job was running
+  Sat 2026-01-03 02:30:00 EST  Run, Unfinished  the Job started 1h0m1s late; the Job had not ended
+  Sun 2026-01-04 02:30:00 EST  Forbidden        the previous Job was running
 
-4 slots: 2 Run, 2 Forbidden
-2 Jobs, 1 Complete, 1 Unfinished
-1 Job more than 1s late
-gaps between Jobs: 49h0m1s to 49h0m1s, the longest until Sat 2026-01-03 03:30:01 EST
-overlaps: none
+CronJob nightly runs at 2 of 4 scheduled times, and 1 Job completes.
+Slots:     2 Run, 2 Forbidden
+Jobs:      1 Complete, 1 Unfinished
+Late:      1 Job started more than 1s late
+Gaps:      49h0m1s
+Overlaps:  none
 `, out)
 }
 
@@ -85,8 +87,8 @@ func TestCronReplaced(t *testing.T) {
 	input := strings.Replace(nightly, "Forbid", "Replace", 1) +
 		"---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{job: nightly-*, run: succeed after 49h}]\n"
 	_, out, _ := cron(t, input, "--for", "96h")
-	assert.Contains(t, out, "4 Jobs, 3 Replaced, 1 Unfinished\n")
-	assert.Contains(t, out, "overlaps: no two Jobs at once, but the pods of the 3 that were replaced go on while they stop\n")
+	assert.Contains(t, out, "Jobs:      3 Replaced, 1 Unfinished\n")
+	assert.Contains(t, out, "Overlaps:  none, but the pods of a replaced Job keep running while they stop\n")
 }
 
 // Several CronJobs share one run, and each report is the one that it has alone.
@@ -144,9 +146,9 @@ func TestCronRefuses(t *testing.T) {
 // time asked for the first one is shown.
 func TestCronWithoutSlots(t *testing.T) {
 	for schedule, want := range map[string]string{
-		"0 0 31 2 *":  "\n0 slots: the schedule never fires\n",
-		"0 0 29 2 *":  "\n0 slots: the first one is after that, Tue 2028-02-29 00:00:00 EST\n",
-		"@every 200h": "\n0 slots: the first one is after that, Fri 2026-01-09 03:00:00 EST\n",
+		"0 0 31 2 *":  "CronJob nightly never runs: its schedule never fires.\n",
+		"0 0 29 2 *":  "does not run in this period; its first slot is Tue 2028-02-29 00:00:00 EST.\n",
+		"@every 200h": "does not run in this period; its first slot is Fri 2026-01-09 03:00:00 EST.\n",
 	} {
 		status, out, _ := cron(t, strings.ReplaceAll(nightly, "30 2 * * *", schedule), "--for=100h")
 		assert.Equal(t, 0, status)
@@ -157,7 +159,7 @@ func TestCronWithoutSlots(t *testing.T) {
 // Counts are written alike whichever comes first.
 func TestCronSuspended(t *testing.T) {
 	_, out, _ := cron(t, strings.ReplaceAll(nightly, "spec:\n  schedule", "spec:\n  suspend: true\n  schedule"), "--for=72h")
-	assert.Contains(t, out, "\n3 slots: 3 Suspended\n")
+	assert.Contains(t, out, "\nSlots:     3 Suspended\n")
 }
 
 func TestRunWithACronJob(t *testing.T) {

@@ -53,6 +53,7 @@ type cronReport struct {
 
 	of     *cronjob.CronJob
 	output string
+	screen screen
 	last   time.Time // the latest creation
 	// out takes the report, if it is text: standard output, or kept until the reports before
 	// it are written.
@@ -186,22 +187,22 @@ func lineOf(s sim.Slot, why []string) cronLine {
 // outcomeRemarks say why a slot has no Job.
 var outcomeRemarks = map[cronjob.SlotOutcome]string{
 	cronjob.SlotMissesDeadline: "startingDeadlineSeconds is too short",
-	cronjob.SlotIsSuperseded:   "a later slot had come by then",
-	cronjob.SlotIsInvalid:      "after a clock change the controller takes the schedule for invalid, until the CronJob is edited",
-	cronjob.SlotIsLeftOut:      "a clock change leaves it out",
+	cronjob.SlotIsSuperseded:   "a later slot was already due",
+	cronjob.SlotIsInvalid:      "after a clock change, the controller treats the schedule as invalid until the CronJob is edited",
+	cronjob.SlotIsLeftOut:      "a clock change skips this time",
 	cronjob.SlotIsSuspended:    "the CronJob is suspended",
-	cronjob.SlotIsForbidden:    "the Job before it was active",
-	cronjob.SlotNameIsTaken:    "another Job has the name of its Job: those of one minute share it",
+	cronjob.SlotIsForbidden:    "the previous Job was running",
+	cronjob.SlotNameIsTaken:    "the Job name is taken: slots in the same minute get the same name",
 	cronjob.SlotIsDeleted:      "the CronJob was being deleted",
 	cronjob.SlotFails:          "the Job could not be created",
-	sim.SlotIsUnseen:           "the controller has not looked at it",
+	sim.SlotIsUnseen:           "the controller has not processed it",
 	sim.SlotIsDropped:          "the schedule was edited",
 }
 
 // resultRemarks are about Jobs that did not complete.
 var resultRemarks = map[sim.SlotResult]string{
 	sim.SlotFailed:     "the Job failed",
-	sim.SlotReplaced:   "the Job was replaced by the next",
+	sim.SlotReplaced:   "the next Job replaced it",
 	sim.SlotDeleted:    "the Job was deleted",
 	sim.SlotUnfinished: "the Job had not ended",
 }
@@ -212,13 +213,13 @@ func remarks(s *sim.Slot) (list []string) {
 		list = append(list, outcomeRemarks[s.Outcome])
 	}
 	if s.Repeated {
-		list = append(list, "the clocks were put back and show this time again")
+		list = append(list, "a clock change repeats this time")
 	}
 	if s.Stray {
-		list = append(list, "a clock change moved it: the schedule does not name this time")
+		list = append(list, "a clock change moved it to this time")
 	}
 	if isLate(s) {
-		list = append(list, "the Job came "+s.Start.Sub(s.Time).String()+" late")
+		list = append(list, "the Job started "+legible.Duration(s.Start.Sub(s.Time))+" late")
 	}
 	if s.Overlaps > 0 {
 		list = append(list, othersRan(s.Overlaps))
@@ -231,9 +232,9 @@ func remarks(s *sim.Slot) (list []string) {
 
 func othersRan(n int) string {
 	if n == 1 {
-		return "another Job ran"
+		return "another Job was running"
 	}
-	return fmt.Sprintf("%d other Jobs ran", n)
+	return fmt.Sprintf("%d other Jobs were running", n)
 }
 
 const slotTime = "Mon 2006-01-02 15:04:05 MST"
@@ -247,106 +248,122 @@ var (
 	resultOrder = []sim.SlotResult{sim.SlotCompleted, sim.SlotFailed, sim.SlotReplaced, sim.SlotDeleted, sim.SlotUnfinished}
 )
 
-// begin writes the head of a report as text. With a line for each slot these come next, as
-// they are known: there may be half a million.
+// begin writes the start of a text report. With -o wide the slots follow as they are
+// simulated, because there may be half a million, so the summary has to come last.
 func (r *cronReport) begin(w io.Writer) {
-	if r.output == "json" {
-		return
-	}
-	if r.isNext {
+	if r.output != "json" && r.isNext {
 		fmt.Fprintln(w)
 	}
+	if r.output == "wide" {
+		fmt.Fprint(w, r.screen.fit(r.heading()+"\n"))
+	}
+}
+
+// end writes the rest of a text report.
+func (r *cronReport) end(w io.Writer) {
+	switch {
+	case r.output == "json":
+	case r.output == "wide" && r.Slots > 0:
+		fmt.Fprint(w, r.screen.fit("\n"+r.summary()+r.counts()))
+	case r.output == "wide":
+		fmt.Fprint(w, r.screen.fit(r.summary()))
+	case r.Slots == 0:
+		fmt.Fprint(w, r.screen.fit(r.summary()+"\n"+r.heading()))
+	default:
+		fmt.Fprint(w, r.screen.fit(r.summary()+"\n"+r.heading()+r.counts()))
+		r.writeLines(w, "First slots", r.Next)
+		r.writeLines(w, "Unusual slots", r.Odd)
+		if more := r.OddSlots - len(r.Odd); more > 0 {
+			fmt.Fprintf(w, "  and %d more; -o wide lists all\n", more)
+		}
+	}
+}
+
+// summary returns the report in one sentence.
+func (r *cronReport) summary() string {
+	text := fmt.Sprintf("runs at %d of %s", r.Outcomes[cronjob.SlotRuns], legible.Count(r.Slots, "scheduled time"))
+	switch complete := r.Results[sim.SlotCompleted]; {
+	case r.Never:
+		text = "never runs: its schedule never fires"
+	case r.After != nil:
+		text = "does not run in this period; its first slot is " + r.After.Format(slotTime)
+	case r.Slots == 0:
+		text = "does not run in this period"
+	case r.Simulated && complete == 1:
+		text += ", and 1 Job completes"
+	case r.Simulated && r.Outcomes[cronjob.SlotRuns] > 0:
+		text += fmt.Sprintf(", and %d Jobs complete", complete)
+	}
+	return fmt.Sprintf("CronJob %s %s.\n", strings.TrimPrefix(r.CronJob, sim.DefaultNamespace+"/"), text)
+}
+
+// heading returns the schedule and the period.
+func (r *cronReport) heading() string {
 	source := "from the schedule alone"
 	if r.Simulated {
 		source = "simulated"
 	}
-	fmt.Fprintf(w, "cronjob %s: %q in %s, %s\n", r.CronJob, r.Schedule, r.TimeZone, r.Policy)
-	fmt.Fprintf(w, "%s to %s, %s\n\n", r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), source)
+	return fmt.Sprintf("Schedule:  %q in %s, concurrencyPolicy %s\nPeriod:    %s to %s, %s\n",
+		r.Schedule, r.TimeZone, r.Policy, r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), source)
 }
 
-// end writes the rest of it.
-func (r *cronReport) end(w io.Writer) {
-	if r.output == "json" {
-		return
-	}
-	if r.output == "wide" && r.Slots > 0 {
-		fmt.Fprintln(w)
-	}
-	r.writeCounts(w)
-	if r.Slots == 0 {
-		return
-	}
-	r.writeGaps(w)
-	if r.output == "wide" {
-		return
-	}
-	fmt.Fprintf(w, "\nThe first %d:\n", len(r.Next))
-	writeLines(w, r.Next)
-	if r.OddSlots == 0 {
-		return
-	}
-	fmt.Fprintln(w, "\nOdd slots:")
-	writeLines(w, r.Odd)
-	if more := r.OddSlots - len(r.Odd); more > 0 {
-		fmt.Fprintf(w, "and %d more: see -o wide\n", more)
-	}
-}
-
-func (r *cronReport) writeCounts(w io.Writer) {
-	fmt.Fprint(w, legible.Count(r.Slots, "slot"))
-	between := ": "
-	for _, o := range outcomeOrder {
-		if n := r.Outcomes[o]; n > 0 {
-			fmt.Fprintf(w, "%s%d %s", between, n, o)
-			between = ", "
-		}
-	}
-	switch {
-	case r.Never:
-		fmt.Fprint(w, ": the schedule never fires")
-	case r.After != nil:
-		fmt.Fprint(w, ": the first one is after that, ", r.After.Format(slotTime))
-	}
-	fmt.Fprintln(w)
-	if r.Simulated {
-		fmt.Fprint(w, legible.Count(r.Outcomes[cronjob.SlotRuns], "Job"))
-		for _, result := range resultOrder {
-			if n := r.Results[result]; n > 0 {
-				fmt.Fprintf(w, ", %d %s", n, result)
-			}
-		}
-		fmt.Fprintln(w)
+// counts returns a line each for the slots, the Jobs, the gaps and the overlaps.
+func (r *cronReport) counts() string {
+	text := "Slots:     " + listCounts(r.Outcomes, outcomeOrder) + "\n"
+	if len(r.Results) > 0 {
+		text += "Jobs:      " + listCounts(r.Results, resultOrder) + "\n"
 	}
 	if r.Late > 0 {
-		fmt.Fprintf(w, "%s more than %s late\n", legible.Count(r.Late, "Job"), onTime)
+		text += fmt.Sprintf("Late:      %s started more than %s late\n", legible.Count(r.Late, "Job"), onTime)
 	}
-}
-
-func (r *cronReport) writeGaps(w io.Writer) {
 	if r.LongestGap != nil {
-		fmt.Fprintf(w, "gaps between Jobs: %s to %s, the longest until %s\n", r.ShortestGap.length, r.LongestGap.length, r.LongestGap.To.Format(slotTime))
+		gaps, longest := legible.Duration(r.ShortestGap.length), legible.Duration(r.LongestGap.length)
+		if gaps != longest {
+			gaps += fmt.Sprintf(" to %s (longest before %s)", longest, r.LongestGap.To.Format(slotTime))
+		}
+		text += "Gaps:      " + gaps + "\n"
 	}
 	switch {
 	case r.Overlapping > 0:
-		fmt.Fprintf(w, "overlaps: %s created while others ran; at most %d ran at once\n", legible.Count(r.Overlapping, "Job"), r.MostAtOnce)
+		text += fmt.Sprintf("Overlaps:  %s started while others ran; at most %d ran at once\n", legible.Count(r.Overlapping, "Job"), r.MostAtOnce)
 	case r.Results[sim.SlotReplaced] > 0:
-		fmt.Fprintf(w, "overlaps: no two Jobs at once, but the pods of the %d that were replaced go on while they stop\n", r.Results[sim.SlotReplaced])
+		text += "Overlaps:  none, but the pods of a replaced Job keep running while they stop\n"
 	case r.Simulated:
-		fmt.Fprintln(w, "overlaps: none")
+		text += "Overlaps:  none\n"
 	}
+	return text
 }
 
-func writeLines(w io.Writer, lines []cronLine) {
+// listCounts returns the counts that are not 0, in the given order: "364 Run, 1 LeftOut".
+func listCounts[K ~string](counts map[K]int, order []K) string {
+	var list []string
+	for _, key := range order {
+		if n := counts[key]; n > 0 {
+			list = append(list, fmt.Sprintf("%d %s", n, key))
+		}
+	}
+	return strings.Join(list, ", ")
+}
+
+func (r *cronReport) writeLines(w io.Writer, title string, lines []cronLine) {
+	if len(lines) > 0 {
+		fmt.Fprintf(w, "\n%s:\n", title)
+	}
 	for _, l := range lines {
-		writeLine(w, l)
+		r.writeLine(w, l)
 	}
 }
 
-func writeLine(w io.Writer, l cronLine) {
+// writeLine writes one slot. Remarks that do not fit continue in their own column.
+func (r *cronReport) writeLine(w io.Writer, l cronLine) {
 	outcome := string(l.Outcome)
 	if l.Result != "" {
 		outcome += ", " + string(l.Result)
 	}
-	text := fmt.Sprintf("  %-27s  %-15s  %s", l.Time.Format(slotTime), outcome, strings.Join(l.Why, "; "))
-	fmt.Fprintln(w, strings.TrimRight(text, " "))
+	start := fmt.Sprintf("  %-27s  %-15s  ", l.Time.Format(slotTime), outcome)
+	indent := len(start)
+	if r.screen.width-indent < leastColumn {
+		indent = 4
+	}
+	fmt.Fprint(w, r.screen.wrap(strings.TrimRight(start+strings.Join(l.Why, "; "), " ")+"\n", strings.Repeat(" ", indent)))
 }

@@ -1,31 +1,36 @@
-// Command jobsim runs Kubernetes manifests in virtual time and prints what
-// becomes of them, as kubectl would.
+// Command jobsim simulates Kubernetes Jobs, CronJobs and Pods in virtual time and prints the
+// result as kubectl would.
 //
 //	jobsim run FILE…              runs Jobs, CronJobs and Pods
-//	jobsim run FILE… -- kubectl … asks kubectl about the end
-//	jobsim shell [FILE]           gives a cluster to play with
+//	jobsim run FILE… -- kubectl … runs them, then runs a kubectl command
+//	jobsim shell [FILE]           opens an interactive cluster
 //	jobsim lessons [NUMBER]       lists, prints and plays the built-in lessons
-//	jobsim play STORY…            plays stories, and compares what comes with what they show
-//	jobsim cron FILE…             shows what becomes of the slots of CronJobs
-//	jobsim sweep FILE…            counts over many seeds
-//	jobsim merge SHARD…           puts together what several machines have counted
-//	jobsim choose FILE…           finds the smallest backoffLimit for the odds wanted
+//	jobsim play STORY…            replays stories and compares their output
+//	jobsim cron FILE…             shows when CronJobs run and which runs they skip
+//	jobsim sweep FILE…            estimates how often Jobs complete
+//	jobsim merge SHARD…           combines the shards of a sweep
+//	jobsim choose FILE…           finds the smallest backoffLimit for a target probability
 //	jobsim bounds FILE…           computes the earliest and latest end, and the most pods
-//	jobsim learn PODS…            makes a Workload from pods that ran
+//	jobsim learn PODS…            derives a Workload from pods that ran
 //	jobsim lint FILE…             finds settings that contradict each other
-//	jobsim timeline FILE…         draws a run that was saved, of a real cluster too
+//	jobsim timeline FILE…         draws a saved run, simulated or real
 //
-// Each has its --help. A FILE holds Jobs, CronJobs and Pods in YAML or JSON; it may be a
-// directory, or - for standard input, and may stand behind -f. What their containers do
-// is defined by documents of kind Workload, in the same file, in NAME.workload.yaml
-// beside NAME.yaml, in files named with --workload, or in one line with --do. A
-// container that none of them names is assumed to succeed after five seconds, which is
-// said first.
+// Every command accepts --help. A FILE holds manifests in YAML or JSON. It may be a directory,
+// or - for standard input, and may be given with -f.
 //
-// The exit status is 0 if all Jobs completed, 1 if one failed or kubectl behind --, 2 for bad
-// input or flags and for output that could not be written, and 3 if the run was stopped
-// before its end: by --until, by a bound, by an interrupt, or because something waits for ever. A
-// second interrupt, and one while files are read or the result is written, ends the program at once.
+// A Workload says what the containers do; see "jobsim help workload". A container that no
+// Workload describes is assumed to succeed after five seconds, with a warning. A Cluster
+// document describes nodes and failures; see "jobsim help cluster".
+//
+// The exit status is:
+//
+//	0  all Jobs completed
+//	1  a Job failed, or the kubectl command after -- failed
+//	2  the input or the flags are invalid, or the output could not be written
+//	3  the run stopped early: at --until, at a limit, on an interrupt, or because it was stuck
+//
+// A second interrupt ends the program at once. So does an interrupt while the program reads
+// files or writes the result.
 package main
 
 import (
@@ -36,11 +41,13 @@ import (
 	"os"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
@@ -64,12 +71,14 @@ type environment struct {
 	// stderr is for text, which may name whatever stands in a file; terminal is where it
 	// goes, for the line of progress.
 	stderr, terminal io.Writer
+	status           statusLine
 	warnings         int
 }
 
-// warn prints a warning in a line of its own, the first hundred of them.
+// warn prints a warning on its own line. After a hundred warnings it only counts them.
 func (e *environment) warn(text string) {
 	if e.warnings++; e.warnings <= legible.MaxItems {
+		e.status.clear()
 		line := "Warning: " + legible.Escape(legible.Short(text, longestLine), "") + "\n"
 		io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // no place is left for the error
 	}
@@ -109,7 +118,7 @@ var commands = []func(*environment) *cobra.Command{
 
 // runProgram is the program: arguments in, output and exit status out.
 func runProgram(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	e := &environment{stdin: stdin, stdout: &stickyWriter{to: stdout}, stderr: textWriter{stderr}, terminal: stderr}
+	e := &environment{stdin: stdin, stdout: &stickyWriter{to: stdout}, stderr: textWriter{stderr}, terminal: stderr, status: newStatusLine(stderr)}
 	err := newRoot(e, args).ExecuteContext(ctx)
 	if more := e.warnings - legible.MaxItems; more > 0 {
 		fmt.Fprintf(e.stderr, "Warning: and %d more\n", more)
@@ -136,6 +145,9 @@ func runProgram(ctx context.Context, args []string, stdin io.Reader, stdout, std
 
 // withWordError is an error as it is printed. Those of kubectl have their own beginning.
 func withWordError(err error) string {
+	if _, ok := errors.AsType[*kubectl.Error](err); !ok { // kubectl prints all that the API server says
+		dropPodRestartPolicy(err)
+	}
 	text := strings.Join(messages(nil, err), "\n")
 	lines := strings.Split(text, "\n")
 	if more := len(lines) - legible.MaxItems; more > 1 { // a list that is short already has a line that says so
@@ -145,6 +157,28 @@ func withWordError(err error) string {
 		return text
 	}
 	return "error: " + strings.TrimPrefix(text, "error: ")
+}
+
+// dropPodRestartPolicy removes from err the first of two errors about a Job's restartPolicy. The
+// API server checks that field first by the rules for pods, which offer Always, and then by the
+// rules for Jobs.
+func dropPodRestartPolicy(err error) {
+	switch err := err.(type) {
+	case *jobsim.InvalidError:
+		last := map[string]*jobsim.FieldError{}
+		for _, e := range err.Errs {
+			if e.Type == jobsim.ErrorTypeNotSupported && strings.HasSuffix(e.Field, "template.spec.restartPolicy") {
+				last[e.Field] = e
+			}
+		}
+		err.Errs = slices.DeleteFunc(err.Errs, func(e *jobsim.FieldError) bool { return last[e.Field] != nil && last[e.Field] != e })
+	case interface{ Unwrap() error }:
+		dropPodRestartPolicy(err.Unwrap())
+	case interface{ Unwrap() []error }:
+		for _, one := range err.Unwrap() {
+			dropPodRestartPolicy(one)
+		}
+	}
 }
 
 // messages appends the text of each error that is joined in err. No further line of one looks like the
@@ -176,16 +210,19 @@ func unforged(message string, args []string) string {
 	return message
 }
 
-// newRoot is the command without a word behind it.
+// newRoot returns the root command.
 func newRoot(e *environment, args []string) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "jobsim",
-		Short: "Runs Kubernetes Jobs in virtual time and prints what becomes of them",
-		Long: `Runs Kubernetes Jobs, CronJobs and Pods in virtual time, without a cluster and without
-waiting, and prints what becomes of them, as kubectl would.`,
+		Short: "Simulates Kubernetes Jobs in virtual time",
+		Long: `jobsim tells you what a Kubernetes Job or CronJob will do, without a cluster and
+without waiting. It simulates your manifests in virtual time and prints the
+result as kubectl would. Containers do not really run: you say what they do with
+--do or a Workload.`,
 		Example: `  jobsim run job.yaml
-  jobsim run -f manifests/ --do 'fail x3, succeed after 2s' --show pods,logs,why
-  jobsim run job.yaml -- kubectl describe job pi`,
+  jobsim run job.yaml --do 'fail x3, succeed after 2s' --show pods,why
+  jobsim run job.yaml -- kubectl describe job pi
+  jobsim sweep job.yaml --do '10% fail' --vary backoffLimit=0..3`,
 		Version:       versions(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -211,6 +248,7 @@ waiting, and prints what becomes of them, as kubectl would.`,
 	for _, command := range commands {
 		root.AddCommand(command(e))
 	}
+	root.AddCommand(helpTopics()...)
 	root.SetArgs(respell(root, args))
 	completeChoices(root)
 	refuseUnknownTopics(root)
@@ -256,12 +294,12 @@ func refuseUnknownTopics(root *cobra.Command) {
 	}
 }
 
-// unknownCommand says what is wrong with the first word. The words of kubectl that
-// need a cluster which lasts get the way that there is.
+// unknownCommand returns the message for an unknown command, with a hint if the word is a
+// kubectl verb, a file or a typo.
 func unknownCommand(root *cobra.Command, word string) string {
 	for _, verb := range []string{"kubectl", "logs", "delete", "create", "scale", "wait", "patch", "edit", "exec", "top"} {
 		if word == verb {
-			return fmt.Sprintf("unknown command %q: a cluster of jobsim lasts as long as one command; ask its end with jobsim run FILE -- kubectl %s, or play with one in jobsim shell", word, strings.TrimPrefix(word+" …", "kubectl "))
+			return fmt.Sprintf("unknown command %q: a simulated cluster exists for one command only; use jobsim run FILE -- kubectl %s, or jobsim shell", word, strings.TrimPrefix(word+" …", "kubectl "))
 		}
 	}
 	if _, err := os.Stat(word); err == nil {

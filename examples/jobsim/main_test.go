@@ -180,7 +180,7 @@ func TestBadFlags(t *testing.T) {
 		"":                 "error: a command is required, such as jobsim run FILE\nSee 'jobsim --help' for usage\n",
 		"run no-such.yaml": "error: open no-such.yaml: no such file or directory\n",
 		"rn in.yaml":       "error: unknown command \"rn\"; did you mean run?\n",
-		"logs pi":          "ask its end with jobsim run FILE -- kubectl logs",
+		"logs pi":          "use jobsim run FILE -- kubectl logs",
 		"in.yaml":          "to run that file: jobsim run in.yaml",
 		"get pods":         "no -f FILE given",
 	} {

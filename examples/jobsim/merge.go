@@ -12,37 +12,39 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-const mergeHelp = `Puts together what jobsim sweep --shard I/N -o json has written: the sum is, byte for
-byte, what one machine would have counted. The order does not matter. A SHARD is
-a file, or - for standard input.
+const mergeHelp = `Combines the shards written by jobsim sweep --shard I/N -o json. The result is
+identical to that of an unsharded sweep, in whatever order the shards are given.
+A SHARD is a file, or - for standard input. If shards are missing, merge prints
+a warning and reports the others.
 
-Exit status: 0; 2 for bad input or flags, and for shards that are not of one sweep.
-A sum from which shards are missing is written, with a warning.`
+Exit status: 0 on success, 2 for invalid input or flags, or if the shards come
+from different sweeps.`
 
 // mergeCommand is jobsim merge.
 func mergeCommand(e *environment) *cobra.Command {
 	format, out := "table", output{stdout: e.stdout}
 	cmd := &cobra.Command{
-		Use: "merge SHARD... [flags]", Short: "Puts together what jobsim sweep has counted in parts", Long: mergeHelp,
+		Use: "merge SHARD... [flags]", Short: "Combines the shards of a sweep", Long: mergeHelp,
+		Example: "  jobsim merge shard-*.json",
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if len(files) == 0 {
 				return usageError(cmd, "no SHARD given")
-			}
-			if err := out.spare(resultFile, files); err != nil {
-				return err
 			}
 			sum, err := mergeFiles(files, e.stdin)
 			if err != nil {
 				return err
 			}
+			if err := out.spareResults(files, mergeable(sum, format)); err != nil {
+				return err
+			}
 			if !sum.IsWhole() {
 				e.warn(fmt.Sprintf("%d of %d shards are missing", sum.Shards-int64(len(sum.Have)), sum.Shards))
 			}
-			return out.write(func(w io.Writer) error { return writeResult(w, sum, format) })
+			return out.write(func(w io.Writer) error { return writeResult(w, sum, format, out.screen(e, format)) })
 		},
 	}
-	cmd.Flags().VarP(choiceValue{&format, sweepOutputs}, "output", "o", "how to write it; svg is a chart")
-	cmd.Flags().StringVar(&out.path, "to", "", "the file to write, in place of standard output")
+	cmd.Flags().VarP(choiceValue{&format, sweepOutputs}, "output", "o", "output format; svg is a chart")
+	cmd.Flags().StringVar(&out.path, "to", "", "write to this file instead of standard output")
 	return cmd
 }
 

@@ -8,6 +8,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/jobsim/jobsim/internal/bounded"
+	"github.com/jobsim/jobsim/sim/sweep"
 )
 
 // fileKind is a kind of file that a flag writes. A flag replaces only a file of its own kind.
@@ -23,12 +26,14 @@ var (
 		`^\x{feff}?\s*(<\?xml[^>]*>\s*)?(<!--[^>]*-->\s*)*<testsuites?[\s/>]`,
 	}}
 	resultFile = fileKind{"--to", "a result of sweep, merge, choose or bounds", []string{
-		`(?m)^(.* )?COMPLETE +95% FROM +TO `,        // tables of sweep and choose
-		`^.*runs,complete,odds,low,high,`,           // CSV
-		`^\{[^{]*"kind": *"Sweep"`,                  // JSON of sweep
-		`^\{\s*"want":[^,]*,\s*"field":`,            // JSON of choose
-		`^\{\s*"earliest": *\{`,                     // JSON of bounds
-		`^Each run (?s:.*)\nEarliest end: `,         // text of bounds
+		`(?m)^(.* )?COMPLETE +95% FROM +TO `, // tables of sweep and choose
+		`(?m)^(.* )?COMPLETE +95% INTERVAL\b`,
+		`^.*runs,complete,odds,low,high,`,   // CSV
+		`^\{[^{]*"kind": *"Sweep"`,          // JSON of sweep
+		`^\{\s*"want":[^,]*,\s*"field":`,    // JSON of choose
+		`^\{\s*"earliest": *\{`,             // JSON of bounds
+		`^Each run (?s:.*)\nEarliest end: `, // text of bounds
+		`^The Job .*\nEach run (?s:.*)\nEarliest end: `,
 		`^<svg (?s:.*)>Odds that the Jobs complete`, // chart
 	}}
 	learnedFile = fileKind{"--to", "a Workload written by learn", []string{`^# Learned from \d`}}
@@ -65,6 +70,35 @@ func (o output) spare(kind fileKind, inputs []string) error {
 		return nil
 	}
 	return fmt.Errorf("%s: Invalid value: %q: the file exists and is not %s: choose another name, or delete the file first", kind.flag, o.path, kind.name)
+}
+
+// spareResults is spare for the --to flag of sweep, merge, choose and bounds. It also protects
+// a shard, which is the input of a later merge: only a result that includes the shard may
+// replace it. next is the result that will be written as JSON, or nil for any other output.
+func (o output) spareResults(inputs []string, next *sweep.Result) error {
+	if err := o.spare(resultFile, inputs); err != nil {
+		return err
+	}
+	if info, err := os.Stat(o.path); o.isStdout() || err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	data, err := bounded.ReadFile(o.path, nil, maxSaved)
+	if err != nil {
+		return fmt.Errorf("--to: %w", err)
+	}
+	old, err := sweep.ReadResult(o.path, data)
+	if err != nil || old.IsWhole() || old.Interrupted || next.Includes(old) { // an interrupted shard cannot be merged
+		return nil
+	}
+	return fmt.Errorf("--to: Invalid value: %q: the file holds shard %d/%d of a sweep, which would be lost: choose another name, or delete the file first", o.path, old.Have[0], old.Shards)
+}
+
+// mergeable returns r if the format is JSON, the only one that merge reads, and otherwise nil.
+func mergeable(r *sweep.Result, format string) *sweep.Result {
+	if format != "json" {
+		return nil
+	}
+	return r
 }
 
 // isSameFile reports whether the named input is the file. The name - is standard input.

@@ -134,7 +134,7 @@ func (o *playOptions) play(ctx context.Context, e *environment, name string) (*s
 	if err != nil {
 		return nil, err
 	}
-	progress := newRunProgress(e.terminal, 0)
+	progress := newRunProgress(e, 0)
 	defer progress.clear()
 	session := &story.Session{Dir: filepath.Dir(name), Passing: progress.passed}
 	ctx, stop := untilInterrupt(ctx)

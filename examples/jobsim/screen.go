@@ -19,14 +19,13 @@ import (
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
-// screen is what is known of where the output goes.
+// screen describes where the output goes.
 type screen struct {
 	terminal bool
-	width    int // in columns; 0: not known, or no terminal
+	width    int // in columns, or 0 if unknown
 }
 
-// screenOf looks at a writer. COLUMNS, where the shell exports it, goes before the
-// width of the terminal.
+// screenOf returns the screen of a writer. The variable COLUMNS overrides the width of the terminal.
 func screenOf(w io.Writer) screen {
 	var s screen
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
@@ -67,8 +66,52 @@ func (s screen) wrap(text, indent string) string {
 	return b.String()
 }
 
-// wrapHelp breaks the paragraphs of help anew where one of their lines is wider than the
-// terminal, and the lines of lists, which are indented, as wrap does.
+// screen returns the screen that a report in the given format has to fit. Neither a file nor
+// the format "wide" is limited by the terminal.
+func (o output) screen(e *environment, format string) screen {
+	switch s := screenOf(e.stdout.to); {
+	case format == "wide":
+		return screen{}
+	case o.isStdout() && s.terminal && s.width > 0:
+		return s
+	}
+	return screen{width: 80} // for tables; sentences are not wrapped
+}
+
+// fit wraps the lines of a report. An indented line continues two columns further in.
+func (s screen) fit(report string) string {
+	var b strings.Builder
+	for line := range strings.Lines(report) {
+		indent := line[:len(line)-len(strings.TrimLeft(line, " "))]
+		if indent != "" {
+			indent += "  "
+		}
+		b.WriteString(s.wrap(line, indent))
+	}
+	return b.String()
+}
+
+// shellWord matches one word of a command line that was built with quote.
+var shellWord = regexp.MustCompile(`(?:'[^']*'|\\.|\S)+`)
+
+// command returns a line with a label and a shell command. If the line is too wide, the command
+// moves below the label and is continued with backslashes, so that it can still be pasted.
+func (s screen) command(label, command string) string {
+	if line := label + " " + command; !s.terminal || utf8.RuneCountInString(line) <= s.width {
+		return line + "\n"
+	}
+	text, line := label+"\n", " "
+	for i, word := range shellWord.FindAllString(command, -1) {
+		if i > 0 && utf8.RuneCountInString(line+" "+word+` \`) > s.width {
+			text, line = text+line+" \\\n", "   "
+		}
+		line += " " + word
+	}
+	return text + line + "\n"
+}
+
+// wrapHelp refills each paragraph of a help text that has a line wider than the terminal.
+// In a paragraph with indented lines, it wraps each line separately.
 func (s screen) wrapHelp(text string) string {
 	paragraphs := strings.Split(strings.TrimSuffix(text, "\n"), "\n\n")
 	for i, p := range paragraphs {
@@ -149,25 +192,47 @@ func (p *painter) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// runProgress shows on a terminal how far a run is.
-type runProgress struct {
-	stderr io.Writer // nil: it is no terminal, or a dumb one
-	width  int       // of the terminal
-	until  time.Duration
-	steps  int64
-	next   time.Time
-	shown  bool
+// statusLine is a line of progress on a terminal. Each text replaces the previous one.
+type statusLine struct {
+	to    io.Writer // nil if standard error is not a terminal, or is a dumb one
+	width int
+	shown bool
 }
 
-// stepsBetween is how many steps go by between two looks at the clock of the machine.
+func newStatusLine(stderr io.Writer) statusLine {
+	if s := screenOf(stderr); s.obeys() {
+		return statusLine{to: stderr, width: cmp.Or(s.width, 80)}
+	}
+	return statusLine{}
+}
+
+// set shows the text, cut to one line because clear erases only one.
+func (l *statusLine) set(text string) {
+	l.shown = true
+	fmt.Fprintf(l.to, "\r\x1b[K%.*s", l.width-1, text)
+}
+
+// clear erases the line.
+func (l *statusLine) clear() {
+	if l.shown {
+		l.shown = false
+		fmt.Fprint(l.to, "\r\x1b[K")
+	}
+}
+
+// runProgress shows the progress of a run on a terminal.
+type runProgress struct {
+	*statusLine
+	until time.Duration
+	steps int64
+	next  time.Time
+}
+
+// stepsBetween is the number of steps between two readings of the wall clock.
 const stepsBetween = 4096
 
-func newRunProgress(stderr io.Writer, until time.Duration) *runProgress {
-	p := &runProgress{until: until, next: time.Now().Add(progressEvery)}
-	if s := screenOf(stderr); s.obeys() {
-		p.stderr, p.width = stderr, cmp.Or(s.width, 80)
-	}
-	return p
+func newRunProgress(e *environment, until time.Duration) *runProgress {
+	return &runProgress{statusLine: &e.status, until: until, next: time.Now().Add(progressEvery)}
 }
 
 // step is called at each step of the run.
@@ -181,22 +246,14 @@ func (p *runProgress) passed(c *sim.Cluster, steps int64) {
 }
 
 // isDue reports whether it is time for another line.
-func (p *runProgress) isDue() bool { return p.stderr != nil && !time.Now().Before(p.next) }
+func (p *runProgress) isDue() bool { return p.to != nil && !time.Now().Before(p.next) }
 
-// show writes how late it is in a cluster, and what has come by then.
+// show displays the virtual time of the cluster, followed by what.
 func (p *runProgress) show(c *sim.Cluster, what string) {
-	p.next, p.shown = time.Now().Add(progressEvery/4), true
+	p.next = time.Now().Add(progressEvery / 4)
 	of := ""
 	if p.until > 0 {
 		of = " of " + p.until.String()
 	}
-	text := fmt.Sprintf("%s%s of virtual time, %s", c.Elapsed().Round(time.Second), of, what)
-	fmt.Fprintf(p.stderr, "\r\x1b[K%.*s", p.width-1, text) // a second line would stay
-}
-
-// clear removes the line.
-func (p *runProgress) clear() {
-	if p.shown {
-		fmt.Fprint(p.stderr, "\r\x1b[K")
-	}
+	p.set(fmt.Sprintf("%s%s of virtual time, %s", c.Elapsed().Round(time.Second), of, what))
 }

@@ -228,7 +228,7 @@ func (sh *shell) below(command string) (string, error) {
 func (sh *shell) do(ctx context.Context, command string) error {
 	ctx, stop := untilSignal(ctx, os.Interrupt) // SIGTERM ends the shell
 	defer stop()
-	progress := newRunProgress(sh.env.terminal, 0)
+	progress := newRunProgress(sh.env, 0)
 	sh.session.Passing = progress.passed
 	answer, err := sh.session.Do(ctx, command)
 	progress.clear()

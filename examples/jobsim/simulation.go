@@ -160,7 +160,7 @@ func (s *simulation) advance(limit time.Duration, over func() bool) error {
 	if limit >= 0 && (!limited || s.cluster.Elapsed()+limit < end) {
 		end, limited = s.cluster.Elapsed()+limit, true
 	}
-	progress := newRunProgress(s.env.terminal, end)
+	progress := newRunProgress(s.env, end)
 	defer progress.clear()
 	for !over() {
 		if !limited {

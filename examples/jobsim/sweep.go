@@ -19,21 +19,28 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-const sweepHelp = `Runs the Jobs of the files under many seeds and counts: how often they complete,
-with the 95% interval of the odds, how they fail, how long it takes, and how many
-pods, restarts and how much container time it costs. With --vary it does so for
-each value of a parameter, or of two. Of a CronJob it runs one Job each time.
+const sweepHelp = `Estimates how often the Jobs in the files complete, by running them with many
+seeds. For a CronJob, each run is one of its Jobs.
 
-A path of --vary may end in the key of a map: template.spec.nodeSelector.pool=a,b. The
-words limit and deadline are short for backoffLimit and activeDeadlineSeconds.
+The table shows the share of runs that completed, its 95% confidence interval,
+and percentiles of the duration. -o wide adds all columns that do not fit: pods,
+restarts, wasted container time and the reasons for failure.
 
-With --vary failure=P, failures and successes are the workload's own, with their exit
-codes and run times. Where it has no failure for a container, a run takes its usual time
-and ends with exit code 1; where it has no success, with 0. What hangs or cannot start
-stays as it is.
+--vary repeats the sweep for each value of a field of the Job. Give it twice to
+try every combination of two fields:
 
-Exit status: 0, 2 for bad input or flags, 3 if it was interrupted: what was counted
-until then is written all the same.`
+  backoffLimit=0..10                    a range; "limit" for short
+  activeDeadlineSeconds=60..600/60      with a step; "deadline" for short
+  template.spec.nodeSelector.pool=a,b   a list, here for a key of a map
+  failure=0.1,0.2                       the probability that a container fails
+
+"failure" changes only how often containers fail. Exit codes and run times still
+come from the Workload. If the Workload has no failure for a container, the
+container runs for its usual time and exits 1; if it has no success, it exits 0.
+Containers that hang or cannot start are not affected.
+
+Exit status: 0 on success, 2 for invalid input or flags, 3 if interrupted. An
+interrupted sweep still reports the runs that finished.`
 
 // sweepOptions are what the command line of jobsim sweep asks for.
 type sweepOptions struct {
@@ -46,7 +53,7 @@ type sweepOptions struct {
 	quiet  bool
 }
 
-var sweepOutputs = []string{"table", "json", "csv", "svg"}
+var sweepOutputs = []string{"table", "wide", "json", "csv", "svg"}
 
 // aYear is how much virtual time a run of a sweep may take.
 const aYear = 365 * 24 * time.Hour
@@ -56,24 +63,24 @@ func (o *sweepOptions) define(cmd *cobra.Command) {
 	*o = sweepOptions{output: "table", until: aYear}
 	o.input.define(cmd)
 	flags := cmd.Flags()
-	flags.Int64Var(&o.sweep.Runs, "runs", 1000, "how many runs of each")
+	flags.Int64Var(&o.sweep.Runs, "runs", 1000, "number of runs for each setting")
 	flags.Var(funcValue{"FIELD=VALUES", func(s string) error {
 		axis, err := sweep.ParseAxis(s)
 		o.sweep.Axes = append(o.sweep.Axes, axis)
 		return err
-	}}, "vary", "a field of the Job by its path, such as backoffLimit=0..10, parallelism=1,2,4 or activeDeadlineSeconds=60..600/60; or failure=0.1,0.2: the probability that a run of a container fails, in place of what the workload says; at most twice")
-	flags.StringVar(&o.job, "job", "", "the Job that --vary changes, where there are several")
-	flags.Uint64Var(&o.sweep.Seed, "seed", 0, "the seed from which those of the runs follow")
+	}}, "vary", "field of the Job and the values to try, such as backoffLimit=0..10; may be given twice")
+	flags.StringVar(&o.job, "job", "", "name of the Job that --vary changes, if there are several")
+	flags.Uint64Var(&o.sweep.Seed, "seed", 0, "seed from which the seed of each run is derived")
 	flags.Var(funcValue{"I/N", func(s string) (err error) {
 		o.sweep.Shard, o.sweep.Shards, err = parseShard(s)
 		return err
-	}}, "shard", "only the I-th of N parts of the runs, I from 0 to N-1; write it with -o json, and put the parts together with jobsim merge")
-	flags.IntVar(&o.sweep.Workers, "workers", 0, "runs at the same time, 0: one for each processor; the result does not depend on it")
-	flags.IntVar(&o.sweep.Worst, "worst", sweep.DefaultWorst, "how many of the worst runs to keep for each point; the table names all of them if there is one point, and else the worst of each")
-	flags.Var((*durationValue)(&o.until), "until", "how much virtual time a run may take")
-	flags.VarP(choiceValue{&o.output, sweepOutputs}, "output", "o", "how to write it; svg is a chart")
-	flags.StringVar(&o.to, "to", "", "the file to write, in place of standard output")
-	flags.BoolVarP(&o.quiet, "quiet", "q", false, "no progress on standard error")
+	}}, "shard", "run only part I of N (I from 0 to N-1); save it with -o json for jobsim merge")
+	flags.IntVar(&o.sweep.Workers, "workers", 0, "number of concurrent runs, or 0 for one per CPU; does not affect the result")
+	flags.IntVar(&o.sweep.Worst, "worst", sweep.DefaultWorst, "number of worst runs to keep for each setting; a table with several rows lists only one per row")
+	flags.Var((*durationValue)(&o.until), "until", "virtual time after which a run counts as unfinished")
+	flags.VarP(choiceValue{&o.output, sweepOutputs}, "output", "o", "output format; svg is a chart")
+	flags.StringVar(&o.to, "to", "", "write to this file instead of standard output")
+	flags.BoolVarP(&o.quiet, "quiet", "q", false, "do not show progress")
 }
 
 // take makes files of the arguments.
@@ -87,7 +94,7 @@ func (o *sweepOptions) take(cmd *cobra.Command, args []string) error {
 // sweepCommand is jobsim sweep. An interrupt ends it with what is counted by then.
 func sweepCommand(e *environment) *cobra.Command {
 	return reading(e, &sweepOptions{}, &cobra.Command{
-		Use: "sweep [FILE...] [flags]", Short: "Runs Jobs under many seeds and counts how they end", Long: sweepHelp,
+		Use: "sweep [FILE...] [flags]", Short: "Estimates how often Jobs complete", Long: sweepHelp,
 		Example: "  jobsim sweep --runs 10000 --vary backoffLimit=0..10/2 job.yaml",
 	})
 }
@@ -102,20 +109,25 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	if err := out.spare(resultFile, in.Files); err != nil {
+	planned := &sweep.Result{Input: in.Sum, Seed: o.sweep.Seed, Runs: o.sweep.Runs, Axes: o.sweep.Axes, Shards: max(1, o.sweep.Shards), Have: []int64{o.sweep.Shard}}
+	if err := out.spareResults(in.Files, mergeable(planned, o.output)); err != nil {
 		return err
 	}
 	o.sweep.Scenario, o.sweep.Input, o.sweep.Replay = scenario, in.Sum, o.scenarioAgain(scenario.Objects)
 	if !o.quiet {
-		o.sweep.Progress = newProgress(e.stderr, "").report
+		o.sweep.Progress = newProgress(e, "").report
 	}
 	ctx, stop := untilInterrupt(ctx)
 	result, err := o.sweep.Run(ctx)
 	stop()
+	e.status.clear()
 	if result == nil {
 		return err
 	}
-	if err := out.write(func(w io.Writer) error { return writeResult(w, result, o.output) }); err != nil {
+	if result.Interrupted && out.spareResults(nil, nil) != nil {
+		return &statusError{exitBound, fmt.Errorf("interrupted; the finished shard in %s is unchanged", quote(o.to))}
+	}
+	if err := out.write(func(w io.Writer) error { return writeResult(w, result, o.output, out.screen(e, o.output)) }); err != nil {
 		return err
 	}
 	if result.Interrupted {
@@ -135,9 +147,9 @@ func parseShard(text string) (shard, shards int64, err error) {
 	return shard, shards, nil
 }
 
-// writeResult writes a result in one of sweepOutputs. In a table each of the worst runs
-// stands with the command that repeats it.
-func writeResult(w io.Writer, r *sweep.Result, format string) error {
+// writeResult writes a result in one of sweepOutputs. A table is followed by the commands that
+// repeat the worst runs.
+func writeResult(w io.Writer, r *sweep.Result, format string, s screen) error {
 	switch format {
 	case "json":
 		return r.WriteJSON(w)
@@ -146,7 +158,11 @@ func writeResult(w io.Writer, r *sweep.Result, format string) error {
 	case "svg":
 		return r.WriteSVG(w)
 	}
-	if err := r.WriteTable(w); err != nil {
+	var table strings.Builder
+	if err := r.WriteTableWidth(&table, s.width); err != nil {
+		return err
+	}
+	if _, err := io.WriteString(w, s.fit(table.String())); err != nil {
 		return err
 	}
 	if !slices.ContainsFunc(r.Points, func(p sweep.Point) bool { return len(p.Worst) > 0 }) {
@@ -155,20 +171,15 @@ func writeResult(w io.Writer, r *sweep.Result, format string) error {
 	// With several points there is one run of each; -o json has all.
 	shown, title := r.Worst, "The worst runs:"
 	if len(r.Points) > 1 {
-		shown, title = 1, "The worst run of each line:"
+		shown, title = 1, "The worst run of each row:"
 	}
 	fmt.Fprintf(w, "\n%s\n", title)
 	for _, p := range r.Points {
 		for _, ran := range p.Worst[:min(shown, len(p.Worst))] {
-			fmt.Fprintf(w, "%s: %s\n", describeRan(ran), replay(r, p, ran))
+			fmt.Fprint(w, s.command(fmt.Sprintf("%s after %s:", ran.End, legible.Duration(ran.Took)), replay(r, p, ran)))
 		}
 	}
 	return nil
-}
-
-// describeRan is what became of a run in a few words.
-func describeRan(ran sweep.Ran) string {
-	return fmt.Sprintf("%s after %s", ran.End, ran.Took.Round(time.Millisecond))
 }
 
 // untilFlag bounds a run in time.
@@ -202,17 +213,18 @@ func replay(r *sweep.Result, p sweep.Point, ran sweep.Ran) string {
 	return legible.Escape(strings.Join(words, " "), "")
 }
 
-// progress reports how far a sweep is, at most every two seconds.
+// progress reports how far a sweep is: in the status line on a terminal, and otherwise in a
+// new line every two seconds, for logs.
 type progress struct {
-	stderr      io.Writer
+	env         *environment
 	title       string // of each line
 	began, next time.Time
 	done        int64
 }
 
-func newProgress(stderr io.Writer, title string) *progress {
+func newProgress(e *environment, title string) *progress {
 	now := time.Now()
-	return &progress{stderr: stderr, title: title, began: now, next: now.Add(progressEvery)}
+	return &progress{env: e, title: title, began: now, next: now.Add(progressEvery)}
 }
 
 // progressEvery is how long a command is silent. A test makes it shorter.
@@ -227,8 +239,14 @@ func (p *progress) report(done, all int64) {
 	if now.Before(p.next) || now.Equal(p.began) {
 		return
 	}
+	line := p.title + progressLine(done, all, now.Sub(p.began))
+	if p.env.status.to != nil {
+		p.next = now.Add(progressEvery / 4)
+		p.env.status.set(line)
+		return
+	}
 	p.next = now.Add(progressEvery)
-	fmt.Fprintln(p.stderr, p.title+progressLine(done, all, now.Sub(p.began)))
+	fmt.Fprintln(p.env.stderr, line)
 }
 
 // progressLine says how far a sweep is, how fast it goes and how long it still takes.

@@ -59,7 +59,59 @@ func TestSweepShardsAndMerge(t *testing.T) {
 	assert.Contains(t, stderr, "1 of 3 shards are missing")
 	status, _, stderr = invoke("merge", "shard-0.json", "shard-0.json")
 	assert.Equal(t, exitUsage, status)
-	assert.Contains(t, stderr, "shard-0.json: the shard 0/3 is there already")
+	assert.Contains(t, stderr, "shard-0.json: shard 0/3 is given twice")
+}
+
+// A forgotten value of --to, as in "merge --to shard-*.json", must not cost the first shard.
+func TestShardsAreKept(t *testing.T) {
+	inDirectory(t, flakyGood)
+	const sweep = "sweep in.yaml --runs 9 "
+	for _, i := range []string{"0", "1", "2"} {
+		status, _, stderr := invoke(strings.Fields(sweep + "-o json --shard " + i + "/3 --to s" + i)...)
+		require.Zero(t, status, stderr)
+	}
+	shard := contentOf(t, "s0")
+	require.NoError(t, save("copy", shard))
+	for command, replaces := range map[string]bool{
+		"merge s1 s2": false, "merge s1 s2 -o json": false, "merge copy s1 s2": false,
+		"bounds in.yaml": false, "choose in.yaml --want 0.5": false,
+		sweep + "-o json --shard 1/3": false, sweep + "-o json --shard 0/2": false,
+		sweep + "-o json --shard 0/3 --seed 1": false, sweep + "-o csv --shard 0/3": false,
+		sweep + "-o json --shard 0/3": true, sweep + "-o json": true,
+		"merge copy s1 -o json": true, "merge copy s1 s2 -o json": true,
+	} {
+		require.NoError(t, save("s0", shard))
+		status, _, stderr := invoke(strings.Fields(command + " --to s0")...)
+		if replaces {
+			assert.Zero(t, status, "%s: %s", command, stderr)
+			continue
+		}
+		assert.Equal(t, exitUsage, status, command)
+		assert.Contains(t, stderr, "the file holds shard 0/3 of a sweep", command)
+		assert.Equal(t, shard, contentOf(t, "s0"), command)
+	}
+
+	require.NoError(t, save("s0", shard))
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	var out bytes.Buffer
+	assert.Equal(t, exitBound, runProgram(ctx, strings.Fields(sweep+"-o json --shard 0/3 --to s0"), os.Stdin, &out, &out))
+	assert.Equal(t, shard, contentOf(t, "s0"), "an interrupted run does not replace the finished shard")
+}
+
+func TestSweepAnswersFirst(t *testing.T) {
+	inDirectory(t, good)
+	for flags, want := range map[string]string{
+		"--runs 30 --do succeed":                "100% of 30 runs completed (95% confidence interval: 88% to 100%).\n\n",
+		"--runs 3 --do fail --vary limit=0,1":   "0% of the runs completed, with every setting that was run.\nRuns that did not complete: 6 BackoffLimitExceeded.\n",
+		"--runs 3 --do fail --vary failure=0,1": "Completion ranges from 0% (failure=1) to 100% (failure=0).\n",
+	} {
+		_, stdout, stderr := invoke(strings.Fields("sweep in.yaml " + flags)...)
+		assert.True(t, strings.HasPrefix(stdout, want), stdout+stderr)
+		assert.Contains(t, stdout, "(-o wide shows ")
+		_, stdout, _ = invoke(strings.Fields("sweep in.yaml -o wide " + flags)...)
+		assert.Contains(t, stdout, "WASTED P50")
+	}
 }
 
 // The table names the worst runs with a command that does the same again.
@@ -103,7 +155,7 @@ func TestOneJobOfACronJob(t *testing.T) {
 	require.Zero(t, status, stderr)
 	assert.Equal(t, said, stderr)
 	assert.Contains(t, stdout, "\n  backoffLimit: 3\n")
-	assert.Contains(t, stdout, "With these two lines in spec.jobTemplate.spec the Job")
+	assert.Contains(t, stdout, "Set these fields in spec.jobTemplate.spec:")
 
 	status, stdout, stderr = invoke("bounds", "in.yaml")
 	require.Zero(t, status, stderr)
@@ -116,7 +168,7 @@ func TestSweepOfWhatDoesNotEnd(t *testing.T) {
 	status, stdout, stderr := invoke("sweep", "-q", "--runs", "1", "--until", "1h", "../manifests/pi-2016.yaml")
 	require.Zero(t, status, stderr)
 	assert.Empty(t, stderr)
-	assert.Contains(t, stdout, "Unfinished after 59m58.9s")
+	assert.Contains(t, stdout, "Unfinished after 59m59s")
 	ctx, cancel := context.WithCancel(t.Context())
 	var out bytes.Buffer
 	warned := writerFunc(func(p []byte) (int, error) {
@@ -219,7 +271,7 @@ func TestSweepIsInterrupted(t *testing.T) {
 	assert.Contains(t, stderr.String(), "interrupted")
 	text, err := os.ReadFile("out.txt")
 	require.NoError(t, err)
-	assert.Contains(t, string(text), "interrupted: what is counted here was done until then")
+	assert.Contains(t, string(text), "seed 0 (interrupted)")
 }
 
 func TestProgressLine(t *testing.T) {
@@ -234,10 +286,10 @@ func TestProgressBeginsAnew(t *testing.T) {
 	progressEvery = 0
 	defer func() { progressEvery = silent }()
 	var stderr bytes.Buffer
-	p := newProgress(&stderr, "one of the limits: ")
+	p := newProgress(&environment{stderr: &stderr}, "trying a limit: ")
 	p.began = p.began.Add(-time.Hour)
 	p.report(5000, 10_000)
-	assert.Regexp(t, `^one of the limits: 5000 of 10000 runs \(50%\), 1 a second, 1h0m0s left\n$`, stderr.String())
+	assert.Regexp(t, `^trying a limit: 5000 of 10000 runs \(50%\), 1 a second, 1h0m0s left\n$`, stderr.String())
 	p.report(1, 1000)
 	assert.WithinDuration(t, time.Now(), p.began, time.Minute)
 }

@@ -5,6 +5,8 @@ package main
 import (
 	"io"
 	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -80,6 +82,87 @@ func TestWidth(t *testing.T) {
 	shown := onTerminal(t, 90, "run", "in.yaml", "--color=never", "--do", "fail", "--show", "events")
 	assert.Regexp(t, ` Job has reached the specified\n {50,}backoff limit\n`, shown, "what does not fit is below the last column")
 	assert.Contains(t, onTerminal(t, 75, append([]string{"run", "--all"}, events[1:]...)...), "Job has reached the specified backoff limit\n", "--all leaves lines as they are")
+}
+
+// terminalRuns has command lines for each command, to be run in examples/manifests.
+var terminalRuns = map[string][]string{
+	"run":      {"flaky.yaml --show jobs,pods,events,logs,why", "backoff-limit-per-index.yaml", "cron-poll.yaml --until 20m"},
+	"apply":    {"-f pi-deadline.yaml"},
+	"get":      {"pods -f pi-onfailure.yaml"},
+	"describe": {}, // prints exactly what kubectl prints
+	"events":   {"-f pi-never.yaml"},
+	"timeline": {"SAVED/run.json"},
+	"play":     {"../lessons/02-never.story"},
+	"lint":     {},
+	"learn":    {}, // writes a YAML document, not a report
+	"shell":    {}, // see shell_terminal_test.go
+	"version":  {""},
+	"sweep": {
+		"flaky.yaml --runs 20", "backoff-limit-per-index.yaml --runs 2",
+		"flaky.yaml --runs 2 --vary template.spec.containers[0].resources.requests.cpu=1,2 --vary template.spec.activeDeadlineSeconds=1,60",
+	},
+	"merge":  {"SAVED/shard.json"},
+	"choose": {"flaky.yaml --want 0.7 --runs 40", "flaky.yaml --want 0.9 --runs 40 --max-limit 1", "sweep.yaml --want 0.5 --runs 5"},
+	"bounds": {"flaky.yaml", "sweep.yaml -o wide", "pod-failure-policy.yaml"},
+	"cron":   {"cron-backup.yaml --for 1700h", "cron-poll.yaml --for 30m -o wide", "cron-hello.yaml --for 1h"},
+}
+
+// No line of a report or of a help text is wider than the terminal.
+func TestReportsFitTheTerminal(t *testing.T) {
+	t.Chdir("../manifests")
+	t.Setenv("NO_COLOR", "1")
+	saved := t.TempDir()
+	for name, command := range map[string]string{"run.json": "run flaky.yaml -o json", "shard.json": "sweep flaky.yaml --runs 8 --shard 0/2 -o json"} {
+		_, stdout, _ := invoke(strings.Fields(command)...)
+		require.NoError(t, save(filepath.Join(saved, name), stdout))
+	}
+	lines := []string{"help"}
+	for _, cmd := range idleRoot().Commands() {
+		lines = append(lines, "help "+cmd.Name())
+		if cmd.Runnable() && cmd.Name() != "help" && cmd.Name() != "completion" {
+			assert.Contains(t, terminalRuns, cmd.Name(), "add the new command")
+		}
+		for _, args := range terminalRuns[cmd.Name()] {
+			lines = append(lines, cmd.Name()+" "+strings.ReplaceAll(args, "SAVED", saved))
+		}
+	}
+	for _, columns := range []uint16{80, 120} {
+		for _, command := range lines {
+			text := withoutProgress(onTerminal(t, columns, strings.Fields(command)...))
+			assert.NotEmpty(t, text, command)
+			assert.NotRegexp(t, `(?m)^error: `, text, command)
+			for line := range strings.SplitSeq(text, "\n") {
+				assert.LessOrEqual(t, utf8.RuneCountInString(line), int(columns), "%s: %s", command, line)
+			}
+		}
+	}
+}
+
+// withoutProgress returns what is left on the screen after the erased lines are gone.
+func withoutProgress(text string) string {
+	return regexp.MustCompile(`(?m)^.*\r\x1b\[K`).ReplaceAllString(text, "")
+}
+
+func TestSweepProgressIsErased(t *testing.T) {
+	inDirectory(t, flakyGood)
+	silent := progressEvery
+	progressEvery = 0
+	t.Cleanup(func() { progressEvery = silent })
+	for _, command := range []string{"sweep in.yaml --runs 200", "choose in.yaml --want 0.5 --runs 200"} {
+		text := onTerminal(t, 80, strings.Fields(command)...)
+		assert.Contains(t, text, " of 200 runs (")
+		assert.Equal(t, onTerminal(t, 80, strings.Fields(command+" -q")...), withoutProgress(text))
+	}
+}
+
+// A command that is too wide breaks only where a shell allows it.
+func TestCommandCanBePasted(t *testing.T) {
+	s := screen{terminal: true, width: 40}
+	assert.Equal(t, "Failed: jobsim run a.yaml\n", s.command("Failed:", "jobsim run a.yaml"))
+	assert.Equal(t, `Failed:
+  jobsim run --seed 1234567890 --do \
+    'fail saying "it'\''s up"' a.yaml
+`, s.command("Failed:", "jobsim run --seed 1234567890 --do "+quote(`fail saying "it's up"`)+" a.yaml"))
 }
 
 // Help in a narrow terminal breaks paragraphs and the texts of flags, and leaves lists as they are.

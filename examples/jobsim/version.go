@@ -14,7 +14,7 @@ func versionCommand(e *environment) *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "version [flags]",
-		Short: "Prints the version of jobsim and of the Kubernetes that it follows",
+		Short: "Prints the jobsim version and the simulated Kubernetes version",
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if output == "json" {
@@ -25,8 +25,8 @@ func versionCommand(e *environment) *cobra.Command {
 		},
 	}
 	output = "text"
-	cmd.Flags().VarP(choiceValue{&output, []string{"text", "json"}}, "output", "o", "how to write it")
-	cmd.Flags().Bool("client", false, "for those who type it: there is no server")
+	cmd.Flags().VarP(choiceValue{&output, []string{"text", "json"}}, "output", "o", "output format")
+	cmd.Flags().Bool("client", false, "ignored; accepted for compatibility with kubectl")
 	return cmd
 }
 

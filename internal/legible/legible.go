@@ -1,6 +1,6 @@
-// Package legible makes text that jobsim did not write, such as a name in a manifest, fit
-// for a message: it stays in its line, does nothing to a terminal, and does not fill the
-// screen.
+// Package legible formats text and numbers for people. It escapes and shortens untrusted
+// text, such as a name in a manifest, so that the text stays on one line and cannot control
+// a terminal. It also rounds numbers and aligns tables for reports.
 package legible
 
 import (
@@ -10,25 +10,23 @@ import (
 	"unicode/utf8"
 )
 
-// MaxText is how many bytes of a text a message shows; the longest name in Kubernetes has
-// 253. MaxObject is the same for an object as JSON: a refused change of a pod template
-// shows all of it.
+// MaxText is how many bytes of a string a message shows; the longest name in Kubernetes has
+// 253. MaxObject is the limit for an object in JSON, such as a rejected pod template.
 const (
 	MaxText   = 1000
 	MaxObject = 20_000
 )
 
-// MaxItems is how many errors or warnings are listed, a line each, and MaxNames how many
-// names stand in a sentence. MaxFound is how many errors of an object are looked for.
+// MaxItems is how many errors or warnings are listed, and MaxNames is how many names a
+// sentence lists. Validation of an object stops after MaxFound errors.
 const (
 	MaxItems = 100
 	MaxNames = 10
 	MaxFound = 2000
 )
 
-// Line returns a text with the escapes of Go in the place of what is not printed: line
-// ends, control characters, and those that change the direction of writing. Of a text
-// that is longer than MaxText the middle is left out.
+// Line replaces unprintable characters with Go escapes: line ends, control characters and
+// direction marks. It omits the middle of a text that is longer than MaxText.
 func Line(text string) string { return Escape(Short(text, MaxText), "") }
 
 // Escape is Line without its limit; the characters in keep stay as they are.
@@ -53,7 +51,7 @@ func Escape(text, keep string) string {
 	return b.String()
 }
 
-// Short returns a text without its middle where it has more than most bytes.
+// Short omits the middle of a text that has more than most bytes.
 func Short(text string, most int) string {
 	if len(text) <= most {
 		return text
@@ -77,7 +75,7 @@ func Items(list []string, most int) []string {
 	return append(list[:most:most], fmt.Sprintf("and %d more", more))
 }
 
-// Count is a number of things: 1 pod, 2 pods.
+// Count formats a number with a noun: 1 pod, 2 pods.
 func Count[N int | int64](n N, what string) string {
 	if n == 1 {
 		return "1 " + what

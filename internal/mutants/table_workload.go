@@ -141,10 +141,10 @@ var workloadMutants = []mutant{
 		why: "the sides of a Chance are no entries",
 	},
 	{
-		name: "the last step of a line may be repeated",
+		name: "a count on the last step of a longer line is ignored",
 		file: "sim/workload/script_line.go", in: "joinSteps",
 		old: "last.count > 1", new: "last.count > 1 && len(steps) == 1",
-		why: "it stands for all later attempts",
+		why: "the attempts after the count succeed",
 	},
 	{
 		name: "a repeated step holds for one attempt more",

@@ -406,7 +406,7 @@ func TestHangOfManyRuns(t *testing.T) {
 	b, err := bounds.Of(j, workload.Extent{Longest: second, MaySucceed: true, MayHang: true, LongestStop: second})
 	require.NoError(t, err)
 	assert.True(t, b.Latest.IsEndless)
-	assert.Contains(t, b.Latest.Why, "a run that hangs is waited for")
+	assert.Contains(t, b.Latest.Why, "the Job waits for a run that hangs")
 }
 
 func TestHang(t *testing.T) {

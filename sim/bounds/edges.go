@@ -40,7 +40,7 @@ func (s *subject) earliest() End {
 	isStopped := best.End == job.ReasonDeadlineExceeded || s.restarts && best.End != string(job.Complete)
 	isSoonest := s.isMonotone() && (s.pods.stop == 0 || !isStopped)
 	if s.isUnique() || isBeforeDeadline && !s.leavesOut() && (isSoonest || s.isSoonestComplete(best)) {
-		e.At, e.IsExact, e.Why = best.At, true, "each run is at its shortest, and no other number of failures ends sooner"
+		e.At, e.IsExact, e.Why = best.At, true, "every run is as short as possible, and no other number of failures ends sooner"
 	}
 	return e
 }
@@ -139,7 +139,7 @@ func (s *subject) notBefore() (time.Duration, string) {
 
 // latest is the bound from above.
 func (s *subject) latest() End {
-	const waited = "a run that hangs is waited for; activeDeadlineSeconds would end the Job"
+	const waited = "the Job waits for a run that hangs; activeDeadlineSeconds would end the Job"
 	for i := range s.paths {
 		if s.paths[i].IsEndless {
 			return End{IsEndless: true, IsExact: true, Why: waited, Path: s.paths[i]}
@@ -149,7 +149,7 @@ func (s *subject) latest() End {
 		return End{IsEndless: true, IsExact: true, Why: waited}
 	}
 	if c, ok := s.culprits[job.ActionIgnore]; ok && s.deadline == 0 {
-		return End{IsEndless: true, IsExact: c.container >= 0, Why: "the podFailurePolicy ignores failures: their pods are replaced, however many there are; activeDeadlineSeconds would end the Job"}
+		return End{IsEndless: true, IsExact: c.container >= 0, Why: "the podFailurePolicy ignores failures: there is no limit on replacement pods; activeDeadlineSeconds would end the Job"}
 	}
 	bound, why := s.notAfter()
 	best := s.pick(func(a, b *Path) bool { return a.At > b.At })
@@ -159,7 +159,7 @@ func (s *subject) latest() End {
 	e := End{At: bound, IsExact: best.At == bound, Why: why, Path: *best}
 	isBeforeDeadline := s.deadline == 0 || best.At < s.deadline
 	if s.isUnique() || s.isMonotone() && isBeforeDeadline && !s.pods.mayHang && !s.leavesOut() {
-		e.At, e.IsExact, e.Why = best.At, true, "each run is at its longest, and no other number of failures ends later"
+		e.At, e.IsExact, e.Why = best.At, true, "every run is as long as possible, and no other number of failures ends later"
 	}
 	return e
 }
@@ -191,22 +191,22 @@ func (s *subject) most() Pods {
 		p.Most = product(s.completions, replaced+1)
 		p.Why = fmt.Sprintf("each of %d indexes has up to %s that may fail, and one more", s.completions, legible.Count(replaced, "pod"))
 		if most := s.completions + s.ofAll; s.pods.mayFail && most < p.Most {
-			p.Most, p.Why = most, fmt.Sprintf("each of %d indexes has one pod, and up to %s are replaced that failed, before the Job fails", s.completions, legible.Count(s.ofAll, "pod"))
+			p.Most, p.Why = most, fmt.Sprintf("each of %d indexes has one pod, and failures add at most %s before the Job fails", s.completions, legible.Count(s.ofAll, "pod"))
 		}
 	case s.isQueue || !s.pods.maySucceed:
 		p.Most, p.Why = s.slots, fmt.Sprintf("at most %s run side by side", legible.Count(s.slots, "pod"))
 	}
 	if replaced > 0 && !s.perIndex {
 		p.Most = int64(plus(time.Duration(p.Most), time.Duration(replaced)))
-		p.Why += fmt.Sprintf(", and up to %s are replaced that failed", legible.Count(replaced, "pod"))
+		p.Why += fmt.Sprintf(", and failures add at most %s", legible.Count(replaced, "pod"))
 	}
 	if c, ok := s.culprits[job.ActionIgnore]; ok {
-		const ignored = "the podFailurePolicy ignores failures: their pods are replaced, however many there are"
+		const ignored = "the podFailurePolicy ignores failures: there is no limit on replacement pods"
 		if s.deadline == 0 {
 			return Pods{IsEndless: true, IsExact: c.container >= 0, Why: ignored}
 		}
 		p.Most = product(s.slots, int64(s.deadline/time.Second)+2)
-		p.Why = ignored + ", a second after their end at the soonest, until the deadline"
+		p.Why = ignored + " until the deadline, and each replacement takes at least a second"
 	}
 	var best *Path
 	for i := range s.paths {

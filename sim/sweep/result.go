@@ -72,6 +72,20 @@ func (r *Result) IsWhole() bool {
 	return r != nil && !r.Interrupted && int64(len(r.Have)) == r.Shards
 }
 
+// Includes reports whether r counts every run that other counts: both come from the same sweep,
+// r was not interrupted, and r is whole or has all the shards of other.
+func (r *Result) Includes(other *Result) bool {
+	if r == nil || other == nil || r.Interrupted {
+		return false
+	}
+	sweep := *other
+	sweep.Worst = r.Worst // does not affect the counts
+	if r.IsWhole() {
+		sweep.Shards, sweep.Have = r.Shards, nil
+	}
+	return differ(r, &sweep) == "" && !slices.ContainsFunc(sweep.Have, func(shard int64) bool { return !slices.Contains(r.Have, shard) })
+}
+
 // WriteJSON writes the result for [ReadResult] and for other programs.
 func (r *Result) WriteJSON(w io.Writer) error {
 	if r == nil || w == nil {
@@ -88,7 +102,7 @@ func (r *Result) WriteJSON(w io.Writer) error {
 func ReadResult(name string, data []byte) (*Result, error) {
 	var r Result
 	if err := json.Unmarshal(data, &r); err != nil {
-		return nil, fmt.Errorf("%s: is not what jobsim sweep -o json writes: %w", name, err)
+		return nil, fmt.Errorf("%s: not the output of jobsim sweep -o json: %w", name, err)
 	}
 	r.name = name
 	if err := r.check(); err != nil {
@@ -116,7 +130,7 @@ func (r *Result) check() error {
 	var want int64
 	for i, shard := range r.Have {
 		if shard < 0 || shard >= r.Shards || i > 0 && shard <= r.Have[i-1] {
-			return errors.New("have: must be numbers of shards, going upwards")
+			return errors.New("have: must be shard numbers in ascending order")
 		}
 		sweep.Shard = shard
 		first, end := sweep.mine()
@@ -125,7 +139,7 @@ func (r *Result) check() error {
 	for i := range r.Points {
 		p := &r.Points[i]
 		if !slices.Equal(p.Settings, settings[i]) {
-			return fmt.Errorf("points[%d]: is not that of the axes", i)
+			return fmt.Errorf("points[%d]: the settings do not match the axes", i)
 		}
 		if err := p.check(want, r.Interrupted); err != nil {
 			return fmt.Errorf("points[%d]: %w", i, err)
@@ -146,7 +160,7 @@ func (t *Tally) check(want int64, interrupted bool) error {
 	}
 	for _, r := range t.Worst {
 		if r.End != EndComplete && r.End != EndUnfinished && t.Failed[r.End] == 0 {
-			return fmt.Errorf("worst: %q: no run has ended so", r.End)
+			return fmt.Errorf("worst: %q: no run has this end", r.End)
 		}
 	}
 	sum := ended + t.Unfinished
@@ -156,7 +170,7 @@ func (t *Tally) check(want int64, interrupted bool) error {
 			t.Runs, t.Complete, ended-t.Complete, t.Unfinished, want)
 	case t.Duration.Count() != ended || t.CompleteDuration.Count() != t.Complete || t.Pods.Count() != t.Runs ||
 		t.Restarts.Count() != t.Runs || t.Wasted.Count() != t.Runs:
-		return errors.New("a histogram has not as many values as there are runs")
+		return errors.New("the count of a histogram differs from the number of runs")
 	}
 	return nil
 }
@@ -172,19 +186,19 @@ func Merge(results ...*Result) (*Result, error) {
 	for i, r := range results {
 		name := cmp.Or(r.name, fmt.Sprintf("result %d", i+1))
 		if r.Interrupted {
-			return nil, fmt.Errorf("%s: the shard %d/%d was interrupted: run it again", name, r.Have[0], r.Shards)
+			return nil, fmt.Errorf("%s: shard %d/%d was interrupted: run it again", name, r.Have[0], r.Shards)
 		}
 		if i == 0 {
 			*sum = *r
 			sum.name, sum.Have, sum.Points = "", nil, make([]Point, len(r.Points))
 		}
 		if what := differ(results[0], r); what != "" {
-			return nil, fmt.Errorf("%s: is of another sweep than the first one: %s", name, what)
+			return nil, fmt.Errorf("%s: belongs to a different sweep than the first result: %s", name, what)
 		}
 		sum.Replay = min(sum.Replay, r.Replay)
 		for _, shard := range r.Have {
 			if slices.Contains(sum.Have, shard) {
-				return nil, fmt.Errorf("%s: the shard %d/%d is there already", name, shard, r.Shards)
+				return nil, fmt.Errorf("%s: shard %d/%d is given twice", name, shard, r.Shards)
 			}
 			sum.Have = append(sum.Have, shard)
 		}

@@ -141,7 +141,7 @@ func TestSameBytes(t *testing.T) {
 		assert.Equal(t, want, outputs(t, atOnce))
 
 		_, err = sweep.Merge(two, shards[1])
-		assert.ErrorContains(t, err, "is there already")
+		assert.ErrorContains(t, err, "is given twice")
 	}
 }
 
@@ -267,7 +267,7 @@ func TestInterrupt(t *testing.T) {
 	assert.Equal(t, last, sum, "what is done is counted")
 	var text bytes.Buffer
 	require.NoError(t, r.WriteTable(&text))
-	assert.Regexp(t, `^(\d+ to )?\d+ of \d+ runs.*; interrupted`, text.String(), "and the table says how much that is")
+	assert.Regexp(t, `\n(\d+ to )?\d+ of \d+ runs.* \(interrupted\):`, text.String(), "and the table says how much that is")
 	text.Reset()
 	require.NoError(t, r.WriteJSON(&text))
 	read, err := sweep.ReadResult("it", text.Bytes())

@@ -11,57 +11,115 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-var errNil = errors.New("sweep: a nil Result, or nothing to write to")
+var errNil = errors.New("sweep: nil Result or nil writer")
 
-// WriteTable writes a line for each point, for people. Times are rounded: to
-// seconds from 100 s on, and to tenths from one second on.
-func (r *Result) WriteTable(w io.Writer) error {
+// WriteTable writes a report for people: a one-sentence summary, and a table with a row for
+// each point. Percentages have as many digits as the number of runs supports, and confidence
+// intervals are rounded outwards. Use [Result.WriteCSV] or [Result.WriteJSON] for exact values.
+func (r *Result) WriteTable(w io.Writer) error { return r.WriteTableWidth(w, 0) }
+
+// WriteTableWidth is like [Result.WriteTable], but omits the columns that do not fit in width
+// characters. It always writes the axes and the odds. A width of 0 means no limit.
+func (r *Result) WriteTableWidth(w io.Writer, width int) error {
 	if r == nil || w == nil {
 		return errNil
 	}
-	fmt.Fprintf(w, "%s\n\n", r.heading("line"))
-	tw := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
 	reasons := r.reasons()
-	head := r.fields()
-	head = append(head, "COMPLETE", "95% FROM", "TO")
-	head = append(head, reasons...)
+	head := append(r.headers(width), "COMPLETE", "95% INTERVAL")
+	keep := len(head)
 	head = append(head, "DURATION P50", "P90", "P99", "MAX", "PODS P50", "P99", "RESTARTS P50", "P99", "WASTED P50", "P99")
-	fmt.Fprintln(tw, strings.Join(head, "\t"))
+	rows := [][]string{append(head, reasons...)}
 	for i := range r.Points {
 		p := &r.Points[i]
-		odds := p.Tally.Odds()
-		line := p.values()
-		line = append(line, percent(odds.P), percent(odds.Low), percent(odds.High))
-		for _, reason := range reasons {
-			line = append(line, strconv.FormatInt(p.ended(reason), 10))
-		}
 		d := &p.Duration
-		line = append(line, lasting(d, 50), lasting(d, 90), lasting(d, 99), longest(d))
-		line = append(line, counted(&p.Pods, 50), counted(&p.Pods, 99), counted(&p.Restarts, 50), counted(&p.Restarts, 99))
-		line = append(line, lasting(&p.Wasted, 50), lasting(&p.Wasted, 99))
-		fmt.Fprintln(tw, strings.Join(line, "\t"))
+		row := append(p.values(), p.share(), p.interval("-"), lasting(d, 50), lasting(d, 90), lasting(d, 99), longest(d))
+		row = append(row, counted(&p.Pods, 50), counted(&p.Pods, 99), counted(&p.Restarts, 50), counted(&p.Restarts, 99))
+		row = append(row, lasting(&p.Wasted, 50), lasting(&p.Wasted, 99))
+		for _, reason := range reasons {
+			row = append(row, strconv.FormatInt(p.ended(reason), 10))
+		}
+		rows = append(rows, row)
 	}
-	return tw.Flush()
+	_, err := fmt.Fprintf(w, "%s\n%s\n%s:\n%s", r.summary(), r.failures(), r.heading("row"), legible.Table(rows, width, keep))
+	return err
 }
 
-// heading says what was run; each is what stands for one point of the grid.
+// summary returns the result in one sentence.
+func (r *Result) summary() string {
+	points := slices.DeleteFunc(slices.Clone(r.Points), func(p Point) bool { return p.Runs == 0 })
+	if len(points) == 0 {
+		return "No runs were counted."
+	}
+	byShare := func(a, b Point) int {
+		return cmp.Compare(float64(a.Complete)/float64(a.Runs), float64(b.Complete)/float64(b.Runs))
+	}
+	low, high := slices.MinFunc(points, byShare), slices.MaxFunc(points, byShare)
+	switch {
+	case len(r.Points) == 1:
+		return fmt.Sprintf("%s of %s completed (95%% confidence interval: %s).", low.share(), legible.Count(low.Runs, "run"), low.interval(" to "))
+	case byShare(low, high) == 0:
+		return fmt.Sprintf("%s of the runs completed, with every setting that was run.", low.share())
+	}
+	return fmt.Sprintf("Completion ranges from %s (%s) to %s (%s).", low.share(), low.name(), high.share(), high.name())
+}
+
+// failures returns a line that counts the runs that did not complete, or "" if all completed.
+func (r *Result) failures() string {
+	counts := legible.Each(r.reasons(), func(reason string) string {
+		var n int64
+		for i := range r.Points {
+			n += r.Points[i].ended(reason)
+		}
+		return fmt.Sprintf("%d %s", n, reason)
+	})
+	if len(counts) == 0 {
+		return ""
+	}
+	return "Runs that did not complete: " + strings.Join(counts, ", ") + ".\n"
+}
+
+// headers returns the column headers of the axes. If the paths would take more than half of
+// the width, it returns their last elements, unless those are equal.
+func (r *Result) headers(width int) []string {
+	paths := r.fields()
+	short := legible.Each(paths, func(path string) string { return path[strings.LastIndexByte(path, '.')+1:] })
+	if width <= 0 || len(strings.Join(paths, "")) <= width/2 || len(short) == 2 && short[0] == short[1] {
+		return paths
+	}
+	return short
+}
+
+// name returns the settings of the point: "backoffLimit=3, parallelism=2".
+func (p *Point) name() string {
+	return legible.Escape(strings.TrimSuffix(nameOf(p.Settings), ": "), "")
+}
+
+// share returns the percentage of runs that completed.
+func (t *Tally) share() string { return legible.Share(t.Complete, t.Runs, legible.Decimals(t.Runs)) }
+
+// interval returns the two ends of the confidence interval, joined by sep.
+func (t *Tally) interval(sep string) string {
+	odds, decimals := t.Odds(), legible.Decimals(t.Runs)
+	return legible.AtLeast(odds.Low, decimals) + sep + legible.AtMost(odds.High, decimals)
+}
+
+// heading says what was run. each is the word for one point of the grid.
 func (r *Result) heading(each string) string {
-	text := fmt.Sprintf("%s%d runs", r.done(), r.Runs)
+	text := r.done() + legible.Count(r.Runs, "run")
 	if len(r.Points) > 1 {
-		text += " of each " + each
+		text += " per " + each
 	}
 	text += fmt.Sprintf(", seed %d", r.Seed)
 	switch {
 	case r.Interrupted:
-		text += "; interrupted: what is counted here was done until then"
+		text += " (interrupted)"
 	case !r.IsWhole():
-		text += fmt.Sprintf("; %d of %d shards", len(r.Have), r.Shards)
+		text += fmt.Sprintf(" (%d of %d shards)", len(r.Have), r.Shards)
 	}
 	return text
 }
@@ -115,8 +173,6 @@ func (p *Point) values() []string {
 	return legible.Each(p.Settings, func(s Setting) string { return legible.Escape(s.Value, "") })
 }
 
-func percent(p float64) string { return strconv.FormatFloat(float64(p*100), 'f', 4, 64) + "%" }
-
 // lasting is a percentile of times.
 func lasting(h *Histogram, percentile int64) string { return shown(h, h.Quantile(percentile, 100)) }
 
@@ -126,14 +182,7 @@ func shown(h *Histogram, nanoseconds int64) string {
 	if h.Count() == 0 {
 		return "-"
 	}
-	switch d := time.Duration(nanoseconds); {
-	case d >= 100*time.Second:
-		return d.Round(time.Second).String()
-	case d >= time.Second:
-		return d.Round(time.Second / 10).String()
-	default:
-		return d.Round(time.Microsecond).String()
-	}
+	return legible.Duration(time.Duration(nanoseconds))
 }
 
 func counted(h *Histogram, percentile int64) string {

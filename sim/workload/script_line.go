@@ -2,6 +2,7 @@ package workload
 
 import (
 	"fmt"
+	"reflect"
 	"strconv"
 	"strings"
 	"time"
@@ -9,9 +10,8 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// ParseRun reads a workload from one line, short enough for a comment or a
-// lesson. It lists what each attempt does; the last step stands for all later
-// attempts too.
+// ParseRun parses a workload from one line. The line is a list of steps, one for each
+// attempt. The last step also applies to all later attempts.
 //
 //	succeed
 //	exit 3 after 10s
@@ -27,15 +27,18 @@ import (
 //
 // followed by any of
 //
-//	after 5s                    how long it takes
-//	after 1s..3s                each time in between as likely as any other
-//	after 1s..2s..9s            half of the times up to 2s: see AfterQuantiles
+//	after 5s                    the run time; 0 if omitted
+//	after 1s..3s                a run time sampled uniformly from the range
+//	after 1s..2s..9s            half of the runs take up to 2s; see AfterQuantiles
 //	after exponential 10s       exponentially distributed with that mean
-//	saying "text"               a line of log; may be repeated
-//	x3                          for three attempts; not for the last step
+//	saying "text"               a log line; may be repeated
+//	x3                          the step applies to three attempts
 //
-// A probability before a step, and else with another step after it, throw a
-// coin for each run. Repeat both together, at the end.
+// "P STEP else STEP" takes the first step with probability P, sampled for each run. A count
+// such as x3 goes at the end and repeats the whole choice.
+//
+// A final "succeed" may be omitted: "fail x3" means "fail x3, succeed", and "10% fail"
+// means "10% fail else succeed". The count x1 has no effect, so "fail x1" always fails.
 func ParseRun(line string) (Task, error) {
 	t, err := parseRun(line, new(int))
 	if err != nil {
@@ -131,6 +134,8 @@ func (p *lineParser) next() string {
 type step struct {
 	work  Task
 	count int
+	// succeeds reports whether the step is a plain success.
+	succeeds bool
 }
 
 func (p *lineParser) line() (Task, error) {
@@ -155,7 +160,10 @@ const maxAttempt = 1_000_000_000
 
 func joinSteps(steps []step) (Task, error) {
 	if last := steps[len(steps)-1]; last.count > 1 {
-		return Task{}, fmt.Errorf(`"x%d": the last step stands for all later attempts and must not be repeated`, last.count)
+		if last.succeeds {
+			return Task{}, fmt.Errorf(`"x%d": add a step for the later attempts, as in "succeed x%[1]d, fail", or remove the count`, last.count)
+		}
+		steps = append(steps, step{work: Succeed(), count: 1})
 	}
 	if len(steps) == 1 {
 		return steps[0].work, nil
@@ -181,8 +189,16 @@ func joinSteps(steps []step) (Task, error) {
 
 func (p *lineParser) step() (step, error) {
 	p.count = 0
+	succeeds := p.isSuccess()
 	w, err := p.coin()
-	return step{w, max(1, p.count)}, err
+	return step{w, max(1, p.count), succeeds}, err
+}
+
+// isSuccess reports whether the next outcome is "succeed" or "exit 0".
+func (p *lineParser) isSuccess() bool {
+	ahead := *p
+	t, err := ahead.verb()
+	return err == nil && reflect.DeepEqual(t, Succeed())
 }
 
 // isCount reports whether the next word repeats the step: x3.
@@ -212,12 +228,18 @@ func (p *lineParser) coin() (Task, error) {
 	if err != nil {
 		return Task{}, err
 	}
+	succeeds := p.isSuccess()
 	then, err := p.outcome()
 	if err != nil {
 		return Task{}, err
 	}
-	if p.count > 0 || !p.take("else") {
-		return Task{}, fmt.Errorf(`after a probability and a step, "else" and another step must follow`)
+	switch hasElse := p.take("else"); {
+	case !hasElse && succeeds:
+		return Task{}, fmt.Errorf(`add "else" and a step for the other runs, as in "90%% succeed else fail"`)
+	case !hasElse:
+		return Chance(probability, then, Succeed()), nil
+	case p.count > 0:
+		return Task{}, fmt.Errorf(`"x%d": must come after the "else" step`, p.count)
 	}
 	otherwise, err := p.outcome()
 	if err != nil {
