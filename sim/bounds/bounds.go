@@ -15,47 +15,48 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Bounds are those of a Job.
+// Bounds holds the best and worst case of a Job.
 type Bounds struct {
-	// Earliest and Latest are when the Job becomes Complete or Failed.
+	// Earliest and Latest bound the time at which the Job becomes Complete or Failed.
 	Earliest End `json:"earliest"`
 	Latest   End `json:"latest"`
-	// Pods is how many pods are created at most.
+	// Pods is the upper bound on the number of pods created.
 	Pods Pods `json:"pods"`
-	// IsWidened says that the ranges may allow more than their workload does, see
-	// [workload.Extent]. No bound is exact then: the workload may be unable to take the paths.
+	// IsWidened reports whether the ranges may allow more than the workload does; see
+	// [workload.Extent]. If so, no bound is exact, because the workload may be unable to follow
+	// the paths.
 	IsWidened bool `json:"isWidened,omitempty"`
 }
 
-// End is a bound of when a Job ends.
+// End is a bound on the time at which a Job ends.
 type End struct {
-	// At is the bound, in nanoseconds from the creation of the Job. It means nothing if
-	// the bound IsEndless: the Job may go on for ever.
+	// At is the bound, measured from the creation of the Job. If IsEndless is true, the Job may
+	// run for ever and At has no meaning.
 	At        time.Duration `json:"at"`
 	IsEndless bool          `json:"isEndless,omitempty"`
-	// IsExact says that a run reaches the bound. Otherwise it is a safe one: no run goes
-	// beyond it, and perhaps none comes near.
+	// IsExact reports whether some run reaches the bound. If it is false, the bound still
+	// holds, but runs may stay far from it.
 	IsExact bool `json:"isExact"`
-	// Why says how the bound follows.
+	// Why explains how the bound was derived.
 	Why string `json:"why"`
-	// Path leads to the bound, or to the nearest end that was found.
+	// Path is a run that reaches the bound, or the closest run that was found.
 	Path Path `json:"path"`
 }
 
-// Pods is a bound of how many pods a Job creates.
+// Pods is an upper bound on the number of pods that a Job creates.
 type Pods struct {
-	// Most is the bound. It means nothing if the number IsEndless.
+	// Most is the bound. If IsEndless is true, there is no bound and Most has no meaning.
 	Most      int64 `json:"most"`
 	IsEndless bool  `json:"isEndless,omitempty"`
-	// IsExact, Why and Path are those of an [End].
+	// IsExact, Why and Path have the same meaning as in [End].
 	IsExact bool   `json:"isExact"`
 	Why     string `json:"why"`
 	Path    Path   `json:"path"`
 }
 
-// UnsupportedError is a Job that cannot be bounded.
+// UnsupportedError reports a Job whose bounds cannot be computed.
 type UnsupportedError struct {
-	// Field is what stands in the way, as a path in the manifest.
+	// Field is the path of the unsupported field in the manifest.
 	Field string
 	// Detail says why.
 	Detail string
@@ -72,9 +73,9 @@ func (e *UnsupportedError) Error() string {
 // maxRuns bounds the runs that a path may have: beyond it only formulas are asked.
 const maxRuns = 5000
 
-// Of returns the bounds of a Job, which is not changed and may leave out what the API
-// server defaults. The runs are those of all containers, or of each: first of the init
-// containers, then of the others.
+// Of returns the bounds of a Job. It applies the API server's defaults to a copy and does not
+// modify j. runs is either one Extent for all containers, or one Extent for each container,
+// with the init containers first.
 func Of(j *job.Job, runs ...workload.Extent) (*Bounds, error) {
 	s, err := newSubject(j, runs)
 	if err != nil {

@@ -1,45 +1,46 @@
-// Package bounds computes when a Job ends at the earliest and at the latest, and how many
-// pods it creates at most, if the runs of its container stay within given ranges.
+// Package bounds computes the earliest and the latest time at which a Job can end, and the most
+// pods that it can create, given the possible run times and outcomes of its containers.
 //
 //	runs, err := workload.ExtentOf(in.Workload, workload.Attempt{Namespace: "default", Job: "pi", Container: "main"})
 //	b, err := bounds.Of(j, runs) // or the runs of each container
 //	fmt.Println(b.Latest.At, b.Latest.IsExact)
 //
-// # How
+// # Method
 //
-// Nothing is sampled. Each bound comes from two sides. A formula over the limits and the
-// delays of Kubernetes gives a time, or a number, that no run goes beyond. And a run at the
-// edge of the ranges, which the simulator carries out, shows what is reached: the Path. Where
-// both agree the bound is exact.
+// Nothing is sampled. A formula over the limits and delays of Kubernetes gives a value that no
+// run can go beyond. The simulator then runs the extreme cases, and the most extreme run
+// becomes the [Path]. If the two agree, the bound is exact. Otherwise the bound is only safe:
+// it holds, but perhaps no run reaches it.
 //
-// A Job whose pods follow one another, with one completion, needs no formula. Each of
-// its times is that of an earlier one plus a run time or a delay, rounded and put off until a
-// sync, none of which turns two times around: what begins later does not end earlier.
-// So the earliest end has all runs at their shortest, the latest has all at their longest, and
-// what is left to choose is how many of them fail, where more failures take longer. There are
-// two exceptions. A container that ran longer than ten minutes has its crash loop
-// forgotten, so that a longer run may end sooner; and at a deadline it matters whether a
-// pod is running. There, too, the bound is exact only if the formula agrees.
+// A Job with one completion and one pod at a time needs no formula, because its timing is
+// monotonic: a run that starts later never ends earlier. The earliest end therefore uses the
+// shortest run time throughout, and the latest end uses the longest. Only the number of
+// failures remains to be chosen. There are two exceptions, in which a bound is again exact only
+// if the formula agrees. First, the kubelet resets the back-off of a container that ran for
+// more than ten minutes, so a longer run can end the Job sooner. Second, the end at a deadline
+// depends on whether a pod is running.
 //
-// # What is exact
+// # Exact bounds
 //
-// For runs of whole seconds, and without processes that go on after SIGTERM:
+// If run times are whole seconds and processes exit immediately on SIGTERM, these bounds are
+// exact:
 //
-//   - The latest end of a Job with completions, however many pods run side by side, with
-//     restartPolicy Never. The last pod fails as often as it may when all others are over.
-//   - The same with OnFailure, if all pods begin together or one after the other.
-//   - The earliest end if all pods begin together or one after the other, unless so many pods in
-//     turn have to succeed that failures may be sooner.
-//   - Most pods, without a deadline.
+//   - The latest end of a Job with completions and restartPolicy Never, at any parallelism. In
+//     the worst case, the last pod uses up the backoff limit after all other pods have
+//     finished.
+//   - The latest end with OnFailure, if the pods all start together or run one at a time.
+//   - The earliest end, if the pods all start together or run one at a time, unless failing
+//     could be quicker than running all completions.
+//   - The number of pods, if the Job has no deadline.
 //
-// Elsewhere the bound may be safe only: in a work queue whose pods fail, with a limit for each of
-// several indexes, or with a successPolicy, a formula allows for more than can happen together.
-// All bounds are safe only where the ranges allow more than their workload: see [Bounds.IsWidened].
+// Other bounds may be only safe, for example for a work queue whose pods fail, a per-index
+// limit with several indexes, or a successPolicy. No bound is exact if the ranges allow more
+// than the workload does; see [Bounds.IsWidened].
 //
-// # What is bounded
+// # Assumptions
 //
-// Jobs on a cluster as the simulator has it by default: with room for every pod, no latencies, and
-// nothing that happens from outside, so that rules of a podFailurePolicy for conditions never
-// match. Those that wait for somebody, such as a suspended Job, or for the startupProbe of a sidecar have no
-// bounds: there is an [UnsupportedError].
+// The bounds hold for the simulator's default cluster, which has unlimited capacity, no latency
+// and no disruptions. Rules of a podFailurePolicy that match pod conditions therefore never
+// apply. A Job that waits for an outside action, such as a suspended Job, or for the
+// startupProbe of a sidecar, gives an [UnsupportedError].
 package bounds

@@ -13,17 +13,17 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Path is one way that the Job may take.
+// Path describes one possible run of the Job.
 type Path struct {
-	// At is when the Job ends on it, in nanoseconds; IsEndless: it does not.
+	// At is when the Job ends. If IsEndless is true, the Job never ends.
 	At        time.Duration `json:"at"`
 	IsEndless bool          `json:"isEndless,omitempty"`
-	// End is Complete, or the reason for which the Job failed; empty if it IsEndless.
+	// End is Complete or the reason why the Job failed. It is empty if IsEndless is true.
 	End string `json:"end,omitempty"`
 	// Pods is how many pods are created.
 	Pods int64 `json:"pods"`
-	// Steps says in words what happens: each run, and each wait between two. Of a long path
-	// those in the middle are left out.
+	// Steps describes each container run and the wait before it. A long path omits the steps in
+	// the middle.
 	Steps []string `json:"steps"`
 }
 
@@ -326,5 +326,5 @@ func (s *step) ending(p *Path) string {
 	return fmt.Sprintf(" and succeeds after %s", s.length)
 }
 
-// String is the path as a text of one line.
+// String returns the steps on one line.
 func (p Path) String() string { return strings.Join(p.Steps, "; ") }

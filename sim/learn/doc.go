@@ -1,27 +1,24 @@
-// Package learn makes a workload from pods that ran: how long the runs of their
-// containers took, and how often they failed, with which exit code and at which
-// attempt.
+// Package learn derives a workload from pods that ran on a real cluster. It estimates how long
+// their containers ran, and how often they failed, by exit code and attempt.
 //
 //	pods, err := learn.Read("pods.json", data) // what kubectl get pods -o json prints
 //	err = learn.From(pods).WriteWorkload(os.Stdout)
 //
-// The document that is written is one of package [workload], with the counts and their
-// intervals in comments. What is counted are runs of a container:
+// The result is a Workload document (see package [workload]) with the counts and confidence
+// intervals in comments. The unit of counting is one run of a container:
 //
-//   - A run that has ended counts with its exit code, and with its time where that is
-//     known. A pod shows the last two runs of a container; of one that was restarted more
-//     often, the earlier runs are known to have failed, or the container would not have
-//     been restarted. They count as failures whose exit code and time are not known.
-//   - A run that is still going has not shown how it ends. It is left out, and mentioned
-//     with how long it has been going.
-//   - A run that was ended from outside, because its pod was evicted, deleted, preempted
-//     or past its deadline, or its node was lost, says nothing about the workload. It is
-//     left out, and mentioned with the reason.
-//   - A sidecar is ended by the kubelet, and is written as one that hangs.
+//   - A finished run counts with its exit code and, if known, its run time. A pod shows only
+//     the last two runs of a container. Earlier runs must have failed, because the container
+//     was restarted, so they count as failures with an unknown exit code and run time.
+//   - A run that is still in progress is not counted. A comment says how long it has been
+//     running.
+//   - A run that was stopped from outside says nothing about the workload and is not counted. A
+//     comment gives the reason: the pod was evicted, deleted, preempted or past its deadline,
+//     or its node was lost.
+//   - A sidecar is written as a container that hangs, because the kubelet stops it.
 //
-// Attempts are counted as [workload.Attempt.Number] does, and distinguished only where
-// their failures differ so much that their intervals do not overlap, and only in Jobs
-// whose pods followed one another. Pods that were deleted are not among what is read; if the
-// first ones of a Job are missing, later attempts are taken for earlier ones. Indexes
-// are not distinguished.
+// Attempts are numbered as in [workload.Attempt.Number]. They get separate failure rates only
+// if their confidence intervals do not overlap, and only for Jobs that ran one pod at a time.
+// If the first pods of a Job were deleted and are missing from the input, later attempts are
+// mistaken for earlier ones. All indexes of a Job share one rule.
 package learn

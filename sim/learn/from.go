@@ -13,9 +13,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// From learns from pods. Several states of one pod, which has one namespace, name and
-// UID, are put together: each may show runs that another does not. Nil pods count for
-// nothing, and no pod is changed.
+// From builds a Model from pods. It combines snapshots of the same pod (the same namespace,
+// name and UID), because each may show different runs. It ignores nil pods and does not modify
+// any pod.
 func From(pods []*pod.Pod) *Model {
 	histories := historiesOf(pods)
 	learned := map[key]*learner{}

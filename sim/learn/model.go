@@ -9,83 +9,83 @@ import (
 )
 
 const (
-	// Enough is how many runs make a rate worth its digits: with thirty, its interval is
-	// still up to 34 percentage points wide.
+	// Enough is the number of runs below which a failure rate is marked as unreliable. With
+	// thirty runs, the confidence interval is still up to 34 percentage points wide.
 	Enough = 30
-	// EnoughTimes is how many run times make quantiles.
+	// EnoughTimes is the number of run times below which quantiles are marked as unreliable.
 	EnoughTimes = 10
-	// EnoughToDiffer is how many runs an attempt must have to be distinguished from those
-	// before it.
+	// EnoughToDiffer is the number of runs that an attempt needs to be treated separately from
+	// earlier attempts.
 	EnoughToDiffer = 10
 )
 
-// Model is what was learned.
+// Model holds the statistics that [From] collects.
 type Model struct {
-	// Pods is how many different pods were looked at.
+	// Pods is the number of distinct pods in the input.
 	Pods int
 	// Rules are in the order in which a workload tries them.
 	Rules []Rule
 }
 
-// Rule is what the containers of one name in the pods of one Job did, or of one CronJob.
+// Rule holds the statistics of one container name across the pods of one Job or CronJob.
 type Rule struct {
-	// Namespace, Job, Pod and Container are patterns as those of a workload's rule.
-	// Namespace is empty where all pods are in one. Job is NAME-* for the Jobs of a
-	// CronJob, whose names end in the time of their slot. Pod is set only for pods
-	// without a Job.
+	// Namespace, Job, Pod and Container are patterns, as in [workload.ScriptRule]. Namespace is
+	// empty if all pods are in one namespace. Job is NAME-* for the Jobs of a CronJob. Pod is
+	// set only for pods without a Job.
 	Namespace, Job, Pod, Container string
-	// IsInit and IsSidecar say which list of the pod the container is in; a sidecar is
-	// not IsInit.
+	// IsInit reports whether the container is a regular init container, and IsSidecar whether
+	// it is a sidecar. At most one of them is true.
 	IsInit, IsSidecar bool
-	// RestartPolicy is that of the pods.
+	// RestartPolicy is the restart policy of the pods.
 	RestartPolicy pod.RestartPolicy
 	// Pods is how many pods have the container.
 	Pods int
-	// Runs is how many runs have ended of themselves, and Failures how many of these
-	// failed. Of Forgotten ones of the Failures no more is known.
+	// Runs counts the runs that ended by themselves, and Failures counts the failed ones among
+	// them. Forgotten counts the failures whose exit code and run time the pod no longer shows.
 	Runs, Failures, Forgotten int
-	// Attempts are the runs whose attempt is known, by its number.
+	// Attempts counts the runs by attempt number, for runs whose number is known.
 	Attempts []Attempt
-	// Stretches are the attempts that are distinguished, in order; the only one where none
-	// are. There is none where no run has ended.
+	// Stretches divides the attempts, in order, into ranges with different failure rates. It
+	// has one element if the rates do not differ, and none if no run has ended.
 	Stretches []Stretch
-	// Going is how many runs were still going, and Longest for how long the longest of
-	// them was, as far as the pods show.
+	// Going counts the runs that were still in progress. Longest is the longest time that one
+	// of them is known to have run.
 	Going   int
 	Longest time.Duration
-	// LeftOut are runs that were ended from outside, and Waiting containers that have
-	// never run, both with the reason.
+	// LeftOut counts the runs that were stopped from outside, by reason. Waiting counts the
+	// containers that never ran, by reason.
 	LeftOut, Waiting []Count
 }
 
-// Count is how often something was seen.
+// Count is the number of occurrences of one reason.
 type Count struct {
-	// Why is the reason, as a word of Kubernetes where it has one.
+	// Why is the reason, in Kubernetes' wording if there is one.
 	Why string
-	// Seen is how often.
+	// Seen is the number of occurrences.
 	Seen int
 }
 
-// Attempt is how often an attempt failed.
+// Attempt counts the runs and failures of one attempt number.
 type Attempt struct {
-	// Number is that of the attempt, from 1.
+	// Number is the attempt number, starting at 1.
 	Number int
-	// Runs is how many runs were that attempt, and Failures how many of them failed.
+	// Runs counts the runs with this attempt number, and Failures counts the failed ones among
+	// them.
 	Runs, Failures int
 }
 
-// Stretch is a range of attempts that are taken to be alike.
+// Stretch is a range of attempts that are modelled with the same distribution.
 type Stretch struct {
-	// First and Last are the attempts, both included; a Last of 0 is no end.
+	// First and Last are attempt numbers, inclusive. If Last is 0, the range has no end.
 	First, Last int
-	// Runs is how many runs have ended, Failures how many of them failed, and Forgotten
-	// how many of the Failures are in none of the Ends.
+	// Runs counts the finished runs, and Failures counts the failed ones among them. Forgotten
+	// counts the failures that are missing from Ends because their exit code is unknown.
 	Runs, Failures, Forgotten int
-	// Ends are the different ways to end: exit code 0 first, then by how often.
+	// Ends groups the runs by outcome: exit code 0 first, then the most frequent.
 	Ends []End
 }
 
-// Odds are those of a run to fail, with Wilson's interval of 95%.
+// Odds returns the probability that a run fails, with its 95% Wilson interval.
 func (s *Stretch) Odds() sweep.Odds {
 	if s == nil {
 		return sweep.NewOdds(0, 0)
@@ -93,27 +93,26 @@ func (s *Stretch) Odds() sweep.Odds {
 	return sweep.NewOdds(int64(s.Failures), int64(s.Runs))
 }
 
-// Odds are those of a run to fail, with Wilson's interval of 95%.
+// Odds returns the probability that a run fails, with its 95% Wilson interval.
 func (a Attempt) Odds() sweep.Odds { return sweep.NewOdds(int64(a.Failures), int64(a.Runs)) }
 
-// End is one way in which runs ended.
+// End groups the runs that had the same exit code and reason.
 type End struct {
-	// ExitCode is that of the process.
+	// ExitCode is the exit code of the process.
 	ExitCode int32
-	// Reason is that of the container's state; empty where it says no more than the exit
-	// code, which Completed and Error do.
+	// Reason is the reason in the container's terminated state. It is empty for Completed and
+	// Error, which follow from the exit code.
 	Reason string
-	// Times are the run times, in whole seconds and in ascending order. There are as many
-	// as runs that ended so.
+	// Times has the run time of each run, in whole seconds and in ascending order.
 	Times []time.Duration
 }
 
 // most is how many quantiles a line has at most: the deciles, with both ends.
 const most = 11
 
-// Quantiles are the run times at equal steps of probability from the shortest to the
-// longest: the deciles, or fewer where there are fewer run times. Between two run times
-// they are interpolated, to a millisecond. There are none without run times.
+// Quantiles returns the deciles of the run times, from the minimum to the maximum, interpolated
+// to a millisecond. With few run times it returns fewer, equally spaced quantiles. The result
+// is empty if there are no run times.
 func (e *End) Quantiles() []time.Duration {
 	if e == nil || len(e.Times) == 0 {
 		return nil
@@ -137,15 +136,16 @@ func (e *End) at(i, of int) time.Duration {
 	return below + (step / time.Duration(of) * time.Duration(rest)).Round(time.Millisecond)
 }
 
-// Quantile is a quantile of the run times and the interval of 95% in which that of the
-// workload lies, whatever its distribution: the true one is between two run times
-// whose ranks are where Wilson's interval for its probability ends.
+// Quantile is an estimated quantile of the run time, with a 95% confidence interval that holds
+// for any distribution. The ends of the interval are observed run times, whose ranks come from
+// the Wilson interval.
 type Quantile struct {
 	// Value is the quantile; Low and High are the ends of the interval.
 	Value, Low, High time.Duration
 }
 
-// Quantile is that of a share of percent, from 0 to 100; zero without run times.
+// Quantile returns the given percentile, from 0 to 100, of the run times. It returns the zero
+// Quantile if there are none.
 func (e *End) Quantile(percent int) Quantile {
 	if e == nil || len(e.Times) == 0 {
 		return Quantile{}

@@ -12,10 +12,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Read returns the pods of a text: of a Pod, a PodList or a List, as kubectl get pods
-// prints them with -o json or -o yaml, or several of these one after the other. Objects
-// of other kinds are passed over, and so are fields that jobsim does not know. The name
-// is for errors; it may be empty.
+// Read parses pods from the output of kubectl get pods -o json or -o yaml. data holds one or
+// more Pod, PodList or List documents. Objects of other kinds and unknown fields are ignored.
+// name is used in errors and may be empty.
 func Read(name string, data []byte) ([]*pod.Pod, error) {
 	r := reader{}
 	var err error

@@ -16,13 +16,12 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// ErrNothing is the error of a model without a rule that can be written: no container has
-// ended a run.
+// ErrNothing means that a model is empty, because no container finished a run by itself.
 var ErrNothing = errors.New("there is nothing to learn from: no container has ended a run of itself")
 
-// WriteWorkload writes the model as a document of kind Workload: each rule after comments
-// with its counts and intervals, and with what is too little to learn from. The error is
-// [ErrNothing], or that of w.
+// WriteWorkload writes the model as a Workload document. Comments before each rule give its
+// counts and confidence intervals, and warn if there is too little data. It returns
+// [ErrNothing] if the model is empty, or the error from w.
 func (m *Model) WriteWorkload(w io.Writer) error {
 	if m == nil || !slices.ContainsFunc(m.Rules, Rule.canBeWritten) {
 		return ErrNothing
@@ -44,7 +43,8 @@ func (m *Model) WriteWorkload(w io.Writer) error {
 	return err
 }
 
-// Script is the workload that [Model.WriteWorkload] writes. The error is [ErrNothing].
+// Script returns the workload that [Model.WriteWorkload] writes, or [ErrNothing] if the model
+// is empty.
 func (m *Model) Script() (*workload.Script, error) {
 	var text strings.Builder
 	if err := m.WriteWorkload(&text); err != nil {

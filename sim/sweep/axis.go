@@ -9,22 +9,21 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// Axis is a parameter of the grid: a field of the Job, or the probability of
-// failure, and the values that it takes.
+// Axis is a parameter to vary, and its values. The parameter is a field of the Job or the
+// probability of failure.
 type Axis struct {
-	// Field is the path of the field in the manifest, such as
-	// spec.template.spec.activeDeadlineSeconds; what begins with neither spec nor
-	// metadata begins in spec: backoffLimit. What follows the name of a map is a key:
-	// template.spec.nodeSelector.pool. The words limit and deadline are short for backoffLimit
-	// and activeDeadlineSeconds. Or it is [FailureField].
+	// Field is [FailureField] or the path of a field in the manifest, such as
+	// spec.template.spec.activeDeadlineSeconds. The prefix "spec." may be omitted. A path may
+	// end in a map key, as in template.spec.nodeSelector.pool. The names limit and deadline are
+	// short for backoffLimit and activeDeadlineSeconds.
 	Field string `json:"field"`
-	// Values are what the field is set to, as a manifest writes it.
+	// Values are the values to try, written as in a manifest.
 	Values []string `json:"values"`
 }
 
 // Setting gives one field of the Job, or the probability of failure, a single value.
 type Setting struct {
-	// Field is that of an Axis.
+	// Field has the same syntax as Axis.Field.
 	Field string `json:"field"`
 	// Value is what the field is set to.
 	Value string `json:"value"`
@@ -47,10 +46,9 @@ const axisWanted = "must be FIELD=VALUES, where VALUES are values with commas be
 // maxPoints is how many points a grid may have.
 const maxPoints = 10_000
 
-// ParseAxis reads FIELD=VALUES. VALUES are values with commas between them, of
-// which each may be a range of whole numbers, both ends included, with a step after
-// a slash: backoffLimit=0..10, parallelism=1,2,4, activeDeadlineSeconds=60..600/60,
-// failure=0.1,0.2.
+// ParseAxis parses FIELD=VALUES, where VALUES is a comma-separated list. An item is a value or
+// an inclusive range of integers with an optional step: parallelism=1,2,4, backoffLimit=0..10,
+// activeDeadlineSeconds=60..600/60.
 func ParseAxis(text string) (Axis, error) {
 	setting, err := ParseSetting(text)
 	if err != nil {

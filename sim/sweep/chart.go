@@ -26,9 +26,9 @@ const (
 // colours distinguish the curves of a second parameter.
 var colours = []string{"#1b6ca8", "#c8553d", "#4f772d", "#7b2d8b", "#b08900", "#2a9d8f", "#6c584c", "#e05780"}
 
-// WriteSVG draws the odds and the duration against the first parameter: one curve
-// for each value of the second, the odds with their interval of 95%, the duration as
-// its median and, dashed, its 99th percentile.
+// WriteSVG draws charts of the probability of completion and of the duration against the first
+// axis. Each value of the second axis gets its own curve. The probability is drawn with its 95%
+// confidence interval, and the duration as a solid median and a dashed 99th percentile.
 func (r *Result) WriteSVG(w io.Writer) error {
 	if r == nil || w == nil {
 		return errNil

@@ -12,25 +12,26 @@ import (
 	"time"
 )
 
-// Chooser looks for the smallest limit with which a Job completes often enough, and the
-// deadline that goes with it.
+// Chooser finds the smallest backoff limit with which a Job completes with a given probability,
+// and a matching deadline.
 type Chooser struct {
-	// Sweep says what is run, with how many Runs for each limit that is looked at
-	// closely; 0 Runs are [RunsFor] Want. It has no Axes and no Shards. Where its Scenario names
-	// the Job, others are left out: the odds are those of that Job.
+	// Sweep describes what to run. Its Runs is the number of runs per candidate limit, or 0 for
+	// [RunsFor](Want). It must have no Axes or Shards. If its Scenario names a Job, other Jobs
+	// are not run.
 	Sweep Sweep
-	// Want is the probability of Complete to be reached, above 0 and below 1. It counts as
-	// reached where the lower end of the interval of 95% does. Runs too few for that are an error.
+	// Want is the required probability of completion, above 0 and below 1. A limit reaches it
+	// if the lower end of its 95% confidence interval does. It is an error if Sweep.Runs is too
+	// small for that to be possible.
 	Want float64
 	// MaxLimit is the largest limit to try; 0 is DefaultMaxLimit.
 	MaxLimit int32
 }
 
-// DefaultMaxLimit is the largest limit that a Chooser tries.
+// DefaultMaxLimit is the default for Chooser.MaxLimit.
 const DefaultMaxLimit = 100
 
-// RunsFor is how many runs show that a probability is reached, if it is exceeded by some
-// margin: forty for each failure that is allowed, and at least 1,000.
+// RunsFor returns the default number of runs per limit for a required probability: 40/(1-want),
+// and at least 1,000.
 func RunsFor(want float64) int64 {
 	if !(want > 0 && want < 1) {
 		return 1000
@@ -38,18 +39,18 @@ func RunsFor(want float64) int64 {
 	return max(1000, min(MaxRuns, int64(math.Ceil(40/(1-want)))))
 }
 
-// Choice is the answer of a Chooser. Its zero Limit and Deadline mean something only if
-// it is Reached.
+// Choice is the result of [Chooser.Choose]. Limit and the deadlines are valid only if Reached
+// is true.
 type Choice struct {
-	// Want is that of the Chooser.
+	// Want is copied from the Chooser.
 	Want float64 `json:"want"`
-	// Field is the limit that was varied: backoffLimit, or backoffLimitPerIndex if the Job
-	// has that and its pods are replaced when they fail. Under OnFailure their containers are restarted,
-	// which only backoffLimit counts.
+	// Field is the limit that was varied. It is backoffLimitPerIndex if the Job sets that field
+	// and has restartPolicy Never, and otherwise backoffLimit, the only limit that counts
+	// container restarts.
 	Field string `json:"field"`
-	// OfAll is the backoffLimit of the Job where backoffLimitPerIndex was varied: it counts the
-	// failures of all indexes, so that no limit above it was tried. Nil: it has none that is
-	// below MaxLimit.
+	// OfAll is the Job's backoffLimit if backoffLimitPerIndex was varied and backoffLimit is
+	// below MaxLimit, and otherwise nil. It counts the failures of all indexes, so no higher
+	// limit was tried.
 	OfAll *int32 `json:"ofAll,omitempty"`
 	// Reached reports whether a limit was found.
 	Reached bool `json:"reached"`
@@ -58,33 +59,34 @@ type Choice struct {
 	// Path is where the limit and the deadline belong in the manifest: spec, or
 	// spec.jobTemplate.spec of a CronJob.
 	Path string `json:"path"`
-	// Deadline is the activeDeadlineSeconds that go with it: they leave time for the longest run
-	// seen that completed. There may be longer ones: package sim/bounds says how long.
+	// Deadline is an activeDeadlineSeconds that is long enough for every simulated run that
+	// completed. Longer runs may be possible; package sim/bounds computes the worst case.
 	Deadline int64 `json:"deadline"`
-	// ShorterDeadline leaves time for 99% of the runs that completed. It is far below Deadline
-	// where a few runs take very long.
+	// ShorterDeadline is long enough for 99% of the runs that completed. It is far below
+	// Deadline if a few runs take very long.
 	ShorterDeadline int64 `json:"shorterDeadline"`
-	// Cost are the odds that the deadline ends a run which completes without it. It ends none
-	// of those that were seen, so that what matters is High.
+	// Cost estimates the probability that Deadline stops a run that would otherwise complete.
+	// Deadline stops none of the simulated runs, so only Cost.High is informative.
 	Cost Odds `json:"cost"`
-	// MayDo is a smaller limit whose share of complete runs reaches Want while the interval
-	// does not; more runs would show it. Negative: there is none.
+	// MayDo is the smallest limit whose share of completed runs reaches Want although its
+	// confidence interval does not. More runs might confirm it. MayDo is negative if there is
+	// no such limit.
 	MayDo int32 `json:"mayDo"`
-	// Trials are what was looked at closely, in the order of limits.
+	// Trials are the limits that were tried with the full number of runs, in ascending order.
 	Trials []Trial `json:"trials"`
 }
 
-// Trial is a limit that was run, without a deadline.
+// Trial is the result of running the Job with one limit and no deadline.
 type Trial struct {
 	// Limit is what the Choice's Field was set to.
 	Limit int32 `json:"limit"`
-	// Odds are those of Tally to be Complete.
+	// Odds is the probability of completion, computed from Tally.
 	Odds Odds `json:"odds"`
 	Tally
 }
 
-// Choose looks for the limit. The limit and the deadline that the Job has do not matter. It takes for granted that a higher limit
-// does not make a Job fail more often.
+// Choose searches for the limit. It ignores the Job's own limit and deadline, and assumes that
+// a higher limit never makes the Job fail more often.
 func (ch Chooser) Choose(ctx context.Context) (*Choice, error) {
 	s := &search{Chooser: ch, trials: map[int32]*Trial{}}
 	if err := s.prepare(); err != nil {

@@ -1,6 +1,6 @@
-// Package sweep runs one scenario under many seeds and counts what becomes of
-// it: how often the Jobs complete, how they fail, how long that takes and what
-// it costs.
+// Package sweep estimates how often Jobs complete, by running one scenario with many seeds. It
+// also reports why the Jobs fail, how long they take, and how many pods and restarts they need.
+// [Chooser] answers the reverse question: which backoffLimit is enough?
 //
 //	limits, err := sweep.ParseAxis("backoffLimit=0..10")
 //	result, err := sweep.Sweep{
@@ -10,24 +10,22 @@
 //	}.Run(ctx)
 //	err = result.WriteTable(os.Stdout)
 //
-// # What is the same again
+// # Determinism
 //
-// Run i of a sweep has a seed that follows from the seed of the sweep and from i
-// alone. It is the same at every point of the grid, so two limits are compared
-// under the same luck. All counts are whole numbers and a sum does not depend on
-// its order: a Result is the same, byte for byte, for any number of workers, and
-// for shards that were run apart and merged in any order.
+// The seed of run i depends only on i and the seed of the sweep. It is the same at every point
+// of the grid, so different settings are compared on the same random numbers. A Result is
+// identical, byte for byte, for any number of workers, and for shards that are run separately
+// and merged in any order.
 //
-// # What is exact
+// # Precision
 //
-// How often the Jobs completed, and how they failed, is counted exactly. Times
-// and counts are kept in a histogram ([Histogram]), so that memory does not grow
-// with the number of runs: a quantile of it is at most 1/1024 above the true one,
-// and exact for whole numbers below 2048.
+// Completions and failures are counted exactly. Durations and other quantities are stored in a
+// [Histogram], so memory use does not grow with the number of runs. A quantile is at most
+// 1/1024 above the true value, and is exact for values below 2048.
 //
-// # How fast it is
+// # Performance
 //
-// A run leaves garbage and a sweep holds next to nothing, so that Go collects garbage
-// many times a second. A program that does nothing else runs faster, and more workers
-// gain more, after debug.SetGCPercent(400).
+// A sweep allocates a lot but keeps very little, so the garbage collector runs many times a
+// second. A program that only runs sweeps is faster, and scales better with more workers, after
+// debug.SetGCPercent(400).
 package sweep

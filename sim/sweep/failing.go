@@ -6,8 +6,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// FailureField is the name of the setting that is no field of the Job: the
-// probability that a run of a container fails. See [Failing].
+// FailureField is a special field name for an [Axis] or a [Setting]. Instead of a field of the
+// Job, it sets the probability that a run of a container fails. See [Failing].
 const FailureField = "failure"
 
 // failing is Failing for a probability in text.
@@ -22,11 +22,11 @@ func failing(text string, w workload.Workload) (workload.Workload, error) {
 	return Failing(p, w), nil
 }
 
-// Failing is a workload in which each run that ends by itself fails with probability p, and
-// else succeeds. Failures and successes are those of w, with their exit codes and times, see
-// [workload.DrawEnd]. Where w has none of that kind, the run is that of w with exit code 1, or 0.
-// A run that hangs or cannot start is left as it is. With one seed, a higher p takes no
-// failure away. A nil w is [workload.Default].
+// Failing returns a workload like w in which each run fails with probability p and otherwise
+// succeeds. Exit codes and run times come from the failures and successes of w; see
+// [workload.DrawEnd]. If w has no outcome of the required kind, its run is used with exit code
+// 1 or 0. Runs that hang or cannot start are unchanged. For a given seed, a run that fails at
+// some p also fails at every higher p. A nil w means [workload.Default].
 func Failing(p workload.Probability, w workload.Workload) workload.Workload {
 	if w == nil {
 		w = workload.Default()

@@ -10,11 +10,10 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
-// Histogram counts values of 0 or more in buckets. Its counts are whole numbers:
-// histograms that are merged, in any order, are the one of all values. The zero
-// Histogram is empty. It is an HDR histogram (hdrhistogram.org) with three
-// significant digits over all of int64: no two values of a bucket differ by more
-// than 1/1024, and each value below 2048 has a bucket of its own.
+// Histogram counts non-negative values in buckets. It is an HDR histogram (hdrhistogram.org)
+// with three significant digits: the values in a bucket differ by at most 1/1024, and each
+// value below 2048 has its own bucket. Merging histograms loses nothing and does not depend on
+// their order. The zero Histogram is empty and ready to use.
 //
 // A Histogram is not safe for concurrent use.
 type Histogram struct {
@@ -42,7 +41,7 @@ func (h *Histogram) add(value, count int64) {
 	}
 }
 
-// Count is how many values were added.
+// Count returns the number of values added.
 func (h *Histogram) Count() int64 {
 	if h == nil || h.buckets == nil {
 		return 0
@@ -50,7 +49,7 @@ func (h *Histogram) Count() int64 {
 	return h.buckets.TotalCount()
 }
 
-// Max is the largest value, exactly; 0 where there is none.
+// Max returns the exact largest value, or 0 if the histogram is empty.
 func (h *Histogram) Max() int64 {
 	if h == nil {
 		return 0
@@ -58,7 +57,7 @@ func (h *Histogram) Max() int64 {
 	return h.max
 }
 
-// Min is the smallest value, exactly; 0 where there is none.
+// Min returns the exact smallest value, or 0 if the histogram is empty.
 func (h *Histogram) Min() int64 {
 	if h == nil {
 		return 0
@@ -66,10 +65,9 @@ func (h *Histogram) Min() int64 {
 	return h.min
 }
 
-// Quantile is a value that is not exceeded by num/den of all values: the smallest
-// one that has the property, or at most 1/1024 above it, and never above Max. It
-// is computed in whole numbers. It returns 0 where there is no value, and where
-// num/den is not from 0 to 1.
+// Quantile returns the num/den quantile: Quantile(99, 100) is the 99th percentile. The result
+// is at most 1/1024 above the true quantile and never above Max. It is 0 if the histogram is
+// empty or num/den is outside the range from 0 to 1.
 func (h *Histogram) Quantile(num, den int64) int64 {
 	n := h.Count()
 	if n == 0 || num < 0 || den <= 0 || num > den || n > math.MaxInt64/den {
@@ -122,8 +120,8 @@ type histogramJSON struct {
 	Buckets [][2]int64 `json:"buckets"`
 }
 
-// MarshalJSON writes the quantiles, and each bucket that is not empty as its
-// smallest value and its count. Without values it is null.
+// MarshalJSON encodes the quantiles, and the lowest value and the count of each non-empty
+// bucket. An empty histogram is encoded as null.
 func (h *Histogram) MarshalJSON() ([]byte, error) {
 	if h.Count() == 0 {
 		return []byte("null"), nil

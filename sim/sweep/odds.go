@@ -2,12 +2,12 @@ package sweep
 
 import "math"
 
-// Odds are the share of runs that had some property, and the interval in which
-// the probability of it lies.
+// Odds is an estimated probability with its 95% confidence interval. All fields are rounded to
+// six decimals.
 type Odds struct {
-	// P is the share of the runs, rounded to six decimals, as are the others.
+	// P is the observed share of the runs.
 	P float64 `json:"p"`
-	// Low and High are the ends of Wilson's score interval of 95%.
+	// Low and High are the ends of the Wilson score interval.
 	Low  float64 `json:"low"`
 	High float64 `json:"high"`
 }
@@ -16,11 +16,10 @@ type Odds struct {
 // 95%, which leaves 2.5% on either side.
 const z = 1.959963984540054
 
-// NewOdds are the odds after that many hits in that many runs; with no runs, from 0
-// to 1. The interval is that of E. B. Wilson, "Probable inference, the law of
-// succession, and statistical inference" (1927). Unlike the one that is taken
-// from the normal distribution it is never empty, not even for 0 hits, and stays
-// within 0 and 1.
+// NewOdds returns the odds of an event that occurred in hits out of runs. If runs is 0, the
+// interval is from 0 to 1. The interval follows E. B. Wilson, "Probable inference, the law of
+// succession, and statistical inference" (1927). Unlike the normal approximation, it stays
+// between 0 and 1 and is not empty for 0 hits.
 func NewOdds(hits, runs int64) Odds {
 	if runs <= 0 {
 		return Odds{High: 1}

@@ -11,40 +11,40 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// Result is what a sweep, or a shard of it, has counted. Its JSON can be read again
-// with [ReadResult], and merged with that of other shards.
+// Result holds the counts of a sweep, or of some of its shards. [ReadResult] reads its JSON,
+// and [Merge] combines shards.
 type Result struct {
-	// APIVersion and Kind say what the JSON holds: ResultAPIVersion and ResultKind.
+	// APIVersion and Kind are always ResultAPIVersion and ResultKind.
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
-	// Input is that of the sweep.
+	// Input is copied from the Sweep.
 	Input string `json:"input"`
-	// Replay is that of the sweep; of merged shards that differ in it, the first in the order
-	// of texts.
+	// Replay is copied from the Sweep. If merged shards differ, it is the value that sorts
+	// first.
 	Replay string `json:"replay,omitempty"`
-	// Seed, Runs and Axes are those of the sweep.
+	// Seed, Runs and Axes are copied from the Sweep.
 	Seed uint64 `json:"seed"`
 	Runs int64  `json:"runs"`
 	Axes []Axis `json:"axes"`
-	// Shards is into how many the sweep was divided, and Have are the numbers of those
-	// that are counted here, going upwards.
+	// Shards is the number of shards in the sweep. Have lists the shards that this Result
+	// includes, in ascending order.
 	Shards int64   `json:"shards"`
 	Have   []int64 `json:"have"`
 	// Worst is how many of the worst runs each point keeps.
 	Worst int `json:"worst"`
 	// Interrupted marks a shard that was stopped before its end.
 	Interrupted bool `json:"interrupted"`
-	// Points are those of the grid, the last axis changing fastest.
+	// Points has an element for each combination of axis values. The last axis varies fastest.
 	Points []Point `json:"points"`
 
 	name string // that ReadResult was given
 }
 
-// Point is a point of the grid and its counts.
+// Point holds the counts for one combination of axis values.
 type Point struct {
-	// Settings are what the scenario was changed to.
+	// Settings are the axis values of this point.
 	Settings []Setting `json:"settings"`
-	// Odds are those of Tally, to be read in the JSON; they are not read back.
+	// Odds is the probability of completion. ReadResult recomputes it from Tally.
 	Odds Odds `json:"odds"`
 	Tally
 }
@@ -97,8 +97,8 @@ func (r *Result) WriteJSON(w io.Writer) error {
 	return encoder.Encode(r)
 }
 
-// ReadResult reads what WriteJSON wrote. The name, usually that of a file, is for
-// the errors.
+// ReadResult parses and validates the output of [Result.WriteJSON]. name, usually a file name,
+// is used in errors.
 func ReadResult(name string, data []byte) (*Result, error) {
 	var r Result
 	if err := json.Unmarshal(data, &r); err != nil {
@@ -175,9 +175,8 @@ func (t *Tally) check(want int64, interrupted bool) error {
 	return nil
 }
 
-// Merge returns the sum of results of one sweep that hold different shards. It does
-// not depend on their order, nor on which were merged before. With all shards it is
-// the result of the sweep in one piece.
+// Merge combines results that hold different shards of the same sweep. The order and grouping
+// of the merges do not matter. Merging all shards gives the same Result as an unsharded sweep.
 func Merge(results ...*Result) (*Result, error) {
 	if len(results) == 0 || slices.Contains(results, nil) {
 		return nil, errors.New("nothing to merge")

@@ -38,10 +38,10 @@ type runner struct {
 	failed  int64 // the block of failure
 }
 
-// Run runs the sweep. When ctx is done it stops, also in the middle of a run, which is not
-// counted then, and returns what has been counted so far, marked as interrupted, with the
-// error of ctx. Any other error comes without a
-// result; where several runs have one, it is that of the first.
+// Run runs the sweep. If ctx is done first, Run abandons the runs in progress and returns the
+// finished runs in a Result marked as interrupted, together with the error of ctx. For any
+// other error the Result is nil. If several runs return an error, Run returns the error of the
+// first.
 func (s Sweep) Run(ctx context.Context) (*Result, error) {
 	if ctx == nil {
 		ctx = context.Background()

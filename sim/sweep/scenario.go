@@ -13,24 +13,23 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Scenario is what each run begins with. Several runs share it at the same time:
-// nothing may change it, and the functions in Config must be safe to be called by
-// several goroutines. What a cluster copies, such as a [sim/workload.Script], is
-// no danger.
+// Scenario is the initial state of every run. Concurrent runs share it, so it must not be
+// modified during a sweep, and the functions in Config must be safe for concurrent use. The
+// workloads of package workload are safe, because each cluster has its own instance.
 type Scenario struct {
-	// Objects are created at the start; in the place of a CronJob it is one Job of its
-	// template, see [Single].
+	// Objects are created at the start of each run. A CronJob is replaced by one of its Jobs;
+	// see [Single].
 	Objects []jobsim.Object
-	// Config is that of each cluster, but for Seed, which the sweep sets.
+	// Config configures each cluster. The sweep overrides its Seed.
 	Config sim.Config
-	// Job is the name of the Job, or the CronJob, that settings of a field apply to; empty: the
-	// only one among the objects.
+	// Job names the Job or CronJob that settings apply to. It may be empty if there is only
+	// one.
 	Job string
 }
 
-// Single returns what a run of a scenario has of an object. A CronJob always has another
-// Job, and a run needs an end: it is one Job, as for a slot at [sim.DefaultStart], but not
-// owned by the CronJob. Any other object is returned as it is.
+// Single returns the object that a run creates for o. A CronJob never finishes, so Single
+// replaces it with the Job that it would create at [sim.DefaultStart], without the owner
+// reference. Any other object is returned unchanged.
 func Single(o jobsim.Object) jobsim.Object {
 	c, ok := o.(*cronjob.CronJob)
 	if !ok || c == nil {
@@ -44,7 +43,7 @@ func Single(o jobsim.Object) jobsim.Object {
 	return j
 }
 
-// Start returns the cluster of one run, in which nothing has happened yet.
+// Start returns a new cluster for one run, with the objects created and no time elapsed.
 func (s Scenario) Start(seed uint64) (*sim.Cluster, error) {
 	c := new(sim.Cluster)
 	if err := s.prepared().startOn(c, seed); err != nil {
@@ -81,8 +80,8 @@ func (s Scenario) startOn(c *sim.Cluster, seed uint64) error {
 	return c.Create(s.Objects...)
 }
 
-// With returns the scenario with some settings made; those of a CronJob's fields in its
-// jobTemplate. The receiver does not change.
+// With returns a copy of the scenario with the settings applied. For a CronJob, they apply to
+// its jobTemplate.
 func (s Scenario) With(settings ...Setting) (Scenario, error) {
 	var target *form
 	for _, setting := range settings {

@@ -11,37 +11,37 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Sweep says what is run and how often. The zero Sweep has no Job and is refused;
-// of the fields below Runs, zero is the usual.
+// Sweep describes what to run and how often. Scenario and Runs are required; the other fields
+// are optional.
 type Sweep struct {
-	// Scenario is what each run begins with.
+	// Scenario is the initial state of every run.
 	Scenario Scenario
-	// Axes are the parameters of the grid, at most two. Without one there is one
-	// point: the scenario as it is.
+	// Axes are the parameters to vary, at most two. Each combination of their values is a point
+	// of the grid. Without axes, the only point is the unchanged scenario.
 	Axes []Axis
-	// Runs is how many there are of each point, in all shards together; 1 or more.
+	// Runs is the number of runs per point, across all shards. It must be at least 1.
 	Runs int64
 
-	// Seed is the one from which those of the runs follow.
+	// Seed determines the seed of each run; see [SeedOf].
 	Seed uint64
-	// Shard, from 0, is the part of the runs that is run, out of Shards; 0 Shards
-	// count as 1.
+	// Shards divides the runs into that many parts, and Shard selects the part to run, starting
+	// at 0. If Shards is 0, there is one part.
 	Shard, Shards int64
-	// Workers is how many runs are under way at the same time; 0 is as many as
-	// there are processors, and more than 1,024 are that many. The result does not depend on it.
+	// Workers is the number of concurrent runs, capped at 1,024. If it is 0, there is one per
+	// processor. It does not affect the result.
 	Workers int
-	// Worst is how many of the worst runs are kept for each point; 0 is
-	// DefaultWorst, a negative number none.
+	// Worst is how many of the worst runs to keep for each point. It is DefaultWorst if 0, and
+	// none if negative.
 	Worst int
-	// Input identifies the scenario in the result, such as by the sum of the files that
-	// it was read from: only results of the same Input are merged.
+	// Input identifies the scenario, for example by a checksum of its files. [Merge] accepts
+	// only results with the same Input.
 	Input string
-	// Replay names the scenario on a command line, for whoever shows how a run is repeated. It
-	// is kept in the result and not looked at.
+	// Replay holds the command-line arguments that select the scenario, so that a report can
+	// show how to repeat a run. It is only copied to the Result.
 	Replay string
-	// Progress, unless nil, is called after some runs have been done, and now and then in a long
-	// one, with the number of those done and that of all, of this shard and of all points. The
-	// calls come one after the other, and from several goroutines.
+	// Progress, if not nil, is called periodically with the number of finished runs and the
+	// total number of runs in this shard, over all points. Calls come from several goroutines,
+	// but never concurrently.
 	Progress func(done, all int64)
 }
 
@@ -114,8 +114,8 @@ func (s *Sweep) mine() (first, end int64) {
 	return share(s.Shard), share(s.Shard + 1)
 }
 
-// SeedOf is the seed of a run, from 0, of a sweep with that seed. It is the same at
-// all points.
+// SeedOf returns the seed of one run of a sweep with the given seed. Runs are numbered from 0.
+// The result is the same at every point of the grid.
 func SeedOf(seed uint64, run int64) uint64 {
 	source := random.New(seed).Name("sweep").Number(run).Source()
 	return source.Uint64()

@@ -8,58 +8,55 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// The ends of a run that are no reason of a failure.
+// Values of Ran.End other than the reason of a failed Job.
 const (
 	// EndComplete is a run in which all Jobs became Complete.
 	EndComplete = "Complete"
-	// EndUnfinished is a run that was stopped by a bound, or because nothing was left
-	// to happen, before all Jobs were finished.
+	// EndUnfinished is a run that reached a limit, or got stuck, before all Jobs finished.
 	EndUnfinished = "Unfinished"
 )
 
-// Ran is what became of one run.
+// Ran is the result of one run.
 type Ran struct {
-	// Run is the number of the run, from 0, and Seed what its cluster had, so that
-	// it can be repeated.
+	// Run is the number of the run, starting at 0. Seed is the seed of its cluster; use it to
+	// repeat the run.
 	Run  int64  `json:"run"`
 	Seed uint64 `json:"seed"`
-	// End is EndComplete, EndUnfinished, or the reason for which a Job failed, the
-	// first one that did.
+	// End is EndComplete, EndUnfinished, or the failure reason of the first Job that failed.
 	End string `json:"end"`
-	// Took is the time in nanoseconds from the start to the end of the last Job, and of
-	// an unfinished run to where it was stopped.
+	// Took is the virtual time until the last Job finished, or until an unfinished run was
+	// stopped.
 	Took time.Duration `json:"took"`
 	// Totals are the counts of the cluster at the end.
 	Totals sim.Totals `json:"-"`
 }
 
-// Tally sums up runs of one scenario.
+// Tally aggregates the runs of one scenario.
 type Tally struct {
-	// Runs is how many there were.
+	// Runs is the number of runs.
 	Runs int64 `json:"runs"`
-	// Complete is how many ended with all Jobs Complete.
+	// Complete counts the runs in which all Jobs completed.
 	Complete int64 `json:"complete"`
-	// Failed counts those in which a Job failed, by the reason of the first one that
-	// did: BackoffLimitExceeded.
+	// Failed counts the runs in which a Job failed, by the reason of the first failure, such as
+	// BackoffLimitExceeded.
 	Failed map[string]int64 `json:"failed"`
-	// Unfinished counts those that were stopped before their end.
+	// Unfinished counts the runs that were stopped before all Jobs finished.
 	Unfinished int64 `json:"unfinished"`
-	// Duration is how long the runs took that ended, in nanoseconds, and
-	// CompleteDuration how long those did that ended Complete.
+	// Duration holds the durations of the finished runs, in nanoseconds. CompleteDuration holds
+	// only the durations of the completed runs.
 	Duration         Histogram `json:"duration"`
 	CompleteDuration Histogram `json:"completeDuration"`
-	// Pods and Restarts are those of a run, see sim.Totals.
+	// Pods and Restarts hold the number of pods and container restarts per run; see sim.Totals.
 	Pods     Histogram `json:"pods"`
 	Restarts Histogram `json:"restarts"`
-	// Wasted is the container time of a run that came to nothing, in nanoseconds; see
-	// sim.Totals.
+	// Wasted holds the wasted container time per run, in nanoseconds; see sim.Totals.
 	Wasted Histogram `json:"wasted"`
-	// Worst are the worst runs: those that did not complete before those that did, then
-	// the longest first.
+	// Worst lists the worst runs: unfinished runs first, then failed runs, then completed runs,
+	// and within each group the longest first.
 	Worst []Ran `json:"worst"`
 }
 
-// Odds are those of a run to end Complete.
+// Odds returns the probability that a run completes.
 func (t *Tally) Odds() Odds {
 	if t == nil {
 		return NewOdds(0, 0)

@@ -10,11 +10,10 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// Sequence is a list by attempt: the first entry for the first attempt at the
-// work, the second for the second, and so on; the last entry for that attempt
-// and all later ones. Attempts are counted by [Attempt.Number], so a sequence
-// reads the same under restartPolicy Never and OnFailure. In an Indexed Job
-// each index goes through the sequence on its own.
+// Sequence returns a task that uses the first entry for the first attempt, the second entry for
+// the second attempt, and so on. The last entry also applies to all later attempts. Attempts
+// are counted by [Attempt.Number], so a sequence means the same under restartPolicy Never and
+// OnFailure. In an Indexed Job, each index goes through the sequence separately.
 //
 //	workload.Sequence(workload.Fail(), workload.Fail(), workload.Succeed()) // fails twice, then always succeeds
 func Sequence(entries ...Workload) Task {
@@ -28,18 +27,16 @@ func Sequence(entries ...Workload) Task {
 	return Task{&choice{picker: bySequence(len(entries)), list: parts}}
 }
 
-// Range is what the attempts from First to Last do, both included. First is 1
-// or more. A Last of 0 means that the range has no end.
+// Range assigns a workload to the attempts from First to Last, inclusive.
 type Range struct {
-	// First and Last are numbers of attempts, from 1; a Last of 0 is no end.
+	// First and Last are attempt numbers, starting at 1. If Last is 0, the range has no end.
 	First, Last int
 	// Do is the workload of these attempts.
 	Do Workload
 }
 
-// Attempts is a list of ranges of attempts, counted by [Attempt.Number]. The
-// first range that has the attempt counts. For an attempt in none of them, use
-// [Task.Else].
+// Attempts returns a task that uses the first range that contains [Attempt.Number]. Use
+// [Task.Else] for attempts outside all ranges.
 //
 //	workload.Attempts(
 //		workload.Range{First: 1, Last: 3, Do: workload.Fail()},
@@ -47,9 +44,8 @@ type Range struct {
 //	)
 func Attempts(ranges ...Range) Task { return inRanges("attempts", byAttempt, ranges) }
 
-// Tries is a list of ranges of tries to start one run, counted by
-// [Attempt.Try]: for an image that can be pulled at last. The first range that
-// has the try counts. For a try in none of them, use [Task.Else].
+// Tries is like [Attempts], but selects by [Attempt.Try], which counts how often the kubelet
+// has tried to start one run. Use it for an image pull that fails at first and then succeeds.
 //
 //	workload.Tries(
 //		workload.Range{First: 1, Last: 2, Do: workload.ImageCannotBePulled()},
@@ -123,13 +119,13 @@ func PerIndex(indexes map[int]Workload) Task {
 	return Task{&choice{picker: p, unit: byIndex, list: parts}}
 }
 
-// Chance throws a coin: with probability p a run does then, else otherwise. A
-// flaky task that succeeds four times in ten:
+// Chance returns a task that uses the workload then with probability p, and the workload
+// otherwise in all other runs. This task succeeds four times in ten:
 //
 //	workload.Chance(0.4, workload.Succeed(), workload.Fail())
 //
-// Each run throws on its own; see [Rand.Chance] for how. With one seed, a higher
-// probability takes then from no run that had it with a lower one.
+// Each run is sampled independently; see [Rand.Chance]. For a given seed, a run that uses then
+// at some p also uses it at every higher p.
 func Chance(p Probability, then, otherwise Workload) Task {
 	if err := p.check(); err != nil {
 		return invalidf("Chance: %w", err)

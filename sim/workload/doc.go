@@ -2,22 +2,20 @@
 // writes, and how it ends. A simulated cluster (package sim) asks a [Workload]
 // about each run of each container; nothing here needs a cluster.
 //
-// # The style
+// # Building a workload
 //
-// Every function of this package that makes a workload returns a [Task]. There
-// are three kinds of them, and they nest:
+// The constructors of this package return a [Task]. There are three kinds, and they nest:
 //
-//   - Ends of a run: [Succeed], [Fail], [Exit], [Hang], [OOMKilled],
-//     [CommandNotFound], [ImageCannotBePulled] and others.
-//   - Choices among workloads: [Sequence] and [Attempts] by the attempt at the
-//     work, [PerContainer], [PerJob] and [PerIndex] by who runs, [Chance] by a
-//     draw, [WorkQueue] by what is left to do.
-//   - Around a workload: [After] and its variants put a time before each run,
-//     [OnTerm] and [IgnoreTerm] an answer to SIGTERM.
+//   - Outcomes: [Succeed], [Fail], [Exit], [Hang], [OOMKilled], [CommandNotFound],
+//     [ImageCannotBePulled] and others.
+//   - Choices: [Sequence] and [Attempts] select by attempt; [PerContainer], [PerJob] and
+//     [PerIndex] by container, Job and index; [Chance] at random. [WorkQueue] shares a fixed
+//     number of items among the runs.
+//   - Wrappers: [After] and its variants add a run time. [OnTerm] and [IgnoreTerm] set the
+//     response to SIGTERM, and [OnProbe] the response to probes.
 //
-// Methods of Task refine what was made, and may follow any of these:
-// [Task.WithLog] gives it a log, [Task.Else] what a choice does where no entry
-// matches.
+// [Task.WithLog] adds log lines to a task. [Task.Else] sets what a choice does if none of its
+// entries matches.
 //
 //	second := workload.After(time.Second, workload.Fail()).WithLog("ERROR: no answer")
 //	workload.Sequence(second, second, workload.Succeed())
@@ -25,22 +23,21 @@
 //	workload.Chance(0.4, workload.Succeed(), workload.Fail())
 //
 // [FromCommand] takes the run from a simple command such as "sleep 30; exit 1".
-// Anything else is a function of one's own, see [Func]. [Parse] reads the same
-// from YAML, [ParseRun] from one line.
+// For any other behaviour, write a [Func]. [Parse] reads a workload from YAML, and [ParseRun]
+// reads one from a single line.
 //
-// # Mistakes
+// # Errors
 //
-// A constructor that was given something it does not allow, such as Exit(300)
-// or a nil Workload, returns a Task that is not valid. [Start], and so sim.New,
-// reports all that is wrong at once.
+// A constructor does not return an error for an invalid argument, such as Exit(300) or a nil
+// Workload. It returns an invalid Task instead. [Start], which sim.New calls, reports all such
+// errors together.
 //
-// A container that no entry of a choice matches stops the run of the cluster
-// with an [*UnmatchedError], unless there is an Else.
+// If no entry of a choice matches a container and the choice has no Else, the cluster stops
+// with an [*UnmatchedError].
 //
 // # State
 //
-// A workload is a description. It is never modified, so that one description
-// may serve many clusters at once. [Start] makes an [Instance] for one cluster,
-// and only that has state: which entries were used, and what is left in a
-// [WorkQueue].
+// A workload is an immutable description, so many clusters can use it concurrently. [Start]
+// creates an [Instance] for one cluster. Only the Instance has state: which entries were used,
+// and which items are left in a [WorkQueue].
 package workload

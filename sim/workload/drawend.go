@@ -1,12 +1,12 @@
 package workload
 
-// DrawEnd draws one of the failures that w has for an attempt, or one of its successes, with
-// the exit code, the time and all else that belongs to it. Among themselves they are as likely as
-// in w. Where that attempt or index has none, it is one of the first attempt or index that has;
-// never one of another container or Job.
+// DrawEnd samples one of the failures that w defines for an attempt, or one of its successes if
+// fails is false. The outcomes keep their exit codes, run times and relative probabilities. If
+// w defines no such outcome for this attempt or index, DrawEnd uses the first attempt or index
+// that has one. It never uses the outcomes of another container or Job.
 //
-// It reports false if there is none. Only runs count that start, and end in one step: a
-// [WorkQueue] has none, and a workload of one's own is not asked.
+// DrawEnd returns false if there is no such outcome. It considers only runs that start and that
+// end in one step, so it finds nothing in a [WorkQueue]. It does not call custom workloads.
 func DrawEnd(w Workload, a Attempt, fails bool) (Outcome, bool) {
 	only, share := narrowed(w, a, fails)
 	if share == 0 {

@@ -8,32 +8,33 @@ import (
 	"time"
 )
 
-// Extent is all that the runs of a container may come to.
+// Extent describes the possible run times and outcomes of a container.
 type Extent struct {
-	// Shortest and Longest are how long a run may last that ends.
+	// Shortest and Longest are the bounds of the run time, for runs that end.
 	Shortest, Longest time.Duration
 	// MaySucceed, MayFail and MayHang say which ends are possible.
 	MaySucceed, MayFail, MayHang bool
-	// ExitCodes are those with which a run may fail, going upwards; none: any.
+	// ExitCodes lists the possible exit codes of a failure in ascending order. If it is empty,
+	// any code is possible.
 	ExitCodes []int32
-	// LongestStop is how long a process may at most take to end after SIGTERM; the
-	// largest Duration stands for one that ignores the signal.
+	// LongestStop is the longest time that the process takes to exit after SIGTERM. It is the
+	// maximum Duration if the process ignores the signal.
 	LongestStop time.Duration
-	// IsWidened says that the extent may allow more than the workload does: not every run can
-	// have each of these ends at each of these times, because failures are shorter than
-	// successes, say, or only the first attempts fail.
+	// IsWidened reports whether the extent may allow combinations that the workload does not.
+	// For example, the workload's failures may be shorter than its successes, or only its first
+	// attempts may fail.
 	IsWidened bool
 }
 
-// ErrNoExtent is why the extent of a workload is not known: a function, say, can do
-// anything, and an image that cannot be pulled is no run.
+// ErrNoExtent means that the extent of a workload cannot be determined. For example, a [Func]
+// can return any outcome, and a container whose image cannot be pulled never runs.
 var ErrNoExtent = errors.New("what the runs may come to is not known")
 
 var errProbes = fmt.Errorf("%w: probes may end them", ErrNoExtent)
 
-// ExtentOf returns the extent of the runs of one container: that of Namespace, Job, Container
-// and Spec of the Attempt, with whichever index, at whichever attempt, with whatever
-// is drawn. The error wraps [ErrNoExtent], or is what is wrong with the workload.
+// ExtentOf returns the extent of one container over all indexes, attempts and seeds. The fields
+// Namespace, Job, Container and Spec of a identify the container. The error either wraps
+// [ErrNoExtent] or reports that the workload is invalid.
 func ExtentOf(w Workload, a Attempt) (Extent, error) {
 	if _, err := Start(w); err != nil {
 		return Extent{}, err

@@ -5,21 +5,21 @@ import (
 	"time"
 )
 
-// Health is what the probes of a container find (startupProbe, livenessProbe and
-// readinessProbe), by the time since the step of the run began that has it. The zero Health
-// answers every probe well, and at once.
+// Health describes how a container responds to its startup, liveness and readiness probes.
+// Times count from the start of the [Outcome] that sets the Health. With the zero Health, every
+// probe succeeds immediately.
 type Health struct {
-	// AnswersAfter is how long it takes until the process answers: all probes fail before.
+	// AnswersAfter is when the process starts to answer. All probes fail before then.
 	AnswersAfter time.Duration
-	// ReadyAfter is when a readinessProbe succeeds, unless AnswersAfter is later.
+	// ReadyAfter is when the readiness probe starts to succeed, unless AnswersAfter is later.
 	ReadyAfter time.Duration
-	// UnhealthyAfter is when all probes fail again, for good; 0: never.
+	// UnhealthyAfter is when all probes start to fail permanently, or 0 for never.
 	UnhealthyAfter time.Duration
-	// Takes is how long an answer takes. A probe whose timeoutSeconds are not longer fails
-	// when they have passed.
+	// Takes is the response time. If it is at least the probe's timeoutSeconds, the probe times
+	// out.
 	Takes time.Duration
-	// Output is what a probe says that fails, for the event of the kubelet; empty: what
-	// the kubelet says of a server that answers with status 503, of a closed port, and so on.
+	// Output is the output of a failed probe, shown in the kubelet's event. If it is empty, the
+	// event has a typical message for the kind of probe, such as HTTP status 503.
 	Output string
 }
 
@@ -38,14 +38,15 @@ func (h *Health) check() error {
 	return nil
 }
 
-// Answers reports whether a probe succeeds, if it waits long enough; readiness: it is a
-// readinessProbe.
+// Answers reports whether a probe succeeds at the given time, ignoring its timeout. Set
+// readiness for a readiness probe.
 func (h Health) Answers(since time.Duration, readiness bool) bool {
 	return since >= h.AnswersAfter && (since >= h.ReadyAfter || !readiness) &&
 		(h.UnhealthyAfter == 0 || since < h.UnhealthyAfter)
 }
 
-// NextChange is when the answer may be another one than it is now; ok: there is such a time.
+// NextChange returns the next time after since at which the result of [Health.Answers] may
+// change. ok is false if it never changes again.
 func (h Health) NextChange(since time.Duration) (next time.Duration, ok bool) {
 	for _, at := range [...]time.Duration{h.AnswersAfter, h.ReadyAfter, h.UnhealthyAfter} {
 		if at > since && (!ok || at < next) {

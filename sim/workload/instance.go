@@ -7,14 +7,13 @@ import (
 	"strings"
 )
 
-// Instance is a workload for one cluster: full queues, nothing marked as used.
-// It is not safe for concurrent use. sim.New starts one for Config.Workload;
-// call [Start] to run a workload without a cluster.
+// Instance is a workload with its state in one cluster. It starts with full queues and with no
+// entry marked as used. It is not safe for concurrent use. sim.New creates an Instance for
+// Config.Workload; call [Start] to run a workload without a cluster.
 type Instance struct{ work Workload }
 
-// Start returns an Instance of w; of [Default] for a nil w. A WorkQueue that
-// occurs in several places of w is one queue in it too. The error names every
-// part of w that is not valid.
+// Start returns a new Instance of w, or of [Default] if w is nil. A WorkQueue that appears in
+// several places in w remains a single queue. The error lists every invalid part of w.
 func Start(w Workload) (*Instance, error) {
 	if w == nil {
 		w = Default()
@@ -27,9 +26,8 @@ func Start(w Workload) (*Instance, error) {
 	return &Instance{begun}, nil
 }
 
-// Run returns what a run comes to that is about to start. The Outcome shares
-// nothing that could change with the workload. Where it is not valid, it has an
-// Err.
+// Run returns the outcome of a run that is about to start. The Outcome shares no mutable data
+// with the workload. If the outcome is invalid, its Err is set.
 func (i *Instance) Run(a Attempt) Outcome {
 	if i == nil || i.work == nil {
 		return Outcome{Err: errZeroInstance}
@@ -39,8 +37,8 @@ func (i *Instance) Run(a Attempt) Outcome {
 
 var errZeroInstance = errors.New("workload: the zero Instance is of no use: make one with Start")
 
-// Continue returns how a run goes on whose last Outcome was o, with a Next; see
-// Outcome.Next for the Attempt.
+// Continue returns the next step of a run whose last Outcome was o. o.Next must be set; see
+// that field for the contents of a.
 func (i *Instance) Continue(o Outcome, a Attempt) Outcome {
 	if o.Next == nil {
 		return Outcome{Err: errors.New("workload: Continue: the Outcome has no Next")}
@@ -63,13 +61,11 @@ func settle(w Workload, a Attempt) Outcome {
 	return Outcome{Err: err}
 }
 
-// Unused returns the entries of the workload that no run ever came to, each as
-// a path: "sequence entry 3 (exit 0)". A test that fails on them does not pass
-// for the wrong reason. The two sides of a [Chance] and what [Task.Else] adds
-// are not entries: they need not be used.
+// Unused returns the entries of the workload that no run has used, each as a path such as
+// "sequence entry 3 (exit 0)". A test can check it to avoid passing for the wrong reason. The
+// two branches of a [Chance] and the fallback of [Task.Else] are never reported.
 //
-// A Workload of one's own that has parts takes part by a method
-// Unused() []string.
+// A custom Workload can report its own entries with a method Unused() []string.
 func (i *Instance) Unused() []string {
 	if i == nil {
 		return nil

@@ -2,19 +2,20 @@ package workload
 
 import "slices"
 
-// Lasting is a Workload of one's own that knows whether what comes of a run will come of
-// those after it too. A cluster asks it where a container is tried again and again: a run
-// of the cluster ends when nothing else is left to happen.
+// Lasting is an optional interface for a custom Workload that knows whether an outcome will
+// repeat for ever. The cluster uses it to detect a container that is retried endlessly, and
+// stops when only such retries are left.
 type Lasting interface {
 	Workload
-	// Lasts reports whether it is certain that all later attempts of that container in that
-	// pod come to the like of the Outcome that a has come to: with a PullError or a
-	// ConfigError those are the next tries of the same run, otherwise the next runs.
+	// Lasts reports whether all later attempts of this container in this pod are certain to
+	// have the same kind of outcome as o, the outcome of a. If o has a PullError or a
+	// ConfigError, the later attempts are further tries of the same run. Otherwise they are the
+	// following runs.
 	Lasts(a Attempt, o Outcome) bool
 }
 
-// Lasts is that of [Lasting] for all workloads of this package, and for those of one's own
-// that have it. A [Func] may do anything at its next call.
+// Lasts implements [Lasting] for the workloads of this package, and delegates to custom
+// workloads that implement it. It returns false for a [Func], whose next outcome is unknown.
 func (i *Instance) Lasts(a Attempt, o Outcome) bool {
 	if i == nil {
 		return false

@@ -9,8 +9,7 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// After is w with a busy time of d before it: a run takes d longer than it
-// would.
+// After returns a task that adds d to the run time of w.
 //
 //	workload.After(5*time.Second, workload.Succeed())
 func After(d time.Duration, w Workload) Task {
@@ -20,8 +19,8 @@ func After(d time.Duration, w Workload) Task {
 	return modify(w, span{points: []time.Duration{d}})
 }
 
-// AfterUniform is w with a busy time from lo to hi before it, both included,
-// each as likely as any other, drawn anew for each run.
+// AfterUniform is like [After], but samples the time for each run uniformly from lo to hi,
+// inclusive.
 func AfterUniform(lo, hi time.Duration, w Workload) Task {
 	if lo < 0 || hi < lo {
 		return invalidf("AfterUniform: from %v to %v: must be 0 or more, and go upwards", lo, hi)
@@ -29,11 +28,11 @@ func AfterUniform(lo, hi time.Duration, w Workload) Task {
 	return modify(w, span{points: []time.Duration{lo, hi}})
 }
 
-// AfterQuantiles is w with a busy time before it whose quantiles are these, drawn
-// anew for each run. They are the times at equal steps of probability, from the
-// shortest to the longest: of three the one in the middle is the median, and eleven
-// are the deciles. Between two of them each time is as likely as any other. Two are
-// the same as [AfterUniform], one is the same as [After].
+// AfterQuantiles is like [After], but samples the time for each run from a distribution with
+// the given quantiles. The points are in ascending order, at equal steps of probability: three
+// points are the minimum, median and maximum, and eleven are the deciles. The distribution is
+// uniform between neighbouring points. Two points are equivalent to [AfterUniform], and one to
+// [After].
 //
 //	workload.AfterQuantiles([]time.Duration{time.Second, 2*time.Second, time.Minute}, workload.Succeed())
 func AfterQuantiles(points []time.Duration, w Workload) Task {
@@ -47,9 +46,9 @@ func areQuantiles(points []time.Duration) bool {
 	return len(points) > 0 && points[0] >= 0 && slices.IsSorted(points)
 }
 
-// AfterExponential is w with a busy time before it that is exponentially
-// distributed with that mean, drawn anew for each run: most are short, a few
-// are many times the mean (but never above 45 times, see [Rand.Exponential]).
+// AfterExponential is like [After], but samples the time for each run from an exponential
+// distribution with the given mean. The time never exceeds 45 times the mean; see
+// [Rand.Exponential].
 func AfterExponential(mean time.Duration, w Workload) Task {
 	if mean < 0 {
 		return invalidf("AfterExponential: mean %v must be 0 or more", mean)
@@ -60,8 +59,8 @@ func AfterExponential(mean time.Duration, w Workload) Task {
 	return modify(w, span{mean: mean})
 }
 
-// OnTerm is w with an answer to SIGTERM; where w has one of its own, that
-// holds.
+// OnTerm returns a task that responds to SIGTERM as t describes. If w already sets a response,
+// the response of w applies.
 //
 //	workload.OnTerm(workload.Termination{After: 3*time.Second}, workload.Hang()) // ends well, within three seconds
 func OnTerm(t Termination, w Workload) Task {
@@ -72,11 +71,12 @@ func OnTerm(t Termination, w Workload) Task {
 	return modify(w, answer{&t})
 }
 
-// IgnoreTerm is w without any answer to SIGTERM: it is killed when the grace
-// period is over.
+// IgnoreTerm returns a task that ignores SIGTERM. The process is killed when the grace period
+// ends.
 func IgnoreTerm(w Workload) Task { return OnTerm(Termination{Ignore: true}, w) }
 
-// OnProbe is w with an answer to probes; where w has one of its own, that holds.
+// OnProbe returns a task that responds to probes as h describes. If w already sets a response,
+// the response of w applies.
 //
 //	workload.OnProbe(workload.Health{AnswersAfter: 40*time.Second}, workload.Hang()) // starts slowly
 func OnProbe(h Health, w Workload) Task {

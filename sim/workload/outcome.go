@@ -6,61 +6,53 @@ import (
 	"time"
 )
 
-// Outcome is what a run comes to. A [Func] returns it; the functions of this
-// package make it. The zero Outcome ends at once, with exit code 0.
+// Outcome describes one run of a container, or one step of a run. The zero Outcome exits
+// immediately with code 0.
 //
-// A run that starts is busy for After. Then it writes the lines of Log, and
-// then one of three things happens: with Hang it goes on for ever; with Next
-// it asks how it goes on; otherwise it ends with ExitCode. A run that is cut
-// short before After has passed writes none of these lines.
+// A run first works for the duration After and then writes Log. After that, it runs for ever if
+// Hang is set, continues with Next if that is set, and otherwise exits with ExitCode. A run
+// that is stopped before After has passed writes nothing.
 //
-// As a Workload, an Outcome is what every run comes to.
+// An Outcome is also a [Workload] that returns itself for every run.
 type Outcome struct {
-	// After is how long the run is busy; 0 or less: no time at all.
+	// After is the run time. A value of 0 or less means no time.
 	After time.Duration
-	// Log is what the run then writes, one string a line. The cluster copies
-	// it.
+	// Log holds the lines that the run writes once After has passed. The cluster copies it.
 	Log []string
 	// Hang means that the run never ends by itself.
 	Hang bool
-	// Next is asked, once After has passed, how the run goes on; nil: it ends.
-	// The Attempt is that of the start, with Elapsed and Rand brought forward.
-	// A Next that is also an [Interrupter] is called when the run is cut short;
-	// with Hang that is all it is for.
+	// Next, if not nil, supplies the next step of the run once After has passed. It receives
+	// the run's original Attempt with Elapsed and Rand updated. If Next is an [Interrupter], it
+	// is also notified when the run is stopped early. With Hang, that is its only use.
 	Next Workload
-	// ExitCode is that of the process, from 0 to 255. Any other stops the
+	// ExitCode is the exit code of the process, from 0 to 255. Any other value stops the
 	// cluster with an error.
 	ExitCode int32
-	// Reason and Message go into the terminated state of the container. The
-	// kubelet fills an empty Reason: Completed or Error, by the exit code.
+	// Reason and Message appear in the container's terminated state. If Reason is empty, the
+	// kubelet uses Completed or Error, depending on the exit code.
 	Reason, Message string
 
-	// StartError is why the process cannot be started at all, in the words of
-	// the container runtime; empty: it can. Nothing runs then; ExitCode and
-	// Reason are reported.
+	// StartError, if not empty, is the container runtime's message for a process that cannot be
+	// started. Nothing runs, and the container reports ExitCode and Reason.
 	StartError string
-	// PullError is why the image cannot be pulled, in the words of the container
-	// runtime; empty: it can. It counts only where the node has to pull the
-	// image. Nothing runs; the workload is asked again, with a higher
-	// Attempt.Try, at the next attempt to pull.
+	// PullError, if not empty, is the container runtime's message for a failed image pull. It
+	// has an effect only if the node has to pull the image. Nothing runs, and the workload is
+	// called again at the next pull, with a higher Attempt.Try.
 	PullError string
-	// ConfigError is why the container cannot be created although its image
-	// is there, such as a ConfigMap that does not exist; empty: it can. Nothing
-	// runs; the workload is asked again, with a higher Attempt.Try, at the next
-	// attempt.
+	// ConfigError, if not empty, says why the container cannot be created, for example because
+	// a ConfigMap is missing. Nothing runs, and the workload is called again at the kubelet's
+	// next try, with a higher Attempt.Try.
 	ConfigError string
 
-	// Term is what the process does on SIGTERM, from now on; nil leaves it as
-	// it was. At first, the signal ends the process at once, with exit code
-	// 143 (128 + 15).
+	// Term, if not nil, sets how the process responds to SIGTERM from this step on. By default,
+	// the process exits immediately with code 143 (128 + 15).
 	Term *Termination
-	// Health is what probes of the container find, from now on; nil leaves it as it was. At
-	// first, every probe succeeds at once.
+	// Health, if not nil, sets how the container responds to probes from this step on. By
+	// default, every probe succeeds immediately.
 	Health *Health
 
-	// Err is why it is not known what the run comes to, such as an
-	// [*UnmatchedError]; nil: it is known. The cluster stops with it; nothing else
-	// of the Outcome counts.
+	// Err, if not nil, says why the outcome is unknown, for example an [*UnmatchedError]. The
+	// cluster stops with this error and ignores the other fields.
 	Err error
 
 	// template is set where Log has placeholders; see [Task.WithLog].
@@ -108,20 +100,19 @@ func (o Outcome) owned() Outcome {
 	return o
 }
 
-// Termination is what a process does on SIGTERM. The zero value ends at once
-// with exit code 0, as a process that handles the signal well does.
+// Termination describes how a process responds to SIGTERM. The zero value exits immediately
+// with code 0.
 type Termination struct {
-	// Ignore means that the process goes on, and is killed with exit code 137
-	// (128 + 9) when the pod's grace period is over. The other fields then
-	// mean nothing. The first process of a real container behaves so unless
-	// it handles the signal.
+	// Ignore means that the process keeps running until the pod's grace period ends, and is
+	// then killed with exit code 137 (128 + 9). The other fields have no effect. In a real
+	// container, PID 1 behaves like this unless it handles the signal.
 	Ignore bool
 	// After is how long the process takes to end, 0 or more. If the grace period
 	// is shorter, it is killed, with exit code 137.
 	After time.Duration
-	// Log is what it writes before it ends, one string a line.
+	// Log holds the lines that the process writes before it exits.
 	Log []string
-	// ExitCode is that of the process, from 0 to 255.
+	// ExitCode is the exit code of the process, from 0 to 255.
 	ExitCode int32
 }
 
@@ -132,7 +123,7 @@ func (t *Termination) check() error {
 	return checkExitCode(t.ExitCode)
 }
 
-// String describes in a few words what the run comes to: "exit 1 after 5s".
+// String returns a short description, such as "exit 1 after 5s".
 func (o Outcome) String() string {
 	text := o.ending()
 	if o.After > 0 {

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// Probability is a number from 0, never, to 1, always. Its constants are plain
-// numbers: Chance(0.4, …). [ParseProbability] reads one from text.
+// Probability is a number from 0 (never) to 1 (always). [ParseProbability] parses one from
+// text.
 type Probability float64
 
 // threshold is a probability as a draw of 64 bits is compared with it: true
@@ -54,9 +54,8 @@ const probabilityWanted = `must be from 0 to 1, written as a decimal ("0.4"), a 
 // leaves room for nothing to overflow.
 const maxProbabilityDigits = 18
 
-// ParseProbability reads "0.4", "40%" or "2/5": exactly, and then as the
-// nearest Probability, so that the three are one value. A decimal may have an
-// exponent ("1e-05"), because that is how a small number arrives from YAML.
+// ParseProbability parses a decimal, a percentage or a fraction. "0.4", "40%" and "2/5" all
+// give exactly the same value. A decimal may have an exponent, as in "1e-05".
 func ParseProbability(text string) (Probability, error) {
 	num, den, ok := parseFraction(text)
 	if !ok || num > den {

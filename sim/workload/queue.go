@@ -5,22 +5,20 @@ import (
 	"fmt"
 )
 
-// WorkQueue is a queue of items that all runs share which come to it, of one
-// Job or of several. A run takes an item, works on it as the workload item
-// does, takes the next, and ends with exit code 0 once it finds the queue
-// empty. Five pods, a hundred items, two seconds an item:
+// WorkQueue returns a task whose runs share one queue of items, even across Jobs. A run takes
+// an item, processes it with the workload item, and takes the next. It exits with code 0 when
+// it finds the queue empty. This queue has a hundred items that take two seconds each:
 //
 //	workload.WorkQueue(100, workload.After(2*time.Second, workload.Succeed()))
 //
-// Attempt.Item is the number of the item, from 1. An item is done when item
-// comes to exit code 0. Any other exit code ends the run with it, and the item
-// goes back to the front of the queue, as it does when the run is cut short.
-// A run that finds the queue empty ends even while others still work: an item
-// that goes back after the last run has ended stays; see [Instance.Unused].
+// Attempt.Item is the number of the item, starting at 1. An item is done if its workload exits
+// with code 0. With any other code, the run exits with that code and the item returns to the
+// front of the queue. The item also returns if the run is stopped. A run that finds the queue
+// empty exits even if other runs are still working, so an item that returns later may never be
+// processed; [Instance.Unused] reports it.
 //
-// Items are taken when a run comes to them in virtual time; of two runs at the
-// same moment, the one that the cluster comes to first. Each cluster begins with
-// a full queue.
+// Runs take items in the order of virtual time. Runs at the same instant take them in the order
+// in which the cluster processes the runs. Each cluster starts with a full queue.
 func WorkQueue(items int, item Workload) Task {
 	if items < 0 {
 		return invalidf("WorkQueue: %d items: must be 0 or more", items)

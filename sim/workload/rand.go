@@ -7,15 +7,13 @@ import (
 	"github.com/jobsim/jobsim/internal/random"
 )
 
-// Rand is a stream of random numbers that belongs to one thing in the cluster:
-// one run of one container, say. A stream is derived from the cluster's seed
-// and the identity of what draws from it, so one more pod, or one more draw by
-// a pod, does not change what another draws.
+// Rand is a stream of random numbers for one consumer, such as one run of one container. Each
+// stream is derived from the cluster's seed and the identity of the consumer. Adding a pod, or
+// sampling more numbers in one pod, therefore does not affect the others.
 //
-// A seed means the same in ten years and on every architecture. The generator
-// is SplitMix64 (Steele, Lea, Flood: "Fast splittable pseudorandom number
-// generators", 2014), every method documents how it maps the generator's
-// output, and all of them compute with integers only.
+// A seed gives the same numbers in every release and on every architecture. The generator is
+// SplitMix64 (Steele, Lea, Flood: "Fast splittable pseudorandom number generators", 2014). Each
+// method documents how it maps the generator's output, and uses only integer arithmetic.
 //
 // The zero Rand is the stream with state 0, and a nil *Rand draws the first
 // number of that stream each time. A Rand is not safe for concurrent use. It is
@@ -35,8 +33,7 @@ func NewRand(seed uint64, identity ...string) *Rand {
 	return &r
 }
 
-// Uint64 returns the next number of the stream; each of the 2^64 is as likely
-// as any other.
+// Uint64 returns the next number of the stream, uniformly distributed over all 64-bit values.
 func (r *Rand) Uint64() uint64 {
 	if r == nil {
 		r = new(Rand)
@@ -53,11 +50,10 @@ func (r *Rand) IntN(n int) int {
 	return int(r.uint64n(uint64(n)))
 }
 
-// Chance reports true with probability p, and draws exactly once whatever p
-// is. It is true when the draw u is below p × 2^64 rounded down, a whole number
-// that is the same on every architecture. A higher p turns no true into false,
-// so two runs with one seed and different probabilities can be compared draw by
-// draw. A p of 1 or more is always true; one of 0 or less, and NaN, is never.
+// Chance returns true with probability p. It always consumes exactly one number u, and returns
+// true if u is less than p × 2^64, rounded down. A result that is true for some p is therefore
+// true for every higher p, so runs with the same seed and different probabilities are
+// comparable. Chance returns true if p is 1 or more, and false if p is 0 or less, or NaN.
 func (r *Rand) Chance(p Probability) bool { return r.below(p.threshold()) }
 
 func (r *Rand) below(t threshold) bool {
@@ -65,8 +61,8 @@ func (r *Rand) below(t threshold) bool {
 	return t.always || u < t.below
 }
 
-// Duration returns a time from lo to hi, both included, each nanosecond as
-// likely as any other. It returns lo where hi is not above it.
+// Duration returns a duration sampled uniformly from lo to hi, inclusive. It returns lo if hi
+// is not greater than lo.
 func (r *Rand) Duration(lo, hi time.Duration) time.Duration {
 	if hi <= lo {
 		return lo
@@ -78,11 +74,10 @@ func (r *Rand) Duration(lo, hi time.Duration) time.Duration {
 	return time.Duration(uint64(lo) + r.uint64n(span))
 }
 
-// Exponential returns a time from the exponential distribution with that
-// mean: how long until something happens that may as well happen at any
-// moment. It draws once, and returns mean × −ln(u/2^64) rounded down for the
-// draw u (1 for a draw of 0), so never more than 45 times the mean; it
-// saturates. For a mean of 0 or less it returns 0.
+// Exponential returns a duration sampled from the exponential distribution with the given mean.
+// It consumes one number u and returns mean × −ln(u/2^64), rounded down; a u of 0 counts as 1.
+// The result is at most 45 times the mean, and is capped at the maximum Duration. Exponential
+// returns 0 if mean is 0 or less.
 func (r *Rand) Exponential(mean time.Duration) time.Duration {
 	u := max(r.Uint64(), 1)
 	if mean <= 0 {

@@ -15,10 +15,9 @@ const (
 	Kind       = "Workload"
 )
 
-// Script is a Workload that is written down as data: rules for what the
-// containers do that match their patterns. It comes from a YAML document, see
-// [Parse], that usually lies beside a manifest: flaky.workload.yaml beside
-// flaky.yaml.
+// Script is a Workload defined by a list of rules. Each rule says what the containers that
+// match its patterns do. [Parse] reads a Script from a YAML document, which is usually stored
+// beside the manifest: flaky.workload.yaml beside flaky.yaml.
 //
 //	apiVersion: jobsim.dev/v1alpha1
 //	kind: Workload
@@ -29,9 +28,8 @@ const (
 //	  container: main           # also namespace and pod; left out: any
 //	  run: fail x3, succeed after 5s
 //
-// What stands at run is a line, as [ParseRun] reads it, or a mapping with
-// exactly one of the following. Wherever a mapping contains another run, that
-// is a line or a mapping in its turn.
+// The value of run is either a line in the syntax of [ParseRun], or a mapping in exactly one of
+// the following forms, shown with the equivalent Go. A nested run is again a line or a mapping.
 //
 //	do: fail                                      Fail()
 //	do: exit 3                                    Exit(3)
@@ -53,7 +51,7 @@ const (
 //	  items: 100
 //	  item: succeed after 2s                        After(2*time.Second, Succeed()))
 //
-// To any of these may be added:
+// Every mapping may also have these fields:
 //
 //	after: 5s                                     After(5*time.Second, …)
 //	after: 1s..3s                                 AfterUniform(time.Second, 3*time.Second, …)
@@ -66,15 +64,14 @@ const (
 // An onProbe has the fields of [Health]: answersAfter, readyAfter, unhealthyAfter, takes
 // and output.
 //
-// A rule without patterns matches every container. One that no rule matches
-// does what Else does.
+// A rule without patterns matches every container. A container that matches no rule uses Else.
 type Script struct {
 	// Name is metadata.name of the document; it may be empty.
 	Name string
 	// Rules are tried in order.
 	Rules []ScriptRule
-	// Else is what a container does that no rule matches. With nil it stops the
-	// cluster with an [*UnmatchedError]. A document has no field for it.
+	// Else is the workload of a container that matches no rule. If Else is nil, such a
+	// container stops the cluster with an [*UnmatchedError]. A document cannot set Else.
 	Else Workload
 
 	words int // in the lines of the documents
@@ -86,8 +83,8 @@ const maxWords = 100_000
 
 var errTooManyWords = fmt.Errorf("too many words in the lines of workloads: limit is %d", maxWords)
 
-// Append puts the rules of another Script behind those of this one; its Name and Else are left out. It
-// refuses where the lines that were parsed for both have more than 100,000 words, as [Parse] would.
+// Append adds the rules of other to the end of s. It ignores the Name and Else of other. Like
+// [Parse], it returns an error if the parsed lines have more than 100,000 words in total.
 func (s *Script) Append(other *Script) error {
 	switch {
 	case s == nil || other == nil:
@@ -99,8 +96,8 @@ func (s *Script) Append(other *Script) error {
 	return nil
 }
 
-// ScriptRule is what the containers do that match all of its patterns. A
-// pattern is that of [path.Match]; an empty one matches everything.
+// ScriptRule assigns a workload to the containers that match all of its patterns. Patterns have
+// the syntax of [path.Match]. An empty pattern matches everything.
 type ScriptRule struct {
 	// Namespace, Job, Pod and Container are the patterns.
 	Namespace, Job, Pod, Container string
@@ -108,7 +105,7 @@ type ScriptRule struct {
 	Run Workload
 }
 
-// Run hands the run to the first rule that matches.
+// Run implements [Workload] with the first rule that matches.
 func (s *Script) Run(a Attempt) Outcome { return s.choice().Run(a) }
 
 // choice is the script as a choice among its rules.

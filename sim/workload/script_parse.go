@@ -7,15 +7,13 @@ import (
 	"github.com/jobsim/jobsim/internal/strict"
 )
 
-// Parse reads a script from YAML or JSON; see [Script] for its form. The name,
-// usually that of a file, is for the errors. The data may hold several
-// documents; their rules follow each other, and the first one's name counts.
+// Parse parses a [Script] from YAML or JSON. name, usually a file name, is used in errors. If
+// data has several documents, their rules are concatenated and the Script gets the name of the
+// first.
 //
-// Nothing unknown is ignored. All that is wrong comes back at once, each with
-// file and line. Text that is not YAML is an error of its own; for the rest,
-// the errors that errors.As finds are a *[jobsim.InvalidError] for each
-// document, and in it a *[jobsim.FieldError] for each field with its line, its
-// path, the value and what is allowed.
+// Unknown fields are errors. Parse reports all errors together, each with its file and line.
+// Except for YAML syntax errors, errors.As finds a *[jobsim.InvalidError] for each invalid
+// document. It holds a *[jobsim.FieldError] for each invalid field.
 func Parse(name string, data []byte) (*Script, error) { return ParseAt(name, 1, data) }
 
 // ParseAt is Parse for data that begins at that line of the file, such as a

@@ -11,12 +11,11 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Task is the Workload that the functions of this package return. It is a value
-// that is never modified: its methods return another Task. The zero Task is
-// [Default].
+// Task is the Workload that the constructors of this package return. It is immutable: its
+// methods return a new Task. The zero Task is [Default].
 type Task struct{ work Workload }
 
-// Run returns what the run comes to; see [Workload].
+// Run implements [Workload].
 func (t Task) Run(a Attempt) Outcome { return plain(t).Run(a) }
 
 // String describes the task in a few words: "exit 1 after 5s".
@@ -87,9 +86,9 @@ func ConfigMapMissing(name string) Task {
 	return Task{Outcome{ConfigError: fmt.Sprintf("configmap %q not found", name)}}
 }
 
-// ImageCannotBePulled is a container whose image the registry does not have.
-// The message is that of containerd. Where the image is on the node already and
-// need not be pulled, the run succeeds at once.
+// ImageCannotBePulled is a container whose image is not in the registry. The message is
+// containerd's. If the node already has the image and does not need to pull it, the run
+// succeeds immediately.
 func ImageCannotBePulled() Task { return Task{imageNotFound{}} }
 
 type imageNotFound struct{}
@@ -102,22 +101,20 @@ func (imageNotFound) Run(a Attempt) Outcome {
 
 func (imageNotFound) String() string { return "imageCannotBePulled" }
 
-// WithLog returns the task with these lines as the log of each run, in place of
-// those that it would write; they are copied. A run of several steps (see
-// Outcome.Next), such as that of a [WorkQueue], writes them in its first step.
+// WithLog returns a task whose runs log a copy of these lines instead of their own. A run with
+// several steps, such as a run of a [WorkQueue], writes them in its first step.
 //
-// A line may contain {job}, {pod}, {container}, {index}, {replica}, {run},
-// {attempt} (see [Attempt.Number]) and {item}, which stand for what is in the
-// Attempt. Any other braces stay as they are.
+// The placeholders {job}, {pod}, {container}, {index}, {replica}, {run}, {attempt} (see
+// [Attempt.Number]) and {item} are replaced with the values of the Attempt. Other braces are
+// left unchanged.
 func (t Task) WithLog(lines ...string) Task {
 	return modify(t, newLog(lines))
 }
 
-// Else returns the task with w for the runs that none of its entries matches;
-// without it they stop the cluster with an [*UnmatchedError]. It is for
-// [PerContainer], [PerJob], [PerIndex], [Attempts], [Tries] and [FromCommand], whatever
-// was put around them since; on any other task it is an error that [Start] reports.
-// Called again, it replaces what was there.
+// Else returns a task that uses w for runs that match none of its entries. Without Else, such a
+// run stops the cluster with an [*UnmatchedError]. Else applies to [PerContainer], [PerJob],
+// [PerIndex], [Attempts], [Tries] and [FromCommand], even inside wrappers such as [After]. On
+// any other task, [Start] reports an error. A second call replaces the first fallback.
 func (t Task) Else(w Workload) Task {
 	switch of := t.work.(type) {
 	case invalid:

@@ -20,23 +20,21 @@ const (
 	byRule      unit = "rule"
 )
 
-// UnmatchedError is a run that no entry of a workload matches: a container that
-// a [PerContainer] does not name, say, often because the name is misspelled. It
-// is the Err of an [Outcome], and stops the run of a cluster. [Task.Else] and
-// Script.Else avoid it.
+// UnmatchedError reports a run that matches no entry of a workload, for example because a
+// container name in [PerContainer] is misspelled. It is returned in Outcome.Err and stops the
+// cluster. [Task.Else] and Script.Else prevent it.
 type UnmatchedError struct {
-	// Namespace, Job, Pod and Container name what was to run, and Index is the
-	// completion index; see [Attempt].
+	// Namespace, Job, Pod, Container and Index identify the run; see [Attempt].
 	Namespace, Job, Pod, Container string
 	Index                          int
-	// Unit is what the entries go by: "container", "job", "index", "attempt",
-	// "try", or "rule" for a Script.
+	// Unit is what the entries select by: "container", "job", "index", "attempt", "try", or
+	// "rule" for a Script.
 	Unit string
-	// Value is which of these was met, as Keys are written; empty for a Script,
-	// and where there is none, such as the index of a pod without one.
+	// Value is the value that did not match, in the format of Keys. It is empty for a Script,
+	// and if the run has no such value, such as the index of a pod that is not indexed.
 	Value string
-	// Keys are those of the entries there are: container and job names in
-	// quotes, indexes, ranges ("1-3"), or rules ("rule 1 (job flaky)").
+	// Keys lists the existing entries: quoted container or Job names, indexes, ranges ("1-3"),
+	// or rules ("rule 1 (job flaky)").
 	Keys []string
 }
 
@@ -67,8 +65,7 @@ func (c *choice) unmatched(a Attempt) error {
 	return e
 }
 
-// Error names the pod, the container, what no entry matches, and the entries
-// there are:
+// Error returns the pod, the container, the unmatched value and the existing entries:
 //
 //	pod default/pi-x7k2p, container main: no entry for container "main": there is only "mian"
 func (e *UnmatchedError) Error() string {

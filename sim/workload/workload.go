@@ -13,21 +13,20 @@ import (
 // http.Handler is to a server: the cluster calls Run once for each run of a
 // container, when the run is about to start, and carries out the Outcome.
 //
-// Most workloads are made by the functions of this package. One of one's own is
-// a [Func] or a type with a method Run. It should return the same Outcome for
-// the same Attempt, and take its randomness from Attempt.Rand; one that must
-// remember something implements [Beginner]. It may read the cluster that calls
-// it, but not change it.
+// Most workloads come from the constructors of this package. A custom workload is a [Func] or
+// any type with a Run method. It should return the same Outcome for the same Attempt, and take
+// all randomness from Attempt.Rand. If it needs state, it should implement [Beginner]. It may
+// read the cluster that calls it, but must not change it.
 //
-// In Config.Workload of package sim a nil Workload is [Default]; inside another
-// workload, nil and nil pointers are errors that [Start] reports.
+// A nil sim.Config.Workload means [Default]. Inside another workload, a nil Workload or a nil
+// pointer is an error that [Start] reports.
 type Workload interface {
-	// Run returns what becomes of a run that is about to start, or how one
-	// goes on that has come to an Outcome.Next.
+	// Run returns the outcome of a run that is about to start. If the Workload is an
+	// Outcome.Next, Run returns the next step of the run.
 	Run(Attempt) Outcome
 }
 
-// Func is a function as a Workload:
+// Func adapts a function to the Workload interface:
 //
 //	workload.Func(func(a workload.Attempt) workload.Outcome {
 //		if a.Index == 3 {
@@ -37,7 +36,7 @@ type Workload interface {
 //	})
 type Func func(Attempt) Outcome
 
-// Run calls f. Where f is nil the Outcome has an Err.
+// Run calls f. If f is nil, it returns an Outcome with Err set.
 func (f Func) Run(a Attempt) Outcome {
 	if f == nil {
 		return Outcome{Err: errNil}
@@ -45,8 +44,8 @@ func (f Func) Run(a Attempt) Outcome {
 	return f(a)
 }
 
-// Attempt is one run of one container that is about to start, or that goes on
-// (see Outcome.Next).
+// Attempt describes a run of a container that is about to start, or to continue with its next
+// step (see Outcome.Next).
 type Attempt struct {
 	// Namespace, Job, Pod and Container name what runs. Job is empty for a
 	// pod that no Job controls.
@@ -56,55 +55,50 @@ type Attempt struct {
 	// Spec is the container if it has a command or args, and nil otherwise.
 	// A workload must not modify it.
 	Spec *pod.Container
-	// Index is the completion index of the pod; -1 where it has none.
+	// Index is the completion index of the pod, or -1 if it has none.
 	Index int
-	// Replica counts the pods of the Job, or of the Index where there is one,
-	// in the order of their creation, from 1.
+	// Replica is the pod's position in the order of creation, starting at 1. An Indexed Job
+	// counts the pods of each index separately.
 	Replica int
 	// Run counts the runs of the container in its pod, from 1.
 	Run int
-	// Try counts how often the start of this run was attempted, from 1. It is
-	// above 1 when an image could not be pulled, or a container not be
-	// created, and the kubelet tries again.
+	// Try counts the kubelet's tries to start this run, starting at 1. It increases after a
+	// failed image pull or a failure to create the container.
 	Try int
-	// Item is the item that is worked on, from 1, where a WorkQueue asks; 0
-	// elsewhere.
+	// Item is the number of the current [WorkQueue] item, starting at 1, or 0 outside a queue.
 	Item int
 	// Start is when the run starts, in virtual time.
 	Start time.Time
-	// Elapsed is how long the run has lasted: 0 at its start, more when
-	// Outcome.Next is asked how it goes on.
+	// Elapsed is the time since the run started. It is 0 except in calls to an Outcome.Next.
 	Elapsed time.Duration
-	// Rand is the stream of this run, and of this step of it. It depends on
-	// the seed, on Namespace, Job and Container, on Index, Replica, Run and
-	// Try, on how often Next was asked, and on how many Jobs had the name of
-	// this one before it; for a pod without a Job also on Pod. It is valid until
-	// Run returns.
+	// Rand is the random stream for this step of this run. It is derived from the seed,
+	// Namespace, Job, Container, Index, Replica, Run, Try, the number of the step, and the
+	// number of earlier Jobs with the same name. For a pod without a Job, it also depends on
+	// Pod. It is valid only until Run returns.
 	Rand *Rand
 }
 
-// Number counts the attempts at the work: Replica + Run − 1. A Job that
-// replaces its failed pods (restartPolicy Never) and one that restarts the
-// container in place (OnFailure) both go through 1, 2, 3, …
+// Number returns the number of the attempt: Replica + Run − 1. It counts 1, 2, 3, … both when
+// failed pods are replaced (restartPolicy Never) and when the container is restarted in place
+// (OnFailure).
 func (a Attempt) Number() int { return a.Replica + a.Run - 1 }
 
-// Beginner is a Workload of one's own that remembers something while a cluster
-// runs. Each cluster begins with a copy that remembers nothing. If the copy has
-// a method Unused() []string, its lines join those of [Instance.Unused].
+// Beginner is an optional interface for a custom Workload that has state. Each cluster gets its
+// own copy, in the initial state. If the copy has a method Unused() []string, [Instance.Unused]
+// includes its result.
 type Beginner interface {
 	Workload
-	// Begin returns the copy. [Start] calls it, for another cluster perhaps at
-	// the same time, and it must not change the receiver.
+	// Begin returns the copy. [Start] calls it, possibly for several clusters concurrently, so
+	// it must not modify the receiver.
 	Begin() Workload
 }
 
-// Interrupter is an Outcome.Next of one's own that has to be called when the
-// run is cut short before it is asked: because the pod was deleted, say, or its
-// node was lost.
+// Interrupter is an optional interface for a custom Outcome.Next. It is notified if the run
+// stops before the next step, for example because the pod was deleted or its node was lost.
 type Interrupter interface {
 	Workload
-	// Interrupted is called once, when the process is gone. The Attempt is
-	// that of the last step, with Elapsed brought forward and without Rand.
+	// Interrupted is called once, after the process has ended. It receives the Attempt of the
+	// last step, with Elapsed updated and without Rand.
 	Interrupted(Attempt)
 }
 
