@@ -97,6 +97,7 @@ var terminalRuns = map[string][]string{
 	"learn":    {}, // writes a YAML document, not a report
 	"shell":    {}, // see shell_terminal_test.go
 	"version":  {""},
+	"lessons":  {""},
 	"sweep": {
 		"flaky.yaml --runs 20", "backoff-limit-per-index.yaml --runs 2",
 		"flaky.yaml --runs 2 --vary template.spec.containers[0].resources.requests.cpu=1,2 --vary template.spec.activeDeadlineSeconds=1,60",
