@@ -1,6 +1,8 @@
 package job
 
 import (
+	"cmp"
+
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/field"
 	"github.com/jobsim/jobsim/internal/legible"
@@ -9,8 +11,8 @@ import (
 
 // The API server shows a refused template as the JSON of its internal type:
 // all fields in their order, with their Go names, also those that have no
-// value. The types below have that form; a field that a pod.Spec does not keep
-// has its default.
+// value. The types below have that form; the volumes, mounts and other values
+// inside Extra are shown with the fields of jobsim's types.
 
 type shownTemplate struct {
 	jobsim.ObjectMeta
@@ -33,7 +35,7 @@ type shownSpec struct {
 	NodeName                             string
 	HostNetwork, HostPID, HostIPC        bool
 	ShareProcessNamespace                any
-	SecurityContext                      shownSecurityContext
+	SecurityContext                      field.Internal
 	ImagePullSecrets                     any
 	Hostname, Subdomain                  string
 	Affinity                             field.Internal
@@ -53,23 +55,12 @@ type shownSpec struct {
 	SchedulingGroup, EvictionResponders  any
 }
 
-type shownSecurityContext struct {
-	SELinuxOptions, WindowsOptions               any
-	RunAsUser, RunAsGroup, RunAsNonRoot          any
-	SupplementalGroups, SupplementalGroupsPolicy any
-	FSGroup                                      any
-	Sysctls                                      any
-	FSGroupChangePolicy                          any
-	SeccompProfile, AppArmorProfile              any
-	SELinuxChangePolicy                          any
-}
-
 type shownContainer struct {
 	Name, Image                   string
 	Command, Args                 []string
 	WorkingDir                    string
 	Ports, EnvFrom                any
-	Env                           []shownEnvVar
+	Env                           field.Internal
 	Resources                     shownResources
 	ResizePolicy                  any
 	RestartPolicy                 *pod.RestartPolicy
@@ -86,17 +77,15 @@ type shownContainer struct {
 }
 
 type shownLifecycle struct {
-	PostStart  any
-	PreStop    *shownHook
-	StopSignal any
+	PostStart, PreStop *shownHook
+	StopSignal         any
 }
 
 type shownHook struct {
-	Exec, HTTPGet, TCPSocket any
-	Sleep                    *shownSleep
+	Exec             field.Internal
+	HTTPGet          *shownHTTPGet
+	TCPSocket, Sleep field.Internal
 }
-
-type shownSleep struct{ Seconds int64 }
 
 type shownProbe struct {
 	Exec                                field.Internal
@@ -128,57 +117,83 @@ type shownResources struct {
 	Claims           any
 }
 
-type shownEnvVar struct {
-	Name, Value string
-	ValueFrom   *shownEnvVarSource
-}
-
-type shownEnvVarSource struct {
-	FieldRef                                                    *shownFieldRef
-	ResourceFieldRef, ConfigMapKeyRef, SecretKeyRef, FileKeyRef any
-}
-
-type shownFieldRef struct{ APIVersion, FieldPath string }
-
 func showTemplate(t *pod.Template) shownTemplate {
 	return shownTemplate{ObjectMeta: t.ObjectMeta, Spec: showSpec(&t.Spec)}
 }
 
 func showSpec(s *pod.Spec) shownSpec {
+	e := field.ValueOr(s.Extra, pod.ExtraSpec{})
 	return shownSpec{
+		Volumes:                       internal(e.Volumes),
+		ServiceAccountName:            e.ServiceAccountName,
+		DeprecatedServiceAccount:      e.DeprecatedServiceAccount,
+		AutomountServiceAccountToken:  e.AutomountServiceAccountToken,
+		HostNetwork:                   e.HostNetwork,
+		HostPID:                       e.HostPID,
+		HostIPC:                       e.HostIPC,
+		ShareProcessNamespace:         e.ShareProcessNamespace,
+		SecurityContext:               internal(field.ValueOr(e.SecurityContext, pod.PodSecurityContext{})),
+		ImagePullSecrets:              internal(e.ImagePullSecrets),
+		Subdomain:                     e.Subdomain,
+		HostAliases:                   internal(e.HostAliases),
+		PriorityClassName:             s.PriorityClassName,
+		Priority:                      e.Priority,
+		DNSConfig:                     internal(e.DNSConfig),
+		ReadinessGates:                e.ReadinessGates,
+		RuntimeClassName:              e.RuntimeClassName,
+		EnableServiceLinks:            e.EnableServiceLinks,
+		PreemptionPolicy:              e.PreemptionPolicy,
+		Overhead:                      e.Overhead,
+		TopologySpreadConstraints:     internal(e.TopologySpreadConstraints),
+		SetHostnameAsFQDN:             e.SetHostnameAsFQDN,
+		OS:                            e.OS,
+		HostUsers:                     e.HostUsers,
+		ResourceClaims:                e.ResourceClaims,
+		Resources:                     internal(e.Resources),
+		HostnameOverride:              e.HostnameOverride,
 		InitContainers:                legible.Each(s.InitContainers, showContainer),
 		Containers:                    legible.Each(s.Containers, showContainer),
 		RestartPolicy:                 s.RestartPolicy,
 		TerminationGracePeriodSeconds: s.TerminationGracePeriodSeconds,
 		ActiveDeadlineSeconds:         s.ActiveDeadlineSeconds,
-		DNSPolicy:                     "ClusterFirst",
+		DNSPolicy:                     cmp.Or(e.DNSPolicy, "ClusterFirst"),
 		NodeSelector:                  s.NodeSelector,
 		NodeName:                      s.NodeName,
 		Hostname:                      s.Hostname,
-		Affinity:                      field.Internal{Value: s.Affinity},
-		SchedulerName:                 "default-scheduler",
-		Tolerations:                   field.Internal{Value: s.Tolerations},
-		SchedulingGates:               field.Internal{Value: s.SchedulingGates},
+		Affinity:                      internal(s.Affinity),
+		SchedulerName:                 cmp.Or(e.SchedulerName, "default-scheduler"),
+		Tolerations:                   internal(s.Tolerations),
+		SchedulingGates:               internal(s.SchedulingGates),
 	}
 }
 
 func showContainer(c pod.Container) shownContainer {
+	e := field.ValueOr(c.Extra, pod.ExtraContainer{})
 	return shownContainer{
+		Ports:                    internal(e.Ports),
+		EnvFrom:                  internal(e.EnvFrom),
+		ResizePolicy:             e.ResizePolicy,
+		VolumeMounts:             internal(e.VolumeMounts),
+		VolumeDevices:            internal(e.VolumeDevices),
+		SecurityContext:          internal(e.SecurityContext),
+		Stdin:                    e.Stdin,
+		StdinOnce:                e.StdinOnce,
+		TTY:                      e.TTY,
 		Name:                     c.Name,
 		Image:                    c.Image,
 		Command:                  c.Command,
 		Args:                     c.Args,
 		WorkingDir:               c.WorkingDir,
-		Env:                      legible.Each(c.Env, showEnvVar),
-		Resources:                shownResources{Limits: c.Resources.Limits, Requests: c.Resources.Requests},
+		Env:                      internal(c.Env),
+		Resources:                shownResources{Limits: c.Resources.Limits, Requests: c.Resources.Requests, Claims: internal(c.Resources.Claims)},
 		RestartPolicy:            c.RestartPolicy,
-		RestartPolicyRules:       field.Internal{Value: c.RestartPolicyRules},
+		RestartPolicyRules:       internal(c.RestartPolicyRules),
 		LivenessProbe:            showProbe(c.LivenessProbe),
 		ReadinessProbe:           showProbe(c.ReadinessProbe),
 		StartupProbe:             showProbe(c.StartupProbe),
 		Lifecycle:                showLifecycle(c.Lifecycle),
-		TerminationMessagePath:   "/dev/termination-log",
-		TerminationMessagePolicy: "File",
+		TerminationMessagePath:   cmp.Or(e.TerminationMessagePath, "/dev/termination-log"),
+		TerminationMessagePolicy: cmp.Or(e.TerminationMessagePolicy, "File"),
 		ImagePullPolicy:          c.ImagePullPolicy,
 	}
 }
@@ -187,11 +202,14 @@ func showLifecycle(l *pod.Lifecycle) *shownLifecycle {
 	if l == nil {
 		return nil
 	}
-	shown := new(shownLifecycle)
-	if l.PreStop != nil {
-		shown.PreStop = &shownHook{Sleep: (*shownSleep)(l.PreStop.Sleep)}
+	return &shownLifecycle{PostStart: showHook(l.PostStart), PreStop: showHook(l.PreStop)}
+}
+
+func showHook(h *pod.LifecycleHandler) *shownHook {
+	if h == nil {
+		return nil
 	}
-	return shown
+	return &shownHook{internal(h.Exec), showHTTPGet(h.HTTPGet), internal(h.TCPSocket), internal(h.Sleep)}
 }
 
 func showProbe(p *pod.Probe) *shownProbe {
@@ -199,15 +217,10 @@ func showProbe(p *pod.Probe) *shownProbe {
 		return nil
 	}
 	shown := &shownProbe{
-		Exec: field.Internal{Value: p.Exec}, TCPSocket: field.Internal{Value: p.TCPSocket},
+		Exec: internal(p.Exec), HTTPGet: showHTTPGet(p.HTTPGet), TCPSocket: internal(p.TCPSocket),
 		InitialDelaySeconds: p.InitialDelaySeconds, TimeoutSeconds: p.TimeoutSeconds, PeriodSeconds: p.PeriodSeconds,
 		SuccessThreshold: p.SuccessThreshold, FailureThreshold: p.FailureThreshold,
 		TerminationGracePeriodSeconds: p.TerminationGracePeriodSeconds,
-	}
-	if get := p.HTTPGet; get != nil {
-		shown.HTTPGet = &shownHTTPGet{
-			Path: get.Path, Port: get.Port, Host: get.Host, Scheme: get.Scheme, HTTPHeaders: field.Internal{Value: get.HTTPHeaders},
-		}
 	}
 	if p.GRPC != nil {
 		shown.GRPC = &shownGRPC{Port: p.GRPC.Port, Service: p.GRPC.Service}
@@ -215,10 +228,11 @@ func showProbe(p *pod.Probe) *shownProbe {
 	return shown
 }
 
-func showEnvVar(v pod.EnvVar) shownEnvVar {
-	shown := shownEnvVar{Name: v.Name, Value: v.Value}
-	if v.ValueFrom != nil {
-		shown.ValueFrom = &shownEnvVarSource{FieldRef: (*shownFieldRef)(v.ValueFrom.FieldRef)}
+func showHTTPGet(get *pod.HTTPGetAction) *shownHTTPGet {
+	if get == nil {
+		return nil
 	}
-	return shown
+	return &shownHTTPGet{Path: get.Path, Port: get.Port, Host: get.Host, Scheme: get.Scheme, HTTPHeaders: internal(get.HTTPHeaders)}
 }
+
+func internal[T any](value T) field.Internal { return field.Internal{Value: value} }

@@ -8,7 +8,6 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/field"
-	"github.com/jobsim/jobsim/internal/image"
 )
 
 // DefaultTerminationGracePeriodSeconds is how long a container may take to
@@ -39,6 +38,9 @@ func (p *Pod) SetDefaults() {
 	}
 	p.Spec.InitContainers = withLimitsRequested(p.Spec.InitContainers)
 	p.Spec.Containers = withLimitsRequested(p.Spec.Containers)
+	if p.Spec.extra().HostNetwork {
+		p.Spec.InitContainers, p.Spec.Containers = withHostPorts(p.Spec.InitContainers), withHostPorts(p.Spec.Containers)
+	}
 }
 
 // withLimitsRequested gives each resource that has a limit and no request its limit
@@ -67,6 +69,7 @@ func (t *Template) SetDefaults() { t.Spec.setDefaults() }
 
 func (s *Spec) setDefaults() {
 	s.RestartPolicy = cmp.Or(s.RestartPolicy, RestartAlways)
+	s.Extra = filled(s.Extra, (*ExtraSpec).fill)
 	if s.TerminationGracePeriodSeconds == nil {
 		s.TerminationGracePeriodSeconds = new(int64(DefaultTerminationGracePeriodSeconds))
 	}
@@ -78,36 +81,17 @@ func (s *Spec) setDefaults() {
 }
 
 func (c *Container) setDefaults() {
-	c.setEnvDefaults()
+	c.Env = replacing(c.Env, func(v *EnvVar) **EnvVarSource { return &v.ValueFrom }, (*EnvVarSource).fill)
+	c.Lifecycle = filled(c.Lifecycle, (*Lifecycle).fill)
+	c.Extra = filled(c.Extra, (*ExtraContainer).fill)
 	for _, probe := range [...]**Probe{&c.StartupProbe, &c.LivenessProbe, &c.ReadinessProbe} {
 		if *probe != nil {
 			*probe = (*probe).withDefaults()
 		}
 	}
 	c.Resources.Limits, c.Resources.Requests = c.Resources.Limits.roundUp(), c.Resources.Requests.roundUp()
-	if c.ImagePullPolicy != "" {
-		return
-	}
-	c.ImagePullPolicy = PullIfNotPresent
-	if image.IsLatest(c.Image) {
-		c.ImagePullPolicy = PullAlways
-	}
-}
-
-// setEnvDefaults follows upstream's SetDefaults_ObjectFieldSelector. Variables
-// may be shared with another object: one that changes is replaced.
-func (c *Container) setEnvDefaults() {
-	wants := func(v EnvVar) bool {
-		return v.ValueFrom != nil && v.ValueFrom.FieldRef != nil && v.ValueFrom.FieldRef.APIVersion == ""
-	}
-	if !slices.ContainsFunc(c.Env, wants) {
-		return
-	}
-	c.Env = slices.Clone(c.Env)
-	for i, v := range c.Env {
-		if wants(v) {
-			c.Env[i].ValueFrom = &EnvVarSource{FieldRef: &ObjectFieldSelector{"v1", v.ValueFrom.FieldRef.FieldPath}}
-		}
+	if c.ImagePullPolicy == "" {
+		c.ImagePullPolicy = defaultPullPolicy(c.Image)
 	}
 }
 
@@ -152,6 +136,22 @@ func (p *Pod) PrepareForCreate() {
 		}}
 	}
 	p.applyLabelKeys()
+	p.applySpreadLabelKeys()
+}
+
+// applySpreadLabelKeys follows upstream's mutateTopologySpreadConstraints. Extra may be shared with
+// a template, so it is replaced if it changes.
+func (p *Pod) applySpreadLabelKeys() {
+	hasKeys := func(c TopologySpreadConstraint) bool { return len(c.MatchLabelKeys) > 0 && c.LabelSelector != nil }
+	if !slices.ContainsFunc(p.Spec.extra().TopologySpreadConstraints, hasKeys) {
+		return
+	}
+	p.Spec.Extra = clone.Of(p.Spec.Extra)
+	for _, c := range p.Spec.Extra.TopologySpreadConstraints {
+		if hasKeys(c) {
+			addLabelKeys(c.LabelSelector, c.MatchLabelKeys, jobsim.SelectorIn, p.Labels)
+		}
+	}
 }
 
 // applyLabelKeys follows upstream's mutatePodAffinity. The affinity may be shared

@@ -6,18 +6,23 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// Lifecycle has the hooks of a container. Of those that Kubernetes has, jobsim has a preStop
-// that sleeps.
+// Lifecycle holds the hooks of a container. Only a preStop hook that sleeps is simulated. Other
+// hooks are assumed to succeed at once.
 type Lifecycle struct {
-	// PreStop is carried out before the container is sent SIGTERM, and takes its time from the
-	// grace period, of which at least 2 s are left. It is not for a container that ends by itself.
+	// PreStop runs before the container is sent SIGTERM. Its time counts against the grace period,
+	// but at least 2 s remain. It does not run if the container exits by itself.
 	PreStop *LifecycleHandler `json:"preStop,omitempty"`
+	// PostStart runs after the container is created.
+	PostStart *LifecycleHandler `json:"postStart,omitempty"`
 }
 
-// LifecycleHandler is what a hook does.
+// LifecycleHandler is the action of a hook. Exactly one field must be set.
 type LifecycleHandler struct {
-	// Sleep must be given.
-	Sleep *SleepAction `json:"sleep,omitempty"`
+	// Sleep waits. The other actions are the same as in a [Probe].
+	Sleep     *SleepAction     `json:"sleep,omitempty"`
+	Exec      *ExecAction      `json:"exec,omitempty"`
+	HTTPGet   *HTTPGetAction   `json:"httpGet,omitempty"`
+	TCPSocket *TCPSocketAction `json:"tcpSocket,omitempty"`
 }
 
 // SleepAction waits.
@@ -36,17 +41,25 @@ func (c *Container) PreStopSeconds() int64 {
 
 // validateLifecycle follows upstream's validateLifecycle, validateHandler and validateSleepAction.
 func validateLifecycle(errs *field.Errors, p field.Path, l *Lifecycle, graceSeconds *int64) {
-	if l == nil || l.PreStop == nil {
+	if l != nil {
+		validateHook(errs, p.Child("postStart"), l.PostStart, graceSeconds)
+		validateHook(errs, p.Child("preStop"), l.PreStop, graceSeconds)
+	}
+}
+
+func validateHook(errs *field.Errors, p field.Path, h *LifecycleHandler, graceSeconds *int64) {
+	if h == nil {
 		return
 	}
-	p = p.Child("preStop")
-	sleep := l.PreStop.Sleep
-	if sleep == nil {
-		errs.Required(p, "must specify a handler type")
-		return
-	}
-	if graceSeconds != nil && (sleep.Seconds < 0 || sleep.Seconds > *graceSeconds) {
-		errs.Invalid(p.Child("sleep"), sleep.Seconds,
+	others := Probe{Exec: h.Exec, HTTPGet: h.HTTPGet, TCPSocket: h.TCPSocket}
+	switch {
+	case h.Sleep == nil:
+		validateHandler(errs, p, &others)
+	case others != Probe{}:
+		validateHandler(errs, p, &others)
+		errs.Forbidden(p.Child("sleep"), "may not specify more than 1 handler type")
+	case graceSeconds != nil && (h.Sleep.Seconds < 0 || h.Sleep.Seconds > *graceSeconds):
+		errs.Invalid(p.Child("sleep"), h.Sleep.Seconds,
 			fmt.Sprintf("must be non-negative and less than terminationGracePeriodSeconds (%d)", *graceSeconds))
 	}
 }

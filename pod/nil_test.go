@@ -19,6 +19,12 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"ValidateTemplateUpdate": pod.ValidateTemplateUpdate,
 
 			"Container.HasProbes":             (*pod.Container).HasProbes,
+			"Container.MarshalJSON":           pod.Container.MarshalJSON,
+			"Container.UnmarshalJSON":         (*pod.Container).UnmarshalJSON,
+			"RawJSON.MarshalJSON":             pod.RawJSON.MarshalJSON,
+			"RawJSON.UnmarshalJSON":           (*pod.RawJSON).UnmarshalJSON,
+			"Spec.MarshalJSON":                pod.Spec.MarshalJSON,
+			"Spec.UnmarshalJSON":              (*pod.Spec).UnmarshalJSON,
 			"Port.MarshalJSON":                pod.Port.MarshalJSON,
 			"Port.String":                     pod.Port.String,
 			"Port.UnmarshalJSON":              (*pod.Port).UnmarshalJSON,

@@ -7,14 +7,22 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ResourceRequirements are the resources of a container. The claims that
-// Kubernetes has here too are not kept.
+// ResourceRequirements are the resources of a container.
 type ResourceRequirements struct {
 	// Limits are the most that the container may use, and Requests what it is
 	// sure to get. A Pod that has a limit and no request gets the limit as its
 	// request.
 	Limits   ResourceList `json:"limits,omitempty"`
 	Requests ResourceList `json:"requests,omitempty"`
+	// Claims names resource claims of the pod. It is not validated.
+	Claims []ResourceClaim `json:"claims,omitempty"`
+}
+
+// ResourceClaim refers to an entry of the pod's resourceClaims.
+type ResourceClaim struct {
+	// Name is the name of the entry. Request optionally selects one request of the claim.
+	Name    string `json:"name"`
+	Request string `json:"request,omitempty"`
 }
 
 // ResourceList is how much of each resource, by its name: cpu, memory,

@@ -14,8 +14,8 @@ const (
 	Kind       = "Pod"
 )
 
-// Pod is v1 Pod: the part of its spec that jobsim simulates, and the part of
-// its status that controllers and people read.
+// Pod is a v1 Pod, with its whole spec and the part of its status that
+// controllers and people read.
 type Pod struct {
 	// TypeMeta is v1 and Pod in what jobsim returns; nothing reads it.
 	jobsim.TypeMeta
@@ -85,6 +85,9 @@ type Spec struct {
 	// SchedulingGates keep the pod from being scheduled until all of them have
 	// been removed (KEP-3521).
 	SchedulingGates []SchedulingGate `json:"schedulingGates,omitempty"`
+	// Extra holds all other fields, or is nil if none is set. The pods of a Job
+	// share it with the template, so change it only on a copy.
+	Extra *ExtraSpec `json:"-" inline:"true" default:"{}"`
 }
 
 // Container is one program of a pod.
@@ -122,34 +125,11 @@ type Container struct {
 	StartupProbe   *Probe `json:"startupProbe,omitempty"`
 	LivenessProbe  *Probe `json:"livenessProbe,omitempty"`
 	ReadinessProbe *Probe `json:"readinessProbe,omitempty"`
-	// Lifecycle has what is done before the container is stopped. Of init containers only
-	// sidecars may have it.
+	// Lifecycle holds the container's hooks. An init container may have hooks only if it
+	// is a sidecar.
 	Lifecycle *Lifecycle `json:"lifecycle,omitempty"`
-}
-
-// EnvVar is one variable of a container's environment.
-type EnvVar struct {
-	// Name may not be empty; Value may, and its $(NAME) is not expanded.
-	Name  string `json:"name"`
-	Value string `json:"value,omitempty"`
-	// ValueFrom is where the value comes from instead; nil: it is Value.
-	ValueFrom *EnvVarSource `json:"valueFrom,omitempty"`
-}
-
-// EnvVarSource is where the value of a variable comes from. Of the sources that
-// Kubernetes has, jobsim keeps the fields of the pod.
-type EnvVarSource struct {
-	// FieldRef is a field of the pod. It has to be there.
-	FieldRef *ObjectFieldSelector `json:"fieldRef,omitempty"`
-}
-
-// ObjectFieldSelector names a field of a pod.
-type ObjectFieldSelector struct {
-	// APIVersion is the one in whose terms FieldPath is written; v1 by default.
-	APIVersion string `json:"apiVersion,omitempty"`
-	// FieldPath is the path of the field: metadata.name, say, or with a key
-	// metadata.labels['KEY'].
-	FieldPath string `json:"fieldPath"`
+	// Extra holds all other fields, or is nil if none is set. See [Spec.Extra].
+	Extra *ExtraContainer `json:"-" inline:"true" default:"{}"`
 }
 
 // Container returns the i-th container of the pod: first the init containers,

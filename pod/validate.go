@@ -27,6 +27,9 @@ func Validate(p *Pod) []*jobsim.FieldError {
 	validateSpec(&errs, spec, &p.Spec, allowances{})
 	validateImages(&errs, spec.Child("containers"), p.Spec.Containers)
 	validateImages(&errs, spec.Child("initContainers"), p.Spec.InitContainers)
+	if p.Spec.extra().EphemeralContainers != "" {
+		errs.Forbidden(spec.Child("ephemeralContainers"), "cannot be set on create")
+	}
 	if p.Spec.NodeName != "" && len(p.Spec.SchedulingGates) > 0 {
 		errs.Forbidden(spec.Child("nodeName"), "cannot be set until all schedulingGates have been cleared")
 	}
@@ -55,6 +58,9 @@ func ValidateTemplate(t, old *Template, allowInvalidValues bool) []*jobsim.Field
 		errs.Annotations(p.Child("annotations"), t.Annotations)
 		validateAnnotations(errs, p.Child("annotations"), t.Annotations, &t.Spec, allow.invalidCost)
 		validateSpec(errs, p.Child("spec"), &t.Spec, allow)
+		if t.Spec.extra().EphemeralContainers != "" {
+			errs.Forbidden(p.Child("spec", "ephemeralContainers"), "ephemeral containers not allowed in pod template")
+		}
 	})
 }
 
@@ -62,25 +68,41 @@ func validateSpec(errs *field.Errors, p field.Path, s *Spec, allow allowances) {
 	if s.TerminationGracePeriodSeconds == nil {
 		errs.Required(p.Child("terminationGracePeriodSeconds"), "")
 	}
-	validateContainers(errs, p.Child("containers"), s, allow)
-	validateInitContainers(errs, p.Child("initContainers"), s, allow)
+	e := s.extra()
+	volumes := validateVolumes(errs, p.Child("volumes"), e.Volumes)
+	validateContainers(errs, p.Child("containers"), s, volumes, allow)
+	validateInitContainers(errs, p.Child("initContainers"), s, volumes, allow)
+	validateHostNetwork(errs, p, s)
 	field.OneOf(errs, p.Child("restartPolicy"), s.RestartPolicy, restartPolicies, "")
+	validateDNSPolicy(errs, p.Child("dnsPolicy"), e.DNSPolicy)
 	errs.Labels(p.Child("nodeSelector"), s.NodeSelector)
-	validateAffinity(errs, p.Child("affinity"), s.Affinity, allow)
-	validateSchedulingGates(errs, p.Child("schedulingGates"), s.SchedulingGates)
-	if s.NodeName != "" {
-		errs.InvalidEach(p.Child("nodeName"), s.NodeName, field.IsDNS1123Subdomain(s.NodeName))
+	validatePodSecurity(errs, p.Child("securityContext"), e)
+	if e.HostPID && field.ValueOr(e.ShareProcessNamespace, false) {
+		errs.Invalid(p.Child("shareProcessNamespace"), true, "ShareProcessNamespace and HostPID cannot both be enabled")
 	}
+	validateAffinity(errs, p.Child("affinity"), s.Affinity, allow)
+	validateDNSConfig(errs, p.Child("dnsConfig"), e.DNSConfig, e.DNSPolicy)
+	validateSchedulingGates(errs, p.Child("schedulingGates"), s.SchedulingGates)
+	validateSpread(errs, p.Child("topologySpreadConstraints"), e.TopologySpreadConstraints)
+	validateUserNamespace(errs, p, s)
+	validateHostnameOverride(errs, p.Child("hostnameOverride"), e)
+	optionalFormat(errs, p.Child("serviceAccountName"), e.ServiceAccountName, field.IsDNS1123Subdomain)
+	optionalFormat(errs, p.Child("nodeName"), s.NodeName, field.IsDNS1123Subdomain)
 	if d := s.ActiveDeadlineSeconds; d != nil && (*d < 1 || *d > math.MaxInt32) {
 		errs.Invalid(p.Child("activeDeadlineSeconds"), *d, "must be between 1 and 2147483647, inclusive")
 	}
-	if s.Hostname != "" {
-		errs.InvalidEach(p.Child("hostname"), s.Hostname, field.IsDNS1123Label(s.Hostname))
-	}
+	optionalFormat(errs, p.Child("hostname"), s.Hostname, field.IsDNS1123Label)
+	optionalFormat(errs, p.Child("subdomain"), e.Subdomain, field.IsDNS1123Label)
 	validateTolerations(errs, p.Child("tolerations"), s.Tolerations, allow)
-	if s.PriorityClassName != "" {
-		errs.InvalidEach(p.Child("priorityClassName"), s.PriorityClassName, field.IsDNS1123Subdomain(s.PriorityClassName))
+	validateHostAliases(errs, p.Child("hostAliases"), e.HostAliases)
+	optionalFormat(errs, p.Child("priorityClassName"), s.PriorityClassName, field.IsDNS1123Subdomain)
+	if name := e.RuntimeClassName; name != nil {
+		errs.InvalidEach(p.Child("runtimeClassName"), *name, field.IsDNS1123Subdomain(*name))
 	}
+	if e.PreemptionPolicy != nil {
+		field.OneOf(errs, p.Child("preemptionPolicy"), *e.PreemptionPolicy, []PreemptionPolicy{PreemptLowerPriority, PreemptNever}, "")
+	}
+	validateFileKeyVolumes(errs, p, s)
 }
 
 var restartPolicies = []RestartPolicy{RestartAlways, RestartOnFailure, RestartNever}

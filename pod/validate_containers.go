@@ -8,10 +8,7 @@ type pullPolicy string
 // pullPolicies are in the order in which the API server names them.
 var pullPolicies = []pullPolicy{PullAlways, PullIfNotPresent, PullNever}
 
-// names is the set of the names of containers that were seen.
-type names map[string]bool
-
-func validateContainers(errs *field.Errors, p field.Path, s *Spec, allow allowances) {
+func validateContainers(errs *field.Errors, p field.Path, s *Spec, volumes volumesByName, allow allowances) {
 	containers := s.Containers
 	if len(containers) == 0 {
 		errs.Required(p, "")
@@ -20,7 +17,7 @@ func validateContainers(errs *field.Errors, p field.Path, s *Spec, allow allowan
 	seen := names{}
 	for i := range containers {
 		c, at := &containers[i], p.Index(i)
-		validateContainer(errs, at, c, allow)
+		validateContainer(errs, at, c, s, volumes, allow)
 		if seen[c.Name] {
 			errs.Duplicate(at.Child("name"), c.Name)
 		}
@@ -29,18 +26,19 @@ func validateContainers(errs *field.Errors, p field.Path, s *Spec, allow allowan
 		validateProbes(errs, at, c)
 		validateContainerRestartPolicy(errs, at, c)
 	}
+	validateHostPorts(errs, p, containers)
 }
 
 // validateInitContainers checks the init containers, whose names must differ
 // from those of the other containers too.
-func validateInitContainers(errs *field.Errors, p field.Path, s *Spec, allow allowances) {
+func validateInitContainers(errs *field.Errors, p field.Path, s *Spec, volumes volumesByName, allow allowances) {
 	seen := names{}
 	for i := range s.Containers {
 		seen[s.Containers[i].Name] = true
 	}
 	for i := range s.InitContainers {
 		c, at := &s.InitContainers[i], p.Index(i)
-		validateContainer(errs, at, c, allow)
+		validateContainer(errs, at, c, s, volumes, allow)
 		validateInitRestartPolicy(errs, at, c)
 		if seen[c.Name] {
 			errs.Duplicate(at.Child("name"), c.Name)
@@ -48,6 +46,7 @@ func validateInitContainers(errs *field.Errors, p field.Path, s *Spec, allow all
 		if c.Name != "" {
 			seen[c.Name] = true
 		}
+		validateHostPorts(errs, p, s.InitContainers[i:i+1])
 		if c.IsSidecar() {
 			validateLifecycle(errs, at.Child("lifecycle"), c.Lifecycle, s.TerminationGracePeriodSeconds)
 			validateProbes(errs, at, c)
@@ -65,28 +64,24 @@ func validateInitContainers(errs *field.Errors, p field.Path, s *Spec, allow all
 	}
 }
 
-func validateContainer(errs *field.Errors, p field.Path, c *Container, allow allowances) {
-	if c.Name == "" {
-		errs.Required(p.Child("name"), "")
-	} else {
-		errs.InvalidEach(p.Child("name"), c.Name, field.IsDNS1123Label(c.Name))
+// validateContainer follows upstream's validateContainerCommon.
+func validateContainer(errs *field.Errors, p field.Path, c *Container, s *Spec, volumes volumesByName, allow allowances) {
+	e := c.extra()
+	requireFormat(errs, p.Child("name"), c.Name, field.IsDNS1123Label)
+	require(errs, p.Child("image"), c.Image)
+	if e.TerminationMessagePolicy != "" {
+		optionalEnum(errs, p.Child("terminationMessagePolicy"), &e.TerminationMessagePolicy, "File", "FallbackToLogsOnError")
 	}
-	if c.Image == "" {
-		errs.Required(p.Child("image"), "")
-	}
+	validatePorts(errs, p.Child("ports"), e.Ports)
 	for i := range c.Env {
 		at := p.Child("env").Index(i)
-		validateEnvName(errs, at.Child("name"), c.Env[i].Name)
+		requireFormat(errs, at.Child("name"), c.Env[i].Name, field.IsEnvVarName)
 		validateEnvSource(errs, at.Child("valueFrom"), &c.Env[i])
 	}
+	validateEnvFrom(errs, p.Child("envFrom"), e.EnvFrom)
+	validateMounts(errs, p.Child("volumeMounts"), e, volumes)
+	validateDevices(errs, p.Child("volumeDevices"), e, volumes)
 	field.OneOf(errs, p.Child("imagePullPolicy"), pullPolicy(c.ImagePullPolicy), pullPolicies, "")
 	validateResources(errs, p.Child("resources"), &c.Resources, allow.partialPages)
-}
-
-func validateEnvName(errs *field.Errors, p field.Path, name string) {
-	if name == "" {
-		errs.Required(p, "")
-		return
-	}
-	errs.InvalidEach(p, name, field.IsEnvVarName(name))
+	validateSecurity(errs, p.Child("securityContext"), e.SecurityContext, field.ValueOr(s.extra().HostUsers, true))
 }

@@ -11,21 +11,120 @@ import (
 // validateEnvSource checks where the value of a variable comes from (upstream:
 // validateEnvVarValueFrom, with the gate EnvFiles).
 func validateEnvSource(errs *field.Errors, p field.Path, v *EnvVar) {
-	switch {
-	case v.ValueFrom == nil:
-		return
-	case v.ValueFrom.FieldRef == nil:
-		errs.Invalid(p, "", "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`")
+	s := v.ValueFrom
+	if s == nil {
 		return
 	}
-	validateFieldRef(errs, p.Child("fieldRef"), v.ValueFrom.FieldRef)
-	if v.Value != "" {
+	if s.FieldRef != nil {
+		validateFieldRef(errs, p.Child("fieldRef"), s.FieldRef, envFields)
+	}
+	if s.ResourceFieldRef != nil {
+		validateResourceFieldRef(errs, p.Child("resourceFieldRef"), s.ResourceFieldRef, false)
+	}
+	validateKeyRef(errs, p.Child("configMapKeyRef"), s.ConfigMapKeyRef)
+	validateKeyRef(errs, p.Child("secretKeyRef"), s.SecretKeyRef)
+	if r, at := s.FileKeyRef, p.Child("fileKeyRef"); r != nil {
+		requireFormat(errs, at.Child("key"), r.Key, field.IsEnvVarName)
+		requireFormat(errs, at.Child("volumeName"), r.VolumeName, field.IsDNS1123Label)
+		require(errs, at.Child("path"), r.Path)
+		validateNoBacksteps(errs, at.Child("path"), r.Path)
+	}
+	switch sources := count(s.FieldRef != nil, s.ResourceFieldRef != nil, s.ConfigMapKeyRef != nil, s.SecretKeyRef != nil, s.FileKeyRef != nil); {
+	case sources == 0:
+		errs.Invalid(p, "", "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`")
+	case v.Value != "":
 		errs.Invalid(p, "", "may not be specified when `value` is not empty")
+	case sources > 1:
+		errs.Invalid(p, "", severalSources)
+	}
+}
+
+const severalSources = "may not have more than one field specified at a time"
+
+func validateKeyRef(errs *field.Errors, p field.Path, r *KeySelector) {
+	if r != nil {
+		errs.InvalidEach(p.Child("name"), r.Name, field.IsDNS1123Subdomain(r.Name))
+		requireFormat(errs, p.Child("key"), r.Key, field.IsConfigKey)
+	}
+}
+
+// validateEnvFrom follows upstream's ValidateEnvFrom.
+func validateEnvFrom(errs *field.Errors, p field.Path, sources []EnvFromSource) {
+	for i, s := range sources {
+		at := p.Index(i)
+		optionalFormat(errs, at.Child("prefix"), s.Prefix, field.IsEnvVarName)
+		if s.ConfigMapRef != nil {
+			requireFormat(errs, at.Child("configMapRef", "name"), s.ConfigMapRef.Name, field.IsSubdomainPrefix)
+		}
+		if s.SecretRef != nil {
+			requireFormat(errs, at.Child("secretRef", "name"), s.SecretRef.Name, field.IsSubdomainPrefix)
+		}
+		switch count(s.ConfigMapRef != nil, s.SecretRef != nil) {
+		case 0:
+			errs.Invalid(p, "", "must specify one of: `configMapRef` or `secretRef`")
+		case 2:
+			errs.Invalid(p, "", severalSources)
+		}
+	}
+}
+
+// validateFileKeyVolumes checks that each fileKeyRef names an emptyDir volume.
+func validateFileKeyVolumes(errs *field.Errors, p field.Path, s *Spec) {
+	volumes := volumesByName{}
+	for i, v := range s.extra().Volumes {
+		volumes[v.Name] = &s.Extra.Volumes[i]
+	}
+	for c, at := range s.containers(p) {
+		for i, v := range c.Env {
+			if v.ValueFrom == nil || v.ValueFrom.FileKeyRef == nil {
+				continue
+			}
+			name, at := v.ValueFrom.FileKeyRef.VolumeName, at.Child("env").Index(i).Child("valueFrom", "fileKeyRef", "volumeName")
+			if volumes[name] == nil {
+				errs.NotFound(at, name)
+			} else if volumes[name].EmptyDir == nil {
+				errs.Invalid(at, name, "referenced volume must be of type emptyDir")
+			}
+		}
+	}
+}
+
+var (
+	selectableResources = []string{"limits.cpu", "limits.ephemeral-storage", "limits.memory", "requests.cpu", "requests.ephemeral-storage", "requests.memory"}
+	byteDivisors        = []string{"1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"}
+)
+
+// validateResourceFieldRef follows upstream's validateContainerResourceFieldSelector.
+func validateResourceFieldRef(errs *field.Errors, p field.Path, r *ResourceFieldSelector, inVolume bool) {
+	list, name, _ := strings.Cut(r.Resource, ".")
+	known := slices.Contains(selectableResources, r.Resource) || (list == "limits" || list == "requests") && isHugePages(name)
+	switch {
+	case inVolume && r.ContainerName == "":
+		errs.Required(p.Child("containerName"), "")
+	case r.Resource == "":
+		errs.Required(p.Child("resource"), "")
+	case !known:
+		field.NotSupported(errs, p.Child("resource"), r.Resource, selectableResources)
+	}
+	if !known || r.Divisor.IsSame("0") {
+		return
+	}
+	divisors, shown := byteDivisors, strings.Join(byteDivisors, ", ")
+	switch {
+	case name == resourceCPU:
+		divisors, shown = []string{"1m", "1"}, "1m and 1"
+	case name == resourceEphemeralStorage:
+		name = "local ephemeral storage"
+	case isHugePages(name):
+		name = "hugepages"
+	}
+	if !slices.Contains(divisors, r.Divisor.String()) {
+		errs.Invalid(p.Child("divisor"), r.Resource, fmt.Sprintf("only divisor's values %s are supported with the %s resource", shown, name))
 	}
 }
 
 // validateFieldRef follows upstream's validateObjectFieldSelector.
-func validateFieldRef(errs *field.Errors, p field.Path, r *ObjectFieldSelector) {
+func validateFieldRef(errs *field.Errors, p field.Path, r *ObjectFieldSelector, allowed []string) {
 	at := p.Child("fieldPath")
 	switch {
 	case r.APIVersion == "":
@@ -46,22 +145,23 @@ func validateFieldRef(errs *field.Errors, p field.Path, r *ObjectFieldSelector) 
 		errs.InvalidEach(p, key, field.IsQualifiedName(key))
 	case hasKey:
 		errs.Invalid(at, r.FieldPath, fmt.Sprintf("error converting fieldPath: field label does not support subscript: %s", r.FieldPath))
-	case r.FieldPath == "spec.host":
+	case r.FieldPath == "spec.host": // the old name of spec.nodeName
+		supported(errs, at, "spec.nodeName", allowed)
 	case !slices.Contains(convertibleFields, r.FieldPath):
 		errs.Invalid(at, r.FieldPath, "error converting fieldPath: field label not supported: "+r.FieldPath)
-	case !slices.Contains(envFields, r.FieldPath):
-		field.NotSupported(errs, at, r.FieldPath, envFields)
+	default:
+		supported(errs, at, r.FieldPath, allowed)
 	}
 }
 
-// convertibleFields are those that the API server can name in v1 (upstream:
-// ConvertDownwardAPIFieldLabel), and envFields those that a variable may refer
-// to (upstream: validEnvDownwardAPIFieldPathExpressions).
+// convertibleFields are the field paths that the API server knows (upstream:
+// ConvertDownwardAPIFieldLabel). A variable may refer to envFields, and a file in a volume to volumeFields.
 var (
 	convertibleFields = append([]string{
 		"metadata.annotations", "metadata.labels", "spec.restartPolicy", "spec.schedulerName", "status.phase",
 	}, envFields...)
-	envFields = []string{
+	volumeFields = []string{"metadata.annotations", "metadata.labels", "metadata.name", "metadata.namespace", "metadata.uid"}
+	envFields    = []string{
 		"metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName", "spec.serviceAccountName",
 		"status.hostIP", "status.hostIPs", "status.podIP", "status.podIPs",
 	}

@@ -60,7 +60,8 @@ func validateProbe(errs *field.Errors, p field.Path, probe *Probe) {
 	}
 }
 
-// validateHandler checks that there is one way to ask, and that one.
+// validateHandler checks that the probe sets exactly one of exec, httpGet, tcpSocket and grpc, and
+// validates that handler.
 func validateHandler(errs *field.Errors, p field.Path, probe *Probe) {
 	handlers := 0
 	for _, h := range [...]struct {
@@ -110,11 +111,10 @@ func validateHTTPGet(errs *field.Errors, p field.Path, probe *Probe) {
 // validatePort follows upstream's ValidatePortNumOrName.
 func validatePort(errs *field.Errors, p field.Path, port Port) {
 	p = p.Child("port")
-	switch {
-	case port.isName():
+	if port.isName() {
 		errs.InvalidEach(p, port.Name, isPortName(port.Name))
-	case port.Number < 1 || port.Number > 65535:
-		errs.Invalid(p, port.Number, "must be between 1 and 65535, inclusive")
+	} else {
+		validatePortNumber(errs, p, port.Number)
 	}
 }
 

@@ -140,13 +140,15 @@ func TestOldKubectl(t *testing.T) {
 // Kinds that are not simulated are skipped, and what is left out of a document takes
 // a line.
 func TestWarningLines(t *testing.T) {
-	const helm = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n---\n" + good + "      volumes: [{name: a, emptyDir: {}}]\n      shareProcessNamespace: true\n      hostAliases: [{ip: 1.2.3.4}]\n      runtimeClassName: gvisor\n"
+	const helm = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n---\n" + good +
+		"      volumes: [{name: a, emptyDir: {mode: 0700}}, {name: b, secret: {secretName: b, defaultUser: 1}}]\n" +
+		"      schedulingGroup: {podGroupName: g}\n      evictionResponders: [{name: example.com/r}]\n"
 	for flag, want := range map[string][]string{
 		"--warnings=document": {
-			"Warning: in.yaml:15: Job pi: 4 fields are known to Kubernetes but not simulated; left out: spec.template.spec.volumes, spec.template.spec.shareProcessNamespace, spec.template.spec.hostAliases and 1 more (jobsim run --warnings=all lists them)",
+			"Warning: in.yaml:15: Job pi: 4 fields are known to Kubernetes but not simulated; left out: spec.template.spec.volumes[0].emptyDir.mode, spec.template.spec.volumes[1].secret.defaultUser, spec.template.spec.schedulingGroup and 1 more (jobsim run --warnings=all lists them)",
 			"Warning: in.yaml:1: ConfigMap settings: not simulated; skipped",
 		},
-		"--warnings=all":  {"volumes", "shareProcessNamespace", "hostAliases", "runtimeClassName", "ConfigMap"},
+		"--warnings=all":  {"emptyDir.mode", "defaultUser", "schedulingGroup", "evictionResponders", "ConfigMap"},
 		"--warnings=none": nil,
 	} {
 		status, _, stderr := program(t, []string{flag, "--do", "succeed"}, helm)

@@ -39,6 +39,7 @@ func roundTrip[Ours, Theirs any](t *testing.T) {
 
 		var ours Ours
 		fill.Fill(&ours)
+		dropExtra(&ours)
 		var theirs Theirs
 		strictly := json.NewDecoder(bytes.NewReader(marshal(t, &ours)))
 		strictly.DisallowUnknownFields()
@@ -52,9 +53,28 @@ func roundTrip[Ours, Theirs any](t *testing.T) {
 		fill.Fill(&object)
 		var read Ours
 		require.NoError(t, json.Unmarshal(marshal(t, &object), &read), "seed %d", seed)
+		dropExtra(&read)
 		require.Equal(t, &read, wire.Over[Theirs, Ours](&object), "seed %d: copied", seed)
 		whole, part := generic(t, &object), generic(t, &read)
 		require.NoError(t, contains("", whole, part), "seed %d: theirs, ours", seed)
+	}
+}
+
+// dropExtra removes the fields that the simulation does not act on, which package wire does not
+// copy. Package api compares them.
+func dropExtra(object any) {
+	var spec *pod.Spec
+	switch o := object.(type) {
+	case *job.Job:
+		spec = &o.Spec.Template.Spec
+	case *pod.Pod:
+		spec = &o.Spec
+	default:
+		return
+	}
+	spec.Extra = nil
+	for i := range len(spec.InitContainers) + len(spec.Containers) {
+		spec.Container(i).Extra = nil
 	}
 }
 
@@ -68,6 +88,7 @@ func filler(seed int64) *randfill.Filler {
 		func(q *resource.Quantity, c randfill.Continue) {
 			*q = *resource.NewQuantity(c.Int63n(1000), resource.DecimalSI)
 		},
+		func(q *pod.Quantity, _ randfill.Continue) { *q = "1" },
 		func(l *pod.ResourceList, c randfill.Continue) { // an empty one is none
 			if c.Bool() {
 				*l = pod.ResourceList{c.String(10): "1", "cpu": "500m"}

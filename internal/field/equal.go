@@ -8,7 +8,8 @@ import (
 // Equal reports whether two values of one type mean the same to the API: as
 // reflect.DeepEqual, but an empty list or map is as good as none, times are
 // compared as moments, and texts of a type with a method IsSame by that, such as
-// quantities. It is apimachinery's equality.Semantic.DeepEqual for what jobsim's
+// quantities. An unset struct field equals the value of its "default" tag, which is a
+// string, or {} for a pointer to an empty struct. It is apimachinery's equality.Semantic.DeepEqual for what jobsim's
 // types are made of.
 func Equal(a, b any) bool {
 	x, y := reflect.ValueOf(a), reflect.ValueOf(b)
@@ -61,12 +62,34 @@ func equalStructs(x, y reflect.Value) bool {
 		return timeOf(x).Equal(timeOf(y))
 	}
 	for i := range x.NumField() {
-		if !equal(x.Field(i), y.Field(i)) {
+		if a, b := x.Field(i), y.Field(i); !equal(a, b) && !equalByDefault(a, b, x.Type(), i) {
 			return false
 		}
 	}
 	return true
 }
+
+// equalByDefault reports whether one of two values of field i of a struct type is unset, and the
+// other is the field's default.
+func equalByDefault(x, y reflect.Value, of reflect.Type, i int) bool {
+	if y.IsZero() {
+		x, y = y, x
+	}
+	if !x.IsZero() {
+		return false
+	}
+	switch value, ok := of.Field(i).Tag.Lookup("default"); {
+	case !ok:
+		return false
+	case y.Kind() == reflect.Pointer:
+		return equal(y.Elem(), reflect.Zero(y.Type().Elem()))
+	default:
+		return y.String() == value
+	}
+}
+
+// IsZero reports whether *p is the zero value of its type.
+func IsZero[T any](p *T) bool { return reflect.ValueOf(p).Elem().IsZero() }
 
 // timeOf is the time that v holds. One that is read where it is costs no memory.
 func timeOf(v reflect.Value) time.Time {

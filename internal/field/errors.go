@@ -83,6 +83,11 @@ func (e *Errors) Duplicate(p Path, value any) {
 	e.add(jobsim.ErrorTypeDuplicate, p, value, "")
 }
 
+// NotFound adds that a value refers to something that does not exist.
+func (e *Errors) NotFound(p Path, value string) {
+	e.add(jobsim.ErrorTypeNotFound, p, value, "")
+}
+
 // TooLong adds that a text has more than limit bytes. The text is not shown.
 func (e *Errors) TooLong(p Path, limit int) {
 	e.add(jobsim.ErrorTypeTooLong, p, Omitted, fmt.Sprintf("may not be more than %d bytes", limit))

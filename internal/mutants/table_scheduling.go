@@ -83,7 +83,7 @@ var schedulingMutants = []mutant{
 	{
 		name: "a variable may have a value and a source",
 		file: "pod/validate_env.go", in: "validateEnvSource",
-		old: "if v.Value != \"\" {", new: "if v.Value == \"\" && p == \"\" {",
+		old: "case v.Value != \"\":", new: "case v.Value == \"\" && p == \"\":",
 		why: "may not be specified when value is not empty (validateEnvVarValueFrom)",
 	},
 	{

@@ -1,6 +1,8 @@
 package patch
 
 import (
+	"maps"
+	"reflect"
 	"slices"
 	"strings"
 )
@@ -22,12 +24,15 @@ func Difference(last, manifest map[string]any) map[string]any {
 		case map[string]any:
 			patch[name] = Difference(fields(last[name]), to)
 		case []any:
+			if merges && len(merging{key}.places(to)) < len(to) && reflect.DeepEqual(last[name], value) {
+				continue // unchanged; merging would fold items with the same key, such as a TCP and a UDP port
+			}
 			patch[name] = to
 			if merges {
 				patch[elementOrder+name] = to
 			}
 			if merges && key != "" {
-				patch[name] = merging{key}.difference(items(last[name]), to)
+				patch[name] = merging{key}.difference(items(last[name]), to, RetainsKeys(name))
 			} else if merges {
 				patch[deleteFrom+name] = merging{}.without(items(last[name]), to)
 			}
@@ -38,8 +43,8 @@ func Difference(last, manifest map[string]any) map[string]any {
 	return patch
 }
 
-// difference is that of the items of a list.
-func (m merging) difference(last, manifest []any) []any {
+// difference returns the patch for the items of a list.
+func (m merging) difference(last, manifest []any, retains bool) []any {
 	places := m.places(last)
 	var patch []any
 	for _, item := range manifest {
@@ -47,7 +52,15 @@ func (m merging) difference(last, manifest []any) []any {
 		if at, ok := places[m.name(item)]; ok {
 			from = fields(last[at])
 		}
-		patch = append(patch, Difference(from, fields(item)))
+		change := Difference(from, fields(item))
+		if retains && from != nil {
+			var keys []any
+			for _, key := range slices.Sorted(maps.Keys(fields(item))) {
+				keys = append(keys, key)
+			}
+			change[retainKeys] = keys
+		}
+		patch = append(patch, change)
 	}
 	gone := m.without(last, manifest)
 	slices.SortFunc(gone, func(a, b any) int { return strings.Compare(m.name(a), m.name(b)) })

@@ -17,7 +17,21 @@ var MergedLists = map[string]string{
 	"initContainers":  "name",
 	"ownerReferences": "uid",
 	"schedulingGates": "name",
+
+	"ephemeralContainers":       "name",
+	"hostAliases":               "ip",
+	"imagePullSecrets":          "name",
+	"ports":                     "containerPort",
+	"resourceClaims":            "name",
+	"topologySpreadConstraints": "topologyKey",
+	"volumeDevices":             "devicePath",
+	"volumeMounts":              "mountPath",
+	"volumes":                   "name",
 }
+
+// RetainsKeys reports whether kubectl apply removes from the items of the named list all fields that
+// the manifest lacks, such as the old source of a volume.
+func RetainsKeys(list string) bool { return list == "volumes" || list == "resourceClaims" }
 
 // merging merges lists whose items have this key; empty: they are texts.
 type merging struct{ key string }

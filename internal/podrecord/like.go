@@ -36,7 +36,7 @@ func isLikeMeta(a, b *jobsim.ObjectMeta) bool {
 
 func isLikeSpec(a, b *pod.Spec) bool {
 	return a.NodeName == b.NodeName && a.RestartPolicy == b.RestartPolicy &&
-		a.PriorityClassName == b.PriorityClassName && a.Affinity == b.Affinity &&
+		a.PriorityClassName == b.PriorityClassName && a.Affinity == b.Affinity && a.Extra == b.Extra &&
 		a.TerminationGracePeriodSeconds == b.TerminationGracePeriodSeconds && a.ActiveDeadlineSeconds == b.ActiveDeadlineSeconds &&
 		isSame(a.InitContainers, b.InitContainers) && isSame(a.Containers, b.Containers) &&
 		isSame(a.Tolerations, b.Tolerations) && isSame(a.SchedulingGates, b.SchedulingGates) &&

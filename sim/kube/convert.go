@@ -11,9 +11,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// FromJob returns what jobsim simulates of a Job. What it has no field for is left
-// out: keep the Job itself for [ToJob]. Times are cut to whole seconds, as the API
-// server does.
+// FromJob converts a Job to jobsim's type. Fields that the type lacks, such as those behind a
+// feature gate that is off by default, are left out: keep the Job itself for [ToJob]. Times are
+// cut to whole seconds, as in the API server.
 func FromJob(j *batchv1.Job) *job.Job { return over(j, new(job.Job)) }
 
 // FromPod is [FromJob] for a Pod.
@@ -22,10 +22,9 @@ func FromPod(p *corev1.Pod) *pod.Pod { return over(p, new(pod.Pod)) }
 // FromCronJob is [FromJob] for a CronJob.
 func FromCronJob(c *batchv1.CronJob) *cronjob.CronJob { return over(c, new(cronjob.CronJob)) }
 
-// ToJob returns a Job with all that j has, and with all that j has no field for as
-// like has it: volumes, resource claims, lifecycle hooks. like is not changed; nil: there is
-// nothing more. Elements of lists belong together by their uid, name or type, or
-// else by their place.
+// ToJob converts j to the Kubernetes type. The result takes the fields that j's type lacks from
+// like, which may be nil and is not changed. If a pod spec or container of j has a nil Extra, those
+// fields come from like too. List items are matched by uid, name or type, or else by position.
 func ToJob(j *job.Job, like *batchv1.Job) *batchv1.Job { return over(j, like.DeepCopy()) }
 
 // ToPod is [ToJob] for a Pod.

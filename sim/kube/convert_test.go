@@ -69,6 +69,28 @@ var special = map[reflect.Type]reflect.Type{
 	reflect.TypeFor[pod.Quantity](): reflect.TypeFor[resource.Quantity](),
 }
 
+// extras are the types that hold further fields of a struct.
+var extras = map[reflect.Type]reflect.Type{
+	reflect.TypeFor[pod.Spec]():      reflect.TypeFor[pod.ExtraSpec](),
+	reflect.TypeFor[pod.Container](): reflect.TypeFor[pod.ExtraContainer](),
+}
+
+func TestWholePodSpecIsConverted(t *testing.T) {
+	spec := corev1.PodSpec{
+		ServiceAccountName: "runner",
+		OS:                 &corev1.PodOS{Name: corev1.Linux},
+		Volumes: []corev1.Volume{
+			{Name: "a", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: "s"}}},
+			{Name: "b", VolumeSource: corev1.VolumeSource{Cinder: &corev1.CinderVolumeSource{VolumeID: "id"}}},
+		},
+		Containers: []corev1.Container{{Name: "main", VolumeMounts: []corev1.VolumeMount{{Name: "a", MountPath: "/a"}}}},
+	}
+	sameAgain(t, spec, ToPod(FromPod(&corev1.Pod{Spec: spec}), nil).Spec)
+
+	plain := &pod.Pod{Spec: pod.Spec{Containers: []pod.Container{{Name: "main"}}}}
+	sameAgain(t, spec, ToPod(plain, &corev1.Pod{Spec: spec}).Spec)
+}
+
 func walk(t *testing.T, path string, theirs, ours reflect.Type, known map[[2]reflect.Type]bool) {
 	types := [2]reflect.Type{theirs, ours}
 	if known[types] {
@@ -77,6 +99,15 @@ func walk(t *testing.T, path string, theirs, ours reflect.Type, known map[[2]ref
 	known[types] = true
 	if ours.Kind() == reflect.Pointer && theirs == reflect.TypeFor[metav1.Time]() {
 		ours = ours.Elem() // see layOptional
+	}
+	if ours == reflect.TypeFor[pod.RawJSON]() {
+		return
+	}
+	if ours == reflect.TypeFor[pod.Quantity]() && theirs.Kind() == reflect.Pointer {
+		theirs = theirs.Elem() // see layOptional
+	}
+	if extra, ok := extras[ours]; ok {
+		walk(t, path, theirs, extra, known)
 	}
 	if special[ours] != nil {
 		assert.Equal(t, special[ours], theirs, path)

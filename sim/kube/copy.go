@@ -1,12 +1,12 @@
 package kube
 
 import (
+	"encoding/json"
 	"reflect"
 	"strings"
 	"sync"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -18,7 +18,7 @@ import (
 // JSON. What only dst has stays as it is. dst shares nothing with src afterwards.
 // Both can be addressed.
 func lay(dst, src reflect.Value) {
-	if dst.Kind() != src.Kind() && layOptional(dst, src) || layLeaf(dst, src) {
+	if layRaw(dst, src) || dst.Kind() != src.Kind() && layOptional(dst, src) || layLeaf(dst, src) {
 		return
 	}
 	switch src.Kind() {
@@ -26,6 +26,7 @@ func lay(dst, src reflect.Value) {
 		for _, p := range pairsOf(dst.Type(), src.Type()) {
 			lay(dst.FieldByIndex(p.dst), src.FieldByIndex(p.src))
 		}
+		layExtra(dst, src)
 	case reflect.Pointer:
 		layPointer(dst, src)
 	case reflect.Slice:
@@ -35,6 +36,54 @@ func lay(dst, src reflect.Value) {
 	default:
 		dst.Set(src.Convert(dst.Type()))
 	}
+}
+
+// layExtra copies the fields that a pod spec or container keeps in its Extra. If src has no Extra,
+// dst keeps its values of those fields.
+func layExtra(dst, src reflect.Value) {
+	switch from := src.Addr().Interface().(type) {
+	case *pod.Spec:
+		layIfSet(dst, from.Extra)
+	case *pod.Container:
+		layIfSet(dst, from.Extra)
+	}
+	switch to := dst.Addr().Interface().(type) {
+	case *pod.Spec:
+		to.Extra = extraOf[pod.ExtraSpec](src)
+	case *pod.Container:
+		to.Extra = extraOf[pod.ExtraContainer](src)
+	}
+}
+
+func layIfSet[T any](dst reflect.Value, extra *T) {
+	if extra != nil {
+		lay(dst, reflect.ValueOf(extra).Elem())
+	}
+}
+
+// extraOf returns the fields of src that T has, or nil if none is set.
+func extraOf[T any](src reflect.Value) *T {
+	extra := new(T)
+	v := reflect.ValueOf(extra).Elem()
+	if lay(v, src); v.IsZero() {
+		return nil
+	}
+	return extra
+}
+
+// layRaw copies a field that is a [pod.RawJSON] on one side, and reports whether it is one. JSON that
+// does not fit the field is dropped.
+func layRaw(dst, src reflect.Value) bool {
+	if raw := reflect.TypeFor[pod.RawJSON](); dst.Type() != raw && src.Type() != raw {
+		return false
+	}
+	if dst.SetZero(); src.IsZero() {
+		return true
+	}
+	if text, err := json.Marshal(src.Interface()); err != nil || json.Unmarshal(text, dst.Addr().Interface()) != nil {
+		dst.SetZero()
+	}
+	return true
 }
 
 // layLeaf copies what has a type of its own on either side: a time, which the API
@@ -91,13 +140,6 @@ func layOptional(dst, src reflect.Value) bool {
 }
 
 func layPointer(dst, src reflect.Value) {
-	if isOtherSource(src) {
-		dst.SetZero()
-		return
-	}
-	if src.IsNil() && isOtherSource(dst) {
-		return
-	}
 	if src.IsNil() || isNull(src.Elem()) {
 		dst.SetZero()
 		return
@@ -106,19 +148,6 @@ func layPointer(dst, src reflect.Value) {
 		dst.Set(reflect.New(dst.Type().Elem()))
 	}
 	lay(dst.Elem(), src.Elem())
-}
-
-// isOtherSource reports whether a variable has its value from what is not simulated,
-// such as a Secret: the simulation then sees a variable without one, and the source
-// stays on the object. So it is with a hook that does not sleep.
-func isOtherSource(v reflect.Value) bool {
-	switch source := v.Interface().(type) {
-	case *corev1.EnvVarSource:
-		return source != nil && source.FieldRef == nil
-	case *corev1.LifecycleHandler:
-		return source != nil && source.Sleep == nil
-	}
-	return false
 }
 
 // isNull reports whether JSON writes null for a value that is there.

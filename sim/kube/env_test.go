@@ -23,7 +23,7 @@ func TestVariablesFromElsewhere(t *testing.T) {
 	}
 	env := []corev1.EnvVar{
 		{Name: "A", ValueFrom: secret("x")}, {Name: "B", Value: "b"}, {Name: "A", ValueFrom: secret("y")},
-		{Name: "C", ValueFrom: &corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{Key: "k"}}},
+		{Name: "C", ValueFrom: &corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "c"}, Key: "k"}}},
 		{Name: "D", ValueFrom: &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "metadata.name"}}},
 	}
 	job := exampleJob()

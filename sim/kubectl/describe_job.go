@@ -94,11 +94,12 @@ func (w *describeWriter) podTemplate(t *pod.Template) {
 	if len(t.Annotations) > 0 {
 		w.annotations(indent, "Annotations", t.Annotations)
 	}
+	w.some(1, "Service Account:\t%s", extraOf(&t.Spec).ServiceAccountName)
 	if len(t.Spec.InitContainers) > 0 {
 		w.containers(indent, "Init Containers", t.Spec.InitContainers, nil, unknownField)
 	}
 	w.containers(indent, "Containers", t.Spec.Containers, nil, unknownField)
-	w.line(0, "%sVolumes:\t<none>", indent)
+	w.volumes(indent, extraOf(&t.Spec).Volumes)
 	w.labels(indent, "Node-Selectors", t.Spec.NodeSelector)
 	w.tolerations(indent, t.Spec.Tolerations)
 }

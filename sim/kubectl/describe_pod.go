@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/field"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -16,6 +17,7 @@ func describePod(object jobsim.Object, o DescribeOptions) string {
 	if p.Spec.PriorityClassName != "" {
 		w.line(0, "Priority Class Name:\t%s", p.Spec.PriorityClassName)
 	}
+	w.some(0, "Service Account:\t%s", extraOf(&p.Spec).ServiceAccountName)
 	w.podNode(p)
 	w.labels("", "Labels", p.Labels)
 	w.annotations("", "Annotations", p.Annotations)
@@ -27,7 +29,7 @@ func describePod(object jobsim.Object, o DescribeOptions) string {
 	}
 	w.containers("", "Containers", p.Spec.Containers, p.Status.ContainerStatuses, podField(p))
 	w.podConditions(p)
-	w.line(0, "Volumes:\t<none>")
+	w.volumes("", extraOf(&p.Spec).Volumes)
 	w.line(0, "QoS Class:\t%s", qosClass(p))
 	w.labels("", "Node-Selectors", p.Spec.NodeSelector)
 	w.tolerations("", p.Spec.Tolerations)
@@ -126,8 +128,9 @@ func (w *describeWriter) container(indent string, c *pod.Container, s *pod.Conta
 	if s != nil {
 		w.line(2, "Image ID:\t%s", s.ImageID)
 	}
-	w.line(2, "Port:\t<none>")
-	w.line(2, "Host Port:\t<none>")
+	extra := field.ValueOr(c.Extra, pod.ExtraContainer{})
+	w.ports("Port", extra.Ports, func(p pod.ContainerPort) int32 { return p.ContainerPort })
+	w.ports("Host Port", extra.Ports, func(p pod.ContainerPort) int32 { return p.HostPort })
 	w.words("Command", c.Command)
 	w.words("Args", c.Args)
 	if s != nil {
@@ -138,8 +141,9 @@ func (w *describeWriter) container(indent string, c *pod.Container, s *pod.Conta
 	w.probe("Liveness", c.LivenessProbe)
 	w.probe("Readiness", c.ReadinessProbe)
 	w.probe("Startup", c.StartupProbe)
+	w.envFrom(extra.EnvFrom)
 	w.environment(c.Env, fieldOf)
-	w.line(2, "Mounts:\t<none>")
+	w.mounts(extra.VolumeMounts)
 }
 
 // words writes the words of a command, each line of a word by itself.
@@ -189,13 +193,6 @@ func podField(p *pod.Pod) func(string) string {
 			return p.Namespace
 		}
 		return ""
-	}
-}
-
-// envSource writes a variable that takes its value from elsewhere.
-func (w *describeWriter) envSource(e *pod.EnvVar, fieldOf func(string) string) {
-	if r := e.ValueFrom.FieldRef; r != nil {
-		w.line(3, "%s:\t%s (%s:%s)", e.Name, fieldOf(r.FieldPath), r.APIVersion, r.FieldPath)
 	}
 }
 

@@ -168,6 +168,11 @@ func (s *session) change(o jobsim.Object, to func(fields map[string]any) (map[st
 	fields, err = to(fields)
 	if refusal, ok := errors.AsType[*patch.Error](err); ok {
 		return nil, false, refusedPatch(refusal)
+	} else if err != nil {
+		return nil, false, err
+	}
+	if _, wrongType := field.QuoteScalars(fields, reflect.TypeOf(o)); wrongType != nil {
+		return nil, false, badRequest("%w", wrongType)
 	}
 	text, err := json.Marshal(fields)
 	if err != nil {

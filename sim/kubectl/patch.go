@@ -2,12 +2,14 @@ package kubectl
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/field"
 	"github.com/jobsim/jobsim/internal/patch"
 )
 
@@ -30,11 +32,22 @@ func (s *session) patch() error {
 		return errorf("unable to parse %q: %w", text, err)
 	}
 	return s.eachSelected(func(o jobsim.Object) error {
-		after, changed, err := s.change(o, func(fields map[string]any) (map[string]any, error) { return apply(fields, change) })
+		after, _, err := s.change(o, func(fields map[string]any) (map[string]any, error) {
+			fields, err := apply(fields, change)
+			if err != nil {
+				return nil, err
+			}
+			for _, path := range field.DropUnknown("", fields, reflect.TypeOf(o)) {
+				if err := say(s.errOut, "Warning: unknown field %q", path); err != nil {
+					return nil, err
+				}
+			}
+			return fields, nil
+		})
 		switch {
 		case err != nil:
 			return refused(err)
-		case changed:
+		case !field.Equal(o, after):
 			return s.done(after, "patched")
 		}
 		return s.done(after, "patched (no change)")

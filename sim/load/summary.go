@@ -11,7 +11,7 @@ import (
 // fieldsNamed is how many fields a line of a summary names.
 const fieldsNamed = 3
 
-// Summary returns the warnings as text, with one line for all fields of a document.
+// Summary returns the warnings as text, with one line for all fields that were left out of a document.
 func (in *Input) Summary() []string {
 	if in == nil {
 		return nil
@@ -29,7 +29,11 @@ func (in *Input) Summary() []string {
 }
 
 func ofOneDocument(a, b manifest.Warning) bool {
-	return a.Field != "" && b.Field != "" && a.File == b.File && a.Object == b.Object
+	return isLeftOut(a) && isLeftOut(b) && a.File == b.File && a.Object == b.Object
+}
+
+func isLeftOut(w manifest.Warning) bool {
+	return w.Field != "" && strings.HasSuffix(w.Text, "; left out")
 }
 
 func summaryOf(list []manifest.Warning) string {

@@ -1,13 +1,13 @@
 package manifest
 
 import (
-	"encoding"
-	"encoding/json"
 	"maps"
 	"reflect"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/jobsim/jobsim/internal/field"
 )
 
 // schema is the type against which an object of the kind is checked: that of
@@ -22,8 +22,8 @@ func (r *readable) schema() *knownType {
 
 // deriver makes a knownType of a Go type by its json tags. A struct that stands
 // for one of the Kubernetes API, such as ObjectMeta or a pod template, has that
-// one's fields: those that are not simulated are left out with a warning. The
-// entries are the types that it has come to, so that one may contain itself.
+// one's fields: a field that the Go type lacks is left out with a warning. The
+// entries are the types seen so far, so that a type may contain itself.
 type deriver map[reflect.Type]*knownType
 
 // shapesOfKinds are the shapes of Go's kinds. Of the others, such as a float,
@@ -35,7 +35,7 @@ var shapesOfKinds = map[reflect.Kind]shape{
 }
 
 func (d deriver) typeOf(t reflect.Type) *knownType {
-	t = pointedTo(t)
+	t = field.PointedTo(t)
 	if k := counterparts()[t]; k != nil {
 		return k
 	}
@@ -57,10 +57,10 @@ func (d deriver) typeOf(t reflect.Type) *knownType {
 // addFields adds the fields of a struct, inlined ones with their path in Go.
 func (d deriver) addFields(k *knownType, t reflect.Type, path string) {
 	for f := range t.Fields() {
-		name, inlined := nameOnTheWire(f)
+		name, inlined := field.NameInJSON(f)
 		switch {
 		case inlined:
-			d.addFields(k, pointedTo(f.Type), join(path, f.Name))
+			d.addFields(k, field.PointedTo(f.Type), join(path, f.Name))
 		case name != "":
 			k.fields[name] = knownField{goPath: join(path, name), typ: d.typeOf(f.Type)}
 		}
@@ -68,10 +68,10 @@ func (d deriver) addFields(k *knownType, t reflect.Type, path string) {
 }
 
 func shapeOfType(t reflect.Type) shape {
-	switch p := reflect.PointerTo(t); {
+	switch {
 	case t == reflect.TypeFor[time.Time]():
 		return isTime
-	case p.Implements(reflect.TypeFor[json.Unmarshaler]()), p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]()):
+	case field.IsOpaque(t):
 		return isAny
 	case t == reflect.TypeFor[[]byte]():
 		return isString
@@ -97,13 +97,14 @@ var counterparts = sync.OnceValue(func() map[reflect.Type]*knownType {
 // addCounterparts walks a Go type beside a known one. Of several counterparts
 // of a struct the first counts.
 func addCounterparts(found map[reflect.Type]*knownType, t reflect.Type, k *knownType) {
-	t = pointedTo(t)
+	t = field.PointedTo(t)
 	switch {
+	case field.IsOpaque(t):
 	case k.elem != nil:
 		addCounterparts(found, t.Elem(), k.elem)
 	case k.shape == isObject && found[t] == nil:
 		found[t] = k
-		fields := goFields(t)
+		fields := field.JSONFields(t)
 		for _, name := range slices.Sorted(maps.Keys(fields)) {
 			addCounterparts(found, fields[name], k.fields[name].typ)
 		}

@@ -89,7 +89,7 @@ items:
     words: [a, b]
     notes: {a: b}
     free: {as: [it, is]}
-    template: {spec: {containers: [{name: main, image: x}], volumes: [{name: v}]}}
+    template: {spec: {containers: [{name: main, image: x}], volumes: [{name: v}], schedulingGroup: {podGroupName: g}}}
     next: {legs: 4}
 `))
 	require.NoError(t, err)
@@ -97,13 +97,13 @@ items:
 	want := relaySpec{
 		relayTimes: relayTimes{time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)},
 		Legs:       3, Ratio: 0.5, Words: []string{"a", "b"}, Notes: map[string]string{"a": "b"}, Free: freeForm{`{"as":["it","is"]}`},
-		Template: &pod.Template{Spec: pod.Spec{Containers: []pod.Container{{Name: "main", Image: "x"}}}},
+		Template: &pod.Template{Spec: pod.Spec{Containers: []pod.Container{{Name: "main", Image: "x"}}, Extra: &pod.ExtraSpec{Volumes: []pod.Volume{{Name: "v"}}}}},
 		Next:     &relaySpec{Legs: 4},
 	}
 	assert.Equal(t, want, got.Spec)
 	assert.Equal(t, jobsim.TypeMeta{Kind: "Relay", APIVersion: "example.com/v1"}, got.TypeMeta)
 	require.Len(t, r.Warnings, 1, "a pod template is that of Kubernetes")
-	assert.Equal(t, "in:14: Relay r: spec.template.spec.volumes is known to Kubernetes but not simulated; left out", r.Warnings[0].String())
+	assert.Equal(t, "in:14: Relay r: spec.template.spec.schedulingGroup is known to Kubernetes but not simulated; left out", r.Warnings[0].String())
 	assert.Zero(t, got.hidden)
 }
 

@@ -75,16 +75,16 @@ func (e Errors) Error() string {
 // Unwrap lets errors.As find the single errors.
 func (e Errors) Unwrap() []error { return e }
 
-// Warning is about a field that was left out although Kubernetes acts on it.
+// Warning is about input that could change the outcome and is not simulated.
 type Warning struct {
 	Place
-	// Text names the field and what became of it: it was left out.
+	// Text names the field or object, and says what could happen.
 	Text string
 }
 
 // String returns the place and the text:
 //
-//	flaky.yaml:9: Job flaky: spec.template.spec.volumes is known to Kubernetes but not simulated; left out
+//	flaky.yaml:9: Job flaky: spec.scheduling is known to Kubernetes but not simulated; left out
 func (w Warning) String() string { return w.Place.String() + legible.Escape(w.Text, "") }
 
 // Place is a position in what was read.

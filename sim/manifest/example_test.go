@@ -37,7 +37,7 @@ spec:
 	}
 	// Output:
 	// Job pi wants 3 successes
-	// Warning: pi.yaml:14: Job pi: spec.template.spec.containers[0].lifecycle.preStop.exec is known to Kubernetes but not simulated; left out
+	// Warning: pi.yaml:14: Job pi: spec.template.spec.containers[0].lifecycle.preStop is not simulated: in a real cluster, the hook can keep a stopping container running until its grace period ends
 }
 
 func ExampleRead_mistakes() {

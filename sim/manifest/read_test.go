@@ -171,45 +171,8 @@ status:
 	assert.Empty(t, r.Warnings)
 	got, err := json.Marshal(Of[*pod.Pod](r)[0])
 	require.NoError(t, err)
-	assert.JSONEq(t, `{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}, "spec": {"containers": [{"name": "a", "image": "b"}]}}`, string(got))
-}
-
-func TestReadWarnsOfWhatIsLeftOut(t *testing.T) {
-	r, err := Read("a.yaml", []byte(`apiVersion: batch/v1
-kind: Job
-metadata: {name: a, namespace: ops}
-spec:
-  template:
-    spec:
-      dnsPolicy: None
-      volumes:
-      - {name: v, emptyDir: {medium: Memory}}
-      containers:
-      - name: a
-        resources: {limits: {cpu: 1}, claims: [{name: gpu}]}
-        env: [{name: A, valueFrom: {secretKeyRef: {name: s, key: k}}}, {name: B, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
-      - name: b
-        livenessProbe: {exec: {command: ["true"]}}
-        lifecycle: {preStop: {exec: {command: [ls]}}}
----
-apiVersion: v1
-kind: Pod
-metadata: {generateName: p-}
-spec: {hostNetwork: true, hostPID: false, affinity: null, containers: []}
-`))
-	require.NoError(t, err)
-	var got []string
-	for _, w := range r.Warnings {
-		got = append(got, w.String())
-	}
-	const rest = " is known to Kubernetes but not simulated; left out"
-	assert.Equal(t, []string{
-		"a.yaml:7: Job ops/a: spec.template.spec.dnsPolicy" + rest,
-		"a.yaml:8: Job ops/a: spec.template.spec.volumes" + rest,
-		"a.yaml:12: Job ops/a: spec.template.spec.containers[0].resources.claims" + rest,
-		"a.yaml:13: Job ops/a: spec.template.spec.containers[0].env[0].valueFrom.secretKeyRef" + rest,
-		"a.yaml:16: Job ops/a: spec.template.spec.containers[1].lifecycle.preStop.exec" + rest,
-		"a.yaml:21: Pod p-: spec.hostNetwork" + rest,
-	}, got)
-	assert.Equal(t, Place{File: "a.yaml", Line: 8, Object: "Job ops/a", Field: "spec.template.spec.volumes"}, r.Warnings[1].Place)
+	assert.JSONEq(t, `{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}, "spec": {
+		"containers": [{"name": "a", "image": "b", "terminationMessagePath": "/dev/termination-log", "terminationMessagePolicy": "File"}],
+		"dnsPolicy": "ClusterFirst", "enableServiceLinks": true, "priority": 0, "preemptionPolicy": "PreemptLowerPriority",
+		"schedulerName": "default-scheduler", "securityContext": {}, "serviceAccount": "default", "serviceAccountName": "default"}}`, string(got))
 }

@@ -3,12 +3,11 @@ package manifest
 import (
 	"reflect"
 	"slices"
-	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/field"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -41,6 +40,9 @@ func TestSimulatedFieldsAreKnown(t *testing.T) {
 		for simulated.Kind() == reflect.Pointer {
 			simulated = simulated.Elem()
 		}
+		if simulated == reflect.TypeFor[pod.RawJSON]() {
+			return
+		}
 		if typ.shape == isTime {
 			assert.Equal(t, "time.Time", simulated.String(), path)
 			return
@@ -52,12 +54,12 @@ func TestSimulatedFieldsAreKnown(t *testing.T) {
 		case isList, isMap:
 			walk(path+"[]", simulated.Elem(), typ.elem)
 		case isObject:
-			for name, field := range goFields(simulated) {
+			for name, inner := range field.JSONFields(simulated) {
 				if typ.fields[name].typ == nil && slices.Contains(younger[version], name) {
 					continue
 				}
 				if assert.Contains(t, typ.fields, name, path) {
-					walk(path+"."+name, field, typ.fields[name].typ)
+					walk(path+"."+name, inner, typ.fields[name].typ)
 				}
 			}
 		}
@@ -93,20 +95,30 @@ func shapeOf(t reflect.Type) shape {
 	return isObject
 }
 
-// TestQuietValuesAreKnown: a name in asksNothing that no type has would never
-// silence anything, and the same goes for a field that is simulated.
-func TestQuietValuesAreKnown(t *testing.T) {
-	for name, value := range asksNothing {
-		podSpec, inPod := known()["v1.PodSpec"].fields[name]
-		container, inContainer := known()["v1.Container"].fields[name]
-		require.True(t, inPod || inContainer, name)
-		shape := podSpec.typ
-		if inContainer {
-			shape = container.typ
+// TestWholePodSpecIsKept lists the fields of a pod spec that the Go types lack. Each needs a feature
+// gate that is off by default, so that an API server drops it too, or is set by the server.
+func TestWholePodSpecIsKept(t *testing.T) {
+	lacking := map[string]bool{}
+	var walk func(ours reflect.Type, theirs *knownType)
+	walk = func(ours reflect.Type, theirs *knownType) {
+		switch ours = field.PointedTo(ours); {
+		case field.IsOpaque(ours):
+		case theirs.elem != nil:
+			walk(ours.Elem(), theirs.elem)
+		default:
+			for name, f := range theirs.fields {
+				if inner, ok := field.JSONFields(ours)[name]; ok {
+					walk(inner, f.typ)
+				} else {
+					lacking[name] = true
+				}
+			}
 		}
-		_, notBool := strconv.ParseBool(value)
-		assert.Equal(t, shape.shape == isBool, notBool == nil && value != "0", name)
 	}
+	walk(reflect.TypeFor[pod.Spec](), known()["v1.PodSpec"])
+	assert.Equal(t, []string{
+		"bindMountOptions", "defaultUser", "evictionResponders", "managedFields", "mode", "protocol", "schedulingGroup", "selfLink", "stopSignal", "user",
+	}, field.Keys(lacking))
 }
 
 // The two versions of old CronJobs differ by what came later.

@@ -243,10 +243,10 @@ func (s *session) object(kind *readable, n *document.Node) {
 		return
 	}
 	place := Place{File: s.file, Line: n.Line, Object: describe(n)}
-	for _, l := range p.left {
+	for _, l := range p.warnings {
 		s.result.Warnings = append(s.result.Warnings, Warning{
 			Place: Place{File: s.file, Line: l.line, Object: place.Object, Field: l.field},
-			Text:  l.field + " is known to Kubernetes but not simulated; left out",
+			Text:  l.field + " " + l.text,
 		})
 	}
 	s.accept(kind, object, place, n)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/pod"
 )
 
 // setField sets a field of a Job, or of the template of one, given as its path in the manifest,
@@ -102,6 +103,12 @@ func childOf(v reflect.Value, name string) (child reflect.Value, known []string)
 		f := v.Type().Field(i)
 		tag, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
+		case f.Tag.Get("inline") == "true": // a pointer that stays nil unless one of its fields is set
+			inner, more := childOf(reflect.New(f.Type.Elem()).Elem(), name)
+			if inner.IsValid() {
+				return childOf(allocated(v.Field(i)), name)
+			}
+			known = append(known, more...)
 		case !f.IsExported() || tag == "-":
 		case tag == name && tag != "":
 			return v.Field(i), nil
@@ -132,7 +139,7 @@ func setScalar(v reflect.Value, path, text string) error {
 			return fmt.Errorf("%s: Invalid value: %q: must be true or false", path, text)
 		}
 		v.SetBool(text == "true")
-	case v.Kind() == reflect.String:
+	case v.Kind() == reflect.String && v.Type() != reflect.TypeFor[pod.RawJSON]():
 		v.SetString(text)
 	default:
 		return fmt.Errorf("%s: Invalid value: %q: only a field that holds a number, a text, true or false can be set", path, text)

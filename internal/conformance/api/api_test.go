@@ -158,8 +158,14 @@ func read[T any](raw []byte) *T {
 // common writes an object with the fields that both sides have, so that
 // objects of both can be compared.
 func common[Ours, Theirs any](object any) string {
-	return text(read[Theirs](marshal(read[Ours](marshal(object)))))
+	return unsetDefaults.Replace(text(read[Theirs](marshal(read[Ours](marshal(object))))))
 }
+
+// unsetDefaults removes the defaults that jobsim leaves unset, each with the comma before it.
+var unsetDefaults = strings.NewReplacer(
+	`,"dnsPolicy":"ClusterFirst"`, "", `,"schedulerName":"default-scheduler"`, "", `,"securityContext":{}`, "", `,"enableServiceLinks":true`, "",
+	`,"terminationMessagePath":"/dev/termination-log"`, "", `,"terminationMessagePolicy":"File"`, "",
+)
 
 func commonJob(object any) string { return common[job.Job, batchv1.Job](object) }
 
@@ -167,6 +173,13 @@ func commonJob(object any) string { return common[job.Job, batchv1.Job](object) 
 func commonPod(object any) string {
 	p := read[pod.Pod](marshal(object))
 	p.Status = pod.Status{}
+	for i := range len(p.Spec.InitContainers) + len(p.Spec.Containers) {
+		// The API server copies an AppArmor annotation into the security context, and jobsim does not.
+		c := p.Spec.Container(i)
+		if _, ok := p.Annotations[corev1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix+c.Name]; ok && c.Extra != nil {
+			c.Extra.SecurityContext = nil
+		}
+	}
 	return common[pod.Pod, corev1.Pod](p)
 }
 

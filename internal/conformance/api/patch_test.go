@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/field"
 	"github.com/jobsim/jobsim/internal/patch"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -52,10 +53,7 @@ func collect(t *testing.T, ours, theirs reflect.Type, seen map[reflect.Type]bool
 		return
 	}
 	seen[theirs] = true
-	known := map[string]reflect.Type{}
-	for _, f := range reflect.VisibleFields(ours) {
-		known[nameOf(f)] = f.Type
-	}
+	known := field.JSONFields(ours)
 	for _, f := range reflect.VisibleFields(theirs) {
 		name := nameOf(f)
 		if f.Anonymous || name == "" || known[name] == nil {
@@ -65,7 +63,7 @@ func collect(t *testing.T, ours, theirs reflect.Type, seen map[reflect.Type]bool
 		if f.Type.Kind() == reflect.Slice {
 			key := replaced
 			if strategy != "" {
-				assert.Equal(t, "merge", strategy, "%s.%s", theirs, name)
+				assert.Equal(t, map[bool]string{false: "merge", true: "merge,retainKeys"}[patch.RetainsKeys(name)], strategy, "%s.%s", theirs, name)
 				key = f.Tag.Get("patchMergeKey")
 			}
 			if other, ok := tags[name]; ok {

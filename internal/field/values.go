@@ -1,0 +1,73 @@
+package field
+
+import (
+	"net/netip"
+	"regexp"
+	"strings"
+)
+
+const (
+	searchLabelPattern = "_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?"
+	searchPattern      = searchLabelPattern + `(\.` + searchLabelPattern + ")*"
+	sysctlSegment      = "[a-z0-9]([-_a-z0-9]*[a-z0-9])?"
+)
+
+var (
+	configKey = newFormat(func(s string) bool { return isMadeOf(s, inName, inName) }, "[-._a-zA-Z0-9]+",
+		"a valid config key must consist of alphanumeric characters, '-', '_' or '.'", "key.name", "KEY_NAME", "key-name")
+	searchDomain = newFormat(regexp.MustCompile("^"+searchPattern+"$").MatchString, searchPattern,
+		"a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.',"+
+			" and must start and end with an alphanumeric character", "example.com")
+	sysctlName   = regexp.MustCompile("^(" + sysctlSegment + `[\./])*` + sysctlSegment + "$")
+	leadingZeros = regexp.MustCompile(`(^|[.:])0+([0-9a-fA-F])`)
+)
+
+// IsConfigKey returns what is wrong with a key of a ConfigMap or Secret.
+func IsConfigKey(value string) []string {
+	msgs := tooLong(value, maxSubdomainLen, "characters")
+	if !configKey.matches(value) {
+		msgs = append(msgs, configKey.message())
+	}
+	switch {
+	case value == ".", value == "..":
+		msgs = append(msgs, "must not be '"+value+"'")
+	case strings.HasPrefix(value, ".."):
+		msgs = append(msgs, "must not start with '..'")
+	}
+	return msgs
+}
+
+// IsSubdomainPrefix is like [IsDNS1123Subdomain], but allows a trailing hyphen.
+func IsSubdomainPrefix(value string) []string { return isSubdomainName(value, true) }
+
+// IsSearchDomain returns what is wrong with a DNS search domain, which may contain underscores.
+func IsSearchDomain(value string) []string {
+	msgs := tooLong(value, maxSubdomainLen, "characters")
+	if !searchDomain.matches(value) {
+		msgs = append(msgs, searchDomain.message())
+	}
+	return msgs
+}
+
+// IsSysctlName returns what is wrong with the name of a kernel parameter.
+func IsSysctlName(value string) []string {
+	if len(value) > maxSubdomainLen || !sysctlName.MatchString(value) {
+		return []string{"must have at most 253 characters and match regex " + sysctlName.String()}
+	}
+	return nil
+}
+
+// IsIP returns what is wrong with an IP address (upstream: IsValidIPForLegacyField, with strict validation).
+func IsIP(value string) []string {
+	addr, strictErr := netip.ParseAddr(value)
+	lenient, err := netip.ParseAddr(leadingZeros.ReplaceAllString(value, "$1$2"))
+	switch {
+	case err != nil || lenient.Zone() != "":
+		return []string{"must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"}
+	case strictErr != nil:
+		return []string{"must not have leading 0s"}
+	case addr.Is4In6():
+		return []string{"must not be an IPv4-mapped IPv6 address"}
+	}
+	return nil
+}

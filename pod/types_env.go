@@ -1,0 +1,72 @@
+package pod
+
+// EnvVar is one variable of a container's environment.
+type EnvVar struct {
+	// Name is required. References of the form $(NAME) in Value are not expanded.
+	Name  string `json:"name"`
+	Value string `json:"value,omitempty"`
+	// ValueFrom, if set, supplies the value instead of Value.
+	ValueFrom *EnvVarSource `json:"valueFrom,omitempty"`
+}
+
+// EnvVarSource is the source of a variable's value. Exactly one field must be set.
+type EnvVarSource struct {
+	// FieldRef selects a field of the pod, and ResourceFieldRef a request or limit of a container.
+	FieldRef         *ObjectFieldSelector   `json:"fieldRef,omitempty"`
+	ResourceFieldRef *ResourceFieldSelector `json:"resourceFieldRef,omitempty"`
+	// ConfigMapKeyRef and SecretKeyRef select a key, which is assumed to exist.
+	ConfigMapKeyRef *KeySelector `json:"configMapKeyRef,omitempty"`
+	SecretKeyRef    *KeySelector `json:"secretKeyRef,omitempty"`
+	// FileKeyRef selects a key of a file in an emptyDir volume.
+	FileKeyRef *FileKeySelector `json:"fileKeyRef,omitempty"`
+}
+
+// ObjectFieldSelector names a field of a pod.
+type ObjectFieldSelector struct {
+	// APIVersion is the version that FieldPath refers to. The default is v1.
+	APIVersion string `json:"apiVersion,omitempty"`
+	// FieldPath is a path such as metadata.name or metadata.labels['KEY'].
+	FieldPath string `json:"fieldPath"`
+}
+
+// ResourceFieldSelector names a request or limit of a container.
+type ResourceFieldSelector struct {
+	// ContainerName is required in a volume and optional in a variable.
+	ContainerName string `json:"containerName,omitempty"`
+	// Resource is a name such as limits.cpu, and Divisor the unit of the value.
+	Resource string   `json:"resource"`
+	Divisor  Quantity `json:"divisor,omitempty"`
+}
+
+// KeySelector names a key of a ConfigMap or Secret.
+type KeySelector struct {
+	// Name and Key are required.
+	Name     string `json:"name,omitempty"`
+	Key      string `json:"key"`
+	Optional *bool  `json:"optional,omitempty"`
+}
+
+// FileKeySelector names a key in a file of KEY=VALUE lines.
+type FileKeySelector struct {
+	// VolumeName, Path and Key are required.
+	VolumeName string `json:"volumeName"`
+	Path       string `json:"path"`
+	Key        string `json:"key"`
+	Optional   *bool  `json:"optional,omitempty"`
+}
+
+// EnvFromSource turns all keys of a ConfigMap or Secret into variables.
+type EnvFromSource struct {
+	// Prefix is put in front of each key.
+	Prefix string `json:"prefix,omitempty"`
+	// Exactly one of ConfigMapRef and SecretRef must be set.
+	ConfigMapRef *EnvReference `json:"configMapRef,omitempty"`
+	SecretRef    *EnvReference `json:"secretRef,omitempty"`
+}
+
+// EnvReference names the ConfigMap or Secret of an [EnvFromSource].
+type EnvReference struct {
+	// Name is required.
+	Name     string `json:"name,omitempty"`
+	Optional *bool  `json:"optional,omitempty"`
+}
