@@ -18,34 +18,32 @@ import (
 	"github.com/jobsim/jobsim/internal/nils"
 )
 
-// Cluster is the part of a cluster that kubectl uses; *sim.Cluster has it. A
-// kind is named as in an object: "Job", "Pod", "Event". The objects that it
-// returns are not modified.
+// Cluster is the API that the simulated kubectl needs. *sim.Cluster implements it. Kinds are
+// spelled as in manifests: "Job", "Pod", "Event". This package does not modify the objects that
+// a Cluster returns.
 //
-// An error with a method StatusReason() string is a refusal by the API server,
-// and is printed as such: Error from server (Forbidden).
+// An error that has a method StatusReason() string is printed as an error from the API server,
+// such as "Error from server (Forbidden)".
 type Cluster interface {
-	// Now is the moment at which the command runs.
+	// Now returns the current time in the cluster.
 	Now() time.Time
-	// APIResources returns the kinds that the cluster has. Those of which
-	// kubectl knows more, such as Job, need not be among them.
+	// APIResources returns the cluster's kinds. It may omit the kinds that this package knows, such
+	// as Job.
 	APIResources() []jobsim.APIResource
-	// Objects returns the objects of a kind in a namespace, or in all if it is
-	// empty; none for a kind that the cluster does not have. The order matters
-	// only among objects of the same namespace and name.
+	// Objects returns the objects of a kind in a namespace, or in all namespaces if namespace is
+	// empty. It returns nothing for an unknown kind. The order matters only among objects with the
+	// same namespace and name.
 	Objects(kind, namespace string) []jobsim.Object
-	// Logs returns what the newest run of a container wrote, or with previous
-	// the run before it. It refuses where that run has no log, in the words of
-	// [pod.Pod.LogRun]. It is asked only for containers of pods that have a
-	// node.
+	// Logs returns the log of a container's latest run or, if previous is true, of the run before.
+	// If that run has no log, it returns the error of [pod.Pod.LogRun]. Logs is called only for pods
+	// that are bound to a node.
 	Logs(namespace, pod, container string, previous bool) ([]string, error)
-	// Delete asks for the deletion of an object that exists. kubectl always
-	// names a propagation policy, also for objects without dependents.
+	// Delete requests the deletion of an existing object. o always has a propagation policy.
 	Delete(kind, namespace, name string, o jobsim.DeleteOptions) error
-	// CreateAll asks for the creation of objects; all or none. They stay the caller's. It
-	// returns them as they were stored, with the names that were generated.
+	// CreateAll creates all of the objects or none, and does not keep the arguments. It returns the
+	// stored objects, which include any generated names.
 	CreateAll(objects ...jobsim.Object) ([]jobsim.Object, error)
-	// Update changes an object that exists: edit makes of a copy what it is to be.
+	// Update calls edit with a copy of an existing object and stores the result.
 	Update(kind, namespace, name string, edit func(jobsim.Object)) error
 }
 
@@ -65,53 +63,55 @@ type lister interface {
 	EachObject(kind, namespace string) iter.Seq[jobsim.Object]
 }
 
-// Command is kubectl, with a cluster to run against. It understands
+// Command runs kubectl command lines against a cluster. It supports these commands, with the
+// flags that matter for Jobs:
 //
-//	get TYPE[,TYPE…] [NAME…] | TYPE/NAME…   jobs, pods, cronjobs, events, all, others of the cluster
-//	describe TYPE [NAME PREFIX] | TYPE/NAME…
+//	get TYPE[,TYPE…] [NAME…] | TYPE/NAME…
 //	get TYPE -w | --field-selector=FIELD=VALUE
+//	describe TYPE [NAME PREFIX] | TYPE/NAME…
 //	events [--for TYPE/NAME] [--types=Normal,Warning] [-w]
-//	logs POD | job/NAME [-c CONTAINER] [-p] [-f] [--tail=N] [--since=D] [--timestamps] [--all-containers]
+//	logs POD | job/NAME [-c CONTAINER] [-p] [-f] [--tail=N] [--since=D] [--all-containers] [--all-pods]
 //	apply|create|delete|get|describe|patch|replace|wait -f FILE
 //	replace --force -f FILE
 //	label|annotate TYPE NAME KEY=VALUE KEY-
 //	apply|create|delete|patch|run … --dry-run=client|server [-o yaml]
 //	create job NAME --from=cronjob/NAME | --image=IMAGE [-- COMMAND]
 //	create cronjob NAME --image=IMAGE --schedule=SCHEDULE [-- COMMAND]
-//	delete TYPE NAME… | TYPE/NAME… | TYPE -l SELECTOR | TYPE --all
+//	delete TYPE NAME… | TYPE/NAME… | TYPE -l SELECTOR | TYPE --all [--wait] [--timeout=D]
 //	run NAME --image=IMAGE [--restart=Never] [-- ARGS | --command -- COMMAND]
 //	patch TYPE/NAME -p PATCH
-//	wait --for=condition=TYPE[=STATUS] | --for=delete | --for=create TYPE/NAME…
+//	wait --for=condition=TYPE[=STATUS]|jsonpath=PATH[=VALUE]|create|delete … TYPE/NAME…
 //	version [--client]
 //
-// with the flags that matter for Jobs. Time passes only in get -w, events -w, logs -f and wait, and
-// only with Follow: delete asks for the deletion and does not wait for its end, as with
-// --wait=false. Kinds that Kubernetes has and the cluster does not have no objects, which
-// is no error.
+// TYPE is jobs, pods, cronjobs, events, all, or another kind of the cluster. Listing a
+// Kubernetes kind that the cluster lacks finds no objects and is not an error.
+//
+// Commands that watch, follow or wait use Follow to let time pass. Unlike in kubectl, delete
+// waits only with an explicit --wait or --timeout.
 type Command struct {
-	// Cluster is what the command runs against. It is required.
+	// Cluster is the cluster to run against. It is required.
 	Cluster Cluster
-	// Out takes what kubectl prints. ErrOut takes its remarks: warnings, and
-	// that nothing was found; nil: they go to Out too.
+	// Out and ErrOut are standard output and standard error. ErrOut receives warnings and notes such
+	// as "No resources found". Out is required. If ErrOut is nil, Out is used.
 	Out, ErrOut io.Writer
-	// Namespace is where kubectl looks without -n; empty: default.
+	// Namespace is used if the command line has no -n. The default is "default".
 	Namespace string
-	// Legacy makes get behave as in kubectl 1.2, and accept -a; see
-	// [TableOptions].
+	// Legacy imitates kubectl 1.2: get prints that release's tables and accepts -a (see
+	// [TableOptions]), and run --restart=OnFailure creates a Job.
 	Legacy bool
-	// Files returns the objects of a manifest, or of all in a directory, that -f names; "-"
-	// is standard input. nil: there are no files.
+	// Files reads the objects from the file or directory that -f names. The name "-" means standard
+	// input. If Files is nil, -f is an error.
 	Files func(name string, recursive bool) ([]jobsim.Object, error)
-	// Follow lets time pass and calls over with each revision of an object, until it returns
-	// true, limit has passed, or everything has come to its end; a negative limit is none.
-	// nil: time stands still. Then wait looks once, and get -w, events -w and logs -f
-	// print what there is.
+	// Follow lets time pass and calls over with each new revision of an object. It returns when over
+	// returns true or limit has passed. A negative limit means until the simulation ends.
+	//
+	// If Follow is nil, time stands still: wait checks once, delete does not wait, and get -w,
+	// events -w and logs -f print only the current state.
 	Follow func(limit time.Duration, over func(jobsim.Object) bool) error
 }
 
-// Run runs a command line against a cluster and prints all that kubectl would
-// to w, except an error, which is returned: its text is what kubectl would end
-// with.
+// Run runs a command line against c and writes kubectl's output and warnings to w. If the
+// command fails, Run returns an error with the message that kubectl would print.
 func Run(c Cluster, w io.Writer, args ...string) error {
 	return (&Command{Cluster: c, Out: w}).Run(args...)
 }
@@ -202,10 +202,11 @@ func Verb(args ...string) string {
 	return args[0]
 }
 
-// Verbs returns the commands that are simulated, in the order of the alphabet.
+// Verbs returns the simulated commands in alphabetical order.
 func Verbs() []string { return slices.Sorted(maps.Keys(verbs)) }
 
-// Usage returns a line about a command, or about all if there is none of that name.
+// Usage returns a line that lists the simulated flags of the named command. If that command is
+// not simulated, the line lists the commands that are.
 func Usage(name string) string {
 	if verb, ok := verbs[name]; ok {
 		return usageOf(name, verb.known()) + "\n"

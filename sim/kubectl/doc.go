@@ -1,17 +1,14 @@
-// Package kubectl prints what kubectl would: the tables of get, the pages of
-// describe, the answers of logs and delete, byte for byte as kubectl
-// prints them (jobsim.KubernetesVersion says which).
+// Package kubectl simulates kubectl for Jobs, CronJobs and Pods. Its output matches the kubectl of
+// jobsim.KubernetesVersion byte for byte.
 //
-// It has two layers. [WriteTable] and [Describe] print objects that the caller
-// has, as they look at a moment that the caller names; [Watch] prints a stream
-// of revisions. Above them [Command] is an interpreter: it takes a command line
-// and a [Cluster].
+// [Run] and [Command] run a command line against a [Cluster]:
 //
 //	kubectl.Run(cluster, os.Stdout, "get", "pods", "-l", "job-name=pi")
 //
-// A field that jobsim's objects do not have is printed as for an object that
-// has left it empty: Volumes: <none>, say. Times are written in UTC.
+// To print objects without a cluster, use [WriteTable] for the output of get, [Describe] for the
+// output of describe, and [Watch] for the output of get -w.
 //
-// What kubectl does with a kind is one row of a table of kinds; a kind without
-// a row prints as a custom resource without columns does, name and age.
+// Fields that jobsim does not simulate are printed as if they were empty, for example
+// "Volumes: <none>". Times are in UTC. A kind that this package does not know is printed like a
+// custom resource, with only a name and an age.
 package kubectl

@@ -32,10 +32,9 @@ var (
 
 var unitNames = map[time.Duration]string{time.Second: "s", time.Minute: "m", time.Hour: "h", day: "d", year: "y"}
 
-// HumanDuration writes a duration in the few words of kubectl's AGE columns:
-// two units at most, and only as precise as its size deserves ("119s", "2m",
-// "5m30s", "47h", "7d23h"). Up to two seconds into the future count as now;
-// more is "<invalid>".
+// HumanDuration formats d as in kubectl's AGE column, with at most two units: "119s", "2m",
+// "5m30s", "47h", "7d23h". A negative duration is "0s" if it is shorter than two seconds, and
+// otherwise "<invalid>".
 func HumanDuration(d time.Duration) string { return inScale(d, humanScales) }
 
 // inScale writes d as its scale has it. A rest of nothing is left out.

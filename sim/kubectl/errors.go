@@ -9,24 +9,23 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// Error is a command that failed. Its text is what kubectl prints for it.
+// Error describes a failed command.
 type Error struct {
-	// Reason is the API server's: "NotFound", "BadRequest". It is empty where
-	// kubectl itself refused.
+	// Reason is the API server's reason, such as "NotFound" or "BadRequest". It is empty if the
+	// error comes from kubectl itself.
 	Reason string
-	// Message is what is wrong, as a phrase or a sentence.
+	// Message describes the failure, without a prefix such as "error: ".
 	Message string
-	// Err is the error behind the message, where there is one, such as the
-	// Cluster's.
+	// Err is the underlying error, such as one from the Cluster, or nil.
 	Err error
-	// Misuse is set where the command line is wrong, whatever there is in the cluster: an unknown
-	// command, flag or resource type, or flags that do not go together.
+	// Misuse reports whether the command line is invalid regardless of the cluster's state: it has
+	// an unknown command, flag or resource type, or conflicting flags.
 	Misuse bool
 	// bare is set where the message is printed without a word before it.
 	bare bool
 }
 
-// Error returns the words that kubectl prints on standard error.
+// Error returns the message that kubectl prints on standard error.
 func (e *Error) Error() string {
 	if e.bare {
 		return e.Message
@@ -37,11 +36,10 @@ func (e *Error) Error() string {
 	return "Error from server (" + e.Reason + "): " + e.Message
 }
 
-// Unwrap returns the error behind the message.
+// Unwrap returns Err.
 func (e *Error) Unwrap() error { return e.Err }
 
-// IsNotFound reports whether a command failed because an object that it names
-// does not exist.
+// IsNotFound reports whether err means that an object named on the command line does not exist.
 func IsNotFound(err error) bool {
 	var e *Error
 	return errors.As(err, &e) && e.Reason == "NotFound"

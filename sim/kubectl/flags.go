@@ -113,9 +113,8 @@ func flagSet(known []flag, out *flags) *pflag.FlagSet {
 	return set
 }
 
-// Flags returns the flags of a command that are simulated, without those that all commands
-// have, for a program that has flags of its own beside them. To set one checks the value
-// and does nothing else.
+// Flags returns the simulated flags of a command, except global flags such as --namespace. It
+// lets a program accept these flags next to its own. Setting a flag only validates the value.
 func Flags(verb string) *pflag.FlagSet {
 	return flagSet(verbs[verb].flags, &flags{values: map[string][]string{}})
 }

@@ -25,21 +25,21 @@ func TimedWait(args ...string) bool {
 	return verb == "wait" && f.changed("timeout")
 }
 
-// FollowsLog reports whether a command line follows what a container writes: that comes to an end, as
-// what is watched does not.
+// FollowsLog reports whether a command line is logs -f. Unlike a watch, that command ends when
+// the container exits.
 func FollowsLog(args ...string) bool {
 	verb, f := flagsOf(args)
 	return f != nil && verb == "logs" && f.flag("follow")
 }
 
-// Creates reports whether a command line makes objects of manifests, and does not only say what would
-// come of it.
+// Creates reports whether a command line is apply, create or replace, and not a dry run.
 func Creates(args ...string) bool {
 	verb, f := flagsOf(args)
 	return f != nil && slices.Contains([]string{"apply", "create", "replace"}, verb) && f.text("dry-run", string(notDry)) == string(notDry)
 }
 
-// PrintsTable reports whether a command line prints a table, and not whole objects.
+// PrintsTable reports whether a command line is get or events with the default or wide output
+// format.
 func PrintsTable(args ...string) bool {
 	verb, f := flagsOf(args)
 	output := ""

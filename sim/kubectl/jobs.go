@@ -39,9 +39,8 @@ var jobWords = []job.ConditionType{
 	job.Suspended, job.FailureTarget, job.SuccessCriteriaMet,
 }
 
-// JobStatus is the STATUS column of kubectl get jobs: Complete, Failed,
-// Terminating, Suspended, FailureTarget, SuccessCriteriaMet or Running; empty
-// for nil.
+// JobStatus returns the STATUS column of kubectl get jobs: Complete, Failed, Terminating,
+// Suspended, FailureTarget, SuccessCriteriaMet or Running. It returns "" if j is nil.
 func JobStatus(j *job.Job) string {
 	if j == nil {
 		return ""

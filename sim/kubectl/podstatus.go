@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// PodStatus is the STATUS column of kubectl get pods: Running, Completed,
-// Error, CrashLoopBackOff, Init:0/1, Terminating and so on; empty for nil.
+// PodStatus returns the STATUS column of kubectl get pods, such as Running, Completed,
+// CrashLoopBackOff or Init:0/1. It returns "" if p is nil.
 func PodStatus(p *pod.Pod) string {
 	if p == nil {
 		return ""

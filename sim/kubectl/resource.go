@@ -73,8 +73,9 @@ func (k kinds) with(list []jobsim.APIResource) kinds {
 	return all
 }
 
-// KindNamed returns the kind that a word of a command line means, such as Pod for po; empty:
-// kubectl does not know it, nor is it among the resources of a cluster.
+// KindNamed returns the kind for a resource type as it is typed on a command line, such as "Pod"
+// for "po". It searches the built-in kinds and the given resources, and returns "" if none
+// matches.
 func KindNamed(word string, cluster ...jobsim.APIResource) string {
 	for _, r := range resources.with(cluster) {
 		if r.isNamed(strings.ToLower(word)) {
@@ -84,8 +85,8 @@ func KindNamed(word string, cluster ...jobsim.APIResource) string {
 	return ""
 }
 
-// ResourceTypes returns the words for the kinds that kubectl knows and for those of a cluster,
-// such as pods.
+// ResourceTypes returns the plural names, such as "pods", of the built-in kinds and the given
+// resources.
 func ResourceTypes(cluster ...jobsim.APIResource) []string {
 	return legible.Each(resources.with(cluster), func(r *resource) string { return r.plural })
 }
@@ -105,9 +106,9 @@ func (r *resource) qualified() string { return r.inGroup(r.plural) }
 // singular is the word for one object with its group, as in "job.batch/pi".
 func (r *resource) singular() string { return r.inGroup(strings.ToLower(r.kind)) }
 
-// Reference names an object as kubectl does in what it reports: "job.batch/pi".
-// An object of a kind of which kubectl knows no more goes by its own words, and
-// nil has none.
+// Reference returns the name that kubectl prints for an object, such as "job.batch/pi". For an
+// unknown kind, the name is derived from the object's kind and apiVersion. Reference returns ""
+// if o is nil.
 func Reference(o jobsim.Object) string {
 	if nils.Is(o) {
 		return ""

@@ -15,8 +15,7 @@ import (
 	"github.com/jobsim/jobsim/internal/nils"
 )
 
-// TableOptions say how a table of objects is printed. The zero value is what
-// kubectl get prints without flags.
+// TableOptions control how a table is printed. The zero value matches kubectl get without flags.
 type TableOptions struct {
 	// Wide adds the columns of -o wide.
 	Wide bool
@@ -30,10 +29,9 @@ type TableOptions struct {
 	ShowLabels bool
 	// LabelColumns adds a column for each of these label keys.
 	LabelColumns []string
-	// Legacy prints what kubectl 1.2 did, with its columns and its habit of
-	// hiding pods that have ended.
+	// Legacy prints the columns of kubectl 1.2 and, like that release, hides finished pods.
 	Legacy bool
-	// ShowAll shows those pods after all: -a. It matters only with Legacy.
+	// ShowAll includes finished pods in a Legacy table, as -a does.
 	ShowAll bool
 }
 
@@ -75,9 +73,9 @@ var genericView = view{
 	},
 }
 
-// WriteTable prints the table of kubectl get: a row for each object, in the
-// order given, with ages as of now. The objects must be of one kind. No objects
-// print nothing. kubectl itself lists objects by namespace and name.
+// WriteTable prints the table of kubectl get, with one row for each object and ages relative to
+// now. The objects must be of one kind. It prints nothing if there are none. Rows keep the given
+// order; kubectl itself sorts by namespace and name.
 func WriteTable[T jobsim.Object](w io.Writer, now time.Time, objects []T, o TableOptions) error {
 	if nils.Is(w) {
 		return errNilWriter

@@ -9,13 +9,11 @@ import (
 	"github.com/jobsim/jobsim/internal/nils"
 )
 
-// Watch prints what kubectl get -w does: first a table of what is there, then
-// a row for each revision that comes. Every revision has its row, also one
-// that changes nothing that the columns show, and so has the last one of an
-// object that was removed.
+// A Watch prints the output of kubectl get -w for one kind: a table of the existing objects,
+// then a row for each revision. It prints a row even if no column has changed, and for the last
+// revision of a deleted object.
 //
-// A Watch is of one kind of objects; NewWatch makes one. Not safe for
-// concurrent use.
+// Use [NewWatch] to create a Watch. It is not safe for concurrent use.
 type Watch struct {
 	w       io.Writer
 	options TableOptions
@@ -29,9 +27,8 @@ func NewWatch(w io.Writer, o TableOptions) *Watch {
 
 var errZeroWatch = errors.New("kubectl: the zero Watch is of no use: make one with NewWatch")
 
-// Rows prints a row for each object. The first call is for the objects that
-// are there, each later one for a revision, at the moment at which it comes.
-// The columns are as wide as they have ever been.
+// Rows prints a row for each object, with ages relative to now. Call it first with the existing
+// objects, then with each new revision. Columns grow as needed and never shrink.
 func (w *Watch) Rows(now time.Time, objects ...jobsim.Object) error {
 	switch {
 	case w == nil || w.tabs == nil:

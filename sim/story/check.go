@@ -9,11 +9,10 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// Check returns what is wrong with a story, as far as that is known before it is played: the
-// errors of [Parse], the commands that kubectl does not understand, and the manifests
-// that are missing or wrong, in the order of their lines. dir is the Dir of the [Session] that is
-// to play it. What the story shows as the output of a command is no mistake, and of a command
-// behind at kubectl has its say only when its time comes.
+// Check reports the mistakes that can be found without playing the story, in line order: the
+// errors of [Parse], invalid kubectl commands, and missing or invalid manifests. dir is the Dir
+// of the [Session] that will play the story. An error that the story records as a command's
+// output is not a mistake. Check does not run kubectl commands that are planned with at.
 func (s *Story) Check(dir string) error {
 	if s == nil {
 		return errNil

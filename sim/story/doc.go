@@ -1,8 +1,8 @@
-// Package story plays stories: texts with commands in them and what the commands print. They
-// are the lessons in examples/lessons, the transcripts in sim/testdata, what jobsim shell
-// saves, and checks of manifests in CI.
+// Package story parses and plays stories. A story is a text file of commands for a simulated
+// cluster, with their expected output. The lessons, the sessions that jobsim shell saves, and
+// manifest checks in CI are all stories.
 //
-//	# A Job that fails twice. What stands behind # is prose.
+//	# A Job that fails twice. A line that starts with # is a comment.
 //
 //	do fail x2 after 1s, succeed after 1s
 //
@@ -16,35 +16,37 @@
 //
 //	expect job/pi status=Complete pods<=3
 //
-// # The form
+// # Format
 //
-// A command is one line. Below a line of four dashes stands what it prints, up to an empty
-// line; or, where that has empty lines itself, between two such lines and two others; or, where
-// it has lines of dashes too, between two longer ones. Where a story does not show what a command prints, the command must
-// succeed: so a few lines with expect are enough to check a manifest.
+// A command takes one line, and so does a comment. The expected output follows a line of four
+// dashes and ends at an empty line. Output that contains empty lines is enclosed in two pairs of
+// such lines. Output that also contains lines of dashes is enclosed in two longer lines of dashes.
 //
-// Some commands take a text, such as the manifest of apply. It stands below them, and ends with
-// the four dashes.
+// A command without expected output must succeed, but may print anything. A few expect commands
+// are therefore enough to check a manifest.
 //
-// This is the form of github.com/cockroachdb/datadriven, but for three things: a command may
-// go without output, only some take a text, and there are the longer lines of dashes.
+// Some commands take a block of text, such as the manifest of apply. The block starts on the next
+// line and ends at the four dashes.
+//
+// The format is based on github.com/cockroachdb/datadriven. It differs in three ways: output is
+// optional, only some commands take a block of text, and the lines of dashes may be longer.
 //
 // A story records and compares the warnings that Kubernetes or kubectl would print, but not
 // jobsim's own warnings; see [Result].
 //
-// # The commands
+// # Commands
 //
-// [Help] lists them. Those of kubectl work as they are typed, with the word kubectl or without;
-// run alone lets time pass, and kubectl run makes a pod. Objects are named as kubectl does:
-// job/pi. A pod may also go by its number in the order of creation: pod/2.
+// [Help] lists the commands. The word kubectl is optional before a kubectl command, with one
+// exception: "run" lets time pass, and "kubectl run" creates a pod. The output of a kubectl
+// command can be piped through grep, head, tail and wc -l.
 //
-// With "cluster names=numbered" the pods of a Job are called pi-00001, pi-00002 and so on, so
-// that a story can speak of them and does not change with the five random characters.
+// Objects are named as in kubectl: job/pi. A pod can also be named by its position in the order of
+// creation: pod/2. After "cluster names=numbered", a Job's pods are called pi-00001, pi-00002 and so
+// on, so that a story does not depend on random suffixes.
 //
-// # In Go
+// # Use from Go
 //
-// [Parse] reads a story and [Story.Play] plays it in a [Session], which is a cluster that takes
-// one command after the other:
+// [Parse] reads a story, and [Story.Play] runs it in a [Session]:
 //
 //	s, err := story.Parse("pi.story", text)
 //	result, err := s.Play(ctx, &story.Session{Dir: "testdata"})

@@ -12,33 +12,33 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// Result is what came of a story that was played.
+// A Result is the outcome of playing a story.
 type Result struct {
-	// Story is the story as it was played: where it shows what a command prints, it has
-	// what came this time.
+	// Story is a copy of the story in which the actual output replaces the recorded output.
 	Story *Story
-	// Failures are the commands that did not go as the story says, in their order.
+	// Failures lists the failed commands, in order.
 	Failures []Failure
 	// Warnings are jobsim's own warnings, such as about a field that it does not simulate. Each
 	// starts with the story's name and line. They are not recorded and never cause a failure.
 	Warnings []string
 }
 
-// Failure is a command that did not go as the story says: it printed something else, or it
-// was refused where the story shows no output.
+// A Failure is a command whose output differed from the recorded output, or a command without
+// recorded output that was refused.
 type Failure struct {
-	// Story is the name that errors call the story by, such as that of its file.
+	// Story is the story's name.
 	Story string
-	// Step is the step as the story has it.
+	// Step is the command with its recorded output.
 	Step Step
-	// Got is what the command has printed.
+	// Got is the actual output.
 	Got string
-	// Mistake is what is wrong with the command: a manifest that is not there, or wrong, or a
-	// command line that kubectl does not understand. nil: that is not why it failed.
+	// Mistake is set if the command failed because of a missing or invalid manifest, or an invalid
+	// kubectl command line.
 	Mistake error
 }
 
-// String returns the place, the command, and below them what came in the place of what.
+// String returns the position and the command, followed by a diff of the recorded and the actual
+// output. If the story records no output, the actual output follows instead.
 func (f Failure) String() string {
 	line, _, _ := strings.Cut(f.Step.Command, "\n")
 	text := f.Got
@@ -65,12 +65,13 @@ func difference(want, got string) string {
 	return b.String()
 }
 
-// Play plays a story in a session, which should be a new one, and compares what its
-// commands print with what it shows. It goes on behind a command that prints something
-// else. The error has an [*Error] for each command that is not one of the language, and for each
-// that names a manifest which cannot be read or is wrong, or that kubectl does not understand, unless
-// the story shows an output; and one for an interrupt, which ends the story. [Story.Check] knows
-// most of them before.
+// Play runs the story in session, which should be new, and compares each command's output with
+// the recorded output. It continues after a failure.
+//
+// The returned error wraps an [*Error] for each unknown or malformed command. If a command has
+// no recorded output, a missing or invalid manifest or an invalid kubectl command line is also
+// an error. [Story.Check] finds most of these errors in advance. If ctx is canceled, Play stops
+// and returns an error that wraps ctx.Err().
 func (s *Story) Play(ctx context.Context, session *Session) (*Result, error) {
 	r := &Result{Story: &Story{Name: s.Name, End: s.End}}
 	if ctx == nil {

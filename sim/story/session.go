@@ -13,17 +13,15 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Session is a cluster that takes the commands of stories, one after the other. The zero
-// Session is ready for use; it is not safe for concurrent use.
+// A Session runs story commands, one at a time, against a simulated cluster. The zero Session is
+// ready to use. It is not safe for concurrent use.
 type Session struct {
-	// Dir is where the names of files begin that are not absolute; empty: the working
-	// directory.
+	// Dir is the base directory for relative file names. The default is the working directory.
 	Dir string
-	// Begun is called with each cluster of the session, before anything is in it; nil: it
-	// is not.
+	// Begun, if not nil, is called with each new cluster while it is still empty.
 	Begun func(*sim.Cluster)
-	// Passing is called every so many steps while a command lets time pass, to show how far
-	// it is; nil: it is not. It must not change the cluster.
+	// Passing, if not nil, is called periodically while a command lets time pass, with the number of
+	// steps since the previous call. Use it to show progress. It must not change the cluster.
 	Passing func(c *sim.Cluster, steps int64)
 
 	readsBeside bool // see ReadsBeside
@@ -54,17 +52,16 @@ type Session struct {
 	repeat string
 }
 
-// Answer is what came of a command.
+// An Answer is the result of one command.
 type Answer struct {
-	// Text is what the command prints: empty, or whole lines. It starts with jobsim's own
-	// warnings, if there are any; [Story.Add] and [Story.Play] leave those out.
+	// Text is the command's output: empty, or complete lines. It starts with jobsim's own warnings,
+	// if there are any; [Story.Add] and [Story.Play] leave those out.
 	Text string
-	// Refused is why the command did not do what it says: a refusal of the API server
-	// or of kubectl, a run that was stopped before its end, an expectation that does not
-	// hold. Its words are in Text too. Nil: all is well.
+	// Refused is why the command failed, or nil if it succeeded. For example, the API server
+	// rejected a request or an expectation did not hold. Text includes the message.
 	Refused error
-	// Command does the same when it is played again. It is the command that was given,
-	// except where a run was interrupted: then it runs as far as that one came.
+	// Command is the command to record for a replay. It is the original command, unless that was
+	// interrupted: then it is a command that stops at the same virtual time.
 	Command string
 	// own is the start of Text: the lines with jobsim's own warnings.
 	own string
@@ -86,8 +83,8 @@ func warningLines(texts []string) string {
 	return b.String()
 }
 
-// Cluster returns the cluster as it is, to look at; nil before the first command that
-// needs one, and after one that begins anew.
+// Cluster returns the current cluster for inspection. It returns nil before the first command
+// that needs a cluster, and directly after the commands cluster and seed.
 func (s *Session) Cluster() *sim.Cluster {
 	if s == nil {
 		return nil
@@ -95,13 +92,13 @@ func (s *Session) Cluster() *sim.Cluster {
 	return s.cluster
 }
 
-// ReadsBeside reports whether a command has read a file whose name begins in Dir. A story with
-// that command replays only in Dir.
+// ReadsBeside reports whether any command has read a file by a name relative to Dir. A story
+// with such a command can be replayed only in Dir.
 func (s *Session) ReadsBeside() bool { return s != nil && s.readsBeside }
 
-// Assumed returns the containers that have run and were assumed to succeed, because neither the
-// command do nor a manifest says what they do: "container main of job pi". Of very many it has
-// the first.
+// Assumed lists the containers that were assumed to succeed because neither a do command nor a
+// manifest defined their behavior, for example "container main of job pi". A long list is
+// truncated.
 func (s *Session) Assumed() []string {
 	if s == nil {
 		return nil
@@ -109,9 +106,11 @@ func (s *Session) Assumed() []string {
 	return slices.Clone(s.work.assumed)
 }
 
-// Do carries out one command: a line, and below it the text that some commands take. With
-// ctx a long run can be interrupted; it ends at a moment that can be repeated. The error
-// says that the command is not one of the language; nothing was done then.
+// Do runs one command: a line, followed by a block of text if the command takes one. Canceling
+// ctx stops a long run at a point that can be replayed.
+//
+// Do returns an error, and has no effect, if the command is unknown or malformed. A valid
+// command that fails is reported in [Answer.Refused].
 func (s *Session) Do(ctx context.Context, command string) (Answer, error) {
 	if s == nil || ctx == nil {
 		return Answer{}, errNil

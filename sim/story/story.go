@@ -10,28 +10,28 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// Story is a text with commands in it and what they print; see the package's
-// documentation for the form. Steps and End together are the whole text.
+// A Story is a sequence of commands and their expected output. See the package documentation for
+// the format. Steps and End together hold the complete text.
 type Story struct {
-	// Name is what errors call the text, such as the name of its file.
+	// Name identifies the story in errors. It is usually the file name.
 	Name string
-	// Steps are the commands in their order.
+	// Steps are the commands, in order.
 	Steps []Step
-	// End is the prose after the last of them.
+	// End holds the comments and empty lines after the last command.
 	End string
 }
 
-// Step is a command, with the prose before it.
+// A Step is one command with its expected output and the comments before it.
 type Step struct {
-	// Prose is all that stands before the command: comments and empty lines.
+	// Prose holds the comments and empty lines before the command.
 	Prose string
-	// Line is the line of the command, from 1.
+	// Line is the command's line number, starting at 1.
 	Line int
-	// Command is the line of the command, and below it the text that some take.
+	// Command is the command line, followed by its block of text if it takes one.
 	Command string
-	// Shown reports whether the story says what the command prints.
+	// Shown reports whether the story records the command's output.
 	Shown bool
-	// Output is what it prints: empty, or whole lines.
+	// Output is the recorded output: empty, or complete lines.
 	Output string
 	// wrong is what Parse has found.
 	wrong error
@@ -42,17 +42,17 @@ const mark = "----"
 
 // Error is a mistake in a story.
 type Error struct {
-	// Story is the name of the story, and Line where the command stands, from 1.
+	// Story is the story's name, and Line is the command's line number, starting at 1.
 	Story string
 	Line  int
-	// Err is what is wrong.
+	// Err describes the mistake.
 	Err error
 }
 
-// Error returns the place and what is wrong.
+// Error returns a message of the form "name:line: mistake".
 func (e *Error) Error() string { return fmt.Sprintf("%s:%d: %v", legible.Line(e.Story), e.Line, e.Err) }
 
-// Unwrap returns what is wrong, without the place.
+// Unwrap returns Err.
 func (e *Error) Unwrap() error { return e.Err }
 
 // errTooMany ends a list of a hundred mistakes.
@@ -61,9 +61,8 @@ var errTooMany = errors.New("too many errors: the rest is not read")
 // maxCommands is how many commands a story may have.
 const maxCommands = 100_000
 
-// Parse reads a story. The error has an [*Error] for each command that does not exist or that is
-// not written as it must be, and for each text without an end; after a hundred of them the rest is
-// not read.
+// Parse parses a story. The returned error wraps an [*Error] for each unknown or malformed
+// command and each unterminated block. Parse stops after 100 errors.
 func Parse(name string, text []byte) (*Story, error) {
 	if len(text) > bounded.MaxBytes {
 		return nil, fmt.Errorf("%s: request entity too large: limit is %d", name, bounded.MaxBytes)
@@ -219,8 +218,8 @@ func (r *reader) skipEmpty() {
 	}
 }
 
-// Add appends a command that was carried out in a session, behind some prose: comments and
-// empty lines.
+// Add appends a command and its output, as returned by [Session.Do]. prose holds the comments
+// and empty lines that precede the command.
 func (s *Story) Add(prose string, a Answer) {
 	s.Steps = append(s.Steps, Step{
 		Prose: prose, Command: a.Command, Output: a.recorded(),
@@ -228,7 +227,7 @@ func (s *Story) Add(prose string, a Answer) {
 	})
 }
 
-// String returns the story as it stands in a file.
+// String returns the story in the format that [Parse] reads.
 func (s *Story) String() string {
 	var b strings.Builder
 	for i := range s.Steps {

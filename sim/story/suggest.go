@@ -37,9 +37,8 @@ func didYouMean(name string) string {
 // value.
 var argument = regexp.MustCompile(`^([a-z]+(?:[<=]+|$))[A-Z]*$`)
 
-// Complete returns what the last word of a line may be that has only begun: commands, their
-// arguments, objects of the cluster as TYPE/NAME or behind a type by their names, and files
-// behind -f.
+// Complete returns the possible completions of the last word of line: commands, their arguments,
+// names of objects in the cluster, or file names after -f.
 func (s *Session) Complete(line string) []string {
 	if s == nil {
 		s = &Session{}

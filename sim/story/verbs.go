@@ -138,9 +138,9 @@ func parseCall(command string) (*call, error) {
 	return &call{verb: v, line: rest, args: args, text: text}, nil
 }
 
-// TakesText reports whether a text stands below a command of that line, such as the
-// manifest below apply, up to a line of four dashes. The error says that there is no such
-// command.
+// TakesText reports whether a block of text follows the command line, as a manifest follows
+// apply. The block ends at a line of four dashes. TakesText returns an error if the command is
+// unknown or the line cannot be split into words.
 func TakesText(line string) (bool, error) {
 	c, err := parseCall(line)
 	if err != nil {
@@ -149,7 +149,7 @@ func TakesText(line string) (bool, error) {
 	return c.verb.takesText != nil && c.verb.takesText(c.args), nil
 }
 
-// Help returns two lines for each command.
+// Help returns a usage line and a description for each command.
 func Help() string {
 	var b strings.Builder
 	for _, v := range verbs {
@@ -158,8 +158,8 @@ func Help() string {
 	return b.String()
 }
 
-// HelpOn returns the lines of Help for one command, or what kubectl says of one of its own. The
-// error says that there is no such command.
+// HelpOn returns the help for one story or kubectl command, or an error if the command is
+// unknown.
 func HelpOn(name string) (string, error) {
 	v, _, err := lookUp(name)
 	switch {
