@@ -19,25 +19,25 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const playHelp = `Plays stories, and compares what their commands print with what the stories show. A story
-is a text with commands in it; 'jobsim shell' makes one of what is typed, and
-examples/lessons has ten to read. In a directory they are the files *.story.
+const playHelp = `Runs the commands in each story and compares their output with the recorded
+output. A story is a text file of commands. 'jobsim shell' saves a session as a
+story, and 'jobsim lessons' has ten examples. For a directory, play runs all
+*.story files in it.
 
-A command without ---- below it shows no output. It must succeed, and expect says what
-matters:
+Recorded output follows a line of four dashes. A command without recorded output
+only has to succeed, so a check can be as short as this:
 
   apply -f job.yaml
   do fail x2, succeed after 3s
   run
   expect job/pi status=Complete duration<2m pods<=3
 
-Exit status: 0 if all went as the stories say, 1 if something did not, 2 for a mistake in a
-story or in a manifest that it applies, a file that is missing, or bad flags, 3 if it was
-interrupted.`
+Exit status: 0 if all stories pass, 1 if one fails, 2 for an invalid story,
+manifest or flag or a missing file, and 3 if interrupted.`
 
 // successAssumed is the warning about containers of a story that nothing is said about.
 func successAssumed(containers []string) string {
-	return fmt.Sprintf("nothing says what this does, so it is assumed to succeed after %s: %s; say otherwise with do, such as: do fail x3, succeed",
+	return fmt.Sprintf("assumed to succeed after %s: %s; to change that, use do, such as: do fail x3, succeed",
 		workload.DefaultRunTime, strings.Join(containers, ", "))
 }
 
@@ -53,20 +53,20 @@ type playOptions struct {
 func playCommand(e *environment) *cobra.Command {
 	o := &playOptions{}
 	cmd := &cobra.Command{
-		Use: "play FILE... [flags]", Short: "Plays stories, and compares them with what comes", Long: playHelp,
-		Example: "  jobsim play examples/lessons\n  jobsim play --junit report.xml stories/",
+		Use: "play FILE... [flags]", Short: "Runs stories and checks their output", Long: playHelp,
+		Example: "  jobsim play pi.story\n  jobsim play --junit report.xml stories/",
 	}
 	flags := cmd.Flags()
-	flags.StringSliceVarP(&o.files, "filename", "f", nil, "a story, a directory of them, or - for standard input; may be repeated, and left out before FILE")
-	flags.BoolVar(&o.rewrite, "rewrite", false, "write into the stories what comes; read it before you keep it")
-	flags.BoolVarP(&o.print, "print", "p", false, "print the stories as they are played")
-	flags.StringVar(&o.junit, "junit", "", "a file for a report that CI systems read; - is standard output, and then the rest goes to standard error")
+	flags.StringSliceVarP(&o.files, "filename", "f", nil, "a story, a directory, or - for standard input, the same as FILE; may be repeated")
+	flags.BoolVar(&o.rewrite, "rewrite", false, "replace the recorded output with the actual output; review the changes afterwards")
+	flags.BoolVarP(&o.print, "print", "p", false, "print each story with its actual output")
+	flags.StringVar(&o.junit, "junit", "", "write a JUnit XML report to this file; - writes it to standard output and everything else to standard error")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if o.files = append(o.files, args...); len(o.files) == 0 {
 			return usageError(cmd, "no FILE given")
 		}
 		if o.rewrite && slices.Contains(o.files, "-") {
-			return usageError(cmd, "--rewrite writes into files, and not into standard input")
+			return usageError(cmd, "--rewrite needs a file and cannot rewrite standard input")
 		}
 		return o.run(cmd.Context(), e)
 	}
@@ -204,7 +204,7 @@ func (o *playOptions) say(w io.Writer, r *story.Result) (failed bool) {
 // readStory reads a story from a file.
 func readStory(name string, stdin io.Reader) (*story.Story, error) {
 	if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name)) {
-		return nil, fmt.Errorf("%s: this is a manifest, and no story: jobsim run %s", name, quoteFile(name))
+		return nil, fmt.Errorf("%s: this is a manifest, not a story; to run it: jobsim run %s", name, quoteFile(name))
 	}
 	text, err := bounded.ReadFile(name, stdin, bounded.MaxBytes)
 	if err != nil {
@@ -241,7 +241,7 @@ func storyFiles(args []string) ([]string, error) {
 			return nil, err
 		}
 		if len(names) == before {
-			return nil, fmt.Errorf("%s: no story in this directory: their names end in %s", arg, storyEnding)
+			return nil, fmt.Errorf("%s: the directory has no %s files", arg, storyEnding)
 		}
 	}
 	return names, nil

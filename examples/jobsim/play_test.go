@@ -36,14 +36,14 @@ func TestPlayAManifest(t *testing.T) {
 	assert.Equal(t, "error: STDIN:2: unknown command \"frob\"\n", errOut.String())
 	status, _, stderr = invoke("play", "--rewrite", "-")
 	assert.Equal(t, exitUsage, status)
-	assert.Contains(t, stderr, "error: --rewrite writes into files, and not into standard input\n")
+	assert.Contains(t, stderr, "error: --rewrite needs a file and cannot rewrite standard input\n")
 	status, stdout, stderr = invoke("play", "none.story", "a.story")
 	assert.Equal(t, exitUsage, status)
 	assert.Equal(t, "ok    a.story  1 command\n", stdout, "one that is missing does not keep the others")
 	assert.Equal(t, "error: open none.story: no such file or directory\n", stderr)
 	status, _, stderr = invoke("play", "in.yaml")
 	assert.Equal(t, exitUsage, status)
-	assert.Equal(t, "error: in.yaml: this is a manifest, and no story: jobsim run in.yaml\n", stderr)
+	assert.Equal(t, "error: in.yaml: this is a manifest, not a story; to run it: jobsim run in.yaml\n", stderr)
 }
 
 const checked = `do fail x2 after 1s, succeed after 1s
@@ -67,7 +67,7 @@ func TestPlay(t *testing.T) {
 	}{
 		{"it goes as it says", checked, 0, "ok    in.story  4 commands\n", ""},
 		{"it passes on an assumption", strings.Replace(checked, "do fail x2 after 1s, succeed after 1s\n", "", 1), 0, "ok    in.story  3 commands\n",
-			"Warning: in.story: nothing says what this does, so it is assumed to succeed after 5s: container main of job pi; say otherwise with do, such as: do fail x3, succeed\n"},
+			"Warning: in.story: assumed to succeed after 5s: container main of job pi; to change that, use do, such as: do fail x3, succeed\n"},
 		{"an expectation does not hold", checked + "expect duration<10s\n", 1,
 			"in.story:5: expect duration<10s\n  job/pi: expected duration<10s, but duration is 33s\nFAIL  in.story  5 commands\n", ""},
 		{"something else is printed", checked + "get jobs -o name\n----\njob.batch/e\n", 1,
@@ -95,7 +95,7 @@ in.story:5: the server doesn't have a resource type "pdos"
 		{"a condition is not met in time", "job e\ndo hang\nwait --for=condition=complete job/e --timeout=5s\n", 1,
 			"in.story:3: wait --for=condition=complete job/e --timeout=5s\n  error: timed out waiting for the condition on jobs/e\nFAIL  in.story  3 commands\n", ""},
 		{"what is there only later is no mistake", "job e\nget job e -w --ignore-not-found\nget -f in.yaml --ignore-not-found\n", 0, "ok    in.story  3 commands\n",
-			"Warning: in.story: nothing says what this does, so it is assumed to succeed after 5s: container main of job e; say otherwise with do, such as: do fail x3, succeed\n"},
+			"Warning: in.story: assumed to succeed after 5s: container main of job e; to change that, use do, such as: do fail x3, succeed\n"},
 		{"a flag that a cluster of long ago has", "cluster release=1.2\nget pods -a\n", 0, "ok    in.story  2 commands\n", ""},
 		{"mistakes of all sorts come at once", "run 5\napply -f a.yaml\n", 2, "",
 			"error: in.story:1: run: Invalid value: \"5\": must be a length of time such as 90s, 10m or 2h30m\nin.story:2: open a.yaml: no such file or directory\n"},

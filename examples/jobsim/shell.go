@@ -20,34 +20,35 @@ import (
 	"github.com/jobsim/jobsim/sim/story"
 )
 
-const shellHelp = `Gives a cluster to play with. Time stands still until a command lets it pass:
+const shellHelp = `Opens a simulated cluster in which time passes only when a command lets it.
 
-  apply -f job.yaml      or: job pi limit=4 never
-  do fail x2, succeed    what the containers do
-  run 30s                or: run, until done
-  get pods               any command of kubectl
-  at 40s delete pod pi   later on
-  why                    which rules decided
-  save pi.story          all of this as a story, for 'jobsim play'
+  apply -f job.yaml      create a Job; or, without a file: job pi limit=4
+  do fail x2, succeed    set what the containers do
+  run 30s                let time pass; run alone goes on to the end
+  get pods               use kubectl, with or without the word kubectl
+  at 40s delete job pi   plan a command for later
+  why                    explain the controllers' decisions
+  save pi.story          save the session for 'jobsim play'
 
-help lists all commands, help run explains one. FILE is a manifest to begin with, or a
-story to go on from.
+Type help for all commands, or help run for one. Pasted commands may have a
+leading $, continuation lines and # comments. FILE is a manifest to apply, or a
+story to play and continue.
 
-Exit status: 0; where the input is no terminal 1 if a command was refused, and 2 for one
-that does not exist, which ends the shell.`
+The exit status is 0 on a terminal. With other input it is 1 if a command
+failed, and 2 if a command is unknown or malformed, which ends the shell.`
 
 // shellCommand is jobsim shell.
 func shellCommand(e *environment) *cobra.Command {
 	var files []string
 	cmd := &cobra.Command{
-		Use: "shell [FILE...] [flags]", Short: "Gives a cluster to play with", Long: shellHelp,
+		Use: "shell [FILE...] [flags]", Short: "Opens an interactive simulated cluster", Long: shellHelp,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			files = append(files, args...)
 			if slices.Contains(files, "-") {
-				return usageError(cmd, "standard input has the commands of the shell, and no file")
+				return usageError(cmd, "FILE cannot be -, because the shell reads its commands from standard input")
 			}
 			if len(files) > 1 && slices.ContainsFunc(files, isStory) {
-				return usageError(cmd, "a story to go on from stands alone, without other files")
+				return usageError(cmd, "a story cannot be combined with other files")
 			}
 			sh := newShell(e)
 			sh.greet()
@@ -59,7 +60,7 @@ func shellCommand(e *environment) *cobra.Command {
 			return sh.loop(cmd.Context())
 		},
 	}
-	cmd.Flags().StringSliceVarP(&files, "filename", "f", nil, "a manifest or a story to begin with; may be repeated, and left out before FILE")
+	cmd.Flags().StringSliceVarP(&files, "filename", "f", nil, "a manifest or story to start with, the same as FILE; may be repeated")
 	return cmd
 }
 
@@ -276,8 +277,8 @@ var shellVerbs = map[string]func(*shell, string) error{
 
 // ownHelp are the lines of help about the commands of the shell itself.
 var ownHelp = []struct{ name, text string }{
-	{"help", "help [COMMAND]\n    explains a command, or all\n"},
-	{"save", "save [--force] FILE.story\n    writes all that was typed, for jobsim play; with --force over another file, too\n"},
+	{"help", "help [COMMAND]\n    explains one command, or lists all commands\n"},
+	{"save", "save [--force] FILE.story\n    saves the session for jobsim play; --force overwrites an existing file\n"},
 	{"exit", "exit\n    ends the shell\n"},
 }
 
@@ -318,7 +319,7 @@ func (sh *shell) save(name string) error {
 		return err
 	}
 	if _, err := os.Lstat(place); err == nil && !force && place != sh.saved {
-		return fmt.Errorf("save: Invalid value: %q: there is such a file; to write over it: save --force %s", name, name)
+		return fmt.Errorf("save: Invalid value: %q: the file exists; to overwrite it: save --force %s", name, name)
 	}
 	sh.story.End = sh.prose.String()
 	file := output{path: name}
@@ -345,7 +346,7 @@ func (sh *shell) checkPlace(name string) error {
 		return err
 	}
 	beside := filepath.Join(sh.session.Dir, filepath.Base(name))
-	return fmt.Errorf("save: Invalid value: %q: the story must be beside the files that it reads: save %s", name, beside)
+	return fmt.Errorf("save: Invalid value: %q: the story must be in the directory from which it reads files: save %s", name, beside)
 }
 
 // open begins with a story, or with a manifest.

@@ -69,7 +69,7 @@ func TestShellSavesBesideTheFiles(t *testing.T) {
 	require.NoError(t, os.Mkdir("stories", 0o700))
 	status, _, stderr := shellWith("job e\nsave stories/e.story\napply -f in.yaml\nsave ./pi.story\nsave stories/pi.story\n")
 	assert.Equal(t, exitUsage, status)
-	assert.Equal(t, "error: line 5: save: Invalid value: \"stories/pi.story\": the story must be beside the files that it reads: save pi.story\n", stderr)
+	assert.Equal(t, "error: line 5: save: Invalid value: \"stories/pi.story\": the story must be in the directory from which it reads files: save pi.story\n", stderr)
 	status, stdout, _ := invoke("play", "stories", "pi.story")
 	assert.Zero(t, status, stdout)
 }
@@ -79,7 +79,7 @@ func TestShellSaysWhatItAssumes(t *testing.T) {
 	status, stdout, stderr := shellWith("job pi\nrun\njob e\nrun\nget jobs -o name\n")
 	assert.Zero(t, status)
 	assert.Equal(t, "job.batch/pi created\n6s: now\njob.batch/e created\n12s: now\njob.batch/e\njob.batch/pi\n", stdout)
-	const warning = "Warning: nothing says what this does, so it is assumed to succeed after 5s: container main of job %s; say otherwise with do, such as: do fail x3, succeed\n"
+	const warning = "Warning: assumed to succeed after 5s: container main of job %s; to change that, use do, such as: do fail x3, succeed\n"
 	assert.Equal(t, fmt.Sprintf(warning, "pi")+fmt.Sprintf(warning, "e"), stderr)
 	_, _, stderr = shellWith("do succeed\njob pi\nrun\n")
 	assert.Empty(t, stderr)
@@ -126,10 +126,10 @@ func TestShellWithFiles(t *testing.T) {
 	assert.True(t, strings.HasSuffix(stdout, "\njob.batch/a\n"), stdout)
 	status, _, stderr = shellWith("", "-f", "-")
 	assert.Equal(t, exitUsage, status)
-	assert.Contains(t, stderr, "error: standard input has the commands of the shell, and no file\n")
+	assert.Contains(t, stderr, "error: FILE cannot be -, because the shell reads its commands from standard input\n")
 	status, _, stderr = shellWith("", "in.yaml", "a.story")
 	assert.Equal(t, exitUsage, status)
-	assert.Contains(t, stderr, "error: a story to go on from stands alone, without other files\n")
+	assert.Contains(t, stderr, "error: a story cannot be combined with other files\n")
 }
 
 // help explains one command where one is named.
@@ -137,7 +137,7 @@ func TestShellHelp(t *testing.T) {
 	_, all, _ := shellWith("help\n")
 	assert.Greater(t, strings.Count(all, "\n"), 50)
 	for about, want := range map[string]string{
-		"run":         "run [DURATION] [events]\n    lets time pass: so long, or until every Job is finished and every pod has ended\n",
+		"run":         "run [DURATION] [events]\n    lets time pass for DURATION, or until all Jobs and pods have finished; events also prints the events\n",
 		"exit":        "exit\n    ends the shell\n",
 		"kubectl get": "Usage: kubectl get, with these flags simulated: --namespace (-n), ",
 	} {
@@ -187,7 +187,7 @@ func TestSaveOverAFile(t *testing.T) {
 	require.NoError(t, os.WriteFile("other.story", []byte("job a\n"), 0o600))
 	status, _, stderr := shellWith("job pi\nsave pi.story\nrun\nsave ./pi.story\nsave other.story\n")
 	assert.Equal(t, exitUsage, status)
-	assert.Contains(t, stderr, "error: line 5: save: Invalid value: \"other.story\": there is such a file; to write over it: save --force other.story\n")
+	assert.Contains(t, stderr, "error: line 5: save: Invalid value: \"other.story\": the file exists; to overwrite it: save --force other.story\n")
 	status, _, stderr = shellWith("job e\nsave other.story\n", "other.story")
 	assert.Zero(t, status, "the story was begun with it: %s", stderr)
 	status, _, stderr = shellWith("job e\nsave --force other.story\n")

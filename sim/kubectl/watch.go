@@ -25,7 +25,7 @@ func NewWatch(w io.Writer, o TableOptions) *Watch {
 	return &Watch{w: w, options: o, tabs: newTabber(w, o)}
 }
 
-var errZeroWatch = errors.New("kubectl: the zero Watch is of no use: make one with NewWatch")
+var errZeroWatch = errors.New("kubectl: the Watch is not initialized: create it with NewWatch")
 
 // Rows prints a row for each object, with ages relative to now. Call it first with the existing
 // objects, then with each new revision. Columns grow as needed and never shrink.

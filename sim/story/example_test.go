@@ -56,59 +56,59 @@ func ExampleHelp() {
 	fmt.Print(story.Help())
 	// Output:
 	// cluster [seed=N] [at=TIME] [nodes=NAME:PODS,…] [schedule=D] [pull=D] [start=D] [crashloop=D,D] [names=numbered] [release=1.2]
-	//     begins anew, with an empty cluster that is like this
+	//     starts over with an empty cluster that has these settings
 	// seed N
-	//     begins anew with other dice; what do has said stays
+	//     starts over with another random seed; keeps the cluster's settings and the do rules
 	// do [TYPE/NAME] [succeed|fail|exit|hang|… after D xN saying TEXT, …]
-	//     says what containers do that start from now on: fail x3, succeed after 2s; without it a Workload stands below
+	//     sets what containers do from their next start: do fail x3, succeed after 2s; without arguments, reads a Workload from the next lines
 	// job NAME [never|onfailure] [limit=N] [deadline=D] [completions=N] [parallelism=N] [indexed] [indexlimit=N] [ttl=D] [suspended]
-	//     creates a Job of a few words
+	//     creates a Job without a manifest: job pi limit=4 never
 	// cronjob NAME SCHEDULE [forbid|replace] [timezone=ZONE] [startdeadline=D] [WORD…]
-	//     creates a CronJob, with the words of job for its Jobs: cronjob backup '0 2 * * *' limit=2
+	//     creates a CronJob, and also takes the options of job: cronjob backup '0 2 * * *' limit=2
 	// apply [-f FILE]
-	//     kubectl apply; without a file, or with -f -, the manifest stands below
+	//     runs kubectl apply; without arguments, or with -f -, reads the manifest from the next lines
 	// edit TYPE/NAME
-	//     merges the YAML below into the object
+	//     merges the YAML on the next lines into the object
 	// run [DURATION] [events]
-	//     lets time pass: so long, or until every Job is finished and every pod has ended
+	//     lets time pass for DURATION, or until all Jobs and pods have finished; events also prints the events
 	// until done|idle [events]
-	//     lets time pass until every Job is finished, or until nothing is left to happen
+	//     lets time pass until all Jobs have finished (done) or nothing more can happen (idle)
 	// watch pods|jobs [DURATION|until=done|until=idle]
-	//     lets time pass as run does, and prints each change
+	//     lets time pass like run, and prints each change
 	// within DURATION COMMAND
-	//     carries out a command that lets time pass, for so long at most: within 1m get pods -w
+	//     limits how much time a command lets pass: within 1m get pods -w
 	// at TIME COMMAND
-	//     carries out a command when so much time has passed since the start: at 40s delete pod pi-00001
+	//     plans a command for a time after the cluster's start: at 40s delete pod pi-00001
 	// why [TYPE/NAME] [from=TIME]
-	//     prints which rules decided, with their arithmetic
+	//     prints the rule and the numbers behind each decision
 	// expect [TYPE/NAME] [status=WORD] [reason=WORD] [duration<D] [pods<=N] [restarts<=N] [succeeded=N] [failed=N]
-	//     fails unless that is so; without an object, of every Job
+	//     fails unless all the conditions hold; without an object, checks every Job
 	// pods [job/NAME] [wide]
-	//     prints when each pod was created, and its status
+	//     prints each pod's creation time and status; wide adds the node
 	// show TYPE/NAME FIELD…
-	//     prints these fields, such as status.failed
+	//     prints fields of an object: show job/pi status.failed
 	// status TYPE/NAME
-	//     prints the status as YAML
+	//     prints an object's status as YAML
 	// waiting [pod/NAME]
-	//     prints for what containers wait
+	//     prints why containers are waiting
 	// containers pod/NAME
 	//     prints the state of each container
 	// slots cronjob/NAME for=D [odd]
-	//     lets time pass, and prints what becomes of each slot, or of those that are not run in time
+	//     lets time pass, and prints the outcome of each scheduled run; odd omits the runs that start on time and complete normally
 	// unused
-	//     prints what no container has done of all that do has said
+	//     prints the parts of the do rules that no container has used
 	// evict TYPE/NAME
-	//     lets the kubelet evict a pod, or all pods of a Job that run
+	//     makes the kubelet evict a pod, or all unfinished pods of a Job
 	// condition pod/NAME TYPE[=STATUS]
-	//     sets a condition of a pod, as another controller would
+	//     sets a pod condition, as another controller would
 	// delete-through-api TYPE/NAME [policy=WORD]
-	//     deletes as a client library does, which leaves the pods of a Job if nothing is said
+	//     deletes an object as a client library does; by default, this orphans a Job's pods
 	// quota NAME pods=N
-	//     limits how many pods there may be
+	//     limits the number of pods in the default namespace
 	// node add|lose|recover|cordon|uncordon|drain|reboot|restart-kubelet|remove|out-of-service NAME [pods=N]
-	//     adds a node, cuts it off, closes it to new pods, or ends the pods on it
+	//     adds, disrupts or restores a node; lose cuts it off from the API server
 	// controller restart job|cronjob, or stop|start cronjob
-	//     restarts a controller, or stops and starts it
-	// kubectl ARGS… [| grep [-v] [-e] TEXT…]
-	//     asks kubectl; the word may be left out before a command of kubectl that is none of these
+	//     restarts, stops or starts a controller
+	// kubectl ARGS… [| grep [-A N] TEXT] [| head -N] [| tail -N] [| wc -l]
+	//     runs a kubectl command; the word kubectl is optional, except before run
 }

@@ -58,49 +58,49 @@ func ofInner(args []string) bool {
 var verbs []*verb
 
 // kubectlVerb is the one of them that carries out the commands of kubectl.
-var kubectlVerb = &verb{name: "kubectl", args: "ARGS… [| grep [-v] [-e] TEXT…]",
-	what: "asks kubectl; the word may be left out before a command of kubectl that is none of these", takesText: kubectlTakesText, foreseen: true, do: (*Session).kubectl}
+var kubectlVerb = &verb{name: "kubectl", args: "ARGS… [| grep [-A N] TEXT] [| head -N] [| tail -N] [| wc -l]",
+	what: "runs a kubectl command; the word kubectl is optional, except before run", takesText: kubectlTakesText, foreseen: true, do: (*Session).kubectl}
 
 func init() { // a literal would refer to itself: at carries out other commands
 	verbs = []*verb{
 		{name: "cluster", args: "[seed=N] [at=TIME] [nodes=NAME:PODS,…] [schedule=D] [pull=D] [start=D] [crashloop=D,D] [names=numbered] [release=1.2]",
-			what: "begins anew, with an empty cluster that is like this", before: true, notLater: "begins anew", foreseen: true, do: (*Session).newCluster},
-		{name: "seed", args: "N", what: "begins anew with other dice; what do has said stays", before: true, notLater: "begins anew", do: (*Session).newSeed},
-		{name: "do", args: "[TYPE/NAME] [succeed|fail|exit|hang|… after D xN saying TEXT, …]", what: "says what containers do that start from now on: fail x3, succeed after 2s; without it a Workload stands below",
+			what: "starts over with an empty cluster that has these settings", before: true, notLater: "begins anew", foreseen: true, do: (*Session).newCluster},
+		{name: "seed", args: "N", what: "starts over with another random seed; keeps the cluster's settings and the do rules", before: true, notLater: "begins anew", do: (*Session).newSeed},
+		{name: "do", args: "[TYPE/NAME] [succeed|fail|exit|hang|… after D xN saying TEXT, …]", what: "sets what containers do from their next start: do fail x3, succeed after 2s; without arguments, reads a Workload from the next lines",
 			takesText: withoutArgs, before: true, do: (*Session).setWork},
 
 		{name: "job", args: "NAME [never|onfailure] [limit=N] [deadline=D] [completions=N] [parallelism=N] [indexed] [indexlimit=N] [ttl=D] [suspended]",
-			what: "creates a Job of a few words", do: (*Session).createJob},
+			what: "creates a Job without a manifest: job pi limit=4 never", do: (*Session).createJob},
 		{name: "cronjob", args: "NAME SCHEDULE [forbid|replace] [timezone=ZONE] [startdeadline=D] [WORD…]",
-			what: "creates a CronJob, with the words of job for its Jobs: cronjob backup '0 2 * * *' limit=2", do: (*Session).createCronJob},
-		{name: "apply", args: "[-f FILE]", what: "kubectl apply; without a file, or with -f -, the manifest stands below", takesText: applyTakesText, foreseen: true, do: (*Session).apply},
-		{name: "edit", args: "TYPE/NAME", what: "merges the YAML below into the object", takesText: always, do: (*Session).edit},
+			what: "creates a CronJob, and also takes the options of job: cronjob backup '0 2 * * *' limit=2", do: (*Session).createCronJob},
+		{name: "apply", args: "[-f FILE]", what: "runs kubectl apply; without arguments, or with -f -, reads the manifest from the next lines", takesText: applyTakesText, foreseen: true, do: (*Session).apply},
+		{name: "edit", args: "TYPE/NAME", what: "merges the YAML on the next lines into the object", takesText: always, do: (*Session).edit},
 
-		{name: "run", args: "[DURATION] [events]", what: "lets time pass: so long, or until every Job is finished and every pod has ended", notLater: "lets time pass", do: (*Session).letRun},
-		{name: "until", args: "done|idle [events]", what: "lets time pass until every Job is finished, or until nothing is left to happen", notLater: "lets time pass", do: (*Session).until},
-		{name: "watch", args: "pods|jobs [DURATION|until=done|until=idle]", what: "lets time pass as run does, and prints each change", notLater: "lets time pass", do: (*Session).watch},
-		{name: "within", args: "DURATION COMMAND", what: "carries out a command that lets time pass, for so long at most: within 1m get pods -w",
+		{name: "run", args: "[DURATION] [events]", what: "lets time pass for DURATION, or until all Jobs and pods have finished; events also prints the events", notLater: "lets time pass", do: (*Session).letRun},
+		{name: "until", args: "done|idle [events]", what: "lets time pass until all Jobs have finished (done) or nothing more can happen (idle)", notLater: "lets time pass", do: (*Session).until},
+		{name: "watch", args: "pods|jobs [DURATION|until=done|until=idle]", what: "lets time pass like run, and prints each change", notLater: "lets time pass", do: (*Session).watch},
+		{name: "within", args: "DURATION COMMAND", what: "limits how much time a command lets pass: within 1m get pods -w",
 			takesText: ofInner, notLater: "lets time pass", do: (*Session).within},
-		{name: "at", args: "TIME COMMAND", what: "carries out a command when so much time has passed since the start: at 40s delete pod pi-00001",
+		{name: "at", args: "TIME COMMAND", what: "plans a command for a time after the cluster's start: at 40s delete pod pi-00001",
 			takesText: ofInner, do: (*Session).plan},
 
-		{name: "why", args: "[TYPE/NAME] [from=TIME]", what: "prints which rules decided, with their arithmetic", looksBack: true, do: (*Session).why},
+		{name: "why", args: "[TYPE/NAME] [from=TIME]", what: "prints the rule and the numbers behind each decision", looksBack: true, do: (*Session).why},
 		{name: "expect", args: "[TYPE/NAME] [status=WORD] [reason=WORD] [duration<D] [pods<=N] [restarts<=N] [succeeded=N] [failed=N]",
-			what: "fails unless that is so; without an object, of every Job", looksBack: true, do: (*Session).expect},
-		{name: "pods", args: "[job/NAME] [wide]", what: "prints when each pod was created, and its status", do: (*Session).pods},
-		{name: "show", args: "TYPE/NAME FIELD…", what: "prints these fields, such as status.failed", do: (*Session).show},
-		{name: "status", args: "TYPE/NAME", what: "prints the status as YAML", do: (*Session).status},
-		{name: "waiting", args: "[pod/NAME]", what: "prints for what containers wait", do: (*Session).waiting},
+			what: "fails unless all the conditions hold; without an object, checks every Job", looksBack: true, do: (*Session).expect},
+		{name: "pods", args: "[job/NAME] [wide]", what: "prints each pod's creation time and status; wide adds the node", do: (*Session).pods},
+		{name: "show", args: "TYPE/NAME FIELD…", what: "prints fields of an object: show job/pi status.failed", do: (*Session).show},
+		{name: "status", args: "TYPE/NAME", what: "prints an object's status as YAML", do: (*Session).status},
+		{name: "waiting", args: "[pod/NAME]", what: "prints why containers are waiting", do: (*Session).waiting},
 		{name: "containers", args: "pod/NAME", what: "prints the state of each container", do: (*Session).containers},
-		{name: "slots", args: "cronjob/NAME for=D [odd]", what: "lets time pass, and prints what becomes of each slot, or of those that are not run in time", notLater: "lets time pass", do: (*Session).slots},
-		{name: "unused", what: "prints what no container has done of all that do has said", do: (*Session).unused},
+		{name: "slots", args: "cronjob/NAME for=D [odd]", what: "lets time pass, and prints the outcome of each scheduled run; odd omits the runs that start on time and complete normally", notLater: "lets time pass", do: (*Session).slots},
+		{name: "unused", what: "prints the parts of the do rules that no container has used", do: (*Session).unused},
 
-		{name: "evict", args: "TYPE/NAME", what: "lets the kubelet evict a pod, or all pods of a Job that run", do: (*Session).evict},
-		{name: "condition", args: "pod/NAME TYPE[=STATUS]", what: "sets a condition of a pod, as another controller would", do: (*Session).setCondition},
-		{name: "delete-through-api", args: "TYPE/NAME [policy=WORD]", what: "deletes as a client library does, which leaves the pods of a Job if nothing is said", do: (*Session).deleteThroughAPI},
-		{name: "quota", args: "NAME pods=N", what: "limits how many pods there may be", do: (*Session).setQuota},
-		{name: "node", args: "add|lose|recover|cordon|uncordon|drain|reboot|restart-kubelet|remove|out-of-service NAME [pods=N]", what: "adds a node, cuts it off, closes it to new pods, or ends the pods on it", do: (*Session).changeNode},
-		{name: "controller", args: "restart job|cronjob, or stop|start cronjob", what: "restarts a controller, or stops and starts it", do: (*Session).changeController},
+		{name: "evict", args: "TYPE/NAME", what: "makes the kubelet evict a pod, or all unfinished pods of a Job", do: (*Session).evict},
+		{name: "condition", args: "pod/NAME TYPE[=STATUS]", what: "sets a pod condition, as another controller would", do: (*Session).setCondition},
+		{name: "delete-through-api", args: "TYPE/NAME [policy=WORD]", what: "deletes an object as a client library does; by default, this orphans a Job's pods", do: (*Session).deleteThroughAPI},
+		{name: "quota", args: "NAME pods=N", what: "limits the number of pods in the default namespace", do: (*Session).setQuota},
+		{name: "node", args: "add|lose|recover|cordon|uncordon|drain|reboot|restart-kubelet|remove|out-of-service NAME [pods=N]", what: "adds, disrupts or restores a node; lose cuts it off from the API server", do: (*Session).changeNode},
+		{name: "controller", args: "restart job|cronjob, or stop|start cronjob", what: "restarts, stops or starts a controller", do: (*Session).changeController},
 		kubectlVerb,
 	}
 }
