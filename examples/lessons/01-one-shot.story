@@ -1,19 +1,21 @@
 # 1. A Job runs a pod until it succeeds.
 #
-# Each lesson is a story: what stands behind # is for you, all other lines are commands,
-# and below ---- is what they print. Play them with "jobsim play examples/lessons", or go on
-# from the end of one with "jobsim shell examples/lessons/01-one-shot.story".
+# Each lesson is a story. Lines that start with # are comments. The others are
+# commands, and the text below ---- is their output. To run this lesson and
+# then try your own commands, use "jobsim lessons 1 --play".
 #
-# In these lessons pods have numbers in their names, where a cluster has five random letters.
+# A real cluster ends pod names with five random characters. These lessons
+# number the pods instead.
 
 cluster names=numbered
 
-# There is no real program here: "do" says what the containers do. This one takes 3 seconds.
+# No real program runs here. The command "do" sets what the containers do: this
+# one takes 3 seconds and prints a line.
 
 do succeed after 3s saying "3.14159"
 
-# And this is a Job, as you would give it to kubectl. The template is a pod; the Job makes
-# pods of it.
+# This is a Job manifest, as you would give it to kubectl. The Job creates its
+# pods from the template.
 
 apply
 apiVersion: batch/v1
@@ -31,7 +33,7 @@ spec:
 ----
 job.batch/pi created
 
-# Time stands still until you let it pass. One second:
+# Time stands still until you let it pass. Start with one second:
 
 run 1s
 ----
@@ -48,7 +50,7 @@ pod/pi-00001   1/1     Running   0          1s
 ----
 ----
 
-# "run" alone goes on until all is over.
+# Without a duration, "run" continues until everything has finished.
 
 run
 ----
@@ -65,8 +67,8 @@ pod/pi-00001   0/1     Completed   0          4s
 ----
 ----
 
-# The Job is complete. It stays, and so does its pod, so that you can look at the log. They
-# are there until somebody deletes the Job.
+# The Job is complete. The Job and its pod remain until you delete the Job, so
+# you can still read the log.
 
 logs job/pi
 ----

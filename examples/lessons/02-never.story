@@ -1,7 +1,7 @@
 # 2. restartPolicy Never: a new pod for each failure.
 #
-# Programs fail. This one fails twice before it succeeds. "job" makes a Job of a few words;
-# "never" is its restartPolicy.
+# This program fails twice and then succeeds. The command "job" creates a Job
+# without a manifest, and "never" sets its restartPolicy.
 
 cluster names=numbered
 do fail x2 after 1s, succeed after 1s
@@ -14,8 +14,8 @@ run
 ----
 33s: now
 
-# "Never" means that the containers of a pod are not restarted. It does not mean that the Job
-# gives up: it makes another pod.
+# Never means that a pod's containers are not restarted. The Job still retries,
+# by creating another pod.
 
 get pods
 ----
@@ -24,9 +24,9 @@ report-00001   0/1     Error       0          33s
 report-00002   0/1     Error       0          22s
 report-00003   0/1     Completed   0          1s
 
-# Look at the ages. The second pod did not come at once, and the third came later still: the
-# Job waits 10 seconds after the first failure, then 20, then 40, up to ten minutes. "why"
-# shows the rules that decided, with their arithmetic.
+# The ages show that the retries were delayed. The Job waits 10 seconds after
+# the first failure, then 20, then 40, up to ten minutes. The command "why"
+# prints the rule behind each decision.
 
 why job/report
 ----
@@ -40,6 +40,6 @@ why job/report
 33s: spec.completions: 1 success of 1 wanted, and no pod is active
 33s: tracking finalizers: pod report-00003 counts as succeeded: in all 1 succeeded and 2 failed
 
-# The failed pods stay, with their logs. That is what Never is good for.
+# The failed pods remain, with their logs. That is the advantage of Never.
 
 expect job/report status=Complete pods=3 restarts=0

@@ -1,6 +1,6 @@
-# 3. restartPolicy OnFailure: the same pod again.
+# 3. restartPolicy OnFailure: retries in the same pod.
 #
-# The same program as in lesson 2: it fails twice and then succeeds.
+# As in lesson 2, the program fails twice and then succeeds.
 
 cluster names=numbered
 do fail x2 after 1s, succeed after 1s
@@ -9,7 +9,7 @@ job report onfailure
 ----
 job.batch/report created
 
-# Two seconds are enough for two failures.
+# After two seconds it has failed twice.
 
 run 2s
 ----
@@ -20,8 +20,9 @@ get pods
 NAME           READY   STATUS             RESTARTS     AGE
 report-00001   0/1     CrashLoopBackOff   1 (0s ago)   2s
 
-# There is one pod. Its container was restarted at once, and failed again. Now the kubelet waits
-# before it tries once more: that is all that CrashLoopBackOff means. It says for how long:
+# There is only one pod. The kubelet restarted its container at once, and the
+# container failed again. CrashLoopBackOff means that the kubelet is now
+# waiting before the next restart. The message says for how long:
 
 waiting
 ----
@@ -36,8 +37,8 @@ get pods
 NAME           READY   STATUS      RESTARTS      AGE
 report-00001   0/1     Completed   2 (11s ago)   13s
 
-# One pod, two restarts, and the log of the latest run only. The Job has counted no failure at
-# all, because no pod has failed.
+# The pod succeeded after two restarts, and "logs" shows only the latest run.
+# The Job counts no failures, because the pod itself never failed.
 
 show job/report status.succeeded status.failed
 ----

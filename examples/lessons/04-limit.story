@@ -1,7 +1,7 @@
 # 4. backoffLimit: when a Job gives up.
 #
-# A typing error in a command never succeeds, however often it is tried. Without a limit of
-# your own the limit is 6; here it is 2.
+# A mistyped command fails on every retry. backoffLimit caps the number of
+# retries. The default is 6; this Job uses 2.
 
 cluster names=numbered
 do commandNotFound perl1
@@ -27,7 +27,8 @@ pod/never-works-00003   0/1     StartError   0          1s
 ----
 ----
 
-# A limit of 2 made 3 pods: the first try is not a retry. The Job has failed, and says why.
+# A limit of 2 allows 3 pods, because the first attempt is not a retry. The Job
+# has failed, and its events give the reason.
 
 describe job never-works | grep -e Statuses -e BackoffLimitExceeded
 ----
@@ -36,8 +37,8 @@ Pods Statuses:    0 Active (0 Ready) / 0 Succeeded / 3 Failed
 
 expect job/never-works status=Failed reason=BackoffLimitExceeded pods=3
 
-# With OnFailure there are no failed pods to count, so the restarts are counted. And at the
-# limit the pod is deleted, its log with it:
+# With OnFailure, container restarts count toward the limit. When the Job
+# reaches the limit it deletes the pod, and the log is lost:
 
 job loops onfailure limit=2
 ----
@@ -51,4 +52,4 @@ get pods -l job-name=loops
 ----
 No resources found in default namespace.
 
-# So if you want to read the log of what went wrong, use Never.
+# Use Never if you want to read the logs of a failed Job.

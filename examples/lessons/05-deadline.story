@@ -1,7 +1,7 @@
 # 5. activeDeadlineSeconds: how long a Job may take.
 #
-# The limit counts failures. A program that hangs does not fail, so no limit ends it. A
-# deadline does. It is the Job's, and counts over all of its pods.
+# backoffLimit counts failures, so it cannot stop a program that hangs. A
+# deadline can. It applies to the whole Job, across all of its pods.
 
 cluster names=numbered
 do hang
@@ -28,9 +28,11 @@ get jobs,pods
 NAME              STATUS   COMPLETIONS   DURATION   AGE
 job.batch/stuck   Failed   0/1           61s        61s
 
-# The pod that ran was deleted. Whichever comes first ends the Job, the limit or the deadline:
-# a program that fails after a second would have to fail seven times for the default limit of
-# 6, and that takes more than ten minutes. The deadline is sooner.
+# The Job failed and deleted its running pod.
+#
+# A Job ends at its limit or its deadline, whichever comes first. The next
+# program fails after one second. Exceeding the default limit of 6 takes seven
+# failures and more than ten minutes, so the deadline comes first.
 
 do fail after 1s
 

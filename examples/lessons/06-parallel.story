@@ -1,7 +1,7 @@
 # 6. completions and parallelism: the same work many times.
 #
-# Ten reports are to be made, and three may be made at a time. completions is how many pods
-# have to succeed, parallelism how many may run.
+# This Job produces ten reports, three at a time. completions is the number of
+# pods that must succeed. parallelism is the number that may run at once.
 
 cluster names=numbered
 do succeed after 10s
@@ -41,8 +41,8 @@ reports   Complete   10/10         44s        44s
 
 expect job/reports status=Complete succeeded=10 pods=10
 
-# parallelism can be changed while the Job runs. 0 makes a pause: no pods are made, and those
-# that run are deleted.
+# You can change parallelism while a Job runs. A value of 0 pauses the Job: it
+# deletes its running pods and creates no new ones.
 
 job more never completions=10 parallelism=3
 ----
@@ -65,8 +65,8 @@ get jobs more
 NAME   STATUS    COMPLETIONS   DURATION   AGE
 more   Running   3/10          75s        75s
 
-# What has succeeded stays counted. (spec.suspend does the same, and also stops the clock of
-# the deadline.)
+# The three successes still count. Setting spec.suspend also pauses a Job, and
+# in addition restarts the deadline when the Job resumes.
 
 patch job more -p '{"spec": {"parallelism": 5}}'
 ----

@@ -1,11 +1,11 @@
-# 7. A work queue: pods that share what is to be done.
+# 7. A work queue: pods that share the work.
 #
-# Here the Job does not know how much there is to do. There is a queue, outside of Kubernetes,
-# and each pod takes items from it until it is empty. So there is a parallelism, and no
-# completions.
+# This Job does not know how much work there is. Each pod takes items from a
+# queue outside Kubernetes until the queue is empty. Such a Job sets
+# parallelism but not completions.
 #
-# This queue has 20 items, and each takes 2 seconds. A Workload says so; it is the long form of
-# "do".
+# The queue has 20 items that take 2 seconds each. A Workload document, the
+# long form of "do", describes it.
 
 cluster names=numbered
 
@@ -61,7 +61,8 @@ pod/consumers-00005   0/1     Completed   0          9s
 ----
 ----
 
-# Five workers, four items each: eight seconds. When the first pod succeeds, the Job takes the
-# queue to be empty: it makes no new pods, and is complete when the others have ended.
+# Five pods handled four items each, which took eight seconds. Once any pod
+# succeeds, the Job assumes that the queue is empty. It creates no more pods,
+# and completes when the remaining pods have finished.
 
 expect job/consumers status=Complete duration<12s pods=5

@@ -1,8 +1,9 @@
 # 8. Indexed: each pod knows its part.
 #
-# With completionMode Indexed the pods have numbers from 0, in the variable
-# JOB_COMPLETION_INDEX. Pod 3 reads file 3, say. An index has to succeed once, and one that
-# fails is tried again with the same number.
+# With completionMode Indexed, each pod gets an index, starting at 0, in the
+# environment variable JOB_COMPLETION_INDEX. For example, the pod with index 3
+# might read file 3. Every index must succeed once. A failed pod is replaced by
+# a pod with the same index.
 
 cluster names=numbered
 
@@ -40,7 +41,8 @@ pod/files-3-00003   0/1     Error       0          1s
 ----
 ----
 
-# Index 3 is broken for good, and has spent the limit of the whole Job: 4 was never tried.
+# Index 3 always fails. It used up the whole Job's backoffLimit, so index 4
+# never ran.
 
 show job/files status.completedIndexes status.succeeded status.failed
 ----
@@ -48,7 +50,8 @@ status.completedIndexes: 0-2
 status.succeeded: 3
 status.failed: 3
 
-# A limit for each index keeps them apart.
+# With backoffLimitPerIndex, each index has its own limit, and the other
+# indexes can finish.
 
 job apart never indexed completions=5 parallelism=1 indexlimit=1
 ----

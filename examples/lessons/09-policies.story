@@ -1,8 +1,9 @@
 # 9. podFailurePolicy: not every failure is the same.
 #
-# This program exits with 42 where its input is wrong: to try again is useless. And pods fail
-# that have done nothing wrong, because their node runs out of memory. A policy says what to
-# do; its rules are tried in order.
+# This program exits with code 42 if its input is invalid, so a retry would not
+# help. A pod can also fail through no fault of its own, for example if its
+# node runs out of memory. A podFailurePolicy handles each case. The first rule
+# that matches applies.
 
 cluster names=numbered nodes=east,west
 do succeed after 1m
@@ -26,7 +27,8 @@ spec:
 ----
 job.batch/convert created
 
-# After 20 seconds its pod is evicted. "at" carries out a command later on.
+# The command "at" plans another command for later. Here it evicts the pod
+# after 20 seconds.
 
 at 20s evict job/convert
 
@@ -52,8 +54,9 @@ show job/convert status.failed
 ----
 status.failed: none
 
-# A pod has failed, another one has taken its place, and the Job has counted nothing. While that
-# one runs, the input goes bad: what "do" says is for the containers that start from now on.
+# The Job replaced the evicted pod and did not count the failure. Now suppose
+# that the input becomes invalid. A new "do" affects only containers that start
+# later, so the running pod still succeeds.
 
 do exit 42 after 1s
 
@@ -74,6 +77,7 @@ pod/convert-00003   0/1     Error       0          1s
 ----
 ----
 
-# The default limit would have allowed six more tries. The first rule ended the Job at once.
+# The default limit would have allowed six retries, but the FailJob rule ended
+# the Job at once.
 
 expect job/convert status=Failed reason=PodFailurePolicy succeeded=1 failed=1 pods=3

@@ -1,7 +1,7 @@
-# 10. A CronJob makes Jobs.
+# 10. A CronJob creates Jobs.
 #
-# A Job has no schedule. A CronJob has, and makes a Job at each of its times: this one at every
-# fifth minute. The clock starts at midnight, UTC.
+# A CronJob creates a Job at each time in its schedule, here every five
+# minutes. The simulated clock starts at midnight UTC.
 
 cluster names=numbered
 do succeed after 30s
@@ -27,9 +27,10 @@ job.batch/backup-29453775   Complete   1/1           31s        60s
 ----
 ----
 
-# There is one Job for each time; the number in its name is that time, in minutes since 1970. An
-# hour later there are twelve more, but the older ones are gone: a CronJob keeps the latest three
-# that succeeded, and the latest one that failed.
+# The number in each Job's name is its scheduled time, in minutes since 1970.
+# The next hour brings twelve more Jobs, but the older Jobs are deleted. By
+# default, a CronJob keeps the last three successful Jobs and the last failed
+# Job.
 
 run 1h
 ----
@@ -42,8 +43,9 @@ backup-29453825   Complete   1/1           31s        11m
 backup-29453830   Complete   1/1           31s        6m
 backup-29453835   Complete   1/1           31s        60s
 
-# What if a Job takes longer than until the next time? Two would run side by side. With the
-# concurrencyPolicy Forbid the next one has to wait. "slots" shows what becomes of each time.
+# If a Job is still running at the next scheduled time, two Jobs run at once.
+# With concurrencyPolicy Forbid, the next Job waits instead. The command
+# "slots" shows the outcome for each scheduled time.
 
 do succeed after 7m
 
@@ -60,5 +62,6 @@ Thu 2026-01-01 01:35:00 UTC: Forbidden
 Thu 2026-01-01 01:40:00 UTC: Run 1m3.1s after it, Unfinished
 Thu 2026-01-01 01:45:00 UTC: Forbidden
 
-# The second Job started two minutes late, when the first had ended, and the third four. Then one
-# was left out. If your Jobs take longer than their schedule allows, some will never run.
+# The second Job started two minutes late, when the first had finished. The
+# third started four minutes late, and the next run was skipped. With Forbid, a
+# CronJob skips runs if its Jobs keep taking longer than the interval.
