@@ -87,7 +87,7 @@ type shell struct {
 	saved string
 	// unreadable is set when the input cannot be read, which ends the shell.
 	unreadable bool
-	// hinted is set once the user has been told that time must pass before there are pods.
+	// hinted is set once the hint that a new Job has no pods has been shown.
 	hinted bool
 }
 
@@ -100,7 +100,7 @@ func newShell(e *environment) *shell {
 	return sh
 }
 
-// greet tells an interactive user how to begin.
+// greet shows an interactive user how to begin.
 func (sh *shell) greet() {
 	if sh.input.interactive() {
 		fmt.Fprintln(sh.env.stdout, "This is a simulated cluster. Time passes only when a command lets it.\nTry: job pi, run 3s, get pods, why, help. Type exit to leave.")
