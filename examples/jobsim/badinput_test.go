@@ -109,4 +109,8 @@ func TestRestartPolicyHasOneError(t *testing.T) {
 			assert.Regexp(t, `^error: .*restartPolicy: Unsupported value: "never": supported values: "OnFailure", "Never"; did you mean Never\?\n$`, stderr, command)
 		}
 	}
+	inDirectory(t, good)
+	_, _, stderr := invoke("sweep", "in.yaml", "--vary", "template.spec.restartPolicy=never")
+	assert.Contains(t, stderr, `supported values: "OnFailure", "Never"`)
+	assert.NotContains(t, stderr, "Always")
 }

@@ -272,7 +272,9 @@ func (r *cronReport) end(w io.Writer) {
 	default:
 		fmt.Fprint(w, r.screen.fit(r.summary()+"\n"+r.heading()+r.counts()))
 		r.writeLines(w, "First slots", r.Next)
-		r.writeLines(w, "Unusual slots", r.Odd)
+		if r.Slots > len(r.Next) { // otherwise all are listed already
+			r.writeLines(w, "Unusual slots", r.Odd)
+		}
 		if more := r.OddSlots - len(r.Odd); more > 0 {
 			fmt.Fprintf(w, "  and %d more; -o wide lists all\n", more)
 		}

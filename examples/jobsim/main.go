@@ -145,10 +145,10 @@ func runProgram(ctx context.Context, args []string, stdin io.Reader, stdout, std
 
 // withWordError is an error as it is printed. Those of kubectl have their own beginning.
 func withWordError(err error) string {
-	if _, ok := errors.AsType[*kubectl.Error](err); !ok { // kubectl prints all that the API server says
-		dropPodRestartPolicy(err)
-	}
 	text := strings.Join(messages(nil, err), "\n")
+	if _, ok := errors.AsType[*kubectl.Error](err); !ok { // kubectl prints all that the API server says
+		text = withoutPodRestartPolicy(text, err)
+	}
 	lines := strings.Split(text, "\n")
 	if more := len(lines) - legible.MaxItems; more > 1 { // a list that is short already has a line that says so
 		text = fmt.Sprintf("%s\nand %d more lines", strings.Join(lines[:legible.MaxItems], "\n"), more)
@@ -159,10 +159,10 @@ func withWordError(err error) string {
 	return "error: " + strings.TrimPrefix(text, "error: ")
 }
 
-// dropPodRestartPolicy removes from err the first of two errors about a Job's restartPolicy. The
-// API server checks that field first by the rules for pods, which offer Always, and then by the
-// rules for Jobs.
-func dropPodRestartPolicy(err error) {
+// withoutPodRestartPolicy returns text, the message of err, without the first of two errors about
+// a Job's restartPolicy. The API server checks that field first by the rules for pods, which
+// offer Always, and then by the rules for Jobs.
+func withoutPodRestartPolicy(text string, err error) string {
 	switch err := err.(type) {
 	case *jobsim.InvalidError:
 		last := map[string]*jobsim.FieldError{}
@@ -171,14 +171,20 @@ func dropPodRestartPolicy(err error) {
 				last[e.Field] = e
 			}
 		}
-		err.Errs = slices.DeleteFunc(err.Errs, func(e *jobsim.FieldError) bool { return last[e.Field] != nil && last[e.Field] != e })
+		if len(last) == 0 {
+			return text
+		}
+		shown := *err
+		shown.Errs = slices.DeleteFunc(slices.Clone(err.Errs), func(e *jobsim.FieldError) bool { return last[e.Field] != nil && last[e.Field] != e })
+		return strings.Replace(text, err.Error(), shown.Error(), 1)
 	case interface{ Unwrap() error }:
-		dropPodRestartPolicy(err.Unwrap())
+		return withoutPodRestartPolicy(text, err.Unwrap())
 	case interface{ Unwrap() []error }:
 		for _, one := range err.Unwrap() {
-			dropPodRestartPolicy(one)
+			text = withoutPodRestartPolicy(text, one)
 		}
 	}
+	return text
 }
 
 // messages appends the text of each error that is joined in err. No further line of one looks like the

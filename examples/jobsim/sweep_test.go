@@ -227,7 +227,7 @@ func TestSweepRefusals(t *testing.T) {
 		want string
 	}{
 		{"sweep", "no FILE given"},
-		{"sweep in.yaml --vary limit=5..1", "a range must go upwards"},
+		{"sweep in.yaml --vary limit=5..1", "a range must be ascending"},
 		{"sweep in.yaml --vary limits=1..5", `unknown field "spec.limits"`},
 		{"sweep in.yaml --vary failure=1.5", `invalid probability "1.5"`},
 		{"sweep in.yaml --runs 0", "runs: Invalid value: 0"},

@@ -115,4 +115,4 @@ effect.
 
 Other settings are priorityClasses, jobController, cronJobController, watchLag,
 terminatedPodGCThreshold and eventTTL. For all fields, see
-https://github.com/jobsim/jobsim/blob/main/docs/cluster.md`
+docs/cluster.md in the jobsim repository.`

@@ -161,18 +161,18 @@ var unsupported = []struct {
 	field, detail string
 	is            func(*job.Spec) bool
 }{
-	{"spec.suspend", "a suspended Job goes on when somebody resumes it", func(s *job.Spec) bool { return s.Suspend != nil && *s.Suspend }},
-	{"spec.parallelism", "with 0 the Job does not go on", func(s *job.Spec) bool { return *s.Parallelism <= 0 }},
+	{"spec.suspend", "a suspended Job waits until it is resumed", func(s *job.Spec) bool { return s.Suspend != nil && *s.Suspend }},
+	{"spec.parallelism", "with 0, the Job creates no pods", func(s *job.Spec) bool { return *s.Parallelism <= 0 }},
 	{"spec.completions", "with 0 there is nothing to do", func(s *job.Spec) bool { return s.Completions != nil && *s.Completions <= 0 }},
 	{"spec.backoffLimit", "must be 0 or more", func(s *job.Spec) bool {
 		return *s.BackoffLimit < 0 || s.BackoffLimitPerIndex != nil && *s.BackoffLimitPerIndex < 0
 	}},
-	{"spec.managedBy", "another controller has the Job", func(s *job.Spec) bool { return s.ManagedBy != nil && *s.ManagedBy != job.ControllerName }},
+	{"spec.managedBy", "another controller manages the Job", func(s *job.Spec) bool { return s.ManagedBy != nil && *s.ManagedBy != job.ControllerName }},
 	{"spec.template.spec.containers", "there must be one", func(s *job.Spec) bool { return len(s.Template.Spec.Containers) == 0 }},
 	{"spec.template.spec.containers[*].restartPolicy", "must not be set", func(s *job.Spec) bool {
 		return slices.ContainsFunc(s.Template.Spec.Containers, hasOwnPolicy)
 	}},
-	{"spec.template.spec.initContainers[*].restartPolicy", "must not be set, but for sidecars in a pod with restartPolicy Never: elsewhere their restarts count for the limit", func(s *job.Spec) bool {
+	{"spec.template.spec.initContainers[*].restartPolicy", "must not be set, except for sidecars in a pod with restartPolicy Never: otherwise their restarts count towards the limit", func(s *job.Spec) bool {
 		isOdd := func(c pod.Container) bool {
 			return hasOwnPolicy(c) && !(c.IsSidecar() && s.Template.Spec.RestartPolicy == pod.RestartNever)
 		}

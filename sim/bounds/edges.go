@@ -194,7 +194,7 @@ func (s *subject) most() Pods {
 			p.Most, p.Why = most, fmt.Sprintf("each of %d indexes has one pod, and failures add at most %s before the Job fails", s.completions, legible.Count(s.ofAll, "pod"))
 		}
 	case s.isQueue || !s.pods.maySucceed:
-		p.Most, p.Why = s.slots, fmt.Sprintf("at most %s run side by side", legible.Count(s.slots, "pod"))
+		p.Most, p.Why = s.slots, fmt.Sprintf("parallelism allows at most %s", legible.Count(s.slots, "pod"))
 	}
 	if replaced > 0 && !s.perIndex {
 		p.Most = int64(plus(time.Duration(p.Most), time.Duration(replaced)))

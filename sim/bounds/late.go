@@ -66,7 +66,7 @@ func (s *subject) lastEnd() (time.Duration, string) {
 	bound := plus(times(rounds, turn), plus(times(failures, longest), plus(waited, plus(turn, stop))))
 	why := fmt.Sprintf("a pod lasts at most %s", longest)
 	if failures > 0 {
-		why += fmt.Sprintf("; before the last one there may be %s, one after the other, with waits of %s", legible.Count(failures, "failure"), shownTime(waited))
+		why += fmt.Sprintf("; up to %s in a row can precede the last pod, with %s of back-off in total", legible.Count(failures, "failure"), shownTime(waited))
 	}
 	return bound, why + afterRounds(rounds)
 }
@@ -81,7 +81,7 @@ func (s *subject) lastIndex(turn, stop time.Duration) (time.Duration, string) {
 	}
 	index := plus(times(failures, s.pods.longest), plus(waited, turn))
 	rounds := ceil(s.completions, s.slots)
-	return plus(times(rounds, index), stop), fmt.Sprintf("an index takes at most %s for %s of %s and waits of %s, which hold its slot, in %s of indexes",
+	return plus(times(rounds, index), stop), fmt.Sprintf("an index takes at most %s (%s of %s, and %s of back-off during which no other index starts in its place); the indexes run in %s",
 		shownTime(index), legible.Count(failures+1, "run"), s.pods.longest, shownTime(waited), legible.Count(rounds, "round"))
 }
 
@@ -103,7 +103,7 @@ func afterRounds(rounds int64) string {
 	if rounds == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; all that after %s of pods that succeed", legible.Count(rounds, "round"))
+	return fmt.Sprintf("; this follows %s of successful pods", legible.Count(rounds, "round"))
 }
 
 // restarted is a container that begins a run after others.

@@ -41,7 +41,7 @@ func ParseSetting(text string) (Setting, error) {
 }
 
 // axisWanted names what ParseAxis accepts.
-const axisWanted = "must be FIELD=VALUES, where VALUES are values with commas between them and ranges going upwards: 1,2,4 or 0..10 or 60..600/60"
+const axisWanted = "must be FIELD=VALUES, where VALUES is a comma-separated list of values and ascending ranges: 1,2,4 or 0..10 or 60..600/60"
 
 // maxPoints is how many points a grid may have.
 const maxPoints = 10_000
@@ -93,7 +93,7 @@ func parseItem(item string) ([]string, error) {
 	case errLo != nil || errHi != nil || errStep != nil || step < 1:
 		return nil, fmt.Errorf("%q: %s", item, axisWanted)
 	case hi < lo:
-		return nil, fmt.Errorf("%q: a range must go upwards", item)
+		return nil, fmt.Errorf("%q: a range must be ascending", item)
 	case uint64(hi-lo)/uint64(step) >= maxPoints:
 		return nil, fmt.Errorf("%q: must have at most %d values", item, maxPoints)
 	}
@@ -124,7 +124,7 @@ func grid(axes []Axis) [][]Setting {
 // checkAxes returns what is wrong with the axes taken together.
 func checkAxes(axes []Axis) error {
 	if len(axes) > 2 {
-		return fmt.Errorf("there are %d parameters: a grid has one or two", len(axes))
+		return fmt.Errorf("%d parameters are varied: at most two are allowed", len(axes))
 	}
 	points := 1
 	for i, a := range axes {
@@ -137,7 +137,7 @@ func checkAxes(axes []Axis) error {
 		points *= min(len(a.Values), maxPoints+1)
 	}
 	if points > maxPoints {
-		return fmt.Errorf("a grid of %d points: must have at most %d", points, maxPoints)
+		return fmt.Errorf("%d combinations of values: at most %d are allowed", points, maxPoints)
 	}
 	return nil
 }

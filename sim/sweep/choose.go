@@ -118,7 +118,7 @@ func (s *search) prepare() error {
 	case !(s.Want > 0 && s.Want < 1):
 		return fmt.Errorf("want: Invalid value: %v: must be above 0 and below 1", s.Want)
 	case len(s.Sweep.Axes) > 0 || s.Sweep.Shards > 1:
-		return errors.New("a choice has no axes and no shards")
+		return errors.New("the Sweep of a Chooser must have no axes or shards")
 	case s.MaxLimit < 0:
 		return fmt.Errorf("max limit: Invalid value: %d: must be greater than or equal to 0", s.MaxLimit)
 	case s.MaxLimit == 0:
@@ -153,7 +153,7 @@ func checkRuns(runs int64, want float64) error {
 	if runs >= int64(least) {
 		return nil
 	}
-	return fmt.Errorf("runs: Invalid value: %d: too few to show odds of %v even if all complete: it takes at least %d, and the default is %d", runs, want, least, RunsFor(want))
+	return fmt.Errorf("runs: Invalid value: %d: too few to confirm a probability of %v, even if every run completes: it takes at least %d, and the default is %d", runs, want, least, RunsFor(want))
 }
 
 // guess looks at limits with few runs each, and returns about the smallest that may

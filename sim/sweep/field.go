@@ -142,7 +142,7 @@ func setScalar(v reflect.Value, path, text string) error {
 	case v.Kind() == reflect.String && v.Type() != reflect.TypeFor[pod.RawJSON]():
 		v.SetString(text)
 	default:
-		return fmt.Errorf("%s: Invalid value: %q: only a field that holds a number, a text, true or false can be set", path, text)
+		return fmt.Errorf("%s: Invalid value: %q: only number, string and boolean fields can be set", path, text)
 	}
 	return nil
 }
