@@ -17,18 +17,18 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// assumptions are what has to be assumed of containers that no workload names: that they
-// succeed. Each is said once for a container's name in a Job, or in all Jobs of a
-// CronJob.
+// assumptions reports what is assumed of containers that no Workload rule matches: they follow
+// their command if it is simple, and succeed otherwise. It reports each container name once for a
+// Job, or for all Jobs of a CronJob.
 type assumptions struct {
 	said map[[2]string]bool
-	warn func(string)
-	// prefixes are those of generateName: the API server puts some characters behind them.
+	env  *environment
+	// prefixes are the values of generateName, to which the API server appends some characters.
 	prefixes []string
 }
 
-func newAssumptions(warn func(string)) *assumptions {
-	return &assumptions{said: map[[2]string]bool{}, warn: warn}
+func newAssumptions(e *environment) *assumptions {
+	return &assumptions{said: map[[2]string]bool{}, env: e}
 }
 
 // generatedLength is how many characters follow generateName.
@@ -45,18 +45,19 @@ func (as *assumptions) key(a workload.Attempt) [2]string {
 	return [2]string{strings.TrimRight(a.Job, "0123456789"), a.Container}
 }
 
-// assuming is the workload, except that a container which no entry of it
-// matches succeeds.
+// assuming returns the workload with workload.FromCommand for the runs that it does not match.
 func (as *assumptions) assuming(work *workload.Instance) workload.Workload {
-	return assuming{work, as}
+	fallback, _ := workload.Start(workload.FromCommand()) // it is always valid
+	return &assuming{Instance: work, fallback: fallback, assumptions: as}
 }
 
 type assuming struct {
 	*workload.Instance
 	*assumptions
+	fallback *workload.Instance
 }
 
-func (w assuming) Run(a workload.Attempt) workload.Outcome {
+func (w *assuming) Run(a workload.Attempt) workload.Outcome {
 	outcome := w.Instance.Run(a)
 	unmatched, ok := errors.AsType[*workload.UnmatchedError](outcome.Err)
 	if !ok {
@@ -64,9 +65,24 @@ func (w assuming) Run(a workload.Attempt) workload.Outcome {
 	}
 	if key := w.key(a); !w.said[key] {
 		w.said[key] = true
-		w.warn(fmt.Sprintf("%s: assumed to succeed after %s", unmatched, workload.DefaultRunTime))
+		if does, ok := workload.CommandOutcome(a.Spec); ok {
+			w.env.note(fmt.Sprintf("%s: following its command (%s)", unmatched, does))
+		} else {
+			w.env.warn(fmt.Sprintf("%s: assumed to succeed after %s", unmatched, workload.DefaultRunTime))
+		}
 	}
-	return workload.Default().Run(a)
+	return w.fallback.Run(a)
+}
+
+// Lasts implements workload.Lasting. A container that no rule matches does the same in every run.
+func (w *assuming) Lasts(a workload.Attempt, o workload.Outcome) bool {
+	if w.Instance.Lasts(a, o) {
+		return true
+	}
+	// ExtentOf has no side effects. For a rule with a pod pattern it finds a possible match.
+	_, err := workload.ExtentOf(w.Instance, a)
+	unmatched, ok := errors.AsType[*workload.UnmatchedError](err)
+	return ok && unmatched.Unit == "rule"
 }
 
 // assumed is a container whose first run no workload matches.
@@ -88,19 +104,54 @@ func (as *assumptions) foresee(in *load.Input, strict bool) error {
 		}
 	}
 	const instead = "with --workload FILE, or --do 'fail x3, succeed after 2s'"
-	var names []string
+	var names, followed []string
 	for _, a := range list {
 		as.said[as.key(a.first)] = true
-		if names = append(names, a.who); in.Workload != nil {
-			names[len(names)-1] += " (" + a.why + ")"
+		name := a.who
+		if in.Workload != nil && len(in.Workload.Rules) > 0 {
+			name += " (" + a.why + ")"
+		}
+		if does, ok := workload.CommandOutcome(a.first.Spec); ok && !strict {
+			followed = append(followed, name+": "+does.String())
+		} else {
+			names = append(names, name)
 		}
 	}
 	who := strings.Join(legible.Items(names, legible.MaxNames), ", ")
 	if strict {
 		return fmt.Errorf("--strict: no workload says what this does: %s: say it %s", who, instead)
 	}
-	as.warn(fmt.Sprintf("no workload says what this does, so it is assumed to succeed after %s: %s; say otherwise %s", workload.DefaultRunTime, who, instead))
+	if len(followed) > 0 {
+		as.env.note("following the command of " + strings.Join(legible.Items(followed, legible.MaxNames), "; "))
+	}
+	if len(names) > 0 {
+		as.env.warn(fmt.Sprintf("no workload says what this does, so it is assumed to succeed after %s: %s; say otherwise %s", workload.DefaultRunTime, who, instead))
+	}
 	return nil
+}
+
+// followsCommand reports whether a container of the input may take its run from its command.
+func followsCommand(in *load.Input) bool {
+	certain := load.Input{Objects: in.Objects, Workload: &workload.Script{}}
+	if in.Workload != nil { // a rule with a pod pattern may match only some pods
+		certain.Workload.Rules = slices.DeleteFunc(slices.Clone(in.Workload.Rules), func(r workload.ScriptRule) bool { return r.Pod != "" })
+	}
+	return slices.ContainsFunc(unmatched(&certain), func(a assumed) bool {
+		_, ok := workload.CommandOutcome(a.first.Spec)
+		return ok
+	})
+}
+
+// useCommandsForSlots makes jobsim cron run the Jobs even without a Workload if a simple command
+// decides whether slots are skipped or replaced.
+func useCommandsForSlots(in *load.Input) {
+	for _, o := range in.Objects {
+		c, ok := o.(*cronjob.CronJob)
+		if ok && in.Workload == nil && cmp.Or(c.Spec.ConcurrencyPolicy, cronjob.AllowConcurrent) != cronjob.AllowConcurrent &&
+			followsCommand(&load.Input{Objects: []jobsim.Object{c}}) {
+			in.Workload = &workload.Script{}
+		}
+	}
 }
 
 // unmatched are the containers of the input whose first run no workload matches.
@@ -120,7 +171,7 @@ func unmatched(in *load.Input) []assumed {
 			continue
 		}
 		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-			attempt.Container, attempt.Image = c.Name, c.Image
+			attempt.Container, attempt.Image, attempt.Spec = c.Name, c.Image, &c
 			wrong, ok := errors.AsType[*workload.UnmatchedError](work.Run(attempt).Err)
 			if !ok {
 				continue

@@ -17,7 +17,6 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/bounds"
 	"github.com/jobsim/jobsim/sim/load"
-	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -48,6 +47,7 @@ type boundsOptions struct {
 func (o *boundsOptions) define(cmd *cobra.Command) {
 	o.format = "text"
 	o.input.define(cmd)
+	o.defineSet(cmd)
 	flags := cmd.Flags()
 	flags.Var(funcValue{"FROM..TO", func(s string) (err error) {
 		o.runTimes, err = parseRunTimes(s)
@@ -84,7 +84,7 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	}
 	withoutCluster("bounds", in, e)
 	warnOfCronJobs(in.Objects, e)
-	j, err := jobNamed(in, o.job)
+	j, err := o.jobToBound(in, o.job)
 	if err != nil {
 		return err
 	}
@@ -120,39 +120,20 @@ func parseRunTimes(text string) (*[2]time.Duration, error) {
 	return &[2]time.Duration{shortest, longest}, nil
 }
 
-// jobNamed is the Job of the input, or one of the CronJob, that has a name; of an empty one, the
-// only Job.
-func jobNamed(in *load.Input, name string) (found *job.Job, err error) {
-	for _, object := range in.Objects {
-		j, ok := sweep.Single(object).(*job.Job)
-		switch {
-		case !ok || name != "" && object.GetObjectMeta().Name != name:
-		case found != nil:
-			return nil, errors.New("there are several Jobs: --job says which one is meant")
-		default:
-			found = j
-		}
-	}
-	if found == nil {
-		return nil, errors.New(strings.TrimSpace("there is no Job " + legible.Line(name)))
-	}
-	return found, nil
-}
-
 // extents are what the workload allows each container, with what the flags say in its place.
 func (o *boundsOptions) extents(j *job.Job, in *load.Input, e *environment) (runs []workload.Extent, err error) {
 	isAsked := o.runTimes == nil || o.ends == nil
 	if isAsked {
 		alone := &load.Input{Objects: []jobsim.Object{j}, Workload: in.Workload}
-		if err := newAssumptions(e.warn).foresee(alone, o.strict); err != nil {
+		if err := newAssumptions(e).foresee(alone, o.strict); err != nil {
 			return nil, err
 		}
 	}
 	_, _, a := firstAttempt(j)
-	for _, name := range containersOf(j) {
+	for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
 		var r workload.Extent
 		if isAsked {
-			a.Container = name
+			a.Container, a.Spec = c.Name, &c
 			if r, err = workload.ExtentOf(withDefault(in), a); err != nil {
 				return nil, fmt.Errorf("%w; give them with --run and --ends", err)
 			}

@@ -64,8 +64,8 @@ func TestBoundsRefusals(t *testing.T) {
 		"bounds in.yaml other.yaml":             "there are several Jobs",
 		"bounds in.yaml --to none/x":            "--to: open none/x: no such file or directory",
 		"bounds in.yaml -o xml":                 `-o, --output: Unsupported value: "xml"`,
-		"bounds suspended.yaml --ends fail":     "spec.suspend: cannot be bounded",
-		"bounds suspended.yaml --to suspended2": "spec.suspend: cannot be bounded",
+		"bounds suspended.yaml --ends fail":     "--set suspend=false",
+		"bounds suspended.yaml --to suspended2": "--set suspend=false",
 	} {
 		status, stdout, stderr := invoke(strings.Fields(args)...)
 		assert.Equal(t, exitUsage, status, args)

@@ -49,6 +49,7 @@ var chooseOutputs = []string{"text", "wide", "json"}
 func (o *chooseOptions) define(cmd *cobra.Command) {
 	*o = chooseOptions{output: "text", until: aYear}
 	o.input.define(cmd)
+	o.defineSet(cmd)
 	flags := cmd.Flags()
 	flags.Var(funcValue{"P", func(s string) (err error) {
 		o.chooser.Want, err = parseWant(s)
@@ -108,6 +109,9 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 		return err
 	}
 	if err := out.spareResults(in.Files, nil); err != nil {
+		return err
+	}
+	if err := checkChoice(in, o.job); err != nil {
 		return err
 	}
 	o.chooser.Sweep.Scenario, o.chooser.Sweep.Input, o.chooser.Sweep.Worst = scenario, in.Sum, -1

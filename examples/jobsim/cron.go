@@ -63,7 +63,11 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	assumptions := newAssumptions(e.warn)
+	useCommandsForSlots(in)
+	if in.Workload != nil {
+		warnOfNodes(in, e)
+	}
+	assumptions := newAssumptions(e)
 	if in.Workload != nil || o.strict { // without any, it follows from the schedule
 		if err := assumptions.foresee(in, o.strict); err != nil {
 			return err

@@ -5,6 +5,8 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,11 +14,11 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
+	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// input are the flags that say what a command reads. All commands that read manifests
-// have them.
+// input holds the flags of every command that reads manifests.
 type input struct {
 	files     []string // -f, and the arguments
 	workloads []string
@@ -25,6 +27,10 @@ type input struct {
 	recursive bool
 	strict    bool
 	warnings  string
+	// settings are the values of --set, in the commands that call defineSet.
+	settings []sweep.Setting
+	// linting reads each document by itself, and leaves removed API versions to the lint rule.
+	linting bool
 }
 
 // maxSaved is the most that a file with what was saved of a run may hold, in bytes. The
@@ -42,17 +48,17 @@ const (
 func (in *input) define(cmd *cobra.Command) {
 	in.warnings = warnByDocument
 	flags := cmd.Flags()
-	flags.StringSliceVarP(&in.files, "filename", "f", nil, "a manifest, a directory of them, or - for standard input; may be repeated, and left out before FILE")
-	flags.BoolVarP(&in.recursive, "recursive", "R", false, "look into the directories of a directory too")
-	flags.StringVarP(&in.namespace, "namespace", "n", "", "the namespace of the objects that name none")
+	flags.StringSliceVarP(&in.files, "filename", "f", nil, "a manifest, a directory, or - for standard input; may be repeated; the same as FILE")
+	flags.BoolVarP(&in.recursive, "recursive", "R", false, "also read subdirectories")
+	flags.StringVarP(&in.namespace, "namespace", "n", "", "the namespace for objects that have none")
 	flags.StringArrayVar(&in.workloads, "workload", nil, "a file that says what the containers do, or - for standard input; may be repeated")
-	flags.StringVar(&in.do, "do", "", "what every container does, in one line, such as 'fail x3, succeed after 2s', in place of all workloads")
+	flags.StringVar(&in.do, "do", "", "what every container does, such as 'fail x3, succeed after 2s'; overrides all Workloads")
 	flags.VarP(funcValue{"DIR", func(string) error {
-		return errors.New("jobsim reads no kustomizations, but what kubectl kustomize DIR prints: give it to -f -")
+		return errors.New("jobsim does not render kustomizations: use kubectl kustomize DIR | jobsim run -f -")
 	}}, "kustomize", "k", "")
 	flags.Lookup("kustomize").Hidden = true
-	flags.BoolVar(&in.strict, "strict", false, "refuse to assume what a container does that no workload names")
-	flags.Var(choiceValue{&in.warnings, []string{warnByDocument, warnOfAll, warnOfNone}}, "warnings", "of fields that are not simulated: a line for each document, all, or none")
+	flags.BoolVar(&in.strict, "strict", false, "fail if no Workload rule matches a container")
+	flags.Var(choiceValue{&in.warnings, []string{warnByDocument, warnOfAll, warnOfNone}}, "warnings", "warnings about the manifests: a line for each document, all, or none")
 }
 
 // manifestCommand is what a command that reads manifests asks for.
@@ -89,7 +95,7 @@ func (in *input) take(cmd *cobra.Command, args []string) error {
 
 // read reads the files and prints the warnings.
 func (in *input) read(e *environment) (*load.Input, error) {
-	got, err := load.Loader{Workloads: in.workloads, Namespace: in.namespace, Recursive: in.recursive}.Files(in.files...)
+	got, err := load.Loader{Workloads: in.workloads, Namespace: in.namespace, Recursive: in.recursive, Independent: in.linting}.Files(in.files...)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +105,13 @@ func (in *input) read(e *environment) (*load.Input, error) {
 			return nil, fmt.Errorf("--do: %s", strings.TrimPrefix(err.Error(), fmt.Sprintf("invalid run %q: ", in.do)))
 		}
 		got.Workload = &workload.Script{Rules: []workload.ScriptRule{{Run: run}}}
-		got.Sum = fmt.Sprintf("%x", sha256.Sum256([]byte(got.Sum+in.do)))
+		extendSum(got, in.do)
+	}
+	if in.linting {
+		got.Warnings, got.Notes = slices.DeleteFunc(got.Warnings, func(w manifest.Warning) bool { return w.Reason == manifest.ReasonRemovedAPI }), nil
+	}
+	for _, note := range got.Notes {
+		e.note(note.String())
 	}
 	for _, line := range warningLines(got, in.warnings) {
 		e.warn(line)
@@ -107,8 +119,20 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	return got, nil
 }
 
-// withoutCluster says that a command does not look at the document of kind Cluster, if there
-// is one.
+// extendSum makes the sum of the input depend on the text, so that shards merge only if they agree
+// on the text too.
+func extendSum(in *load.Input, text string) {
+	in.Sum = fmt.Sprintf("%x", sha256.Sum256([]byte(in.Sum+text)))
+}
+
+// note prints a remark that needs no action. It does not count for --fail-on-warning.
+func (e *environment) note(text string) {
+	e.status.clear()
+	line := "Note: " + legible.Escape(legible.Short(text, longestLine), "") + "\n"
+	io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // there is nowhere to report an error
+}
+
+// withoutCluster warns that a command ignores the Cluster document, if there is one.
 func withoutCluster(command string, in *load.Input, e *environment) {
 	if in.Setup != nil {
 		e.warn("jobsim " + command + " does not look at the document of kind Cluster: what it says holds for a cluster with default settings, in which nothing fails")
@@ -139,6 +163,7 @@ func (in *input) flagsAgain() []string {
 	add("--workload", in.workloads...)
 	add("--do", in.do)
 	add("-n", in.namespace)
+	add("--set", legible.Each(in.settings, sweep.Setting.String)...)
 	if in.recursive {
 		words = append(words, "-R")
 	}

@@ -11,13 +11,14 @@ import (
 	"github.com/jobsim/jobsim/sim/learn"
 )
 
-const learnHelp = `Writes a Workload from pods that ran: how long the runs of their containers took, and how
-often they failed, by exit code and by attempt, with counts and intervals in comments.
-PODS are what kubectl get pods -o json prints (or -o yaml), of one time or of several;
-a file of - is standard input. Comments say what was left out, and what is too little to
-learn from. Runs that are much slower than the rest are written apart, with their share.
+const learnHelp = `Writes a Workload from pods that ran: how long their containers took and how often they
+failed, by exit code and by attempt. Unusually slow runs get an entry of their own. Comments
+give the counts and intervals, and say what was left out or has too little data.
 
-Exit status: 0, 1 if no container has ended a run, 2 for bad input or flags.`
+PODS are files with the output of kubectl get pods -o json or -o yaml, or - for standard
+input. They may be from different times.
+
+Exit status: 0, 1 if no container has finished a run, 2 for bad input or flags.`
 
 // learnCommand is jobsim learn.
 func learnCommand(e *environment) *cobra.Command {
@@ -45,7 +46,7 @@ func learnCommand(e *environment) *cobra.Command {
 			return out.write(model.WriteWorkload)
 		},
 	}
-	cmd.Flags().StringVar(&out.path, "to", "", "the file to write, in place of standard output")
+	cmd.Flags().StringVar(&out.path, "to", "", "the file to write, instead of standard output")
 	return cmd
 }
 

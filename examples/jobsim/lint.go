@@ -10,49 +10,68 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/lint"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/manifest"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const lintHelp = `Looks for settings of Jobs and CronJobs that contradict each other:
+const lintHelp = `Finds settings of Jobs and CronJobs that will not do what was meant. Each document is
+checked by itself.
 
-  limit-unreachable   a backoffLimit that the deadline does not let the Job reach
-  deadline-too-short  a deadline shorter than all attempts, or than the work itself
-  logs-vanish         OnFailure: at the limit the pod is deleted, its logs with it
-  uncounted-limit     OnFailure and backoffLimitPerIndex, which counts no restarts
-  ttl-too-short       a ttlSecondsAfterFinished shorter than the longest wait
-  forbid-starves      Forbid, and Jobs longer than from one slot to the next
-  never-fires         a CronJob that never creates a Job
+Errors:
+  limit-unreachable   the deadline ends the Job before it reaches backoffLimit
+  deadline-too-short  the deadline is shorter than the work, or than all attempts
+  uncounted-limit     backoffLimitPerIndex does not count OnFailure's restarts
+  forbid-starves      with Forbid, a Job can outlast the time between two slots
+  never-fires         the CronJob never creates a Job
 
-limit-unreachable and ttl-too-short are looked for where the waits are certain: with one
-pod at a time, and with backoffLimitPerIndex.
+Notes:
+  logs-vanish         with OnFailure, a failed Job deletes its pod and the logs
+  ttl-too-short       ttlSecondsAfterFinished is shorter than the longest back-off
+  every-minute        a schedule such as "* */3 * * *" fires 60 times in an hour
+  forbid-no-deadline  with Forbid, a Job that hangs blocks all later ones
+  removed-api         Kubernetes no longer serves the apiVersion
 
-Run times count where a Workload says what the containers do. A finding is silenced by
---ignore, or by an annotation of the object:
-jobsim.dev/lint-ignore: logs-vanish,ttl-too-short.
+limit-unreachable and ttl-too-short apply only to Jobs with one pod at a time or with
+backoffLimitPerIndex. Run times count only if a Workload or --do is given.
 
-Exit status: 0 if nothing was found, 1 if something was, 2 for bad input or flags, 3 if
-it was interrupted.`
+To silence rules, use --ignore, or annotate the object:
+  jobsim.dev/lint-ignore: logs-vanish,ttl-too-short
+
+Exit status: 0, 1 if there is an error (or a note, with --fail-on note), 2 for bad input or
+flags, 3 if interrupted.`
 
 // lintOptions are what the command line of jobsim lint asks for.
 type lintOptions struct {
 	input
 	ignore []string
 	output string
+	failOn string
+}
+
+// finding is a lint.Finding with the place of its object.
+type finding struct {
+	lint.Finding
+	File string `json:"file"`
+	Line int    `json:"line"`
 }
 
 // define adds the flags to those of a command.
 func (o *lintOptions) define(cmd *cobra.Command) {
-	*o = lintOptions{output: "text"}
+	*o = lintOptions{input: input{linting: true}, output: "text", failOn: string(lint.Error)}
 	o.input.define(cmd)
 	rules := legible.Each(lint.Rules, func(r lint.Rule) string { return string(r) })
 	cmd.Flags().Var(funcValue{"LIST", func(s string) error {
 		words := strings.Split(s, ",")
 		o.ignore = append(o.ignore, words...)
 		return among(rules, words...)
-	}}, "ignore", "rules that are not reported; may be repeated")
-	cmd.Flags().VarP(choiceValue{&o.output, []string{"text", "json"}}, "output", "o", "how to write it")
+	}}, "ignore", "rules to leave out; may be repeated")
+	cmd.Flags().Var(choiceValue{&o.failOn, []string{string(lint.Error), string(lint.Note)}}, "fail-on", "the lowest severity that gives exit status 1")
+	cmd.Flags().VarP(choiceValue{&o.output, []string{"text", "json"}}, "output", "o", "the output format")
 }
 
 // lintCommand is jobsim lint.
@@ -70,7 +89,7 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	}
 	withoutCluster("lint", in, e)
 	if o.strict || in.Workload != nil { // without a workload nothing is assumed
-		if err := newAssumptions(e.warn).foresee(in, o.strict); err != nil {
+		if err := newAssumptions(e).foresee(in, o.strict); err != nil {
 			return err
 		}
 	}
@@ -79,7 +98,7 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 		work = withDefault(in)
 	}
 	ctx, stop := untilInterrupt(ctx)
-	findings, err := lint.Check(ctx, in.Objects, work)
+	findings, checked, err := o.check(ctx, in, work)
 	stop()
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -87,27 +106,62 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	case err != nil:
 		return err
 	}
-	findings = slices.DeleteFunc(findings, func(f lint.Finding) bool { return slices.Contains(o.ignore, string(f.Rule)) })
-	if err := writeFindings(e.stdout, findings, o.output); err != nil {
-		return err
+	if o.output == "json" {
+		err = writeJSON(e.stdout, findings)
+	} else {
+		_, err = io.WriteString(e.stdout, lintReport(findings, checked, screenOf(e.stdout.to)))
 	}
-	if len(findings) > 0 {
+	if err == nil && slices.ContainsFunc(findings, func(f finding) bool { return f.Severity == lint.Error || string(f.Severity) == o.failOn }) {
 		return exit(exitFailed)
 	}
-	return nil
+	return err
 }
 
-// writeFindings writes what was found.
-func writeFindings(w io.Writer, findings []lint.Finding, format string) error {
-	if format == "json" {
-		return writeJSON(w, append([]lint.Finding{}, findings...))
-	}
-	for _, f := range findings {
-		_, err := fmt.Fprintf(w, "%s %s/%s: %s: %s\n    %s\n    silence: annotation %s: %s\n",
-			strings.ToLower(f.Kind), f.Namespace, f.Name, f.Field, f.Message, f.Arithmetic, lint.IgnoreAnnotation, f.Rule)
+// check returns the findings that are not ignored, and the number of Jobs and CronJobs.
+func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.Workload) (findings []finding, checked int, err error) {
+	findings = []finding{} // JSON has [], not null
+	for i, object := range in.Objects {
+		origin := in.Origins[i]
+		if origin.Kind == pod.Kind {
+			continue
+		}
+		checked++
+		*object.GetTypeMeta() = jobsim.TypeMeta{APIVersion: origin.APIVersion, Kind: origin.Kind}
+		found, err := lint.Check(ctx, []jobsim.Object{object}, work)
 		if err != nil {
-			return err
+			return nil, 0, fmt.Errorf("%s%w", origin.Place, err)
+		}
+		for _, f := range found {
+			if !slices.Contains(o.ignore, string(f.Rule)) {
+				findings = append(findings, finding{f, origin.File, origin.Line})
+			}
 		}
 	}
-	return nil
+	return findings, checked, nil
+}
+
+// lintReport returns the counts, then the errors, then the notes. It is empty if there are no findings.
+func lintReport(findings []finding, checked int, s screen) string {
+	if len(findings) == 0 {
+		return ""
+	}
+	var body strings.Builder
+	var counts []string
+	for _, severity := range []lint.Severity{lint.Error, lint.Note} {
+		count := 0
+		for _, f := range findings {
+			if f.Severity != severity {
+				continue
+			}
+			count++
+			place := manifest.Place{File: f.File, Line: f.Line}
+			heading := fmt.Sprintf("%s%s: %s %s/%s: %s", place, severity, strings.ToLower(f.Kind), f.Namespace, f.Name, f.Rule)
+			body.WriteString("\n" + s.wrap(heading+"\n", "  "))
+			body.WriteString(s.wrap(fmt.Sprintf("  %s: %s\n  %s\n", f.Field, f.Message, f.Arithmetic), "    "))
+		}
+		counts = append(counts, legible.Count(count, string(severity)))
+	}
+	summary := fmt.Sprintf("%s in %s.\n", strings.Join(counts, " and "), legible.Count(checked, "manifest"))
+	advice := fmt.Sprintf("\nTo silence a rule, use --ignore RULE or the annotation %s: RULE.\n", lint.IgnoreAnnotation)
+	return s.wrap(summary, "") + body.String() + s.wrap(advice, "")
 }

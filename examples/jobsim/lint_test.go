@@ -16,9 +16,13 @@ func TestLint(t *testing.T) {
 	inDirectory(t, bad)
 	status, stdout, stderr := invoke("lint", "in.yaml")
 	assert.Equal(t, exitFailed, status, stderr)
-	assert.Equal(t, `job default/pi: spec.backoffLimit: a backoffLimit of 6 is never reached: activeDeadlineSeconds ends the Job before; a limit above 2 makes no difference
-    the waits up to it are 10s + 20s + 40s + … + 5m20s = 10m30s, and the deadline is 1m0s
-    silence: annotation jobsim.dev/lint-ignore: limit-unreachable
+	assert.Equal(t, `1 error and 0 notes in 1 manifest.
+
+in.yaml:2: error: job default/pi: limit-unreachable
+  spec.backoffLimit: a backoffLimit of 6 is never reached: activeDeadlineSeconds ends the Job before; a limit above 2 makes no difference
+  the waits up to it are 10s + 20s + 40s + … + 5m20s = 10m30s, and the deadline is 1m0s
+
+To silence a rule, use --ignore RULE or the annotation jobsim.dev/lint-ignore: RULE.
 `, stdout)
 
 	status, stdout, _ = invoke("lint", "in.yaml", "-o", "json")

@@ -19,14 +19,16 @@
 // or - for standard input, and may be given with -f.
 //
 // A Workload says what the containers do; see "jobsim help workload". A container that no
-// Workload describes is assumed to succeed after five seconds, with a warning. A Cluster
+// Workload describes follows its command if that only sleeps, prints and exits. Otherwise it is
+// assumed to succeed after five seconds, with a warning. A Cluster
 // document describes nodes and failures; see "jobsim help cluster".
 //
 // The exit status is:
 //
 //	0  all Jobs completed
 //	1  a Job failed, or the kubectl command after -- failed
-//	2  the input or the flags are invalid, or the output could not be written
+//	2  the input or the flags are invalid, the output could not be written, or
+//	   --fail-on-warning saw a warning
 //	3  the run stopped early: at --until, at a limit, on an interrupt, or because it was stuck
 //
 // A second interrupt ends the program at once. So does an interrupt while the program reads
@@ -73,6 +75,7 @@ type environment struct {
 	stderr, terminal io.Writer
 	status           statusLine
 	warnings         int
+	failOnWarning    bool
 }
 
 // warn prints a warning on its own line. After a hundred warnings it only counts them.
@@ -132,6 +135,10 @@ func runProgram(ctx context.Context, args []string, stdin io.Reader, stdout, std
 		if text := err.Error(); text != "" && !errors.Is(err, e.stdout.err) {
 			fmt.Fprintln(e.stderr, unforged(withWordError(err), args))
 		}
+	}
+	if e.failOnWarning && e.warnings > 0 && status != exitUsage {
+		fmt.Fprintf(e.stderr, "error: --fail-on-warning: %s\n", legible.Count(e.warnings, "warning"))
+		status = exitUsage
 	}
 	if errors.Is(e.stdout.err, syscall.EPIPE) {
 		return 128 + int(syscall.SIGPIPE) // as shells report what the signal ends; see output.check
@@ -240,6 +247,7 @@ result as kubectl would. Containers do not really run: you say what they do with
 			return usageError(cmd, unknownCommand(cmd, args[0]))
 		},
 	}
+	root.PersistentFlags().BoolVar(&e.failOnWarning, "fail-on-warning", false, "exit with status 2 if a warning was printed")
 	root.SetVersionTemplate("{{.Version}}")
 	root.SuggestionsMinimumDistance = 1 // letters
 	root.SetIn(e.stdin)

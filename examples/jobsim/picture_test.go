@@ -78,12 +78,12 @@ func TestTimelineRefuses(t *testing.T) {
 		{nil, "no FILE given"},
 		{[]string{"none.json"}, "none.json"},
 		{[]string{"empty.json"}, "error: empty.json: empty: must be what jobsim run"},
-		{[]string{"bad.json"}, "error: bad.json: value 1"},
+		{[]string{"bad.json"}, "error: bad.json: line 1: must be"},
 		{[]string{"-o", "png", "bad.json"}, `-o, --output: Unsupported value: "png": supported values: text, svg, html`},
 		{[]string{"--width", "-1", "bad.json"}, "--width: Invalid value: -1"},
 		{[]string{"--width", "20", "bad.json"}, "--width: Invalid value: 20: must be 0, or at least 40 with -o text"},
 		{[]string{"--width", "300", "-o", "svg", "bad.json"}, "--width: Invalid value: 300: must be 0, or at least 480 with -o svg"},
-		{[]string{"-"}, "standard input: value 1"},
+		{[]string{"-"}, "standard input: line 1"},
 	} {
 		var out, errOut bytes.Buffer
 		assert.Equal(t, exitUsage, runProgram(t.Context(), append([]string{"timeline"}, test.args...), strings.NewReader("x"), &out, &errOut))

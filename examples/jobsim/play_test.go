@@ -21,7 +21,9 @@ func TestLessons(t *testing.T) {
 	assert.Len(t, lessons, 10)
 	status, stdout, stderr := invoke("play", "../lessons", "../../sim/testdata", "../../sim/story/testdata")
 	assert.Zero(t, status, stdout)
-	assert.Empty(t, stderr)
+	for line := range strings.Lines(stderr) {
+		assert.Contains(t, line, "was removed in Kubernetes") // some transcripts show old API versions
+	}
 }
 
 func TestPlayAManifest(t *testing.T) {

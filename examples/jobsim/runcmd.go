@@ -24,7 +24,6 @@ type options struct {
 	until    time.Duration
 	seed     uint64
 	start    time.Time
-	set      []sweep.Setting
 	job      string
 	once     bool
 	work     workload.Workload // where --set changes it; nil: that of the files
@@ -68,11 +67,7 @@ func (o *options) defineRun(cmd *cobra.Command) {
 	flags.Var((*durationValue)(&o.until), "until", "stop when that much virtual time has passed (10m, 2h30m); otherwise when every Job is finished, and with a CronJob after 24h")
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed of what is left to chance")
 	flags.Var((*timeValue)(&o.start), "start", "virtual time of the start")
-	flags.Var(funcValue{"FIELD=VALUE", func(s string) error {
-		setting, err := sweep.ParseSetting(s)
-		o.set = append(o.set, setting)
-		return err
-	}}, "set", "change a field of the Job, such as backoffLimit=3, or the probability of failure, as sweep --vary does; may be repeated")
+	o.defineSet(cmd)
 	flags.StringVar(&o.job, "job", "", "the Job that --set changes, where there are several")
 	flags.BoolVar(&o.once, "once", false, "of a CronJob, run one Job and not its schedule")
 	flags.Int64Var(&o.maxSteps, "max-steps", defaultMaxSteps, "stop after so many steps; a step is one thing that is due")
@@ -204,13 +199,17 @@ func (o *options) run(ctx context.Context, e *environment) error {
 	if err := (output{path: o.timeline}).spare(pictureFile, in.Files); err != nil {
 		return err
 	}
-	if err := o.applySettings(in); err != nil {
-		return fmt.Errorf("--set: %w", err)
+	if o.work, err = o.applySettings(in, o.job); err != nil {
+		return err
+	}
+	warnOfNodes(in, e)
+	if err := suspended(in, ""); err != nil {
+		e.note(err.Error())
 	}
 	if o.once {
 		in.Objects = legible.Each(in.Objects, sweep.Single)
 	}
-	assumptions := newAssumptions(e.warn)
+	assumptions := newAssumptions(e)
 	if o.work == nil {
 		if err := assumptions.foresee(in, o.strict); err != nil {
 			return err

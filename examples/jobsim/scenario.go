@@ -5,42 +5,90 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"slices"
+	"strings"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// withDefault is the workload of the input, except that a container which no rule
-// matches is assumed to succeed, as one without any workload does.
+// withDefault returns the workload of the input, with workload.FromCommand for the containers that
+// no rule matches.
 func withDefault(in *load.Input) *workload.Script {
-	script := workload.Script{Else: workload.Default()}
+	script := workload.Script{Else: workload.FromCommand()}
 	if in.Workload != nil {
 		script.Name, script.Rules = in.Workload.Name, in.Workload.Rules
 	}
 	return &script
 }
 
-// applySettings changes the Job of the input, and the workload, to what --set says.
-func (o *options) applySettings(in *load.Input) error {
-	if len(o.set) == 0 {
-		return nil
-	}
-	script := withDefault(in)
-	changed, err := sweep.Scenario{Objects: in.Objects, Config: sim.Config{Workload: script}, Job: o.job}.With(o.set...)
-	if err != nil {
+// defineSet adds --set to a command.
+func (in *input) defineSet(cmd *cobra.Command) {
+	cmd.Flags().Var(funcValue{"FIELD=VALUE", func(s string) error {
+		setting, err := sweep.ParseSetting(s)
+		in.settings = append(in.settings, setting)
 		return err
+	}}, "set", "change a field of the Job, such as backoffLimit=3 or suspend=false, or the probability of failure, as in failure=0.1; may be repeated")
+}
+
+// applySettings applies --set to the named Job of the input. It returns the changed workload, or nil
+// if the workload is unchanged.
+func (in *input) applySettings(got *load.Input, job string) (workload.Workload, error) {
+	if len(in.settings) == 0 {
+		return nil, nil
 	}
-	in.Objects = changed.Objects
-	if changed.Config.Workload != workload.Workload(script) {
-		o.work = changed.Config.Workload
+	if slices.ContainsFunc(in.settings, func(s sweep.Setting) bool { return s.Field != sweep.FailureField }) {
+		if _, err := jobNamed(got, job); err != nil {
+			return nil, fmt.Errorf("--set: %w", err)
+		}
 	}
-	return nil
+	script := withDefault(got)
+	changed, err := sweep.Scenario{Objects: got.Objects, Config: sim.Config{Workload: script}, Job: job}.With(in.settings...)
+	if err != nil {
+		return nil, fmt.Errorf("--set: %w", err)
+	}
+	got.Objects = changed.Objects
+	extendSum(got, fmt.Sprintf("--set %q --job %q", in.settings, job))
+	if changed.Config.Workload == workload.Workload(script) {
+		return nil, nil
+	}
+	return changed.Config.Workload, nil
+}
+
+// jobNamed returns the Job with that name, or one Job of the CronJob with that name. If the name is
+// empty, the input must have exactly one of either.
+func jobNamed(in *load.Input, name string) (*job.Job, error) {
+	var found []*job.Job
+	var names []string
+	for _, object := range in.Objects {
+		if j, ok := sweep.Single(object).(*job.Job); ok {
+			names = append(names, legible.Line(nameOf(object)))
+			if name == "" || object.GetObjectMeta().Name == name {
+				found = append(found, j)
+			}
+		}
+	}
+	list := strings.Join(legible.Items(names, legible.MaxNames), ", ")
+	switch {
+	case len(found) == 1:
+		return found[0], nil
+	case len(names) == 0:
+		return nil, errors.New(strings.TrimSpace("there is no Job " + legible.Line(name)))
+	case len(found) == 0:
+		return nil, fmt.Errorf("there is no Job %s: the files have %s", legible.Line(name), list)
+	case name != "":
+		return nil, fmt.Errorf("there are several Jobs named %s: pass a file with only one of them", legible.Line(name))
+	}
+	return nil, fmt.Errorf("there are several Jobs: %s; choose one with --job NAME", list)
 }
 
 // scenario reads what a sweep runs. A trial run with the seed of the first one
@@ -53,8 +101,19 @@ func (in *input) scenario(e *environment, job string, until time.Duration, seed 
 	if err != nil {
 		return sweep.Scenario{}, nil, err
 	}
+	work, err := in.applySettings(got, job)
+	if err != nil {
+		return sweep.Scenario{}, nil, err
+	}
+	if work == nil {
+		work = withDefault(got)
+	}
+	if followsCommand(got) { // earlier releases assumed another workload for the same files
+		extendSum(got, "FromCommand")
+	}
 	warnOfCronJobs(got.Objects, e)
-	s := sweep.Scenario{Objects: got.Objects, Config: got.Config(sim.Config{Workload: withDefault(got), MaxTime: until, KeepRemoved: -1}), Job: job}
+	warnOfNodes(got, e)
+	s := sweep.Scenario{Objects: got.Objects, Config: got.Config(sim.Config{Workload: work, MaxTime: until, KeepRemoved: -1}), Job: job}
 	return s, got, in.try(e, got, s.Config, sweep.SeedOf(seed, 0))
 }
 
@@ -72,7 +131,7 @@ const trialSteps = 200_000
 
 // try runs the input once, for its warnings.
 func (in *input) try(e *environment, got *load.Input, cfg sim.Config, seed uint64) error {
-	assumptions := newAssumptions(e.warn)
+	assumptions := newAssumptions(e)
 	if err := assumptions.foresee(got, in.strict); err != nil {
 		return err
 	}

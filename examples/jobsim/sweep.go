@@ -62,6 +62,7 @@ const aYear = 365 * 24 * time.Hour
 func (o *sweepOptions) define(cmd *cobra.Command) {
 	*o = sweepOptions{output: "table", until: aYear}
 	o.input.define(cmd)
+	o.defineSet(cmd)
 	flags := cmd.Flags()
 	flags.Int64Var(&o.sweep.Runs, "runs", 1000, "number of runs for each setting")
 	flags.Var(funcValue{"FIELD=VALUES", func(s string) error {
@@ -111,6 +112,9 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	}
 	planned := &sweep.Result{Input: in.Sum, Seed: o.sweep.Seed, Runs: o.sweep.Runs, Axes: o.sweep.Axes, Shards: max(1, o.sweep.Shards), Have: []int64{o.sweep.Shard}}
 	if err := out.spareResults(in.Files, mergeable(planned, o.output)); err != nil {
+		return err
+	}
+	if err := o.checkAxes(in, o.job, o.sweep.Axes, e); err != nil {
 		return err
 	}
 	o.sweep.Scenario, o.sweep.Input, o.sweep.Replay = scenario, in.Sum, o.scenarioAgain(scenario.Objects)

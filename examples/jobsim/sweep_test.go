@@ -167,7 +167,7 @@ func TestOneJobOfACronJob(t *testing.T) {
 func TestSweepOfWhatDoesNotEnd(t *testing.T) {
 	status, stdout, stderr := invoke("sweep", "-q", "--runs", "1", "--until", "1h", "../manifests/pi-2016.yaml")
 	require.Zero(t, status, stderr)
-	assert.Empty(t, stderr)
+	assert.NotContains(t, stderr, "a run takes long")
 	assert.Contains(t, stdout, "Unfinished after 59m59s")
 	ctx, cancel := context.WithCancel(t.Context())
 	var out bytes.Buffer

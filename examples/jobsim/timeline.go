@@ -10,19 +10,19 @@ import (
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
-const timelineHelp = `Makes a picture of a run from what was saved of it. A FILE of - is standard
-input. It may be what jobsim run -o watch has printed (-o json has only what is there
-in the end), or, of a real cluster,
+const timelineHelp = `Draws a saved run. A FILE holds JSON or YAML; - is standard input. It may be the output
+of jobsim run -o watch, or of -o json, which has only the final state. To record a real
+cluster, watch each kind:
 
   kubectl get jobs -o json --watch --output-watch-events >jobs.json &
   kubectl get pods -o json --watch --output-watch-events >pods.json
   jobsim timeline jobs.json pods.json
 
-(kubectl watches one kind at a time), or a single look at what is there still:
+Or draw a snapshot of the objects that still exist:
 
   kubectl get jobs,pods -o json | jobsim timeline -
 
-Of a real cluster the times are those in the objects, which are whole seconds.
+Times from a real cluster are in whole seconds.
 
 Exit status: 0, or 2 for bad input or flags.`
 
@@ -41,12 +41,12 @@ var leastWidths = map[string]int{"text": timeline.LeastWidth, "svg": timeline.Le
 func timelineCommand(e *environment) *cobra.Command {
 	o := &timelineOptions{output: "text"}
 	cmd := &cobra.Command{
-		Use: "timeline FILE... [flags]", Short: "Draws a run that was saved, of a real cluster too", Long: timelineHelp,
+		Use: "timeline FILE... [flags]", Short: "Draws a saved run of jobsim or of a real cluster", Long: timelineHelp,
 	}
 	flags := cmd.Flags()
-	flags.StringSliceVarP(&o.files, "filename", "f", nil, "what was saved, or - for standard input; may be repeated, and left out before FILE")
+	flags.StringSliceVarP(&o.files, "filename", "f", nil, "a saved run, or - for standard input; may be repeated; the same as FILE")
 	flags.VarP(choiceValue{&o.output, []string{"text", "svg", "html"}}, "output", "o", "how to draw it")
-	flags.IntVar(&o.width, "width", 0, "columns of the text, or pixels of the SVG; 0: those of the terminal, or as many as it needs")
+	flags.IntVar(&o.width, "width", 0, "columns of the text, or pixels of the SVG (default: fit the terminal or the content)")
 	flags.BoolVar(&o.ascii, "ascii", false, "text in ASCII only")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch o.files = append(o.files, args...); {

@@ -106,7 +106,7 @@ func TestWhatThereIsInstead(t *testing.T) {
 		"timeline http://example.com/a.json":  "error: http://example.com/a.json: jobsim reads no URLs: save it",
 		"shell https://example.com/a.story":   "error: https://example.com/a.story: jobsim reads no URLs: save it",
 		"play https://example.com/a.story":    "error: https://example.com/a.story: jobsim reads no URLs: save it",
-		"run -k .":                            "jobsim reads no kustomizations, but what kubectl kustomize DIR prints: give it to -f -\n",
+		"run -k .":                            "kubectl kustomize DIR | jobsim run -f -\n",
 		"play -rewrite a.story":               "error: unknown shorthand flag: 'r' in -rewrite; did you mean --rewrite?\n",
 		"run in.yaml -timeline=a.svg":         "; did you mean --timeline?\n",
 		"run in.yaml -output json":            `Unsupported value: "utput": supported values: text, json, yaml, watch; did you mean --output?` + "\n",

@@ -36,6 +36,9 @@ type SyntaxError struct {
 	Line int
 	// Err is the error, in the words of Kubernetes' readers.
 	Err error
+	// Document is the text that could not be read, without a Node. It is zero
+	// if the error is about a separator or the whole file.
+	Document Value
 	// problem is Problem, where that is not Err.
 	problem string
 	// isJSON is set where the text as such was JSON, so that there is no point
@@ -75,6 +78,9 @@ func Read(data []byte) iter.Seq2[Value, *SyntaxError] {
 		for _, s := range stretches {
 			s.aliases = &aliases
 			values, err := parse(s)
+			if err != nil {
+				err.explain(s)
+			}
 			if err != nil && errors.Is(err.Err, errAllAliases) {
 				yield(Value{}, err)
 				return

@@ -52,7 +52,7 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 func (s *subject) extents() (runs []workload.Extent, err error) {
 	spec := &s.job.Spec.Template.Spec
 	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		r, err := workload.ExtentOf(s.work, workload.Attempt{Namespace: s.job.Namespace, Job: s.job.Name, Container: c.Name})
+		r, err := workload.ExtentOf(s.work, workload.Attempt{Namespace: s.job.Namespace, Job: s.job.Name, Container: c.Name, Spec: &c})
 		if errors.Is(err, workload.ErrNoExtent) {
 			return nil, nil
 		}

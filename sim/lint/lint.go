@@ -61,10 +61,30 @@ const (
 	ForbidStarves Rule = "forbid-starves"
 	// NeverFires is a CronJob that never creates a Job.
 	NeverFires Rule = "never-fires"
+	// EveryMinute is a schedule such as "* */3 * * *", which fires every minute of the hours that
+	// it names.
+	EveryMinute Rule = "every-minute"
+	// ForbidNoDeadline is a CronJob with concurrencyPolicy Forbid and no activeDeadlineSeconds: a
+	// Job that hangs blocks all later ones.
+	ForbidNoDeadline Rule = "forbid-no-deadline"
+	// RemovedAPI is an apiVersion that Kubernetes no longer serves. Package manifest converts such
+	// objects, so restore their TypeMeta from manifest.Origin to get this finding.
+	RemovedAPI Rule = "removed-api"
+)
+
+// Severity says how serious a finding is.
+type Severity string
+
+// The severities.
+const (
+	// Error is a setting that cannot do what it says.
+	Error Severity = "error"
+	// Note is a setting that may surprise, but is often intended.
+	Note Severity = "note"
 )
 
 // Rules are all rules.
-var Rules = []Rule{LimitUnreachable, DeadlineTooShort, LogsVanish, UncountedLimit, TTLTooShort, ForbidStarves, NeverFires}
+var Rules = []Rule{LimitUnreachable, DeadlineTooShort, LogsVanish, UncountedLimit, TTLTooShort, ForbidStarves, NeverFires, EveryMinute, ForbidNoDeadline, RemovedAPI}
 
 // Finding is a setting that will not do what was meant.
 type Finding struct {
@@ -80,6 +100,9 @@ type Finding struct {
 	Message string `json:"message"`
 	// Arithmetic shows how that follows.
 	Arithmetic string `json:"arithmetic"`
+	// Severity is Note for LogsVanish, TTLTooShort, EveryMinute, ForbidNoDeadline and RemovedAPI,
+	// and Error for the other rules.
+	Severity Severity `json:"severity"`
 }
 
 // Check returns what is found in the objects, in their order and that of Rules. A nil
@@ -109,6 +132,7 @@ func Check(ctx context.Context, objects []jobsim.Object, work workload.Workload)
 		default:
 			continue
 		}
+		s.written = *o.GetTypeMeta()
 		s.job.SetDefaults()
 		found, err := s.check()
 		if err != nil {
@@ -124,6 +148,7 @@ type subject struct {
 	ctx     context.Context
 	work    workload.Workload
 	kind    string
+	written jobsim.TypeMeta
 	meta    jobsim.ObjectMeta
 	prefix  string           // of the fields of the Job
 	cronJob *cronjob.CronJob // nil: it is a Job
@@ -146,7 +171,11 @@ func (s *subject) check() ([]Finding, error) {
 		if found == nil {
 			continue
 		}
+		if look.rule == ForbidNoDeadline && slices.ContainsFunc(findings, func(f Finding) bool { return f.Rule == ForbidStarves }) {
+			continue // that finding already asks for a deadline
+		}
 		found.Rule, found.Kind, found.Name, found.Namespace = look.rule, s.kind, s.meta.Name, cmp.Or(s.meta.Namespace, sim.DefaultNamespace)
+		found.Severity = look.severity
 		findings = append(findings, *found)
 	}
 	return findings, nil
@@ -155,17 +184,21 @@ func (s *subject) check() ([]Finding, error) {
 // looks are the rules and how each is looked for; a nil Finding is none. Those of Jobs are
 // about what the built-in Job controller does, so that a Job of another one has none of them.
 var looks = []struct {
-	rule   Rule
-	ofJobs bool
-	find   func(*subject) (*Finding, error)
+	rule     Rule
+	severity Severity
+	ofJobs   bool
+	find     func(*subject) (*Finding, error)
 }{
-	{LimitUnreachable, true, pure((*subject).limitUnreachable)},
-	{DeadlineTooShort, true, (*subject).deadlineTooShort},
-	{LogsVanish, true, pure((*subject).logsVanish)},
-	{UncountedLimit, true, pure((*subject).uncountedLimit)},
-	{TTLTooShort, true, pure((*subject).ttlTooShort)},
-	{ForbidStarves, true, (*subject).forbidStarves},
-	{NeverFires, false, pure((*subject).neverFires)},
+	{LimitUnreachable, Error, true, pure((*subject).limitUnreachable)},
+	{DeadlineTooShort, Error, true, (*subject).deadlineTooShort},
+	{LogsVanish, Note, true, pure((*subject).logsVanish)},
+	{UncountedLimit, Error, true, pure((*subject).uncountedLimit)},
+	{TTLTooShort, Note, true, pure((*subject).ttlTooShort)},
+	{ForbidStarves, Error, true, (*subject).forbidStarves},
+	{NeverFires, Error, false, pure((*subject).neverFires)},
+	{EveryMinute, Note, false, pure((*subject).everyMinute)},
+	{ForbidNoDeadline, Note, true, pure((*subject).forbidNoDeadline)},
+	{RemovedAPI, Note, false, pure((*subject).removedAPI)},
 }
 
 // pure makes a look of one that cannot go wrong.

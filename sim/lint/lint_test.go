@@ -78,8 +78,12 @@ func TestCheck(t *testing.T) {
 			j.Spec.Parallelism, j.Spec.Completions = new(int32(7)), new(int32(7))
 		}), nil, nil},
 		{"OnFailure", edited(func(j *job.Job) { j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure }), nil, []lint.Rule{lint.LogsVanish}},
-		{"a limit of 6 lets the fifth restart run, which begins at 2m30s", edited(func(j *job.Job) {
+		{"the sixth restart would come at 5m10s", edited(func(j *job.Job) {
 			deadline(6, 300)(j)
+			j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
+		}), nil, []lint.Rule{lint.LimitUnreachable, lint.LogsVanish}},
+		{"and it comes in time", edited(func(j *job.Job) {
+			deadline(6, 320)(j)
 			j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
 		}), nil, []lint.Rule{lint.LogsVanish}},
 		{"restarts wait, too: 10s, 20s, 40s, 1m20s, 2m40s", edited(func(j *job.Job) {
@@ -128,7 +132,21 @@ func TestCheck(t *testing.T) {
 		{"an hour to start within, each hour", scheduled("@every 1h", func(c *cronjob.CronJob) { c.Spec.StartingDeadlineSeconds = new(int64(3600)) }), nil, nil},
 		{"seven minutes in every five", scheduled("*/5 * * * *", forbid), minutes, []lint.Rule{lint.ForbidStarves}},
 		{"the workload of the Job of a slot", scheduled("*/5 * * * *", forbid), workload.PerJob(map[string]workload.Workload{"nightly-29453760": minutes}), []lint.Rule{lint.ForbidStarves}},
-		{"seven minutes in every hour", scheduled("0 * * * *", forbid), minutes, nil},
+		{"seven minutes in every hour", scheduled("0 * * * *", forbid), minutes, []lint.Rule{lint.ForbidNoDeadline}},
+		{"a deadline of the pod ends a hang too", scheduled("0 * * * *", func(c *cronjob.CronJob) {
+			forbid(c)
+			c.Spec.JobTemplate.Spec.Template.Spec.ActiveDeadlineSeconds = new(int64(600))
+		}), nil, nil},
+		{"a node selector is no hang", scheduled("0 * * * *", func(c *cronjob.CronJob) {
+			forbid(c)
+			c.Spec.JobTemplate.Spec.Template.Spec.NodeSelector = map[string]string{"pool": "batch"}
+		}), minutes, []lint.Rule{lint.ForbidNoDeadline}},
+		{"every minute of every third hour", scheduled("* */3 * * *", func(*cronjob.CronJob) {}), nil, []lint.Rule{lint.EveryMinute}},
+		{"every minute of one hour", scheduled("* 2 * * *", func(*cronjob.CronJob) {}), nil, []lint.Rule{lint.EveryMinute}},
+		{"*/1 as the hour does not mean hourly", scheduled("* */1 * * *", func(*cronjob.CronJob) {}), nil, []lint.Rule{lint.EveryMinute}},
+		{"every minute on purpose", scheduled("* * * * *", func(*cronjob.CronJob) {}), nil, nil},
+		{"every minute of office hours", scheduled("* 9-17 * * 1-5", func(*cronjob.CronJob) {}), nil, nil},
+		{"a removed version", scheduled("0 2 * * *", func(c *cronjob.CronJob) { c.APIVersion, c.Kind = "batch/v1beta1", "CronJob" }), nil, []lint.Rule{lint.RemovedAPI}},
 		{"the waits last longer than five minutes", scheduled("*/5 * * * *", forbid), nil, []lint.Rule{lint.ForbidStarves}},
 		{"unless there is a deadline", scheduled("*/5 * * * *", func(c *cronjob.CronJob) {
 			forbid(c)
@@ -146,7 +164,7 @@ func TestCheck(t *testing.T) {
 		{"a pod that waits at a gate does not hang", scheduled("0 * * * *", func(c *cronjob.CronJob) {
 			forbid(c)
 			c.Spec.JobTemplate.Spec.Template.Spec.SchedulingGates = []pod.SchedulingGate{{Name: "quota"}}
-		}), minutes, nil},
+		}), minutes, []lint.Rule{lint.ForbidNoDeadline}},
 		{"and without Forbid", scheduled("*/5 * * * *", func(*cronjob.CronJob) {}), minutes, nil},
 		{"a Job of a CronJob", scheduled("0 2 * * *", func(c *cronjob.CronJob) {
 			c.Spec.JobTemplate.Spec.TTLSecondsAfterFinished = new(int32(60))
@@ -188,7 +206,10 @@ func TestUnreachableLimitsAreNotReached(t *testing.T) {
 					continue
 				}
 				assert.Equal(t, job.ReasonDeadlineExceeded, c.Totals().FirstFailure, "%s, limit %d, deadline %d s", policy, limit, seconds)
-				_, text, _ := strings.Cut(found[0].Message, "a limit above ")
+				_, text, namesLimit := strings.Cut(found[0].Message, "a limit above ")
+				if !namesLimit {
+					continue
+				}
 				var enough int32
 				_, err = fmt.Sscan(text, &enough)
 				require.NoError(t, err)

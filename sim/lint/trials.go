@@ -36,6 +36,8 @@ func (s *subject) run() (*sweep.Tally, error) {
 func (s *subject) withoutDeadline() *job.Job {
 	j := *s.job
 	j.Spec.ActiveDeadlineSeconds, j.Spec.Suspend, j.Spec.Template.Spec.SchedulingGates = nil, nil, nil
+	spec := &j.Spec.Template.Spec // the trial cluster has none of the user's nodes
+	spec.NodeName, spec.NodeSelector, spec.Affinity = "", nil, nil
 	return &j
 }
 

@@ -122,13 +122,15 @@ func (s *subject) limitUnreachable() *Finding {
 		reachable++ // the restart that reaches the limit does not run
 	}
 	limit, name := serialLimit(spec)
-	if int(limit) <= reachable {
-		return nil
+	message := fmt.Sprintf("a %s of %d is never reached: activeDeadlineSeconds ends the Job before", name, limit)
+	if int(limit) > reachable {
+		message += fmt.Sprintf("; a limit above %d makes no difference", reachable)
+	} else {
+		message += " the restart that would reach it"
 	}
 	return &Finding{
-		Field: s.prefix + "spec." + name,
-		Message: fmt.Sprintf("a %s of %d is never reached: activeDeadlineSeconds ends the Job before; a limit above %d makes no difference",
-			name, limit, reachable),
+		Field:      s.prefix + "spec." + name,
+		Message:    message,
 		Arithmetic: fmt.Sprintf("the waits up to it are %s%s, and the deadline is %s", shown, note, deadline),
 	}
 }
@@ -149,7 +151,7 @@ func (s *subject) logsVanish() *Finding {
 	}
 	return &Finding{
 		Field:      s.prefix + "spec.template.spec.restartPolicy",
-		Message:    "when the Job fails, its pod is deleted, and the logs that say why with it; with Never the failed pods stay",
+		Message:    "with OnFailure, a Job that fails deletes its pod and the logs that say why; Never keeps failed pods",
 		Arithmetic: s.prefix + setting + ": " + arithmetic,
 	}
 }
@@ -181,7 +183,7 @@ func (s *subject) ttlTooShort() *Finding {
 	longest := list[len(list)-1]
 	return &Finding{
 		Field:      s.prefix + "spec.ttlSecondsAfterFinished",
-		Message:    "the Job may wait longer for its next attempt than it is kept after the last one: who looks again after such a wait finds neither Job nor pods",
+		Message:    "the finished Job is deleted sooner than it waits between attempts, so an occasional check can miss its result and logs",
 		Arithmetic: fmt.Sprintf("the longest wait, before attempt %d, is %s; the Job is kept for %s", len(list)+1, longest, apitime.Seconds(int64(*ttl))),
 	}
 }

@@ -29,7 +29,9 @@ func endsIn(name string, endings []string) bool {
 // files are the files to read, each once.
 type files struct {
 	manifests, workloads []string
-	seen                 []os.FileInfo // of the workloads
+	seen                 []os.FileInfo   // of the workloads
+	inDirectory          map[string]bool // manifests that were found in a directory and not named
+	hasSubdirectory      bool            // a directory was left out because the search is not recursive
 	path                 func(name string) string
 }
 
@@ -44,7 +46,7 @@ func (l Loader) path(name string) string {
 // find lists the files that names stand for: first the workloads of the Loader, then
 // those that are in the directories or beside the manifests.
 func (l Loader) find(names []string) (*files, error) {
-	f := files{path: l.path}
+	f := files{path: l.path, inDirectory: map[string]bool{}}
 	for _, name := range l.Workloads {
 		f.addWorkload(name)
 	}
@@ -56,6 +58,9 @@ func (l Loader) find(names []string) (*files, error) {
 			continue
 		}
 		errs = append(errs, f.addDirectory(name, l.Recursive))
+	}
+	for _, name := range names {
+		delete(f.inDirectory, name)
 	}
 	for _, name := range f.manifests {
 		f.addBeside(name)
@@ -82,19 +87,28 @@ func (f *files) addDirectory(dir string, recursive bool) error {
 		case err != nil:
 			return err
 		case d.IsDir() && path != root && !recursive:
+			f.hasSubdirectory = true
 			return fs.SkipDir
 		case d.IsDir() || !slices.Contains(extensions, filepath.Ext(path)):
 		case endsIn(path, workloadEndings), endsIn(path, clusterEndings):
 			f.addWorkload(name)
 		default:
-			f.manifests = append(f.manifests, name)
+			f.manifests, f.inDirectory[name] = append(f.manifests, name), true
 		}
 		return nil
 	})
 	if err == nil && len(f.manifests) == before {
-		return fmt.Errorf("%s: no manifest in this directory: their names end in %s", dir, strings.Join(extensions, ", "))
+		return fmt.Errorf("%s: no manifest in this directory: their names end in %s%s", dir, strings.Join(extensions, ", "), f.recursionHint())
 	}
 	return err
+}
+
+// recursionHint returns the end of an error that says how to read subdirectories, if there are any.
+func (f *files) recursionHint() string {
+	if f.hasSubdirectory {
+		return "; -R also reads subdirectories"
+	}
+	return ""
 }
 
 // addBeside adds the documents that lie beside a manifest: flaky.workload.yaml and

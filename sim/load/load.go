@@ -19,6 +19,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/apikinds"
 	"github.com/jobsim/jobsim/internal/bounded"
 	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/sim"
@@ -32,6 +33,8 @@ import (
 type Input struct {
 	// Objects are the objects of the manifests, in their order.
 	Objects []jobsim.Object
+	// Origins says where each of Objects was written.
+	Origins []manifest.Origin
 	// Workload holds the rules of all workload documents, in the order in which
 	// they were read; nil: there was no document.
 	Workload *workload.Script
@@ -43,8 +46,10 @@ type Input struct {
 	// Sum is the SHA-256 sum, in hexadecimal, of the contents of all files in the order
 	// in which they were read. Inputs with one Sum are the same.
 	Sum string
-	// Warnings are what the manifests ask for and jobsim leaves out.
+	// Warnings are about input that was skipped or may not have the intended effect.
 	Warnings []manifest.Warning
+	// Notes are remarks that need no action.
+	Notes []manifest.Warning
 }
 
 // Loader reads manifests, and the workload documents that go with them. The zero
@@ -64,12 +69,16 @@ type Loader struct {
 	Dir string
 	// Stdin is what "-" stands for; nil: standard input.
 	Stdin io.Reader
+	// Independent and KeepExports are as in [manifest.Reader]. With Independent, there may be
+	// several Cluster documents, of which Input.Setup is the last.
+	Independent, KeepExports bool
 }
 
 // Files reads manifest files, and the workload documents in them and in
 // NAME.workload.yaml, or .yml, beside NAME.yaml. What the cluster is like, and what happens in
 // it, may stand there too, or in NAME.cluster.yaml; see package sim/setup. Of a directory it reads the files
-// whose names end as those of manifests do. A name of "-" is standard input. All
+// whose names end in .json, .yaml or .yml, and skips with one warning those that are not
+// manifests, such as Helm templates, values files, kustomizations and patches. A name of "-" is standard input. All
 // that is wrong with any of them comes back at once, what [sim.Cluster.Check]
 // refuses included.
 func Files(names ...string) (*Input, error) { return Loader{}.Files(names...) }
@@ -116,15 +125,18 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	}
 	reader := manifest.Reader{
 		Check:    func(o jobsim.Object) error { return errors.Join(l.checkNamespace(o), checker.Check(o)) },
-		Workload: func(raw manifest.Raw) error { return in.addDocument(raw) },
+		Workload: func(raw manifest.Raw) error { return in.addDocument(raw, l.Independent) },
+		Optional: found.inDirectory, Independent: l.Independent, KeepExports: l.KeepExports,
 	}
 	sources := l.readAll(found.manifests, &errs)
-	if len(sources) > 0 {
-		result, err := reader.Read(sources...)
+	manifests, skipped := withoutKustomize(sources, found)
+	if len(manifests) > 0 {
+		result, err := reader.Read(manifests...)
 		if err != nil {
 			errs = append(errs, err)
 		} else {
-			in.Objects, in.Warnings = result.Objects, result.Warnings
+			in.Objects, in.Origins, in.Warnings, in.Notes = result.Objects, result.Origins, result.Warnings, result.Notes
+			skipped = append(skipped, result.Skipped...)
 		}
 	}
 	scripts := l.readAll(found.workloads, &errs)
@@ -138,7 +150,7 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		if kind == setup.Kind && named { // which goes before one that lies beside a manifest
 			continue
 		}
-		errs = append(errs, in.addDocument(manifest.Raw{File: source.Name, Line: 1, Kind: kind, Data: source.Data}))
+		errs = append(errs, in.addDocument(manifest.Raw{File: source.Name, Line: 1, Kind: kind, Data: source.Data}, l.Independent))
 	}
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
@@ -149,15 +161,33 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		}
 	}
 	if len(in.Objects) == 0 {
-		return nil, fmt.Errorf("%s: no Jobs, CronJobs or Pods to run", strings.Join(found.manifests, ", "))
+		text := strings.Join(names, ", ") + ": no Jobs, CronJobs or Pods to run" + found.recursionHint()
+		if len(skipped) > 0 {
+			text += "; " + describeSkipped(skipped)
+		}
+		return nil, errors.New(text)
 	}
+	if len(skipped) > 0 {
+		in.Warnings = append(in.Warnings, manifest.Warning{Text: describeSkipped(skipped)})
+	}
+	in.warnOfRemovedAPIs()
 	if in.Setup != nil {
 		in.Setup.Namespace = l.Namespace
 	}
-	if err := in.Setup.Check(in.Objects); err != nil {
+	if err := in.Setup.Check(in.Objects); err != nil && !l.Independent {
 		return nil, err
 	}
 	return &in, nil
+}
+
+// warnOfRemovedAPIs adds a warning for each object that a current API server would not recognize.
+func (in *Input) warnOfRemovedAPIs() {
+	for _, o := range in.Origins {
+		if release := apikinds.RemovedIn(o.APIVersion, o.Kind); release != "" {
+			text := fmt.Sprintf("%s %s was removed in Kubernetes %s; jobsim reads it as batch/v1", o.APIVersion, o.Kind, release)
+			in.Warnings = append(in.Warnings, manifest.Warning{Place: o.Place, Text: text, Reason: manifest.ReasonRemovedAPI})
+		}
+	}
 }
 
 // checkNamespace refuses an object of another namespace than that of the Loader.
@@ -205,12 +235,12 @@ func (l Loader) readFile(name string) ([]byte, error) {
 }
 
 // addDocument adds what a document of jobsim's own says.
-func (in *Input) addDocument(raw manifest.Raw) error {
+func (in *Input) addDocument(raw manifest.Raw, severalClusters bool) error {
 	if raw.Kind != setup.Kind {
 		return in.addRules(raw.File, raw.Line, raw.Data)
 	}
 	document, err := setup.ParseAt(raw.File, raw.Line, raw.Data)
-	if err == nil && in.Setup != nil {
+	if err == nil && in.Setup != nil && !severalClusters {
 		return fmt.Errorf("%s:%d: there is a second document of kind %s: a run has one cluster", legible.Line(raw.File), raw.Line, setup.Kind)
 	}
 	in.Setup = document

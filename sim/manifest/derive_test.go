@@ -114,7 +114,6 @@ func TestAKindOfItsOwnIsReadStrictly(t *testing.T) {
 		"lges: 3":                     `strict decoding error: unknown field "spec.lges"; did you mean legs?`,
 		"Skipped: 3":                  `strict decoding error: unknown field "spec.Skipped"`,
 		"relayTimes: {}":              `strict decoding error: unknown field "spec.relayTimes"`,
-		"legs: 3, legs: 4":            `strict decoding error: duplicate field "spec.legs"`,
 		`legs: "3"`:                   `json: cannot unmarshal string into Go struct field relaySpec.spec.legs of type int; spec.legs is a number: write it without quotes, 3`,
 		"ratio: x":                    `json: cannot unmarshal string into Go struct field relaySpec.spec.ratio of type float64`,
 		"words: a":                    `json: cannot unmarshal string into Go struct field relaySpec.spec.words of type []string`,

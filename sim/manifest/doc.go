@@ -42,6 +42,14 @@
 // that wants both reports together gives Reader.Check a function that
 // validates.
 //
+// # Other documents
+//
+// Objects of other kinds are skipped with one warning, and a repeated key is a
+// warning too. A template is an error that says how to render it, unless its
+// source is in [Reader.Optional]. A Job exported from a cluster, with a UID and a
+// selector, loses its generated selector, generated labels and owners, so that
+// it can be created again.
+//
 // # The old group
 //
 // In extensions/v1beta1 a Job's selector is the user's own unless autoSelector

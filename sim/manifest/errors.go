@@ -8,17 +8,18 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// Reason is the sort of an Error.
+// Reason classifies an Error, a Warning or a Skip.
 type Reason string
 
-// The reasons of an Error.
+// The reasons.
 const (
 	// ReasonSyntax is text that is neither YAML nor JSON, or that goes beyond
 	// a bound on size, depth or aliases.
 	ReasonSyntax Reason = "Syntax"
 	// ReasonUnknownField is a field that Kubernetes does not know.
 	ReasonUnknownField Reason = "UnknownField"
-	// ReasonDuplicateField is a field that is given twice in one object.
+	// ReasonDuplicateField is a field that is given twice in one object. It
+	// is a warning, and the last value applies.
 	ReasonDuplicateField Reason = "DuplicateField"
 	// ReasonWrongType is a value that does not fit its field: a string for a
 	// number, or a number that is too large.
@@ -33,6 +34,14 @@ const (
 	ReasonNoObjects Reason = "NoObjects"
 	// ReasonRefused is an object that Reader.Check refused.
 	ReasonRefused Reason = "Refused"
+	// ReasonTemplate is a document with actions in {{ }}, as in a Helm chart.
+	ReasonTemplate Reason = "Template"
+	// ReasonPlaceholder is a document that is invalid because of a value such as ${NAME}.
+	ReasonPlaceholder Reason = "Placeholder"
+	// ReasonPatch is a kustomization or a patch.
+	ReasonPatch Reason = "Patch"
+	// ReasonRemovedAPI is an API version that Kubernetes no longer serves.
+	ReasonRemovedAPI Reason = "RemovedAPI"
 )
 
 // Error is one thing that is wrong with what was read.
@@ -75,11 +84,13 @@ func (e Errors) Error() string {
 // Unwrap lets errors.As find the single errors.
 func (e Errors) Unwrap() []error { return e }
 
-// Warning is about input that could change the outcome and is not simulated.
+// Warning is about input that was accepted but may not have the intended effect.
 type Warning struct {
 	Place
 	// Text names the field or object, and says what could happen.
 	Text string
+	// Reason is ReasonDuplicateField, ReasonRemovedAPI, or empty for other warnings.
+	Reason Reason
 }
 
 // String returns the place and the text:

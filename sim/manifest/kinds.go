@@ -123,6 +123,9 @@ func whatIsRead(table []readable) string {
 
 // hintForKind helps with a kind that is not read.
 func hintForKind(k groupVersionKind) string {
+	if k.kind == "Kustomization" && strings.HasPrefix(k.apiVersion, "kustomize.config.k8s.io/") {
+		return "render it first: kubectl kustomize DIR | jobsim run -f -"
+	}
 	read := whatIsRead(readables)
 	for i := range readables {
 		if kind := readables[i].kind; k.kind != kind && strings.EqualFold(k.kind, kind) {

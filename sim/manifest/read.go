@@ -14,17 +14,31 @@ type Source struct {
 	Data []byte
 }
 
+// Origin is where an object was written, and as what type.
+type Origin struct {
+	Place
+	// APIVersion and Kind are as written, before an old version was converted.
+	APIVersion, Kind string
+}
+
 // Result is what one file, or several together, hold.
 type Result struct {
 	// Objects are the objects in the order in which they were written, such as
 	// a *job.Job or a *pod.Pod.
 	Objects []jobsim.Object
+	// Origins has one element for each of Objects.
+	Origins []Origin
 	// Workloads are the documents of the API group jobsim.dev, untouched.
 	Workloads []Raw
 	// Warnings are about the fields that were left out, and one is about all objects
 	// that were skipped: those of kinds that Kubernetes has and jobsim does not, such as
 	// a ConfigMap beside a Job.
 	Warnings []Warning
+	// Notes are remarks that need no action, such as that an exported Job runs
+	// as a new Job.
+	Notes []Warning
+	// Skipped are the optional sources that were not read in full.
+	Skipped []Skip
 
 	// Jobs are the Jobs among Objects.
 	//
@@ -85,6 +99,17 @@ type Reader struct {
 	// jobsim.dev, in order; also when other documents could not be read. An
 	// error that it returns joins those of reading, and should name the file.
 	Workload func(Raw) error
+	// Optional has the names of the sources that need not be manifests, such as
+	// files found in a directory. Their templates, patches and other foreign
+	// documents are listed in Result.Skipped instead of causing errors.
+	Optional map[string]bool
+	// Independent says that the objects will not share a cluster, as when they
+	// are linted. They may have the same name, and an invalid Pod in an optional
+	// source is skipped.
+	Independent bool
+	// KeepExports leaves the selector, labels and owners of an exported Job as
+	// they are, as kubectl replace needs them.
+	KeepExports bool
 }
 
 // Read reads all objects of the sources, in order. Objects of one kind,
@@ -93,18 +118,22 @@ type Reader struct {
 // The error, if there is one, is of type Errors and holds everything that is
 // wrong; the Result is then nil.
 func (r Reader) Read(sources ...Source) (*Result, error) {
-	s := session{check: r.Check, workload: r.Workload, seen: map[identity]Place{}}
+	s := session{Reader: r, seen: map[identity]Place{}}
 	for _, source := range sources {
 		s.source(source)
 	}
 	s.skipCustom()
-	if len(s.errs) == 0 && len(s.result.Objects)+len(s.result.Workloads)+len(s.skipped) == 0 {
+	if len(s.errs) == 0 && len(s.entries)+len(s.result.Workloads)+len(s.skipped)+len(s.result.Skipped) == 0 {
 		s.nothingRead(sources)
 	}
 	if len(s.errs) > 0 {
 		return nil, s.errs
 	}
 	s.warnOfSkipped()
+	s.finishExports()
+	for _, e := range s.entries {
+		s.result.Objects, s.result.Origins = append(s.result.Objects, e.object), append(s.result.Origins, e.origin)
+	}
 	s.result.Jobs, s.result.Pods = Of[*job.Job](&s.result), Of[*pod.Pod](&s.result)
 	return &s.result, nil
 }

@@ -43,7 +43,7 @@ func TestRead_Refuses(t *testing.T) {
 		// Text that is neither YAML nor JSON.
 		{"a: b: c\n", "in:1: error converting YAML to JSON: yaml: mapping values are not allowed in this context", "broken YAML"},
 		{"# x\n---\na: 1\nb: [1,\nc: 2\n", "in:4: error converting YAML to JSON: yaml: line 4: did not find expected ',' or ']'", "the line is that of the file"},
-		{"a: 1\n\tb: 2\n", "in:2: error converting YAML to JSON: yaml: line 2: found a tab character that violates indentation", "a tab"},
+		{"a: 1\n\tb: 2\n", "in:2: error converting YAML to JSON: yaml: line 2: found a tab character that violates indentation; line 2 is indented with a tab: YAML allows only spaces", "a tab"},
 		{"--- a\nb: 1\n", "in:1: invalid Yaml document separator: only a comment may follow ---\nin:2: Object 'Kind' is missing; a manifest is an object with apiVersion, kind and metadata", "text behind a separator; the rest is read all the same"},
 		{"{\"apiVersion\": \"v1\",\n \"kind\" \"Pod\"}", "in:2: json: offset 30: invalid character '\"' after object key", "broken JSON"},
 		{podB + "\n" + `{"apiVersion": `, "in:2: unexpected EOF", "JSON without an end"},
@@ -96,11 +96,6 @@ func TestRead_RefusesFields(t *testing.T) {
 		{inOldSpec, `backoffLimit: 3`, `strict decoding error: unknown field "spec.backoffLimit"; that is a field of batch/v1`, "the old group did not have it"},
 		{inOldSpec, `manualSelector: true`, `strict decoding error: unknown field "spec.manualSelector"; that is a field of batch/v1`, "it had the inverse"},
 		{inSpec, `autoSelector: true`, `strict decoding error: unknown field "spec.autoSelector"`, "which batch/v1 does not have"},
-
-		// Twice.
-		{inSpec, `suspend: true, suspend: false`, `strict decoding error: duplicate field "spec.suspend"`, "in an object"},
-		{inMeta, `labels: {a: b, a: c}`, `strict decoding error: duplicate field "metadata.labels.a"`, "in a map"},
-		{inContainer, `resources: {limits: {cpu: 1, cpu: 2}}`, `strict decoding error: duplicate field "spec.template.spec.containers[0].resources.limits.cpu"`, "also where nothing is simulated"},
 
 		// Of a wrong type.
 		{inSpec, `backoffLimit: "6"`, `json: cannot unmarshal string into Go struct field JobSpec.spec.backoffLimit of type int32; spec.backoffLimit is a number: write it without quotes, 6`, "a number in quotes"},

@@ -16,18 +16,28 @@ import (
 
 // session is what has been read so far of the sources of one Read.
 type session struct {
-	check    func(jobsim.Object) error
-	workload func(Raw) error
+	Reader
 	file     string
+	template string // the latest file that was reported as a template
+	entries  []entry
 	result   Result
 	errs     Errors
 	reported int // lines that errs have
 	gaveUp   bool
 	seen     map[identity]Place
-	// custom are the objects that may be custom resources.
+	// custom are the objects of unknown kinds, such as custom resources.
 	custom []*Error
 	// skipped are the objects of kinds that Kubernetes has and jobsim does not.
 	skipped []Place
+}
+
+// entry is an object that has been read.
+type entry struct {
+	object jobsim.Object
+	origin Origin
+	id     identity
+	// exported says that the object had a UID, and renewed that it is a Job that runs as a new one.
+	exported, renewed bool
 }
 
 // identity is unique among the objects of one Read.
@@ -82,10 +92,34 @@ func (s *session) source(source Source) {
 		if !s.goesOn() {
 			return
 		}
+		before := s.progress()
 		if err != nil {
 			s.fail(err.Line, ReasonSyntax, err.Err.Error(), "")
+			if value = err.Document; value.Data == nil {
+				value = document.Value{Line: 1, Data: source.Data}
+			}
 		} else {
-			s.value(value)
+			s.document(value)
+		}
+		if len(s.errs) > before.errs {
+			s.triage(value, before)
+		}
+	}
+}
+
+// document reads a document. It warns of duplicate keys if they can matter: in an object that is
+// read, or if a second kind hides the first.
+func (s *session) document(v document.Value) {
+	duplicates, before := v.Node.DropDuplicates(), len(s.entries)
+	s.value(v)
+	place := Place{File: s.file, Object: describe(v.Node)}
+	if i := slices.IndexFunc(duplicates, func(d document.Duplicate) bool { return d.Path == "kind" }); i >= 0 {
+		place.Line = duplicates[i].Line
+		s.result.Warnings = append(s.result.Warnings, Warning{place, `duplicate field "kind": only the last object is read; is a --- missing before it?`, ReasonDuplicateField})
+	} else if len(s.entries) > before {
+		for _, d := range duplicates {
+			place.Line = d.Line
+			s.result.Warnings = append(s.result.Warnings, Warning{place, fmt.Sprintf("duplicate field %q: the last value is used", d.Path), ReasonDuplicateField})
 		}
 	}
 }
@@ -117,7 +151,7 @@ func (s *session) value(v document.Value) {
 		return
 	}
 	kind := readableOf(what)
-	if kind == nil && apikinds.Has(what.apiVersion, what.kind) {
+	if kind == nil && (apikinds.Has(what.apiVersion, what.kind) || s.Optional[s.file] && !isMistyped(what)) {
 		s.skipped = append(s.skipped, Place{File: s.file, Line: v.Line, Object: describe(v.Node)})
 		return
 	}
@@ -126,28 +160,29 @@ func (s *session) value(v document.Value) {
 			Place: Place{File: s.file, Line: v.Node.Line, Object: describe(v.Node)}, Reason: ReasonUnknownKind, Hint: hintForKind(what),
 			Text: fmt.Sprintf("no matches for kind %q in version %q", what.kind, what.apiVersion),
 		}
-		if isCustom(what.apiVersion) {
-			s.custom = append(s.custom, unknown)
-		} else {
+		if isMistyped(what) {
 			s.wrong(unknown)
+		} else {
+			s.custom = append(s.custom, unknown)
 		}
 		return
 	}
 	s.object(kind, v.Node)
 }
 
-// isCustom reports whether an API group is that of custom resources: it has a domain, and not
-// Kubernetes' own.
-func isCustom(apiVersion string) bool {
-	group, _, grouped := strings.Cut(apiVersion, "/")
-	return grouped && strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io")
+// isMistyped reports whether a kind that is not read was probably meant to be: it is in the batch
+// group, or it has the name of a kind that is read but is not a custom resource.
+func isMistyped(what groupVersionKind) bool {
+	group, _, _ := strings.Cut(what.apiVersion, "/")
+	isCustom := strings.Contains(group, ".") && group != "batch.k8s.io"
+	return group == "batch" || !isCustom && slices.ContainsFunc(readables, func(r readable) bool { return strings.EqualFold(r.kind, what.kind) })
 }
 
-// skipCustom skips custom resources that stand beside other objects. By themselves they are
-// an error: then the file is not what jobsim is for, or the name of a group is mistyped.
+// skipCustom skips objects of unknown kinds if any other object was read. Otherwise they are an
+// error: the file is not for jobsim, or the name of a group is mistyped.
 func (s *session) skipCustom() {
 	for _, unknown := range s.custom {
-		if len(s.result.Objects) > 0 {
+		if len(s.entries) > 0 {
 			s.skipped = append(s.skipped, unknown.Place)
 		} else if s.goesOn() {
 			s.wrong(unknown)
@@ -158,10 +193,10 @@ func (s *session) skipCustom() {
 // ownDocument adds a document of the API group jobsim.dev to the result.
 func (s *session) ownDocument(raw Raw) {
 	s.result.Workloads = append(s.result.Workloads, raw)
-	if s.workload == nil {
+	if s.Workload == nil {
 		return
 	}
-	if err := s.workload(raw); err != nil {
+	if err := s.Workload(raw); err != nil {
 		s.wrong(err)
 	}
 }
@@ -198,7 +233,7 @@ func (s *session) whatIs(n *document.Node) (groupVersionKind, bool) {
 // list reads the items of a list, and checks what is around them.
 func (s *session) list(what groupVersionKind, t *knownType, n *document.Node) {
 	around, items := n, n.Get("items")
-	if items != nil && items.Kind == document.List && countFields(n, "items") == 1 {
+	if items != nil && items.Kind == document.List {
 		around = n.Without("items")
 	}
 	if findings := check(t, around); len(findings) > 0 {
@@ -217,16 +252,6 @@ func (s *session) list(what groupVersionKind, t *knownType, n *document.Node) {
 		}
 		s.value(document.Value{Line: item.Line, Data: item.JSON(), Node: item})
 	}
-}
-
-func countFields(n *document.Node, name string) int {
-	count := 0
-	for _, f := range n.Fields {
-		if f.Name == name {
-			count++
-		}
-	}
-	return count
 }
 
 // object reads an object of a kind.
@@ -254,21 +279,25 @@ func (s *session) object(kind *readable, n *document.Node) {
 
 // accept adds an object to the result, if there is nothing against it.
 func (s *session) accept(kind *readable, object jobsim.Object, place Place, n *document.Node) {
-	if err := s.identify(kind, object.GetObjectMeta(), place); err != nil {
+	e := entry{object: object, origin: Origin{place, kind.apiVersion, kind.kind}, exported: s.exported(n)}
+	e.renewed = e.exported && renew(object)
+	meta := object.GetObjectMeta()
+	e.id = identity{kind.resource, cmp.Or(meta.Namespace, "default"), meta.Name}
+	if err := s.identify(kind, meta, e.id, place); err != nil {
 		s.wrong(err)
 		return
 	}
-	if s.check != nil {
-		for _, err := range each(s.check(object)) {
+	if s.Check != nil {
+		for _, err := range each(s.Check(object)) {
 			s.wrong(refusal(err, place, n))
 		}
 	}
-	s.result.Objects = append(s.result.Objects, object)
+	s.entries = append(s.entries, e)
 }
 
 // identify returns an error where an object has no name or that of another. An
 // object with generateName gets a name of its own when it is created.
-func (s *session) identify(kind *readable, meta *jobsim.ObjectMeta, place Place) error {
+func (s *session) identify(kind *readable, meta *jobsim.ObjectMeta, id identity, place Place) error {
 	if meta.Name == "" {
 		if meta.GenerateName != "" {
 			return nil
@@ -277,8 +306,7 @@ func (s *session) identify(kind *readable, meta *jobsim.ObjectMeta, place Place)
 			Type: jobsim.ErrorTypeRequired, Field: "metadata.name", Detail: "name or generateName is required",
 		}}}
 	}
-	id := identity{kind.resource, cmp.Or(meta.Namespace, "default"), meta.Name}
-	if first, ok := s.seen[id]; ok {
+	if first, ok := s.seen[id]; ok && !s.Independent {
 		place.Field = "metadata.name"
 		return &Error{
 			Place: place, Reason: ReasonAlreadyExists,

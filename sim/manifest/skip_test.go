@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/pod"
 )
 
 // Kinds that Kubernetes has and jobsim does not, and custom resources, are skipped with one
@@ -35,4 +36,24 @@ func TestSuggestValue(t *testing.T) {
 		suggestValue(&c.e)
 		assert.Equal(t, c.want, c.e.Detail)
 	}
+}
+
+func TestRead_LastOfDuplicateKeysWins(t *testing.T) {
+	r, err := Read("in", []byte(`apiVersion: v1
+kind: Pod
+metadata: {name: a, labels: {app: old, app: new}}
+spec:
+  containers:
+  - name: main
+    image: [not, checked]
+    image: busybox
+---
+{apiVersion: v1, kind: ConfigMap, data: {a: x, a: y}}
+`))
+	require.NoError(t, err)
+	assert.Equal(t, "new", Of[*pod.Pod](r)[0].Labels["app"])
+	assert.Equal(t, "busybox", Of[*pod.Pod](r)[0].Spec.Containers[0].Image)
+	require.Len(t, r.Warnings, 3, "the third is about the skipped ConfigMap")
+	assert.Equal(t, `in:3: Pod a: duplicate field "metadata.labels.app": the last value is used`, r.Warnings[0].String())
+	assert.Equal(t, `in:8: Pod a: duplicate field "spec.containers[0].image": the last value is used`, r.Warnings[1].String())
 }

@@ -119,19 +119,13 @@ func (c *checker) value(t *knownType, n *document.Node, at *spot) {
 
 // fields checks the fields of an object or the values of a map.
 func (c *checker) fields(t *knownType, n *document.Node, at *spot) {
-	seen := make(map[string]bool, len(n.Fields))
 	for _, f := range n.Fields {
 		if t.shape == isObject {
 			if _, ok := t.fields[f.Name]; !ok {
-				c.unknown(t, f, at, seen)
+				c.unknown(t, f, at)
 				continue
 			}
 		}
-		if seen[f.Name] {
-			path := join(at.path, f.Name)
-			c.add(finding{f.Line, path, ReasonDuplicateField, "strict decoding error: duplicate field " + strconv.Quote(path), ""})
-		}
-		seen[f.Name] = true
 		typ, next := t.elem, at.key(f.Name)
 		if t.shape == isObject {
 			typ, next = t.fields[f.Name].typ, at.child(t, f.Name)
@@ -140,12 +134,8 @@ func (c *checker) fields(t *knownType, n *document.Node, at *spot) {
 	}
 }
 
-// unknown reports a field that the object does not have, once.
-func (c *checker) unknown(t *knownType, f document.Field, at *spot, seen map[string]bool) {
-	if seen[f.Name] {
-		return
-	}
-	seen[f.Name] = true
+// unknown reports a field that the object does not have.
+func (c *checker) unknown(t *knownType, f document.Field, at *spot) {
 	if len(c.findings) == maxErrors {
 		c.untold++ // without the search for what may have been meant
 		return

@@ -42,7 +42,8 @@ func (s *Session) kubectl(c *call) (string, error) {
 		Cluster: s.cluster, Legacy: s.setting.legacy,
 		Files: func(name string, recursive bool) ([]jobsim.Object, error) {
 			s.readsBeside = s.readsBeside || name != "-" && !filepath.IsAbs(name)
-			in, err := load.Loader{Dir: s.Dir, Stdin: strings.NewReader(c.text), Recursive: recursive}.Files(name)
+			keepsExports := !kubectl.Creates(args...) || slices.Contains(args, "replace") && !slices.Contains(args, "--force")
+			in, err := load.Loader{Dir: s.Dir, Stdin: strings.NewReader(c.text), Recursive: recursive, KeepExports: keepsExports}.Files(name)
 			if err == nil && !s.foresees && kubectl.Creates(args...) {
 				err = s.install(name, in)
 			}
@@ -89,6 +90,9 @@ func (s *Session) install(file string, in *load.Input) error {
 		return err
 	}
 	s.warnOwn(in.Summary()...)
+	for _, note := range in.Notes {
+		s.warnOwn(note.String())
+	}
 	if in.Workload == nil {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -13,18 +14,20 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/apikinds"
 	"github.com/jobsim/jobsim/internal/apitime"
+	yamldoc "github.com/jobsim/jobsim/internal/document"
 	"github.com/jobsim/jobsim/internal/history"
 	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/internal/nils"
 )
 
-// Read makes the picture of revisions that were saved as JSON:
+// Read makes the picture of revisions that were saved as JSON or YAML:
 //
 //   - what jobsim run -o watch writes: {"at": 2.5, "type": "MODIFIED", "object": {…}};
 //   - what kubectl get jobs -o json --watch --output-watch-events prints, and the
 //     same of pods: {"type": "ADDED", "object": {…}}. kubectl watches one kind at a
 //     time, so that this takes two streams;
-//   - objects and lists of them, as kubectl get jobs,pods -o json prints;
+//   - objects and lists of them, as kubectl get jobs,pods -o json or -o yaml prints, or
+//     as the API server returns them;
 //   - the result of a run, as jobsim run -o json writes it.
 //
 // Several streams may follow each other in any order; each is to be whole. Objects of
@@ -52,7 +55,7 @@ func Read(streams ...io.Reader) (*Picture, error) {
 }
 
 // readable says what Read reads, for errors.
-const readable = "must be what jobsim run -o watch or -o json has written, or kubectl get jobs,pods -o json, or one kind with --watch --output-watch-events"
+const readable = "must be what jobsim run -o watch or -o json has written, or kubectl get jobs,pods -o json or -o yaml, or one kind with --watch --output-watch-events"
 
 // nameOf is the beginning of an error about a stream that has a name, as a file does.
 func nameOf(stream io.Reader) string {
@@ -98,12 +101,29 @@ type document struct {
 type decoded struct {
 	object jobsim.Object
 	err    error // is kept for whoever knows where the object stands
+	// raw is the object if it has no kind, as the items of a PodList have none.
+	raw []byte
 }
 
 // UnmarshalJSON implements [json.Unmarshaler].
 func (d *decoded) UnmarshalJSON(raw []byte) error {
-	d.object, d.err = decode(raw)
+	if d.object, d.err = decode(raw); errors.Is(d.err, errNoKind) {
+		d.raw = bytes.Clone(raw)
+	}
 	return nil
+}
+
+// addItemKinds decodes the items that leave their kind to the list, such as a PodList.
+func (d *document) addItemKinds() {
+	kind, isList := strings.CutSuffix(d.Kind, "List")
+	if !isList || kind == "" {
+		return
+	}
+	for i := range d.Items {
+		if item := &d.Items[i]; item.raw != nil {
+			item.object, item.err = decodeAs(kind, d.APIVersion, item.raw)
+		}
+	}
 }
 
 // itself is the object that the document is.
@@ -116,7 +136,48 @@ func (d *document) itself() (*decoded, error) {
 	return object, object.UnmarshalJSON(raw)
 }
 
+// read reads a stream as JSON if it begins like JSON, and as YAML otherwise.
 func (r *reader) read(stream io.Reader) error {
+	buffered := bufio.NewReader(stream)
+	start, err := buffered.Peek(512)
+	if err != nil && err != io.EOF {
+		return err
+	}
+	if start = bytes.TrimSpace(start); len(start) == 0 || start[0] == '{' || start[0] == '[' {
+		return r.readJSON(buffered)
+	}
+	data, err := io.ReadAll(buffered)
+	if err != nil {
+		return err
+	}
+	for value, bad := range yamldoc.Read(data) {
+		if bad != nil {
+			return fmt.Errorf("line %d: %s", bad.Line, bad.Problem())
+		}
+		if value.Node.Kind == yamldoc.Null {
+			continue
+		}
+		if !isSaved(value.Node) {
+			return fmt.Errorf("line %d: %s; to draw a manifest, use jobsim run FILE --timeline -", value.Line, readable)
+		}
+		var d document
+		if err = json.Unmarshal(value.Node.JSON(), &d); err == nil {
+			err = r.document(&d)
+		}
+		if r.values++; err != nil {
+			return fmt.Errorf("line %d: %w", value.Line, err)
+		}
+	}
+	return nil
+}
+
+// isSaved reports whether a YAML document can come from a cluster or a run, unlike a manifest.
+func isSaved(n *yamldoc.Node) bool {
+	meta := n.Get("metadata")
+	return meta != nil && meta.GetText("creationTimestamp") != "" || n.Get("object") != nil || n.Get("items") != nil || n.Get("objects") != nil
+}
+
+func (r *reader) readJSON(stream io.Reader) error {
 	decoder := json.NewDecoder(stream)
 	for n := 1; ; n++ {
 		var d document
@@ -139,6 +200,7 @@ func (r *reader) document(d *document) error {
 	case d.Object != nil:
 		return r.revision(d)
 	case d.Items != nil:
+		d.addItemKinds()
 		return r.list("items", "", d.Items)
 	case d.Objects != nil:
 		r.recorder.start, r.recorder.latest = history.Earlier(r.recorder.start, d.Start), history.Later(r.recorder.latest, d.End)
@@ -196,14 +258,22 @@ func decode(raw []byte) (jobsim.Object, error) {
 		return nil, err
 	}
 	if kind == "" {
-		return nil, errors.New("kind: Required value: " + readable)
+		return nil, errNoKind
 	}
+	return decodeAs(kind, "", raw)
+}
+
+var errNoKind = errors.New("kind: Required value: " + readable)
+
+// decodeAs is decode for an object of a known kind. The apiVersion applies if the object has none.
+func decodeAs(kind, apiVersion string, raw []byte) (jobsim.Object, error) {
 	row := history.KindOf(kind)
 	if row == nil {
 		return nil, nil
 	}
 	object := row.NewObject()
-	err = json.Unmarshal(raw, object)
+	*object.GetTypeMeta() = jobsim.TypeMeta{APIVersion: apiVersion, Kind: kind}
+	err := json.Unmarshal(raw, object)
 	if !apikinds.InGroupOf(row.APIVersion, object.GetTypeMeta().APIVersion, kind) {
 		return nil, nil // a custom resource of the same name, whose fields need not fit
 	}

@@ -143,7 +143,8 @@ func TestReadOfAListSortedByName(t *testing.T) {
 
 func TestReadRefuses(t *testing.T) {
 	for _, test := range []struct{ why, input, want string }{
-		{"no JSON", "kind: Job", "value 1"},
+		{"broken YAML", "kind: Job\nspec: [", "line 2: yaml"},
+		{"a table", "NAME READY\npi 0/1\n", "line 1: must be what jobsim run"},
 		{"the second value is cut off", `{"type":"ADDED","object":{"kind":"Pod"}}{"type":`, "value 2"},
 		{"a number where a word is to be", `{"type":"ADDED","object":{"kind":"Pod","metadata":{"name":7}}}`, "Pod: json: cannot unmarshal number"},
 		{"a bad item", `{"kind":"List","items":[{"kind":"Event"},{"kind":"Job","spec":3}]}`, "items[1]: Job: json"},

@@ -1,0 +1,66 @@
+package manifest
+
+import (
+	"slices"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/document"
+	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// generatedLabels are the labels that the API server derives from a Job's name and UID.
+var generatedLabels = []string{job.ControllerUIDLabel, job.LegacyControllerUIDLabel, job.NameLabel, job.LegacyNameLabel}
+
+// exported reports whether the document was read from a cluster, as by kubectl get -o yaml.
+func (s *session) exported(n *document.Node) bool {
+	meta := n.Get("metadata")
+	return !s.KeepExports && meta != nil && meta.GetText("uid") != ""
+}
+
+// renew removes what ties an exported Job to its cluster: the generated selector and labels, which
+// the API server would refuse, and the owners, whose absence would get the Job deleted. It reports
+// whether the object is such a Job.
+func renew(object jobsim.Object) bool {
+	j, ok := object.(*job.Job)
+	if !ok || j.Spec.Selector == nil {
+		return false
+	}
+	j.OwnerReferences = nil
+	if manual := j.Spec.ManualSelector; manual == nil || !*manual {
+		j.Spec.Selector = nil
+		for _, name := range generatedLabels {
+			delete(j.Labels, name)
+			delete(j.Spec.Template.Labels, name)
+		}
+	}
+	return true
+}
+
+// finishExports drops the exported pods that belong to a controller if an exported Job is among the
+// objects, and adds one note for all exported Jobs.
+func (s *session) finishExports() {
+	var jobs []Place
+	for _, e := range s.entries {
+		if e.renewed {
+			jobs = append(jobs, e.origin.Place)
+		}
+	}
+	if len(jobs) == 0 {
+		return
+	}
+	before := len(s.entries)
+	s.entries = slices.DeleteFunc(s.entries, func(e entry) bool {
+		p, ok := e.object.(*pod.Pod)
+		return ok && e.exported && p.ControllerOf() != nil
+	})
+	note := Warning{Place: jobs[0], Text: "exported from a cluster; runs as a new Job"}
+	if len(jobs) > 1 {
+		note.Object, note.Text = "", legible.Count(len(jobs), "Job")+" were exported from a cluster; they run as new Jobs"
+	}
+	if dropped := before - len(s.entries); dropped > 0 {
+		note.Text += ", without the " + legible.Count(dropped, "exported pod")
+	}
+	s.result.Notes = append(s.result.Notes, note)
+}
