@@ -20,8 +20,8 @@
 //
 // A Workload says what the containers do; see "jobsim help workload". A container that no
 // Workload describes follows its command if that only sleeps, prints and exits. Otherwise it is
-// assumed to succeed after five seconds, with a warning. A Cluster
-// document describes nodes and failures; see "jobsim help cluster".
+// assumed to succeed after five seconds, with a warning. A Cluster document describes nodes and
+// failures; see "jobsim help cluster".
 //
 // The exit status is:
 //

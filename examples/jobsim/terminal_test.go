@@ -93,7 +93,7 @@ var terminalRuns = map[string][]string{
 	"events":   {"-f pi-never.yaml"},
 	"timeline": {"SAVED/run.json"},
 	"play":     {"../lessons/02-never.story"},
-	"lint":     {},
+	"lint":     {"pi-deadline.yaml", "pi-onfailure.yaml"},
 	"learn":    {}, // writes a YAML document, not a report
 	"shell":    {}, // see shell_terminal_test.go
 	"version":  {""},

@@ -65,8 +65,10 @@ with --workload:
     run:
       workQueue: {items: 100, item: succeed after 2s}
 
-A container that no rule matches is assumed to succeed after 5s; --strict makes
-that an error. A container exits at once on SIGTERM unless it has onTerm.
+If no rule matches a container, jobsim follows its command, provided that it
+only sleeps, prints and exits. Otherwise the container is assumed to succeed
+after 5s. With --strict, every container needs a rule. A container exits at once
+on SIGTERM unless its rule has onTerm.
 
 To derive a Workload from real pods, use jobsim learn. For all fields, see
 go doc github.com/jobsim/jobsim/sim/workload.Script`
