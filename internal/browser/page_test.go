@@ -259,15 +259,11 @@ func TestThemesAndWidths(t *testing.T) {
 		width       int64
 	}{{"light", "light", 1200}, {"dark", "dark", 1200}, {"narrow", "light", 390}} {
 		features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: look.theme}}
-		var picture []byte
-		require.NoError(t, chromedp.Run(tab, emulation.SetEmulatedMedia().WithFeatures(features), chromedp.EmulateViewport(look.width, 800), chromedp.CaptureScreenshot(&picture)))
+		require.NoError(t, chromedp.Run(tab, emulation.SetEmulatedMedia().WithFeatures(features), chromedp.EmulateViewport(look.width, 800)))
 		assert.LessOrEqual(t, get[int64](t, tab, `document.documentElement.scrollWidth`), look.width, look.name)
 		ground := map[string]string{"light": "rgb(255, 255, 255)", "dark": "rgb(13, 17, 23)"}[look.theme]
 		assert.Equal(t, ground, get[string](t, tab, `getComputedStyle(document.body).backgroundColor`), look.name)
-		if dir := os.Getenv("SCREENSHOTS"); dir != "" {
-			require.NoError(t, os.MkdirAll(dir, 0o700))
-			require.NoError(t, os.WriteFile(filepath.Join(dir, "timeline-"+look.name+".png"), picture, 0o600))
-		}
+		screenshot(t, tab, look.name)
 	}
 	assert.Empty(t, complaints())
 }

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"reflect"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -11,12 +12,32 @@ import (
 type CronJob struct {
 	Common
 	Spec cronjob.Spec
+	// Periods begin with the first revision and with each change of the schedule, the time zone or
+	// the suspension.
+	Periods []Period
 }
+
+// Period is a time during which a CronJob has one schedule.
+type Period struct {
+	// From is zero if the period's first revision is not exact.
+	From time.Time
+	Spec cronjob.Spec
+}
+
+// Suspended reports whether the CronJob was suspended during the period.
+func (p *Period) Suspended() bool { return p.Spec.Suspend != nil && *p.Spec.Suspend }
 
 // Observe implements [Object].
 func (f *CronJob) Observe(v Revision) {
 	f.Common.Observe(v)
-	f.Spec = v.Object.(*cronjob.CronJob).Spec
+	old, now := Period{Spec: f.Spec}, Period{Spec: v.Object.(*cronjob.CronJob).Spec}
+	if v.Exact {
+		now.From = v.At
+	}
+	f.Spec = now.Spec
+	if old.Spec.Schedule != now.Spec.Schedule || old.Suspended() != now.Suspended() || !reflect.DeepEqual(old.Spec.TimeZone, now.Spec.TimeZone) {
+		f.Periods = append(f.Periods, now)
+	}
 }
 
 func cronJobTimes(o jobsim.Object) []*time.Time {

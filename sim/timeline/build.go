@@ -195,6 +195,9 @@ func (b *builder) cronJobGroup(f *family) Group {
 	g := Group{Kind: cronjob.Kind, Name: b.name(&f.cron.Meta), Own: b.cronJobLane(f)}
 	g.Lanes = b.lanesOfJobs(f)
 	g.Summary = fmt.Sprintf("schedule %q: %s", f.cron.Spec.Schedule, jobTally(f.jobs))
+	for _, lane := range g.ownLanes()[1:] {
+		g.Summary += "; " + lane.Note
+	}
 	return g
 }
 

@@ -14,7 +14,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/jobsim/jobsim/internal/legible"
-	"github.com/jobsim/jobsim/pod"
 )
 
 // The parts of the page. The script adds to the page what a reader does: without it,
@@ -189,10 +188,9 @@ func (b *pageBuilder) group(g *Group) htmlGroup {
 	if kind, ok := resultMarks[g.Own.Result]; ok {
 		h.Sign = template.HTML(signOf(kind))
 	}
-	lanes := v.lanes
-	if g.Kind != pod.Kind {
-		own := g.ownLane(b.picture.End, l)
-		h.Lanes = append(h.Lanes, b.lane(&own))
+	if top := g.topLanes(b.picture.End, l); len(top) > 0 {
+		own := top[0]
+		h.Lanes = legible.Each(top, func(l Lane) htmlLane { return b.lane(&l) })
 		h.Busy = own.busy(b.picture.End, usual)
 		for _, m := range own.lines() {
 			h.Lines = append(h.Lines, htmlLine{percent(b.at(m.At)), "m-" + string(m.Kind)})
@@ -209,8 +207,8 @@ func (b *pageBuilder) group(g *Group) htmlGroup {
 		}
 		h.Pods = b.pods(g)
 	}
-	for i := range lanes {
-		h.Lanes = append(h.Lanes, b.lane(&lanes[i]))
+	for i := range v.lanes {
+		h.Lanes = append(h.Lanes, b.lane(&v.lanes[i]))
 	}
 	return h
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/history"
+	"github.com/jobsim/jobsim/job"
 )
 
 // lanesOfJobs makes a lane for each Job, with all of its pods.
@@ -38,6 +39,12 @@ func (b *builder) podLanes(pods []*history.Pod) []Lane {
 	return lanes
 }
 
+// indexPrefix begins the name of the lane of an index.
+const indexPrefix = "index "
+
+// failedIndexes returns status.failedIndexes, or "" if it is not set.
+func failedIndexes(j *history.Job) string { return *cmp.Or(j.Status.FailedIndexes, new(string)) }
+
 // indexLanes makes a lane for each index that has had a pod, with the delays of the
 // index where each has its own. Pods without an index come last.
 func (b *builder) indexLanes(j *history.Job, pods []*history.Pod, delays []Span) []Lane {
@@ -57,9 +64,10 @@ func (b *builder) indexLanes(j *history.Job, pods []*history.Pod, delays []Span)
 			delayOf[d.Pod] = append(delayOf[d.Pod], d)
 		}
 	}
+	failed, _ := job.ParseIndexes(failedIndexes(j)) // an unreadable list marks no index
 	lanes := make([]Lane, 0, len(indexes))
 	for _, i := range indexes {
-		lane := Lane{Name: "index " + i}
+		lane := Lane{Name: indexPrefix + i}
 		if indexNumber(i) == noIndex {
 			lane.Name = "without an index"
 		}
@@ -70,6 +78,11 @@ func (b *builder) indexLanes(j *history.Job, pods []*history.Pod, delays []Span)
 		lane.Note = podOutcome(latest)
 		if n := len(byIndex[i]); n > 1 {
 			lane.Note = fmt.Sprintf("%d pods; %s", n, lane.Note)
+		}
+		if n := indexNumber(i); n != noIndex && failed.Contains(int(n)) {
+			why := fmt.Sprintf("index %s failed for good and is not retried", i)
+			lane.Marks = append(lane.Marks, Mark{Kind: MarkFailed, At: lane.Pods[len(lane.Pods)-1].To, Label: "failed", Why: why})
+			sortMarks(lane.Marks)
 		}
 		lanes = append(lanes, lane)
 	}

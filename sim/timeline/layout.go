@@ -5,18 +5,19 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/pod"
 )
 
 // limits say how much of a group is shown one by one.
 type limits struct {
 	// lanes is how many lanes are shown each for itself.
 	lanes int
-	// rows and spans are how many packed lanes, and bars in them, are shown where
-	// there are more; 0: none are packed.
+	// rows is the most lines into which the pods of a Job are packed, and spans the most bars in
+	// packed lines.
 	rows, spans int
 	// odd is how many lanes are shown beside the counts.
 	odd int
@@ -30,8 +31,6 @@ type limits struct {
 type view struct {
 	// lanes are shown each for itself.
 	lanes []Lane
-	// packed is whether lanes hold pods of many lanes, to save room.
-	packed bool
 	// counts stand for all lanes; nil: they are all shown.
 	counts *counts
 	// note says what is not shown one by one; empty: nothing.
@@ -41,13 +40,13 @@ type view struct {
 // layout decides how a group is shown: a lane each; packed, so that pods that
 // do not overlap share a lane; or as counts, with the odd ones beside them.
 func layout(g *Group, end time.Duration, l limits) view {
+	if len(g.Lanes) > l.lanes || g.Kind == cronjob.Kind && len(g.Lanes) > fewJobs {
+		if v, ok := packed(g, end, l); ok {
+			return v
+		}
+	}
 	if len(g.Lanes) <= l.lanes {
 		return view{lanes: condensed(g.Lanes, end, l.spans)}
-	}
-	if l.rows > 0 && spansOf(g.Lanes) <= l.spans {
-		if lanes := pack(g.Lanes, end); len(lanes) <= l.rows && !slices.ContainsFunc(lanes, crammed) {
-			return view{lanes: lanes, packed: true, note: fmt.Sprintf("%s packed into %s", legible.Count(len(g.Lanes), "lane"), legible.Count(len(lanes), "line"))}
-		}
 	}
 	odd := condensed(oddOnes(g.Lanes, l.odd), end, l.spans)
 	return view{lanes: odd, counts: countPods(g.Lanes, end, l.buckets), note: fmt.Sprintf("%s are counted, and %d that failed or took longest are shown as well", legible.Count(len(g.Lanes), "lane"), len(odd))}
@@ -60,7 +59,7 @@ func (l limits) share(groups int) limits {
 		l.spans, l.marks = max(100, 2*l.spans/groups), max(30, 2*l.marks/groups)
 	}
 	if groups > 10 {
-		l.lanes, l.rows, l.odd = max(5, 10*l.lanes/groups), max(5, 10*l.rows/groups), max(3, 10*l.odd/groups)
+		l.lanes, l.rows, l.odd = max(5, 10*l.lanes/groups), min(l.rows, max(5, 10*l.rows/groups)), max(3, 10*l.odd/groups)
 	}
 	return l
 }
@@ -89,11 +88,48 @@ func condensed(lanes []Lane, end time.Duration, most int) []Lane {
 	return lanes
 }
 
-// ownLane is the lane of the Job or CronJob itself as an image shows it.
-func (g *Group) ownLane(end time.Duration, l limits) Lane {
-	lane := g.Own.condensed(end, crowded)
-	lane.Marks = fewMarks(g.Own.Marks, l.marks)
-	return lane
+// ownLanes returns the lanes of the Job or CronJob itself. Late Jobs and skipped slots get a lane
+// each, so that they do not crowd the other slots.
+func (g *Group) ownLanes() []Lane {
+	if g.Kind == pod.Kind {
+		return nil
+	}
+	own, late, skipped := g.Own, Lane{Name: "late", Rows: 1}, Lane{Name: "skipped", Rows: 1}
+	own.Spans, late.Spans = partition(own.Spans, func(s Span) bool { return s.Kind == Late })
+	own.Marks, skipped.Marks = partition(own.Marks, func(m Mark) bool { return m.Kind == MarkSkipped })
+	lanes := []Lane{own}
+	if n := len(late.Spans); n > 0 {
+		late.Note = legible.Count(n, "Job") + " late"
+		lanes = append(lanes, late)
+	}
+	if n := len(skipped.Marks); n > 0 {
+		if skipped.Note = legible.Count(n, "slot") + " skipped"; n >= mostSkipped {
+			skipped.Note = "at least " + skipped.Note
+		}
+		lanes = append(lanes, skipped)
+	}
+	return lanes
+}
+
+// partition returns the elements that do not match, and those that do.
+func partition[T any](list []T, match func(T) bool) (others, matching []T) {
+	for _, x := range list {
+		if match(x) {
+			matching = append(matching, x)
+		} else {
+			others = append(others, x)
+		}
+	}
+	return others, matching
+}
+
+// topLanes returns the lanes of the Job or CronJob itself, condensed to fit the limits.
+func (g *Group) topLanes(end time.Duration, l limits) []Lane {
+	return legible.Each(g.ownLanes(), func(own Lane) Lane {
+		lane := own.condensed(end, crowded)
+		lane.Marks = fewMarks(own.Marks, l.marks)
+		return lane
+	})
 }
 
 // condensed returns the lane itself if it has not more spans and marks than the picture
@@ -157,8 +193,11 @@ func (h *heap) add(s *Span) {
 	}
 	h.span.To, h.span.Open = max(h.span.To, s.To), h.span.Open || s.Open
 	h.span.Label, h.span.Pod = "", ""
-	h.span.Why = fmt.Sprintf("from %s to %s: %s, of which %d exited with another code than 0, and %s; they are too close to be shown one by one",
-		length(h.span.From), length(h.span.To), legible.Count(h.runs, "run"), h.failures, legible.Count(h.spans-h.runs, "wait"))
+	what := legible.Count(h.spans-h.runs, "wait")
+	if h.runs > 0 {
+		what = fmt.Sprintf("%s, of which %d exited with another code than 0, and %s", legible.Count(h.runs, "run"), h.failures, what)
+	}
+	h.span.Why = fmt.Sprintf("from %s to %s: %s; they are too close to be shown one by one", length(h.span.From), length(h.span.To), what)
 }
 
 // lines are the marks of the lane of a Job or CronJob that concern all lanes: its end and
@@ -188,50 +227,6 @@ func spansOf(lanes []Lane) int {
 	return n
 }
 
-// pack puts lanes that do not overlap in time into one. Between two of them is at
-// least a two-hundredth of the picture.
-func pack(lanes []Lane, end time.Duration) []Lane {
-	lanes = slices.Clone(lanes)
-	slices.SortStableFunc(lanes, func(x, y Lane) int { return cmp.Compare(x.from(), y.from()) })
-	var packed []Lane
-	var free []time.Duration
-	for _, lane := range lanes {
-		i := slices.IndexFunc(free, func(t time.Duration) bool { return t <= lane.from() })
-		if i < 0 {
-			i = len(free)
-			free = append(free, 0)
-			packed = append(packed, Lane{Rows: 1})
-		}
-		p := &packed[i]
-		free[i] = lane.to() + end/200
-		p.Pods = append(p.Pods, lane.Pods...)
-		for _, s := range lane.Spans {
-			s.Pod = cmp.Or(s.Pod, lane.podNames())
-			p.Spans = append(p.Spans, s)
-		}
-		for _, m := range lane.Marks {
-			m.Pod = cmp.Or(m.Pod, lane.podNames())
-			p.Marks = append(p.Marks, m)
-		}
-		p.Rows = max(p.Rows, lane.Rows)
-	}
-	for i := range packed {
-		packed[i].Name = legible.Count(len(packed[i].Pods), "pod")
-	}
-	return packed
-}
-
-// podNames are the names of the pods of a lane, with spaces between.
-func (l *Lane) podNames() string {
-	return strings.Join(legible.Each(l.Pods, func(p Pod) string { return p.Name }), " ")
-}
-
-// mostPacked is how many pods one line can have before their bars are too narrow to be
-// distinguished.
-const mostPacked = 40
-
-func crammed(l Lane) bool { return len(l.Pods) > mostPacked }
-
 // from and to are where what the lane shows begins and ends.
 func (l *Lane) from() time.Duration {
 	from := time.Duration(1<<63 - 1)
@@ -259,10 +254,16 @@ func oddOnes(lanes []Lane, most int) []Lane {
 	for i := range order {
 		order[i] = i
 	}
-	rank := map[Result]int{Failed: 0, Removed: 1, NotEnded: 2, Succeeded: 3}
+	ranks := map[Result]int{Failed: 1, Removed: 2, NotEnded: 3, Succeeded: 4}
+	rank := func(l *Lane) int {
+		if l.failedForGood() {
+			return 0
+		}
+		return ranks[l.Result]
+	}
 	slices.SortStableFunc(order, func(x, y int) int {
 		a, b := &lanes[x], &lanes[y]
-		return cmp.Or(cmp.Compare(rank[a.Result], rank[b.Result]), cmp.Compare(b.to()-b.from(), a.to()-a.from()))
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.to()-b.from(), a.to()-a.from()))
 	})
 	order = order[:min(most, len(order))]
 	slices.Sort(order)

@@ -82,8 +82,12 @@ func (t *tags) labels(l *Lane, s *Span) []string {
 	if i < 0 {
 		return []string{label}
 	}
+	labels := []string{label}
 	if tag := t.of(l.Pods[i].Node); tag != "" {
-		return []string{label + " " + tag, tag}
+		labels = []string{label + " " + tag, tag}
 	}
-	return []string{label}
+	if indexNumber(label) != noIndex { // an index matters more than the node, and must fit narrow bars
+		labels = []string{labels[0], label}
+	}
+	return labels
 }

@@ -42,7 +42,7 @@ function fit() {
 function fitLabel(t, width) {
   const bar = t.dataset.w * width, free = t.dataset.f * width, needs = text => text.length * 6.4 + 12;
   const texts = [t.dataset.long, t.dataset.short].filter(text => text);
-  const on = texts.find(text => needs(text) <= bar), text = on || texts.find(text => needs(text) <= free), inside = Boolean(on);
+  const on = texts.find(text => needs(text) <= bar), text = on || texts.find(text => needs(text) + text.length <= free), inside = Boolean(on);
   t.classList.toggle('off', !text);
   t.classList.toggle('on', inside);
   if (text) t.textContent = text;

@@ -53,7 +53,7 @@ func TestContentSecurityPolicy(t *testing.T) {
 func TestEverythingHasALabelAndIsReachable(t *testing.T) {
 	page := pageOf(t, "backoff-limit-per-index")
 	things := regexp.MustCompile(`<g class="it"[^>]*>`).FindAllString(page, -1)
-	assert.Len(t, things, 8+2+1, "eight runs, two delays and the end")
+	assert.Len(t, things, 8+2+1+1, "eight runs, two delays, the failed index and the end")
 	for _, thing := range things {
 		assert.Regexp(t, `^<g class="it" tabindex="0" role="img" aria-label="[^"]+"( data-pod="[^"]+")?( data-mark="[^"]+")?>$`, thing)
 	}

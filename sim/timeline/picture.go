@@ -110,12 +110,18 @@ const (
 	RunFailed    Kind = "run-failed"
 	// RunStopped is a run of which only the begin is known, because its pod is gone.
 	RunStopped Kind = "run-stopped"
+	// EarlierRuns is a time in which a container ran and was restarted, but whose details are
+	// unknown: the status of a pod shows only the latest two runs.
+	EarlierRuns Kind = "earlier-runs"
 	// CrashLoop is the wait of the kubelet before it restarts a container.
 	CrashLoop Kind = "crash-loop"
 	// Grace is a pod that is being deleted and has not ended.
 	Grace Kind = "grace"
 	// Delay is the wait of the Job controller before it creates the next pod.
 	Delay Kind = "delay"
+	// Late is the time from a slot of a CronJob to the creation of its Job, if that is more than
+	// two seconds.
+	Late Kind = "late"
 	// Suspended is a Job that is suspended.
 	Suspended Kind = "suspended"
 	// Terminating is a Job whose result is certain and whose pods have not all ended.
@@ -143,15 +149,16 @@ type MarkKind string
 
 // The kinds of marks.
 const (
-	// MarkComplete and MarkFailed are the end of a Job.
+	// MarkComplete and MarkFailed are the end of a Job. MarkFailed also marks an index that
+	// has failed for good.
 	MarkComplete MarkKind = "complete"
 	MarkFailed   MarkKind = "failed"
 	// MarkCondition is another condition of a Job, such as FailureTarget.
 	MarkCondition MarkKind = "condition"
 	// MarkDeadline is the moment at which activeDeadlineSeconds end a Job or a pod.
 	MarkDeadline MarkKind = "deadline"
-	// MarkSlot is a moment at which a CronJob is due, and MarkSkipped one for which it
-	// creates no Job.
+	// MarkSlot is a slot, a time at which a CronJob is due, that got its Job on time or late.
+	// MarkSkipped is a slot that has no Job by the end of the picture.
 	MarkSlot    MarkKind = "slot"
 	MarkSkipped MarkKind = "skipped"
 	// MarkEdit is a change of a Job's spec.

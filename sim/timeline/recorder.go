@@ -15,6 +15,7 @@ type Recorder struct {
 	cluster *sim.Cluster
 	start   time.Time // if zero, the picture starts at the earliest known time
 	latest  time.Time
+	since   time.Time // from when every revision is known; zero for a snapshot
 	// objects are in the order in which they were first seen. byKey indexes them.
 	objects []history.Object
 	byKey   map[key]history.Object
@@ -27,7 +28,7 @@ func Record(c *sim.Cluster) *Recorder {
 	if c == nil {
 		return r
 	}
-	r.cluster, r.start = c, c.Start()
+	r.cluster, r.start, r.since = c, c.Start(), c.Now()
 	for _, kind := range history.Kinds {
 		for _, o := range c.Objects(kind.Name, "") {
 			r.observe(history.Revision{At: history.LatestTime(o), Object: o})
@@ -42,6 +43,9 @@ func Record(c *sim.Cluster) *Recorder {
 // observe adds one revision.
 func (r *Recorder) observe(v history.Revision) {
 	r.latest = history.Later(r.latest, v.At)
+	if v.Exact && r.since.IsZero() {
+		r.since = v.At
+	}
 	f := r.historyOf(v.Object)
 	if f == nil {
 		return

@@ -12,8 +12,12 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// cronJobLane is what happens to a CronJob itself: its slots that have a Job, and
-// what its controller decided otherwise.
+// lateAfter is how long after its slot a Job must be created to count as late. It allows for
+// timestamps in whole seconds and for the controller's latency.
+const lateAfter = 2 * time.Second
+
+// cronJobLane returns the lane of a CronJob itself: its slots with and without a Job, and the
+// waits of the Jobs that were late.
 func (b *builder) cronJobLane(f *family) Lane {
 	lane := Lane{Name: "cronjob", Rows: 1}
 	for _, j := range f.jobs {
@@ -21,30 +25,21 @@ func (b *builder) cronJobLane(f *family) Lane {
 		if !ok {
 			continue
 		}
-		why := cmp.Or(sentence(f.cron.Why.Acts(j.Created)...), fmt.Sprintf("the slot of %s has come: Job %s is created", slot.UTC().Format(time.RFC3339), j.Meta.Name))
+		acts := slices.DeleteFunc(f.cron.Why.Acts(j.Created), func(s string) bool { return strings.HasPrefix(s, "history limits:") })
+		why := cmp.Or(sentence(acts...), fmt.Sprintf("the slot of %s has come: Job %s is created", slot.UTC().Format(time.RFC3339), j.Meta.Name))
 		why += fmt.Sprintf(", %s later", length(max(0, j.Created.Sub(slot))))
 		lane.Marks = append(lane.Marks, Mark{Kind: MarkSlot, At: b.on(slot), Label: "slot", Why: why})
-	}
-	for _, r := range f.cron.Why {
-		if !r.Standing || !isSlotRefusal(r.Rule().Name) {
-			continue
+		if wait := j.Created.Sub(slot); wait > lateAfter {
+			why := fmt.Sprintf("Job %s was created %s after its slot at %s", j.Meta.Name, length(wait), length(b.on(slot)))
+			lane.Spans = append(lane.Spans, b.span(Late, slot, j.Created, length(wait.Truncate(time.Second)), why))
 		}
-		lane.Marks = append(lane.Marks, Mark{Kind: MarkSkipped, At: b.on(r.At), Label: "no Job", Why: r.String()})
 	}
+	lane.Marks = append(lane.Marks, b.skippedMarks(f, lane.Spans)...)
 	if !f.cron.Removed.IsZero() {
 		lane.Marks = append(lane.Marks, Mark{Kind: MarkRemoved, At: b.on(f.cron.Removed), Label: "removed", Why: "the CronJob is removed from the API server"})
 	}
-	slices.SortStableFunc(lane.Marks, func(x, y Mark) int { return cmp.Compare(x.At, y.At) })
+	sortMarks(lane.Marks)
 	return lane
-}
-
-// isSlotRefusal reports whether a rule is one that leaves a slot without a Job.
-func isSlotRefusal(rule string) bool {
-	switch rule {
-	case "spec.concurrencyPolicy", "spec.startingDeadlineSeconds", "spec.suspend", "missed slots":
-		return true
-	}
-	return false
 }
 
 // jobTally counts Jobs by what became of them.
@@ -61,6 +56,10 @@ func results[F history.Object](list []F, succeeded string) string {
 	for _, f := range list {
 		counts[Result(f.Outcome())]++
 	}
+	return resultCounts(counts, succeeded)
+}
+
+func resultCounts(counts map[Result]int, succeeded string) string {
 	var parts []string
 	for _, r := range []struct {
 		result Result

@@ -2,12 +2,14 @@ package timeline
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/apitime"
 	"github.com/jobsim/jobsim/internal/history"
+	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -90,7 +92,7 @@ func (s *podSpanner) beforeStart() {
 	}
 	why := fmt.Sprintf("pod %s waits for a node for %s", s.pod.Name, s.lasting(f.Created, bound))
 	s.add(Pending, f.Created, bound, 0, s.lasting(f.Created, bound), sentence(why, f.Unschedulable))
-	if f.Bound.IsZero() {
+	if f.Bound.IsZero() || !s.knowsFirstStart() {
 		return
 	}
 	from := f.Bound
@@ -123,8 +125,9 @@ func (s *podSpanner) starting(from, to time.Time) {
 func (s *podSpanner) container(c *history.Container) {
 	for i := range c.Runs {
 		r := &c.Runs[i]
+		s.earlierRuns(c, i)
 		s.run(c, r)
-		if r.End == nil {
+		if r.End == nil || s.lost(c, i+1) > 0 {
 			continue
 		}
 		next := time.Time{}
@@ -138,6 +141,48 @@ func (s *podSpanner) container(c *history.Container) {
 		}
 		s.crashLoop(c, r, next)
 	}
+}
+
+// lost returns how many runs are missing just before the i-th known run of a container. While every
+// revision is known, only a run that took no time can be missing, and it does not count.
+func (s *podSpanner) lost(c *history.Container, i int) int {
+	if i >= len(c.Runs) || !s.recorder.since.IsZero() && c.Runs[i].Started.After(s.recorder.since) {
+		return 0
+	}
+	if i == 0 {
+		return int(c.Runs[0].Number) - 1
+	}
+	return int(c.Runs[i].Number-c.Runs[i-1].Number) - 1
+}
+
+// knowsFirstStart reports whether no lost run precedes the earliest known run of the pod.
+func (s *podSpanner) knowsFirstStart() bool {
+	return !slices.ContainsFunc(s.f.Containers, func(c history.Container) bool {
+		return s.lost(&c, 0) > 0 && c.Runs[0].Started.Equal(s.f.FirstStart())
+	})
+}
+
+// earlierRuns adds a span for the runs that are missing just before the i-th known run.
+func (s *podSpanner) earlierRuns(c *history.Container, i int) {
+	n, to := s.lost(c, i), c.Runs[i].Started
+	if n <= 0 {
+		return
+	}
+	from := history.Later(s.f.Created, s.f.Bound)
+	for k := range s.f.Containers { // the span begins after whatever is known to come before it
+		other := &s.f.Containers[k]
+		for _, r := range other.Runs {
+			if (other == c || other.Init) && r.Started.Before(to) {
+				from = history.Later(from, history.Later(r.Started, r.Finished))
+			}
+		}
+	}
+	if s.knowsFirstStart() {
+		from = history.Later(from, s.f.FirstStart())
+	}
+	label := legible.Count(n, "earlier run")
+	s.add(EarlierRuns, from, to, s.row, label, fmt.Sprintf(
+		"pod %s, container %s: %s that the pod no longer shows; their times and exit codes are unknown", s.where(), c.Name, label))
 }
 
 // where is the name of the pod, and its node if there are several.

@@ -41,20 +41,24 @@ func (b *builder) jobSummary(j *history.Job, pods []*history.Pod, delays []Span,
 		end = "removed after " + length(j.Removed.Sub(j.Created))
 	}
 	parts := []string{end, tally(pods)}
+	if failed := failedIndexes(j); failed != "" {
+		parts = append(parts, "failed indexes: "+cut(failed, 80, "..."))
+	}
 	var restarts []Span
+	lost := false
 	for i := range lanes {
 		for _, s := range lanes[i].Spans {
+			lost = lost || s.Kind == EarlierRuns
 			if s.Kind == CrashLoop {
 				restarts = append(restarts, s)
 			}
 		}
 	}
-	for _, w := range []string{waits(delays, "back-off"), waits(restarts, "crash loop")} {
-		if w != "" {
-			parts = append(parts, w)
-		}
+	crashLoop := waits(restarts, "crash loop")
+	if lost && crashLoop != "" {
+		crashLoop = "at least " + crashLoop
 	}
-	return strings.Join(parts, "; ")
+	return sentence(append(parts, waits(delays, "back-off"), crashLoop)...)
 }
 
 // fewWaits is how many waits are named each for itself.

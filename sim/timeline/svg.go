@@ -3,6 +3,7 @@ package timeline
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -111,10 +112,8 @@ func (s *svgWriter) group(g *Group) {
 	s.heading(g)
 	l := svgLimits.share(len(s.picture.Groups))
 	v := layout(g, s.picture.End, l)
-	lanes := v.lanes
-	if g.Kind != pod.Kind {
-		lanes = append([]Lane{g.ownLane(s.picture.End, l)}, lanes...)
-	}
+	own := g.topLanes(s.picture.End, l)
+	lanes := slices.Concat(own, v.lanes)
 	s.columns(lanes, v.counts)
 	top := s.y
 	bottom := top
@@ -126,7 +125,11 @@ func (s *svgWriter) group(g *Group) {
 	}
 	s.axis(top, bottom)
 	s.lines(&g.Own, top, bottom)
-	s.lanes(lanes, v.counts)
+	s.lanes(own)
+	if v.counts != nil {
+		s.counts(v.counts)
+	}
+	s.lanes(v.lanes)
 	if v.note != "" {
 		s.y += 14
 		s.text(margin, s.y, "dim", v.note)
@@ -255,6 +258,6 @@ func (s *svgWriter) happened(own *Lane) {
 		m := &own.Marks[i]
 		s.sign(m.Kind, margin+8, s.y-4)
 		s.text(margin+24, s.y, "m-"+string(m.Kind), length(m.At))
-		s.wrapped(margin+88, "", m.Why, textSize)
+		s.wrapped(margin+max(88, 30+float64(breadth(length(m.At), textSize))), "", m.Why, textSize)
 	}
 }

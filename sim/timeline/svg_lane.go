@@ -5,12 +5,9 @@ import (
 	"unicode/utf8"
 )
 
-func (s *svgWriter) lanes(lanes []Lane, c *counts) {
+func (s *svgWriter) lanes(lanes []Lane) {
 	for i := range lanes {
 		s.lane(&lanes[i])
-		if i == 0 && c != nil {
-			s.counts(c)
-		}
 	}
 }
 

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
-
-	"github.com/jobsim/jobsim/pod"
 )
 
 // TextOptions say how a picture is written as text. The zero value is for a wide
@@ -65,7 +63,7 @@ type textWriter struct {
 }
 
 // textLimits are those of a group in text.
-var textLimits = limits{lanes: 50, spans: 1_000_000, odd: 10}
+var textLimits = limits{lanes: 50, spans: 1_000_000, odd: 10, marks: crowded}
 
 // line writes a line; what ASCII does not have is escaped where only that is wanted.
 func (t *textWriter) line(text string) {
@@ -97,21 +95,21 @@ func (t *textWriter) group(g *Group) {
 	t.wrapped("", "  ", plain(g.title())+": "+plain(g.Summary))
 	l := textLimits.share(len(t.picture.Groups))
 	v := layout(g, t.picture.End, l)
-	lanes := v.lanes
-	if g.Kind != pod.Kind {
-		lanes = append([]Lane{g.Own.condensed(t.picture.End, crowded)}, lanes...)
-	}
-	t.columns(lanes, v.counts)
+	own := g.topLanes(t.picture.End, l)
+	t.columns(slices.Concat(own, v.lanes), v.counts)
 	if v.counts != nil {
 		v.counts = countPods(g.Lanes, t.picture.End, t.chart)
 	}
 	t.line("")
 	t.axis()
-	for i := range lanes {
-		t.lane(&lanes[i])
-		if i == 0 && v.counts != nil {
-			t.counts(v.counts)
-		}
+	for i := range own {
+		t.lane(&own[i])
+	}
+	if v.counts != nil {
+		t.counts(v.counts)
+	}
+	for i := range v.lanes {
+		t.lane(&v.lanes[i])
 	}
 	if v.note != "" {
 		t.wrapped("", "  ", v.note)
@@ -204,6 +202,9 @@ func (t *textWriter) mark(row []rune, m *Mark) {
 			return
 		}
 	}
+	if m.Kind == MarkFailed { // a failure stays visible in a full line
+		row[at] = sign.glyph[t.set]
+	}
 }
 
 // isSign reports whether a character is the end of a run or a mark.
@@ -221,7 +222,9 @@ func (t *textWriter) span(row []rune, s *Span) {
 	t.kinds[s.Kind] = true
 	from, to := t.cell(s.From), t.cell(max(s.From, s.To-1))
 	for i := from; i <= to; i++ {
-		row[i] = sign.fill[t.set]
+		if !isRun(s.Kind) || !t.isSign(row[i]) { // the end of the previous run stays visible
+			row[i] = sign.fill[t.set]
+		}
 	}
 	if end := sign.end[t.set]; end != 0 {
 		row[to] = end

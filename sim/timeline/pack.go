@@ -1,0 +1,149 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/legible"
+)
+
+const (
+	// mostPacked is the most pods that one line of a Job can hold before their bars are too narrow.
+	mostPacked = 40
+	// mostPackedJobs is the same limit for the Jobs of a CronJob, whose bars need no labels.
+	mostPackedJobs = 150
+	// fewJobs is the most Jobs of a CronJob that keep a lane each.
+	fewJobs = 5
+)
+
+// packed returns a view in which lanes that do not overlap in time share a line, or false if
+// that view would exceed the limits.
+func packed(g *Group, end time.Duration, l limits) (view, bool) {
+	switch {
+	case len(g.Lanes) > mostPackedJobs*l.lanes || spansOf(g.Lanes) > l.spans:
+		return view{}, false
+	case g.Kind == cronjob.Kind:
+		return packJobs(g.Lanes, l)
+	case l.rows == 0:
+		return view{}, false
+	}
+	return packPods(g.Lanes, end, l)
+}
+
+// packJobs packs the Jobs of a CronJob. It leaves out the marks of a routine end, which would
+// cover the next Job.
+func packJobs(jobs []Lane, l limits) (v view, ok bool) {
+	lines := pack(jobs, 0)
+	for _, line := range lines {
+		if len(line) > mostPackedJobs {
+			return view{}, false
+		}
+		if len(line) == 1 {
+			v.lanes = append(v.lanes, line[0])
+			continue
+		}
+		counts := map[Result]int{}
+		for i := range line {
+			j := &line[i]
+			counts[j.Result]++
+			j.Marks = slices.DeleteFunc(slices.Clone(j.Marks), func(m Mark) bool {
+				return m.Kind == MarkComplete || m.Kind == MarkRemoved && j.Result != Removed
+			})
+		}
+		lane := join(line)
+		lane.Name, lane.Note = legible.Count(len(line), "Job"), resultCounts(counts, "complete")
+		if counts[Failed] > 0 {
+			lane.Result = Failed
+		}
+		v.lanes = append(v.lanes, lane)
+	}
+	return v, len(lines) <= l.lanes
+}
+
+// packPods packs the pods or indexes of a Job. Bars are labelled with their index, and the first
+// failed indexes keep their own lanes at the top.
+func packPods(lanes []Lane, end time.Duration, l limits) (v view, ok bool) {
+	var rest []Lane
+	indexed := strings.HasPrefix(lanes[0].Name, indexPrefix)
+	for _, lane := range lanes {
+		index, isIndex := strings.CutPrefix(lane.Name, indexPrefix)
+		if isIndex && lane.failedForGood() && len(v.lanes) < l.odd {
+			v.lanes = append(v.lanes, lane)
+			continue
+		}
+		lane.Spans = slices.Clone(lane.Spans)
+		for i := range lane.Spans {
+			if isIndex && isRun(lane.Spans[i].Kind) {
+				lane.Spans[i].Label = index
+			}
+		}
+		rest = append(rest, lane)
+	}
+	lines := pack(rest, end/200)
+	for _, line := range lines {
+		lane := join(line)
+		if len(lane.Pods) > mostPacked {
+			return view{}, false
+		}
+		if lane.Name = legible.Count(len(lane.Pods), "pod"); indexed {
+			lane.Name = indexCount(len(line))
+		}
+		v.lanes = append(v.lanes, lane)
+	}
+	v.note = fmt.Sprintf("%s packed into %s", legible.Count(len(rest), "lane"), legible.Count(len(lines), "line"))
+	if indexed {
+		v.note = fmt.Sprintf("%s packed into %s; the number on a bar is its index", indexCount(len(rest)), legible.Count(len(lines), "line"))
+	}
+	return v, len(lines) <= l.rows
+}
+
+func indexCount(n int) string {
+	if n == 1 {
+		return "1 index"
+	}
+	return fmt.Sprint(n, " indexes")
+}
+
+// failedForGood reports whether the lane is a failed Job, or an index that will not be retried.
+func (l *Lane) failedForGood() bool {
+	return slices.ContainsFunc(l.Marks, func(m Mark) bool { return m.Kind == MarkFailed })
+}
+
+// pack sorts lanes into lines, in each of which they are at least gap apart.
+func pack(lanes []Lane, gap time.Duration) (lines [][]Lane) {
+	lanes = slices.Clone(lanes)
+	slices.SortStableFunc(lanes, func(x, y Lane) int { return cmp.Compare(x.from(), y.from()) })
+	var free []time.Duration // when each line is free again
+	for _, lane := range lanes {
+		from := lane.from()
+		i := slices.IndexFunc(free, func(t time.Duration) bool { return t <= from })
+		if i < 0 {
+			i, free, lines = len(free), append(free, 0), append(lines, nil)
+		}
+		free[i], lines[i] = lane.to()+gap, append(lines[i], lane)
+	}
+	return lines
+}
+
+// join returns one lane with the contents of all the given lanes.
+func join(lanes []Lane) Lane {
+	all := Lane{Rows: 1}
+	for _, lane := range lanes {
+		names := strings.Join(legible.Each(lane.Pods, func(p Pod) string { return p.Name }), " ")
+		all.Pods, all.Rows = append(all.Pods, lane.Pods...), max(all.Rows, lane.Rows)
+		for _, s := range lane.Spans {
+			s.Pod = cmp.Or(s.Pod, names)
+			all.Spans = append(all.Spans, s)
+		}
+		for _, m := range lane.Marks {
+			m.Pod = cmp.Or(m.Pod, names)
+			all.Marks = append(all.Marks, m)
+		}
+	}
+	sortMarks(all.Marks)
+	return all
+}

@@ -1,0 +1,89 @@
+package timeline
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/history"
+)
+
+// mostSkipped is the most skipped slots that are marked for one CronJob.
+const mostSkipped = 100_000
+
+// skippedMarks returns a mark for each slot that came while the CronJob was watched and got no
+// Job. A snapshot has none, because the history limits may have deleted the Job of any slot.
+func (b *builder) skippedMarks(f *family, late []Span) []Mark {
+	var refusals []Mark
+	for _, r := range f.cron.Why {
+		if r.Standing && isSlotRefusal(r.Rule().Name) {
+			refusals = append(refusals, b.skipped(r.At, r.String()))
+		}
+	}
+	var marks []Mark
+	end := history.Earlier(f.cron.Removed, b.end.Add(-time.Second)) // a later slot may still get its Job on time
+	for i, p := range f.cron.Periods {
+		from, to := history.Later(p.From, b.recorder.since), end
+		if i+1 < len(f.cron.Periods) {
+			to = history.Earlier(to, f.cron.Periods[i+1].From)
+		}
+		schedule, err := cronjob.Controller{}.Schedule(&cronjob.CronJob{Spec: p.Spec})
+		if from.IsZero() || err != nil {
+			continue
+		}
+		slots, ok := slotsWithoutJob(schedule, from, to, f.jobs, mostSkipped-len(marks))
+		if !ok { // rely on the controller's reasons, except those about a slot that got its Job later
+			return slices.DeleteFunc(refusals, func(m Mark) bool {
+				i := sort.Search(len(late), func(i int) bool { return late[i].To > m.At })
+				return i < len(late) && late[i].From <= m.At
+			})
+		}
+		for _, slot := range slots {
+			m := b.skipped(slot, "no Job was created for the slot of "+slot.In(schedule.Location()).Format(time.RFC3339))
+			i := sort.Search(len(refusals), func(i int) bool { return refusals[i].At >= m.At })
+			if p.Suspended() {
+				m.Why += ": the CronJob was suspended"
+			} else if i < len(refusals) && refusals[i].At < b.on(schedule.Next(slot)) {
+				m.Why = refusals[i].Why
+			}
+			marks = append(marks, m)
+		}
+	}
+	return marks
+}
+
+func (b *builder) skipped(at time.Time, why string) Mark {
+	return Mark{Kind: MarkSkipped, At: b.on(at), Label: "no Job", Why: why}
+}
+
+// slotsWithoutJob returns at most limit slots between from and to for which there is no Job. It
+// returns false if a Job does not fit the schedule, as when the controller has its own time zone.
+func slotsWithoutJob(schedule cronjob.Schedule, from, to time.Time, jobs []*history.Job, limit int) (slots []time.Time, ok bool) {
+	unmatched := map[int64]bool{}
+	for _, j := range jobs {
+		if slot, ok := cronjob.SlotOf(j.Meta); ok && slot.After(from) && !slot.After(to) {
+			unmatched[slot.Unix()] = true
+		}
+	}
+	for slot := schedule.Next(from); !slot.IsZero() && !slot.After(to); slot = schedule.Next(slot) {
+		switch {
+		case unmatched[slot.Unix()]:
+			delete(unmatched, slot.Unix())
+		case len(slots) == limit:
+			return slots, true
+		default:
+			slots = append(slots, slot)
+		}
+	}
+	return slots, len(unmatched) == 0
+}
+
+// isSlotRefusal reports whether a rule can leave a slot without a Job.
+func isSlotRefusal(rule string) bool {
+	switch rule {
+	case "spec.concurrencyPolicy", "spec.startingDeadlineSeconds", "spec.suspend":
+		return true
+	}
+	return false
+}

@@ -1,0 +1,83 @@
+package timeline_test
+
+import (
+	"bytes"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/simtest"
+	"github.com/jobsim/jobsim/sim/timeline"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+var halfHourly = cronjob.New("sync", "*/30 * * * *", job.New("sync", "busybox")).WithConcurrencyPolicy(cronjob.ForbidConcurrent)
+
+// slowJobs returns the picture of a CronJob whose Jobs take 70 minutes.
+func slowJobs(t *testing.T, cfg sim.Config, cj *cronjob.CronJob, length time.Duration) *timeline.Picture {
+	t.Helper()
+	cfg.Workload = workload.After(70*time.Minute, workload.Succeed())
+	c := simtest.New(t, cfg, cj)
+	r := timeline.Record(c)
+	require.NoError(t, c.RunFor(length))
+	return r.Picture()
+}
+
+func TestSkippedAndLateSlots(t *testing.T) {
+	kathmandu := sim.Config{CronJobController: cronjob.Controller{TimeZone: "Asia/Kathmandu"}}
+	for _, test := range []struct {
+		name          string
+		cfg           sim.Config
+		cronJob       *cronjob.CronJob
+		skipped, late []int // minutes
+		why           string
+	}{
+		{"Forbid", sim.Config{}, halfHourly, []int{60, 120}, []int{90, 150}, "is active: none is created for the slot of 2026-01-01T01:00:00Z"},
+		{"starting deadline", sim.Config{}, halfHourly.WithStartingDeadlineSeconds(60), []int{60, 90, 150}, nil, "spec.concurrencyPolicy"},
+		{"deadline of zero", sim.Config{}, halfHourly.WithStartingDeadlineSeconds(0), []int{30, 60, 90, 120, 150}, nil, "spec.startingDeadlineSeconds"},
+		{"suspended", sim.Config{}, halfHourly.WithSuspend(true), []int{30, 60, 90, 120, 150}, nil, "the CronJob was suspended"},
+		{"Allow", sim.Config{}, halfHourly.WithConcurrencyPolicy(cronjob.AllowConcurrent), nil, nil, ""},
+		{"time zone", sim.Config{}, halfHourly.WithTimeZone("Asia/Kathmandu"), []int{45, 105, 165}, []int{75, 135}, "spec.concurrencyPolicy"},
+		{"time zone of the controller", kathmandu, halfHourly, []int{45, 105, 165}, []int{75, 135}, "spec.concurrencyPolicy"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			p := slowJobs(t, test.cfg, test.cronJob, 175*time.Minute)
+			var skipped, late []int
+			for _, m := range p.Groups[0].Own.Marks {
+				if m.Kind != timeline.MarkSkipped {
+					continue
+				}
+				if skipped == nil {
+					assert.Contains(t, m.Why, test.why)
+				}
+				skipped = append(skipped, int(m.At.Minutes()))
+			}
+			for _, s := range spansOf(p, timeline.Late) {
+				late = append(late, int(s.From.Minutes()))
+			}
+			assert.Equal(t, test.skipped, skipped, "skipped")
+			assert.Equal(t, test.late, late, "late")
+		})
+	}
+}
+
+func TestSkippedSlotsFollowAnEditedSchedule(t *testing.T) {
+	c := simtest.New(t, sim.Config{}, halfHourly.WithSuspend(true))
+	r := timeline.Record(c)
+	require.NoError(t, c.RunFor(70*time.Minute))
+	require.NoError(t, c.Update(cronjob.Kind, "default", "sync", func(o jobsim.Object) { o.(*cronjob.CronJob).Spec.Schedule = "0 * * * *" }))
+	require.NoError(t, c.RunFor(2*time.Hour))
+	assert.Contains(t, r.Picture().Groups[0].Summary, "4 slots skipped", "at 30m, 1h, 2h and 3h")
+}
+
+func TestJobsOfACronJobShareALine(t *testing.T) {
+	var b bytes.Buffer
+	require.NoError(t, slowJobs(t, sim.Config{}, halfHourly, 24*time.Hour).WriteText(&b, timeline.TextOptions{}))
+	golden(t, "cron-forbid.txt", b.Bytes())
+}
