@@ -111,7 +111,10 @@ func TestSlotsAreCounted(t *testing.T) {
 
 // What the keyboard goes to is below the head of the page, however narrow it is.
 func TestTheHeadCoversNoFocus(t *testing.T) {
-	tab, complaints := open(t, scheduled(t, "0 * * * *", 24*time.Hour))
+	c := simtest.New(t, sim.Config{}, job.New("many", "busybox").WithCompletions(23))
+	r := timeline.Record(c)
+	require.NoError(t, c.Run())
+	tab, complaints := open(t, r.Picture())
 	for _, width := range []int64{390, 1200} {
 		resize(t, tab, width)
 		require.NoError(t, chromedp.Run(tab, chromedp.Evaluate(`Array.from(document.querySelectorAll('.lane')).pop().querySelector('.it').focus()`, nil)))

@@ -34,34 +34,42 @@ func packed(g *Group, end time.Duration, l limits) (view, bool) {
 	return packPods(g.Lanes, end, l)
 }
 
-// packJobs packs the Jobs of a CronJob. It leaves out the marks of a routine end, which would
-// cover the next Job.
+// packJobs packs the Jobs of a CronJob. A Job's marks would cover the next Job, so they are left
+// out, and the Jobs that failed or were removed early are marked in lanes of their own.
 func packJobs(jobs []Lane, l limits) (v view, ok bool) {
 	lines := pack(jobs, 0)
 	for _, line := range lines {
 		if len(line) > mostPackedJobs {
 			return view{}, false
 		}
-		if len(line) == 1 {
-			v.lanes = append(v.lanes, line[0])
-			continue
-		}
-		counts := map[Result]int{}
-		for i := range line {
-			j := &line[i]
-			counts[j.Result]++
-			j.Marks = slices.DeleteFunc(slices.Clone(j.Marks), func(m Mark) bool {
-				return m.Kind == MarkComplete || m.Kind == MarkRemoved && j.Result != Removed
-			})
-		}
 		lane := join(line)
-		lane.Name, lane.Note = legible.Count(len(line), "Job"), resultCounts(counts, "complete")
-		if counts[Failed] > 0 {
-			lane.Result = Failed
+		if lane.Name, lane.Marks = legible.Count(len(line), "Job"), nil; len(line) == 1 {
+			lane = line[0]
 		}
 		v.lanes = append(v.lanes, lane)
 	}
+	v.lanes = slices.Concat(v.lanes, resultLane(jobs, Failed, MarkFailed), resultLane(jobs, Removed, MarkRemoved))
 	return v, len(lines) <= l.lanes
+}
+
+// resultLane returns a lane with a mark for each Job that has the given result, or no lane if there
+// is no such Job.
+func resultLane(jobs []Lane, result Result, kind MarkKind) []Lane {
+	lane := Lane{Name: string(result), Result: result, Rows: 1}
+	for _, j := range jobs {
+		if i := slices.IndexFunc(j.Marks, func(m Mark) bool { return m.Kind == kind }); i >= 0 && j.Result == result {
+			m := j.Marks[i]
+			m.Why = "Job " + j.Name + ": " + m.Why
+			lane.Marks = append(lane.Marks, m)
+		}
+	}
+	if len(lane.Marks) == 0 {
+		return nil
+	}
+	lane.Note = legible.Count(len(lane.Marks), "Job") + " " + lane.Name
+	sortMarks(lane.Marks)
+	lane.Marks = fewMarks(lane.Marks, crowded)
+	return []Lane{lane}
 }
 
 // packPods packs the pods or indexes of a Job. Bars are labelled with their index, and the first

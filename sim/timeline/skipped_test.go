@@ -76,6 +76,18 @@ func TestSkippedSlotsFollowAnEditedSchedule(t *testing.T) {
 	assert.Contains(t, r.Picture().Groups[0].Summary, "4 slots skipped", "at 30m, 1h, 2h and 3h")
 }
 
+func TestJobsThatEndBadlyAreMarkedBelowTheLine(t *testing.T) {
+	deadline := cronjob.New("sync", "*/30 * * * *", job.New("sync", "busybox").WithActiveDeadlineSeconds(600))
+	for want, cj := range map[string]*cronjob.CronJob{
+		`(?m)^failed +(✗ +){7}7 Jobs failed$`:   deadline,
+		`(?m)^removed +(× +){6}6 Jobs removed$`: halfHourly.WithConcurrencyPolicy(cronjob.ReplaceConcurrent),
+	} {
+		var b bytes.Buffer
+		require.NoError(t, slowJobs(t, sim.Config{}, cj, 235*time.Minute).WriteText(&b, timeline.TextOptions{}))
+		assert.Regexp(t, want, b.String())
+	}
+}
+
 func TestJobsOfACronJobShareALine(t *testing.T) {
 	var b bytes.Buffer
 	require.NoError(t, slowJobs(t, sim.Config{}, halfHourly, 24*time.Hour).WriteText(&b, timeline.TextOptions{}))

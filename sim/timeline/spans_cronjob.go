@@ -56,10 +56,6 @@ func results[F history.Object](list []F, succeeded string) string {
 	for _, f := range list {
 		counts[Result(f.Outcome())]++
 	}
-	return resultCounts(counts, succeeded)
-}
-
-func resultCounts(counts map[Result]int, succeeded string) string {
 	var parts []string
 	for _, r := range []struct {
 		result Result

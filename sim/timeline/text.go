@@ -202,9 +202,6 @@ func (t *textWriter) mark(row []rune, m *Mark) {
 			return
 		}
 	}
-	if m.Kind == MarkFailed { // a failure stays visible in a full line
-		row[at] = sign.glyph[t.set]
-	}
 }
 
 // isSign reports whether a character is the end of a run or a mark.
