@@ -21,6 +21,7 @@ type CronJob struct {
 type Period struct {
 	// From is zero if the period's first revision is not exact.
 	From time.Time
+	// Spec is the spec of the period's first revision.
 	Spec cronjob.Spec
 }
 
