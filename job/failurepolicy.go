@@ -42,6 +42,16 @@ func (j *Job) matchPodFailurePolicy(p *pod.Pod) policyMatch {
 	return policyMatch{}
 }
 
+// PodFailurePolicyRuleFor returns the index of the first rule of the podFailurePolicy that matches
+// a failed pod. It returns false if no rule matches.
+func (j *Job) PodFailurePolicyRuleFor(p *pod.Pod) (index int, ok bool) {
+	if j == nil || p == nil {
+		return 0, false
+	}
+	m := j.matchPodFailurePolicy(p)
+	return m.rule, m.action != ""
+}
+
 // matchOnExitCodes returns the container whose exit code the rule asks for; nil:
 // there is none. The init containers come last.
 func matchOnExitCodes(status *pod.Status, rule *PodFailurePolicyOnExitCodes) *pod.ContainerStatus {

@@ -58,6 +58,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Job.ControllerReference":         (*job.Job).ControllerReference,
 			"Job.IsHistory":                   (*job.Job).IsHistory,
 			"Job.ManagedByExternalController": (*job.Job).ManagedByExternalController,
+			"Job.PodFailurePolicyRuleFor":     (*job.Job).PodFailurePolicyRuleFor,
 			"Job.NewPod":                      (*job.Job).NewPod,
 			"Job.PrepareForCreate":            (*job.Job).PrepareForCreate,
 			"Job.PrepareForUpdate":            (*job.Job).PrepareForUpdate,

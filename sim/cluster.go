@@ -19,9 +19,12 @@ import (
 // and [Cluster.Run], which jump from one event to the next; nothing ever sleeps.
 //
 // Make one with [New], put objects in with [Cluster.Create], let time pass,
-// and look at [Cluster.Job], [Cluster.Pods], [Cluster.Events] and
-// [Cluster.WhyJob]. What is to happen later is arranged with [Cluster.At]. To
+// and look at [Cluster.Result], [Cluster.Job], [Cluster.Pods] and
+// [Cluster.Events]. What is to happen later is arranged with [Cluster.At]. To
 // let a clock drive it, see [Live].
+//
+// In a method that takes a namespace and a name, the empty namespace means the default
+// one. In a method that lists the objects of a namespace, it means all namespaces.
 //
 // The functions that a cluster calls in the middle of something else (its Workload,
 // its Reconciler, its PodLatency, what [Cluster.Watch] and [Cluster.Update] are
@@ -82,6 +85,7 @@ type Cluster struct {
 	controllers       []controller // these, and those of other packages
 	imports           imports
 	totals            Totals
+	records           *records // nil without Config.RecordRuns
 	weight            weight
 	watchers          []*watcher
 	eventWatchers     []*watcher
@@ -97,11 +101,13 @@ type (
 
 // jobDerived is what is derived of a Job, by whom.
 type jobDerived struct {
-	numbers jobNumbers   // the numbering
-	sync    jobSync      // the Job controller
-	why     explanations // the Job controller; a restart leaves them
-	cleanup explanations // the TTL controller, once the Job is finished
-	burst   podBurst     // the run loop
+	numbers  jobNumbers   // the numbering
+	sync     jobSync      // the Job controller
+	why      explanations // the Job controller; a restart leaves them
+	cleanup  explanations // the TTL controller, once the Job is finished
+	burst    podBurst     // the run loop
+	restarts int          // the totals
+	record   *jobRecord   // the records; nil without Config.RecordRuns
 }
 
 // explained are the reasons of both controllers: those of the second come when the
@@ -145,9 +151,10 @@ type podDerived struct {
 }
 
 // keyOf identifies an object of one kind. A name has no slash in it, and most
-// objects are in the default namespace: their name is key enough.
+// objects are in the default namespace: their name is key enough. The empty
+// namespace means the default one.
 func keyOf(namespace, name string) string {
-	if namespace == DefaultNamespace {
+	if namespace == DefaultNamespace || namespace == "" {
 		return name
 	}
 	return namespace + "/" + name

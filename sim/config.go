@@ -113,6 +113,9 @@ type Config struct {
 	// NumberedPods has the pods of a Job named by their place in it, such as
 	// pi-00001, and not by five random characters: for a text that names them.
 	NumberedPods bool
+	// RecordRuns records the container runs of each Job, including those of deleted pods, so that
+	// [Cluster.Result] can list and explain them. It does not change what happens in the cluster.
+	RecordRuns bool
 	// EventTTL is how long after its last occurrence an event is there, as the
 	// API server's --event-ttl, which is an hour by default. Zero keeps events for
 	// ever, and with them the objects that they are about: here one looks at a Job when

@@ -296,7 +296,7 @@ func (k *container) pulled(c *Cluster) {
 func (k *container) started(c *Cluster) {
 	run := k.run()
 	k.asked, k.ends = false, 0
-	c.totals.began(run)
+	c.totals.began(run, k.worker.pod.derived.owner)
 	if k.outcome.StartError != "" {
 		run.StartFailed = true
 		k.exit(c, k.outcome.ExitCode, k.outcome.Reason, k.outcome.StartError)
@@ -345,6 +345,9 @@ func (k *container) exit(c *Cluster, code int32, reason, message string) {
 	c.weight.added += int64(len(message))
 	if wasRunning {
 		c.totals.ended(run, k.spec().IsSidecar())
+	}
+	if c.records != nil && (wasRunning || run.StartFailed) {
+		recordExit(k.worker.pod, k.index, run)
 	}
 	k.doing = 0
 	k.token++

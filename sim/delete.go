@@ -80,17 +80,22 @@ type deletable interface {
 
 func (c *Cluster) askDelete(who Component, k *kind, about deletable, o jobsim.DeleteOptions) error {
 	q := request{actor: who, verb: VerbDelete, kind: k, about: about, invalid: invalidPolicy(o)}
-	return doEffect(c, q, deletion{c, about, o})
+	return doEffect(c, q, deletion{c, who, about, o})
 }
 
 // deletion is the effect of a request for one.
 type deletion struct {
 	cluster *Cluster
+	actor   Component
 	about   deletable
 	options jobsim.DeleteOptions
 }
 
 func (d deletion) take() error {
+	if r := d.cluster.records; r != nil {
+		r.deleter = d.actor
+		defer func() { r.deleter = "" }()
+	}
 	d.about.delete(d.cluster, d.options)
 	return nil
 }

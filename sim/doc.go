@@ -7,6 +7,8 @@
 // What containers do is a workload.Workload. Whatever else is to happen to the
 // cluster is one of its methods, called at a time that is arranged with [Cluster.At].
 //
+// For one Job, [RunJob] does all of that and returns a [Result] that explains itself. In general:
+//
 //	c, err := sim.New(sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())})
 //	err = c.Create(job.New("pi", "perl:5.34"))
 //	err = c.Run()                     // until every Job is finished

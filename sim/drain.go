@@ -27,6 +27,10 @@ func (c *Cluster) DrainNode(name string) error {
 	if err := c.Cordon(name); err != nil {
 		return err
 	}
+	if r := c.records; r != nil {
+		r.draining = true
+		defer func() { r.draining = false }()
+	}
 	var errs errorList
 	for _, r := range slices.Collect(c.podsOn(c.scheduler.node(name))) {
 		errs.add(c.EvictByAPI(r.namespace(), r.name()))

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"strings"
@@ -21,6 +22,7 @@ func (c *Cluster) Events(namespace string) []jobsim.Event {
 // that there is, and on earlier ones, which had other UIDs. It costs little more than what it
 // returns.
 func (c *Cluster) EventsOn(kind, namespace, name string) []jobsim.Event {
+	namespace = cmp.Or(namespace, DefaultNamespace)
 	return slices.Collect(c.EventsWhere(namespace, func(e *jobsim.Event) bool {
 		return e.InvolvedObject.Name == name && e.Namespace == namespace && e.InvolvedObject.Kind == kind
 	}))

@@ -133,6 +133,9 @@ func (jc *jobController) create(r *jobRow, creation job.Creation) error {
 	}
 	made := jc.newPod(r, creation)
 	p, err := jc.cluster.createPod(r, &made)
+	if err != nil {
+		r.origin().derived.record.refused(err)
+	}
 	expected := &r.derived.sync.expected
 	switch {
 	case hasReason(err, reasonNamespaceTerminating): // upstream goes on expecting the pod

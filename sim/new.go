@@ -141,6 +141,7 @@ func (c *Cluster) start(cfg Config, m *memory) error {
 	}
 	startNumbering(c)
 	startTotals(c)
+	startRecords(c)
 	startEndedPods(c)
 	startWeighing(c)
 	for _, start := range controllers {

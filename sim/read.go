@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
@@ -58,7 +59,7 @@ func (c *Cluster) PodsOf(namespace, name string) []*pod.Pod {
 // in which the Job got its pods; nil if it never had so many. A pod that was
 // removed is found as long as it is kept: see Config.KeepRemoved.
 func (c *Cluster) PodOf(namespace, name string, n int) *pod.Pod {
-	c = c.orZero()
+	c, namespace = c.orZero(), cmp.Or(namespace, DefaultNamespace)
 	owner := c.jobs.find(namespace, name)
 	isWanted := func(r *podRow) bool {
 		o := r.derived.owner

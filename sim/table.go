@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"strconv"
@@ -237,7 +238,7 @@ func (t *table[T, D]) findKept(namespace, name string) *row[T, D] {
 		return found
 	}
 	for r := range t.removedRows() {
-		if m := r.meta(); m.Namespace == namespace && m.Name == name {
+		if m := r.meta(); m.Namespace == cmp.Or(namespace, DefaultNamespace) && m.Name == name {
 			found = r
 		}
 	}

@@ -73,9 +73,13 @@ func (t *Totals) finished(s *job.Status, now time.Duration) {
 }
 
 // began counts a run of a container that begins.
-func (t *Totals) began(r *kubelet.Run) {
-	if r.Number > 1 {
-		t.Restarts++
+func (t *Totals) began(r *kubelet.Run, owner *jobRow) {
+	if r.Number <= 1 {
+		return
+	}
+	t.Restarts++
+	if owner != nil {
+		owner.derived.restarts++
 	}
 }
 

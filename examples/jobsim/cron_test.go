@@ -165,7 +165,7 @@ func TestCronSuspended(t *testing.T) {
 func TestRunWithACronJob(t *testing.T) {
 	status, out, stderr := program(t, []string{"--do", "succeed"}, nightly)
 	assert.Equal(t, 0, status)
-	assert.Equal(t, "Warning: a CronJob has no last slot: the run goes on for 24h; --until says how far it goes\n", stderr)
+	assert.Equal(t, "Warning: a CronJob never ends, so the run stops after 24h; set another time with --until\n", stderr)
 	assert.Contains(t, out, "# 24h0m0s later")
 	status, out, _ = program(t, []string{"--until", "48h", "--show", "cronjobs,jobs"}, nightly)
 	assert.Equal(t, 0, status)

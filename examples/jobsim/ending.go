@@ -3,9 +3,12 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 )
@@ -33,7 +36,7 @@ func (s *simulation) ending(err error) error {
 
 // whyStopped says why a run stopped although something was not over; empty: all was.
 func (s *simulation) whyStopped(err error) string {
-	at := s.cluster.Elapsed()
+	at := legible.Duration(s.cluster.Elapsed())
 	bound, bounded := errors.AsType[*sim.BoundError](err)
 	idle, _ := errors.AsType[*sim.IdleError](err)
 	switch {
@@ -56,11 +59,51 @@ func (s *simulation) whyStopped(err error) string {
 	case bounded:
 		return fmt.Sprintf("stopped at %s: what comes next lies beyond the end of time%s", at, listed(bound.Going))
 	case err == nil && !s.cluster.Settled() && s.untilAssumed:
-		return fmt.Sprintf("stopped at %s, which is how far a run with a CronJob goes without --until%s", at, s.stillGoing())
+		return s.stuckAtHorizon()
 	case err == nil && !s.cluster.Settled():
 		return fmt.Sprintf("stopped at %s, as --until says%s", at, s.stillGoing())
 	}
 	return ""
+}
+
+// stuckAtHorizon says that Jobs are stuck at the end of a CronJob's default day. It returns "" if
+// none is: a Job that happens to be running then is no error.
+func (s *simulation) stuckAtHorizon() string {
+	var stuck []*job.Job
+	moving := map[jobsim.UID]bool{} // the CronJobs that have a Job which makes progress
+	for _, j := range s.cluster.Jobs("") {
+		switch owner := j.ControllerOf(); {
+		case j.Status.Finished():
+		case !s.cluster.JobGoesOn(j.Namespace, j.Name):
+			stuck = append(stuck, j)
+		case owner != nil:
+			moving[owner.UID] = true
+		}
+	}
+	// A Job that queues for a node or a quota is not stuck if another Job will make room, and its
+	// CronJob's Jobs are known to fit.
+	for _, c := range s.cluster.CronJobs("") {
+		if len(moving) > 0 && c.Status.LastSuccessfulTime != nil {
+			moving[c.UID] = true
+		}
+	}
+	stuck = slices.DeleteFunc(stuck, func(j *job.Job) bool {
+		owner := j.ControllerOf()
+		return owner != nil && moving[owner.UID] && s.waitsForRoom(j)
+	})
+	if len(stuck) == 0 {
+		return ""
+	}
+	if len(stuck) > 1 {
+		return "stopped after the default 24h: several Jobs are stuck, the first is " + stuck[0].Name
+	}
+	return "stopped after the default 24h: Job " + stuck[0].Name + " is stuck"
+}
+
+// waitsForRoom reports whether a Job is not suspended and has no active pod on a node.
+func (s *simulation) waitsForRoom(j *job.Job) bool {
+	isPlaced := func(p *pod.Pod) bool { return !p.IsTerminal() && p.Spec.NodeName != "" }
+	return !j.Status.IsTrue(job.Suspended) && !slices.ContainsFunc(s.cluster.PodsOf(j.Namespace, j.Name), isPlaced)
 }
 
 // isIdle reports whether a run has ended because nothing new is left to happen.

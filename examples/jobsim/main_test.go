@@ -164,7 +164,7 @@ func TestBadFlags(t *testing.T) {
 		{[]string{"--", "kubectl"}, "after -- a command of kubectl is required"},
 		{[]string{"-o", "json", "--", "get", "pods"}, "after -- it is kubectl that prints"},
 		{[]string{"--start", "yesterday"}, `--start: Invalid value: "yesterday": must be a time such as 2026-01-31T18:30:00Z`},
-		{[]string{"--show", "jobs,nodes"}, `--show: Unsupported value: "nodes": supported values: cronjobs, jobs, pods, logs, events, describe, describe-pods, why`},
+		{[]string{"--show", "jobs,nodes"}, `--show: Unsupported value: "nodes": supported values: cronjobs, jobs, pods, logs, events, describe, describe-pods, result, why`},
 		{[]string{"--timeline", "run.png"}, `--timeline: Unsupported value: "run.png": supported values: FILE.html, FILE.svg, FILE.txt, -`},
 		{[]string{"--timeline", "-", "-o", "json"}, `--timeline: Invalid value: "-"`},
 		{[]string{"-o", "xml"}, `error: -o, --output: Unsupported value: "xml": supported values: text, json, yaml, watch` + "\nSee 'jobsim run --help' for usage\n"},

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/sim"
 )
 
@@ -20,7 +21,7 @@ import (
 type resultField struct {
 	name  string
 	value any
-	items iter.Seq[jobsim.Object] // of a list; nil: it has the value
+	items iter.Seq[jobsim.Object] // the items of a list, or nil if the field has a value
 }
 
 // printObjects writes the end as one object.
@@ -29,6 +30,7 @@ func (s *simulation) printObjects() error {
 		{name: "seed", value: s.seed},
 		{name: "start", value: s.cluster.Start()},
 		{name: "end", value: s.cluster.Now()},
+		{name: "results", value: s.results()},
 		{name: "objects", items: s.eachObject},
 		{name: "events", items: s.cluster.EachObject(sim.KindEvent, "")},
 	}
@@ -39,6 +41,33 @@ func (s *simulation) printObjects() error {
 		return writeYAMLFields(s.stdout, fields)
 	}
 	return writeJSONFields(s.stdout, fields)
+}
+
+// jobResult and containerRun are sim.Result and sim.ContainerRun with times in seconds, as in -o watch.
+type (
+	jobResult struct {
+		sim.Result
+		Duration seconds        `json:"duration"`
+		Runs     []containerRun `json:"runs,omitempty"`
+	}
+	containerRun struct {
+		sim.ContainerRun
+		Start seconds `json:"start"`
+		End   seconds `json:"end"`
+		Wait  seconds `json:"wait"`
+	}
+)
+
+// results returns the result of each Job that is printed.
+func (s *simulation) results() []jobResult {
+	list := []jobResult{}
+	for _, j := range slices.Concat(s.cluster.Jobs(""), s.expired()) {
+		r := s.cluster.Result(j.Namespace, j.Name)
+		list = append(list, jobResult{r, seconds(r.Duration), legible.Each(r.Runs, func(run sim.ContainerRun) containerRun {
+			return containerRun{run, seconds(run.Start), seconds(run.End), seconds(run.Wait)}
+		})})
+	}
+	return list
 }
 
 // eachObject yields all objects but the events.

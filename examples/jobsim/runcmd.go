@@ -41,7 +41,7 @@ type options struct {
 }
 
 var (
-	shows   = []string{"cronjobs", "jobs", "pods", "logs", "events", "describe", "describe-pods", "why"}
+	shows   = []string{"cronjobs", "jobs", "pods", "logs", "events", "describe", "describe-pods", "result", "why"}
 	outputs = []string{"text", "json", "yaml", "watch"}
 )
 
@@ -52,16 +52,16 @@ const defaultMaxSteps = 10_000_000
 func (o *options) define(cmd *cobra.Command) {
 	o.defineRun(cmd)
 	flags := cmd.Flags()
-	flags.Var(choiceListValue{&o.show, shows}, "show", "what to print at the end, of "+strings.Join(shows, ", "))
+	flags.Var(choiceListValue{&o.show, shows}, "show", "what to print at the end: "+strings.Join(shows, ", "))
 	flags.BoolVar(&o.all, "all", false, "print whole lists, however long and wide")
-	flags.VarP(choiceValue{&o.output, outputs}, "output", "o", "json and yaml are one object with the final objects and events, watch is a line of JSON for each revision")
+	flags.VarP(choiceValue{&o.output, outputs}, "output", "o", "json and yaml print the results, objects and events at the end; watch prints a line of JSON for each revision")
 	flags.Var(funcValue{"FILE", func(s string) error { o.timeline = s; return checkPicture(s) }}, "timeline", "write a picture of the run: FILE.html, FILE.svg or FILE.txt; - prints it as text")
 	flags.BoolVarP(&o.watch, "watch", "w", false, "print each change of a pod as it happens, like kubectl get pods -w")
 }
 
 // defineRun adds the flags that say what runs, and not what is printed.
 func (o *options) defineRun(cmd *cobra.Command) {
-	*o = options{show: []string{"jobs", "pods", "why"}, output: "text", color: "auto"}
+	*o = options{show: []string{"jobs", "pods", "result"}, output: "text", color: "auto"}
 	o.input.define(cmd)
 	flags := cmd.Flags()
 	flags.Var((*durationValue)(&o.until), "until", "stop when that much virtual time has passed (10m, 2h30m); otherwise when every Job is finished, and with a CronJob after 24h")

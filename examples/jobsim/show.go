@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -68,13 +69,15 @@ var get = map[string][]string{
 
 // printEnd prints the end in kubectl's words.
 func (s *simulation) printEnd() error {
-	fmt.Fprintf(s.stdout, "\n# %s later (seed %d)\n", s.cluster.Elapsed(), s.seed)
+	fmt.Fprintf(s.stdout, "\n# %s later (seed %d)\n", legible.Duration(s.cluster.Elapsed()), s.seed)
 	for _, line := range s.expiredLines() {
-		fmt.Fprintf(s.stdout, "# %s\n", line)
+		io.WriteString(s.stdout, s.screen.wrap("# "+line+"\n", "# "))
 	}
 	for _, what := range s.show {
 		var err error
 		switch what {
+		case "result":
+			s.printResult()
 		case "why":
 			s.printWhy()
 		case "logs":
@@ -97,11 +100,14 @@ func (s *simulation) warnOfUnused() {
 		return
 	}
 	for _, line := range s.work.Unused() {
-		if s.do != "" {
-			s.env.warn("--do: no container has come to " + strings.TrimLeft(strings.TrimPrefix(line, "rule 1"), ": "))
-			continue
+		switch step := strings.TrimLeft(strings.TrimPrefix(line, "rule 1"), ": "); {
+		case s.do == "":
+			s.env.warn("the workload was never asked for " + line)
+		case strings.HasPrefix(step, "("): // the whole rule
+			s.env.warn("--do was not used: no container started")
+		default:
+			s.env.warn("--do: no container reached " + step)
 		}
-		s.env.warn("the workload was never asked for " + line)
 	}
 }
 
@@ -159,7 +165,7 @@ func (s *simulation) printLogs() error {
 	if all.Len() == 0 {
 		all.WriteString("\n# No container has written a log\n")
 	}
-	io.WriteString(s.stdout, s.shorten(all.String())) // stdout remembers what went wrong
+	s.print(s.shorten(all.String()))
 	return nil
 }
 
@@ -191,7 +197,7 @@ func (s *simulation) askShown(args ...string) error {
 	if args[0] == "get" && !s.all {
 		list = s.screen.wrapTable(list)
 	}
-	io.WriteString(s.stdout, list) // stdout remembers what went wrong
+	s.print(list)
 	return err
 }
 
@@ -216,6 +222,13 @@ func (s *simulation) manyNamespaces() bool {
 	return false
 }
 
+// printResult explains what has become of each Job and CronJob.
+func (s *simulation) printResult() {
+	if text := s.cluster.Explain(); text != "" {
+		s.print("\n" + s.shorten(text+"\n"))
+	}
+}
+
 // printWhy prints which rules decided, with their arithmetic.
 func (s *simulation) printWhy() {
 	for _, c := range s.cluster.CronJobs("") {
@@ -231,13 +244,21 @@ func (s *simulation) printReasons(of string, why []sim.Explanation) {
 	var b strings.Builder
 	for _, e := range why {
 		for _, r := range e.Reasons {
-			fmt.Fprintf(&b, "%8s  %s\n", e.At, r)
+			fmt.Fprintf(&b, "%8s  %s\n", legible.Duration(e.At), r)
 		}
 		if e.Omitted > 0 {
 			fmt.Fprintf(&b, "%8s  … and %d more decisions, which are not kept\n", "", e.Omitted)
 		}
 	}
 	io.WriteString(s.stdout, s.screen.wrap(s.shorten(b.String()), "          ")) // stdout remembers what went wrong
+}
+
+// print writes whole lines, wrapped to the terminal unless --all is set.
+func (s *simulation) print(text string) {
+	if !s.all {
+		text = s.screen.wrap(text, "    ")
+	}
+	io.WriteString(s.stdout, text) // stdout remembers what went wrong
 }
 
 // Of a list that is longer than listMost lines the first and the last ones are printed.

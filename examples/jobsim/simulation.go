@@ -55,7 +55,7 @@ func newSimulation(ctx context.Context, o *options, in *load.Input, e *environme
 	if err != nil {
 		return nil, err
 	}
-	cfg := sim.Config{Seed: o.seed, Start: o.start, Workload: as.assuming(work), MaxSteps: o.maxSteps, MaxBytes: o.maxBytes, MaxTime: math.MaxInt64}
+	cfg := sim.Config{Seed: o.seed, Start: o.start, Workload: as.assuming(work), MaxSteps: o.maxSteps, MaxBytes: o.maxBytes, MaxTime: math.MaxInt64, RecordRuns: true}
 	c, err := sim.New(in.Config(cfg))
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func newSimulation(ctx context.Context, o *options, in *load.Input, e *environme
 	}
 	if o.until == 0 && slices.ContainsFunc(c.CronJobs(""), fires) {
 		o.until, s.untilAssumed = dayOfCronJobs, true
-		e.warn("a CronJob has no last slot: the run goes on for 24h; --until says how far it goes")
+		e.warn("a CronJob never ends, so the run stops after 24h; set another time with --until")
 	}
 	return s, nil
 }
@@ -224,9 +224,9 @@ func (s *simulation) printBeginning() {
 	for _, name := range s.files {
 		words = append(words, "-f", name)
 	}
-	fmt.Fprintf(s.stdout, "$ %s\n", kubectlLine(words))
+	s.print("$ " + kubectlLine(words) + "\n")
 	for _, o := range s.created {
-		fmt.Fprintf(s.stdout, "%s created\n", kubectl.Reference(o))
+		s.print(kubectl.Reference(o) + " created\n")
 	}
 	if s.watch {
 		fmt.Fprint(s.stdout, "\n$ kubectl get pods -w\n")

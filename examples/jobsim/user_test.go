@@ -259,7 +259,7 @@ func TestUnused(t *testing.T) {
 	_, _, stderr := program(t, append(flags, "5s"), limit)
 	assert.NotContains(t, stderr, "Warning")
 	_, _, stderr = program(t, append(flags, "1h"), good)
-	assert.Regexp(t, `^Warning: --do: no container has come to attempts 3- .*\n`, stderr)
+	assert.Regexp(t, `^Warning: --do: no container reached attempts 3- .*\n`, stderr)
 	assert.NotContains(t, stderr, "rule")
 }
 

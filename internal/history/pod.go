@@ -29,6 +29,9 @@ type Pod struct {
 	Status   pod.Status // of the latest revision
 	// Containers are those of the spec, init containers first.
 	Containers []Container
+	// Withdrawn is set by the caller if the Job controller or the garbage collector deleted the pod
+	// before it ended. Such a pod is not replaced because of a failure.
+	Withdrawn bool
 }
 
 // Container is what became of one container.
@@ -49,6 +52,8 @@ type Run struct {
 	Started, Finished time.Time
 	// End is how it ended; nil: it has not.
 	End *pod.ContainerStateTerminated
+	// FailedProbe is "liveness" or "startup" if that probe stopped the run. Revisions do not show it.
+	FailedProbe string
 }
 
 // Wait is a reason for which a container waits.
@@ -133,7 +138,13 @@ func (c *Container) observe(v Revision, s *pod.ContainerStatus) {
 	}
 }
 
-// run returns the facts of a run; runs are in order.
+// Exited records the end of a run as the container runtime saw it, with exact times. Revisions
+// can miss a run that is followed at once by the next.
+func (c *Container) Exited(number int32, end *pod.ContainerStateTerminated, failedProbe string) {
+	*c.run(number) = Run{Number: number, Started: end.StartedAt, Finished: end.FinishedAt, End: end, FailedProbe: failedProbe}
+}
+
+// run returns the run of that number, and adds it if it is new.
 func (c *Container) run(number int32) *Run {
 	i := len(c.Runs)
 	for i > 0 && c.Runs[i-1].Number > number {

@@ -33,14 +33,14 @@ var mayImport = map[string][]string{
 	"pod/kubelet":         {".", "backoff", "pod", "internal/apitime", "internal/clone", "internal/conditions", "internal/share"},
 	"job":                 {".", "backoff", "pod", "internal/apitime", "internal/clone", "internal/field", "internal/legible", "internal/podorder", "internal/uuid"},
 	"cronjob":             {".", "backoff", "pod", "job", "internal/apitime", "internal/clone", "internal/field", "internal/zones"},
-	"sim":                 {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/apikinds", "internal/apitime", "internal/block", "internal/clone", "internal/conditions", "internal/control", "internal/correlate", "internal/few", "internal/field", "internal/gate", "internal/random", "internal/legible", "internal/nils", "internal/podorder", "internal/podrecord", "internal/share", "internal/uuid"},
+	"sim":                 {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/apikinds", "internal/apitime", "internal/block", "internal/clone", "internal/conditions", "internal/control", "internal/correlate", "internal/explain", "internal/few", "internal/history", "internal/field", "internal/gate", "internal/random", "internal/legible", "internal/nils", "internal/podorder", "internal/podrecord", "internal/share", "internal/uuid"},
 	"sim/workload":        {".", "pod", "internal/document", "internal/image", "internal/random", "internal/legible", "internal/strict"},
 	"sim/manifest":        {".", "pod", "job", "cronjob", "internal/apikinds", "internal/document", "internal/field", "internal/legible", "internal/near"},
 	"sim/kubectl":         {".", "pod", "job", "cronjob", "internal/apikinds", "internal/field", "internal/jsonpath", "internal/legible", "internal/near", "internal/patch", "internal/nils", "internal/podorder"},
 	"sim/timeline":        {".", "pod", "job", "cronjob", "sim", "internal/apikinds", "internal/apitime", "internal/document", "internal/history", "internal/legible", "internal/nils"},
 	"sim/load":            {".", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/apikinds", "internal/bounded", "internal/document", "internal/legible"},
 	"sim/setup":           {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/document", "internal/legible", "internal/strict"},
-	"sim/simtest":         {".", "sim", "sim/load"},
+	"sim/simtest":         {".", "job", "sim", "sim/load", "sim/workload"},
 	"sim/bounds":          {".", "backoff", "pod", "job", "sim", "sim/workload", "internal/apitime", "internal/clone", "internal/legible"},
 	"sim/learn":           {".", "pod", "job", "sim/sweep", "sim/workload", "internal/apikinds", "internal/apitime", "internal/document", "internal/legible"},
 	"sim/lint":            {".", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/apikinds", "internal/apitime", "internal/clone", "internal/field"},
@@ -64,6 +64,7 @@ var mayImport = map[string][]string{
 	"internal/field":      {".", "internal/legible"},
 	"internal/fuzz":       {},
 	"internal/gate":       {},
+	"internal/explain":    {".", "pod", "job", "cronjob", "internal/apitime", "internal/field", "internal/history", "internal/legible"},
 	"internal/history":    {".", "backoff", "pod", "job", "cronjob", "internal/apitime"},
 	"internal/image":      {},
 	"internal/jsonpath":   {},
@@ -101,7 +102,7 @@ func additionMayImport(room string) bool {
 var pure = []string{
 	".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/learn", "sim/lint", "sim/setup", "sim/sweep", "sim/workload", "internal/apitime", "internal/clone", "internal/conditions", "internal/podorder",
 	"internal/control", "internal/correlate", "internal/document", "internal/field", "internal/image", "internal/legible", "internal/patch", "internal/random", "internal/share", "internal/strict",
-	"internal/history", "internal/podrecord", "internal/uuid", "internal/zones",
+	"internal/explain", "internal/history", "internal/podrecord", "internal/uuid", "internal/zones",
 }
 
 // edge are the files of pure rooms that meet a clock on purpose.

@@ -1,26 +1,56 @@
-// Package simtest makes the usual test of a Job short: a manifest in, a
-// cluster that has run out.
+// Package simtest makes tests of Jobs short.
+//
+//	r := simtest.RunJob(t, job.New("pi", "perl:5.34"), workload.MustParseRun("fail after 1s"))
+//	if r.Status != job.Failed { t.Error(r) }
+//
+// For manifests, several objects or a cluster with settings, use [Load] or [New], then [Run]:
 //
 //	c := simtest.Run(t, simtest.Load(t, "testdata/flaky.yaml"))
-//	if !c.Job("default", "flaky").Status.IsTrue(job.Complete) { … }
+//	r := c.Result("", "flaky")
 //
-// What goes wrong on the way ends the test with the error, which names the
-// seed that repeats it. Without a manifest, [New] takes the objects; job.New
-// makes a Job of one container.
+// Any error ends the test. The clusters have [sim.Config.RecordRuns] set. If the test fails, for
+// whatever reason, the explanation of each Job and the seed are logged.
 package simtest
 
 import (
 	"testing"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/workload"
 )
+
+// RunJob is [sim.RunJob] for tests. An error ends the test; a Job that fails or waits forever
+// does not.
+func RunJob(t testing.TB, j *job.Job, w workload.Workload) sim.Result {
+	t.Helper()
+	r, err := sim.RunJob(j, w)
+	logOnFailure(t, func() (uint64, string) { return 0, r.String() })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// logOnFailure logs a seed and an explanation at the end of the test, if the test has failed.
+func logOnFailure(t testing.TB, report func() (seed uint64, explanation string)) {
+	t.Helper()
+	t.Cleanup(func() {
+		t.Helper()
+		if t.Failed() {
+			seed, explanation := report()
+			t.Logf("jobsim, seed %d:\n%s", seed, explanation)
+		}
+	})
+}
 
 // New returns a cluster that holds the objects and in which nothing has
 // happened yet.
 func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 	t.Helper()
+	cfg.RecordRuns = true
 	c, err := sim.New(cfg)
 	if err == nil {
 		err = c.Create(objects...)
@@ -28,6 +58,7 @@ func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
+	logOnFailure(t, func() (uint64, string) { return c.Seed(), c.Explain() })
 	return c
 }
 
@@ -40,7 +71,7 @@ func Load(t testing.TB, files ...string) *sim.Cluster {
 	return LoadInto(t, sim.Config{}, files...)
 }
 
-// LoadInto is [Load] for a cluster of another kind than the zero Config's.
+// LoadInto is [Load] with a Config.
 func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 	t.Helper()
 	in, err := load.Files(files...)
@@ -50,10 +81,12 @@ func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 	for _, w := range in.Warnings {
 		t.Log("Warning:", w)
 	}
+	cfg.RecordRuns = true
 	c, err := in.Cluster(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
+	logOnFailure(t, func() (uint64, string) { return c.Seed(), c.Explain() })
 	return c
 }
 

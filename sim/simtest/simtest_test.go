@@ -38,8 +38,15 @@ func TestLoadInto(t *testing.T) {
 // failing is a test that notes what ends it.
 type failing struct {
 	testing.TB
-	why string
+	why, log string
+	cleanups []func()
 }
+
+func (f *failing) Cleanup(do func()) { f.cleanups = append(f.cleanups, do) }
+
+func (f *failing) Failed() bool { return f.why != "" }
+
+func (f *failing) Logf(format string, args ...any) { f.log += fmt.Sprintf(format, args...) }
 
 func (*failing) Helper() {}
 
@@ -57,6 +64,7 @@ func TestMistakesEndTheTest(t *testing.T) {
 	}{
 		{func(t testing.TB) { simtest.New(t, sim.Config{MaxTime: -1}) }, "sim.Config.MaxTime"},
 		{func(t testing.TB) { simtest.New(t, sim.Config{}, invalid) }, `The Job "pi" is invalid`},
+		{func(t testing.TB) { simtest.RunJob(t, invalid, nil) }, `The Job "pi" is invalid`},
 		{func(t testing.TB) { simtest.Load(t, "no-such-file.yaml") }, "no-such-file.yaml"},
 		{func(t testing.TB) { simtest.Run(t, simtest.New(t, sim.Config{Seed: 7, Workload: workload.Hang()}, p)) }, "(seed 7)"},
 	} {
@@ -68,5 +76,33 @@ func TestMistakesEndTheTest(t *testing.T) {
 		}()
 		<-done
 		assert.True(t, strings.Contains(f.why, test.want), f.why)
+	}
+}
+
+func TestCrashLoop(t *testing.T) {
+	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(4)
+	r := simtest.RunJob(t, j, workload.MustParseRun("fail after 1s"))
+
+	assert.Equal(t, job.ReasonBackoffLimitExceeded, r.Reason, r)
+	assert.Equal(t, []time.Duration{0, 10 * time.Second, 20 * time.Second, 40 * time.Second}, r.Waits())
+}
+
+func TestAFailedTestLogsTheExplanationAndSeed(t *testing.T) {
+	j, exit3 := job.New("pi", "perl:5.34"), workload.MustParseRun("exit 3 after 1s")
+	for _, test := range []struct {
+		do   func(testing.TB)
+		want string
+	}{
+		{func(t testing.TB) { simtest.RunJob(t, j, exit3) }, "(?s)seed 0.*container pi exited with code 3"},
+		{func(t testing.TB) { simtest.Run(t, simtest.New(t, sim.Config{Seed: 7, Workload: exit3}, j)) }, "(?s)seed 7.*exited with code 3"},
+		{func(t testing.TB) { simtest.Run(t, simtest.Load(t, "../../examples/manifests/flaky.yaml")) }, "(?s)Job flaky completed.*4 pods failed"},
+	} {
+		f := &failing{TB: t}
+		test.do(f)
+		f.cleanups[0]()
+		assert.Empty(t, f.log, "a test that passes logs nothing")
+		f.why = "an assertion failed"
+		f.cleanups[0]()
+		assert.Regexp(t, test.want, f.log)
 	}
 }

@@ -190,6 +190,7 @@ const maxSteps = 10_000_000
 // begin makes the cluster that the settings describe.
 func (s *Session) begin() error {
 	config := s.setting.Config
+	config.RecordRuns = true
 	config.Workload, config.MaxSteps, config.MaxTime = &s.work, maxSteps, math.MaxInt64
 	c, err := sim.New(config)
 	if err != nil {

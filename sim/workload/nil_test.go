@@ -38,6 +38,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Instance.Lasts":       (*workload.Instance).Lasts,
 			"Instance.Run":         (*workload.Instance).Run,
 			"Instance.Unused":      (*workload.Instance).Unused,
+			"MustParseRun":         func() workload.Task { return workload.MustParseRun("fail") }, // it panics on bad input by design
 			"NewRand":              workload.NewRand,
 			"OOMKilled":            workload.OOMKilled,
 			"OOMKilledChild":       workload.OOMKilledChild,

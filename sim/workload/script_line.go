@@ -47,6 +47,16 @@ func ParseRun(line string) (Task, error) {
 	return t, nil
 }
 
+// MustParseRun is like [ParseRun] but panics if the line is invalid. It is meant for tests and
+// other constant lines.
+func MustParseRun(line string) Task {
+	t, err := ParseRun(line)
+	if err != nil {
+		panic("workload: " + err.Error())
+	}
+	return t
+}
+
 // parseRun adds the words of the line to those that were read so far.
 func parseRun(line string, read *int) (Task, error) {
 	words, err := splitLine(line)

@@ -1,0 +1,218 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// Activity is what a Job spends time on. Except for Running and Ending, the values are also the
+// values of sim.WaitCause.
+type Activity string
+
+// The activities.
+const (
+	Running     Activity = "Running"
+	CrashLoop   Activity = pod.ReasonCrashLoopBackOff
+	ImagePull   Activity = pod.ReasonImagePullBackOff
+	ConfigError Activity = pod.ReasonCreateContainerConfigError
+	Starting    Activity = pod.ReasonContainerCreating
+	Ending      Activity = "Ending" // the containers have ended, but the pod's phase does not show it yet
+	Scheduling  Activity = "Scheduling"
+	BackOff     Activity = "PodFailureBackOff"
+	NoPod       Activity = "PodCreation"
+)
+
+// Phase is an interval that is spent on one activity.
+type Phase struct {
+	Activity Activity
+	From, To time.Time
+}
+
+// Within returns how much of the phase lies between two times.
+func (p Phase) Within(from, to time.Time) time.Duration {
+	return max(0, Earlier(p.To, to).Sub(Later(p.From, from)))
+}
+
+// Phases returns what the pod did until now. The phases of different containers may overlap.
+func (f *Pod) Phases(now time.Time) []Phase {
+	over := Earlier(f.Over(), now)
+	end := Later(over, f.Reported)
+	bound := Earlier(f.Bound, end)
+	phases := []Phase{{Scheduling, f.Created, bound}, {Starting, bound, over}, {Ending, over, end}}
+	for i := range f.Containers {
+		c := &f.Containers[i]
+		for n, r := range c.Runs {
+			if !c.Sidecar { // a sidecar runs all the time, and does none of the Job's work
+				phases = append(phases, Phase{Running, r.Started, Earlier(r.Finished, end)})
+			}
+			if r.End == nil || r.Rebooted() || c.Init && r.End.ExitCode == 0 { // no back-off follows
+				continue
+			}
+			if n+1 < len(c.Runs) {
+				phases = append(phases, Phase{CrashLoop, r.Finished, c.Runs[n+1].Started})
+			} else if c.WaitsAfter(&r) || r.End.ExitCode != 0 && f.Spec.RestartPolicy == pod.RestartPolicyOnFailure {
+				phases = append(phases, Phase{CrashLoop, r.Finished, end})
+			}
+		}
+		for n, w := range c.Waits {
+			until := end
+			if n+1 < len(c.Waits) {
+				until = c.Waits[n+1].From
+			}
+			if next := slices.IndexFunc(c.Runs, func(r Run) bool { return r.Number > w.After }); next >= 0 {
+				until = Earlier(until, c.Runs[next].Started)
+			}
+			if IsPull(w.Reason) {
+				phases = append(phases, Phase{ImagePull, w.From, until})
+			} else if w.Reason == pod.ReasonCreateContainerConfigError {
+				phases = append(phases, Phase{ConfigError, w.From, until})
+			}
+		}
+	}
+	return phases
+}
+
+// Rebooted reports whether the run ended as containerd reports the runs that a reboot ends.
+func (r *Run) Rebooted() bool {
+	return r.End != nil && r.End.Reason == "Unknown" && r.End.ExitCode == 255
+}
+
+// precedence decides between phases that overlap: the first activity counts.
+var precedence = []Activity{Running, ImagePull, ConfigError, CrashLoop, Starting, Scheduling, BackOff, Ending, NoPod}
+
+// Share is the time spent on one activity.
+type Share struct {
+	Activity Activity
+	Time     time.Duration
+}
+
+// Divide divides the time between from and to among the phases, and returns the shares, longest
+// first. Time that no phase covers counts as NoPod.
+func Divide(phases []Phase, from, to time.Time) []Share {
+	var shares []Share
+	var covering []Phase
+	var covered time.Duration
+	phases = append(slices.Clip(phases), Phase{NoPod, from, to})
+	for _, activity := range precedence {
+		for _, p := range phases {
+			if p.Activity == activity && p.Within(from, to) > 0 {
+				covering = append(covering, p)
+			}
+		}
+		slices.SortFunc(covering, func(a, b Phase) int { return a.From.Compare(b.From) })
+		total, next := time.Duration(0), from
+		for _, p := range covering {
+			total, next = total+p.Within(next, to), Later(next, p.To)
+		}
+		if total > covered {
+			shares, covered = append(shares, Share{activity, total - covered}), total
+		}
+	}
+	slices.SortStableFunc(shares, func(a, b Share) int { return cmp.Compare(b.Time, a.Time) })
+	return shares
+}
+
+// FailedAt returns when the Job began to count a pod as failed, or zero if it does not. Unless the
+// podReplacementPolicy is Failed, a pod counts as failed as soon as it is being deleted.
+func (f *Job) FailedAt(p *Pod) time.Time {
+	var at time.Time
+	if o := p.Outcome(); o == Failed || o == Removed {
+		at = p.Over()
+	}
+	policy := f.Spec.PodReplacementPolicy
+	if (policy == nil || *policy != job.ReplaceFailed) && (p.Ended.IsZero() || p.Stopping.Before(p.Ended)) {
+		at = Earlier(at, p.Stopping)
+	}
+	return at
+}
+
+// Replacement is a pod that was created in place of a failed one.
+type Replacement struct {
+	Pod *Pod
+	// Since is when the earlier pod failed.
+	Since time.Time
+	// BackOffs are the controller's delays between Since and the creation of Pod.
+	BackOffs []Phase
+}
+
+// Replacements pairs failed pods with the pods that replaced them: each new pod replaces the
+// oldest unreplaced failure of its index. pods must be in order of creation.
+func (f *Job) Replacements(pods []*Pod) []Replacement {
+	var list []Replacement
+	delays := f.Delays(pods)
+	failures := map[string][]time.Time{} // by index, in order
+	for _, p := range pods {
+		open := failures[p.Index()]
+		if len(open) > 0 && !open[0].After(p.Created) {
+			r := Replacement{Pod: p, Since: open[0]}
+			var all []Phase
+			for _, d := range delays {
+				if phase := (Phase{BackOff, d.From, d.Until}); phase.Within(r.Since, p.Created) > 0 {
+					if all = append(all, phase); d.Index == p.Index() {
+						r.BackOffs = append(r.BackOffs, phase)
+					}
+				}
+			}
+			if r.BackOffs == nil { // of several indexes that back off, the controller names only the next one
+				r.BackOffs = all
+			}
+			list, open = append(list, r), open[1:]
+		}
+		if at := f.FailedAt(p); !at.IsZero() && !p.Withdrawn {
+			i, _ := slices.BinarySearchFunc(open, at, time.Time.Compare)
+			open = slices.Insert(open, i, at)
+		}
+		failures[p.Index()] = open
+	}
+	return list
+}
+
+// Attempt is a run of a container, with the wait before it.
+type Attempt struct {
+	Run
+	Pod       *Pod
+	Container string
+	// Retry is set for a restart, and for the first run in a replacement pod.
+	Retry bool
+	// Wait is the time since the previous run, the failure of the replaced pod, the init containers
+	// or the creation of the pod. Cause is the activity that took most of that time.
+	Wait  time.Duration
+	Cause Activity
+}
+
+// Attempts returns the runs of the pods in the order in which they started.
+func (f *Job) Attempts(pods []*Pod, now time.Time) []Attempt {
+	replaces := map[*Pod]Replacement{}
+	for _, r := range f.Replacements(pods) {
+		replaces[r.Pod] = r
+	}
+	var list []Attempt
+	for _, p := range pods {
+		replacement, isReplacement := replaces[p]
+		waits := slices.DeleteFunc(append(p.Phases(now), replacement.BackOffs...), func(p Phase) bool { return p.Activity == Running })
+		ready := p.Created // for the next container: the init containers before it have ended
+		for _, c := range p.Containers {
+			for n, r := range c.Runs {
+				a, since := Attempt{Run: r, Pod: p, Container: c.Name, Retry: r.Number > 1}, ready
+				if n > 0 {
+					since = Earlier(c.Runs[n-1].Finished, r.Started)
+				} else if isReplacement && r.Started.Equal(p.FirstStart()) {
+					a.Retry, since, isReplacement = true, replacement.Since, false
+				}
+				if shares := Divide(waits, since, r.Started); len(shares) > 0 {
+					a.Wait, a.Cause = r.Started.Sub(since), shares[0].Activity
+				}
+				list = append(list, a)
+			}
+			if c.Init && len(c.Runs) > 0 {
+				ready = Later(ready, c.Runs[len(c.Runs)-1].Finished)
+			}
+		}
+	}
+	slices.SortStableFunc(list, func(a, b Attempt) int { return a.Started.Compare(b.Started) })
+	return list
+}
