@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"sigs.k8s.io/yaml"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -82,8 +82,8 @@ const hostnameLabel = "kubernetes.io/hostname"
 
 // declaredNode is a node as a Cluster document has it.
 type declaredNode struct {
-	Name   string            `json:"name"`
-	Labels map[string]string `json:"labels,omitempty"`
+	Name   string            `yaml:"name"`
+	Labels map[string]string `yaml:"labels,omitempty,flow"`
 }
 
 // warnOfNodes warns if no nodes are declared and a pod rules out the default node. It prints a

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
@@ -142,19 +143,23 @@ func followsCommand(in *load.Input) bool {
 	})
 }
 
-// useCommandsForSlots makes jobsim cron run the Jobs even without a Workload if a simple command
-// decides whether slots are skipped or replaced.
+// useCommandsForSlots makes jobsim cron run the Jobs even without a Workload if a simple command can
+// get slots skipped or replaced. That takes a Job that fails or outlasts the minute between two slots.
 func useCommandsForSlots(in *load.Input) {
 	for _, o := range in.Objects {
 		c, ok := o.(*cronjob.CronJob)
-		if ok && in.Workload == nil && cmp.Or(c.Spec.ConcurrencyPolicy, cronjob.AllowConcurrent) != cronjob.AllowConcurrent &&
-			followsCommand(&load.Input{Objects: []jobsim.Object{c}}) {
-			in.Workload = &workload.Script{}
+		if !ok || in.Workload != nil || cmp.Or(c.Spec.ConcurrencyPolicy, cronjob.AllowConcurrent) == cronjob.AllowConcurrent {
+			continue
+		}
+		for _, a := range unmatched(&load.Input{Objects: []jobsim.Object{c}}) {
+			if does, _ := workload.CommandOutcome(a.first.Spec); does.Hang || does.ExitCode != 0 || does.After >= time.Minute {
+				in.Workload = &workload.Script{}
+			}
 		}
 	}
 }
 
-// unmatched are the containers of the input whose first run no workload matches.
+// unmatched returns the containers of the input whose first run no workload matches.
 func unmatched(in *load.Input) []assumed {
 	script := in.Workload
 	if script == nil {

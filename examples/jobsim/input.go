@@ -29,7 +29,8 @@ type input struct {
 	warnings  string
 	// settings are the values of --set, in the commands that call defineSet.
 	settings []sweep.Setting
-	// linting reads each document by itself, and leaves removed API versions to the lint rule.
+	// linting reads each document by itself. It drops the warnings about Pods, which lint does not
+	// check, and about removed API versions, for which lint has a rule.
 	linting bool
 }
 
@@ -108,7 +109,10 @@ func (in *input) read(e *environment) (*load.Input, error) {
 		extendSum(got, in.do)
 	}
 	if in.linting {
-		got.Warnings, got.Notes = slices.DeleteFunc(got.Warnings, func(w manifest.Warning) bool { return w.Reason == manifest.ReasonRemovedAPI }), nil
+		got.Notes = nil
+		got.Warnings = slices.DeleteFunc(got.Warnings, func(w manifest.Warning) bool {
+			return w.Reason == manifest.ReasonRemovedAPI || strings.HasPrefix(w.Object, "Pod ")
+		})
 	}
 	for _, note := range got.Notes {
 		e.note(note.String())

@@ -58,6 +58,7 @@ type finding struct {
 	lint.Finding
 	File string `json:"file"`
 	Line int    `json:"line"`
+	name string // unlike Name, it shows generateName
 }
 
 // define adds the flags to those of a command.
@@ -133,15 +134,19 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 		}
 		for _, f := range found {
 			if !slices.Contains(o.ignore, string(f.Rule)) {
-				findings = append(findings, finding{f, origin.File, origin.Line})
+				findings = append(findings, finding{f, origin.File, origin.Line, nameOf(object)})
 			}
 		}
 	}
 	return findings, checked, nil
 }
 
-// lintReport returns the counts, then the errors, then the notes. It is empty if there are no findings.
+// lintReport returns the counts, then the errors, then the notes. Without findings, it
+// is empty unless it goes to a terminal.
 func lintReport(findings []finding, checked int, s screen) string {
+	if len(findings) == 0 && s.terminal {
+		return fmt.Sprintf("No findings in %s.\n", legible.Count(checked, "manifest"))
+	}
 	if len(findings) == 0 {
 		return ""
 	}
@@ -155,7 +160,7 @@ func lintReport(findings []finding, checked int, s screen) string {
 			}
 			count++
 			place := manifest.Place{File: f.File, Line: f.Line}
-			heading := fmt.Sprintf("%s%s: %s %s/%s: %s", place, severity, strings.ToLower(f.Kind), f.Namespace, f.Name, f.Rule)
+			heading := fmt.Sprintf("%s%s: %s %s/%s: %s", place, severity, strings.ToLower(f.Kind), f.Namespace, f.name, f.Rule)
 			body.WriteString("\n" + s.wrap(heading+"\n", "  "))
 			body.WriteString(s.wrap(fmt.Sprintf("  %s: %s\n  %s\n", f.Field, f.Message, f.Arithmetic), "    "))
 		}

@@ -55,3 +55,16 @@ func TestLintRefusals(t *testing.T) {
 		assert.Contains(t, stderr, want, args)
 	}
 }
+
+func TestLintReportFitsATerminal(t *testing.T) {
+	findings := []finding{{File: "jobs/nightly.yaml", Line: 3, name: "nightly", Finding: lint.Finding{
+		Rule: lint.LogsVanish, Severity: lint.Note, Kind: "CronJob", Namespace: "default",
+		Field: "spec.jobTemplate.spec.template.spec.restartPolicy", Message: strings.Repeat("several words ", 20), Arithmetic: "1 + 1 = 2",
+	}}}
+	report := lintReport(findings, 2, screen{terminal: true, width: 60})
+	for line := range strings.Lines(report) {
+		assert.LessOrEqual(t, len(line), 61, line)
+	}
+	assert.Equal(t, strings.Fields(lintReport(findings, 2, screen{})), strings.Fields(report), "no word is broken")
+	assert.Equal(t, "No findings in 2 manifests.\n", lintReport(nil, 2, screen{terminal: true, width: 60}))
+}

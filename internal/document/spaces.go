@@ -9,6 +9,7 @@ import (
 var (
 	// oddSpace matches a Unicode space other than U+0020 in the indentation or after a key.
 	oddSpace  = regexp.MustCompile(`(?m)^[ -]*(?:[\w./-]+: *)?([^\P{Zs} ])`)
+	codeFence = regexp.MustCompile("(?m)^```")
 	indentTab = regexp.MustCompile(`(?m)^ *\t[ \t]*\S`)
 )
 
@@ -34,12 +35,16 @@ func (v Value) Head() []byte { return v.Data[:min(len(v.Data), 64<<10)] }
 // LineAt returns the line, in the file, of a byte offset in v.Data.
 func (v Value) LineAt(offset int) int { return v.Line + bytes.Count(v.Data[:offset], []byte("\n")) }
 
-// explain records the document in a syntax error, and adds advice about tabs and special spaces.
+// explain records the document in a syntax error, and adds advice about tabs, special spaces and
+// code fences.
 func (e *SyntaxError) explain(s stretch) {
 	e.Document = Value{Line: s.line, Data: s.data}
 	hint := e.Document.SpaceHint()
 	if m := indentTab.FindIndex(e.Document.Head()); m != nil && hint == "" && !bytes.HasPrefix(bytes.TrimSpace(s.data), []byte("{")) {
 		hint = fmt.Sprintf("line %d is indented with a tab: YAML allows only spaces", e.Document.LineAt(m[0]))
+	}
+	if m := codeFence.FindIndex(e.Document.Head()); m != nil && hint == "" {
+		hint = fmt.Sprintf("line %d is a Markdown code fence: remove the lines that begin with ```", e.Document.LineAt(m[0]))
 	}
 	if hint != "" {
 		e.problem, e.Err = e.Problem()+"; "+hint, fmt.Errorf("%w; %s", e.Err, hint)

@@ -56,7 +56,7 @@ func patchesOf(kustomization []byte) (names []string) {
 }
 
 // filesNamed is how many skipped files a message names.
-const filesNamed = 5
+const filesNamed = 4
 
 // describeSkipped returns one message for all skipped files, with the commands that turn them into
 // manifests.

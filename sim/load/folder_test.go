@@ -89,6 +89,7 @@ func TestFolderRefusesABrokenJob(t *testing.T) {
 		"Object 'Kind' is missing":                        editedJob("kind: Job\n", ""),
 		"containers: Required value":                      strings.Replace(jobPatch, "report", "other", 1),
 		"line 6 is indented with a tab":                   editedJob("  template", "\ttemplate") + script,
+		"line 1 is a Markdown code fence":                 "```yaml\n" + validJob + "```\n",
 		"line 4 has a no-break space (U+00A0)":            editedJob("  name", "\u00a0\u00a0name"),
 		"line 2 has a no-break space (U+00A0)":            editedJob("kind: ", "kind:\u00a0"),
 	} {

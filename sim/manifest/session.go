@@ -63,9 +63,23 @@ func (s *session) nothingRead(sources []Source) {
 	s.fail(0, ReasonNoObjects, "no objects passed to apply", whatIsRead(readables))
 }
 
+// skippedNamed is how many skipped objects a warning names. For more, it names only their kinds.
+const skippedNamed = 6
+
 // warnOfSkipped adds one warning for all objects that were skipped.
 func (s *session) warnOfSkipped() {
 	if len(s.skipped) == 0 {
+		return
+	}
+	if len(s.skipped) > skippedNamed {
+		var kinds []string
+		for _, place := range s.skipped {
+			kind, _, _ := strings.Cut(place.Object, " ")
+			kinds = append(kinds, legible.Line(kind))
+		}
+		slices.Sort(kinds)
+		list := strings.Join(legible.Items(slices.Compact(kinds), skippedNamed), ", ")
+		s.result.Warnings = append(s.result.Warnings, Warning{Text: fmt.Sprintf("%d objects of other kinds (%s): not simulated; skipped", len(s.skipped), list)})
 		return
 	}
 	first := s.skipped[0]
@@ -77,7 +91,7 @@ func (s *session) warnOfSkipped() {
 	}
 	s.result.Warnings = append(s.result.Warnings, Warning{
 		Place: Place{File: first.File, Line: first.Line},
-		Text:  strings.Join(legible.Items(names, legible.MaxNames), ", ") + ": not simulated; skipped",
+		Text:  strings.Join(names, ", ") + ": not simulated; skipped",
 	})
 }
 

@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -56,4 +57,11 @@ spec:
 	require.Len(t, r.Warnings, 3, "the third is about the skipped ConfigMap")
 	assert.Equal(t, `in:3: Pod a: duplicate field "metadata.labels.app": the last value is used`, r.Warnings[0].String())
 	assert.Equal(t, `in:8: Pod a: duplicate field "spec.containers[0].image": the last value is used`, r.Warnings[1].String())
+}
+
+func TestRead_NamesOnlyTheKindsOfManySkippedObjects(t *testing.T) {
+	r, err := Read("in", []byte(strings.Repeat("{apiVersion: v1, kind: Service}\n---\n{apiVersion: v1, kind: Secret}\n---\n", 4)+podB))
+	require.NoError(t, err)
+	require.Len(t, r.Warnings, 1)
+	assert.Equal(t, "8 objects of other kinds (Secret, Service): not simulated; skipped", r.Warnings[0].String())
 }

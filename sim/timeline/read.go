@@ -189,6 +189,9 @@ func (r *reader) readJSON(stream io.Reader) error {
 			err = r.document(&d)
 		}
 		r.values++
+		if _, broken := errors.AsType[*json.SyntaxError](err); broken || errors.Is(err, io.ErrUnexpectedEOF) {
+			return fmt.Errorf("value %d, which begins at byte %d, is not valid JSON: %w", n, decoder.InputOffset(), err)
+		}
 		if err != nil {
 			return fmt.Errorf("value %d, which ends at byte %d: %w", n, decoder.InputOffset(), err)
 		}
