@@ -21,10 +21,10 @@ var manifestMutants = []mutant{
 		why: "a mistake is reported with its own line",
 	},
 	{
-		name: "a field that is given twice is the last of them",
-		file: "sim/manifest/strict.go", in: "checker.fields",
-		old: "if seen[f.Name] {", new: "if seen[f.Name] && t.shape != isObject {",
-		why: "strict decoding error: duplicate field",
+		name: "a field that is given twice causes no warning",
+		file: "sim/manifest/session.go", in: "session.document",
+		old: "len(s.entries) > before", new: "len(s.entries) < before",
+		why: "kubectl uses the last value, which may not be the intended one",
 	},
 	{
 		name: "the index in a path is counted from 1",
@@ -112,7 +112,7 @@ var manifestMutants = []mutant{
 	},
 	{
 		name: "an object without a namespace is another than one in default",
-		file: "sim/manifest/session.go", in: "session.identify",
+		file: "sim/manifest/session.go", in: "session.accept",
 		old: `cmp.Or(meta.Namespace, "default")`, new: `cmp.Or(meta.Namespace, "")`,
 		why: "an object without a namespace goes to default",
 	},
@@ -131,7 +131,7 @@ var manifestMutants = []mutant{
 	{
 		name: "files without an object are no error",
 		file: "sim/manifest/read.go", in: "Reader.Read",
-		old: "len(s.errs) == 0 && len(s.result.Objects)+len(s.result.Workloads)+len(s.skipped) == 0", new: "len(s.errs) == 0 && len(s.result.Objects)+len(s.result.Workloads) < 0",
+		old: "len(s.result.Skipped) == 0", new: "len(s.result.Skipped) < 0",
 		why: "no objects passed to apply",
 	},
 	{

@@ -52,7 +52,7 @@ func (s *session) undo(p progress) {
 }
 
 // triage handles a document that caused errors since p. It skips the document if its source is
-// optional and the document is not a manifest. Otherwise it adds what it can tell about the cause.
+// optional and the document is not a manifest. Otherwise it adds advice about the cause.
 // The Node of doc is nil if the document could not be parsed.
 func (s *session) triage(doc document.Value, p progress) {
 	doc.Data = doc.Head()
