@@ -2,11 +2,12 @@ package jobsim
 
 // Error types that jobsim never reports.
 const (
-	// ErrorTypeNotFound is a value that refers to something that does not exist.
+	// ErrorTypeNotFound means that the value refers to something that does not
+	// exist.
 	//
 	// Deprecated: No validation returns it. Use [ErrorTypeInvalid].
 	ErrorTypeNotFound FieldErrorType = "FieldValueNotFound"
-	// ErrorTypeInternal is a failure of the validation itself.
+	// ErrorTypeInternal means that the validation itself failed.
 	//
 	// Deprecated: No validation returns it. Use an ordinary error.
 	ErrorTypeInternal FieldErrorType = "InternalError"

@@ -1,70 +1,117 @@
-// Package jobsim simulates Kubernetes Jobs without a cluster and without
-// waiting. It answers three questions about a Job: what will happen (every pod,
-// status, condition and event at its virtual time), why (the rule that decided,
-// with its arithmetic), and how likely (the same under many seeds). The
-// reference is Kubernetes, of the release that [KubernetesVersion] names; where
-// these pages say what Kubernetes does, they mean that one.
+// Package jobsim simulates Kubernetes Jobs and CronJobs in virtual time,
+// without a cluster. It answers three questions about a Job:
 //
-// This package holds the few types that all the others share: [Object] and
-// [ObjectMeta], [LabelSelector], [Event] and [EventNote], [FieldError] and
-// [InvalidError], [Rule] and [Reason]. The work is done in the packages below
-// it. From the bottom up:
+//   - What will happen? It shows every pod, status, condition and event with
+//     its time.
+//   - Why? It names the rule behind each decision, with the numbers involved.
+//   - How likely is it? It repeats the simulation with many random seeds.
 //
-//   - [github.com/jobsim/jobsim/backoff] computes how long to wait after a
-//     failure.
-//   - [github.com/jobsim/jobsim/pod] is the Pod: API types, defaults and
+// This package only holds the types that the other packages share, such as
+// [ObjectMeta], [Event], [InvalidError] and [Reason].
+//
+// # Where to start
+//
+//   - To see what a manifest will do, run the command
+//     [github.com/jobsim/jobsim/examples/jobsim].
+//   - To test a Job from Go, use package simtest. For more control, create a
+//     cluster with sim.New and a workload, add a Job with Create, advance time
+//     with Run, RunFor or RunUntil, and read the Jobs, Pods and Events.
+//   - To test an operator, use package kube or fakeclient.
+//   - To use the Job controller's logic in your own scheduler, see package job.
+//
+// # Packages
+//
+// To run a simulation:
+//
+//   - [github.com/jobsim/jobsim/sim/simtest] has helpers that make a Go test of
+//     a Job a few lines long.
+//   - [github.com/jobsim/jobsim/sim] is the simulated cluster: API server,
+//     controllers, scheduler, nodes and kubelets.
+//   - [github.com/jobsim/jobsim/sim/workload] describes what containers do,
+//     such as how long they run and when they fail.
+//
+// To read input files:
+//
+//   - [github.com/jobsim/jobsim/sim/load] loads manifests together with their
+//     Workload and Cluster files.
+//   - [github.com/jobsim/jobsim/sim/manifest] parses Jobs, CronJobs and Pods
+//     from YAML or JSON.
+//   - [github.com/jobsim/jobsim/sim/setup] parses a Cluster file, which
+//     describes nodes, settings and incidents.
+//   - [github.com/jobsim/jobsim/sim/learn] derives a workload from pods that
+//     ran in a real cluster.
+//
+// To analyze a Job:
+//
+//   - [github.com/jobsim/jobsim/sim/sweep] runs a scenario with many seeds and
+//     reports the odds of each outcome.
+//   - [github.com/jobsim/jobsim/sim/bounds] computes the earliest and latest
+//     time at which a Job can finish.
+//   - [github.com/jobsim/jobsim/sim/lint] finds settings that contradict each
+//     other.
+//
+// To show a run:
+//
+//   - [github.com/jobsim/jobsim/sim/kubectl] runs kubectl commands against a
+//     simulated cluster and prints kubectl's output.
+//   - [github.com/jobsim/jobsim/sim/timeline] draws a run as a timeline.
+//   - [github.com/jobsim/jobsim/sim/story] replays a transcript of commands and
+//     checks their output.
+//
+// To work with Kubernetes clients, use the separate module sim/kube. The root
+// module does not depend on k8s.io.
+//
+//   - [github.com/jobsim/jobsim/sim/kube] backs client-go's fake clientset with
+//     a simulated cluster.
+//   - [github.com/jobsim/jobsim/sim/kube/fakeclient] does the same for
+//     controller-runtime's fake client.
+//   - [github.com/jobsim/jobsim/sim/kube/controller] runs Job and CronJob
+//     controllers against a real API server, such as envtest's.
+//
+// To build objects, or to use Kubernetes' logic without a simulated cluster:
+//
+//   - [github.com/jobsim/jobsim/job] has the Job API types, defaults,
+//     validation and controller logic.
+//   - [github.com/jobsim/jobsim/cronjob] has the same for CronJobs, and lists
+//     the times at which a schedule fires.
+//   - [github.com/jobsim/jobsim/pod] has the Pod API types, defaults and
 //     validation.
-//   - [github.com/jobsim/jobsim/pod/kubelet] is what a node does for one pod:
-//     Kubelet.Sync takes the pod and its containers, and returns what to start
-//     and stop, the status to store, and why.
-//   - [github.com/jobsim/jobsim/job] is the Job: API types, defaults, validation,
-//     and its controller's rules. Reconcile takes a Job, its pods and the time,
-//     and returns what to create and delete, the status to store, and why; Plan
-//     and Settle are the same in two steps.
-//   - [github.com/jobsim/jobsim/cronjob] is the CronJob, in the same shape; its
-//     Slots lists what becomes of the slots of a schedule.
-//   - [github.com/jobsim/jobsim/sim] is the virtual cluster, where such decisions
-//     meet time: a store, an API, controllers with work queues, a scheduler,
-//     nodes with kubelets.
-//   - [github.com/jobsim/jobsim/sim/workload] is what containers do: functions
-//     that combine, and the same as a YAML document.
-//   - [github.com/jobsim/jobsim/sim/manifest] reads YAML and JSON, and
-//     [github.com/jobsim/jobsim/sim/kubectl] prints what kubectl would.
+//   - [github.com/jobsim/jobsim/pod/kubelet] decides which containers of a pod
+//     to start and stop, and computes the pod's status.
+//   - [github.com/jobsim/jobsim/backoff] computes retry delays.
 //
-// # The model in one page
+// # How the simulation works
 //
-// Data goes one way: a manifest becomes objects; a controller observes objects
-// and decides; the decision is applied to the store; the store numbers a
-// revision and notifies its subscribers. Nothing downstream reaches back.
+// Data flows in one direction. A manifest is parsed into objects. A controller
+// observes the objects and returns a decision. The decision is applied to the
+// store, which creates a new revision and notifies its subscribers.
 //
-// A decision is a pure function of what was observed. It changes nothing and
-// reads no clock; its effects are data that the caller carries out, in an order
-// that the data's documentation gives. That is why a decision can be tested
-// with a table, explained in a sentence, and carried out by another scheduler
-// (see examples/localjobs).
+// A decision is a pure function of the observed objects and the time. It
+// changes nothing and reads no clock. It lists its effects as data, and the
+// caller applies them in the documented order. You can therefore check a
+// decision in a table test, or apply it in your own scheduler, as
+// examples/localjobs does.
 //
-// Time is virtual: a cluster jumps from one event to the next, by (time,
-// sequence), and a day of back-off takes microseconds. The timing of the real
-// controllers is kept to the second: a Job is synced at once when it is created
-// or its spec changes, a second after one of its pods changes, and when a delay
-// or a deadline is over.
+// Time is virtual. The cluster jumps from one event to the next, so a day of
+// back-off takes microseconds. Events with the same time run in the order in
+// which they were scheduled. The timing of the real controllers is reproduced
+// to the second. For example, a Job is synced at once when it is created or its
+// spec changes, one second after one of its pods changes, and when a delay or
+// deadline expires.
 //
-// Chance has one seed. Each random stream derives from it and from the identity
-// of what draws (Job, replica, container, run), so that one more pod changes
-// nothing for the others, and a seed means the same on every machine.
+// All randomness comes from one seed, and a seed gives the same run on every
+// machine. Each container run has its own random stream, derived from the seed,
+// the Job, the replica, the container and the run number. Adding a pod
+// therefore does not change the random values of the other pods.
 //
-// # Which function to use
+// # Relation to Kubernetes
 //
-//   - To see what a manifest will do, run the program in examples/jobsim.
-//   - To test code or a manifest, make a cluster with sim.New, put a Job in with
-//     Create, define what its containers do with a workload, let time pass with
-//     Run, RunFor or RunUntil, and look at the Jobs, Pods and Events.
-//   - To put the rules into a scheduler of your own, call Plan, carry out its
-//     calls, and pass what became of them to Settle. Where no call can fail,
-//     Reconcile does both at once.
+// jobsim follows the release named by [KubernetesVersion], and statements about
+// Kubernetes in this documentation refer to that release. A note such as
+// "(upstream: syncJob)" names the Kubernetes code that a declaration follows.
 package jobsim
 
-// KubernetesVersion is the release of Kubernetes that jobsim is held against:
-// its code decides what is right. Releases before and after it do the same in
-// most, and where they differ jobsim does what this one does.
+// KubernetesVersion is the Kubernetes release that jobsim follows and is tested
+// against. Other releases mostly behave the same. Where they differ, jobsim
+// behaves like this release.
 const KubernetesVersion = "v1.37.2"

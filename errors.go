@@ -9,46 +9,49 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// FieldErrorType is the way in which a field is wrong. The values are those of
-// k8s.io/apimachinery's field.ErrorType, as far as jobsim has a use for them.
+// FieldErrorType classifies a validation error. Its values are a subset of
+// field.ErrorType in k8s.io/apimachinery.
 type FieldErrorType string
 
-// The ways in which a field can be wrong.
+// The types of validation error.
 const (
-	// ErrorTypeRequired is a field that must have a value and has none.
+	// ErrorTypeRequired means that a required field is missing or empty.
 	ErrorTypeRequired FieldErrorType = "FieldValueRequired"
-	// ErrorTypeInvalid is a value that is malformed or out of range.
+	// ErrorTypeInvalid means that the value is malformed or out of range.
 	ErrorTypeInvalid FieldErrorType = "FieldValueInvalid"
-	// ErrorTypeNotSupported is a value that is not one of those listed.
+	// ErrorTypeNotSupported means that the value is not one of the supported
+	// values.
 	ErrorTypeNotSupported FieldErrorType = "FieldValueNotSupported"
-	// ErrorTypeForbidden is a field that may not be set, given the others.
+	// ErrorTypeForbidden means that the field must not be set, usually because
+	// of another field.
 	ErrorTypeForbidden FieldErrorType = "FieldValueForbidden"
-	// ErrorTypeDuplicate is a value that occurs twice where it must be unique.
+	// ErrorTypeDuplicate means that a value that must be unique appears twice.
 	ErrorTypeDuplicate FieldErrorType = "FieldValueDuplicate"
-	// ErrorTypeTooLong is a text with too many bytes.
+	// ErrorTypeTooLong means that a string has too many bytes.
 	ErrorTypeTooLong FieldErrorType = "FieldValueTooLong"
-	// ErrorTypeTooMany is a list with too many items.
+	// ErrorTypeTooMany means that a list has too many items.
 	ErrorTypeTooMany FieldErrorType = "FieldValueTooMany"
-	// ErrorTypeTypeInvalid is a value of a wrong type, such as a string for a
-	// number.
+	// ErrorTypeTypeInvalid means that the value has the wrong type, such as a
+	// string instead of a number.
 	ErrorTypeTypeInvalid FieldErrorType = "FieldValueTypeInvalid"
 )
 
-// FieldError is one thing that is wrong with one field of an object. Its text
-// is what the API server would answer.
+// FieldError is a validation error in one field of an object. Its message
+// matches the API server's.
 type FieldError struct {
-	// Type is the way in which the field is wrong.
+	// Type classifies the error.
 	Type FieldErrorType
-	// Field is the path of the field: spec.template.spec.restartPolicy.
+	// Field is the path of the field, such as
+	// "spec.template.spec.restartPolicy".
 	Field string
-	// BadValue is the value as the text shows it, already in quotes where it
-	// is a string; empty where the text shows none.
+	// BadValue is the rejected value, formatted for the message. Strings are
+	// already quoted. It is empty if the message shows no value.
 	BadValue string
-	// Detail is what is allowed, as a phrase. It may be empty.
+	// Detail is a phrase that says what is allowed. It may be empty.
 	Detail string
-	// Line is where the value, or the key of an unknown field, stands in the
-	// file, from 1; 0 where the object was not read from a file, or its reader
-	// keeps no lines.
+	// Line is the line number of the value in the source file, starting at 1.
+	// For an unknown field it is the line of the key. It is 0 if the line is
+	// unknown or the object did not come from a file.
 	Line int
 }
 
@@ -66,8 +69,8 @@ var fieldErrorWords = map[FieldErrorType]string{
 	ErrorTypeInternal:     "Internal error",
 }
 
-// Error returns the field, what is wrong, the value and what is allowed, in the words of
-// the API server.
+// Error returns the field path, error type, value and detail in the API
+// server's format.
 func (e *FieldError) Error() string { return e.text(e.Field, e.BadValue, e.Detail) }
 
 // legible is Error for a list that people read: it stays in its line, and of a very long
@@ -91,24 +94,26 @@ func (e *FieldError) text(field, value, detail string) string {
 	return text
 }
 
-// InvalidError is the refusal of an object: all that is wrong with it, at once.
+// InvalidError reports that an object failed validation. It lists all of the
+// object's errors.
 type InvalidError struct {
-	// File is where the object came from; empty where it was not a file.
+	// File is the name of the file that contains the object, or empty if the
+	// object did not come from a file.
 	File string
-	// Kind and Name are those of the object: Job and pi.
+	// Kind and Name identify the object, such as "Job" and "pi".
 	Kind, Name string
-	// Errs is what is wrong, in the order in which the API server reports it, or
-	// of the lines where there are lines; never empty.
+	// Errs lists the errors and is never empty. They are sorted by line if they
+	// have line numbers, and are otherwise in the API server's order.
 	Errs []*FieldError
 }
 
-// Error returns kubectl's words for the refusal: one line for one error, a
-// list for more. Errors with lines of a file are a line each, as those of
-// package manifest are:
+// Error formats the errors as kubectl does: a single line for one error, and a
+// list for several. If the errors have line numbers, it instead prints one line
+// per error, prefixed with the file and line:
 //
 //	flaky.workload.yaml:7: Workload flaky: rules[0].run: Required value: must be …
 //
-// Of very many errors it has the first hundred, and how many more there are.
+// It shows at most 100 errors, followed by the number of errors omitted.
 func (e *InvalidError) Error() string {
 	if e.hasLines() {
 		return e.byLine()
@@ -152,7 +157,8 @@ func (e *InvalidError) byLine() string {
 	}), "\n")
 }
 
-// Unwrap returns the single errors, so that errors.As finds a *FieldError.
+// Unwrap returns the individual errors, so that errors.As can find a
+// *FieldError.
 func (e *InvalidError) Unwrap() []error {
 	errs := make([]error, len(e.Errs))
 	for i, err := range e.Errs {

@@ -2,7 +2,7 @@ package jobsim
 
 import "time"
 
-// EventType separates routine events from those that a user should look at.
+// EventType distinguishes routine events from warnings.
 type EventType string
 
 // The two types of an event.
@@ -11,51 +11,55 @@ const (
 	EventWarning EventType = "Warning"
 )
 
-// EventNote is an event as a decision returns it. To make it an [Event], the
-// caller adds the object, the component and the time.
+// EventNote is an event that a controller or kubelet decision asks the caller
+// to record. The caller turns it into an [Event] by adding the object, the
+// reporting component and the time.
 type EventNote struct {
 	// Type is EventNormal or EventWarning.
 	Type EventType
-	// Reason is the machine-readable word: SuccessfulCreate, BackOff, Killing.
+	// Reason is a short machine-readable cause, such as "SuccessfulCreate" or
+	// "BackOff".
 	Reason string
-	// Message is the sentence for people.
+	// Message is the human-readable description.
 	Message string
 	// FieldPath is the part of the object that the event is about, such as
-	// "spec.containers{main}"; empty: the object as a whole.
+	// "spec.containers{main}". It is empty if the event is about the whole
+	// object.
 	FieldPath string
 }
 
-// Event is v1 Event: something that happened to an object, as kubectl get
-// events shows it. A repeat raises Count and LastTimestamp of the Event that is
-// there.
+// Event is a core/v1 Event, as listed by kubectl get events. If the same event
+// occurs again, the existing Event gets a higher Count and a new LastTimestamp.
 type Event struct {
 	TypeMeta
 	ObjectMeta `json:"metadata"`
 	// InvolvedObject is the object that the event is about.
 	InvolvedObject ObjectReference `json:"involvedObject"`
-	// Reason, Message and Type are those of the [EventNote]. The message of an
-	// event that stands for many begins with "(combined from similar events): ".
+	// Reason is a short machine-readable cause, and Message is the
+	// human-readable description. If the Event aggregates similar events,
+	// Message begins with "(combined from similar events): ".
 	Reason  string `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
 	// Source is the component that reported the event.
 	Source EventSource `json:"source,omitzero"`
-	// FirstTimestamp and LastTimestamp are when it occurred first and last, in
-	// whole seconds; Count is how often, from 1.
+	// FirstTimestamp and LastTimestamp are the times of the first and latest
+	// occurrence, in whole seconds. Count is the number of occurrences.
 	FirstTimestamp time.Time `json:"firstTimestamp,omitzero"`
 	LastTimestamp  time.Time `json:"lastTimestamp,omitzero"`
 	Count          int32     `json:"count,omitempty"`
 	// Type is EventNormal or EventWarning.
 	Type EventType `json:"type,omitempty"`
-	// ReportingController and ReportingInstance repeat Source. Both are empty
-	// for an event that stands for many, as client-go leaves them.
+	// ReportingController and ReportingInstance are copies of Source.Component
+	// and Source.Host. As in client-go, both are empty if the Event aggregates
+	// similar events.
 	ReportingController string `json:"reportingComponent"`
 	ReportingInstance   string `json:"reportingInstance"`
 }
 
-// EventSource is where an Event was reported.
+// EventSource identifies the component that reported an Event.
 type EventSource struct {
-	// Component is job-controller, default-scheduler or kubelet, say. Host is
-	// the node that it runs on; empty for the components of the control plane.
+	// Component is the component's name, such as "job-controller" or "kubelet".
+	// Host is the node that it runs on, or empty for a control plane component.
 	Component string `json:"component,omitempty"`
 	Host      string `json:"host,omitempty"`
 }

@@ -5,104 +5,107 @@ import (
 	"time"
 )
 
-// TypeMeta is the type of an object. Objects that a cluster returns have it;
-// in an object that is to be created it may be empty.
+// TypeMeta holds the kind and API version of an object. It is always set on
+// objects that a cluster returns. It may be left empty when creating an object.
 type TypeMeta struct {
-	// Kind is "Job", "Pod", "Event". APIVersion is the API group and version,
-	// "batch/v1", of which the core group has the version only: "v1".
+	// Kind is the object's kind, such as "Job". APIVersion is its API group and
+	// version, such as "batch/v1", or just "v1" for the core group.
 	Kind       string `json:"kind,omitempty"`
 	APIVersion string `json:"apiVersion,omitempty"`
 }
 
-// GetTypeMeta returns the TypeMeta itself, so that every type that embeds one
-// has this half of [Object].
+// GetTypeMeta returns t. Types that embed TypeMeta use it to implement
+// [Object].
 func (t *TypeMeta) GetTypeMeta() *TypeMeta { return t }
 
-// APIResource is a kind of objects as the API server lists it for kubectl
-// api-resources.
+// APIResource describes a resource type, as listed by kubectl api-resources.
 type APIResource struct {
-	// Name is the word in a command line: "jobs".
+	// Name is the plural resource name, such as "jobs".
 	Name string
-	// APIVersion and Kind are the type of one object, as in its TypeMeta.
+	// APIVersion and Kind are the values in the TypeMeta of the resource's
+	// objects.
 	APIVersion, Kind string
 }
 
-// Object is an object of any kind: what has a TypeMeta and an ObjectMeta, as
-// *job.Job, *pod.Pod and *Event have by embedding them. It is how code that
-// serves all kinds alike reads an object's kind, name and owners.
+// Object is an API object of any kind, such as *job.Job, *pod.Pod or *Event. It
+// lets generic code read an object's kind, name and owners. A type implements
+// Object by embedding [TypeMeta] and [ObjectMeta].
 type Object interface {
-	// GetTypeMeta and GetObjectMeta return the object's own, not copies.
+	// GetTypeMeta and GetObjectMeta return pointers into the object, not
+	// copies.
 	GetTypeMeta() *TypeMeta
 	GetObjectMeta() *ObjectMeta
 }
 
-// ObjectMeta is what every stored object carries: its name and identity, its
-// labels, who owns it and what keeps it from being removed. The field names
-// on the wire are those of meta/v1 ObjectMeta.
+// ObjectMeta is the metadata of a stored object: its name, UID, labels, owners
+// and finalizers. The JSON field names match meta/v1 ObjectMeta.
 //
-// An object that a cluster returns is a copy, which the caller may change. The
-// Pods that the rules of package job make from one template share its maps and
-// slices: change those only on a copy.
+// A cluster returns copies of its objects, so the caller may modify them. In
+// contrast, Pods built by package job share maps and slices with the Job's
+// template. Copy those maps and slices before modifying them.
 type ObjectMeta struct {
-	// Name is unique among the objects of its kind in the namespace, at a time.
+	// Name is unique among the existing objects of the same kind and namespace.
 	Name string `json:"name,omitempty"`
-	// GenerateName is a prefix from which the API server makes the name of an
-	// object that is created without one.
+	// GenerateName is the prefix from which the API server generates a name if
+	// the object is created without one.
 	GenerateName string `json:"generateName,omitempty"`
-	// Namespace is empty until the object is created; then it is "default" if
-	// none was given.
+	// Namespace is the object's namespace. If it is empty, it is set to
+	// "default" when the object is created.
 	Namespace string `json:"namespace,omitempty"`
 	// UID is set when the object is created.
 	UID UID `json:"uid,omitempty"`
-	// ResourceVersion names one revision of the object. It is opaque: compare
-	// it for equality only.
+	// ResourceVersion identifies a revision of the object. It is opaque, so
+	// compare it only for equality.
 	ResourceVersion string `json:"resourceVersion,omitempty"`
-	// Generation counts the changes of the spec, from 1.
+	// Generation starts at 1 and increases with each change to the spec.
 	Generation int64 `json:"generation,omitempty"`
-	// CreationTimestamp is a whole second in UTC, as the API server stores it.
+	// CreationTimestamp is when the object was created, in UTC and in whole
+	// seconds.
 	CreationTimestamp time.Time `json:"creationTimestamp,omitzero"`
-	// DeletionTimestamp is the time by which a deletion that was requested is
-	// meant to be over, in whole seconds: the time of the request plus
-	// DeletionGracePeriodSeconds. Both are nil as long as no deletion was
-	// requested.
+	// DeletionTimestamp is the time of the delete request plus
+	// DeletionGracePeriodSeconds, in whole seconds. Both fields are nil until
+	// deletion is requested.
 	DeletionTimestamp          *time.Time `json:"deletionTimestamp,omitempty"`
 	DeletionGracePeriodSeconds *int64     `json:"deletionGracePeriodSeconds,omitempty"`
-	// Labels are what selectors match; Annotations are notes of any form.
+	// Labels are key-value pairs that selectors can match. Annotations are
+	// free-form key-value pairs.
 	Labels      map[string]string `json:"labels,omitempty"`
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// OwnerReferences name the objects that this one belongs to.
+	// OwnerReferences lists the objects that own this object.
 	OwnerReferences []OwnerReference `json:"ownerReferences,omitempty"`
-	// Finalizers keep a deleted object in the store until each is removed.
+	// Finalizers keep a deleted object in the store until all of them have been
+	// removed.
 	Finalizers []string `json:"finalizers,omitempty"`
 }
 
-// GetObjectMeta returns the ObjectMeta itself, so that every type that embeds
-// one has this half of [Object].
+// GetObjectMeta returns m. Types that embed ObjectMeta use it to implement
+// [Object].
 func (m *ObjectMeta) GetObjectMeta() *ObjectMeta { return m }
 
-// UID identifies one object among all that ever existed, also among those that
-// had the same name one after the other.
+// UID uniquely identifies an object. An object that is deleted and created
+// again with the same name gets a new UID.
 type UID string
 
-// OwnerReference names an object that another belongs to. When the last owner
-// is gone, garbage collection removes the dependent.
+// OwnerReference identifies an owner of an object. The garbage collector
+// deletes the object once all of its owners are gone.
 type OwnerReference struct {
-	// APIVersion, Kind, Name and UID identify the owner, which is in the same
-	// namespace. An owner counts as existing only if its UID is this one.
+	// APIVersion, Kind, Name and UID identify the owner, which must be in the
+	// same namespace. An object with the same name but a different UID is not
+	// the owner.
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
 	Name       string `json:"name"`
 	UID        UID    `json:"uid"`
-	// Controller marks the one owner that manages the object.
+	// Controller is true if this owner manages the object. At most one owner is
+	// the controller.
 	Controller *bool `json:"controller,omitempty"`
 	// BlockOwnerDeletion makes a foreground deletion of the owner wait for
 	// this object.
 	BlockOwnerDeletion *bool `json:"blockOwnerDeletion,omitempty"`
 }
 
-// NewControllerRef returns the reference by which an object names the one that
-// controls it: an owner of that type and metadata (upstream:
-// metav1.NewControllerRef).
+// NewControllerRef returns an OwnerReference to owner with Controller and
+// BlockOwnerDeletion set to true (upstream: metav1.NewControllerRef).
 func NewControllerRef(owner *ObjectMeta, apiVersion, kind string) OwnerReference {
 	if owner == nil {
 		owner = &ObjectMeta{}
@@ -113,8 +116,8 @@ func NewControllerRef(owner *ObjectMeta, apiVersion, kind string) OwnerReference
 	}
 }
 
-// ControllerOf returns the reference to the owner that controls the object, or
-// nil where none does.
+// ControllerOf returns the owner reference of the object's controller, or nil
+// if the object has no controller.
 func (m *ObjectMeta) ControllerOf() *OwnerReference {
 	for i := range m.OwnerReferences {
 		if r := &m.OwnerReferences[i]; r.Controller != nil && *r.Controller {
@@ -124,7 +127,7 @@ func (m *ObjectMeta) ControllerOf() *OwnerReference {
 	return nil
 }
 
-// HasFinalizer reports whether the finalizer is still on the object.
+// HasFinalizer reports whether the object has the named finalizer.
 func (m *ObjectMeta) HasFinalizer(name string) bool { return slices.Contains(m.Finalizers, name) }
 
 // ConditionStatus is True, False or Unknown.
@@ -137,44 +140,49 @@ const (
 	ConditionUnknown ConditionStatus = "Unknown"
 )
 
-// ObjectReference points to an object, or with FieldPath to a part of it.
+// ObjectReference refers to an object or, if FieldPath is set, to a part of the
+// object.
 type ObjectReference struct {
-	// The fields are those of the object; the empty ones are left open.
+	// These fields identify the object. An empty field is unspecified.
 	Kind            string `json:"kind,omitempty"`
 	Namespace       string `json:"namespace,omitempty"`
 	Name            string `json:"name,omitempty"`
 	UID             UID    `json:"uid,omitempty"`
 	APIVersion      string `json:"apiVersion,omitempty"`
 	ResourceVersion string `json:"resourceVersion,omitempty"`
-	// FieldPath is the part that is meant, such as "spec.containers{main}";
-	// empty: the object as a whole.
+	// FieldPath selects a part of the object, such as "spec.containers{main}".
+	// It is empty for the whole object.
 	FieldPath string `json:"fieldPath,omitempty"`
 }
 
-// DeletionPropagation is what becomes of the dependents of an object that is
-// deleted.
+// DeletionPropagation specifies what happens to an object's dependents when the
+// object is deleted.
 type DeletionPropagation string
 
-// The propagation policies of a deletion. The zero value leaves the choice to
-// the API, which is [PropagateOrphan] for Jobs, with a warning.
+// The propagation policies. The empty value selects the API server's default.
+// For a Job the default is [PropagateOrphan], and the API server returns a
+// warning.
 const (
-	// PropagateOrphan leaves the dependents, without an owner.
+	// PropagateOrphan keeps the dependents and removes their reference to the
+	// owner.
 	PropagateOrphan DeletionPropagation = "Orphan"
-	// PropagateBackground removes the object at once and its dependents after
-	// it. It is what kubectl delete asks for.
+	// PropagateBackground deletes the object at once and its dependents
+	// afterwards. kubectl delete uses it by default.
 	PropagateBackground DeletionPropagation = "Background"
-	// PropagateForeground removes the dependents first.
+	// PropagateForeground deletes the dependents before the object.
 	PropagateForeground DeletionPropagation = "Foreground"
 )
 
-// DeleteOptions is how an object is to be deleted. The zero value leaves
-// everything to the API server's defaults for the kind.
+// DeleteOptions holds the options of a delete request. The zero value uses the
+// API server's defaults for the object's kind.
 type DeleteOptions struct {
-	// GracePeriodSeconds is how long the containers of a Pod get to stop; 0
-	// removes the Pod at once. Nil: spec.terminationGracePeriodSeconds. Kinds
-	// that are not deleted gracefully, such as Job, ignore it.
+	// GracePeriodSeconds is how long a Pod's containers have to stop. If it is
+	// 0, the Pod is removed at once. If it is nil,
+	// spec.terminationGracePeriodSeconds applies. Kinds without graceful
+	// deletion, such as Job, ignore it.
 	GracePeriodSeconds *int64 `json:"gracePeriodSeconds,omitempty"`
-	// PropagationPolicy is what becomes of the dependents; empty: the default
-	// of the kind. A Pod has no dependents that jobsim simulates, and ignores it.
+	// PropagationPolicy specifies what happens to the object's dependents. If
+	// it is empty, the kind's default applies. It is ignored for Pods, which
+	// have no dependents in jobsim.
 	PropagationPolicy DeletionPropagation `json:"propagationPolicy,omitempty"`
 }

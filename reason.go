@@ -6,53 +6,57 @@ import (
 	"time"
 )
 
-// Rule is one rule of Kubernetes that decides something. The packages that
-// have rules list them all: job.Rules, kubelet.Rules.
+// Rule describes one piece of Kubernetes behavior, such as the back-off limit.
+// Each [Reason] cites a Rule. The functions job.Rules, cronjob.Rules and
+// kubelet.Rules list the rules of their packages.
 type Rule struct {
-	// Name is the field that the rule reads, by its path: "spec.backoffLimit"; or
-	// the condition or the reason that it sets, as the API has it: "FailureTarget";
-	// or else what Kubernetes' documentation calls it, in lower case but for proper
-	// names: "pod failure back-off".
+	// Name identifies the rule. It is a field path ("spec.backoffLimit"), a
+	// condition or reason in the API ("FailureTarget"), or a term from the
+	// Kubernetes documentation ("pod failure back-off"). Terms are in lower
+	// case, except for proper names.
 	Name string
-	// Says is the rule itself, in one sentence.
+	// Says states the rule in one sentence.
 	Says string
-	// Source is where the rule comes from: a KEP, a page of the documentation,
-	// a function of Kubernetes.
+	// Source cites where the rule is defined: a KEP, a documentation page or a
+	// function in Kubernetes.
 	Source string
 }
 
-// Reason is one step of an explanation: the rule that decided, with the
-// arithmetic of this case. It is a small value, so that a decision costs no
-// text until it is printed.
+// Reason explains one step of a decision. It holds the [Rule] that applied and
+// the values involved. The message is not formatted until [Reason.String] is
+// called, so a Reason is cheap to create.
 type Reason struct {
 	rule *Rule // see Rule; not the caller's to change
-	// Text is a sentence with a placeholder for each argument that it shows:
-	// {0} is Args[0] as a number or a name, {0s} as a duration, and
-	// {0 pod|pods} a number with the noun that goes with it: "1 pod", "7 pods".
+	// Text is the message template, and Args holds its arguments. {0} prints
+	// Args[0] as a number or name, and {0s} prints it as a duration. {0
+	// pod|pods} prints a number with the singular or plural noun, as in "1 pod"
+	// or "7 pods".
 	Text string
 	Args [4]Arg
-	// Standing is whether the Reason is a state and not an act: a wait, a Job
-	// that is suspended, a limit that is passed. As long as the state lasts, each
-	// look gives an equal Reason, which need be shown only the first time; one
-	// that is absent from a look in between begins anew. An act that is done
-	// again gives an equal Reason too, and is to be shown again.
+	// Standing is true if the Reason describes an ongoing state, such as a
+	// back-off wait, a suspended Job or an exceeded limit. It is false for a
+	// one-time action.
+	//
+	// Every sync returns an equal Reason while a state lasts, so show a
+	// standing Reason only if the previous sync did not return it. Show other
+	// Reasons every time.
 	Standing bool
-	// Until is when a wait is over, where that is known; else zero. A Reason
-	// that has it is Standing.
+	// Until is the time at which a wait ends, or zero if there is no known end.
+	// It is set only on standing Reasons.
 	Until time.Time
 }
 
-// Reason returns the Reason for an act, or for what was found at this moment:
-// each look that does or finds it again says so again. At most four arguments
-// are shown.
+// Reason returns a Reason that cites r and describes a one-time action or
+// finding. See [Reason.Text] for the format of text. Arguments after the fourth
+// are ignored.
 func (r *Rule) Reason(text string, args ...Arg) Reason {
 	reason := Reason{rule: r, Text: text}
 	copy(reason.Args[:], args)
 	return reason
 }
 
-// Rule returns the rule that decided, a copy of the one in the catalogue of its
-// package; zero only for the zero Reason.
+// Rule returns a copy of the rule that r cites. For the zero Reason it returns
+// the zero Rule.
 func (r Reason) Rule() Rule {
 	if r.rule == nil {
 		return Rule{}
@@ -60,33 +64,35 @@ func (r Reason) Rule() Rule {
 	return *r.rule
 }
 
-// Equal reports whether both are the same Reason, by the same rule. With it go-cmp
-// compares reasons as they are.
+// Equal reports whether r and other cite the same rule and have equal fields.
+// go-cmp uses it to compare Reasons.
 func (r Reason) Equal(other Reason) bool { return r == other }
 
-// Standing returns the Reason for a state. It is equal in each look until the
-// state changes, so its arguments are not to depend on the time of the look.
+// Standing returns a Reason that cites r and describes an ongoing state. The
+// arguments must not depend on the current time, so that every sync returns an
+// equal Reason while the state lasts.
 func (r *Rule) Standing(text string, args ...Arg) Reason {
 	reason := r.Reason(text, args...)
 	reason.Standing = true
 	return reason
 }
 
-// Arg is one value in the sentence of a Reason: a name, or, where that is
-// empty, a number. A duration is a number of nanoseconds.
+// Arg is an argument of a Reason's message. It holds either a name or a number.
+// A duration is stored as a number of nanoseconds.
 type Arg struct {
-	// Name wins over Number where both are set.
+	// Name is printed if it is not empty. Otherwise Number is printed.
 	Name   string
 	Number int64
 }
 
-// NumberArg returns a number, or a time.Duration, as an Arg.
+// NumberArg returns an Arg that holds a number or a time.Duration.
 func NumberArg[N ~int | ~int32 | ~int64](n N) Arg { return Arg{Number: int64(n)} }
 
-// NameArg returns a name as an Arg: that of a container, a pod, an index list.
+// NameArg returns an Arg that holds a string, such as a pod name or a list of
+// indexes.
 func NameArg[S ~string](name S) Arg { return Arg{Name: string(name)} }
 
-// String returns the rule and the sentence with the arguments in place:
+// String returns the rule's name and the formatted message, such as
 // "spec.backoffLimit: 7 pods have failed, more than the limit of 6".
 func (r Reason) String() string {
 	var b strings.Builder

@@ -6,43 +6,45 @@ import (
 	"strings"
 )
 
-// LabelSelector picks objects by their labels. All of its parts must hold. The
-// empty selector picks everything; a nil one picks nothing, as in
-// metav1.LabelSelectorAsSelector.
+// LabelSelector selects objects by their labels. An object must meet all of its
+// requirements. An empty selector matches every object and a nil selector
+// matches none, as in metav1.LabelSelectorAsSelector.
 type LabelSelector struct {
-	// MatchLabels are labels that the object must have, with these values.
-	// MatchExpressions must all hold too.
+	// MatchLabels lists labels that the object must have, with these values.
+	// MatchExpressions lists further requirements that it must meet.
 	MatchLabels      map[string]string          `json:"matchLabels,omitempty"`
 	MatchExpressions []LabelSelectorRequirement `json:"matchExpressions,omitempty"`
 }
 
-// LabelSelectorRequirement relates the value of one label to a set of values.
+// LabelSelectorRequirement is a requirement on one label, such as "tier in
+// (a,b)".
 type LabelSelectorRequirement struct {
-	// Key is the name of the label, and Operator how its value relates to
-	// Values. In and NotIn need at least one of Values, the other operators
-	// none.
+	// Key is the label's name, and Operator compares the label with Values.
+	// Values must be non-empty for In and NotIn, and empty for the other
+	// operators.
 	Key      string                `json:"key"`
 	Operator LabelSelectorOperator `json:"operator"`
 	Values   []string              `json:"values,omitempty"`
 }
 
-// LabelSelectorOperator is how a label and the values relate.
+// LabelSelectorOperator specifies how a [LabelSelectorRequirement] tests a
+// label.
 type LabelSelectorOperator string
 
 // The operators of a LabelSelectorRequirement.
 const (
-	// SelectorIn picks objects whose label has one of the values.
+	// SelectorIn matches if the label has one of the values.
 	SelectorIn LabelSelectorOperator = "In"
-	// SelectorNotIn picks the others, also those without the label.
+	// SelectorNotIn matches if the label is missing or has none of the values.
 	SelectorNotIn LabelSelectorOperator = "NotIn"
-	// SelectorExists picks objects that have the label, with any value.
+	// SelectorExists matches if the label is present, with any value.
 	SelectorExists LabelSelectorOperator = "Exists"
-	// SelectorDoesNotExist picks objects that do not have it.
+	// SelectorDoesNotExist matches if the label is missing.
 	SelectorDoesNotExist LabelSelectorOperator = "DoesNotExist"
 )
 
-// Matches reports whether an object with these labels is picked. A requirement
-// with an operator that does not exist picks nothing.
+// Matches reports whether the labels satisfy the selector. A requirement with
+// an unknown operator never matches.
 func (s *LabelSelector) Matches(labels map[string]string) bool {
 	if s == nil {
 		return false
@@ -75,9 +77,9 @@ func (r *LabelSelectorRequirement) matches(labels map[string]string) bool {
 	return false
 }
 
-// String writes the selector as kubectl shows it: "app=web,tier in (a,b)",
-// with the keys in order, and "<none>" for a nil or an empty one, as
-// metav1.FormatLabelSelector does.
+// String formats the selector as kubectl does, sorted by key: "app=web,tier in
+// (a,b)". It returns "<none>" for a nil or empty selector (upstream:
+// metav1.FormatLabelSelector).
 func (s *LabelSelector) String() string {
 	if s == nil || len(s.MatchLabels)+len(s.MatchExpressions) == 0 {
 		return "<none>"

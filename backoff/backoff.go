@@ -1,42 +1,48 @@
-// Package backoff computes how long to wait after a failure, as Kubernetes does
-// in two places: the Job controller before it replaces a failed pod, and the
-// kubelet before it restarts a failed container.
+// Package backoff computes retry delays as Kubernetes does. There are two
+// kinds:
 //
-// It is arithmetic on values. Nothing here reads a clock or keeps a record:
-// the time is an argument, and a record goes in and comes out. All results
-// saturate; none overflows.
+//   - The Job controller waits before it replaces a failed pod. [PodFailure]
+//     returns its default delays, a [Record] tracks a Job's failures, and
+//     [Exponential.Remaining] returns the time left to wait.
+//   - The kubelet waits before it restarts a failed container. [CrashLoop]
+//     holds its settings, and an [Entry] tracks one container. The first
+//     restart is immediate, and the delay resets after a long run.
 //
-//   - [Exponential] is the rule itself: initial, doubling, at most max.
-//   - [PodFailure] are the delays of the Job controller where nothing else is set.
-//     [Record] is what it keeps of a Job's failures; [Exponential.Remaining] is how
-//     much of the delay is left.
-//   - [CrashLoop] and [Entry] are the kubelet's: the first restart is at once,
-//     and a long good run starts the delays anew.
+// Both use an [Exponential] delay, which doubles up to a maximum:
+//
+//	backoff.PodFailure().After(3) // 40s, the delay after the third failure
+//
+// The package reads no clock and keeps no state. The caller passes in the time
+// and stores the returned Record or Entry. Results saturate instead of
+// overflowing.
 package backoff
 
 import "time"
 
-// Exponential is a delay that doubles from Initial up to Max.
+// Exponential is a delay that starts at Initial and doubles after each failure,
+// up to Max.
 //
-// The zero Exponential is no delay at all. Negative values count as zero. It is
-// a value, safe for concurrent use.
+// The zero value means no delay. Negative fields are treated as zero. An
+// Exponential is safe for concurrent use.
 type Exponential struct {
-	// Initial is the delay after the first failure; 0: none, after any.
+	// Initial is the delay after the first failure. If it is 0, there is never
+	// a delay.
 	Initial time.Duration
-	// Max is the longest delay from the second failure on; 0: the longest
-	// time.Duration, 292 years.
+	// Max caps the delay after the second and later failures. If it is 0, the
+	// cap is the largest time.Duration, about 292 years.
 	Max time.Duration
 }
 
-// PodFailure returns the pod failure back-off that the Job controller has by default: 10 s after
-// the first failed pod since the latest success, doubling up to 10 min (upstream:
-// DefaultJobPodFailureBackOff and MaxJobPodFailureBackOff in pkg/controller/job).
+// PodFailure returns the Job controller's default back-off for failed pods. The
+// delay is 10s after the first failure and doubles up to 10m. A successful pod
+// resets it (upstream: DefaultJobPodFailureBackOff and MaxJobPodFailureBackOff
+// in pkg/controller/job).
 func PodFailure() Exponential {
 	return Exponential{Initial: 10 * time.Second, Max: 10 * time.Minute}
 }
 
-// After returns the delay after the n-th failure in a row: Initial × 2^(n−1),
-// at most Max; 0 for n ≤ 0.
+// After returns the delay after n consecutive failures, which is Initial ×
+// 2^(n−1). The result is capped at Max if n > 1, and is 0 if n ≤ 0.
 func (e Exponential) After(n int) time.Duration {
 	if n <= 0 || e.Initial <= 0 {
 		return 0
@@ -58,8 +64,9 @@ func (e Exponential) After(n int) time.Duration {
 }
 
 // Remaining returns how much of the delay after r's last failure is left at
-// now: 0 where nothing failed or the delay has passed. A failure that lies in
-// the future, as clocks of several nodes may have it, adds to the delay.
+// time now. It returns 0 if r has no failures or the delay has passed. If the
+// last failure is later than now, as can happen with clock skew, the difference
+// is added to the delay.
 func (e Exponential) Remaining(r Record, now time.Time) time.Duration {
 	if r.Failures <= 0 {
 		return 0
@@ -75,20 +82,21 @@ func (e Exponential) Remaining(r Record, now time.Time) time.Duration {
 	return left
 }
 
-// Record is what the Job controller keeps of the failures of one Job, in memory
-// only: it is lost when the controller restarts. The zero Record means that
-// nothing has failed.
+// Record is the Job controller's back-off state for one Job. The controller
+// keeps it only in memory, so it is lost when the controller restarts. The zero
+// Record means that no pod has failed.
 type Record struct {
 	// Failures counts the failed pods since the latest success.
 	Failures int32
-	// LastFailure is the finish time of the last of them.
+	// LastFailure is the time at which the most recent failed pod finished.
 	LastFailure time.Time
 }
 
-// Observe returns the record after pods that finished at these times. Without
-// a success the failures add up; with one, only failures later than the latest
-// success count (upstream: backoffStore.newBackoffRecord). The slices need no
-// order and are not changed.
+// Observe returns r updated with the finish times of newly succeeded and failed
+// pods. If no pod succeeded, the failures are added to the count. Otherwise the
+// count is reset to the number of failures after the latest success (upstream:
+// backoffStore.newBackoffRecord). The slices may be in any order and are not
+// modified.
 func (r Record) Observe(succeeded, failed []time.Time) Record {
 	if len(succeeded) == 0 {
 		if len(failed) == 0 {

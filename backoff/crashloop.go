@@ -2,19 +2,20 @@ package backoff
 
 import "time"
 
-// CrashLoop is how the kubelet delays the restarts of a container, and the
-// retries of an image pull. The zero value is the kubelet's default: 10
-// seconds, doubling to 5 minutes.
+// CrashLoop configures the kubelet's back-off for container restarts or image
+// pulls. The zero value is the kubelet's default: 10s, doubling up to 5m.
 //
-// It follows client-go's flowcontrol.Backoff without jitter, of which the
-// kubelet keeps one Entry a container: [CrashLoop.Wait] says whether a restart
-// may happen yet; when it does, [CrashLoop.Next] gives the Entry to keep.
+// Keep one [Entry] per container. Call [CrashLoop.Wait] to check whether the
+// container may restart. When it restarts, replace its Entry with the result of
+// [CrashLoop.Next]. The behavior matches client-go's flowcontrol.Backoff
+// without jitter.
 type CrashLoop struct {
-	// Initial is the first delay; 0 or less: 10 s. The kubelet with the gate
-	// ReduceDefaultCrashLoopBackOffDecay uses 1 s.
+	// Initial is the first delay. If it is 0 or negative, 10s is used. A
+	// kubelet with the ReduceDefaultCrashLoopBackOffDecay feature gate uses 1s.
 	Initial time.Duration
-	// Max is the longest delay; 0 or less: 5 min. The kubelet's setting
-	// crashLoopBackOff.maxContainerRestartPeriod allows 1 s to 5 min.
+	// Max is the longest delay. If it is 0 or negative, 5m is used. It
+	// corresponds to the kubelet setting
+	// crashLoopBackOff.maxContainerRestartPeriod, which allows 1s to 5m.
 	Max time.Duration
 }
 
@@ -24,20 +25,21 @@ const (
 	defaultCrashLoopMax     = 5 * time.Minute
 )
 
-// Entry is what the kubelet remembers of one container. The zero Entry means
-// that it has never restarted.
+// Entry is the kubelet's back-off state for one container. The zero Entry means
+// that the container has never restarted.
 type Entry struct {
-	// Delay is how long the next restart waits, from the end of the run.
+	// Delay is how long the next restart must wait after the container exits.
 	Delay time.Duration
-	// Updated is when the last restart was granted.
+	// Updated is the time of the last restart.
 	Updated time.Time
 }
 
-// IsZero reports whether nothing is remembered.
+// IsZero reports whether e is the zero Entry.
 func (e Entry) IsZero() bool { return e == Entry{} }
 
-// Delays returns the delays of a container that fails again and again: After(n) is the one
-// after n restarts. The first restart is at once.
+// Delays returns c as an Exponential, with the defaults applied. For a
+// container that keeps failing, Delays().After(n) is the wait after it has
+// restarted n times. The first restart is immediate.
 func (c CrashLoop) Delays() Exponential {
 	initial, limit := c.Initial, c.Max
 	if initial <= 0 {
@@ -49,11 +51,10 @@ func (c CrashLoop) Delays() Exponential {
 	return Exponential{Initial: min(initial, limit), Max: limit}
 }
 
-// CrashLoopReset is how long a run lasts at most that counts as a part of a crash loop: after a
-// longer one the kubelet has forgotten the restarts before it. It was twice the longest delay
-// once, and is a figure of its own since the longest delay can be set (upstream: kubelet.go,
-// HasExpiredFunc of crashLoopBackOff). For images it is still twice the longest delay, of 5 min,
-// which comes to the same.
+// CrashLoopReset is the run time after which the kubelet resets a container's
+// back-off. It does not depend on CrashLoop.Max (upstream: HasExpiredFunc of
+// crashLoopBackOff in kubelet.go). The image pull back-off resets after twice
+// its maximum delay of 5m, which is the same duration.
 const CrashLoopReset = 10 * time.Minute
 
 // forgotten reports whether a run that ended at finished came so long after
@@ -62,8 +63,9 @@ func (e Entry) forgotten(finished time.Time) bool {
 	return finished.Sub(e.Updated) > CrashLoopReset
 }
 
-// Wait returns how much longer, at now, the restart of a container has to wait
-// whose last run ended at finished; 0 means that it may restart.
+// Wait returns how much longer a container must wait at time now before it
+// restarts, or 0 if it may restart. finished is the time at which the container
+// last exited.
 func (c CrashLoop) Wait(e Entry, finished, now time.Time) time.Duration {
 	if e.IsZero() || e.forgotten(finished) {
 		return 0
@@ -71,9 +73,10 @@ func (c CrashLoop) Wait(e Entry, finished, now time.Time) time.Duration {
 	return max(0, e.Delay-now.Sub(finished))
 }
 
-// Next returns the Entry to keep when a container restarts at now whose last
-// run ended at finished: the first restart, or one after a long run, starts
-// over at Initial; any other doubles the delay up to Max.
+// Next returns the Entry to store when a container restarts at time now.
+// finished is the time at which the container last exited. The new delay is
+// Initial after the first restart, or after a run longer than [CrashLoopReset].
+// Otherwise the delay doubles, up to Max.
 func (c CrashLoop) Next(e Entry, finished, now time.Time) Entry {
 	delays := c.Delays()
 	if e.IsZero() || e.forgotten(finished) {
