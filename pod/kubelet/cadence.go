@@ -6,27 +6,34 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Cadence is the timing of a real kubelet, where an ideal one reacts at the very instant.
-// A real one asks the container runtime once a second what has changed: a relist. So
+// Cadence makes [Kubelet.Sync] reproduce the delays of a real kubelet. Without
+// a Cadence, the kubelet reacts instantly.
 //
-//   - the end of a container, and a deadline, are seen at the next relist;
-//   - one relist after the last container was seen to end the sidecars are stopped, or the pod
-//     gets its terminal phase;
-//   - a back-off ends up to half as late again, and at most 30 s late;
-//   - a container in a crash loop shows how it has ended, and CrashLoopBackOff only from
-//     the next Sync on, which in a wait of up to a minute is the one that restarts it;
-//   - an image that is missing is looked after every 10 to 15 s, and what has come of that shows
-//     at the next time.
+// A real kubelet polls the container runtime once a second. Each poll is called
+// a relist. With a Cadence:
 //
-// The caller calls Sync for a container that has ended by itself at [Cadence.NextRelist].
-// The zero Cadence relists at whole seconds and has no jitter.
+//   - A container exit or an expired deadline is noticed at the next relist.
+//   - One relist after the last container's exit is noticed, the sidecars are
+//     stopped or the pod gets its terminal phase.
+//   - A back-off lasts up to 50% longer, but at most 30s longer.
+//   - A crash-looping container shows its terminated state first, and
+//     CrashLoopBackOff only from the next Sync on. If the back-off is at most a
+//     minute, that Sync also restarts the container.
+//   - A missing image is checked every 10 to 15s, and the status shows each
+//     result one check later.
+//
+// When a container exits on its own, the caller must call Sync at the time that
+// [Cadence.NextRelist] returns. The zero Cadence relists at whole seconds and
+// has no jitter.
 type Cadence struct {
-	// Offset is how long after a whole second the relists of the node are.
+	// Offset is how long after each whole second the node relists.
 	Offset time.Duration
-	// Jitter is by how much a retry is late, from 0, not at all, to 65535, by half of its wait.
-	// The caller draws it anew for each moment, each value as likely as any other.
+	// Jitter lengthens the wait before a retry, from not at all (0) to 50%
+	// (65535). The caller picks a new, uniformly random value for each point in
+	// time at which it calls Sync.
 	Jitter uint16
-	// Synced is the latest moment before this one at which the pod was synced; zero: there was none.
+	// Synced is the last time before Observation.Now at which the pod was
+	// synced, or zero if it has not been synced before.
 	Synced time.Time
 }
 
@@ -38,15 +45,16 @@ const (
 	resyncInterval = time.Minute
 )
 
-// NextRelist returns the first relist that is not before t.
+// NextRelist returns the time of the first relist at or after t.
 func (c Cadence) NextRelist(t time.Time) time.Time {
 	offset := c.Offset % relistPeriod
 	return t.Add(relistPeriod - 1 - offset).Truncate(relistPeriod).Add(offset)
 }
 
-// RetryAfter returns how long after now a pod is synced again whose sync has failed, if so
-// much is left to wait. A wait of more than a minute takes several syncs (upstream:
-// completeWork of the pod workers).
+// RetryAfter returns the delay from now until a failed pod sync is retried.
+// left is the remaining back-off. It is capped at one minute before jitter is
+// added, so a longer back-off takes several syncs. The retry is rounded up to
+// the next relist (upstream: completeWork in the pod workers).
 func (c Cadence) RetryAfter(now time.Time, left time.Duration) time.Duration {
 	wait := min(max(0, left), resyncInterval)
 	wait += wait / 2 * time.Duration(c.Jitter) >> 16

@@ -1,11 +1,22 @@
-// Package kubelet is what a node does for one pod, as a pure step function:
-// [Kubelet.Sync] takes what is known of the pod and of its containers, and
-// returns what to do and what to report. It follows pkg/kubelet of
-// Kubernetes.
+// Package kubelet implements the kubelet's logic for one pod as a pure
+// function. [Kubelet.Sync] takes the pod and the state of its containers. It
+// returns the containers to start or stop, the pod's new status and the events
+// to record. It follows pkg/kubelet in Kubernetes.
 //
-// The caller is the node. It keeps a [Run] for each container, carries out the
-// [Action]s of each [Decision], stores its Status, records its Events, and
-// calls Sync again when something has happened or RequeueAfter has passed.
+// Package sim already runs a kubelet on every node. Use this package directly
+// only to build your own node. The caller then acts as the container runtime
+// and keeps one [Run] per container:
+//
+//	d := k.Sync(kubelet.Observation{Now: now, Pod: p, Runs: runs})
+//	for _, a := range d.Actions {
+//		runs[a.Container].Apply(a, now)
+//		// Pull the image, or start or stop the container.
+//	}
+//	p.Status = d.Status
+//
+// After each Sync, perform the actions of the [Decision], store its status and
+// record its events. Call Sync again when the pod or a container changes, or
+// when RequeueAfter has passed.
 package kubelet
 
 import (
@@ -16,133 +27,152 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Kubelet holds the settings of a node. The zero value has the defaults of
-// Kubernetes. It keeps no state and is safe for concurrent use.
+// Kubelet holds the settings of a node's kubelet. The zero value uses the
+// Kubernetes defaults. A Kubelet keeps no state and is safe for concurrent use.
 type Kubelet struct {
-	// CrashLoop is the wait between restarts of a container that keeps
-	// failing; zero: 10 s doubling to 5 min.
+	// CrashLoop is the back-off between restarts of a failing container. The
+	// zero value means 10s, doubling up to 5m.
 	CrashLoop backoff.CrashLoop
-	// ImagePull is the wait between attempts to pull an image; zero: 10 s
-	// doubling to 5 min.
+	// ImagePull is the back-off between attempts to pull an image. The zero
+	// value means 10s, doubling up to 5m.
 	ImagePull backoff.CrashLoop
 }
 
-// Observation is all that a Sync looks at. It is not modified.
+// Observation is the input of [Kubelet.Sync], which does not modify it.
 type Observation struct {
-	// Now is the moment of the decision.
+	// Now is the current time.
 	Now time.Time
-	// Pod is the pod with its newest status; nil: nothing is decided. Of its
-	// metadata the name, namespace, UID, generation and deletion fields are
-	// read.
+	// Pod is the pod with its latest status. If it is nil, Sync returns the
+	// zero Decision. In the metadata, Sync reads only the name, namespace, UID,
+	// generation and deletion fields.
 	//
-	// Its Status is the basis for what is new: an event is reported once
-	// because the status shows afterwards that it has happened. A caller that
-	// calls Sync twice at one moment and stores only the last status hands in
-	// a copy of the pod with the status of the first Decision.
+	// Sync uses Pod.Status to determine which events it has already reported.
+	// If you call Sync twice at the same time and store only the last status,
+	// give the second call a copy of the pod with the first Decision's status.
 	Pod *pod.Pod
-	// Runs is what the node keeps of each container: first the
-	// InitContainers, then the Containers, in the order of the spec. A missing
-	// Run counts as a container that was never started.
+	// Runs holds the state of each container: first the init containers, then
+	// the regular containers, in spec order. A container without an entry is
+	// treated as never started.
 	Runs []Run
-	// Rebooted is set at the first Sync after the machine has lost the sandbox of the pod, in
-	// which all Runs are Former.
+	// Rebooted must be set for the first Sync after the pod's sandbox was lost,
+	// as in a node reboot. All Runs must then have Former set.
 	Rebooted bool
-	// Eviction is the kubelet's own decision to end the pod; nil: there is none. It is
-	// given from then on, until the pod has ended.
+	// Eviction is set if the kubelet is evicting the pod, and is nil otherwise.
+	// Once set, pass it to every Sync until the pod has terminated.
 	Eviction *Eviction
-	// Rejection is its decision not to run the pod at all; nil: it runs it. It is given from then on, too.
+	// Rejection is set if the kubelet refused to admit the pod, and is nil
+	// otherwise. Once set, pass it to every later Sync.
 	Rejection *Rejection
-	// Cadence is the timing of a real kubelet; nil: it reacts at the very instant.
+	// Cadence enables the delays of a real kubelet. If it is nil, the kubelet
+	// reacts instantly.
 	Cadence *Cadence
 }
 
-// Eviction ends a pod because the node has run out of a resource (upstream: the
-// kubelet's eviction manager).
+// Eviction describes a node-pressure eviction, in which the kubelet terminates
+// a pod because the node is low on a resource (upstream: the kubelet's eviction
+// manager).
 type Eviction struct {
-	// Message says why, in the status and in the condition DisruptionTarget.
+	// Message explains the eviction. It appears in the pod's status and in its
+	// DisruptionTarget condition.
 	Message string
 }
 
-// ActionKind is what the node has to do. There is no meaning to zero.
+// ActionKind identifies the operation of an [Action]. The zero value is not
+// valid.
 type ActionKind uint8
 
 // The kinds of Action.
 const (
-	// Pull the image of the container.
+	// Pull pulls the container's image.
 	Pull ActionKind = iota + 1
-	// Start a run of the container.
+	// Start starts or restarts the container.
 	Start
-	// Stop the container: SIGTERM when PreStop has passed, and SIGKILL when Grace has passed since.
+	// Stop stops the container. Send SIGTERM after Action.PreStop, and SIGKILL
+	// after a further Action.Grace.
 	Stop
-	// Replace stops the container as Stop does, since a probe has failed. The pod goes on,
-	// and so may the container. One that was marked may have ended by itself: then there is nothing
-	// to stop.
+	// Replace stops a container that failed a probe, in the same way as Stop.
+	// The pod keeps running, and the container may be restarted. If the
+	// container has already exited since a Mark action, there is nothing to
+	// stop.
 	Replace
-	// Mark says that the container is to be stopped for the same reason, too, as soon as the others
-	// that were found with it have stopped.
+	// Mark records that a container failed a probe at the same time as another
+	// container. Such containers are stopped one at a time, so its Replace
+	// action comes later.
 	Mark
-	// Reset removes the run of the container that has ended: the next is as the first in
-	// the pod, but that it counts as a restart.
+	// Reset discards the run of an exited container when all containers of the
+	// pod restart. The container then starts as if for the first time, except
+	// that its restart count increases.
 	Reset
-	// Abandon the sandbox in which the container has run. It is ordered for all containers, and takes effect
-	// at once: the caller sets Observation.Rebooted, and calls Sync again.
+	// Abandon discards the pod's sandbox. Sync returns it for all containers
+	// together, and it takes effect immediately. The caller must then set
+	// Observation.Rebooted and call Sync again.
 	Abandon
 )
 
-// Action is one thing that the node has to do now. [Run.Apply] writes it down
-// in the Run of the container.
+// Action is an operation that the caller must perform on a container now.
+// Record it in the container's Run with [Run.Apply].
 type Action struct {
-	// Kind is what to do, and Container the position in Observation.Runs of the
-	// container to do it with.
+	// Kind is the operation. Container is the container's index in
+	// Observation.Runs.
 	Kind      ActionKind
 	Container int
-	// PreStop and Grace are for Stop and Replace: how long the container goes on as before, since
-	// its preStop hook is carried out, and how long it may then take, at least 2 s. A run
-	// that is still starting may be given up at once. PodGraceSeconds is how long all
-	// containers may take together, to remember in the Run.
+	// PreStop, Grace and PodGraceSeconds apply to Stop and Replace. PreStop is
+	// how long the preStop hook runs before SIGTERM. Grace is the time from
+	// SIGTERM to SIGKILL, at least 2s. A container that is still starting may
+	// be aborted at once. PodGraceSeconds is the grace period of the whole pod,
+	// which Run.Apply saves in the Run.
 	PreStop, Grace  time.Duration
 	PodGraceSeconds int64
-	// KeepsStarted is for Start: the run takes the place of one that a probe has ended, and
-	// counts as started until its startupProbe is made.
+	// KeepsStarted applies to Start after a probe failure. If it is true, the
+	// new run counts as started until its startup probe first runs.
 	KeepsStarted bool
-	// CrashLoop is for Start, and ImagePull for Pull: what to remember in the
-	// Run.
+	// CrashLoop is the new back-off state for a Start, and ImagePull is the new
+	// back-off state for a Pull. Run.Apply saves them in the Run.
 	CrashLoop backoff.Entry
 	ImagePull backoff.Entry
 }
 
-// Decision is what the kubelet does, and what it reports. The caller carries
-// out the Actions first. If one of them took effect at once (a pull or a start
-// without latency), it calls Sync again at the same moment with a copy of the
-// pod that has this Status, and stores only the last; otherwise it stores
-// Status if StatusChanged. Then Remove. The Events of all Decisions are
-// recorded, also where the Status was superseded.
+// Decision is the result of [Kubelet.Sync]. Apply it in this order:
 //
-// No later call changes a Decision. What its Status leads to may be shared with
-// other statuses and must not be changed; see [pod.Status].
+//  1. Perform the Actions.
+//  2. If a pull or start completed instantly, call Sync again with the same
+//     time and a copy of the pod that has this Status. Only the last Status
+//     needs to be stored.
+//  3. Store Status if StatusChanged is true.
+//  4. Delete the pod if Remove is true.
+//
+// Record the Events of every Decision, even if its Status was not stored.
+//
+// Later calls never modify a Decision. The slices and pointers in Status may be
+// shared with other statuses, so do not modify them. See [pod.Status].
 type Decision struct {
-	// Actions are to be carried out in order; nil: nothing is to be done.
+	// Actions lists the operations to perform, in order. It is nil if there are
+	// none.
 	Actions []Action
-	// Status is the pod's status after this Sync. StatusChanged: it differs
-	// from the observed one and is to be stored.
+	// Status is the pod's status after this Sync. StatusChanged is true if it
+	// differs from the observed status and must be stored.
 	Status        pod.Status
 	StatusChanged bool
-	// Remove: the pod was to be deleted and everything in it has ended. Ask the
-	// API server to remove it without further grace.
+	// Remove is true if the pod is being deleted and all of its containers have
+	// stopped. The caller then deletes the pod with a grace period of 0.
 	Remove bool
-	// IsStopping: nothing is started in the pod any more, and it is about to end.
+	// IsStopping is true while the pod is shutting down. No more containers
+	// will start.
 	IsStopping bool
-	// IsOver: the pod has succeeded or failed, or will have failed once its containers have stopped,
-	// and is not probed any more. The sidecars of one that has ended by itself are, until they have stopped.
+	// IsOver is true if the caller should stop probing the pod. That is the
+	// case once the pod has succeeded or failed, or is certain to fail when its
+	// containers stop. If the regular containers exit on their own, IsOver
+	// stays false until the sidecars have stopped.
 	IsOver bool
-	// Events are to be recorded on the pod, in order; nil: there are none. A
-	// real kubelet repeats some of them while a state lasts; here each is
-	// reported when the state begins.
+	// Events lists the events to record on the pod, in order. A real kubelet
+	// repeats some events while a state lasts, but Sync reports each only when
+	// the state begins.
 	Events []jobsim.EventNote
-	// RequeueAfter is when to call Sync again if nothing else happens; 0:
-	// only when something happens. A nanosecond: as soon as Status is stored.
+	// RequeueAfter is the delay until the next Sync if nothing changes before
+	// then. If it is 0, no timer is needed. One nanosecond means to sync again
+	// as soon as Status is stored.
 	RequeueAfter time.Duration
-	// Why gives the rules that decided, of [Rules], when they begin to apply;
-	// nil: only the usual has happened.
+	// Why explains the decision. Each reason cites one of [Rules] and is
+	// reported when the rule starts to apply. Why is nil for a routine Sync.
 	Why []jobsim.Reason
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// ProbeKind is what a probe is for. There is no meaning to zero.
+// ProbeKind identifies a startup, liveness or readiness probe. The zero value
+// is not valid.
 type ProbeKind uint8
 
 // The kinds of probes.
@@ -22,7 +23,7 @@ var probeWords = [...]string{StartupProbe: "Startup", LivenessProbe: "Liveness",
 
 func (k ProbeKind) word() string { return strings.ToLower(probeWords[k]) }
 
-// Of returns the probe of that kind that a container has; nil: none.
+// Of returns the container's probe of kind k, or nil if the container has none.
 func (k ProbeKind) Of(c *pod.Container) *pod.Probe {
 	switch {
 	case c == nil:
@@ -36,28 +37,32 @@ func (k ProbeKind) Of(c *pod.Container) *pod.Probe {
 	return nil
 }
 
-// ProbeResult is what a kubelet takes for true after its probes.
+// ProbeResult is the result of a single probe, or the state that the kubelet
+// derives from consecutive probes.
 type ProbeResult uint8
 
-// The results.
+// The probe results.
 const (
-	// ProbeUnknown: too few probes were made.
+	// ProbeUnknown means that neither the success nor the failure threshold has
+	// been reached yet.
 	ProbeUnknown ProbeResult = iota
 	ProbeSuccess
 	ProbeFailure
-	// ProbeAsPod is for a readinessProbe that has found nothing since the kubelet was restarted:
-	// the container is as ready as its pod.
+	// ProbeAsPod means that a readiness probe has had no result since the
+	// kubelet restarted. The container is ready if the pod's Ready condition is
+	// true.
 	ProbeAsPod
 )
 
 // initialResults are what counts of a run that was not probed yet (upstream: newWorker).
 var initialResults = [...]ProbeResult{StartupProbe: ProbeUnknown, LivenessProbe: ProbeSuccess, ReadinessProbe: ProbeFailure}
 
-// Probing is what a kubelet remembers of one probe of a container in its pod (upstream:
-// worker in pkg/kubelet/prober). The node makes the probe every periodSeconds while
-// [Probing.IsDue], and calls Note with what it has found.
+// Probing is the kubelet's state for one probe of one container (upstream:
+// worker in pkg/kubelet/prober). Every periodSeconds, check [Probing.IsDue]. If
+// it is true, call [Probing.Look], run the probe, and pass the result to
+// [Probing.Note].
 type Probing struct {
-	// Kind is what the probe is for.
+	// Kind selects the container's startup, liveness or readiness probe.
 	Kind ProbeKind
 	// run is the run that was probed last. latest and times are what the latest probes have
 	// found, and how many in a row; another run does not begin anew with them.
@@ -77,8 +82,10 @@ func (p *Probing) result(r *Run) *ProbeResult {
 	return &r.Readiness
 }
 
-// IsDue reports whether the run is to be probed now, but for its initialDelaySeconds: a
-// startupProbe until it has found something, the others after that.
+// IsDue reports whether the container should be probed now, ignoring
+// initialDelaySeconds. A startup probe is due until it reaches its success or
+// failure threshold. Liveness and readiness probes are due once the container
+// has started.
 func (p *Probing) IsDue(c *pod.Container, r *Run) bool {
 	switch {
 	case p == nil || r == nil || p.Kind.Of(c) == nil || r.State != Running:
@@ -89,17 +96,18 @@ func (p *Probing) IsDue(c *pod.Container, r *Run) bool {
 	return !(p.isHeld && p.run == r.Number) && r.hasStarted(c) != (p.Kind == StartupProbe)
 }
 
-// IsSettled reports whether another success would change nothing.
+// IsSettled reports whether the probe is passing, so that another successful
+// probe would change nothing.
 func (p *Probing) IsSettled(r *Run) bool {
 	return p != nil && r != nil && p.run == r.Number && p.latest == ProbeSuccess && *p.result(r) == ProbeSuccess
 }
 
-// IsNew reports whether the run was not probed yet.
+// IsNew reports whether the container's current run has not been probed yet.
 func (p *Probing) IsNew(r *Run) bool { return p != nil && r != nil && p.run != r.Number }
 
-// Look is to be called before each probe that is due, also if it is not made since
-// initialDelaySeconds have not passed. It reports whether the run is another one than before:
-// then Sync is to be called.
+// Look resets the probe's result in r if the container has started a new run,
+// and reports whether it did. If so, call Sync. Call Look whenever a probe is
+// due, even if you skip the probe because of initialDelaySeconds.
 func (p *Probing) Look(r *Run) (isNew bool) {
 	if !p.IsNew(r) || p.Kind == 0 || int(p.Kind) >= len(probeWords) {
 		return false
@@ -109,8 +117,8 @@ func (p *Probing) Look(r *Run) (isNew bool) {
 	return true
 }
 
-// Note takes what a probe has found, and writes into the Run what follows from that. It
-// reports whether that has changed: then Sync is to be called.
+// Note records the result of one probe, and updates r once the success or
+// failure threshold is reached. It reports whether r changed. If so, call Sync.
 func (p *Probing) Note(c *pod.Container, r *Run, found ProbeResult) (hasChanged bool) {
 	if p == nil || r == nil || p.Kind.Of(c) == nil {
 		return false
@@ -135,8 +143,9 @@ func (p *Probing) Note(c *pod.Container, r *Run, found ProbeResult) (hasChanged 
 	return hasChanged
 }
 
-// Unhealthy is the event that reports a failed probe of the i-th container of a pod, in the
-// order of [pod.Spec.Container]. The output is what the probe has said.
+// Unhealthy returns the Unhealthy event for a failed probe. i is the
+// container's index as in [pod.Spec.Container], and output is the probe's
+// output.
 func (k ProbeKind) Unhealthy(p *pod.Pod, i int, output string) jobsim.EventNote {
 	if p == nil || p.Spec.Container(i) == nil || int(k) >= len(probeWords) || k == 0 {
 		return jobsim.EventNote{}

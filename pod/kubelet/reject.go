@@ -9,10 +9,11 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Rejection is why a kubelet does not run a pod that was given to its node (upstream:
-// HandlePodAdditions, rejectPod).
+// Rejection describes why a kubelet refused to admit a pod that is bound to its
+// node (upstream: HandlePodAdditions, rejectPod).
 type Rejection struct {
-	// Reason and Message are what the event of it says. The status has the same reason.
+	// Reason and Message are the reason and message of the rejection event.
+	// Reason also becomes the pod's status.reason.
 	Reason, Message string
 }
 

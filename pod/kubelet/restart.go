@@ -9,9 +9,10 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Restart is to be called for each Run when the kubelet was restarted. It finds the container as it is,
-// and forgets what was only in its memory: how often the container has failed, or the pull of its image, and
-// that it was stopping the container. A pull that has failed is tried again at once.
+// Restart clears the state that a kubelet loses when the kubelet itself
+// restarts: the crash loop and image pull back-offs, and any stop in progress.
+// The container is not affected, and a failed pull is retried at once. Call
+// Restart on every Run after a kubelet restart.
 func (r *Run) Restart() {
 	if r == nil {
 		return
@@ -29,11 +30,13 @@ func (r *Run) Restart() {
 // (upstream: kubeletRestartGracePeriod).
 const restartGrace = 10 * time.Second
 
-// Restart is to be called when the kubelet was restarted at now: it has made no probe yet, and counts anew.
+// Restart resets the probe's counters after the kubelet restarted at time now.
 //
-// A container that has started more than 10 s before counts as started, also if its startupProbe has not
-// succeeded, and is as ready as its pod until its readinessProbe has found something. Another one has to pass its
-// probes again (upstream: doProbe, isContainerStarted and setReadyStateOnKubeletRestart of pkg/kubelet/prober).
+// A container that has run for more than 10s counts as started, even if its
+// startup probe has not succeeded. It takes its readiness from the pod until
+// its readiness probe has a result. A younger container must pass its probes
+// again (upstream: doProbe, isContainerStarted and
+// setReadyStateOnKubeletRestart in pkg/kubelet/prober).
 func (p *Probing) Restart(r *Run, now time.Time) {
 	if p == nil || r == nil || int(p.Kind) >= len(initialResults) {
 		return

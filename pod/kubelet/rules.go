@@ -67,7 +67,7 @@ var (
 
 var rules = []*jobsim.Rule{ruleCrashLoop, ruleRestartRules, ruleProbes, ruleImagePull, ruleDeadline, ruleInit, ruleDeleted, ruleEviction, ruleAdmission, rulePhase}
 
-// Rules returns copies of the rules that [Decision.Why] names, always in the same
+// Rules returns a copy of every rule that [Decision.Why] can cite, in a fixed
 // order.
 func Rules() []jobsim.Rule { return clone.Values(rules) }
 

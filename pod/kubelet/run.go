@@ -9,18 +9,20 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// RunState is where the newest run of a container is.
+// RunState is the state of a container's latest run.
 type RunState uint8
 
 // The states of a run.
 const (
-	// NotStarted is a container that was never started.
+	// NotStarted means that the container has never been started.
 	NotStarted RunState = iota
-	// Starting is one whose start was ordered and has not happened yet.
+	// Starting means that a Start action was issued but the process is not
+	// running yet.
 	Starting
-	// Running is one whose process runs.
+	// Running means that the container's process is running.
 	Running
-	// Exited is one whose process has ended, or could not be started.
+	// Exited means that the container's process has exited or could not be
+	// started.
 	Exited
 )
 
@@ -29,88 +31,101 @@ type ImageState uint8
 
 // The states of an image.
 const (
-	// ImageUnknown is one that the node has not looked for. With
-	// imagePullPolicy Never it counts as present.
+	// ImageUnknown means that the node has not checked for the image yet. With
+	// imagePullPolicy Never, the image is assumed to be present.
 	ImageUnknown ImageState = iota
-	// ImagePulling is one whose pull was ordered and has not ended.
+	// ImagePulling means that a pull is in progress.
 	ImagePulling
-	// ImagePresent is one that a container can start from.
+	// ImagePresent means that the image is on the node.
 	ImagePresent
-	// ImageFailed is one whose last pull failed; with imagePullPolicy Never,
-	// one that is not on the node.
+	// ImageFailed means that the last pull failed. With imagePullPolicy Never,
+	// it means that the image is not on the node.
 	ImageFailed
 )
 
-// Run is one container on a node: its newest run, and what the kubelet
-// remembers from earlier ones. The caller keeps it: it applies each Action, as
-// [Run.Apply] does, and what happens in the container runtime. The zero Run is
-// a container that was never started and whose image was not looked for.
+// Run is the node's state for one container. A run is one execution of the
+// container, from start to exit. Run describes the latest run and holds the
+// back-off state left by earlier runs.
+//
+// The caller owns the Run. It records each Action with [Run.Apply] and sets the
+// fields that come from the container runtime, such as State and ExitCode. The
+// zero Run is a container that has never started and whose image has not been
+// checked.
 type Run struct {
-	// State is that of the newest run.
+	// State is the state of the latest run.
 	State RunState
-	// Startup, Liveness and Readiness are what the probes of the newest run have found that
-	// the container has; see [Probing].
+	// Startup, Liveness and Readiness are the probe results of the latest run.
+	// [Probing] updates them for the probes that the container defines.
 	Startup, Liveness, Readiness ProbeResult
-	// Number counts the runs of the container in its pod, from 1; 0 before the
-	// first start.
+	// Number is how many times the container has been started in this pod.
 	Number int32
-	// Stopping is set once the container was ordered to stop, StopOrdered is when that
-	// was, and PodGraceSeconds is that of the Action. They stay set when the run has ended.
+	// Stopping is true once a Stop action has been applied. It stays true after
+	// the container exits.
 	Stopping bool
-	// Replacing is set instead if that was because a probe has failed, and the pod goes on. Marked is set,
-	// too, until the container has its turn.
+	// Replacing is set instead of Stopping if the container is stopped because
+	// it failed a probe while the pod keeps running. Marked is also set while
+	// the container waits for other unhealthy containers to stop first.
 	Replacing, Marked bool
-	StopOrdered       time.Time
-	PodGraceSeconds   int64
-	// StartedAt and FinishedAt are exact; the status shows whole seconds. They
-	// are zero as long as it has not happened. ExitCode is that of a run that
-	// has ended.
+	// StopOrdered is when the container was ordered to stop, and
+	// PodGraceSeconds is the pod's grace period from the Stop action. Both stay
+	// set after the container exits.
+	StopOrdered     time.Time
+	PodGraceSeconds int64
+	// StartedAt and FinishedAt are the exact start and exit times, or zero if
+	// the container has not started or exited yet. The pod status shows them in
+	// whole seconds. ExitCode is valid once the container has exited.
 	StartedAt, FinishedAt time.Time
 	ExitCode              int32
-	// Reason and Message of a run that ended otherwise than by its own exit:
-	// OOMKilled, StartError. Empty: the status shows Completed or Error.
+	// Reason and Message describe an abnormal termination, such as OOMKilled or
+	// StartError. If Reason is empty, the status shows Completed or Error,
+	// depending on the exit code.
 	Reason, Message string
-	// Former marks a run that was there before the machine was rebooted: a pod that goes on
-	// begins anew with its init containers. The caller sets it, and the next start clears it.
+	// Former is true if the run dates from before a node reboot. If the pod
+	// continues, it runs its init containers again. The caller sets Former, and
+	// the next Start action clears it.
 	Former bool
-	// Found marks a container that did not run when the kubelet was restarted. Why it had not started yet
-	// is forgotten then, until the kubelet tries again (upstream: ReasonCache).
+	// Found is true if the container was not running when the kubelet
+	// restarted. The kubelet then forgets the container's waiting reason until
+	// it tries to start the container again (upstream: ReasonCache).
 	Found bool
-	// StartFailed marks a run that ended because its process could not start.
+	// StartFailed is true if the run ended because the process could not start.
 	StartFailed bool
 
-	// Last is how the previous run ended, with the exact time; nil before the second run.
+	// Last is the terminated state of the previous run, with its exact finish
+	// time. It is nil until the container has restarted.
 	Last *pod.ContainerStateTerminated
-	// CrashLoop is Action.CrashLoop of the last start.
+	// CrashLoop is the restart back-off state, copied from the last Start
+	// action.
 	CrashLoop backoff.Entry
 
-	// Image is the state of the image that the next run starts from.
+	// Image is the state of the container's image on the node.
 	Image ImageState
-	// PullStarted is when the last pull was ordered; zero: the image was on
-	// the node already.
+	// PullStarted is when the last pull began, or zero if the image was already
+	// on the node.
 	PullStarted time.Time
-	// PullError is why the last pull failed, PullFailed when; both empty: it
-	// did not.
+	// PullError and PullFailed are the error message and time of the last
+	// pull's failure. Both are zero if the pull did not fail.
 	PullError  string
 	PullFailed time.Time
-	// ImagePull is Action.ImagePull of the last pull.
+	// ImagePull is the pull back-off state, copied from the last Pull action.
 	ImagePull backoff.Entry
-	// ImageSize is in bytes, for the event that reports the end of a pull.
+	// ImageSize is the size of the image in bytes, as shown in the Pulled
+	// event.
 	ImageSize int64
-	// ConfigError is why the container cannot be created although its image is
-	// there, such as a ConfigMap that does not exist; empty: it can. The caller
-	// may set it when it is to start the container. When it clears it, the
-	// next Sync starts the container.
+	// ConfigError is the message of a CreateContainerConfigError, such as a
+	// missing ConfigMap, or empty if there is none. The caller may set it when
+	// the container is due to start. After the caller clears it, the next Sync
+	// starts the container.
 	ConfigError string
 }
 
 // alive reports whether the container runs or is about to.
 func (r *Run) alive() bool { return r.State == Starting || r.State == Running }
 
-// Apply brings the Run to where it is once the Action was ordered at now: a
-// pull is on its way, a new run is starting, or the container is stopping. What
-// comes of it is for the caller to add: the image is there or its pull failed,
-// the run runs, the run has exited.
+// Apply records in r that the action was issued at time now. Afterwards r
+// shows, for example, that the image is being pulled or that the container is
+// starting or stopping. The caller must record the outcome separately, by
+// setting fields such as Image and State.
 func (r *Run) Apply(a Action, now time.Time) {
 	switch a.Kind {
 	case Pull:

@@ -9,21 +9,21 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Sync decides what the node does now for one pod. It looks only at o and
-// changes nothing: the same Observation gives the same Decision.
+// Sync decides what the node must do for one pod now. It is a pure function: it
+// modifies nothing, and equal Observations give equal Decisions.
 //
-// Without a [Cadence] it is an ideal kubelet: it reacts at the very instant, so
-// that a container restarts exactly when its back-off is over. A pod goes
-// through three stages, as in the upstream pod workers:
+// Without a [Cadence], the kubelet reacts instantly, so a container restarts
+// exactly when its back-off expires. As in the Kubernetes pod workers, a pod
+// goes through three stages:
 //
-//   - it runs: what is due is pulled and started, in the order of the spec;
-//   - it stops: it was deleted or evicted, or its deadline has passed, or its
-//     containers have ended for good; nothing is started any more, what still runs
-//     is stopped;
-//   - it has ended: the last Status is written, and a pod that was deleted is
+//   - Running: images are pulled and containers are started, in spec order.
+//   - Terminating: running containers are stopped and no more are started. This
+//     stage begins when the pod is deleted or evicted, its deadline passes, or
+//     its containers have exited and will not restart.
+//   - Terminated: the final status is written. If the pod was deleted, it is
 //     removed.
 //
-// One that the kubelet does not admit has only the last two.
+// A pod that the kubelet rejects skips the first stage.
 func (k Kubelet) Sync(o Observation) Decision {
 	if o.Pod == nil {
 		return Decision{}
