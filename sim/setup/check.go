@@ -18,8 +18,10 @@ type aim struct {
 	path string
 }
 
-// Check returns an error for each step about an object that is none of these and cannot come of
-// one either, as the Job of a CronJob does and the pod of a Job.
+// Check reports steps whose target cannot exist, given the objects in the
+// manifests. A target is accepted if it is one of the objects, or if its name
+// could be generated from one of them, as a pod's name is from its Job. The
+// error is a *[jobsim.InvalidError] with one entry for each such step.
 func (c *Cluster) Check(objects []jobsim.Object) error {
 	if c == nil {
 		return nil

@@ -1,5 +1,7 @@
-// Package setup reads what a cluster is like and what happens in it, from a YAML document of
-// kind Cluster that lies beside a manifest: pi.cluster.yaml beside pi.yaml.
+// Package setup parses Cluster documents. A Cluster document is a YAML file
+// that configures a simulated cluster and schedules steps, which are actions
+// such as losing a node. By convention, the document for pi.yaml is
+// pi.cluster.yaml in the same directory.
 //
 //	apiVersion: jobsim.dev/v1alpha1
 //	kind: Cluster
@@ -10,14 +12,14 @@
 //	- {at: 1m, loseNode: east}
 //	- {at: 10m, recoverNode: east}
 //
-// docs/cluster.md in the repository has all fields and all verbs of steps. What a document does
-// not name is as in the zero [sim.Config].
-//
-// Package sim/load finds such documents, and gives them to the clusters that it makes. By hand
-// it is
+// Package sim/load finds and applies these documents automatically. To apply
+// one yourself:
 //
 //	document, err := setup.Parse("pi.cluster.yaml", text)
 //	c, err := sim.New(document.Config(sim.Config{Seed: 7}))
+//
+// Settings that the document omits have the same defaults as in [sim.Config].
+// docs/cluster.md in the repository lists all fields and steps.
 package setup
 
 import (
@@ -30,17 +32,19 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// The apiVersion and kind of the document.
+// The apiVersion and kind of a Cluster document.
 const (
 	APIVersion = workload.APIVersion
 	Kind       = "Cluster"
 )
 
-// Cluster is what a document says. The zero Cluster says nothing.
+// Cluster is a parsed Cluster document. The zero value has no settings and no
+// steps.
 type Cluster struct {
-	// Name is metadata.name; it may be empty.
+	// Name is the document's metadata.name. It may be empty.
 	Name string
-	// Namespace is that of the objects in steps that name none; empty: the default one.
+	// Namespace is used by steps that do not specify a namespace. If it is
+	// empty, they use "default".
 	Namespace string
 
 	file   string
@@ -49,12 +53,13 @@ type Cluster struct {
 	aims   []aim
 }
 
-// Parse reads a document. All that is wrong with it comes back at once, as with
-// [workload.Parse]: a *[jobsim.InvalidError] has the file, and for each field the line, the value
-// and what is allowed.
+// Parse parses a Cluster document. name is the file name to use in errors. If
+// fields are invalid, Parse reports all of them in one *[jobsim.InvalidError],
+// each with its line, its value and what is allowed.
 func Parse(name string, data []byte) (*Cluster, error) { return ParseAt(name, 1, data) }
 
-// ParseAt is Parse for a document that begins at that line of the file.
+// ParseAt is like [Parse] for a document that starts at the given line of a
+// larger file. Line numbers in errors refer to that file.
 func ParseAt(name string, line int, data []byte) (*Cluster, error) {
 	var found *Cluster
 	err := strict.Read(name, line, data, Kind, func(d *strict.Decoder, v strict.Value) string {
@@ -74,8 +79,8 @@ func ParseAt(name string, line int, data []byte) (*Cluster, error) {
 	return found, nil
 }
 
-// Config returns the settings of a cluster that is as the document says. A field that is set
-// in cfg stays as it is there.
+// Config returns cfg with its zero fields filled in from the document. Fields
+// that are already set in cfg override the document.
 func (c *Cluster) Config(cfg sim.Config) sim.Config {
 	if c == nil {
 		return cfg
