@@ -1,19 +1,23 @@
-// Package controller runs Jobs and CronJobs on a real API server by the decisions of
-// packages job and cronjob: what these plan becomes calls of a clientset, and what
-// informers show becomes their next observation.
+// Package controller runs Job and CronJob controllers against a real API
+// server. It watches objects with informers, decides with the logic of packages
+// job and cronjob, and applies the decisions through a clientset.
 //
-// It takes the place of Kubernetes' own Job and CronJob controller, where these do not run:
-// on the API server of envtest, say. Beside them it must not run, since both would make
-// pods for the same Jobs, unless it is in charge of other ones ([Controller.ManagedBy]).
-// Kubelets, garbage collection and the deletion after ttlSecondsAfterFinished are no part
-// of it.
+// Use it with an API server that has no controllers, such as envtest's:
 //
-// # Caches that are behind
+//	err := controller.Controller{Client: clientset}.Run(ctx)
 //
-// An informer shows a write some time after it was made. A sync in between would create
-// the same pods again. So, as upstream, a sync waits until the informers are at the latest
-// version that was written for its Job, and counts the creations, deletions and removals of
-// finalizers that it still expects to see.
+// Do not run it alongside kube-controller-manager unless [Controller.ManagedBy]
+// is set, because both would create pods for the same Jobs. The package does
+// not run pods, collect garbage or enforce ttlSecondsAfterFinished. To run the
+// pods, use kube.Kubelet.
+//
+// # Stale caches
+//
+// An informer sees a write only after a delay, and a sync during that delay
+// would create the same pods again. The controller prevents this as Kubernetes
+// does. A sync waits until the informers have caught up with the last write for
+// its Job. The controller also tracks the pod creations, pod deletions and
+// finalizer removals that it has requested but not yet observed.
 package controller
 
 import (
@@ -42,32 +46,38 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// Controller is a Job and a CronJob controller for the API server behind a clientset. Set
-// Client; the other fields may stay zero. It keeps nothing from one run to the next, and
-// must not be changed during one.
+// Controller runs a Job controller and a CronJob controller against an API
+// server. Only Client is required. A Controller keeps no state between runs and
+// must not be modified while it runs.
 type Controller struct {
-	// Client makes all calls.
+	// Client is used for all API requests.
 	Client kubernetes.Interface
-	// Jobs and CronJobs are the rules.
+	// Jobs and CronJobs configure the two controllers. Their zero values use
+	// the Kubernetes defaults.
 	Jobs     job.Controller
 	CronJobs cronjob.Controller
-	// JobReconciler replaces Jobs, for rules of one's own or to see each decision; nil
-	// means Jobs itself, whose delays hold in either case. Several workers use it at once.
+	// JobReconciler, if not nil, makes the Job decisions instead of Jobs. Use
+	// it to change or observe the decisions. The sync and retry delays still
+	// come from Jobs. It must be safe for concurrent use.
 	JobReconciler job.Reconciler
-	// ManagedBy is the spec.managedBy of the Jobs to look after; empty: those of the
-	// built-in controller. With a name of its own the controller may run beside that.
+	// ManagedBy restricts the controller to Jobs with this spec.managedBy, so
+	// that it can run alongside the built-in controller. If it is empty, the
+	// controller manages the Jobs that the built-in controller would.
 	ManagedBy string
-	// IgnoreManagedBy has the controller look after all Jobs, whatever their spec.managedBy,
-	// as where Kubernetes' gate JobManagedBy is off.
+	// IgnoreManagedBy makes the controller manage all Jobs regardless of
+	// spec.managedBy, as Kubernetes does when the JobManagedBy feature gate is
+	// off.
 	IgnoreManagedBy bool
-	// Workers is how many Jobs, and how many CronJobs, are synced at once; below 1: 5, as
-	// upstream.
+	// Workers is the number of concurrent syncs in each of the two controllers.
+	// If it is less than 1, the Kubernetes default of 5 is used.
 	Workers int
-	// InTurn has a sync make its calls one after the other, in an order that is always the same,
-	// for tests. Otherwise all deletions are made at the same time, and so on, as upstream does.
+	// InTurn makes each sync send its API requests one at a time in a fixed
+	// order, which is useful in tests. By default, similar requests such as pod
+	// deletions are sent concurrently, as in Kubernetes.
 	InTurn bool
-	// NewQueue makes the work queues, as the option of that name does in controller-runtime;
-	// nil: client-go's. The names are those of upstream: job, job_orphan_pod and cronjob.
+	// NewQueue creates the work queues, like the controller-runtime option of
+	// the same name. If it is nil, client-go's rate-limiting queue is used. The
+	// queues are named "job", "job_orphan_pod" and "cronjob", as in Kubernetes.
 	NewQueue func(name string, limiter workqueue.TypedRateLimiter[string]) workqueue.TypedRateLimitingInterface[string]
 }
 
@@ -75,8 +85,9 @@ type Controller struct {
 // as long. A CronJob that met a name which was taken waits for it.
 const minResyncPeriod = 12 * time.Hour
 
-// Run runs both controllers, on informers of its own, until the context is done. With
-// ManagedBy there is no CronJob controller: CronJobs have no such field.
+// Run starts its own informers and runs both controllers until ctx is done. If
+// ManagedBy is set, it runs only the Job controller, because CronJobs have no
+// managedBy field.
 func (c Controller) Run(ctx context.Context) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -120,8 +131,9 @@ func (c Controller) validate() error {
 	return errors.Join(errs...)
 }
 
-// RunJobs runs the Job controller alone, until the context is done, on informers that the
-// caller starts. They have every pod and Job that the controller is to look after.
+// RunJobs runs only the Job controller until ctx is done. The caller must start
+// the informers, which must cover every Job and pod that the controller should
+// manage.
 func (c Controller) RunJobs(ctx context.Context, pods coreinformers.PodInformer, jobs batchinformers.JobInformer) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -137,7 +149,9 @@ func (c Controller) RunJobs(ctx context.Context, pods coreinformers.PodInformer,
 	}, r.jobs, r.orphans)
 }
 
-// RunCronJobs is [Controller.RunJobs] for CronJobs.
+// RunCronJobs runs only the CronJob controller until ctx is done. The caller
+// must start the informers, which must cover every CronJob and Job that the
+// controller should manage.
 func (c Controller) RunCronJobs(ctx context.Context, cronJobs batchinformers.CronJobInformer, jobs batchinformers.JobInformer) error {
 	if err := c.validate(); err != nil {
 		return err

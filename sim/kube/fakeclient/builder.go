@@ -1,4 +1,13 @@
-// Package fakeclient puts a simulated cluster behind controller-runtime's fake client.
+// Package fakeclient backs controller-runtime's fake client with a simulated
+// cluster. Jobs that a reconciler creates through the client run in virtual
+// time.
+//
+//	k, err := kube.New(sim.Config{Workload: workload.Succeed()})
+//	c := fakeclient.NewClientBuilder(k, scheme).Build()
+//	// Let the reconciler create a Job through c.
+//	err = k.Run()
+//
+// See package [kube] for what is simulated and how time advances.
 package fakeclient
 
 import (
@@ -9,13 +18,15 @@ import (
 	"github.com/jobsim/jobsim/sim/kube"
 )
 
-// NewClientBuilder returns controller-runtime's builder of fake clients with the cluster behind
-// it. scheme has the kinds of an operator; nil: client-go's.
+// NewClientBuilder returns a controller-runtime fake client builder that is
+// backed by the cluster k. scheme must include the operator's custom kinds. If
+// it is nil, client-go's scheme is used.
 //
-// On its own the fake client drops or changes some requests: see [kube.Cluster.Tracker]. Here
-// writes to Jobs, CronJobs and Pods go straight to the cluster, by the functions of an
-// interceptor. WithInterceptorFuncs would replace these: put functions of your own around the
-// client that was built, with [interceptor.NewClient].
+// The builder installs an interceptor that sends writes of Jobs, CronJobs and
+// Pods directly to the cluster. This avoids the limitations listed at
+// [kube.Cluster.Tracker]. Do not call WithInterceptorFuncs on the builder,
+// because it would replace that interceptor. To add your own interceptor, wrap
+// the built client with [interceptor.NewClient].
 func NewClientBuilder(k *kube.Cluster, scheme *runtime.Scheme) *fake.ClientBuilder {
 	w := writer{k}
 	b := fake.NewClientBuilder().WithObjectTracker(k.Tracker(scheme)).WithInterceptorFuncs(interceptor.Funcs{
