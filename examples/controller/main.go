@@ -1,21 +1,23 @@
-// Command controller runs the Jobs and CronJobs of a Kubernetes API server by jobsim's rules,
-// in place of Kubernetes' own controllers:
+// Command controller runs jobsim's Job and CronJob controllers against a
+// Kubernetes API server, in place of the built-in controllers:
 //
 //	controller --kubeconfig envtest.yaml
 //
-// It is meant for a test API server without controllers, such as envtest's. Beside the real
-// controllers both would create pods for the same Jobs, so it starts only if the lease of
-// kube-controller-manager is missing or stale. A controller manager that runs with
-// --leader-elect=false holds no lease and is not detected.
+// It is meant for a test API server that has no controllers, such as envtest's.
+// If the built-in controllers were also running, both would create pods for the
+// same Jobs. The command therefore starts only if the lease of
+// kube-controller-manager is missing or stale. It cannot detect a controller
+// manager that runs with --leader-elect=false, which holds no lease.
 //
-// With --managed-by it may run beside the real controllers. It then runs only the Jobs whose
-// spec.managedBy has that name, and no CronJobs:
+// With --managed-by, it can run alongside the built-in controllers. It then
+// manages only the Jobs with that spec.managedBy, and no CronJobs:
 //
 //	controller --kubeconfig test-cluster.yaml --managed-by example.com/jobsim
 //
-// An API server without nodes runs no pods. With --pods the program simulates them in real time,
-// and every container does what the line says. This is refused if the cluster has real Nodes.
-// Together with --managed-by, only the pods of those Jobs are run.
+// An API server without nodes runs no pods. With --pods, the command simulates
+// them in real time, and every container behaves as the flag's value describes.
+// The flag is rejected if the cluster has real Nodes. If --managed-by is also
+// set, only the pods of those Jobs are simulated.
 //
 //	controller --kubeconfig envtest.yaml --pods 'fail x3, succeed after 2s'
 package main

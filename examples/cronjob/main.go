@@ -1,5 +1,5 @@
-// Command cronjob asks of a nightly CronJob what people ask of a schedule: which
-// nights of a year have no backup, and why.
+// Command cronjob shows on which nights of a year a nightly backup CronJob
+// makes no backup, and why.
 package main
 
 import (

@@ -1,6 +1,6 @@
-// Command deadline shows the two deadlines that a Job may have: its own
-// activeDeadlineSeconds ends the whole Job, whatever it is doing; the one in
-// the pod template ends a hung pod, which then counts as a failure and is
+// Command deadline shows the two deadlines of a Job. The Job's own
+// activeDeadlineSeconds fails the whole Job. The activeDeadlineSeconds in the
+// pod template stops only a hung pod, which counts as a failure and is
 // replaced.
 package main
 

@@ -1,6 +1,6 @@
-// Command flaky asks how often a flaky task makes its Job fail: each run
-// succeeds with probability 0.4, and the Job allows three failures. It runs
-// the Job under a thousand seeds and counts.
+// Command flaky estimates how often a flaky task makes its Job fail. Each
+// attempt succeeds with probability 0.4, and the Job allows three retries. The
+// command simulates the Job with 1,000 seeds and counts the outcomes.
 package main
 
 import (

@@ -1,11 +1,11 @@
-// Command never-onfailure runs the same failing task under both restart
-// policies a Job may have, side by side.
+// Command never-onfailure runs the same failing task with restartPolicy Never
+// and OnFailure, and shows the results side by side.
 //
-// With Never each failure leaves a failed pod and makes a new one, after the
-// Job controller's delay: 10 s, 20 s, 40 s, … With OnFailure there is one pod,
-// whose container the kubelet restarts in place: at once, then after 10 s,
-// 20 s, … Both give up at the same backoffLimit, but OnFailure takes the pod
-// and its logs with it.
+// With Never, each failure leaves a failed pod. The Job controller creates a
+// replacement after 10s, 20s, 40s and so on. With OnFailure there is only one
+// pod, and the kubelet restarts its container: immediately at first, then after
+// 10s, 20s and so on. The same backoffLimit ends both Jobs, but with OnFailure
+// the pod is then deleted and its logs are lost.
 package main
 
 import (

@@ -1,6 +1,6 @@
-// Package pages runs the manifests of the pages about Jobs and CronJobs on
-// kubernetes.io, retold in our own words in testdata, and checks that they end as
-// the pages say.
+// Package pages checks the examples from the Job and CronJob pages on
+// kubernetes.io. It runs equivalent manifests from testdata and verifies that
+// they end as the pages describe.
 package pages
 
 import (

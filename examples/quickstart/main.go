@@ -1,4 +1,4 @@
-// Command quickstart runs one Job in virtual time and prints what became of it.
+// Command quickstart runs one Job in virtual time and prints the outcome.
 package main
 
 import (

@@ -1,6 +1,6 @@
-// Package synctest tests code that sleeps, in a bubble of testing/synctest: a
-// cluster that follows the bubble's clock stands in for a real one, and an hour
-// takes no time.
+// Package synctest shows how to test code that sleeps. Inside a testing/synctest
+// bubble, a simulated cluster follows the bubble's clock, so an hour of waiting
+// passes instantly.
 package synctest
 
 import (

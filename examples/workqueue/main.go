@@ -1,6 +1,6 @@
-// Command workqueue runs a work queue: five pods share a hundred items. The
-// Job leaves completions unset, so that it is complete once one pod has found
-// the queue empty and the others have finished too.
+// Command workqueue simulates a work queue in which five pods share 100 items.
+// The Job leaves completions unset, so it is complete once one pod has found
+// the queue empty and the other pods have finished.
 package main
 
 import (

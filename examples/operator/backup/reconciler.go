@@ -1,6 +1,6 @@
-// Package backup is an operator that runs a Job for each Backup. A Job whose pod was
-// killed for want of memory is followed by one with twice as much; any other failure is
-// that of the Backup.
+// Package backup is an example operator that runs a Job for each Backup
+// resource. If the Job's pod is OOM-killed, the operator creates another Job
+// with twice the memory. Any other failure fails the Backup.
 package backup
 
 import (

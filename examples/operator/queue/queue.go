@@ -1,6 +1,6 @@
-// Package queue is a queue for Jobs that works as Kueue does: users create their Jobs
-// suspended, and the queue resumes those whose turn it is. A Job of higher priority
-// suspends one that runs.
+// Package queue is an example Job queue in the style of Kueue. Users create
+// suspended Jobs, and the queue resumes each Job when its turn comes. To make
+// room for a Job with higher priority, the queue suspends a running Job.
 package queue
 
 import (

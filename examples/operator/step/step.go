@@ -1,5 +1,5 @@
-// Package step is the step of a workflow that runs a Job, and another one if the exit
-// code says that it is worth a try.
+// Package step is an example workflow step that runs a Job. If the Job fails
+// with a retryable exit code, the step runs another Job.
 package step
 
 import (
