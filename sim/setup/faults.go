@@ -62,7 +62,7 @@ func (d *decoder) chance(o strict.Object) workload.Probability {
 	case err != nil:
 		d.Invalid(v, strings.TrimPrefix(err.Error(), fmt.Sprintf("invalid probability %q: ", text)))
 	case p == 0:
-		d.Invalid(v, "must be above 0: what never happens is to be left out")
+		d.Invalid(v, "must be greater than 0; to disable this entry, remove it")
 	}
 	return p
 }
@@ -71,9 +71,9 @@ func (d *decoder) chance(o strict.Object) workload.Probability {
 func (d *decoder) crash(o strict.Object, f *sim.Fault) {
 	crashes := f.Failure == sim.Crash || f.Failure == sim.LateCrash
 	if crashes && !slices.Contains(crashing, string(f.Component)) {
-		d.Required(o, "component", "of a crash, must be one of "+strict.QuoteAll(crashing))
+		d.Required(o, "component", "for a crash, the component must be one of "+strict.QuoteAll(crashing))
 	}
 	if down := o.Get("down"); down.Given() && !crashes {
-		d.Forbidden(down, `may only be given together with the failure "crash" or "lateCrash"`)
+		d.Forbidden(down, `may only be set if failure is "crash" or "lateCrash"`)
 	}
 }

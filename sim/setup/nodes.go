@@ -34,7 +34,7 @@ func (d *decoder) nodeList(o strict.Object) []sim.Node {
 func (d *decoder) room(o strict.Object) int {
 	n := d.number(o, "pods", false)
 	if given := o.Get("pods"); isZero(given) {
-		d.Invalid(given, "must be greater than 0; unschedulable: true keeps new pods away")
+		d.Invalid(given, "must be greater than 0; to keep new pods off the node, set unschedulable: true")
 	}
 	return n
 }
@@ -55,7 +55,7 @@ func (d *decoder) node(o strict.Object, name string) sim.Node {
 	case n.Name == "", slices.Contains(d.toGo, n.Name):
 	case slices.Contains(d.nodes, n.Name):
 		v := o.Get(name)
-		d.Add(jobsim.ErrorTypeDuplicate, v.Line, v.Path, strconv.Quote(n.Name), "there is a node of that name")
+		d.Add(jobsim.ErrorTypeDuplicate, v.Line, v.Path, strconv.Quote(n.Name), "a node with this name already exists")
 	default:
 		d.nodes = append(d.nodes, n.Name)
 	}
@@ -160,7 +160,7 @@ func (d *decoder) setCapacity(o strict.Object, field string) action {
 	d.checkNode(o, sim.Node{Allocatable: resources})
 	setsPods := o.Get("pods").Given()
 	if !setsPods && len(resources) == 0 {
-		d.Required(o, "pods", `must be a whole number; or give "cpu", "memory" or "resources"`)
+		d.Required(o, "pods", `set at least one of "pods", "cpu", "memory" and "resources"`)
 	}
 	return update(name, func(n *sim.Node) {
 		if setsPods {
@@ -175,7 +175,7 @@ func (d *decoder) setCapacity(o strict.Object, field string) action {
 func (d *decoder) labelNode(o strict.Object, field string) action {
 	name, labels := d.knownNode(o, field), d.labels(o)
 	if len(labels) == 0 {
-		d.Required(o, "labels", "must be labels with their values, such as {disk: fast}, or null for one that is taken off")
+		d.Required(o, "labels", "must be a mapping of labels, such as {disk: fast}; a null value removes the label")
 	}
 	set := map[string]string{}
 	for key, value := range labels {
@@ -196,7 +196,7 @@ func (d *decoder) labelNode(o strict.Object, field string) action {
 func (d *decoder) taintNode(o strict.Object, field string) action {
 	name, taints := d.knownNode(o, field), d.taints(o)
 	if !o.Get("taints").Given() {
-		d.Required(o, "taints", "must be taints such as key=value:NoSchedule")
+		d.Required(o, "taints", "must list the taints to add, such as key=value:NoSchedule")
 	}
 	d.checkNode(o, sim.Node{Taints: taints})
 	return update(name, func(n *sim.Node) {
@@ -210,7 +210,7 @@ func (d *decoder) taintNode(o strict.Object, field string) action {
 func (d *decoder) untaintNode(o strict.Object, field string) action {
 	name, taints := d.knownNode(o, field), d.Lines(o, "taints")
 	if len(taints) == 0 {
-		d.Required(o, "taints", "must be the keys of taints, or key:NoSchedule")
+		d.Required(o, "taints", "must list the taints to remove, as key or key:effect")
 	}
 	return update(name, func(n *sim.Node) {
 		n.Taints = slices.DeleteFunc(n.Taints, func(t pod.Taint) bool {

@@ -64,7 +64,7 @@ func ParseAt(name string, line int, data []byte) (*Cluster, error) {
 	var found *Cluster
 	err := strict.Read(name, line, data, Kind, func(d *strict.Decoder, v strict.Value) string {
 		if found != nil {
-			d.Forbidden(v, "there is a second document: a run has one cluster")
+			d.Forbidden(v, "only one Cluster document is allowed; merge the documents or remove this one")
 			return found.Name
 		}
 		found = (&decoder{Decoder: d, file: name, before: line - 1}).cluster(v)

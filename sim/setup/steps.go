@@ -88,6 +88,6 @@ func (d *decoder) noVerb(v strict.Value) {
 		d.Add(jobsim.ErrorTypeForbidden, f.Line, v.Path+"."+f.Name, "", fmt.Sprintf("unknown verb %q: allowed here are %s", f.Name, strict.QuoteAll(names)))
 	}
 	if len(unknown) == 0 {
-		d.Add(jobsim.ErrorTypeRequired, v.Line, v.Path, "", "must say what happens, with one of "+strict.QuoteAll(names))
+		d.Add(jobsim.ErrorTypeRequired, v.Line, v.Path, "", "a step needs one of these verbs: "+strict.QuoteAll(names))
 	}
 }

@@ -86,7 +86,7 @@ func (d *decoder) scale(o strict.Object, field string) action {
 		}
 	}
 	if len(spec) == 0 {
-		d.Required(o, "parallelism", `must be a whole number; or give "completions"`)
+		d.Required(o, "parallelism", `set "parallelism", "completions" or both`)
 	}
 	fields, _ := json.Marshal(map[string]any{"spec": spec}) // numbers always encode
 	return patched(d.target(o, field, job.Kind), string(fields))
@@ -96,7 +96,7 @@ func (d *decoder) patch(o strict.Object, field string) action {
 	with := o.Get("with")
 	switch {
 	case !with.Given():
-		d.Required(o, "with", "must be the fields that change, such as {spec: {backoffLimit: 3}}")
+		d.Required(o, "with", "must contain the fields to change, such as {spec: {backoffLimit: 3}}")
 		return nil
 	case with.Kind != document.Object:
 		d.WrongType(with, "must be a mapping")
