@@ -13,9 +13,10 @@
 //
 //   - To see what a manifest will do, run the command
 //     [github.com/jobsim/jobsim/examples/jobsim].
-//   - To test a Job from Go, use package simtest. For more control, create a
-//     cluster with sim.New and a workload, add a Job with Create, advance time
-//     with Run, RunFor or RunUntil, and read the Jobs, Pods and Events.
+//   - To test a Job from Go, build it with job.New and call simtest.RunJob. For
+//     more control, create a cluster with sim.New and a workload, add a Job
+//     with Create, advance time with Run, RunFor or RunUntil, and read the
+//     Jobs, Pods and Events.
 //   - To test an operator, use package kube or fakeclient.
 //   - To use the Job controller's logic in your own scheduler, see package job.
 //
