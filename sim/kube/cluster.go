@@ -16,11 +16,12 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Cluster is a [sim.Cluster] behind Kubernetes' own clients: what the code under
-// test creates through them runs in virtual time. See the package's overview.
+// Cluster wraps a [sim.Cluster] so that Kubernetes clients can use it. Jobs
+// that are created through those clients run in virtual time. Create a Cluster
+// with [New].
 //
-// A Cluster is safe for concurrent use by clients and [Cluster.Do]; only one caller at a
-// time may run it or let a clock drive it. Make one with [New].
+// The clients and [Cluster.Do] are safe for concurrent use. Only one call of
+// Run, RunFor, RunUntil or Follow may be active at a time.
 type Cluster struct {
 	// mu guards all that follows, unless live is there: then whoever is in Live.Do
 	// may touch it.
@@ -51,10 +52,13 @@ type key struct{ kind, namespace, name string }
 
 func keyOfMeta(kind string, m *jobsim.ObjectMeta) key { return key{kind, m.Namespace, m.Name} }
 
-// New returns a cluster in which nothing has happened yet. Made inside a bubble of
-// testing/synctest it catches up with the time of the bubble at each call, also of a client. Code
-// that only waits on a watch needs [Cluster.Run] or [Cluster.Follow] beside it. Its Start
-// is then the present moment of the bubble, unless cfg says otherwise.
+// New returns an empty cluster with the given configuration.
+//
+// If New is called inside a testing/synctest bubble, the cluster uses the
+// bubble's time, and cfg.Start defaults to the bubble's current time. Each call
+// to the cluster or one of its clients first advances the cluster to the
+// bubble's time. Code that only waits on a watch makes no such calls, so it
+// needs [Cluster.Run] or [Cluster.Follow].
 func New(cfg sim.Config) (*Cluster, error) {
 	k := &Cluster{bases: map[key]object{}, bubble: inBubble(), touched: make(chan struct{}, 1)}
 	if k.bubble {
@@ -74,10 +78,13 @@ func New(cfg sim.Config) (*Cluster, error) {
 	return k, nil
 }
 
-// Do calls f with the simulated cluster, for all that clients have no word for: to
-// lose a node, to arrange something with At, to read logs or why something was
-// decided. f must neither keep nor run the cluster. It must not use clients, as no function
-// may that the cluster calls, such as a Workload: they return an error then.
+// Do calls f with the underlying simulated cluster. Use it for operations that
+// Kubernetes clients do not offer, such as losing a node, scheduling an action
+// with At, or reading logs and explanations.
+//
+// f must not retain or run the cluster. The cluster's clients return an error
+// if they are used from f or from any other callback of the cluster, such as a
+// Workload.
 func (k *Cluster) Do(f func(*sim.Cluster) error) error {
 	if f == nil {
 		return errors.New("kube: Do: the function is nil")
@@ -115,29 +122,34 @@ func (k *Cluster) touch() {
 	}
 }
 
-// Tracker returns the cluster as the store of a fake client:
+// Tracker returns an object tracker that is backed by the cluster, for use in a
+// fake client such as controller-runtime's:
 //
-//	c := fake.NewClientBuilder().WithObjectTracker(k.Tracker()).Build() // controller-runtime's
+//	c := fake.NewClientBuilder().WithObjectTracker(k.Tracker()).Build()
 //
-// Jobs, CronJobs and Pods are those of the simulation; objects of all other kinds are
-// in a stock tracker. Kinds that client-go does not know, such as an operator's own, need
-// the scheme that was given to the client. An object that is created or updated is filled
-// with what was stored, as controller-runtime's client does. For Add see Fixtures in the
-// package's overview.
+// Jobs, CronJobs and Pods are simulated. Other kinds are stored in an ordinary
+// client-go tracker. To use kinds that client-go does not know, such as custom
+// resources, pass the client's scheme. Create and Update write the stored
+// object back into their argument, as controller-runtime's client does. For
+// Add, see Fixtures in the package documentation.
 //
-// Prefer the builder of package fakeclient. With a tracker alone controller-runtime's fake client
-//   - drops the options of deletions and evictions;
-//   - gives an Unstructured neither its UID nor its resourceVersion until it is read;
-//   - hands on nothing else of an update that takes the last finalizer off a terminating
-//     object, and later updates of a terminating pod are refused;
-//   - may report a conflict for a patch while time passes.
+// Prefer fakeclient.NewClientBuilder. With only a tracker, controller-runtime's
+// fake client has these limitations:
+//
+//   - It drops the options of deletions and evictions.
+//   - An Unstructured object has no UID or resourceVersion until it is read
+//     back.
+//   - An update that removes the last finalizer from a terminating object loses
+//     its other changes. Later updates of a terminating pod are rejected.
+//   - A patch may fail with a conflict while time is advancing.
 func (k *Cluster) Tracker(more ...*runtime.Scheme) clienttesting.ObjectTracker {
 	k.known.add(more...)
 	return &tracker{cluster: k, fills: true}
 }
 
-// Clientset returns client-go's fake clientset with the cluster behind it. There may
-// be several. Its own Tracker is empty; use that of the Cluster.
+// Clientset returns a new client-go fake clientset that is backed by the
+// cluster. A cluster can have several clientsets. The clientset's own Tracker
+// stays empty, so use [Cluster.Tracker] instead.
 func (k *Cluster) Clientset() *fake.Clientset {
 	c := fake.NewClientset()
 	r := &reactor{tracker: &tracker{cluster: k}}

@@ -11,26 +11,31 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// FromJob converts a Job to jobsim's type. Fields that the type lacks, such as those behind a
-// feature gate that is off by default, are left out: keep the Job itself for [ToJob]. Times are
-// cut to whole seconds, as in the API server.
+// FromJob converts a batch/v1 Job to a jobsim Job. Fields that jobsim's type
+// does not have are dropped, such as those behind a feature gate that is off by
+// default. To restore them later, pass the original Job to [ToJob]. Times are
+// truncated to whole seconds, as in the API server.
 func FromJob(j *batchv1.Job) *job.Job { return over(j, new(job.Job)) }
 
-// FromPod is [FromJob] for a Pod.
+// FromPod converts a core/v1 Pod to a jobsim Pod. See [FromJob] for details.
 func FromPod(p *corev1.Pod) *pod.Pod { return over(p, new(pod.Pod)) }
 
-// FromCronJob is [FromJob] for a CronJob.
+// FromCronJob converts a batch/v1 CronJob to a jobsim CronJob. See [FromJob]
+// for details.
 func FromCronJob(c *batchv1.CronJob) *cronjob.CronJob { return over(c, new(cronjob.CronJob)) }
 
-// ToJob converts j to the Kubernetes type. The result takes the fields that j's type lacks from
-// like, which may be nil and is not changed. If a pod spec or container of j has a nil Extra, those
-// fields come from like too. List items are matched by uid, name or type, or else by position.
+// ToJob converts a jobsim Job to a batch/v1 Job. Fields that jobsim's type does
+// not have are copied from like, which may be nil and is not modified. If a pod
+// spec or container in j has a nil Extra, the fields of Extra are also copied
+// from like. List elements of j and like are matched by uid, name or type, or
+// otherwise by position.
 func ToJob(j *job.Job, like *batchv1.Job) *batchv1.Job { return over(j, like.DeepCopy()) }
 
-// ToPod is [ToJob] for a Pod.
+// ToPod converts a jobsim Pod to a core/v1 Pod. See [ToJob] for details.
 func ToPod(p *pod.Pod, like *corev1.Pod) *corev1.Pod { return over(p, like.DeepCopy()) }
 
-// ToCronJob is [ToJob] for a CronJob.
+// ToCronJob converts a jobsim CronJob to a batch/v1 CronJob. See [ToJob] for
+// details.
 func ToCronJob(c *cronjob.CronJob, like *batchv1.CronJob) *batchv1.CronJob {
 	return over(c, like.DeepCopy())
 }

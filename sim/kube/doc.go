@@ -1,62 +1,78 @@
-// Package kube puts a simulated cluster behind Kubernetes' own clients, so that the
-// test of an operator, a workflow engine or a queue has Jobs that run: in virtual
-// time, with the failures that the test chooses, and with no status written by hand.
+// Package kube backs the fake Kubernetes clients with a simulated cluster. Use
+// it to test an operator, workflow engine or queue that creates Jobs. The Jobs
+// run in virtual time and fail as the test specifies, so the test never has to
+// write a Job status by hand.
 //
 //	k, err := kube.New(sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())})
-//	c := k.Clientset() // client-go's fake; for controller-runtime's see package fakeclient
+//	c := k.Clientset() // for a controller-runtime client, see package fakeclient
 //	c.BatchV1().Jobs("default").Create(ctx, job, metav1.CreateOptions{}) // the code under test
 //	err = k.Run()
-//	j, _ := c.BatchV1().Jobs("default").Get(ctx, "pi", metav1.GetOptions{}) // Complete, as Kubernetes would
+//	j, _ := c.BatchV1().Jobs("default").Get(ctx, "pi", metav1.GetOptions{}) // Complete after one retry
 //
-// It stands in for a whole cluster. An API server that has no controllers, such as that of
-// envtest, gets them from package controller below this one, and a [Kubelet] runs its pods.
+// A [Cluster] needs no API server. If your test already has an API server
+// without controllers, such as envtest's, use package sim/kube/controller to
+// run its Jobs and a [Kubelet] to run its pods.
 //
-// # What is where
+// # What is simulated
 //
-// Jobs, CronJobs and Pods are objects of the simulation: they have defaults, are
-// checked, get UIDs, generated names and resourceVersions, are deleted gracefully and
-// garbage collected. Objects of all other kinds are in a stock tracker of client-go.
-// What the simulation has no field for (volumes, service accounts, lifecycle hooks) is kept
-// beside it and comes back with the object, and on the pods that are made from a
-// template.
+// Jobs, CronJobs and Pods are simulated. They are defaulted and validated, and
+// they get UIDs, generated names and resourceVersions. Graceful deletion and
+// garbage collection apply to them. Objects of all other kinds are stored in an
+// ordinary client-go object tracker.
+//
+// Fields that jobsim's types do not have, such as those behind a feature gate
+// that is off by default, are preserved. Clients read them back unchanged, and
+// pods inherit them from their template.
 //
 // # Fixtures
 //
-// A Job, CronJob or Pod that a test adds (Add of the tracker, WithObjects of controller-runtime)
-// keeps its UID, its creationTimestamp and its status. The spec is checked, the status is not. The
-// order does not matter, as long as all are added before time passes and before [Cluster.Follow].
-// A running container goes on, and its workload begins then. Times and names of nodes are taken
-// as they are: choose Start and Nodes of the [sim.Config] to fit, since a pod on an unknown node
-// is removed as in any cluster, and an unfinished Job whose startTime is yet to come is refused.
-// A watch that is open sees the object added without its status, and then modified. See [sim.Import].
+// A test can load existing Jobs, CronJobs and Pods with the tracker's Add
+// method or controller-runtime's WithObjects. These objects keep their UID,
+// creationTimestamp and status. Their spec is validated, but their status is
+// not. Add them in any order, but before time advances and before calling
+// [Cluster.Follow]. See also [sim.Import].
 //
-// An added object that has a resourceVersion, as WithObjects gives one to each, is filled with what
-// was stored, so that it can be updated: give each cluster a copy of its own. An Unstructured
-// of WithObjects has to be read first.
+//   - A running container keeps running. Its workload starts when the pod is
+//     added.
+//   - Timestamps and node names are not adjusted, so set Start and Nodes in
+//     [sim.Config] to match. A pod on an unknown node is deleted, as in a real
+//     cluster. An unfinished Job whose startTime is in the future is rejected.
+//   - An open watch receives an Added event without the status, followed by a
+//     Modified event.
+//   - If an added object has a resourceVersion, it is overwritten with the
+//     stored object so that the test can update it. WithObjects gives every
+//     object a resourceVersion, so pass each cluster its own copy. An
+//     Unstructured object passed to WithObjects must be read back before it is
+//     updated.
 //
 // # Time
 //
-// Time passes in [Cluster.Run], [Cluster.RunFor] and [Cluster.RunUntil], or while a
-// clock drives the cluster ([Cluster.Follow]). Inside a bubble of testing/synctest an
-// operator then reacts at the virtual moment of each revision.
+// Virtual time advances during [Cluster.Run], [Cluster.RunFor] and
+// [Cluster.RunUntil], or while the cluster follows a clock (see
+// [Cluster.Follow]). Inside a testing/synctest bubble, an operator reacts to
+// each change at the virtual time of that change.
 //
-// In a bubble each request about what is simulated also brings the cluster to the time of the
-// bubble, so code that sleeps and polls needs neither. Code that only waits on a watch or an
-// informer makes no request: its Jobs stand still unless a run is under way, or the test has
+// In a bubble, every request for a simulated object also advances the cluster
+// to the bubble's time. Code that sleeps and polls therefore needs neither Run
+// nor Follow. Code that only waits on a watch or an informer makes no requests.
+// Its Jobs make progress only during a run, or if the test calls:
 //
 //	defer k.Follow(sim.RealClock{})()
 //
-// # What is not there
+// # Limitations
 //
-// A server-side apply of what is simulated, and subresources other than status and eviction, are
-// refused in one sentence. No PodDisruptionBudget holds an eviction up. Events of the simulation
-// can be read and watched only, and no watch shows that one expires. A watch can go on from their
-// resourceVersion, but not from an event that a client wrote: the cluster gives that none.
-// What the simulation has no field for gets no defaults and is not validated, except that it is
-// immutable in the template of a Job and the spec of a pod; elsewhere a change of nothing else
-// has no revision.
-//
-// A Job outlives its owner, unless that is a CronJob: objects of other kinds are
-// not garbage collected, nor is what they own. Watches of other kinds are client-go's: one that does not
-// receive panics after 100 events.
+//   - Server-side apply of a simulated kind returns an error, as do
+//     subresources other than status and eviction.
+//   - PodDisruptionBudgets do not block evictions.
+//   - Events from the simulation are read-only, and watches do not report when
+//     they expire. A watch can resume from the resourceVersion of a simulated
+//     event. Events written by clients get no resourceVersion.
+//   - Fields that jobsim's types do not have are neither defaulted nor
+//     validated. They are immutable in a Job's template and a pod's spec.
+//     Elsewhere, an update that changes only such fields creates no new
+//     revision.
+//   - Objects of other kinds, and the objects that they own, are not garbage
+//     collected. A Job therefore outlives any owner other than a CronJob.
+//   - Watches of other kinds use client-go's fake watcher, which panics after
+//     100 unread events.
 package kube

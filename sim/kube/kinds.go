@@ -107,8 +107,8 @@ func kindOfObject(o runtime.Object) *kind {
 	return nil
 }
 
-// ResourceOf returns the resource of a Job, a CronJob or a Pod, which may be typed, unstructured
-// or metadata only. For all other objects simulated is false.
+// ResourceOf reports whether o is a Job, CronJob or Pod, and if so returns its
+// resource. o may be typed, unstructured or metadata-only.
 func ResourceOf(o runtime.Object) (resource schema.GroupVersionResource, simulated bool) {
 	if k := kindOfObject(o); k != nil {
 		return k.gvr, true

@@ -26,29 +26,31 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Kubelet runs the pods of an API server that has no nodes, such as that of envtest, in real
-// time: each is bound to a node, its containers do what the Workload says, and its status is
-// stored. For the Jobs there is package controller.
+// Kubelet simulates pods in real time for an API server that has no nodes, such
+// as envtest's. It binds each pod to a simulated node, runs the containers as
+// Config.Workload specifies, and writes the pod's status. To run Jobs as well,
+// use package sim/kube/controller.
 //
-// A Kubelet never touches a pod that is bound to a node it does not simulate. It knows its nodes
-// by name and, unless ManagedBy is set, binds every unbound pod to one of them, so it must not run
-// in a cluster that has real nodes.
+// Do not run a Kubelet in a cluster that has real nodes. It never touches a pod
+// that is bound to a node it does not simulate, but it recognizes its nodes
+// only by name. Unless ManagedBy is set, it binds every unbound pod.
 //
-// The pods run in a simulated cluster, which has a copy of each. Their events and logs are not
-// sent to the API server.
+// Internally, a copy of each pod runs in a simulated cluster. Events and logs
+// from that cluster are not sent to the API server.
 type Kubelet struct {
-	// Client makes all calls.
+	// Client is used for all API requests.
 	Client kubernetes.Interface
-	// Config is the cluster of the copies: what containers do, and its nodes. Its controllers
-	// of Jobs do nothing.
+	// Config configures the simulated cluster that runs the pods, including its
+	// Workload and nodes. That cluster's Job controller is disabled.
 	Config sim.Config
 	// ManagedBy restricts the Kubelet to the pods of Jobs with this spec.managedBy. If it is
 	// empty, the Kubelet also runs the pods of other Jobs and pods without a Job.
 	ManagedBy string
 }
 
-// Run runs pods until the context is done. It returns an error when the simulated cluster ends
-// before, such as by a Workload that panics or has no answer, or by a bound of the Config.
+// Run simulates pods until ctx is done. It returns an error if the simulation
+// stops earlier, for example because the Workload panics, the Workload has no
+// rule for a container, or a limit in Config is reached.
 func (l Kubelet) Run(ctx context.Context) error {
 	if l.Client == nil {
 		return errors.New("kube: Kubelet: Client: Required value")

@@ -20,8 +20,9 @@ import (
 // subresource.
 type reactor struct{ tracker *tracker }
 
-// React answers an action as a [Cluster.Clientset] does. Package fakeclient calls it for the
-// requests that controller-runtime's fake client would change on their way to a tracker.
+// React handles a fake client action in the same way as a clientset from
+// [Cluster.Clientset]. Package fakeclient uses it for requests that
+// controller-runtime's fake client would alter before they reach a tracker.
 func (k *Cluster) React(action clienttesting.Action) (handled bool, answer runtime.Object, err error) {
 	return (&reactor{tracker: &tracker{cluster: k}}).react(action)
 }

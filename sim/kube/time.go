@@ -22,22 +22,21 @@ func inBubble() (in bool) {
 	return true
 }
 
-// Run lets time pass until every Job is finished and every pod has ended, as
-// [sim.Cluster.Run] does.
+// Run advances virtual time until every Job has finished and every pod has
+// terminated, like [sim.Cluster.Run].
 //
-// Made inside a bubble of testing/synctest, a Cluster has the time of the bubble: it
-// sleeps until the next thing is due, and once that has happened it waits
-// (synctest.Wait) until all goroutines of the bubble have done what they do about
-// it. So an operator reacts at the virtual moment of each revision, and the code
-// under test may sleep.
+// If the Cluster was created inside a testing/synctest bubble, Run sleeps until
+// each step of the simulation is due. After each step it calls synctest.Wait,
+// so that the other goroutines can react. An operator therefore sees each
+// change at the virtual time of that change, and the code under test may sleep.
 //
-// When nothing is due in the cluster but the same retries, and the run is not over, it waits for up to a day
-// of the bubble's time for a goroutine that changes something, and then returns the
-// [*sim.IdleError].
+// If the Jobs are unfinished and the cluster is idle or only repeats the same
+// retries, Run waits up to one day of bubble time for a goroutine to change
+// something. It then returns a [*sim.IdleError].
 //
-// Outside a bubble Run does not wait for anyone: what goroutines do about a revision
-// comes at whatever later virtual time the cluster has got to. For an operator that
-// runs beside the test use a bubble, or [Cluster.Follow].
+// Outside a bubble, Run does not wait for other goroutines, so their reactions
+// take effect at an unpredictable later virtual time. If an operator runs
+// concurrently with the test, use a bubble or [Cluster.Follow].
 func (k *Cluster) Run() error {
 	repeatsSince := time.Duration(-1)
 	return k.run(func(c *sim.Cluster) (bool, error) {
@@ -57,8 +56,9 @@ func (k *Cluster) Run() error {
 	})
 }
 
-// RunUntil lets time pass until the condition holds, as [sim.Cluster.RunUntil] does;
-// see [Cluster.Run].
+// RunUntil advances virtual time until condition returns true, like
+// [sim.Cluster.RunUntil]. See [Cluster.Run] for its behavior in a synctest
+// bubble.
 func (k *Cluster) RunUntil(condition func(*sim.Cluster) bool) error {
 	if condition == nil {
 		return fmt.Errorf("kube: RunUntil: the condition is nil")
@@ -66,7 +66,8 @@ func (k *Cluster) RunUntil(condition func(*sim.Cluster) bool) error {
 	return k.run(func(c *sim.Cluster) (bool, error) { return condition(c), nil })
 }
 
-// RunFor lets d of virtual time pass; see [Cluster.Run].
+// RunFor advances virtual time by d. See [Cluster.Run] for its behavior in a
+// synctest bubble.
 func (k *Cluster) RunFor(d time.Duration) error {
 	if d < 0 {
 		return fmt.Errorf("kube: RunFor: Invalid value: %s: must be greater than or equal to 0", d)
@@ -198,11 +199,12 @@ func (k *Cluster) catchUp() error {
 	return nil
 }
 
-// Follow lets a clock drive the cluster from now on, until stop is called: with
-// [sim.RealClock] that is real time, in which a test may poll until something holds.
-// See [sim.Follow]. During a run, and while another clock drives the cluster, it is a
-// mistake: from then on every call of the cluster and of its clients returns an error that
-// says so.
+// Follow makes the cluster advance with clock until stop is called. With
+// [sim.RealClock] the cluster runs in real time, so a test can poll for a
+// condition. See [sim.Follow].
+//
+// Do not call Follow during a run or while the cluster follows another clock.
+// If you do, every later call to the cluster or its clients returns an error.
 func (k *Cluster) Follow(clock sim.Clock) (stop func()) {
 	if err := k.enter(); err != nil {
 		k.mistake.Store(&err)
