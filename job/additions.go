@@ -9,38 +9,39 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// The environment variable that every container of an Indexed Job has, unless
-// it has one of that name: its value comes from the pod's label of this field
-// path (upstream: addCompletionIndexEnvVariables).
+// CompletionIndexEnv is the environment variable that holds a pod's completion
+// index. It is added to every container of an Indexed Job that does not already
+// define it. Its value comes from the downward API path
+// CompletionIndexFieldPath (upstream: addCompletionIndexEnvVariables).
 const (
 	CompletionIndexEnv       = "JOB_COMPLETION_INDEX"
 	CompletionIndexFieldPath = "metadata.labels['" + CompletionIndexAnnotation + "']"
 )
 
-// Additions are all that makes a pod of the Job out of a copy of its template,
-// as plain data: for a caller whose templates are of another type than
-// [pod.Template], such as that of k8s.io/api, and have more fields. Nothing else of
-// the template changes.
+// Additions lists the changes that turn a copy of a Job's pod template into a
+// pod. Use it instead of [Job.NewPod] if your templates have a type other than
+// [pod.Template], such as the type in k8s.io/api. The rest of the template
+// stays unchanged.
 type Additions struct {
-	// GenerateName and Namespace replace what the template has of them.
+	// GenerateName and Namespace replace the template's values.
 	GenerateName, Namespace string
-	// Labels and Annotations are to be set beside those of the template, and in
-	// the place of those of the same name.
+	// Labels and Annotations are merged into the template's maps, overriding
+	// entries with the same key.
 	Labels, Annotations map[string]string
-	// Finalizer is to be appended, unless the template has it: the
-	// [TrackingFinalizer].
+	// Finalizer is the [TrackingFinalizer]. Append it unless the template
+	// already has it.
 	Finalizer string
-	// Owner is to be appended to the owner references.
+	// Owner refers to the Job. Append it to the pod's owner references.
 	Owner jobsim.OwnerReference
-	// Hostname is to be set; empty: that of the template stays.
+	// Hostname, if not empty, replaces the template's hostname.
 	Hostname string
-	// Env is to be appended to the variables of each container and init container
-	// that has none of its name; nil: there is none.
+	// Env, if not nil, must be added to every container and init container that
+	// has no variable of the same name.
 	Env *pod.EnvVar
 }
 
-// Additions returns what a pod of the Job has beyond the template. A nil Job
-// has none.
+// Additions returns the changes that turn j's pod template into the pod for c.
+// If j is nil, it returns the zero value.
 func (c Creation) Additions(j *Job) Additions {
 	if j == nil {
 		return Additions{}
@@ -60,10 +61,12 @@ func (c Creation) Additions(j *Job) Additions {
 	return a
 }
 
-// SetIndex makes a pod of the Job that of the Creation's index, in all that differs
-// between the pods of two indexes; without an index it changes nothing. A caller who
-// makes many pods may keep one of [Job.NewPod] and do this to copies of it: maps are
-// replaced.
+// SetIndex sets the fields of p that depend on c's completion index:
+// generateName, hostname, and the index label and annotations. It does nothing
+// if c has no index.
+//
+// SetIndex replaces p's maps instead of modifying them. To create many pods
+// cheaply, call [Job.NewPod] once and then call SetIndex on shallow copies.
 func (c Creation) SetIndex(j *Job, p *pod.Pod) {
 	if c.Index == nil || j == nil || p == nil {
 		return

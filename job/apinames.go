@@ -1,6 +1,6 @@
 package job
 
-// The condition types, under their names in k8s.io/api/batch/v1.
+// Aliases for the condition types, named as in k8s.io/api/batch/v1.
 const (
 	JobSuspended          = Suspended
 	JobComplete           = Complete
@@ -9,7 +9,7 @@ const (
 	JobSuccessCriteriaMet = SuccessCriteriaMet
 )
 
-// The reasons of conditions, under their names in k8s.io/api/batch/v1.
+// Aliases for the condition reasons, named as in k8s.io/api/batch/v1.
 const (
 	JobReasonPodFailurePolicy         = ReasonPodFailurePolicy
 	JobReasonBackoffLimitExceeded     = ReasonBackoffLimitExceeded
@@ -20,13 +20,14 @@ const (
 	JobReasonCompletionsReached       = ReasonCompletionsReached
 )
 
-// The completion modes, under their names in k8s.io/api/batch/v1.
+// Aliases for the completion modes, named as in k8s.io/api/batch/v1.
 const (
 	NonIndexedCompletion = NonIndexed
 	IndexedCompletion    = Indexed
 )
 
-// The actions and operators of pod failure policies, under their names in k8s.io/api/batch/v1.
+// Aliases for the pod failure policy actions and operators, named as in
+// k8s.io/api/batch/v1.
 const (
 	PodFailurePolicyActionFailJob      = ActionFailJob
 	PodFailurePolicyActionFailIndex    = ActionFailIndex
@@ -36,7 +37,8 @@ const (
 	PodFailurePolicyOnExitCodesOpNotIn = ExitCodesNotIn
 )
 
-// The labels, annotations, finalizer and controller name, under their names in k8s.io/api/batch/v1.
+// Aliases for the label keys, annotation keys, finalizer and controller name,
+// named as in k8s.io/api/batch/v1.
 const (
 	JobNameLabel                          = NameLabel
 	JobCompletionIndexAnnotation          = CompletionIndexAnnotation
@@ -47,6 +49,7 @@ const (
 	ControllerUidLabel                    = ControllerUIDLabel
 )
 
-// TerminatingOrFailed is the name of [ReplaceTerminatingOrFailed] in k8s.io/api/batch/v1. The other
-// policy is called Failed there. Here it is [ReplaceFailed], because [Failed] is a condition type.
+// TerminatingOrFailed is an alias for [ReplaceTerminatingOrFailed], named as in
+// k8s.io/api/batch/v1. [ReplaceFailed] has no such alias, because the name
+// [Failed] is taken by a condition type.
 const TerminatingOrFailed = ReplaceTerminatingOrFailed

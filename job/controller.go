@@ -8,41 +8,43 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// Controller is the Job controller as a set of rules: a value goes in, a
-// decision comes out. [Controller.Plan] returns the calls to make,
-// [Controller.Settle] what follows from their results, and
-// [Controller.Reconcile] both at once for a caller whose calls do not fail.
+// Controller implements the logic of the Kubernetes Job controller as pure
+// functions. [Controller.Plan] returns the API calls to make, and
+// [Controller.Settle] computes the new status from their results.
+// [Controller.Reconcile] does both, assuming that all calls succeed.
 //
-// It holds what a release or an operator may set. The zero value is
-// Kubernetes as it is ([jobsim.KubernetesVersion]): a field that is zero has its
-// default. [Controller.Validate] names the
-// values that are not allowed. A Controller keeps no state, so one serves all
-// Jobs and is safe for concurrent use.
+// The fields are the controller's settings. The zero value behaves like the
+// release named by [jobsim.KubernetesVersion]. Use [Controller.Validate] to
+// check other settings. A Controller keeps no state, so it can serve any number
+// of Jobs and is safe for concurrent use.
 type Controller struct {
-	// PodFailureBackOff is the wait before a failed pod is replaced; nil:
-	// [backoff.PodFailure], 10 s doubling to 10 min. A pointer to the zero
-	// Exponential: no wait.
+	// PodFailureBackOff is the delay before a failed pod is replaced. If it is
+	// nil, [backoff.PodFailure] is used: 10s, doubling up to 10m. A pointer to
+	// the zero Exponential disables the delay.
 	PodFailureBackOff *backoff.Exponential
-	// IgnoreBackoffLimit lets a Job fail any number of times, as before
-	// Kubernetes 1.8, which introduced spec.backoffLimit
+	// IgnoreBackoffLimit disables spec.backoffLimit, so failed pods are retried
+	// without limit. Jobs behaved this way before Kubernetes 1.8
 	// (kubernetes/kubernetes#48075).
 	IgnoreBackoffLimit bool
-	// MaxPodCreateDeletePerSync is the most pods that one sync creates, or
-	// deletes as surplus; 0: 500. Negative is not allowed.
+	// MaxPodCreateDeletePerSync limits how many pods one sync creates, or how
+	// many excess pods it deletes. If it is 0, the limit is 500. It must not be
+	// negative.
 	MaxPodCreateDeletePerSync int
-	// MaxUncountedPods is the most pods that one sync counts; 0: 500. Negative
-	// is not allowed.
+	// MaxUncountedPods limits how many finished pods one sync adds to the Job's
+	// status. If it is 0, the limit is 500. It must not be negative.
 	MaxUncountedPods int
 
 	// The next two are for the caller, who decides when a sync takes place.
 
-	// SyncJobBatchPeriod is the wait between a change of a pod or of the status
-	// and the sync that it causes, so that one sync serves many changes; nil:
-	// 1 s. It is also the shortest wait for PodFailureBackOff. Negative is not
-	// allowed. See [Controller.SyncDelay].
+	// SyncJobBatchPeriod is the delay between a change to a pod or the Job's
+	// status and the next sync, so that one sync handles many changes. It is
+	// also the minimum wait for PodFailureBackOff. If it is nil, 1s is used. It
+	// must not be negative. The caller schedules the syncs, using
+	// [Controller.SyncDelay].
 	SyncJobBatchPeriod *time.Duration
-	// APIBackOff is the wait before a failed sync is tried again; nil: 1 s
-	// doubling to 60 s (upstream: DefaultJobApiBackOff, MaxJobApiBackOff). See
+	// APIBackOff is the delay before a failed sync is retried. If it is nil,
+	// the delay is 1s, doubling up to 1m (upstream: DefaultJobApiBackOff,
+	// MaxJobApiBackOff). The caller schedules the retries, using
 	// [Controller.RetryAfter].
 	APIBackOff *backoff.Exponential
 
@@ -76,10 +78,10 @@ const (
 
 var defaultAPIBackOff = backoff.Exponential{Initial: time.Second, Max: time.Minute}
 
-// WithoutLimitAndDelay returns a Controller that replaces every failed pod at
-// once, without a limit on the failures, a wait after them or a batch period:
-// how Jobs were retried before Kubernetes 1.8. In all else it is the current
-// controller.
+// WithoutLimitAndDelay returns a Controller that replaces every failed pod
+// immediately, as Kubernetes did before 1.8. It has no back-off limit, no
+// back-off delay and no batch period. Otherwise it behaves like the zero
+// Controller.
 func WithoutLimitAndDelay() Controller {
 	return Controller{
 		PodFailureBackOff:  new(backoff.Exponential),
@@ -88,23 +90,23 @@ func WithoutLimitAndDelay() Controller {
 	}
 }
 
-// SyncDelay returns how long after a change of a pod or of the status the Job
-// is to be synced. A new Job, and one whose spec changed, is synced at once
+// SyncDelay returns how long to wait before syncing a Job after one of its pods
+// or its status changes. Do not wait if the Job is new or its spec changed
 // (upstream: enqueueSyncJobBatched, enqueueSyncJobImmediately).
 func (c Controller) SyncDelay() time.Duration {
 	return max(0, field.ValueOr(c.SyncJobBatchPeriod, deprecatedDuration(c.SyncBatchPeriod, defaultSyncJobBatchPeriod)))
 }
 
-// RetryAfter returns how long to wait before a sync is tried again after so
-// many failed ones in a row; 0 for none (upstream: AddRateLimited).
+// RetryAfter returns how long to wait before retrying after failedSyncs
+// consecutive failed syncs. It returns 0 if failedSyncs is 0 (upstream:
+// AddRateLimited).
 func (c Controller) RetryAfter(failedSyncs int) time.Duration {
 	return c.apiBackOff().After(failedSyncs)
 }
 
-// Validate returns an error for each field whose value is not allowed, named
-// as in Go: SyncJobBatchPeriod. Where a Controller is used all the same, a
-// negative number of pods counts as 0, the default, and a negative duration as
-// none.
+// Validate returns an error for each invalid field of c. The errors use Go
+// field names, such as SyncJobBatchPeriod. If an invalid Controller is used
+// anyway, negative numbers and durations are treated as 0.
 func (c Controller) Validate() []*jobsim.FieldError {
 	var errs field.Errors
 	number := func(name field.Path, n int64) { errs.Nonnegative(name, n) }

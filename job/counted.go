@@ -2,17 +2,18 @@ package job
 
 import "github.com/jobsim/jobsim/pod"
 
-// PodCounts are active pods of a Job that are only counted; see
-// [Controller.PlanCounted]. The zero PodCounts has none.
+// PodCounts summarizes a set of active pods for [Controller.PlanCounted]. The
+// zero value represents no pods.
 type PodCounts struct {
-	// Active is how many pods there are, and Ready how many of them are ready.
+	// Active is the number of active pods. Ready is how many of them are ready.
 	Active, Ready int32
-	// Restarts are those of the containers of pods that are Pending or Running.
+	// Restarts is the total number of container restarts in Pending and Running
+	// pods.
 	Restarts int64
 }
 
-// Count adds a pod so many times; -1 takes away what was added for the pod as it was
-// then. Nil is no pod.
+// Count adds p to the counts the given number of times. To remove a pod, pass
+// -1 and the same version of the pod that was added. A nil pod is ignored.
 func (c *PodCounts) Count(p *pod.Pod, times int32) {
 	if p == nil {
 		return
@@ -28,13 +29,14 @@ func (c *PodCounts) Count(p *pod.Pod, times int32) {
 	}
 }
 
-// PlanCounted is [Controller.Plan] for a caller with so many pods that it costs too much
-// to look at each of them at every sync. Of the Job's own active pods, with labels that
-// its selector matches, those whose numbers are in rest may be left out of the
-// Observation. Plan comes to the same with all of them.
+// PlanCounted is a faster [Controller.Plan] for Jobs with many pods. The caller
+// may omit active pods from o.Pods and summarize them in rest. The omitted pods
+// must belong to the Job and match its selector. The result equals the Plan for
+// the full list of pods.
 //
-// If ok is false there is no Plan: it is about single pods of the rest, such as those
-// to be deleted. Then call Plan with all. That is always so with an Indexed Job.
+// If ok is false, the decision needs the individual pods, for example to choose
+// which to delete. Call Plan with all pods instead. For an Indexed Job, ok is
+// false whenever pods are omitted.
 func (c Controller) PlanCounted(o Observation, rest PodCounts) (p Plan, ok bool) {
 	switch {
 	case ignores(o.Job) || rest.Active == 0:

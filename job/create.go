@@ -8,23 +8,24 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// APIVersion and Kind of a Job.
+// The apiVersion and kind of a Job.
 const (
 	APIVersion = "batch/v1"
 	Kind       = "Job"
 )
 
-// ErrNotTried is the result of a creation that [SlowStart] left out after
-// another one failed.
+// ErrNotTried is the error for a pod creation that [SlowStart] skipped because
+// an earlier creation failed.
 var ErrNotTried = errors.New("not tried, since another creation failed")
 
-// ErrFinalizer is to be wrapped by the result of a [Deletion] whose
-// TrackingFinalizer could not be removed.
+// ErrFinalizer means that a pod was not deleted because its TrackingFinalizer
+// could not be removed. Wrap it in the error that you report for the
+// [Deletion].
 var ErrFinalizer = errors.New("removing completion finalizer")
 
-// ErrPodGone is the result of a [Deletion] whose pod was not found when the TrackingFinalizer
-// was to be removed. That is no failure, but the sync goes on counting the pod as ready if it
-// was (upstream: deleteJobPods).
+// ErrPodGone is the error to report for a [Deletion] if the pod was not found
+// while removing its TrackingFinalizer. It does not fail the sync. If the pod
+// was ready, this sync still counts it as ready (upstream: deleteJobPods).
 var ErrPodGone = errors.New("the pod is gone")
 
 func isPodGone(err error) bool { return errors.Is(err, ErrPodGone) }
@@ -39,11 +40,13 @@ const slowStartInitialBatchSize = 1
 
 var errNilCreate = errors.New("job: SlowStart: the function is nil")
 
-// SlowStart makes the creations of a Plan in batches of 1, 2, 4 and so on.
-// After a batch in which one failed the rest is left out, with [ErrNotTried],
-// so that what would fail them all is not tried for each (upstream: manageJob).
-// What it returns is Results.Create. A nil function creates nothing: the first
-// creation has failed.
+// SlowStart calls create for each creation, in batches of 1, 2, 4 and so on. If
+// a call fails, SlowStart finishes that batch and skips the remaining creations
+// with [ErrNotTried]. This avoids sending many requests that would fail for the
+// same reason (upstream: manageJob).
+//
+// Use the returned errors as Results.Create. If create is nil, the first
+// creation fails.
 func SlowStart(creations []Creation, create func(Creation) error) []error {
 	if create == nil {
 		return SlowStartBatches(creations, nil)
@@ -62,9 +65,9 @@ func SlowStart(creations []Creation, create func(Creation) error) []error {
 	})
 }
 
-// SlowStartBatches is [SlowStart] for a function that makes a whole batch, such
-// as one that makes its creations at the same time, as upstream does. It returns
-// their errors by position, or nil if there are none.
+// SlowStartBatches is like [SlowStart] but passes a whole batch to create,
+// which can then create the pods concurrently as Kubernetes does. create must
+// return one result per creation, in order, or nil if all succeeded.
 func SlowStartBatches(creations []Creation, create func(batch []Creation) []error) []error {
 	if create == nil {
 		create = func([]Creation) []error { return []error{errNilCreate} }
@@ -85,9 +88,10 @@ func SlowStartBatches(creations []Creation, create func(batch []Creation) []erro
 	return nil
 }
 
-// NewPod returns the pod to create for a Creation: the Job's template with its
-// [Creation.Additions]. Whoever creates it gives it a name that begins with its
-// GenerateName. What the Job does not change is shared with the template.
+// NewPod returns the pod to create for c, which is the Job's template plus
+// [Creation.Additions]. The pod has no name yet, so the caller must generate
+// one from its GenerateName. The pod shares unchanged maps and slices with the
+// template.
 func (j *Job) NewPod(c Creation) *pod.Pod {
 	template, a := &j.Spec.Template, c.Additions(j)
 	p := &pod.Pod{
@@ -110,7 +114,8 @@ func (j *Job) NewPod(c Creation) *pod.Pod {
 	return p
 }
 
-// ControllerReference is the owner reference by which a pod belongs to the Job.
+// ControllerReference returns the owner reference that marks j as a pod's
+// controller.
 func (j *Job) ControllerReference() jobsim.OwnerReference {
 	return jobsim.NewControllerRef(&j.ObjectMeta, APIVersion, Kind)
 }

@@ -13,17 +13,16 @@ import (
 // spec does not say.
 const defaultBackoffLimit = 6
 
-// SetDefaults fills the fields that were not given, as the API server does
-// with a Job that it reads (SetDefaults_Job in pkg/apis/batch/v1/defaults.go).
-// To do it twice changes nothing.
+// SetDefaults sets unset fields to their defaults, as the API server does
+// (upstream: SetDefaults_Job in pkg/apis/batch/v1). It is idempotent.
 //
-// A Job without labels gets those of its template. From then on both are one
-// map, until PrepareForCreate parts them: so, as in the API server, the labels
-// that it adds to the template appear on the Job too.
+// A Job without labels shares its template's label map until
+// [Job.PrepareForCreate] separates the two. As in the API server, the labels
+// that PrepareForCreate adds to the template then also appear on the Job.
 //
-// The API server also does it with each Job that it reads from its store. A
-// Job whose template had no labels of its own therefore shows the generated
-// ones when it is read back: do it again once the Job is stored.
+// The API server also applies defaults when it reads a Job from storage. If the
+// template had no labels, the Job gets the generated labels at that point. To
+// match this, call SetDefaults again after storing the Job.
 func (j *Job) SetDefaults() {
 	if len(j.Labels) == 0 && j.Spec.Template.Labels != nil {
 		j.Labels = j.Spec.Template.Labels
@@ -73,9 +72,10 @@ func (s *Spec) defaultPodReplacementPolicy() PodReplacementPolicy {
 	return ReplaceTerminatingOrFailed
 }
 
-// SetTemplateDefaults fills the fields that were not given of the spec in a template of
-// Jobs, such as that of a CronJob: those of the podFailurePolicy and of the pod template.
-// The other fields stay as they are until a Job is made of it.
+// SetTemplateDefaults applies the defaults for a Job template, such as a
+// CronJob's jobTemplate. Only podFailurePolicy and the pod template are
+// defaulted. The other fields get their defaults when a Job is created from the
+// template.
 func (s *Spec) SetTemplateDefaults() {
 	s.PodFailurePolicy.setDefaults()
 	s.Template.SetDefaults()
@@ -94,15 +94,15 @@ func (p *PodFailurePolicy) setDefaults() {
 	}
 }
 
-// PrepareForCreate does what the API server does with a Job between defaulting
-// and validation when it is created: it generates the selector, clears the
-// status and starts the generation at 1. The Job has its name and UID by then.
+// PrepareForCreate generates the selector, clears the status and sets the
+// generation to 1. The API server does this to a new Job between defaulting and
+// validation. The Job must already have its name and UID.
 //
-// The generated selector picks the Job's own pods and no others, by labels that
-// are added to the template: the UID and the name of the Job, under the names
-// of today and of before 1.27. It is left out where manualSelector is true. What
-// is there already stays, also where it is wrong; [Validate] returns an error
-// then.
+// The generated selector matches only the Job's own pods. For that purpose the
+// template gets labels with the Job's name and UID, under both the current keys
+// and the keys used before Kubernetes 1.27. Nothing is generated if
+// manualSelector is true. Existing labels and selector entries are kept even if
+// they are wrong, in which case [Validate] reports an error.
 func (j *Job) PrepareForCreate() {
 	j.generateSelector()
 	if field.SameMap(j.Labels, j.Spec.Template.Labels) {
@@ -138,10 +138,10 @@ func setLabel(labels *map[string]string, name, value string) {
 	}
 }
 
-// PrepareForUpdate does what the API server does with a Job between defaulting
-// and validation when it is to replace the stored one, old: the status stays
-// what it was, as do the times and the UID that only the server sets, and the
-// generation grows by one if the spec changes, whatever it was in the request.
+// PrepareForUpdate prepares j to replace the stored Job old, as the API server
+// does between defaulting and validation. It keeps the status, UID and
+// server-set timestamps of old. It sets the generation to old's generation,
+// plus one if the spec changed.
 func (j *Job) PrepareForUpdate(old *Job) {
 	if old == nil {
 		return

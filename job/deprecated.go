@@ -15,7 +15,7 @@ import (
 // Deprecated: Use [jobsim.EventNote].
 type EventNote = jobsim.EventNote
 
-// NoIndex stands for the completion index of a pod that has none.
+// NoIndex is the completion index of a pod that has no index.
 //
 // Deprecated: Creation.Index is nil for such a pod.
 const NoIndex = -1

@@ -1,16 +1,46 @@
-// Package job is the Kubernetes Job: its API types, defaults and validation,
-// and the decisions of its controller as pure functions.
+// Package job implements the Kubernetes Job: its API types, defaults,
+// validation and controller logic.
 //
-// [New] and its With methods build a Job. To run a Job in your own scheduler, call [Job.Prepare]
-// and then [Controller.Reconcile] in a loop, as the scheduler example does.
+// [New] and the With methods build a Job:
 //
-// A caller who makes API calls asks [Controller.Plan] which to make, and
-// [Controller.Settle] what follows from their results, as raft's Ready and
-// Advance; one whose calls do not fail asks [Controller.Reconcile]. What decides
-// how often a caller looks is in [Controller.SyncDelay] and
-// [Controller.RetryAfter].
+//	j := job.New("pi", "perl:5.34").WithBackoffLimit(4)
 //
-// The controller is upstream's syncJob in pieces: plan.go and settle.go have its
-// frame, finished.go which pods have finished, finish.go the ways in which a Job ends,
-// manage.go the creation and deletion of pods, and track.go how they are counted.
+// To simulate the Job, create it in a cluster from package sim. The rest of
+// this page is about using the controller logic directly.
+//
+// # Running Jobs in your own scheduler
+//
+// A sync is one pass of the controller over one Job. [Controller] computes a
+// sync as a pure function. It takes an [Observation] of the Job, its pods and
+// the time. It returns the pods to create or delete, the status to store and
+// the reasons. The caller applies the result.
+//
+// Call [Job.Prepare] once, and then call [Controller.Reconcile] in a loop, as
+// the scheduler example does:
+//
+//	d := job.Controller{}.Reconcile(job.Observation{Now: now, Job: j, Pods: pods, Backoff: record})
+//
+// Reconcile assumes that every API call succeeds. If calls can fail, split the
+// sync in two:
+//
+//  1. Call [Controller.Plan] and make the API calls that the [Plan] lists.
+//  2. Pass their results to [Controller.Settle] and apply the [Outcome].
+//
+// The caller decides when to sync. To match Kubernetes, sync
+// [Controller.SyncDelay] after a pod changes, [Controller.RetryAfter] after a
+// failed sync, and when [Outcome.RequeueAfter] expires.
+//
+// # Counting pods
+//
+// Every pod of a Job has the [TrackingFinalizer], which ensures that the pod is
+// counted exactly once. When a pod finishes, the controller lists it in
+// status.uncountedTerminatedPods, removes the finalizer, and then adds the pod
+// to status.succeeded or status.failed. This package calls removing the
+// finalizer "releasing" the pod.
+//
+// The controller follows syncJob in pkg/controller/job of Kubernetes.
 package job
+
+// Source layout: plan.go and settle.go hold the two halves of a sync.
+// finished.go finds the finished pods, finish.go decides whether the Job ends,
+// manage.go creates and deletes pods, and track.go counts them.

@@ -10,24 +10,26 @@ func normalEvent(reason, message string) []jobsim.EventNote {
 	return []jobsim.EventNote{{Type: jobsim.EventNormal, Reason: reason, Message: message}}
 }
 
-// CreatedEvent is the event to record on the Job for a pod that was created.
+// CreatedEvent returns the SuccessfulCreate event to record on the Job after
+// creating a pod.
 func CreatedEvent(podName string) jobsim.EventNote {
 	return jobsim.EventNote{Type: jobsim.EventNormal, Reason: "SuccessfulCreate", Message: "Created pod: " + podName}
 }
 
-// RefusedEvent is the event for a pod whose creation failed.
+// RefusedEvent returns the FailedCreate event to record on the Job if creating
+// a pod fails.
 func RefusedEvent(err error) jobsim.EventNote {
 	return jobsim.EventNote{Type: jobsim.EventWarning, Reason: "FailedCreate", Message: fmt.Sprintf("Error creating: %v", err)}
 }
 
-// DeletedEvent is the event for a pod that was deleted; there is none for one
-// that was gone already.
+// DeletedEvent returns the SuccessfulDelete event to record on the Job after
+// deleting a pod. Do not record it if the pod was already gone.
 func DeletedEvent(podName string) jobsim.EventNote {
 	return jobsim.EventNote{Type: jobsim.EventNormal, Reason: "SuccessfulDelete", Message: "Deleted pod: " + podName}
 }
 
-// FailedDeleteEvent is the event for a pod whose deletion failed. There is none
-// where it was the removal of the finalizer that failed ([ErrFinalizer]).
+// FailedDeleteEvent returns the FailedDelete event to record on the Job if
+// deleting a pod fails. Do not record it if the error is [ErrFinalizer].
 func FailedDeleteEvent(err error) jobsim.EventNote {
 	return jobsim.EventNote{Type: jobsim.EventWarning, Reason: "FailedDelete", Message: fmt.Sprintf("Error deleting: %v", err)}
 }

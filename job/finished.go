@@ -11,37 +11,46 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// FinishedPod is a pod with the TrackingFinalizer that the Job may let go of, and
-// how it counts. The limit, the record of failures, the uncounted pods, and the
-// finalizers to be removed derive from a list of these. As upstream, the lists of indexes and the
-// action FailJob look at more pods: also at those that are being let go of, or are counted.
+// FinishedPod describes a pod whose TrackingFinalizer this sync may remove, and
+// how the pod is counted. The controller uses these pods to check the back-off
+// limit, update the back-off record and fill status.uncountedTerminatedPods.
+//
+// As in Kubernetes, the index lists and the FailJob action also consider other
+// pods, whose finalizer is being removed or is already gone.
 type FinishedPod struct {
 	// Pod is one of Observation.Pods.
 	Pod *pod.Pod
-	// Index is its [CompletionIndex]; -1 in a NonIndexed Job.
+	// Index is the pod's [CompletionIndex], or -1 in a NonIndexed Job.
 	Index int
-	// Result is pod.Succeeded or pod.Failed; empty: the pod has not finished, and is
-	// let go of only if the Job ends or is being deleted.
+	// Result is pod.Succeeded or pod.Failed, or empty if the pod has not
+	// finished. An unfinished pod loses its finalizer only if the Job is
+	// finishing or being deleted.
 	Result pod.Phase
-	// New is whether no earlier sync has seen the pod finish: limits and the record
-	// of failures go by it (upstream: getNewFinishedPods).
+	// New is true if this is the first sync to see that the pod has finished.
+	// Only such pods add to the failure count and the back-off record
+	// (upstream: getNewFinishedPods).
 	New bool
-	// Counts is pod.Succeeded or pod.Failed, as which the status is to count the
-	// pod, without a Result only if the Job fails; empty: it is counted already, or
-	// has no index of the Job.
+	// Counts selects the status counter that the pod is added to: pod.Succeeded
+	// or pod.Failed. A pod without a Result is counted only if the Job fails.
+	// Counts is empty if the pod is already counted or its index is invalid.
 	Counts pod.Phase
-	// Action is that of the podFailurePolicy's rule for the failure of the pod; empty:
-	// none matches. One that is ignored does not count, and yet delays the next pod.
+	// Action is the action of the podFailurePolicy rule that matches the pod,
+	// or empty if no rule matches. An ignored failure is not counted, but it
+	// still delays the next pod.
 	Action PodFailurePolicyAction
-	// Delayed is whether the pod keeps its finalizer although it has failed: it is
-	// the last of its index, which is to have another one (backoffLimitPerIndex).
+	// Delayed is true if the failed pod keeps its finalizer until its
+	// replacement exists. With backoffLimitPerIndex, this applies to the latest
+	// failed pod of each index that will be retried.
 	Delayed bool
 }
 
-// IsHistory reports whether no decision about the Job depends on one of its pods
-// any more: it has ended and is counted. A pod that is to fail the Job by a rule of
-// the podFailurePolicy does so until the Job fails, also if it was counted before:
-// the Job may have been kept from it, or a condition be set on the pod later.
+// IsHistory reports whether p can no longer affect the Job, so that it may be
+// omitted from Observation.Pods. That is the case once p has terminated and
+// lost its TrackingFinalizer.
+//
+// The exception is a failed pod that matches a FailJob rule of the
+// podFailurePolicy. Such a pod can fail the Job even after it was counted, for
+// example if it gets the matching condition later.
 func (j *Job) IsHistory(p *pod.Pod) bool {
 	if p == nil || !p.IsTerminal() || p.HasFinalizer(TrackingFinalizer) {
 		return false

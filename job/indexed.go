@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// CompletionIndex is the completion index of a pod as its annotation has it; -1:
-// it has none that can be read (upstream: getCompletionIndex).
+// CompletionIndex returns the completion index from p's annotation, or -1 if
+// the annotation is missing or invalid (upstream: getCompletionIndex).
 func CompletionIndex(p *pod.Pod) int {
 	if p == nil {
 		return unknownCompletionIndex

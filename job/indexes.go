@@ -8,12 +8,12 @@ import (
 	"strings"
 )
 
-// Indexes is a set of completion indexes, such as those that status lists as
-// "0,2-4". It is kept as runs of indexes that follow each other, so that what it
-// costs depends on the number of runs and not on that of indexes.
+// Indexes is a set of completion indexes, written in a Job's status as "0,2-4".
+// It is stored as ranges, so its cost depends on the number of ranges rather
+// than the number of indexes.
 //
-// The zero Indexes is empty. An Indexes is a value that never changes: what adds
-// to it returns another. It is safe for concurrent use.
+// The zero value is the empty set. An Indexes is immutable and safe for
+// concurrent use.
 type Indexes struct {
 	// runs are in order, and between two of them at least one index is missing.
 	runs []indexRange
@@ -22,9 +22,10 @@ type Indexes struct {
 // indexRange is a run of indexes, both ends included.
 type indexRange struct{ first, last int }
 
-// ParseIndexes reads a list of indexes as status.completedIndexes and the
-// succeededIndexes of a successPolicy have it: numbers and ranges in rising order,
-// separated by commas. The empty text is the empty set.
+// ParseIndexes parses a comma-separated list of indexes and ranges in
+// increasing order, such as "0,2-4". This is the format of
+// status.completedIndexes and of succeededIndexes in a successPolicy. The empty
+// string gives the empty set.
 func ParseIndexes(text string) (Indexes, error) { return parseIndexes(text, math.MaxInt32) }
 
 // parseIndexes reads indexes that must be below completions.
@@ -131,7 +132,8 @@ func indexesOf(list []int) Indexes {
 	return x
 }
 
-// Add returns the set with these indexes too; negative ones are none.
+// Add returns a set that contains x and the given indexes. Negative indexes are
+// ignored.
 func (x Indexes) Add(indexes ...int) Indexes {
 	list := make([]int, 0, len(indexes))
 	for _, i := range indexes {
@@ -170,7 +172,7 @@ func (x Indexes) Contains(index int) bool {
 	return found || i < len(x.runs) && x.runs[i].first <= index
 }
 
-// Count returns how many indexes the set has.
+// Count returns the number of indexes in the set.
 func (x Indexes) Count() int {
 	n := 0
 	for _, r := range x.runs {
@@ -227,8 +229,8 @@ func (x Indexes) missing(n, completions int) []int {
 // Equal reports whether both sets have the same indexes.
 func (x Indexes) Equal(y Indexes) bool { return slices.Equal(x.runs, y.runs) }
 
-// String writes the set as a status has it: "0,2-4". Two indexes that follow
-// each other are written as such: "0,1".
+// String formats the set as in a Job's status, such as "0,2-4". A range of
+// exactly two indexes is written with a comma, as in "0,1".
 func (x Indexes) String() string {
 	var text []byte
 	for _, r := range x.runs {

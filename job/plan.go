@@ -26,8 +26,9 @@ type planContext struct {
 	lastFailures map[int]*FinishedPod
 }
 
-// Plan returns the calls to make (upstream: syncJob up to the results of
-// manageJob).
+// Plan performs the first half of a sync and returns the API calls to make.
+// Pass their results to [Controller.Settle] (upstream: syncJob up to the API
+// calls of manageJob).
 func (c Controller) Plan(o Observation) Plan {
 	if ignores(o.Job) {
 		return Plan{Findings: Findings{Why: whyIgnored(o.Job)}}
@@ -99,8 +100,8 @@ func whyIgnored(j *Job) []jobsim.Reason {
 
 func isOver(j *Job) bool { return j == nil || j.Status.Finished() }
 
-// ManagedByExternalController reports whether another controller than the
-// built-in one is in charge of the Job, which then leaves it alone.
+// ManagedByExternalController reports whether spec.managedBy names a controller
+// other than the built-in one. The built-in controller ignores such Jobs.
 func (j *Job) ManagedByExternalController() bool {
 	return j.Spec.ManagedBy != nil && *j.Spec.ManagedBy != ControllerName
 }

@@ -9,54 +9,61 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Reconciler is a Job controller in two pure steps: the calls to make, and
-// what follows from their results. [Controller] is Kubernetes' own.
+// Reconciler is the logic of a Job controller, split into two pure steps.
+// [Controller] is the implementation that matches Kubernetes.
 //
-// Neither step changes or keeps what the Observation points to. A caller may
-// reuse the slice of pods for the next Observation.
+// Neither method may modify or retain the data that the Observation points to.
+// The caller may reuse the Pods slice for the next Observation.
 type Reconciler interface {
-	// Plan returns the calls to make.
+	// Plan returns the API calls to make.
 	Plan(Observation) Plan
-	// Settle returns what follows from the results of the Plan's calls, for the
-	// same Observation. It may be called again with more results.
+	// Settle computes the outcome of the sync from the results of the Plan's
+	// calls. It receives the same Observation as Plan. It may be called again
+	// with more results.
 	Settle(Observation, Plan, Results) Outcome
 }
 
 // Observation is the input of a sync. Plan and Settle do not change it.
 //
-// The Job should come from an API server or have been through [Job.Prepare]. A Job without a
-// selector, such as a result of [New], also works, but nothing has validated it: the defaults
-// apply, it owns the pods made by its [Job.NewPod], and it adopts no others.
+// The Job should come from an API server or have been through [Job.Prepare]. A
+// Job without a selector, such as a result of [New], also works but is not
+// validated. It gets the defaults, owns the pods made by its [Job.NewPod], and
+// adopts no other pods.
 //
-// Of a pod these fields are read: in metadata name, namespace, uid, labels,
-// ownerReferences, finalizers, the times of creation and deletion with the
-// grace period, and of an Indexed Job the annotations; in spec nodeName and
-// initContainers; in status phase, the conditions, and of each container
-// restartCount and state.terminated. A pod that has ended needs finishedAt: without
-// it the wait after a failure counts from the time at which the pod became
-// unready, was deleted or was created, and so may be over at once.
+// The controller reads these pod fields:
+//
+//   - metadata: name, namespace, uid, labels, ownerReferences, finalizers,
+//     creationTimestamp, deletionTimestamp and deletionGracePeriodSeconds. For
+//     an Indexed Job it also reads the annotations.
+//   - spec: nodeName and initContainers.
+//   - status: phase, conditions, and each container's restartCount and
+//     state.terminated.
+//
+// Set finishedAt on terminated containers. Without it, the back-off is measured
+// from when the pod became unready, was deleted or was created, so it may
+// already have expired.
 type Observation struct {
-	// Now is the time of the decision.
+	// Now is the current time.
 	Now time.Time
-	// Job is the Job as stored, for Settle as it was for Plan.
+	// Job is the stored Job. Pass the same version to Plan and Settle.
 	Job *Job
-	// Pods are the Job's pods, but for those that are history ([Job.IsHistory]):
-	// they may be left out, so that a sync costs what is active plus what just
-	// finished. Pods of the Job's namespace without a controller may be put in, behind
-	// its own (upstream: FilterPodsByOwner): the Job adopts those that its selector matches.
+	// Pods lists the Job's pods. To keep syncs cheap, you may omit pods for
+	// which [Job.IsHistory] is true. You may also append pods from the Job's
+	// namespace that have no controller. The Job adopts them if they match its
+	// selector (upstream: FilterPodsByOwner).
 	Pods []*pod.Pod
-	// PodsExpected counts the creations and deletions that earlier syncs asked
-	// for and that Pods does not show yet, where Pods comes from a cache.
-	// Above 0 the sync neither creates pods nor deletes surplus ones, and a Job
-	// that is bound to end does so in a later sync: it may have pods that are
-	// not seen yet (upstream: satisfiedExpectations in syncJob).
+	// PodsExpected is the number of pod creations and deletions from earlier
+	// syncs that Pods does not show yet. It is needed only if Pods comes from a
+	// cache. While it is positive, the sync does not create pods, delete excess
+	// pods or finish the Job (upstream: satisfiedExpectations in syncJob).
 	PodsExpected int
-	// Releasing are the pods whose TrackingFinalizer an earlier sync removed
-	// and that still carry it in Pods. They count as pods without it, so that
-	// none is counted twice (upstream: uidTrackingExpectations).
+	// Releasing holds the UIDs of pods whose TrackingFinalizer was removed by
+	// an earlier sync but still appears in Pods. The sync treats the finalizer
+	// as gone, so that no pod is counted twice (upstream:
+	// uidTrackingExpectations).
 	Releasing map[jobsim.UID]bool
-	// Backoff is Outcome.Backoff of the last sync that stored its Status; zero
-	// after a restart of the controller.
+	// Backoff is the Outcome.Backoff of the last sync whose Status was stored.
+	// It is zero for a new Job and after a controller restart.
 	Backoff backoff.Record
 	// Refused is the number of pods that the caller could not create for this
 	// same Observation. Only [Controller.Reconcile] reads it, and corrects the
@@ -66,157 +73,170 @@ type Observation struct {
 	Refused int `json:"-"`
 }
 
-// Plan is the calls to make first, in the order of the fields, and what they
-// rest on. The zero Plan has no calls.
+// Plan lists the API calls of a sync. Make them in field order. The zero Plan
+// has no calls.
 //
-// Try to orphan and to adopt all pods that are named. If one cannot be, stop
-// then: the sync has failed, and is to be tried again after
-// [Controller.RetryAfter] (upstream: ClaimPods, getPodsForJob). The creations
-// and deletions are all tried, but see [SlowStart]; what became of them goes
-// into [Results].
+// First attempt every call in Orphan and Adopt. If any of them fails, stop and
+// retry the sync after [Controller.RetryAfter] (upstream: ClaimPods,
+// getPodsForJob). Then attempt every deletion, make the creations with
+// [SlowStart], and collect the errors in [Results].
 type Plan struct {
-	// Orphan are pods of the Job that its selector no longer matches: remove
-	// the owner reference and the TrackingFinalizer.
+	// Orphan lists pods of the Job that no longer match its selector. Remove
+	// their owner reference and TrackingFinalizer.
 	Orphan []*pod.Pod
-	// Adopt are pods without a controller that the selector matches: add the
-	// Job's [Job.ControllerReference] and the TrackingFinalizer. One that turns out
-	// to be gone is not the Job's: plan again without it, and adopt no more
-	// (upstream: ClaimObject).
+	// Adopt lists pods that match the selector and have no controller. Add
+	// [Job.ControllerReference] and the TrackingFinalizer to each. If a pod no
+	// longer exists, call Plan again without it, and do not repeat the
+	// adoptions (upstream: ClaimObject).
 	Adopt []*pod.Pod
-	// Delete are pods to be deleted. Report each with [DeletedEvent] or
-	// [FailedDeleteEvent].
+	// Delete lists the pods to delete. Record a [DeletedEvent] or
+	// [FailedDeleteEvent] for each.
 	Delete []Deletion
-	// Create are pods to be created, see [Job.NewPod], and [Creation.Additions]
-	// for templates of another type. Never together with Delete. Report each with
-	// [CreatedEvent] or [RefusedEvent].
+	// Create lists the pods to create. Build each pod with [Job.NewPod] or
+	// [Creation.Additions], and record a [CreatedEvent] or [RefusedEvent] for
+	// it. A Plan never has both creations and deletions.
 	Create []Creation
-	// Findings are for Settle.
+	// Findings is the state that Plan passes to Settle.
 	Findings Findings
 }
 
-// Findings are what Plan found and Settle goes on from, so that the pods may
-// change in between. A caller who carries the Plan out hands them on as they are.
-// They can be read and set like the rest of the Plan: for tests that compare it,
-// and for a [Reconciler] of one's own that decides otherwise.
+// Findings is the state that Plan passes to Settle, so that Settle does not
+// depend on pods that may have changed in between. Most callers pass it on
+// unchanged. The fields are exported for tests and for custom [Reconciler]
+// implementations.
 type Findings struct {
-	// Active, Ready and Terminating count the pods before the calls.
+	// Active, Ready and Terminating are the pod counts before the Plan's API
+	// calls.
 	Active, Ready, Terminating int32
-	// Succeeded and Failed are the Job's counters once all of Finished is
-	// counted. Limits and completions go by them.
+	// Succeeded and Failed are the Job's totals, including the pods in
+	// Finished. They are compared with spec.completions and spec.backoffLimit.
 	Succeeded, Failed int32
-	// CompletedIndexes are those of status.completedIndexes and those that succeeded
-	// since.
+	// CompletedIndexes is status.completedIndexes plus the indexes that have
+	// succeeded since that status was written.
 	CompletedIndexes Indexes
-	// FailedIndexes are the indexes that have failed for good; nil: without
-	// backoffLimitPerIndex.
+	// FailedIndexes holds the indexes that have failed and will not be retried.
+	// It is nil unless backoffLimitPerIndex is set.
 	FailedIndexes *Indexes
-	// Finished are the pods that have finished or may be let go of.
+	// Finished lists the pods whose TrackingFinalizer this sync may remove.
 	Finished []FinishedPod
-	// Uncounted are the pods of status.uncountedTerminatedPods that still have
-	// their finalizer (upstream: cleanUncountedPodsWithoutFinalizers).
+	// Uncounted lists the pods in status.uncountedTerminatedPods that still
+	// have their finalizer (upstream: cleanUncountedPodsWithoutFinalizers).
 	Uncounted UncountedTerminatedPods
-	// FinishedCondition is the condition that ends the Job; nil: none yet.
+	// FinishedCondition is the FailureTarget or SuccessCriteriaMet condition
+	// that ends the Job, or nil if Plan found no reason to end it.
 	FinishedCondition *Condition
-	// Managed reports whether the number of pods was looked at (upstream:
-	// manageJobCalled).
+	// Managed is true if Plan compared the number of active pods with the
+	// desired number (upstream: manageJobCalled).
 	Managed bool
-	// RequeueAfter is when to sync again, and Backoff the record of failures:
-	// they go into the Outcome.
+	// RequeueAfter is the delay until the next sync, and Backoff is the updated
+	// back-off record. Settle uses them to fill the Outcome.
 	RequeueAfter time.Duration
 	Backoff      backoff.Record
-	// Why are the reasons of the Plan, which begin those of the Outcome.
+	// Why explains the Plan. Outcome.Why begins with these reasons.
 	Why []jobsim.Reason
 }
 
-// Creation is one pod to be created. The zero Creation is that of a NonIndexed
-// Job.
+// Creation describes one pod to create. For a NonIndexed Job it is the zero
+// value.
 type Creation struct {
-	// Index is the completion index; nil: none.
+	// Index is the pod's completion index, or nil in a NonIndexed Job.
 	Index *int
-	// FailureCount and IgnoredFailureCount are the failures of the index
-	// before this pod, those that count and those that podFailurePolicy
-	// ignores; nil: not recorded on the pod.
+	// FailureCount is the number of earlier failures of the index that count
+	// toward its limit. IgnoredFailureCount is the number that the
+	// podFailurePolicy ignored. Each becomes a pod annotation unless it is nil.
 	FailureCount, IgnoredFailureCount *int32
 }
 
-// Deletion is one pod to be deleted. If the pod is gone already, that is a
-// success.
+// Deletion describes one pod to delete. Treat a pod that is already gone as
+// successfully deleted.
 type Deletion struct {
 	// Pod is one of Observation.Pods.
 	Pod *pod.Pod
-	// Uncounted is whether the TrackingFinalizer comes off first, so that the
-	// pod counts neither as failed nor as succeeded. If it cannot be removed,
-	// the pod is not deleted: report an error that wraps [ErrFinalizer], or
-	// [ErrPodGone] if the pod was not found. A pod that is observed without it needs
-	// no such call, unless it is one that the same Plan adopts.
+	// Uncounted is true if the pod must count as neither failed nor succeeded.
+	// In that case, remove its TrackingFinalizer before deleting it. If the
+	// removal fails, do not delete the pod. Report [ErrPodGone] if the pod was
+	// not found, and otherwise an error that wraps [ErrFinalizer].
+	//
+	// You can skip the removal if the observed pod has no such finalizer,
+	// unless the same Plan adopts the pod.
 	Uncounted bool
-	// Ready is whether the pod was ready.
+	// Ready is true if the pod was ready when it was observed.
 	Ready bool
 }
 
-// Results are what became of the calls, by position; an element or a slice
-// that is nil is a success. A call whose object is gone already succeeded (but see [ErrPodGone]), and
-// so does a creation that is refused because its namespace is being deleted.
+// Results holds the errors of a sync's API calls, in the same order as the
+// calls. A nil error or a nil slice means success.
+//
+// Report success if the pod was already gone, except as described at
+// [ErrPodGone]. Also report success if a creation was rejected because the
+// namespace is being deleted.
 type Results struct {
-	// Create are the results of Plan.Create, as [SlowStart] returns them.
+	// Create holds the errors for Plan.Create, as returned by [SlowStart].
 	Create []error
-	// Delete are the results of Plan.Delete.
+	// Delete holds the errors for Plan.Delete.
 	Delete []error
-	// Release are the results of Outcome.Release, for a second Settle where
-	// one failed.
+	// Release holds the errors for Outcome.Release. If removing a finalizer
+	// fails, set it and call Settle again.
 	Release []error
 }
 
-// Equal reports whether Settle makes the same of both: the same calls failed, with
-// errors of the same text and, for it, of the same kind ([ErrNotTried],
-// [ErrFinalizer], [ErrPodGone]). With it go-cmp compares Results as they are, whatever types of
-// errors are in them.
+// Equal reports whether r and other are equivalent for Settle. The same calls
+// must have failed with the same messages, and the errors must agree on whether
+// they match [ErrNotTried], [ErrFinalizer] or [ErrPodGone]. go-cmp uses Equal,
+// so it can compare Results that contain any error type.
 func (r Results) Equal(other Results) bool {
 	return field.SameErrors(r.Create, other.Create, isNotTried) && field.SameErrors(r.Delete, other.Delete, isFinalizerError, isPodGone) &&
 		field.SameErrors(r.Release, other.Release)
 }
 
-// Outcome is what follows from the calls. Its parts are carried out in the
-// order of the fields, and a caller that stops in between loses nothing but
-// time: the next sync goes on from what was done. The zero Outcome is: all is
-// as it should be.
+// Outcome lists the updates that complete a sync. Apply them in field order. It
+// is safe to stop partway, because the next sync continues from the stored
+// state. The zero Outcome means that there is nothing to do.
 //
-//   - Status cannot be stored: stop. Keep the old Backoff; the sync has failed.
-//   - A release fails: try the others, then call Settle again with the same
-//     arguments and Results.Release. The pod stays uncounted, and the new Final
-//     counts those that were released but does not end the Job (upstream:
-//     flushUncountedAndRemoveFinalizers).
-//   - Final cannot be stored: keep the new Backoff, leave out FinalEvents; the
-//     sync has failed. The next one finds the pods released and counts them.
+// Handle errors as follows:
 //
-// A sync that has failed is tried again after [Controller.RetryAfter], or after
-// RequeueAfter if that is sooner.
+//   - If storing Status fails, stop and keep the old Backoff. The sync has
+//     failed.
+//   - If removing a finalizer fails, continue with the other pods in Release.
+//     Then call Settle again with the same arguments plus Results.Release. The
+//     new Final counts only the released pods and does not finish the Job
+//     (upstream: flushUncountedAndRemoveFinalizers).
+//   - If storing Final fails, keep the new Backoff and skip FinalEvents. The
+//     sync has failed, and the next sync counts the released pods.
+//
+// Retry a failed sync after [Controller.RetryAfter], or after RequeueAfter if
+// that is sooner.
 type Outcome struct {
-	// Events are to be recorded on the Job whatever becomes of the statuses.
+	// Events lists events to record on the Job, even if storing a status fails.
 	Events []jobsim.EventNote
-	// Status is the status to store first; nil: unchanged. It lists the pods
-	// of Release as uncounted, so that none is lost or counted twice.
+	// Status is the first status to store, or nil if no update is needed. It
+	// lists the pods in Release as uncounted, so that no pod is missed or
+	// counted twice.
 	Status *Status
-	// Release are the pods whose TrackingFinalizer is to be removed.
+	// Release lists the pods whose TrackingFinalizer must be removed.
 	Release []*pod.Pod
-	// Final is the status to store after Release; nil: unchanged.
+	// Final is the status to store after the finalizers are removed, or nil if
+	// no second update is needed.
 	Final *Status
-	// FinalEvents are to be recorded on the Job once Final is stored.
+	// FinalEvents lists events to record on the Job after Final is stored.
 	FinalEvents []jobsim.EventNote
-	// RequeueAfter is when to sync again if nothing else happens; 0: after the
-	// next change.
+	// RequeueAfter is the delay until the next sync if nothing changes before
+	// then. If it is 0, sync only after a change.
 	RequeueAfter time.Duration
-	// Backoff is for the next Observation, once Status is stored.
+	// Backoff is the updated back-off record. Once Status is stored, pass it in
+	// the next Observation.
 	Backoff backoff.Record
-	// Failed is whether a call failed, and the sync with it.
+	// Failed is true if an API call failed, so that the sync must be retried.
 	Failed bool
-	// Why are the rules that decided, those of the Plan first.
+	// Why explains the sync's decisions, starting with the reasons from the
+	// Plan.
 	Why []jobsim.Reason
 }
 
-// Decision is a Plan with its Outcome where every call succeeds.
+// Decision is the result of [Controller.Reconcile]. It holds a Plan and the
+// Outcome that follows if all of the Plan's API calls succeed.
 type Decision struct {
-	// Plan is carried out first, then Outcome.
+	// Apply the Plan first, and then the Outcome.
 	Plan
 	Outcome
 	// Requeue is a copy of RequeueAfter.
@@ -225,10 +245,10 @@ type Decision struct {
 	Requeue time.Duration `json:"-"`
 }
 
-// Reconcile returns what the Job needs now: [Controller.Plan] and
-// [Controller.Settle] in one, for a caller whose calls do not fail. Carry out
-// the parts of the Plan first, then those of the Outcome. The fields of the Job's
-// pods that it reads, and what these need, are listed at [Observation].
+// Reconcile performs a whole sync, assuming that every API call succeeds. It
+// combines [Controller.Plan] and [Controller.Settle]. Apply the returned Plan
+// first, and then the Outcome. See [Observation] for the pod fields that must
+// be set.
 func (c Controller) Reconcile(o Observation) Decision {
 	p := c.Plan(o)
 	out := c.Settle(o, p, refusedResults(&p, o.Refused))

@@ -120,12 +120,12 @@ var rules = []*jobsim.Rule{
 	ruleSuccessPolicy, ruleFailureTarget, ruleSuccessCriteriaMet, ruleTracking, ruleTTL, ruleExpectations, ruleStatusValidation, ruleAPI,
 }
 
-// Rules returns copies of all rules that the reasons of this package name.
+// Rules returns a copy of every rule that this package's reasons can cite.
 func Rules() []jobsim.Rule { return clone.Values(rules) }
 
-// StatusRefused is the Reason to show for a status that the API server refuses to
-// store, as [ValidateStatusUpdate] does: the error is a *jobsim.InvalidError, or wraps
-// one.
+// StatusRefused returns a Reason that explains why the API server rejected a
+// status update. err should be, or wrap, a *[jobsim.InvalidError] with the
+// errors from [ValidateStatusUpdate].
 func StatusRefused(err error) jobsim.Reason {
 	text := fmt.Sprint(err)
 	var invalid *jobsim.InvalidError

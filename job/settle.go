@@ -20,9 +20,12 @@ type settleContext struct {
 	outcome    Outcome
 }
 
-// Settle returns what follows from a Plan and the results of its calls, for
-// the same Observation (upstream: the rest of syncJob). It looks at the Job as
-// it was before the calls, and not at the pods again.
+// Settle performs the second half of a sync. It computes the status updates,
+// finalizer removals and events from a Plan and the results of its API calls
+// (upstream: the rest of syncJob).
+//
+// Pass the same Observation as to Plan, with the Job as it was before the
+// calls. Settle does not read o.Pods.
 func (c Controller) Settle(o Observation, p Plan, r Results) Outcome {
 	if ignores(o.Job) {
 		return Outcome{Why: p.Findings.Why}

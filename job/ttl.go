@@ -9,28 +9,30 @@ import (
 	"github.com/jobsim/jobsim/internal/apitime"
 )
 
-// Cleanup is what is to become of a Job by its ttlSecondsAfterFinished. The zero
-// Cleanup is to leave it alone until it changes.
+// Cleanup is the result of [CleanUp]. The zero value means that nothing needs
+// to be done until the Job changes.
 type Cleanup struct {
-	// Delete asks for the deletion of the Job, in the foreground and with its UID
-	// as a precondition, so that neither its pods outlive it nor a Job of the
-	// same name is deleted in its place.
+	// Delete is true if the Job's TTL has expired. Delete the Job with
+	// foreground propagation, so that its pods do not outlive it. Use its UID
+	// as a precondition, so that a newer Job with the same name is not deleted.
 	Delete bool
-	// RequeueAfter is when to look again, from now; zero: when the Job changes.
+	// RequeueAfter is the time left until the TTL expires. If it is 0, check
+	// again only when the Job changes.
 	RequeueAfter time.Duration
-	// Why are the reasons.
+	// Why explains the decision.
 	Why []jobsim.Reason
 }
 
-// CleanUp returns what is to become of a finished Job by its
-// ttlSecondsAfterFinished, which are counted from the last transition of its
-// Complete or Failed condition. A Job that is not finished, has no TTL or is
-// being deleted is left alone, whoever manages it. It is an error if the time at
-// which the Job finished is not known (upstream: processTTL in
-// pkg/controller/ttlafterfinished).
+// CleanUp decides whether to delete a Job because of its
+// ttlSecondsAfterFinished. The TTL starts at the last transition of the
+// Complete or Failed condition, and applies regardless of spec.managedBy
+// (upstream: processTTL in pkg/controller/ttlafterfinished).
 //
-// A caller whose Jobs come from a cache calls it twice: before the deletion once
-// more with the Job as it is stored, whose TTL may be another by now.
+// CleanUp returns the zero Cleanup if the Job is unfinished, has no TTL or is
+// being deleted. It returns an error if the condition has no transition time.
+//
+// If j comes from a cache, its TTL may be stale. Before deleting the Job, read
+// it from the API server and call CleanUp again.
 func CleanUp(now time.Time, j *Job) (Cleanup, error) {
 	if j == nil {
 		return Cleanup{}, errors.New("job: CleanUp: the Job is nil")

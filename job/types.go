@@ -7,21 +7,25 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// The names that the Job API gives to labels, annotations and the finalizer.
+// The finalizer, label keys, annotation keys and controller name of the Job
+// API.
 const (
-	// TrackingFinalizer is on every pod of a Job until the Job has counted it.
+	// TrackingFinalizer keeps a Job's pod from being removed before the Job has
+	// counted it.
 	TrackingFinalizer = "batch.kubernetes.io/job-tracking"
 
-	// The labels of a Job's pods: its name and its UID, under the names of today
-	// and of before 1.27. The generated selector picks ControllerUIDLabel.
+	// These labels hold the Job's name and UID on each of its pods. The Legacy
+	// keys date from before Kubernetes 1.27. The generated selector matches
+	// ControllerUIDLabel.
 	NameLabel                = "batch.kubernetes.io/job-name"
 	LegacyNameLabel          = "job-name"
 	ControllerUIDLabel       = "batch.kubernetes.io/controller-uid"
 	LegacyControllerUIDLabel = "controller-uid"
 
-	// The annotations of a pod of an index: the index, which is a label of the
-	// same name too, and the failures before this pod, those that count and
-	// those that podFailurePolicy ignores.
+	// These annotations are set on the pods of an Indexed Job.
+	// CompletionIndexAnnotation holds the index and is also set as a label. The
+	// other two hold the number of earlier failures of the index that were
+	// counted, and the number that the podFailurePolicy ignored.
 	CompletionIndexAnnotation          = "batch.kubernetes.io/job-completion-index"
 	IndexFailureCountAnnotation        = "batch.kubernetes.io/job-index-failure-count"
 	IndexIgnoredFailureCountAnnotation = "batch.kubernetes.io/job-index-ignored-failure-count"
@@ -31,131 +35,150 @@ const (
 	ControllerName = "kubernetes.io/job-controller"
 )
 
-// Job is batch/v1 Job: run pods until a number of them has succeeded.
+// Job is a batch/v1 Job. It runs pods until a given number of them have
+// succeeded.
 //
 // The zero Job is not valid. [New] returns a valid one.
 type Job struct {
-	// TypeMeta is that of APIVersion and Kind. ObjectMeta has the name, which is
-	// also a label of the pods, and the UID, by which they name their owner.
+	// TypeMeta and ObjectMeta are the standard object metadata. The Job's pods
+	// carry its name in a label and its UID in their owner reference.
 	jobsim.TypeMeta
 	jobsim.ObjectMeta `json:"metadata"`
-	// Spec is what the user asks for, and Status what the controller reports.
+	// Spec is the desired behavior. Status is the state that the controller
+	// reports.
 	Spec   Spec   `json:"spec,omitzero"`
 	Status Status `json:"status,omitzero"`
 }
 
-// CompletionMode says what a completion is.
+// CompletionMode specifies how a Job tracks pod completions.
 type CompletionMode string
 
 // The completion modes.
 const (
-	// NonIndexed pods are alike: the Job wants a number of successes.
+	// NonIndexed means that pods are interchangeable. The Job is complete when
+	// spec.completions pods have succeeded.
 	NonIndexed CompletionMode = "NonIndexed"
-	// Indexed pods have an index each: the Job wants one success an index.
+	// Indexed means that each pod has a completion index. The Job is complete
+	// when one pod has succeeded for every index.
 	Indexed CompletionMode = "Indexed"
 )
 
-// PodReplacementPolicy says when a pod that is going away is replaced.
+// PodReplacementPolicy specifies when a terminating pod is replaced.
 type PodReplacementPolicy string
 
 // The pod replacement policies.
 const (
 	// ReplaceTerminatingOrFailed replaces a pod as soon as it is being deleted.
 	ReplaceTerminatingOrFailed PodReplacementPolicy = "TerminatingOrFailed"
-	// ReplaceFailed waits until the pod has fully ended.
+	// ReplaceFailed replaces a pod only after it has fully terminated.
 	ReplaceFailed PodReplacementPolicy = "Failed"
 )
 
-// Spec is what is asked of a Job. A nil field is one that was not given; see
-// SetDefaults for what it becomes.
+// Spec describes the desired behavior of a Job. A nil field is unset.
+// [Job.SetDefaults] fills in the defaults.
 type Spec struct {
-	// Parallelism is the most pods that may run at once. 0 stops the Job.
+	// Parallelism is the maximum number of pods that run at once. The default
+	// is 1. If it is 0, the Job runs no pods.
 	Parallelism *int32 `json:"parallelism,omitempty"`
-	// Completions is the number of pods that must succeed. Nil, with a
-	// parallelism, means a work queue: the first success ends the Job once the
-	// others have finished.
+	// Completions is the number of pods that must succeed. It defaults to 1 if
+	// Parallelism is also unset. If only Parallelism is set, the Job is a work
+	// queue: it is complete once one pod has succeeded and all others have
+	// finished.
 	Completions *int32 `json:"completions,omitempty"`
-	// ActiveDeadlineSeconds is how long the Job may be active, from its start
-	// time; nil means without end.
+	// ActiveDeadlineSeconds is how long the Job may be active before it fails,
+	// measured from status.startTime. If it is nil, there is no deadline.
 	ActiveDeadlineSeconds *int64 `json:"activeDeadlineSeconds,omitempty"`
-	// PodFailurePolicy decides what each failure means; nil: all count.
+	// PodFailurePolicy specifies how to handle each pod failure. If it is nil,
+	// every failure counts toward the back-off limit.
 	PodFailurePolicy *PodFailurePolicy `json:"podFailurePolicy,omitempty"`
-	// SuccessPolicy ends an Indexed Job before all its indexes have succeeded;
-	// nil: all must.
+	// SuccessPolicy lets an Indexed Job succeed before all of its indexes have
+	// succeeded. If it is nil, every index must succeed.
 	SuccessPolicy *SuccessPolicy `json:"successPolicy,omitempty"`
-	// BackoffLimit is the number of failures that the Job forgives: it fails
-	// when there are more. The default is 6, or no limit where each index has
-	// one.
+	// BackoffLimit is the number of retries. The Job fails when more pods than
+	// this have failed or, with restartPolicy OnFailure, when its containers
+	// have restarted this many times. The default is 6, or unlimited if
+	// BackoffLimitPerIndex is set.
 	BackoffLimit *int32 `json:"backoffLimit,omitempty"`
-	// BackoffLimitPerIndex is the number of failures that each index of an
-	// Indexed Job forgives; nil: BackoffLimit holds for all together.
+	// BackoffLimitPerIndex is the number of retries for each index of an
+	// Indexed Job. If it is nil, all indexes share BackoffLimit.
 	BackoffLimitPerIndex *int32 `json:"backoffLimitPerIndex,omitempty"`
-	// MaxFailedIndexes is how many indexes may fail before the Job is ended at
-	// once; nil: it goes on with the others.
+	// MaxFailedIndexes makes the Job fail as soon as more than this many
+	// indexes have failed. If it is nil, the remaining indexes always run to
+	// the end.
 	MaxFailedIndexes *int32 `json:"maxFailedIndexes,omitempty"`
-	// Selector picks the Job's pods by their labels. It is generated, unless
-	// ManualSelector is true: then it is the user's own.
+	// Selector selects the Job's pods by label. It is generated automatically
+	// unless ManualSelector is true.
 	Selector       *jobsim.LabelSelector `json:"selector,omitempty"`
 	ManualSelector *bool                 `json:"manualSelector,omitempty"`
-	// Template is the form from which the pods are made.
+	// Template describes the pods that the Job creates.
 	Template pod.Template `json:"template"`
-	// TTLSecondsAfterFinished is how long after its end the Job is deleted, with
-	// its pods; nil: never. See [CleanUp].
+	// TTLSecondsAfterFinished is how long a finished Job is kept before it is
+	// deleted along with its pods. If it is nil, the Job is kept. See
+	// [CleanUp].
 	TTLSecondsAfterFinished *int32 `json:"ttlSecondsAfterFinished,omitempty"`
-	// CompletionMode is NonIndexed by default.
+	// CompletionMode is NonIndexed or Indexed. The default is NonIndexed.
 	CompletionMode *CompletionMode `json:"completionMode,omitempty"`
-	// Suspend deletes the active pods, and has none created until it is false.
+	// Suspend pauses the Job. While it is true, active pods are deleted and no
+	// pods are created.
 	Suspend *bool `json:"suspend,omitempty"`
-	// PodReplacementPolicy is ReplaceTerminatingOrFailed by default, with a
-	// PodFailurePolicy ReplaceFailed.
+	// PodReplacementPolicy specifies when a terminating pod is replaced. The
+	// default is ReplaceFailed if PodFailurePolicy is set, and
+	// ReplaceTerminatingOrFailed otherwise.
 	PodReplacementPolicy *PodReplacementPolicy `json:"podReplacementPolicy,omitempty"`
-	// ManagedBy is the controller in charge; nil: the built-in one.
+	// ManagedBy names the controller that manages the Job. If it is nil, the
+	// built-in controller does.
 	ManagedBy *string `json:"managedBy,omitempty"`
 }
 
-// PodFailurePolicy decides by exit code or pod condition what a failure means.
-// The first rule that matches counts.
+// PodFailurePolicy specifies how to handle a failed pod, based on its exit
+// codes or conditions. The first matching rule applies.
 type PodFailurePolicy struct {
-	// Rules are in the order in which they are tried; at most 20.
+	// Rules are evaluated in order. There may be at most 20.
 	Rules []PodFailurePolicyRule `json:"rules"`
 }
 
-// PodFailurePolicyRule has exactly one of OnExitCodes and OnPodConditions.
+// PodFailurePolicyRule pairs a requirement on a failed pod with an action.
+// Exactly one of OnExitCodes and OnPodConditions must be set.
 type PodFailurePolicyRule struct {
-	// Action is what follows if the rule matches.
+	// Action is taken if the rule matches.
 	Action PodFailurePolicyAction `json:"action"`
-	// OnExitCodes matches by how a container ended.
+	// OnExitCodes matches the exit codes of the pod's containers.
 	OnExitCodes *PodFailurePolicyOnExitCodes `json:"onExitCodes,omitempty"`
 	// OnPodConditions matches if the pod has any of these conditions.
 	OnPodConditions []PodFailurePolicyOnPodCondition `json:"onPodConditions,omitempty"`
 }
 
-// PodFailurePolicyAction is what a matching rule does.
+// PodFailurePolicyAction specifies how to handle a failed pod that matches a
+// rule.
 type PodFailurePolicyAction string
 
 // The actions of a pod failure policy.
 const (
-	// ActionFailJob ends the Job as failed.
+	// ActionFailJob fails the whole Job.
 	ActionFailJob PodFailurePolicyAction = "FailJob"
-	// ActionFailIndex ends the index as failed, with backoffLimitPerIndex only.
+	// ActionFailIndex fails the pod's index without further retries. It
+	// requires backoffLimitPerIndex.
 	ActionFailIndex PodFailurePolicyAction = "FailIndex"
 	// ActionIgnore replaces the pod without counting the failure.
 	ActionIgnore PodFailurePolicyAction = "Ignore"
-	// ActionCount counts the failure, as without a policy.
+	// ActionCount counts the failure toward the back-off limit, as if no rule
+	// had matched.
 	ActionCount PodFailurePolicyAction = "Count"
 )
 
 // PodFailurePolicyOnExitCodes matches the exit code of a container.
 type PodFailurePolicyOnExitCodes struct {
-	// ContainerName restricts the rule to one container; nil means any.
+	// ContainerName restricts the rule to one container. If it is nil, the rule
+	// applies to all containers.
 	ContainerName *string `json:"containerName,omitempty"`
-	// Operator relates the exit code to Values. An exit code of 0 matches
-	// neither operator.
+	// Operator specifies whether the exit code must be in Values or not in
+	// Values. Exit code 0 never matches.
 	Operator ExitCodesOperator `json:"operator"`
 	Values   []int32           `json:"values"`
 }
 
-// ExitCodesOperator relates an exit code to a set.
+// ExitCodesOperator specifies whether an exit code must be in a set of values
+// or not in it.
 type ExitCodesOperator string
 
 // The operators on exit codes.
@@ -166,59 +189,70 @@ const (
 
 // PodFailurePolicyOnPodCondition matches a condition of the pod.
 type PodFailurePolicyOnPodCondition struct {
-	// Type and Status are those of the condition; Status is True by default.
+	// Type and Status must both equal the pod condition's values. Status
+	// defaults to True.
 	Type   pod.ConditionType      `json:"type"`
 	Status jobsim.ConditionStatus `json:"status"`
 }
 
-// SuccessPolicy declares an Indexed Job successful before all indexes are.
+// SuccessPolicy specifies when an Indexed Job succeeds even though not all of
+// its indexes have succeeded.
 type SuccessPolicy struct {
-	// Rules are tried in their order; the first that holds ends the Job.
+	// Rules are evaluated in order. The Job succeeds as soon as one rule is
+	// met.
 	Rules []SuccessPolicyRule `json:"rules"`
 }
 
-// SuccessPolicyRule names indexes, a number of them, or both.
+// SuccessPolicyRule specifies which indexes must succeed, how many must
+// succeed, or both.
 type SuccessPolicyRule struct {
-	// SucceededIndexes are those that must succeed, such as "1,3-5"; nil: any.
+	// SucceededIndexes lists the indexes that the rule considers, such as
+	// "1,3-5". If it is nil, the rule considers all indexes.
 	SucceededIndexes *string `json:"succeededIndexes,omitempty"`
-	// SucceededCount is how many of them must; nil: all.
+	// SucceededCount is how many of the considered indexes must succeed. If it
+	// is nil, all of SucceededIndexes must succeed.
 	SucceededCount *int32 `json:"succeededCount,omitempty"`
 }
 
-// Status is what the controller has made of the Job so far.
+// Status is the current state of a Job, as reported by its controller.
 type Status struct {
-	// Conditions has at most one condition of a type.
+	// Conditions lists the Job's conditions, at most one of each type.
 	Conditions []Condition `json:"conditions,omitempty"`
-	// StartTime is the first unsuspended sync, or the last resumption. The
-	// active deadline counts from it.
+	// StartTime is when the controller started the Job or last resumed it.
+	// activeDeadlineSeconds is measured from this time.
 	StartTime *time.Time `json:"startTime,omitempty"`
 	// CompletionTime is set when the Job completes, not when it fails.
 	CompletionTime *time.Time `json:"completionTime,omitempty"`
 	// Active counts pods that are pending or running and not being deleted.
 	Active int32 `json:"active,omitempty"`
-	// Succeeded and Failed count the pods that ended and whose finalizer is
-	// off. They never decrease, except for Succeeded of an Indexed Job, which is
-	// the number of its CompletedIndexes: with fewer completions it has fewer.
+	// Succeeded and Failed count the finished pods whose tracking finalizer has
+	// been removed. They never decrease, with one exception: in an Indexed Job,
+	// Succeeded is the number of CompletedIndexes, which can drop if
+	// spec.completions is reduced.
 	Succeeded int32 `json:"succeeded,omitempty"`
 	Failed    int32 `json:"failed,omitempty"`
-	// Terminating counts pods that are being deleted and have not ended.
+	// Terminating counts pods that are being deleted and have not yet reached a
+	// terminal phase.
 	Terminating *int32 `json:"terminating,omitempty"`
 	// CompletedIndexes are the indexes of an Indexed Job that have succeeded,
 	// such as "1,3-5,7".
 	CompletedIndexes string `json:"completedIndexes,omitempty"`
-	// FailedIndexes are those that have failed for good; nil: without
-	// backoffLimitPerIndex.
+	// FailedIndexes lists the indexes that have failed and will not be retried.
+	// It is nil unless backoffLimitPerIndex is set.
 	FailedIndexes *string `json:"failedIndexes,omitempty"`
-	// UncountedTerminatedPods holds pods that have ended and still carry the
-	// tracking finalizer: they move to Succeeded or Failed once it is off.
+	// UncountedTerminatedPods lists finished pods that are not yet included in
+	// Succeeded or Failed. A pod is counted once its tracking finalizer has
+	// been removed.
 	UncountedTerminatedPods *UncountedTerminatedPods `json:"uncountedTerminatedPods,omitempty"`
 	// Ready counts active pods whose Ready condition is true.
 	Ready *int32 `json:"ready,omitempty"`
 }
 
-// UncountedTerminatedPods are UIDs of pods that ended and are not yet counted.
+// UncountedTerminatedPods holds the UIDs of finished pods that the Job's status
+// counters do not include yet.
 type UncountedTerminatedPods struct {
-	// Succeeded and Failed are as what the pods will be counted.
+	// Succeeded and Failed list the pods that will be added to status.succeeded
+	// and status.failed.
 	Succeeded []jobsim.UID `json:"succeeded,omitempty"`
 	Failed    []jobsim.UID `json:"failed,omitempty"`
 }
@@ -226,8 +260,9 @@ type UncountedTerminatedPods struct {
 // ConditionType names a condition of a Job.
 type ConditionType string
 
-// The conditions of a Job. FailureTarget and SuccessCriteriaMet announce how it
-// ends while its pods still terminate; Failed and Complete are the end.
+// The condition types of a Job. FailureTarget or SuccessCriteriaMet is set as
+// soon as the outcome is decided. Failed or Complete follows once all pods have
+// terminated.
 const (
 	Suspended          ConditionType = "Suspended"
 	Complete           ConditionType = "Complete"
@@ -256,12 +291,13 @@ type Condition struct {
 	// the condition.
 	LastProbeTime      time.Time `json:"lastProbeTime,omitzero"`
 	LastTransitionTime time.Time `json:"lastTransitionTime,omitzero"`
-	// Reason is the machine-readable word for why, and Message the sentence.
+	// Reason is a short machine-readable cause, and Message is the
+	// human-readable description.
 	Reason  string `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
 }
 
-// Condition returns the condition of that type, or nil.
+// Condition returns the condition of type t, or nil if there is none.
 func (s *Status) Condition(t ConditionType) *Condition {
 	for i := range s.Conditions {
 		if s.Conditions[i].Type == t {
@@ -271,17 +307,17 @@ func (s *Status) Condition(t ConditionType) *Condition {
 	return nil
 }
 
-// IsTrue reports whether the condition of that type is there and True.
+// IsTrue reports whether the condition of type t is present and True.
 func (s *Status) IsTrue(t ConditionType) bool {
 	c := s.Condition(t)
 	return c != nil && c.Status == jobsim.ConditionTrue
 }
 
-// Finished reports whether the Job is over: Complete or Failed is True.
+// Finished reports whether the Job's Complete or Failed condition is True.
 func (s *Status) Finished() bool { return s.FinishedCondition() != nil }
 
-// FinishedCondition is the condition by which the Job is over, Complete or Failed; nil: it is
-// not.
+// FinishedCondition returns the Job's Complete or Failed condition, or nil if
+// the Job has not finished.
 func (s *Status) FinishedCondition() *Condition {
 	for i := range s.Conditions {
 		c := &s.Conditions[i]

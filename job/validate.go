@@ -8,14 +8,13 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Validate returns what is wrong with a Job that is to be created, in the
-// order and in the words of the API server (ValidateJob in
-// pkg/apis/batch/validation), and nil for a Job in order. What the error would
-// repeat word for word is there once; errors about labels and annotations come
-// in the order of their keys.
+// Validate validates a new Job and returns its errors, or nil if the Job is
+// valid. The errors have the API server's wording and order (upstream:
+// ValidateJob in pkg/apis/batch/validation). Duplicate errors are omitted, and
+// errors about labels and annotations are sorted by key.
 //
-// SetDefaults and PrepareForCreate come first; the Job has its name,
-// namespace and UID by then.
+// The Job must have its name, namespace and UID. Call [Job.SetDefaults] and
+// [Job.PrepareForCreate] first, or use [Job.Prepare], which does all of this.
 func Validate(j *Job) []*jobsim.FieldError {
 	if j == nil {
 		return field.Nil("Job")
@@ -95,14 +94,16 @@ func validateNameAllowsCompletions(errs *field.Errors, j *Job) {
 
 func (s *Spec) isIndexed() bool { return s.CompletionMode != nil && *s.CompletionMode == Indexed }
 
-// ValidateTemplateSpec returns what is wrong with the spec in a template of Jobs,
-// as upstream's validateJobSpec does: all but the selector is checked. The fields
-// are those of the spec, such as completions. On an update, old is the spec before
-// it: what the API server took then it takes again. On a creation it is nil.
+// ValidateTemplateSpec validates the spec in a Job template and returns its
+// errors. It checks everything except the selector (upstream: validateJobSpec).
+// Field paths in the errors are relative to the spec, such as "completions".
 //
-// It is for whatever makes Jobs from a template, such as a CronJob, and for a kind
-// of one's own: its webhook can refuse at once what the API server would refuse of
-// every Job.
+// For a creation, pass nil as old. For an update, pass the previous spec, so
+// that values which the API server accepted before remain valid.
+//
+// Use it for a resource that creates Jobs from a template, as a CronJob does.
+// The resource's webhook can then reject a template that would only produce
+// invalid Jobs.
 func ValidateTemplateSpec(s, old *Spec) []*jobsim.FieldError {
 	if s == nil {
 		return field.Nil("JobSpec")

@@ -9,15 +9,15 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ValidateStatusUpdate returns what is wrong with the status of a Job that is to
-// replace the status of the stored one, old, in the order and in the words of the
-// API server (ValidateJobStatusUpdate in pkg/apis/batch/validation, with the options
-// of jobStatusStrategy), and nil for a status in order. Both Jobs have the spec and
-// the metadata of the stored one.
+// ValidateStatusUpdate validates a status update from old to j and returns its
+// errors, or nil if the update is valid. Both Jobs must have the stored spec
+// and metadata. The errors have the API server's wording and order (upstream:
+// ValidateJobStatusUpdate in pkg/apis/batch/validation, with the options of
+// jobStatusStrategy).
 //
-// The API server checks the statuses of every controller, its own too. Most rules
-// are about what the update changes, so that a status in which something is wrong
-// already does not stop other changes.
+// The API server validates status updates from every controller, including the
+// built-in one. Most checks apply only to changed fields, so an existing
+// invalid value does not block other changes.
 func ValidateStatusUpdate(j, old *Job) []*jobsim.FieldError {
 	if j == nil || old == nil {
 		return field.Nil("Job")

@@ -5,15 +5,14 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ValidateUpdate returns what is wrong with a Job that is to replace the
-// stored one, old, in the order and in the words of the API server
-// (rest.BeforeUpdate, and ValidateJobUpdate in pkg/apis/batch/validation with
-// the options of the strategy), and nil for a Job in order. What the error
-// would repeat word for word is there once.
+// ValidateUpdate validates an update from old to j and returns its errors, or
+// nil if the update is valid. The errors have the API server's wording and
+// order, without duplicates (upstream: rest.BeforeUpdate, and ValidateJobUpdate
+// in pkg/apis/batch/validation).
 //
-// A stored Job has the metadata and the generated selector that its creation
-// checked, and neither can be changed to something else, so they are not
-// checked again. SetDefaults and PrepareForUpdate come first.
+// Call [Job.SetDefaults] and [Job.PrepareForUpdate] first. ValidateUpdate does
+// not repeat the creation-time checks of the metadata and the generated
+// selector, which the stored Job has already passed.
 func ValidateUpdate(j, old *Job) []*jobsim.FieldError {
 	if j == nil || old == nil {
 		return field.Nil("Job")

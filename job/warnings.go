@@ -14,8 +14,8 @@ const (
 	parallelismSoftLimitForUnlimitedCompletions = 10_000
 )
 
-// Warnings returns what the API server warns of when a Job is created, with the
-// defaults set (upstream: jobStrategy.WarningsOnCreate).
+// Warnings returns the warnings that the API server sends when j is created. j
+// must have its defaults set (upstream: jobStrategy.WarningsOnCreate).
 func Warnings(j *Job) []string {
 	if j == nil {
 		return nil
@@ -28,8 +28,8 @@ func Warnings(j *Job) []string {
 	return append(warnings, SpecWarnings("spec", &j.Spec)...)
 }
 
-// UpdateWarnings returns what the API server warns of when a Job replaces the
-// stored one, old, after PrepareForUpdate (upstream:
+// UpdateWarnings returns the warnings that the API server sends when j replaces
+// old. Call [Job.PrepareForUpdate] first (upstream:
 // jobStrategy.WarningsOnUpdate).
 func UpdateWarnings(j, old *Job) []string {
 	if j == nil || old == nil {
@@ -41,9 +41,10 @@ func UpdateWarnings(j, old *Job) []string {
 	return SpecWarnings("spec", &j.Spec)
 }
 
-// SpecWarnings returns what the API server warns of in the spec of a Job, which
-// is at path: spec, say, or spec.jobTemplate.spec (upstream:
-// WarningsForJobSpec). It is for the kinds that [ValidateTemplateSpec] is for.
+// SpecWarnings returns the API server's warnings for a Job spec (upstream:
+// WarningsForJobSpec). path is the spec's field path, such as "spec" or
+// "spec.jobTemplate.spec". Use it with [ValidateTemplateSpec] for a resource
+// that contains a Job template.
 func SpecWarnings(path string, s *Spec) []string {
 	if s == nil {
 		return nil
