@@ -1,5 +1,5 @@
 package cronjob
 
-// CronJobScheduledTimestampAnnotation is the name of [ScheduledTimestampAnnotation] in
-// k8s.io/api/batch/v1.
+// CronJobScheduledTimestampAnnotation is an alias for
+// [ScheduledTimestampAnnotation], named as in k8s.io/api/batch/v1.
 const CronJobScheduledTimestampAnnotation = ScheduledTimestampAnnotation

@@ -7,20 +7,21 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// Change is what follows from an edit of a CronJob. The zero Change is nothing.
+// Change is the controller's reaction to an update of a CronJob. The zero value
+// means that there is nothing to do.
 type Change struct {
-	// Sync is whether to look at the CronJob again, After from now; 0 is at once.
-	// A wake-up that is queued for an earlier moment stays: the sync that it
-	// causes goes by the new spec, and finds no slot due or one.
+	// Sync is true if the CronJob must be synced, and After is the delay before
+	// that sync. Do not cancel a sync that is already queued for an earlier
+	// time. That sync will use the new spec.
 	Sync  bool
 	After time.Duration
-	// Events are to be recorded on the CronJob.
+	// Events lists the events to record on the CronJob.
 	Events []jobsim.EventNote
 }
 
-// Changed returns what follows from an edit at now, of the spec or the status
-// (upstream: updateCronJob). A CronJob that is new or gone, where one of the two
-// is nil, is synced at once.
+// Changed returns how to react when a CronJob's spec or status is updated from
+// old to cj at time now (upstream: updateCronJob). Pass nil as old for a
+// creation, or as cj for a deletion. Both cause an immediate sync.
 func (c Controller) Changed(old, cj *CronJob, now time.Time) Change {
 	if old == nil || cj == nil {
 		return Change{Sync: true}

@@ -11,27 +11,28 @@ import (
 	"github.com/jobsim/jobsim/internal/zones"
 )
 
-// Controller is the CronJob controller as a set of rules: a value goes in, a
-// decision comes out. [Controller.Plan] returns the calls to make,
-// [Controller.Settle] what follows from their results, and
-// [Controller.Reconcile] both at once for a caller whose calls do not fail.
-// [Controller.Slots] lists what becomes of the slots of an interval.
+// Controller implements the logic of the Kubernetes CronJob controller as pure
+// functions. [Controller.Plan] returns the API calls to make, and
+// [Controller.Settle] computes the new status from their results.
+// [Controller.Reconcile] does both, assuming that all calls succeed.
+// [Controller.Slots] predicts which scheduled times get a Job.
 //
-// It holds what a release or an operator may set. The zero value is Kubernetes
-// 1.37: a field that is zero has its default. [Controller.Validate] names the
-// values that are not allowed. A Controller keeps no state, so one serves all
-// CronJobs and is safe for concurrent use.
+// The fields are the controller's settings. The zero value behaves like the
+// release named by [jobsim.KubernetesVersion]. Use [Controller.Validate] to
+// check other settings. A Controller keeps no state, so it can serve any number
+// of CronJobs and is safe for concurrent use.
 type Controller struct {
-	// TimeZone is the zone of the controller's process, in which schedules
-	// without a zone are read; empty: UTC. Upstream it is that of the machine.
+	// TimeZone is the time zone for CronJobs that do not specify one. If it is
+	// empty, UTC is used. In Kubernetes this is the local time zone of
+	// kube-controller-manager.
 	TimeZone string
-	// NextScheduleDelta is how long after a slot the controller looks at the
-	// CronJob, so that clocks which differ a little do no harm; nil: 100 ms
-	// (upstream: nextScheduleDelta). Negative is not allowed.
+	// NextScheduleDelta is how long after a scheduled time the controller syncs
+	// the CronJob, to tolerate clock skew. If it is nil, 100ms is used
+	// (upstream: nextScheduleDelta). It must not be negative.
 	NextScheduleDelta *time.Duration
-	// APIBackOff is the wait before a failed sync is tried again; nil: 5 ms
-	// doubling to 1000 s (upstream: DefaultTypedControllerRateLimiter). See
-	// [Controller.RetryAfter].
+	// APIBackOff is the delay before a failed sync is retried. If it is nil,
+	// the delay is 5ms, doubling up to 1000s (upstream:
+	// DefaultTypedControllerRateLimiter). See [Controller.RetryAfter].
 	APIBackOff *backoff.Exponential
 }
 
@@ -40,8 +41,9 @@ const defaultNextScheduleDelta = 100 * time.Millisecond
 
 var defaultAPIBackOff = backoff.Exponential{Initial: 5 * time.Millisecond, Max: 1000 * time.Second}
 
-// RetryAfter returns how long to wait before a sync is tried again after so
-// many failed ones in a row; 0 for none (upstream: AddRateLimited).
+// RetryAfter returns how long to wait before retrying after failedSyncs
+// consecutive failed syncs. It returns 0 if failedSyncs is 0 (upstream:
+// AddRateLimited).
 func (c Controller) RetryAfter(failedSyncs int) time.Duration {
 	return c.apiBackOff().After(failedSyncs)
 }
@@ -71,9 +73,9 @@ func (c Controller) zoneOf(name string) (*zones.Zone, error) {
 	return zones.Load(name)
 }
 
-// Validate returns an error for each field whose value is not allowed, named
-// as in Go: NextScheduleDelta. Where a Controller is used all the same, an
-// unknown zone counts as UTC and a negative duration as none.
+// Validate returns an error for each invalid field of c. The errors use Go
+// field names, such as NextScheduleDelta. If an invalid Controller is used
+// anyway, an unknown time zone is treated as UTC and a negative duration as 0.
 func (c Controller) Validate() []*jobsim.FieldError {
 	var errs field.Errors
 	if _, err := zones.Load(c.TimeZone); err != nil {
@@ -88,9 +90,9 @@ func (c Controller) Validate() []*jobsim.FieldError {
 
 var errNilCronJob = errors.New("the CronJob is nil")
 
-// Schedule parses the schedule of a CronJob in its time zone, as the controller
-// reads it (upstream: formatSchedule). A zone in the schedule itself goes before
-// spec.timeZone, and a spec.timeZone that is unknown counts as none.
+// Schedule parses cj's schedule in the time zone that the controller would use
+// (upstream: formatSchedule). A TZ or CRON_TZ prefix in the schedule overrides
+// spec.timeZone. An unknown spec.timeZone is ignored.
 func (c Controller) Schedule(cj *CronJob) (Schedule, error) {
 	if cj == nil {
 		return Schedule{}, errNilCronJob

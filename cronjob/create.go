@@ -11,9 +11,9 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// JobName is the name of the Job of a slot: that of the CronJob and the slot in
-// minutes since 1970. Slots of an interval below a minute may share a name, and
-// then one Job (upstream: getJobName).
+// JobName returns the name of the Job for a scheduled time: the CronJob's name,
+// a dash, and the time in minutes since the Unix epoch (upstream: getJobName).
+// Times within the same minute give the same name, so they share one Job.
 func (c *CronJob) JobName(slot time.Time) string {
 	return c.Name + "-" + strconv.FormatInt(minuteOf(slot), 10)
 }
@@ -22,16 +22,17 @@ func (c *CronJob) JobName(slot time.Time) string {
 // getTimeHashInMinutes).
 func minuteOf(slot time.Time) int64 { return slot.Unix() / 60 }
 
-// ControllerReference is the owner reference by which a Job belongs to the
-// CronJob.
+// ControllerReference returns the owner reference that marks c as a Job's
+// controller.
 func (c *CronJob) ControllerReference() jobsim.OwnerReference {
 	return jobsim.NewControllerRef(&c.ObjectMeta, APIVersion, Kind)
 }
 
-// NewJob returns the Job to create for a slot: a copy of the template with its
-// name, owner and [ScheduledTimestampAnnotation] (upstream:
-// getJobFromTemplate2). The location is that of spec.timeZone, for the
-// annotation; nil: UTC.
+// NewJob returns the Job to create for a scheduled time. The Job is a copy of
+// the template with a name, an owner reference and the
+// [ScheduledTimestampAnnotation] (upstream: getJobFromTemplate2). The
+// annotation is formatted in location, which should match spec.timeZone. A nil
+// location means UTC.
 func (c *CronJob) NewJob(slot time.Time, location *time.Location) *job.Job {
 	if location == nil {
 		location = time.UTC
@@ -52,8 +53,9 @@ func (c *CronJob) NewJob(slot time.Time, location *time.Location) *job.Job {
 	return j
 }
 
-// SlotOf returns the slot for which a CronJob created the Job with that metadata; false: the
-// metadata names none.
+// SlotOf returns the scheduled time of a Job that a CronJob created, read from
+// its [ScheduledTimestampAnnotation]. It returns false if the annotation is
+// missing or invalid.
 func SlotOf(j jobsim.ObjectMeta) (time.Time, bool) {
 	slot, err := time.Parse(time.RFC3339, j.Annotations[ScheduledTimestampAnnotation])
 	return slot, err == nil

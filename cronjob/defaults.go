@@ -12,13 +12,12 @@ const (
 	defaultFailedJobsHistoryLimit     = 1
 )
 
-// SetDefaults fills the fields that were not given, as the API server does
-// with a CronJob that it reads (SetObjectDefaults_CronJob in
-// pkg/apis/batch/v1). To do it twice changes nothing.
+// SetDefaults sets unset fields to their defaults, as the API server does
+// (upstream: SetObjectDefaults_CronJob in pkg/apis/batch/v1). It is idempotent.
 //
-// Of the Job template the pod template and the podFailurePolicy get their
-// defaults. What a Job gets beyond that, such as its backoffLimit, each Job gets
-// when it is created.
+// In the Job template, only the pod template and podFailurePolicy are
+// defaulted. Other fields, such as backoffLimit, get their defaults when each
+// Job is created.
 func (c *CronJob) SetDefaults() {
 	s := &c.Spec
 	s.ConcurrencyPolicy = cmp.Or(s.ConcurrencyPolicy, AllowConcurrent)
@@ -28,19 +27,18 @@ func (c *CronJob) SetDefaults() {
 	s.JobTemplate.Spec.SetTemplateDefaults()
 }
 
-// PrepareForCreate does what the API server does with a CronJob between
-// defaulting and validation when it is created: it clears the status and starts
-// the generation at 1 (upstream: cronJobStrategy in pkg/registry/batch/cronjob).
+// PrepareForCreate clears the status and sets the generation to 1. The API
+// server does this to a new CronJob between defaulting and validation
+// (upstream: cronJobStrategy in pkg/registry/batch/cronjob).
 func (c *CronJob) PrepareForCreate() {
 	c.Status = Status{}
 	c.Generation = 1
 }
 
-// PrepareForUpdate does what the API server does with a CronJob between
-// defaulting and validation when it is to replace the stored one, old: the
-// status stays what it was, as do the times and the UID that only the server
-// sets, and the generation grows by one if the spec changes, whatever it was in
-// the request.
+// PrepareForUpdate prepares c to replace the stored CronJob old, as the API
+// server does between defaulting and validation. It keeps the status, UID and
+// server-set timestamps of old. It sets the generation to old's generation,
+// plus one if the spec changed.
 func (c *CronJob) PrepareForUpdate(old *CronJob) {
 	if old == nil {
 		return

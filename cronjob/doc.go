@@ -1,38 +1,54 @@
-// Package cronjob is the Kubernetes CronJob: its API types, defaults and
-// validation, its schedules, and the decisions of its controller as pure
-// functions. It follows Kubernetes 1.37.
+// Package cronjob implements the Kubernetes CronJob: its API types, defaults,
+// validation, schedules and controller logic.
 //
-// A caller who makes API calls asks [Controller.Plan] which to make, and
-// [Controller.Settle] what follows from their results; one whose calls do not
-// fail asks [Controller.Reconcile]. [Controller.Changed] says when a CronJob
-// that was edited is looked at again. [Controller.Slots] lists what becomes of
-// all slots of an interval, from the schedule alone.
+// [New] and the With methods build a CronJob. [Controller.Slots] lists the
+// times at which it would create Jobs, without running a simulation:
 //
-// The controller is upstream's in pieces: sync.go has its frame, history.go
-// which finished Jobs are deleted, active.go how status.active follows the Jobs,
-// slot.go whether a slot is due, missed.go the arithmetic of missed slots, and
-// settle.go what follows from the calls.
+//	cj := cronjob.New("backup", "0 3 * * *", job.New("backup", "restic"))
+//	slots, err := cronjob.Controller{}.Slots(cj, cronjob.Interval{From: start, To: end})
+//
+// To simulate the CronJob and its Jobs, create it in a cluster from package
+// sim.
 //
 // # Slots
 //
-// A slot is a moment at which a Job is due. The controller looks 100 ms after
-// it, creates the Job and writes the slot, not the time of the creation, into
-// status.lastScheduleTime. From there, or from the creation of the CronJob, the
-// next slots count. So a slot is not lost while the controller is down, while
-// the CronJob is suspended, or while Forbid waits for a Job: at the next look
-// the latest slot, and only that, gets its Job, unless startingDeadlineSeconds
-// are over.
+// A slot is a time at which the schedule fires; see [Slot]. The controller
+// syncs the CronJob 100ms after each slot and creates the Job. It records the
+// slot, rather than the creation time, in status.lastScheduleTime. Later slots
+// are computed from that field or, before the first Job, from the CronJob's
+// creation time.
 //
-// That the controller looks later than the slot has consequences: with a
-// deadline of 0 no Job is ever created, and "@every 1h" with a deadline of less
-// than an hour creates none either, because an interval counts from the deadline
-// where that is later than the latest slot.
+// Slots can pass without a Job while the controller is down, while the CronJob
+// is suspended, or while concurrencyPolicy Forbid waits for an active Job.
+// Afterwards the controller creates a Job for the latest missed slot only,
+// unless its startingDeadlineSeconds has passed.
+//
+// Because the sync comes after the slot, a startingDeadlineSeconds of 0
+// prevents every Job. "@every 1h" with a deadline of less than an hour also
+// creates no Jobs. The controller measures the interval from the current time
+// minus the deadline, if that is later than the last slot.
 //
 // # Time zones
 //
-// Time zones come from a database that is part of this package's code, release
-// 2025c, and not from the machine. A program need not import time/tzdata, and
-// the slots of a year are the same everywhere. Kubernetes reads the database of
-// the machine that its components run on. See [Schedule.Next] for what clock
-// changes do.
+// The package embeds release 2025c of the time zone database, whereas
+// Kubernetes reads the host's database. Results are therefore the same on every
+// machine, and programs need not import time/tzdata. See [Schedule.Next] for
+// the effects of daylight saving time.
+//
+// # Running CronJobs in your own scheduler
+//
+// A sync is one pass of the controller over one CronJob. [Controller] computes
+// a sync as a pure function, and the caller applies the result. Call
+// [Controller.Plan], make the API calls that it lists, and pass their results
+// to [Controller.Settle]. If calls cannot fail, [Controller.Reconcile] does
+// both steps. After a CronJob is updated, [Controller.Changed] returns when to
+// sync it.
+//
+// The controller follows pkg/controller/cronjob in the Kubernetes release named
+// by [jobsim.KubernetesVersion].
 package cronjob
+
+// Source layout: sync.go holds Plan and Settle. history.go selects the finished
+// Jobs to delete, active.go maintains status.active, slot.go decides whether a
+// slot is due, missed.go counts missed slots, and settle.go handles the results
+// of API calls.

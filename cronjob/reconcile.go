@@ -11,67 +11,75 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// Reconciler is a CronJob controller in two pure steps: the calls to make, and
-// what follows from their results. [Controller] is Kubernetes' own.
+// Reconciler is the logic of a CronJob controller, split into two pure steps.
+// [Controller] is the implementation that matches Kubernetes.
 //
-// Neither step changes or keeps what the Observation points to.
+// Neither method may modify or retain the data that the Observation points to.
 type Reconciler interface {
-	// Plan returns the calls to make.
+	// Plan returns the API calls to make.
 	Plan(Observation) Plan
-	// Settle returns what follows from the results of the Plan's calls, for the
-	// same Observation.
+	// Settle computes the outcome of the sync from the results of the Plan's
+	// calls. It receives the same Observation as Plan.
 	Settle(Observation, Plan, Results) Outcome
 }
 
-// Observation is what a sync looks at. Plan and Settle change nothing in it.
+// Observation is the input of a sync. Plan and Settle do not change it.
 //
-// The CronJob has been through [CronJob.SetDefaults] and has its
-// creationTimestamp. Of a Job these fields are read: in metadata name,
-// namespace, uid, resourceVersion and ownerReferences; in status conditions,
-// startTime and completionTime.
+// The CronJob must have a creationTimestamp and the defaults from
+// [CronJob.SetDefaults]. The controller reads these Job fields:
+//
+//   - metadata: name, namespace, uid, resourceVersion and ownerReferences.
+//   - status: conditions, startTime and completionTime.
 type Observation struct {
-	// Now is the time of the decision.
+	// Now is the current time.
 	Now time.Time
-	// CronJob is the CronJob as stored, or as a cache has it.
+	// CronJob is the CronJob to sync. It may come from a cache.
 	CronJob *CronJob
-	// Jobs are the Jobs whose controller has the UID of the CronJob, as stored
-	// or as a cache has them. Others may be put in; they are left out of account.
+	// Jobs lists the CronJob's Jobs, which may come from a cache. Jobs whose
+	// controller reference does not have the CronJob's UID are ignored.
 	Jobs []*job.Job
-	// Reads are the reads past the cache. The zero Reads: it is up to date.
+	// Reads holds objects that were read directly from the API server. Leave it
+	// zero if CronJob and Jobs are up to date.
 	Reads Reads
-	// Schedule is what [Controller.Schedule] returned for this schedule and time
-	// zone, so that it need not be parsed in each sync; nil: it is parsed.
+	// Schedule optionally holds the result of [Controller.Schedule] for the
+	// CronJob's current schedule and time zone. If it is nil, each sync parses
+	// the schedule again.
 	Schedule *Schedule
 }
 
-// Reads are what the API server answered where the controller asks it because
-// its cache may be behind.
+// Reads holds the results of direct API server reads, which the controller
+// needs when its cache may be stale. [Observation.Unexpected] and
+// [Observation.Unseen] report what to read.
 type Reads struct {
-	// CronJob is read where a Job runs that status.active does not name; nil: it
-	// is the one that was observed. If its status.active names the Job, the rest
-	// of the sync goes by it, and what it changes is not stored, as upstream.
+	// CronJob is a fresh copy of the CronJob, needed if an unfinished Job is
+	// missing from status.active. If it is nil, the observed CronJob is assumed
+	// to be current.
+	//
+	// If the fresh copy lists the Job as active, the rest of the sync uses the
+	// copy. As in Kubernetes, status changes made after that point are not
+	// stored.
 	CronJob *CronJob
-	// Jobs are those that status.active names and that Observation.Jobs lacks,
-	// read by name, see [Observation.Unseen]: such a Job need not be the one
-	// that is named. One that is absent here is gone.
+	// Jobs holds the Jobs that were read by name for the references from
+	// [Observation.Unseen]. A Job's UID may differ from the reference's. A
+	// referenced Job that is missing here is treated as deleted.
 	Jobs []*job.Job
-	// CronJobErr is why the CronJob could not be read, and JobErrs why the Jobs of
-	// these names could not, other than that they are gone; nil: they could. The
-	// sync fails at the first, so that later ones need not be read.
+	// CronJobErr is the error from reading the CronJob. JobErrs holds the
+	// errors from reading Jobs, keyed by name and excluding NotFound. The first
+	// error fails the sync, so the caller can skip the remaining reads.
 	CronJobErr error
 	JobErrs    map[string]error
 }
 
-// Equal reports whether Plan makes the same of both: the same was read, and the
-// same could not be, with errors of the same text. With it go-cmp compares Reads
-// as they are.
+// Equal reports whether r and other hold equal objects and errors with the same
+// messages. go-cmp uses it to compare Reads.
 func (r Reads) Equal(other Reads) bool {
 	return field.Equal(r.CronJob, other.CronJob) && field.Equal(r.Jobs, other.Jobs) && field.SameError(r.CronJobErr, other.CronJobErr) &&
 		maps.EqualFunc(r.JobErrs, other.JobErrs, func(a, b error) bool { return field.SameError(a, b) })
 }
 
-// Unexpected reports whether a Job of the CronJob runs that status.active does
-// not name: then the CronJob is to be read for Reads.CronJob.
+// Unexpected reports whether the CronJob has an unfinished Job that is missing
+// from status.active. If so, read the CronJob from the API server and set
+// Reads.CronJob.
 func (o Observation) Unexpected() bool {
 	if o.CronJob == nil {
 		return false
@@ -87,9 +95,10 @@ func (o Observation) Unexpected() bool {
 	return false
 }
 
-// Unseen returns the entries of status.active without a Job in o.Jobs: with a
-// cache, those to read for Reads.Jobs. Where the sync goes by Reads.CronJob,
-// they are those of its status, so that is read first.
+// Unseen returns the entries of status.active whose Job is missing from o.Jobs.
+// If o.Jobs comes from a cache, read these Jobs from the API server and set
+// Reads.Jobs. The result can depend on Reads.CronJob, so check
+// [Observation.Unexpected] first.
 func (o Observation) Unseen() []jobsim.ObjectReference {
 	if o.CronJob == nil {
 		return nil
@@ -141,57 +150,63 @@ func isChild(j *job.Job, c *CronJob) bool {
 	return ref != nil && ref.UID == c.UID
 }
 
-// Plan is the calls to make first, in the order of the fields, and what they
-// rest on. The zero Plan has no calls. Jobs are deleted by name and with
-// propagation policy Background.
+// Plan lists the API calls of a sync. Make them in field order. Delete Jobs by
+// name, with background propagation. The zero Plan has no calls.
 type Plan struct {
-	// Delete are finished Jobs beyond the history limits. Try all.
+	// Delete lists the finished Jobs that exceed the history limits. Attempt
+	// every deletion, even if one fails.
 	Delete []*job.Job
-	// Replace are active Jobs that make room. Read each again, see [GetError],
-	// delete it, and put what was read in its place for Settle: if the name has
-	// another Job by now, that is deleted, and the entry of status.active stays,
-	// as upstream. After the first failure leave out the rest and Create.
+	// Replace lists the active Jobs to delete under concurrencyPolicy Replace.
+	// For each Job, read it from the API server, store the fresh copy in this
+	// slice, and delete it. Report a failed read as a [GetError]. After the
+	// first failure, skip the remaining Jobs and Create.
+	//
+	// If the name now belongs to a different Job, that Job is deleted and the
+	// entry in status.active remains, as in Kubernetes.
 	Replace []*job.Job
-	// Create is the Job of the slot that is due; nil: there is none.
+	// Create is the Job to create, or nil if there is none.
 	Create *job.Job
-	// Findings are for Settle.
+	// Findings is the state that Plan passes to Settle.
 	Findings Findings
 }
 
-// Findings are what Plan found and Settle goes on from. A caller who carries the
-// Plan out hands them on as they are; for a [Reconciler] of one's own they can be
-// read and set like the rest of the Plan.
+// Findings is the state that Plan passes to Settle. Most callers pass it on
+// unchanged. The fields are exported for custom [Reconciler] implementations.
 type Findings struct {
-	// Slot is the slot of Plan.Create; zero: none is created.
+	// Slot is the scheduled time of the Job in Plan.Create, or zero if no Job
+	// is created.
 	Slot time.Time
-	// RequeueAfter is when to sync again if no call fails.
+	// RequeueAfter is the delay until the next sync if all API calls succeed.
 	RequeueAfter time.Duration
-	// Events are those about the schedule, which come after those about Jobs.
+	// Events lists the events about the schedule. In the Outcome they follow
+	// the events about existing Jobs.
 	Events []jobsim.EventNote
-	// Why are the reasons of the Plan, which begin those of the Outcome.
+	// Why explains the Plan. Outcome.Why begins with these reasons.
 	Why []jobsim.Reason
-	// SlotDecision is that of the Outcome if no call fails.
+	// SlotDecision becomes Outcome.SlotDecision if all API calls succeed.
 	SlotDecision SlotDecision
 }
 
-// GetError is the result of a Replace whose Job could not be read.
+// GetError is the error to report in Results.Replace if a Job could not be read
+// before its deletion.
 type GetError struct {
-	// Err is what the API server answered.
+	// Err is the error from the API server.
 	Err error
 }
 
-// Error returns the answer.
+// Error returns the message of e.Err.
 func (e *GetError) Error() string { return fmt.Sprint(e.Err) }
 
-// Unwrap returns the answer.
+// Unwrap returns e.Err.
 func (e *GetError) Unwrap() error { return e.Err }
 
-// Errors for Results.CreateErr, each to be wrapped.
+// Wrap one of these errors in Results.CreateErr to identify why a Job could not
+// be created.
 var (
-	// ErrAlreadyExists is the result of a creation whose name is taken.
+	// ErrAlreadyExists means that a Job with the same name already exists.
 	ErrAlreadyExists = errors.New("a Job of that name exists")
-	// ErrNamespaceTerminating is the result of a creation that is refused
-	// because the namespace is being deleted: no event says so.
+	// ErrNamespaceTerminating means that the Job was rejected because its
+	// namespace is being deleted. No event is recorded for this error.
 	ErrNamespaceTerminating = errors.New("the namespace is being deleted")
 )
 
@@ -204,66 +219,73 @@ func isAlreadyExists(err error) bool { return errors.Is(err, ErrAlreadyExists) }
 
 func isNamespaceTerminating(err error) bool { return errors.Is(err, ErrNamespaceTerminating) }
 
-// Results are what became of the calls; an element or a slice that is nil is a
-// success.
+// Results holds the results of a Plan's API calls. A nil error or a nil slice
+// means success.
 type Results struct {
-	// Delete and Replace are the results of those of the Plan, by position. A
-	// Job that is gone already is an error, as the API server answers.
+	// Delete and Replace hold the errors for Plan.Delete and Plan.Replace, in
+	// the same order. If a Job is already gone, report the API server's
+	// NotFound error.
 	Delete, Replace []error
-	// Created is the Job as stored: the new one or, with ErrAlreadyExists, the
-	// one that has its name. Nil with no error: Plan.Create as it is, for a
-	// caller that gives it a UID before Settle. Nil with ErrAlreadyExists: it
-	// could not be read.
+	// Created is the Job that the API server stored. If it is nil after a
+	// successful creation, Settle uses Plan.Create, so set the UID there first.
+	//
+	// If CreateErr is [ErrAlreadyExists], Created is the existing Job with that
+	// name, or nil if that Job could not be read.
 	Created *job.Job
-	// CreateErr is why the creation failed.
+	// CreateErr is the error from creating the Job, or nil on success.
 	CreateErr error
 }
 
-// Equal reports whether Settle makes the same of both: the same calls failed, with
-// errors of the same text and, for it, of the same kind ([GetError],
-// [ErrAlreadyExists], [ErrNamespaceTerminating]). With it go-cmp compares Results
-// as they are, whatever types of errors are in them.
+// Equal reports whether r and other are equivalent for Settle. They must have
+// equal Created Jobs, and the same calls must have failed with the same
+// messages. The errors must also agree on whether they match [GetError],
+// [ErrAlreadyExists] or [ErrNamespaceTerminating]. go-cmp uses Equal, so it can
+// compare Results that contain any error type.
 func (r Results) Equal(other Results) bool {
 	return field.SameErrors(r.Delete, other.Delete) && field.SameErrors(r.Replace, other.Replace, isGetError) &&
 		field.Equal(r.Created, other.Created) && field.SameError(r.CreateErr, other.CreateErr, isAlreadyExists, isNamespaceTerminating)
 }
 
-// Outcome is what follows from the calls. Its parts are carried out in the
-// order of the fields. The zero Outcome is: all is as it should be.
+// Outcome lists the updates that complete a sync. Apply them in field order.
+// The zero Outcome means that there is nothing to do.
 //
-// If Status cannot be stored, because another write came first, the sync has
-// failed. A sync that has failed is tried again after [Controller.RetryAfter],
-// and not after RequeueAfter. The name of the Job, which follows from the slot,
-// keeps a Job from being created twice.
+// If storing Status fails, for example with a conflict, the sync has failed.
+// Retry a failed sync after [Controller.RetryAfter] and ignore RequeueAfter. A
+// retry cannot create a duplicate Job, because the Job's name is derived from
+// its scheduled time.
 type Outcome struct {
-	// Events are to be recorded on the CronJob, whatever becomes of the status.
+	// Events lists events to record on the CronJob, even if storing Status
+	// fails.
 	Events []jobsim.EventNote
-	// Status is the status to store; nil: unchanged.
+	// Status is the status to store, or nil if no update is needed.
 	Status *Status
-	// RequeueAfter is when to sync again; 0: after the next change. A time
-	// that has passed is 1 ns.
+	// RequeueAfter is the delay until the next sync. If it is 0, sync only
+	// after a change. It is one nanosecond if the next sync is already overdue.
 	RequeueAfter time.Duration
-	// Failed is whether a call failed, and the sync with it. A Job of the
-	// history that could not be deleted does not count: it is tried again in
-	// the next sync.
+	// Failed is true if an API call failed, so that the sync must be retried. A
+	// failed deletion from Plan.Delete does not set it, because the next sync
+	// attempts that deletion again.
 	Failed bool
-	// Why are the rules that decided, those of the Plan first.
+	// Why explains the sync's decisions, starting with the reasons from the
+	// Plan.
 	Why []jobsim.Reason
-	// SlotDecision is what becomes of the slots that have come.
+	// SlotDecision reports whether the latest scheduled time got a Job, and if
+	// not, why.
 	SlotDecision SlotDecision
 }
 
-// Decision is a Plan with its Outcome where every call succeeds.
+// Decision is the result of [Controller.Reconcile]. It holds a Plan and the
+// Outcome that follows if all of the Plan's API calls succeed.
 type Decision struct {
-	// Plan is carried out first, then Outcome.
+	// Apply the Plan first, and then the Outcome.
 	Plan
 	Outcome
 }
 
-// Reconcile returns what the CronJob needs now: [Controller.Plan] and
-// [Controller.Settle] in one, for a caller whose calls do not fail. Carry out
-// the parts of the Plan first, then those of the Outcome. The entry of
-// status.active for a new Job has no UID yet: the caller sets it.
+// Reconcile performs a whole sync, assuming that every API call succeeds. It
+// combines [Controller.Plan] and [Controller.Settle]. Apply the returned Plan
+// first, and then the Outcome. If the Plan creates a Job, the caller must set
+// the UID in the Job's new status.active entry.
 func (c Controller) Reconcile(o Observation) Decision {
 	p := c.Plan(o)
 	return Decision{p, c.Settle(o, p, Results{})}

@@ -66,7 +66,7 @@ var rules = []*jobsim.Rule{
 	ruleConcurrency, ruleJobName, ruleAPI,
 }
 
-// Rules returns copies of all rules that the reasons of this package name.
+// Rules returns a copy of every rule that this package's reasons can cite.
 func Rules() []jobsim.Rule { return clone.Values(rules) }
 
 func num[N ~int | ~int32 | ~int64](n N) jobsim.Arg { return jobsim.NumberArg(n) }

@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/internal/zones"
 )
 
-// Schedule is a schedule that has been parsed, in its time zone. It is a value
-// that never changes, safe for concurrent use. The zero Schedule never fires.
+// Schedule is a parsed cron schedule with its time zone. It is immutable and
+// safe for concurrent use. The zero Schedule never fires.
 type Schedule struct {
 	text string
 	zone *zones.Zone
@@ -21,24 +21,26 @@ type Schedule struct {
 	never  bool
 }
 
-// ParseSchedule parses a schedule as Kubernetes does, through
-// github.com/robfig/cron/v3 (upstream: ParseCronScheduleWithPanicRecovery):
+// ParseSchedule parses a cron schedule with github.com/robfig/cron/v3, as
+// Kubernetes does (upstream: ParseCronScheduleWithPanicRecovery). It accepts
+// three forms:
 //
-//   - five fields, minute, hour, day of month, month and day of week, with
-//     lists, ranges, steps and names: "*/15 8-18 * * mon-fri";
-//   - a macro: @yearly or @annually, @monthly, @weekly, @daily or @midnight,
-//     @hourly;
-//   - an interval of at least a second: "@every 90m".
+//   - Five fields: minute, hour, day of month, month and day of week. Lists,
+//     ranges, steps and names are allowed, as in "*/15 8-18 * * mon-fri".
+//   - A macro: @yearly, @annually, @monthly, @weekly, @daily, @midnight or
+//     @hourly.
+//   - An interval of at least one second, such as "@every 90m".
 //
-// timeZone names the zone in which the fields are read, empty: UTC. A schedule
-// that begins with "TZ=NAME " or "CRON_TZ=NAME " brings its own, of which Local
-// means timeZone.
+// timeZone names the schedule's time zone. If it is empty, UTC is used. A
+// "TZ=NAME " or "CRON_TZ=NAME " prefix in text overrides timeZone, unless NAME
+// is Local.
 //
-// If both days are restricted, either will do; a field counts as restricted
-// unless it contains * or ?, also with a step other than 1.
+// If both day of month and day of week are restricted, a day needs to match
+// only one of them. A field is unrestricted if it contains * or ? with no step
+// greater than 1.
 //
-// The errors are those that Kubernetes would report. What makes the library
-// panic, such as "TZ=0", is an error too.
+// The errors match those from Kubernetes. Input that makes the cron library
+// panic, such as "TZ=0", also returns an error.
 func ParseSchedule(text, timeZone string) (Schedule, error) {
 	zone, err := zones.Load(timeZone)
 	if err != nil {
@@ -112,13 +114,13 @@ func parseStandard(text string) (s cron.Schedule, err error) {
 // String returns the text that was parsed.
 func (s Schedule) String() string { return s.text }
 
-// Equal reports whether both are the same schedule in the same time zone.
+// Equal reports whether s and other have the same text and time zone.
 func (s Schedule) Equal(other Schedule) bool {
 	return s.text == other.text && s.Location().String() == other.Location().String()
 }
 
-// Location is the zone in which the schedule is read. An interval does not
-// depend on it.
+// Location returns the schedule's time zone. The time zone does not affect
+// "@every" schedules.
 func (s Schedule) Location() *time.Location {
 	if s.zone == nil {
 		return time.UTC
@@ -126,38 +128,45 @@ func (s Schedule) Location() *time.Location {
 	return s.zone.Location
 }
 
-// Never reports whether the schedule has no slot at all: it asks for days that
-// no month has, as "0 0 31 2 *" does, or for none, as "* * , * *". The API
-// server takes such a schedule; the controller reports InvalidSchedule.
+// Never reports whether the schedule can never fire. Examples are "0 0 31 2 *",
+// whose date does not exist, and "* * , * *", whose list of days is empty. The
+// API server accepts such a schedule, and the controller records an
+// InvalidSchedule event.
 func (s Schedule) Never() bool { return s.fields == nil && s.every == 0 || s.never }
 
-// Next returns the first slot after t, a whole second, in the schedule's
-// location. Zero: there is none within five years, as [Schedule.Never] says or
-// because the year 2100 and its like have no 29 February.
+// Next returns the first scheduled time after t, in whole seconds and in the
+// schedule's location. An "@every" interval is measured from t. Next returns
+// the zero time if the schedule does not fire within five years. That happens
+// if [Schedule.Never] is true, or for 29 February around a year such as 2100,
+// which is not a leap year.
 //
-// An interval counts from t. With fields, the clock changes of the location do
-// what they do in Kubernetes:
+// Clock changes, such as daylight saving time, have the same effect as in
+// Kubernetes. A time of day that the clocks skip does not fire on that day. A
+// time of day that occurs twice fires twice.
 //
-//   - A time of day that a clock change leaves out has no slot on that day, and
-//     one that comes twice has two.
-//   - Where the clocks are put forward or back by half an hour, as on Lord Howe
-//     Island, the library may also pass over later slots of that day, though the
-//     clocks show their times.
-//   - Where midnight comes twice, as in Lisbon in 1976, and days are restricted,
-//     the library may find the later midnight first, and pass over what is before.
-//   - Where they are put forward at midnight, as in Havana, it may find a slot of
-//     the day before on that day: Saturday's "0 */2 * * 6" on Sunday at 02:00. If
-//     that midnight begins a month, as in Paraguay in 1975, it may pass over the
-//     slots of months.
-//   - Where a whole day is left out, as in Samoa in 2011, the library does not
-//     return; Next goes on after that day.
-//   - Where they are put back by two hours, as at Troll in Antarctica, the library
-//     may take an hour that comes twice for the later one, and pass over the slots
-//     in between: from 02:04 the first time, those of "* 1 * * *".
-//   - Where they are put back by an hour that is not a full one, as on the Chatham
-//     Islands from 03:45 to 02:45, the library may find a slot of the wrong hour,
-//     02:54 for "54 3 * * *", and from there the same one again, so that the
-//     controller stands still; Next goes on to 03:54.
+// Next also reproduces these quirks of the cron library that Kubernetes uses:
+//
+//   - After a half-hour change, as on Lord Howe Island, later times on the same
+//     day may be skipped.
+//   - If midnight occurs twice, as in Lisbon in 1976, a schedule that restricts
+//     days may skip the times before the second midnight.
+//   - If the clocks go forward at midnight, as in Havana, a schedule for the
+//     previous day may fire a day late. For example, Saturday's "0 */2 * * 6"
+//     fires on Sunday at 02:00. If that midnight begins a month, as in Paraguay
+//     in 1975, whole months may be skipped.
+//   - If the clocks go back by two hours, as at Troll in Antarctica, the
+//     library may mistake a repeated hour for its second occurrence and skip
+//     the times in between. For example, from the first 02:04 it skips the
+//     times of "* 1 * * *".
+//
+// In two cases the library gets stuck, but Next continues:
+//
+//   - If a whole day is skipped, as in Samoa in 2011, the library never
+//     returns. Next continues after that day.
+//   - If the clocks go back in the middle of an hour, as from 03:45 to 02:45 on
+//     the Chatham Islands, the library may return a time in the wrong hour,
+//     such as 02:54 for "54 3 * * *". It then keeps returning that time, which
+//     stalls the controller. Next continues with 03:54.
 func (s Schedule) Next(t time.Time) time.Time {
 	slot := s.next(t)
 	for from := t; !slot.IsZero() && !slot.After(t); {

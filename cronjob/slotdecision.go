@@ -2,15 +2,18 @@ package cronjob
 
 import "time"
 
-// SlotDecision is what a sync decides about the slots that have come and have no Job
-// yet. The zero SlotDecision is that none is due: where some have come all the same,
-// their startingDeadlineSeconds are over or, without any, the controller's
-// estimate of the latest slot passes over them.
+// SlotDecision reports what a sync decided for the scheduled times that have
+// passed without a Job.
+//
+// The zero value means that the controller found no time due. Scheduled times
+// may still have passed. Either their startingDeadlineSeconds has expired, or
+// the controller skipped them when it estimated the latest scheduled time.
 type SlotDecision struct {
-	// Slot is the latest of them, and the only one that may get a Job; zero: the
-	// Outcome is that of all.
+	// Slot is the latest scheduled time, which is the only one that can get a
+	// Job. If it is zero, Outcome applies to all pending times.
 	Slot time.Time
-	// Outcome is why there is no Job; SlotRuns: there is one.
+	// Outcome is SlotRuns if the scheduled time has a Job. Otherwise it is the
+	// reason why it has none.
 	Outcome SlotOutcome
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/internal/apitime"
 )
 
-// Interval is the time from From on and before To. One whose To is not after
-// From is empty.
+// Interval is the half-open time range [From, To). It is empty if To is not
+// after From.
 type Interval struct {
 	// From is included, To is not.
 	From, To time.Time
@@ -18,87 +18,100 @@ type Interval struct {
 
 func (i Interval) contains(t time.Time) bool { return !t.Before(i.From) && t.Before(i.To) }
 
-// Slot is a slot with what becomes of it.
+// Slot is one time at which a CronJob's schedule fires, together with its
+// outcome. For example, "0 3 * * *" has one slot every day at 03:00. Each slot
+// gets at most one Job.
 type Slot struct {
-	// Time is when the slot comes, in the location of the schedule. Of one that
-	// a clock change leaves out it is the time that the clocks do not show, in
-	// the zone that ends with the change: 02:30 EST on the day on which 03:00
-	// EDT follows 01:59 EST.
+	// Time is the scheduled time, in the schedule's location. If a clock change
+	// skips that time, Time uses the UTC offset from before the change. For
+	// example, it is 02:30 EST on the day when the clocks jump from 01:59 EST
+	// to 03:00 EDT.
 	Time time.Time
-	// Outcome says whether there is a Job, and if not, why.
+	// Outcome reports whether the slot gets a Job, and if not, why.
 	Outcome SlotOutcome
-	// Start is when the Job is created; zero: there is none.
+	// Start is when the slot's Job is created, or zero if the slot gets no Job.
 	Start time.Time
-	// Repeated is whether the clocks were put back and show this time a second
-	// time: unless the first is left out, the schedule has two slots where one was
-	// meant.
+	// Repeated is true if this is the second occurrence of a local time after
+	// the clocks were set back. The schedule then fires twice for that local
+	// time, unless the first occurrence was skipped.
 	Repeated bool
-	// Stray is whether the fields do not want this time at all: after a midnight
-	// that a clock change leaves out, the library that Kubernetes uses goes on
-	// looking for the hour without another look at the day.
+	// Stray is true if the slot fires even though it does not match the
+	// schedule. This can happen after a clock change skips midnight, because
+	// the cron library that Kubernetes uses then searches for the hour without
+	// checking the day again.
 	Stray bool
 }
 
-// SlotOutcome says what becomes of a slot.
+// SlotOutcome reports whether a [Slot] gets a Job, and if not, why.
 type SlotOutcome string
 
 // The outcomes of a slot.
 const (
-	// SlotRuns is a slot with a Job.
+	// SlotRuns means that the slot gets a Job.
 	SlotRuns SlotOutcome = "Run"
-	// SlotMissesDeadline is one for which the controller looks too late for
-	// startingDeadlineSeconds.
+	// SlotMissesDeadline means that startingDeadlineSeconds expired before the
+	// controller could create the Job.
 	SlotMissesDeadline SlotOutcome = "MissedDeadline"
-	// SlotIsSuperseded is one for which the controller looks too late, because a
-	// later slot has come by then, and only the latest gets its Job. It is also
-	// one over which the controller's estimate of the latest slot passes.
+	// SlotIsSuperseded means that a later slot was already due when the
+	// controller synced. Only the latest slot gets a Job. The value is also
+	// used if the controller skips the slot when it estimates which slot is the
+	// latest.
 	SlotIsSuperseded SlotOutcome = "Superseded"
-	// SlotIsInvalid is one that the controller does not find, because the library
-	// stands still at it or an earlier one, see [Schedule.Next]: it takes the schedule
-	// for invalid, and the CronJob has no Job any more until it is edited.
+	// SlotIsInvalid means that the controller considers the schedule invalid,
+	// and creates no Jobs until the CronJob is edited. This happens if the
+	// schedule or time zone cannot be used, or if the cron library gets stuck
+	// at a clock change. See [Schedule.Next].
 	SlotIsInvalid SlotOutcome = "InvalidSchedule"
-	// SlotIsLeftOut is one that a clock change leaves out: the clocks do not show
-	// its time on that day, or the library that Kubernetes uses passes over it.
+	// SlotIsLeftOut means that the slot is skipped because of a clock change.
+	// Either its local time does not exist on that day, or the cron library
+	// that Kubernetes uses misses it.
 	SlotIsLeftOut SlotOutcome = "LeftOut"
-	// SlotIsSuspended is one of a CronJob that is suspended.
+	// SlotIsSuspended means that the CronJob is suspended.
 	SlotIsSuspended SlotOutcome = "Suspended"
-	// SlotNameIsTaken is one whose Job would have the name of another, which is
-	// there: the name has the minute of the slot, so that of an interval below a
-	// minute the first slot of each minute gets the Job. See [CronJob.JobName].
+	// SlotNameIsTaken means that a Job with the slot's Job name already exists.
+	// Job names include only the minute, so with an interval of less than a
+	// minute, only the first slot of each minute gets a Job. See
+	// [CronJob.JobName].
 	SlotNameIsTaken SlotOutcome = "NameTaken"
 )
 
-// The further outcomes of a [SlotDecision], which do not follow from the schedule
-// alone.
+// These outcomes depend on the state of the cluster. They appear in a
+// [SlotDecision], but [Controller.Slots] never returns them.
 const (
-	// SlotIsForbidden is a slot for which the controller looks while a Job is
-	// active, with concurrencyPolicy Forbid.
+	// SlotIsForbidden means that another Job is still active and
+	// concurrencyPolicy is Forbid.
 	SlotIsForbidden SlotOutcome = "Forbidden"
-	// SlotIsDeleted is one of a CronJob that is being deleted, or is gone.
+	// SlotIsDeleted means that the CronJob has been deleted or is being
+	// deleted.
 	SlotIsDeleted SlotOutcome = "CronJobDeleted"
-	// SlotFails is one for which a request of the controller fails, such as the
-	// creation of the Job. It is tried again, for the latest slot by then.
+	// SlotFails means that an API call failed, such as the Job's creation. The
+	// sync is retried for whichever slot is the latest by then.
 	SlotFails SlotOutcome = "SyncFailed"
 )
 
 // ErrNoSlots is the error for a schedule that never fires.
 var ErrNoSlots = errors.New("the schedule has no slot")
 
-// Slots returns the slots of an interval, from the schedule alone: as if the
-// CronJob were not edited, and each Job had ended before the next slot and were kept for a
-// minute, so that the concurrency policy has nothing to decide. During the outages, which
-// may come in any order, the controller is down; when one ends it looks at once.
+// Slots returns the slots of cj in the interval during, each with its outcome.
+// The slots are computed lazily, in chronological order. outages lists periods,
+// in any order, in which the controller is down. The controller syncs as soon
+// as an outage ends.
 //
-// The slots come in the order of the clocks, one after the other: nothing is
-// kept. Those before the interval, or before the creation of the CronJob, are
-// taken to be done. An interval schedule counts from status.lastScheduleTime, or
-// else from the creation, or else from the start of the interval.
+// Slots does not simulate Jobs, and it assumes that:
 //
-// A clock change by whole hours neither leaves out nor repeats the slots of a
-// schedule that wants every hour.
+//   - The CronJob is not edited.
+//   - Each Job finishes before the next slot, so the concurrency policy never
+//     applies. Each Job is kept for a minute.
+//   - Slots before the interval, or before the CronJob's creation, have been
+//     handled.
 //
-// The error says that the time zone is unknown or the schedule cannot be parsed,
-// or is [ErrNoSlots].
+// An "@every" schedule is measured from status.lastScheduleTime. If that is
+// unset, it is measured from the creation time or, failing that, from
+// during.From. If a schedule fires in every hour, a clock change by whole hours
+// neither skips nor repeats its slots.
+//
+// Slots returns an error if the time zone is unknown or the schedule cannot be
+// parsed. If the schedule never fires, the error wraps [ErrNoSlots].
 func (c Controller) Slots(cj *CronJob, during Interval, outages ...Interval) (iter.Seq[Slot], error) {
 	if cj == nil {
 		return nil, errNilCronJob

@@ -7,90 +7,101 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// APIVersion and Kind of a CronJob.
+// The apiVersion and kind of a CronJob.
 const (
 	APIVersion = "batch/v1"
 	Kind       = "CronJob"
 )
 
-// ScheduledTimestampAnnotation is on each Job that a CronJob creates: the slot
-// in RFC 3339, in the zone of spec.timeZone or in UTC.
+// ScheduledTimestampAnnotation is set on each Job that a CronJob creates. It
+// holds the Job's scheduled time in RFC 3339 format, in spec.timeZone or, if
+// that is unset, in UTC.
 const ScheduledTimestampAnnotation = "batch.kubernetes.io/cronjob-scheduled-timestamp"
 
-// CronJob is batch/v1 CronJob: create a Job at each slot of a schedule.
+// CronJob is a batch/v1 CronJob. It creates Jobs on a schedule.
 //
-// The zero CronJob is not valid; SetDefaults and Validate do to it what the API
-// server does when it is created.
+// The zero CronJob is not valid. [New] builds one, and [CronJob.SetDefaults]
+// and [Validate] apply the API server's defaults and checks.
 type CronJob struct {
-	// TypeMeta is that of APIVersion and Kind. ObjectMeta has the name, with
-	// which the names of the Jobs begin, and creationTimestamp, from which slots
-	// count as long as there was none yet.
+	// TypeMeta and ObjectMeta are the standard object metadata. The CronJob's
+	// name is the prefix of its Jobs' names. Until the first Job is created,
+	// the schedule is measured from creationTimestamp.
 	jobsim.TypeMeta
 	jobsim.ObjectMeta `json:"metadata"`
-	// Spec is what the user asks for, and Status what the controller reports.
+	// Spec is the desired behavior. Status is the state that the controller
+	// reports.
 	Spec   Spec   `json:"spec,omitzero"`
 	Status Status `json:"status,omitzero"`
 }
 
-// Spec is what is asked of a CronJob. A nil field is one that was not given;
-// see SetDefaults for what it becomes.
+// Spec describes the desired behavior of a CronJob. A nil field is unset.
+// [CronJob.SetDefaults] fills in the defaults.
 type Spec struct {
-	// Schedule is five fields, a macro or an interval; see [ParseSchedule].
+	// Schedule is a cron expression such as "0 3 * * *", a macro such as
+	// "@daily", or an interval such as "@every 90m". See [ParseSchedule].
 	Schedule string `json:"schedule"`
-	// TimeZone is the name of the zone in which the schedule is read, such as
-	// Europe/Berlin; nil: that of the controller, see [Controller.TimeZone].
+	// TimeZone is the name of the schedule's time zone, such as
+	// "Europe/Berlin". If it is nil, [Controller.TimeZone] applies.
 	TimeZone *string `json:"timeZone,omitempty"`
-	// StartingDeadlineSeconds is how long after its slot a Job may still be
-	// created; nil: without end. With 0 none ever is, because the controller
-	// looks 100 ms after the slot.
+	// StartingDeadlineSeconds is how long after its scheduled time a Job may
+	// still be created. If it is nil, there is no deadline. If it is 0, no Job
+	// is ever created, because the controller syncs 100ms after the scheduled
+	// time.
 	StartingDeadlineSeconds *int64 `json:"startingDeadlineSeconds,omitempty"`
-	// ConcurrencyPolicy says what becomes of a slot while a Job is active. The
-	// API server defaults it to Allow.
+	// ConcurrencyPolicy specifies what happens if a Job is due while an earlier
+	// Job is still active. The default is Allow.
 	ConcurrencyPolicy ConcurrencyPolicy `json:"concurrencyPolicy,omitempty"`
-	// Suspend has no Jobs created until it is false; those that are active go on.
+	// Suspend stops the creation of new Jobs while it is true. Active Jobs keep
+	// running.
 	Suspend *bool `json:"suspend,omitempty"`
-	// JobTemplate is the form from which the Jobs are made.
+	// JobTemplate describes the Jobs that the CronJob creates.
 	JobTemplate JobTemplate `json:"jobTemplate"`
-	// SuccessfulJobsHistoryLimit and FailedJobsHistoryLimit are how many
-	// finished Jobs of each kind are kept: by default 3 and 1. 0 keeps none.
+	// SuccessfulJobsHistoryLimit and FailedJobsHistoryLimit are the numbers of
+	// completed and failed Jobs to keep. The defaults are 3 and 1. A limit of 0
+	// keeps none.
 	SuccessfulJobsHistoryLimit *int32 `json:"successfulJobsHistoryLimit,omitempty"`
 	FailedJobsHistoryLimit     *int32 `json:"failedJobsHistoryLimit,omitempty"`
 }
 
-// ConcurrencyPolicy says what becomes of a slot while a Job of the CronJob is
-// active.
+// ConcurrencyPolicy specifies what happens if a Job is due while an earlier Job
+// of the same CronJob is still active.
 type ConcurrencyPolicy string
 
 // The concurrency policies.
 const (
-	// AllowConcurrent creates the next Job beside those that are active.
+	// AllowConcurrent creates the new Job and lets the active Jobs keep
+	// running.
 	AllowConcurrent ConcurrencyPolicy = "Allow"
-	// ForbidConcurrent creates none. When the active Job has ended, one is
-	// created for the latest slot, unless its deadline is over.
+	// ForbidConcurrent creates no Job while another is active. When the active
+	// Job finishes, a Job is created for the latest missed time, unless its
+	// starting deadline has passed.
 	ForbidConcurrent ConcurrencyPolicy = "Forbid"
-	// ReplaceConcurrent deletes the active Jobs and creates the next one in the
-	// same sync, so that pods of both may run for a while.
+	// ReplaceConcurrent deletes the active Jobs and creates the new Job in the
+	// same sync. The old and new pods may therefore overlap briefly.
 	ReplaceConcurrent ConcurrencyPolicy = "Replace"
 )
 
-// JobTemplate is the form from which a CronJob makes Jobs.
+// JobTemplate describes the Jobs that a CronJob creates.
 type JobTemplate struct {
-	// ObjectMeta gives the Jobs their labels and annotations; of the other
-	// fields none is taken over.
+	// ObjectMeta holds the labels and annotations for each Job. Its other
+	// fields are ignored.
 	jobsim.ObjectMeta `json:"metadata,omitzero"`
 	// Spec is copied to each Job. Its selector is always generated.
 	Spec job.Spec `json:"spec,omitzero"`
 }
 
-// Status is what the controller has made of the CronJob so far.
+// Status is the current state of a CronJob, as reported by its controller.
 type Status struct {
-	// Active names the Jobs that the controller created and has not yet seen
-	// ended or gone, in the order of their creation.
+	// Active refers to the CronJob's running Jobs, in creation order. The
+	// controller removes an entry when it sees that the Job has finished or
+	// been deleted.
 	Active []jobsim.ObjectReference `json:"active,omitempty"`
-	// LastScheduleTime is the slot of the latest Job: the time at which it was
-	// due, not that of its creation. Nil: there was none yet.
+	// LastScheduleTime is the scheduled time of the latest Job, which may be
+	// earlier than the Job's creation time. It is nil until the first Job is
+	// created.
 	LastScheduleTime *time.Time `json:"lastScheduleTime,omitempty"`
-	// LastSuccessfulTime is the latest completionTime of the Jobs that completed.
+	// LastSuccessfulTime is the completionTime of the most recently completed
+	// Job.
 	LastSuccessfulTime *time.Time `json:"lastSuccessfulTime,omitempty"`
 }
 

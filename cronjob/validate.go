@@ -14,14 +14,14 @@ import (
 // dash and the minute of the slot.
 const maxNameLen = 63 - 11
 
-// Validate returns what is wrong with a CronJob that is to be created, in the
-// order and in the words of the API server (ValidateCronJobCreate in
-// pkg/apis/batch/validation and the declarative rules of pkg/apis/batch/v1), and
-// nil for a CronJob in order. What the error would repeat word for word is there
-// once; errors about labels and annotations come in the order of their keys.
+// Validate validates a new CronJob and returns its errors, or nil if the
+// CronJob is valid. The errors have the API server's wording and order
+// (upstream: ValidateCronJobCreate in pkg/apis/batch/validation, and the
+// declarative rules in pkg/apis/batch/v1). Duplicate errors are omitted, and
+// errors about labels and annotations are sorted by key.
 //
-// SetDefaults and PrepareForCreate come first; the CronJob has its name and
-// namespace by then.
+// The CronJob must have its name and namespace. Call [CronJob.SetDefaults] and
+// [CronJob.PrepareForCreate] first.
 func Validate(c *CronJob) []*jobsim.FieldError {
 	if c == nil {
 		return field.Nil("CronJob")
@@ -37,13 +37,14 @@ func Validate(c *CronJob) []*jobsim.FieldError {
 	return errs.List()
 }
 
-// ValidateUpdate returns what is wrong with a CronJob that is to replace the
-// stored one, old, in the order and in the words of the API server
-// (rest.BeforeUpdate and ValidateCronJobUpdate), and nil for a CronJob in order.
-// Anything in the spec may change. A time zone that stays is not checked again,
-// a schedule that had TZ in it may have it still, and a name may be too long.
+// ValidateUpdate validates an update from old to c and returns its errors, or
+// nil if the update is valid. The errors have the API server's wording and
+// order (upstream: rest.BeforeUpdate and ValidateCronJobUpdate). Call
+// [CronJob.SetDefaults] and [CronJob.PrepareForUpdate] first.
 //
-// SetDefaults and PrepareForUpdate come first.
+// Every field of the spec may change. Unlike [Validate], it does not check the
+// length of the name or an unchanged time zone, and it allows TZ in the
+// schedule if the old schedule had it.
 func ValidateUpdate(c, old *CronJob) []*jobsim.FieldError {
 	if c == nil || old == nil {
 		return field.Nil("CronJob")

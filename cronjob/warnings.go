@@ -10,8 +10,8 @@ import (
 // jobSpecPath is where the Jobs' spec is.
 const jobSpecPath = "spec.jobTemplate.spec"
 
-// Warnings returns what the API server warns of when a CronJob is created, with
-// the defaults set (upstream: cronJobStrategy.WarningsOnCreate).
+// Warnings returns the warnings that the API server sends when c is created. c
+// must have its defaults set (upstream: cronJobStrategy.WarningsOnCreate).
 func Warnings(c *CronJob) []string {
 	if c == nil {
 		return nil
@@ -24,10 +24,10 @@ func Warnings(c *CronJob) []string {
 	return append(warnings, job.SpecWarnings(jobSpecPath, &c.Spec.JobTemplate.Spec)...)
 }
 
-// UpdateWarnings returns what the API server warns of when a CronJob replaces
-// the stored one, old, after PrepareForUpdate (upstream:
-// cronJobStrategy.WarningsOnUpdate). The field is called spec.spec.schedule
-// there.
+// UpdateWarnings returns the warnings that the API server sends when c replaces
+// old. Call [CronJob.PrepareForUpdate] first (upstream:
+// cronJobStrategy.WarningsOnUpdate). As in Kubernetes, the warning about TZ
+// refers to the schedule as "spec.spec.schedule".
 func UpdateWarnings(c, old *CronJob) []string {
 	if c == nil || old == nil {
 		return nil
