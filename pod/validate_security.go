@@ -8,6 +8,11 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
+// ipcSysctls are the kernel parameters of the IPC namespace, apart from fs.mqueue.*.
+var ipcSysctls = []string{
+	"kernel.sem", "kernel.shmall", "kernel.shmmax", "kernel.shmmni", "kernel.shm_rmid_forced", "kernel.msgmax", "kernel.msgmnb", "kernel.msgmni",
+}
+
 // validatePodSecurity follows upstream's validatePodSpecSecurityContext.
 func validatePodSecurity(errs *field.Errors, p field.Path, e *ExtraSpec) {
 	s := e.SecurityContext
@@ -27,8 +32,12 @@ func validatePodSecurity(errs *field.Errors, p field.Path, e *ExtraSpec) {
 		if seen.add(sysctl.Name) && len(field.IsSysctlName(sysctl.Name)) == 0 {
 			errs.Duplicate(at, sysctl.Name)
 		}
-		if e.HostNetwork && (strings.HasPrefix(sysctl.Name, "net.") || strings.HasPrefix(sysctl.Name, "net/")) {
+		dotted := strings.ReplaceAll(sysctl.Name, "/", ".")
+		if e.HostNetwork && strings.HasPrefix(dotted, "net.") {
 			errs.Invalid(at, sysctl.Name, "may not be specified when 'hostNetwork' is true")
+		}
+		if e.HostIPC && (strings.HasPrefix(dotted, "fs.mqueue.") || slices.Contains(ipcSysctls, dotted)) {
+			errs.Invalid(at, sysctl.Name, "may not be specified when 'hostIPC' is true")
 		}
 	}
 	optionalEnum(errs, p.Child("fsGroupChangePolicy"), s.FSGroupChangePolicy, "Always", "OnRootMismatch")

@@ -93,6 +93,7 @@ const (
 	perJob         = 500  // what a Job or CronJob takes more than a pod
 	perContainer   = 1400 // the status of each further container, and what combines its events
 	perSpec        = 300  // a container of a template
+	perVolume      = 500  // a volume of a template, or the rest of its Extra
 	perEntry       = 64   // a label, a variable, a toleration
 	perNotes       = 80   // moreNotes
 	perExplanation = 32
@@ -118,6 +119,12 @@ func jobWeight(j *job.Job) int64 {
 	for i := range len(t.Spec.InitContainers) + len(t.Spec.Containers) {
 		c := t.Spec.Container(i)
 		bytes += perSpec + int64(len(c.Env))*perEntry + int64(len(c.Command)+len(c.Args))*perText
+		if e := c.Extra; e != nil {
+			bytes += perSpec + int64(len(e.Ports)+len(e.EnvFrom)+len(e.VolumeMounts))*perEntry
+		}
+	}
+	if e := t.Spec.Extra; e != nil {
+		bytes += int64(1+len(e.Volumes)) * perVolume
 	}
 	return bytes
 }

@@ -35,7 +35,9 @@ func TestExtraFields(t *testing.T) {
 	})
 	t.Run("Pod", func(t *testing.T) {
 		compareAll(t, func(r *random) request {
-			drawn := object{"metadata": meta, "spec": r.object(extraPodFields)}
+			spec := r.object(extraPodFields)
+			spec["serviceAccountName"] = "default" // as admission sets it; a token volume needs one
+			drawn := object{"metadata": meta, "spec": spec}
 			raw := marshal(drawn)
 			return request{drawn: drawn, real: func() answer { return quiet(realPod(raw)) }, ours: func() answer {
 				p := read[pod.Pod](raw)
@@ -71,6 +73,7 @@ var extraPodFields = []drawn{
 	{"imagePullSecrets", 5, few(drawn{"name", 90, objectName})},
 	{"hostNetwork", 15, boolean},
 	{"hostPID", 10, boolean},
+	{"hostIPC", 20, boolean},
 	{"hostUsers", 10, boolean},
 	{"shareProcessNamespace", 10, boolean},
 	{"subdomain", 5, objectName},
@@ -91,7 +94,7 @@ var extraPodFields = []drawn{
 		drawn{"supplementalGroupsPolicy", 20, either(of("Merge", "Strict"), of("", "merge"))},
 		drawn{"seLinuxChangePolicy", 20, either(of("Recursive", "MountOption"), of("", "x"))},
 		drawn{"seccompProfile", 30, profile}, drawn{"appArmorProfile", 30, profile},
-		drawn{"sysctls", 20, few(drawn{"name", 95, either(of("net.core.somaxconn", "vm/x"), of("", "A", "a..b"))}, drawn{"value", 90, of("1")})},
+		drawn{"sysctls", 20, few(drawn{"name", 95, either(of("net.core.somaxconn", "vm/x", "kernel.shmmax", "kernel/sem", "fs.mqueue.x"), of("", "A", "a..b"))}, drawn{"value", 90, of("1")})},
 	)},
 	{"topologySpreadConstraints", 15, few(
 		drawn{"maxSkew", 95, either(of(1), of(0, -1))},

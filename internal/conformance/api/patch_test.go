@@ -56,7 +56,7 @@ func collect(t *testing.T, ours, theirs reflect.Type, seen map[reflect.Type]bool
 	known := field.JSONFields(ours)
 	for _, f := range reflect.VisibleFields(theirs) {
 		name := nameOf(f)
-		if f.Anonymous || name == "" || known[name] == nil {
+		if name == "" || known[name] == nil {
 			continue
 		}
 		strategy := f.Tag.Get("patchStrategy")
