@@ -89,6 +89,11 @@ func filler(seed int64) *randfill.Filler {
 			*q = *resource.NewQuantity(c.Int63n(1000), resource.DecimalSI)
 		},
 		func(q *pod.Quantity, _ randfill.Continue) { *q = "1" },
+		func(claims *[]pod.ResourceClaim, c randfill.Continue) { // never empty, which is the same as none
+			if c.Bool() {
+				*claims = []pod.ResourceClaim{{Name: c.String(10), Request: c.String(10)}}
+			}
+		},
 		func(l *pod.ResourceList, c randfill.Continue) { // an empty one is none
 			if c.Bool() {
 				*l = pod.ResourceList{c.String(10): "1", "cpu": "500m"}

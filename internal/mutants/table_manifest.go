@@ -64,15 +64,9 @@ var manifestMutants = []mutant{
 	},
 	{
 		name: "what means nothing is warned about",
-		file: "sim/manifest/prune.go", in: "asksForSomething",
-		old: "!ok || f.Value.Value != quiet", new: "!ok || f.Value.Value == quiet",
+		file: "sim/manifest/unsimulated.go", in: "schedulingWarnings",
+		old: ` && e.SchedulerName != "default-scheduler"`, new: "",
 		why: "defaults that kubectl get -o yaml prints are no news",
-	},
-	{
-		name: "an empty list of a field that is not simulated is warned about",
-		file: "sim/manifest/prune.go", in: "asksForSomething",
-		old: "if f.Value.IsEmpty() {", new: "if f.Value.IsEmpty() && f.Name == \"\" {",
-		why: "an empty value is the same as none",
 	},
 	{
 		name: "extensions/v1beta1 has a generated selector by default",

@@ -16,8 +16,8 @@ var podMutants = []mutant{
 	},
 	{
 		name: "an image without a tag is pulled only if it is not there",
-		file: "pod/defaults.go", in: "Container.setDefaults",
-		old: "c.ImagePullPolicy = PullAlways", new: "c.ImagePullPolicy = PullIfNotPresent",
+		file: "pod/defaults_extra.go", in: "defaultPullPolicy",
+		old: "return PullAlways", new: "return PullIfNotPresent",
 		why: "latest, and no tag, is pulled always (SetDefaults_Container)",
 	},
 	{
@@ -47,7 +47,7 @@ var podMutants = []mutant{
 	{
 		name: "an image may be left out",
 		file: "pod/validate_containers.go", in: "validateContainer",
-		old: `errs.Required(p.Child("image"), "")`, new: "_ = p",
+		old: `require(errs, p.Child("image"), c.Image)`, new: "_ = p",
 		why: "image is required (validateContainerCommon)",
 	},
 	{

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/jobsim/jobsim/pod"
 )
 
 // Over makes To of a From: the fields that both have by the same name in JSON
@@ -78,7 +80,12 @@ func newCopier(to, from reflect.Type) copier {
 	return func(to, from reflect.Value) { to.Set(from.Convert(to.Type())) }
 }
 
+// writesItself reports whether t has its own JSON form. A pod spec and a container are copied field
+// by field, without Extra: no controller reads it, and the real API server fills it with defaults.
 func writesItself(t reflect.Type) bool {
+	if t == reflect.TypeFor[pod.Spec]() || t == reflect.TypeFor[pod.Container]() {
+		return false
+	}
 	return reflect.PointerTo(t).Implements(reflect.TypeFor[json.Marshaler]())
 }
 
