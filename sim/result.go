@@ -62,9 +62,9 @@ const (
 // MaxRecordedRuns is the most container runs that a [Result] lists.
 const MaxRecordedRuns = explain.MaxRuns
 
-// ContainerRun is one run of one container.
+// ContainerRun describes one execution of a container, from its start to its exit.
 type ContainerRun struct {
-	// Pod and Container are names.
+	// Pod and Container say where the run took place.
 	Pod       string `json:"pod"`
 	Container string `json:"container"`
 	// Index is the pod's completion index, or -1 if it has none.

@@ -17,7 +17,9 @@ import (
 
 // Explanation says why a Job went as it did.
 type Explanation struct {
-	Name     string
+	// Name includes the namespace, unless that is the default one.
+	Name string
+	// Outcome and Reason say how the Job ended. Duration counts until then, or until now.
 	Outcome  history.Outcome
 	Reason   string
 	Duration time.Duration
@@ -92,7 +94,7 @@ func (r *Record) Explain(now time.Time, alive iter.Seq[Pod]) Explanation {
 			continue
 		case !r.hasEnded(p.Pod):
 			w.counted.countDelays(h, now)
-		case r.verdict() == nil: // it has been counted as failed, and holds nothing up
+		case r.decision() == nil: // it has been counted as failed, and holds nothing up
 			continue
 		}
 		if p.DeletionTimestamp != nil && !p.NodeLost {
@@ -113,7 +115,7 @@ func (w *writer) write() {
 	w.sayFailures()
 	w.sayWaits()
 	w.sayObstacles()
-	w.sayVerdict()
+	w.sayDecision()
 	switch w.Outcome {
 	case history.NotEnded:
 		w.sayPresent()
@@ -180,7 +182,7 @@ func (w *writer) sayObstacles() {
 
 // endedPods returns the pods that the controller deleted because the Job's outcome was decided.
 func (w *writer) endedPods() tally {
-	if c := w.verdict(); c == nil || w.withdrawnAt.Before(c.At.Truncate(time.Second)) {
+	if c := w.decision(); c == nil || w.withdrawnAt.Before(c.At.Truncate(time.Second)) {
 		return nil
 	}
 	return w.withdrawn
@@ -260,17 +262,17 @@ func (w *writer) sayWaits() {
 	}
 }
 
-// sayVerdict says which limit or rule decided the outcome, and what became of the remaining pods.
-func (w *writer) sayVerdict() {
+// sayDecision says which limit or rule decided the outcome, and what became of the remaining pods.
+func (w *writer) sayDecision() {
 	spec, status := &w.Job.Spec, &w.Job.Status
 	if failed := field.ValueOr(status.FailedIndexes, ""); failed != "" {
 		text := fmt.Sprintf("%s failed for good (backoffLimitPerIndex: %d)", indexes(failed), field.ValueOr(spec.BackoffLimitPerIndex, 0))
-		if c := w.verdict(); c != nil && c.Reason == job.ReasonMaxFailedIndexesExceeded {
+		if c := w.decision(); c != nil && c.Reason == job.ReasonMaxFailedIndexesExceeded {
 			text += fmt.Sprintf(", which is more than the maxFailedIndexes of %d", field.ValueOr(spec.MaxFailedIndexes, 0))
 		}
 		w.say("%s; %d of %d succeeded", text, status.Succeeded, field.ValueOr(spec.Completions, 0))
 	}
-	c := w.verdict()
+	c := w.decision()
 	if c == nil {
 		return
 	}
@@ -385,7 +387,7 @@ func (w *writer) sayPresent() {
 			nextPod = history.Earlier(nextPod, d.Until)
 		}
 	}
-	switch c, manager := w.verdict(), field.ValueOr(spec.ManagedBy, builtInController); {
+	switch c, manager := w.decision(), field.ValueOr(spec.ManagedBy, builtInController); {
 	case c != nil:
 		w.say("Its outcome is decided (%s: %s), but it finishes only when its pods have ended", c.Type, c.Reason)
 	case manager != builtInController:

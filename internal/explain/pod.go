@@ -16,7 +16,7 @@ import (
 )
 
 // The functions in this file describe one pod. Their texts name neither the pod nor a time, so
-// that pods with the same fate can be counted together.
+// that pods with the same outcome can be counted together.
 
 // failure says why a pod failed. A cause outside the pod comes first, because the exit codes are
 // then only its consequence.

@@ -18,6 +18,7 @@ const MaxRuns = 1000
 
 // Record is what is known about one Job.
 type Record struct {
+	// Job is fed with revisions and reasons by the caller.
 	Job history.Job
 	// Pods are the Job's first pods, in order of creation. Cut is set if later pods or runs are
 	// missing. The causes of their failures are still counted.
@@ -93,7 +94,7 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p Pod, deleted bool) {
 		r.countDelays(h, now)
 		// The controller takes the finalizer off a pod that it deletes without counting a failure.
 		counts := !h.Withdrawn && (old == nil || p.HasFinalizer(job.TrackingFinalizer))
-		if counts && p.Status.Phase != pod.Succeeded && r.verdict() == nil {
+		if counts && p.Status.Phase != pod.Succeeded && r.decision() == nil {
 			r.failures.add(failure(h, p)+policyNote(&r.Job.Spec, p.Pod), h, 1)
 		}
 	}
@@ -108,15 +109,15 @@ func (r *Record) withdraw(now time.Time, h *history.Pod, p Pod) {
 	case field.ValueOr(r.Job.Spec.Suspend, false):
 		r.suspended++
 		return
-	case now.After(r.withdrawnAt) && r.verdict() == nil:
+	case now.After(r.withdrawnAt) && r.decision() == nil:
 		r.surplus, r.withdrawn = r.surplus+r.withdrawn.total(), nil
 	}
 	r.withdrawnAt = now
 	r.withdrawn.add(state(h, p), h, 1)
 }
 
-// verdict returns the condition that decided the Job's outcome, or nil.
-func (r *Record) verdict() *history.Condition {
+// decision returns the condition that decided the Job's outcome, or nil.
+func (r *Record) decision() *history.Condition {
 	return r.Job.Condition(job.FailureTarget, job.SuccessCriteriaMet, job.Complete, job.Failed)
 }
 

@@ -8,10 +8,10 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 )
 
-// CronJob is what the revisions of a CronJob show.
+// CronJob is the history of a CronJob.
 type CronJob struct {
 	Common
-	Spec cronjob.Spec
+	Spec cronjob.Spec // of the latest revision
 	// Periods begin with the first revision and with each change of the schedule, the time zone or
 	// the suspension.
 	Periods []Period

@@ -20,7 +20,7 @@ type Revision struct {
 	Exact bool
 	// Deleted is set in the last revision of an object.
 	Deleted bool
-	Object  jobsim.Object
+	Object  jobsim.Object // must not change below its top level afterwards
 }
 
 // moment returns the time of a change that this revision is the first to show. stored is the
@@ -35,9 +35,11 @@ func (v *Revision) moment(stored time.Time) time.Time {
 
 // Object is the history of one object: a *Pod, a *Job or a *CronJob.
 type Object interface {
+	// Base returns the part that all kinds share.
 	Base() *Common
 	// Observe adds the next revision.
 	Observe(Revision)
+	// Outcome returns how the object ended.
 	Outcome() Outcome
 	// Last returns when the object ended or was removed, whichever came later.
 	Last() time.Time
@@ -56,8 +58,9 @@ const (
 
 // Common is the part of a history that all kinds share.
 type Common struct {
-	Kind             string
-	Meta             jobsim.ObjectMeta // of the latest revision
+	Kind string            // such as "Job"
+	Meta jobsim.ObjectMeta // of the latest revision
+	// Created and Removed are when the API server added and removed the object.
 	Created, Removed time.Time
 	// Why is filled in by the caller, because revisions do not carry reasons.
 	Why Reasons
@@ -94,7 +97,7 @@ type Reasons []Reason
 
 // Reason is a reason and the time of its decision.
 type Reason struct {
-	At time.Time
+	At time.Time // when the decision was made
 	jobsim.Reason
 }
 

@@ -9,28 +9,29 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// Job is what the revisions of a Job show.
+// Job is the history of a Job.
 type Job struct {
 	Common
+	// Spec and Status are from the latest revision.
 	Spec   job.Spec
 	Status job.Status
-	// Conditions are those that are or were True, in the order in which they came.
+	// Conditions are the conditions that are or were True, in order.
 	Conditions []Condition
-	// Edits are those whose time is known.
+	// Edits are the changes of the spec whose time is known.
 	Edits []Edit
 }
 
-// Condition is a condition that became True; until is when it became False,
-// zero: it has not.
+// Condition is a condition that became True.
 type Condition struct {
+	// At is when it became True, and Until when it became False again.
 	At, Until time.Time
 	job.Condition
 }
 
 // Edit is a change of the spec.
 type Edit struct {
-	At   time.Time
-	Text string
+	At   time.Time // when it was stored
+	Text string    // such as "parallelism: 2 -> 5"
 }
 
 // Observe implements [Object].
@@ -71,7 +72,7 @@ func (f *Job) observeCondition(v Revision, c *job.Condition) {
 	}
 }
 
-// Condition returns the first time that a condition was True, or nil.
+// Condition returns the first condition of one of the types that became True, or nil.
 func (f *Job) Condition(types ...job.ConditionType) *Condition {
 	for i := range f.Conditions {
 		for _, t := range types {
@@ -83,8 +84,7 @@ func (f *Job) Condition(types ...job.ConditionType) *Condition {
 	return nil
 }
 
-// Over is when the Job was Complete or Failed, or was removed before; zero: neither
-// has come.
+// Over returns when the Job finished or, if it did not, when it was removed.
 func (f *Job) Over() time.Time {
 	if c := f.Condition(job.Complete, job.Failed); c != nil {
 		return c.At
@@ -95,16 +95,15 @@ func (f *Job) Over() time.Time {
 // Last implements [Object].
 func (f *Job) Last() time.Time { return Later(f.Over(), f.Removed) }
 
-// PerIndex is whether the delay and the limit are those of each index.
+// PerIndex reports whether each index has its own back-off and limit.
 func (f *Job) PerIndex() bool { return f.Spec.BackoffLimitPerIndex != nil }
 
-// Indexed is whether the pods have an index.
+// Indexed reports whether the pods have completion indexes.
 func (f *Job) Indexed() bool {
 	return f.Spec.CompletionMode != nil && *f.Spec.CompletionMode == job.Indexed
 }
 
-// edit returns what a change of the spec changes of the fields that may change during
-// a run: "parallelism: 2 -> 5".
+// edit describes a change of the mutable fields of a spec.
 func edit(old, spec *job.Spec) string {
 	var changes []string
 	note := func(name string, old, now any) {

@@ -11,6 +11,7 @@ import (
 
 // Kind is a kind of object that has a history.
 type Kind struct {
+	// APIVersion and Name are as in an object's TypeMeta.
 	APIVersion, Name string
 	// NewObject returns an empty object, and NewHistory an empty history.
 	NewObject  func() jobsim.Object

@@ -28,8 +28,8 @@ const (
 
 // Phase is an interval that is spent on one activity.
 type Phase struct {
-	Activity Activity
-	From, To time.Time
+	Activity Activity  // what the time is spent on
+	From, To time.Time // the phase is empty unless To is after From
 }
 
 // Within returns how much of the phase lies between two times.
@@ -86,8 +86,8 @@ var precedence = []Activity{Running, ImagePull, ConfigError, CrashLoop, Starting
 
 // Share is the time spent on one activity.
 type Share struct {
-	Activity Activity
-	Time     time.Duration
+	Activity Activity      // what the time is spent on
+	Time     time.Duration // is positive
 }
 
 // Divide divides the time between from and to among the phases, and returns the shares, longest
@@ -132,7 +132,7 @@ func (f *Job) FailedAt(p *Pod) time.Time {
 
 // Replacement is a pod that was created in place of a failed one.
 type Replacement struct {
-	Pod *Pod
+	Pod *Pod // the new pod
 	// Since is when the earlier pod failed.
 	Since time.Time
 	// BackOffs are the controller's delays between Since and the creation of Pod.
@@ -174,6 +174,7 @@ func (f *Job) Replacements(pods []*Pod) []Replacement {
 // Attempt is a run of a container, with the wait before it.
 type Attempt struct {
 	Run
+	// Pod and Container say where the run took place.
 	Pod       *Pod
 	Container string
 	// Retry is set for a restart, and for the first run in a replacement pod.

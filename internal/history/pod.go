@@ -9,38 +9,38 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Pod is what the revisions of a pod show. A time that is zero is not known, or
-// has not come.
+// Pod is the history of a pod.
 type Pod struct {
 	Common
-	Spec pod.Spec
-	// Exact is whether it is known when it was removed, and not only that.
+	// Spec and Status are from the latest revision.
+	Spec   pod.Spec
+	Status pod.Status
+	// Exact is set if Removed is the actual time of the removal, and not an estimate.
 	Exact bool
-	// Bound is when it got its node.
+	// Bound is when the pod got its node.
 	Bound time.Time
-	// Unschedulable is why it had no node, as the scheduler said last.
+	// Unschedulable is the scheduler's latest message about why the pod had no node.
 	Unschedulable string
-	// Ended is when it had succeeded or failed, by its containers. reported is when its status said so; zero: that is
-	// not known.
+	// Ended is when the last container of a succeeded or failed pod ended, and Reported is when the
+	// pod's phase showed that.
 	Ended, Reported time.Time
-	// Stopping is when its deletion was asked for, and grace how long it may take.
+	// Stopping is when the pod's deletion was requested, and Grace is its grace period.
 	Stopping time.Time
 	Grace    time.Duration
-	Status   pod.Status // of the latest revision
-	// Containers are those of the spec, init containers first.
+	// Containers are in the order of the spec, init containers first.
 	Containers []Container
 	// Withdrawn is set by the caller if the Job controller or the garbage collector deleted the pod
 	// before it ended. Such a pod is not replaced because of a failure.
 	Withdrawn bool
 }
 
-// Container is what became of one container.
+// Container is the history of one container.
 type Container struct {
-	Name string
-	// Init is set for an init container that is not a sidecar.
+	Name string // as in the spec
+	// Init is set for an init container that is not a sidecar, and Sidecar for one that is.
 	Init, Sidecar bool
-	// Runs are its runs, and waits what it waited for before and between them, each
-	// until something else came.
+	// Runs are in order. Waits are the waiting states before and between them; each lasts until
+	// the next wait or run.
 	Runs  []Run
 	Waits []Wait
 }
@@ -48,19 +48,22 @@ type Container struct {
 // Run is one run of a container.
 type Run struct {
 	// Number is counted from 1.
-	Number            int32
+	Number int32
+	// Started and Finished are equal if the container could not start.
 	Started, Finished time.Time
-	// End is how it ended; nil: it has not.
+	// End is the final state, or nil if the run has not ended.
 	End *pod.ContainerStateTerminated
 	// FailedProbe is "liveness" or "startup" if that probe stopped the run. Revisions do not show it.
 	FailedProbe string
 }
 
-// Wait is a reason for which a container waits.
+// Wait is a waiting state of a container.
 type Wait struct {
-	// After is the number of the run after which it waits; 0: there was none.
-	After           int32
-	From            time.Time
+	// After is the number of the preceding run, or 0 if there was none.
+	After int32
+	// From is when the state was first seen.
+	From time.Time
+	// Reason and Message are from the container's status.
 	Reason, Message string
 }
 
@@ -159,8 +162,8 @@ func (c *Container) run(number int32) *Run {
 	return &c.Runs[i]
 }
 
-// LatestRun is the number of the latest run, which is how many there were: some may be
-// in no revision, because two runs may follow each other within one. 0: there was none.
+// LatestRun returns the number of the latest run, or 0 if there was none. It may exceed len(c.Runs),
+// because revisions can miss a run.
 func (c *Container) LatestRun() int32 {
 	if len(c.Runs) == 0 {
 		return 0
@@ -199,7 +202,7 @@ func (r *Run) finish(v Revision, t *pod.ContainerStateTerminated) {
 	}
 }
 
-// LatestFinish is when the last of the containers ended; zero: not known.
+// LatestFinish returns when the latest run ended.
 func (f *Pod) LatestFinish() time.Time {
 	var t time.Time
 	for i := range f.Containers {
@@ -210,7 +213,7 @@ func (f *Pod) LatestFinish() time.Time {
 	return t
 }
 
-// FirstStart is when the first of the containers started; zero: none has.
+// FirstStart returns when the first run started.
 func (f *Pod) FirstStart() time.Time {
 	var t time.Time
 	for i := range f.Containers {
@@ -224,7 +227,7 @@ func (f *Pod) FirstStart() time.Time {
 // Last implements [Object].
 func (f *Pod) Last() time.Time { return Later(f.Over(), f.LatestFinish()) }
 
-// Over is when the pod ended or was removed; zero: neither has come.
+// Over returns when the pod ended or, if it did not, when it was removed.
 func (f *Pod) Over() time.Time {
 	if !f.Ended.IsZero() {
 		return f.Ended
@@ -243,7 +246,7 @@ func (f *Pod) Outcome() Outcome {
 	return f.Common.Outcome()
 }
 
-// Index is the completion index; empty: the pod has none.
+// Index returns the completion index, or "" if the pod has none.
 func (f *Pod) Index() string { return f.Meta.Annotations[job.CompletionIndexAnnotation] }
 
 func podTimes(o jobsim.Object) []*time.Time { return []*time.Time{new(o.(*pod.Pod).Status.Latest())} }
@@ -256,7 +259,7 @@ func graceOf(m *jobsim.ObjectMeta) time.Duration {
 	return apitime.Seconds(max(0, *m.DeletionGracePeriodSeconds))
 }
 
-// IsPull reports whether a reason says that an image does not arrive (upstream:
+// IsPull reports whether a reason says that an image cannot be pulled (upstream:
 // pkg/kubelet/images/types.go).
 func IsPull(reason string) bool {
 	switch reason {
@@ -266,13 +269,13 @@ func IsPull(reason string) bool {
 	return false
 }
 
-// WaitsAfter is whether the container waits for another run.
+// WaitsAfter reports whether the container is in CrashLoopBackOff after the run.
 func (c *Container) WaitsAfter(r *Run) bool {
 	n := len(c.Waits)
 	return n > 0 && c.Waits[n-1].After == r.Number && c.Waits[n-1].Reason == pod.ReasonCrashLoopBackOff
 }
 
-// LatestFinishOfAll is when the last container ended, if all have.
+// LatestFinishOfAll returns when the last container ended, or zero if one is still running.
 func (f *Pod) LatestFinishOfAll() time.Time {
 	var t time.Time
 	for i := range f.Containers {
@@ -290,7 +293,7 @@ func (f *Pod) LatestFinishOfAll() time.Time {
 // PullWait is the first wait of a container for its image.
 type PullWait struct {
 	Wait
-	Container string
+	Container string // the waiting container, by name
 }
 
 // PullWaits returns the first wait of each container for its image.
