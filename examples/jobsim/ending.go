@@ -17,7 +17,9 @@ import (
 // stopped before all was over.
 func (s *simulation) ending(err error) error {
 	if stop := s.whyStopped(err); stop != "" {
-		return &statusError{exitBound, errors.New(stop)}
+		const prefix = "error: " // which is added when the error is printed
+		stop = strings.TrimPrefix(screenOf(s.env.terminal).wrap(prefix+stop, "    "), prefix)
+		return &statusError{exitBound, errors.New(strings.TrimSuffix(stop, "\n"))}
 	}
 	if err != nil {
 		return &statusError{exitUsage, err}

@@ -112,8 +112,9 @@ const runHelp = `Runs the Jobs, CronJobs and Pods of the files in virtual time a
 them. Arguments after -- are run as a kubectl command when the simulation ends. The
 commands get -w, events -w, logs -f and wait --timeout start with the simulation instead.
 
-Exit status: 0 all Jobs complete, 1 a Job failed, or the question to kubectl, 2 bad input or
-flags, or output that could not be written, 3 stopped before the end.`
+Exit status: 0 if no Job failed, 1 if a Job or the kubectl command failed, 2 for bad
+input or unwritable output, and 3 if the run stopped before every Job had finished. At the end
+of a CronJob's default 24 hours it is 3 only if a Job is stuck.`
 
 const runExamples = `  jobsim run job.yaml
   jobsim run -f manifests/ -n team --until 2h

@@ -53,7 +53,7 @@ func TestWhatAKubectlUserTypes(t *testing.T) {
 		{"--version", "Kubernetes v1."},
 		{"completion bash", "bash completion"},
 		{"-h", "Available Commands:"},
-		{"run -h", "Exit status: 0 all Jobs complete"},
+		{"run -h", "Exit status: 0 if no Job failed"},
 		{"help sweep", "--vary FIELD=VALUES"},
 	} {
 		inDirectory(t, good)
