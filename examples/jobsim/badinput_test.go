@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var update = flag.Bool("update", false, "write the table of README.md anew")
+var update = flag.Bool("update", false, "rewrite the program output that README.md and docs show")
 
 // badInputs are what somebody may give to jobsim run, by mistake or on purpose.
 var badInputs = []struct {
@@ -56,18 +56,15 @@ func laughs() string {
 	return text
 }
 
-// TestBadInputTable: the table of README.md is what the program does. With -update it is
-// written anew.
+// The table at the end of docs/input.md shows what the program does.
 func TestBadInputTable(t *testing.T) {
 	if _, err := os.Stat("/dev/zero"); err != nil {
 		t.Skip(err)
 	}
-	const page = "../../README.md"
+	const page = "../../docs/input.md"
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)
 	prose, table, found := strings.Cut(string(text), "| Input | Exit status")
-	require.True(t, found)
-	table, rest, found := strings.Cut(table, "\n</details>")
 	require.True(t, found)
 	table = "| Input | Exit status" + table
 	got := "| Input | Exit status | What it says |\n| --- | --- | --- |\n"
@@ -78,10 +75,10 @@ func TestBadInputTable(t *testing.T) {
 		})
 	}
 	if *update {
-		require.NoError(t, os.WriteFile(page, []byte(prose+got+"\n</details>"+rest), 0o644))
+		require.NoError(t, os.WriteFile(page, []byte(prose+got), 0o644))
 		return
 	}
-	assert.Equal(t, table, got, "write it anew: go test ./examples/jobsim -run TestBadInputTable -update")
+	assert.Equal(t, table, got, "update it: go test ./examples/jobsim -run TestBadInputTable -update")
 }
 
 // sentence is the first error, or else the first warning, as Markdown. Where it gets long

@@ -3,6 +3,7 @@ package house
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,13 +13,15 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// pages returns README.md and the pages below docs, by their paths from the root.
+// pages returns the Markdown files in the root and in docs, by their paths from the root.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
 	names, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
 	require.NoError(t, err)
+	top, err := filepath.Glob(filepath.Join(root, "*.md"))
+	require.NoError(t, err)
 	found := map[string]string{}
-	for _, name := range append(names, filepath.Join(root, "README.md")) {
+	for _, name := range append(names, top...) {
 		text, err := os.ReadFile(name)
 		require.NoError(t, err)
 		path, err := filepath.Rel(root, name)
@@ -38,34 +41,48 @@ func blocks(page, language string) []string {
 	return found
 }
 
-// The Go code in the pages is that of the tests of sim/simtest and sim/kube, line by line.
+// Each block of Go in the pages is copied from a test, apart from its indentation.
 func TestPagesExamplesAreTested(t *testing.T) {
-	var tested []byte
-	for _, name := range []string{"sim/simtest/simtest_test.go", "sim/kube/docs_test.go"} {
-		text, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(name)))
+	var tested []string
+	for _, pattern := range []string{"examples/*/*_test.go", "job/example*_test.go", "sim/kube/docs_test.go"} {
+		names, err := filepath.Glob(filepath.Join(root, pattern))
 		require.NoError(t, err)
-		tested = append(tested, text...)
+		for _, name := range names {
+			text, err := os.ReadFile(name)
+			require.NoError(t, err)
+			tested = append(tested, strings.ReplaceAll(string(text), "\t", ""))
+		}
 	}
 	for path, page := range pages(t) {
 		for _, block := range blocks(page, "go") {
-			for line := range strings.Lines(block) {
-				assert.Contains(t, string(tested), "\t"+line, path)
-			}
+			contains := func(test string) bool { return strings.Contains(test, strings.ReplaceAll(block, "\t", "")) }
+			assert.True(t, slices.ContainsFunc(tested, contains), "%s: add this to examples/manual:\n%s", path, block)
 		}
 	}
 }
 
-// Every page is linked from README.md, and what a page links to is there.
+// README.md links to every page in docs, and each link leads to a file or heading that exists.
 func TestPagesAreLinked(t *testing.T) {
 	all := pages(t)
 	for path, page := range all {
-		if path != "README.md" {
+		if strings.HasPrefix(path, "docs/") {
 			assert.Contains(t, all["README.md"], "]("+path+")")
 		}
 		for _, part := range strings.Split(page, "](")[1:] {
-			target, _, _ := strings.Cut(part, ")")
-			if !strings.Contains(target, "://") {
-				assert.FileExists(t, filepath.Join(root, filepath.Dir(path), target), path)
+			link, _, _ := strings.Cut(part, ")")
+			if strings.Contains(link, "://") {
+				continue
+			}
+			file, anchor, _ := strings.Cut(link, "#")
+			target := path
+			if file != "" {
+				target = filepath.ToSlash(filepath.Join(filepath.Dir(path), file))
+			}
+			_, err := os.Stat(filepath.Join(root, target))
+			assert.NoError(t, err, path)
+			if anchor != "" {
+				heading := "# " + strings.ReplaceAll(anchor, "-", " ") + "\n"
+				assert.True(t, strings.Contains(strings.ToLower(all[target]), heading), "%s: no heading for %s", path, link)
 			}
 		}
 	}

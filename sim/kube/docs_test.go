@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// What docs/testing.md shows of this module, line by line.
+// TestDocs runs the code that docs/clients.md shows.
 func TestDocs(t *testing.T) {
 	ctx, job := context.Background(), exampleJob()
 

@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// knownDifferences are those that jobsim is known to have, in about one random pod of a thousand. README.md
+// knownDifferences are those that jobsim is known to have, in about one random pod of a thousand. docs/limits.md
 // has them among the limits. What the generator does not draw at all it says itself.
 var knownDifferences = []struct {
 	why      string
