@@ -51,7 +51,7 @@ func resolveScalar(y *yaml.Node) (scalar, error) {
 func resolveTagged(tag, s string) (scalar, error) {
 	v, err := resolvePlain(s)
 	if err == nil && tag != v.tag && (tag != "!!float" || v.tag != "!!int") {
-		err = fmt.Errorf("yaml: cannot decode %s `%s` as a %s", v.tag, s, tag)
+		err = fmt.Errorf("yaml: cannot decode %s as a %s", v.tag, tag)
 	}
 	v.tag = tag
 	return v, err

@@ -69,6 +69,12 @@ var errTrailing = errors.New("yaml: did not find expected <document start>")
 // yamlSyntaxError moves the line that a message of the parser names, which
 // counts from the beginning of the document, to its place in the file.
 func yamlSyntaxError(doc stretch, err error) *SyntaxError {
+	if name, ok := strings.CutPrefix(err.Error(), "yaml: unknown anchor '"); ok {
+		// The name may be an unquoted password, so report its line instead.
+		at := bytes.Index(doc.data, []byte("*"+strings.TrimSuffix(name, "' referenced")))
+		line := doc.line + bytes.Count(doc.data[:max(at, 0)], []byte("\n"))
+		return conversionError(line, errors.New("yaml: unknown anchor referenced; quote a value that starts with *"))
+	}
 	rest, ok := strings.CutPrefix(err.Error(), "yaml: line ")
 	digits, problem, found := strings.Cut(rest, ": ")
 	n, bad := strconv.Atoi(digits)
@@ -175,7 +181,7 @@ func (r *yamlReader) repeat(values int, text string) error {
 func follow[T any](r *yamlReader, alias *yaml.Node, read func(*yaml.Node) (T, error)) (T, error) {
 	if r.open[alias.Alias] {
 		var none T
-		return none, fmt.Errorf("yaml: anchor '%s' value contains itself", alias.Value)
+		return none, errors.New("yaml: anchor value contains itself")
 	}
 	r.open[alias.Alias] = true
 	defer delete(r.open, alias.Alias)

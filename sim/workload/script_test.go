@@ -302,7 +302,7 @@ kind: Workload
 	_, err = ParseAt("f.yaml", 10, []byte("{\"rules\":\n\"run\" 1}"))
 	assert.EqualError(t, err, "f.yaml:11: json: invalid character '1' after object key:value pair")
 	_, err = ParseAt("f.yaml", 10, []byte("\n\nrules: *x\n"))
-	assert.EqualError(t, err, "f.yaml:10: yaml: unknown anchor 'x' referenced")
+	assert.EqualError(t, err, "f.yaml:12: yaml: unknown anchor referenced; quote a value that starts with *")
 	_, err = Parse("-", []byte(text[strings.Index(text, "---"):]))
 	assert.ErrorContains(t, err, "STDIN:2: Workload: rules: Required value")
 }
