@@ -15,8 +15,17 @@ var (
 // release to release.
 var simulatedList = regexp.MustCompile(`(?m)(^ *Usage: kubectl \w+)(?: \w+)?, with these flags simulated: .*|(; simulated are) .*`)
 
+// An error about the syntax of a file, or about a field of a Workload or Cluster document, ends in
+// jobsim's own advice. Only the file, the field and the kind of such an error are compared.
+var (
+	syntaxAdvice = regexp.MustCompile(`:\d+: (?:error converting YAML to JSON|yaml:|this is a template).*`)
+	fieldAdvice  = regexp.MustCompile(`(: (?:Workload|Cluster)\b[^:\n]*: (?:\S+: )?(?:Invalid value|Required value|Duplicate value|Forbidden)).*`)
+)
+
 // compared returns the part of a command's output that must match between a story and a run.
 func compared(output string) string {
 	output = simulatedList.ReplaceAllString(output, "$1$2")
+	output = syntaxAdvice.ReplaceAllString(output, ": invalid YAML")
+	output = fieldAdvice.ReplaceAllString(output, "$1")
 	return quotedInput.ReplaceAllString(recordedWarning.ReplaceAllString(output, ""), "$1")
 }

@@ -78,3 +78,15 @@ func TestOwnWarningsAreShownButNotRecorded(t *testing.T) {
 	require.NoError(t, err)
 	assert.Contains(t, strings.Join(result.Warnings, "\n"), "new.story:1: job.yaml:1: ConfigMap settings")
 }
+
+// The first release recorded errors whose advice has been reworded since.
+func TestErrorsOfTheFirstRelease(t *testing.T) {
+	text := read(t, "errors.story.txt")
+	assert.Empty(t, failures(t, text, ""))
+	for _, compared := range []string{"nodes[0].pods", "Duplicate value", ":2: error converting"} {
+		require.Contains(t, text, compared)
+		s, err := story.Parse("in.story", []byte(strings.Replace(text, compared, "other", 1)))
+		require.NoError(t, err)
+		assert.Error(t, s.Check(t.TempDir()), compared)
+	}
+}
