@@ -1,13 +1,13 @@
 package pod
 
-// The restart policies, under their names in k8s.io/api/core/v1.
+// Aliases for the restart policies, named as in k8s.io/api/core/v1.
 const (
 	RestartPolicyAlways    = RestartAlways
 	RestartPolicyOnFailure = RestartOnFailure
 	RestartPolicyNever     = RestartNever
 )
 
-// The phases, under their names in k8s.io/api/core/v1.
+// Aliases for the pod phases, named as in k8s.io/api/core/v1.
 const (
 	PodPending   = Pending
 	PodRunning   = Running
@@ -16,7 +16,7 @@ const (
 	PodUnknown   = Unknown
 )
 
-// The condition types, under their names in k8s.io/api/core/v1.
+// Aliases for the condition types, named as in k8s.io/api/core/v1.
 const (
 	PodScheduled              = Scheduled
 	PodReadyToStartContainers = ReadyToStartContainers
@@ -24,14 +24,15 @@ const (
 	PodReady                  = Ready
 )
 
-// The quality of service classes, under their names in k8s.io/api/core/v1.
+// Aliases for the QoS classes, named as in k8s.io/api/core/v1.
 const (
 	PodQOSGuaranteed = QOSGuaranteed
 	PodQOSBurstable  = QOSBurstable
 	PodQOSBestEffort = QOSBestEffort
 )
 
-// The actions and operators of restart rules, under their names in k8s.io/api/core/v1.
+// Aliases for the restart rule actions and operators, named as in
+// k8s.io/api/core/v1.
 const (
 	ContainerRestartRuleActionRestart              = ActionRestart
 	ContainerRestartRuleActionRestartAllContainers = ActionRestartAllContainers
@@ -39,7 +40,8 @@ const (
 	ContainerRestartRuleOnExitCodesOpNotIn         = ExitCodesNotIn
 )
 
-// The taint effects and toleration operators, under their names in k8s.io/api/core/v1.
+// Aliases for the taint effects and toleration operators, named as in
+// k8s.io/api/core/v1.
 const (
 	TaintEffectNoSchedule       = NoSchedule
 	TaintEffectPreferNoSchedule = PreferNoSchedule
@@ -48,7 +50,7 @@ const (
 	TolerationOpEqual           = TolerationEqual
 )
 
-// The node selector operators, under their names in k8s.io/api/core/v1.
+// Aliases for the node selector operators, named as in k8s.io/api/core/v1.
 const (
 	NodeSelectorOpIn           = NodeSelectorIn
 	NodeSelectorOpNotIn        = NodeSelectorNotIn

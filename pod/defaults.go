@@ -10,27 +10,28 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// DefaultTerminationGracePeriodSeconds is how long a container may take to
-// stop where the spec does not say.
+// DefaultTerminationGracePeriodSeconds is the default value of
+// [Spec.TerminationGracePeriodSeconds].
 const DefaultTerminationGracePeriodSeconds = 30
 
 // The image pull policies.
 const (
-	// PullAlways asks the registry before each start.
+	// PullAlways contacts the registry every time the container starts.
 	PullAlways = "Always"
-	// PullIfNotPresent pulls an image that is not on the node.
+	// PullIfNotPresent pulls the image only if it is not already on the node.
 	PullIfNotPresent = "IfNotPresent"
-	// PullNever only uses what is on the node.
+	// PullNever never pulls the image, which must already be on the node.
 	PullNever = "Never"
 )
 
-// SetDefaults fills the fields that were not given, as the API server does
-// when a Pod is created (SetDefaults_PodSpec and SetDefaults_Container in
-// pkg/apis/core/v1/defaults.go). To do it twice changes nothing.
+// SetDefaults fills in unset fields, as the API server does when a Pod is
+// created (upstream: SetDefaults_PodSpec and SetDefaults_Container in
+// pkg/apis/core/v1/defaults.go). It is idempotent.
 //
-// A negative terminationGracePeriodSeconds becomes 1, and a resource that has a
-// limit and no request gets its limit as its request. That is so for a Pod only:
-// a template is kept as it is.
+// Some defaults apply to Pods but not to templates: a negative
+// terminationGracePeriodSeconds becomes 1, a missing resource request defaults
+// to the limit, and with hostNetwork a missing hostPort defaults to the
+// containerPort.
 func (p *Pod) SetDefaults() {
 	p.Spec.setDefaults()
 	if *p.Spec.TerminationGracePeriodSeconds < 0 {
@@ -62,9 +63,9 @@ func withLimitsRequested(containers []Container) []Container {
 	return containers
 }
 
-// SetDefaults fills the fields of the template that were not given, as the API
-// server does when the object that holds it is created. A restartPolicy that
-// was not given becomes Always, which a Job then refuses.
+// SetDefaults fills in unset fields of the template, as the API server does
+// when the enclosing object is created. An unset restartPolicy becomes Always,
+// which is invalid in a Job.
 func (t *Template) SetDefaults() { t.Spec.setDefaults() }
 
 func (s *Spec) setDefaults() {
@@ -121,11 +122,15 @@ func (p *Probe) withDefaults() *Probe {
 	return &next
 }
 
-// PrepareForCreate does what the API server does with a Pod between defaulting
-// and validation when it is created: it clears the status but for the pod's QoS
-// class, notes there that it has scheduling gates since its creation, starts the
-// generation at 1, and adds to the selectors of its affinity what their matchLabelKeys
-// and mismatchLabelKeys say (upstream: podStrategy.PrepareForCreate).
+// PrepareForCreate makes the changes that the API server makes to a new Pod
+// between defaulting and validation (upstream: podStrategy.PrepareForCreate):
+//
+//   - It sets the generation to 1.
+//   - It resets the status to the Pending phase and the pod's QoS class.
+//   - If the pod has scheduling gates, it adds a PodScheduled condition with
+//     the reason SchedulingGated, dated at the pod's creation.
+//   - It merges matchLabelKeys and mismatchLabelKeys into the label selectors
+//     of the pod affinity terms and topology spread constraints.
 func (p *Pod) PrepareForCreate() {
 	p.Generation = 1
 	p.Status = Status{Phase: Pending, QOSClass: p.Spec.QOSClass()}

@@ -42,7 +42,8 @@ type ExtraSpec struct {
 	HostnameOverride   *string     `json:"hostnameOverride,omitempty"`
 	HostAliases        []HostAlias `json:"hostAliases,omitempty"`
 	EnableServiceLinks *bool       `json:"enableServiceLinks,omitempty"`
-	// SchedulerName and the fields below it affect scheduling in a real cluster.
+	// SchedulerName and the six fields that follow it affect scheduling in a
+	// real cluster, but not in the simulation.
 	SchedulerName             string                     `json:"schedulerName,omitempty" default:"default-scheduler"`
 	Priority                  *int32                     `json:"priority,omitempty"`
 	PreemptionPolicy          *PreemptionPolicy          `json:"preemptionPolicy,omitempty"`
@@ -81,7 +82,7 @@ type ExtraContainer struct {
 
 // ContainerPort is a port that a container listens on.
 type ContainerPort struct {
-	// Name is optional, and unique in the container.
+	// Name is optional. If set, it must be unique within the container.
 	Name          string `json:"name,omitempty"`
 	HostPort      int32  `json:"hostPort,omitempty"`
 	ContainerPort int32  `json:"containerPort"`
@@ -129,7 +130,8 @@ type TopologySpreadConstraint struct {
 
 // LocalObjectReference names an object in the namespace of the pod.
 type LocalObjectReference struct {
-	// Name is the name of the object, which is assumed to exist.
+	// Name is the name of the object. The simulation assumes that the object
+	// exists.
 	Name string `json:"name,omitempty"`
 }
 

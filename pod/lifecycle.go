@@ -9,8 +9,9 @@ import (
 // Lifecycle holds the hooks of a container. Only a preStop hook that sleeps is simulated. Other
 // hooks are assumed to succeed at once.
 type Lifecycle struct {
-	// PreStop runs before the container is sent SIGTERM. Its time counts against the grace period,
-	// but at least 2 s remain. It does not run if the container exits by itself.
+	// PreStop runs before the container is sent SIGTERM. Its run time counts
+	// against the grace period, but the container always gets at least 2 seconds
+	// after SIGTERM. PreStop does not run if the container exits by itself.
 	PreStop *LifecycleHandler `json:"preStop,omitempty"`
 	// PostStart runs after the container is created.
 	PostStart *LifecycleHandler `json:"postStart,omitempty"`
@@ -18,20 +19,23 @@ type Lifecycle struct {
 
 // LifecycleHandler is the action of a hook. Exactly one field must be set.
 type LifecycleHandler struct {
-	// Sleep waits. The other actions are the same as in a [Probe].
+	// Sleep pauses for a fixed time. Exec, HTTPGet and TCPSocket work as in a
+	// [Probe].
 	Sleep     *SleepAction     `json:"sleep,omitempty"`
 	Exec      *ExecAction      `json:"exec,omitempty"`
 	HTTPGet   *HTTPGetAction   `json:"httpGet,omitempty"`
 	TCPSocket *TCPSocketAction `json:"tcpSocket,omitempty"`
 }
 
-// SleepAction waits.
+// SleepAction is a hook action that pauses for a fixed time.
 type SleepAction struct {
-	// Seconds is how long, from 0 to the terminationGracePeriodSeconds of the pod.
+	// Seconds is the length of the pause. It must be between 0 and the pod's
+	// terminationGracePeriodSeconds.
 	Seconds int64 `json:"seconds"`
 }
 
-// PreStopSeconds is how long the preStop hook of the container takes; 0: it has none.
+// PreStopSeconds returns how long the container's preStop hook sleeps, or 0 if
+// it has no such hook.
 func (c *Container) PreStopSeconds() int64 {
 	if c == nil || c.Lifecycle == nil || c.Lifecycle.PreStop == nil || c.Lifecycle.PreStop.Sleep == nil {
 		return 0

@@ -5,12 +5,15 @@ import (
 	"slices"
 )
 
-// LogRun returns which run of a container, counted from 1, a request for its
-// log is about: the newest that has started, or with previous the one that
-// ended last before it. While a container waits to be restarted both are the
-// same run. The error is the kubelet's refusal where there is no such run
-// (kubelet: validateContainerLogStatus), which the API server returns as
-// BadRequest.
+// LogRun returns the number of the container run whose log kubectl logs would
+// show. The first run is 1, and each restart begins a new run.
+//
+// LogRun selects the latest run that has started or, if previous is true, the
+// run in the container's lastState. While the container waits to be restarted,
+// these are the same run.
+//
+// If there is no such run, LogRun returns the kubelet's error, which the API
+// server reports as BadRequest (upstream: validateContainerLogStatus).
 func (p *Pod) LogRun(container string, previous bool) (int32, error) {
 	statuses := slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses)
 	i := slices.IndexFunc(statuses, func(s ContainerStatus) bool { return s.Name == container })

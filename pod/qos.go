@@ -2,18 +2,21 @@ package pod
 
 import "github.com/jobsim/jobsim/internal/field"
 
-// The classes of pods by how sure their resources are, in status.qosClass.
+// The quality of service (QoS) classes, as reported in status.qosClass.
 const (
-	// QOSGuaranteed is a pod all of whose containers request as much cpu and memory
-	// as they are limited to.
+	// QOSGuaranteed means that every container has CPU and memory limits, and
+	// requests equal to those limits.
 	QOSGuaranteed = "Guaranteed"
-	// QOSBurstable is one that requests or is limited to some.
+	// QOSBurstable means that the pod has a CPU or memory request or limit but
+	// does not qualify as Guaranteed.
 	QOSBurstable = "Burstable"
-	// QOSBestEffort is one without requests and limits of either.
+	// QOSBestEffort means that no container has a CPU or memory request or
+	// limit.
 	QOSBestEffort = "BestEffort"
 )
 
-// QOSClass is the class of a pod of that spec (upstream: qos.ComputePodQOS).
+// QOSClass returns the QoS class of a pod with this spec (upstream:
+// qos.ComputePodQOS).
 func (s *Spec) QOSClass() string {
 	class := ""
 	for c := range s.containers(field.Unwritten) {

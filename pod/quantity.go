@@ -11,11 +11,11 @@ import (
 	"strings"
 )
 
-// Quantity is an amount of a resource as Kubernetes writes it: "2", "500m" for
-// thousandths, "1.5G", "64Mi", "1e3". The zero Quantity is "0".
+// Quantity is a resource amount in Kubernetes notation, such as "2", "500m",
+// "1.5G", "64Mi" or "1e3". The zero value means "0".
 //
-// It is kept as text. ParseQuantity and what reads JSON write it as the API
-// server does; a text that is no quantity is refused by [Validate].
+// [ParseQuantity] and JSON decoding normalize the string as the API server
+// does. [Validate] rejects a pod that contains a malformed Quantity.
 type Quantity string
 
 // The errors of ParseQuantity.
@@ -25,8 +25,9 @@ var (
 	errQuantitySuffix = errors.New("unable to parse quantity's suffix")
 )
 
-// ParseQuantity reads a quantity (upstream: resource.ParseQuantity). An exponent
-// above 1,000 is refused, for which upstream would compute for hours.
+// ParseQuantity parses a resource quantity (upstream: resource.ParseQuantity).
+// Unlike Kubernetes, it rejects exponents above 1,000, which could take hours
+// to evaluate.
 func ParseQuantity(text string) (Quantity, error) {
 	a, err := parseAmount(text)
 	if err != nil {
@@ -59,7 +60,7 @@ func (q *Quantity) UnmarshalJSON(data []byte) error {
 // MarshalJSON writes a quantity as a JSON string.
 func (q Quantity) MarshalJSON() ([]byte, error) { return json.Marshal(q.String()) }
 
-// String is the text of the quantity; that of the zero Quantity is 0.
+// String returns q as a string, or "0" if q is empty.
 func (q Quantity) String() string {
 	if q == "" {
 		return "0"
@@ -67,12 +68,13 @@ func (q Quantity) String() string {
 	return string(q)
 }
 
-// Cmp is negative where q is less than other, 0 where both are the same amount,
-// however written, and else positive. A text that is no quantity counts as 0.
+// Cmp compares the numeric values of q and other. It returns a negative number
+// if q is less than other, 0 if they are equal, and a positive number
+// otherwise. A malformed quantity counts as 0.
 func (q Quantity) Cmp(other Quantity) int { return q.amount().nano.Cmp(other.amount().nano) }
 
-// IsSame reports whether text is the same amount. It makes two objects equal whose
-// quantities are written in different ways.
+// IsSame reports whether text denotes the same amount as q, such as "1" and
+// "1000m". Object comparisons use it to ignore differences in notation.
 func (q Quantity) IsSame(text string) bool { return q.Cmp(Quantity(text)) == 0 }
 
 // amount is the quantity as a number.

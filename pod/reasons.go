@@ -1,38 +1,45 @@
 package pod
 
-// The reasons for which a container waits, as ContainerStateWaiting has them
-// (upstream: pkg/kubelet/kubelet_pods.go, and types.go in pkg/kubelet/images and
+// Values of [ContainerStateWaiting.Reason] (upstream:
+// pkg/kubelet/kubelet_pods.go, and types.go in pkg/kubelet/images and
 // pkg/kubelet/kuberuntime).
 const (
-	// ReasonContainerCreating and ReasonPodInitializing are containers that have not had
-	// their turn; the second is that of a pod with init containers.
+	// ReasonContainerCreating means that the container has not been started yet.
+	// A pod with init containers reports ReasonPodInitializing instead.
 	ReasonContainerCreating = "ContainerCreating"
 	ReasonPodInitializing   = "PodInitializing"
-	// ReasonCrashLoopBackOff is the wait before a container is restarted.
+	// ReasonCrashLoopBackOff means that the kubelet is backing off before it
+	// restarts the container.
 	ReasonCrashLoopBackOff = "CrashLoopBackOff"
-	// ReasonErrImagePull is an image whose pull has just failed, and ReasonImagePullBackOff the
-	// wait before the next.
+	// ReasonErrImagePull means that an image pull has just failed.
+	// ReasonImagePullBackOff means that the kubelet is backing off before it
+	// retries the pull.
 	ReasonErrImagePull     = "ErrImagePull"
 	ReasonImagePullBackOff = "ImagePullBackOff"
-	// ReasonErrImageNeverPull is an image that is not on the node, with imagePullPolicy Never.
+	// ReasonErrImageNeverPull means that the image is not on the node and
+	// imagePullPolicy is Never.
 	ReasonErrImageNeverPull = "ErrImageNeverPull"
-	// ReasonCreateContainerConfigError is a container that cannot be created, since it refers to
-	// a ConfigMap, say, that does not exist; ReasonRunContainerError one whose process could
-	// not be started.
+	// ReasonCreateContainerConfigError means that the container cannot be
+	// created, for example because it refers to a missing ConfigMap.
+	// ReasonRunContainerError means that its process could not be started.
 	ReasonCreateContainerConfigError = "CreateContainerConfigError"
 	ReasonRunContainerError          = "RunContainerError"
 )
 
-// The reasons for which a run of a container is over, as ContainerStateTerminated has them.
+// Values of [ContainerStateTerminated.Reason].
 const (
-	// ReasonCompleted is a run with exit code 0, and ReasonError one with another, where there
-	// is nothing else to say.
+	// ReasonCompleted means that the container exited with code 0. ReasonError
+	// means that it exited with another code and no more specific reason
+	// applies.
 	ReasonCompleted = "Completed"
 	ReasonError     = "Error"
-	// ReasonOOMKilled is a container that ran out of memory.
+	// ReasonOOMKilled means that the container was killed because it ran out of
+	// memory.
 	ReasonOOMKilled = "OOMKilled"
-	// ReasonStartError is a process that could not be started, as containerd has it.
+	// ReasonStartError is the reason that containerd reports if the process
+	// could not be started.
 	ReasonStartError = "StartError"
-	// ReasonContainerStatusUnknown is a container whose end the kubelet has not seen.
+	// ReasonContainerStatusUnknown means that the kubelet did not observe how
+	// the container ended.
 	ReasonContainerStatusUnknown = "ContainerStatusUnknown"
 )

@@ -5,10 +5,13 @@ import (
 	"math/big"
 )
 
-// Requests are what a pod of that spec takes of a node: for the scheduler, the node has to have as
-// much left of each resource. The containers run side by side, so theirs are added up. An init
-// container runs alone, but for the sidecars that come before it, so that of it and of the
-// containers whichever needs more counts (upstream: resource.PodRequests).
+// Requests returns the pod's effective resource requests, which a node must
+// have free for the pod to be scheduled there (upstream: resource.PodRequests).
+//
+// For each resource, the result is the larger of two amounts: the sum over all
+// regular containers and sidecars, and the peak during initialization. During
+// initialization, each init container runs together with the sidecars listed
+// before it.
 func (s *Spec) Requests() ResourceList {
 	total, sidecars, most := ResourceList{}, ResourceList{}, ResourceList{}
 	if s == nil {
@@ -63,11 +66,12 @@ func (q Quantity) plus(other Quantity) Quantity {
 	return a.quantity()
 }
 
-// Value is the quantity in whole units, of which a part counts as one; the greatest int64 where
-// it is more than that (upstream: Quantity.Value).
+// Value returns q rounded up to an integer, or math.MaxInt64 if q is larger
+// than that (upstream: Quantity.Value).
 func (q Quantity) Value() int64 { return q.in(nanosInOne) }
 
-// MilliValue is the quantity in thousandths, as Value is in ones. Processors are counted in these.
+// MilliValue is like [Quantity.Value] but returns thousandths, the unit in
+// which CPU is counted.
 func (q Quantity) MilliValue() int64 { return q.in(nanosInMilli) }
 
 func (q Quantity) in(unit *big.Int) int64 {

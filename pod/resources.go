@@ -7,11 +7,11 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ResourceRequirements are the resources of a container.
+// ResourceRequirements holds the resource requests and limits of a container.
 type ResourceRequirements struct {
-	// Limits are the most that the container may use, and Requests what it is
-	// sure to get. A Pod that has a limit and no request gets the limit as its
-	// request.
+	// Limits are the maximum amounts that the container may use. Requests are
+	// the amounts reserved for it. In a Pod, a missing request defaults to the
+	// limit.
 	Limits   ResourceList `json:"limits,omitempty"`
 	Requests ResourceList `json:"requests,omitempty"`
 	// Claims names resource claims of the pod. It is not validated.
@@ -25,9 +25,8 @@ type ResourceClaim struct {
 	Request string `json:"request,omitempty"`
 }
 
-// ResourceList is how much of each resource, by its name: cpu, memory,
-// ephemeral-storage, hugepages-2Mi, or one with a domain such as
-// example.com/dongle.
+// ResourceList maps resource names to quantities. Examples of names are cpu,
+// memory, ephemeral-storage, hugepages-2Mi and example.com/dongle.
 type ResourceList map[string]Quantity
 
 // The resources that a container mostly asks for.

@@ -2,38 +2,44 @@ package pod
 
 import "slices"
 
-// ContainerRestartRule says what follows when a container ends with certain exit codes,
-// whatever its restartPolicy (KEP-5307).
+// ContainerRestartRule specifies an action to take when a container exits with
+// certain codes. A matching rule overrides the container's restartPolicy
+// (KEP-5307).
 type ContainerRestartRule struct {
-	// Action is what follows if the rule matches.
+	// Action is the action to take if the rule matches.
 	Action ContainerRestartRuleAction `json:"action,omitempty"`
-	// ExitCodes is when the rule matches. It has to be there.
+	// ExitCodes selects the exit codes that the rule matches. It is required.
 	ExitCodes *ContainerRestartRuleOnExitCodes `json:"exitCodes,omitempty"`
 }
 
-// ContainerRestartRuleAction is what a matching rule does.
+// ContainerRestartRuleAction is the action that the kubelet takes when a
+// restart rule matches.
 type ContainerRestartRuleAction string
 
 // The actions of a restart rule.
 const (
-	// ActionRestart restarts the container in its pod, with the back-off of a crash loop.
+	// ActionRestart restarts the container in the same pod, subject to the crash
+	// loop back-off.
 	ActionRestart ContainerRestartRuleAction = "Restart"
-	// ActionRestartAllContainers stops all containers of the pod and begins anew with the
-	// first init container (KEP-5532).
+	// ActionRestartAllContainers stops all containers of the pod and starts
+	// again from the first init container (KEP-5532).
 	ActionRestartAllContainers ContainerRestartRuleAction = "RestartAllContainers"
 )
 
-// ContainerRestartRuleOnExitCodes matches the exit code of a container, also 0.
+// ContainerRestartRuleOnExitCodes is a condition on a container's exit code. It
+// can also match exit code 0.
 type ContainerRestartRuleOnExitCodes struct {
-	// Operator relates the exit code to Values, which are at most 255.
+	// Operator specifies whether the exit code must be in Values or not in
+	// Values. Values may have at most 255 entries.
 	Operator ExitCodesOperator `json:"operator,omitempty"`
 	Values   []int32           `json:"values,omitempty"`
 }
 
-// ExitCodesOperator relates an exit code to a set.
+// ExitCodesOperator specifies whether an exit code must be inside or outside a
+// set of values.
 type ExitCodesOperator string
 
-// The operators on exit codes.
+// The operators of a [ContainerRestartRuleOnExitCodes].
 const (
 	ExitCodesIn    ExitCodesOperator = "In"
 	ExitCodesNotIn ExitCodesOperator = "NotIn"
@@ -52,15 +58,17 @@ func (e *ContainerRestartRuleOnExitCodes) matches(exitCode int32) bool {
 	return false
 }
 
-// RestartsAllContainers reports whether a container that ends with the exit code has all
-// containers of its pod begin anew (upstream: ShouldAllContainersRestart).
+// RestartsAllContainers reports whether c's restart rules restart all
+// containers of the pod when c exits with exitCode (upstream:
+// ShouldAllContainersRestart).
 func (c *Container) RestartsAllContainers(exitCode int32) bool {
 	i := c.RestartRule(exitCode)
 	return i >= 0 && c.RestartPolicyRules[i].Action == ActionRestartAllContainers
 }
 
-// AllContainersCouldRestart reports whether a rule of a container has all of them begin
-// anew, so that each may run again however it ended (upstream: podutil.AllContainersCouldRestart).
+// AllContainersCouldRestart reports whether any container has a
+// RestartAllContainers rule. If so, every container may run again, regardless
+// of how it exited (upstream: podutil.AllContainersCouldRestart).
 func (s *Spec) AllContainersCouldRestart() bool {
 	if s == nil {
 		return false
@@ -71,8 +79,9 @@ func (s *Spec) AllContainersCouldRestart() bool {
 	return slices.ContainsFunc(s.InitContainers, could) || slices.ContainsFunc(s.Containers, could)
 }
 
-// RestartRule is the position of the first of the RestartPolicyRules that matches the exit
-// code; -1: none does (upstream: podutil.FindMatchingContainerRestartRule).
+// RestartRule returns the index of the first rule in c.RestartPolicyRules that
+// matches exitCode, or -1 if no rule matches (upstream:
+// podutil.FindMatchingContainerRestartRule).
 func (c *Container) RestartRule(exitCode int32) int {
 	if c == nil {
 		return -1
@@ -80,8 +89,8 @@ func (c *Container) RestartRule(exitCode int32) int {
 	return slices.IndexFunc(c.RestartPolicyRules, func(r ContainerRestartRule) bool { return r.ExitCodes.matches(exitCode) })
 }
 
-// RestartPolicyOf is the restart policy of a container of the spec: its own, or else that
-// of the pod.
+// RestartPolicyOf returns c's restart policy if it is set, and the pod's
+// restart policy otherwise.
 func (s *Spec) RestartPolicyOf(c *Container) RestartPolicy {
 	switch {
 	case c != nil && c.RestartPolicy != nil:
@@ -92,9 +101,10 @@ func (s *Spec) RestartPolicyOf(c *Container) RestartPolicy {
 	return ""
 }
 
-// ContainerShouldRestart reports whether a container of the spec that has ended with
-// this exit code is started anew (upstream: podutil.ContainerShouldRestart). Its rules go
-// before its policy, and that before the pod's; a policy that is not there means Always.
+// ContainerShouldRestart reports whether c is restarted after it exits with
+// exitCode (upstream: podutil.ContainerShouldRestart). The container's restart
+// rules take precedence, then its restart policy, then the pod's restart
+// policy. If neither policy is set, Always applies.
 func (s *Spec) ContainerShouldRestart(c *Container, exitCode int32) bool {
 	if s == nil || c == nil {
 		return false

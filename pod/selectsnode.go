@@ -5,8 +5,9 @@ import (
 	"strconv"
 )
 
-// SelectsNode reports whether a node of that name, with those labels, is one of those that the pod asks
-// for: by its nodeSelector and its required affinity to nodes (upstream: RequiredNodeAffinity.Match).
+// SelectsNode reports whether a node with the given name and labels satisfies
+// the pod's nodeSelector and required node affinity (upstream:
+// RequiredNodeAffinity.Match).
 func (s *Spec) SelectsNode(name string, labels map[string]string) bool {
 	if s == nil {
 		return true

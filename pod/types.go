@@ -14,73 +14,78 @@ const (
 	Kind       = "Pod"
 )
 
-// Pod is a v1 Pod, with its whole spec and the part of its status that
-// controllers and people read.
+// Pod is a Kubernetes v1 Pod. It has the complete spec, but only the commonly
+// used status fields.
 type Pod struct {
-	// TypeMeta is v1 and Pod in what jobsim returns; nothing reads it.
+	// TypeMeta is set to v1 and Pod in the pods that jobsim returns. Callers
+	// need not set it.
 	jobsim.TypeMeta
 	jobsim.ObjectMeta `json:"metadata"`
-	// Spec is what is asked for, Status what has become of it. A Status that is
-	// given to a cluster with a new pod is dropped.
+	// Spec is the desired state of the pod, and Status is the observed state. A
+	// cluster discards Status when it creates the pod.
 	Spec   Spec   `json:"spec,omitzero"`
 	Status Status `json:"status,omitzero"`
 }
 
-// Template is the form from which a controller makes pods.
+// Template describes the pods that a controller creates. It corresponds to the
+// Kubernetes PodTemplateSpec.
 type Template struct {
-	// ObjectMeta gives the pods their labels, annotations and finalizers; of
-	// the other fields a Job takes none over.
+	// ObjectMeta supplies the labels, annotations and finalizers of the pods. A
+	// Job ignores its other fields.
 	jobsim.ObjectMeta `json:"metadata,omitzero"`
 	// Spec is copied to each pod.
 	Spec Spec `json:"spec,omitzero"`
 }
 
-// RestartPolicy is what the kubelet does when a container ends. The API server
-// defaults it to Always.
+// RestartPolicy specifies whether the kubelet restarts a container that has
+// exited. The API server defaults it to Always.
 type RestartPolicy string
 
-// The restart policies. A Job may use only the last two.
+// The restart policies. A Job's pod template must use OnFailure or Never.
 const (
-	// RestartAlways restarts a container however it ended.
+	// RestartAlways restarts a container regardless of its exit code.
 	RestartAlways RestartPolicy = "Always"
 	// RestartOnFailure restarts a container that ended with an exit code other
 	// than 0.
 	RestartOnFailure RestartPolicy = "OnFailure"
-	// RestartNever lets each container run once.
+	// RestartNever does not restart a container.
 	RestartNever RestartPolicy = "Never"
 )
 
-// Spec is what is asked of a pod.
+// Spec is the desired state of a pod.
 type Spec struct {
-	// InitContainers run one after the other before the Containers start, but
-	// for sidecars, which keep running beside what follows; see
-	// [Container.IsSidecar].
+	// InitContainers run one at a time, in order, before Containers start.
+	// Sidecars are the exception: they keep running while later containers run.
+	// See [Container.IsSidecar].
 	InitContainers []Container `json:"initContainers,omitempty"`
-	// Containers run side by side; a pod has at least one.
+	// Containers are the pod's regular containers, which run concurrently. At
+	// least one is required.
 	Containers []Container `json:"containers"`
-	// RestartPolicy is that of all containers without one of their own.
+	// RestartPolicy applies to every container that does not set its own restart
+	// policy.
 	RestartPolicy RestartPolicy `json:"restartPolicy,omitempty"`
 	// TerminationGracePeriodSeconds is how long a container may take to stop
 	// after SIGTERM before it is killed. The API server defaults it to 30.
 	TerminationGracePeriodSeconds *int64 `json:"terminationGracePeriodSeconds,omitempty"`
-	// ActiveDeadlineSeconds is how long the pod may be active on its node,
-	// from status.startTime; nil means without end.
+	// ActiveDeadlineSeconds limits how long the pod may be active, measured from
+	// status.startTime. If it is nil, there is no limit.
 	ActiveDeadlineSeconds *int64 `json:"activeDeadlineSeconds,omitempty"`
-	// NodeSelector names labels that the node must have, with their values.
+	// NodeSelector restricts the pod to nodes that have all of these labels.
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-	// NodeName is the node that the pod is bound to; empty: the scheduler has
-	// not chosen one yet.
+	// NodeName is the node that the pod is bound to, or empty if the pod has not
+	// been scheduled.
 	NodeName string `json:"nodeName,omitempty"`
-	// Hostname is that of the pod; empty: the pod's name.
+	// Hostname is the pod's hostname. If it is empty, the pod's name is used.
 	Hostname string `json:"hostname,omitempty"`
-	// Affinity is which nodes the pod must or should be on, by their labels and
-	// by the pods that are there; nil: any. The simulator's scheduler goes by the
-	// required affinity to nodes alone; the rest is kept and shown.
+	// Affinity holds optional scheduling constraints. The simulated scheduler
+	// honors only required node affinity. The other constraints are stored but
+	// have no effect.
 	Affinity *Affinity `json:"affinity,omitempty"`
-	// Tolerations are the taints of nodes that do not keep the pod away or have it
-	// evicted.
+	// Tolerations allow the pod to be scheduled on, and to stay on, nodes with
+	// matching taints.
 	Tolerations []Toleration `json:"tolerations,omitempty"`
-	// PriorityClassName names a class that says how important the pod is; empty: the default one.
+	// PriorityClassName names the pod's PriorityClass. If it is empty, the
+	// default priority applies.
 	PriorityClassName string `json:"priorityClassName,omitempty"`
 	// SchedulingGates keep the pod from being scheduled until all of them have
 	// been removed (KEP-3521).
@@ -90,38 +95,45 @@ type Spec struct {
 	Extra *ExtraSpec `json:"-" inline:"true" default:"{}"`
 }
 
-// Container is one program of a pod.
+// Container describes one container of a pod.
 type Container struct {
-	// Name is unique in the pod, init containers included.
+	// Name must be unique among the pod's containers and init containers.
 	Name string `json:"name"`
-	// Image is [host[:port]/]name[:tag][@digest]; no tag means latest.
+	// Image is an image reference of the form [host[:port]/]name[:tag][@digest].
+	// The default tag is latest.
 	Image string `json:"image,omitempty"`
-	// Command replaces the entry point of the image, Args its arguments. They,
-	// WorkingDir and Env are kept and shown; what the container does in the
-	// simulator is up to its workload.
+	// Command overrides the image's entrypoint, and Args overrides its
+	// arguments. Command, Args, WorkingDir and Env are stored, but nothing is
+	// executed. In a simulation, the workload decides how the container behaves.
 	Command    []string `json:"command,omitempty"`
 	Args       []string `json:"args,omitempty"`
 	WorkingDir string   `json:"workingDir,omitempty"`
 	Env        []EnvVar `json:"env,omitempty"`
-	// Resources are what the container asks of the node; see [Spec.Requests].
+	// Resources holds the container's requests and limits. See [Spec.Requests]
+	// for how they affect scheduling.
 	Resources ResourceRequirements `json:"resources,omitzero"`
 	// ImagePullPolicy is Always, IfNotPresent or Never. The API server
 	// defaults it to Always for an image with tag latest or no tag, and to
 	// IfNotPresent otherwise.
 	ImagePullPolicy string `json:"imagePullPolicy,omitempty"`
-	// RestartPolicy goes before that of the pod; nil: the container has none of
-	// its own. Always makes an init container a sidecar: it starts before the
-	// containers and keeps running beside them without keeping the pod from
-	// ending.
+	// RestartPolicy, if not nil, overrides the pod's restart policy. Always
+	// makes an init container a sidecar, which starts before the regular
+	// containers and runs alongside them. A sidecar does not keep the pod from
+	// finishing.
 	RestartPolicy *RestartPolicy `json:"restartPolicy,omitempty"`
-	// RestartPolicyRules go before RestartPolicy, which must be given with them. The
-	// first that matches how the container ended counts; there are at most 20.
+	// RestartPolicyRules override RestartPolicy for certain exit codes. The
+	// first matching rule applies. There may be at most 20 rules, and a
+	// container with rules must also set RestartPolicy.
 	RestartPolicyRules []ContainerRestartRule `json:"restartPolicyRules,omitempty"`
-	// StartupProbe says when the container has started. Until then there are no other
-	// probes, and no container starts that comes after a sidecar. If it fails, or
-	// LivenessProbe later on, the container is stopped, and restarted unless its
-	// restartPolicy is Never. ReadinessProbe says whether it is ready. Of init containers
-	// only sidecars may have probes.
+	// StartupProbe determines when the container has started. Until it succeeds,
+	// the other probes do not run and, if the container is a sidecar, later
+	// containers do not start.
+	//
+	// If StartupProbe or LivenessProbe fails, the container is stopped and then
+	// restarted, unless its restart policy is Never. ReadinessProbe determines
+	// whether the container is ready.
+	//
+	// An init container may have probes only if it is a sidecar.
 	StartupProbe   *Probe `json:"startupProbe,omitempty"`
 	LivenessProbe  *Probe `json:"livenessProbe,omitempty"`
 	ReadinessProbe *Probe `json:"readinessProbe,omitempty"`
@@ -132,8 +144,8 @@ type Container struct {
 	Extra *ExtraContainer `json:"-" inline:"true" default:"{}"`
 }
 
-// Container returns the i-th container of the pod: first the init containers,
-// then the others, each in the order of the spec; nil where there is none.
+// Container returns the container at index i, counting the init containers
+// first and then the regular containers. It returns nil if i is out of range.
 func (s *Spec) Container(i int) *Container {
 	switch n := len(s.InitContainers); {
 	case i < 0, i >= n+len(s.Containers):
@@ -145,166 +157,184 @@ func (s *Spec) Container(i int) *Container {
 	}
 }
 
-// IsSidecar reports whether an init container is one that keeps running.
+// IsSidecar reports whether c, which must be an init container, is a sidecar. A
+// sidecar has restartPolicy Always.
 func (c *Container) IsSidecar() bool {
 	return c.RestartPolicy != nil && *c.RestartPolicy == RestartAlways
 }
 
-// HasSidecar reports whether the init container of that name is one that keeps running.
+// HasSidecar reports whether s has a sidecar with the given name.
 func (s *Spec) HasSidecar(name string) bool {
 	return s != nil && slices.ContainsFunc(s.InitContainers, func(c Container) bool { return c.Name == name && c.IsSidecar() })
 }
 
-// Phase is where a pod is in its life.
+// Phase is the lifecycle stage of a pod, as reported in status.phase.
 type Phase string
 
-// The phases. A pod in Succeeded or Failed is terminal: it stays so.
+// The pod phases. Succeeded and Failed are terminal: a pod never leaves them.
 const (
-	// Pending is a pod of which not every container has run yet: it waits for
-	// a node, for images, or for its init containers.
+	// Pending means that not all containers have started yet. The pod is waiting
+	// for a node, for images or for its init containers.
 	Pending Phase = "Pending"
-	// Running is one of which a container runs or is to be restarted.
+	// Running means that at least one container is running or will be restarted.
 	Running Phase = "Running"
-	// Succeeded is one whose containers have all ended with exit code 0.
+	// Succeeded means that all containers have exited with code 0.
 	Succeeded Phase = "Succeeded"
-	// Failed is one that has ended otherwise.
+	// Failed means that the pod has finished without succeeding.
 	Failed Phase = "Failed"
-	// Unknown is no longer set by Kubernetes; old tools still sort by it.
+	// Unknown is no longer set by Kubernetes, but older tools still use it when
+	// they sort pods.
 	Unknown Phase = "Unknown"
 )
 
 // ConditionType names a condition of a pod.
 type ConditionType string
 
-// The conditions of a pod.
+// The pod condition types.
 const (
-	// ReadyToStartContainers: the pod has its sandbox and its network.
+	// ReadyToStartContainers means that the pod's sandbox and network are set
+	// up.
 	ReadyToStartContainers ConditionType = "PodReadyToStartContainers"
-	// Initialized: all init containers have succeeded.
+	// Initialized means that all init containers have succeeded or, for
+	// sidecars, started.
 	Initialized ConditionType = "Initialized"
-	// Ready: the pod can serve, which is ContainersReady and its readiness
-	// gates, of which jobsim has none.
+	// Ready means that the pod can serve requests. It follows ContainersReady,
+	// because jobsim does not simulate readiness gates.
 	Ready ConditionType = "Ready"
-	// ContainersReady: all containers and sidecars run and are ready.
+	// ContainersReady means that all regular containers and sidecars are running
+	// and ready.
 	ContainersReady ConditionType = "ContainersReady"
-	// Scheduled: the pod has a node.
+	// Scheduled means that the pod has been assigned to a node.
 	Scheduled ConditionType = "PodScheduled"
-	// DisruptionTarget: the pod is ended from outside, by eviction or the loss
-	// of its node.
+	// DisruptionTarget means that the pod is being terminated by a disruption,
+	// such as an eviction or the loss of its node.
 	DisruptionTarget ConditionType = "DisruptionTarget"
-	// AllContainersRestarting: a container has ended with an exit code for which all
-	// containers begin anew, and those that still run are being stopped. Only a pod with
-	// such a rule has the condition; see [ActionRestartAllContainers].
+	// AllContainersRestarting means that a container's exit code matched an
+	// [ActionRestartAllContainers] rule and that the other containers are being
+	// stopped. Only pods with such a rule have this condition.
 	AllContainersRestarting ConditionType = "AllContainersRestarting"
 )
 
-// Condition is one condition of a pod.
+// Condition is an entry in a pod's status.conditions.
 type Condition struct {
-	// Type is unique in the list of a pod.
+	// Type identifies the condition. A pod has at most one condition of each
+	// type.
 	Type ConditionType `json:"type"`
-	// ObservedGeneration is the metadata.generation of the pod that the
-	// condition is about (KEP-5067).
+	// ObservedGeneration is the pod's metadata.generation at the time the
+	// condition was set (KEP-5067).
 	ObservedGeneration int64                  `json:"observedGeneration,omitempty"`
 	Status             jobsim.ConditionStatus `json:"status"`
 	// LastProbeTime is never set by Kubernetes, which writes null.
 	LastProbeTime *time.Time `json:"lastProbeTime"`
-	// LastTransitionTime is when Status changed last, in whole seconds.
+	// LastTransitionTime is the time when Status last changed, in whole seconds.
 	LastTransitionTime time.Time `json:"lastTransitionTime,omitzero"`
-	// Reason is a word for programs and Message a sentence for people; both may
-	// be empty.
+	// Reason is a machine-readable cause, and Message is a human-readable
+	// explanation. Both may be empty.
 	Reason  string `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
 }
 
-// Status is what has become of a pod. Whoever writes it replaces the slices
-// and pointers whole and never changes what they point to, so a copy of the
-// struct is a snapshot.
+// Status is the observed state of a pod.
+//
+// Code that updates a Status must replace its slices and pointers instead of
+// modifying the values they refer to. A shallow copy of a Status is therefore a
+// snapshot.
 type Status struct {
-	// ObservedGeneration is the metadata.generation that the kubelet has seen.
+	// ObservedGeneration is the latest metadata.generation that the kubelet has
+	// seen.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// Phase is empty only before the API server has stored the pod.
+	// Phase is the pod's lifecycle stage. It is empty only before the API server
+	// has stored the pod.
 	Phase Phase `json:"phase,omitempty"`
-	// Conditions has at most one of each type.
+	// Conditions holds at most one condition of each type.
 	Conditions []Condition `json:"conditions,omitempty"`
-	// Message and Reason say why the pod as a whole is in its phase; most
-	// pods have neither.
+	// Message and Reason explain why the pod is in its current phase, for
+	// example after an eviction. They are usually empty.
 	Message string `json:"message,omitempty"`
 	Reason  string `json:"reason,omitempty"`
-	// HostIP and PodIP are kept as they are given; jobsim writes none.
+	// HostIP and PodIP are preserved if the caller sets them. jobsim never
+	// assigns IP addresses.
 	HostIP string `json:"hostIP,omitempty"`
 	PodIP  string `json:"podIP,omitempty"`
-	// StartTime is when the kubelet first saw the pod, in whole seconds; nil:
-	// it has not.
+	// StartTime is the time when the kubelet first saw the pod, in whole
+	// seconds. It is nil until then.
 	StartTime *time.Time `json:"startTime,omitempty"`
-	// InitContainerStatuses are in the order of the spec, ContainerStatuses by
-	// name. They are empty until the kubelet has seen the pod.
+	// InitContainerStatuses is in spec order, and ContainerStatuses is sorted by
+	// name. Both are empty until the kubelet has seen the pod.
 	InitContainerStatuses []ContainerStatus `json:"initContainerStatuses,omitempty"`
 	ContainerStatuses     []ContainerStatus `json:"containerStatuses,omitempty"`
-	// QOSClass is set when the pod is created, from the resources of its containers.
+	// QOSClass is the pod's quality of service class. It is computed from the
+	// containers' resources when the pod is created.
 	QOSClass string `json:"qosClass,omitempty"`
 }
 
-// ContainerStatus is what has become of one container.
+// ContainerStatus is the observed state of one container.
 type ContainerStatus struct {
-	// Name is that of the container in the spec.
+	// Name is the container's name in the pod spec.
 	Name string `json:"name"`
-	// State is the container now; LastTerminationState is how its previous
-	// run ended.
+	// State is the container's current state. LastTerminationState describes how
+	// its previous run ended.
 	State                ContainerState `json:"state,omitzero"`
 	LastTerminationState ContainerState `json:"lastState,omitzero"`
-	// Ready: a container or sidecar that has started and whose readinessProbe, if it has
-	// one, has succeeded; and an init container that has succeeded.
+	// Ready is true for a regular container or sidecar that has started and has
+	// passed its readiness probe, if any. It is also true for an init container
+	// that has succeeded.
 	Ready bool `json:"ready"`
-	// RestartCount is how many runs came before the one that State shows.
+	// RestartCount is the number of times the container has been restarted.
 	RestartCount int32 `json:"restartCount"`
-	// Image is that of the spec. ImageID and ContainerID are kept as they are
-	// given; jobsim writes none.
+	// Image is the image named in the spec. ImageID and ContainerID are
+	// preserved if the caller sets them, but jobsim never assigns them.
 	Image       string `json:"image"`
 	ImageID     string `json:"imageID"`
 	ContainerID string `json:"containerID,omitempty"`
-	// Started: the container runs, and its startupProbe, if it has one, has succeeded.
-	// Nil is false.
+	// Started is true if the container is running and has passed its startup
+	// probe, if any. Nil means false.
 	Started *bool `json:"started,omitempty"`
 }
 
-// ContainerState is exactly one of its members; none means waiting.
+// ContainerState is the state of a container. At most one field is set. If no
+// field is set, the container is waiting.
 type ContainerState struct {
-	// Waiting before the first run and between runs, Running during a run,
-	// Terminated after the last.
+	// Waiting is set before the container first starts and between restarts.
+	// Running is set while it runs, and Terminated after it has exited.
 	Waiting    *ContainerStateWaiting    `json:"waiting,omitempty"`
 	Running    *ContainerStateRunning    `json:"running,omitempty"`
 	Terminated *ContainerStateTerminated `json:"terminated,omitempty"`
 }
 
-// ContainerStateWaiting is a container that does not run yet, or not now.
+// ContainerStateWaiting describes a container that is waiting to start or
+// restart.
 type ContainerStateWaiting struct {
-	// Reason is a word such as ContainerCreating or CrashLoopBackOff, Message
-	// what there is to add; often empty.
+	// Reason is a machine-readable cause, such as ContainerCreating or
+	// CrashLoopBackOff. Message gives details and is often empty.
 	Reason  string `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
 }
 
-// ContainerStateRunning is a container that runs.
+// ContainerStateRunning describes a running container.
 type ContainerStateRunning struct {
-	// StartedAt is in whole seconds.
+	// StartedAt is the time when the container last started, in whole seconds.
 	StartedAt time.Time `json:"startedAt,omitzero"`
 }
 
-// ContainerStateTerminated is a run of a container that is over.
+// ContainerStateTerminated describes a container that has exited.
 type ContainerStateTerminated struct {
-	// ExitCode is 0 for a success; 128 and the number of the signal for a
-	// process that a signal has ended.
+	// ExitCode is the exit code of the process, which is 0 on success. If a
+	// signal killed the process, it is 128 plus the signal number.
 	ExitCode int32 `json:"exitCode"`
 	// Signal is not set by today's container runtimes.
 	Signal int32 `json:"signal,omitempty"`
-	// Reason is Completed, Error, OOMKilled, StartError or the like; Message is
-	// the termination message of the process, or why it did not start.
+	// Reason is a machine-readable cause, such as Completed, Error, OOMKilled or
+	// StartError. Message is the container's termination message, or explains
+	// why it could not start.
 	Reason  string `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
-	// StartedAt and FinishedAt are in whole seconds.
+	// StartedAt and FinishedAt are the times when the container started and
+	// exited, in whole seconds.
 	StartedAt  time.Time `json:"startedAt,omitzero"`
 	FinishedAt time.Time `json:"finishedAt,omitzero"`
-	// ContainerID is kept as it is given; jobsim writes none.
+	// ContainerID is preserved if the caller sets it. jobsim never assigns
+	// container IDs.
 	ContainerID string `json:"containerID,omitempty"`
 }
 
@@ -317,8 +347,8 @@ func (s *Status) Restarts() int64 {
 	return n
 }
 
-// AllContainers are the statuses of all containers, those of init containers first. They are
-// those of the Status, not copies.
+// AllContainers returns an iterator over all container statuses, init
+// containers first. The pointers refer to the entries in s, not to copies.
 func (s *Status) AllContainers() iter.Seq[*ContainerStatus] {
 	return func(yield func(*ContainerStatus) bool) {
 		if s == nil {
@@ -334,7 +364,9 @@ func (s *Status) AllContainers() iter.Seq[*ContainerStatus] {
 	}
 }
 
-// Latest is the latest time that the status names; zero: it names none.
+// Latest returns the most recent of the pod's start time, its condition
+// transition times, and its containers' start and finish times. It returns the
+// zero time if s has no timestamps.
 func (s *Status) Latest() (latest time.Time) {
 	note := func(t time.Time) {
 		if t.After(latest) {
@@ -360,7 +392,7 @@ func (s *Status) Latest() (latest time.Time) {
 	return latest
 }
 
-// Condition returns the condition of that type, or nil.
+// Condition returns the condition of type t, or nil if there is none.
 func (s *Status) Condition(t ConditionType) *Condition {
 	for i := range s.Conditions {
 		if s.Conditions[i].Type == t {
@@ -376,13 +408,15 @@ func (p *Pod) IsReady() bool {
 	return c != nil && c.Status == jobsim.ConditionTrue
 }
 
-// IsTerminal reports whether the pod has ended, one way or the other.
+// IsTerminal reports whether the pod's phase is Succeeded or Failed.
 func (p *Pod) IsTerminal() bool {
 	return p.Status.Phase == Succeeded || p.Status.Phase == Failed
 }
 
-// IsActive reports whether the pod has not ended and is not being deleted.
+// IsActive reports whether the pod is neither in a terminal phase nor being
+// deleted.
 func (p *Pod) IsActive() bool { return !p.IsTerminal() && p.DeletionTimestamp == nil }
 
-// IsTerminating reports whether the pod is being deleted and has not ended.
+// IsTerminating reports whether the pod is being deleted and has not yet
+// reached a terminal phase.
 func (p *Pod) IsTerminating() bool { return !p.IsTerminal() && p.DeletionTimestamp != nil }

@@ -14,7 +14,8 @@ type EnvVarSource struct {
 	// FieldRef selects a field of the pod, and ResourceFieldRef a request or limit of a container.
 	FieldRef         *ObjectFieldSelector   `json:"fieldRef,omitempty"`
 	ResourceFieldRef *ResourceFieldSelector `json:"resourceFieldRef,omitempty"`
-	// ConfigMapKeyRef and SecretKeyRef select a key, which is assumed to exist.
+	// ConfigMapKeyRef and SecretKeyRef select a key of a ConfigMap or Secret.
+	// The simulation assumes that the key exists.
 	ConfigMapKeyRef *KeySelector `json:"configMapKeyRef,omitempty"`
 	SecretKeyRef    *KeySelector `json:"secretKeyRef,omitempty"`
 	// FileKeyRef selects a key of a file in an emptyDir volume.
@@ -31,7 +32,8 @@ type ObjectFieldSelector struct {
 
 // ResourceFieldSelector names a request or limit of a container.
 type ResourceFieldSelector struct {
-	// ContainerName is required in a volume and optional in a variable.
+	// ContainerName selects the container. It is required in a downward API
+	// volume and optional in an environment variable.
 	ContainerName string `json:"containerName,omitempty"`
 	// Resource is a name such as limits.cpu, and Divisor the unit of the value.
 	Resource string   `json:"resource"`

@@ -5,84 +5,90 @@ import (
 	"strconv"
 )
 
-// Probe is how the kubelet finds out whether a container has started, is healthy or is
-// ready. In the simulator the workload of the container says what a probe finds, however it
-// asks. It has exactly one of Exec, HTTPGet, TCPSocket and GRPC.
+// Probe describes a startup, liveness or readiness check. Exactly one of Exec,
+// HTTPGet, TCPSocket and GRPC must be set. In a simulation the check is not
+// executed, and the container's workload decides its result.
 type Probe struct {
-	// Exec asks by a command, HTTPGet by a request, TCPSocket by a connection and GRPC by the
-	// health service of the container.
+	// Exec runs a command, HTTPGet sends an HTTP request, TCPSocket opens a
+	// connection, and GRPC calls the gRPC health service.
 	Exec      *ExecAction      `json:"exec,omitempty"`
 	HTTPGet   *HTTPGetAction   `json:"httpGet,omitempty"`
 	TCPSocket *TCPSocketAction `json:"tcpSocket,omitempty"`
 	GRPC      *GRPCAction      `json:"grpc,omitempty"`
-	// InitialDelaySeconds is how long a run is left alone after its start.
+	// InitialDelaySeconds is how long the kubelet waits after the container
+	// starts before probing it.
 	InitialDelaySeconds int32 `json:"initialDelaySeconds,omitempty"`
-	// TimeoutSeconds is after how long a probe without an answer has failed. The API
-	// server defaults it to 1.
+	// TimeoutSeconds is how long the kubelet waits for a response before the
+	// probe fails. The default is 1.
 	TimeoutSeconds int32 `json:"timeoutSeconds,omitempty"`
-	// PeriodSeconds is how often the probe is made; 10 by default.
+	// PeriodSeconds is the interval between probes. The default is 10.
 	PeriodSeconds int32 `json:"periodSeconds,omitempty"`
-	// SuccessThreshold is how many successes in a row count, 1 by default, and
-	// FailureThreshold how many failures, 3 by default.
+	// SuccessThreshold is the number of consecutive successes needed for the
+	// probe to pass (default 1). FailureThreshold is the number of consecutive
+	// failures needed for it to fail (default 3).
 	SuccessThreshold int32 `json:"successThreshold,omitempty"`
 	FailureThreshold int32 `json:"failureThreshold,omitempty"`
-	// TerminationGracePeriodSeconds is how long the container may take to stop when this
-	// probe has failed; nil: as long as the pod. A readinessProbe has none.
+	// TerminationGracePeriodSeconds, if not nil, overrides the pod's grace
+	// period when the container is stopped because this probe failed. It must
+	// not be set on a readiness probe.
 	TerminationGracePeriodSeconds *int64 `json:"terminationGracePeriodSeconds,omitempty"`
 }
 
-// ExecAction runs a command in the container, which has to end with exit code 0.
+// ExecAction runs a command in the container. It succeeds if the command exits
+// with code 0.
 type ExecAction struct {
-	// Command is not run in a shell.
+	// Command is the program and its arguments. It is not run in a shell.
 	Command []string `json:"command,omitempty"`
 }
 
-// HTTPGetAction sends a request, whose answer has to have a status from 200 to 399.
+// HTTPGetAction sends an HTTP GET request. It succeeds if the response status
+// is between 200 and 399.
 type HTTPGetAction struct {
-	// Path is / by default.
+	// Path is the URL path. The default is "/".
 	Path string `json:"path,omitempty"`
-	// Port is the one that the server listens on.
+	// Port is the port to connect to.
 	Port Port `json:"port"`
-	// Host is that of the pod if it is empty.
+	// Host is the host to connect to. The default is the pod's IP address.
 	Host string `json:"host,omitempty"`
 	// Scheme is HTTP, the default, or HTTPS.
 	Scheme      string       `json:"scheme,omitempty"`
 	HTTPHeaders []HTTPHeader `json:"httpHeaders,omitempty"`
 }
 
-// HTTPHeader is a header of a request.
+// HTTPHeader is a custom header that an [HTTPGetAction] sends.
 type HTTPHeader struct {
-	// Name has letters, digits and "-"; Value may be empty.
+	// Name may contain letters, digits and "-". Value may be empty.
 	Name  string `json:"name"`
 	Value string `json:"value"`
 }
 
-// TCPSocketAction opens a connection.
+// TCPSocketAction opens a TCP connection. It succeeds if the port is open.
 type TCPSocketAction struct {
-	// Port has to be open.
+	// Port is the port to connect to.
 	Port Port `json:"port"`
-	// Host is that of the pod if it is empty.
+	// Host is the host to connect to. The default is the pod's IP address.
 	Host string `json:"host,omitempty"`
 }
 
-// GRPCAction asks a server by the gRPC health checking protocol.
+// GRPCAction checks a server with the gRPC health checking protocol.
 type GRPCAction struct {
-	// Port is from 1 to 65535; it has no name.
+	// Port is a port number from 1 to 65535. Named ports are not supported.
 	Port int32 `json:"port"`
-	// Service is the one that is asked about; the API server defaults it to "".
+	// Service is the service name to send in the health check request. The API
+	// server defaults it to "".
 	Service *string `json:"service"`
 }
 
-// Port is the number of a port, or the name that the container gives it.
+// Port identifies a container port by number or by name.
 type Port struct {
-	// Number counts where Name is empty.
+	// Number is the port number. It is used only if Name is empty.
 	Number int32
 	Name   string
 	// isText: it was given as a text, which may be empty.
 	isText bool
 }
 
-// String returns the number or the name.
+// String returns the port's name, or its number if it has no name.
 func (p Port) String() string {
 	if p.isName() {
 		return p.Name
@@ -92,7 +98,8 @@ func (p Port) String() string {
 
 func (p Port) isName() bool { return p.isText || p.Name != "" }
 
-// MarshalJSON writes a number or a string.
+// MarshalJSON encodes a named port as a JSON string and a numbered port as a
+// JSON number.
 func (p Port) MarshalJSON() ([]byte, error) {
 	if p.isName() {
 		return json.Marshal(p.Name)
@@ -100,7 +107,8 @@ func (p Port) MarshalJSON() ([]byte, error) {
 	return json.Marshal(p.Number)
 }
 
-// UnmarshalJSON reads either.
+// UnmarshalJSON decodes a port name from a JSON string, or a port number from a
+// JSON number.
 func (p *Port) UnmarshalJSON(data []byte) error {
 	*p = Port{}
 	if len(data) > 0 && data[0] == '"' {

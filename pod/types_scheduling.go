@@ -9,39 +9,43 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// SchedulingGate is what a pod waits for before it is scheduled.
+// SchedulingGate prevents a pod from being scheduled until the gate is removed.
 type SchedulingGate struct {
-	// Name is unique in the list of a pod.
+	// Name must be unique among the pod's scheduling gates.
 	Name string `json:"name"`
 }
 
-// PreemptionPolicy is whether less important pods are ended for a pod that finds no node.
+// PreemptionPolicy specifies whether an unschedulable pod may preempt pods of
+// lower priority.
 type PreemptionPolicy string
 
 // The preemption policies.
 const (
-	// PreemptLowerPriority ends pods of lower priority.
+	// PreemptLowerPriority allows the pod to preempt pods of lower priority.
 	PreemptLowerPriority PreemptionPolicy = "PreemptLowerPriority"
-	// PreemptNever ends none: the pod waits, before those of lower priority.
+	// PreemptNever forbids preemption. The pod still waits ahead of
+	// lower-priority pods in the scheduling queue.
 	PreemptNever PreemptionPolicy = "Never"
 )
 
-// Toleration is a taint, or several, with which a pod puts up.
+// Toleration allows a pod to run on nodes that have a matching taint.
 type Toleration struct {
-	// Key is that of the taint; empty, with the operator Exists: any.
+	// Key is the taint key to match. An empty key with the operator Exists
+	// matches all keys.
 	Key string `json:"key,omitempty"`
-	// Operator is how Value and that of the taint relate; empty is Equal.
+	// Operator specifies how Value is compared with the taint's value. The
+	// default is Equal.
 	Operator TolerationOperator `json:"operator,omitempty"`
 	Value    string             `json:"value,omitempty"`
-	// Effect is that of the taint; empty: any.
+	// Effect is the taint effect to match. An empty effect matches all effects.
 	Effect TaintEffect `json:"effect,omitempty"`
-	// TolerationSeconds is for how long a taint with the effect NoExecute is
-	// put up with; nil: for ever.
+	// TolerationSeconds is how long the pod tolerates a NoExecute taint before
+	// it is evicted. If it is nil, the pod tolerates the taint forever.
 	TolerationSeconds *int64 `json:"tolerationSeconds,omitempty"`
 }
 
-// Tolerates reports whether a taint of a node is put up with (upstream:
-// Toleration.ToleratesTaint).
+// Tolerates reports whether t matches a taint with the given key, value and
+// effect (upstream: Toleration.ToleratesTaint).
 func (t *Toleration) Tolerates(key, value string, effect TaintEffect) bool {
 	if t.Effect != "" && t.Effect != effect || t.Key != "" && t.Key != key {
 		return false
@@ -55,17 +59,20 @@ func (t *Toleration) Tolerates(key, value string, effect TaintEffect) bool {
 	return false
 }
 
-// Taint keeps pods away from a node that do not tolerate it.
+// Taint marks a node so that it repels pods without a matching toleration.
 type Taint struct {
-	// Key is that by which tolerations name the taint; there is one of a key and an effect.
+	// Key identifies the taint. A node may have only one taint for each
+	// combination of key and effect.
 	Key string `json:"key"`
-	// Value is what a toleration with the operator Equal must have too; it may be empty.
+	// Value is compared with the value of a toleration whose operator is Equal.
+	// It may be empty.
 	Value string `json:"value,omitempty"`
-	// Effect is what happens to those pods.
+	// Effect specifies what happens to pods that do not tolerate the taint.
 	Effect TaintEffect `json:"effect"`
 }
 
-// String is the taint as kubectl taint has it: key=value:effect, or key:effect.
+// String returns the taint in the syntax of kubectl taint: key=value:effect, or
+// key:effect if the value is empty.
 func (t Taint) String() string {
 	if t.Value == "" {
 		return t.Key + ":" + string(t.Effect)
@@ -73,8 +80,9 @@ func (t Taint) String() string {
 	return t.Key + "=" + t.Value + ":" + string(t.Effect)
 }
 
-// ParseTaint reads a taint as String writes it. Whether its parts are in order is said by
-// [ValidateTaints].
+// ParseTaint parses a taint of the form key=value:effect or key:effect. It
+// checks only the syntax. Use [ValidateTaints] to validate the key, value and
+// effect.
 func ParseTaint(text string) (Taint, error) {
 	of, effect, ok := strings.Cut(text, ":")
 	key, value, _ := strings.Cut(of, "=")
@@ -84,15 +92,15 @@ func ParseTaint(text string) (Taint, error) {
 	return Taint{Key: key, Value: value, Effect: TaintEffect(effect)}, nil
 }
 
-// TolerationOperator is how a toleration and the value of a taint relate.
+// TolerationOperator specifies how a toleration matches the value of a taint.
 type TolerationOperator string
 
-// The operators of a Toleration. Those that compare numbers, Lt and Gt, are
-// refused: their gate, TaintTolerationComparisonOperators, is off.
+// The operators of a [Toleration]. Validation rejects the numeric operators Lt
+// and Gt, because the TaintTolerationComparisonOperators feature gate is off.
 const (
-	// TolerationExists is for every value.
+	// TolerationExists matches a taint regardless of its value.
 	TolerationExists TolerationOperator = "Exists"
-	// TolerationEqual is for the same value.
+	// TolerationEqual matches a taint whose value equals the toleration's value.
 	TolerationEqual TolerationOperator = "Equal"
 )
 
@@ -106,120 +114,137 @@ type TaintEffect string
 
 // The effects of a taint.
 const (
-	// NoSchedule keeps new pods away.
+	// NoSchedule prevents new pods from being scheduled on the node unless they
+	// tolerate the taint.
 	NoSchedule TaintEffect = "NoSchedule"
-	// PreferNoSchedule keeps them away where there is another node.
+	// PreferNoSchedule makes the scheduler avoid the node if another node is
+	// available.
 	PreferNoSchedule TaintEffect = "PreferNoSchedule"
-	// NoExecute keeps them away, and evicts those that are there.
+	// NoExecute acts like NoSchedule and also evicts running pods that do not
+	// tolerate the taint.
 	NoExecute TaintEffect = "NoExecute"
 )
 
-// Affinity is which nodes a pod must or should be on.
+// Affinity holds a pod's required and preferred scheduling constraints.
 type Affinity struct {
-	// NodeAffinity goes by the labels of the node, PodAffinity and
-	// PodAntiAffinity by the pods that are on it or near it.
+	// NodeAffinity selects nodes by their labels. PodAffinity and
+	// PodAntiAffinity select nodes by the pods that run in the same topology
+	// domain.
 	NodeAffinity    *NodeAffinity    `json:"nodeAffinity,omitempty"`
 	PodAffinity     *PodAffinity     `json:"podAffinity,omitempty"`
 	PodAntiAffinity *PodAntiAffinity `json:"podAntiAffinity,omitempty"`
 }
 
-// NodeAffinity is which nodes a pod must or should be on, by their labels.
+// NodeAffinity constrains a pod to nodes with certain labels.
 type NodeAffinity struct {
-	// RequiredDuringSchedulingIgnoredDuringExecution must hold for the node;
-	// nil: any node will do.
+	// RequiredDuringSchedulingIgnoredDuringExecution selects the nodes that the
+	// pod may be scheduled on. If it is nil, all nodes qualify.
 	RequiredDuringSchedulingIgnoredDuringExecution *NodeSelector `json:"requiredDuringSchedulingIgnoredDuringExecution,omitempty"`
-	// PreferredDuringSchedulingIgnoredDuringExecution should hold.
+	// PreferredDuringSchedulingIgnoredDuringExecution lists preferences, which a
+	// node need not satisfy.
 	PreferredDuringSchedulingIgnoredDuringExecution []PreferredSchedulingTerm `json:"preferredDuringSchedulingIgnoredDuringExecution,omitempty"`
 }
 
-// NodeSelector picks nodes. One of its terms must hold.
+// NodeSelector matches a node if at least one of its terms matches.
 type NodeSelector struct {
 	// NodeSelectorTerms has at least one term.
 	NodeSelectorTerms []NodeSelectorTerm `json:"nodeSelectorTerms"`
 }
 
-// NodeSelectorTerm picks nodes. All of its requirements must hold; one without any
-// picks none.
+// NodeSelectorTerm matches a node that meets all of its requirements. A term
+// without requirements matches no nodes.
 type NodeSelectorTerm struct {
-	// MatchExpressions are about the labels of the node, MatchFields about its
-	// fields, of which there is metadata.name.
+	// MatchExpressions are requirements on the node's labels. MatchFields are
+	// requirements on its fields, and support only metadata.name.
 	MatchExpressions []NodeSelectorRequirement `json:"matchExpressions,omitempty"`
 	MatchFields      []NodeSelectorRequirement `json:"matchFields,omitempty"`
 }
 
-// NodeSelectorRequirement relates the value of a label or field of a node to
-// values.
+// NodeSelectorRequirement is a condition on one label or field of a node.
 type NodeSelectorRequirement struct {
-	// Key names the label or the field, and Operator how it relates to Values.
+	// Key names the label or field. Operator specifies how its value is compared
+	// with Values.
 	Key      string               `json:"key"`
 	Operator NodeSelectorOperator `json:"operator"`
 	Values   []string             `json:"values,omitempty"`
 }
 
-// NodeSelectorOperator is how a label of a node and values relate.
+// NodeSelectorOperator is the comparison that a [NodeSelectorRequirement]
+// applies.
 type NodeSelectorOperator string
 
 // The operators of a NodeSelectorRequirement.
 const (
-	// NodeSelectorIn picks nodes whose label has one of the values.
+	// NodeSelectorIn matches nodes whose label has one of the listed values.
 	NodeSelectorIn NodeSelectorOperator = "In"
-	// NodeSelectorNotIn picks the others, also those without the label.
+	// NodeSelectorNotIn matches nodes whose label is missing or has none of the
+	// listed values.
 	NodeSelectorNotIn NodeSelectorOperator = "NotIn"
-	// NodeSelectorExists picks nodes that have the label, with any value.
+	// NodeSelectorExists matches nodes that have the label, with any value.
 	NodeSelectorExists NodeSelectorOperator = "Exists"
-	// NodeSelectorDoesNotExist picks nodes that do not have it.
+	// NodeSelectorDoesNotExist matches nodes that do not have the label.
 	NodeSelectorDoesNotExist NodeSelectorOperator = "DoesNotExist"
-	// NodeSelectorGt picks nodes whose label is a number above the single value.
+	// NodeSelectorGt matches nodes whose label is an integer greater than the
+	// single listed value.
 	NodeSelectorGt NodeSelectorOperator = "Gt"
-	// NodeSelectorLt picks nodes whose label is a number below it.
+	// NodeSelectorLt matches nodes whose label is an integer less than the
+	// single listed value.
 	NodeSelectorLt NodeSelectorOperator = "Lt"
 )
 
-// PreferredSchedulingTerm is a preference for nodes.
+// PreferredSchedulingTerm is a weighted preference for certain nodes.
 type PreferredSchedulingTerm struct {
-	// Weight is from 1 to 100.
+	// Weight is the strength of the preference, from 1 to 100.
 	Weight int32 `json:"weight"`
-	// Preference picks the nodes.
+	// Preference selects the preferred nodes.
 	Preference NodeSelectorTerm `json:"preference"`
 }
 
-// PodAffinity is which pods a pod must or should be near.
+// PodAffinity asks the scheduler to place a pod in the same topology domain as
+// certain other pods.
 type PodAffinity struct {
-	// RequiredDuringSchedulingIgnoredDuringExecution must all hold,
-	// PreferredDuringSchedulingIgnoredDuringExecution should.
+	// RequiredDuringSchedulingIgnoredDuringExecution lists terms that a node
+	// must all satisfy. PreferredDuringSchedulingIgnoredDuringExecution lists
+	// preferences.
 	RequiredDuringSchedulingIgnoredDuringExecution  []PodAffinityTerm         `json:"requiredDuringSchedulingIgnoredDuringExecution,omitempty"`
 	PreferredDuringSchedulingIgnoredDuringExecution []WeightedPodAffinityTerm `json:"preferredDuringSchedulingIgnoredDuringExecution,omitempty"`
 }
 
-// PodAntiAffinity is which pods a pod must or should not be near.
+// PodAntiAffinity asks the scheduler to keep a pod out of the topology domains
+// of certain other pods.
 type PodAntiAffinity struct {
-	// RequiredDuringSchedulingIgnoredDuringExecution must all hold,
-	// PreferredDuringSchedulingIgnoredDuringExecution should.
+	// RequiredDuringSchedulingIgnoredDuringExecution lists terms that a node
+	// must all satisfy. PreferredDuringSchedulingIgnoredDuringExecution lists
+	// preferences.
 	RequiredDuringSchedulingIgnoredDuringExecution  []PodAffinityTerm         `json:"requiredDuringSchedulingIgnoredDuringExecution,omitempty"`
 	PreferredDuringSchedulingIgnoredDuringExecution []WeightedPodAffinityTerm `json:"preferredDuringSchedulingIgnoredDuringExecution,omitempty"`
 }
 
-// WeightedPodAffinityTerm is a preference for pods.
+// WeightedPodAffinityTerm is a preferred pod affinity or anti-affinity term
+// with its weight.
 type WeightedPodAffinityTerm struct {
-	// Weight is from 1 to 100.
+	// Weight is the strength of the preference, from 1 to 100.
 	Weight int32 `json:"weight"`
-	// PodAffinityTerm picks the pods.
+	// PodAffinityTerm selects the pods that the preference refers to.
 	PodAffinityTerm PodAffinityTerm `json:"podAffinityTerm"`
 }
 
-// PodAffinityTerm picks pods, and says what is near them.
+// PodAffinityTerm selects a set of pods and defines the topology domain, such
+// as a node or zone, to share with them or to avoid.
 type PodAffinityTerm struct {
-	// LabelSelector picks the pods by their labels; nil: none.
+	// LabelSelector selects pods by their labels. If it is nil, no pods match.
 	LabelSelector *jobsim.LabelSelector `json:"labelSelector,omitempty"`
-	// Namespaces are those of the pods, together with those that
-	// NamespaceSelector picks; with neither it is the namespace of the pod itself.
+	// Namespaces lists the namespaces to search for pods, in addition to the
+	// namespaces that NamespaceSelector matches. If neither is set, the pod's
+	// own namespace is searched.
 	Namespaces []string `json:"namespaces,omitempty"`
-	// TopologyKey is the label of nodes that have the same value where they are
-	// near each other.
+	// TopologyKey is a node label. Nodes with the same value for this label form
+	// one topology domain.
 	TopologyKey       string                `json:"topologyKey"`
 	NamespaceSelector *jobsim.LabelSelector `json:"namespaceSelector,omitempty"`
-	// MatchLabelKeys are labels that the pods have in common with the pod itself,
-	// MismatchLabelKeys such in which they differ.
+	// MatchLabelKeys lists labels whose values must be the same on the selected
+	// pods as on this pod. MismatchLabelKeys lists labels whose values must
+	// differ.
 	MatchLabelKeys    []string `json:"matchLabelKeys,omitempty"`
 	MismatchLabelKeys []string `json:"mismatchLabelKeys,omitempty"`
 }

@@ -6,7 +6,7 @@ import "github.com/jobsim/jobsim"
 type Volume struct {
 	// Name is a DNS label that is unique in the pod.
 	Name string `json:"name"`
-	// EmptyDir and the fields below it are the common sources.
+	// EmptyDir through Image are the common volume sources, which have Go types.
 	EmptyDir              *EmptyDirVolume    `json:"emptyDir,omitempty"`
 	HostPath              *HostPathVolume    `json:"hostPath,omitempty"`
 	Secret                *SecretVolume      `json:"secret,omitempty"`
@@ -49,7 +49,8 @@ type EmptyDirVolume struct {
 
 // HostPathVolume is a file or directory of the node.
 type HostPathVolume struct {
-	// Path is required. Type, such as Directory, says what must be there.
+	// Path is required. Type, such as Directory, specifies the kind of file that
+	// must exist at Path.
 	Path string  `json:"path"`
 	Type *string `json:"type,omitempty"`
 }
@@ -142,7 +143,7 @@ type KeysProjection struct {
 
 // DownwardAPIProjection projects fields of the pod.
 type DownwardAPIProjection struct {
-	// Items are the files.
+	// Items lists the files to create.
 	Items []DownwardAPIFile `json:"items,omitempty"`
 }
 

@@ -8,14 +8,12 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// Validate returns what is wrong with a Pod that is to be created, in the
-// order and in the words of the API server (ValidatePodCreate in
-// pkg/apis/core/validation), and nil for a Pod in order. What the error would
-// repeat word for word is there once. SetDefaults comes first, and the Pod has
-// a name and a namespace by then.
+// Validate checks a new Pod and returns its field errors, or nil if it is
+// valid. The errors have the same order and wording as the API server's, with
+// duplicates removed (upstream: ValidatePodCreate in pkg/apis/core/validation).
 //
-// A Pod that a controller makes from a valid template need not be validated
-// again.
+// Set the pod's name and namespace and call [Pod.SetDefaults] first. A Pod that
+// a controller creates from a valid template need not be validated again.
 func Validate(p *Pod) []*jobsim.FieldError {
 	if p == nil {
 		return field.Nil("Pod")
@@ -37,16 +35,18 @@ func Validate(p *Pod) []*jobsim.FieldError {
 	return errs.List()
 }
 
-// ValidateTemplate returns what is wrong with a template, as upstream's
-// ValidatePodTemplateSpec does; the fields are those of the template, such as
-// spec.restartPolicy. On an update, old is the template before it: what the API
-// server took then it takes again. On a creation it is nil. Where
-// allowInvalidValues is set, it also takes values that no label has in the
-// selectors of pods, which old may have lacked.
+// ValidateTemplate checks a pod template and returns its field errors
+// (upstream: ValidatePodTemplateSpec). Field paths are relative to the
+// template, such as spec.restartPolicy.
 //
-// It is for whatever makes pods from a template, such as a Job, and for a kind of
-// one's own: its webhook can refuse at once what the API server would refuse of
-// every pod.
+// For a create, old is nil. For an update, old is the stored template, and
+// invalid values that the API server tolerates in old are also tolerated in t.
+// If allowInvalidValues is true, pod selectors may contain invalid label values
+// even if old has none.
+//
+// Use ValidateTemplate for any kind that embeds a pod template. For example,
+// the webhook of a custom resource can reject a template early if the API
+// server would reject every pod created from it.
 func ValidateTemplate(t, old *Template, allowInvalidValues bool) []*jobsim.FieldError {
 	if t == nil {
 		return field.Nil("PodTemplate")

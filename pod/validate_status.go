@@ -7,12 +7,13 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ValidateStatusUpdate returns what is wrong with the status of a pod that is to
-// replace that of the stored one, old, in the order and in the words of the API
-// server (ValidatePodStatusUpdate in pkg/apis/core/validation), and nil for a status
-// in order. Both pods have the spec and the metadata of the stored one.
+// ValidateStatusUpdate checks an update from old's status to p's status and
+// returns its field errors, or nil if it is valid. The errors have the same
+// order and wording as the API server's (upstream: ValidatePodStatusUpdate in
+// pkg/apis/core/validation). p must have the same spec and metadata as old.
 //
-// The API server has no rule for the phase, nor for the status of a condition.
+// Like the API server, it does not validate the phase or the Status field of a
+// condition.
 func ValidateStatusUpdate(p, old *Pod) []*jobsim.FieldError {
 	if p == nil || old == nil {
 		return field.Nil("Pod")

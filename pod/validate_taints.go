@@ -7,8 +7,9 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ValidateTaints returns what is wrong with the taints of a node (upstream: validateNodeTaints). The
-// paths of the fields begin with the index.
+// ValidateTaints checks a node's taints and returns their field errors
+// (upstream: validateNodeTaints). Each field path starts with the taint's
+// index, as in "[0].key".
 func ValidateTaints(taints []Taint) []*jobsim.FieldError {
 	var errs field.Errors
 	type pair struct {
@@ -33,8 +34,8 @@ func ValidateTaints(taints []Taint) []*jobsim.FieldError {
 	return errs.List()
 }
 
-// Validate returns what is wrong with the amounts of resources that a node has for pods. The path of a field
-// is the name of the resource in brackets.
+// Validate checks l as a node's allocatable resources and returns the field
+// errors. Each field path is a resource name in brackets, such as "[cpu]".
 func (l ResourceList) Validate() []*jobsim.FieldError {
 	var errs field.Errors
 	for _, name := range field.Keys(l) {

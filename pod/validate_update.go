@@ -8,13 +8,14 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ValidateUpdate returns what is wrong with a pod that is to replace the stored
-// one, old, as ValidatePodUpdate in pkg/apis/core/validation does. Upstream lets
-// an update change images, the deadline and tolerations of the spec; here scheduling
-// gates may be removed, and the rest of the spec stays as it is, while labels,
-// annotations, finalizers and owner references may change.
+// ValidateUpdate checks an update from the stored pod old to p and returns its
+// field errors (upstream: ValidatePodUpdate in pkg/apis/core/validation). Call
+// [Pod.SetDefaults] and [Pod.PrepareForUpdate] first.
 //
-// SetDefaults and PrepareForUpdate come first.
+// An update may change labels, annotations, finalizers and owner references,
+// and may remove scheduling gates. Any other change to the spec is an error.
+// This is stricter than Kubernetes, which also allows changes to images,
+// activeDeadlineSeconds and tolerations.
 func ValidateUpdate(p, old *Pod) []*jobsim.FieldError {
 	if p == nil || old == nil {
 		return field.Nil("Pod")
@@ -39,9 +40,9 @@ func validateOnlyDeletedGates(errs *field.Errors, p field.Path, gates, old []Sch
 	}
 }
 
-// PrepareForUpdate takes over from the stored pod what an update cannot change:
-// the status; the generation grows if the spec changes (upstream:
-// podStrategy.PrepareForUpdate).
+// PrepareForUpdate copies the status from the stored pod old, because an update
+// cannot change it. If the spec has changed, it also increments the generation
+// (upstream: podStrategy.PrepareForUpdate).
 func (p *Pod) PrepareForUpdate(old *Pod) {
 	if old == nil {
 		return

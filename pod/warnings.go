@@ -37,8 +37,9 @@ const (
 	appArmorMessage = `deprecated since v1.30; use the "appArmorProfile" field instead`
 )
 
-// Warnings returns what the API server warns of when a Pod is created, with the
-// defaults set (upstream: podStrategy.WarningsOnCreate, applyAppArmorVersionSkew).
+// Warnings returns the warnings that the API server sends when p is created.
+// Call [Pod.SetDefaults] first (upstream: podStrategy.WarningsOnCreate,
+// applyAppArmorVersionSkew).
 func Warnings(p *Pod) []string {
 	if p == nil {
 		return nil
@@ -54,10 +55,13 @@ func Warnings(p *Pod) []string {
 	return append(warnings, warningsForPodSpecAndMeta("", &Template{p.ObjectMeta, p.Spec}, false)...)
 }
 
-// TemplateWarnings returns what the API server warns of in the template at path of
-// an object that is created or whose spec is changed: labels, annotations and
-// values that do not do what they seem to (upstream: GetWarningsForPodTemplate).
-// It is for the kinds that [ValidateTemplate] is for.
+// TemplateWarnings returns the API server's warnings about deprecated or
+// misleading labels, annotations and values in a pod template (upstream:
+// GetWarningsForPodTemplate). The API server sends them when the enclosing
+// object is created or its spec changes.
+//
+// path is the template's field path in that object, such as "spec.template".
+// Like [ValidateTemplate], it works for any kind that embeds a pod template.
 func TemplateWarnings(path string, t *Template) []string {
 	if t == nil {
 		return nil
