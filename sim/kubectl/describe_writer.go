@@ -11,22 +11,22 @@ import (
 	"github.com/jobsim/jobsim/internal/nils"
 )
 
-// DescribeOptions are what describe needs besides the object.
+// DescribeOptions configures [Describe].
 type DescribeOptions struct {
-	// Now is the moment from which ages are counted.
+	// Now is the current time, which is used to compute ages.
 	Now time.Time
-	// Events are the events on the object, in any order.
+	// Events lists the events that involve the object, in any order.
 	Events []*jobsim.Event
-	// HideEvents leaves the section of events out, as describe does for
-	// several objects at once.
+	// HideEvents omits the Events section, as kubectl describe does by default
+	// when it shows several objects.
 	HideEvents bool
-	// Legacy has the active pods of a Job called Running, as kubectl of release 1.2 did.
+	// Legacy labels a Job's active pods as "Running", as kubectl 1.2 did.
 	Legacy bool
 }
 
-// Describe returns what kubectl describe prints of an object. A kind without a
-// page of its own gets the beginning of kubectl's generic one: the metadata and
-// the events. Of nil there is nothing to describe.
+// Describe returns the output of kubectl describe for object, or "" if object
+// is nil. For a kind that has no dedicated format, it shows only the name,
+// namespace, labels, annotations and events.
 func Describe(object jobsim.Object, o DescribeOptions) string {
 	if nils.Is(object) {
 		return ""

@@ -1,18 +1,21 @@
-// Package lint looks for settings of Jobs and CronJobs that contradict each other: what
-// the API server accepts and what will not do what its author meant. Each finding comes
-// with its arithmetic.
+// Package lint finds Job and CronJob settings that the API server accepts but
+// that are unlikely to work as intended, such as a backoffLimit that cannot be
+// reached before activeDeadlineSeconds. Each [Finding] includes the calculation
+// that supports it.
 //
-//	findings, err := lint.Check(ctx, in.Objects, in.Workload)
+//	findings, err := lint.Check(ctx, objects, work)
 //
-// What follows from the manifest alone is computed. Where it depends on how long the
-// containers run, it is looked at in [Trials] trial runs of the workload, and only if
-// there is one; the finding says so.
+// Most rules need only the manifest. Checks that depend on how long containers
+// run simulate the Job [Trials] times, and their findings say so. These checks
+// are skipped if the workload is nil.
 //
-// The waits between attempts are computed only where they are certain: for a Job with one pod
-// at a time, and for backoffLimitPerIndex. Other Jobs have no [LimitUnreachable] and no [TTLTooShort].
+// Back-off delays are computed only if they are predictable: for Jobs that run
+// one pod at a time or that set backoffLimitPerIndex. [LimitUnreachable] and
+// [TTLTooShort] apply only to those Jobs.
 //
-// A finding is silenced by the annotation jobsim.dev/lint-ignore on the Job or the
-// CronJob, which lists rules with commas between them.
+// To silence rules for a Job or CronJob, list them in an annotation:
+//
+//	jobsim.dev/lint-ignore: logs-vanish,ttl-too-short
 package lint
 
 import (
@@ -30,45 +33,55 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// IgnoreAnnotation lists the rules that are not to be reported for its object.
+// IgnoreAnnotation is the annotation that silences rules for a Job or CronJob.
+// Its value is a comma-separated list of rule names.
 const IgnoreAnnotation = "jobsim.dev/lint-ignore"
 
-// Trials is how many runs are looked at where the workload has a say.
+// Trials is the number of times a Job is simulated for checks that depend on
+// container run times.
 const Trials = 20
 
-// Rule is what is looked for.
+// Rule is the name of a lint check.
 type Rule string
 
-// The rules.
+// The lint rules.
 const (
-	// LimitUnreachable is a backoffLimit, or one for each index, that activeDeadlineSeconds does not let the Job
-	// reach, because the delays between the attempts alone last longer.
+	// LimitUnreachable reports a backoffLimit or backoffLimitPerIndex that can
+	// never be reached, because the back-off delays alone exceed
+	// activeDeadlineSeconds.
 	LimitUnreachable Rule = "limit-unreachable"
-	// DeadlineTooShort is an activeDeadlineSeconds shorter than what most runs take to complete, or
-	// than what all attempts take, delays and run times together.
+	// DeadlineTooShort reports an activeDeadlineSeconds that expires before most
+	// successful runs would finish, or before the Job can use all its retries.
+	// It counts both run times and back-off delays.
 	DeadlineTooShort Rule = "deadline-too-short"
-	// LogsVanish is a Job with restartPolicy OnFailure: at its limit, or at its deadline, the
-	// pod is deleted, and its logs with it.
+	// LogsVanish reports a Job with restartPolicy OnFailure. If such a Job
+	// reaches its backoffLimit or deadline, its pod is deleted and the logs are
+	// lost.
 	LogsVanish Rule = "logs-vanish"
-	// UncountedLimit is a backoffLimitPerIndex with restartPolicy OnFailure: it counts
-	// failed pods, and restarts are none.
+	// UncountedLimit reports a backoffLimitPerIndex combined with restartPolicy
+	// OnFailure. The limit counts failed pods, so container restarts never reach
+	// it.
 	UncountedLimit Rule = "uncounted-limit"
-	// TTLTooShort is a ttlSecondsAfterFinished shorter than the longest wait between two
-	// attempts: who looks again after it finds the Job gone.
+	// TTLTooShort reports a ttlSecondsAfterFinished that is shorter than the
+	// Job's longest back-off delay. Someone who checks the Job at that interval
+	// can miss its result.
 	TTLTooShort Rule = "ttl-too-short"
-	// ForbidStarves is a CronJob with concurrencyPolicy Forbid whose Jobs may last longer
-	// than the time between two slots, so that slots get no Job.
+	// ForbidStarves reports a CronJob with concurrencyPolicy Forbid whose Jobs
+	// can run longer than the interval between scheduled times, which causes
+	// runs to be skipped.
 	ForbidStarves Rule = "forbid-starves"
-	// NeverFires is a CronJob that never creates a Job.
+	// NeverFires reports a CronJob that never creates a Job, because of its
+	// schedule or its startingDeadlineSeconds.
 	NeverFires Rule = "never-fires"
-	// EveryMinute is a schedule such as "* */3 * * *", which fires every minute of the hours that
-	// it names.
+	// EveryMinute reports a schedule such as "* */3 * * *", which runs every
+	// minute of the selected hours instead of once in each.
 	EveryMinute Rule = "every-minute"
-	// ForbidNoDeadline is a CronJob with concurrencyPolicy Forbid and no activeDeadlineSeconds: a
-	// Job that hangs blocks all later ones.
+	// ForbidNoDeadline reports a CronJob with concurrencyPolicy Forbid and no
+	// activeDeadlineSeconds. One hung Job then blocks all later Jobs.
 	ForbidNoDeadline Rule = "forbid-no-deadline"
-	// RemovedAPI is an apiVersion that Kubernetes no longer serves. Package manifest converts such
-	// objects, so restore their TypeMeta from manifest.Origin to get this finding.
+	// RemovedAPI reports an apiVersion that Kubernetes no longer serves. Package
+	// manifest converts such objects to batch/v1. To get this finding, restore
+	// the object's TypeMeta from its manifest.Origin before calling [Check].
 	RemovedAPI Rule = "removed-api"
 )
 
@@ -77,37 +90,40 @@ type Severity string
 
 // The severities.
 const (
-	// Error is a setting that cannot do what it says.
+	// Error marks a setting that cannot work as written.
 	Error Severity = "error"
-	// Note is a setting that may surprise, but is often intended.
+	// Note marks a setting that can be surprising but is often intentional.
 	Note Severity = "note"
 )
 
-// Rules are all rules.
+// Rules lists all lint rules, in the order in which [Check] reports them.
 var Rules = []Rule{LimitUnreachable, DeadlineTooShort, LogsVanish, UncountedLimit, TTLTooShort, ForbidStarves, NeverFires, EveryMinute, ForbidNoDeadline, RemovedAPI}
 
-// Finding is a setting that will not do what was meant.
+// Finding describes one problem that a rule found in a Job or CronJob.
 type Finding struct {
-	// Rule is what was found.
+	// Rule is the rule that produced the finding.
 	Rule Rule `json:"rule"`
-	// Kind, Namespace and Name are those of the object.
+	// Kind, Namespace and Name identify the Job or CronJob.
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
-	// Field is the setting, as a path in the manifest.
+	// Field is the path of the offending field, such as spec.backoffLimit.
 	Field string `json:"field"`
-	// Message says what happens.
+	// Message describes the problem and its consequence.
 	Message string `json:"message"`
-	// Arithmetic shows how that follows.
+	// Arithmetic is the calculation or evidence that supports Message.
 	Arithmetic string `json:"arithmetic"`
 	// Severity is Note for LogsVanish, TTLTooShort, EveryMinute, ForbidNoDeadline and RemovedAPI,
 	// and Error for the other rules.
 	Severity Severity `json:"severity"`
 }
 
-// Check returns what is found in the objects, in their order and that of Rules. A nil
-// workload means that it is not known how long the containers run. The error is one of a
-// trial run, or that of ctx.
+// Check lints the Jobs and CronJobs in objects and ignores other kinds. The
+// findings are ordered by object, and then as in [Rules].
+//
+// If work is nil, Check skips the checks that depend on container run times. It
+// returns an error if a trial simulation cannot be run or ctx is canceled
+// during one.
 func Check(ctx context.Context, objects []jobsim.Object, work workload.Workload) ([]Finding, error) {
 	if ctx == nil {
 		ctx = context.Background()

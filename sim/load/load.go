@@ -1,11 +1,20 @@
-// Package load reads what a simulation starts from: manifest files, and the
-// workload documents that say what their containers do.
+// Package load reads the input of a simulation from files. The input consists
+// of Kubernetes manifests, Workload documents, which describe how containers
+// behave, and an optional Cluster document, which describes nodes and faults.
 //
-//	in, err := load.Files("flaky.yaml")     // and flaky.workload.yaml beside it
+//	in, err := load.Files("flaky.yaml") // also reads flaky.workload.yaml
+//	if err != nil {
+//		return err
+//	}
 //	c, err := in.Cluster(sim.Config{Seed: 7})
-//	err = c.Run()
+//	if err != nil {
+//		return err
+//	}
+//	return c.Run()
 //
-// In a test, package sim/simtest does it in one line.
+// Objects are validated as they are loaded, and the errors of all files are
+// returned together. In tests, package [github.com/jobsim/jobsim/sim/simtest]
+// does these steps in one line.
 package load
 
 import (
@@ -28,63 +37,75 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Input is all that some files hold. The zero Input is a cluster in which
-// nothing is.
+// Input is the combined content of a set of files. The zero value describes an
+// empty cluster.
 type Input struct {
-	// Objects are the objects of the manifests, in their order.
+	// Objects holds the Jobs, CronJobs and Pods in the order in which they were
+	// read.
 	Objects []jobsim.Object
-	// Origins says where each of Objects was written.
+	// Origins is parallel to Objects: Origins[i] tells where Objects[i] came
+	// from.
 	Origins []manifest.Origin
-	// Workload holds the rules of all workload documents, in the order in which
-	// they were read; nil: there was no document.
+	// Workload holds the rules of all Workload documents in the order in which
+	// they were read. It is nil if there was no Workload document.
 	Workload *workload.Script
-	// Setup is what the document of kind Cluster says; nil: there was none.
+	// Setup is the parsed Cluster document, or nil if there was none.
 	Setup *setup.Cluster
-	// Files are the paths of all that was read, also in directories and beside manifests; "-" is
-	// standard input.
+	// Files lists the path of every file that was read, including files found in
+	// directories or next to manifests. "-" means standard input.
 	Files []string
-	// Sum is the SHA-256 sum, in hexadecimal, of the contents of all files in the order
-	// in which they were read. Inputs with one Sum are the same.
+	// Sum is a hexadecimal SHA-256 hash of the contents of all files, in the
+	// order in which they were read. Equal sums mean equal file contents.
 	Sum string
-	// Warnings are about input that was skipped or may not have the intended effect.
+	// Warnings reports input that was skipped or may not have the intended
+	// effect.
 	Warnings []manifest.Warning
-	// Notes are remarks that need no action.
+	// Notes are informational messages that need no action.
 	Notes []manifest.Warning
 }
 
-// Loader reads manifests, and the workload documents that go with them. The zero
-// Loader is ready for use.
+// Loader reads manifests and their Workload and Cluster documents. The zero
+// value is ready to use.
 type Loader struct {
-	// Workloads are further files with workload documents, or of a name such as
-	// storm.cluster.yaml with one of kind Cluster; "-" is standard input. One that
-	// is found beside a manifest too is read once.
+	// Workloads names additional files that hold Workload documents. A file
+	// named NAME.cluster.yaml holds a Cluster document instead, and "-" means
+	// standard input. A file that is also found next to a manifest is read only
+	// once.
 	Workloads []string
-	// Namespace is that of the objects that name none; empty: the default one. As with
-	// kubectl apply -n, an object that names another one is an error then.
+	// Namespace is the namespace for objects that do not specify one. If it is
+	// empty, they go in the default namespace. If it is set, an object in a
+	// different namespace is an error, as with kubectl apply -n.
 	Namespace string
-	// Recursive has the directories in a directory read, too.
+	// Recursive makes the Loader also read subdirectories.
 	Recursive bool
-	// Dir is where the names of files begin that are not absolute; empty: the working
-	// directory. Errors name the files without it.
+	// Dir is the base directory for relative file names. If it is empty, the
+	// working directory is used. File names in errors do not include Dir.
 	Dir string
-	// Stdin is what "-" stands for; nil: standard input.
+	// Stdin is read for the file name "-". If it is nil, os.Stdin is used.
 	Stdin io.Reader
-	// Independent and KeepExports are as in [manifest.Reader]. With Independent, there may be
-	// several Cluster documents, of which Input.Setup is the last.
+	// Independent and KeepExports set the [manifest.Reader] options of the same
+	// names. Independent also allows several Cluster documents, and
+	// [Input.Setup] is then the last one.
 	Independent, KeepExports bool
 }
 
-// Files reads manifest files, and the workload documents in them and in
-// NAME.workload.yaml, or .yml, beside NAME.yaml. What the cluster is like, and what happens in
-// it, may stand there too, or in NAME.cluster.yaml; see package sim/setup. Of a directory it reads the files
-// whose names end in .json, .yaml or .yml, and skips with one warning those that are not
-// manifests, such as Helm templates, values files, kustomizations and patches. A name of "-" is standard input. All
-// that is wrong with any of them comes back at once, what [sim.Cluster.Check]
-// refuses included.
+// Files reads the named manifest files and directories. The name "-" means
+// standard input.
+//
+// A manifest file may also contain Workload and Cluster documents. For each
+// file NAME.yaml, Files also reads NAME.workload.yaml and NAME.cluster.yaml (or
+// .yml) if they exist. Package [setup] describes the Cluster document.
+//
+// In a directory, Files reads the files that end in .json, .yaml or .yml. It
+// skips files that are not manifests, such as Helm templates, values files,
+// kustomizations and patches, with one warning for all of them.
+//
+// The returned error lists the problems in all files, including validation
+// errors from [sim.Cluster.Check].
 func Files(names ...string) (*Input, error) { return Loader{}.Files(names...) }
 
-// Config returns the settings of a cluster for the input: those of cfg, and where that leaves
-// some out, what the documents say.
+// Config returns cfg with its zero-valued fields filled in from the input's
+// Workload and Cluster documents.
 func (in *Input) Config(cfg sim.Config) sim.Config {
 	if in == nil {
 		return cfg
@@ -95,8 +116,8 @@ func (in *Input) Config(cfg sim.Config) sim.Config {
 	return in.Setup.Config(cfg)
 }
 
-// Cluster returns a cluster that holds the objects and in which nothing has
-// happened yet. What cfg says counts, and not the documents; see [Input.Config].
+// Cluster creates a cluster that contains the input's objects and has not run
+// yet. Fields set in cfg override the documents; see [Input.Config].
 func (in *Input) Cluster(cfg sim.Config) (*sim.Cluster, error) {
 	if in == nil {
 		return nil, errors.New("load: Cluster: the Input is nil")
@@ -108,7 +129,7 @@ func (in *Input) Cluster(cfg sim.Config) (*sim.Cluster, error) {
 	return c, c.Create(in.Objects...)
 }
 
-// Files reads as the function [Files] does.
+// Files is like the package-level [Files] function but uses l's options.
 func (l Loader) Files(names ...string) (*Input, error) {
 	if len(names) == 0 {
 		return nil, errors.New("load: Files: no file is named")

@@ -11,7 +11,8 @@ import (
 // fieldsNamed is how many fields a line of a summary names.
 const fieldsNamed = 3
 
-// Summary returns the warnings as text, with one line for all fields that were left out of a document.
+// Summary formats in.Warnings as lines of text. It combines the warnings about
+// the dropped fields of one object into a single line.
 func (in *Input) Summary() []string {
 	if in == nil {
 		return nil

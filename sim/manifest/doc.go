@@ -1,66 +1,76 @@
-// Package manifest reads manifests: YAML and JSON files with Jobs, Pods and
-// CronJobs, as for kubectl apply. The result is typed objects of packages job,
-// pod and cronjob, or errors in Kubernetes' own words.
+// Package manifest decodes YAML and JSON manifests, as accepted by kubectl
+// apply, into the types of packages job, cronjob and pod. Errors use
+// Kubernetes' wording where it exists.
 //
 //	result, err := manifest.Read("flaky.yaml", data)
+//	if err != nil {
+//		return err
+//	}
+//	jobs := manifest.Of[*job.Job](result)
 //
-// # What it takes
+// To read files from disk together with their Workloads, use package
+// [github.com/jobsim/jobsim/sim/load].
 //
-// Job of batch/v1, Job of extensions/v1beta1 (turned into a batch/v1 Job, see
-// below), Pod of v1, CronJob of batch/v1, batch/v1beta1 and batch/v2alpha1,
-// ScheduledJob of batch/v2alpha1 (turned into a batch/v1 CronJob, see below), and
-// List, JobList, PodList and CronJobList of them. A file may hold any number of
-// YAML documents or JSON objects. Documents of the API group
-// jobsim.dev, which define what the containers do, may stand beside them; they
-// are returned as they are.
+// # Supported kinds
 //
-// # Known, simulated, unknown
+// A file may hold any number of YAML documents or JSON objects of these kinds:
 //
-// Reading is strict, as kubectl's --validate=strict is:
+//   - Job in batch/v1 or extensions/v1beta1
+//   - CronJob in batch/v1, batch/v1beta1 or batch/v2alpha1
+//   - ScheduledJob in batch/v2alpha1, which is read as a CronJob
+//   - Pod in v1
+//   - List, JobList, CronJobList and PodList
 //
-//   - A field that is in no Kubernetes API type is an error that names its
-//     path, with a guess at what was meant. Names are case-sensitive.
-//   - A value of the wrong type is an error, also in a field that jobsim does
+// A file may also hold documents of the jobsim.dev API group, such as a
+// Workload, which describes how containers behave. These documents are returned
+// undecoded in [Result.Workloads].
+//
+// # Field checks
+//
+// Decoding is strict, like kubectl --validate=strict. Field names and types are
+// checked against a table generated from k8s.io/api.
+//
+//   - An unknown field is an error. The error gives the field's path and
+//     suggests a similar name. Names are case-sensitive.
+//   - A value of the wrong type is an error, even in a field that jobsim does
 //     not simulate.
-//   - A field of the Kubernetes API that jobsim does not simulate, such as
-//     volumes, is left out, with a warning that names it. There is no warning
-//     where the value changes nothing: null, empty, or what the API server
-//     would default it to.
-//   - What the API server manages (uid, resourceVersion, managedFields, …) and
-//     the status are left out without a warning, as the API server does.
+//   - A repeated key causes a warning, and the last value is used.
+//   - The whole pod spec is kept. A field that is not simulated causes a
+//     warning if it could change the outcome, as required pod affinity could.
+//   - The few Kubernetes fields that jobsim's Go types lack are dropped, with a
+//     warning unless the value is null or empty.
+//   - The status and server-managed metadata, such as uid, resourceVersion and
+//     managedFields, are dropped without a warning.
 //
-// The fields of the Kubernetes API are a table in the directory known,
-// generated from k8s.io/api; what jobsim simulates is what has a field in the
-// types of packages job, pod and cronjob. A kind that is not of the Kubernetes API has the
-// fields of its Go type, and is read as strictly.
+// # Errors
 //
-// # All or nothing
+// Read reports the errors of all documents together, each with its file, line
+// and object. If there is any error, Read returns no objects.
 //
-// Read returns every error of every document at once, each with file, line and
-// object; where there is an error there are no objects. It neither sets
-// defaults nor validates: that happens when an object is created. A program
-// that wants both reports together gives Reader.Check a function that
-// validates.
+// Read does not set defaults or validate objects; a cluster does that when it
+// creates them. To get validation errors in the same report, set
+// [Reader.Check].
 //
 // # Other documents
 //
-// Objects of other kinds are skipped with one warning, and a repeated key is a
-// warning too. A template is an error that says how to render it, unless its
-// source is in [Reader.Optional]. A Job exported from a cluster, with a UID and a
-// selector, loses its generated selector, generated labels and owners, so that
-// it can be created again.
+// Objects of other kinds are skipped, with one warning for all of them. An
+// unrendered template, such as a file of a Helm chart, causes an error that
+// explains how to render it, unless the file is listed in [Reader.Optional].
 //
-// # The old group
+// A Job that has a UID and a selector is taken to be exported from a cluster.
+// Its generated selector, generated labels and owner references are removed so
+// that it can be created again.
 //
-// In extensions/v1beta1 a Job's selector is the user's own unless autoSelector
-// is true, the inverse of batch/v1 with its manualSelector. The release that
-// served that group filled in two defaults from the labels of the pod
-// template, before it converted: the selector and the labels of the Job.
-// Package manifest does the same, so the converted Job selects the same pods.
+// # Old API versions
 //
-// # Old CronJobs
+// Objects in old API versions are converted to batch/v1.
 //
-// A CronJob of an older version has the fields that the version had: timeZone in
-// batch/v2alpha1 is unknown. The rest is read as batch/v1 has it, with the
-// defaults of batch/v1.
+// An extensions/v1beta1 Job has autoSelector, the inverse of manualSelector in
+// batch/v1: its selector is manual unless autoSelector is true. Kubernetes
+// defaulted the selector and the labels of such a Job from the labels of its
+// pod template. Read does the same, so the converted Job selects the same pods.
+//
+// An old CronJob may use only the fields that existed in its version. For
+// example, timeZone is an unknown field in batch/v2alpha1. The fields have the
+// meanings and defaults of batch/v1.
 package manifest

@@ -11,53 +11,61 @@ import (
 // Reason classifies an Error, a Warning or a Skip.
 type Reason string
 
-// The reasons.
+// The reasons for errors, warnings and skipped files.
 const (
-	// ReasonSyntax is text that is neither YAML nor JSON, or that goes beyond
-	// a bound on size, depth or aliases.
+	// ReasonSyntax means that the input is not valid YAML or JSON, or that it
+	// exceeds a limit on size, nesting depth or aliases.
 	ReasonSyntax Reason = "Syntax"
-	// ReasonUnknownField is a field that Kubernetes does not know.
+	// ReasonUnknownField means that a field does not exist in the Kubernetes
+	// API.
 	ReasonUnknownField Reason = "UnknownField"
-	// ReasonDuplicateField is a field that is given twice in one object. It
-	// is a warning, and the last value applies.
+	// ReasonDuplicateField means that a key appears twice in one object. This is
+	// only a warning, and the last value is used.
 	ReasonDuplicateField Reason = "DuplicateField"
-	// ReasonWrongType is a value that does not fit its field: a string for a
-	// number, or a number that is too large.
+	// ReasonWrongType means that a value does not fit its field, such as a
+	// string in a numeric field or a number that is too large.
 	ReasonWrongType Reason = "WrongType"
-	// ReasonNoKind is an object without a usable apiVersion and kind.
+	// ReasonNoKind means that a document lacks a valid apiVersion or kind.
 	ReasonNoKind Reason = "NoKind"
-	// ReasonUnknownKind is an object of a kind that is not read.
+	// ReasonUnknownKind means that an object's apiVersion and kind are not
+	// recognized.
 	ReasonUnknownKind Reason = "UnknownKind"
-	// ReasonAlreadyExists is a second object of one kind, namespace and name.
+	// ReasonAlreadyExists means that an earlier object has the same kind,
+	// namespace and name.
 	ReasonAlreadyExists Reason = "AlreadyExists"
-	// ReasonNoObjects is nothing to read at all.
+	// ReasonNoObjects means that the input contains no objects.
 	ReasonNoObjects Reason = "NoObjects"
-	// ReasonRefused is an object that Reader.Check refused.
+	// ReasonRefused means that [Reader.Check] rejected an object.
 	ReasonRefused Reason = "Refused"
-	// ReasonTemplate is a document with actions in {{ }}, as in a Helm chart.
+	// ReasonTemplate means that a document contains unrendered {{ }} actions, as
+	// in a Helm chart.
 	ReasonTemplate Reason = "Template"
-	// ReasonPlaceholder is a document that is invalid because of a value such as ${NAME}.
+	// ReasonPlaceholder means that a document is invalid because of an
+	// unexpanded placeholder such as ${NAME}.
 	ReasonPlaceholder Reason = "Placeholder"
-	// ReasonPatch is a kustomization or a patch.
+	// ReasonPatch means that a file is a kustomization or a patch, not a
+	// complete manifest.
 	ReasonPatch Reason = "Patch"
-	// ReasonRemovedAPI is an API version that Kubernetes no longer serves.
+	// ReasonRemovedAPI means that an object uses an API version that Kubernetes
+	// no longer serves.
 	ReasonRemovedAPI Reason = "RemovedAPI"
 )
 
-// Error is one thing that is wrong with what was read.
+// Error describes one problem in a manifest and where it occurs.
 type Error struct {
 	Place
-	// Reason is for code that treats errors of one sort differently.
+	// Reason classifies the error for programs.
 	Reason Reason
-	// Text is what is wrong, in the words of Kubernetes where it has some.
+	// Text describes the problem, in Kubernetes' wording where it exists.
 	Text string
-	// Hint is a guess at what was meant, in jobsim's words; often empty.
+	// Hint is jobsim's suggestion for a fix. It is often empty.
 	Hint string
-	// Err is what Reader.Check answered; nil otherwise.
+	// Err is the error returned by [Reader.Check], or nil if the error has
+	// another cause.
 	Err error
 }
 
-// Error returns the place, the text and the hint:
+// Error returns the location, the description and the hint on one line:
 //
 //	flaky.yaml:12: Job flaky: strict decoding error: unknown field "spec.backofLimit"; did you mean backoffLimit?
 func (e *Error) Error() string {
@@ -68,12 +76,12 @@ func (e *Error) Error() string {
 	return s
 }
 
-// Unwrap returns what Reader.Check answered, if it was that.
+// Unwrap returns e.Err.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Errors is everything that is wrong with what was read, in the order of the
-// sources and their lines. Its elements are of type *Error, or what the
-// functions of the Reader answered.
+// Errors lists all errors found in the input, ordered by source and line. Each
+// element is an [*Error], a [*jobsim.InvalidError], or an error returned by
+// [Reader.Check] or [Reader.Workload].
 type Errors []error
 
 // Error returns one line for each error.
@@ -81,39 +89,41 @@ func (e Errors) Error() string {
 	return strings.Join(legible.Each(e, func(err error) string { return fmt.Sprint(err) }), "\n")
 }
 
-// Unwrap lets errors.As find the single errors.
+// Unwrap returns the individual errors, for use by errors.Is and errors.As.
 func (e Errors) Unwrap() []error { return e }
 
-// Warning is about input that was accepted but may not have the intended effect.
+// Warning describes input that was accepted but may not have the intended
+// effect.
 type Warning struct {
 	Place
-	// Text names the field or object, and says what could happen.
+	// Text names the field or object and describes the possible consequence.
 	Text string
 	// Reason is ReasonDuplicateField, ReasonRemovedAPI, or empty for other warnings.
 	Reason Reason
 }
 
-// String returns the place and the text:
+// String returns the location and the text on one line:
 //
 //	flaky.yaml:9: Job flaky: spec.scheduling is known to Kubernetes but not simulated; left out
 func (w Warning) String() string { return w.Place.String() + legible.Escape(w.Text, "") }
 
-// Place is a position in what was read.
+// Place is a location in a manifest file.
 type Place struct {
-	// File is the name that was given with the data; "-" is standard input.
+	// File is the [Source.Name] of the file. "-" means standard input.
 	File string
-	// Line counts from 1; 0 means that the error belongs to no line.
+	// Line is the line number, starting at 1, or 0 if no particular line
+	// applies.
 	Line int
-	// Object is kind and name: "Job flaky". It is empty where the text does
-	// not get that far.
+	// Object is the kind and name of the object, such as "Job flaky". It is
+	// empty if they are not known.
 	Object string
-	// Field is a path: spec.template.spec.containers[0].image. It is empty
-	// where it is about the object as a whole.
+	// Field is a field path, such as spec.template.spec.containers[0].image. It
+	// is empty if the location is the whole object.
 	Field string
 }
 
-// String returns "FILE:LINE: OBJECT: ", less what is not known. Standard input
-// is called STDIN, as kubectl does.
+// String returns a message prefix of the form "FILE:LINE: OBJECT: ", omitting
+// any unknown parts. Like kubectl, it shows standard input as STDIN.
 func (p Place) String() string {
 	s := document.At(p.File, p.Line)
 	if p.Object != "" {

@@ -6,38 +6,43 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Source is a file to read.
+// Source is the name and content of a manifest file.
 type Source struct {
-	// Name is what messages call the file; "-" is standard input.
+	// Name identifies the file in errors and warnings. "-" means standard input.
 	Name string
 	// Data is the content of the file: UTF-8, or UTF-16 with a byte order mark.
 	Data []byte
 }
 
-// Origin is where an object was written, and as what type.
+// Origin records an object's location in the input and its original API version
+// and kind.
 type Origin struct {
 	Place
-	// APIVersion and Kind are as written, before an old version was converted.
+	// APIVersion and Kind are the values in the manifest, before any conversion
+	// to batch/v1.
 	APIVersion, Kind string
 }
 
-// Result is what one file, or several together, hold.
+// Result holds the objects and warnings from one call to Read.
 type Result struct {
-	// Objects are the objects in the order in which they were written, such as
-	// a *job.Job or a *pod.Pod.
+	// Objects holds the decoded objects in input order. Each is a *job.Job,
+	// *cronjob.CronJob or *pod.Pod.
 	Objects []jobsim.Object
-	// Origins has one element for each of Objects.
+	// Origins is parallel to Objects: Origins[i] tells where Objects[i] came
+	// from.
 	Origins []Origin
-	// Workloads are the documents of the API group jobsim.dev, untouched.
+	// Workloads holds the undecoded documents of the jobsim.dev API group, both
+	// Workloads and Clusters.
 	Workloads []Raw
-	// Warnings are about the fields that were left out, and one is about all objects
-	// that were skipped: those of kinds that Kubernetes has and jobsim does not, such as
-	// a ConfigMap beside a Job.
+	// Warnings reports duplicate keys and fields that were dropped or are not
+	// simulated. A single warning lists all objects that were skipped because
+	// jobsim does not simulate their kind, such as ConfigMaps.
 	Warnings []Warning
-	// Notes are remarks that need no action, such as that an exported Job runs
-	// as a new Job.
+	// Notes are informational messages that need no action, for example that an
+	// exported Job will run as a new Job.
 	Notes []Warning
-	// Skipped are the optional sources that were not read in full.
+	// Skipped lists the files in [Reader.Optional] in which a document was
+	// skipped.
 	Skipped []Skip
 
 	// Jobs are the Jobs among Objects.
@@ -50,7 +55,7 @@ type Result struct {
 	Pods []*pod.Pod `json:"-"`
 }
 
-// Of returns the objects of one type, in their order:
+// Of returns the objects in r that have type O, in input order:
 //
 //	jobs := manifest.Of[*job.Job](result)
 func Of[O jobsim.Object](r *Result) []O {
@@ -66,57 +71,61 @@ func Of[O jobsim.Object](r *Result) []O {
 	return found
 }
 
-// Raw is a document as it was written.
+// Raw is an undecoded document with its location.
 type Raw struct {
-	// File is the Name of the Source.
+	// File is the [Source.Name] of the file that contains the document.
 	File string
-	// Line is the line of the file, from 1, on which Data begins.
+	// Line is the line on which Data begins. The first line of the file is 1.
 	Line int
-	// APIVersion and Kind are the type that the document gives.
+	// APIVersion and Kind are the document's apiVersion and kind fields.
 	APIVersion, Kind string
-	// Data is YAML or JSON. Of a file in UTF-16 it is UTF-8; of an item of a
-	// List it is JSON on one line.
+	// Data is the document's YAML or JSON text, always in UTF-8. An item of a
+	// List is re-encoded as one line of JSON.
 	Data []byte
 }
 
-// Read reads all objects of one file. The name is for messages. See Reader for
-// reading several files, and for validating what is read.
+// Read decodes all objects in data. The name identifies the file in errors and
+// warnings. To read several files or to validate the objects, use a [Reader].
 func Read(name string, data []byte) (*Result, error) {
 	return Reader{}.Read(Source{Name: name, Data: data})
 }
 
-// Reader reads manifests. The zero Reader is ready for use, and safe for
-// concurrent use as long as Check and Workload are.
+// Reader decodes manifests. The zero value is ready to use. A Reader is safe
+// for concurrent use if its Check and Workload functions are.
 type Reader struct {
-	// Check, if it is not nil, is called with each object that could be read,
-	// a *job.Job or *pod.Pod, in order; also when others could not be. An error
-	// that it returns joins those of reading, so that a caller who validates in
-	// it reports all that is wrong with a file at once. It must not change the
-	// object. The file, and the lines of the fields, are added to a *jobsim.InvalidError that
-	// names no file.
+	// Check, if not nil, is called in input order with each successfully decoded
+	// object, even if other documents have errors. It must not modify the
+	// object.
+	//
+	// Read returns Check's errors together with the decoding errors, so
+	// validating in Check reports all problems at once. If Check returns a
+	// *jobsim.InvalidError with no file name, Read fills in the file name and
+	// the line number of each field.
 	Check func(object jobsim.Object) error
-	// Workload, if it is not nil, is called with each document of the API group
-	// jobsim.dev, in order; also when other documents could not be read. An
-	// error that it returns joins those of reading, and should name the file.
+	// Workload, if not nil, is called in input order with each document of the
+	// jobsim.dev API group, even if other documents have errors. Read returns
+	// its errors unchanged, so they should include the file name.
 	Workload func(Raw) error
-	// Optional has the names of the sources that need not be manifests, such as
-	// files found in a directory. Their templates, patches and other foreign
-	// documents are listed in Result.Skipped instead of causing errors.
+	// Optional is the set of source names that may hold something other than
+	// manifests, such as files found by scanning a directory. Templates, patches
+	// and unrelated documents in these files are not errors. Instead, the files
+	// are listed in [Result.Skipped].
 	Optional map[string]bool
-	// Independent says that the objects will not share a cluster, as when they
-	// are linted. They may have the same name, and an invalid Pod in an optional
-	// source is skipped.
+	// Independent indicates that the objects will not be created in the same
+	// cluster, for example because they are only linted. Objects may then have
+	// the same name, and an invalid Pod in an Optional file is skipped.
 	Independent bool
-	// KeepExports leaves the selector, labels and owners of an exported Job as
-	// they are, as kubectl replace needs them.
+	// KeepExports preserves the generated selector, labels and owner references
+	// of a Job that was exported from a cluster. kubectl replace needs them.
 	KeepExports bool
 }
 
-// Read reads all objects of the sources, in order. Objects of one kind,
-// namespace and name are an error also when they stand in different files.
+// Read decodes all objects in the sources, in order. Unless r.Independent is
+// set, two objects with the same kind, namespace and name are an error, even if
+// they are in different files.
 //
-// The error, if there is one, is of type Errors and holds everything that is
-// wrong; the Result is then nil.
+// On failure, Read returns a nil Result and an [Errors] value that lists every
+// problem.
 func (r Reader) Read(sources ...Source) (*Result, error) {
 	s := session{Reader: r, seen: map[identity]Place{}}
 	for _, source := range sources {

@@ -11,12 +11,14 @@ import (
 	"github.com/jobsim/jobsim/internal/document"
 )
 
-// Skip is a file of which at least one document was skipped. See [Reader.Optional].
+// Skip identifies a file in which at least one document was skipped. See
+// [Reader.Optional].
 type Skip struct {
-	// File is the Name of the Source.
+	// File is the [Source.Name] of the file.
 	File string
-	// Reason is ReasonTemplate, ReasonPlaceholder, ReasonPatch, ReasonRefused for an invalid Pod,
-	// or ReasonNoKind for any other document.
+	// Reason tells why the document was skipped: ReasonTemplate,
+	// ReasonPlaceholder, ReasonPatch, ReasonRefused for an invalid Pod, or
+	// ReasonNoKind for any other document.
 	Reason Reason
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Picture returns the picture of what was recorded so far.
+// Picture returns the timeline of everything recorded so far.
 func (r *Recorder) Picture() *Picture {
 	if r == nil {
 		return &Picture{}

@@ -1,19 +1,22 @@
-// Package timeline makes a picture of a run: a lane for each pod, or for each
-// index of an Indexed Job, with what its containers did and what it waited for,
-// and with a sentence for each thing that says why it is there.
+// Package timeline draws Jobs, CronJobs and pods on a time axis, like a Gantt
+// chart. Each pod, or each index of an Indexed Job, gets a lane that shows when
+// its containers ran and what it waited for. Every element has a one-sentence
+// explanation.
 //
-//	r := timeline.Record(c)          // before the run
-//	err := c.Run()
-//	err = r.Picture().WriteText(os.Stdout, timeline.TextOptions{})
+//	r := timeline.Record(c) // before the run
+//	if err := c.Run(); err != nil {
+//		return err
+//	}
+//	return r.Picture().WriteText(os.Stdout, timeline.TextOptions{})
 //
-// A [Picture] is plain data: lanes, spans and marks on an axis that begins with the
-// run. It is made from the revisions of the objects, and from the reasons of
-// the decisions where they are known: [Record] takes both from a cluster, [Read]
-// the revisions from a file: what jobsim run -o watch writes, or what kubectl
-// prints of a real cluster. What a source does not say is not in the picture.
+// A [Picture] is the timeline as plain data, built from the successive versions
+// of each object. [Record] collects them from a simulated cluster, along with
+// the reasons for the controllers' decisions. [Read] takes them from the saved
+// output of jobsim run, or of kubectl on a real cluster. The picture omits
+// anything that its source does not record.
 //
-// The same picture is written as text for a terminal, as SVG, and as one HTML file
-// that needs nothing else. The same picture gives the same bytes. Names and messages
-// may hold anything: what is not printable is shown as an escape, and nothing
-// of it is taken as markup.
+// A Picture can be written as text for a terminal, as SVG, or as a
+// self-contained HTML page. The output is deterministic. Names and messages may
+// contain any characters: unprintable characters are escaped, and no text is
+// interpreted as markup.
 package timeline

@@ -32,10 +32,12 @@ var (
 // htmlLimits are those of a group in HTML.
 var htmlLimits = limits{lanes: 60, rows: 60, spans: 1500, odd: 20, buckets: 240, marks: 300}
 
-// WriteHTML writes the picture as one HTML page that needs nothing from outside and
-// may load nothing: its Content-Security-Policy allows its own script and style by
-// their sums. Whatever is pointed at, or has the keyboard's focus, shows its
-// sentence; the page zooms, pans and searches by pod, in a light and a dark theme.
+// WriteHTML writes the picture as a self-contained, interactive HTML page. The
+// page supports zooming, panning, searching by pod name, and light and dark
+// themes. Hovering over or focusing an element shows its explanation.
+//
+// The page loads no external resources. Its Content-Security-Policy allows only
+// the embedded script and style, by their hashes.
 func (p *Picture) WriteHTML(w io.Writer) error {
 	d, err := p.begin(w)
 	if err != nil {

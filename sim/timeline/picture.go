@@ -2,71 +2,81 @@ package timeline
 
 import "time"
 
-// Picture is what a run looks like. Times count from Start.
+// Picture is the timeline of a run, as plain data. All times in it are offsets
+// from Start.
 type Picture struct {
-	// Start is the moment at which the axis begins.
+	// Start is the time at which the timeline begins.
 	Start time.Time
-	// End is how long the axis is: what is still going on then is open.
+	// End is the length of the timeline. Spans that are still in progress at End
+	// have Open set.
 	End time.Duration
-	// Groups are the CronJobs, the Jobs without a CronJob, and the pods without a
-	// Job, in the order of their creation.
+	// Groups has one entry for each CronJob, one for each Job that has no
+	// CronJob, and one for all pods that have no Job. The entries are in
+	// creation order.
 	Groups []Group
-	// Nodes are the names of the nodes that pods were on, sorted.
+	// Nodes lists the names of the nodes that pods were bound to, in sorted
+	// order.
 	Nodes []string
 }
 
-// Group is a Job with its pods, a CronJob with its Jobs and their pods, or all pods
-// that have no Job.
+// Group is one section of a picture. It shows a Job with its pods, a CronJob
+// with its Jobs and their pods, or all pods that have no Job.
 type Group struct {
-	// Kind is Job, CronJob or Pod, Name that of the object; with a namespace in
-	// front if the picture has several.
+	// Kind is Job, CronJob or Pod. Name is the object's name, prefixed with its
+	// namespace if the picture covers several namespaces.
 	Kind, Name string
-	// Summary is how it went, in one line: how many attempts, how long it waited and
-	// why it ended.
+	// Summary describes the outcome in one line, such as why a Job ended, how
+	// many pods it used and how long it spent in back-off.
 	Summary string
-	// Own is the lane of the Job or CronJob itself: the delays of its controller, its
-	// conditions, deadline and slots.
+	// Own is the lane for the Job or CronJob itself. It shows controller delays,
+	// conditions, the deadline and scheduled times.
 	Own Lane
-	// Lanes are those of the pods, or of the indexes, or of the Jobs of a CronJob,
-	// in the order of creation, indexes in that of their numbers.
+	// Lanes has one lane for each pod, each index of an Indexed Job, or each Job
+	// of a CronJob. Indexes are in numerical order, and pods and Jobs are in
+	// creation order.
 	Lanes []Lane
 }
 
-// Lane is one line of the picture, of Rows rows.
+// Lane is a horizontal track in a picture, such as the history of one pod.
 type Lane struct {
-	// Name says what it is about: the name of a pod, "index 3", the name of a Job.
+	// Name labels the lane with a pod name, a Job name, or an index such as
+	// "index 3".
 	Name string
-	// Note is what it came to, in a few words: "failed, exit 1".
+	// Note is a short description of the outcome, such as "failed, exit 1".
 	Note string
-	// Result is how the latest of its pods ended.
+	// Result is the outcome of the lane's most recent pod.
 	Result Result
-	// Pods are the pods of the lane, in the order of creation.
+	// Pods lists the pods shown in the lane, in creation order.
 	Pods []Pod
-	// Spans are what lasts, in the order of their begin, and Marks what does not.
+	// Spans are the lane's time intervals, sorted by start time. Marks are its
+	// instantaneous events.
 	Spans []Span
 	Marks []Mark
-	// Rows is how many rows the spans need, at least 1: several containers, or pods at
-	// the same time, do not cover each other.
+	// Rows is the height of the lane, at least 1. Concurrent containers or pods
+	// get separate rows so that their spans do not overlap.
 	Rows int
 }
 
-// Pod is one pod of a lane.
+// Pod describes the lifetime and position of one pod in a lane.
 type Pod struct {
-	// Name is that of the pod; Node is where it was, empty: on none.
+	// Name is the pod's name. Node is the node it was bound to, or empty if it
+	// was never scheduled.
 	Name, Node string
-	// From is when it was created, and To when it ended or was removed; where it did
-	// neither, To is the end of the picture.
+	// From is when the pod was created. To is when it finished or was removed,
+	// or the end of the picture if neither happened.
 	From, To time.Duration
-	// Row is the first of the rows that it takes, and Rows how many there are.
+	// Row is the first row that the pod occupies in its lane, and Rows is the
+	// number of rows it occupies.
 	Row, Rows int
-	// Result is how it ended.
+	// Result is the pod's outcome.
 	Result Result
 }
 
-// Result is how a pod ended.
+// Result is the outcome of a pod.
 type Result string
 
-// The results; a pod that has not ended has none.
+// The outcomes of a pod. Removed means that the pod was removed from the API
+// server before it finished.
 const (
 	NotEnded  Result = ""
 	Succeeded Result = "succeeded"
@@ -74,91 +84,107 @@ const (
 	Removed   Result = "removed"
 )
 
-// Span is something that lasts.
+// Span is a time interval in a lane, such as a container run or a back-off
+// delay.
 type Span struct {
-	// Kind is what it is.
+	// Kind is the activity or wait that the span represents.
 	Kind Kind
-	// From and To are on the axis, and From is not after To.
+	// From and To are offsets from [Picture.Start]. From is never greater than
+	// To.
 	From, To time.Duration
-	// Open is whether it was still going on at the end of the picture.
+	// Open reports whether the span was still in progress at the end of the
+	// picture.
 	Open bool
-	// Label is the little that is written on it: "exit 1", "20s".
+	// Label is the short text drawn on the span, such as "exit 1" or "20s".
 	Label string
-	// Why is a sentence with its arithmetic.
+	// Why is a sentence that explains the span, including how a delay was
+	// calculated.
 	Why string
-	// Pod is the pod that it is about; empty: none.
+	// Pod names the pod that the span belongs to, or is empty if there is none.
 	Pod string
-	// Row is counted from 0.
+	// Row is the span's row within its lane, starting at 0.
 	Row int
 }
 
-// Kind is what a span is. Spans of other kinds than these are not drawn.
+// Kind classifies a [Span]. A span is drawn only if its kind is one of the
+// constants in this package.
 type Kind string
 
 // The kinds of spans.
 const (
-	// Pending is a pod that has no node yet.
+	// Pending is the time during which a pod waits to be scheduled.
 	Pending Kind = "pending"
-	// Starting is a pod on its node of which no container runs yet.
+	// Starting is the time after a pod is scheduled and before any of its
+	// containers runs.
 	Starting Kind = "starting"
-	// ImagePull is a pod whose image cannot be pulled.
+	// ImagePull is the time during which a pod's image cannot be pulled.
 	ImagePull Kind = "image-pull"
-	// Running is a run of a container that had not ended by the end of the picture.
+	// Running is a container run that is still in progress at the end of the
+	// picture.
 	Running Kind = "running"
-	// RunSucceeded is a run that ended with exit code 0, and RunFailed any other.
+	// RunSucceeded is a container run that exited with code 0. RunFailed is a
+	// run that exited with any other code.
 	RunSucceeded Kind = "run-succeeded"
 	RunFailed    Kind = "run-failed"
-	// RunStopped is a run of which only the begin is known, because its pod is gone.
+	// RunStopped is a container run whose exit was not recorded because its pod
+	// was removed.
 	RunStopped Kind = "run-stopped"
 	// EarlierRuns is a time in which a container ran and was restarted, but whose details are
 	// unknown: the status of a pod shows only the latest two runs.
 	EarlierRuns Kind = "earlier-runs"
-	// CrashLoop is the wait of the kubelet before it restarts a container.
+	// CrashLoop is the kubelet's back-off before it restarts a container.
 	CrashLoop Kind = "crash-loop"
-	// Grace is a pod that is being deleted and has not ended.
+	// Grace is the time during which a deleted pod is still terminating.
 	Grace Kind = "grace"
-	// Delay is the wait of the Job controller before it creates the next pod.
+	// Delay is the Job controller's back-off before it creates the next pod.
 	Delay Kind = "delay"
-	// Late is the time from a slot of a CronJob to the creation of its Job, if that is more than
-	// two seconds.
+	// Late is the time from a CronJob's scheduled time to the creation of the
+	// Job. It is shown only if it exceeds two seconds.
 	Late Kind = "late"
-	// Suspended is a Job that is suspended.
+	// Suspended is the time during which a Job is suspended.
 	Suspended Kind = "suspended"
-	// Terminating is a Job whose result is certain and whose pods have not all ended.
+	// Terminating is the time during which a Job's outcome is decided but some
+	// of its pods are still terminating.
 	Terminating Kind = "terminating"
 )
 
-// Mark is something that happens at one moment.
+// Mark is an instantaneous event in a lane, such as a Job completing.
 type Mark struct {
-	// Kind is what it is.
+	// Kind is the type of event.
 	Kind MarkKind
-	// At is on the axis.
+	// At is the time of the event, as an offset from [Picture.Start].
 	At time.Duration
-	// Label is the little that is written beside it, and Why a sentence.
+	// Label is the short text drawn next to the mark. Why is a sentence that
+	// explains the event.
 	Label, Why string
-	// Pod is the pod that it is about; empty: none, or several.
+	// Pod names the pod that the mark belongs to. It is empty unless the mark
+	// concerns exactly one pod.
 	Pod string
-	// More is for how many others of its kind it stands, and Last when the latest of them is;
-	// 0: it stands for itself, as all do until there are too many to be drawn.
+	// More is the number of additional events of the same kind that were merged
+	// into this mark, and Last is the time of the last of them. Both are zero
+	// unless there were too many marks to draw separately.
 	More int
 	Last time.Duration
 }
 
-// MarkKind is what a mark is.
+// MarkKind classifies a [Mark].
 type MarkKind string
 
 // The kinds of marks.
 const (
-	// MarkComplete and MarkFailed are the end of a Job. MarkFailed also marks an index that
-	// has failed for good.
+	// MarkComplete and MarkFailed mark the end of a Job. MarkFailed also marks
+	// an index that has failed permanently.
 	MarkComplete MarkKind = "complete"
 	MarkFailed   MarkKind = "failed"
-	// MarkCondition is another condition of a Job, such as FailureTarget.
+	// MarkCondition marks a Job condition other than Complete and Failed, such
+	// as FailureTarget.
 	MarkCondition MarkKind = "condition"
-	// MarkDeadline is the moment at which activeDeadlineSeconds end a Job or a pod.
+	// MarkDeadline marks the expiry of the activeDeadlineSeconds of a Job or
+	// pod.
 	MarkDeadline MarkKind = "deadline"
-	// MarkSlot is a slot, a time at which a CronJob is due, that got its Job on time or late.
-	// MarkSkipped is a slot that has no Job by the end of the picture.
+	// MarkSlot marks a scheduled time of a CronJob for which a Job was created,
+	// on time or late. MarkSkipped marks a scheduled time for which no Job had
+	// been created by the end of the picture.
 	MarkSlot    MarkKind = "slot"
 	MarkSkipped MarkKind = "skipped"
 	// MarkEdit is a change of a Job's spec.

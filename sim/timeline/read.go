@@ -20,21 +20,24 @@ import (
 	"github.com/jobsim/jobsim/internal/nils"
 )
 
-// Read makes the picture of revisions that were saved as JSON or YAML:
+// Read builds a picture from saved JSON or YAML. Each stream may contain:
 //
-//   - what jobsim run -o watch writes: {"at": 2.5, "type": "MODIFIED", "object": {…}};
-//   - what kubectl get jobs -o json --watch --output-watch-events prints, and the
-//     same of pods: {"type": "ADDED", "object": {…}}. kubectl watches one kind at a
-//     time, so that this takes two streams;
-//   - objects and lists of them, as kubectl get jobs,pods -o json or -o yaml prints, or
-//     as the API server returns them;
-//   - the result of a run, as jobsim run -o json writes it.
+//   - Watch events from jobsim run -o watch, such as {"at": 2.5, "type":
+//     "MODIFIED", "object": {…}}.
+//   - Watch events from kubectl get -o json --watch --output-watch-events, such
+//     as {"type": "ADDED", "object": {…}}. kubectl watches one kind at a time,
+//     so Jobs and pods need separate streams.
+//   - Objects or lists of objects, from kubectl get jobs,pods with -o json or
+//     -o yaml, or from the API server.
+//   - The result of a run, from jobsim run -o json.
 //
-// Several streams may follow each other in any order; each is to be whole. Objects of
-// other kinds are passed over; a value that is no object, and streams that are all empty,
-// are errors. Where a stream does not say when a revision was
-// made, times are those that the objects themselves have, in whole seconds, and what
-// has none is left out.
+// The streams may be given in any order, but each must be complete. Read
+// ignores objects other than Jobs, CronJobs and pods. It returns an error if a
+// value is not an object or if all streams are empty.
+//
+// If a stream does not record when each change happened, Read uses the
+// timestamps in the objects, which are in whole seconds. Changes that have no
+// timestamp are omitted.
 func Read(streams ...io.Reader) (*Picture, error) {
 	r := &reader{recorder: &Recorder{}, last: map[key]time.Time{}}
 	names := ""

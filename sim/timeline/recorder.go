@@ -21,8 +21,9 @@ type Recorder struct {
 	byKey   map[key]history.Object
 }
 
-// Record reads the cluster's current objects and watches the cluster from now on. For objects that
-// already exist, it knows only their own timestamps, which are in whole seconds.
+// Record returns a Recorder that watches c from now on. Call it before running
+// the cluster. The earlier history of existing objects is reconstructed from
+// their timestamps, which are in whole seconds.
 func Record(c *sim.Cluster) *Recorder {
 	r := &Recorder{}
 	if c == nil {

@@ -12,13 +12,14 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// SVGOptions say how a picture is written as SVG.
+// SVGOptions configures [Picture.WriteSVG].
 type SVGOptions struct {
-	// Width is that of the image in pixels; 0 means 960. Less than LeastPixels counts as that.
+	// Width is the image width in pixels. Zero means 960. Other values below
+	// [LeastPixels] are raised to LeastPixels.
 	Width int
 }
 
-// LeastPixels is how wide an image is at least.
+// LeastPixels is the minimum width of an SVG image, in pixels.
 const LeastPixels = 480
 
 // The measures of an SVG, in pixels.
@@ -34,8 +35,8 @@ const (
 // svgLimits are those of a group in an SVG.
 var svgLimits = limits{lanes: 60, rows: 60, spans: 1500, odd: 20, buckets: 240, marks: 300}
 
-// WriteSVG writes the picture as an SVG image, which follows the reader's light or dark
-// theme. Each thing in it has its sentence as a title.
+// WriteSVG writes the picture as an SVG image that adapts to the viewer's light
+// or dark theme. Each element has its explanation as a tooltip.
 func (p *Picture) WriteSVG(w io.Writer, o SVGOptions) error {
 	d, err := p.begin(w)
 	if err != nil {

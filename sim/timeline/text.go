@@ -10,20 +10,22 @@ import (
 	"unicode/utf8"
 )
 
-// TextOptions say how a picture is written as text. The zero value is for a wide
-// terminal that shows Unicode.
+// TextOptions configures [Picture.WriteText]. The zero value suits a terminal
+// that is 100 columns wide and supports Unicode.
 type TextOptions struct {
-	// Width is how many columns there are; 0 means 100. Less than LeastWidth counts as that.
+	// Width is the output width in columns. Zero means 100. Other values below
+	// [LeastWidth] are raised to LeastWidth.
 	Width int
-	// ASCII is whether only ASCII is written.
+	// ASCII restricts the output to ASCII characters.
 	ASCII bool
 }
 
-// LeastWidth is how many columns a picture as text has at least.
+// LeastWidth is the minimum width of a text picture, in columns.
 const LeastWidth = 40
 
-// WriteText writes the picture as text: for each group a line that sums it up, an
-// axis, a line for each lane, and what happened to the Job itself.
+// WriteText writes the picture as text for a terminal. For each group it writes
+// a summary line, a time axis, the lanes, and the events of the Job or CronJob
+// itself.
 func (p *Picture) WriteText(w io.Writer, o TextOptions) error {
 	d, err := p.begin(w)
 	if err != nil {
