@@ -120,7 +120,7 @@ func (as *assumptions) foresee(in *load.Input, strict bool) error {
 	}
 	who := strings.Join(legible.Items(names, legible.MaxNames), ", ")
 	if strict {
-		return fmt.Errorf("--strict: no workload says what this does: %s: say it %s", who, instead)
+		return fmt.Errorf("--strict: no Workload describes %s; describe it %s", who, instead)
 	}
 	if len(followed) > 0 {
 		as.env.note("following the command of " + strings.Join(legible.Items(followed, legible.MaxNames), "; "))

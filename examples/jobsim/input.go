@@ -59,7 +59,7 @@ func (in *input) define(cmd *cobra.Command) {
 	}}, "kustomize", "k", "")
 	flags.Lookup("kustomize").Hidden = true
 	flags.BoolVar(&in.strict, "strict", false, "fail if no Workload rule matches a container")
-	flags.Var(choiceValue{&in.warnings, []string{warnByDocument, warnOfAll, warnOfNone}}, "warnings", "warnings about the manifests: a line for each document, all, or none")
+	flags.Var(choiceValue{&in.warnings, []string{warnByDocument, warnOfAll, warnOfNone}}, "warnings", "how to print manifest warnings: grouped by document, all separately, or not at all")
 }
 
 // manifestCommand is what a command that reads manifests asks for.
@@ -89,7 +89,7 @@ func (in *input) take(cmd *cobra.Command, args []string) error {
 	case len(in.files) == 0:
 		return usageError(cmd, "no FILE given")
 	case in.do == "" && cmd.Flags().Changed("do"):
-		return usageError(cmd, `--do: Invalid value: "": must say what containers do, such as succeed after 2s`)
+		return usageError(cmd, `--do: Invalid value: "": must say what containers do, such as 'succeed after 2s'`)
 	}
 	return nil
 }
@@ -139,7 +139,7 @@ func (e *environment) note(text string) {
 // withoutCluster warns that a command ignores the Cluster document, if there is one.
 func withoutCluster(command string, in *load.Input, e *environment) {
 	if in.Setup != nil {
-		e.warn("jobsim " + command + " does not look at the document of kind Cluster: what it says holds for a cluster with default settings, in which nothing fails")
+		e.warn("jobsim " + command + " ignores the Cluster document: its results assume default cluster settings and no faults")
 	}
 }
 

@@ -11,20 +11,21 @@ import (
 	"github.com/jobsim/jobsim/sim/learn"
 )
 
-const learnHelp = `Writes a Workload from pods that ran: how long their containers took and how often they
-failed, by exit code and by attempt. Unusually slow runs get an entry of their own. Comments
-give the counts and intervals, and say what was left out or has too little data.
+const learnHelp = `Derives a Workload from the statuses of real pods. The Workload describes how long their
+containers ran and how often they failed, by exit code and by attempt. Unusually slow runs
+get a separate entry. Comments in the output give sample sizes and confidence intervals, and
+point out data that was omitted or is too sparse.
 
 PODS are files with the output of kubectl get pods -o json or -o yaml, or - for standard
-input. They may be from different times.
+input. You can combine snapshots taken at different times.
 
-Exit status: 0, 1 if no container has finished a run, 2 for bad input or flags.`
+Exit status: 0 on success, 1 if no container has finished a run, 2 for bad input or flags.`
 
 // learnCommand is jobsim learn.
 func learnCommand(e *environment) *cobra.Command {
 	out := output{stdout: e.stdout}
 	cmd := &cobra.Command{
-		Use: "learn PODS... [flags]", Short: "Makes a Workload from pods that ran", Long: learnHelp,
+		Use: "learn PODS... [flags]", Short: "Derives a Workload from real pods", Long: learnHelp,
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if len(files) == 0 {
 				return usageError(cmd, "no FILE given")
@@ -46,7 +47,7 @@ func learnCommand(e *environment) *cobra.Command {
 			return out.write(model.WriteWorkload)
 		},
 	}
-	cmd.Flags().StringVar(&out.path, "to", "", "the file to write, instead of standard output")
+	cmd.Flags().StringVar(&out.path, "to", "", "write to this file instead of standard output")
 	return cmd
 }
 

@@ -19,14 +19,14 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const lintHelp = `Finds settings of Jobs and CronJobs that will not do what was meant. Each document is
-checked by itself.
+const lintHelp = `Finds Job and CronJob settings that are valid but unlikely to work as intended. Each
+manifest is checked separately.
 
 Errors:
   limit-unreachable   the deadline ends the Job before it reaches backoffLimit
-  deadline-too-short  the deadline is shorter than the work, or than all attempts
-  uncounted-limit     backoffLimitPerIndex does not count OnFailure's restarts
-  forbid-starves      with Forbid, a Job can outlast the time between two slots
+  deadline-too-short  the deadline expires before the work or the retries finish
+  uncounted-limit     with OnFailure, backoffLimitPerIndex does not count restarts
+  forbid-starves      with Forbid, a long Job can cause scheduled runs to be skipped
   never-fires         the CronJob never creates a Job
 
 Notes:
@@ -37,13 +37,13 @@ Notes:
   removed-api         Kubernetes no longer serves the apiVersion
 
 limit-unreachable and ttl-too-short apply only to Jobs with one pod at a time or with
-backoffLimitPerIndex. Run times count only if a Workload or --do is given.
+backoffLimitPerIndex. Container run times are considered only with a Workload or --do.
 
 To silence rules, use --ignore, or annotate the object:
   jobsim.dev/lint-ignore: logs-vanish,ttl-too-short
 
-Exit status: 0, 1 if there is an error (or a note, with --fail-on note), 2 for bad input or
-flags, 3 if interrupted.`
+Exit status: 0 on success, 1 if an error is found (or a note, with --fail-on note), 2 for bad
+input or flags, 3 if interrupted.`
 
 // lintOptions are what the command line of jobsim lint asks for.
 type lintOptions struct {
@@ -70,7 +70,7 @@ func (o *lintOptions) define(cmd *cobra.Command) {
 		words := strings.Split(s, ",")
 		o.ignore = append(o.ignore, words...)
 		return among(rules, words...)
-	}}, "ignore", "rules to leave out; may be repeated")
+	}}, "ignore", "comma-separated rules to skip; may be repeated")
 	cmd.Flags().Var(choiceValue{&o.failOn, []string{string(lint.Error), string(lint.Note)}}, "fail-on", "the lowest severity that gives exit status 1")
 	cmd.Flags().VarP(choiceValue{&o.output, []string{"text", "json"}}, "output", "o", "the output format")
 }

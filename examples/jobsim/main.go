@@ -3,36 +3,36 @@
 //
 //	jobsim run FILE…              runs Jobs, CronJobs and Pods
 //	jobsim run FILE… -- kubectl … runs them, then runs a kubectl command
-//	jobsim shell [FILE]           opens an interactive cluster
+//	jobsim shell [FILE]           opens a shell on a simulated cluster
 //	jobsim lessons [NUMBER]       lists, prints and plays the built-in lessons
-//	jobsim play STORY…            replays stories and compares their output
+//	jobsim play STORY…            replays stories (saved sessions) and checks their output
 //	jobsim cron FILE…             shows when CronJobs run and which runs they skip
 //	jobsim sweep FILE…            estimates how often Jobs complete
 //	jobsim merge SHARD…           combines the shards of a sweep
 //	jobsim choose FILE…           finds the smallest backoffLimit for a target probability
-//	jobsim bounds FILE…           computes the earliest and latest end, and the most pods
-//	jobsim learn PODS…            derives a Workload from pods that ran
+//	jobsim bounds FILE…           computes a Job's best-case and worst-case duration and pod count
+//	jobsim learn PODS…            derives a Workload from real pods
 //	jobsim lint FILE…             finds settings that contradict each other
 //	jobsim timeline FILE…         draws a saved run, simulated or real
 //
 // Every command accepts --help. A FILE holds manifests in YAML or JSON. It may be a directory,
 // or - for standard input, and may be given with -f.
 //
-// A Workload says what the containers do; see "jobsim help workload". A container that no
-// Workload describes follows its command if that only sleeps, prints and exits. Otherwise it is
-// assumed to succeed after five seconds, with a warning. A Cluster document describes nodes and
-// failures; see "jobsim help cluster".
+// A Workload says what the containers do; see "jobsim help workload". If no Workload describes a
+// container and its command only sleeps, prints and exits, jobsim simulates that command. Any other
+// container is assumed to succeed after five seconds, with a warning. A Cluster document describes
+// nodes and failures; see "jobsim help cluster".
 //
 // The exit status is:
 //
 //	0  all Jobs completed
 //	1  a Job failed, or the kubectl command after -- failed
 //	2  the input or the flags are invalid, the output could not be written, or
-//	   --fail-on-warning saw a warning
+//	   a warning was printed with --fail-on-warning
 //	3  the run stopped early: at --until, at a limit, on an interrupt, or because it was stuck
 //
-// A second interrupt ends the program at once. So does an interrupt while the program reads
-// files or writes the result.
+// A second interrupt ends the program immediately, as does an interrupt while the program is
+// reading files or writing the result.
 package main
 
 import (

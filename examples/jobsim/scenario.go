@@ -121,7 +121,7 @@ func (in *input) scenario(e *environment, job string, until time.Duration, seed 
 func warnOfCronJobs(objects []jobsim.Object, e *environment) {
 	for _, o := range objects {
 		if c, ok := o.(*cronjob.CronJob); ok {
-			e.warn(fmt.Sprintf("cronjob %s: this is about one Job of its spec.jobTemplate, and not about its schedule", nameOf(c)))
+			e.warn(fmt.Sprintf("cronjob %s: simulating one Job from its spec.jobTemplate; the schedule is ignored", nameOf(c)))
 		}
 	}
 }
@@ -145,7 +145,7 @@ func (in *input) try(e *environment, got *load.Input, cfg sim.Config, seed uint6
 		return err
 	}
 	if bound, ok := errors.AsType[*sim.BoundError](c.Run()); ok && bound.Kind == sim.StepBound {
-		e.warn(fmt.Sprintf("a run takes long: after %d steps the first one has come to %s of virtual time, with %s, and goes on; --until says how far a run goes",
+		e.warn(fmt.Sprintf("runs may be slow: the first run is unfinished after %d steps (%s of virtual time, %s); use --until to limit each run",
 			trialSteps, bound.At.Round(time.Second), legible.Count(c.Totals().Pods, "pod")))
 	}
 	return nil // what else is wrong the runs themselves will say

@@ -139,7 +139,7 @@ var flakyNightly = nightly + "---\napiVersion: jobsim.dev/v1alpha1\nkind: Worklo
 // What is about one Job takes one of a CronJob, and says so.
 func TestOneJobOfACronJob(t *testing.T) {
 	inDirectory(t, flakyNightly)
-	const said = "Warning: cronjob nightly: this is about one Job of its spec.jobTemplate, and not about its schedule\n"
+	const said = "Warning: cronjob nightly: simulating one Job from its spec.jobTemplate; the schedule is ignored\n"
 	status, stdout, stderr := invoke("sweep", "-q", "--runs", "100", "--vary", "backoffLimit=0", "in.yaml", "--job", "nightly")
 	require.Zero(t, status, stderr)
 	assert.Equal(t, said, stderr)
@@ -167,7 +167,7 @@ func TestOneJobOfACronJob(t *testing.T) {
 func TestSweepOfWhatDoesNotEnd(t *testing.T) {
 	status, stdout, stderr := invoke("sweep", "-q", "--runs", "1", "--until", "1h", "../manifests/pi-2016.yaml")
 	require.Zero(t, status, stderr)
-	assert.NotContains(t, stderr, "a run takes long")
+	assert.NotContains(t, stderr, "runs may be slow")
 	assert.Contains(t, stdout, "Unfinished after 59m59s")
 	ctx, cancel := context.WithCancel(t.Context())
 	var out bytes.Buffer
@@ -178,7 +178,7 @@ func TestSweepOfWhatDoesNotEnd(t *testing.T) {
 	})
 	status = runProgram(ctx, []string{"sweep", "../manifests/pi-2016.yaml"}, os.Stdin, &bytes.Buffer{}, warned)
 	assert.Equal(t, exitBound, status)
-	assert.Contains(t, out.String(), "Warning: a run takes long: after 200000 steps the first one has come to ")
+	assert.Contains(t, out.String(), "Warning: runs may be slow: the first run is unfinished after 200000 steps (")
 }
 
 type writerFunc func([]byte) (int, error)

@@ -10,9 +10,9 @@ import (
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
-const timelineHelp = `Draws a saved run. A FILE holds JSON or YAML; - is standard input. It may be the output
-of jobsim run -o watch, or of -o json, which has only the final state. To record a real
-cluster, watch each kind:
+const timelineHelp = `Draws a saved run as a timeline. A FILE holds JSON or YAML; - is standard input. To save a
+simulated run, use jobsim run -o watch, or -o json for only the final state. To record a
+real cluster, watch Jobs and pods separately:
 
   kubectl get jobs -o json --watch --output-watch-events >jobs.json &
   kubectl get pods -o json --watch --output-watch-events >pods.json
@@ -24,7 +24,7 @@ Or draw a snapshot of the objects that still exist:
 
 Times from a real cluster are in whole seconds.
 
-Exit status: 0, or 2 for bad input or flags.`
+Exit status: 0 on success, 2 for bad input or flags.`
 
 // timelineOptions are what the command line of jobsim timeline asks for.
 type timelineOptions struct {
@@ -45,9 +45,9 @@ func timelineCommand(e *environment) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringSliceVarP(&o.files, "filename", "f", nil, "a saved run, or - for standard input; may be repeated; the same as FILE")
-	flags.VarP(choiceValue{&o.output, []string{"text", "svg", "html"}}, "output", "o", "how to draw it")
-	flags.IntVar(&o.width, "width", 0, "columns of the text, or pixels of the SVG (default: fit the terminal or the content)")
-	flags.BoolVar(&o.ascii, "ascii", false, "text in ASCII only")
+	flags.VarP(choiceValue{&o.output, []string{"text", "svg", "html"}}, "output", "o", "the output format")
+	flags.IntVar(&o.width, "width", 0, "the width in columns for text, or in pixels for SVG (default: fit the terminal or the content)")
+	flags.BoolVar(&o.ascii, "ascii", false, "use only ASCII characters in text output")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch o.files = append(o.files, args...); {
 		case len(o.files) == 0:

@@ -165,7 +165,7 @@ func TestStrict(t *testing.T) {
 	status, stdout, stderr := program(t, []string{"--strict"}, good)
 	assert.Equal(t, exitUsage, status)
 	assert.Empty(t, stdout)
-	assert.Equal(t, "error: --strict: no workload says what this does: container main of job pi: say it with --workload FILE, or --do 'fail x3, succeed after 2s'\n", stderr)
+	assert.Equal(t, "error: --strict: no Workload describes container main of job pi; describe it with --workload FILE, or --do 'fail x3, succeed after 2s'\n", stderr)
 	status, _, stderr = program(t, []string{"--strict", "--do", "succeed"}, good)
 	assert.Zero(t, status)
 	assert.Empty(t, stderr)

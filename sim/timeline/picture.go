@@ -12,7 +12,8 @@ type Picture struct {
 	End time.Duration
 	// Groups has one entry for each CronJob, one for each Job that has no
 	// CronJob, and one for all pods that have no Job. The entries are in
-	// creation order.
+	// creation order. If there are more than 20 Jobs without a CronJob, they
+	// share one group, which comes first.
 	Groups []Group
 	// Nodes lists the names of the nodes that pods were bound to, in sorted
 	// order.
