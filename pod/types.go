@@ -311,7 +311,7 @@ type ContainerStateWaiting struct {
 	Message string `json:"message,omitempty"`
 }
 
-// ContainerStateRunning describes a running container.
+// ContainerStateRunning holds the start time of a container that is running.
 type ContainerStateRunning struct {
 	// StartedAt is the time when the container last started, in whole seconds.
 	StartedAt time.Time `json:"startedAt,omitzero"`

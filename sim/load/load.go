@@ -43,7 +43,7 @@ type Input struct {
 	// Objects holds the Jobs, CronJobs and Pods in the order in which they were
 	// read.
 	Objects []jobsim.Object
-	// Origins is parallel to Objects: Origins[i] tells where Objects[i] came
+	// Origins is parallel to Objects: Origins[i] says where Objects[i] came
 	// from.
 	Origins []manifest.Origin
 	// Workload holds the rules of all Workload documents in the order in which

@@ -28,7 +28,7 @@ type Result struct {
 	// Objects holds the decoded objects in input order. Each is a *job.Job,
 	// *cronjob.CronJob or *pod.Pod.
 	Objects []jobsim.Object
-	// Origins is parallel to Objects: Origins[i] tells where Objects[i] came
+	// Origins is parallel to Objects: Origins[i] says where Objects[i] came
 	// from.
 	Origins []Origin
 	// Workloads holds the undecoded documents of the jobsim.dev API group, both

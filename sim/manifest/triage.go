@@ -16,7 +16,7 @@ import (
 type Skip struct {
 	// File is the [Source.Name] of the file.
 	File string
-	// Reason tells why the document was skipped: ReasonTemplate,
+	// Reason says why the document was skipped: ReasonTemplate,
 	// ReasonPlaceholder, ReasonPatch, ReasonRefused for an invalid Pod, or
 	// ReasonNoKind for any other document.
 	Reason Reason
