@@ -19,9 +19,11 @@ const maxScript = 8 << 10
 
 var (
 	shells = []string{"sh", "bash", "ash", "dash"}
+	// shellOptions are the flags for the names that follow -o. No understood script has a pipe.
+	shellOptions = map[string]string{"errexit": "e", "nounset": "u", "xtrace": "x", "pipefail": ""}
 	// baseImages have no entry point, so their args are the whole command.
 	baseImages = regexp.MustCompile(`(^|/)(busybox|alpine|debian|ubuntu)([:@][^/]*)?$`)
-	shellFlags = regexp.MustCompile(`^-[celvx]+$`)
+	shellFlags = regexp.MustCompile(`^-[celuvx]*o?$`)
 	variable   = regexp.MustCompile(`^\$(\w+|\{\w+\})$`)
 	sleepTime  = regexp.MustCompile(`^(\d+\.?\d*|\.\d+)([smhd]?)$`)
 	// The escapes of a word outside quotes, and inside double quotes.
@@ -72,14 +74,24 @@ type shell struct {
 // start records a shell that is started with these arguments.
 func (sh *shell) start(args []string) bool {
 	flags := ""
-	for ; len(args) > 0 && shellFlags.MatchString(args[0]); args = args[1:] {
-		flags += args[0]
+	for ; len(args) > 1 && args[0] != "-" && shellFlags.MatchString(args[0]); args = args[1:] {
+		if flags += args[0]; strings.HasSuffix(flags, "o") {
+			args = args[1:]
+			letter, ok := shellOptions[args[0]]
+			if !ok {
+				return false
+			}
+			flags = strings.TrimSuffix(flags, "o") + letter
+		}
 	}
 	if len(args) > 0 && args[0] == "--" {
 		args = args[1:]
 	}
 	// The parser ignores a carriage return, but a shell takes it as part of a word.
 	if !strings.Contains(flags, "c") || len(args) == 0 || len(args[0]) > maxScript || strings.Contains(args[0], "\r") {
+		return false
+	}
+	if strings.Contains(flags, "u") && strings.Contains(args[0], "$") { // a variable may be unset
 		return false
 	}
 	sh.script, sh.errExit = args[0], strings.Contains(flags, "e")
@@ -98,7 +110,7 @@ func (sh *shell) start(args []string) bool {
 // statement records a statement. If tested is true, && or || follows it, so its failure does not
 // end sh -e.
 func (sh *shell) statement(s *syntax.Stmt, tested bool) bool {
-	if s.Negated || s.Background || s.Coprocess || len(s.Redirs) > 0 {
+	if s.Negated || s.Background || s.Coprocess || slices.ContainsFunc(s.Redirs, leavesLog) {
 		return false
 	}
 	if sh.ended { // the statement does not run, but it must be understood too
@@ -128,6 +140,12 @@ func (sh *shell) statement(s *syntax.Stmt, tested bool) bool {
 		return true
 	}
 	return false
+}
+
+// leavesLog reports whether a redirection is anything but >&2 or 2>&1. Both streams go to the log.
+func leavesLog(r *syntax.Redirect) bool {
+	isStream := func(number string) bool { return number == "1" || number == "2" }
+	return r.Op != syntax.DplOut || r.N != nil && !isStream(r.N.Value) || !isStream(r.Word.Lit())
 }
 
 // unquote returns a word without its quotes and escapes. Plain variables stay as written, which
@@ -196,12 +214,20 @@ func (sh *shell) echo(args []string) {
 	sh.last.prints = append(sh.last.prints, printed{text: text})
 }
 
+// dateFormats are the flags of date that choose a format.
+var dateFormats = map[string]string{
+	"-R": "%a, %d %b %Y %T +0000",
+	"-I": "%F", "-Is": "%FT%T+00:00", "-Iseconds": "%FT%T+00:00", "--iso-8601=seconds": "%FT%T+00:00",
+}
+
 func (sh *shell) date(args []string) bool {
 	format := "%a %b %e %T %Z %Y"
 	for _, arg := range args {
 		if given, ok := strings.CutPrefix(arg, "+"); ok {
 			format = given
-		} else if arg != "-u" {
+		} else if named, ok := dateFormats[arg]; ok {
+			format = named
+		} else if arg != "-u" && arg != "--utc" {
 			return false
 		}
 	}

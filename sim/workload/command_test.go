@@ -20,6 +20,8 @@ func TestCommandOutcomeOfScripts(t *testing.T) {
 	for script, want := range map[string]string{
 		"echo start && sleep 30 && exit 42": "exit 42 after 30s",
 		"sleep 1m 0.5\n# wait\nsleep 1h":    "exit 0 after 1h1m0.5s",
+		"echo oops >&2; date 2>&1; exit 2":  "exit 2",
+		"date -Iseconds; date -R; exit 3":   "exit 3",
 		"false; true":                       "exit 0",
 		"false; exit":                       "exit 1",
 		"false && sleep 9":                  "exit 1",
@@ -42,6 +44,7 @@ func TestScriptsThatAreNotUnderstood(t *testing.T) {
 		"./migrate", "sleep 1; curl x", "exit 0; curl x", "true || curl x", "./sleep 1", "/bin/exit 1",
 		"sleep $N", "sleep $(N)", "sleep", "sleep -1", "sleep 1ms", "exit $?", "exit 256", "exit 1 2",
 		"echo $(curl x)", "echo `curl x`", "echo ${X:?}", "echo $((1/0))", "echo a > /file", "echo a | false",
+		"echo a >&3", "echo a >&-", "echo a 3>&1",
 		"sleep 9 &", "! true", "(exit 1)", "X=1", "X=1 true", "while true; do sleep 1; done", "date -s now",
 		"echo 'open", "sleep 1\r\nexit 0", strings.Repeat("(", 1<<20),
 	} {
@@ -68,6 +71,12 @@ func TestCommandOutcomeOfCommandAndArgs(t *testing.T) {
 		{"x", []string{"sh", "-c"}, nil, ""},
 		{"x", []string{"exit", "1"}, nil, ""},
 		{"x", []string{"sleep 10"}, nil, ""},
+		{"x", []string{"bash", "-euo", "pipefail", "-c", "sleep 3; false; exit 2"}, nil, "exit 1 after 3s"},
+		{"x", []string{"bash", "-o", "errexit", "-c", "false; exit 2"}, nil, "exit 1"},
+		{"x", []string{"bash", "-ceu", "exit 2"}, nil, "exit 2"},
+		{"x", []string{"bash", "-cu", "echo $UNSET"}, nil, ""},
+		{"x", []string{"bash", "-o", "noexec", "-c", "exit 2"}, nil, ""},
+		{"x", []string{"bash", "-c", "-o"}, nil, ""},
 		{"x", nil, nil, ""},
 	} {
 		got, ok := workload.CommandOutcome(&pod.Container{Image: c.image, Command: c.command, Args: c.args})
