@@ -38,6 +38,17 @@ func renew(object jobsim.Object) bool {
 	return true
 }
 
+// hasGeneratedSelector reports whether the object is a Job that still has the selector that a cluster
+// gave it.
+func hasGeneratedSelector(object jobsim.Object) bool {
+	j, ok := object.(*job.Job)
+	if !ok || j.Spec.Selector == nil || j.Spec.ManualSelector != nil && *j.Spec.ManualSelector {
+		return false
+	}
+	labels := j.Spec.Selector.MatchLabels
+	return labels[job.ControllerUIDLabel] != "" || labels[job.LegacyControllerUIDLabel] != ""
+}
+
 // finishExports drops the exported pods that belong to a controller if an exported Job is among the
 // objects, and adds one note for all exported Jobs.
 func (s *session) finishExports() {

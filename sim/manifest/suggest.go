@@ -16,6 +16,15 @@ func suggest(at *spot, name string) string {
 	if near := nearest(at.typ, name); near != "" {
 		return "did you mean " + near + "?"
 	}
+	if longer := onlyEndingIn(at.typ, name); longer != "" {
+		return "did you mean " + longer + "?"
+	}
+	if at.typ.name == "v1.PodSecurityContext" && has(known()["v1.SecurityContext"], name) {
+		return "that is a field of a container's securityContext"
+	}
+	if at.typ.name == "v1.SecurityContext" && has(known()["v1.PodSecurityContext"], name) {
+		return "that is a field of the pod's securityContext"
+	}
 	if path, ok := outwards(at, name); ok {
 		return "did you mean " + path + "?"
 	}
@@ -52,6 +61,21 @@ func has(t *knownType, name string) bool {
 // the alphabet.
 func nearest(t *knownType, name string) string {
 	return near.Word(name, slices.Sorted(maps.Keys(t.fields)))
+}
+
+// onlyEndingIn returns the field whose last words are the name, such as secretName for name, or ""
+// unless there is exactly one.
+func onlyEndingIn(t *knownType, name string) string {
+	var found []string
+	for field := range t.fields {
+		if name != "" && strings.HasSuffix(field, strings.ToUpper(name[:1])+name[1:]) {
+			found = append(found, field)
+		}
+	}
+	if len(found) != 1 {
+		return ""
+	}
+	return found[0]
 }
 
 // outwards looks for the field in the objects around: backoffLimit, written
