@@ -75,6 +75,8 @@ func (in *input) jobToBound(got *load.Input, name string) (*job.Job, error) {
 	if err != nil {
 		return nil, err
 	}
+	spec := &j.Spec.Template.Spec // bounds assume that a suitable node exists
+	spec.NodeName, spec.NodeSelector, spec.Affinity = "", nil, nil
 	return j, suspended(&load.Input{Objects: got.Objects}, name)
 }
 

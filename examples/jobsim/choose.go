@@ -211,6 +211,9 @@ func deadlineNotes(c *sweep.Choice, want string, decimals int, latency sim.Laten
 			notes[0] += ", and might miss " + want
 		}
 		notes[0] += "."
+		if c.ShorterDeadline < c.LimitDeadline {
+			notes[0] += "\nIt would also end a failing Job before the limit does, which jobsim lint reports."
+		}
 	}
 	if latency == (sim.Latency{}) {
 		notes = append(notes, "The deadline allows no time for scheduling, image pulls or container starts.\nTo include them, set latency in a Cluster document (jobsim help cluster).")

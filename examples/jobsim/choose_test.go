@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -116,5 +117,40 @@ func TestChooseRefusals(t *testing.T) {
 		assert.Equal(t, exitUsage, status, args)
 		assert.Empty(t, stdout, args)
 		assert.Contains(t, stderr, want, args)
+	}
+}
+
+// With or without the workload, lint accepts the limit and the deadline that choose advises.
+func TestLintAcceptsWhatChooseAdvises(t *testing.T) {
+	const manifest = `apiVersion: batch/v1
+kind: Job
+metadata: {name: pi}
+spec:
+  %s
+  template:
+    spec:
+      restartPolicy: %s
+      containers: [{name: main, image: "perl:5"}]
+`
+	for _, c := range []struct{ spec, policy, work, want string }{
+		{"completions: 1", "OnFailure", "50% succeed after 4s else fail after 4s", "which jobsim lint reports"},
+		{"completions: 1", "OnFailure", "fail x4 after 20s, succeed after 20s", "backoffLimit: "},
+		{"completions: 10", "Never", "85% succeed after 4s else fail after 4s", "backoffLimit: "},
+		{"completions: 10\n  parallelism: 2\n  completionMode: Indexed", "Never", "90% succeed after 4s else fail after 4s", "backoffLimitPerIndex: "},
+	} {
+		written := c.spec
+		if strings.Contains(c.spec, "Indexed") {
+			written += "\n  backoffLimitPerIndex: 0"
+		}
+		inDirectory(t, fmt.Sprintf(manifest, written, c.policy))
+		status, stdout, stderr := invoke("choose", "--want", "0.95", "--do", c.work, "in.yaml")
+		require.Zero(t, status, stderr)
+		assert.Contains(t, stdout, c.want)
+		advice := strings.Split(stdout, "\n\n")[1]
+		inDirectory(t, fmt.Sprintf(manifest, c.spec+"\n"+advice, c.policy))
+		for _, args := range [][]string{{"lint", "in.yaml"}, {"lint", "in.yaml", "--do", c.work}} {
+			status, stdout, stderr = invoke(args...)
+			assert.Zero(t, status, "%s\n%s%s", advice, stdout, stderr)
+		}
 	}
 }

@@ -45,7 +45,7 @@ var mayImport = map[string][]string{
 	"sim/learn":           {".", "pod", "job", "sim/sweep", "sim/workload", "internal/apikinds", "internal/apitime", "internal/document", "internal/legible"},
 	"sim/lint":            {".", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/apikinds", "internal/apitime", "internal/clone", "internal/field"},
 	"sim/story":           {".", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/bounded", "internal/near", "internal/legible"},
-	"sim/sweep":           {".", "pod", "job", "cronjob", "sim", "sim/workload", "internal/clone", "internal/legible", "internal/random"},
+	"sim/sweep":           {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/legible", "internal/random"},
 	"examples":            {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/bounded", "internal/legible"},
 	"internal/apikinds":   {},
 	"internal/apitime":    {},

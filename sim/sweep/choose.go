@@ -10,6 +10,9 @@ import (
 	"sort"
 	"strconv"
 	"time"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/bounds"
 )
 
 // Chooser finds the smallest backoff limit with which a Job completes with a given probability,
@@ -62,6 +65,9 @@ type Choice struct {
 	// Deadline is an activeDeadlineSeconds that is long enough for every simulated run that
 	// completed. Longer runs may be possible; package sim/bounds computes the worst case.
 	Deadline int64 `json:"deadline"`
+	// LimitDeadline is the shortest activeDeadlineSeconds that lets a failing Job reach Limit, or
+	// 0 if it is unknown; see [bounds.TimeToLimit]. Deadline is never shorter.
+	LimitDeadline int64 `json:"limitDeadline,omitempty"`
 	// ShorterDeadline is long enough for 99% of the runs that completed. It is far below
 	// Deadline if a few runs take very long.
 	ShorterDeadline int64 `json:"shorterDeadline"`
@@ -100,7 +106,13 @@ func (ch Chooser) Choose(ctx context.Context) (*Choice, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.choice(found), nil
+	c := s.choice(found)
+	if c.Reached {
+		if err := s.allowForLimit(c); err != nil {
+			return nil, err
+		}
+	}
+	return c, nil
 }
 
 // search is a Chooser at work.
@@ -259,4 +271,27 @@ func (s *search) choice(found *Trial) *Choice {
 		}
 	}
 	return c
+}
+
+// allowForLimit lengthens the deadline if it would end a failing Job before the limit does. The runs
+// that completed may all be shorter: under OnFailure, none of them waits for the last restart.
+func (s *search) allowForLimit(c *Choice) error {
+	scenario, err := s.Sweep.Scenario.With(Setting{s.field, strconv.Itoa(int(c.Limit))})
+	if err != nil {
+		return err
+	}
+	for _, o := range scenario.Objects {
+		j, ok := Single(o).(*job.Job)
+		if !ok {
+			continue
+		}
+		needed, err := bounds.TimeToLimit(j, scenario.Config.Workload)
+		if err != nil {
+			return err
+		}
+		if c.LimitDeadline = int64(math.Ceil(needed.Seconds())); c.Deadline < c.LimitDeadline {
+			c.Deadline = deadlineFor(int64(needed))
+		}
+	}
+	return nil
 }

@@ -1,0 +1,57 @@
+package bounds
+
+import (
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// TimeToLimit returns how long the Job takes to reach its backoff limit if every attempt fails as
+// soon as the workload allows. For backoffLimitPerIndex, it returns the time for one index. A
+// shorter activeDeadlineSeconds ends the Job before the limit does. If the workload is nil or its
+// run times are unknown, attempts take no time.
+//
+// It returns 0 if [Of] does not support the Job, or if a pod that succeeds could shorten the time
+// by resetting the delay between failed pods.
+func TimeToLimit(j *job.Job, work workload.Workload) (time.Duration, error) {
+	if j == nil {
+		return 0, nil
+	}
+	j = clone.Of(j)
+	spec, template := &j.Spec, &j.Spec.Template.Spec
+	spec.ActiveDeadlineSeconds, spec.Suspend, template.SchedulingGates = nil, nil, nil
+	template.NodeName, template.NodeSelector, template.Affinity = "", nil, nil
+	if template.RestartPolicy == pod.RestartNever && spec.Completions != nil && *spec.Completions > 1 {
+		if spec.BackoffLimitPerIndex == nil {
+			return 0, nil
+		}
+		spec.Completions, spec.Parallelism, spec.MaxFailedIndexes, spec.SuccessPolicy = new(int32(1)), new(int32(1)), nil, nil
+	}
+	var runs []workload.Extent
+	for _, c := range slices.Concat(template.InitContainers, template.Containers) {
+		var r workload.Extent
+		if work != nil {
+			var err error
+			r, err = workload.ExtentOf(work, workload.Attempt{Namespace: j.Namespace, Job: j.Name, Container: c.Name, Spec: &c})
+			if err != nil && !errors.Is(err, workload.ErrNoExtent) {
+				return 0, err
+			}
+		}
+		r.MaySucceed, r.MayFail, r.MayHang = false, true, false
+		runs = append(runs, r)
+	}
+	b, err := Of(j, runs...)
+	if _, ok := errors.AsType[*UnsupportedError](err); ok {
+		return 0, nil
+	}
+	if err != nil || b.Earliest.IsEndless || b.Earliest.At == math.MaxInt64 { // runs that only hang have no time
+		return 0, err
+	}
+	return b.Earliest.At, nil
+}
