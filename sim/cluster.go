@@ -13,28 +13,28 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Cluster is a virtual Kubernetes cluster: an API server with its store, the Job,
-// the CronJob and the TTL controller, garbage collection, a scheduler and kubelets,
-// in virtual time. Time stands still except in [Cluster.RunFor], [Cluster.RunUntil]
-// and [Cluster.Run], which jump from one event to the next; nothing ever sleeps.
+// Cluster is a simulated Kubernetes cluster. It has an API server, the Job, CronJob and TTL
+// controllers, garbage collection, a scheduler and kubelets. It runs in virtual time, which
+// advances only while the cluster runs, for example in [Cluster.Run], [Cluster.RunFor] or
+// [Cluster.RunUntil]. A run jumps from one scheduled task to the next and never sleeps.
 //
-// Make one with [New], put objects in with [Cluster.Create], let time pass,
-// and look at [Cluster.Result], [Cluster.Job], [Cluster.Pods] and
-// [Cluster.Events]. What is to happen later is arranged with [Cluster.At]. To
-// let a clock drive it, see [Live].
+// Create a cluster with [New], add objects with [Cluster.Create] and run it. Then inspect it with
+// [Cluster.Result], [Cluster.Job], [Cluster.Pods] and [Cluster.Events]. Use [Cluster.At] to
+// schedule a change for later. To drive a cluster with a real or mock clock, see [Live].
 //
-// In a method that takes a namespace and a name, the empty namespace means the default
-// one. In a method that lists the objects of a namespace, it means all namespaces.
+// In a method that takes a namespace and a name, an empty namespace means "default". In a method
+// that lists objects, an empty namespace means all namespaces.
 //
-// The functions that a cluster calls in the middle of something else (its Workload,
-// its Reconciler, its PodLatency, what [Cluster.Watch] and [Cluster.Update] are
-// given) may look at it and may use At. A change that they ask for, and a run, is
-// refused with an error.
+// The cluster calls some of your functions in the middle of an operation: the Workload, Reconciler
+// and PodLatency of its [Config], and the functions passed to [Cluster.Watch] and [Cluster.Update].
+// These callbacks may read the cluster and call At. If they try to change or run the cluster, they
+// get an error.
 //
-// The zero Cluster is empty, and returns an error for whatever would change it; a nil
-// one is taken as that. A Cluster is not safe for concurrent use; independent Clusters
-// are. Objects that it hands out are copies; those that a function of Watch is given
-// are to be read only.
+// Methods return copies of objects, which the caller may modify. The objects passed to a Watch
+// callback are read-only.
+//
+// A zero or nil Cluster is empty, and any attempt to change it returns an error. A Cluster is not
+// safe for concurrent use, but separate Clusters may run concurrently.
 type Cluster struct {
 	cfg      Config
 	now      time.Duration // since cfg.Start
@@ -203,19 +203,19 @@ func (c *Cluster) orZero() *Cluster {
 // isZero reports whether the cluster was not made by New.
 func (c *Cluster) isZero() bool { return c == nil || c.tables == nil }
 
-// Now returns the virtual time.
+// Now returns the current virtual time.
 func (c *Cluster) Now() time.Time {
 	c = c.orZero()
 	return c.cfg.Start.Add(c.now)
 }
 
-// Elapsed returns the virtual time since the start.
+// Elapsed returns how much virtual time has passed since the cluster started.
 func (c *Cluster) Elapsed() time.Duration { return c.orZero().now }
 
 // Start returns the virtual time at which the cluster began.
 func (c *Cluster) Start() time.Time { return c.orZero().cfg.Start }
 
-// Seed returns the seed by which this run can be repeated.
+// Seed returns the cluster's random seed. Set it as [Config.Seed] to reproduce the run.
 func (c *Cluster) Seed() uint64 { return c.orZero().cfg.Seed }
 
 // nowWhole is the time as the API server stores it.
@@ -230,8 +230,8 @@ func (c *Cluster) after(d time.Duration, t task, token uint32) {
 	c.queue.push(c.now, at, t, token)
 }
 
-// OnWarning sets the function that receives the API server's warnings, as
-// kubectl prints them. A nil function drops them.
+// OnWarning sets the function that receives the API server's warnings, which are the warnings that
+// kubectl would print. If f is nil, warnings are discarded.
 func (c *Cluster) OnWarning(f func(string)) { c.orZero().warn = f }
 
 // warning reports a warning that a real API server would send. Stories record and compare
@@ -253,8 +253,8 @@ func (c *Cluster) warnings(who Component, texts func() []string) {
 	}
 }
 
-// Unused returns the entries of the workload that no run has come to, so that a
-// test can fail on them; see [workload.Instance.Unused].
+// Unused returns the entries of the workload that no container has used so far. A test can use it
+// to detect a rule that never matched. See [workload.Instance.Unused].
 func (c *Cluster) Unused() []string {
 	if c == nil || c.workload == nil {
 		return nil

@@ -14,116 +14,122 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Config says what a cluster is like. The zero Config is a good one: one node
-// with room for every pod, no latencies, seed 0.
+// Config configures a [Cluster]. The zero Config is ready to use: it gives one node with unlimited
+// capacity, no latencies and seed 0.
 type Config struct {
-	// Seed chooses among all that may happen. Two clusters with the same
-	// Config and the same calls have the same revisions, byte for byte.
+	// Seed determines every random choice in the simulation. Given the same Config and the same
+	// calls, two clusters produce the same object revisions, byte for byte.
 	Seed uint64
-	// Start is the virtual time at which the cluster begins; zero means
-	// [DefaultStart].
+	// Start is the virtual time at which the cluster starts. Zero means [DefaultStart].
 	Start time.Time
-	// Workload is what the containers do; nil means [workload.Default]: each
-	// runs for [workload.DefaultRunTime] and exits with 0. A run of a container
-	// for which it has no answer, such as one that no entry matches, stops the
-	// run of the cluster with an error; see [workload.UnmatchedError]. One that panics
-	// does too; see [PanicError]. The cluster waits for a function that never returns: no
-	// bound ends that.
+	// Workload decides what each container does, such as how long it runs and how it exits. If it
+	// is nil, the cluster uses [workload.Default]: every container runs for
+	// [workload.DefaultRunTime] and exits with code 0.
+	//
+	// If the workload has no entry for a container, the simulation stops with a
+	// [workload.UnmatchedError]. If the workload panics, the simulation stops with a [PanicError].
+	// If a workload function never returns, the cluster blocks; MaxTime and MaxSteps do not
+	// interrupt it.
 	Workload workload.Workload
-	// Latency is how long the parts of the cluster take.
+	// Latency sets how long it takes to schedule a pod, pull an image and start a container.
 	Latency Latency
-	// PodLatency returns how long they take for one pod, in the place of Latency;
-	// nil: for all pods the same. It is given the pod of the store, which it must
-	// neither change nor keep, and is asked at each step of the pod. What it
-	// returns that is negative counts as zero.
+	// PodLatency, if not nil, overrides Latency for each pod. The cluster calls it each time a pod
+	// is about to be scheduled, pull an image or start a container. It receives the stored pod and
+	// must not modify or retain it. Negative durations count as zero.
 	PodLatency func(*pod.Pod) Latency
-	// Nodes are where pods run; none means one node, [DefaultNode], without a
-	// limit.
+	// Nodes are the cluster's initial nodes. If the list is empty, the cluster has one node with
+	// unlimited capacity, named [DefaultNode].
 	Nodes []Node
-	// PriorityClasses are those that pods may name, beside system-cluster-critical and
-	// system-node-critical. As long as there is none here, a pod may name any, and all are as
-	// important.
+	// PriorityClasses are the classes that pods may use in addition to system-cluster-critical and
+	// system-node-critical. If the list is empty, pods may name any class and all pods have the
+	// same priority.
 	PriorityClasses []PriorityClass
 	// Quotas limit how many pods a namespace may have.
 	Quotas []PodQuota
-	// Steps are what happens to the cluster, each at its time, as if [Cluster.At] had been
-	// called with them in their order. A file says them too: see package sim/setup.
+	// Steps are changes to make to the cluster at given times. They are scheduled in order, as if
+	// each were passed to [Cluster.At]. Package sim/setup reads steps from a file.
 	Steps []Step
 	// Controller holds the settings of the Job controller.
 	Controller job.Controller
-	// Reconciler replaces Controller, for a controller of one's own; nil means
-	// Controller itself, whose delays hold in either case. What it is given are
-	// copies, and what it returns is copied: it may change and keep both. Settle is
-	// given the Observation of Plan, whatever the calls have changed.
+	// Reconciler, if not nil, replaces the Job controller's logic with your own. The delays set in
+	// Controller still apply. The cluster copies the Reconciler's arguments and results, so the
+	// Reconciler may modify and retain both. Settle receives the same Observation as Plan, even if
+	// the API calls in between have changed the objects.
 	Reconciler job.Reconciler
 	// CronJobController holds the settings of the CronJob controller.
 	CronJobController cronjob.Controller
-	// CronJobReconciler replaces CronJobController as Reconciler does Controller:
-	// nil means CronJobController itself, whose delays hold in either case. It works
-	// on copies too.
+	// CronJobReconciler, if not nil, replaces the CronJob controller's logic with your own. The
+	// delays set in CronJobController still apply. Like Reconciler, it works on copies.
 	CronJobReconciler cronjob.Reconciler
-	// ResyncPeriod is how often the CronJob controller looks at every CronJob whatever has
-	// happened, counted from its start. Zero is what kube-controller-manager does: each
-	// start draws a period between 12 and 24 hours (--min-resync-period), here from Seed.
+	// ResyncPeriod is how often the CronJob controller syncs every CronJob even if nothing has
+	// changed, counted from the controller's start. If it is zero, the controller picks a random
+	// period between 12 and 24 hours each time it starts, as kube-controller-manager does
+	// (--min-resync-period). The choice depends on Seed.
 	ResyncPeriod time.Duration
 	// Kubelet holds the settings of the nodes' kubelets.
 	Kubelet kubelet.Kubelet
-	// KubeletCadence gives the kubelets the timing of real ones, drawn from Seed: they look once a
-	// second, and end a back-off up to half as late again; see [kubelet.Cadence]. Without it they
-	// react at the very instant, and all times are the earliest there can be.
+	// KubeletCadence makes the kubelets as slow to react as real ones: they poll their containers
+	// once a second, and a back-off can last up to 50% longer than its nominal time. The delays
+	// depend on Seed; see [kubelet.Cadence]. By default the kubelets react instantly, so all times
+	// are the earliest possible.
 	KubeletCadence bool
-	// Faults are rules by which API calls of components fail, from Seed. Of several that are for
-	// a call the first counts. Intercept sees only the calls that none of them prevents.
+	// Faults are rules that make the API calls of controllers, the scheduler and kubelets fail.
+	// Random failures depend on Seed. If several faults would fail a call, the first one applies.
+	// Intercept does not see a call that a fault has blocked.
 	Faults []Fault
-	// Intercept is called for each API call of a component, such as the Job
-	// controller; nil: all calls pass. It sees writes, the reads that go to the API
-	// server and not to a cache, the events that are recorded, and also calls that
-	// the API server then refuses: for a name that is taken, an older revision, a
-	// quota, an object that is gone. The calls of the user, which are the methods
-	// of Cluster, do not come here.
+	// Intercept, if not nil, is called for each API call that a [Component] makes, and can make the
+	// call fail. It sees writes, recorded events, and reads that bypass the caches. It also sees
+	// calls that the API server will reject, for example because of a duplicate name, a stale
+	// resourceVersion, a quota or a missing object. It does not see your own calls to the methods
+	// of Cluster.
 	//
-	// A call passes if Intercept returns nil. With an error it fails: before it
-	// takes effect, or, if Intercept has called do, after that, as when the
-	// answer is lost on its way. An error of do itself is that of the API server;
-	// return it. Once Intercept has returned, do returns an error. The component
-	// takes the error as it would that of a real API server, and mostly tries again;
-	// an *[APIError] has the reason it looks at.
-	// An event is dropped after an *APIError; after another error, as when the API
-	// server cannot be reached, the component tries up to twelve times, ten seconds
-	// apart, and holds its later events up meanwhile.
+	// If Intercept returns nil, the call proceeds normally. If it returns an error without calling
+	// do, the call fails and has no effect. If it calls do and then returns an error, the call
+	// takes effect but the component sees the error, as if the response had been lost. If do
+	// returns an error, that error comes from the API server, and Intercept should return it.
+	// Calling do after Intercept has returned is an error.
+	//
+	// The component handles the error as it would in a real cluster, usually by retrying. Return an
+	// *[APIError] to give the error a status reason, such as Conflict. If recording an event fails
+	// with an *APIError, the component drops the event. It treats any other error as a connection
+	// failure: it tries up to twelve times, ten seconds apart, and its later events wait.
 	Intercept func(call Call, do func() error) error
-	// MaxTime is how far from Start a run may go; zero means
-	// [DefaultMaxTime]. No run goes beyond the year 9699.
+	// MaxTime limits the virtual time since Start. A run that would exceed it returns a
+	// [*BoundError]. Zero means [DefaultMaxTime]. Virtual time never advances beyond the year 9699.
 	MaxTime time.Duration
-	// MaxSteps is how many steps the cluster may take in all; zero means
-	// [DefaultMaxSteps]. A step is one thing that is due: a look of a kubelet, a
-	// sync of a Job, the end of a container. A look at a pod of many containers counts as several.
+	// MaxSteps limits the total number of simulation steps. A run that would exceed it returns a
+	// [*BoundError]. A step is one scheduled task, such as a Job sync, a kubelet sync or a
+	// container exit. Syncing a pod with many containers counts as several steps. Zero means
+	// [DefaultMaxSteps].
 	MaxSteps int64
-	// MaxBytes is how much the cluster may keep, roughly counted: objects with their
-	// statuses, reasons, logs and events; zero means [DefaultMaxBytes]. The process
-	// takes more than that, as any Go program does.
+	// MaxBytes limits the estimated size of the data that the cluster stores: objects, decision
+	// reasons, logs and events. A run that exceeds it returns a [*BoundError]. The process uses
+	// more memory than this estimate. Zero means [DefaultMaxBytes].
 	MaxBytes int64
-	// KeepRemoved is how many pods, and how many Jobs, can still be looked at after their
-	// removal, the latest ones; zero means [DefaultKeepRemoved], a negative number none.
+	// KeepRemoved is how many deleted pods and how many deleted Jobs the cluster retains for
+	// inspection, for example with [Cluster.Result] and [Cluster.Logs]. It retains the most
+	// recently removed ones. Zero means [DefaultKeepRemoved], and a negative number retains none.
 	KeepRemoved int
-	// TerminatedPodGCThreshold is how many pods that have ended there may be. Of more the pod garbage collector deletes the
-	// oldest when it looks next, which is every 20 s (kube-controller-manager: --terminated-pod-gc-threshold). The
-	// Job counts them before they go. Zero means [DefaultTerminatedPodGCThreshold]; a negative number keeps all.
+	// TerminatedPodGCThreshold is how many terminated pods may exist before the pod garbage
+	// collector deletes the oldest, like kube-controller-manager's --terminated-pod-gc-threshold.
+	// The collector checks every 20s. A Job counts its pods before they are removed. Zero means
+	// [DefaultTerminatedPodGCThreshold], and a negative number keeps all terminated pods.
 	TerminatedPodGCThreshold int
-	// NumberedPods has the pods of a Job named by their place in it, such as
-	// pi-00001, and not by five random characters: for a text that names them.
+	// NumberedPods gives the pods of a Job sequential names, such as pi-00001, instead of a random
+	// five-character suffix. It is useful when a test or a document refers to pods by name.
 	NumberedPods bool
 	// RecordRuns records the container runs of each Job, including those of deleted pods, so that
 	// [Cluster.Result] can list and explain them. It does not change what happens in the cluster.
 	RecordRuns bool
-	// EventTTL is how long after its last occurrence an event is there, as the
-	// API server's --event-ttl, which is an hour by default. Zero keeps events for
-	// ever, and with them the objects that they are about: here one looks at a Job when
-	// all is over, and the events that say why it failed may be days old by then.
+	// EventTTL is how long an event is kept after its last occurrence, like the API server's
+	// --event-ttl. If it is zero, events are kept forever, and the objects that they refer to stay
+	// in memory. That differs from Kubernetes' default of one hour, so that the events that explain
+	// a failure are still there after days of virtual time.
 	EventTTL time.Duration
 
-	// WatchLag is how long after a change a controller sees it, of those that watch:
-	// its cache is stale. Zero is at once.
+	// WatchLag simulates stale caches. It maps a controller to the delay with which that controller
+	// sees each change. A controller without an entry sees changes immediately. [New] returns an
+	// error for a component that does not support a lag.
 	WatchLag map[Component]time.Duration
 
 	// MaxEvents is the limit on steps if MaxSteps is zero.
@@ -142,12 +148,12 @@ type Config struct {
 	inconsistent bool
 }
 
-// What a zero field of Config means.
+// These defaults apply when the corresponding field of [Config] is zero.
 const (
 	DefaultNode              = "node-1"
 	DefaultMaxTime           = 10 * 365 * 24 * time.Hour
 	DefaultMaxSteps    int64 = 100_000_000
-	DefaultMaxBytes    int64 = 512 << 20 // some 1,000,000 pods that have ended
+	DefaultMaxBytes    int64 = 512 << 20 // about 1,000,000 terminated pods
 	DefaultKeepRemoved       = 1_000
 
 	DefaultTerminatedPodGCThreshold = 12_500
@@ -160,22 +166,22 @@ var (
 	defaultCronJobRules cronjob.Reconciler = cronjob.Controller{}
 )
 
-// DefaultStart is when a cluster begins unless [Config.Start] sets another time: the first
-// second of 2026, in UTC.
+// DefaultStart is the virtual time at which a cluster starts if [Config.Start] is zero: midnight
+// UTC on January 1, 2026.
 var DefaultStart = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // lastMoment is more than the longest Duration, 292 years, before the last that JSON can say (RFC 3339 has four digits for a
 // year), so that times which lie ahead, such as that of a deletion, can be said too.
 var lastMoment = time.Date(9700, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// Latency is how long the parts of the cluster take; zero is at once.
+// Latency holds the delays in starting a pod. A zero field means no delay.
 type Latency struct {
-	// Schedule is from the creation of a pod, or from when there is room, to
-	// its binding to a node.
+	// Schedule is how long the scheduler takes to bind a pod to a node. It counts from the pod's
+	// creation or, if the pod did not fit, from when capacity becomes available.
 	Schedule time.Duration
-	// Pull is how long an image takes to arrive.
+	// Pull is how long it takes to pull an image.
 	Pull time.Duration
-	// Start is from the order to start a container to its running.
+	// Start is how long a container takes to begin running after the kubelet starts it.
 	Start time.Duration
 }
 

@@ -12,21 +12,22 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// DefaultNamespace is where an object without a namespace goes.
+// DefaultNamespace is the namespace of objects that do not specify one.
 const DefaultNamespace = "default"
 
-// Create puts objects into the cluster, such as a *job.Job or a *pod.Pod, as
-// the API server would: with defaults set and checked. If one of them is
-// refused, none is created; the error is a *jobsim.InvalidError or an
-// *[APIError], or several joined. The objects stay the caller's; see
-// [Cluster.CreateAll] and the function [Create] for what was stored.
+// Create adds objects, such as a *job.Job or a *pod.Pod, to the cluster. It applies defaults and
+// validates the objects as the API server does. If any object is rejected, none is created. The
+// error is a *jobsim.InvalidError, an *[APIError], or several of these joined.
+//
+// Create does not modify or retain its arguments. To get the stored objects, use
+// [Cluster.CreateAll] or the generic function [Create].
 func (c *Cluster) Create(objects ...jobsim.Object) error {
 	_, err := c.create(new(batch), objects)
 	return err
 }
 
-// CreateAll does as [Cluster.Create], and returns the objects as they were stored, in the
-// same order: with defaults, and with the names that generateName has led to.
+// CreateAll is like [Cluster.Create], but also returns the stored objects, in the same order. They
+// include defaults and any names generated from generateName.
 func (c *Cluster) CreateAll(objects ...jobsim.Object) ([]jobsim.Object, error) {
 	list, err := c.create(new(batch), objects)
 	if err != nil {
@@ -39,8 +40,8 @@ func (c *Cluster) CreateAll(objects ...jobsim.Object) ([]jobsim.Object, error) {
 	return created, nil
 }
 
-// Create puts one object into the cluster, as [Cluster.Create] does, and
-// returns it as it was stored, with its name, UID and defaults.
+// Create is like [Cluster.Create] for a single object. It returns the stored object, including its
+// name, UID and defaults.
 func Create[O jobsim.Object](c *Cluster, object O) (O, error) {
 	created, err := c.create(new(batch), []jobsim.Object{object})
 	if err != nil {
@@ -50,13 +51,14 @@ func Create[O jobsim.Object](c *Cluster, object O) (O, error) {
 	return created[0].toKeep().(O), nil
 }
 
-// Check reports what Create would refuse, and creates nothing.
+// Check returns the error that [Cluster.Create] would return for the objects, without creating
+// them.
 func (c *Cluster) Check(objects ...jobsim.Object) error {
 	_, err := c.admitAll(new(batch), objects)
 	return err
 }
 
-// DryRunCreate returns what [Cluster.CreateAll] would, and creates nothing.
+// DryRunCreate returns the objects as [Cluster.CreateAll] would store them, without creating them.
 func (c *Cluster) DryRunCreate(objects ...jobsim.Object) ([]jobsim.Object, error) {
 	list, err := c.admitAll(new(batch), objects)
 	if err != nil {

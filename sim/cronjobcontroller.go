@@ -204,9 +204,8 @@ func (cc *cronJobController) store(r *cronJobRow, observed int64, s *cronjob.Sta
 	return askAt(cc.cluster, ComponentCronJobController, VerbUpdateStatus, r, observed, cronJobStatus{s})
 }
 
-// StopCronJobController stops the CronJob controller until
-// [Cluster.StartCronJobController]: time goes on, and Jobs that run go on, but
-// no CronJob is looked at.
+// StopCronJobController simulates an outage of the CronJob controller. No CronJob is synced until
+// [Cluster.StartCronJobController] is called. Existing Jobs keep running.
 func (c *Cluster) StopCronJobController() error {
 	return c.set(func() error {
 		c.cronJobController.stopped = true
@@ -215,10 +214,12 @@ func (c *Cluster) StopCronJobController() error {
 	})
 }
 
-// StartCronJobController ends an outage: the controller lists what there is, and
-// looks at every CronJob at once. Of the slots that have passed, the latest gets
-// its Job, unless its startingDeadlineSeconds are over. It does nothing while
-// the controller runs; after a [Crash] it begins when [Fault.Down] is over.
+// StartCronJobController ends an outage of the CronJob controller. The controller immediately syncs
+// every CronJob. If a CronJob missed scheduled times, the controller creates a Job for the most
+// recent one, unless startingDeadlineSeconds has passed.
+//
+// The call has no effect if the controller is already running. After a [Crash], the controller does
+// not start until [Fault.Down] has passed.
 func (c *Cluster) StartCronJobController() error {
 	return c.set(func() error {
 		c.cronJobController.stopped = false
@@ -227,8 +228,8 @@ func (c *Cluster) StartCronJobController() error {
 	})
 }
 
-// RestartCronJobController restarts the CronJob controller: it forgets the delay
-// after failures and the time of its next look, and syncs every CronJob at once.
+// RestartCronJobController restarts the CronJob controller. The controller loses its retry
+// back-offs and queued syncs, and immediately syncs every CronJob.
 func (c *Cluster) RestartCronJobController() error {
 	return c.set(func() error {
 		c.cronJobController.stopped = false

@@ -24,29 +24,29 @@ var finalizerOf = map[jobsim.DeletionPropagation]string{
 	jobsim.PropagateBackground: "",
 }
 
-// DeleteJob asks the API server to delete a Job. An empty policy means the
-// API's default, which is Orphan with a warning.
+// DeleteJob deletes a Job with the given propagation policy. An empty policy means the API's
+// default for Jobs, Orphan, which leaves the pods in place and causes a warning.
 func (c *Cluster) DeleteJob(namespace, name string, policy jobsim.DeletionPropagation) error {
 	return c.Delete(job.Kind, namespace, name, jobsim.DeleteOptions{PropagationPolicy: policy})
 }
 
-// DeleteCronJob asks the API server to delete a CronJob. An empty policy means
-// the default of batch/v1, which is Background: its Jobs and their pods go too.
+// DeleteCronJob deletes a CronJob with the given propagation policy. An empty policy means the
+// batch/v1 default, Background, which also deletes the CronJob's Jobs and their pods.
 func (c *Cluster) DeleteCronJob(namespace, name string, policy jobsim.DeletionPropagation) error {
 	return c.Delete(cronjob.Kind, namespace, name, jobsim.DeleteOptions{PropagationPolicy: policy})
 }
 
-// DeletePod asks the API server to delete a pod. A nil grace period means the
-// pod's own, 30 s by default.
+// DeletePod deletes a pod gracefully. If gracePeriodSeconds is nil, it uses the pod's
+// terminationGracePeriodSeconds, which defaults to 30.
 //
-// A second deletion with a shorter grace period brings the end that the API
-// shows forward, but does not reach a container that is already stopping, as
-// in Kubernetes.
+// Deleting the pod again with a shorter grace period moves its deletionTimestamp earlier. As in
+// Kubernetes, that does not affect a container that is already stopping.
 func (c *Cluster) DeletePod(namespace, name string, gracePeriodSeconds *int64) error {
 	return c.Delete(pod.Kind, namespace, name, jobsim.DeleteOptions{GracePeriodSeconds: gracePeriodSeconds})
 }
 
-// Delete asks the API server to delete an object of a kind, such as "Job".
+// Delete deletes the named object of the given kind, such as "Job", as a DELETE request to the API
+// server does.
 func (c *Cluster) Delete(kind, namespace, name string, o jobsim.DeleteOptions) error {
 	return c.deleteNamed(actorUser, kind, namespace, name, o)
 }

@@ -20,17 +20,17 @@ import (
 // Deprecated: Use [workload.Attempt].
 type Attempt = workload.Attempt
 
-// Beginner is a workload with state for each cluster.
+// Beginner is a workload that keeps separate state for each cluster.
 //
 // Deprecated: Use [workload.Beginner].
 type Beginner = workload.Beginner
 
-// Interrupter is a workload that is notified if its run is cut short.
+// Interrupter is a workload that is notified when a container is stopped before it exits by itself.
 //
 // Deprecated: Use [workload.Interrupter].
 type Interrupter = workload.Interrupter
 
-// Outcome is the result of a run.
+// Outcome describes how a container run ends.
 //
 // Deprecated: Use [workload.Outcome].
 type Outcome = workload.Outcome
@@ -121,7 +121,7 @@ const ScriptKind = workload.Kind
 const OrphanWarning = "child pods are preserved by default when jobs are deleted; " +
 	"set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning"
 
-// AnyOther is the key of [PerIndex] for all indexes that have no entry.
+// AnyOther is the map key that sets the default workload in [PerIndex].
 //
 // Deprecated: Use [workload.Task.Else].
 const AnyOther = -1
@@ -256,8 +256,9 @@ func withWildcard[K comparable](choose func(map[K]Workload) workload.Task, entri
 	return choose(entries).Else(others)
 }
 
-// Chance chooses then with a probability such as "0.4", "40%" or "2/5", and otherwise in all other
-// runs. [New] reports text that is not a probability as NaN.
+// Chance returns a workload that behaves like then with the given probability, and like otherwise
+// in all other runs. The probability is a string such as "0.4", "40%" or "2/5". If it cannot be
+// parsed, [New] returns an error that shows the value as NaN.
 //
 // Deprecated: Use [workload.Chance].
 func Chance(probability string, then, otherwise Workload) Workload {
@@ -289,7 +290,7 @@ func ParseRun(line string) (Workload, error) {
 	return task, nil
 }
 
-// Begin validates w and returns a copy of it with the state for one cluster.
+// Begin validates w and returns a copy with fresh state, for use in one cluster.
 //
 // Deprecated: Use [workload.Start].
 func Begin(w Workload) (Workload, error) {
@@ -300,7 +301,8 @@ func Begin(w Workload) (Workload, error) {
 	return instance, nil
 }
 
-// Unused returns the entries of a result of [Begin] that no run has used.
+// Unused returns the entries of w that no container has used. w must be a workload returned by
+// [Begin].
 //
 // Deprecated: Use [workload.Instance.Unused] or [Cluster.Unused].
 func Unused(w Workload) []string {

@@ -1,53 +1,80 @@
-// Package sim is a virtual Kubernetes cluster in which Jobs and CronJobs run in
-// virtual time. It is where the pure decisions of packages job, cronjob and
-// pod/kubelet meet time.
+// Package sim simulates Kubernetes Jobs and CronJobs in virtual time. It needs no real cluster,
+// starts no containers and never sleeps, so a test can cover hours of retries without waiting.
 //
-// A [Cluster] has an API server's duties, the Job, the CronJob and the TTL
-// controller with their work queues, garbage collection, a scheduler and kubelets.
-// What containers do is a workload.Workload. Whatever else is to happen to the
-// cluster is one of its methods, called at a time that is arranged with [Cluster.At].
+// You supply a Job and a [workload.Workload], which says what the Job's containers do: for
+// example, fail twice and then succeed. The simulator plays the API server, the controllers, the
+// scheduler and the kubelets, and reports what happens and why.
 //
-// For one Job, [RunJob] does all of that and returns a [Result] that explains itself. In general:
+// # Running one Job
 //
-//	c, err := sim.New(sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())})
+// [RunJob] simulates one Job and returns a [Result]:
+//
+//	j := job.New("pi", "perl:5.34")
+//	r, err := sim.RunJob(j, workload.MustParseRun("fail x2, succeed after 5s"))
+//	if err != nil {
+//		log.Fatal(err)
+//	}
+//	fmt.Println(r.Status, r.Failed) // Complete 2
+//	fmt.Println(r)                  // explains the outcome in a few lines
+//
+// In tests, package sim/simtest handles the errors and logs the explanation if the test fails.
+//
+// # Running a cluster
+//
+// Use a [Cluster] to run several objects, to configure nodes, quotas or API failures with a
+// [Config], or to make a change during the run. This example deletes a Job's first pod after one
+// minute (error checks omitted):
+//
+//	c, err := sim.New(sim.Config{Workload: workload.MustParseRun("succeed after 5m"), RecordRuns: true})
 //	err = c.Create(job.New("pi", "perl:5.34"))
-//	err = c.Run()                     // until every Job is finished
-//	fmt.Println(c.Job("default", "pi").Status, c.Pods("default"), c.Events("default"))
+//	c.At(time.Minute, func(c *sim.Cluster) error {
+//		return c.DeletePod("default", c.PodOf("default", "pi", 1).Name, nil)
+//	})
+//	err = c.Run() // until every Job has finished
+//	fmt.Println(c.Result("default", "pi"))
 //
-// The same Config and the same calls give the same revisions, byte for byte, on
-// every machine. An error of a run names the seed.
+// [Cluster.Job], [Cluster.Pods], [Cluster.Events] and [Cluster.Logs] return what kubectl would
+// show. A CronJob never finishes, so run it with [Cluster.RunFor] or [Cluster.RunUntil], or use
+// [Cluster.Slots] to see what happens at each scheduled time. To run a cluster in step with a real
+// or mock clock, use [Follow].
 //
-// A CronJob has no end: use [Cluster.RunFor] or [Cluster.RunUntil], or
-// [Cluster.Slots] to see what becomes of each of its slots.
+// # Guarantees
 //
-// # How it is built
+// A simulation is deterministic. The same Config and the same calls produce the same revisions
+// (versions of objects), byte for byte, on every machine. All randomness comes from [Config.Seed].
 //
-// Time: all that is to happen waits in one queue, ordered by (time, sequence),
-// and is served one by one (queue.go, run.go). What ends a run early is in
-// stopped.go.
+// A failed Job is a result, not an error. A run returns an [*IdleError] if it would wait forever,
+// and a [*BoundError] if it reaches a limit on virtual time, steps or memory. Both errors include
+// the seed that reproduces the run.
 //
-// The store: one typed table a kind (table.go). It alone writes an object. An
-// actor asks for a change (changes.go); the table makes it, drops one that
-// changes nothing, numbers the revision, and notifies its subscribers of what
-// was and what is. Whatever is derived of the objects is derived by a
-// subscriber: whose pod it is, how many a node has, what a quota has left.
+// A Cluster is not safe for concurrent use, but separate Clusters may run concurrently.
 //
-// The door: a request {actor, verb, object} of whoever it is, a user or a
-// controller, passes the admissions (door.go, create.go, update.go, delete.go); a
-// quota is one of them. Config.Intercept may let that of a controller fail, before
-// it takes effect or after (intercept.go).
+// # How the simulator is built
 //
-// Controllers have one shape: they subscribe to what they see of the store and
-// read it (informer.go), have work queues (workqueue.go), and make requests. A
-// watch that lags is a field of the informer: its tables are replicas then, which
-// the revisions reach later. The Job controller carries out what package job plans
-// (jobcontroller.go, jobcalls.go, jobpods.go), and the CronJob controller what
-// package cronjob plans (cronjobcontroller.go, cronjobview.go); beside them are the
-// quotas, the scheduler, the kubelets (kubelet.go, container.go), node lifecycle, the
-// TTL controller (ttlcontroller.go), garbage collection and pod garbage collection.
+// Packages job, cronjob and pod/kubelet hold Kubernetes' decision logic as pure functions. This
+// package adds time and state, and carries out their decisions. It has four parts.
 //
-// What there is, is in two tables: kinds (kinds.go) and controllers
-// (cluster.go). A new one is a new row, and may live in a package of its own
-// (internal/control). kubectl serves all kinds that are there; for manifests the
-// kind is one more row in sim/manifest/kinds.go.
+// The task queue holds all future work, ordered by time and then by insertion. A run executes one
+// task at a time; each task is one step (queue.go, run.go). The errors that stop a run early are
+// in stopped.go.
+//
+// The store has one typed table for each kind, and only the table writes its objects (table.go,
+// changes.go). It ignores changes that have no effect. It numbers every other change and passes
+// the old and new object to its subscribers. Subscribers maintain all derived state, such as pod
+// ownership, the number of pods on each node and quota usage.
+//
+// The API server sends every request, from a user or a controller, through the same admission
+// checks, including quotas (door.go, create.go, update.go, delete.go). [Config.Faults] and
+// [Config.Intercept] can fail a component's request before or after it takes effect (faults.go,
+// intercept.go).
+//
+// Each controller reads the store through an informer, has work queues and makes API requests
+// (informer.go, workqueue.go). With [Config.WatchLag], the informer reads replicas of the tables
+// that receive each change late. The Job and CronJob controllers are in job*.go and cronjob*.go,
+// and the kubelets are in kubelet*.go and container.go. Quotas, the scheduler, node lifecycle, the
+// TTL controller and both garbage collectors follow the same pattern.
+//
+// To add a kind or a controller, add an entry to the list in kinds.go or cluster.go. The code may
+// live in its own package; see internal/control. The simulated kubectl serves every listed kind.
+// To load a new kind from manifests, also add it to sim/manifest/kinds.go.
 package sim

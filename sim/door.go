@@ -235,19 +235,20 @@ func (c *Cluster) get(who Component, kind, namespace, name string) (stored, erro
 
 func noEffect() error { return nil }
 
-// APIError is a refusal by the API server that is not about the fields of an
-// object; those are *jobsim.InvalidError.
+// APIError is an error response from the API server, such as NotFound or Conflict. Validation
+// errors in an object's fields are reported as *jobsim.InvalidError instead.
 type APIError struct {
-	// Reason is the machine-readable word: NotFound, AlreadyExists, Forbidden,
-	// Conflict, BadRequest, Invalid, NamespaceTerminating.
+	// Reason is the machine-readable cause, such as NotFound, AlreadyExists, Forbidden, Conflict,
+	// BadRequest, Invalid or NamespaceTerminating.
 	Reason string
-	// Message is the API server's sentence.
+	// Message is the human-readable description, in the API server's wording.
 	Message string
 }
 
 func (e *APIError) Error() string { return e.Message }
 
-// Is reports whether the refusal is one that a controller distinguishes.
+// Is lets the simulated controllers recognize NotFound, AlreadyExists and Conflict errors with
+// errors.Is. Other callers should check Reason.
 func (e *APIError) Is(target error) bool { return refusals[e.Reason] == target && target != nil }
 
 // refusals are those, by Reason.
@@ -255,7 +256,7 @@ var refusals = map[string]error{
 	reasonNotFound: control.ErrNotFound, reasonAlreadyExists: control.ErrAlreadyExists, reasonConflict: control.ErrConflict,
 }
 
-// StatusReason returns the Reason; kubectl prints it.
+// StatusReason returns e.Reason. The simulated kubectl prints it in "Error from server (Reason)".
 func (e *APIError) StatusReason() string { return e.Reason }
 
 // Reasons that a controller distinguishes. NamespaceTerminating is not a reason but

@@ -7,10 +7,10 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// EvictByAPI asks the eviction API to end a pod, as kubectl drain does: the pod gets the condition
-// DisruptionTarget and is deleted with its own grace period (upstream: addConditionAndDeletePod).
-// There are no PodDisruptionBudgets, which might refuse that. For the eviction by a node that runs
-// out of memory see [Cluster.EvictPod].
+// EvictByAPI evicts a pod through the Eviction API, as kubectl drain does. The pod gets the
+// DisruptionTarget condition and is deleted with its own grace period (upstream:
+// addConditionAndDeletePod). PodDisruptionBudgets are not simulated, so they never block the
+// eviction. For node-pressure eviction, see [Cluster.EvictPod].
 func (c *Cluster) EvictByAPI(namespace, name string) error {
 	err := c.SetPodCondition(namespace, name, pod.Condition{
 		Type: pod.DisruptionTarget, Status: jobsim.ConditionTrue, Reason: "EvictionByEvictionAPI", Message: "Eviction API: evicting",
@@ -21,8 +21,8 @@ func (c *Cluster) EvictByAPI(namespace, name string) error {
 	return c.DeletePod(namespace, name, nil)
 }
 
-// DrainNode cordons a node and evicts the pods on it, also those that have ended and those of no
-// controller, as kubectl drain --force does.
+// DrainNode cordons a node and evicts all its pods, as kubectl drain --force does. That includes
+// terminated pods and pods without a controller.
 func (c *Cluster) DrainNode(name string) error {
 	if err := c.Cordon(name); err != nil {
 		return err

@@ -11,16 +11,15 @@ import (
 	"github.com/jobsim/jobsim/internal/correlate"
 )
 
-// Events returns the events on the objects of a namespace, or of all if it is
-// empty, in the order in which they were written first. Unlike an API server's
-// they are kept for ever, unless [Config.EventTTL] says otherwise.
+// Events returns the events in a namespace, ordered by first occurrence. An empty namespace means
+// all namespaces. Unlike in Kubernetes, events do not expire unless [Config.EventTTL] is set.
 func (c *Cluster) Events(namespace string) []jobsim.Event {
 	return slices.Collect(c.EventsWhere(namespace, nil))
 }
 
-// EventsOn returns the events on objects of that kind and name, as Events does: on the one
-// that there is, and on earlier ones, which had other UIDs. It costs little more than what it
-// returns.
+// EventsOn is like [Cluster.Events], but returns only the events about the named object. It
+// includes events about earlier objects with the same kind and name. Its cost depends mainly on the
+// number of events that it returns.
 func (c *Cluster) EventsOn(kind, namespace, name string) []jobsim.Event {
 	namespace = cmp.Or(namespace, DefaultNamespace)
 	return slices.Collect(c.EventsWhere(namespace, func(e *jobsim.Event) bool {
@@ -28,9 +27,11 @@ func (c *Cluster) EventsOn(kind, namespace, name string) []jobsim.Event {
 	}))
 }
 
-// EventsWhere is [Cluster.Events] for a few of many: only those that are wanted are spelled out; nil wants all.
-// The function sees each without its name, its message, its times and the UID of its object, and must not
-// keep or change it.
+// EventsWhere is like [Cluster.Events], but yields only the events for which wanted returns true.
+// If wanted is nil, it yields all events.
+//
+// To keep filtering cheap, wanted receives a partial event that has no name, message, timestamps or
+// involved object UID. It must not modify or retain that event.
 func (c *Cluster) EventsWhere(namespace string, wanted func(*jobsim.Event) bool) iter.Seq[jobsim.Event] {
 	c = c.orZero()
 	return func(yield func(jobsim.Event) bool) {

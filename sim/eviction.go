@@ -8,27 +8,29 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 
-// Resource is a resource of a node that may run out.
+// Resource names a resource that a node can run out of, such as memory.
 type Resource string
 
-// The resources for which a kubelet evicts pods.
+// A kubelet evicts pods when its node runs out of one of these resources.
 const (
 	Memory           Resource = "memory"
 	EphemeralStorage Resource = "ephemeral-storage"
 	PIDs             Resource = "pids"
 )
 
-// EvictPod lets the pod's kubelet evict it, as it does when the node runs out
-// of a resource: its containers are stopped, with 2 s until they are killed, and the pod
-// stays as Failed with reason Evicted (upstream: the kubelet's eviction manager). If
-// they all end with exit code 0 it has Succeeded nonetheless. A pod that has ended, or
-// is being deleted, goes on as it would, and so does one of the class system-node-critical or
-// system-cluster-critical: no kubelet evicts that.
+// EvictPod simulates a node-pressure eviction: the pod's node runs out of the resource, and the
+// kubelet evicts the pod (upstream: the kubelet's eviction manager). The containers get 2s to stop
+// before they are killed. The pod is not deleted. It becomes Failed with reason Evicted, or
+// Succeeded if all its containers exit with code 0.
 //
-// The node, also that of such a critical pod, shows for five minutes that it has run out of the resource. Meanwhile the
-// scheduler gives it no new pods, but for those that tolerate its taint, such as node.kubernetes.io/memory-pressure. Of
-// these, and of pods that name the node, the kubelet rejects all that are not critical, with the reason Evicted. Where only memory
-// has run out it runs those that tolerate the taint or request something.
+// The kubelet does not evict a pod that has terminated or is being deleted, or a critical pod
+// (priority class system-node-critical or system-cluster-critical).
+//
+// The node reports the pressure for five minutes, even if the pod was critical. During that time it
+// has a taint such as node.kubernetes.io/memory-pressure, so the scheduler places only pods there
+// that tolerate the taint. The kubelet rejects new non-critical pods with reason Evicted, including
+// pods that set nodeName. If the only pressure is on memory, the kubelet still admits pods that
+// tolerate the taint or have resource requests.
 func (c *Cluster) EvictPod(namespace, name string, resource Resource) error {
 	if pressureOf(resource) < 0 {
 		return fmt.Errorf("sim: EvictPod: Unsupported value: %q: supported values: %q, %q, %q", resource, Memory, EphemeralStorage, PIDs)

@@ -11,49 +11,53 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Fault is a rule by which API calls of components fail; see [Config.Faults]. The zero Fault lets
-// the connection of every call be refused, for ever.
+// Fault is a rule that makes API calls from cluster components fail; see [Config.Faults]. The zero
+// Fault makes every call fail with "connection refused", forever.
 type Fault struct {
-	// Component, Verb and Kind are those of the calls that it is for; empty: any. The
-	// recording of an event is a call too, of kind [KindEvent].
+	// Component, Verb and Kind select the calls that the fault matches. An empty field matches any
+	// value. Recording an event is a call of kind [KindEvent].
 	Component Component
 	Verb      Verb
 	Kind      string
-	// From and Until are when, as time since the start; Until itself is no longer a part of it,
-	// and zero is no end.
+	// From and Until limit the fault to a time window, measured from the start of the cluster. From
+	// is inclusive and Until is exclusive. If Until is zero, the window never ends.
 	From, Until time.Duration
-	// First and Last number the calls that fail, among all that it is for and from 1; zero is the
-	// first and no last one.
+	// First and Last limit the fault to a range of the matching calls, which are numbered from 1.
+	// For example, First: 2, Last: 3 fails the second and third calls. A zero value leaves that end
+	// of the range open.
 	First, Last int
-	// Chance is the probability that a call fails, drawn from the cluster's seed; zero: it does.
+	// Chance is the probability that a matching call fails. The outcome depends on the cluster's
+	// seed. Zero means that every matching call fails.
 	Chance workload.Probability
-	// Lasting is how long, once a call has failed, all fail that it is for.
+	// Lasting turns a failure into an outage: after one call fails, all matching calls fail for
+	// this long.
 	Lasting time.Duration
-	// Failure is how the call fails; empty: [ConnectionRefused].
+	// Failure is how the call fails. The default is [ConnectionRefused].
 	Failure Failure
-	// Down is how long the controller is gone after a [Crash]; zero: 15 s, since its successor
-	// waits for the end of its lease (--leader-elect-lease-duration).
+	// Down is how long the controller stays down after a [Crash] or [LateCrash]. Zero means 15s,
+	// the time that a new leader waits for the old lease to expire (--leader-elect-lease-duration).
 	Down time.Duration
 }
 
-// Failure is how an API call fails.
+// Failure is the way in which a [Fault] makes an API call fail.
 type Failure string
 
-// The failures.
+// These are the ways in which an API call can fail.
 const (
-	// ConnectionRefused: the API server cannot be reached.
+	// ConnectionRefused means that the API server cannot be reached.
 	ConnectionRefused Failure = "connectionRefused"
-	// Conflict: the API server says that the object has been modified.
+	// Conflict means that the API server rejects the call because the object has been modified.
 	Conflict Failure = "conflict"
-	// Timeout: the API server gives up before it does anything.
+	// Timeout means that the call times out and has no effect.
 	Timeout Failure = "timeout"
-	// LateTimeout: the call takes effect, and times out then.
+	// LateTimeout means that the call takes effect, but the caller gets a timeout error.
 	LateTimeout Failure = "lateTimeout"
-	// Crash: the controller ends before the call, and its successor knows only what is stored. It is
-	// for the Job and the CronJob controller. The others go on, where in Kubernetes the one process of
-	// them all ends, kube-controller-manager.
+	// Crash means that the controller crashes just before the call and loses its in-memory state.
+	// Only the Job and CronJob controllers can crash. The other controllers keep running, although
+	// in Kubernetes they share the kube-controller-manager process and would crash too.
 	Crash Failure = "crash"
-	// LateCrash: the call takes effect, and the controller ends before it learns that.
+	// LateCrash is like Crash, but the call takes effect and the controller crashes before it gets
+	// the response.
 	LateCrash Failure = "lateCrash"
 )
 
@@ -76,7 +80,7 @@ var failures = map[Failure]func(c *Cluster, f *Fault, q request, pass func() err
 	},
 }
 
-// AllFailures are those that a Fault may have, in the order of their documentation.
+// AllFailures returns every [Failure] constant, in declaration order.
 func AllFailures() []Failure {
 	return []Failure{ConnectionRefused, Conflict, Timeout, LateTimeout, Crash, LateCrash}
 }

@@ -12,18 +12,21 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 
-// Import does as [Create] for an object that comes from another cluster, or is the fixture of a
-// test. It keeps the UID, the creationTimestamp and the status that it has; the status is not
-// checked. Pods belong to their Job whichever is imported first, if the cluster does not run in
-// between. A container that the status shows as running goes on: its workload begins now. If
-// that is one which cannot start, such as a missing image, the run stops with an error. The
-// back-offs of containers begin anew, as after [Cluster.RestartKubelet].
+// Import is like [Create] for an object that already has state, such as a test fixture or an object
+// exported from another cluster. It preserves the object's UID, creationTimestamp and status. It
+// does not validate the status. A Job and its pods may be imported in any order, provided that the
+// cluster does not run in between.
 //
-// An object with a status makes two revisions: a watch sees it Added as Create would store it, a
-// pod as Pending, and then Modified with its status.
+// If the status shows a running container, the container keeps running and its workload starts at
+// the current time. If that workload says that the container cannot start, for example because its
+// image is missing, the simulation stops with an error. Container back-offs are reset, as after
+// [Cluster.RestartKubelet].
 //
-// A UID that another object has is refused. So is a Job that has not finished and whose startTime
-// is after [Cluster.Now]: set [Config.Start].
+// A watch sees two events for an object with a status. The Added event has the object as Create
+// would store it, so a pod is Pending. The Modified event adds the imported status.
+//
+// Import returns an error if another object has the same UID. It also returns an error for an
+// unfinished Job whose startTime is after [Cluster.Now]; set a later [Config.Start] to avoid that.
 func Import[O jobsim.Object](c *Cluster, object O) (O, error) {
 	created, err := c.create(&batch{imports: true}, []jobsim.Object{object})
 	if err != nil {

@@ -2,64 +2,64 @@ package sim
 
 import "errors"
 
-// Component is a part of the cluster that makes API calls, by the name that its
-// events carry.
+// Component identifies a part of the cluster that makes API calls. Its value is the name that
+// appears as the source of the component's events.
 type Component string
 
-// The components.
+// These are the components of a cluster.
 const (
-	// ComponentJobController starts and ends the pods of Jobs, and stores their status.
+	// ComponentJobController creates and deletes the pods of Jobs, and updates Job status.
 	ComponentJobController Component = "job-controller"
-	// ComponentCronJobController makes the Jobs of CronJobs.
+	// ComponentCronJobController creates Jobs from CronJobs.
 	ComponentCronJobController Component = "cronjob-controller"
 	// ComponentScheduler binds pods to nodes.
 	ComponentScheduler Component = "default-scheduler"
-	// ComponentKubelet runs pods: that of every node.
+	// ComponentKubelet runs pods. It stands for the kubelets of all nodes.
 	ComponentKubelet Component = "kubelet"
-	// ComponentGarbageCollector deletes what has lost its owners.
+	// ComponentGarbageCollector deletes objects whose owners no longer exist.
 	ComponentGarbageCollector Component = "generic-garbage-collector"
 	// ComponentPodGC deletes pods whose node is gone.
 	ComponentPodGC Component = "pod-garbage-collector"
-	// ComponentNodeController makes the pods of a lost node unready.
+	// ComponentNodeController marks the pods on an unreachable node as not ready.
 	ComponentNodeController Component = "node-controller"
-	// ComponentTaintEviction deletes the pods of a lost node.
+	// ComponentTaintEviction deletes pods that do not tolerate a NoExecute taint, such as the taint
+	// of an unreachable node.
 	ComponentTaintEviction Component = "taint-eviction-controller"
-	// ComponentTTLAfterFinished deletes finished Jobs that have a time to live.
+	// ComponentTTLAfterFinished deletes finished Jobs when their ttlSecondsAfterFinished expires.
 	ComponentTTLAfterFinished Component = "ttl-after-finished-controller"
 )
 
-// Verb is what a call wants done with its object.
+// Verb is the operation that an API call performs, such as create or delete.
 type Verb string
 
-// The verbs of components. An update of a status has a word of its own.
+// These are the verbs that components use. Unlike in Kubernetes, a status update has its own verb.
 const (
-	// VerbGet reads an object past the caches.
+	// VerbGet reads an object directly from the API server, bypassing caches.
 	VerbGet Verb = "get"
 	// VerbCreate creates an object, or records an event.
 	VerbCreate Verb = "create"
-	// VerbUpdateStatus replaces the status of an object and nothing else: "update status".
+	// VerbUpdateStatus replaces an object's status and leaves the rest unchanged.
 	VerbUpdateStatus Verb = "update status"
-	// VerbPatch changes fields of an object, or counts an event once more.
+	// VerbPatch changes fields of an object, or increments the count of a repeated event.
 	VerbPatch Verb = "patch"
-	// VerbBind puts a pod on a node.
+	// VerbBind assigns a pod to a node.
 	VerbBind Verb = "bind"
-	// VerbDelete deletes an object, or marks it as to be deleted.
+	// VerbDelete deletes an object, or marks it for deletion.
 	VerbDelete Verb = "delete"
 )
 
-// KindEvent is the Kind of a Call that records an event. Those of the others are
-// job.Kind, pod.Kind and cronjob.Kind.
+// KindEvent is the Kind of a [Call] that records an event. Other calls have the kind job.Kind,
+// pod.Kind or cronjob.Kind.
 const KindEvent = "Event"
 
-// Call is an API call of a component, as [Config.Intercept] sees it.
+// Call describes an API call that a component makes. It is passed to [Config.Intercept].
 type Call struct {
-	// Component makes the call.
+	// Component is the component that makes the call.
 	Component Component
-	// Verb is what it wants done.
+	// Verb is the requested operation.
 	Verb Verb
-	// Kind, Namespace and Name are those of the object, which need not be there.
-	// A pod that is to be created has the name that it would get. An event is of
-	// kind [KindEvent].
+	// Kind, Namespace and Name identify the target object, which might not exist. When a pod is
+	// being created, Name is the name that the pod will get. For an event, Kind is [KindEvent].
 	Kind, Namespace, Name string
 }
 

@@ -226,8 +226,8 @@ func withRefusal(why []jobsim.Reason, err error) []jobsim.Reason {
 
 var errSyncFailed = errors.New("a call of the sync failed")
 
-// RestartJobController restarts the Job controller: it forgets the delay after
-// failures and the time of its next look, and syncs every Job at once.
+// RestartJobController restarts the Job controller. The controller loses its in-memory back-offs
+// and queued syncs, and immediately syncs every Job.
 func (c *Cluster) RestartJobController() error {
 	return c.set(func() error {
 		c.jobController.restart()

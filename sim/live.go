@@ -10,39 +10,36 @@ import (
 	"github.com/jobsim/jobsim/internal/nils"
 )
 
-// Clock is what [Follow] has to know of a clock. Those of benbjohnson/clock,
-// k8s.io/utils/clock and jonboulle/clockwork are Clocks as they are;
-// [RealClock] is the machine's.
+// Clock is the time source for [Follow]. The clocks of benbjohnson/clock, k8s.io/utils/clock and
+// jonboulle/clockwork implement it without an adapter. [RealClock] is the system clock.
 type Clock interface {
-	// Now returns what the clock shows.
+	// Now returns the clock's current time.
 	Now() time.Time
-	// After returns a channel that receives once d has passed on the clock.
+	// After returns a channel that receives a value once d has passed on the clock.
 	After(d time.Duration) <-chan time.Time
 }
 
-// RealClock is the Clock of package time. In a bubble of testing/synctest its
-// time is virtual: a cluster that follows it then stands in for a real one in
-// the test of code that sleeps.
+// RealClock is a [Clock] that uses package time. Inside a testing/synctest bubble it follows the
+// bubble's fake time, so you can test code that sleeps against a simulated cluster without waiting.
 type RealClock struct{}
 
-// Now returns time.Now.
+// Now returns time.Now().
 func (RealClock) Now() time.Time { return time.Now() }
 
-// After returns time.After.
+// After returns time.After(d).
 func (RealClock) After(d time.Duration) <-chan time.Time { return time.After(d) }
 
-// Live lets a clock drive a cluster: what is due happens when the clock
-// reaches it. With [RealClock] that is real time, inside somebody's program, or
-// the time of a testing/synctest bubble; with a mock it is a test's own time.
+// Live runs a cluster in step with a [Clock]: each scheduled task runs when the clock reaches its
+// time. Use [RealClock] to run in real time or in a testing/synctest bubble. Use a mock clock to
+// control time from a test. Create a Live with [Follow].
 //
-// Virtual time runs along with the clock from the moment of [Follow]. If the
-// clock jumps, or comes late, everything still happens in order, each thing at
-// its own virtual time, so a Live has the same revisions as a Cluster that
-// runs by itself.
+// Virtual time advances with the clock from the call to Follow. If the clock jumps ahead or a timer
+// fires late, the tasks still run in order, each at its own virtual time. The cluster therefore
+// produces the same object revisions as it would without a clock.
 //
-// A Live is safe for concurrent use. It is the only part of the package that
-// is; once a cluster is driven by a clock, touch it in [Live.Do] only. A Live
-// has a goroutine of its own until [Live.Stop].
+// Unlike a Cluster, a Live is safe for concurrent use. While it drives a cluster, access the
+// cluster only inside [Live.Do] and [Live.Wait]. A Live runs a goroutine until [Live.Stop] is
+// called.
 type Live struct {
 	clock Clock
 	began time.Time     // what the clock showed when virtual time was base
@@ -59,11 +56,11 @@ type Live struct {
 	changed chan struct{} // closed, and replaced, whenever something has happened
 }
 
-// ErrStopped is what a Live returns once it was stopped.
+// ErrStopped is returned by [Live.Do] and [Live.Wait] after [Live.Stop] has been called.
 var ErrStopped = errors.New("sim: the clock no longer drives the cluster: it was stopped")
 
-// Follow starts to drive the cluster by the clock. If either is unusable, Do and Wait return the
-// error.
+// Follow starts running c in step with clock. If it cannot, for example because an argument is nil
+// or c already follows a clock, [Live.Do] and [Live.Wait] return the error.
 //
 // The cluster advances with the clock but keeps its own date, which begins at [Config.Start]. To
 // give both the same date, set a mock clock to c.Now() before you call Follow, or set Config.Start
@@ -108,11 +105,12 @@ var errFollowed = errors.New("sim: a clock drives the cluster: use Live.Do and L
 
 var errZeroLive = errors.New("sim: the zero Live is of no use: make one with Follow")
 
-// Do calls f with the cluster at the present moment of the clock: everything
-// that is due by then has happened. f may look and may change things; a run is
-// refused, and f must not keep the cluster. The error is that of f, or
-// the one with which the drive has ended, before f or by what f has caused.
-// It is not wrapped, unless there are both.
+// Do advances the cluster to the clock's current time and then calls f with exclusive access to it.
+// f may read and change the cluster, but must not run or retain it.
+//
+// Do returns the error from f. If the Live has stopped, either earlier or because of a change that
+// f made, Do returns the error that stopped it. If there are two errors, Do joins them; otherwise
+// the error is not wrapped.
 func (l *Live) Do(f func(*Cluster) error) error {
 	switch {
 	case l == nil || l.stop == nil:
@@ -160,12 +158,13 @@ func (l *Live) leave() {
 	l.mu.Unlock()
 }
 
-// Wait blocks until the condition holds. It looks whenever something has happened. In
-// the condition a run is refused, as in [Live.Do]. Wait returns the error of the
-// context when that is done, the error with which the drive has ended, [ErrStopped]
-// included, and an [*IdleError] when nothing is left to happen. Retries that come to nothing, such as
-// the pull of an image that is never there, keep it waiting. It does not ask the
-// condition once the drive has ended.
+// Wait blocks until condition returns true. It calls condition at once, and again whenever
+// something happens in the cluster. As in [Live.Do], condition must not run the cluster.
+//
+// Wait returns ctx.Err() if ctx is done. If the Live has stopped, Wait returns [ErrStopped] or the
+// error that stopped it, without calling condition again. If the cluster has no scheduled tasks
+// left, Wait returns an [*IdleError]. Endless retries, such as pulls of a missing image, count as
+// tasks, so Wait keeps blocking while they continue.
 func (l *Live) Wait(ctx context.Context, condition func(*Cluster) bool) error {
 	switch {
 	case l == nil || l.stop == nil:
@@ -209,8 +208,9 @@ func (l *Live) look(condition func(*Cluster) bool) (changed <-chan struct{}, err
 	return l.changed, nil
 }
 
-// Done returns a channel that is closed when the drive has ended, by Stop or by an error,
-// which Do returns from then on; nil for the zero Live, which drives nothing.
+// Done returns a channel that is closed when the Live stops, either because of [Live.Stop] or
+// because of an error. After that, [Live.Do] returns the cause. For the zero Live, Done returns
+// nil.
 func (l *Live) Done() <-chan struct{} {
 	if l == nil {
 		return nil
@@ -218,9 +218,12 @@ func (l *Live) Done() <-chan struct{} {
 	return l.stop
 }
 
-// Stop ends the drive: time stands still from then on. It may be called more
-// than once. A function that Do, Wait or the cluster calls may call it, too: the drive then
-// ends after all that is due by what the clock shows, and Do still returns the error of its function.
+// Stop detaches the cluster from the clock, so virtual time no longer advances. It is safe to call
+// Stop more than once.
+//
+// Stop may also be called from a function passed to Do or Wait, or from a cluster callback. In that
+// case the cluster first finishes the tasks that are due by the clock's current time, and Do still
+// returns its function's error.
 func (l *Live) Stop() {
 	if l == nil || l.stop == nil {
 		return

@@ -51,15 +51,16 @@ func split(texts []string) []string {
 	return lines
 }
 
-// Logs returns what the newest run of a container has written so far, or with
-// previous what the run before it wrote. An empty container name means the
-// pod's only one. A pod that was removed has its logs as long as it is kept: see Config.KeepRemoved.
+// Logs returns the log lines of a container's latest run. If previous is true, it returns the lines
+// of the run before that, like kubectl logs --previous. The container name may be empty if the pod
+// has only one container. The logs of a deleted pod are available while the cluster retains the
+// pod; see [Config.KeepRemoved].
 func (c *Cluster) Logs(namespace, name, container string, previous bool) ([]string, error) {
 	l, err := c.logOf(namespace, name, container, previous)
 	return slices.Clone(l.lines), err
 }
 
-// LogTimes returns when each line of [Cluster.Logs] was written.
+// LogTimes returns the timestamp of each line that [Cluster.Logs] returns.
 func (c *Cluster) LogTimes(namespace, name, container string, previous bool) (times []time.Time, err error) {
 	l, err := c.logOf(namespace, name, container, previous)
 	for _, at := range l.times {

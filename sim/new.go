@@ -16,8 +16,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// New returns a cluster in which nothing has happened yet. The error lists all
-// that is wrong with the Config.
+// New returns a new cluster with the given configuration. If cfg is invalid, the error lists every
+// problem.
 func New(cfg Config) (*Cluster, error) {
 	c := new(Cluster)
 	if err := c.start(cfg, newMemory()); err != nil {
@@ -26,11 +26,13 @@ func New(cfg Config) (*Cluster, error) {
 	return c, nil
 }
 
-// Reset makes the cluster what [New] returns for the Config, so that many runs, one after the
-// other, need less new memory. All that the cluster held is gone; what it has handed out stays as
-// it is. After an error in the Config the cluster is a zero one. While it runs, also in a loop over
-// [Cluster.Revisions] or [Cluster.Slots], or a clock drives it, there is an error too, and the
-// cluster stays as it was.
+// Reset discards the cluster's state and reinitializes it as [New] would. It reuses memory, which
+// reduces allocations when you run many simulations in a row. Values that the cluster returned
+// earlier remain valid.
+//
+// If cfg is invalid, Reset returns an error and leaves a zero Cluster. If the cluster is in use,
+// Reset returns an error and changes nothing. A cluster is in use during a run, inside a loop over
+// [Cluster.Revisions] or [Cluster.Slots], and while a [Live] drives it.
 func (c *Cluster) Reset(cfg Config) error {
 	switch {
 	case c == nil:

@@ -16,26 +16,28 @@ import (
 
 // Node is a machine on which pods run.
 type Node struct {
-	// Name is that of the node; it must be given.
+	// Name is the node's name. It is required.
 	Name string
-	// Pods is the most pods that may be on the node at once and not have
-	// ended; zero means no limit.
+	// Pods is the maximum number of non-terminated pods on the node. Zero means no limit.
 	Pods int
-	// Allocatable is how much of each resource all pods on the node may request together, such as
-	// cpu, memory or nvidia.com/gpu. Of cpu, memory and ephemeral-storage there is as much as is
-	// asked for where they are not named. Of another resource that is so only as long as no node has named
-	// it: then those that do not have none.
+	// Allocatable limits the total requests of the node's pods for each resource, such as cpu,
+	// memory or nvidia.com/gpu. If cpu, memory or ephemeral-storage is omitted, it is unlimited.
+	// Any other resource is unlimited until some node in the cluster lists it. From then on, nodes
+	// that omit that resource have none of it.
 	Allocatable pod.ResourceList
-	// Labels are those by which pods select nodes, beside kubernetes.io/hostname, which is the Name,
-	// kubernetes.io/os, which is linux, and kubernetes.io/arch, which is amd64. The last two have
-	// the same value with the prefix beta.kubernetes.io. As long as no node has had any here, each has
-	// whichever other ones a pod asks for.
+	// Labels are matched against the node selectors and node affinity of pods. Every node also has
+	// kubernetes.io/hostname (its Name), kubernetes.io/os (linux by default) and kubernetes.io/arch
+	// (amd64 by default), and the beta.kubernetes.io forms of the last two.
+	//
+	// Until Labels is set on some node in the cluster, every node is assumed to have any other
+	// label that a pod asks for.
 	Labels map[string]string
-	// Taints keep pods away that do not tolerate them, or evict them. Kubernetes' own, such as that of a
-	// node which is lost, are not among them, and are refused.
+	// Taints repel or evict pods that do not tolerate them. The taints that Kubernetes manages
+	// itself, such as node.kubernetes.io/unreachable, do not appear here, and setting one is an
+	// error.
 	Taints []pod.Taint
-	// Unschedulable says that the node takes no new pods, but for those that
-	// tolerate its taint, node.kubernetes.io/unschedulable.
+	// Unschedulable cordons the node. The scheduler then places a pod there only if the pod
+	// tolerates the taint node.kubernetes.io/unschedulable.
 	Unschedulable bool
 }
 
@@ -174,7 +176,7 @@ func (s *scheduler) node(name string) *node {
 	return nil
 }
 
-// AddNode adds a node. Pods that wait for room are tried on it.
+// AddNode adds a node to the cluster. The scheduler then retries pending pods that might fit on it.
 func (c *Cluster) AddNode(n Node) error {
 	return c.set(func() error {
 		if err := validateNodes("sim: AddNode", []Node{n}, c.scheduler.nodes); err != nil {
@@ -191,9 +193,9 @@ func (c *Cluster) AddNode(n Node) error {
 	})
 }
 
-// UpdateNode changes what a node is like: the function is given it as it is, to label or to taint it,
-// or to give it more room. Its name stays. Pods that are there stay as well, unless they are evicted by a new
-// taint with the effect NoExecute.
+// UpdateNode changes a node's labels, taints or capacity. It calls edit with a copy of the node and
+// stores the result. Changes to Name are ignored. Pods on the node keep running, unless a new
+// NoExecute taint evicts them.
 func (c *Cluster) UpdateNode(name string, edit func(*Node)) error {
 	if edit == nil {
 		return errNilEdit
@@ -222,8 +224,8 @@ func (c *Cluster) UpdateNode(name string, edit func(*Node)) error {
 	})
 }
 
-// SetNodePods changes how many pods a node may have; 0 means no limit. Pods
-// that are there stay.
+// SetNodePods sets the maximum number of pods on a node. Zero means no limit. Pods that are already
+// on the node keep running.
 func (c *Cluster) SetNodePods(name string, pods int) error {
 	if pods < 0 {
 		return fmt.Errorf("sim: SetNodePods: Invalid value: %d: must be greater than or equal to 0; to take no pods, cordon the node", pods)
@@ -231,13 +233,14 @@ func (c *Cluster) SetNodePods(name string, pods int) error {
 	return c.UpdateNode(name, func(n *Node) { n.Pods = pods })
 }
 
-// Cordon makes a node take no new pods, but for those that tolerate its taint,
-// node.kubernetes.io/unschedulable. Those that are there stay.
+// Cordon marks a node as unschedulable, like kubectl cordon. The scheduler then places a pod there
+// only if the pod tolerates the taint node.kubernetes.io/unschedulable. Pods that are already on
+// the node keep running.
 func (c *Cluster) Cordon(name string) error {
 	return c.UpdateNode(name, func(n *Node) { n.Unschedulable = true })
 }
 
-// Uncordon makes a node take pods again.
+// Uncordon marks a node as schedulable again, like kubectl uncordon.
 func (c *Cluster) Uncordon(name string) error {
 	return c.UpdateNode(name, func(n *Node) { n.Unschedulable = false })
 }
@@ -254,19 +257,23 @@ func (c *Cluster) setNode(name string, change func(*node)) error {
 	})
 }
 
-// LoseNode cuts a node off: its containers run on, and nothing of them reaches
-// the API server. It is noticed after 50 s: until then the scheduler may still bind
-// pods to the node, which do not start. Then the node takes no new pods, but for those that
-// tolerate its taint, and those on it count as not ready. After 300 s more, or what they say themselves of the
-// taint node.kubernetes.io/unreachable, they are deleted. Those that had ended are
-// gone at once, with their logs; the others stay marked for deletion until the node
-// comes back, since no kubelet answers. A Job replaces such a pod at once, so that two
-// pods may run for one task.
+// LoseNode simulates a network partition between a node and the API server. The node's containers
+// keep running, but its kubelet cannot report their status.
 //
-// Of several lost nodes one in ten seconds is given up; none where three or more, and 55 %
-// of all, are lost (of more than 50 nodes: one in 100 seconds). That holds for each zone by itself, as the
-// labels topology.kubernetes.io/region and zone have them; in one that is lost as a whole it is one in ten seconds.
-// Where all nodes of the cluster are lost, no pod is evicted.
+// The control plane notices after 50s. Until then, the scheduler may still bind pods to the node,
+// and those pods do not start. After that, the node is tainted node.kubernetes.io/unreachable and
+// its pods are marked not ready. Only new pods that tolerate the taint are scheduled there.
+//
+// The pods on the node are deleted 300s later, or when their own toleration of the taint expires.
+// Pods that had already terminated are removed immediately, with their logs. The others stay
+// Terminating until the node recovers. By default a Job replaces a terminating pod at once, so two
+// pods may be doing the same work.
+//
+// As in Kubernetes, eviction is limited to one lost node every 10s in each zone. If at least three
+// nodes and at least 55% of a zone are lost, eviction there stops, or slows to one node every 100s
+// if the zone has more than 50 nodes. If a whole zone is lost, the normal rate applies. If every
+// node in the cluster is lost, no pod is evicted. The labels topology.kubernetes.io/region and
+// topology.kubernetes.io/zone define the zones.
 func (c *Cluster) LoseNode(name string) error {
 	return c.setNode(name, func(n *node) {
 		if n.lost {
@@ -282,8 +289,8 @@ func (c *Cluster) LoseNode(name string) error {
 	})
 }
 
-// RecoverNode brings a node back: its kubelet reports what has happened, and
-// stops what was to be deleted.
+// RecoverNode reconnects a node after [Cluster.LoseNode]. Its kubelet reports the current status of
+// its pods, and stops the pods that were deleted in the meantime.
 func (c *Cluster) RecoverNode(name string) error {
 	return c.setNode(name, func(n *node) {
 		before := *n

@@ -30,8 +30,8 @@ func validateNodes(path string, nodes []Node, others []*node) error {
 	return errs.err()
 }
 
-// Validate returns what is wrong with a node, as the API server says it; nil: nothing. The fields are
-// those of the Node.
+// Validate returns the node's validation errors in the API server's wording, or nil if the node is
+// valid. The field paths in the errors refer to the fields of [Node].
 func (n Node) Validate() []*jobsim.FieldError {
 	var errs field.Errors
 	if n.Name == "" {

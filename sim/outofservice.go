@@ -1,9 +1,12 @@
 package sim
 
-// MarkOutOfService says of a lost node that its machine is off, and has it so: the containers end.
-// It gets the taint node.kubernetes.io/out-of-service, so that its pods are evicted at once, and not
-// after 300 s. The pod garbage collector then removes them by force, as soon as the node counts as
-// unreachable; without the taint they stay until the node is back (upstream: gcTerminating).
+// MarkOutOfService simulates a non-graceful shutdown of a node that was disconnected with
+// [Cluster.LoseNode]. The node's containers stop, and the node gets the taint
+// node.kubernetes.io/out-of-service. It is an error if the node is not lost.
+//
+// The taint evicts the node's pods immediately instead of after 300s. Once the node is marked
+// unreachable, the pod garbage collector force-deletes them (upstream: gcTerminating). Without the
+// taint, they would stay Terminating until the node recovers.
 func (c *Cluster) MarkOutOfService(name string) error {
 	return c.set(func() error {
 		n := c.scheduler.node(name)

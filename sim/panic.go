@@ -6,28 +6,29 @@ import (
 	"time"
 )
 
-// PanicError says that a function which the cluster called in the middle of something
-// else has panicked, such as that of a Workload. The run ends with it. What was under way
-// is half done: the cluster can be looked at, and refuses every change and every further
-// run with the same error. A panic of a function that was given to [Cluster.At] is the
-// caller's. So is that of a function which is called in a change of the caller's, such as
-// [Cluster.Create]; but then the cluster is of no further use either, unless the function was
-// to edit an object and has changed nothing.
+// PanicError is returned by a run when a callback, such as a Workload or a Reconciler, panics. The
+// panic leaves an operation half done. You can still read the cluster, but every later change or
+// run returns the same error.
+//
+// Two kinds of panic are not recovered and propagate to the caller. The first is a panic in a
+// function passed to [Cluster.At]. The second is a panic in a callback that is triggered by your
+// own change, such as a call to [Cluster.Create]. The second kind also makes the cluster unusable,
+// unless the callback was an edit function and nothing had changed yet.
 type PanicError struct {
-	// At is the virtual time since the start.
+	// At is the virtual time of the panic, measured from the start of the cluster.
 	At time.Duration
-	// During is what was called: "a Workload".
+	// During describes the callback that panicked, such as "a Workload".
 	During string
-	// Pod and Container are those that a Workload was asked for, as namespace/name and as
-	// name; empty for other functions.
+	// Pod and Container identify the container for which a Workload panicked. Pod has the form
+	// namespace/name. Both are empty for other callbacks.
 	Pod, Container string
-	// Object is the one that a Reconciler had to decide about: "job default/pi"; empty for
-	// other functions.
+	// Object is the object that a Reconciler was syncing when it panicked, such as "job
+	// default/pi". It is empty for other callbacks.
 	Object string
-	// Value is what the function panicked with, and Stack where.
+	// Value is the value passed to panic, and Stack is the stack trace of the panic.
 	Value any
 	Stack []byte
-	// Seed repeats the run.
+	// Seed is the [Config.Seed] that reproduces the run.
 	Seed uint64
 }
 
@@ -42,7 +43,7 @@ func (e *PanicError) Error() string {
 	return fmt.Sprintf("%spanic: %v (seed %d)\n\n%s", text, e.Value, e.Seed, e.Stack)
 }
 
-// Unwrap returns the value if that is an error.
+// Unwrap returns Value if it is an error, and nil otherwise.
 func (e *PanicError) Unwrap() error {
 	err, _ := e.Value.(error)
 	return err

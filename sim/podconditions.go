@@ -6,14 +6,14 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// SetPodCondition sets a condition of a pod, as a user or another controller does
-// through the pod's status: in the place of the one of its type, or after the
-// others. A rule of a podFailurePolicy may look at it. The kubelet keeps such a
-// condition, unless it writes one of that type itself, such as Ready.
+// SetPodCondition sets a condition in a pod's status, as an external controller would. It replaces
+// the condition of the same type, or appends the condition if there is none. A Job's
+// podFailurePolicy can match the condition. The kubelet preserves it, unless the kubelet manages
+// that type itself, such as Ready.
 //
-// Where the condition has no LastTransitionTime that is now; one whose status
-// stays the same keeps the time since when it is so. What the API server refuses in
-// the status of a pod ([pod.ValidateStatusUpdate]) gives a *jobsim.InvalidError.
+// A zero LastTransitionTime defaults to the current time. If the condition's status does not
+// change, the existing LastTransitionTime is kept. If the resulting pod status is invalid,
+// SetPodCondition returns a *jobsim.InvalidError; see [pod.ValidateStatusUpdate].
 func (c *Cluster) SetPodCondition(namespace, name string, condition pod.Condition) error {
 	if c.isZero() {
 		return errZeroCluster

@@ -10,16 +10,19 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// PriorityClass says how important the pods are that name it.
+// PriorityClass defines a scheduling priority that pods can refer to by name, like the Kubernetes
+// object of the same name.
 type PriorityClass struct {
-	// Name is what spec.priorityClassName of a pod refers to.
+	// Name is the name that pods use in spec.priorityClassName.
 	Name string
-	// Value is the priority: the higher, the more important. It is at most a billion, but for
-	// Kubernetes' own classes.
+	// Value is the priority. Pods with higher values take precedence. It must not exceed one
+	// billion, except in Kubernetes' built-in classes.
 	Value int32
-	// PreemptionPolicy says whether less important pods are ended for those of the class; empty: they are.
+	// PreemptionPolicy controls whether pods of this class may preempt pods with lower priority. If
+	// it is empty, they may.
 	PreemptionPolicy pod.PreemptionPolicy
-	// GlobalDefault makes it the class of all pods that name none. Without one their priority is 0.
+	// GlobalDefault makes this the class of pods that have no priorityClassName. If no class is the
+	// global default, those pods have priority 0.
 	GlobalDefault bool
 }
 
@@ -57,8 +60,8 @@ func (cfg *Config) validatePriorityClasses() error {
 	return all.err()
 }
 
-// Validate returns what is wrong with a class, as the API server says it; nil: nothing. The fields are
-// those of the PriorityClass.
+// Validate returns the class's validation errors in the API server's wording, or nil if the class
+// is valid. The field paths in the errors refer to the fields of [PriorityClass].
 func (class PriorityClass) Validate() []*jobsim.FieldError {
 	var errs field.Errors
 	errs.InvalidEach("Name", class.Name, field.IsDNS1123Subdomain(class.Name))

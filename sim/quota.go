@@ -141,11 +141,13 @@ func quotaEnd(p *pod.Pod) time.Time {
 	return p.DeletionTimestamp.Add(apitime.Seconds(*p.DeletionGracePeriodSeconds))
 }
 
-// SetPodQuota lets a namespace have no more than that many pods that have not
-// ended, as a ResourceQuota of that name with spec.hard.pods does. A pod that is stuck
-// in its deletion, because its node is lost, counts until its grace period has passed
-// twice and the usage is worked out anew: when another pod ends, or every five minutes.
-// A negative number removes the quota. An empty namespace is the default one.
+// SetPodQuota limits the number of non-terminated pods in a namespace, like a ResourceQuota with
+// the given name and spec.hard.pods. A negative number removes the quota. An empty namespace means
+// "default".
+//
+// A pod that is stuck Terminating on a lost node counts against the quota until twice its grace
+// period has passed and usage is recalculated. Usage is recalculated when another pod terminates,
+// and every five minutes.
 func (c *Cluster) SetPodQuota(namespace, name string, pods int) error {
 	return c.set(func() error {
 		c.quotas.set(c, namespaceOr(namespace), name, pods)

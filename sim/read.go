@@ -12,37 +12,36 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Job returns a copy of the Job, or nil if there is none of that name.
+// Job returns a copy of the named Job, or nil if it does not exist.
 func (c *Cluster) Job(namespace, name string) *job.Job {
 	return c.orZero().jobs.find(namespace, name).copied()
 }
 
-// Pod returns a copy of the Pod, or nil if there is none of that name.
+// Pod returns a copy of the named pod, or nil if it does not exist.
 func (c *Cluster) Pod(namespace, name string) *pod.Pod {
 	return c.orZero().pods.find(namespace, name).copied()
 }
 
-// CronJob returns a copy of the CronJob, or nil if there is none of that name.
+// CronJob returns a copy of the named CronJob, or nil if it does not exist.
 func (c *Cluster) CronJob(namespace, name string) *cronjob.CronJob {
 	return c.orZero().cronJobs.find(namespace, name).copied()
 }
 
-// CronJobs returns copies of the CronJobs of a namespace, or of all if it is
-// empty, in the order of their creation.
+// CronJobs returns copies of the CronJobs in a namespace, in creation order. An empty namespace
+// means all namespaces.
 func (c *Cluster) CronJobs(namespace string) []*cronjob.CronJob {
 	return copies(c.orZero().cronJobs.all(namespace))
 }
 
-// Jobs returns copies of the Jobs of a namespace, or of all if it is empty, in
-// the order of their creation.
+// Jobs returns copies of the Jobs in a namespace, in creation order. An empty namespace means all
+// namespaces.
 func (c *Cluster) Jobs(namespace string) []*job.Job { return copies(c.orZero().jobs.all(namespace)) }
 
-// Pods returns copies of the Pods of a namespace, or of all if it is empty, in
-// the order of their creation.
+// Pods returns copies of the pods in a namespace, in creation order. An empty namespace means all
+// namespaces.
 func (c *Cluster) Pods(namespace string) []*pod.Pod { return copies(c.orZero().pods.all(namespace)) }
 
-// PodsOf returns copies of the pods that the Job controls, in the order of
-// their creation.
+// PodsOf returns copies of the pods that the named Job controls, in creation order.
 func (c *Cluster) PodsOf(namespace, name string) []*pod.Pod {
 	c = c.orZero()
 	owner := c.jobs.find(namespace, name)
@@ -55,9 +54,9 @@ func (c *Cluster) PodsOf(namespace, name string) []*pod.Pod {
 	return pods
 }
 
-// PodOf returns a copy of the n-th pod of the Job, counted from 1 in the order
-// in which the Job got its pods; nil if it never had so many. A pod that was
-// removed is found as long as it is kept: see Config.KeepRemoved.
+// PodOf returns a copy of the named Job's nth pod, or nil if the Job has had fewer than n pods.
+// Pods are numbered from 1 in the order in which the Job created or adopted them. A deleted pod is
+// returned while the cluster retains it; see [Config.KeepRemoved].
 func (c *Cluster) PodOf(namespace, name string, n int) *pod.Pod {
 	c, namespace = c.orZero(), cmp.Or(namespace, DefaultNamespace)
 	owner := c.jobs.find(namespace, name)
@@ -79,9 +78,9 @@ func (c *Cluster) PodOf(namespace, name string, n int) *pod.Pod {
 	return latest.copied()
 }
 
-// RemovedPods returns copies of the pods of a namespace, or of all if it is
-// empty, that were removed and are still kept, each as it was last, in the order
-// of their removal. See Config.KeepRemoved.
+// RemovedPods returns copies of the deleted pods that the cluster still retains; see
+// [Config.KeepRemoved]. The pods are in their final state and in the order of removal. An empty
+// namespace means all namespaces.
 func (c *Cluster) RemovedPods(namespace string) []*pod.Pod {
 	c = c.orZero()
 	var pods []*pod.Pod
@@ -93,10 +92,10 @@ func (c *Cluster) RemovedPods(namespace string) []*pod.Pod {
 	return pods
 }
 
-// ExpiredJobs returns copies of the Jobs of a namespace, or of all if it is empty, that were
-// removed because their ttlSecondsAfterFinished were over and are still kept, each as it was last,
-// in the order of their removal. Where there is another Job of the name by now they are left out.
-// See Config.KeepRemoved.
+// ExpiredJobs returns copies of the Jobs that were deleted because their ttlSecondsAfterFinished
+// expired, if the cluster still retains them; see [Config.KeepRemoved]. The Jobs are in their final
+// state and in the order of removal. A Job is omitted if a newer Job has the same name. An empty
+// namespace means all namespaces.
 func (c *Cluster) ExpiredJobs(namespace string) []*job.Job {
 	c = c.orZero()
 	var jobs []*job.Job
@@ -120,16 +119,15 @@ func hasExpired(j job.Job) bool {
 	return err == nil && clean.Delete
 }
 
-// Objects returns copies of the objects of a kind, such as "Job", in a
-// namespace, or in all if it is empty, in the order of their creation. There
-// are none of a kind that is not simulated. Events are a kind, too, and so are nodes,
-// which are in no namespace.
+// Objects returns copies of the objects of the given kind, such as "Job", in creation order. An
+// empty namespace means all namespaces. The kind may also be "Event" or "Node"; for nodes, the
+// namespace is ignored. Objects returns nil for a kind that is not simulated.
 func (c *Cluster) Objects(kind, namespace string) []jobsim.Object {
 	return slices.Collect(c.EachObject(kind, namespace))
 }
 
-// EachObject is [Cluster.Objects] for many objects: it copies each when its turn comes, so that
-// not all copies take memory at once. What is removed meanwhile is left out.
+// EachObject is like [Cluster.Objects], but copies one object at a time, which saves memory in a
+// large cluster. It skips objects that are removed during the iteration.
 func (c *Cluster) EachObject(kind, namespace string) iter.Seq[jobsim.Object] {
 	c = c.orZero()
 	switch t := c.tables.of(kind); {
@@ -173,8 +171,8 @@ func eachStored(t anyTable, namespace string) iter.Seq[jobsim.Object] {
 	}
 }
 
-// Object returns a copy of the object of a kind and name, or nil if there is none. Events
-// are not found by name; see [Cluster.EventsOn].
+// Object returns a copy of the object with the given kind and name, or nil if it does not exist. It
+// does not find events; use [Cluster.EventsOn] for those.
 func (c *Cluster) Object(kind, namespace, name string) jobsim.Object {
 	c = c.orZero()
 	if t := c.tables.of(kind); t != nil {
@@ -190,13 +188,13 @@ func (c *Cluster) Object(kind, namespace, name string) jobsim.Object {
 	return nil
 }
 
-// Kinds returns the kinds of objects that are simulated.
+// Kinds returns the names of the simulated kinds, such as "Job" and "Pod".
 func (c *Cluster) Kinds() []string {
 	return legible.Each(c.APIResources(), func(r jobsim.APIResource) string { return r.Kind })
 }
 
-// APIResources returns what the API server serves: the kinds of objects that
-// are simulated.
+// APIResources describes the resources that the simulated API server serves, like kubectl
+// api-resources.
 func (c *Cluster) APIResources() []jobsim.APIResource {
 	var list []jobsim.APIResource
 	for i := range kinds {

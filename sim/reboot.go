@@ -6,19 +6,26 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 
-// RestartKubelet restarts the kubelet of a node: it finds its containers as they are, and forgets
-// how often they have failed, and what the node has run out of. What waits in a crash loop starts at once, and so
-// does the pull of an image that could not be had. Probes are counted anew, a pod that is being stopped has its whole grace period
-// again, and one that is being evicted goes on. A pod that the node would not take any more, since it has other labels or
-// taints, or less room, is stopped and has failed.
+// RestartKubelet restarts the kubelet on the named node. Running containers are not restarted, but
+// the kubelet loses its in-memory state, including back-offs and resource pressure.
+//
+// Containers in CrashLoopBackOff restart immediately, and failed image pulls are retried
+// immediately. Probe counters are reset. A terminating pod gets its full grace period again, and a
+// pod that the kubelet was evicting keeps running.
+//
+// The kubelet also admits its pods again. If a pod no longer fits the node's labels, taints or
+// capacity, the kubelet stops the pod and marks it Failed.
 func (c *Cluster) RestartKubelet(name string) error {
 	return c.setNode(name, func(n *node) { c.kubelets.restart(c, n) })
 }
 
-// RebootNode reboots a machine, which is back before it is missed. Its containers have ended, with
-// the exit code 255 and the reason Unknown that containerd gives them then; what follows is what
-// their restart policies say. A pod that goes on begins anew, with its init containers. In one whose own
-// policy is Never nothing starts again: if a container of it is to be restarted, it stays Running for ever.
+// RebootNode reboots the named node. The node is back before the control plane notices. Its
+// containers terminate with exit code 255 and reason Unknown, as containerd reports after a reboot,
+// and their restart policies decide what happens next. A pod that restarts runs its init containers
+// again.
+//
+// Nothing restarts in a pod whose pod-level restartPolicy is Never. If a container in such a pod
+// has its own policy that calls for a restart, the pod stays Running forever.
 func (c *Cluster) RebootNode(name string) error {
 	return c.setNode(name, func(n *node) {
 		for w := range c.kubelets.on(c, n) {

@@ -2,10 +2,10 @@ package sim
 
 import "slices"
 
-// RemoveNode removes a node and its machine, as the end of a spot instance does. No kubelet reports how
-// its containers have ended, so that the pods stay as they were until the pod garbage collector
-// finds that their node is gone, 40 to 60 s later: then they are Failed, with the condition
-// DisruptionTarget, and deleted (upstream: gcOrphaned).
+// RemoveNode deletes a node and shuts down its machine, as when a spot instance is reclaimed. No
+// kubelet reports that the containers have stopped, so the status of the pods does not change at
+// first. After 40 to 60s, the pod garbage collector notices that the node is gone. It marks the
+// pods Failed, adds the DisruptionTarget condition and deletes them (upstream: gcOrphaned).
 func (c *Cluster) RemoveNode(name string) error {
 	return c.setNode(name, func(n *node) {
 		c.nodeLifecycle.removed(n)

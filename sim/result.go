@@ -15,8 +15,9 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Result says what has become of a Job, and why. It is a plain value that shares nothing with the
-// cluster and can be compared with go-cmp or reflect.DeepEqual. Printing it gives the explanation.
+// Result describes the outcome of a Job and explains it. Printing a Result prints the explanation.
+// It is a plain value that shares no memory with the cluster, and it can be compared with go-cmp or
+// reflect.DeepEqual.
 type Result struct {
 	// Namespace and Name identify the Job.
 	Namespace string `json:"namespace"`
@@ -37,39 +38,43 @@ type Result struct {
 	Active    int `json:"active"`
 	Succeeded int `json:"succeeded"`
 	Failed    int `json:"failed"`
-	// FailedIndexes are the indexes that have failed for good, in ascending order.
+	// FailedIndexes are the completion indexes that have failed and will not be retried, in
+	// ascending order.
 	FailedIndexes []int `json:"failedIndexes,omitempty"`
 
-	// Runs are the container runs in the order in which they started, including those of deleted
-	// pods. They are recorded only with [Config.RecordRuns], which RunsRecorded reports. RunsCut is
-	// set if the Job had more than [MaxRecordedRuns] runs or pods, and the later ones are missing.
+	// Runs lists the Job's container runs in start order, including the runs in deleted pods. Runs
+	// are recorded only if [Config.RecordRuns] is set, and RunsRecorded reports whether it was.
+	// RunsCut reports that later runs are missing because the Job had more than [MaxRecordedRuns]
+	// runs or pods.
 	Runs         []ContainerRun `json:"runs,omitempty"`
 	RunsRecorded bool           `json:"runsRecorded"`
 	RunsCut      bool           `json:"runsCut,omitempty"`
 
-	// Explanation holds the lines of String. Their wording may change between releases.
+	// Explanation holds the lines of text that [Result.String] returns. Their wording may change
+	// between releases.
 	Explanation []string `json:"explanation"`
 }
 
-// The statuses of a [Result] that are not Job conditions.
+// These values of [Result.Status] are not Kubernetes Job conditions.
 const (
-	// JobRunning is a Job that has not finished and is not suspended. It may be stuck.
+	// JobRunning means that the Job has not finished and is not suspended. It may be stuck.
 	JobRunning job.ConditionType = "Running"
-	// JobDeleted is a Job that was deleted before it finished.
+	// JobDeleted means that the Job was deleted before it finished.
 	JobDeleted job.ConditionType = "Deleted"
 )
 
-// MaxRecordedRuns is the most container runs that a [Result] lists.
+// MaxRecordedRuns is the maximum number of container runs that a [Result] lists.
 const MaxRecordedRuns = explain.MaxRuns
 
 // ContainerRun describes one execution of a container, from its start to its exit.
 type ContainerRun struct {
-	// Pod and Container say where the run took place.
+	// Pod and Container are the names of the pod and the container.
 	Pod       string `json:"pod"`
 	Container string `json:"container"`
 	// Index is the pod's completion index, or -1 if it has none.
 	Index int `json:"index"`
-	// Start and End are virtual times since the start of the cluster.
+	// Start and End are the virtual times at which the run started and ended, measured from the
+	// start of the cluster.
 	Start time.Duration `json:"start"`
 	End   time.Duration `json:"end"`
 	// Exited reports whether the run is known to have ended. If not, End, ExitCode and Reason are zero.
@@ -108,11 +113,11 @@ const (
 	WaitStart WaitCause = "ContainerCreating"
 )
 
-// String explains the result in a few lines, down to the first cause.
+// String returns a few lines that describe the Job's outcome and its root cause.
 func (r Result) String() string { return strings.Join(r.Explanation, "\n") }
 
-// Waits returns the waits before restarts and replacement pods, in order: the Wait of each run
-// that is a Retry.
+// Waits returns the delay before each container restart and each replacement pod, in order. These
+// are the Wait values of the Runs that have Retry set.
 func (r Result) Waits() []time.Duration {
 	var waits []time.Duration
 	for _, run := range r.Runs {
@@ -123,12 +128,14 @@ func (r Result) Waits() []time.Duration {
 	return waits
 }
 
-// RunJob runs one Job in a new default cluster whose containers do what w says, and returns the
-// result. A nil w means [workload.Default]. The Job is not modified.
+// RunJob simulates one Job in a new cluster with default settings and returns the result. The
+// workload w decides what the Job's containers do. If w is nil, RunJob uses [workload.Default].
+// RunJob does not modify j.
 //
-// A Job that fails is no error. Nor is a Job that waits forever: its result has the status
-// [JobRunning] or job.Suspended, and says what the Job waits for. RunJob returns an error if the Job
-// or the workload is invalid, or if the run reaches a default bound of [Config].
+// A failed Job is not an error, and neither is a Job that would wait forever. A waiting Job has the
+// status [JobRunning] or job.Suspended, and the result explains what it is waiting for. RunJob
+// returns an error if the Job or the workload is invalid, or if the simulation reaches a default
+// limit such as [DefaultMaxSteps].
 func RunJob(j *job.Job, w workload.Workload) (Result, error) {
 	c, err := New(Config{Workload: w, RecordRuns: true})
 	if err != nil {
@@ -147,9 +154,9 @@ func RunJob(j *job.Job, w workload.Workload) (Result, error) {
 	return r, err
 }
 
-// Result returns what has become of a Job so far. A removed Job has a result as long as it is kept;
-// see [Config.KeepRemoved]. Without [Config.RecordRuns], the result has only the status and the
-// counts, and its Duration is in whole seconds.
+// Result returns the outcome of the named Job so far. A deleted Job has a result while the cluster
+// retains it; see [Config.KeepRemoved]. Unless [Config.RecordRuns] is set, the result has the
+// status and the counts but no runs or causes, and its Duration is in whole seconds.
 func (c *Cluster) Result(namespace, name string) Result {
 	r := c.orZero().jobs.findKept(namespace, name)
 	if r == nil {
@@ -231,9 +238,10 @@ func (c *Cluster) runsOf(rec *explain.Record) (runs []ContainerRun) {
 	return runs
 }
 
-// Explain explains every CronJob, and every other Job as [Result.String] does, with a blank line
-// between them. It includes the removed Jobs that are still kept. Without [Config.RecordRuns] the
-// Jobs of a CronJob are listed one by one.
+// Explain returns an explanation of every CronJob and Job, separated by blank lines. It includes
+// deleted Jobs that the cluster still retains. Each Job is explained as in [Result.String]. If
+// [Config.RecordRuns] is set, the Jobs of a CronJob are summarized as in [Cluster.ExplainCronJob]
+// instead.
 func (c *Cluster) Explain() string {
 	c = c.orZero()
 	var texts []string
@@ -251,8 +259,8 @@ func (c *Cluster) Explain() string {
 	return strings.Join(texts, "\n\n")
 }
 
-// ExplainCronJob summarizes all Jobs that a CronJob has had. Jobs that went the same way are
-// counted and explained once. It needs [Config.RecordRuns].
+// ExplainCronJob returns a summary of all Jobs that the named CronJob has created. Jobs with the
+// same outcome and cause are counted together and explained once. It requires [Config.RecordRuns].
 func (c *Cluster) ExplainCronJob(namespace, name string) string {
 	cron := c.orZero().cronJobs.find(namespace, name)
 	switch {

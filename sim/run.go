@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// RunFor lets d of virtual time pass and serves all that is due in it, the
-// last moment included.
+// RunFor runs the cluster for d of virtual time. Tasks that are due exactly at the end of that
+// period also run.
 func (c *Cluster) RunFor(d time.Duration) error {
 	c = c.orZero()
 	if d < 0 {
@@ -39,12 +39,13 @@ func (c *Cluster) RunFor(d time.Duration) error {
 	return nil
 }
 
-// RunUntil lets time pass until the condition holds. It looks whenever
-// something has happened, and at once. If nothing is left to happen and the
-// condition still does not hold, it returns an [*IdleError]; also when a bound of the
-// [Config] is reached and only retries are left that come to what they came to before: until
-// then the condition might have been about their number, or the time. In the condition a run is
-// refused.
+// RunUntil runs the cluster until condition returns true. It calls condition before the first step
+// and after every step. The condition must not run the cluster.
+//
+// If no scheduled tasks are left and the condition is still false, RunUntil returns an
+// [*IdleError]. Unlike [Cluster.Run], it keeps going through endless retries, because the condition
+// might depend on the time or on the number of retries. If only such retries are left when it
+// reaches a limit of the [Config], it returns an *IdleError instead of a [*BoundError].
 func (c *Cluster) RunUntil(condition func(*Cluster) bool) error {
 	if condition == nil {
 		return errors.New("sim: RunUntil: the condition is nil")
@@ -64,17 +65,16 @@ func (c *Cluster) RunUntil(condition func(*Cluster) bool) error {
 	return nil
 }
 
-// Run lets time pass until the cluster is settled (see [Cluster.Settled]) and
-// every function that was given to [Cluster.At] has been called. It does not wait
-// for the ttlSecondsAfterFinished of a finished Job, unless they are 0.
+// Run runs the cluster until every Job has finished and every pod has terminated (see
+// [Cluster.Settled]), and every function passed to [Cluster.At] has been called. It does not wait
+// for a finished Job's ttlSecondsAfterFinished to expire, unless the value is 0.
 //
-// Where something waits for ever there is no such moment, and Run returns an
-// [*IdleError]: as soon as nothing is left to happen, or only retries that will come to
-// what they came to before, such as the pull of an image that is never there. A function
-// of the caller's, such as that of [Cluster.Watch], must not count on more of them.
+// If something would wait forever, Run returns an [*IdleError]. It does so as soon as no scheduled
+// tasks are left, or only retries whose result cannot change, such as pulls of a missing image.
+// Callbacks such as those of [Cluster.Watch] must not rely on seeing further retries.
 //
-// Nor is there one with a CronJob that has always another slot: once no function is left
-// that may change it, Run returns an [*EndlessError].
+// A CronJob that keeps scheduling Jobs never finishes. If the cluster has one, and no function
+// passed to At is still pending, Run returns an [*EndlessError].
 func (c *Cluster) Run() error {
 	if err := c.mayRun(); err != nil {
 		return err
@@ -89,10 +89,9 @@ func (c *Cluster) Run() error {
 	}
 }
 
-// Settled reports whether every Job is finished, every pod has ended, and
-// the garbage collector has nothing left to delete with an owner. What has ended may still be
-// cleared away later: a Job by its time to live, and pods whose node was removed or that are more than
-// Config.TerminatedPodGCThreshold.
+// Settled reports whether every Job has finished, every pod has terminated, and no cascading
+// deletion is in progress. A settled cluster may still delete objects later: Jobs whose TTL
+// expires, pods whose node was removed, and pods in excess of [Config.TerminatedPodGCThreshold].
 func (c *Cluster) Settled() bool {
 	c = c.orZero()
 	return !slices.ContainsFunc(c.controllers, controller.busy) && !slices.ContainsFunc(c.watches, (*watch).pending)
@@ -125,7 +124,8 @@ func (c *Cluster) endless() error {
 	return nil
 }
 
-// JobFinished is a condition for RunUntil: the Job is Complete or Failed.
+// JobFinished returns a condition for [Cluster.RunUntil] that is true when the named Job is
+// Complete or Failed.
 func JobFinished(namespace, name string) func(*Cluster) bool {
 	return func(c *Cluster) bool {
 		r := c.orZero().jobs.find(namespace, name)
@@ -133,10 +133,10 @@ func JobFinished(namespace, name string) func(*Cluster) bool {
 	}
 }
 
-// JobGoesOn reports whether something is planned that may bring an unfinished Job further: that
-// a run of its pods starts or ends, a retry that need not come to what the last one came to, or
-// a deadline. Of a Job that hangs it is false, though what others do may still help it: a pod
-// that makes room on a node, or an edit.
+// JobGoesOn reports whether an unfinished Job can still make progress by itself. That is the case
+// if a container start or exit, a deadline, or a retry that might have a different result is
+// scheduled for the Job. It returns false for a stuck Job, even though an outside change could
+// still unblock it, such as an edit or another pod freeing capacity.
 func (c *Cluster) JobGoesOn(namespace, name string) bool {
 	c = c.orZero()
 	r := c.jobs.find(namespace, name)
@@ -153,9 +153,9 @@ func (c *Cluster) JobGoesOn(namespace, name string) bool {
 	return false
 }
 
-// At arranges for f to be called when t has passed since the start, or at the
-// present moment if that is later. f may change the cluster; it must not run
-// it. An error from f ends the run that serves it, and is returned from there.
+// At schedules f to be called at virtual time t, measured from the start of the cluster. If t has
+// already passed, f is scheduled for the current time. f may change the cluster but must not run
+// it. If f returns an error, the run stops and returns that error, wrapped.
 func (c *Cluster) At(t time.Duration, f func(*Cluster) error) {
 	c = c.orZero()
 	c.planned++

@@ -9,66 +9,70 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 )
 
-// Slot is a slot of a CronJob with what became of it in a run.
+// Slot is one time at which a CronJob's schedule fires, together with what happened to it in a
+// simulation. For example, "0 3 * * *" has one slot every day at 03:00.
 type Slot struct {
-	// Slot has the time and whether a Job was created, and when. Its Outcome is
-	// what the controller decided when it looked at the slot, see
-	// [cronjob.SlotDecision], or one of those below.
+	// Slot holds the scheduled time, and whether and when a Job was created. Its Outcome is the
+	// controller's decision (see [cronjob.SlotDecision]), or [SlotIsUnseen] or [SlotIsDropped] if
+	// the controller made no decision.
 	cronjob.Slot
-	// Namespace and CronJob say whose slot it is.
+	// Namespace and CronJob identify the CronJob that the slot belongs to.
 	Namespace, CronJob string
-	// Job is the name of the slot's Job; empty: there is none.
+	// Job is the name of the Job that was created for the slot, or empty if there is none.
 	Job string
-	// Result is how the Job ended; empty: there is none.
+	// Result is how the slot's Job ended, or empty if the slot has no Job.
 	Result SlotResult
-	// End is when the Job ended or was deleted, and Runs otherwise; zero: not by
-	// the end of the run.
+	// End is when the slot's Job finished or was deleted. It is zero if that had not happened by
+	// the end of the simulation.
 	End time.Time
-	// Overlaps counts the Jobs of the CronJob that had not ended when this one was
-	// created.
+	// Overlaps is the number of the CronJob's other Jobs that were still unfinished when this
+	// slot's Job was created.
 	Overlaps int
 }
 
-// The outcomes of a slot about which the controller decided nothing.
+// These are the outcomes of slots for which the CronJob controller made no decision.
 const (
-	// SlotIsUnseen is a slot after which the controller did not look at the CronJob:
-	// it was down, or the run ended before.
+	// SlotIsUnseen means that the controller did not sync the CronJob after the scheduled time,
+	// because the controller was down or the simulation ended first.
 	SlotIsUnseen cronjob.SlotOutcome = "Unseen"
-	// SlotIsDropped is one that the CronJob had no longer, since its schedule or
-	// time zone was edited.
+	// SlotIsDropped means that an edit to the CronJob's schedule or time zone removed the slot.
 	SlotIsDropped cronjob.SlotOutcome = "ScheduleEdited"
 )
 
-// SlotResult is how the Job of a slot ended.
+// SlotResult describes how the Job of a [Slot] ended.
 type SlotResult string
 
-// The results.
+// These are the possible values of [Slot.Result].
 const (
-	// SlotCompleted and SlotFailed are Jobs that ended by themselves.
+	// SlotCompleted and SlotFailed mean that the Job finished with the Complete or Failed
+	// condition.
 	SlotCompleted SlotResult = "Complete"
 	SlotFailed    SlotResult = "Failed"
-	// SlotReplaced is a Job that the controller deleted in favour of the next one,
-	// and SlotDeleted one that was deleted otherwise before its end.
+	// SlotReplaced means that the controller deleted the Job to start the next one
+	// (concurrencyPolicy: Replace). SlotDeleted means that the Job was deleted for another reason
+	// before it finished.
 	SlotReplaced SlotResult = "Replaced"
 	SlotDeleted  SlotResult = "Deleted"
-	// SlotUnfinished is a Job that had not ended by the end of the run.
+	// SlotUnfinished means that the Job had not finished by the end of the simulation.
 	SlotUnfinished SlotResult = "Unfinished"
 )
 
-// Slots runs the cluster for d, as [Cluster.RunFor] does, and hands out what
-// becomes of each slot of a CronJob on the way, in the order of the slots, each
-// as soon as it and all before it are decided: one with a Job when that ends, and
-// one without when the next has come. What the schedule alone decides, such as
-// slots that a clock change leaves out, is as in [cronjob.Controller.Slots].
-// Between two slots the cluster may be looked at; to break off ends the run there.
+// Slots runs the cluster for d, like [Cluster.RunFor], and yields each [Slot] of the named CronJob
+// in schedule order. A slot is yielded once its outcome and the outcomes of all earlier slots are
+// known. For a slot with a Job, the outcome is known when the Job ends. For a slot without a Job,
+// it is known when the next slot is due.
 //
-// The slots are those of the CronJob as it is at the beginning, and of whatever
-// Jobs it gets. Of those that wait for a Job to end only the ones with a Job are
-// kept. An error that ends the run comes last, with a zero Slot.
+// The loop body may read the cluster. Breaking out of the loop stops the run. If the run fails, the
+// last pair holds a zero Slot and the error.
 //
 //	for s, err := range c.Slots("default", "backup", 365*24*time.Hour) {
 //		…
 //	}
+//
+// The slots come from the CronJob's schedule at the time of the call, plus a slot for any other Job
+// that the CronJob creates. Outcomes that depend only on the schedule, such as times skipped by
+// daylight saving, are the same as in [cronjob.Controller.Slots]. While Slots waits for a Job to
+// end, it buffers only the later slots that have a Job.
 func (c *Cluster) Slots(namespace, name string, d time.Duration) iter.Seq2[Slot, error] {
 	return c.slotsOf(d, func() ([]*cronJobRow, error) {
 		r := c.cronJobs.find(namespace, name)
@@ -79,9 +83,9 @@ func (c *Cluster) Slots(namespace, name string, d time.Duration) iter.Seq2[Slot,
 	})
 }
 
-// AllSlots is Slots for all CronJobs of the cluster, in one run. The slots of each come in
-// their order; those of different ones come as they are decided. A CronJob whose schedule
-// never fires has none.
+// AllSlots is like [Cluster.Slots], but yields the slots of all CronJobs in a single run. Each
+// CronJob's slots are in schedule order. Slots of different CronJobs are interleaved as their
+// outcomes become known. A CronJob whose schedule never fires has no slots.
 func (c *Cluster) AllSlots(d time.Duration) iter.Seq2[Slot, error] {
 	return c.slotsOf(d, func() (list []*cronJobRow, err error) {
 		for r := range c.cronJobs.all("") {

@@ -6,9 +6,9 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// Next returns when the next thing is due, as time since the start; ok is false
-// where nothing is left to happen. That the CronJob controller looks again at what
-// has not changed (see ResyncPeriod in [Config]) does not count.
+// Next returns the time of the next scheduled task, measured from the start of the cluster. If
+// there is no such task, ok is false. Periodic resyncs of unchanged CronJobs (see
+// [Config.ResyncPeriod]) do not count as tasks.
 func (c *Cluster) Next() (at time.Duration, ok bool) {
 	c = c.orZero()
 	if c.isZero() {
@@ -18,14 +18,13 @@ func (c *Cluster) Next() (at time.Duration, ok bool) {
 	return at, ok && !c.onlyResyncs()
 }
 
-// Step moves the time to what is due next, and serves that: one step of a run. It
-// is for a caller who has something to do between the steps, such as to let
-// goroutines react to what has changed. Where nothing is left to happen it returns
-// an [*IdleError].
+// Step advances virtual time to the next scheduled task and runs that one task. Use it to do your
+// own work between steps, such as letting goroutines react to a change. If no tasks are left, Step
+// returns an [*IdleError].
 func (c *Cluster) Step() error { return c.runStep() }
 
-// Done reports whether [Cluster.Run] would return now. The error is the one that
-// Run would return: a [*PanicError], an [*EndlessError], or an [*IdleError] where only retries are left.
+// Done reports whether [Cluster.Run] would return now. It also returns the error that Run would
+// return: a [*PanicError], an [*EndlessError], or an [*IdleError] if only endless retries are left.
 func (c *Cluster) Done() (bool, error) {
 	c = c.orZero()
 	if c.isZero() {
@@ -37,13 +36,13 @@ func (c *Cluster) Done() (bool, error) {
 	return c.isOver()
 }
 
-// UpdateStatus stores the status of an object and nothing else of it, as a client
-// does through the subresource: a test that sets the phase of a pod, or the
-// controller of a Job with managedBy. The object is found by its namespace and
-// name. One with a UID or a resourceVersion must be that one.
+// UpdateStatus replaces the stored status of an object with the status of o, like an update of the
+// status subresource. Use it to set a pod's phase in a test, or to act as the controller of a Job
+// that sets managedBy. The object is looked up by namespace and name. If o has a UID or a
+// resourceVersion, it must match the stored object.
 //
-// The error is an *[APIError] or, for a status that the API server refuses, a
-// *jobsim.InvalidError.
+// UpdateStatus returns a *jobsim.InvalidError if the status is invalid, and an *[APIError] for
+// other rejections.
 func (c *Cluster) UpdateStatus(o jobsim.Object) error {
 	if c.isZero() {
 		return errZeroCluster

@@ -8,23 +8,24 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Step is something that happens to a cluster at a time; see [Config.Steps].
+// Step is a change to make to a cluster at a given time; see [Config.Steps].
 type Step struct {
-	// At is the time since the start.
+	// At is when to make the change, measured from the start of the cluster.
 	At time.Duration
-	// Do changes the cluster, as a function that is given to [Cluster.At] does. Clusters
-	// that are made of one Config share it: it must not keep anything.
+	// Do makes the change, like a function passed to [Cluster.At]. It must not keep state, because
+	// all clusters created from the same Config share it.
 	Do func(*Cluster) error
-	// Chance is the probability that it happens, drawn from the cluster's seed and the place of the
-	// Step in the Config; zero: it does.
+	// Chance is the probability that the step happens. The outcome depends on the cluster's seed
+	// and the step's position in [Config.Steps]. Zero means that the step always happens.
 	Chance workload.Probability
 }
 
-// PodQuota is a ResourceQuota on the number of pods of a namespace; see [Cluster.SetPodQuota].
+// PodQuota is a ResourceQuota that limits the number of pods in a namespace; see
+// [Cluster.SetPodQuota].
 type PodQuota struct {
-	// Namespace is where the pods are counted; empty: the default one. Name is that of the quota.
+	// Namespace and Name identify the quota. An empty Namespace means "default".
 	Namespace, Name string
-	// Pods is the most that may be there and not have ended.
+	// Pods is the maximum number of non-terminated pods in the namespace.
 	Pods int
 }
 
@@ -46,8 +47,8 @@ func (c *Cluster) happens(i int, chance workload.Probability) bool {
 	return chance == 0 || draw.Chance(chance)
 }
 
-// Planned returns how many functions that were given to [Cluster.At], and Steps of the Config,
-// are still to be called.
+// Planned returns the number of functions scheduled with [Cluster.At] or [Config.Steps] that have
+// not been called yet.
 func (c *Cluster) Planned() int { return c.orZero().planned }
 
 // validatePlans returns what is wrong with the Quotas and the Steps.

@@ -16,10 +16,11 @@ func (c *Cluster) bounded(kind BoundKind, bound string) error {
 	return &BoundError{Kind: kind, Bound: bound, At: c.now, Going: c.going(), Seed: c.cfg.Seed}
 }
 
-// BoundKind identifies a bound on a run. Except for StallBound, it is the name of a field of [Config].
+// BoundKind identifies a limit that can stop a simulation. Except for StallBound, its value is the
+// name of the [Config] field that sets the limit.
 type BoundKind string
 
-// The bounds of a run.
+// These are the limits that a [BoundError] can report.
 const (
 	TimeBound BoundKind = "MaxTime"
 	StepBound BoundKind = "MaxSteps"
@@ -29,17 +30,19 @@ const (
 	StallBound BoundKind = "Stall"
 )
 
-// BoundError says that a run went as far as its Config lets it.
+// BoundError is returned when a simulation stops because it reached a limit, such as
+// [Config.MaxTime] or [Config.MaxSteps].
 type BoundError struct {
-	// Kind is which bound was reached.
+	// Kind identifies the limit that was reached.
 	Kind BoundKind
-	// Bound is the bound in words: "10m0s of virtual time".
+	// Bound describes the limit, such as "10m0s of virtual time".
 	Bound string
-	// At is the virtual time since the start.
+	// At is the virtual time at which the run stopped, measured from the start of the cluster.
 	At time.Duration
-	// Going lists what was still going on, a line each.
+	// Going describes the CronJobs, unfinished Jobs and non-terminated pods, one per line. After
+	// ten lines, a final line counts the rest.
 	Going []string
-	// Seed repeats the run.
+	// Seed is the [Config.Seed] that reproduces the run.
 	Seed uint64
 }
 
@@ -51,18 +54,21 @@ func (e *BoundError) Error() string {
 	return fmt.Sprintf("sim: stopped at %s: the bound of %s was reached (seed %d)%s", e.At, e.Bound, e.Seed, still(e.Going))
 }
 
-// IdleError says that something waits for ever: nothing is left to happen although not all is
-// done, or the condition of RunUntil does not hold.
+// IdleError is returned when a simulation would wait forever. The cluster can make no more
+// progress, but a Job or pod has not finished, or the condition passed to [Cluster.RunUntil] is
+// still false.
 type IdleError struct {
-	// At is the virtual time since the start.
+	// At is the virtual time at which the run stopped, measured from the start of the cluster.
 	At time.Duration
-	// Repeats is set where retries go on for ever which will come to what they came to before.
+	// Repeats reports whether the cluster would keep retrying forever with the same result, for
+	// example by pulling a missing image. If it is false, no scheduled tasks are left at all.
 	Repeats bool
-	// Waits are the pods that have not ended, the first ten, and what they wait for.
+	// Waits describes what each non-terminated pod is waiting for. It lists at most ten pods.
 	Waits []Wait
-	// Going lists what was still going on, a line each.
+	// Going describes the CronJobs, unfinished Jobs and non-terminated pods, one per line. After
+	// ten lines, a final line counts the rest.
 	Going []string
-	// Seed repeats the run.
+	// Seed is the [Config.Seed] that reproduces the run.
 	Seed uint64
 }
 
@@ -78,13 +84,12 @@ func (c *Cluster) idle(repeats bool) *IdleError {
 	return &IdleError{At: c.now, Repeats: repeats, Waits: c.waits(), Going: c.going(), Seed: c.cfg.Seed}
 }
 
-// EndlessError says that a run which ends when all is done never will: the
-// schedule of a CronJob has always another slot. [Cluster.RunFor] and
-// [Cluster.RunUntil] say how far to go instead.
+// EndlessError is returned by [Cluster.Run] when the run would never end because a CronJob keeps
+// scheduling Jobs. Use [Cluster.RunFor] or [Cluster.RunUntil] instead.
 type EndlessError struct {
-	// At is the virtual time since the start.
+	// At is the virtual time at which the run stopped, measured from the start of the cluster.
 	At time.Duration
-	// CronJobs are the CronJobs, as namespace/name, in the order of creation.
+	// CronJobs lists the CronJobs that keep scheduling Jobs, as namespace/name, in creation order.
 	CronJobs []string
 }
 
@@ -93,8 +98,8 @@ func (e *EndlessError) Error() string {
 		"or suspend or delete the CronJob at some time", e.At, strings.Join(e.CronJobs, ", "))
 }
 
-// IsBound reports whether the error says that a run was stopped before its
-// end: a [*BoundError] or an [*IdleError].
+// IsBound reports whether err is or wraps a [*BoundError] or an [*IdleError]. Both mean that a
+// simulation stopped before it finished.
 func IsBound(err error) bool {
 	var bound *BoundError
 	var idle *IdleError
@@ -157,14 +162,15 @@ func podState(p *pod.Pod) string {
 	}
 }
 
-// Wait is what a pod waits for.
+// Wait describes what a pod is waiting for; see [IdleError.Waits].
 type Wait struct {
-	// Pod is namespace/name.
+	// Pod identifies the pod, as namespace/name.
 	Pod string
-	// Container is the one that waits, or runs; empty: the pod itself waits for a node.
+	// Container is the name of the container that is waiting or still running. It is empty if the
+	// pod is waiting to be scheduled.
 	Container string
-	// Reason and Message are those of the status, such as ImagePullBackOff. They are empty for
-	// a container that runs.
+	// Reason and Message come from the status of the container or pod. An example of a Reason is
+	// ImagePullBackOff. Both are empty if the container is running.
 	Reason, Message string
 }
 

@@ -8,36 +8,34 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 
-// Totals sum up what has happened in a cluster so far. What was removed since
-// counts too.
+// Totals holds cumulative statistics for a cluster. They include Jobs and pods that have since been
+// deleted.
 type Totals struct {
-	// Jobs is how many Jobs were created, Complete and Failed how many of them have
-	// become that.
+	// Jobs is the number of Jobs created. Complete and Failed are the numbers of Jobs that finished
+	// with each condition.
 	Jobs, Complete, Failed int64
-	// FirstFailure is the reason of the condition Failed of the Job that failed
-	// first; empty: none has.
+	// FirstFailure is the failure reason of the first Job that failed, such as
+	// BackoffLimitExceeded. It is empty if no Job has failed.
 	FirstFailure string
-	// Finished is when the latest Job became Complete or Failed, as time since the
-	// start and without rounding; 0: none has.
+	// Finished is the exact time at which a Job most recently became Complete or Failed, measured
+	// from the start of the cluster. It is zero if no Job has finished.
 	Finished time.Duration
 
-	// Pods is how many pods were created for Jobs. One that a Job adopts later is not.
+	// Pods is the number of pods created for Jobs. Pods that a Job adopted later are not counted.
 	Pods int64
-	// Restarts is how many runs of containers came after the first one of the same
-	// container in the same pod. It is the sum of all restartCounts of the pods, and
-	// also counts sidecars.
+	// Restarts is the total number of container restarts, including restarts of sidecars. It equals
+	// the sum of restartCount over all pods.
 	Restarts int64
-	// RunTime is how long containers ran, those that are running left out. Two
-	// that run side by side for a second count as two seconds.
+	// RunTime is the total duration of all container runs that have ended. Two containers that run
+	// in parallel for one second count as two seconds.
 	RunTime time.Duration
-	// WastedTime is the part of RunTime that came to nothing: the runs that ended
-	// with an exit code other than 0, on their own or because they were stopped. A
-	// sidecar, which is stopped at the end of each pod, is left out.
+	// WastedTime is the part of RunTime spent in runs that ended with a nonzero exit code, whether
+	// they failed by themselves or were stopped. Sidecars are excluded, because they are stopped
+	// whenever their pod ends.
 	WastedTime time.Duration
 }
 
-// Totals returns what has happened so far. It costs nothing: the sums are kept
-// anyway.
+// Totals returns the cluster's cumulative statistics. It takes constant time.
 func (c *Cluster) Totals() Totals { return c.orZero().totals }
 
 // startTotals counts what can be seen in the store. The runs of containers are

@@ -10,10 +10,9 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// UpdateJob changes a Job's spec, labels or annotations: edit gets a copy of the
-// Job as stored, and what it makes of it is checked and stored as the API
-// server would. Changes of the status are not kept. It is [Cluster.Update] for
-// a Job.
+// UpdateJob changes a Job's spec, labels or annotations. It calls edit with a copy of the stored
+// Job, then validates and stores the result as the API server does. Changes to the status are
+// ignored. See [Cluster.Update] for the errors.
 func (c *Cluster) UpdateJob(namespace, name string, edit func(*job.Job)) error {
 	if edit == nil {
 		return errNilEdit
@@ -21,8 +20,8 @@ func (c *Cluster) UpdateJob(namespace, name string, edit func(*job.Job)) error {
 	return c.Update(job.Kind, namespace, name, func(o jobsim.Object) { edit(o.(*job.Job)) })
 }
 
-// UpdateCronJob is [Cluster.Update] for a CronJob. An edit of the schedule or the
-// time zone does not take back a wake-up of the controller that is queued.
+// UpdateCronJob is like [Cluster.Update] for a CronJob. Changing the schedule or the time zone does
+// not cancel a sync that the controller has already queued.
 func (c *Cluster) UpdateCronJob(namespace, name string, edit func(*cronjob.CronJob)) error {
 	if edit == nil {
 		return errNilEdit
@@ -30,13 +29,12 @@ func (c *Cluster) UpdateCronJob(namespace, name string, edit func(*cronjob.CronJ
 	return c.Update(cronjob.Kind, namespace, name, func(o jobsim.Object) { edit(o.(*cronjob.CronJob)) })
 }
 
-// Update changes an object of a kind, such as "Job": edit gets a copy of the
-// object as stored, and what it makes of it is checked and stored as the API
-// server would. edit must not change the cluster.
+// Update changes the named object of the given kind, such as "Job". It calls edit with a copy of
+// the stored object, then validates and stores the result as the API server does. edit must not
+// change the cluster.
 //
-// The error is an *[APIError] for an object that is not there, or whose
-// resourceVersion edit has set to another than the stored one; it is a
-// *jobsim.InvalidError for a change that the API server refuses.
+// Update returns an *[APIError] if the object does not exist, or if edit sets a resourceVersion
+// that differs from the stored one. It returns a *jobsim.InvalidError if the change is invalid.
 func (c *Cluster) Update(kind, namespace, name string, edit func(jobsim.Object)) error {
 	if edit == nil {
 		return errNilEdit
@@ -48,7 +46,7 @@ func (c *Cluster) Update(kind, namespace, name string, edit func(jobsim.Object))
 	return t.update(c, actorUser, namespace, name, edit)
 }
 
-// DryRunUpdate returns the object as [Cluster.Update] would store it, and changes nothing.
+// DryRunUpdate returns the object as [Cluster.Update] would store it, without changing the cluster.
 func (c *Cluster) DryRunUpdate(kind, namespace, name string, edit func(jobsim.Object)) (jobsim.Object, error) {
 	if edit == nil {
 		return nil, errNilEdit

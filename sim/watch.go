@@ -10,24 +10,24 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// WatchType is what a revision did to its object.
+// WatchType says whether an object was added, modified or deleted.
 type WatchType string
 
-// The types of revisions.
+// These are the types of watch events, as in the Kubernetes watch API.
 const (
 	Added    WatchType = "ADDED"
 	Modified WatchType = "MODIFIED"
 	Deleted  WatchType = "DELETED"
 )
 
-// WatchEvent is one revision of an object.
+// WatchEvent describes one change to an object, like an event in a Kubernetes watch.
 type WatchEvent struct {
-	// At is the virtual time since the start.
+	// At is the virtual time of the change, measured from the start of the cluster.
 	At time.Duration
-	// Type is what the revision did.
+	// Type is Added, Modified or Deleted.
 	Type WatchType
-	// Object is the object as this revision left it, such as a *job.Job or a
-	// *pod.Pod. The receiver may keep it, and must not change it.
+	// Object is the object after the change, such as a *job.Job or a *pod.Pod. The receiver may
+	// retain it but must not modify it.
 	Object jobsim.Object
 
 	// Job is Object if that is a Job, and nil otherwise.
@@ -46,15 +46,16 @@ type watcher struct {
 	stopped bool
 }
 
-// Watch calls f for every revision from now on, in order, at the moment at
-// which it is made, until stop is called. f may look at the cluster, and may
-// use At; it must not change the cluster. A nil f is never called.
+// Watch calls f for every later change to an object, until stop is called. The calls are
+// synchronous and in order. f may read the cluster and call [Cluster.At], but must not change the
+// cluster. If f is nil, Watch does nothing.
 func (c *Cluster) Watch(f func(WatchEvent)) (stop func()) {
 	return addWatcher(&c.orZero().watchers, f)
 }
 
-// WatchEvents is [Cluster.Watch] for what [Cluster.Events] returns: the Object is a
-// *jobsim.Event, which is Added, or Modified by a repeat. f is not called when one expires.
+// WatchEvents is like [Cluster.Watch] for Kubernetes events; see [Cluster.Events]. Each Object is a
+// *jobsim.Event. The Type is Added for a new event and Modified when an event repeats. f is not
+// called when an event expires.
 func (c *Cluster) WatchEvents(f func(WatchEvent)) (stop func()) {
 	return addWatcher(&c.orZero().eventWatchers, f)
 }
@@ -97,10 +98,9 @@ func (c *Cluster) callWatchers(list []*watcher, e WatchEvent) {
 	})
 }
 
-// Revisions runs the cluster as [Cluster.Run] does and hands out each revision
-// on the way. Between two of them the cluster stands still and may be looked
-// at and changed; to break off ends the run there. An error that ends the run
-// comes last, with a zero WatchEvent.
+// Revisions runs the cluster like [Cluster.Run] and yields every change to an object. The cluster
+// is paused while the loop body runs, and the body may read and change it. Breaking out of the loop
+// stops the run. If the run fails, the last pair holds a zero WatchEvent and the error.
 //
 //	for e, err := range c.Revisions() {
 //		…

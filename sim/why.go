@@ -10,30 +10,30 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Explanation is why one sync of a controller, or one look of a kubelet, came
-// to what it decided.
+// Explanation holds the reasons for the decision that a controller or kubelet made in one sync.
 type Explanation struct {
-	// At is the virtual time since the start.
+	// At is the virtual time of the sync, measured from the start of the cluster.
 	At time.Duration
-	// Reasons are the rules that decided, in the order in which they did.
+	// Reasons are the rules that led to the decision, in the order in which they were applied.
 	Reasons []jobsim.Reason
-	// Omitted is how many decisions came after this one that are no longer known: of a long
-	// history the first thousand are kept and, at least, the latest thousand.
+	// Omitted is the number of explanations that were dropped directly after this one to save
+	// memory. The first 1,000 and at least the latest 1,000 explanations of an object are always
+	// kept.
 	Omitted int
 }
 
-// WhyJob returns the reasons of the decisions of the Job's controller so far, in order,
-// and of what the TTL controller decided once the Job was finished. Of more than three
-// thousand some in the middle are missing; see [Explanation]. A
-// wait, or another state that lasts ([jobsim.Reason.Standing]), is in it once, when
-// it begins, and so is a sync that fails again as it did before.
+// WhyJob returns the reasons for the decisions that the Job controller and the TTL controller have
+// made about a Job, oldest first. A continuing state, such as a back-off wait, appears only once,
+// when it begins (see [jobsim.Reason.Standing]). A sync that keeps failing in the same way also
+// appears only once. If there are more than 3,000 explanations, some in the middle are dropped; see
+// [Explanation.Omitted].
 func (c *Cluster) WhyJob(namespace, name string) []Explanation {
 	return c.Why(job.Kind, namespace, name)
 }
 
-// Why returns the reasons of the decisions about an object of a kind, as
-// [Cluster.WhyJob], [Cluster.WhyCronJob] and [Cluster.WhyPod] do for theirs. A Job or a pod
-// that was removed has them as long as it is kept: see Config.KeepRemoved.
+// Why returns the reasons for the decisions about an object of any kind. It is the general form of
+// [Cluster.WhyJob], [Cluster.WhyCronJob] and [Cluster.WhyPod]. The reasons for a deleted Job or pod
+// are available while the cluster retains the object; see [Config.KeepRemoved].
 func (c *Cluster) Why(kind, namespace, name string) []Explanation {
 	c = c.orZero()
 	if t := c.tables.of(kind); t != nil {
@@ -44,15 +44,15 @@ func (c *Cluster) Why(kind, namespace, name string) []Explanation {
 	return nil
 }
 
-// WhyCronJob returns the reasons of the decisions of the CronJob's controller, as
-// WhyJob does.
+// WhyCronJob returns the reasons for the CronJob controller's decisions about a CronJob, in the
+// same form as [Cluster.WhyJob].
 func (c *Cluster) WhyCronJob(namespace, name string) []Explanation {
 	return c.Why(cronjob.Kind, namespace, name)
 }
 
-// WhyPod returns the reasons of what the kubelet decided about a pod, in
-// order: restarts that had to wait, deadlines, the end. As in WhyJob, some may be
-// missing in the middle.
+// WhyPod returns the reasons for the kubelet's decisions about a pod, oldest first. They cover
+// restart back-offs, deadlines and the pod's termination. As in [Cluster.WhyJob], the middle of a
+// long history is dropped.
 func (c *Cluster) WhyPod(namespace, name string) []Explanation {
 	return c.Why(pod.Kind, namespace, name)
 }

@@ -1,15 +1,22 @@
-// Package simtest makes tests of Jobs short.
+// Package simtest runs simulated Kubernetes Jobs in Go tests. It wraps package sim and handles
+// its errors for you.
+//
+// [RunJob] simulates one Job and returns its result:
 //
 //	r := simtest.RunJob(t, job.New("pi", "perl:5.34"), workload.MustParseRun("fail after 1s"))
-//	if r.Status != job.Failed { t.Error(r) }
+//	if r.Status != job.Failed {
+//		t.Errorf("status = %s, want Failed", r.Status)
+//	}
 //
-// For manifests, several objects or a cluster with settings, use [Load] or [New], then [Run]:
+// To test manifest files, several objects or a configured cluster, create the cluster with [Load]
+// or [New] and pass it to [Run]:
 //
 //	c := simtest.Run(t, simtest.Load(t, "testdata/flaky.yaml"))
-//	r := c.Result("", "flaky")
+//	r := c.Result("default", "flaky")
 //
-// Any error ends the test. The clusters have [sim.Config.RecordRuns] set. If the test fails, for
-// whatever reason, the explanation of each Job and the seed are logged.
+// Every function calls t.Fatal if it gets an error. The clusters always have
+// [sim.Config.RecordRuns] set. If the test fails for any reason, simtest logs the seed and an
+// explanation of each Job.
 package simtest
 
 import (
@@ -22,8 +29,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// RunJob is [sim.RunJob] for tests. An error ends the test; a Job that fails or waits forever
-// does not.
+// RunJob calls [sim.RunJob] and fails the test if it returns an error. A Job that fails or waits
+// forever does not fail the test; check the result's Status.
 func RunJob(t testing.TB, j *job.Job, w workload.Workload) sim.Result {
 	t.Helper()
 	r, err := sim.RunJob(j, w)
@@ -46,8 +53,8 @@ func logOnFailure(t testing.TB, report func() (seed uint64, explanation string))
 	})
 }
 
-// New returns a cluster that holds the objects and in which nothing has
-// happened yet.
+// New returns a new cluster that contains the objects and has not run yet. It fails the test if cfg
+// or an object is invalid.
 func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 	t.Helper()
 	cfg.RecordRuns = true
@@ -62,16 +69,16 @@ func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 	return c
 }
 
-// Load returns a cluster that holds the objects of manifest files, whose
-// containers do what the workload documents in them and beside them say; see
-// [load.Files]. Nothing has happened in it yet. What the manifests ask for and
-// jobsim leaves out is logged.
+// Load returns a new cluster that contains the objects in the manifest files and has not run yet.
+// Workload documents in or next to the files decide what the containers do; see [load.Files]. Load
+// logs a warning about input that jobsim does not simulate, and fails the test if a file cannot be
+// loaded.
 func Load(t testing.TB, files ...string) *sim.Cluster {
 	t.Helper()
 	return LoadInto(t, sim.Config{}, files...)
 }
 
-// LoadInto is [Load] with a Config.
+// LoadInto is like [Load], but creates the cluster with the given Config.
 func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 	t.Helper()
 	in, err := load.Files(files...)
@@ -90,8 +97,8 @@ func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 	return c
 }
 
-// Run runs the cluster until every Job is finished and every pod has ended,
-// and returns it.
+// Run runs c until every Job has finished and every pod has terminated, and returns c. It fails the
+// test if [sim.Cluster.Run] returns an error, for example because a Job would wait forever.
 func Run(t testing.TB, c *sim.Cluster) *sim.Cluster {
 	t.Helper()
 	if err := c.Run(); err != nil {
