@@ -52,11 +52,11 @@ const defaultMaxSteps = 10_000_000
 func (o *options) define(cmd *cobra.Command) {
 	o.defineRun(cmd)
 	flags := cmd.Flags()
-	flags.Var(choiceListValue{&o.show, shows}, "show", "what to print at the end: "+strings.Join(shows, ", "))
-	flags.BoolVar(&o.all, "all", false, "print whole lists, however long and wide")
-	flags.VarP(choiceValue{&o.output, outputs}, "output", "o", "json and yaml print the results, objects and events at the end; watch prints a line of JSON for each revision")
-	flags.Var(funcValue{"FILE", func(s string) error { o.timeline = s; return checkPicture(s) }}, "timeline", "write a picture of the run: FILE.html, FILE.svg or FILE.txt; - prints it as text")
-	flags.BoolVarP(&o.watch, "watch", "w", false, "print each change of a pod as it happens, like kubectl get pods -w")
+	flags.Var(choiceListValue{&o.show, shows}, "show", "sections to print when the simulation ends: "+strings.Join(shows, ", "))
+	flags.BoolVar(&o.all, "all", false, "do not shorten long lists or wrap wide lines")
+	flags.VarP(choiceValue{&o.output, outputs}, "output", "o", "output format; json and yaml print the final results, objects and events; watch prints a line of JSON for each change to an object")
+	flags.Var(funcValue{"FILE", func(s string) error { o.timeline = s; return checkPicture(s) }}, "timeline", "write a timeline of the run to FILE.html, FILE.svg or FILE.txt; use - to print it as text")
+	flags.BoolVarP(&o.watch, "watch", "w", false, "print each change to a pod as it happens, like kubectl get pods -w")
 }
 
 // defineRun adds the flags that say what runs, and not what is printed.
@@ -64,16 +64,16 @@ func (o *options) defineRun(cmd *cobra.Command) {
 	*o = options{show: []string{"jobs", "pods", "result"}, output: "text", color: "auto"}
 	o.input.define(cmd)
 	flags := cmd.Flags()
-	flags.Var((*durationValue)(&o.until), "until", "stop when that much virtual time has passed (10m, 2h30m); otherwise when every Job is finished, and with a CronJob after 24h")
-	flags.Uint64Var(&o.seed, "seed", 0, "the seed of what is left to chance")
-	flags.Var((*timeValue)(&o.start), "start", "virtual time of the start")
+	flags.Var((*durationValue)(&o.until), "until", "stop after this much virtual time, such as 10m or 2h30m; by default, stop when every Job has finished, or after 24h if there is a CronJob")
+	flags.Uint64Var(&o.seed, "seed", 0, "random seed; the same seed gives the same run")
+	flags.Var((*timeValue)(&o.start), "start", "date and time at which the simulation starts")
 	o.defineSet(cmd)
-	flags.StringVar(&o.job, "job", "", "the Job that --set changes, where there are several")
-	flags.BoolVar(&o.once, "once", false, "of a CronJob, run one Job and not its schedule")
-	flags.Int64Var(&o.maxSteps, "max-steps", defaultMaxSteps, "stop after so many steps; a step is one thing that is due")
-	flags.Int64Var(&o.maxBytes, "max-bytes", sim.DefaultMaxBytes, "stop when the cluster keeps more than that; the program takes more than that")
-	flags.BoolVar(&o.old, "old-kubectl", false, "kubectl of release 1.2: its tables, which hide what is finished, and get -a")
-	flags.Var(choiceValue{&o.color, []string{"auto", "always", "never"}}, "color", "colours; auto: on a terminal, unless NO_COLOR is set")
+	flags.StringVar(&o.job, "job", "", "name of the Job that --set changes, if there are several")
+	flags.BoolVar(&o.once, "once", false, "run a single Job from each CronJob instead of following its schedule")
+	flags.Int64Var(&o.maxSteps, "max-steps", defaultMaxSteps, "stop after this many simulation steps; a step is one task, such as a Job sync or a container exit")
+	flags.Int64Var(&o.maxBytes, "max-bytes", sim.DefaultMaxBytes, "stop when the simulated cluster stores more than this many bytes; the process uses more memory than this")
+	flags.BoolVar(&o.old, "old-kubectl", false, "imitate kubectl 1.2, whose tables hide finished pods unless you use get -a")
+	flags.Var(choiceValue{&o.color, []string{"auto", "always", "never"}}, "color", "when to use color; auto uses it on a terminal unless NO_COLOR is set")
 }
 
 // take makes files of the arguments before --, and a question to kubectl of those
@@ -108,13 +108,14 @@ func (o *options) take(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-const runHelp = `Runs the Jobs, CronJobs and Pods of the files in virtual time and prints what becomes of
-them. Arguments after -- are run as a kubectl command when the simulation ends. The
-commands get -w, events -w, logs -f and wait --timeout start with the simulation instead.
+const runHelp = `Simulates the Jobs, CronJobs and Pods in the files in virtual time and prints the outcome.
+
+Arguments after -- are run as a kubectl command when the simulation ends. Commands that
+watch or wait (get -w, events -w, logs -f and wait --timeout) run from the start instead.
 
 Exit status: 0 if no Job failed, 1 if a Job or the kubectl command failed, 2 for bad
-input or unwritable output, and 3 if the run stopped before every Job had finished. At the end
-of a CronJob's default 24 hours it is 3 only if a Job is stuck.`
+input or unwritable output, and 3 if the run stopped before every Job had finished. If a
+run with a CronJob stops at the default of 24 hours, the status is 3 only if a Job is stuck.`
 
 const runExamples = `  jobsim run job.yaml
   jobsim run -f manifests/ -n team --until 2h
@@ -123,12 +124,12 @@ const runExamples = `  jobsim run job.yaml
 
 // runCommand is jobsim run.
 func runCommand(e *environment) *cobra.Command {
-	return runAs(e, "run [FILE...] [flags] [-- kubectl ARGS...]", "Runs manifests and prints what becomes of them")
+	return runAs(e, "run [FILE...] [flags] [-- kubectl ARGS...]", "Simulates manifests and prints the outcome")
 }
 
 // applyCommand is jobsim apply: a cluster that lasts as long as the command.
 func applyCommand(e *environment) *cobra.Command {
-	return runAs(e, "apply -f FILE [flags]", "Does the same as run, for those who type it")
+	return runAs(e, "apply -f FILE [flags]", "Does the same as run")
 }
 
 func runAs(e *environment, use, short string) *cobra.Command {
@@ -145,11 +146,11 @@ func askCommand(e *environment, verb string) *cobra.Command {
 	o := &options{}
 	cmd := &cobra.Command{
 		Use:     verb + " [ARGS...] -f FILE [flags]",
-		Short:   "Runs manifests, and asks kubectl " + verb + " about the end",
+		Short:   "Simulates manifests, then runs kubectl " + verb,
 		Example: "  jobsim " + verb + " pods -f job.yaml\n  jobsim " + verb + " pods -f job.yaml -l app=x",
 	}
 	o.defineRun(cmd)
-	cmd.Flags().Lookup("filename").Usage = "what to run: a manifest, a directory of them, or - for standard input; may be repeated"
+	cmd.Flags().Lookup("filename").Usage = "manifest file or directory to simulate, or - for standard input; may be repeated"
 	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 || verb == "events" { // the names of objects come with the run
 			return nil, cobra.ShellCompDirectiveNoFileComp
@@ -161,7 +162,7 @@ func askCommand(e *environment, verb string) *cobra.Command {
 			return
 		}
 		passed := *f
-		passed.Usage = "as for kubectl " + verb
+		passed.Usage = "same as in kubectl " + verb
 		passed.Value = funcValue{f.Value.Type(), func(text string) error {
 			o.kubectl = append(o.kubectl, "--"+f.Name+"="+text)
 			return f.Value.Set(text)
