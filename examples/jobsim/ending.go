@@ -47,23 +47,23 @@ func (s *simulation) whyStopped(err error) string {
 	case errors.Is(err, errInterrupted):
 		return fmt.Sprintf("interrupted at %s of virtual time", at)
 	case idle != nil && idle.Repeats:
-		return fmt.Sprintf("stopped at %s: it will wait for ever: nothing is left to happen but the same retries, and no deadline ends them (--until looks further)%s", at, s.stillGoing())
+		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them (use --until to keep simulating)%s", at, s.stillGoing())
 	case idle != nil:
-		return fmt.Sprintf("stopped at %s: nothing is left to happen, and what is not finished will wait for ever%s", at, listed(idle.Going))
+		return fmt.Sprintf("stopped at %s: nothing more will happen, so the run would wait forever%s", at, listed(idle.Going))
 	case bound == errPictureTooLarge:
-		return fmt.Sprintf("stopped at %s of virtual time%s: the picture takes more than %d bytes: --max-bytes raises this bound%s", at, s.podsSoFar(), s.maxBytes, s.stillGoing())
+		return fmt.Sprintf("stopped at %s of virtual time%s: the timeline needs more than %d bytes; raise the limit with --max-bytes%s", at, s.podsSoFar(), s.maxBytes, s.stillGoing())
 	case bounded && bound.Kind == sim.StepBound:
-		return fmt.Sprintf("stopped at %s of virtual time after %d steps%s: --max-steps raises this bound, --until sets one in virtual time%s", at, s.maxSteps, s.podsSoFar(), listed(bound.Going))
+		return fmt.Sprintf("stopped at %s of virtual time%s: reached the limit of %d steps; raise it with --max-steps, or set an end time with --until%s", at, s.podsSoFar(), s.maxSteps, listed(bound.Going))
 	case bounded && bound.Kind == sim.ByteBound:
-		return fmt.Sprintf("stopped at %s of virtual time%s: the cluster keeps more than %d bytes: --max-bytes raises this bound%s", at, s.podsSoFar(), s.maxBytes, listed(bound.Going))
+		return fmt.Sprintf("stopped at %s of virtual time%s: the cluster stores more than %d bytes; raise the limit with --max-bytes%s", at, s.podsSoFar(), s.maxBytes, listed(bound.Going))
 	case bounded && bound.Kind == sim.StallBound:
 		return strings.TrimPrefix(bound.Error(), "sim: ")
 	case bounded:
-		return fmt.Sprintf("stopped at %s: what comes next lies beyond the end of time%s", at, listed(bound.Going))
+		return fmt.Sprintf("stopped at %s: the next event is later than the latest time that jobsim can simulate%s", at, listed(bound.Going))
 	case err == nil && !s.cluster.Settled() && s.untilAssumed:
 		return s.stuckAtHorizon()
 	case err == nil && !s.cluster.Settled():
-		return fmt.Sprintf("stopped at %s, as --until says%s", at, s.stillGoing())
+		return fmt.Sprintf("stopped at %s: reached the --until limit%s", at, s.stillGoing())
 	}
 	return ""
 }
@@ -97,7 +97,7 @@ func (s *simulation) stuckAtHorizon() string {
 		return ""
 	}
 	if len(stuck) > 1 {
-		return "stopped after the default 24h: several Jobs are stuck, the first is " + stuck[0].Name
+		return "stopped after the default 24h: several Jobs are stuck; the first is " + stuck[0].Name
 	}
 	return "stopped after the default 24h: Job " + stuck[0].Name + " is stuck"
 }

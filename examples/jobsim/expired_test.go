@@ -13,7 +13,7 @@ import (
 func TestRunOfAnExpiredJob(t *testing.T) {
 	status, stdout, _ := program(t, []string{"--do", `fail saying "oops"`, "--show", "jobs,logs,why"}, withTTL(good, 0))
 	assert.Equal(t, exitFailed, status)
-	assert.Contains(t, stdout, "later (seed 0)\n# job pi: Failed; its ttlSecondsAfterFinished has removed it\n")
+	assert.Contains(t, stdout, "later (seed 0)\n# job pi: Failed; deleted because its ttlSecondsAfterFinished expired\n")
 	assert.Regexp(t, `\n# kubectl logs pi-[a-z0-9]{5}, before the pod was removed\noops\n`, stdout)
 	assert.Regexp(t, `\n# Why job pi went as it did\n(.*\n)+.*spec.backoffLimit`, stdout)
 }
@@ -34,7 +34,7 @@ func TestOutputsOfAnExpiredJob(t *testing.T) {
 	status, stdout, stderr := program(t, []string{"--do", "fail", "--", "kubectl", "get", "job", "pi"}, withTTL(good, 0))
 	assert.Equal(t, exitFailed, status)
 	assert.Empty(t, stdout)
-	assert.Equal(t, "Warning: job pi: Failed; its ttlSecondsAfterFinished has removed it\nError from server (NotFound): jobs.batch \"pi\" not found\n", stderr)
+	assert.Equal(t, "Warning: job pi: Failed; deleted because its ttlSecondsAfterFinished expired\nError from server (NotFound): jobs.batch \"pi\" not found\n", stderr)
 }
 
 // expect and why are about such a Job, too; other commands say why it is not there.

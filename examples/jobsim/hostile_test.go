@@ -107,7 +107,7 @@ func TestErrorsOfManyArguments(t *testing.T) {
 func TestThePictureHasABound(t *testing.T) {
 	status, _, stderr := program(t, []string{"--do=imageCannotBePulled", "--until=10000h", "--max-bytes=1000000", "--timeline=t.svg"}, good)
 	assert.Equal(t, exitBound, status)
-	assert.Contains(t, stderr, "the picture takes more than 1000000 bytes: --max-bytes raises this bound")
+	assert.Contains(t, stderr, "the timeline needs more than 1000000 bytes; raise the limit with --max-bytes")
 }
 
 // A flag goes before a document, also where it says what the default is.
@@ -219,7 +219,7 @@ func TestZeroIsNotLeftOut(t *testing.T) {
 	}
 	status, _, stderr := program(t, []string{"--start=9699-12-31T23:59:58Z", "-o", "json"}, good)
 	assert.Equal(t, exitBound, status)
-	assert.Contains(t, stderr, "beyond the end of time")
+	assert.Contains(t, stderr, "later than the latest time that jobsim can simulate")
 }
 
 // TestStoriesWithoutEnd: a device is not read to its end, as a story and as a line of the shell.

@@ -84,7 +84,7 @@ func TestTTL(t *testing.T) {
 	}{
 		{nil, "pi     Complete   1/1           6s         6s"},
 		{[]string{"--until=65s"}, "pi     Complete   1/1           6s         65s"},
-		{[]string{"--until=2m"}, "# 1m6s later (seed 0)\n# job pi: Complete; its ttlSecondsAfterFinished has removed it\n\n$ kubectl get jobs\n"},
+		{[]string{"--until=2m"}, "# 1m6s later (seed 0)\n# job pi: Complete; deleted because its ttlSecondsAfterFinished expired\n\n$ kubectl get jobs\n"},
 	} {
 		status, stdout, _ := program(t, append(test.flags, "--show=jobs"), withTTL(good, 60))
 		assert.Zero(t, status)
@@ -161,8 +161,8 @@ func TestBadFlags(t *testing.T) {
 		{[]string{"--all=perhaps"}, `--all: Invalid value: "perhaps": must be true or false`},
 		{[]string{"--max-steps", "0"}, "--max-steps: Invalid value: 0: must be 1 or more"},
 		{[]string{"--do", "explode"}, `error: --do: "explode": must be one of "succeed"`},
-		{[]string{"--", "kubectl"}, "after -- a command of kubectl is required"},
-		{[]string{"-o", "json", "--", "get", "pods"}, "after -- it is kubectl that prints"},
+		{[]string{"--", "kubectl"}, "-- must be followed by a kubectl command"},
+		{[]string{"-o", "json", "--", "get", "pods"}, "cannot be combined with a kubectl command after --"},
 		{[]string{"--start", "yesterday"}, `--start: Invalid value: "yesterday": must be a time such as 2026-01-31T18:30:00Z`},
 		{[]string{"--show", "jobs,nodes"}, `--show: Unsupported value: "nodes": supported values: cronjobs, jobs, pods, logs, events, describe, describe-pods, result, why`},
 		{[]string{"--timeline", "run.png"}, `--timeline: Unsupported value: "run.png": supported values: FILE.html, FILE.svg, FILE.txt, -`},
@@ -249,6 +249,6 @@ func TestManifests(t *testing.T) {
 	} {
 		status, _, stderr := invoke("run", filepath.Join(manifests, name))
 		assert.Equal(t, want, status, "%s: %s", name, stderr)
-		assert.NotContains(t, stderr, "never asked", "%s: each entry of the script is used", name)
+		assert.NotContains(t, stderr, "was not used", "%s: each entry of the script is used", name)
 	}
 }

@@ -85,7 +85,7 @@ func (o *options) take(cmd *cobra.Command, args []string) error {
 			o.kubectl = o.kubectl[1:]
 		}
 		if len(o.kubectl) == 0 {
-			return usageError(cmd, "after -- a command of kubectl is required, such as kubectl get pods")
+			return usageError(cmd, "-- must be followed by a kubectl command, such as kubectl get pods")
 		}
 	}
 	if err := o.input.take(cmd, args); err != nil {
@@ -93,13 +93,13 @@ func (o *options) take(cmd *cobra.Command, args []string) error {
 	}
 	switch {
 	case o.timeline == "-" && o.output != "text":
-		return usageError(cmd, fmt.Sprintf("--timeline: Invalid value: \"-\": with -o %s the picture needs a file", o.output))
+		return usageError(cmd, fmt.Sprintf("--timeline: Invalid value: \"-\": -o %s already uses standard output; write the timeline to a file", o.output))
 	case o.kubectl != nil && cmd.Flags().Changed("show"):
-		return usageError(cmd, "--show: after -- it is kubectl that prints, and what it is asked for")
+		return usageError(cmd, "--show cannot be combined with a kubectl command after --; use one or the other")
 	case o.kubectl != nil && o.watch:
-		return usageError(cmd, "-w, --watch: after -- it is kubectl that prints: kubectl get pods -w")
+		return usageError(cmd, "-w, --watch cannot be combined with a kubectl command after --; pass it to kubectl instead: -- kubectl get pods -w")
 	case o.kubectl != nil && o.output != "text":
-		return usageError(cmd, fmt.Sprintf("-o, --output: Invalid value: %q: after -- it is kubectl that prints", o.output))
+		return usageError(cmd, fmt.Sprintf("-o, --output: Invalid value: %q: cannot be combined with a kubectl command after --; pass -o to kubectl instead", o.output))
 	case o.maxSteps < 1:
 		return usageError(cmd, fmt.Sprintf("--max-steps: Invalid value: %d: must be 1 or more", o.maxSteps))
 	case o.maxBytes < 1:
@@ -172,7 +172,7 @@ func askCommand(e *environment, verb string) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o.kubectl = slices.Concat([]string{verb}, args, o.kubectl)
 		if len(o.files) == 0 {
-			return usageError(cmd, "no -f FILE given: a cluster of jobsim lasts as long as one command, so it has to know what to run; jobsim shell has one that lasts")
+			return usageError(cmd, "no -f FILE given: each command starts a new, empty cluster, so name the manifests to simulate; to keep a cluster between commands, use jobsim shell")
 		}
 		if len(args) == 0 && verb != "events" && !slices.Contains(o.files, "-") { // which is read once
 			for _, name := range o.files {

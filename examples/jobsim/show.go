@@ -102,7 +102,7 @@ func (s *simulation) warnOfUnused() {
 	for _, line := range s.work.Unused() {
 		switch step := strings.TrimLeft(strings.TrimPrefix(line, "rule 1"), ": "); {
 		case s.do == "":
-			s.env.warn("the workload was never asked for " + line)
+			s.env.warn("part of the workload was not used: " + line)
 		case strings.HasPrefix(step, "("): // the whole rule
 			s.env.warn("--do was not used: no container started")
 		default:
@@ -119,7 +119,7 @@ func (s *simulation) expired() []*job.Job {
 // expiredLines say how those Jobs ended.
 func (s *simulation) expiredLines() (lines []string) {
 	for _, j := range s.expired() {
-		lines = append(lines, fmt.Sprintf("job %s: %s; its ttlSecondsAfterFinished has removed it", j.Name, kubectl.JobStatus(j)))
+		lines = append(lines, fmt.Sprintf("job %s: %s; deleted because its ttlSecondsAfterFinished expired", j.Name, kubectl.JobStatus(j)))
 	}
 	return lines
 }
@@ -207,7 +207,7 @@ func (s *simulation) ask(w io.Writer, args ...string) error {
 		Cluster: s.cluster, Out: w, ErrOut: s.env.stderr, Namespace: s.namespace, Legacy: s.old, Follow: s.follow, Files: s.manifests,
 	}
 	if !s.old && kubectl.NeedsLegacy(args...) {
-		s.env.warn("get -a needs --old-kubectl; or omit -a, because get now lists finished pods too")
+		s.env.warn("get -a requires --old-kubectl; you can omit -a, because get lists finished pods by default")
 	}
 	return command.Run(args...)
 }

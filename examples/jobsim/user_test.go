@@ -110,8 +110,8 @@ func TestWhatThereIsInstead(t *testing.T) {
 		"play -rewrite a.story":               "error: unknown shorthand flag: 'r' in -rewrite; did you mean --rewrite?\n",
 		"run in.yaml -timeline=a.svg":         "; did you mean --timeline?\n",
 		"run in.yaml -output json":            `Unsupported value: "utput": supported values: text, json, yaml, watch; did you mean --output?` + "\n",
-		"run in.yaml --show=pods -- get jobs": "error: --show: after -- it is kubectl that prints, and what it is asked for\n",
-		"run in.yaml -w -- get jobs":          "error: -w, --watch: after -- it is kubectl that prints: kubectl get pods -w\n",
+		"run in.yaml --show=pods -- get jobs": "error: --show cannot be combined with a kubectl command after --; use one or the other\n",
+		"run in.yaml -w -- get jobs":          "error: -w, --watch cannot be combined with a kubectl command after --; pass it to kubectl instead: -- kubectl get pods -w\n",
 		"run in.yaml -n a -n":                 "error: flag needs an argument: 'n' in -n\n",
 	} {
 		status, stdout, stderr := invoke(strings.Fields(args)...)
@@ -237,10 +237,10 @@ func TestWhyItStopped(t *testing.T) {
 		flags []string
 		want  string
 	}{
-		{good, []string{"--do", "succeed after 1m", "--until", "3s"}, "error: stopped at 3s, as --until says; not finished:\n  job default/pi: 1 active, 0 succeeded, 0 failed\n"},
-		{good, []string{"--do", "hang"}, "nothing is left to happen, and what is not finished will wait for ever; not finished:\n"},
-		{good, []string{"--do", "imageCannotBePulled"}, "it will wait for ever: nothing is left to happen but the same retries"},
-		{forever, []string{"--do", "fail", "--max-steps", "5000"}, "of virtual time after 5000 steps, with 385 pods so far: --max-steps raises this bound"},
+		{good, []string{"--do", "succeed after 1m", "--until", "3s"}, "error: stopped at 3s: reached the --until limit; not finished:\n  job default/pi: 1 active, 0 succeeded, 0 failed\n"},
+		{good, []string{"--do", "hang"}, "nothing more will happen, so the run would wait forever; not finished:\n"},
+		{good, []string{"--do", "imageCannotBePulled"}, "the same retries would repeat forever, and no deadline ends them"},
+		{forever, []string{"--do", "fail", "--max-steps", "5000"}, "of virtual time, with 385 pods so far: reached the limit of 5000 steps; raise it with --max-steps"},
 	} {
 		status, _, stderr := program(t, c.flags, c.input)
 		assert.Equal(t, exitBound, status, stderr)
