@@ -68,7 +68,7 @@ const MaxRecordedRuns = explain.MaxRuns
 
 // ContainerRun describes one execution of a container, from its start to its exit.
 type ContainerRun struct {
-	// Pod and Container are the names of the pod and the container.
+	// Pod and Container identify, by name, the container that ran.
 	Pod       string `json:"pod"`
 	Container string `json:"container"`
 	// Index is the pod's completion index, or -1 if it has none.
