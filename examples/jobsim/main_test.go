@@ -54,7 +54,7 @@ func TestExitStatus(t *testing.T) {
 	}{
 		{"the Job completes", nil, good, 0, ""},
 		{"the Job fails", nil, script("fail"), 1, ""},
-		{"a container hangs", nil, script("hang"), 3, "nothing is left to happen"},
+		{"a container hangs", nil, script("hang"), 3, "nothing more will happen"},
 		{"the time is up", []string{"--until", "3s"}, good, 3, ""},
 		{"it ends in time", []string{"--until=1h"}, good, 0, ""},
 		{"it is deleted when it has completed", nil, withTTL(good, 0), 0, ""},
