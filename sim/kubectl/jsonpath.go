@@ -9,6 +9,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/jsonpath"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
@@ -112,7 +113,13 @@ func waitForValue(text string) (condition, error) {
 		return condition{}, errorf("jsonpath expression cannot be empty")
 	}
 	parsed, _, err := relaxedPath(path)
-	return condition{met: func(o jobsim.Object) (bool, error) { return hasValue(o, parsed, want) }}, err
+	inStatus := strings.HasPrefix(strings.TrimLeft(path, "{."), "status.")
+	return condition{met: func(o jobsim.Object) (bool, error) {
+		if j, ok := o.(*job.Job); ok && inStatus { // a Job changes often, and its spec is costly to encode
+			o = &job.Job{Status: j.Status}
+		}
+		return hasValue(o, parsed, want)
+	}}, err
 }
 
 // hasValue reports whether path finds the wanted value in o, or any value if want is empty.

@@ -65,7 +65,8 @@ func podOfJob(s *session, o jobsim.Object) (*pod.Pod, error) {
 	j := o.(*job.Job)
 	list := s.podsMatching(j)
 	if len(list) == 0 {
-		if err := s.passUntil(s.now.Add(s.podTimeout()), func() bool { return len(s.podsMatching(j)) > 0 }); err != nil {
+		matches := func(o jobsim.Object) bool { return j.Spec.Selector.Matches(o.GetObjectMeta().Labels) }
+		if err := s.passUntil(s.now.Add(s.podTimeout()), matches, func() bool { return len(s.podsMatching(j)) > 0 }); err != nil {
 			return nil, err
 		}
 		if err := s.passNow(); err != nil {

@@ -62,7 +62,7 @@ func (s *session) clearTheWay(list []manifest) error {
 			return err
 		}
 	}
-	if err := s.passUntil(s.now.Add(replaceTimeout), func() bool { return len(there()) == 0 }); err != nil {
+	if err := s.passUntil(s.now.Add(replaceTimeout), func(jobsim.Object) bool { return true }, func() bool { return len(there()) == 0 }); err != nil {
 		return err
 	}
 	if len(there()) > 0 {

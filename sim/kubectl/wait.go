@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
 )
 
 // waitsByDefault is how long kubectl wait waits, and waitsAtMost is what a negative
@@ -29,6 +30,8 @@ type waiter struct {
 	timeout time.Duration
 	// expired is set once time has run out. kubectl then fails the remaining objects without a check.
 	expired bool
+	// stopped is set once the simulation has refused to go on, which ends the command.
+	stopped bool
 }
 
 // wait is kubectl wait. If time cannot pass, it checks each condition once.
@@ -57,7 +60,9 @@ func (s *session) wait() error {
 		return failedf("no matching resources found")
 	}
 	for _, o := range objects {
-		errs = append(errs, w.untilAll(o, conditions))
+		if errs = append(errs, w.untilAll(o, conditions)); w.stopped {
+			break
+		}
 	}
 	return aggregate(errs)
 }
@@ -84,7 +89,10 @@ func (w *waiter) untilCreated(sel *selection) error {
 		objects, missing := w.resolved(sel)
 		return len(objects) > 0 && len(missing) == 0
 	}
-	if err := w.passUntil(w.now.Add(w.timeout), exist); err != nil || exist() {
+	mayBeNew := func(o jobsim.Object) bool {
+		return len(sel.named) > 0 || slices.Contains(sel.resources, events) || slices.Contains(sel.resources, w.kinds.of(o)) && w.isSelected(sel, o)
+	}
+	if err := w.passUntil(w.now.Add(w.timeout), mayBeNew, exist); err != nil || exist() {
 		return err
 	}
 	return w.gaveUp("")
@@ -129,7 +137,9 @@ func (w *waiter) until(o jobsim.Object, c condition) error {
 	if w.timeout == 0 && !over() {
 		return failedf("condition not met for %s", name)
 	}
-	if err := w.passUntil(w.now.Add(w.timeout), over); err != nil {
+	mayChange := func(changed jobsim.Object) bool { return r == events || changed.GetObjectMeta().Name == m.Name }
+	if err := w.passUntil(w.now.Add(w.timeout), mayChange, over); err != nil {
+		w.stopped = true
 		return err
 	}
 	if over() {
@@ -147,12 +157,14 @@ func (w *waiter) gaveUp(on string) error {
 	return failedf("timed out waiting for the condition%s", on)
 }
 
-// passUntil lets time pass until over reports true, or until the end.
-func (s *session) passUntil(end time.Time, over func() bool) error {
+// passUntil lets time pass until over reports true, or until the end. Because over may be costly,
+// it is called again only after a change to a relevant object. Events are not reported as changes,
+// so every object is relevant to a caller that waits for an event.
+func (s *session) passUntil(end time.Time, relevant func(jobsim.Object) bool, over func() bool) error {
 	if s.follow == nil || over() {
 		return nil
 	}
-	return s.follow(max(0, end.Sub(s.cluster.Now())), func(jobsim.Object) bool { return over() })
+	return s.follow(max(0, end.Sub(s.cluster.Now())), func(o jobsim.Object) bool { return relevant(o) && over() })
 }
 
 // passNow lets everything happen that is due at this moment.
@@ -196,6 +208,11 @@ func waitConditions(texts []string) ([]condition, error) {
 
 // hasCondition reports whether the condition of that type, in any case, has the status.
 func hasCondition(o jobsim.Object, name, status string) bool {
+	if j, ok := o.(*job.Job); ok { // a Job changes with each of its pods, too often to encode every revision
+		return slices.ContainsFunc(j.Status.Conditions, func(c job.Condition) bool {
+			return strings.EqualFold(string(c.Type), name) && strings.EqualFold(string(c.Status), status)
+		})
+	}
 	fields, err := fieldsOf(o)
 	if err != nil {
 		return false
