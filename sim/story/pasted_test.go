@@ -84,6 +84,7 @@ func TestPipes(t *testing.T) {
 		"grep -iA1 a":            "a1 b -- A2 a3 e.",
 		"grep c -B 5":            "a1 b c",
 		"grep -C1 -e b -e A":     "a1 b c d| A2 a3",
+		"grep -ic a":             "3",
 		"wc -l":                  "11",
 		"grep nothing | wc -l":   "0",
 		"head":                   "a1 b c d| A2 a3 e. f g h",

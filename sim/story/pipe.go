@@ -21,7 +21,7 @@ type outputLine struct {
 // filter is one stage of a pipeline.
 type filter func([]outputLine) []outputLine
 
-var errFilter = errors.New("supported after | are grep [-viE] [-A|-B|-C N] [-e] TEXT, head [-n N], tail [-n N] and wc -l")
+var errFilter = errors.New("supported after | are grep [-cviE] [-A|-B|-C N] [-e] TEXT, head [-n N], tail [-n N] and wc -l")
 
 // pipe splits a command line into the arguments before the first | and the filters after it.
 func pipe(args []string) (left []string, filters []filter, err error) {
@@ -107,7 +107,7 @@ func parseGrep(flags *pflag.FlagSet, args []string) (filter, error) {
 	invert, fold := flags.BoolP("invert-match", "v", false, ""), flags.BoolP("ignore-case", "i", false, "")
 	extended := flags.BoolP("extended-regexp", "E", false, "")
 	before, after := flags.Uint16P("before-context", "B", 0, ""), flags.Uint16P("after-context", "A", 0, "")
-	context := flags.Uint16P("context", "C", 0, "")
+	context, count := flags.Uint16P("context", "C", 0, ""), flags.BoolP("count", "c", false, "")
 	if flags.Parse(args) != nil || flags.NArg() > 1 || (flags.NArg() == 0) == (len(*given) == 0) {
 		return nil, errFilter
 	}
@@ -128,6 +128,12 @@ func parseGrep(flags *pflag.FlagSet, args []string) (filter, error) {
 	matches := func(line outputLine) bool {
 		text := strings.TrimSuffix(line.text, "\n")
 		return *invert != slices.ContainsFunc(patterns, func(p *regexp.Regexp) bool { return p.MatchString(text) })
+	}
+	if *count {
+		return func(lines []outputLine) []outputLine {
+			kept := grep(matches, 0, 0)(lines)
+			return []outputLine{{strconv.Itoa(len(kept)) + "\n", countLines(lines)[0].offset}}
+		}, nil
 	}
 	return grep(matches, int(max(*before, *context)), int(max(*after, *context))), nil
 }
