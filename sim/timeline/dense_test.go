@@ -64,3 +64,10 @@ func TestBusyCronJob(t *testing.T) {
 	}
 	assert.Less(t, bytes.Count(page.Bytes(), []byte(`<g class="it" tabindex`)), 150)
 }
+
+// Short lane names leave their share of the width to the notes.
+func TestNotesFitEightyColumns(t *testing.T) {
+	var b bytes.Buffer
+	require.NoError(t, many(t, 200, 20, true).Picture().WriteText(&b, timeline.TextOptions{Width: 80}))
+	assert.Regexp(t, `(?m)at most 20, average [\d.]+$`, b.String())
+}

@@ -89,9 +89,9 @@ func ExampleRead() {
 	// Output:
 	// Pods without a Job: 1 pod: 1 failed
 	//
-	//         0s          15s          30s         45s         1m
-	//         |           |            |           |           |
-	// import  .......20s......:::10s:::########################x  failed, exit 137 O..
+	//         0s                    30s                  1m
+	//         |                     |                    |
+	// import  ......20s.....::10s:::#####################x  failed, exit 137 OOMKilled
 	//
 	// #x a run that exits otherwise, . waits for a node, : starts
 }

@@ -12,7 +12,8 @@ var units = []struct {
 	of   time.Duration
 }{{"d", 24 * time.Hour}, {"h", time.Hour}, {"m", time.Minute}, {"s", time.Second}}
 
-// length shows a length of time without zeros: "40s", "2m", "1h30m", "2d", "1.5s".
+// length shows a length of time without zeros: "40s", "2m", "1h30m", "2d", "1.5s". Like the
+// reports, it rounds to whole seconds from 100s on.
 func length(d time.Duration) string {
 	if d < 0 {
 		return "-" + length(-d)
@@ -23,7 +24,9 @@ func length(d time.Duration) string {
 		}
 		return d.String()
 	}
-	d = d.Truncate(time.Millisecond)
+	if d = d.Truncate(time.Millisecond); d >= 100*time.Second {
+		d = d.Round(time.Second)
+	}
 	var b strings.Builder
 	for _, u := range units {
 		if u.of == time.Second || d < u.of {

@@ -133,7 +133,8 @@ func (t *textWriter) columns(lanes []Lane, c *counts) {
 		t.names = max(t.names, utf8.RuneCountInString(plain(lanes[i].Name)))
 		t.notes = max(t.notes, utf8.RuneCountInString(plain(t.tags.note(&lanes[i]))))
 	}
-	t.names, t.notes = min(t.names, t.width/4), min(t.notes, t.width/4)
+	t.names = min(t.names, t.width/4)
+	t.notes = min(t.notes, max(t.width/4, t.width/2-t.names-4))
 	t.chart = t.width - t.names - t.notes - 4
 }
 
