@@ -70,3 +70,46 @@ func TestWaitWithTimeoutStartsWithTheRun(t *testing.T) {
 		assert.Contains(t, stdout, " condition met\n")
 	}
 }
+
+// The Job page of kubernetes.io keeps pod names in a variable.
+func TestShellSubstitutesCommands(t *testing.T) {
+	inDirectory(t, good)
+	status, stdout, stderr := shellWith(`cluster names=numbered
+do succeed saying "3.14"
+kubectl apply -f in.yaml && kubectl wait --for=condition=complete job/pi
+pods=$(kubectl get pods --selector=batch.kubernetes.io/job-name=pi --output=jsonpath='{.items[*].metadata.name}')
+echo $pods
+kubectl logs $pods
+kubectl logs "$(kubectl get pod ${pods} -o name)"
+kubectl create job e --image=busybox -- sh -c 'echo $pods; true && false > x' "$HOME; a"
+kubectl get job e -o jsonpath={.spec.template.spec.containers[0].command[*]}
+save a.story
+`)
+	require.Zero(t, status, stdout+stderr)
+	assert.Contains(t, stdout, "condition met\npi-00001\n3.14\n3.14\njob.batch/e created\nsh -c echo $pods; true && false > x $HOME; a\n")
+	status, stdout, stderr = invoke("play", "a.story")
+	assert.Zero(t, status, stdout+stderr)
+}
+
+func TestShellOperators(t *testing.T) {
+	const missing = "Error from server (NotFound): jobs.batch \"no\" not found\n"
+	for line, want := range map[string]string{
+		"delete job pi; get job no;":             "job.batch \"pi\" deleted from default namespace\n" + missing,
+		"get job no && echo a && echo b; echo c": missing + "c\n",
+		"delete $(kubectl get job no -o name)":   missing,
+		"delete job pi > /dev/null":              "error: line 2: the shell cannot redirect output: remove the > and the file name, or quote the > to pass it on\n",
+		"seed=3":                                 "error: line 2: unknown command \"seed=3\"",
+	} {
+		status, stdout, stderr := shellWith("job pi\n" + line + "\n")
+		assert.NotZero(t, status, line)
+		assert.Contains(t, stdout+stderr, "job.batch/pi created\n"+want, line)
+	}
+}
+
+func TestShellReadsHereDocuments(t *testing.T) {
+	for _, line := range []string{"cat <<EOF | kubectl apply -f -", "kubectl apply -f - << 'EOF'"} {
+		status, stdout, stderr := shellWith(line + "\n" + good + "EOF\nget jobs -o name\n")
+		assert.Zero(t, status, stderr)
+		assert.Equal(t, "job.batch/pi created\njob.batch/pi\n", stdout, line)
+	}
+}

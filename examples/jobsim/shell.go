@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,8 +32,8 @@ const shellHelp = `Opens a simulated cluster in which time passes only when a co
   save pi.story          save the session for 'jobsim play'
 
 Type help for all commands, or help run for one. Pasted commands may have a
-leading $, continuation lines and # comments. FILE is a manifest to apply, or a
-story to play and continue.
+leading $, continuation lines, # comments, ; and &&, <<EOF, and $(kubectl ...).
+FILE is a manifest to apply, or a story to play and continue.
 
 The exit status is 0 on a terminal. With other input it is 1 if a command
 failed, and 2 if a command is unknown or malformed, which ends the shell.`
@@ -82,7 +83,11 @@ type shell struct {
 	prose   strings.Builder // comments since the latest command
 	line    int             // of the input
 	refused bool
-	warned  int // how many containers were named of which something is assumed
+	// failed is set if the latest command was refused.
+	failed bool
+	// variables are set with NAME=$(kubectl ...).
+	variables map[string]string
+	warned    int // how many containers were named of which something is assumed
 	// saved is the file that the story was saved to last, or that it was begun with; empty: there is none.
 	saved string
 	// unreadable is set when the input cannot be read, which ends the shell.
@@ -92,7 +97,7 @@ type shell struct {
 }
 
 func newShell(e *environment) *shell {
-	sh := &shell{env: e, story: &story.Story{}, out: e.stdout}
+	sh := &shell{env: e, story: &story.Story{}, out: e.stdout, variables: map[string]string{}}
 	if screenOf(e.stdout.to).hasColors() {
 		sh.out = &painter{to: e.stdout}
 	}
@@ -123,7 +128,7 @@ func (sh *shell) loop(ctx context.Context) error {
 		case err != nil && (sh.unreadable || !sh.input.interactive()):
 			return fmt.Errorf("line %d: %w", sh.line, err)
 		case err != nil:
-			fmt.Fprintln(textWriter{sh.env.stdout}, "error:", err)
+			fmt.Fprintln(textWriter{wrapper{screenOf(sh.env.stdout.to), sh.env.stdout}}, "error:", err)
 		}
 	}
 }
@@ -147,9 +152,12 @@ func (sh *shell) next(ctx context.Context) error {
 	if comment != "" || line == "" {
 		sh.prose.WriteString(comment + "\n")
 	}
-	if line == "" {
-		return nil
-	}
+	return sh.list(ctx, line)
+}
+
+// command runs one command, after it has read the text below it.
+func (sh *shell) command(ctx context.Context, line string) error {
+	line, end := cutHereDocument(line)
 	word, rest, _ := strings.Cut(line, " ")
 	if own := shellVerbs[word]; own != nil {
 		return own(sh, strings.TrimSpace(rest))
@@ -159,11 +167,11 @@ func (sh *shell) next(ctx context.Context) error {
 		return err
 	}
 	if takes {
-		if line, err = sh.below(line); err != nil {
+		if line, err = sh.below(line, end); err != nil {
 			return err
 		}
 	}
-	return sh.do(ctx, line)
+	return sh.do(ctx, line, sh.out)
 }
 
 // complete reads the continuation lines of text, and splits the result into command and comment.
@@ -203,8 +211,9 @@ func (sh *shell) prompt() string {
 // promptBelow is the prompt of the text below a command.
 const promptBelow = "---- ends> "
 
-// below adds the text that stands below a command. On a terminal Ctrl-D ends it too.
-func (sh *shell) below(command string) (string, error) {
+// below appends the text below a command. The text ends at a line of dashes, at the word end of a
+// here-document, or at Ctrl-D on a terminal.
+func (sh *shell) below(command, end string) (string, error) {
 	command += "\n"
 	for {
 		line, err := sh.read(promptBelow)
@@ -215,18 +224,18 @@ func (sh *shell) below(command string) (string, error) {
 			}
 			return command, nil
 		case errors.Is(err, io.EOF):
-			return "", fmt.Errorf("the text below the command has no end: a line ---- is missing")
+			return "", fmt.Errorf("the text below the command has no end: a line %s is missing", cmp.Or(end, "----"))
 		case err != nil:
 			return "", err
-		case strings.HasPrefix(line, "----") && strings.Trim(line, "-") == "": // as in a story
+		case end != "" && line == end, strings.HasPrefix(line, "----") && strings.Trim(line, "-") == "": // as in a story
 			return command, nil
 		}
 		command += line + "\n"
 	}
 }
 
-// do carries out a command, prints what it says, and adds it to the story.
-func (sh *shell) do(ctx context.Context, command string) error {
+// do runs a command, writes its output to out, and adds the command to the story.
+func (sh *shell) do(ctx context.Context, command string, out io.Writer) error {
 	ctx, stop := untilSignal(ctx, os.Interrupt) // SIGTERM ends the shell
 	defer stop()
 	progress := newRunProgress(sh.env, 0)
@@ -242,13 +251,17 @@ func (sh *shell) do(ctx context.Context, command string) error {
 	words := strings.Fields(strings.TrimPrefix(line, "kubectl "))
 	if kubectl.Verb(words...) == "why" || kubectl.PrintsTable(words...) { // objects and logs stay as they are
 		text = screenOf(sh.env.stdout.to).wrap(text, "    ")
+	} else if answer.Refused != nil {
+		message := answer.Refused.Error() + "\n"
+		text = strings.Replace(text, message, screenOf(sh.env.stdout.to).wrap(message, "    "), 1)
 	}
-	io.WriteString(sh.out, text) // stdout remembers what went wrong
+	io.WriteString(out, text) // stdout remembers what went wrong
 	if !sh.hinted && sh.input.interactive() && kubectl.Verb(words...) == "get" && sh.hasNewJob() {
 		fmt.Fprintln(sh.env.stderr, "Hint: a new Job has no pods until time passes. Try: run 1s")
 		sh.hinted = true
 	}
-	sh.refused = sh.refused || answer.Refused != nil
+	sh.failed = answer.Refused != nil
+	sh.refused = sh.refused || sh.failed
 	if assumed := sh.session.Assumed(); len(assumed) > sh.warned {
 		sh.env.warn(successAssumed(assumed[sh.warned:]))
 		sh.warned = len(assumed)
@@ -271,6 +284,7 @@ func (sh *shell) hasNewJob() bool {
 var shellVerbs = map[string]func(*shell, string) error{
 	"exit": func(*shell, string) error { return errQuit },
 	"quit": func(*shell, string) error { return errQuit },
+	"echo": (*shell).echo,
 	"help": (*shell).help,
 	"save": (*shell).save,
 }
@@ -279,6 +293,7 @@ var shellVerbs = map[string]func(*shell, string) error{
 var ownHelp = []struct{ name, text string }{
 	{"help", "help [COMMAND]\n    explains one command, or lists all commands\n"},
 	{"save", "save [--force] FILE.story\n    saves the session for jobsim play; --force overwrites an existing file\n"},
+	{"echo", "echo TEXT\n    prints the text; after pods=$(kubectl get pods -o name), try: echo $pods\n"},
 	{"exit", "exit\n    ends the shell\n"},
 }
 
@@ -358,7 +373,7 @@ func (sh *shell) open(ctx context.Context, name string) error {
 		}
 		command := verb + " -f " + quote(name)
 		fmt.Fprintln(sh.env.stdout, sh.prompt()+legible.Line(command))
-		if err := sh.do(ctx, command); err != nil {
+		if err := sh.do(ctx, command, sh.out); err != nil {
 			return err
 		}
 		if sh.refused {

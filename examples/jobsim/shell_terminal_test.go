@@ -88,6 +88,8 @@ func TestShellOnATerminal(t *testing.T) {
 	y.waitFor("4s> ")
 	y.types("frob\x03get job/\t-o name\r", "job.batch/pi") // Ctrl-C removes what was typed
 	y.waitFor("4s> ")
+	y.types("get pods | "+strings.Repeat("jq ", 20)+"\r", "\r\n    ") // an error is wrapped between words
+	y.waitFor("4s> ")
 	y.types("apply\r", "---- ends> ")
 	y.types("kind: Job\r", "---- ends> ")
 	y.types("\x03", "4s> ") // and the text below a command
