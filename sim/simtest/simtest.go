@@ -34,23 +34,13 @@ import (
 func RunJob(t testing.TB, j *job.Job, w workload.Workload) sim.Result {
 	t.Helper()
 	r, err := sim.RunJob(j, w)
-	logOnFailure(t, func() (uint64, string) { return 0, r.String() })
+	if r.Status != "" {
+		logOnFailure(t, func() (uint64, string) { return 0, r.String() })
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	return r
-}
-
-// logOnFailure logs a seed and an explanation at the end of the test, if the test has failed.
-func logOnFailure(t testing.TB, report func() (seed uint64, explanation string)) {
-	t.Helper()
-	t.Cleanup(func() {
-		t.Helper()
-		if t.Failed() {
-			seed, explanation := report()
-			t.Logf("jobsim, seed %d:\n%s", seed, explanation)
-		}
-	})
 }
 
 // New returns a new cluster that contains the objects and has not run yet. It fails the test if cfg

@@ -3,6 +3,7 @@ package simtest_test
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -85,6 +86,21 @@ func TestCrashLoop(t *testing.T) {
 
 	assert.Equal(t, job.ReasonBackoffLimitExceeded, r.Reason, r)
 	assert.Equal(t, []time.Duration{0, 10 * time.Second, 20 * time.Second, 40 * time.Second}, r.Waits())
+}
+
+func TestALoopLogsTheRunsBeforeTheFirstFailure(t *testing.T) {
+	f := &failing{TB: t}
+	for seed := range uint64(40) {
+		simtest.New(f, sim.Config{Seed: seed})
+		if seed == 25 {
+			f.why = "an assertion failed"
+		}
+	}
+	for _, cleanup := range slices.Backward(f.cleanups) {
+		cleanup()
+	}
+	assert.Equal(t, 10, strings.Count(f.log, "seed"))
+	assert.Regexp(t, "(?s)^jobsim, seed 25:.*seed 16:", f.log)
 }
 
 func TestAFailedTestLogsTheExplanationAndSeed(t *testing.T) {

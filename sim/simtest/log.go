@@ -1,0 +1,44 @@
+package simtest
+
+import (
+	"sync"
+	"testing"
+)
+
+// maxLogged is how many simulations a failed test logs. A test that loops over many seeds, or a
+// benchmark, must not keep every cluster in memory.
+const maxLogged = 10
+
+// report describes one simulation.
+type report func() (seed uint64, explanation string)
+
+var (
+	mu     sync.Mutex
+	latest = map[string][]*report{} // by the name of a running test
+)
+
+// logOnFailure logs a report at the end of the test, if the test has failed. Of more than maxLogged
+// reports, it keeps the last ones before the failure.
+func logOnFailure(t testing.TB, r report) {
+	t.Helper()
+	mu.Lock()
+	defer mu.Unlock()
+	kept := latest[t.Name()]
+	if len(kept) == maxLogged {
+		if t.Failed() {
+			return
+		}
+		*kept[0], kept = nil, kept[1:]
+	}
+	latest[t.Name()] = append(kept, &r)
+	t.Cleanup(func() {
+		t.Helper()
+		mu.Lock()
+		delete(latest, t.Name())
+		mu.Unlock()
+		if r != nil && t.Failed() {
+			seed, explanation := r()
+			t.Logf("jobsim, seed %d:\n%s", seed, explanation)
+		}
+	})
+}
