@@ -126,6 +126,16 @@ func TestACutResultStillNamesTheCause(t *testing.T) {
 	assert.Contains(t, r.String(), "was restarted 1200 times, which is the backoffLimit")
 }
 
+func TestACutResultKnowsWhyAPodWasDeleted(t *testing.T) {
+	j := job.New("wide", "perl").WithCompletions(1200).WithParallelism(100).WithBackoffLimit(0)
+	j.Spec.PodReplacementPolicy = new(job.ReplaceFailed)
+	c := simtest.New(t, sim.Config{Workload: workload.MustParseRun("succeed x1199 after 1s, hang")}, j)
+	c.At(time.Hour, func(c *sim.Cluster) error { return c.DrainNode(sim.DefaultNode) })
+	r := simtest.Run(t, c).Result("", "wide")
+	assert.True(t, r.RunsCut)
+	assert.Contains(t, r.String(), "node-1 was drained")
+}
+
 func TestRunJobReturnsAJobThatWaitsForever(t *testing.T) {
 	r, err := sim.RunJob(job.New("pi", "perl:9"), workload.ImageCannotBePulled())
 	require.NoError(t, err)

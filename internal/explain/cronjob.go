@@ -47,8 +47,11 @@ func (s *Summary) Clone() *Summary { return &Summary{slices.Clone(s.groups)} }
 // some of them are missing.
 func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool) []string {
 	total, jobs := 0, map[history.Outcome]int{}
+	longest := map[bool]time.Duration{} // by whether the Job has ended
 	for _, g := range s.groups {
 		total, jobs[g.first.Outcome] = total+g.jobs, jobs[g.first.Outcome]+g.jobs
+		ended := g.first.Outcome != history.NotEnded
+		longest[ended] = max(longest[ended], g.most)
 	}
 	var counts []string
 	for _, o := range []history.Outcome{history.Succeeded, history.Failed, history.Removed, history.NotEnded} {
@@ -58,7 +61,8 @@ func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool) [
 	}
 	lines := []string{sentence("CronJob %s created %s", qualified(&c.ObjectMeta), trimmed(legible.Count(total, "Job")+": "+list(counts)))}
 	lines = append(lines, scheduleLines(&c.Spec, why, partial, total == 0)...)
-	if jobs[history.NotEnded] > 2 && c.Spec.ConcurrencyPolicy == cronjob.AllowConcurrent {
+	// Unless one has run for longer than any Job that ended, the unfinished Jobs only overlap.
+	if jobs[history.NotEnded] > 2 && longest[false] > longest[true] && c.Spec.ConcurrencyPolicy == cronjob.AllowConcurrent {
 		lines = append(lines, "Unfinished Jobs pile up: concurrencyPolicy is Allow, and the history limits remove only finished Jobs.")
 	}
 	// Each outcome's largest group comes before any second-largest one, so that rare failures show.

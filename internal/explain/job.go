@@ -71,6 +71,8 @@ type writer struct {
 	// pods that have not ended are doing.
 	counted causes
 	states  tally
+	// awaitsEnd is set if the replacement of a terminating pod waits for that pod to end.
+	awaitsEnd bool
 	// brief leaves out details, for a Job that would need more than maxLines.
 	brief bool
 }
@@ -94,10 +96,13 @@ func (r *Record) Explain(now time.Time, alive iter.Seq[Pod]) Explanation {
 			continue
 		case !r.hasEnded(p.Pod):
 			w.counted.countDelays(h, now)
+			w.awaitsEnd = w.awaitsEnd || r.deleted[p.UID] != ""
 		case r.decision() == nil: // it has been counted as failed, and holds nothing up
 			continue
 		}
-		if p.DeletionTimestamp != nil && !p.NodeLost {
+		if p.DeletionTimestamp != nil && p.NodeLost {
+			text = "stuck terminating until " + node + ", which is lost, comes back or is removed"
+		} else if p.DeletionTimestamp != nil {
 			text = "terminating"
 		}
 		w.states.add(text, h, 1)
@@ -123,9 +128,9 @@ func (w *writer) write() {
 		if w.Replaced {
 			w.say("Its CronJob replaced it with the next Job (concurrencyPolicy: Replace)")
 		}
-		w.sayStates(w.states, "At that time ", "was", "were")
+		w.sayStates(w.states, "When the Job was deleted, ", "was", "were")
 		if len(w.states) == 0 {
-			w.say("It had no active pod at that time")
+			w.say("When the Job was deleted, it had no active pod")
 		}
 	}
 	if w.Cut {
@@ -219,7 +224,7 @@ func (w *writer) sayRestarts() {
 		w.say("%s had %s", legible.Count(others, "more restart"), pick(others, "another cause", "other causes"))
 	}
 	if restarts > 0 && !isLimit {
-		w.say("The backoffLimit of %d counts the restarts in active pods, and there %s %d", limit, pick(restarts, "was", "were"), restarts)
+		w.say("With %s in its active pods, the Job used up its backoffLimit of %d", legible.Count(restarts, "restart"), limit)
 	}
 }
 
@@ -293,6 +298,7 @@ func (w *writer) sayDecision() {
 		w.saySuccessPolicy(c)
 	}
 	switch n := w.endedPods().total(); {
+	case w.Outcome == history.NotEnded: // the pods are still there
 	case restarts > 0 && n > 0:
 		w.say("%s. With restartPolicy: Never the failed pods would stay", pick(n, "The pod was deleted with its logs", "The pods were deleted with their logs"))
 	case n > 0:
@@ -345,6 +351,10 @@ func (w *writer) sayDeadline(reached time.Time) {
 	}
 	shares := history.Divide(phases, start, reached)
 	text := fmt.Sprintf("The Job reached its activeDeadlineSeconds of %d", seconds)
+	completions, succeeded := field.ValueOr(w.Job.Spec.Completions, 1), w.Job.Status.Succeeded
+	if completions > 1 {
+		text += fmt.Sprintf(" with %d of %d completions", succeeded, completions)
+	}
 	switch {
 	case w.Cut || len(shares) == 0:
 		w.say("%s", text)
@@ -354,7 +364,7 @@ func (w *writer) sayDeadline(reached time.Time) {
 		spent := legible.Each(shares, func(s history.Share) string { return activities[s.Activity] + " (" + duration(s.Time) + ")" })
 		w.say("%s. The time was spent %s", text, list(spent))
 	}
-	if n := w.Job.Spec.Completions; n != nil && w.Job.Status.Succeeded >= *n {
+	if w.Job.Spec.Completions != nil && succeeded >= completions {
 		w.say("Its pods succeeded, but the Job controller saw that only after the deadline")
 	}
 }
@@ -370,7 +380,7 @@ func (w *writer) sayStates(states tally, prefix, singular, plural string) {
 		w.say("%s %s", legible.Count(others, "more pod"), pick(others, singular+" in another state", plural+" in other states"))
 	}
 	if lingers {
-		w.say("A pod ends only when all its containers have ended. Make a helper a native sidecar (an init container with restartPolicy: Always), and it is stopped when the others end")
+		w.say("A pod ends only when all its containers have ended. If one is only a helper, make it a native sidecar (an init container with restartPolicy: Always)")
 	}
 }
 
@@ -398,6 +408,8 @@ func (w *writer) sayPresent() {
 		w.say("It is suspended, and creates no pods until suspend is set to false")
 	case field.ValueOr(spec.Parallelism, 1) == 0:
 		w.say("Its parallelism is 0, so it creates no pods")
+	case w.awaitsEnd:
+		w.say("It replaces a deleted pod only when that pod has ended (podReplacementPolicy: Failed)")
 	case !nextPod.IsZero():
 		w.say("The Job controller is backing off, and creates the next pod in %s", duration(nextPod.Sub(w.now)))
 	case w.stillRefused:

@@ -37,6 +37,8 @@ func failure(h *history.Pod, p Pod) string {
 		return node + " was lost (unreachable), so the pod was evicted"
 	case disruption.Reason == "DeletionByTaintManager":
 		return node + " got a NoExecute taint, which evicted the pod"
+	case disruption.Reason == "DeletionByPodGC" && status.StartTime == nil:
+		return node + " does not exist"
 	case disruption.Reason == "DeletionByPodGC":
 		return node + " was removed from the cluster"
 	case status.Reason == "DeadlineExceeded":
@@ -128,12 +130,13 @@ var policyEffects = map[job.PodFailurePolicyAction]string{
 }
 
 // policyNote returns a sentence to append about the podFailurePolicy rule that matches a failed
-// pod, or "" if the Job has no policy.
-func policyNote(spec *job.Spec, p *pod.Pod) string {
+// pod, or "" if the Job has no policy. It names the exit code that matched, unless cause does.
+func policyNote(spec *job.Spec, p *pod.Pod, cause string) string {
 	if spec.PodFailurePolicy == nil {
 		return ""
 	}
-	i, ok := (&job.Job{Spec: *spec}).PodFailurePolicyRuleFor(p)
+	j := &job.Job{Spec: *spec}
+	i, ok := j.PodFailurePolicyRuleFor(p)
 	if !ok {
 		return ". No podFailurePolicy rule matches, so this counts as a failure"
 	}
@@ -142,6 +145,17 @@ func policyNote(spec *job.Spec, p *pod.Pod) string {
 		if c := p.Status.Condition(pattern.Type); c != nil && c.Status == pattern.Status {
 			on = " on condition " + string(c.Type)
 		}
+	}
+	for s := range p.Status.AllContainers() {
+		alone := &pod.Pod{Status: pod.Status{Phase: pod.Failed, ContainerStatuses: []pod.ContainerStatus{*s}}}
+		if n, ok := j.PodFailurePolicyRuleFor(alone); !ok || n != i {
+			continue
+		}
+		if strings.Contains(cause, "container "+s.Name+" ") {
+			on = ""
+			break
+		}
+		on = fmt.Sprintf(" on exit code %d of container %s", s.State.Terminated.ExitCode, s.Name)
 	}
 	return fmt.Sprintf(". Rule %d of the podFailurePolicy (%s%s) %s", i, rule.Action, on, policyEffects[rule.Action])
 }
@@ -152,13 +166,12 @@ func failsJob(text string) bool { return strings.HasSuffix(text, policyEffects[j
 // lingering is the part of a state that says that one container keeps a pod from ending.
 const lingering = ", although "
 
-// state says what a pod that has not ended is doing. The text follows "Pod x is".
+// state says what a pod that has not ended is doing, apart from terminating. The text follows
+// "Pod x is".
 func state(h *history.Pod, p Pod) string {
 	switch {
 	case p.Orphaned:
 		return "orphaned and left running"
-	case p.NodeLost && p.DeletionTimestamp != nil:
-		return "stuck terminating until " + node + ", which is lost, comes back or is removed"
 	case p.NodeLost:
 		return "cut off: " + node + " is lost (unreachable)"
 	case p.Spec.NodeName == "":

@@ -29,6 +29,9 @@ type Record struct {
 
 	followed map[jobsim.UID]*history.Pod // the Pods whose revisions are still observed
 	runs     int
+	// deleted says why each terminating pod was deleted. By the time the pod has ended, the drain
+	// may be over or the lost node back.
+	deleted map[jobsim.UID]string
 	causes
 	// refusal is the API server's latest refusal to create a pod, and refusals counts them.
 	// stillRefused is set until a pod is created again.
@@ -63,7 +66,12 @@ type Pod struct {
 // Skips reports whether ObservePod would ignore a change of a pod from old to p. Past MaxRuns, that
 // is true of most changes, and the caller can save the cost of making a revision.
 func (r *Record) Skips(old, p *pod.Pod, deleted bool) bool {
-	return old != nil && r.followed[p.UID] == nil && (r.hasEnded(old) || !deleted && !r.hasEnded(p))
+	return old != nil && r.followed[p.UID] == nil && (r.hasEnded(old) || !deleted && !r.hasEnded(p) && !startsDeletion(old, p))
+}
+
+// startsDeletion reports whether the change from old to p deletes a pod that has not ended.
+func startsDeletion(old, p *pod.Pod) bool {
+	return old != nil && old.DeletionTimestamp == nil && !old.IsTerminal() && p.DeletionTimestamp != nil
 }
 
 // hasEnded reports whether the Job no longer counts on a pod.
@@ -80,7 +88,7 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p Pod, deleted bool) {
 	}
 	ends := (old == nil || !r.hasEnded(old)) && (deleted || r.hasEnded(p.Pod))
 	h := r.followed[p.UID]
-	if h == nil && !ends {
+	if h == nil && !ends && !startsDeletion(old, p.Pod) {
 		return
 	}
 	h = cmp.Or(h, &history.Pod{})
@@ -89,14 +97,21 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p Pod, deleted bool) {
 	r.countRuns(h, before)
 	if p.Withdrawn && old != nil && old.DeletionTimestamp == nil && !old.IsTerminal() {
 		r.withdraw(now, h, p)
+	} else if startsDeletion(old, p.Pod) {
+		if r.deleted == nil {
+			r.deleted = map[jobsim.UID]string{}
+		}
+		r.deleted[p.UID] = failure(h, p)
 	}
 	if ends {
 		r.countDelays(h, now)
 		// The controller takes the finalizer off a pod that it deletes without counting a failure.
 		counts := !h.Withdrawn && (old == nil || p.HasFinalizer(job.TrackingFinalizer))
 		if counts && p.Status.Phase != pod.Succeeded && r.decision() == nil {
-			r.failures.add(failure(h, p)+policyNote(&r.Job.Spec, p.Pod), h, 1)
+			cause := cmp.Or(r.deleted[p.UID], failure(h, p))
+			r.failures.add(cause+policyNote(&r.Job.Spec, p.Pod, cause), h, 1)
 		}
+		delete(r.deleted, p.UID)
 	}
 }
 

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/history"
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/job"
 )
 
 // tally counts occurrences of texts, in order of first occurrence.
@@ -17,8 +19,9 @@ type tally []entry
 type entry struct {
 	text    string
 	count   int
-	pod     string   // the first pod
-	nodes   []string // of all pods, if the text mentions the node
+	pod     string      // the first pod
+	nodes   []string    // of all pods, if the text mentions the node
+	indexes job.Indexes // of all pods, until there are more than maxListed
 	longest time.Duration
 }
 
@@ -43,6 +46,9 @@ func (t *tally) add(text string, p *history.Pod, n int) *entry {
 	}
 	e := &(*t)[i]
 	e.count += n
+	if index, err := strconv.Atoi(p.Index()); err == nil && e.indexes.Count() <= maxListed {
+		e.indexes = e.indexes.Add(index)
+	}
 	if strings.Contains(text, node) && !slices.Contains(e.nodes, p.Spec.NodeName) {
 		e.nodes = append(slices.Clip(e.nodes), p.Spec.NodeName)
 	}
@@ -66,8 +72,14 @@ func (t tally) top(n int) (tally, int) {
 	return list, t.total() - list.total()
 }
 
-// subject returns "pod x" or "3 pods".
-func (e *entry) subject() string { return pick(e.count, "pod "+e.pod, legible.Count(e.count, "pod")) }
+// subject returns "pod x", "3 pods" or "3 pods of index 7". The name of a pod shows its index.
+func (e *entry) subject() string {
+	pods := legible.Count(e.count, "pod")
+	if n := e.indexes.Count(); n > 0 && n <= maxListed {
+		pods += " of " + indexes(e.indexes.String())
+	}
+	return pick(e.count, "pod "+e.pod, pods)
+}
 
 // node stands for the pod's node in a text, so that pods on different nodes are counted together.
 const node = "{node}"

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/job"
 )
 
 // maxListed is how many items a sentence lists.
@@ -15,9 +16,6 @@ const maxListed = 8
 
 // list joins items as in "a, b and c".
 func list(items []string) string {
-	if len(items) > maxListed {
-		items = append(items[:maxListed-1:maxListed-1], fmt.Sprintf("%d more", len(items)-maxListed+1))
-	}
 	if len(items) < 2 {
 		return strings.Join(items, "")
 	}
@@ -66,12 +64,17 @@ func times(n int) string { return pick(n, "once", fmt.Sprintf("%d times", n)) }
 // trimmed returns a message without its final punctuation.
 func trimmed(message string) string { return strings.TrimRight(message, ".,: \n") }
 
-// indexes returns "index 3" or "indexes 1,4-6" for a list of indexes from a Job's status.
+// indexes returns "index 3" or "indexes 1 and 4-6" for a list of indexes from a Job's status.
 func indexes(text string) string {
 	if !strings.ContainsAny(text, ",-") {
 		return "index " + text
 	}
-	return "indexes " + list(strings.Split(text, ","))
+	ranges := strings.SplitN(text, ",", maxListed)
+	if rest := ranges[len(ranges)-1]; strings.Contains(rest, ",") {
+		more, _ := job.ParseIndexes(rest) // the API server has validated it
+		ranges[len(ranges)-1] = fmt.Sprintf("%d more", more.Count())
+	}
+	return "indexes " + list(ranges)
 }
 
 // sentence formats a sentence. It starts with a capital and is safe to print on a terminal.

@@ -13,6 +13,9 @@ func (s *Session) result(c *call) (string, error) {
 	if len(c.args) > 0 {
 		of = s.object(c, job.Kind, cronjob.Kind)
 	}
+	if of.kind == job.Kind && s.cluster.Result(of.namespace, of.name).Status != "" {
+		c.refused = nil // a deleted Job still has a result
+	}
 	if err := c.end(); err != nil {
 		return "", err
 	}

@@ -30,7 +30,7 @@ result
 ----
 Job export has not finished after 10m.
 Pod export-00001 is still running container istio-proxy, although container main exited with code 0.
-A pod ends only when all its containers have ended. Make a helper a native sidecar (an init container with restartPolicy: Always), and it is stopped when the others end.
+A pod ends only when all its containers have ended. If one is only a helper, make it a native sidecar (an init container with restartPolicy: Always).
 
 cluster names=numbered
 
@@ -64,7 +64,7 @@ result
 Job job-deadline failed after 5m1s: DeadlineExceeded.
 The Job reached its activeDeadlineSeconds of 300. The whole time was spent running containers.
 At the deadline pod job-deadline-00001 was still running container istio-proxy, although container main exited with code 0.
-A pod ends only when all its containers have ended. Make a helper a native sidecar (an init container with restartPolicy: Always), and it is stopped when the others end.
+A pod ends only when all its containers have ended. If one is only a helper, make it a native sidecar (an init container with restartPolicy: Always).
 The Job controller deleted the unfinished pod with its logs.
 
 cluster names=numbered

@@ -73,3 +73,20 @@ result
 ----
 CronJob yearly created 0 Jobs.
 Its next run is due at 2026-06-01T00:00:00Z.
+
+# Jobs that only overlap do not pile up.
+
+cluster names=numbered
+
+do succeed after 5m
+
+cronjob overlap '* * * * *'
+
+run 1h
+
+result
+----
+CronJob overlap created 59 Jobs: 54 completed and 5 have not finished.
+54 Jobs completed after 5m1s.
+5 Jobs have not finished after 59.9s to 5m. For example, overlap-29453815:
+  Pod overlap-29453815-00001 is still running container main.

@@ -97,3 +97,20 @@ result
 Job refused failed after 2m: DeadlineExceeded.
 The API server refused to create a pod 7 times: pods "refused-x0007" is forbidden: exceeded quota: team, requested: pods=1, used: pods=0, limited: pods=0.
 The Job reached its activeDeadlineSeconds of 120. The whole time was spent without a pod.
+
+# The deadline is too short for all completions.
+
+cluster names=numbered
+
+do succeed after 1m
+
+job serial completions=5 deadline=200s
+
+run
+
+result
+----
+Job serial failed after 3m21s: DeadlineExceeded.
+The Job reached its activeDeadlineSeconds of 200 with 3 of 5 completions. The time was spent running containers (3m17s) and without a pod (3s).
+At the deadline pod serial-00004 was still running container main.
+The Job controller deleted the unfinished pod with its logs.

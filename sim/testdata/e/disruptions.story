@@ -198,3 +198,122 @@ Job nightly completed after 11m1s: 1 pod succeeded.
 Pod nightly-00001 failed: the scheduler preempted the pod on node a to make room for a pod of higher priority.
 The Job controller waited 10s before the replacement pod (back-off).
 Pod nightly-00002 waited 4m50s for a node (0/1 nodes are available: 1 Too many pods).
+
+# A pod that is counted only when it has ended still names the cause of its deletion.
+
+cluster names=numbered
+
+do succeed after 10m
+
+apply
+apiVersion: batch/v1
+kind: Job
+metadata: {name: drained}
+spec:
+  podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: In, values: [143]}}]}
+  template:
+    spec:
+      restartPolicy: Never
+      containers: [{name: main, image: "app:1"}]
+----
+job.batch/drained created
+
+run 1m
+
+node drain node-1
+
+run
+
+result
+----
+Job drained failed after 1m1s: PodFailurePolicy.
+Pod drained-00001 failed: node-1 was drained, which evicted the pod. Rule 0 of the podFailurePolicy (FailJob on exit code 143 of container main) fails the Job without a retry.
+
+cluster names=numbered
+
+do succeed after 1h
+
+node add spare
+
+apply
+apiVersion: batch/v1
+kind: Job
+metadata: {name: lost}
+spec:
+  podReplacementPolicy: Failed
+  template:
+    spec:
+      restartPolicy: Never
+      containers: [{name: main, image: "app:1"}]
+----
+job.batch/lost created
+
+run 1m
+
+node lose node-1
+
+run 10m
+
+result
+----
+Job lost has not finished after 11m.
+It replaces a deleted pod only when that pod has ended (podReplacementPolicy: Failed).
+Pod lost-00001 is stuck terminating until node-1, which is lost, comes back or is removed.
+
+node recover node-1
+
+run
+
+result
+----
+Job lost completed after 1h11m11s: 1 pod succeeded.
+Pod lost-00001 failed: node-1 was lost (unreachable), so the pod was evicted.
+The Job controller waited 10s before the replacement pod (back-off).
+
+# The deadline passes while the node is lost.
+
+cluster names=numbered
+
+do hang
+
+job late deadline=200s
+
+run 1m
+
+node lose node-1
+
+run 10m
+
+result
+----
+Job late has not finished after 11m.
+The Job reached its activeDeadlineSeconds of 200. The whole time was spent running containers.
+At the deadline pod late-00001 was cut off: node-1 is lost (unreachable).
+Its outcome is decided (FailureTarget: DeadlineExceeded), but it finishes only when its pods have ended.
+Pod late-00001 is stuck terminating until node-1, which is lost, comes back or is removed.
+
+# The node never existed.
+
+cluster names=numbered
+
+apply
+apiVersion: batch/v1
+kind: Job
+metadata: {name: typo}
+spec:
+  backoffLimit: 0
+  template:
+    spec:
+      restartPolicy: Never
+      nodeName: nowhere
+      containers: [{name: main, image: "app:1"}]
+----
+job.batch/typo created
+
+run
+
+result
+----
+Job typo failed after 1m1s: BackoffLimitExceeded.
+Pod typo-00001 failed: node nowhere does not exist.
+With 1 failed pod, the Job exceeded its backoffLimit of 0.

@@ -66,7 +66,7 @@ run 1m
 result
 ----
 Job orphaned was deleted unfinished after 1m.
-At that time pod orphaned-00001 was orphaned and left running.
+When the Job was deleted, pod orphaned-00001 was orphaned and left running.
 
 cluster names=numbered
 
@@ -85,3 +85,20 @@ result job/expired
 Job expired failed after 1s: BackoffLimitExceeded.
 Pod expired-00001 failed: container main exited with code 1.
 With 1 failed pod, the Job exceeded its backoffLimit of 0.
+
+# A deleted Job can be asked for by name.
+
+cluster names=numbered
+
+do hang
+
+job gone
+
+run 1m
+
+delete job gone
+
+result job/gone
+----
+Job gone was deleted unfinished after 1m.
+When the Job was deleted, pod gone-00001 was still running container main.
