@@ -17,7 +17,7 @@ func TestRunNamesTheCause(t *testing.T) {
 		want   string
 	}{
 		{"drained", []string{"--do", "succeed after 3m"}, exitFailed, "node a was drained, which evicted the pod"},
-		{"proxy-keeps-running", nil, exitBound, "still running container istio-proxy, although container main exited with code 0.\nA pod ends only when all its containers have ended. Make a helper a native sidecar"},
+		{"proxy-keeps-running", nil, exitBound, "still running container istio-proxy, although container main exited with code 0.\nA pod ends only when all its containers have ended. If one is only a helper, make it a native sidecar"},
 		{"quota-refuses", []string{"--do", "succeed"}, exitBound, "is forbidden: exceeded quota: q"},
 		{"pileup", []string{"--do", "imageCannotBePulled"}, exitBound, "287 Jobs have not finished after 5m to 23h55m. For example, report-29453765:\n  Pod report-29453765-ps6c5 is waiting for image registry.example/app:1"},
 	} {
