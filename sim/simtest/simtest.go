@@ -16,7 +16,8 @@
 //
 // Every function calls t.Fatal if it gets an error. The clusters always have
 // [sim.Config.RecordRuns] set. If the test fails for any reason, simtest logs the seed and an
-// explanation of each Job.
+// explanation of each Job. If a test runs more than ten simulations, only the last ten before the
+// failure are logged.
 package simtest
 
 import (
