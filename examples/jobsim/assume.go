@@ -126,7 +126,7 @@ func (as *assumptions) foresee(in *load.Input, strict bool) error {
 		as.env.note("following the command of " + strings.Join(legible.Items(followed, legible.MaxNames), "; "))
 	}
 	if len(names) > 0 {
-		as.env.warn(fmt.Sprintf("no workload says what this does, so it is assumed to succeed after %s: %s; say otherwise %s", workload.DefaultRunTime, who, instead))
+		as.env.warn(fmt.Sprintf("assumed to succeed after %s: %s; to change that, give a Workload %s", workload.DefaultRunTime, who, instead))
 	}
 	return nil
 }

@@ -100,7 +100,7 @@ func TestAssumedToSucceed(t *testing.T) {
 		return "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [" + rule + "]\n"
 	}
 	for _, test := range []struct{ why, input, want string }{
-		{"no workload", three, "so it is assumed to succeed after 5s: container main of job pi; say otherwise with --workload FILE, or --do"},
+		{"no workload", three, "assumed to succeed after 5s: container main of job pi; to change that, give a Workload with --workload FILE, or --do"},
 		{"no rule", three + document("{job: phi, run: fail}"), "container main of job pi (no rule matches: there is only rule 1 (job phi))"},
 		{"no entry", three + document(`{run: {containers: {mian: fail}}}`), `container main of job pi (no entry for container "main": there is only "mian")`},
 		{"a rule for all", three + document("{run: succeed}"), ""},
@@ -112,7 +112,7 @@ func TestAssumedToSucceed(t *testing.T) {
 			continue
 		}
 		assert.Equal(t, 1, strings.Count(stderr, "assumed"), "%s: %s", test.why, stderr)
-		assert.Contains(t, stderr, "Warning: no workload says what this does, so it is assumed to succeed after 5s: ", test.why)
+		assert.Contains(t, stderr, "Warning: assumed to succeed after 5s: ", test.why)
 		assert.Contains(t, stderr, test.want, test.why)
 	}
 }
