@@ -39,7 +39,7 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 	if err != nil || failing <= deadline {
 		return nil, err
 	}
-	found.Message = "the deadline is shorter than the attempts that the limit allows: the last of them is never made, or does not end"
-	found.Arithmetic = fmt.Sprintf("where all attempts fail, each as soon as the workload allows, they take %s, and the deadline is %s", failing.Round(time.Millisecond), deadline)
+	found.Message = "the deadline is too short for all the attempts that the limit allows"
+	found.Arithmetic = fmt.Sprintf("if every attempt fails as fast as the workload allows, they take %s, and the deadline is %s", failing.Round(time.Millisecond), deadline)
 	return found, nil
 }

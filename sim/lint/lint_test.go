@@ -342,6 +342,6 @@ func ExampleCheck() {
 		fmt.Printf("%s %s: %s\n%s\n", f.Rule, f.Field, f.Message, f.Arithmetic)
 	}
 	// Output:
-	// limit-unreachable spec.backoffLimit: a backoffLimit of 10 is never reached: activeDeadlineSeconds ends the Job before; a limit above 5 makes no difference
-	// the waits up to it are 10s + 20s + 40s + … + 10m0s = 50m30s, and the deadline is 10m0s
+	// limit-unreachable spec.backoffLimit: a backoffLimit of 10 is never reached: activeDeadlineSeconds ends the Job first; a limit above 5 makes no difference
+	// the waits before the limit are 10s + 20s + 40s + … + 10m0s = 50m30s, and the deadline is 10m0s
 }

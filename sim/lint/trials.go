@@ -60,13 +60,13 @@ func (s *subject) forbidStarves() (*Finding, error) {
 		deadline = apitime.Seconds(*d)
 	}
 	if t != nil && t.Unfinished > 0 && deadline > gap {
-		found.Message = "a Job may not end by itself: with Forbid the slots meanwhile get no Job; activeDeadlineSeconds below the time between two slots would end it"
-		found.Arithmetic = fmt.Sprintf("%d of %d trial runs without a deadline did not end, and two slots are %s apart", t.Unfinished, Trials, gap)
+		found.Message = "a Job may hang, and Forbid then skips all later runs; set an activeDeadlineSeconds that is shorter than the schedule's interval"
+		found.Arithmetic = fmt.Sprintf("%d of %d trial runs without a deadline did not end, and scheduled runs are %s apart", t.Unfinished, Trials, gap)
 		return found, nil
 	}
 	if t != nil && min(time.Duration(t.Duration.Max()), deadline) > gap {
-		found.Message = "a Job may run longer than from one slot to the next: with Forbid the slots meanwhile get no Job"
-		found.Arithmetic = fmt.Sprintf("in %d trial runs the Job took from %s to %s, and two slots are %s apart", Trials,
+		found.Message = "a Job may outlast the schedule's interval, and Forbid skips the runs in that time"
+		found.Arithmetic = fmt.Sprintf("in %d trial runs the Job took from %s to %s, and scheduled runs are %s apart", Trials,
 			min(time.Duration(t.Duration.Min()), deadline), min(time.Duration(t.Duration.Max()), deadline), gap)
 		return found, nil
 	}
@@ -74,8 +74,8 @@ func (s *subject) forbidStarves() (*Finding, error) {
 	if total <= gap || deadline <= gap {
 		return nil, nil
 	}
-	found.Message = "a Job whose attempts fail lasts longer than from one slot to the next: with Forbid the slots meanwhile get no Job; activeDeadlineSeconds would bound it"
-	found.Arithmetic = fmt.Sprintf("the waits between its attempts are %s, and two slots are %s apart", shown, gap)
+	found.Message = "a failing Job outlasts the schedule's interval, and Forbid skips the runs in that time; set activeDeadlineSeconds to limit this"
+	found.Arithmetic = fmt.Sprintf("the waits between its attempts are %s, and scheduled runs are %s apart", shown, gap)
 	return found, nil
 }
 
@@ -117,7 +117,7 @@ func (s *subject) neverFires() *Finding {
 		return &Finding{
 			Field:      "spec.startingDeadlineSeconds",
 			Message:    "no Job is ever created",
-			Arithmetic: "the controller looks 100ms after a slot, and the deadline is 0s after it",
+			Arithmetic: "the controller checks 100ms after the scheduled time, but the deadline is 0s",
 		}
 	}
 	if f := longInterval(s.cronJob); f != nil {
@@ -151,6 +151,6 @@ func longInterval(c *cronjob.CronJob) *Finding {
 	return &Finding{
 		Field:      "spec.startingDeadlineSeconds",
 		Message:    "no Job is ever created: the interval is longer than the deadline",
-		Arithmetic: fmt.Sprintf("each look counts the interval of %s from %s before it, and so never finds it over", interval, deadline),
+		Arithmetic: fmt.Sprintf("the interval is %s, but the controller looks back only %s, so no run is ever due", interval, deadline),
 	}
 }

@@ -67,7 +67,7 @@ func shortestWaits(j *job.Job) (list []time.Duration, note string) {
 	for n := range inARow {
 		list = append(list, inARow[n/completions])
 	}
-	return list, fmt.Sprintf(" at least (they begin anew for each of %d completions)", completions)
+	return list, fmt.Sprintf(" at least (they restart for each of %d completions)", completions)
 }
 
 // within are the first waits, as far as they are over by the deadline.
@@ -122,7 +122,7 @@ func (s *subject) limitUnreachable() *Finding {
 		reachable++ // the restart that reaches the limit does not run
 	}
 	limit, name := serialLimit(spec)
-	message := fmt.Sprintf("a %s of %d is never reached: activeDeadlineSeconds ends the Job before", name, limit)
+	message := fmt.Sprintf("a %s of %d is never reached: activeDeadlineSeconds ends the Job first", name, limit)
 	if int(limit) > reachable {
 		message += fmt.Sprintf("; a limit above %d makes no difference", reachable)
 	} else {
@@ -131,7 +131,7 @@ func (s *subject) limitUnreachable() *Finding {
 	return &Finding{
 		Field:      s.prefix + "spec." + name,
 		Message:    message,
-		Arithmetic: fmt.Sprintf("the waits up to it are %s%s, and the deadline is %s", shown, note, deadline),
+		Arithmetic: fmt.Sprintf("the waits before the limit are %s%s, and the deadline is %s", shown, note, deadline),
 	}
 }
 
@@ -165,7 +165,7 @@ func (s *subject) uncountedLimit() *Finding {
 	}
 	return &Finding{
 		Field:      s.prefix + "spec.backoffLimitPerIndex",
-		Message:    "an index whose containers fail never reaches its limit: with OnFailure they are restarted in their pod; with Never the pods fail, and are counted",
+		Message:    "with OnFailure, a failing index never reaches its limit, because restarts do not count; use restartPolicy: Never",
 		Arithmetic: fmt.Sprintf("the limit is %d, and it counts the failed pods of each index, not the restarts in them", *spec.BackoffLimitPerIndex),
 	}
 }
