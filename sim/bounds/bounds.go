@@ -15,16 +15,17 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Bounds holds the best and worst case of a Job.
+// Bounds holds the earliest and latest time at which a Job can end, and the most pods that it can
+// create.
 type Bounds struct {
 	// Earliest and Latest bound the time at which the Job becomes Complete or Failed.
 	Earliest End `json:"earliest"`
 	Latest   End `json:"latest"`
 	// Pods is the upper bound on the number of pods created.
 	Pods Pods `json:"pods"`
-	// IsWidened reports whether the ranges may allow more than the workload does; see
-	// [workload.Extent]. If so, no bound is exact, because the workload may be unable to follow
-	// the paths.
+	// IsWidened reports whether the bounds were computed from run times and outcomes that the
+	// workload may never produce; see [workload.Extent.IsWidened]. If so, the bounds still hold,
+	// but none of them is marked as exact.
 	IsWidened bool `json:"isWidened,omitempty"`
 }
 
@@ -34,21 +35,25 @@ type End struct {
 	// run for ever and At has no meaning.
 	At        time.Duration `json:"at"`
 	IsEndless bool          `json:"isEndless,omitempty"`
-	// IsExact reports whether some run reaches the bound. If it is false, the bound still
-	// holds, but runs may stay far from it.
+	// IsExact reports whether some run of the Job ends exactly at the bound. If it is false, the
+	// bound still holds, but may be loose.
 	IsExact bool `json:"isExact"`
 	// Why explains how the bound was derived.
 	Why string `json:"why"`
-	// Path is a run that reaches the bound, or the closest run that was found.
+	// Path is an example run of the Job that reaches the bound or, if none was found, the run
+	// that came closest.
 	Path Path `json:"path"`
 }
 
 // Pods is an upper bound on the number of pods that a Job creates.
 type Pods struct {
-	// Most is the bound. If IsEndless is true, there is no bound and Most has no meaning.
+	// Most is the maximum number of pods. If IsEndless is true, the Job can create pods without
+	// limit and Most has no meaning.
 	Most      int64 `json:"most"`
 	IsEndless bool  `json:"isEndless,omitempty"`
-	// IsExact, Why and Path have the same meaning as in [End].
+	// IsExact reports whether some run of the Job creates exactly Most pods. Why explains how the
+	// bound was derived. Path is the run that reaches the bound, or the closest run that was
+	// found.
 	IsExact bool   `json:"isExact"`
 	Why     string `json:"why"`
 	Path    Path   `json:"path"`
@@ -58,11 +63,11 @@ type Pods struct {
 type UnsupportedError struct {
 	// Field is the path of the unsupported field in the manifest.
 	Field string
-	// Detail says why.
+	// Detail explains why the field prevents the bounds from being computed.
 	Detail string
 }
 
-// Error names the field.
+// Error returns a message that names the unsupported field.
 func (e *UnsupportedError) Error() string {
 	if e == nil {
 		return "bounds: unsupported"
@@ -73,9 +78,10 @@ func (e *UnsupportedError) Error() string {
 // maxRuns bounds the runs that a path may have: beyond it only formulas are asked.
 const maxRuns = 5000
 
-// Of returns the bounds of a Job. It applies the API server's defaults to a copy and does not
-// modify j. runs is either one Extent for all containers, or one Extent for each container,
-// with the init containers first.
+// Of computes the earliest and latest end of Job j and the most pods that it can create. The
+// argument runs gives the possible run times and outcomes of the containers: either one Extent
+// that applies to all containers, or one Extent per container, with the init containers first. Of
+// applies the API server's defaults to a copy and does not modify j.
 func Of(j *job.Job, runs ...workload.Extent) (*Bounds, error) {
 	s, err := newSubject(j, runs)
 	if err != nil {

@@ -12,13 +12,15 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// TimeToLimit returns how long the Job takes to reach its backoff limit if every attempt fails as
-// soon as the workload allows. For backoffLimitPerIndex, it returns the time for one index. A
-// shorter activeDeadlineSeconds ends the Job before the limit does. If the workload is nil or its
-// run times are unknown, attempts take no time.
+// TimeToLimit returns how long Job j takes to reach its backoff limit if every attempt fails as
+// early as the workload allows. An activeDeadlineSeconds below this time ends the Job before the
+// backoff limit does. If the Job sets backoffLimitPerIndex, the result is the time for one index.
+// If the workload is nil or its run times are unknown, each attempt is assumed to fail
+// immediately.
 //
-// It returns 0 if [Of] does not support the Job, or if a pod that succeeds could shorten the time
-// by resetting the delay between failed pods.
+// TimeToLimit returns 0 if [Of] does not support the Job. It also returns 0 for a Job with
+// restartPolicy Never, several completions and no backoffLimitPerIndex. In such a Job, a pod that
+// succeeds resets the back-off delay and can shorten the time.
 func TimeToLimit(j *job.Job, work workload.Workload) (time.Duration, error) {
 	if j == nil {
 		return 0, nil

@@ -18,12 +18,13 @@ type Path struct {
 	// At is when the Job ends. If IsEndless is true, the Job never ends.
 	At        time.Duration `json:"at"`
 	IsEndless bool          `json:"isEndless,omitempty"`
-	// End is Complete or the reason why the Job failed. It is empty if IsEndless is true.
+	// End is "Complete" or the reason why the Job failed, such as "BackoffLimitExceeded". It is
+	// empty if the Job never ends.
 	End string `json:"end,omitempty"`
 	// Pods is how many pods are created.
 	Pods int64 `json:"pods"`
-	// Steps describes each container run and the wait before it. A long path omits the steps in
-	// the middle.
+	// Steps describes each container run of the Job and the wait before it, in order. If there
+	// are many steps, the ones in the middle are omitted.
 	Steps []string `json:"steps"`
 }
 

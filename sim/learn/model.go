@@ -9,29 +9,33 @@ import (
 )
 
 const (
-	// Enough is the number of runs below which a failure rate is marked as unreliable. With
-	// thirty runs, the confidence interval is still up to 34 percentage points wide.
+	// Enough is the minimum number of container runs for a reliable failure rate. A rate from
+	// fewer runs is marked as unreliable. Even with thirty runs, the 95% confidence interval is
+	// up to 34 percentage points wide.
 	Enough = 30
-	// EnoughTimes is the number of run times below which quantiles are marked as unreliable.
+	// EnoughTimes is the minimum number of observed run times for reliable quantiles. Quantiles
+	// from fewer run times are marked as unreliable.
 	EnoughTimes = 10
-	// EnoughToDiffer is the number of runs that an attempt needs to be treated separately from
-	// earlier attempts.
+	// EnoughToDiffer is the minimum number of observed runs that an attempt number (first
+	// attempt, second attempt, and so on) needs to get a failure rate separate from earlier
+	// attempts.
 	EnoughToDiffer = 10
 )
 
-// Model holds the statistics that [From] collects.
+// Model holds the run times and failure rates that [From] collects from real pods.
 type Model struct {
 	// Pods is the number of distinct pods in the input.
 	Pods int
-	// Rules are in the order in which a workload tries them.
+	// Rules holds the statistics for each container of each Job or CronJob, in the order in which
+	// the generated workload matches them against a container.
 	Rules []Rule
 }
 
 // Rule holds the statistics of one container name across the pods of one Job or CronJob.
 type Rule struct {
-	// Namespace, Job, Pod and Container are patterns, as in [workload.ScriptRule]. Namespace is
-	// empty if all pods are in one namespace. Job is NAME-* for the Jobs of a CronJob. Pod is
-	// set only for pods without a Job.
+	// Namespace, Job, Pod and Container are name patterns that select the containers, as in
+	// [workload.ScriptRule]. Namespace is empty if all input pods are in one namespace. For the
+	// Jobs of a CronJob called NAME, Job is "NAME-*". Pod is set only for pods without a Job.
 	Namespace, Job, Pod, Container string
 	// IsInit reports whether the container is a regular init container, and IsSidecar whether
 	// it is a sidecar. At most one of them is true.
@@ -40,32 +44,38 @@ type Rule struct {
 	RestartPolicy pod.RestartPolicy
 	// Pods is how many pods have the container.
 	Pods int
-	// Runs counts the runs that ended by themselves, and Failures counts the failed ones among
-	// them. Forgotten counts the failures whose exit code and run time the pod no longer shows.
+	// Runs counts the container runs that exited without being stopped from outside. Failures
+	// counts the runs among them that failed. Forgotten counts the failures whose exit code and
+	// run time are unknown, because a pod's status shows only the last two runs.
 	Runs, Failures, Forgotten int
-	// Attempts counts the runs by attempt number, for runs whose number is known.
+	// Attempts holds the run and failure counts for each attempt number (see
+	// [workload.Attempt.Number]). Runs with an unknown attempt number are omitted.
 	Attempts []Attempt
-	// Stretches divides the attempts, in order, into ranges with different failure rates. It
-	// has one element if the rates do not differ, and none if no run has ended.
+	// Stretches groups consecutive attempt numbers into ranges that have different failure rates,
+	// in ascending order. It has one element if all attempts have a similar rate, and is empty if
+	// no container run has ended.
 	Stretches []Stretch
-	// Going counts the runs that were still in progress. Longest is the longest time that one
-	// of them is known to have run.
+	// Going counts the container runs that were still in progress when the pods were read.
+	// Longest is the longest time that any of these runs is known to have lasted.
 	Going   int
 	Longest time.Duration
-	// LeftOut counts the runs that were stopped from outside, by reason. Waiting counts the
-	// containers that never ran, by reason.
+	// LeftOut counts the container runs that were ignored because they were stopped from outside,
+	// for example by an eviction. Waiting counts the containers that never ran. Both have one
+	// element per reason.
 	LeftOut, Waiting []Count
 }
 
-// Count is the number of occurrences of one reason.
+// Count says how often containers were stopped, or never ran, for one reason. See [Rule.LeftOut].
 type Count struct {
-	// Why is the reason, in Kubernetes' wording if there is one.
+	// Why is the reason why the containers were stopped or never ran. It uses Kubernetes' wording
+	// where that exists.
 	Why string
 	// Seen is the number of occurrences.
 	Seen int
 }
 
-// Attempt counts the runs and failures of one attempt number.
+// Attempt counts the observed container runs and failures for one attempt number, such as all
+// second attempts. See [workload.Attempt.Number].
 type Attempt struct {
 	// Number is the attempt number, starting at 1.
 	Number int
@@ -74,18 +84,22 @@ type Attempt struct {
 	Runs, Failures int
 }
 
-// Stretch is a range of attempts that are modelled with the same distribution.
+// Stretch is a range of consecutive attempt numbers, such as attempts 1 to 3, that share one
+// failure rate and one distribution of run times.
 type Stretch struct {
 	// First and Last are attempt numbers, inclusive. If Last is 0, the range has no end.
 	First, Last int
-	// Runs counts the finished runs, and Failures counts the failed ones among them. Forgotten
-	// counts the failures that are missing from Ends because their exit code is unknown.
+	// Runs counts the finished container runs in this range of attempts, and Failures counts the
+	// runs among them that failed. Forgotten counts the failures whose exit code is unknown; Ends
+	// does not include them.
 	Runs, Failures, Forgotten int
-	// Ends groups the runs by outcome: exit code 0 first, then the most frequent.
+	// Ends groups the container runs by exit code and reason. Exit code 0 comes first, followed
+	// by the other groups from most to least frequent.
 	Ends []End
 }
 
-// Odds returns the probability that a run fails, with its 95% Wilson interval.
+// Odds returns the estimated probability that a container run in this range of attempts fails,
+// with its 95% confidence interval.
 func (s *Stretch) Odds() sweep.Odds {
 	if s == nil {
 		return sweep.NewOdds(0, 0)
@@ -93,10 +107,11 @@ func (s *Stretch) Odds() sweep.Odds {
 	return sweep.NewOdds(int64(s.Failures), int64(s.Runs))
 }
 
-// Odds returns the probability that a run fails, with its 95% Wilson interval.
+// Odds returns the estimated probability that a container run with this attempt number fails,
+// with its 95% confidence interval.
 func (a Attempt) Odds() sweep.Odds { return sweep.NewOdds(int64(a.Failures), int64(a.Runs)) }
 
-// End groups the runs that had the same exit code and reason.
+// End groups the observed container runs that ended with the same exit code and reason.
 type End struct {
 	// ExitCode is the exit code of the process.
 	ExitCode int32
@@ -136,16 +151,17 @@ func (e *End) at(i, of int) time.Duration {
 	return below + (step / time.Duration(of) * time.Duration(rest)).Round(time.Millisecond)
 }
 
-// Quantile is an estimated quantile of the run time, with a 95% confidence interval that holds
-// for any distribution. The ends of the interval are observed run times, whose ranks come from
-// the Wilson interval.
+// Quantile is an estimated quantile of a container's run time, such as the median, with a 95%
+// confidence interval. The interval does not assume a particular distribution: its ends are
+// observed run times, picked by rank with the Wilson score method.
 type Quantile struct {
-	// Value is the quantile; Low and High are the ends of the interval.
+	// Value is the estimated run time at this quantile. Low and High are the lower and upper ends
+	// of its 95% confidence interval.
 	Value, Low, High time.Duration
 }
 
-// Quantile returns the given percentile, from 0 to 100, of the run times. It returns the zero
-// Quantile if there are none.
+// Quantile estimates a percentile of the run times in e.Times. The argument is from 0 to 100, so
+// 50 gives the median. If e.Times is empty, the result is the zero Quantile.
 func (e *End) Quantile(percent int) Quantile {
 	if e == nil || len(e.Times) == 0 {
 		return Quantile{}

@@ -16,7 +16,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// ErrNothing means that a model is empty, because no container finished a run by itself.
+// ErrNothing is returned for a [Model] that has no data, because no container in the input pods
+// exited without being stopped from outside.
 var ErrNothing = errors.New("there is nothing to learn from: no container has ended a run of itself")
 
 // WriteWorkload writes the model as a Workload document. Comments before each rule give its
@@ -43,8 +44,8 @@ func (m *Model) WriteWorkload(w io.Writer) error {
 	return err
 }
 
-// Script returns the workload that [Model.WriteWorkload] writes, or [ErrNothing] if the model
-// is empty.
+// Script returns the model as a workload that can be simulated. It has the rules that
+// [Model.WriteWorkload] writes. The error is [ErrNothing] if the model is empty.
 func (m *Model) Script() (*workload.Script, error) {
 	var text strings.Builder
 	if err := m.WriteWorkload(&text); err != nil {

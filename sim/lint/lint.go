@@ -62,9 +62,9 @@ const (
 	// OnFailure. The limit counts failed pods, so container restarts never reach
 	// it.
 	UncountedLimit Rule = "uncounted-limit"
-	// TTLTooShort reports a ttlSecondsAfterFinished that is shorter than the
-	// Job's longest back-off delay. Someone who checks the Job at that interval
-	// can miss its result.
+	// TTLTooShort reports a ttlSecondsAfterFinished that is shorter than the Job's longest
+	// back-off delay. A client that polls the Job once per back-off delay may find it deleted
+	// before seeing its result.
 	TTLTooShort Rule = "ttl-too-short"
 	// ForbidStarves reports a CronJob with concurrencyPolicy Forbid whose Jobs
 	// can run longer than the interval between scheduled times, which causes
@@ -79,9 +79,10 @@ const (
 	// ForbidNoDeadline reports a CronJob with concurrencyPolicy Forbid and no
 	// activeDeadlineSeconds. One hung Job then blocks all later Jobs.
 	ForbidNoDeadline Rule = "forbid-no-deadline"
-	// RemovedAPI reports an apiVersion that Kubernetes no longer serves. Package
-	// manifest converts such objects to batch/v1. To get this finding, restore
-	// the object's TypeMeta from its manifest.Origin before calling [Check].
+	// RemovedAPI reports an apiVersion that Kubernetes no longer serves. Package manifest
+	// converts such objects to batch/v1 as it reads them, which hides the problem. To get this
+	// finding, copy the original APIVersion and Kind from the object's manifest.Origin back into
+	// the object before calling [Check].
 	RemovedAPI Rule = "removed-api"
 )
 
@@ -113,17 +114,17 @@ type Finding struct {
 	Message string `json:"message"`
 	// Arithmetic is the calculation or evidence that supports Message.
 	Arithmetic string `json:"arithmetic"`
-	// Severity is Note for LogsVanish, TTLTooShort, EveryMinute, ForbidNoDeadline and RemovedAPI,
-	// and Error for the other rules.
+	// Severity says how serious the finding is. It is [Note] for the rules LogsVanish,
+	// TTLTooShort, EveryMinute, ForbidNoDeadline and RemovedAPI, and [Error] for the other rules.
 	Severity Severity `json:"severity"`
 }
 
 // Check lints the Jobs and CronJobs in objects and ignores other kinds. The
 // findings are ordered by object, and then as in [Rules].
 //
-// If work is nil, Check skips the checks that depend on container run times. It
-// returns an error if a trial simulation cannot be run or ctx is canceled
-// during one.
+// The workload work supplies container run times. If it is nil, Check skips the checks that
+// depend on run times. Those checks simulate the Job, and Check returns an error if a simulation
+// cannot be run or ctx is canceled during one.
 func Check(ctx context.Context, objects []jobsim.Object, work workload.Workload) ([]Finding, error) {
 	if ctx == nil {
 		ctx = context.Background()

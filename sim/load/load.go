@@ -37,8 +37,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Input is the combined content of a set of files. The zero value describes an
-// empty cluster.
+// Input holds the Kubernetes objects, the workload and the cluster settings that [Files] read.
+// The zero value describes an empty cluster.
 type Input struct {
 	// Objects holds the Jobs, CronJobs and Pods in the order in which they were
 	// read.
@@ -67,10 +67,12 @@ type Input struct {
 // Loader reads manifests and their Workload and Cluster documents. The zero
 // value is ready to use.
 type Loader struct {
-	// Workloads names additional files that hold Workload documents. A file
-	// named NAME.cluster.yaml holds a Cluster document instead, and "-" means
-	// standard input. A file that is also found next to a manifest is read only
-	// once.
+	// Workloads lists extra files with Workload documents, which describe what containers do.
+	// The name "-" means standard input. Listing a file that the Loader also finds next to a
+	// manifest does not read it twice.
+	//
+	// A listed file whose name ends in .cluster.yaml or .cluster.yml is read as a Cluster document
+	// instead (see package [setup]). It is ignored if a manifest contains a Cluster document.
 	Workloads []string
 	// Namespace is the namespace for objects that do not specify one. If it is
 	// empty, they go in the default namespace. If it is set, an object in a
@@ -83,9 +85,9 @@ type Loader struct {
 	Dir string
 	// Stdin is read for the file name "-". If it is nil, os.Stdin is used.
 	Stdin io.Reader
-	// Independent and KeepExports set the [manifest.Reader] options of the same
-	// names. Independent also allows several Cluster documents, and
-	// [Input.Setup] is then the last one.
+	// Independent and KeepExports set [manifest.Reader.Independent] and
+	// [manifest.Reader.KeepExports]. If Independent is true, the input may also contain more than
+	// one Cluster document, and [Input.Setup] holds the last one.
 	Independent, KeepExports bool
 }
 
@@ -104,8 +106,8 @@ type Loader struct {
 // errors from [sim.Cluster.Check].
 func Files(names ...string) (*Input, error) { return Loader{}.Files(names...) }
 
-// Config returns cfg with its zero-valued fields filled in from the input's
-// Workload and Cluster documents.
+// Config returns a copy of cfg in which each zero-valued field is filled in from the Workload and
+// Cluster documents that were read.
 func (in *Input) Config(cfg sim.Config) sim.Config {
 	if in == nil {
 		return cfg

@@ -92,13 +92,13 @@ func (e Errors) Error() string {
 // Unwrap returns the individual errors, for use by errors.Is and errors.As.
 func (e Errors) Unwrap() []error { return e }
 
-// Warning describes input that was accepted but may not have the intended
-// effect.
+// Warning describes manifest content that was accepted but may not have the intended effect.
 type Warning struct {
 	Place
 	// Text names the field or object and describes the possible consequence.
 	Text string
-	// Reason is ReasonDuplicateField, ReasonRemovedAPI, or empty for other warnings.
+	// Reason classifies the warning for programs. It is [ReasonDuplicateField],
+	// [ReasonRemovedAPI], or empty for any other warning.
 	Reason Reason
 }
 

@@ -31,8 +31,8 @@ type Result struct {
 	// Origins is parallel to Objects: Origins[i] says where Objects[i] came
 	// from.
 	Origins []Origin
-	// Workloads holds the undecoded documents of the jobsim.dev API group, both
-	// Workloads and Clusters.
+	// Workloads holds jobsim's own documents (API group jobsim.dev), not yet decoded. Despite the
+	// name, it includes documents of kind Cluster as well as kind Workload.
 	Workloads []Raw
 	// Warnings reports duplicate keys and fields that were dropped or are not
 	// simulated. A single warning lists all objects that were skipped because
@@ -41,8 +41,8 @@ type Result struct {
 	// Notes are informational messages that need no action, for example that an
 	// exported Job will run as a new Job.
 	Notes []Warning
-	// Skipped lists the files in [Reader.Optional] in which a document was
-	// skipped.
+	// Skipped lists the files in which a document was skipped instead of being reported as an
+	// error. Only files named in [Reader.Optional] can appear here.
 	Skipped []Skip
 
 	// Jobs are the Jobs among Objects.
@@ -102,18 +102,19 @@ type Reader struct {
 	// *jobsim.InvalidError with no file name, Read fills in the file name and
 	// the line number of each field.
 	Check func(object jobsim.Object) error
-	// Workload, if not nil, is called in input order with each document of the
-	// jobsim.dev API group, even if other documents have errors. Read returns
-	// its errors unchanged, so they should include the file name.
+	// Workload, if not nil, is called in input order with each of jobsim's own documents (kinds
+	// Workload and Cluster, in API group jobsim.dev), even if other documents have errors.
+	// [Reader.Read] returns the function's errors unchanged, so they should include the file
+	// name.
 	Workload func(Raw) error
 	// Optional is the set of source names that may hold something other than
 	// manifests, such as files found by scanning a directory. Templates, patches
 	// and unrelated documents in these files are not errors. Instead, the files
 	// are listed in [Result.Skipped].
 	Optional map[string]bool
-	// Independent indicates that the objects will not be created in the same
-	// cluster, for example because they are only linted. Objects may then have
-	// the same name, and an invalid Pod in an Optional file is skipped.
+	// Independent indicates that the objects will not be created in the same cluster, for example
+	// because they are only linted. If it is true, several objects may have the same name. Also,
+	// an invalid Pod in a file named in [Reader.Optional] is skipped instead of being an error.
 	Independent bool
 	// KeepExports preserves the generated selector, labels and owner references
 	// of a Job that was exported from a cluster. kubectl replace needs them.

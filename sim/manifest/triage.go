@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/internal/document"
 )
 
-// Skip identifies a file in which at least one document was skipped. See
-// [Reader.Optional].
+// Skip identifies a file in which the [Reader] skipped at least one document, such as a Helm
+// template, instead of reporting an error. See [Reader.Optional].
 type Skip struct {
 	// File is the [Source.Name] of the file.
 	File string

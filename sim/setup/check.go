@@ -18,10 +18,10 @@ type aim struct {
 	path string
 }
 
-// Check reports steps whose target cannot exist, given the objects in the
-// manifests. A target is accepted if it is one of the objects, or if its name
-// could be generated from one of them, as a pod's name is from its Job. The
-// error is a *[jobsim.InvalidError] with one entry for each such step.
+// Check verifies that each step (scheduled action) of the Cluster document targets an object that
+// can exist. A target can exist if it is one of the given objects, or if its name could be
+// generated from one of them, as a pod's name is generated from its Job's name. The error is a
+// *[jobsim.InvalidError] with one entry for each step that fails the check.
 func (c *Cluster) Check(objects []jobsim.Object) error {
 	if c == nil {
 		return nil

@@ -38,13 +38,14 @@ const (
 	Kind       = "Cluster"
 )
 
-// Cluster is a parsed Cluster document. The zero value has no settings and no
-// steps.
+// Cluster is a parsed YAML document of kind Cluster. It holds settings for the simulated cluster,
+// and steps, which are actions to perform during the simulation. The zero value has no settings
+// and no steps.
 type Cluster struct {
 	// Name is the document's metadata.name. It may be empty.
 	Name string
-	// Namespace is used by steps that do not specify a namespace. If it is
-	// empty, they use "default".
+	// Namespace is the namespace for the document's steps (scheduled actions) that do not specify
+	// one. If it is empty, "default" is used.
 	Namespace string
 
 	file   string

@@ -9,29 +9,30 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// Axis is a parameter to vary, and its values. The parameter is a field of the Job or the
-// probability of failure.
+// Axis is a parameter that a [Sweep] varies, with the values to try. The parameter is either a
+// field of the Job or the probability that a container fails.
 type Axis struct {
-	// Field is [FailureField] or the path of a field in the manifest, such as
-	// spec.template.spec.activeDeadlineSeconds. The prefix "spec." may be omitted. A path may
-	// end in a map key, as in template.spec.nodeSelector.pool. The names limit and deadline are
-	// short for backoffLimit and activeDeadlineSeconds.
+	// Field names the parameter to vary. It is either [FailureField] or the path of a field in
+	// the Job's manifest, such as spec.template.spec.activeDeadlineSeconds. The prefix "spec."
+	// may be omitted. A path may end in a map key, as in template.spec.nodeSelector.pool. The
+	// names "limit" and "deadline" are short for backoffLimit and activeDeadlineSeconds.
 	Field string `json:"field"`
 	// Values are the values to try, written as in a manifest.
 	Values []string `json:"values"`
 }
 
-// Setting gives one field of the Job, or the probability of failure, a single value.
+// Setting assigns one value to a field of the Job, or to the probability that a container fails.
+// [Scenario.With] applies it.
 type Setting struct {
-	// Field has the same syntax as Axis.Field.
+	// Field names the parameter to set, such as backoffLimit. It has the syntax of [Axis.Field].
 	Field string `json:"field"`
-	// Value is what the field is set to.
+	// Value is the value to assign, written as in a manifest.
 	Value string `json:"value"`
 }
 
 func (s Setting) String() string { return s.Field + "=" + s.Value }
 
-// ParseSetting reads FIELD=VALUE.
+// ParseSetting parses text of the form FIELD=VALUE, such as backoffLimit=3.
 func ParseSetting(text string) (Setting, error) {
 	field, value, ok := strings.Cut(text, "=")
 	if !ok || field == "" || value == "" {

@@ -26,9 +26,10 @@ const (
 // colours distinguish the curves of a second parameter.
 var colours = []string{"#1b6ca8", "#c8553d", "#4f772d", "#7b2d8b", "#b08900", "#2a9d8f", "#6c584c", "#e05780"}
 
-// WriteSVG draws charts of the probability of completion and of the duration against the first
-// axis. Each value of the second axis gets its own curve. The probability is drawn with its 95%
-// confidence interval, and the duration as a solid median and a dashed 99th percentile.
+// WriteSVG writes SVG charts of the probability of completion and of the Job's duration. The
+// x-axis is the first varied parameter, r.Axes[0]. If there is a second parameter, each of its
+// values gets its own curve. The probability is drawn with its 95% confidence interval. The
+// median duration is a solid line, and the 99th percentile is a dashed line.
 func (r *Result) WriteSVG(w io.Writer) error {
 	if r == nil || w == nil {
 		return errNil

@@ -15,26 +15,29 @@ import (
 	"github.com/jobsim/jobsim/sim/bounds"
 )
 
-// Chooser finds the smallest backoff limit with which a Job completes with a given probability,
-// and a matching deadline.
+// Chooser finds the smallest backoffLimit (or backoffLimitPerIndex) with which a Job completes
+// with a required probability. It also suggests an activeDeadlineSeconds for that limit.
 type Chooser struct {
-	// Sweep describes what to run. Its Runs is the number of runs per candidate limit, or 0 for
-	// [RunsFor](Want). It must have no Axes or Shards. If its Scenario names a Job, other Jobs
-	// are not run.
+	// Sweep describes the simulations to run for each candidate backoff limit. Sweep.Runs is the
+	// number of simulations per candidate; if it is 0, [RunsFor] supplies the number. Sweep.Axes
+	// and Sweep.Shards must not be set. If Sweep.Scenario.Job names a Job, the scenario's other
+	// Jobs are not run.
 	Sweep Sweep
-	// Want is the required probability of completion, above 0 and below 1. A limit reaches it
-	// if the lower end of its 95% confidence interval does. It is an error if Sweep.Runs is too
-	// small for that to be possible.
+	// Want is the required probability that the Job completes, above 0 and below 1. A backoff
+	// limit is accepted if the lower end of the 95% confidence interval of that probability is at
+	// least Want. [Chooser.Choose] returns an error if Sweep.Runs is too small to confirm Want
+	// even when every run completes.
 	Want float64
-	// MaxLimit is the largest limit to try; 0 is DefaultMaxLimit.
+	// MaxLimit is the largest backoff limit to try. If it is 0, [DefaultMaxLimit] is used.
 	MaxLimit int32
 }
 
-// DefaultMaxLimit is the default for Chooser.MaxLimit.
+// DefaultMaxLimit is the largest backoff limit that a [Chooser] tries if its MaxLimit is 0.
 const DefaultMaxLimit = 100
 
-// RunsFor returns the default number of runs per limit for a required probability: 40/(1-want),
-// and at least 1,000.
+// RunsFor returns how many simulations a [Chooser] runs by default for each candidate backoff
+// limit. The argument want is the required probability of completion. The result is 40/(1-want),
+// but at least 1,000.
 func RunsFor(want float64) int64 {
 	if !(want > 0 && want < 1) {
 		return 1000
@@ -42,57 +45,65 @@ func RunsFor(want float64) int64 {
 	return max(1000, min(MaxRuns, int64(math.Ceil(40/(1-want)))))
 }
 
-// Choice is the result of [Chooser.Choose]. Limit and the deadlines are valid only if Reached
-// is true.
+// Choice holds the backoff limit and the deadline that [Chooser.Choose] recommends. Its Limit and
+// deadline fields are valid only if Reached is true.
 type Choice struct {
-	// Want is copied from the Chooser.
+	// Want is the required probability that the Job completes, copied from [Chooser.Want].
 	Want float64 `json:"want"`
-	// Field is the limit that was varied. It is backoffLimitPerIndex if the Job sets that field
-	// and has restartPolicy Never, and otherwise backoffLimit, the only limit that counts
-	// container restarts.
+	// Field names the Job field that the search varied. It is "backoffLimitPerIndex" if the Job
+	// sets that field and has restartPolicy Never. Otherwise it is "backoffLimit", because only
+	// backoffLimit counts container restarts.
 	Field string `json:"field"`
-	// OfAll is the Job's backoffLimit if backoffLimitPerIndex was varied and backoffLimit is
-	// below MaxLimit, and otherwise nil. It counts the failures of all indexes, so no higher
-	// limit was tried.
+	// OfAll is the Job's backoffLimit if that value capped the search for a backoffLimitPerIndex,
+	// and nil otherwise. backoffLimit counts the failures of all indexes together, so if it is
+	// below [Chooser.MaxLimit], the search tries no per-index limit above it.
 	OfAll *int32 `json:"ofAll,omitempty"`
-	// Reached reports whether a limit was found.
+	// Reached reports whether the search found a backoff limit that gives the required
+	// probability of completion.
 	Reached bool `json:"reached"`
-	// Limit is the smallest one that reaches Want.
+	// Limit is the smallest backoff limit that gives the required probability of completion.
 	Limit int32 `json:"limit"`
-	// Path is where the limit and the deadline belong in the manifest: spec, or
-	// spec.jobTemplate.spec of a CronJob.
+	// Path is the manifest path under which to set the backoff limit and the deadline: "spec" for
+	// a Job, or "spec.jobTemplate.spec" for a CronJob.
 	Path string `json:"path"`
 	// Deadline is an activeDeadlineSeconds that is long enough for every simulated run that
 	// completed. Longer runs may be possible; package sim/bounds computes the worst case.
 	Deadline int64 `json:"deadline"`
-	// LimitDeadline is the shortest activeDeadlineSeconds that lets a failing Job reach Limit, or
-	// 0 if it is unknown; see [bounds.TimeToLimit]. Deadline is never shorter.
+	// LimitDeadline is the shortest activeDeadlineSeconds that gives a failing Job time to reach
+	// the chosen backoff limit, or 0 if that time is unknown; see [bounds.TimeToLimit].
+	// [Choice.Deadline] is at least this long.
 	LimitDeadline int64 `json:"limitDeadline,omitempty"`
-	// ShorterDeadline is long enough for 99% of the runs that completed. It is far below
-	// Deadline if a few runs take very long.
+	// ShorterDeadline is an activeDeadlineSeconds that is long enough for 99% of the simulated
+	// runs that completed. It is far below [Choice.Deadline] if a few runs take very long.
 	ShorterDeadline int64 `json:"shorterDeadline"`
-	// Cost estimates the probability that Deadline stops a run that would otherwise complete.
-	// Deadline stops none of the simulated runs, so only Cost.High is informative.
+	// Cost estimates the probability that the recommended [Choice.Deadline] stops a Job that
+	// would otherwise complete. The deadline is chosen to stop none of the simulated runs, so
+	// only Cost.High, the upper end of the confidence interval, is informative.
 	Cost Odds `json:"cost"`
-	// MayDo is the smallest limit whose share of completed runs reaches Want although its
-	// confidence interval does not. More runs might confirm it. MayDo is negative if there is
-	// no such limit.
+	// MayDo is the smallest backoff limit that may be enough but could not be confirmed, or a
+	// negative number if there is none. With this limit, the observed completion rate is at least
+	// Want, but the lower end of its confidence interval is not. More runs might confirm it.
 	MayDo int32 `json:"mayDo"`
-	// Trials are the limits that were tried with the full number of runs, in ascending order.
+	// Trials holds the results for the candidate backoff limits, in ascending order of limit. It
+	// omits candidates that were only screened with a reduced number of runs.
 	Trials []Trial `json:"trials"`
 }
 
-// Trial is the result of running the Job with one limit and no deadline.
+// Trial holds the results for one candidate backoff limit that a [Chooser] tested. The Job was
+// simulated many times with that limit and without activeDeadlineSeconds.
 type Trial struct {
-	// Limit is what the Choice's Field was set to.
+	// Limit is the value of backoffLimit or backoffLimitPerIndex that was tested; [Choice.Field]
+	// says which.
 	Limit int32 `json:"limit"`
-	// Odds is the probability of completion, computed from Tally.
+	// Odds is the estimated probability that the Job completes with this backoff limit, computed
+	// from the embedded Tally.
 	Odds Odds `json:"odds"`
 	Tally
 }
 
-// Choose searches for the limit. It ignores the Job's own limit and deadline, and assumes that
-// a higher limit never makes the Job fail more often.
+// Choose searches for the smallest backoff limit with which the Job completes with probability
+// ch.Want. It ignores the Job's current value of that limit and its activeDeadlineSeconds. It
+// assumes that a higher limit never makes the Job fail more often.
 func (ch Chooser) Choose(ctx context.Context) (*Choice, error) {
 	s := &search{Chooser: ch, trials: map[int32]*Trial{}}
 	if err := s.prepare(); err != nil {

@@ -22,11 +22,14 @@ func failing(text string, w workload.Workload) (workload.Workload, error) {
 	return Failing(p, w), nil
 }
 
-// Failing returns a workload like w in which each run fails with probability p and otherwise
-// succeeds. Exit codes and run times come from the failures and successes of w; see
-// [workload.DrawEnd]. If w has no outcome of the required kind, its run is used with exit code
-// 1 or 0. Runs that hang or cannot start are unchanged. For a given seed, a run that fails at
-// some p also fails at every higher p. A nil w means [workload.Default].
+// Failing returns a workload like w in which each container run fails with probability p and
+// otherwise succeeds. If w is nil, [workload.Default] is used. With the same seed, raising p
+// never turns a failure into a success.
+//
+// Exit codes and run times are sampled from w's own failures and successes; see
+// [workload.DrawEnd]. If a run must fail but w defines no failure, the run keeps its outcome from
+// w with the exit code changed to 1. If it must succeed but w defines no success, the code is
+// changed to 0. Runs that hang or cannot start are unchanged.
 func Failing(p workload.Probability, w workload.Workload) workload.Workload {
 	if w == nil {
 		w = workload.Default()

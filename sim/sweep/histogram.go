@@ -24,7 +24,7 @@ type Histogram struct {
 // digits is the number of significant decimal digits that are kept.
 const digits = 3
 
-// Add counts a value; a negative one counts as 0.
+// Add records one value in the histogram. A negative value is recorded as 0.
 func (h *Histogram) Add(value int64) { h.add(max(0, value), 1) }
 
 func (h *Histogram) add(value, count int64) {
@@ -133,7 +133,7 @@ func (h *Histogram) MarshalJSON() ([]byte, error) {
 	return json.Marshal(out)
 }
 
-// UnmarshalJSON reads what MarshalJSON wrote.
+// UnmarshalJSON decodes the output of [Histogram.MarshalJSON].
 func (h *Histogram) UnmarshalJSON(data []byte) error {
 	if h == nil {
 		return errors.New("sweep: UnmarshalJSON into a nil Histogram")

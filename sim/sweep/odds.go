@@ -5,9 +5,9 @@ import "math"
 // Odds is an estimated probability with its 95% confidence interval. All fields are rounded to
 // six decimals.
 type Odds struct {
-	// P is the observed share of the runs.
+	// P is the estimated probability: the fraction of runs in which the event occurred.
 	P float64 `json:"p"`
-	// Low and High are the ends of the Wilson score interval.
+	// Low and High are the ends of the 95% confidence interval for P (a Wilson score interval).
 	Low  float64 `json:"low"`
 	High float64 `json:"high"`
 }
@@ -16,10 +16,12 @@ type Odds struct {
 // 95%, which leaves 2.5% on either side.
 const z = 1.959963984540054
 
-// NewOdds returns the odds of an event that occurred in hits out of runs. If runs is 0, the
-// interval is from 0 to 1. The interval follows E. B. Wilson, "Probable inference, the law of
-// succession, and statistical inference" (1927). Unlike the normal approximation, it stays
-// between 0 and 1 and is not empty for 0 hits.
+// NewOdds estimates the probability of an event from the number of times it occurred (hits) and
+// the total number of runs. If runs is 0, the confidence interval is from 0 to 1.
+//
+// The confidence interval follows E. B. Wilson, "Probable inference, the law of succession, and
+// statistical inference" (1927). Unlike the normal approximation, it stays between 0 and 1, and
+// its width is not zero when hits is 0.
 func NewOdds(hits, runs int64) Odds {
 	if runs <= 0 {
 		return Odds{High: 1}

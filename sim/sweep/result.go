@@ -11,45 +11,53 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// Result holds the counts of a sweep, or of some of its shards. [ReadResult] reads its JSON,
-// and [Merge] combines shards.
+// Result holds the statistics of a [Sweep]. If the sweep's runs were split into parts (shards), a
+// Result may cover only some of the parts, and [Merge] combines such Results. [ReadResult] reads
+// a Result from JSON.
 type Result struct {
 	// APIVersion and Kind are always ResultAPIVersion and ResultKind.
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
-	// Input is copied from the Sweep.
+	// Input identifies the scenario that was simulated. It is copied from [Sweep.Input].
 	Input string `json:"input"`
-	// Replay is copied from the Sweep. If merged shards differ, it is the value that sorts
-	// first.
+	// Replay holds the command-line arguments that select the scenario, copied from
+	// [Sweep.Replay]. If [Merge] combines results with different values, it keeps the value that
+	// sorts first.
 	Replay string `json:"replay,omitempty"`
 	// Seed, Runs and Axes are copied from the Sweep.
 	Seed uint64 `json:"seed"`
 	Runs int64  `json:"runs"`
 	Axes []Axis `json:"axes"`
-	// Shards is the number of shards in the sweep. Have lists the shards that this Result
-	// includes, in ascending order.
+	// Shards is the number of parts into which the sweep's runs were split; see [Sweep.Shards].
+	// Have lists the numbers of the parts that this Result includes, in ascending order.
 	Shards int64   `json:"shards"`
 	Have   []int64 `json:"have"`
-	// Worst is how many of the worst runs each point keeps.
+	// Worst is the maximum length of [Tally.Worst], the list of worst runs, in each element of
+	// Points.
 	Worst int `json:"worst"`
-	// Interrupted marks a shard that was stopped before its end.
+	// Interrupted reports whether [Sweep.Run] was canceled before it finished, so that some runs
+	// are missing.
 	Interrupted bool `json:"interrupted"`
-	// Points has an element for each combination of axis values. The last axis varies fastest.
+	// Points holds the statistics for each combination of the values in Axes. The values of the
+	// last axis vary fastest.
 	Points []Point `json:"points"`
 
 	name string // that ReadResult was given
 }
 
-// Point holds the counts for one combination of axis values.
+// Point holds the statistics of a [Sweep] for one combination of parameter values, such as
+// backoffLimit=3 with parallelism=2.
 type Point struct {
-	// Settings are the axis values of this point.
+	// Settings holds the value that each varied parameter had in these runs, one Setting per
+	// [Axis].
 	Settings []Setting `json:"settings"`
-	// Odds is the probability of completion. ReadResult recomputes it from Tally.
+	// Odds is the estimated probability that all Jobs complete with these settings. [ReadResult]
+	// recomputes it from the embedded Tally.
 	Odds Odds `json:"odds"`
 	Tally
 }
 
-// The apiVersion and kind of a result's JSON.
+// The apiVersion and kind in the JSON encoding of a [Result].
 const (
 	ResultAPIVersion = "jobsim.dev/v1alpha1"
 	ResultKind       = "Sweep"
@@ -67,13 +75,15 @@ func (s *Sweep) result(points []point, tallies []Tally) *Result {
 	return r
 }
 
-// IsWhole reports whether all runs of the sweep are counted.
+// IsWhole reports whether r covers every run of the sweep: it was not interrupted, and no shard
+// (see [Sweep.Shards]) is missing.
 func (r *Result) IsWhole() bool {
 	return r != nil && !r.Interrupted && int64(len(r.Have)) == r.Shards
 }
 
-// Includes reports whether r counts every run that other counts: both come from the same sweep,
-// r was not interrupted, and r is whole or has all the shards of other.
+// Includes reports whether r covers every run that the given Result covers. Both must come from
+// the same sweep, and r must not have been interrupted. In addition, r must either cover the
+// whole sweep or contain every shard (see [Sweep.Shards]) of the given Result.
 func (r *Result) Includes(other *Result) bool {
 	if r == nil || other == nil || r.Interrupted {
 		return false
@@ -175,8 +185,9 @@ func (t *Tally) check(want int64, interrupted bool) error {
 	return nil
 }
 
-// Merge combines results that hold different shards of the same sweep. The order and grouping
-// of the merges do not matter. Merging all shards gives the same Result as an unsharded sweep.
+// Merge combines the results of separately run parts (shards) of one sweep; see [Sweep.Shards].
+// The order and grouping of the merges do not matter. Merging all parts gives the same Result as
+// running the sweep in one piece.
 func Merge(results ...*Result) (*Result, error) {
 	if len(results) == 0 || slices.Contains(results, nil) {
 		return nil, errors.New("nothing to merge")

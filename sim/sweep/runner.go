@@ -38,10 +38,10 @@ type runner struct {
 	failed  int64 // the block of failure
 }
 
-// Run runs the sweep. If ctx is done first, Run abandons the runs in progress and returns the
-// finished runs in a Result marked as interrupted, together with the error of ctx. For any
-// other error the Result is nil. If several runs return an error, Run returns the error of the
-// first.
+// Run runs the sweep's simulations and returns their statistics. If ctx is done first, Run
+// abandons the simulations in progress and returns ctx's error together with a Result that covers
+// the finished ones and has Interrupted set. For any other error the Result is nil. If several
+// simulations return an error, Run returns the error of the first one.
 func (s Sweep) Run(ctx context.Context) (*Result, error) {
 	if ctx == nil {
 		ctx = context.Background()

@@ -13,23 +13,24 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Scenario is the initial state of every run. Concurrent runs share it, so it must not be
-// modified during a sweep, and the functions in Config must be safe for concurrent use. The
-// workloads of package workload are safe, because each cluster has its own instance.
+// Scenario holds the objects and the cluster configuration from which every simulation of a
+// [Sweep] starts. Concurrent simulations share it, so it must not be modified during a sweep, and
+// the functions in Config must be safe for concurrent use. The workloads of package workload are
+// safe, because each cluster keeps its own workload state.
 type Scenario struct {
 	// Objects are created at the start of each run. A CronJob is replaced by one of its Jobs;
 	// see [Single].
 	Objects []jobsim.Object
 	// Config configures each cluster. The sweep overrides its Seed.
 	Config sim.Config
-	// Job names the Job or CronJob that settings apply to. It may be empty if there is only
-	// one.
+	// Job is the name of the Job or CronJob whose fields an [Axis] or a [Setting] changes. It may
+	// be empty if Objects contains only one Job or CronJob.
 	Job string
 }
 
-// Single returns the object that a run creates for o. A CronJob never finishes, so Single
-// replaces it with the Job that it would create at [sim.DefaultStart], without the owner
-// reference. Any other object is returned unchanged.
+// Single converts a CronJob to a single Job, and returns any other object unchanged. The result
+// is the Job that the CronJob would create at [sim.DefaultStart], without an owner reference. A
+// [Sweep] simulates this Job instead of the CronJob, because a CronJob never finishes.
 func Single(o jobsim.Object) jobsim.Object {
 	c, ok := o.(*cronjob.CronJob)
 	if !ok || c == nil {
@@ -80,8 +81,8 @@ func (s Scenario) startOn(c *sim.Cluster, seed uint64) error {
 	return c.Create(s.Objects...)
 }
 
-// With returns a copy of the scenario with the settings applied. For a CronJob, they apply to
-// its jobTemplate.
+// With returns a copy of the scenario in which each setting has been applied. If the target is a
+// CronJob, the settings change its jobTemplate.
 func (s Scenario) With(settings ...Setting) (Scenario, error) {
 	var target *form
 	for _, setting := range settings {

@@ -11,27 +11,31 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Sweep describes what to run and how often. Scenario and Runs are required; the other fields
-// are optional.
+// Sweep describes a batch of simulations of one scenario with different seeds, optionally
+// repeated for several parameter values. Scenario and Runs are required; the other fields are
+// optional.
 type Sweep struct {
 	// Scenario is the initial state of every run.
 	Scenario Scenario
-	// Axes are the parameters to vary, at most two. Each combination of their values is a point
-	// of the grid. Without axes, the only point is the unchanged scenario.
+	// Axes are the parameters to vary, at most two. The scenario is simulated with every
+	// combination of their values. If Axes is empty, the scenario is simulated unchanged.
 	Axes []Axis
-	// Runs is the number of runs per point, across all shards. It must be at least 1.
+	// Runs is how many times to simulate the scenario for each combination of the values in Axes.
+	// It must be at least 1. If the sweep is split into parts with Shards, Runs is the total over
+	// all parts.
 	Runs int64
 
-	// Seed determines the seed of each run; see [SeedOf].
+	// Seed is the base seed from which the seed of each simulation is derived; see [SeedOf].
 	Seed uint64
-	// Shards divides the runs into that many parts, and Shard selects the part to run, starting
-	// at 0. If Shards is 0, there is one part.
+	// Shard and Shards split a sweep into parts that can be run separately and combined with
+	// [Merge]. Shards is the number of parts, where 0 means 1. Shard is the part to run, starting
+	// at 0.
 	Shard, Shards int64
 	// Workers is the number of concurrent runs, capped at 1,024. If it is 0, there is one per
 	// processor. It does not affect the result.
 	Workers int
-	// Worst is how many of the worst runs to keep for each point. It is DefaultWorst if 0, and
-	// none if negative.
+	// Worst is how many of the worst runs (see [Tally.Worst]) to keep for each combination of
+	// parameter values. If it is 0, [DefaultWorst] is used. If it is negative, no runs are kept.
 	Worst int
 	// Input identifies the scenario, for example by a checksum of its files. [Merge] accepts
 	// only results with the same Input.
@@ -39,16 +43,16 @@ type Sweep struct {
 	// Replay holds the command-line arguments that select the scenario, so that a report can
 	// show how to repeat a run. It is only copied to the Result.
 	Replay string
-	// Progress, if not nil, is called periodically with the number of finished runs and the
-	// total number of runs in this shard, over all points. Calls come from several goroutines,
-	// but never concurrently.
+	// Progress, if not nil, is called periodically with the number of finished simulations and
+	// the total number that this call to [Sweep.Run] performs. Calls come from several
+	// goroutines, but never concurrently.
 	Progress func(done, all int64)
 }
 
-// DefaultWorst is how many of the worst runs a Tally keeps.
+// DefaultWorst is how many runs [Tally.Worst] lists if [Sweep.Worst] is 0.
 const DefaultWorst = 3
 
-// MaxRuns is the most runs that a point may have.
+// MaxRuns is the largest allowed value of [Sweep.Runs].
 const MaxRuns = 1_000_000_000_000
 
 // withDefaults returns the sweep with each zero field filled in, or all that is
@@ -114,8 +118,9 @@ func (s *Sweep) mine() (first, end int64) {
 	return share(s.Shard), share(s.Shard + 1)
 }
 
-// SeedOf returns the seed of one run of a sweep with the given seed. Runs are numbered from 0.
-// The result is the same at every point of the grid.
+// SeedOf returns the cluster seed for one simulation of a sweep. The arguments are [Sweep.Seed]
+// and the number of the simulation, starting at 0. The result does not depend on the varied
+// parameters, so all their values are compared on the same seeds.
 func SeedOf(seed uint64, run int64) uint64 {
 	source := random.New(seed).Name("sweep").Number(run).Source()
 	return source.Uint64()

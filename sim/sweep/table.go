@@ -18,13 +18,15 @@ import (
 
 var errNil = errors.New("sweep: nil Result or nil writer")
 
-// WriteTable writes a report for people: a one-sentence summary, and a table with a row for
-// each point. Percentages have as many digits as the number of runs supports, and confidence
-// intervals are rounded outwards. Use [Result.WriteCSV] or [Result.WriteJSON] for exact values.
+// WriteTable writes a human-readable report: a one-sentence summary, and a table with a row for
+// each combination of parameter values. Percentages have as many digits as the number of runs
+// supports, and confidence intervals are rounded outwards. Use [Result.WriteCSV] or
+// [Result.WriteJSON] for exact values.
 func (r *Result) WriteTable(w io.Writer) error { return r.WriteTableWidth(w, 0) }
 
 // WriteTableWidth is like [Result.WriteTable], but omits the columns that do not fit in width
-// characters. It always writes the axes and the odds. A width of 0 means no limit.
+// characters. It never omits the parameter values or the probability of completion. A width of 0
+// means no limit.
 func (r *Result) WriteTableWidth(w io.Writer, width int) error {
 	if r == nil || w == nil {
 		return errNil
@@ -192,8 +194,9 @@ func counted(h *Histogram, percentile int64) string {
 	return strconv.FormatInt(h.Quantile(percentile, 100), 10)
 }
 
-// WriteCSV writes a line for each point, for spreadsheets: times are in seconds. Text that
-// starts with =, +, - or @ gets a leading apostrophe, so that it is not evaluated as a formula.
+// WriteCSV writes the result as CSV, with a row for each combination of parameter values. Times
+// are in seconds. Text that starts with =, +, - or @ gets a leading apostrophe, so that a
+// spreadsheet does not evaluate it as a formula.
 func (r *Result) WriteCSV(w io.Writer) error {
 	if r == nil || w == nil {
 		return errNil

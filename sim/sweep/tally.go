@@ -10,28 +10,31 @@ import (
 
 // Values of Ran.End other than the reason of a failed Job.
 const (
-	// EndComplete is a run in which all Jobs became Complete.
+	// EndComplete is the value of [Ran.End] if all Jobs became Complete.
 	EndComplete = "Complete"
-	// EndUnfinished is a run that reached a limit, or got stuck, before all Jobs finished.
+	// EndUnfinished is the value of [Ran.End] if the simulation stopped before all Jobs finished,
+	// because it got stuck or reached one of the simulator's limits.
 	EndUnfinished = "Unfinished"
 )
 
-// Ran is the result of one run.
+// Ran is the result of one simulation in a [Sweep].
 type Ran struct {
 	// Run is the number of the run, starting at 0. Seed is the seed of its cluster; use it to
 	// repeat the run.
 	Run  int64  `json:"run"`
 	Seed uint64 `json:"seed"`
-	// End is EndComplete, EndUnfinished, or the failure reason of the first Job that failed.
+	// End says how the simulation ended: [EndComplete], [EndUnfinished], or the failure reason of
+	// the first Job that failed, such as BackoffLimitExceeded.
 	End string `json:"end"`
 	// Took is the virtual time until the last Job finished, or until an unfinished run was
 	// stopped.
 	Took time.Duration `json:"took"`
-	// Totals are the counts of the cluster at the end.
+	// Totals holds the cluster's statistics at the end of the simulation, such as the numbers of
+	// pods and restarts.
 	Totals sim.Totals `json:"-"`
 }
 
-// Tally aggregates the runs of one scenario.
+// Tally holds statistics over many simulations (runs) of one scenario with the same settings.
 type Tally struct {
 	// Runs is the number of runs.
 	Runs int64 `json:"runs"`
@@ -42,21 +45,23 @@ type Tally struct {
 	Failed map[string]int64 `json:"failed"`
 	// Unfinished counts the runs that were stopped before all Jobs finished.
 	Unfinished int64 `json:"unfinished"`
-	// Duration holds the durations of the finished runs, in nanoseconds. CompleteDuration holds
-	// only the durations of the completed runs.
+	// Duration holds the durations of the runs that completed or failed, in nanoseconds.
+	// CompleteDuration holds only the durations of the runs that completed.
 	Duration         Histogram `json:"duration"`
 	CompleteDuration Histogram `json:"completeDuration"`
 	// Pods and Restarts hold the number of pods and container restarts per run; see sim.Totals.
 	Pods     Histogram `json:"pods"`
 	Restarts Histogram `json:"restarts"`
-	// Wasted holds the wasted container time per run, in nanoseconds; see sim.Totals.
+	// Wasted holds, for each simulation, the total time of the container runs that ended with a
+	// nonzero exit code, in nanoseconds; see [sim.Totals.WastedTime].
 	Wasted Histogram `json:"wasted"`
 	// Worst lists the worst runs: unfinished runs first, then failed runs, then completed runs,
 	// and within each group the longest first.
 	Worst []Ran `json:"worst"`
 }
 
-// Odds returns the probability that a run completes.
+// Odds returns the estimated probability that all Jobs of a simulation complete, with its 95%
+// confidence interval.
 func (t *Tally) Odds() Odds {
 	if t == nil {
 		return NewOdds(0, 0)

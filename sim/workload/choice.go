@@ -10,10 +10,11 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// Sequence returns a task that uses the first entry for the first attempt, the second entry for
-// the second attempt, and so on. The last entry also applies to all later attempts. Attempts
-// are counted by [Attempt.Number], so a sequence means the same under restartPolicy Never and
-// OnFailure. In an Indexed Job, each index goes through the sequence separately.
+// Sequence returns a workload that uses the first entry for a container's first attempt, the
+// second entry for its second attempt, and so on. The last entry also applies to all later
+// attempts. An attempt is a replacement pod or a container restart (see [Attempt.Number]), so a
+// sequence means the same under restartPolicy Never and OnFailure. In an Indexed Job, each index
+// goes through the sequence separately.
 //
 //	workload.Sequence(workload.Fail(), workload.Fail(), workload.Succeed()) // fails twice, then always succeeds
 func Sequence(entries ...Workload) Task {
@@ -27,16 +28,18 @@ func Sequence(entries ...Workload) Task {
 	return Task{&choice{picker: bySequence(len(entries)), list: parts}}
 }
 
-// Range assigns a workload to the attempts from First to Last, inclusive.
+// Range assigns a workload to the attempts numbered First to Last, inclusive. It is an argument
+// of [Attempts] and [Tries].
 type Range struct {
 	// First and Last are attempt numbers, starting at 1. If Last is 0, the range has no end.
 	First, Last int
-	// Do is the workload of these attempts.
+	// Do is the workload to use for the attempts numbered First to Last.
 	Do Workload
 }
 
-// Attempts returns a task that uses the first range that contains [Attempt.Number]. Use
-// [Task.Else] for attempts outside all ranges.
+// Attempts returns a workload that selects by attempt number (see [Attempt.Number]). Each
+// container run uses the first range that contains its number. Use [Task.Else] for attempts
+// outside all ranges.
 //
 //	workload.Attempts(
 //		workload.Range{First: 1, Last: 3, Do: workload.Fail()},
@@ -44,8 +47,9 @@ type Range struct {
 //	)
 func Attempts(ranges ...Range) Task { return inRanges("attempts", byAttempt, ranges) }
 
-// Tries is like [Attempts], but selects by [Attempt.Try], which counts how often the kubelet
-// has tried to start one run. Use it for an image pull that fails at first and then succeeds.
+// Tries is like [Attempts], but its ranges count the kubelet's tries to start a container
+// ([Attempt.Try]) instead of container runs. The kubelet tries again if it cannot pull the image
+// or create the container. Use Tries for an image pull that fails at first and then succeeds.
 //
 //	workload.Tries(
 //		workload.Range{First: 1, Last: 2, Do: workload.ImageCannotBePulled()},
@@ -69,7 +73,7 @@ func inRanges(name string, u unit, ranges []Range) Task {
 	return Task{&choice{picker: byRange{u, ranges}, unit: u, list: parts}}
 }
 
-// String returns the range as a script writes it: "1-3", "4-", "7".
+// String formats the range as in a Workload YAML document: "1-3", "4-" (4 and later) or "7".
 func (r Range) String() string {
 	switch r.Last {
 	case 0:
@@ -80,15 +84,15 @@ func (r Range) String() string {
 	return fmt.Sprintf("%d-%d", r.First, r.Last)
 }
 
-// PerContainer gives each container of the pod its own workload, by name. For
-// containers that are not named, use [Task.Else].
+// PerContainer returns a workload that looks up each container's name in the map and uses the
+// workload found there. Use [Task.Else] to set a fallback for containers that are not in the map.
 //
 //	workload.PerContainer(map[string]workload.Workload{"main": workload.Exit(3)}).Else(workload.Hang())
 func PerContainer(containers map[string]Workload) Task { return named(byContainer, containers) }
 
-// PerJob gives each Job its own workload, by name. For Jobs that are not named,
-// and pods without a Job, use [Task.Else]. To choose by patterns or by
-// namespace, use a [Script].
+// PerJob returns a workload that looks up the name of each pod's Job in the map and uses the
+// workload found there. Use [Task.Else] to set a fallback for Jobs that are not in the map and
+// for pods that have no Job. To match Jobs by name pattern or by namespace, use a [Script].
 func PerJob(jobs map[string]Workload) Task { return named(byJob, jobs) }
 
 func named(u unit, works map[string]Workload) Task {
@@ -102,8 +106,9 @@ func named(u unit, works map[string]Workload) Task {
 	return Task{&choice{picker: p, unit: u, list: parts}}
 }
 
-// PerIndex gives each completion index of an Indexed Job its own workload. For
-// indexes that are not named, and pods without one, use [Task.Else].
+// PerIndex returns a workload that looks up each pod's completion index in the map and uses the
+// workload found there. Use [Task.Else] to set a fallback for indexes that are not in the map and
+// for pods that do not belong to an Indexed Job.
 func PerIndex(indexes map[int]Workload) Task {
 	p := make(byPosition, len(indexes))
 	parts := make([]part, 0, len(indexes))
@@ -119,13 +124,14 @@ func PerIndex(indexes map[int]Workload) Task {
 	return Task{&choice{picker: p, unit: byIndex, list: parts}}
 }
 
-// Chance returns a task that uses the workload then with probability p, and the workload
-// otherwise in all other runs. This task succeeds four times in ten:
+// Chance returns a workload that picks one of two workloads at random for each container run: the
+// first with probability p, and the second with probability 1-p. This example succeeds four times
+// in ten:
 //
 //	workload.Chance(0.4, workload.Succeed(), workload.Fail())
 //
-// Each run is sampled independently; see [Rand.Chance]. For a given seed, a run that uses then
-// at some p also uses it at every higher p.
+// Each run is sampled independently; see [Rand.Chance]. With the same seed, raising p never
+// switches a run from the first workload to the second.
 func Chance(p Probability, then, otherwise Workload) Task {
 	if err := p.check(); err != nil {
 		return invalidf("Chance: %w", err)

@@ -18,12 +18,13 @@ import (
 // The command is parsed, never executed. Variables are not expanded: echo logs them as written.
 // SIGTERM ends the run at once, unless [OnTerm] says otherwise.
 //
-// A container with any other command, or with none, does [Default]. Use [Task.Else] to choose
-// another workload for those containers.
+// A container with any other command, or with no command, uses the [Default] workload. Use
+// [Task.Else] to choose another workload for such containers.
 func FromCommand() Task { return Task{&fromCommand{otherwise: defaultOutcome}} }
 
-// CommandOutcome returns the total run time and the end that [FromCommand] gives the container,
-// without the log. It reports false if FromCommand does not understand the command.
+// CommandOutcome returns the total run time and the exit code (or hang) that [FromCommand]
+// derives from the command of container c. The Outcome has no log. The boolean is false if
+// FromCommand does not understand the command.
 func CommandOutcome(c *pod.Container) (Outcome, bool) {
 	if t := parseCommand(c); t != nil {
 		return t.total(), true

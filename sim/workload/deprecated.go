@@ -2,8 +2,8 @@ package workload
 
 import "fmt"
 
-// WithLog returns o with these lines as its log. They may contain the placeholders of
-// [Task.WithLog].
+// WithLog returns a copy of the outcome with its Log set to lines. The lines may contain the
+// placeholders listed at [Task.WithLog].
 //
 // Deprecated: Use [Task.WithLog], or set Log.
 func (o Outcome) WithLog(lines ...string) Outcome { return newLog(lines).apply(Attempt{}, o) }

@@ -1,12 +1,14 @@
 package workload
 
-// DrawEnd samples one of the failures that w defines for an attempt, or one of its successes if
-// fails is false. The outcomes keep their exit codes, run times and relative probabilities. If
-// w defines no such outcome for this attempt or index, DrawEnd uses the first attempt or index
-// that has one. It never uses the outcomes of another container or Job.
+// DrawEnd returns a random outcome of workload w for the container run that a describes. It
+// samples only among w's failures if fails is true, and only among w's successes otherwise. The
+// outcomes keep their exit codes, run times and relative probabilities. If w has no outcome of
+// that kind for the run's attempt number or completion index, DrawEnd uses the first attempt or
+// index that has one. It never uses the outcomes of another container or Job.
 //
-// DrawEnd returns false if there is no such outcome. It considers only runs that start and that
-// end in one step, so it finds nothing in a [WorkQueue]. It does not call custom workloads.
+// The boolean is false if DrawEnd finds no outcome of that kind. DrawEnd ignores custom
+// workloads, runs that cannot start, and runs with several steps, such as the runs of a
+// [WorkQueue].
 func DrawEnd(w Workload, a Attempt, fails bool) (Outcome, bool) {
 	only, share := narrowed(w, a, fails)
 	if share == 0 {

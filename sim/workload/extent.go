@@ -10,9 +10,11 @@ import (
 
 // Extent describes the possible run times and outcomes of a container.
 type Extent struct {
-	// Shortest and Longest are the bounds of the run time, for runs that end.
+	// Shortest and Longest are the minimum and maximum run time of the container, not counting
+	// runs that hang.
 	Shortest, Longest time.Duration
-	// MaySucceed, MayFail and MayHang say which ends are possible.
+	// MaySucceed, MayFail and MayHang report whether a run of the container can succeed, fail, or
+	// run for ever.
 	MaySucceed, MayFail, MayHang bool
 	// ExitCodes lists the possible exit codes of a failure in ascending order. If it is empty,
 	// any code is possible.
@@ -20,21 +22,22 @@ type Extent struct {
 	// LongestStop is the longest time that the process takes to exit after SIGTERM. It is the
 	// maximum Duration if the process ignores the signal.
 	LongestStop time.Duration
-	// IsWidened reports whether the extent may allow combinations that the workload does not.
-	// For example, the workload's failures may be shorter than its successes, or only its first
-	// attempts may fail.
+	// IsWidened reports whether the Extent may include runs that the workload never produces. An
+	// Extent does not record, for example, that failures are shorter than successes, or that only
+	// the first attempts fail.
 	IsWidened bool
 }
 
-// ErrNoExtent means that the extent of a workload cannot be determined. For example, a [Func]
-// can return any outcome, and a container whose image cannot be pulled never runs.
+// ErrNoExtent is wrapped by the error of [ExtentOf] if a container's possible run times and
+// outcomes cannot be determined. For example, a [Func] can return any outcome, and a container
+// whose image cannot be pulled never runs.
 var ErrNoExtent = errors.New("what the runs may come to is not known")
 
 var errProbes = fmt.Errorf("%w: probes may end them", ErrNoExtent)
 
-// ExtentOf returns the extent of one container over all indexes, attempts and seeds. The fields
-// Namespace, Job, Container and Spec of a identify the container. The error either wraps
-// [ErrNoExtent] or reports that the workload is invalid.
+// ExtentOf returns the run times and outcomes that workload w can give one container, over all
+// completion indexes, attempts and seeds. The container is identified by a.Namespace, a.Job,
+// a.Container and a.Spec. An error either wraps [ErrNoExtent] or reports that w is invalid.
 func ExtentOf(w Workload, a Attempt) (Extent, error) {
 	if _, err := Start(w); err != nil {
 		return Extent{}, err

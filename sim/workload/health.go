@@ -13,10 +13,11 @@ type Health struct {
 	AnswersAfter time.Duration
 	// ReadyAfter is when the readiness probe starts to succeed, unless AnswersAfter is later.
 	ReadyAfter time.Duration
-	// UnhealthyAfter is when all probes start to fail permanently, or 0 for never.
+	// UnhealthyAfter is the time from which all probes fail permanently. If it is 0, the
+	// container never becomes unhealthy.
 	UnhealthyAfter time.Duration
-	// Takes is the response time. If it is at least the probe's timeoutSeconds, the probe times
-	// out.
+	// Takes is how long the container takes to answer a probe. If it is at least the probe's
+	// timeoutSeconds, the probe times out.
 	Takes time.Duration
 	// Output is the output of a failed probe, shown in the kubelet's event. If it is empty, the
 	// event has a typical message for the kind of probe, such as HTTP status 503.
@@ -38,15 +39,17 @@ func (h *Health) check() error {
 	return nil
 }
 
-// Answers reports whether a probe succeeds at the given time, ignoring its timeout. Set
-// readiness for a readiness probe.
+// Answers reports whether a probe succeeds, ignoring the probe's timeout. The argument since is
+// the time elapsed since h took effect. The argument readiness is true for a readiness probe, and
+// false for a startup or liveness probe.
 func (h Health) Answers(since time.Duration, readiness bool) bool {
 	return since >= h.AnswersAfter && (since >= h.ReadyAfter || !readiness) &&
 		(h.UnhealthyAfter == 0 || since < h.UnhealthyAfter)
 }
 
-// NextChange returns the next time after since at which the result of [Health.Answers] may
-// change. ok is false if it never changes again.
+// NextChange returns the next time at which the result of [Health.Answers] may change. The
+// argument is the current time; both times count from when h took effect. ok is false if the
+// result never changes again.
 func (h Health) NextChange(since time.Duration) (next time.Duration, ok bool) {
 	for _, at := range [...]time.Duration{h.AnswersAfter, h.ReadyAfter, h.UnhealthyAfter} {
 		if at > since && (!ok || at < next) {

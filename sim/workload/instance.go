@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// Instance is a workload with its state in one cluster. It starts with full queues and with no
-// entry marked as used. It is not safe for concurrent use. sim.New creates an Instance for
+// Instance is a workload together with its state in one cluster: the items left in each
+// [WorkQueue], and which parts of the workload have been used. A new Instance has full queues and
+// no used parts. It is not safe for concurrent use. sim.New creates an Instance for
 // Config.Workload; call [Start] to run a workload without a cluster.
 type Instance struct{ work Workload }
 
@@ -37,8 +38,9 @@ func (i *Instance) Run(a Attempt) Outcome {
 
 var errZeroInstance = errors.New("workload: the zero Instance is of no use: make one with Start")
 
-// Continue returns the next step of a run whose last Outcome was o. o.Next must be set; see
-// that field for the contents of a.
+// Continue returns the next step of a container run that has several steps. The argument o is the
+// Outcome of the previous step, and o.Next must not be nil. The argument a is the run's original
+// Attempt with Elapsed and Rand updated.
 func (i *Instance) Continue(o Outcome, a Attempt) Outcome {
 	if o.Next == nil {
 		return Outcome{Err: errors.New("workload: Continue: the Outcome has no Next")}
@@ -61,11 +63,11 @@ func settle(w Workload, a Attempt) Outcome {
 	return Outcome{Err: err}
 }
 
-// Unused returns the entries of the workload that no run has used, each as a path such as
-// "sequence entry 3 (exit 0)". A test can check it to avoid passing for the wrong reason. The
-// two branches of a [Chance] and the fallback of [Task.Else] are never reported.
+// Unused lists the parts of the workload that no container run has used, such as "sequence entry
+// 3 (exit 0)". A test can check that the list is empty, to be sure that everything it set up took
+// place. The two branches of a [Chance] and the fallback of [Task.Else] are never listed.
 //
-// A custom Workload can report its own entries with a method Unused() []string.
+// A custom Workload can add to the list by defining a method Unused() []string.
 func (i *Instance) Unused() []string {
 	if i == nil {
 		return nil

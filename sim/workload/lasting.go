@@ -7,15 +7,16 @@ import "slices"
 // stops when only such retries are left.
 type Lasting interface {
 	Workload
-	// Lasts reports whether all later attempts of this container in this pod are certain to
-	// have the same kind of outcome as o, the outcome of a. If o has a PullError or a
-	// ConfigError, the later attempts are further tries of the same run. Otherwise they are the
-	// following runs.
+	// Lasts reports whether a container is certain to keep getting the same kind of outcome in
+	// its pod. The argument a describes the container's current run, and o is that run's outcome.
+	// If o has a PullError or a ConfigError, Lasts answers for the kubelet's further tries to
+	// start this run. Otherwise it answers for the runs after each restart.
 	Lasts(a Attempt, o Outcome) bool
 }
 
-// Lasts implements [Lasting] for the workloads of this package, and delegates to custom
-// workloads that implement it. It returns false for a [Func], whose next outcome is unknown.
+// Lasts reports whether the container run a, which had outcome o, is certain to have the same
+// kind of outcome on every retry; see [Lasting]. For a custom workload that implements Lasting,
+// it calls that workload's method. It returns false for a [Func], whose next outcome is unknown.
 func (i *Instance) Lasts(a Attempt, o Outcome) bool {
 	if i == nil {
 		return false

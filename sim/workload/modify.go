@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// After returns a task that adds d to the run time of w.
+// After returns a workload that behaves like w, except that each container run takes d longer.
 //
 //	workload.After(5*time.Second, workload.Succeed())
 func After(d time.Duration, w Workload) Task {
@@ -28,11 +28,11 @@ func AfterUniform(lo, hi time.Duration, w Workload) Task {
 	return modify(w, span{points: []time.Duration{lo, hi}})
 }
 
-// AfterQuantiles is like [After], but samples the time for each run from a distribution with
-// the given quantiles. The points are in ascending order, at equal steps of probability: three
-// points are the minimum, median and maximum, and eleven are the deciles. The distribution is
-// uniform between neighbouring points. Two points are equivalent to [AfterUniform], and one to
-// [After].
+// AfterQuantiles is like [After], but samples the time for each run from a distribution given by
+// its quantiles. The argument points lists the quantiles in ascending order, at equal steps of
+// probability: three values are the minimum, median and maximum, and eleven are the deciles. The
+// distribution is uniform between neighbouring values. With two values it is the same as
+// [AfterUniform], and with one value the same as [After].
 //
 //	workload.AfterQuantiles([]time.Duration{time.Second, 2*time.Second, time.Minute}, workload.Succeed())
 func AfterQuantiles(points []time.Duration, w Workload) Task {
@@ -59,10 +59,10 @@ func AfterExponential(mean time.Duration, w Workload) Task {
 	return modify(w, span{mean: mean})
 }
 
-// OnTerm returns a task that responds to SIGTERM as t describes. If w already sets a response,
-// the response of w applies.
+// OnTerm returns a workload that behaves like w and responds to SIGTERM as t describes. If w
+// already sets a response to SIGTERM, that response overrides t.
 //
-//	workload.OnTerm(workload.Termination{After: 3*time.Second}, workload.Hang()) // ends well, within three seconds
+//	workload.OnTerm(workload.Termination{After: 3*time.Second}, workload.Hang()) // exits with code 0 three seconds after SIGTERM
 func OnTerm(t Termination, w Workload) Task {
 	if err := t.check(); err != nil {
 		return invalidf("OnTerm: %w", err)
@@ -71,12 +71,12 @@ func OnTerm(t Termination, w Workload) Task {
 	return modify(w, answer{&t})
 }
 
-// IgnoreTerm returns a task that ignores SIGTERM. The process is killed when the grace period
-// ends.
+// IgnoreTerm returns a workload that behaves like w but ignores SIGTERM. The process is killed
+// when the pod's grace period ends.
 func IgnoreTerm(w Workload) Task { return OnTerm(Termination{Ignore: true}, w) }
 
-// OnProbe returns a task that responds to probes as h describes. If w already sets a response,
-// the response of w applies.
+// OnProbe returns a workload that behaves like w and responds to startup, liveness and readiness
+// probes as h describes. If w already sets a response to probes, that response overrides h.
 //
 //	workload.OnProbe(workload.Health{AnswersAfter: 40*time.Second}, workload.Hang()) // starts slowly
 func OnProbe(h Health, w Workload) Task {

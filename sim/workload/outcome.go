@@ -15,15 +15,18 @@ import (
 //
 // An Outcome is also a [Workload] that returns itself for every run.
 type Outcome struct {
-	// After is the run time. A value of 0 or less means no time.
+	// After is the duration of the container run, or of this step if the run has several
+	// steps. A negative value counts as 0.
 	After time.Duration
 	// Log holds the lines that the run writes once After has passed. The cluster copies it.
 	Log []string
 	// Hang means that the run never ends by itself.
 	Hang bool
-	// Next, if not nil, supplies the next step of the run once After has passed. It receives
-	// the run's original Attempt with Elapsed and Rand updated. If Next is an [Interrupter], it
-	// is also notified when the run is stopped early. With Hang, that is its only use.
+	// Next, if not nil, makes the container run continue instead of exiting. Once the duration
+	// After has passed, the cluster calls Next.Run for the next step, passing the run's original
+	// [Attempt] with Elapsed and Rand updated. If Next is an [Interrupter], it is also notified
+	// when the run is stopped early. If Hang is set, Next.Run is never called, but an Interrupter
+	// is still notified.
 	Next Workload
 	// ExitCode is the exit code of the process, from 0 to 255. Any other value stops the
 	// cluster with an error.
@@ -59,7 +62,7 @@ type Outcome struct {
 	template bool
 }
 
-// Run returns o.
+// Run implements [Workload] by returning the Outcome itself for every container run.
 func (o Outcome) Run(a Attempt) Outcome {
 	if o.template {
 		o.Log, o.template = expand(o.Log, a), false
@@ -107,8 +110,8 @@ type Termination struct {
 	// then killed with exit code 137 (128 + 9). The other fields have no effect. In a real
 	// container, PID 1 behaves like this unless it handles the signal.
 	Ignore bool
-	// After is how long the process takes to end, 0 or more. If the grace period
-	// is shorter, it is killed, with exit code 137.
+	// After is how long the process takes to exit after SIGTERM. It must not be negative. If the
+	// pod's grace period is shorter, the process is killed with exit code 137.
 	After time.Duration
 	// Log holds the lines that the process writes before it exits.
 	Log []string

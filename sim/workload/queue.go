@@ -5,9 +5,10 @@ import (
 	"fmt"
 )
 
-// WorkQueue returns a task whose runs share one queue of items, even across Jobs. A run takes
-// an item, processes it with the workload item, and takes the next. It exits with code 0 when
-// it finds the queue empty. This queue has a hundred items that take two seconds each:
+// WorkQueue returns a workload in which all container runs, even of different Jobs, share one
+// queue. The first argument is the number of items in the queue, and the second is the workload
+// that processes one item. A run takes one item after another, and exits with code 0 when it
+// finds the queue empty. This queue has a hundred items that take two seconds each:
 //
 //	workload.WorkQueue(100, workload.After(2*time.Second, workload.Succeed()))
 //

@@ -20,10 +20,10 @@ import (
 // for simulation, not for secrets.
 type Rand random.Source
 
-// NewRand returns a stream for a seed and an identity. The same arguments give
-// the same stream, any other arguments an unrelated one: ("ab", "c") and
-// ("a", "bc") differ. Use it for [Attempt.Rand] to run a [Workload] without a
-// cluster.
+// NewRand returns the random stream for a seed and an identity, which is any list of strings that
+// names the stream's consumer. The same arguments give the same stream, and different arguments
+// give unrelated streams, even ("ab", "c") and ("a", "bc"). Use NewRand to fill in [Attempt.Rand]
+// when you run a [Workload] without a cluster.
 func NewRand(seed uint64, identity ...string) *Rand {
 	id := random.New(seed)
 	for _, part := range identity {
@@ -41,8 +41,9 @@ func (r *Rand) Uint64() uint64 {
 	return (*random.Source)(r).Uint64()
 }
 
-// IntN returns a number from 0 to n-1, each as likely as any other; 0 for n ≤ 1. It is
-// the high word of draw × n; a draw whose low word is below 2^64 mod n is thrown away.
+// IntN returns a uniformly distributed integer from 0 to n-1, or 0 if n ≤ 1. It takes the next
+// number u of the stream and returns the high 64 bits of u × n. To avoid bias, it takes another u
+// if the low 64 bits are below 2^64 mod n.
 func (r *Rand) IntN(n int) int {
 	if n <= 1 {
 		return 0

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// The apiVersion and kind of a script's YAML document.
+// The apiVersion and kind of the YAML document that describes a [Script].
 const (
 	APIVersion = "jobsim.dev/v1alpha1"
 	Kind       = "Workload"
@@ -68,7 +68,7 @@ const (
 type Script struct {
 	// Name is metadata.name of the document; it may be empty.
 	Name string
-	// Rules are tried in order.
+	// Rules assign workloads to containers. Each container uses the first rule that matches it.
 	Rules []ScriptRule
 	// Else is the workload of a container that matches no rule. If Else is nil, such a
 	// container stops the cluster with an [*UnmatchedError]. A document cannot set Else.
@@ -83,8 +83,9 @@ const maxWords = 100_000
 
 var errTooManyWords = fmt.Errorf("too many words in the lines of workloads: limit is %d", maxWords)
 
-// Append adds the rules of other to the end of s. It ignores the Name and Else of other. Like
-// [Parse], it returns an error if the parsed lines have more than 100,000 words in total.
+// Append adds the rules of the given script to the end of s.Rules, and ignores that script's Name
+// and Else. To limit memory use, it returns an error if the one-line workloads (see [ParseRun])
+// of both scripts have more than 100,000 words in total. [Parse] has the same limit.
 func (s *Script) Append(other *Script) error {
 	switch {
 	case s == nil || other == nil:
@@ -99,13 +100,15 @@ func (s *Script) Append(other *Script) error {
 // ScriptRule assigns a workload to the containers that match all of its patterns. Patterns have
 // the syntax of [path.Match]. An empty pattern matches everything.
 type ScriptRule struct {
-	// Namespace, Job, Pod and Container are the patterns.
+	// Namespace, Job, Pod and Container are [path.Match] patterns for the names of a container's
+	// namespace, Job and pod, and for its own name. An empty pattern matches every name.
 	Namespace, Job, Pod, Container string
-	// Run is what these containers do.
+	// Run is the workload of every container that matches the rule's patterns.
 	Run Workload
 }
 
-// Run implements [Workload] with the first rule that matches.
+// Run implements [Workload]. It returns the outcome from the first rule that matches the
+// container.
 func (s *Script) Run(a Attempt) Outcome { return s.choice().Run(a) }
 
 // choice is the script as a choice among its rules.

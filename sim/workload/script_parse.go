@@ -16,8 +16,8 @@ import (
 // document. It holds a *[jobsim.FieldError] for each invalid field.
 func Parse(name string, data []byte) (*Script, error) { return ParseAt(name, 1, data) }
 
-// ParseAt is Parse for data that begins at that line of the file, such as a
-// document inside a manifest (manifest.Raw).
+// ParseAt is like [Parse] for a document that starts at the given line of a larger file, such as
+// a manifest. Line numbers in errors refer to that file.
 func ParseAt(name string, line int, data []byte) (*Script, error) {
 	var script *Script
 	words := 0

@@ -11,14 +11,14 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Task is the Workload that the constructors of this package return. It is immutable: its
-// methods return a new Task. The zero Task is [Default].
+// Task is the concrete [Workload] type that this package's constructors, such as [Succeed] and
+// [Sequence], return. It is immutable: its methods return a new Task. The zero Task is [Default].
 type Task struct{ work Workload }
 
 // Run implements [Workload].
 func (t Task) Run(a Attempt) Outcome { return plain(t).Run(a) }
 
-// String describes the task in a few words: "exit 1 after 5s".
+// String returns a short description of the workload, such as "exit 1 after 5s".
 func (t Task) String() string { return describe(t) }
 
 // Exit codes that stand for a signal or for a process that never ran.
@@ -28,14 +28,14 @@ const (
 	maxExitCode         = 255 // wait(2) leaves 8 bits
 )
 
-// Succeed is a run that ends at once with exit code 0.
+// Succeed returns a workload in which the container exits immediately with code 0.
 func Succeed() Task { return Exit(0) }
 
-// Fail is a run that ends at once with exit code 1.
+// Fail returns a workload in which the container exits immediately with code 1.
 func Fail() Task { return Exit(1) }
 
-// Exit is a run that ends at once with that exit code, from 0 to 255; 0 is
-// success.
+// Exit returns a workload in which the container exits immediately with the given code. The code
+// must be from 0 to 255, and 0 means success.
 func Exit(code int32) Task {
 	if err := checkExitCode(code); err != nil {
 		return invalidf("Exit: %w", err)
@@ -50,22 +50,22 @@ func checkExitCode(code int32) error {
 	return fmt.Errorf("exit code %d must be from 0 to %d", code, maxExitCode)
 }
 
-// Hang is a run that never ends by itself.
+// Hang returns a workload in which the container runs until it is stopped.
 func Hang() Task { return Task{Outcome{Hang: true}} }
 
-// OOMKilled is a run whose process is killed because the container is out of
-// memory: exit code 137, reason OOMKilled.
+// OOMKilled returns a workload in which the container is killed for running out of memory. It
+// terminates with exit code 137 and reason OOMKilled.
 func OOMKilled() Task { return Task{Outcome{ExitCode: exitKilled, Reason: pod.ReasonOOMKilled}} }
 
-// OOMKilledChild is a run in which the kernel kills a child of the process for
-// want of memory, and the process itself ends with exit code 0. The container
-// has the reason OOMKilled and has succeeded all the same: only the exit code
-// counts (https://github.com/kubernetes/kubernetes/issues/116042).
+// OOMKilledChild returns a workload in which a child process is killed for running out of memory,
+// but the container's main process exits with code 0. The container reports the reason OOMKilled
+// and still counts as successful, because Kubernetes checks only the exit code
+// (https://github.com/kubernetes/kubernetes/issues/116042).
 func OOMKilledChild() Task { return Task{Outcome{Reason: pod.ReasonOOMKilled}} }
 
-// CommandNotFound is a run that cannot start because the container's image
-// has no such command. The message is that of containerd and runc, the exit
-// code 127.
+// CommandNotFound returns a workload in which the container cannot start because its image lacks
+// the given command. The container reports exit code 127 and the error message that containerd
+// and runc give.
 func CommandNotFound(command string) Task {
 	why := "executable file not found in $PATH"
 	if strings.Contains(command, "/") {
@@ -80,15 +80,15 @@ func CommandNotFound(command string) Task {
 	}}
 }
 
-// ConfigMapMissing is a container that cannot be created because its
-// environment refers to a ConfigMap that does not exist.
+// ConfigMapMissing returns a workload in which the container cannot be created because its
+// environment refers to the named ConfigMap, which does not exist.
 func ConfigMapMissing(name string) Task {
 	return Task{Outcome{ConfigError: fmt.Sprintf("configmap %q not found", name)}}
 }
 
-// ImageCannotBePulled is a container whose image is not in the registry. The message is
-// containerd's. If the node already has the image and does not need to pull it, the run
-// succeeds immediately.
+// ImageCannotBePulled returns a workload in which pulling the container's image fails with
+// containerd's "not found" error. If the node already has the image and does not need to pull it,
+// the container starts and succeeds immediately.
 func ImageCannotBePulled() Task { return Task{imageNotFound{}} }
 
 type imageNotFound struct{}
@@ -101,8 +101,9 @@ func (imageNotFound) Run(a Attempt) Outcome {
 
 func (imageNotFound) String() string { return "imageCannotBePulled" }
 
-// WithLog returns a task whose runs log a copy of these lines instead of their own. A run with
-// several steps, such as a run of a [WorkQueue], writes them in its first step.
+// WithLog returns a workload like t in which each container run logs the given lines, replacing
+// any log that t sets. The lines are copied. A run with several steps, such as a run of a
+// [WorkQueue], writes the lines in its first step.
 //
 // The placeholders {job}, {pod}, {container}, {index}, {replica}, {run}, {attempt} (see
 // [Attempt.Number]) and {item} are replaced with the values of the Attempt. Other braces are
@@ -111,10 +112,13 @@ func (t Task) WithLog(lines ...string) Task {
 	return modify(t, newLog(lines))
 }
 
-// Else returns a task that uses w for runs that match none of its entries. Without Else, such a
-// run stops the cluster with an [*UnmatchedError]. Else applies to [PerContainer], [PerJob],
-// [PerIndex], [Attempts], [Tries] and [FromCommand], even inside wrappers such as [After]. On
-// any other task, [Start] reports an error. A second call replaces the first fallback.
+// Else returns a copy of t that falls back to workload w if t has no entry for a container run,
+// for example because the container is not in the map of [PerContainer]. Without a fallback, such
+// a run stops the cluster with an [*UnmatchedError]. A second call replaces the first fallback.
+//
+// Else applies to [PerContainer], [PerJob], [PerIndex], [Attempts], [Tries] and [FromCommand],
+// even inside wrappers such as [After]. If it is called on any other Task, [Start] reports an
+// error.
 func (t Task) Else(w Workload) Task {
 	switch of := t.work.(type) {
 	case invalid:

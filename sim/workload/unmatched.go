@@ -27,14 +27,15 @@ type UnmatchedError struct {
 	// Namespace, Job, Pod, Container and Index identify the run; see [Attempt].
 	Namespace, Job, Pod, Container string
 	Index                          int
-	// Unit is what the entries select by: "container", "job", "index", "attempt", "try", or
-	// "rule" for a Script.
+	// Unit says what the workload selects its entries by: "container", "job", "index", "attempt"
+	// or "try". It is "rule" if the workload is a [Script].
 	Unit string
-	// Value is the value that did not match, in the format of Keys. It is empty for a Script,
-	// and if the run has no such value, such as the index of a pod that is not indexed.
+	// Value is the name or number for which the workload has no entry, formatted like the
+	// elements of Keys. It is empty if the workload is a [Script]. It is also empty if there was
+	// nothing to look up, as when [PerIndex] is used for a pod without a completion index.
 	Value string
-	// Keys lists the existing entries: quoted container or Job names, indexes, ranges ("1-3"),
-	// or rules ("rule 1 (job flaky)").
+	// Keys lists the entries that the workload does have: quoted container or Job names, indexes,
+	// ranges such as "1-3", or rules such as "rule 1 (job flaky)".
 	Keys []string
 }
 

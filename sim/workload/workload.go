@@ -21,8 +21,8 @@ import (
 // A nil sim.Config.Workload means [Default]. Inside another workload, a nil Workload or a nil
 // pointer is an error that [Start] reports.
 type Workload interface {
-	// Run returns the outcome of a run that is about to start. If the Workload is an
-	// Outcome.Next, Run returns the next step of the run.
+	// Run returns the outcome of a container run that is about to start. If this Workload is
+	// stored in [Outcome.Next], Run instead returns the next step of a run in progress.
 	Run(Attempt) Outcome
 }
 
@@ -47,20 +47,21 @@ func (f Func) Run(a Attempt) Outcome {
 // Attempt describes a run of a container that is about to start, or to continue with its next
 // step (see Outcome.Next).
 type Attempt struct {
-	// Namespace, Job, Pod and Container name what runs. Job is empty for a
-	// pod that no Job controls.
+	// Namespace, Job, Pod and Container are the names that identify the container. Job is empty
+	// if no Job controls the pod.
 	Namespace, Job, Pod, Container string
 	// Image is the container's image, as its spec names it.
 	Image string
-	// Spec is the container if it has a command or args, and nil otherwise.
-	// A workload must not modify it.
+	// Spec is the container's spec if the container sets command or args, and nil otherwise. A
+	// workload must not modify it.
 	Spec *pod.Container
 	// Index is the completion index of the pod, or -1 if it has none.
 	Index int
-	// Replica is the pod's position in the order of creation, starting at 1. An Indexed Job
-	// counts the pods of each index separately.
+	// Replica numbers the pods of a Job in the order of their creation, starting at 1. In an
+	// Indexed Job, the pods of each index are numbered separately.
 	Replica int
-	// Run counts the runs of the container in its pod, from 1.
+	// Run numbers the runs of the container within its pod: 1 for the first run, 2 after the
+	// first restart, and so on.
 	Run int
 	// Try counts the kubelet's tries to start this run, starting at 1. It increases after a
 	// failed image pull or a failure to create the container.
@@ -69,17 +70,19 @@ type Attempt struct {
 	Item int
 	// Start is when the run starts, in virtual time.
 	Start time.Time
-	// Elapsed is the time since the run started. It is 0 except in calls to an Outcome.Next.
+	// Elapsed is the time since the container run started. It is 0 for the first step of a run,
+	// and is set when the cluster calls [Outcome.Next] for a later step.
 	Elapsed time.Duration
-	// Rand is the random stream for this step of this run. It is derived from the seed,
-	// Namespace, Job, Container, Index, Replica, Run, Try, the number of the step, and the
-	// number of earlier Jobs with the same name. For a pod without a Job, it also depends on
-	// Pod. It is valid only until Run returns.
+	// Rand is the source of random numbers for the workload. It is valid only until
+	// [Workload.Run] returns. Each step of each container run gets its own stream, derived from
+	// the cluster's seed, the step number, the number of earlier Jobs with the same name, and the
+	// fields Namespace, Job, Container, Index, Replica, Run and Try. For a pod without a Job, the
+	// stream also depends on Pod.
 	Rand *Rand
 }
 
-// Number returns the number of the attempt: Replica + Run − 1. It counts 1, 2, 3, … both when
-// failed pods are replaced (restartPolicy Never) and when the container is restarted in place
+// Number returns the attempt number, a.Replica + a.Run − 1. It starts at 1 and increases with
+// each retry, whether the retry is a replacement pod (restartPolicy Never) or a container restart
 // (OnFailure).
 func (a Attempt) Number() int { return a.Replica + a.Run - 1 }
 
@@ -88,17 +91,18 @@ func (a Attempt) Number() int { return a.Replica + a.Run - 1 }
 // includes its result.
 type Beginner interface {
 	Workload
-	// Begin returns the copy. [Start] calls it, possibly for several clusters concurrently, so
-	// it must not modify the receiver.
+	// Begin returns a copy of the workload in its initial state, for use by one cluster. [Start]
+	// calls it, possibly for several clusters concurrently, so it must not modify the receiver.
 	Begin() Workload
 }
 
-// Interrupter is an optional interface for a custom Outcome.Next. It is notified if the run
-// stops before the next step, for example because the pod was deleted or its node was lost.
+// Interrupter is an optional interface for a custom Workload stored in [Outcome.Next]. The
+// cluster notifies it if the container is stopped before its next step, for example because the
+// pod was deleted or its node was lost.
 type Interrupter interface {
 	Workload
-	// Interrupted is called once, after the process has ended. It receives the Attempt of the
-	// last step, with Elapsed updated and without Rand.
+	// Interrupted is called once if the container is stopped early, after its process has ended.
+	// It receives the Attempt of the run's last step, with Elapsed updated and Rand set to nil.
 	Interrupted(Attempt)
 }
 
@@ -106,7 +110,8 @@ type Interrupter interface {
 // enough to be seen running.
 const DefaultRunTime = 5 * time.Second
 
-// Default is a run that succeeds after [DefaultRunTime].
+// Default returns the workload that is used if none is configured: every container succeeds after
+// [DefaultRunTime].
 func Default() Task { return Task{} }
 
 var defaultOutcome = Outcome{After: DefaultRunTime}
