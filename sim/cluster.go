@@ -253,8 +253,9 @@ func (c *Cluster) warnings(who Component, texts func() []string) {
 	}
 }
 
-// Unused returns the entries of the workload that no container has used so far. A test can use it
-// to detect a rule that never matched. See [workload.Instance.Unused].
+// Unused describes the parts of [Config.Workload], such as rules or sequence entries, that no
+// container has used so far. A test can use it to detect a rule that never matched. See
+// [workload.Instance.Unused].
 func (c *Cluster) Unused() []string {
 	if c == nil || c.workload == nil {
 		return nil

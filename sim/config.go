@@ -18,7 +18,7 @@ import (
 // capacity, no latencies and seed 0.
 type Config struct {
 	// Seed determines every random choice in the simulation. Given the same Config and the same
-	// calls, two clusters produce the same object revisions, byte for byte.
+	// calls, two clusters produce the same sequence of object changes, byte for byte.
 	Seed uint64
 	// Start is the virtual time at which the cluster starts. Zero means [DefaultStart].
 	Start time.Time
@@ -52,14 +52,16 @@ type Config struct {
 	// Controller holds the settings of the Job controller.
 	Controller job.Controller
 	// Reconciler, if not nil, replaces the Job controller's logic with your own. The delays set in
-	// Controller still apply. The cluster copies the Reconciler's arguments and results, so the
-	// Reconciler may modify and retain both. Settle receives the same Observation as Plan, even if
-	// the API calls in between have changed the objects.
+	// [Config.Controller] still apply. The cluster copies the Reconciler's arguments and results,
+	// so the Reconciler may modify and retain both. Within one sync, the Reconciler's Plan and
+	// Settle methods receive the same Observation, even if the planned API calls have changed the
+	// objects.
 	Reconciler job.Reconciler
 	// CronJobController holds the settings of the CronJob controller.
 	CronJobController cronjob.Controller
 	// CronJobReconciler, if not nil, replaces the CronJob controller's logic with your own. The
-	// delays set in CronJobController still apply. Like Reconciler, it works on copies.
+	// delays set in [Config.CronJobController] still apply. The cluster copies the reconciler's
+	// arguments and results, so the reconciler may modify and retain both.
 	CronJobReconciler cronjob.Reconciler
 	// ResyncPeriod is how often the CronJob controller syncs every CronJob even if nothing has
 	// changed, counted from the controller's start. If it is zero, the controller picks a random
@@ -75,7 +77,7 @@ type Config struct {
 	KubeletCadence bool
 	// Faults are rules that make the API calls of controllers, the scheduler and kubelets fail.
 	// Random failures depend on Seed. If several faults would fail a call, the first one applies.
-	// Intercept does not see a call that a fault has blocked.
+	// [Config.Intercept] does not see a call that a fault has blocked.
 	Faults []Fault
 	// Intercept, if not nil, is called for each API call that a [Component] makes, and can make the
 	// call fail. It sees writes, recorded events, and reads that bypass the caches. It also sees
@@ -83,18 +85,19 @@ type Config struct {
 	// resourceVersion, a quota or a missing object. It does not see your own calls to the methods
 	// of Cluster.
 	//
-	// If Intercept returns nil, the call proceeds normally. If it returns an error without calling
-	// do, the call fails and has no effect. If it calls do and then returns an error, the call
-	// takes effect but the component sees the error, as if the response had been lost. If do
-	// returns an error, that error comes from the API server, and Intercept should return it.
-	// Calling do after Intercept has returned is an error.
+	// The function do performs the call. If Intercept returns nil, the call proceeds normally. If
+	// it returns an error without calling do, the call fails and has no effect. If it calls do and
+	// then returns an error, the call takes effect but the component sees the error, as if the
+	// response had been lost. If do returns an error, that error comes from the API server, and
+	// Intercept should return it. Calling do after Intercept has returned is an error.
 	//
 	// The component handles the error as it would in a real cluster, usually by retrying. Return an
 	// *[APIError] to give the error a status reason, such as Conflict. If recording an event fails
-	// with an *APIError, the component drops the event. It treats any other error as a connection
-	// failure: it tries up to twelve times, ten seconds apart, and its later events wait.
+	// with an *APIError, the component drops the event. Any other error counts as a connection
+	// failure: the component sends the event up to twelve times, ten seconds apart, and holds back
+	// its later events meanwhile.
 	Intercept func(call Call, do func() error) error
-	// MaxTime limits the virtual time since Start. A run that would exceed it returns a
+	// MaxTime limits the virtual time since [Config.Start]. A run that would exceed it returns a
 	// [*BoundError]. Zero means [DefaultMaxTime]. Virtual time never advances beyond the year 9699.
 	MaxTime time.Duration
 	// MaxSteps limits the total number of simulation steps. A run that would exceed it returns a
@@ -112,7 +115,7 @@ type Config struct {
 	KeepRemoved int
 	// TerminatedPodGCThreshold is how many terminated pods may exist before the pod garbage
 	// collector deletes the oldest, like kube-controller-manager's --terminated-pod-gc-threshold.
-	// The collector checks every 20s. A Job counts its pods before they are removed. Zero means
+	// The collector checks every 20s. A removed pod still counts in its Job's status. Zero means
 	// [DefaultTerminatedPodGCThreshold], and a negative number keeps all terminated pods.
 	TerminatedPodGCThreshold int
 	// NumberedPods gives the pods of a Job sequential names, such as pi-00001, instead of a random
@@ -132,13 +135,15 @@ type Config struct {
 	// error for a component that does not support a lag.
 	WatchLag map[Component]time.Duration
 
-	// MaxEvents is the limit on steps if MaxSteps is zero.
+	// MaxEvents limits the number of simulation steps (scheduled tasks). It applies only if
+	// [Config.MaxSteps] is zero.
 	//
 	// Deprecated: Use MaxSteps.
 	MaxEvents int64 `json:"-"`
-	// Reconcile replaces Controller.Reconcile if Reconciler is nil. If creations
-	// are refused, it is called again with Observation.Refused set. The cluster
-	// reads Requeue from the Decision, not RequeueAfter.
+	// Reconcile, if not nil, replaces the Job controller's logic. It is ignored if
+	// [Config.Reconciler] is set. If the API server rejects pod creations, Reconcile is called
+	// again with their number in Observation.Refused. To request a later sync, set
+	// Decision.Requeue; the cluster ignores Decision.RequeueAfter.
 	//
 	// Deprecated: Use Reconciler.
 	Reconcile func(job.Observation) job.Decision `json:"-"`

@@ -218,8 +218,8 @@ func (c *Cluster) StopCronJobController() error {
 // every CronJob. If a CronJob missed scheduled times, the controller creates a Job for the most
 // recent one, unless startingDeadlineSeconds has passed.
 //
-// The call has no effect if the controller is already running. After a [Crash], the controller does
-// not start until [Fault.Down] has passed.
+// The call has no effect if the controller is already running. If a [Crash] fault took the
+// controller down, it does not start until [Fault.Down] has passed.
 func (c *Cluster) StartCronJobController() error {
 	return c.set(func() error {
 		c.cronJobController.stopped = false

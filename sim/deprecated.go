@@ -20,7 +20,7 @@ import (
 // Deprecated: Use [workload.Attempt].
 type Attempt = workload.Attempt
 
-// Beginner is a workload that keeps separate state for each cluster.
+// Beginner is a workload with state. Its Begin method returns a fresh copy for each cluster.
 //
 // Deprecated: Use [workload.Beginner].
 type Beginner = workload.Beginner
@@ -45,17 +45,19 @@ type Probability = workload.Probability
 // Deprecated: Use [workload.Rand].
 type Rand = workload.Rand
 
-// Range assigns a workload to a range of attempts.
+// Range assigns a workload to an interval of attempt numbers; see [Attempts]. Attempt 1 is the
+// first run, and each retry adds one.
 //
 // Deprecated: Use [workload.Range].
 type Range = workload.Range
 
-// Rule assigns a workload to the containers that match its patterns.
+// Rule is an entry of a [Script]. It assigns a workload to the containers that match its name
+// patterns.
 //
 // Deprecated: Use [workload.ScriptRule].
 type Rule = workload.ScriptRule
 
-// Termination is what a process does on SIGTERM.
+// Termination describes how a container's process responds to SIGTERM.
 //
 // Deprecated: Use [workload.Termination].
 type Termination = workload.Termination
@@ -75,42 +77,44 @@ type WorkloadFunc = workload.Func
 // Deprecated: Use [jobsim.DeletionPropagation].
 type Propagation = jobsim.DeletionPropagation
 
-// Orphan keeps the pods of a deleted Job.
+// Orphan is the deletion policy that keeps the pods of a deleted Job.
 //
 // Deprecated: Use [jobsim.PropagateOrphan].
 const Orphan = jobsim.PropagateOrphan
 
-// Background deletes a Job before its pods.
+// Background is the deletion policy that deletes a Job first and its pods afterwards.
 //
 // Deprecated: Use [jobsim.PropagateBackground].
 const Background = jobsim.PropagateBackground
 
-// Foreground deletes a Job after its pods.
+// Foreground is the deletion policy that deletes a Job's pods first and the Job afterwards.
 //
 // Deprecated: Use [jobsim.PropagateForeground].
 const Foreground = jobsim.PropagateForeground
 
-// DefaultMaxEvents is the default limit on the steps of a cluster.
+// DefaultMaxEvents is the default limit on the number of simulation steps (scheduled tasks) that a
+// cluster runs.
 //
 // Deprecated: Use [DefaultMaxSteps].
 const DefaultMaxEvents = DefaultMaxSteps
 
-// DefaultRunTime is how long a container runs without a workload.
+// DefaultRunTime is how long a container runs if no workload is configured.
 //
 // Deprecated: Use [workload.DefaultRunTime].
 const DefaultRunTime = workload.DefaultRunTime
 
-// ReasonOOMKilled is the reason of a container that ran out of memory.
+// ReasonOOMKilled is the reason in the status of a container that was killed for running out of
+// memory.
 //
 // Deprecated: Use [pod.ReasonOOMKilled].
 const ReasonOOMKilled = pod.ReasonOOMKilled
 
-// ScriptAPIVersion is the apiVersion of a script's YAML document.
+// ScriptAPIVersion is the apiVersion of the YAML documents that [ParseScript] reads.
 //
 // Deprecated: Use [workload.APIVersion].
 const ScriptAPIVersion = workload.APIVersion
 
-// ScriptKind is the kind of a script's YAML document.
+// ScriptKind is the kind of the YAML documents that [ParseScript] reads.
 //
 // Deprecated: Use [workload.Kind].
 const ScriptKind = workload.Kind
@@ -121,52 +125,57 @@ const ScriptKind = workload.Kind
 const OrphanWarning = "child pods are preserved by default when jobs are deleted; " +
 	"set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning"
 
-// AnyOther is the map key that sets the default workload in [PerIndex].
+// AnyOther is a key for the map passed to [PerIndex]. Its workload applies to every completion
+// index that the map does not list.
 //
 // Deprecated: Use [workload.Task.Else].
 const AnyOther = -1
 
-// Succeed returns a run that ends at once with exit code 0.
+// Succeed returns the outcome of a container that exits immediately with code 0.
 //
 // Deprecated: Use [workload.Succeed].
 func Succeed() Outcome { return Outcome{} }
 
-// Fail returns a run that ends at once with exit code 1.
+// Fail returns the outcome of a container that exits immediately with code 1.
 //
 // Deprecated: Use [workload.Fail].
 func Fail() Outcome { return Exit(1) }
 
-// Exit returns a run that ends at once with this exit code.
+// Exit returns the outcome of a container that exits immediately with the given code.
 //
 // Deprecated: Use [workload.Exit].
 func Exit(code int32) Outcome { return Outcome{ExitCode: code} }
 
-// Hang returns a run that never ends by itself.
+// Hang returns the outcome of a container that runs until it is stopped.
 //
 // Deprecated: Use [workload.Hang].
 func Hang() Outcome { return Outcome{Hang: true} }
 
-// OOMKilled returns a run whose process is killed for lack of memory.
+// OOMKilled returns the outcome of a container that is killed for running out of memory.
 //
 // Deprecated: Use [workload.OOMKilled].
 func OOMKilled() Outcome { return workload.OOMKilled().Run(Attempt{}) }
 
-// OOMKilledChild returns a run that succeeds although a child process is killed for lack of memory.
+// OOMKilledChild returns the outcome of a container that succeeds although one of its child
+// processes is killed for running out of memory.
 //
 // Deprecated: Use [workload.OOMKilledChild].
 func OOMKilledChild() Outcome { return workload.OOMKilledChild().Run(Attempt{}) }
 
-// CommandNotFound returns a run that cannot start because the image lacks the command.
+// CommandNotFound returns the outcome of a container that cannot start because its image lacks the
+// given command.
 //
 // Deprecated: Use [workload.CommandNotFound].
 func CommandNotFound(command string) Outcome { return workload.CommandNotFound(command).Run(Attempt{}) }
 
-// ConfigMapMissing returns a run whose container refers to a ConfigMap that does not exist.
+// ConfigMapMissing returns the outcome of a container that cannot start because the named ConfigMap
+// does not exist.
 //
 // Deprecated: Use [workload.ConfigMapMissing].
 func ConfigMapMissing(name string) Outcome { return workload.ConfigMapMissing(name).Run(Attempt{}) }
 
-// ImageCannotBePulled returns a workload whose image the registry does not have.
+// ImageCannotBePulled returns a workload in which pulling the container's image fails because the
+// registry does not have it.
 //
 // Deprecated: Use [workload.ImageCannotBePulled].
 func ImageCannotBePulled() Workload { return workload.ImageCannotBePulled() }
@@ -176,69 +185,81 @@ func ImageCannotBePulled() Workload { return workload.ImageCannotBePulled() }
 // Deprecated: Use [workload.Default].
 func DefaultWorkload() Workload { return Outcome{After: DefaultRunTime} }
 
-// After makes each run of w take d longer.
+// After returns a workload like w in which each container run takes longer by the duration d.
 //
 // Deprecated: Use [workload.After].
 func After(d time.Duration, w Workload) Workload { return workload.After(d, w) }
 
-// AfterUniform makes each run of w take longer by a random time from lo to hi.
+// AfterUniform returns a workload like w in which each container run takes longer by a random
+// duration, uniformly distributed between lo and hi.
 //
 // Deprecated: Use [workload.AfterUniform].
 func AfterUniform(lo, hi time.Duration, w Workload) Workload { return workload.AfterUniform(lo, hi, w) }
 
-// AfterExponential makes each run of w take longer by an exponentially distributed time.
+// AfterExponential returns a workload like w in which each container run takes longer by a random
+// duration, exponentially distributed with the given mean.
 //
 // Deprecated: Use [workload.AfterExponential].
 func AfterExponential(mean time.Duration, w Workload) Workload {
 	return workload.AfterExponential(mean, w)
 }
 
-// OnTerm sets what the process of w does on SIGTERM.
+// OnTerm returns a workload like w in which the container responds to SIGTERM as t describes.
 //
 // Deprecated: Use [workload.OnTerm].
 func OnTerm(t Termination, w Workload) Workload { return workload.OnTerm(t, w) }
 
-// IgnoreTerm makes the process of w ignore SIGTERM.
+// IgnoreTerm returns a workload like w in which the container ignores SIGTERM.
 //
 // Deprecated: Use [workload.IgnoreTerm].
 func IgnoreTerm(w Workload) Workload { return workload.IgnoreTerm(w) }
 
-// WorkQueue returns a workload whose runs share a queue of items.
+// WorkQueue returns a workload in which containers take work from a shared queue until it is empty.
+// The first argument is the number of items in the queue. The second is the workload that processes
+// one item.
 //
 // Deprecated: Use [workload.WorkQueue].
 func WorkQueue(items int, item Workload) Workload { return workload.WorkQueue(items, item) }
 
-// Sequence uses one entry for each attempt, and the last entry for all later attempts.
+// Sequence returns a workload that uses its first argument for the first attempt, its second
+// argument for the first retry, and so on. The last argument also applies to all later retries.
 //
 // Deprecated: Use [workload.Sequence].
 func Sequence(entries ...Workload) Workload { return workload.Sequence(entries...) }
 
-// Attempts chooses a workload by attempt. Attempts in no range get [DefaultWorkload].
+// Attempts returns a workload that depends on the attempt number: 1 at first, and one more with
+// each container restart or replacement pod. Each [Range] gives the workload for an interval of
+// these numbers. If no Range contains the number, [DefaultWorkload] applies.
 //
 // Deprecated: Use [workload.Attempts] with [workload.Task.Else].
 func Attempts(ranges ...Range) Workload { return workload.Attempts(ranges...).Else(workload.Default()) }
 
-// Tries chooses a workload by Attempt.Try. Tries in no range get [DefaultWorkload].
+// Tries returns a workload that depends on how many times the kubelet has tried to start a
+// container run. That count begins at 1 and rises after a failure to start, such as a failed image
+// pull. Each [Range] gives the workload for an interval of counts. If no Range contains the count,
+// [DefaultWorkload] applies.
 //
 // Deprecated: Use [workload.Tries] with [workload.Task.Else].
 func Tries(ranges ...Range) Workload { return workload.Tries(ranges...).Else(workload.Default()) }
 
-// PerContainer chooses a workload by container name. Other containers get the entry "*", or
-// [DefaultWorkload] if there is none.
+// PerContainer returns a workload that looks up each container's name in the given map. A container
+// that is not listed uses the workload under the key "*", or [DefaultWorkload] if that key is
+// absent.
 //
 // Deprecated: Use [workload.PerContainer] with [workload.Task.Else].
 func PerContainer(containers map[string]Workload) Workload {
 	return withWildcard(workload.PerContainer, containers, "*")
 }
 
-// PerJob chooses a workload by Job name. Other Jobs get the entry "*", or [DefaultWorkload] if
-// there is none.
+// PerJob returns a workload that looks up each Job's name in the given map. A Job that is not
+// listed uses the workload under the key "*", or [DefaultWorkload] if that key is absent.
 //
 // Deprecated: Use [workload.PerJob] with [workload.Task.Else].
 func PerJob(jobs map[string]Workload) Workload { return withWildcard(workload.PerJob, jobs, "*") }
 
-// PerIndex chooses a workload by completion index. Other indexes get the entry [AnyOther], or
-// [DefaultWorkload] if there is none.
+// PerIndex returns a workload that looks up each pod's completion index in the given map. An index
+// that is not listed uses the workload under the key [AnyOther], or [DefaultWorkload] if that key
+// is absent.
 //
 // Deprecated: Use [workload.PerIndex] with [workload.Task.Else].
 func PerIndex(indexes map[int]Workload) Workload {
@@ -256,9 +277,9 @@ func withWildcard[K comparable](choose func(map[K]Workload) workload.Task, entri
 	return choose(entries).Else(others)
 }
 
-// Chance returns a workload that behaves like then with the given probability, and like otherwise
-// in all other runs. The probability is a string such as "0.4", "40%" or "2/5". If it cannot be
-// parsed, [New] returns an error that shows the value as NaN.
+// Chance returns a workload that picks one of two workloads at random for each container run: the
+// first with the given probability, or else the second. The probability is a string such as "0.4",
+// "40%" or "2/5". If it cannot be parsed, [New] returns an error that shows the value as NaN.
 //
 // Deprecated: Use [workload.Chance].
 func Chance(probability string, then, otherwise Workload) Workload {
@@ -269,12 +290,14 @@ func Chance(probability string, then, otherwise Workload) Workload {
 	return workload.Chance(p, then, otherwise)
 }
 
-// ParseProbability parses "0.4", "40%" or "2/5".
+// ParseProbability parses a probability written as a decimal ("0.4"), a percentage ("40%") or a
+// fraction ("2/5").
 //
 // Deprecated: Use [workload.ParseProbability].
 func ParseProbability(text string) (Probability, error) { return workload.ParseProbability(text) }
 
-// NewRand returns the random stream for a seed and an identity.
+// NewRand returns a stream of random numbers that is derived from the seed and the given strings.
+// The same arguments always give the same stream.
 //
 // Deprecated: Use [workload.NewRand].
 func NewRand(seed uint64, identity ...string) *Rand { return workload.NewRand(seed, identity...) }
@@ -301,8 +324,8 @@ func Begin(w Workload) (Workload, error) {
 	return instance, nil
 }
 
-// Unused returns the entries of w that no container has used. w must be a workload returned by
-// [Begin].
+// Unused describes the parts of the workload w, such as rules or sequence entries, that no
+// container has used. w must have been returned by [Begin].
 //
 // Deprecated: Use [workload.Instance.Unused] or [Cluster.Unused].
 func Unused(w Workload) []string {
@@ -318,13 +341,14 @@ func Unused(w Workload) []string {
 //
 // Deprecated: Use [workload.Script] and set its Else.
 type Script struct {
-	// Name is metadata.name of the document. It may be empty.
+	// Name is the metadata.name of the script's YAML document. It may be empty.
 	Name string
-	// Rules are tried in order.
+	// Rules assign workloads to containers. The first rule that matches a container applies.
 	Rules []Rule
 }
 
-// Run runs the workload of the first rule that matches.
+// Run returns the outcome of a container run, as decided by the first rule that matches the
+// container.
 func (s *Script) Run(a Attempt) Outcome { return s.Begin().Run(a) }
 
 // Begin returns the equivalent [workload.Script], so that a cluster validates and tracks the rules.
@@ -332,7 +356,8 @@ func (s *Script) Begin() Workload {
 	return &workload.Script{Name: s.Name, Rules: s.Rules, Else: workload.Default()}
 }
 
-// ParseScript parses YAML or JSON documents of kind Workload. The name appears in errors.
+// ParseScript parses YAML or JSON documents of kind Workload. The name argument, usually a file
+// name, identifies the input in errors.
 //
 // Deprecated: Use [workload.Parse].
 func ParseScript(name string, data []byte) (*Script, error) {
@@ -349,8 +374,8 @@ func ParseScript(name string, data []byte) (*Script, error) {
 func (c *Cluster) PodWhy(namespace, name string) []Explanation { return c.WhyPod(namespace, name) }
 
 // SetNode sets how many pods a node may have, and adds the node if it does not exist. Zero means no
-// limit. A negative number cordons the node, and any other number uncordons it. If the change is
-// refused, the next run of the cluster returns the error.
+// limit. A negative number cordons the node, and any other number uncordons it. SetNode returns no
+// error itself: if it fails, the next call that runs the cluster returns the error.
 //
 // Deprecated: Use [Cluster.AddNode], [Cluster.SetNodePods] and [Cluster.Cordon].
 func (c *Cluster) SetNode(name string, pods int) {

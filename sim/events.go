@@ -27,11 +27,11 @@ func (c *Cluster) EventsOn(kind, namespace, name string) []jobsim.Event {
 	}))
 }
 
-// EventsWhere is like [Cluster.Events], but yields only the events for which wanted returns true.
-// If wanted is nil, it yields all events.
+// EventsWhere is like [Cluster.Events], but yields only the events for which the filter function
+// returns true. If the filter is nil, it yields all events.
 //
-// To keep filtering cheap, wanted receives a partial event that has no name, message, timestamps or
-// involved object UID. It must not modify or retain that event.
+// To keep filtering cheap, the function receives a partial event that has no name, message,
+// timestamps or involved object UID. It must not modify or retain that event.
 func (c *Cluster) EventsWhere(namespace string, wanted func(*jobsim.Event) bool) iter.Seq[jobsim.Event] {
 	c = c.orZero()
 	return func(yield func(jobsim.Event) bool) {

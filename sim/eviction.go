@@ -26,11 +26,11 @@ const (
 // The kubelet does not evict a pod that has terminated or is being deleted, or a critical pod
 // (priority class system-node-critical or system-cluster-critical).
 //
-// The node reports the pressure for five minutes, even if the pod was critical. During that time it
-// has a taint such as node.kubernetes.io/memory-pressure, so the scheduler places only pods there
-// that tolerate the taint. The kubelet rejects new non-critical pods with reason Evicted, including
-// pods that set nodeName. If the only pressure is on memory, the kubelet still admits pods that
-// tolerate the taint or have resource requests.
+// The node reports the pressure for five minutes, even if the pod was critical and so was not
+// evicted. During that time it has a taint such as node.kubernetes.io/memory-pressure, so the
+// scheduler places only pods there that tolerate the taint. The kubelet rejects new non-critical
+// pods with reason Evicted, including pods that set nodeName. If the only pressure is on memory,
+// the kubelet still admits pods that tolerate the taint or have resource requests.
 func (c *Cluster) EvictPod(namespace, name string, resource Resource) error {
 	if pressureOf(resource) < 0 {
 		return fmt.Errorf("sim: EvictPod: Unsupported value: %q: supported values: %q, %q, %q", resource, Memory, EphemeralStorage, PIDs)

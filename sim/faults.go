@@ -27,7 +27,7 @@ type Fault struct {
 	// of the range open.
 	First, Last int
 	// Chance is the probability that a matching call fails. The outcome depends on the cluster's
-	// seed. Zero means that every matching call fails.
+	// seed. Zero means that Chance is not set, so every matching call fails.
 	Chance workload.Probability
 	// Lasting turns a failure into an outage: after one call fails, all matching calls fail for
 	// this long.

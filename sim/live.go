@@ -35,7 +35,7 @@ func (RealClock) After(d time.Duration) <-chan time.Time { return time.After(d) 
 //
 // Virtual time advances with the clock from the call to Follow. If the clock jumps ahead or a timer
 // fires late, the tasks still run in order, each at its own virtual time. The cluster therefore
-// produces the same object revisions as it would without a clock.
+// produces the same sequence of object changes as it would without a clock.
 //
 // Unlike a Cluster, a Live is safe for concurrent use. While it drives a cluster, access the
 // cluster only inside [Live.Do] and [Live.Wait]. A Live runs a goroutine until [Live.Stop] is
@@ -59,8 +59,9 @@ type Live struct {
 // ErrStopped is returned by [Live.Do] and [Live.Wait] after [Live.Stop] has been called.
 var ErrStopped = errors.New("sim: the clock no longer drives the cluster: it was stopped")
 
-// Follow starts running c in step with clock. If it cannot, for example because an argument is nil
-// or c already follows a clock, [Live.Do] and [Live.Wait] return the error.
+// Follow starts running c in step with clock. It returns a [Live] that gives access to the running
+// cluster. If Follow fails, for example because an argument is nil or c already follows a clock,
+// [Live.Do] and [Live.Wait] return the error.
 //
 // The cluster advances with the clock but keeps its own date, which begins at [Config.Start]. To
 // give both the same date, set a mock clock to c.Now() before you call Follow, or set Config.Start
@@ -108,9 +109,9 @@ var errZeroLive = errors.New("sim: the zero Live is of no use: make one with Fol
 // Do advances the cluster to the clock's current time and then calls f with exclusive access to it.
 // f may read and change the cluster, but must not run or retain it.
 //
-// Do returns the error from f. If the Live has stopped, either earlier or because of a change that
-// f made, Do returns the error that stopped it. If there are two errors, Do joins them; otherwise
-// the error is not wrapped.
+// Do returns the error from f without wrapping it. If the Live has stopped, either earlier or
+// because of a change that f made, Do returns the error that stopped it. If f fails and the Live
+// also stops, Do returns both errors, joined.
 func (l *Live) Do(f func(*Cluster) error) error {
 	switch {
 	case l == nil || l.stop == nil:
@@ -158,11 +159,11 @@ func (l *Live) leave() {
 	l.mu.Unlock()
 }
 
-// Wait blocks until condition returns true. It calls condition at once, and again whenever
-// something happens in the cluster. As in [Live.Do], condition must not run the cluster.
+// Wait blocks until the condition function returns true. It calls the function at once, and again
+// whenever something happens in the cluster. The function must not run the cluster.
 //
 // Wait returns ctx.Err() if ctx is done. If the Live has stopped, Wait returns [ErrStopped] or the
-// error that stopped it, without calling condition again. If the cluster has no scheduled tasks
+// error that stopped it, without calling the function again. If the cluster has no scheduled tasks
 // left, Wait returns an [*IdleError]. Endless retries, such as pulls of a missing image, count as
 // tasks, so Wait keeps blocking while they continue.
 func (l *Live) Wait(ctx context.Context, condition func(*Cluster) bool) error {
@@ -221,9 +222,9 @@ func (l *Live) Done() <-chan struct{} {
 // Stop detaches the cluster from the clock, so virtual time no longer advances. It is safe to call
 // Stop more than once.
 //
-// Stop may also be called from a function passed to Do or Wait, or from a cluster callback. In that
-// case the cluster first finishes the tasks that are due by the clock's current time, and Do still
-// returns its function's error.
+// Stop may also be called from a function passed to Do or Wait, or from a cluster callback. The
+// cluster then finishes the tasks that are already due before it stops. If the function passed to
+// Do calls Stop, Do still returns that function's error.
 func (l *Live) Stop() {
 	if l == nil || l.stop == nil {
 		return

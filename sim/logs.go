@@ -51,10 +51,10 @@ func split(texts []string) []string {
 	return lines
 }
 
-// Logs returns the log lines of a container's latest run. If previous is true, it returns the lines
-// of the run before that, like kubectl logs --previous. The container name may be empty if the pod
-// has only one container. The logs of a deleted pod are available while the cluster retains the
-// pod; see [Config.KeepRemoved].
+// Logs returns the log lines of a container's latest run. If the argument previous is true, it
+// returns the lines of the run before that, like kubectl logs --previous. The container name may be
+// empty if the pod has only one container. The logs of a deleted pod are available while the
+// cluster retains the pod; see [Config.KeepRemoved].
 func (c *Cluster) Logs(namespace, name, container string, previous bool) ([]string, error) {
 	l, err := c.logOf(namespace, name, container, previous)
 	return slices.Clone(l.lines), err

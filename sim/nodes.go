@@ -26,11 +26,11 @@ type Node struct {
 	// that omit that resource have none of it.
 	Allocatable pod.ResourceList
 	// Labels are matched against the node selectors and node affinity of pods. Every node also has
-	// kubernetes.io/hostname (its Name), kubernetes.io/os (linux by default) and kubernetes.io/arch
-	// (amd64 by default), and the beta.kubernetes.io forms of the last two.
+	// kubernetes.io/hostname (its Name), kubernetes.io/os (linux by default), kubernetes.io/arch
+	// (amd64 by default), beta.kubernetes.io/os and beta.kubernetes.io/arch.
 	//
-	// Until Labels is set on some node in the cluster, every node is assumed to have any other
-	// label that a pod asks for.
+	// As long as no node in the cluster sets Labels, a pod may require any label besides these, and
+	// every node is assumed to have it.
 	Labels map[string]string
 	// Taints repel or evict pods that do not tolerate them. The taints that Kubernetes manages
 	// itself, such as node.kubernetes.io/unreachable, do not appear here, and setting one is an
@@ -193,9 +193,9 @@ func (c *Cluster) AddNode(n Node) error {
 	})
 }
 
-// UpdateNode changes a node's labels, taints or capacity. It calls edit with a copy of the node and
-// stores the result. Changes to Name are ignored. Pods on the node keep running, unless a new
-// NoExecute taint evicts them.
+// UpdateNode changes a node's labels, taints or capacity. It calls the edit function with a copy of
+// the node and stores the result. Changes to Name are ignored. Pods on the node keep running,
+// unless a new NoExecute taint evicts them.
 func (c *Cluster) UpdateNode(name string, edit func(*Node)) error {
 	if edit == nil {
 		return errNilEdit

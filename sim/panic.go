@@ -12,8 +12,9 @@ import (
 //
 // Two kinds of panic are not recovered and propagate to the caller. The first is a panic in a
 // function passed to [Cluster.At]. The second is a panic in a callback that is triggered by your
-// own change, such as a call to [Cluster.Create]. The second kind also makes the cluster unusable,
-// unless the callback was an edit function and nothing had changed yet.
+// own change, such as a call to [Cluster.Create]. The second kind also makes the cluster unusable.
+// The exception is an edit function, as passed to [Cluster.Update], that panics before the cluster
+// has changed.
 type PanicError struct {
 	// At is the virtual time of the panic, measured from the start of the cluster.
 	At time.Duration
@@ -28,7 +29,8 @@ type PanicError struct {
 	// Value is the value passed to panic, and Stack is the stack trace of the panic.
 	Value any
 	Stack []byte
-	// Seed is the [Config.Seed] that reproduces the run.
+	// Seed is the random seed of the simulation that panicked. Set it as [Config.Seed] to reproduce
+	// the panic.
 	Seed uint64
 }
 

@@ -142,12 +142,12 @@ func quotaEnd(p *pod.Pod) time.Time {
 }
 
 // SetPodQuota limits the number of non-terminated pods in a namespace, like a ResourceQuota with
-// the given name and spec.hard.pods. A negative number removes the quota. An empty namespace means
+// the given name and spec.hard.pods. A negative limit removes the quota. An empty namespace means
 // "default".
 //
-// A pod that is stuck Terminating on a lost node counts against the quota until twice its grace
-// period has passed and usage is recalculated. Usage is recalculated when another pod terminates,
-// and every five minutes.
+// A pod that is stuck Terminating on a lost node counts against the quota for twice its grace
+// period, and after that until the quota's usage is next recalculated. That happens when another
+// pod terminates, and every five minutes.
 func (c *Cluster) SetPodQuota(namespace, name string, pods int) error {
 	return c.set(func() error {
 		c.quotas.set(c, namespaceOr(namespace), name, pods)

@@ -28,7 +28,8 @@ type Result struct {
 	// Reason is the reason of the Complete or Failed condition, such as
 	// job.ReasonBackoffLimitExceeded. It is empty if the Job has not finished.
 	Reason string `json:"reason,omitempty"`
-	// Duration is the time from the Job's creation until it finished or was deleted, or until now.
+	// Duration is the time from the Job's creation until it finished or was deleted. If neither has
+	// happened, it is the Job's current age.
 	Duration time.Duration `json:"duration"`
 
 	// Pods counts all pods that the Job has had, and Restarts counts their container restarts.
@@ -43,9 +44,9 @@ type Result struct {
 	FailedIndexes []int `json:"failedIndexes,omitempty"`
 
 	// Runs lists the Job's container runs in start order, including the runs in deleted pods. Runs
-	// are recorded only if [Config.RecordRuns] is set, and RunsRecorded reports whether it was.
-	// RunsCut reports that later runs are missing because the Job had more than [MaxRecordedRuns]
-	// runs or pods.
+	// are recorded only if [Config.RecordRuns] is set, and RunsRecorded reports whether that option
+	// was set. RunsCut reports whether the list is truncated because the Job had more than
+	// [MaxRecordedRuns] runs or pods.
 	Runs         []ContainerRun `json:"runs,omitempty"`
 	RunsRecorded bool           `json:"runsRecorded"`
 	RunsCut      bool           `json:"runsCut,omitempty"`
@@ -77,47 +78,54 @@ type ContainerRun struct {
 	// start of the cluster.
 	Start time.Duration `json:"start"`
 	End   time.Duration `json:"end"`
-	// Exited reports whether the run is known to have ended. If not, End, ExitCode and Reason are zero.
+	// Exited reports whether the run is known to have ended. If it is false, the fields End,
+	// ExitCode and Reason are zero.
 	Exited   bool `json:"exited"`
 	ExitCode int  `json:"exitCode"`
 	// Reason is the reason in the container's status, such as Completed, Error or OOMKilled.
 	Reason string `json:"reason,omitempty"`
-	// Retry is set for a restart, and for the first run in a pod that replaces a failed pod.
+	// Retry reports whether this run is a container restart, or the first run in a pod that
+	// replaces a failed pod.
 	Retry bool `json:"retry,omitempty"`
 	// Wait is how long the run waited to start. For a retry it counts from the end of the previous
 	// run or the failure of the previous pod. Otherwise it counts from the creation of the pod, or
-	// from the end of the init containers before it.
+	// from the end of the preceding init containers.
 	Wait time.Duration `json:"wait"`
-	// WaitCause is the cause of the largest part of Wait. It is empty if Wait is zero.
+	// WaitCause is the main reason for the delay before this run started, [ContainerRun.Wait]. It
+	// is empty if there was no delay.
 	WaitCause WaitCause `json:"waitCause,omitempty"`
 }
 
 // WaitCause is why a container run had to wait.
 type WaitCause string
 
-// The causes of waits.
+// These are the reasons why a container run may wait to start.
 const (
-	// WaitCrashLoop is the kubelet's back-off before a restart.
+	// WaitCrashLoop means that the run waited for the kubelet's back-off before a container
+	// restart.
 	WaitCrashLoop WaitCause = "CrashLoopBackOff"
-	// WaitPodFailure is the Job controller's back-off before a replacement pod.
+	// WaitPodFailure means that the run waited for the Job controller's back-off before a
+	// replacement pod.
 	WaitPodFailure WaitCause = "PodFailureBackOff"
-	// WaitPodCreation is any other delay of a replacement pod, such as a quota or a suspension.
+	// WaitPodCreation means that the creation of a replacement pod was delayed by something other
+	// than a back-off, such as a quota or a suspended Job.
 	WaitPodCreation WaitCause = "PodCreation"
-	// WaitScheduling is the time in which the pod had no node.
+	// WaitScheduling means that the pod was waiting to be scheduled to a node.
 	WaitScheduling WaitCause = "Scheduling"
-	// WaitImagePull is the time in which the image could not be pulled.
+	// WaitImagePull means that the run waited because the container's image could not be pulled.
 	WaitImagePull WaitCause = "ImagePullBackOff"
-	// WaitConfig is the time in which a ConfigMap or Secret was missing.
+	// WaitConfig means that the run waited because a ConfigMap or Secret was missing.
 	WaitConfig WaitCause = "CreateContainerConfigError"
-	// WaitStart is the normal time to pull the image and start the container.
+	// WaitStart means that the run waited the normal time to pull the image and start the
+	// container.
 	WaitStart WaitCause = "ContainerCreating"
 )
 
 // String returns a few lines that describe the Job's outcome and its root cause.
 func (r Result) String() string { return strings.Join(r.Explanation, "\n") }
 
-// Waits returns the delay before each container restart and each replacement pod, in order. These
-// are the Wait values of the Runs that have Retry set.
+// Waits returns the delay before each container restart and each replacement pod, in order. It
+// collects [ContainerRun.Wait] from the entries of r.Runs that are retries.
 func (r Result) Waits() []time.Duration {
 	var waits []time.Duration
 	for _, run := range r.Runs {
@@ -155,8 +163,9 @@ func RunJob(j *job.Job, w workload.Workload) (Result, error) {
 }
 
 // Result returns the outcome of the named Job so far. A deleted Job has a result while the cluster
-// retains it; see [Config.KeepRemoved]. Unless [Config.RecordRuns] is set, the result has the
-// status and the counts but no runs or causes, and its Duration is in whole seconds.
+// retains it; see [Config.KeepRemoved]. Unless [Config.RecordRuns] is set, the result has only the
+// Job's status and counters: it does not list container runs or explain causes, and its Duration is
+// in whole seconds.
 func (c *Cluster) Result(namespace, name string) Result {
 	r := c.orZero().jobs.findKept(namespace, name)
 	if r == nil {
@@ -240,8 +249,8 @@ func (c *Cluster) runsOf(rec *explain.Record) (runs []ContainerRun) {
 
 // Explain returns an explanation of every CronJob and Job, separated by blank lines. It includes
 // deleted Jobs that the cluster still retains. Each Job is explained as in [Result.String]. If
-// [Config.RecordRuns] is set, the Jobs of a CronJob are summarized as in [Cluster.ExplainCronJob]
-// instead.
+// [Config.RecordRuns] is set, the Jobs of a CronJob are not explained one by one, but summarized as
+// in [Cluster.ExplainCronJob].
 func (c *Cluster) Explain() string {
 	c = c.orZero()
 	var texts []string

@@ -39,13 +39,14 @@ func (c *Cluster) RunFor(d time.Duration) error {
 	return nil
 }
 
-// RunUntil runs the cluster until condition returns true. It calls condition before the first step
-// and after every step. The condition must not run the cluster.
+// RunUntil runs the cluster until the condition function returns true. It calls the function once
+// at the start and again after each scheduled task. The function must not run the cluster.
 //
 // If no scheduled tasks are left and the condition is still false, RunUntil returns an
-// [*IdleError]. Unlike [Cluster.Run], it keeps going through endless retries, because the condition
-// might depend on the time or on the number of retries. If only such retries are left when it
-// reaches a limit of the [Config], it returns an *IdleError instead of a [*BoundError].
+// [*IdleError]. Unlike [Cluster.Run], it keeps going through endless retries, such as pulls of a
+// missing image, because the condition might depend on the time or on the number of retries.
+// Reaching a limit such as [Config.MaxTime] normally returns a [*BoundError]. If only endless
+// retries are left at that point, RunUntil returns an *IdleError instead.
 func (c *Cluster) RunUntil(condition func(*Cluster) bool) error {
 	if condition == nil {
 		return errors.New("sim: RunUntil: the condition is nil")
@@ -70,8 +71,8 @@ func (c *Cluster) RunUntil(condition func(*Cluster) bool) error {
 // for a finished Job's ttlSecondsAfterFinished to expire, unless the value is 0.
 //
 // If something would wait forever, Run returns an [*IdleError]. It does so as soon as no scheduled
-// tasks are left, or only retries whose result cannot change, such as pulls of a missing image.
-// Callbacks such as those of [Cluster.Watch] must not rely on seeing further retries.
+// tasks are left, or only retries whose result cannot change, such as pulls of a missing image. The
+// remaining retries are not simulated, so a [Cluster.Watch] callback does not see them.
 //
 // A CronJob that keeps scheduling Jobs never finishes. If the cluster has one, and no function
 // passed to At is still pending, Run returns an [*EndlessError].
@@ -133,9 +134,9 @@ func JobFinished(namespace, name string) func(*Cluster) bool {
 	}
 }
 
-// JobGoesOn reports whether an unfinished Job can still make progress by itself. That is the case
-// if a container start or exit, a deadline, or a retry that might have a different result is
-// scheduled for the Job. It returns false for a stuck Job, even though an outside change could
+// JobGoesOn reports whether an unfinished Job can still make progress by itself. It returns true if
+// something is scheduled for the Job: a container start or exit, a deadline, or a retry that might
+// have a different result. It returns false for a stuck Job, even though an outside change could
 // still unblock it, such as an edit or another pod freeing capacity.
 func (c *Cluster) JobGoesOn(namespace, name string) bool {
 	c = c.orZero()

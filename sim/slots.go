@@ -16,30 +16,32 @@ type Slot struct {
 	// controller's decision (see [cronjob.SlotDecision]), or [SlotIsUnseen] or [SlotIsDropped] if
 	// the controller made no decision.
 	cronjob.Slot
-	// Namespace and CronJob identify the CronJob that the slot belongs to.
+	// Namespace and CronJob are the namespace and name of the CronJob whose schedule fired.
 	Namespace, CronJob string
-	// Job is the name of the Job that was created for the slot, or empty if there is none.
+	// Job is the name of the Job that was created for this scheduled time, or empty if there is
+	// none.
 	Job string
-	// Result is how the slot's Job ended, or empty if the slot has no Job.
+	// Result is how the Job for this scheduled time ended, or empty if no Job was created.
 	Result SlotResult
-	// End is when the slot's Job finished or was deleted. It is zero if that had not happened by
-	// the end of the simulation.
+	// End is when the Job for this scheduled time finished or was deleted. It is zero if neither
+	// had happened by the end of the simulation.
 	End time.Time
-	// Overlaps is the number of the CronJob's other Jobs that were still unfinished when this
-	// slot's Job was created.
+	// Overlaps is the number of the CronJob's other Jobs that were still unfinished when the Job
+	// for this scheduled time was created.
 	Overlaps int
 }
 
-// These are the outcomes of slots for which the CronJob controller made no decision.
+// These are the outcomes of a CronJob's scheduled times for which the controller made no decision.
 const (
-	// SlotIsUnseen means that the controller did not sync the CronJob after the scheduled time,
-	// because the controller was down or the simulation ended first.
+	// SlotIsUnseen means that the controller never considered a CronJob's scheduled time, because
+	// the controller was down or the simulation ended before the next sync.
 	SlotIsUnseen cronjob.SlotOutcome = "Unseen"
-	// SlotIsDropped means that an edit to the CronJob's schedule or time zone removed the slot.
+	// SlotIsDropped means that a CronJob's scheduled time no longer applied because the schedule or
+	// time zone was edited.
 	SlotIsDropped cronjob.SlotOutcome = "ScheduleEdited"
 )
 
-// SlotResult describes how the Job of a [Slot] ended.
+// SlotResult describes how the Job for one scheduled time of a CronJob (a [Slot]) ended.
 type SlotResult string
 
 // These are the possible values of [Slot.Result].
@@ -57,10 +59,10 @@ const (
 	SlotUnfinished SlotResult = "Unfinished"
 )
 
-// Slots runs the cluster for d, like [Cluster.RunFor], and yields each [Slot] of the named CronJob
-// in schedule order. A slot is yielded once its outcome and the outcomes of all earlier slots are
-// known. For a slot with a Job, the outcome is known when the Job ends. For a slot without a Job,
-// it is known when the next slot is due.
+// Slots runs the cluster for the duration d, like [Cluster.RunFor], and yields a [Slot] for each
+// scheduled time of the named CronJob, in order. A slot is yielded once its outcome and the
+// outcomes of all earlier slots are known. For a slot with a Job, the outcome is known when the Job
+// ends. For a slot without a Job, it is known when the next slot is due.
 //
 // The loop body may read the cluster. Breaking out of the loop stops the run. If the run fails, the
 // last pair holds a zero Slot and the error.
@@ -71,8 +73,8 @@ const (
 //
 // The slots come from the CronJob's schedule at the time of the call, plus a slot for any other Job
 // that the CronJob creates. Outcomes that depend only on the schedule, such as times skipped by
-// daylight saving, are the same as in [cronjob.Controller.Slots]. While Slots waits for a Job to
-// end, it buffers only the later slots that have a Job.
+// daylight saving, are the same as in [cronjob.Controller.Slots]. A long-running Job delays all
+// later slots, but only the slots that have a Job take up memory meanwhile.
 func (c *Cluster) Slots(namespace, name string, d time.Duration) iter.Seq2[Slot, error] {
 	return c.slotsOf(d, func() ([]*cronJobRow, error) {
 		r := c.cronJobs.find(namespace, name)
@@ -83,9 +85,9 @@ func (c *Cluster) Slots(namespace, name string, d time.Duration) iter.Seq2[Slot,
 	})
 }
 
-// AllSlots is like [Cluster.Slots], but yields the slots of all CronJobs in a single run. Each
-// CronJob's slots are in schedule order. Slots of different CronJobs are interleaved as their
-// outcomes become known. A CronJob whose schedule never fires has no slots.
+// AllSlots is like [Cluster.Slots], but covers all CronJobs in a single run. It yields a [Slot] for
+// each scheduled time. Each CronJob's slots are in schedule order. Slots of different CronJobs are
+// interleaved as their outcomes become known. A CronJob whose schedule never fires has no slots.
 func (c *Cluster) AllSlots(d time.Duration) iter.Seq2[Slot, error] {
 	return c.slotsOf(d, func() (list []*cronJobRow, err error) {
 		for r := range c.cronJobs.all("") {

@@ -6,9 +6,10 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// Next returns the time of the next scheduled task, measured from the start of the cluster. If
-// there is no such task, ok is false. Periodic resyncs of unchanged CronJobs (see
-// [Config.ResyncPeriod]) do not count as tasks.
+// Next returns the time of the next scheduled task, measured from the start of the cluster. A task
+// is one unit of simulated work, such as a Job sync or a container exit. If none is scheduled, ok
+// is false. Periodic resyncs of unchanged CronJobs (see [Config.ResyncPeriod]) do not count as
+// tasks.
 func (c *Cluster) Next() (at time.Duration, ok bool) {
 	c = c.orZero()
 	if c.isZero() {
@@ -18,13 +19,14 @@ func (c *Cluster) Next() (at time.Duration, ok bool) {
 	return at, ok && !c.onlyResyncs()
 }
 
-// Step advances virtual time to the next scheduled task and runs that one task. Use it to do your
-// own work between steps, such as letting goroutines react to a change. If no tasks are left, Step
-// returns an [*IdleError].
+// Step advances virtual time to the next scheduled task and runs that one task, such as a Job sync
+// or a container exit. Use Step to do your own work between tasks, such as letting goroutines react
+// to a change. If no tasks are left, Step returns an [*IdleError].
 func (c *Cluster) Step() error { return c.runStep() }
 
-// Done reports whether [Cluster.Run] would return now. It also returns the error that Run would
-// return: a [*PanicError], an [*EndlessError], or an [*IdleError] if only endless retries are left.
+// Done reports whether [Cluster.Run] would return now. If Run would fail, Done also returns the
+// error: a [*PanicError] after a panic, an [*EndlessError] if a CronJob keeps scheduling Jobs, or
+// an [*IdleError] if only endless retries are left.
 func (c *Cluster) Done() (bool, error) {
 	c = c.orZero()
 	if c.isZero() {

@@ -15,8 +15,9 @@ type Step struct {
 	// Do makes the change, like a function passed to [Cluster.At]. It must not keep state, because
 	// all clusters created from the same Config share it.
 	Do func(*Cluster) error
-	// Chance is the probability that the step happens. The outcome depends on the cluster's seed
-	// and the step's position in [Config.Steps]. Zero means that the step always happens.
+	// Chance is the probability that this [Step]'s change is made. The outcome depends on the
+	// cluster's seed and the Step's position in [Config.Steps]. Zero means that Chance is not set,
+	// so the change is always made.
 	Chance workload.Probability
 }
 

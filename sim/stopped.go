@@ -25,8 +25,9 @@ const (
 	TimeBound BoundKind = "MaxTime"
 	StepBound BoundKind = "MaxSteps"
 	ByteBound BoundKind = "MaxBytes"
-	// StallBound stops a Job that keeps virtual time from advancing: it has replaced more than
-	// 10,000 pods at one instant, and no pod has succeeded and no index has failed meanwhile.
+	// StallBound is the limit that stops a simulation when a Job keeps virtual time from advancing.
+	// It is reached when the Job replaces more than 10,000 pods at one instant without any pod
+	// succeeding or any completion index failing.
 	StallBound BoundKind = "Stall"
 )
 
@@ -39,8 +40,8 @@ type BoundError struct {
 	Bound string
 	// At is the virtual time at which the run stopped, measured from the start of the cluster.
 	At time.Duration
-	// Going describes the CronJobs, unfinished Jobs and non-terminated pods, one per line. After
-	// ten lines, a final line counts the rest.
+	// Going describes what was still active when the simulation stopped: the CronJobs, unfinished
+	// Jobs and non-terminated pods, one per line. After ten lines, a final line counts the rest.
 	Going []string
 	// Seed is the [Config.Seed] that reproduces the run.
 	Seed uint64
@@ -65,8 +66,8 @@ type IdleError struct {
 	Repeats bool
 	// Waits describes what each non-terminated pod is waiting for. It lists at most ten pods.
 	Waits []Wait
-	// Going describes the CronJobs, unfinished Jobs and non-terminated pods, one per line. After
-	// ten lines, a final line counts the rest.
+	// Going describes what was still active when the simulation stopped: the CronJobs, unfinished
+	// Jobs and non-terminated pods, one per line. After ten lines, a final line counts the rest.
 	Going []string
 	// Seed is the [Config.Seed] that reproduces the run.
 	Seed uint64

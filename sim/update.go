@@ -10,9 +10,9 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// UpdateJob changes a Job's spec, labels or annotations. It calls edit with a copy of the stored
-// Job, then validates and stores the result as the API server does. Changes to the status are
-// ignored. See [Cluster.Update] for the errors.
+// UpdateJob changes a Job's spec, labels or annotations. It calls the edit function with a copy of
+// the stored Job, then validates and stores the result as the API server does. Changes to the
+// status are ignored. See [Cluster.Update] for the errors.
 func (c *Cluster) UpdateJob(namespace, name string, edit func(*job.Job)) error {
 	if edit == nil {
 		return errNilEdit
@@ -29,12 +29,13 @@ func (c *Cluster) UpdateCronJob(namespace, name string, edit func(*cronjob.CronJ
 	return c.Update(cronjob.Kind, namespace, name, func(o jobsim.Object) { edit(o.(*cronjob.CronJob)) })
 }
 
-// Update changes the named object of the given kind, such as "Job". It calls edit with a copy of
-// the stored object, then validates and stores the result as the API server does. edit must not
-// change the cluster.
+// Update changes the named object of the given kind, such as "Job". It calls the edit function with
+// a copy of the stored object, then validates and stores the result as the API server does. The
+// function must not change the cluster.
 //
-// Update returns an *[APIError] if the object does not exist, or if edit sets a resourceVersion
-// that differs from the stored one. It returns a *jobsim.InvalidError if the change is invalid.
+// Update returns an *[APIError] if the object does not exist, or if the function sets a
+// resourceVersion that differs from the stored one. It returns a *jobsim.InvalidError if the change
+// is invalid.
 func (c *Cluster) Update(kind, namespace, name string, edit func(jobsim.Object)) error {
 	if edit == nil {
 		return errNilEdit

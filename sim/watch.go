@@ -30,11 +30,11 @@ type WatchEvent struct {
 	// retain it but must not modify it.
 	Object jobsim.Object
 
-	// Job is Object if that is a Job, and nil otherwise.
+	// Job is the changed object if it is a Job, and nil otherwise.
 	//
 	// Deprecated: Use a type assertion on Object.
 	Job *job.Job `json:"-"`
-	// Pod is Object if that is a pod, and nil otherwise.
+	// Pod is the changed object if it is a pod, and nil otherwise.
 	//
 	// Deprecated: Use a type assertion on Object.
 	Pod *pod.Pod `json:"-"`
@@ -46,9 +46,9 @@ type watcher struct {
 	stopped bool
 }
 
-// Watch calls f for every later change to an object, until stop is called. The calls are
-// synchronous and in order. f may read the cluster and call [Cluster.At], but must not change the
-// cluster. If f is nil, Watch does nothing.
+// Watch calls f for every later change to an object, until the returned stop function is called.
+// The calls are synchronous and in order. f may read the cluster and call [Cluster.At], but must
+// not change the cluster. If f is nil, Watch does nothing.
 func (c *Cluster) Watch(f func(WatchEvent)) (stop func()) {
 	return addWatcher(&c.orZero().watchers, f)
 }

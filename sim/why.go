@@ -16,9 +16,9 @@ type Explanation struct {
 	At time.Duration
 	// Reasons are the rules that led to the decision, in the order in which they were applied.
 	Reasons []jobsim.Reason
-	// Omitted is the number of explanations that were dropped directly after this one to save
-	// memory. The first 1,000 and at least the latest 1,000 explanations of an object are always
-	// kept.
+	// Omitted is the number of explanations that directly followed this one but were discarded to
+	// save memory. The first 1,000 and at least the latest 1,000 explanations of an object are
+	// always kept.
 	Omitted int
 }
 

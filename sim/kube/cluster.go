@@ -57,8 +57,8 @@ func keyOfMeta(kind string, m *jobsim.ObjectMeta) key { return key{kind, m.Names
 // If New is called inside a testing/synctest bubble, the cluster uses the
 // bubble's time, and cfg.Start defaults to the bubble's current time. Each call
 // to the cluster or one of its clients first advances the cluster to the
-// bubble's time. Code that only waits on a watch makes no such calls, so it
-// needs [Cluster.Run] or [Cluster.Follow].
+// bubble's time. Waiting on a watch is not such a call. If your code only waits
+// on a watch, advance the cluster with [Cluster.Run] or [Cluster.Follow].
 func New(cfg sim.Config) (*Cluster, error) {
 	k := &Cluster{bases: map[key]object{}, bubble: inBubble(), touched: make(chan struct{}, 1)}
 	if k.bubble {
@@ -80,7 +80,7 @@ func New(cfg sim.Config) (*Cluster, error) {
 
 // Do calls f with the underlying simulated cluster. Use it for operations that
 // Kubernetes clients do not offer, such as losing a node, scheduling an action
-// with At, or reading logs and explanations.
+// with [sim.Cluster.At], or reading logs and explanations.
 //
 // f must not retain or run the cluster. The cluster's clients return an error
 // if they are used from f or from any other callback of the cluster, such as a
@@ -130,8 +130,9 @@ func (k *Cluster) touch() {
 // Jobs, CronJobs and Pods are simulated. Other kinds are stored in an ordinary
 // client-go tracker. To use kinds that client-go does not know, such as custom
 // resources, pass the client's scheme. Create and Update write the stored
-// object back into their argument, as controller-runtime's client does. For
-// Add, see Fixtures in the package documentation.
+// object back into their argument, as controller-runtime's client does. The
+// tracker's Add method is described under Fixtures in the package
+// documentation.
 //
 // Prefer fakeclient.NewClientBuilder. With only a tracker, controller-runtime's
 // fake client has these limitations:

@@ -24,11 +24,14 @@ func FromPod(p *corev1.Pod) *pod.Pod { return over(p, new(pod.Pod)) }
 // for details.
 func FromCronJob(c *batchv1.CronJob) *cronjob.CronJob { return over(c, new(cronjob.CronJob)) }
 
-// ToJob converts a jobsim Job to a batch/v1 Job. Fields that jobsim's type does
-// not have are copied from like, which may be nil and is not modified. If a pod
-// spec or container in j has a nil Extra, the fields of Extra are also copied
-// from like. List elements of j and like are matched by uid, name or type, or
-// otherwise by position.
+// ToJob converts a jobsim Job to a batch/v1 Job. The second argument is an
+// optional original Job, which supplies the fields that jobsim's type does not
+// have. It may be nil and is not modified.
+//
+// If a pod spec or container in j has a nil Extra field (see [pod.Spec.Extra]),
+// the fields that Extra would hold also come from the original. Elements of
+// lists, such as containers, are paired with the original's elements by uid,
+// name or type, or else by position.
 func ToJob(j *job.Job, like *batchv1.Job) *batchv1.Job { return over(j, like.DeepCopy()) }
 
 // ToPod converts a jobsim Pod to a core/v1 Pod. See [ToJob] for details.

@@ -20,9 +20,9 @@ import (
 // subresource.
 type reactor struct{ tracker *tracker }
 
-// React handles a fake client action in the same way as a clientset from
-// [Cluster.Clientset]. Package fakeclient uses it for requests that
-// controller-runtime's fake client would alter before they reach a tracker.
+// React applies one request from a client-go fake client to the cluster, as a
+// clientset from [Cluster.Clientset] does. Package fakeclient calls it directly
+// for requests that controller-runtime's fake client would otherwise alter.
 func (k *Cluster) React(action clienttesting.Action) (handled bool, answer runtime.Object, err error) {
 	return (&reactor{tracker: &tracker{cluster: k}}).react(action)
 }

@@ -26,13 +26,14 @@ func inBubble() (in bool) {
 // terminated, like [sim.Cluster.Run].
 //
 // If the Cluster was created inside a testing/synctest bubble, Run sleeps until
-// each step of the simulation is due. After each step it calls synctest.Wait,
-// so that the other goroutines can react. An operator therefore sees each
-// change at the virtual time of that change, and the code under test may sleep.
+// each scheduled task of the simulation is due. After each task it calls
+// synctest.Wait, so that the other goroutines can react. An operator therefore
+// sees each change at the virtual time of that change, and the code under test
+// may sleep.
 //
 // If the Jobs are unfinished and the cluster is idle or only repeats the same
 // retries, Run waits up to one day of bubble time for a goroutine to change
-// something. It then returns a [*sim.IdleError].
+// something. If nothing changes, it returns a [*sim.IdleError].
 //
 // Outside a bubble, Run does not wait for other goroutines, so their reactions
 // take effect at an unpredictable later virtual time. If an operator runs
@@ -56,8 +57,8 @@ func (k *Cluster) Run() error {
 	})
 }
 
-// RunUntil advances virtual time until condition returns true, like
-// [sim.Cluster.RunUntil]. See [Cluster.Run] for its behavior in a synctest
+// RunUntil advances virtual time until the condition function returns true,
+// like [sim.Cluster.RunUntil]. See [Cluster.Run] for its behavior in a synctest
 // bubble.
 func (k *Cluster) RunUntil(condition func(*sim.Cluster) bool) error {
 	if condition == nil {
@@ -199,9 +200,9 @@ func (k *Cluster) catchUp() error {
 	return nil
 }
 
-// Follow makes the cluster advance with clock until stop is called. With
-// [sim.RealClock] the cluster runs in real time, so a test can poll for a
-// condition. See [sim.Follow].
+// Follow makes the cluster advance with the given clock until the returned stop
+// function is called. With [sim.RealClock] the cluster runs in real time, so a
+// test can poll for a condition. See [sim.Follow].
 //
 // Do not call Follow during a run or while the cluster follows another clock.
 // If you do, every later call to the cluster or its clients returns an error.

@@ -27,23 +27,24 @@ import (
 type Cluster interface {
 	// Now returns the current time in the cluster.
 	Now() time.Time
-	// APIResources returns the cluster's kinds. It may omit the kinds that this package knows, such
-	// as Job.
+	// APIResources describes the kinds of object that the cluster serves. It may omit the kinds
+	// that are built into this package, such as Job.
 	APIResources() []jobsim.APIResource
 	// Objects returns the objects of a kind in a namespace, or in all namespaces if namespace is
 	// empty. It returns nothing for an unknown kind. The order matters only among objects with the
 	// same namespace and name.
 	Objects(kind, namespace string) []jobsim.Object
-	// Logs returns the log of a container's latest run or, if previous is true, of the run before.
-	// If that run has no log, it returns the error of [pod.Pod.LogRun]. Logs is called only for pods
-	// that are bound to a node.
+	// Logs returns the log of a container's latest run or, with the previous argument set, of the
+	// run before, like kubectl logs --previous. If the requested run has no log, it returns the
+	// error of [pod.Pod.LogRun]. Logs is called only for pods that are bound to a node.
 	Logs(namespace, pod, container string, previous bool) ([]string, error)
-	// Delete requests the deletion of an existing object. o always has a propagation policy.
+	// Delete requests the deletion of an existing object. The options always include a propagation
+	// policy.
 	Delete(kind, namespace, name string, o jobsim.DeleteOptions) error
 	// CreateAll creates all of the objects or none, and does not keep the arguments. It returns the
 	// stored objects, which include any generated names.
 	CreateAll(objects ...jobsim.Object) ([]jobsim.Object, error)
-	// Update calls edit with a copy of an existing object and stores the result.
+	// Update calls the edit function with a copy of an existing object and stores the result.
 	Update(kind, namespace, name string, edit func(jobsim.Object)) error
 }
 
@@ -86,8 +87,8 @@ type lister interface {
 // TYPE is jobs, pods, cronjobs, events, all, or another kind of the cluster. Listing a
 // Kubernetes kind that the cluster lacks finds no objects and is not an error.
 //
-// Commands that watch, follow or wait use Follow to let time pass. Unlike in kubectl, delete
-// waits only with an explicit --wait or --timeout.
+// Commands that watch, follow or wait use [Command.Follow] to let time pass. Unlike in kubectl,
+// delete waits only with an explicit --wait or --timeout.
 type Command struct {
 	// Cluster is the cluster to run against. It is required.
 	Cluster Cluster
@@ -96,17 +97,18 @@ type Command struct {
 	Out, ErrOut io.Writer
 	// Namespace is used if the command line has no -n. The default is "default".
 	Namespace string
-	// Legacy imitates kubectl 1.2: get prints that release's tables and accepts -a (see
-	// [TableOptions]), and run --restart=OnFailure creates a Job.
+	// Legacy imitates kubectl 1.2. "kubectl get" prints that release's tables and accepts -a (see
+	// [TableOptions]), and "kubectl run --restart=OnFailure" creates a Job.
 	Legacy bool
 	// Files reads the objects from the file or directory that -f names. The name "-" means standard
 	// input. If Files is nil, -f is an error.
 	Files func(name string, recursive bool) ([]jobsim.Object, error)
-	// Follow lets time pass and calls over with each new revision of an object. It returns when over
-	// returns true or limit has passed. A negative limit means until the simulation ends.
+	// Follow advances virtual time for commands that watch or wait. It must pass each changed
+	// object to its callback, and return when the callback returns true or the time limit has
+	// passed. With a negative limit, it continues until the simulation ends.
 	//
-	// If Follow is nil, time stands still: wait checks once, delete does not wait, and get -w,
-	// events -w and logs -f print only the current state.
+	// If Follow is nil, time stands still: "wait" checks once, "delete" does not wait, and "get
+	// -w", "events -w" and "logs -f" print only the current state.
 	Follow func(limit time.Duration, over func(jobsim.Object) bool) error
 }
 
@@ -193,8 +195,8 @@ func verbFirst(args []string) []string {
 	return args
 }
 
-// Verb returns the command of a command line, such as "get", or "" if there is none. Flags may
-// precede the command.
+// Verb returns the subcommand of a kubectl command line, such as "get", or "" if there is none.
+// Flags may precede the subcommand.
 func Verb(args ...string) string {
 	if args = verbFirst(args); len(args) == 0 || strings.HasPrefix(args[0], "-") {
 		return ""
@@ -202,11 +204,12 @@ func Verb(args ...string) string {
 	return args[0]
 }
 
-// Verbs returns the simulated commands in alphabetical order.
+// Verbs returns the names of the simulated kubectl subcommands, such as "get", in alphabetical
+// order.
 func Verbs() []string { return slices.Sorted(maps.Keys(verbs)) }
 
-// Usage returns a line that lists the simulated flags of the named command. If that command is
-// not simulated, the line lists the commands that are.
+// Usage returns a line that lists the supported flags of the named kubectl subcommand. If that
+// subcommand is not simulated, the line lists the simulated subcommands instead.
 func Usage(name string) string {
 	if verb, ok := verbs[name]; ok {
 		return usageOf(name, verb.known()) + "\n"

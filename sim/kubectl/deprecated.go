@@ -43,21 +43,21 @@ func WriteEvents(w io.Writer, now time.Time, events []jobsim.Event, o TableOptio
 	return WriteTable(w, now, pointersTo(events), o)
 }
 
-// Jobs prints a row for each of the jobs.
+// Jobs prints a row of kubectl get -w output for each Job.
 //
 // Deprecated: Use [Watch.Rows].
 func (w *Watch) Jobs(now time.Time, jobs ...*job.Job) error {
 	return w.Rows(now, asObjects(jobs)...)
 }
 
-// Pods prints a row for each of the pods.
+// Pods prints a row of kubectl get -w output for each pod.
 //
 // Deprecated: Use [Watch.Rows].
 func (w *Watch) Pods(now time.Time, pods ...*pod.Pod) error {
 	return w.Rows(now, asObjects(pods)...)
 }
 
-// Events prints a row for each of the events.
+// Events prints a row of kubectl get -w output for each event.
 //
 // Deprecated: Use [Watch.Rows].
 func (w *Watch) Events(now time.Time, events ...jobsim.Event) error {

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// Error describes a failed command.
+// Error describes a failed kubectl command.
 type Error struct {
 	// Reason is the API server's reason, such as "NotFound" or "BadRequest". It is empty if the
 	// error comes from kubectl itself.

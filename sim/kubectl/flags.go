@@ -113,8 +113,9 @@ func flagSet(known []flag, out *flags) *pflag.FlagSet {
 	return set
 }
 
-// Flags returns the simulated flags of a command, except global flags such as --namespace. It
-// lets a program accept these flags next to its own. Setting a flag only validates the value.
+// Flags returns the supported flags of a kubectl subcommand, except global flags such as
+// --namespace. It lets a program accept these flags next to its own. Setting a flag in the returned
+// set validates the value and has no other effect.
 func Flags(verb string) *pflag.FlagSet {
 	return flagSet(verbs[verb].flags, &flags{values: map[string][]string{}})
 }

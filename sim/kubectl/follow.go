@@ -12,8 +12,9 @@ import (
 // forEver is no limit for Command.Follow.
 const forEver time.Duration = -1
 
-// TakesTime reports whether a command line watches objects, follows a log, or is a [TimedWait].
-// Such a command belongs at the start of a simulation rather than at its end.
+// TakesTime reports whether a kubectl command line needs virtual time to pass: it watches objects,
+// follows a log, or is "wait" with an explicit --timeout. Run such a command at the start of a
+// simulation, so that it sees what happens.
 func TakesTime(args ...string) bool {
 	_, f := flagsOf(args)
 	return f != nil && (f.flag("watch") || f.flag("watch-only") || f.flag("follow")) || TimedWait(args...)
@@ -25,21 +26,22 @@ func TimedWait(args ...string) bool {
 	return verb == "wait" && f.changed("timeout")
 }
 
-// FollowsLog reports whether a command line is logs -f. Unlike a watch, that command ends when
-// the container exits.
+// FollowsLog reports whether a kubectl command line is "logs -f". Unlike a watch, that command ends
+// when the container exits.
 func FollowsLog(args ...string) bool {
 	verb, f := flagsOf(args)
 	return f != nil && verb == "logs" && f.flag("follow")
 }
 
-// Creates reports whether a command line is apply, create or replace, and not a dry run.
+// Creates reports whether a kubectl command line can create objects: its subcommand is "apply",
+// "create" or "replace", and it is not a dry run.
 func Creates(args ...string) bool {
 	verb, f := flagsOf(args)
 	return f != nil && slices.Contains([]string{"apply", "create", "replace"}, verb) && f.text("dry-run", string(notDry)) == string(notDry)
 }
 
-// PrintsTable reports whether a command line is get or events with the default or wide output
-// format.
+// PrintsTable reports whether a kubectl command line prints a table: its subcommand is "get" or
+// "events", and its output format is the default or wide.
 func PrintsTable(args ...string) bool {
 	verb, f := flagsOf(args)
 	output := ""
@@ -49,7 +51,8 @@ func PrintsTable(args ...string) bool {
 	return f != nil && (verb == "get" || verb == "events") && (output == "" || output == "wide")
 }
 
-// NeedsLegacy reports whether a command line is get -a, which works only with [Command.Legacy].
+// NeedsLegacy reports whether a kubectl command line is "get -a", which works only if
+// [Command.Legacy] is set to imitate kubectl 1.2.
 func NeedsLegacy(args ...string) bool {
 	verb, f := flagsOf(args)
 	return verb == "get" && f.changed("show-all")

@@ -19,11 +19,12 @@ import (
 type TableOptions struct {
 	// Wide adds the columns of -o wide.
 	Wide bool
-	// NoHeaders leaves out the first line.
+	// NoHeaders omits the line of column headings.
 	NoHeaders bool
 	// WithNamespace adds the NAMESPACE column of --all-namespaces.
 	WithNamespace bool
-	// WithKind writes names as job.batch/pi, as get does for several kinds.
+	// WithKind prefixes each name with its kind, as in job.batch/pi. kubectl get does so when it
+	// lists several kinds.
 	WithKind bool
 	// ShowLabels adds the LABELS column.
 	ShowLabels bool
@@ -31,7 +32,8 @@ type TableOptions struct {
 	LabelColumns []string
 	// Legacy prints the columns of kubectl 1.2 and, like that release, hides finished pods.
 	Legacy bool
-	// ShowAll includes finished pods in a Legacy table, as -a does.
+	// ShowAll includes finished pods, like the -a flag of kubectl 1.2. It matters only if
+	// [TableOptions.Legacy] is set.
 	ShowAll bool
 }
 
@@ -73,8 +75,8 @@ var genericView = view{
 	},
 }
 
-// WriteTable prints the table of kubectl get, with one row for each object and ages relative to
-// now. The objects must be of one kind. It prints nothing if there are none. Rows keep the given
+// WriteTable prints the table of kubectl get, with one row for each object and ages as of the given
+// time. The objects must be of one kind. It prints nothing if there are none. Rows keep the given
 // order; kubectl itself sorts by namespace and name.
 func WriteTable[T jobsim.Object](w io.Writer, now time.Time, objects []T, o TableOptions) error {
 	if nils.Is(w) {

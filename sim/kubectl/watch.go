@@ -9,9 +9,9 @@ import (
 	"github.com/jobsim/jobsim/internal/nils"
 )
 
-// A Watch prints the output of kubectl get -w for one kind: a table of the existing objects,
-// then a row for each revision. It prints a row even if no column has changed, and for the last
-// revision of a deleted object.
+// A Watch prints the output of kubectl get -w for one kind: a table of the existing objects, then a
+// row each time an object changes. It prints a row even if no column has changed, and a final row
+// when an object is deleted.
 //
 // Use [NewWatch] to create a Watch. It is not safe for concurrent use.
 type Watch struct {
@@ -27,8 +27,8 @@ func NewWatch(w io.Writer, o TableOptions) *Watch {
 
 var errZeroWatch = errors.New("kubectl: the Watch is not initialized: create it with NewWatch")
 
-// Rows prints a row for each object, with ages relative to now. Call it first with the existing
-// objects, then with each new revision. Columns grow as needed and never shrink.
+// Rows prints a row for each object, with ages as of the given time. Call it first with the
+// existing objects, then with each object that changes. Columns grow as needed and never shrink.
 func (w *Watch) Rows(now time.Time, objects ...jobsim.Object) error {
 	switch {
 	case w == nil || w.tabs == nil:

@@ -9,10 +9,12 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// Check reports the mistakes that can be found without playing the story, in line order: the
-// errors of [Parse], invalid kubectl commands, and missing or invalid manifests. dir is the Dir
-// of the [Session] that will play the story. An error that the story records as a command's
-// output is not a mistake. Check does not run kubectl commands that are planned with at.
+// Check finds mistakes in the story's commands without running the simulation: the errors of
+// [Parse], invalid kubectl commands, and missing or invalid manifests. It reports them in line
+// order. Relative file names are resolved against dir, as with [Session.Dir].
+//
+// An error is not reported if the story records it as the command's expected output. Kubectl
+// commands that the "at" command schedules for later are not run.
 func (s *Story) Check(dir string) error {
 	if s == nil {
 		return errNil

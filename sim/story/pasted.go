@@ -2,10 +2,11 @@ package story
 
 import "strings"
 
-// Pasted converts a command as it is written for a Unix shell to the single line that a story
-// stores. It drops a leading "$ ", joins lines that end in a backslash, and splits off a comment,
-// which starts at an unquoted word that begins with #. If text ends in a backslash, more is true:
-// append a line feed and the next line to text, and call Pasted again.
+// Pasted converts a command as it is written for a Unix shell to the single line that a [Story]
+// file stores. It drops a leading "$ ", joins lines that end in a backslash, and splits off a
+// comment, which starts at an unquoted word that begins with #. If the input ends in a backslash,
+// the command is incomplete and the boolean result is true. In that case, append a line feed and
+// the next line to the input, and call Pasted again.
 //
 // [Parse] and [Session.Do] do not apply these rules.
 func Pasted(text string) (command, comment string, more bool) {

@@ -12,33 +12,36 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// A Result is the outcome of playing a story.
+// A Result is the outcome of running a story's commands with [Story.Play].
 type Result struct {
-	// Story is a copy of the story in which the actual output replaces the recorded output.
+	// Story is a copy of the [Story] that was played, with each command's expected output replaced
+	// by its actual output.
 	Story *Story
 	// Failures lists the failed commands, in order.
 	Failures []Failure
 	// Warnings are jobsim's own warnings, such as about a field that it does not simulate. Each
-	// starts with the story's name and line. They are not recorded and never cause a failure.
+	// starts with the [Story]'s name and a line number. Warnings are not part of a command's
+	// recorded output and never cause a failure.
 	Warnings []string
 }
 
-// A Failure is a command whose output differed from the recorded output, or a command without
-// recorded output that was refused.
+// A Failure describes a command that failed in [Story.Play]. Either its output differed from the
+// expected output, or it has no expected output and ended with an error.
 type Failure struct {
-	// Story is the story's name.
+	// Story is the name of the [Story] that contains the failed command, usually a file name.
 	Story string
-	// Step is the command with its recorded output.
+	// Step holds the failed command and its expected output.
 	Step Step
-	// Got is the actual output.
+	// Got is the output that the command actually produced.
 	Got string
-	// Mistake is set if the command failed because of a missing or invalid manifest, or an invalid
-	// kubectl command line.
+	// Mistake is the error if the command failed because of a missing or invalid manifest, or an
+	// invalid kubectl command line. Otherwise it is nil.
 	Mistake error
 }
 
-// String returns the position and the command, followed by a diff of the recorded and the actual
-// output. If the story records no output, the actual output follows instead.
+// String returns the failed command and its position in the file, followed by a diff of the
+// expected and the actual output. If the command has no expected output, the actual output replaces
+// the diff.
 func (f Failure) String() string {
 	line, _, _ := strings.Cut(f.Step.Command, "\n")
 	text := f.Got
@@ -65,8 +68,8 @@ func difference(want, got string) string {
 	return b.String()
 }
 
-// Play runs the story in session, which should be new, and compares each command's output with
-// the recorded output. It continues after a failure.
+// Play runs the story's commands in the given [Session], which should be unused, and compares each
+// command's output with the recorded output. It continues after a failure.
 //
 // The returned error wraps an [*Error] for each unknown or malformed command. If a command has
 // no recorded output, a missing or invalid manifest or an invalid kubectl command line is also

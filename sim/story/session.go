@@ -13,15 +13,17 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// A Session runs story commands, one at a time, against a simulated cluster. The zero Session is
-// ready to use. It is not safe for concurrent use.
+// A Session runs the commands of a [Story] or an interactive shell, one at a time, against a
+// simulated cluster. The zero Session is ready to use. It is not safe for concurrent use.
 type Session struct {
 	// Dir is the base directory for relative file names. The default is the working directory.
 	Dir string
-	// Begun, if not nil, is called with each new cluster while it is still empty.
+	// Begun, if not nil, is called each time the session creates a cluster, before any objects are
+	// added.
 	Begun func(*sim.Cluster)
-	// Passing, if not nil, is called periodically while a command lets time pass, with the number of
-	// steps since the previous call. Use it to show progress. It must not change the cluster.
+	// Passing, if not nil, is called periodically while a command advances virtual time. It
+	// receives the number of simulation steps (scheduled tasks) that have run since the previous
+	// call. Use it to show progress. It must not change the cluster.
 	Passing func(c *sim.Cluster, steps int64)
 
 	readsBeside bool // see ReadsBeside
@@ -52,16 +54,18 @@ type Session struct {
 	repeat string
 }
 
-// An Answer is the result of one command.
+// An Answer is the result of one command run by [Session.Do].
 type Answer struct {
-	// Text is the command's output: empty, or complete lines. It starts with jobsim's own warnings,
-	// if there are any; [Story.Add] and [Story.Play] leave those out.
+	// Text is the command's output. It is empty or ends in a newline. It starts with jobsim's own
+	// warnings, if there are any; [Story.Add] and [Story.Play] leave those out.
 	Text string
-	// Refused is why the command failed, or nil if it succeeded. For example, the API server
-	// rejected a request or an expectation did not hold. Text includes the message.
+	// Refused is the error that made the command fail, or nil if it succeeded. For example, the API
+	// server rejected a request or an "expect" command did not hold. The error's message also
+	// appears in [Answer.Text].
 	Refused error
-	// Command is the command to record for a replay. It is the original command, unless that was
-	// interrupted: then it is a command that stops at the same virtual time.
+	// Command is the command to save in order to replay the session. Normally it is the command
+	// that was run. If that command was interrupted, Command is a replacement that stops at the
+	// virtual time of the interruption.
 	Command string
 	// own is the start of Text: the lines with jobsim's own warnings.
 	own string
@@ -83,8 +87,8 @@ func warningLines(texts []string) string {
 	return b.String()
 }
 
-// Cluster returns the current cluster for inspection. It returns nil before the first command
-// that needs a cluster, and directly after the commands cluster and seed.
+// Cluster returns the current cluster for inspection. It returns nil before the first command that
+// needs a cluster, and directly after a "cluster" or "seed" command, which discards the cluster.
 func (s *Session) Cluster() *sim.Cluster {
 	if s == nil {
 		return nil
@@ -92,11 +96,11 @@ func (s *Session) Cluster() *sim.Cluster {
 	return s.cluster
 }
 
-// ReadsBeside reports whether any command has read a file by a name relative to Dir. A story
-// with such a command can be replayed only in Dir.
+// ReadsBeside reports whether any command so far has read a file by a path relative to
+// [Session.Dir]. If so, the session's commands can be replayed only in that directory.
 func (s *Session) ReadsBeside() bool { return s != nil && s.readsBeside }
 
-// Assumed lists the containers that were assumed to succeed because neither a do command nor a
+// Assumed lists the containers that were assumed to succeed because neither a "do" command nor a
 // manifest defined their behavior, for example "container main of job pi". A long list is
 // truncated.
 func (s *Session) Assumed() []string {
@@ -106,8 +110,9 @@ func (s *Session) Assumed() []string {
 	return slices.Clone(s.work.assumed)
 }
 
-// Do runs one command: a line, followed by a block of text if the command takes one. Canceling
-// ctx stops a long run at a point that can be replayed.
+// Do runs one command. The command is one line, followed by a block of text such as a manifest if
+// it takes one. Canceling ctx interrupts a long command, and [Answer.Command] then replays it up to
+// the same point.
 //
 // Do returns an error, and has no effect, if the command is unknown or malformed. A valid
 // command that fails is reported in [Answer.Refused].

@@ -10,8 +10,9 @@ import (
 	"github.com/jobsim/jobsim/internal/legible"
 )
 
-// A Story is a sequence of commands and their expected output. See the package documentation for
-// the format. Steps and End together hold the complete text.
+// A Story is a script of commands for a simulated cluster, with their expected output. See the
+// package documentation for the format. The fields Steps and End together hold the complete text of
+// the file.
 type Story struct {
 	// Name identifies the story in errors. It is usually the file name.
 	Name string
@@ -21,17 +22,18 @@ type Story struct {
 	End string
 }
 
-// A Step is one command with its expected output and the comments before it.
+// A Step is one command of a [Story], with its expected output and the comments before it.
 type Step struct {
 	// Prose holds the comments and empty lines before the command.
 	Prose string
 	// Line is the command's line number, starting at 1.
 	Line int
-	// Command is the command line, followed by its block of text if it takes one.
+	// Command is the command line, followed by a block of text such as a manifest if the command
+	// takes one.
 	Command string
-	// Shown reports whether the story records the command's output.
+	// Shown reports whether the [Story] includes expected output for this command.
 	Shown bool
-	// Output is the recorded output: empty, or complete lines.
+	// Output is the command's expected output. It is empty or ends in a newline.
 	Output string
 	// wrong is what Parse has found.
 	wrong error
@@ -40,9 +42,10 @@ type Step struct {
 // mark divides a command, or the text below it, from what it prints.
 const mark = "----"
 
-// Error is a mistake in a story.
+// Error is a mistake at one line of a [Story], such as an unknown command.
 type Error struct {
-	// Story is the story's name, and Line is the command's line number, starting at 1.
+	// Story is the name of the [Story] that has the mistake, usually a file name. Line is the
+	// command's line number, starting at 1.
 	Story string
 	Line  int
 	// Err describes the mistake.
@@ -61,8 +64,9 @@ var errTooMany = errors.New("too many errors: the rest is not read")
 // maxCommands is how many commands a story may have.
 const maxCommands = 100_000
 
-// Parse parses a story. The returned error wraps an [*Error] for each unknown or malformed
-// command and each unterminated block. Parse stops after 100 errors.
+// Parse parses the text of a [Story] file: commands and their expected output. The returned error
+// wraps an [*Error] for each unknown or malformed command and each unterminated block. Parse stops
+// after 100 errors.
 func Parse(name string, text []byte) (*Story, error) {
 	if len(text) > bounded.MaxBytes {
 		return nil, fmt.Errorf("%s: request entity too large: limit is %d", name, bounded.MaxBytes)
@@ -218,8 +222,8 @@ func (r *reader) skipEmpty() {
 	}
 }
 
-// Add appends a command and its output, as returned by [Session.Do]. prose holds the comments
-// and empty lines that precede the command.
+// Add appends a command and its output, as returned by [Session.Do]. The prose argument holds the
+// comments and empty lines that precede the command.
 func (s *Story) Add(prose string, a Answer) {
 	s.Steps = append(s.Steps, Step{
 		Prose: prose, Command: a.Command, Output: a.recorded(),

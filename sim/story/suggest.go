@@ -37,8 +37,8 @@ func didYouMean(name string) string {
 // value.
 var argument = regexp.MustCompile(`^([a-z]+(?:[<=]+|$))[A-Z]*$`)
 
-// Complete returns the possible completions of the last word of line: commands, their arguments,
-// names of objects in the cluster, or file names after -f.
+// Complete returns the possible completions of the last word of a command line: commands, their
+// arguments, names of objects in the cluster, or file names after -f.
 func (s *Session) Complete(line string) []string {
 	if s == nil {
 		s = &Session{}

@@ -139,9 +139,9 @@ func parseCall(command string) (*call, error) {
 	return &call{verb: v, line: rest, args: args, text: text}, nil
 }
 
-// TakesText reports whether a block of text follows the command line, as a manifest follows
-// apply. The block ends at a line of four dashes. TakesText returns an error if the command is
-// unknown or the line cannot be split into words.
+// TakesText reports whether a block of text follows the command line, as a manifest follows the
+// "apply" command. The block ends at a line of four dashes. TakesText returns an error if the
+// command is unknown or the line cannot be split into words.
 func TakesText(line string) (bool, error) {
 	c, err := parseCall(line)
 	if err != nil {
@@ -150,7 +150,7 @@ func TakesText(line string) (bool, error) {
 	return c.verb.takesText != nil && c.verb.takesText(c.args), nil
 }
 
-// Help returns a usage line and a description for each command.
+// Help returns a usage line and a description for each command that a [Session] accepts.
 func Help() string {
 	var b strings.Builder
 	for _, v := range verbs {
@@ -159,8 +159,8 @@ func Help() string {
 	return b.String()
 }
 
-// HelpOn returns the help for one story or kubectl command, or an error if the command is
-// unknown.
+// HelpOn returns the help for the named [Session] command or kubectl command, or an error if the
+// command is unknown.
 func HelpOn(name string) (string, error) {
 	v, _, err := lookUp(name)
 	switch {

@@ -2,25 +2,25 @@ package timeline
 
 import "time"
 
-// Picture is the timeline of a run, as plain data. All times in it are offsets
-// from Start.
+// Picture is the timeline of a simulation, as plain data. All times in it are
+// offsets from [Picture.Start].
 type Picture struct {
 	// Start is the time at which the timeline begins.
 	Start time.Time
-	// End is the length of the timeline. Spans that are still in progress at End
-	// have Open set.
+	// End is the length of the timeline. An activity that is still in progress
+	// at that time has [Span.Open] set.
 	End time.Duration
-	// Groups has one entry for each CronJob, one for each Job that has no
-	// CronJob, and one for all pods that have no Job. The entries are in
-	// creation order. If there are more than 20 Jobs without a CronJob, they
-	// share one group, which comes first.
+	// Groups are the sections of the timeline: one for each CronJob, one for
+	// each Job that has no CronJob, and one for all pods that have no Job. The
+	// entries are in creation order. If there are more than 20 Jobs without a
+	// CronJob, they share one group, which comes first.
 	Groups []Group
 	// Nodes lists the names of the nodes that pods were bound to, in sorted
 	// order.
 	Nodes []string
 }
 
-// Group is one section of a picture. It shows a Job with its pods, a CronJob
+// Group is one section of a timeline. It shows a Job with its pods, a CronJob
 // with its Jobs and their pods, or all pods that have no Job.
 type Group struct {
 	// Kind is Job, CronJob or Pod. Name is the object's name, prefixed with its
@@ -29,21 +29,23 @@ type Group struct {
 	// Summary describes the outcome in one line, such as why a Job ended, how
 	// many pods it used and how long it spent in back-off.
 	Summary string
-	// Own is the lane for the Job or CronJob itself. It shows controller delays,
-	// conditions, the deadline and scheduled times.
+	// Own is the [Lane] (horizontal track) for the Job or CronJob itself, as
+	// opposed to its pods. It shows controller delays, conditions, the deadline
+	// and scheduled times.
 	Own Lane
-	// Lanes has one lane for each pod, each index of an Indexed Job, or each Job
-	// of a CronJob. Indexes are in numerical order, and pods and Jobs are in
-	// creation order.
+	// Lanes are the group's horizontal tracks: one for each pod, each index of
+	// an Indexed Job, or each Job of a CronJob. Indexes are in numerical order,
+	// and pods and Jobs are in creation order.
 	Lanes []Lane
 }
 
-// Lane is a horizontal track in a picture, such as the history of one pod.
+// Lane is a horizontal track in a timeline, such as the history of one pod.
 type Lane struct {
 	// Name labels the lane with a pod name, a Job name, or an index such as
 	// "index 3".
 	Name string
-	// Note is a short description of the outcome, such as "failed, exit 1".
+	// Note briefly describes how the lane's pod, index or Job ended, such as
+	// "failed, exit 1".
 	Note string
 	// Result is the outcome of the lane's most recent pod.
 	Result Result
@@ -53,20 +55,21 @@ type Lane struct {
 	// instantaneous events.
 	Spans []Span
 	Marks []Mark
-	// Rows is the height of the lane, at least 1. Concurrent containers or pods
-	// get separate rows so that their spans do not overlap.
+	// Rows is the height of the lane in rows, at least 1. Concurrent containers
+	// or pods get separate rows so that they are not drawn on top of each
+	// other.
 	Rows int
 }
 
-// Pod describes the lifetime and position of one pod in a lane.
+// Pod describes the lifetime and position of one pod in a [Lane] of a timeline.
 type Pod struct {
 	// Name is the pod's name. Node is the node it was bound to, or empty if it
 	// was never scheduled.
 	Name, Node string
 	// From is when the pod was created. To is when it finished or was removed,
-	// or the end of the picture if neither happened.
+	// or the end of the timeline if neither happened.
 	From, To time.Duration
-	// Row is the first row that the pod occupies in its lane, and Rows is the
+	// Row is the first row that the pod occupies in its [Lane], and Rows is the
 	// number of rows it occupies.
 	Row, Rows int
 	// Result is the pod's outcome.
@@ -85,8 +88,8 @@ const (
 	Removed   Result = "removed"
 )
 
-// Span is a time interval in a lane, such as a container run or a back-off
-// delay.
+// Span is a time interval in a [Lane] of a timeline, such as a container run or
+// a back-off delay.
 type Span struct {
 	// Kind is the activity or wait that the span represents.
 	Kind Kind
@@ -94,7 +97,7 @@ type Span struct {
 	// To.
 	From, To time.Duration
 	// Open reports whether the span was still in progress at the end of the
-	// picture.
+	// timeline.
 	Open bool
 	// Label is the short text drawn on the span, such as "exit 1" or "20s".
 	Label string
@@ -121,7 +124,7 @@ const (
 	// ImagePull is the time during which a pod's image cannot be pulled.
 	ImagePull Kind = "image-pull"
 	// Running is a container run that is still in progress at the end of the
-	// picture.
+	// timeline.
 	Running Kind = "running"
 	// RunSucceeded is a container run that exited with code 0. RunFailed is a
 	// run that exited with any other code.
@@ -130,8 +133,9 @@ const (
 	// RunStopped is a container run whose exit was not recorded because its pod
 	// was removed.
 	RunStopped Kind = "run-stopped"
-	// EarlierRuns is a time in which a container ran and was restarted, but whose details are
-	// unknown: the status of a pod shows only the latest two runs.
+	// EarlierRuns is a period during which a container ran and restarted, but
+	// the times and exit codes of those runs are unknown. A pod's status shows
+	// only the latest two runs of each container.
 	EarlierRuns Kind = "earlier-runs"
 	// CrashLoop is the kubelet's back-off before it restarts a container.
 	CrashLoop Kind = "crash-loop"
@@ -149,7 +153,8 @@ const (
 	Terminating Kind = "terminating"
 )
 
-// Mark is an instantaneous event in a lane, such as a Job completing.
+// Mark is an instantaneous event in a [Lane] of a timeline, such as a Job
+// completing.
 type Mark struct {
 	// Kind is the type of event.
 	Kind MarkKind
@@ -185,11 +190,11 @@ const (
 	MarkDeadline MarkKind = "deadline"
 	// MarkSlot marks a scheduled time of a CronJob for which a Job was created,
 	// on time or late. MarkSkipped marks a scheduled time for which no Job had
-	// been created by the end of the picture.
+	// been created by the end of the timeline.
 	MarkSlot    MarkKind = "slot"
 	MarkSkipped MarkKind = "skipped"
-	// MarkEdit is a change of a Job's spec.
+	// MarkEdit marks a change to a Job's spec.
 	MarkEdit MarkKind = "edit"
-	// MarkRemoved is the removal of an object from the API server.
+	// MarkRemoved marks the removal of an object from the API server.
 	MarkRemoved MarkKind = "removed"
 )

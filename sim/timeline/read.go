@@ -20,7 +20,7 @@ import (
 	"github.com/jobsim/jobsim/internal/nils"
 )
 
-// Read builds a picture from saved JSON or YAML. Each stream may contain:
+// Read builds a timeline from saved JSON or YAML. Each stream may contain:
 //
 //   - Watch events from jobsim run -o watch, such as {"at": 2.5, "type":
 //     "MODIFIED", "object": {…}}.

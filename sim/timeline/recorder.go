@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Recorder collects the history from which a picture is drawn. Use [Record] to make one; the zero
-// Recorder has an empty picture. A Recorder is not safe for concurrent use.
+// Recorder collects a cluster's history so that it can be drawn as a timeline. Use [Record] to make
+// one. The zero Recorder returns an empty [Picture]. A Recorder is not safe for concurrent use.
 type Recorder struct {
 	cluster *sim.Cluster
 	start   time.Time // if zero, the picture starts at the earliest known time

@@ -20,12 +20,13 @@ type TextOptions struct {
 	ASCII bool
 }
 
-// LeastWidth is the minimum width of a text picture, in columns.
+// LeastWidth is the minimum width, in columns, of a timeline written by
+// [Picture.WriteText].
 const LeastWidth = 40
 
-// WriteText writes the picture as text for a terminal. For each group it writes
-// a summary line, a time axis, the lanes, and the events of the Job or CronJob
-// itself.
+// WriteText writes the timeline as text for a terminal. For each [Group], such
+// as a Job with its pods, it writes a summary line, a time axis, the horizontal
+// tracks, and the events of the Job or CronJob itself.
 func (p *Picture) WriteText(w io.Writer, o TextOptions) error {
 	d, err := p.begin(w)
 	if err != nil {

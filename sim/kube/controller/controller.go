@@ -52,13 +52,14 @@ import (
 type Controller struct {
 	// Client is used for all API requests.
 	Client kubernetes.Interface
-	// Jobs and CronJobs configure the two controllers. Their zero values use
-	// the Kubernetes defaults.
+	// Jobs and CronJobs configure the Job controller and the CronJob
+	// controller. Their zero values use the Kubernetes defaults.
 	Jobs     job.Controller
 	CronJobs cronjob.Controller
-	// JobReconciler, if not nil, makes the Job decisions instead of Jobs. Use
-	// it to change or observe the decisions. The sync and retry delays still
-	// come from Jobs. It must be safe for concurrent use.
+	// JobReconciler, if not nil, replaces the Job controller's logic. Use it to
+	// change or observe the controller's decisions. The sync and retry delays
+	// still come from [Controller.Jobs]. JobReconciler must be safe for
+	// concurrent use.
 	JobReconciler job.Reconciler
 	// ManagedBy restricts the controller to Jobs with this spec.managedBy, so
 	// that it can run alongside the built-in controller. If it is empty, the
@@ -68,8 +69,9 @@ type Controller struct {
 	// spec.managedBy, as Kubernetes does when the JobManagedBy feature gate is
 	// off.
 	IgnoreManagedBy bool
-	// Workers is the number of concurrent syncs in each of the two controllers.
-	// If it is less than 1, the Kubernetes default of 5 is used.
+	// Workers is the number of concurrent syncs in the Job controller, and
+	// separately in the CronJob controller. If it is less than 1, the
+	// Kubernetes default of 5 is used.
 	Workers int
 	// InTurn makes each sync send its API requests one at a time in a fixed
 	// order, which is useful in tests. By default, similar requests such as pod
@@ -85,9 +87,9 @@ type Controller struct {
 // as long. A CronJob that met a name which was taken waits for it.
 const minResyncPeriod = 12 * time.Hour
 
-// Run starts its own informers and runs both controllers until ctx is done. If
-// ManagedBy is set, it runs only the Job controller, because CronJobs have no
-// managedBy field.
+// Run starts its own informers and runs the Job and CronJob controllers until
+// ctx is done. If ManagedBy is set, it runs only the Job controller, because
+// CronJobs have no managedBy field.
 func (c Controller) Run(ctx context.Context) error {
 	if err := c.validate(); err != nil {
 		return err
