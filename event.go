@@ -11,9 +11,9 @@ const (
 	EventWarning EventType = "Warning"
 )
 
-// EventNote is an event that a controller or kubelet decision asks the caller
-// to record. The caller turns it into an [Event] by adding the object, the
-// reporting component and the time.
+// EventNote is an event that a controller or kubelet asks its caller to record.
+// The caller turns it into an [Event] by adding the object, the reporting
+// component and the time.
 type EventNote struct {
 	// Type is EventNormal or EventWarning.
 	Type EventType
@@ -50,8 +50,8 @@ type Event struct {
 	// Type is EventNormal or EventWarning.
 	Type EventType `json:"type,omitempty"`
 	// ReportingController and ReportingInstance are copies of Source.Component
-	// and Source.Host. As in client-go, both are empty if the Event aggregates
-	// similar events.
+	// and Source.Host. As in client-go, both are empty if the Event combines
+	// several similar events into one.
 	ReportingController string `json:"reportingComponent"`
 	ReportingInstance   string `json:"reportingInstance"`
 }

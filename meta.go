@@ -22,8 +22,8 @@ func (t *TypeMeta) GetTypeMeta() *TypeMeta { return t }
 type APIResource struct {
 	// Name is the plural resource name, such as "jobs".
 	Name string
-	// APIVersion and Kind are the values in the TypeMeta of the resource's
-	// objects.
+	// APIVersion and Kind are the apiVersion and kind of the resource's
+	// objects, such as "batch/v1" and "Job".
 	APIVersion, Kind string
 }
 
@@ -143,7 +143,8 @@ const (
 // ObjectReference refers to an object or, if FieldPath is set, to a part of the
 // object.
 type ObjectReference struct {
-	// These fields identify the object. An empty field is unspecified.
+	// Kind, Namespace, Name, UID, APIVersion and ResourceVersion identify the
+	// object. An empty field is unspecified.
 	Kind            string `json:"kind,omitempty"`
 	Namespace       string `json:"namespace,omitempty"`
 	Name            string `json:"name,omitempty"`

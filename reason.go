@@ -22,33 +22,34 @@ type Rule struct {
 	Source string
 }
 
-// Reason explains one step of a decision. It holds the [Rule] that applied and
-// the values involved. The message is not formatted until [Reason.String] is
-// called, so a Reason is cheap to create.
+// Reason explains one step of a controller's or kubelet's decision. It holds
+// the [Rule] that applied and the values involved. The message is not formatted
+// until [Reason.String] is called, so a Reason is cheap to create.
 type Reason struct {
 	rule *Rule // see Rule; not the caller's to change
-	// Text is the message template, and Args holds its arguments. {0} prints
-	// Args[0] as a number or name, and {0s} prints it as a duration. {0
-	// pod|pods} prints a number with the singular or plural noun, as in "1 pod"
-	// or "7 pods".
+	// Text is the message template, and Args holds its arguments. In Text,
+	// "{0}" prints Args[0] as a number or name, and "{0s}" prints it as a
+	// duration. "{0 pod|pods}" prints a number with the singular or plural
+	// noun, as in "1 pod" or "7 pods".
 	Text string
 	Args [4]Arg
 	// Standing is true if the Reason describes an ongoing state, such as a
 	// back-off wait, a suspended Job or an exceeded limit. It is false for a
 	// one-time action.
 	//
-	// Every sync returns an equal Reason while a state lasts, so show a
-	// standing Reason only if the previous sync did not return it. Show other
-	// Reasons every time.
+	// Every sync returns the same Reason again while the state lasts. To avoid
+	// repeats, show such a Reason only if the previous sync did not return it.
+	// Always show a Reason whose Standing is false.
 	Standing bool
-	// Until is the time at which a wait ends, or zero if there is no known end.
-	// It is set only on standing Reasons.
+	// Until is the time at which the wait that the Reason describes will end,
+	// or zero if there is no known end. It is set only if [Reason.Standing] is
+	// true.
 	Until time.Time
 }
 
-// Reason returns a Reason that cites r and describes a one-time action or
-// finding. See [Reason.Text] for the format of text. Arguments after the fourth
-// are ignored.
+// Reason returns a [Reason] that cites the rule r and describes a one-time
+// action or finding. The text argument is a message template; see
+// [Reason.Text]. Only the first four args are used.
 func (r *Rule) Reason(text string, args ...Arg) Reason {
 	reason := Reason{rule: r, Text: text}
 	copy(reason.Args[:], args)
@@ -68,9 +69,9 @@ func (r Reason) Rule() Rule {
 // go-cmp uses it to compare Reasons.
 func (r Reason) Equal(other Reason) bool { return r == other }
 
-// Standing returns a Reason that cites r and describes an ongoing state. The
-// arguments must not depend on the current time, so that every sync returns an
-// equal Reason while the state lasts.
+// Standing returns a [Reason] that cites the rule r and describes an ongoing
+// state, such as a back-off wait. The args must not depend on the current time,
+// so that every sync returns an equal Reason while the state lasts.
 func (r *Rule) Standing(text string, args ...Arg) Reason {
 	reason := r.Reason(text, args...)
 	reason.Standing = true
@@ -85,11 +86,12 @@ type Arg struct {
 	Number int64
 }
 
-// NumberArg returns an Arg that holds a number or a time.Duration.
+// NumberArg returns a message argument for a [Reason] that holds a number or a
+// time.Duration.
 func NumberArg[N ~int | ~int32 | ~int64](n N) Arg { return Arg{Number: int64(n)} }
 
-// NameArg returns an Arg that holds a string, such as a pod name or a list of
-// indexes.
+// NameArg returns a message argument for a [Reason] that holds a string, such
+// as a pod name or a list of indexes.
 func NameArg[S ~string](name S) Arg { return Arg{Name: string(name)} }
 
 // String returns the rule's name and the formatted message, such as

@@ -33,9 +33,10 @@ type LabelSelectorOperator string
 
 // The operators of a LabelSelectorRequirement.
 const (
-	// SelectorIn matches if the label has one of the values.
+	// SelectorIn matches if the label has one of the requirement's Values.
 	SelectorIn LabelSelectorOperator = "In"
-	// SelectorNotIn matches if the label is missing or has none of the values.
+	// SelectorNotIn matches if the label is missing or has none of the
+	// requirement's Values.
 	SelectorNotIn LabelSelectorOperator = "NotIn"
 	// SelectorExists matches if the label is present, with any value.
 	SelectorExists LabelSelectorOperator = "Exists"

@@ -63,10 +63,10 @@ func (e Exponential) After(n int) time.Duration {
 	return d
 }
 
-// Remaining returns how much of the delay after r's last failure is left at
-// time now. It returns 0 if r has no failures or the delay has passed. If the
-// last failure is later than now, as can happen with clock skew, the difference
-// is added to the delay.
+// Remaining returns how much longer to wait, at time now, after the last
+// failure in the record r. It returns 0 if r has no failures or the delay has
+// passed. If clock skew puts the last failure later than now, the result is
+// longer than the full delay by that difference.
 func (e Exponential) Remaining(r Record, now time.Time) time.Duration {
 	if r.Failures <= 0 {
 		return 0
@@ -92,11 +92,12 @@ type Record struct {
 	LastFailure time.Time
 }
 
-// Observe returns r updated with the finish times of newly succeeded and failed
-// pods. If no pod succeeded, the failures are added to the count. Otherwise the
-// count is reset to the number of failures after the latest success (upstream:
-// backoffStore.newBackoffRecord). The slices may be in any order and are not
-// modified.
+// Observe returns a copy of r that accounts for newly finished pods. The two
+// slices hold the finish times of the pods that succeeded and of the pods that
+// failed. If no pod succeeded, the failures are added to r.Failures. Otherwise
+// r.Failures is reset to the number of failures after the latest success
+// (upstream: backoffStore.newBackoffRecord). The slices may be in any order and
+// are not modified.
 func (r Record) Observe(succeeded, failed []time.Time) Record {
 	if len(succeeded) == 0 {
 		if len(failed) == 0 {

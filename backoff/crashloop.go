@@ -37,9 +37,9 @@ type Entry struct {
 // IsZero reports whether e is the zero Entry.
 func (e Entry) IsZero() bool { return e == Entry{} }
 
-// Delays returns c as an Exponential, with the defaults applied. For a
-// container that keeps failing, Delays().After(n) is the wait after it has
-// restarted n times. The first restart is immediate.
+// Delays returns c as an Exponential, with the defaults applied. If a container
+// has restarted n times and fails again, it waits for Delays().After(n). The
+// first restart is immediate.
 func (c CrashLoop) Delays() Exponential {
 	initial, limit := c.Initial, c.Max
 	if initial <= 0 {
@@ -51,10 +51,10 @@ func (c CrashLoop) Delays() Exponential {
 	return Exponential{Initial: min(initial, limit), Max: limit}
 }
 
-// CrashLoopReset is the run time after which the kubelet resets a container's
-// back-off. It does not depend on CrashLoop.Max (upstream: HasExpiredFunc of
-// crashLoopBackOff in kubelet.go). The image pull back-off resets after twice
-// its maximum delay of 5m, which is the same duration.
+// CrashLoopReset is how long a container must run for the kubelet to reset its
+// restart back-off. It does not depend on [CrashLoop.Max] (upstream:
+// HasExpiredFunc of crashLoopBackOff in kubelet.go). The image pull back-off
+// also resets after 10 minutes, which is twice its maximum delay.
 const CrashLoopReset = 10 * time.Minute
 
 // forgotten reports whether a run that ended at finished came so long after
@@ -64,8 +64,8 @@ func (e Entry) forgotten(finished time.Time) bool {
 }
 
 // Wait returns how much longer a container must wait at time now before it
-// restarts, or 0 if it may restart. finished is the time at which the container
-// last exited.
+// restarts, or 0 if it may restart. The argument e is the container's back-off
+// state, and the argument finished is the time of its last exit.
 func (c CrashLoop) Wait(e Entry, finished, now time.Time) time.Duration {
 	if e.IsZero() || e.forgotten(finished) {
 		return 0
@@ -73,10 +73,11 @@ func (c CrashLoop) Wait(e Entry, finished, now time.Time) time.Duration {
 	return max(0, e.Delay-now.Sub(finished))
 }
 
-// Next returns the Entry to store when a container restarts at time now.
-// finished is the time at which the container last exited. The new delay is
-// Initial after the first restart, or after a run longer than [CrashLoopReset].
-// Otherwise the delay doubles, up to Max.
+// Next returns the Entry to store when a container restarts at time now. The
+// argument e is the container's current Entry, and the argument finished is the
+// time of its last exit. The new delay is c.Initial after the first restart, or
+// after a run longer than [CrashLoopReset]. Otherwise the delay doubles, up to
+// c.Max.
 func (c CrashLoop) Next(e Entry, finished, now time.Time) Entry {
 	delays := c.Delays()
 	if e.IsZero() || e.forgotten(finished) {

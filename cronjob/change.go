@@ -7,21 +7,25 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// Change is the controller's reaction to an update of a CronJob. The zero value
-// means that there is nothing to do.
+// Change says what the controller must do after a CronJob is created, updated
+// or deleted. See [Controller.Changed]. The zero value means that there is
+// nothing to do.
 type Change struct {
 	// Sync is true if the CronJob must be synced, and After is the delay before
 	// that sync. Do not cancel a sync that is already queued for an earlier
-	// time. That sync will use the new spec.
+	// time, because the queued sync will also use the new spec.
 	Sync  bool
 	After time.Duration
 	// Events lists the events to record on the CronJob.
 	Events []jobsim.EventNote
 }
 
-// Changed returns how to react when a CronJob's spec or status is updated from
-// old to cj at time now (upstream: updateCronJob). Pass nil as old for a
-// creation, or as cj for a deletion. Both cause an immediate sync.
+// Changed returns when to sync a CronJob that has changed, and which events to
+// record (upstream: updateCronJob). The arguments are the CronJob before the
+// change, the CronJob after the change, and the current time.
+//
+// If the CronJob was just created, old must be nil. If it was deleted, cj must
+// be nil. In both cases the result asks for an immediate sync.
 func (c Controller) Changed(old, cj *CronJob, now time.Time) Change {
 	if old == nil || cj == nil {
 		return Change{Sync: true}

@@ -18,9 +18,10 @@ import (
 // [Controller.Slots] predicts which scheduled times get a Job.
 //
 // The fields are the controller's settings. The zero value behaves like the
-// release named by [jobsim.KubernetesVersion]. Use [Controller.Validate] to
-// check other settings. A Controller keeps no state, so it can serve any number
-// of CronJobs and is safe for concurrent use.
+// Kubernetes version named by [jobsim.KubernetesVersion]. Use
+// [Controller.Validate] to check settings that you change. A Controller keeps
+// no state, so it can serve any number of CronJobs and is safe for concurrent
+// use.
 type Controller struct {
 	// TimeZone is the time zone for CronJobs that do not specify one. If it is
 	// empty, UTC is used. In Kubernetes this is the local time zone of

@@ -31,8 +31,8 @@ func (c *CronJob) ControllerReference() jobsim.OwnerReference {
 // NewJob returns the Job to create for a scheduled time. The Job is a copy of
 // the template with a name, an owner reference and the
 // [ScheduledTimestampAnnotation] (upstream: getJobFromTemplate2). The
-// annotation is formatted in location, which should match spec.timeZone. A nil
-// location means UTC.
+// annotation shows the time in the given location, which should match
+// spec.timeZone. If the location is nil, UTC is used.
 func (c *CronJob) NewJob(slot time.Time, location *time.Location) *job.Job {
 	if location == nil {
 		location = time.UTC

@@ -35,10 +35,10 @@ func (c *CronJob) PrepareForCreate() {
 	c.Generation = 1
 }
 
-// PrepareForUpdate prepares c to replace the stored CronJob old, as the API
-// server does between defaulting and validation. It keeps the status, UID and
-// server-set timestamps of old. It sets the generation to old's generation,
-// plus one if the spec changed.
+// PrepareForUpdate prepares c to replace the stored CronJob, which is passed as
+// old. It does what the API server does between defaulting and validation. It
+// copies the status, UID and server-set timestamps from the stored CronJob. It
+// sets c's generation to the stored generation, plus one if the spec changed.
 func (c *CronJob) PrepareForUpdate(old *CronJob) {
 	if old == nil {
 		return

@@ -54,7 +54,8 @@ func (c *CronJob) WithTimeZone(name string) *CronJob {
 	return c.with(func(s *Spec) { s.TimeZone = &name })
 }
 
-// WithSuspend returns a copy of c that is suspended or not. A suspended CronJob creates no Jobs.
+// WithSuspend returns a copy of c with spec.suspend set to the given value. A
+// suspended CronJob creates no Jobs.
 func (c *CronJob) WithSuspend(suspend bool) *CronJob {
 	return c.with(func(s *Spec) { s.Suspend = &suspend })
 }

@@ -16,14 +16,16 @@ import (
 //
 // Neither method may modify or retain the data that the Observation points to.
 type Reconciler interface {
-	// Plan returns the API calls to make.
+	// Plan returns the API calls that a sync of the observed CronJob must make,
+	// which create or delete Jobs.
 	Plan(Observation) Plan
-	// Settle computes the outcome of the sync from the results of the Plan's
-	// calls. It receives the same Observation as Plan.
+	// Settle computes the CronJob's new status and events from the results of
+	// the Plan's API calls. It receives the same Observation as Plan.
 	Settle(Observation, Plan, Results) Outcome
 }
 
-// Observation is the input of a sync. Plan and Settle do not change it.
+// Observation is the input of one sync of a CronJob: the CronJob, its Jobs and
+// the time. [Controller.Plan] and [Controller.Settle] do not change it.
 //
 // The CronJob must have a creationTimestamp and the defaults from
 // [CronJob.SetDefaults]. The controller reads these Job fields:
@@ -38,8 +40,9 @@ type Observation struct {
 	// Jobs lists the CronJob's Jobs, which may come from a cache. Jobs whose
 	// controller reference does not have the CronJob's UID are ignored.
 	Jobs []*job.Job
-	// Reads holds objects that were read directly from the API server. Leave it
-	// zero if CronJob and Jobs are up to date.
+	// Reads holds objects that the caller read directly from the API server,
+	// bypassing its cache. Leave it zero if [Observation.CronJob] and
+	// [Observation.Jobs] are up to date.
 	Reads Reads
 	// Schedule optionally holds the result of [Controller.Schedule] for the
 	// CronJob's current schedule and time zone. If it is nil, each sync parses
@@ -51,21 +54,24 @@ type Observation struct {
 // needs when its cache may be stale. [Observation.Unexpected] and
 // [Observation.Unseen] report what to read.
 type Reads struct {
-	// CronJob is a fresh copy of the CronJob, needed if an unfinished Job is
-	// missing from status.active. If it is nil, the observed CronJob is assumed
-	// to be current.
+	// CronJob is a fresh copy of the CronJob from the API server. It is needed
+	// if [Observation.Unexpected] finds an unfinished Job that is missing from
+	// status.active. If it is nil, [Observation.CronJob] is assumed to be
+	// current.
 	//
-	// If the fresh copy lists the Job as active, the rest of the sync uses the
-	// copy. As in Kubernetes, status changes made after that point are not
-	// stored.
+	// If the fresh copy does list that Job as active, the sync continues with
+	// the fresh copy. As in Kubernetes, the sync's changes to the status of the
+	// fresh copy are not stored.
 	CronJob *CronJob
-	// Jobs holds the Jobs that were read by name for the references from
-	// [Observation.Unseen]. A Job's UID may differ from the reference's. A
-	// referenced Job that is missing here is treated as deleted.
+	// Jobs holds the Jobs that the caller read from the API server, by name,
+	// for the references that [Observation.Unseen] returned. A Job is matched
+	// by name, even if its UID differs from the reference. If a reference has
+	// no Job in this list, the controller treats that Job as deleted.
 	Jobs []*job.Job
 	// CronJobErr is the error from reading the CronJob. JobErrs holds the
-	// errors from reading Jobs, keyed by name and excluding NotFound. The first
-	// error fails the sync, so the caller can skip the remaining reads.
+	// errors from reading Jobs, keyed by Job name. Leave NotFound errors out.
+	// The first error fails the sync, so the caller can skip the remaining
+	// reads.
 	CronJobErr error
 	JobErrs    map[string]error
 }
@@ -77,9 +83,10 @@ func (r Reads) Equal(other Reads) bool {
 		maps.EqualFunc(r.JobErrs, other.JobErrs, func(a, b error) bool { return field.SameError(a, b) })
 }
 
-// Unexpected reports whether the CronJob has an unfinished Job that is missing
-// from status.active. If so, read the CronJob from the API server and set
-// Reads.CronJob.
+// Unexpected reports whether the CronJob owns an unfinished Job that its
+// status.active does not list. This can mean that the cached CronJob is stale.
+// If the result is true, read the CronJob from the API server and store it in
+// o.Reads.CronJob before calling [Controller.Plan].
 func (o Observation) Unexpected() bool {
 	if o.CronJob == nil {
 		return false
@@ -95,10 +102,11 @@ func (o Observation) Unexpected() bool {
 	return false
 }
 
-// Unseen returns the entries of status.active whose Job is missing from o.Jobs.
-// If o.Jobs comes from a cache, read these Jobs from the API server and set
-// Reads.Jobs. The result can depend on Reads.CronJob, so check
-// [Observation.Unexpected] first.
+// Unseen returns the entries of the CronJob's status.active whose Job is
+// missing from o.Jobs. If o.Jobs comes from a cache, read the missing Jobs from
+// the API server and store them in o.Reads.Jobs. Handle
+// [Observation.Unexpected] first, because a fresh copy of the CronJob can
+// change the result.
 func (o Observation) Unseen() []jobsim.ObjectReference {
 	if o.CronJob == nil {
 		return nil
@@ -159,36 +167,45 @@ type Plan struct {
 	// Replace lists the active Jobs to delete under concurrencyPolicy Replace.
 	// For each Job, read it from the API server, store the fresh copy in this
 	// slice, and delete it. Report a failed read as a [GetError]. After the
-	// first failure, skip the remaining Jobs and Create.
+	// first failure, skip the remaining Jobs and do not create the Job in
+	// [Plan.Create].
 	//
-	// If the name now belongs to a different Job, that Job is deleted and the
-	// entry in status.active remains, as in Kubernetes.
+	// The read may return a different Job that has taken the same name. As in
+	// Kubernetes, that Job is deleted, and the original Job stays in
+	// status.active.
 	Replace []*job.Job
 	// Create is the Job to create, or nil if there is none.
 	Create *job.Job
-	// Findings is the state that Plan passes to Settle.
+	// Findings holds the intermediate results that [Controller.Plan] passes to
+	// [Controller.Settle]. Most callers can ignore it.
 	Findings Findings
 }
 
-// Findings is the state that Plan passes to Settle. Most callers pass it on
-// unchanged. The fields are exported for custom [Reconciler] implementations.
+// Findings holds the intermediate results that [Controller.Plan] passes to
+// [Controller.Settle]. Most callers pass it on unchanged. The fields are
+// exported for custom [Reconciler] implementations.
 type Findings struct {
 	// Slot is the scheduled time of the Job in Plan.Create, or zero if no Job
 	// is created.
 	Slot time.Time
 	// RequeueAfter is the delay until the next sync if all API calls succeed.
 	RequeueAfter time.Duration
-	// Events lists the events about the schedule. In the Outcome they follow
-	// the events about existing Jobs.
+	// Events lists the events about the schedule, such as a missed scheduled
+	// time. [Controller.Settle] adds them to [Outcome.Events], after the events
+	// about existing Jobs.
 	Events []jobsim.EventNote
-	// Why explains the Plan. Outcome.Why begins with these reasons.
+	// Why lists the reasons for the decisions in the [Plan]. [Outcome.Why]
+	// begins with these reasons.
 	Why []jobsim.Reason
-	// SlotDecision becomes Outcome.SlotDecision if all API calls succeed.
+	// SlotDecision says whether the latest scheduled time gets a Job, and if
+	// not, why. It is copied to [Outcome.SlotDecision] if all API calls
+	// succeed.
 	SlotDecision SlotDecision
 }
 
-// GetError is the error to report in Results.Replace if a Job could not be read
-// before its deletion.
+// GetError wraps the error from reading a Job in [Plan.Replace] before deleting
+// it. Report it in [Results.Replace], so that the controller can distinguish a
+// failed read from a failed deletion.
 type GetError struct {
 	// Err is the error from the API server.
 	Err error
@@ -226,21 +243,23 @@ type Results struct {
 	// the same order. If a Job is already gone, report the API server's
 	// NotFound error.
 	Delete, Replace []error
-	// Created is the Job that the API server stored. If it is nil after a
-	// successful creation, Settle uses Plan.Create, so set the UID there first.
+	// Created is the new Job as the API server stored it. If Created is nil and
+	// the creation succeeded, [Controller.Settle] uses the Job in [Plan.Create]
+	// instead, which must then have its UID set.
 	//
-	// If CreateErr is [ErrAlreadyExists], Created is the existing Job with that
-	// name, or nil if that Job could not be read.
+	// If CreateErr is [ErrAlreadyExists], set Created to the existing Job with
+	// the same name, or to nil if that Job could not be read.
 	Created *job.Job
 	// CreateErr is the error from creating the Job, or nil on success.
 	CreateErr error
 }
 
-// Equal reports whether r and other are equivalent for Settle. They must have
-// equal Created Jobs, and the same calls must have failed with the same
-// messages. The errors must also agree on whether they match [GetError],
-// [ErrAlreadyExists] or [ErrNamespaceTerminating]. go-cmp uses Equal, so it can
-// compare Results that contain any error type.
+// Equal reports whether r and other would have the same effect on
+// [Controller.Settle]. They must have equal Created Jobs, and the same calls
+// must have failed with the same messages. The errors must also agree on
+// whether they match [GetError], [ErrAlreadyExists] or
+// [ErrNamespaceTerminating]. go-cmp uses Equal, so it can compare Results that
+// contain any error type.
 func (r Results) Equal(other Results) bool {
 	return field.SameErrors(r.Delete, other.Delete) && field.SameErrors(r.Replace, other.Replace, isGetError) &&
 		field.Equal(r.Created, other.Created) && field.SameError(r.CreateErr, other.CreateErr, isAlreadyExists, isNamespaceTerminating)
@@ -254,38 +273,45 @@ func (r Results) Equal(other Results) bool {
 // retry cannot create a duplicate Job, because the Job's name is derived from
 // its scheduled time.
 type Outcome struct {
-	// Events lists events to record on the CronJob, even if storing Status
-	// fails.
+	// Events lists events to record on the CronJob, even if storing
+	// [Outcome.Status] fails.
 	Events []jobsim.EventNote
 	// Status is the status to store, or nil if no update is needed.
 	Status *Status
 	// RequeueAfter is the delay until the next sync. If it is 0, sync only
-	// after a change. It is one nanosecond if the next sync is already overdue.
+	// after a change. If the next sync is already due, RequeueAfter is one
+	// nanosecond rather than 0.
 	RequeueAfter time.Duration
 	// Failed is true if an API call failed, so that the sync must be retried. A
-	// failed deletion from Plan.Delete does not set it, because the next sync
-	// attempts that deletion again.
+	// failure to delete an old Job in [Plan.Delete] does not set it, because
+	// the next sync attempts that deletion again.
 	Failed bool
-	// Why explains the sync's decisions, starting with the reasons from the
-	// Plan.
+	// Why explains the sync's decisions, starting with the reasons from
+	// [Controller.Plan].
 	Why []jobsim.Reason
 	// SlotDecision reports whether the latest scheduled time got a Job, and if
 	// not, why.
 	SlotDecision SlotDecision
 }
 
-// Decision is the result of [Controller.Reconcile]. It holds a Plan and the
-// Outcome that follows if all of the Plan's API calls succeed.
+// Decision is the result of [Controller.Reconcile]. It holds the API calls to
+// make (the [Plan]) and the updates to apply if all of those calls succeed (the
+// [Outcome]).
 type Decision struct {
-	// Apply the Plan first, and then the Outcome.
+	// Plan lists the API calls to make first. Outcome lists the events and the
+	// status update to apply afterwards.
 	Plan
 	Outcome
 }
 
-// Reconcile performs a whole sync, assuming that every API call succeeds. It
-// combines [Controller.Plan] and [Controller.Settle]. Apply the returned Plan
-// first, and then the Outcome. If the Plan creates a Job, the caller must set
-// the UID in the Job's new status.active entry.
+// Reconcile computes one whole sync of a CronJob, assuming that every API call
+// succeeds. It combines [Controller.Plan] and [Controller.Settle]. Make the API
+// calls in the returned [Plan] first, and then store the status in the returned
+// [Outcome].
+//
+// If the Plan creates a Job, the returned status lists that Job in
+// status.active without a UID. Fill in the UID of the created Job before
+// storing the status.
 func (c Controller) Reconcile(o Observation) Decision {
 	p := c.Plan(o)
 	return Decision{p, c.Settle(o, p, Results{})}

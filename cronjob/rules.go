@@ -66,7 +66,8 @@ var rules = []*jobsim.Rule{
 	ruleConcurrency, ruleJobName, ruleAPI,
 }
 
-// Rules returns a copy of every rule that this package's reasons can cite.
+// Rules returns a copy of every Kubernetes rule that the CronJob controller can
+// cite in a [jobsim.Reason] to explain a decision.
 func Rules() []jobsim.Rule { return clone.Values(rules) }
 
 func num[N ~int | ~int32 | ~int64](n N) jobsim.Arg { return jobsim.NumberArg(n) }

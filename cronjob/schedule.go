@@ -31,9 +31,9 @@ type Schedule struct {
 //     @hourly.
 //   - An interval of at least one second, such as "@every 90m".
 //
-// timeZone names the schedule's time zone. If it is empty, UTC is used. A
-// "TZ=NAME " or "CRON_TZ=NAME " prefix in text overrides timeZone, unless NAME
-// is Local.
+// The timeZone argument names the schedule's time zone. If it is empty, UTC is
+// used. A "TZ=NAME " or "CRON_TZ=NAME " prefix in the schedule overrides
+// timeZone, unless NAME is Local.
 //
 // If both day of month and day of week are restricted, a day needs to match
 // only one of them. A field is unrestricted if it contains * or ? with no step

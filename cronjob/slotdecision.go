@@ -2,18 +2,19 @@ package cronjob
 
 import "time"
 
-// SlotDecision reports what a sync decided for the scheduled times that have
-// passed without a Job.
+// SlotDecision reports whether a sync gave the latest due scheduled time a Job,
+// and if not, why.
 //
-// The zero value means that the controller found no time due. Scheduled times
-// may still have passed. Either their startingDeadlineSeconds has expired, or
-// the controller skipped them when it estimated the latest scheduled time.
+// The zero value means that the controller found no scheduled time due. That
+// also happens if the scheduled times are older than startingDeadlineSeconds,
+// or if the controller's estimate of the latest scheduled time misses them.
 type SlotDecision struct {
-	// Slot is the latest scheduled time, which is the only one that can get a
-	// Job. If it is zero, Outcome applies to all pending times.
+	// Slot is the latest scheduled time that is due. Earlier due times are
+	// skipped. Slot is zero if the decision applies to every due time, for
+	// example because the CronJob is suspended.
 	Slot time.Time
-	// Outcome is SlotRuns if the scheduled time has a Job. Otherwise it is the
-	// reason why it has none.
+	// Outcome is [SlotRuns] if the scheduled time has a Job. Otherwise it is
+	// the reason why it has none.
 	Outcome SlotOutcome
 }
 

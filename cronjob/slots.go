@@ -12,90 +12,97 @@ import (
 // Interval is the half-open time range [From, To). It is empty if To is not
 // after From.
 type Interval struct {
-	// From is included, To is not.
+	// From is the start of the interval and is included. To is the end and is
+	// excluded.
 	From, To time.Time
 }
 
 func (i Interval) contains(t time.Time) bool { return !t.Before(i.From) && t.Before(i.To) }
 
-// Slot is one time at which a CronJob's schedule fires, together with its
-// outcome. For example, "0 3 * * *" has one slot every day at 03:00. Each slot
-// gets at most one Job.
+// Slot is one scheduled time of a CronJob, together with whether a Job is
+// created for it. For example, "0 3 * * *" has one slot every day at 03:00.
+// Each slot gets at most one Job.
 type Slot struct {
 	// Time is the scheduled time, in the schedule's location. If a clock change
 	// skips that time, Time uses the UTC offset from before the change. For
 	// example, it is 02:30 EST on the day when the clocks jump from 01:59 EST
 	// to 03:00 EDT.
 	Time time.Time
-	// Outcome reports whether the slot gets a Job, and if not, why.
+	// Outcome is [SlotRuns] if a Job is created for this scheduled time.
+	// Otherwise it is the reason why no Job is created, such as
+	// [SlotMissesDeadline].
 	Outcome SlotOutcome
-	// Start is when the slot's Job is created, or zero if the slot gets no Job.
+	// Start is when the Job for this scheduled time is created, or zero if no
+	// Job is created.
 	Start time.Time
 	// Repeated is true if this is the second occurrence of a local time after
 	// the clocks were set back. The schedule then fires twice for that local
 	// time, unless the first occurrence was skipped.
 	Repeated bool
-	// Stray is true if the slot fires even though it does not match the
-	// schedule. This can happen after a clock change skips midnight, because
-	// the cron library that Kubernetes uses then searches for the hour without
-	// checking the day again.
+	// Stray is true if the CronJob fires at this time even though the time does
+	// not match its schedule. This can happen after a clock change skips
+	// midnight. The cron library that Kubernetes uses may then pick the right
+	// hour on the wrong day.
 	Stray bool
 }
 
-// SlotOutcome reports whether a [Slot] gets a Job, and if not, why.
+// SlotOutcome says whether a Job is created for a scheduled time of a CronJob,
+// and if not, why.
 type SlotOutcome string
 
-// The outcomes of a slot.
+// The possible results for a scheduled time.
 const (
-	// SlotRuns means that the slot gets a Job.
+	// SlotRuns means that a Job is created for the scheduled time.
 	SlotRuns SlotOutcome = "Run"
 	// SlotMissesDeadline means that startingDeadlineSeconds expired before the
 	// controller could create the Job.
 	SlotMissesDeadline SlotOutcome = "MissedDeadline"
-	// SlotIsSuperseded means that a later slot was already due when the
-	// controller synced. Only the latest slot gets a Job. The value is also
-	// used if the controller skips the slot when it estimates which slot is the
-	// latest.
+	// SlotIsSuperseded means that the scheduled time gets no Job because a
+	// later time was already due when the controller synced. Only the latest
+	// due time gets a Job. The controller estimates which time is the latest,
+	// and a time that the estimate misses also has this value.
 	SlotIsSuperseded SlotOutcome = "Superseded"
 	// SlotIsInvalid means that the controller considers the schedule invalid,
 	// and creates no Jobs until the CronJob is edited. This happens if the
 	// schedule or time zone cannot be used, or if the cron library gets stuck
 	// at a clock change. See [Schedule.Next].
 	SlotIsInvalid SlotOutcome = "InvalidSchedule"
-	// SlotIsLeftOut means that the slot is skipped because of a clock change.
-	// Either its local time does not exist on that day, or the cron library
-	// that Kubernetes uses misses it.
+	// SlotIsLeftOut means that the scheduled time gets no Job because of a
+	// clock change. Either that local time does not exist on that day, or the
+	// cron library that Kubernetes uses misses it.
 	SlotIsLeftOut SlotOutcome = "LeftOut"
-	// SlotIsSuspended means that the CronJob is suspended.
+	// SlotIsSuspended means that no Job is created because the CronJob is
+	// suspended.
 	SlotIsSuspended SlotOutcome = "Suspended"
-	// SlotNameIsTaken means that a Job with the slot's Job name already exists.
-	// Job names include only the minute, so with an interval of less than a
-	// minute, only the first slot of each minute gets a Job. See
-	// [CronJob.JobName].
+	// SlotNameIsTaken means that no Job is created for the scheduled time
+	// because a Job with the same name already exists. Job names include the
+	// time only to the minute, so if a schedule fires several times a minute,
+	// only the first time gets a Job. See [CronJob.JobName].
 	SlotNameIsTaken SlotOutcome = "NameTaken"
 )
 
-// These outcomes depend on the state of the cluster. They appear in a
-// [SlotDecision], but [Controller.Slots] never returns them.
+// These results for a scheduled time depend on the state of the cluster. They
+// appear in a [SlotDecision], but [Controller.Slots] never returns them.
 const (
-	// SlotIsForbidden means that another Job is still active and
-	// concurrencyPolicy is Forbid.
+	// SlotIsForbidden means that no Job is created because another Job is still
+	// active and concurrencyPolicy is Forbid.
 	SlotIsForbidden SlotOutcome = "Forbidden"
-	// SlotIsDeleted means that the CronJob has been deleted or is being
-	// deleted.
+	// SlotIsDeleted means that no Job is created because the CronJob has been
+	// deleted or is being deleted.
 	SlotIsDeleted SlotOutcome = "CronJobDeleted"
 	// SlotFails means that an API call failed, such as the Job's creation. The
-	// sync is retried for whichever slot is the latest by then.
+	// sync is retried, and the retry handles the scheduled time that is the
+	// latest by then.
 	SlotFails SlotOutcome = "SyncFailed"
 )
 
 // ErrNoSlots is the error for a schedule that never fires.
 var ErrNoSlots = errors.New("the schedule has no slot")
 
-// Slots returns the slots of cj in the interval during, each with its outcome.
-// The slots are computed lazily, in chronological order. outages lists periods,
-// in any order, in which the controller is down. The controller syncs as soon
-// as an outage ends.
+// Slots predicts which scheduled times of cj get a Job. It yields one [Slot]
+// for each scheduled time in the given interval, lazily and in chronological
+// order. The optional outages are periods, in any order, in which the
+// controller is down. The controller syncs as soon as an outage ends.
 //
 // Slots does not simulate Jobs, and it assumes that:
 //
@@ -106,9 +113,9 @@ var ErrNoSlots = errors.New("the schedule has no slot")
 //     handled.
 //
 // An "@every" schedule is measured from status.lastScheduleTime. If that is
-// unset, it is measured from the creation time or, failing that, from
-// during.From. If a schedule fires in every hour, a clock change by whole hours
-// neither skips nor repeats its slots.
+// unset, it is measured from the creation time or, failing that, from the start
+// of the given time range. If a schedule fires in every hour, a clock change by
+// whole hours marks none of its times as skipped or repeated.
 //
 // Slots returns an error if the time zone is unknown or the schedule cannot be
 // parsed. If the schedule never fires, the error wraps [ErrNoSlots].

@@ -64,9 +64,9 @@ func (s *syncContext) record(e jobsim.EventNote) {
 	}
 }
 
-// Plan performs the first half of a sync and returns the API calls to make.
-// Pass their results to [Controller.Settle] (upstream: sync, up to the first
-// call that creates or replaces a Job).
+// Plan performs the first half of a sync: it decides which Jobs to create or
+// delete. Make these API calls and pass their results to [Controller.Settle]
+// (upstream: sync, up to the first call that creates or replaces a Job).
 func (c Controller) Plan(o Observation) Plan {
 	if o.CronJob == nil {
 		return Plan{}
@@ -81,8 +81,9 @@ func (c Controller) Plan(o Observation) Plan {
 }
 
 // Settle performs the second half of a sync. It computes the new status and
-// events from a Plan and the results of its API calls. Pass the same
-// Observation as to Plan (upstream: the rest of syncCronJob and sync).
+// events from a Plan and the results of its API calls. Pass the Observation
+// that you passed to [Controller.Plan] (upstream: the rest of syncCronJob and
+// sync).
 func (c Controller) Settle(o Observation, p Plan, r Results) Outcome {
 	if o.CronJob == nil {
 		return Outcome{}

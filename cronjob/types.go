@@ -86,7 +86,8 @@ type JobTemplate struct {
 	// ObjectMeta holds the labels and annotations for each Job. Its other
 	// fields are ignored.
 	jobsim.ObjectMeta `json:"metadata,omitzero"`
-	// Spec is copied to each Job. Its selector is always generated.
+	// Spec is copied to each Job. The API server always generates the Job's
+	// selector, so do not set one here.
 	Spec job.Spec `json:"spec,omitzero"`
 }
 

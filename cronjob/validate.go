@@ -37,14 +37,16 @@ func Validate(c *CronJob) []*jobsim.FieldError {
 	return errs.List()
 }
 
-// ValidateUpdate validates an update from old to c and returns its errors, or
-// nil if the update is valid. The errors have the API server's wording and
-// order (upstream: rest.BeforeUpdate and ValidateCronJobUpdate). Call
-// [CronJob.SetDefaults] and [CronJob.PrepareForUpdate] first.
+// ValidateUpdate validates an update that replaces the stored CronJob (old)
+// with c, and returns its errors, or nil if the update is valid. The errors
+// have the API server's wording and order (upstream: rest.BeforeUpdate and
+// ValidateCronJobUpdate). Call [CronJob.SetDefaults] and
+// [CronJob.PrepareForUpdate] first.
 //
-// Every field of the spec may change. Unlike [Validate], it does not check the
-// length of the name or an unchanged time zone, and it allows TZ in the
-// schedule if the old schedule had it.
+// Every field of the spec may change. Unlike [Validate], ValidateUpdate does
+// not check the length of the name, and checks the time zone only if it
+// changed. It allows a TZ or CRON_TZ prefix in the schedule if the stored
+// schedule already had one.
 func ValidateUpdate(c, old *CronJob) []*jobsim.FieldError {
 	if c == nil || old == nil {
 		return field.Nil("CronJob")

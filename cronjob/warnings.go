@@ -25,9 +25,9 @@ func Warnings(c *CronJob) []string {
 }
 
 // UpdateWarnings returns the warnings that the API server sends when c replaces
-// old. Call [CronJob.PrepareForUpdate] first (upstream:
-// cronJobStrategy.WarningsOnUpdate). As in Kubernetes, the warning about TZ
-// refers to the schedule as "spec.spec.schedule".
+// the stored CronJob (old). Call [CronJob.PrepareForUpdate] first (upstream:
+// cronJobStrategy.WarningsOnUpdate). As in Kubernetes, the warning about a TZ
+// prefix in the schedule gives the field path as "spec.spec.schedule".
 func UpdateWarnings(c, old *CronJob) []string {
 	if c == nil || old == nil {
 		return nil

@@ -28,8 +28,8 @@ type Additions struct {
 	// Labels and Annotations are merged into the template's maps, overriding
 	// entries with the same key.
 	Labels, Annotations map[string]string
-	// Finalizer is the [TrackingFinalizer]. Append it unless the template
-	// already has it.
+	// Finalizer is the [TrackingFinalizer]. Append it to the pod's finalizers
+	// unless the template already has it.
 	Finalizer string
 	// Owner refers to the Job. Append it to the pod's owner references.
 	Owner jobsim.OwnerReference
@@ -40,8 +40,8 @@ type Additions struct {
 	Env *pod.EnvVar
 }
 
-// Additions returns the changes that turn j's pod template into the pod for c.
-// If j is nil, it returns the zero value.
+// Additions returns the changes that turn j's pod template into the pod that c
+// describes. If j is nil, it returns the zero value.
 func (c Creation) Additions(j *Job) Additions {
 	if j == nil {
 		return Additions{}
@@ -61,12 +61,13 @@ func (c Creation) Additions(j *Job) Additions {
 	return a
 }
 
-// SetIndex sets the fields of p that depend on c's completion index:
+// SetIndex sets the fields of the pod p that depend on c's completion index:
 // generateName, hostname, and the index label and annotations. It does nothing
 // if c has no index.
 //
 // SetIndex replaces p's maps instead of modifying them. To create many pods
-// cheaply, call [Job.NewPod] once and then call SetIndex on shallow copies.
+// cheaply, call [Job.NewPod] once and then call SetIndex on shallow copies of
+// that pod.
 func (c Creation) SetIndex(j *Job, p *pod.Pod) {
 	if c.Index == nil || j == nil || p == nil {
 		return

@@ -14,9 +14,9 @@ import (
 // [Controller.Reconcile] does both, assuming that all calls succeed.
 //
 // The fields are the controller's settings. The zero value behaves like the
-// release named by [jobsim.KubernetesVersion]. Use [Controller.Validate] to
-// check other settings. A Controller keeps no state, so it can serve any number
-// of Jobs and is safe for concurrent use.
+// Kubernetes version named by [jobsim.KubernetesVersion]. Use
+// [Controller.Validate] to check settings that you change. A Controller keeps
+// no state, so it can serve any number of Jobs and is safe for concurrent use.
 type Controller struct {
 	// PodFailureBackOff is the delay before a failed pod is replaced. If it is
 	// nil, [backoff.PodFailure] is used: 10s, doubling up to 10m. A pointer to
@@ -37,10 +37,10 @@ type Controller struct {
 	// The next two are for the caller, who decides when a sync takes place.
 
 	// SyncJobBatchPeriod is the delay between a change to a pod or the Job's
-	// status and the next sync, so that one sync handles many changes. It is
-	// also the minimum wait for PodFailureBackOff. If it is nil, 1s is used. It
-	// must not be negative. The caller schedules the syncs, using
-	// [Controller.SyncDelay].
+	// status and the next sync, so that one sync handles many changes. A sync
+	// that is postponed by PodFailureBackOff also waits at least this long. If
+	// SyncJobBatchPeriod is nil, 1s is used. It must not be negative. The
+	// caller schedules the syncs, using [Controller.SyncDelay].
 	SyncJobBatchPeriod *time.Duration
 	// APIBackOff is the delay before a failed sync is retried. If it is nil,
 	// the delay is 1s, doubling up to 1m (upstream: DefaultJobApiBackOff,
@@ -48,22 +48,26 @@ type Controller struct {
 	// [Controller.RetryAfter].
 	APIBackOff *backoff.Exponential
 
-	// PodFailureDelay applies if PodFailureBackOff is nil. A zero field has its
-	// default, and a negative Initial means no delay.
+	// PodFailureDelay is the delay before a failed pod is replaced. It is used
+	// only if PodFailureBackOff is nil. If its Initial or Max is zero, the
+	// default of 10s or 10m is used. A negative Initial means no delay.
 	//
 	// Deprecated: Use PodFailureBackOff.
 	PodFailureDelay backoff.Exponential `json:"-"`
-	// MaxPodsPerSync applies if MaxPodCreateDeletePerSync is 0.
+	// MaxPodsPerSync limits how many pods one sync creates or deletes. It is
+	// used only if MaxPodCreateDeletePerSync is 0.
 	//
 	// Deprecated: Use MaxPodCreateDeletePerSync.
 	MaxPodsPerSync int `json:"-"`
-	// SyncBatchPeriod applies if SyncJobBatchPeriod is nil. Zero means the
-	// default, and a negative value means no delay.
+	// SyncBatchPeriod is the delay between a change and the next sync. It is
+	// used only if SyncJobBatchPeriod is nil. Zero means the default of 1s, and
+	// a negative value means no delay.
 	//
 	// Deprecated: Use SyncJobBatchPeriod.
 	SyncBatchPeriod time.Duration `json:"-"`
-	// Retry applies if APIBackOff is nil. A zero field has its default, and a
-	// negative Initial means no delay.
+	// Retry is the delay before a failed sync is retried. It is used only if
+	// APIBackOff is nil. If its Initial or Max is zero, the default of 1s or 1m
+	// is used. A negative Initial means no delay.
 	//
 	// Deprecated: Use APIBackOff.
 	Retry backoff.Exponential `json:"-"`
@@ -80,8 +84,8 @@ var defaultAPIBackOff = backoff.Exponential{Initial: time.Second, Max: time.Minu
 
 // WithoutLimitAndDelay returns a Controller that replaces every failed pod
 // immediately, as Kubernetes did before 1.8. It has no back-off limit, no
-// back-off delay and no batch period. Otherwise it behaves like the zero
-// Controller.
+// back-off delay and no delay between a change and the next sync. Otherwise it
+// behaves like the zero Controller.
 func WithoutLimitAndDelay() Controller {
 	return Controller{
 		PodFailureBackOff:  new(backoff.Exponential),

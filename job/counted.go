@@ -12,8 +12,9 @@ type PodCounts struct {
 	Restarts int64
 }
 
-// Count adds p to the counts the given number of times. To remove a pod, pass
-// -1 and the same version of the pod that was added. A nil pod is ignored.
+// Count adds the pod p to the counts, multiplied by the times argument. Pass 1
+// to add a pod. To remove a pod, pass -1 and the same version of the pod that
+// was added. A nil pod is ignored.
 func (c *PodCounts) Count(p *pod.Pod, times int32) {
 	if p == nil {
 		return
@@ -30,9 +31,9 @@ func (c *PodCounts) Count(p *pod.Pod, times int32) {
 }
 
 // PlanCounted is a faster [Controller.Plan] for Jobs with many pods. The caller
-// may omit active pods from o.Pods and summarize them in rest. The omitted pods
-// must belong to the Job and match its selector. The result equals the Plan for
-// the full list of pods.
+// may omit active pods from o.Pods and pass their counts as the rest argument.
+// The omitted pods must belong to the Job and match its selector. The result
+// equals the Plan for the full list of pods.
 //
 // If ok is false, the decision needs the individual pods, for example to choose
 // which to delete. Call Plan with all pods instead. For an Indexed Job, ok is

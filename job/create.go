@@ -19,13 +19,14 @@ const (
 var ErrNotTried = errors.New("not tried, since another creation failed")
 
 // ErrFinalizer means that a pod was not deleted because its TrackingFinalizer
-// could not be removed. Wrap it in the error that you report for the
-// [Deletion].
+// could not be removed. Wrap it in the error that you report for that pod in
+// [Results.Delete].
 var ErrFinalizer = errors.New("removing completion finalizer")
 
-// ErrPodGone is the error to report for a [Deletion] if the pod was not found
-// while removing its TrackingFinalizer. It does not fail the sync. If the pod
-// was ready, this sync still counts it as ready (upstream: deleteJobPods).
+// ErrPodGone is the error to report in [Results.Delete] if a pod was not found
+// when the caller tried to remove its [TrackingFinalizer] before deleting it.
+// The error does not fail the sync. If the pod was ready, the status that this
+// sync writes still counts it as ready (upstream: deleteJobPods).
 var ErrPodGone = errors.New("the pod is gone")
 
 func isPodGone(err error) bool { return errors.Is(err, ErrPodGone) }
@@ -40,13 +41,13 @@ const slowStartInitialBatchSize = 1
 
 var errNilCreate = errors.New("job: SlowStart: the function is nil")
 
-// SlowStart calls create for each creation, in batches of 1, 2, 4 and so on. If
-// a call fails, SlowStart finishes that batch and skips the remaining creations
-// with [ErrNotTried]. This avoids sending many requests that would fail for the
-// same reason (upstream: manageJob).
+// SlowStart calls the create function for each pod in creations, in batches of
+// 1, 2, 4 and so on. If a call fails, SlowStart finishes that batch and skips
+// the remaining creations with [ErrNotTried]. This avoids sending many requests
+// that would fail for the same reason (upstream: manageJob).
 //
-// Use the returned errors as Results.Create. If create is nil, the first
-// creation fails.
+// SlowStart returns the errors to pass as [Results.Create]. If the create
+// function is nil, the first creation fails.
 func SlowStart(creations []Creation, create func(Creation) error) []error {
 	if create == nil {
 		return SlowStartBatches(creations, nil)
@@ -65,9 +66,10 @@ func SlowStart(creations []Creation, create func(Creation) error) []error {
 	})
 }
 
-// SlowStartBatches is like [SlowStart] but passes a whole batch to create,
-// which can then create the pods concurrently as Kubernetes does. create must
-// return one result per creation, in order, or nil if all succeeded.
+// SlowStartBatches is like [SlowStart] but passes a whole batch to the create
+// function, which can then create the pods concurrently as Kubernetes does. The
+// function must return one error value per creation, in order, or nil if all
+// succeeded.
 func SlowStartBatches(creations []Creation, create func(batch []Creation) []error) []error {
 	if create == nil {
 		create = func([]Creation) []error { return []error{errNilCreate} }
@@ -88,7 +90,7 @@ func SlowStartBatches(creations []Creation, create func(batch []Creation) []erro
 	return nil
 }
 
-// NewPod returns the pod to create for c, which is the Job's template plus
+// NewPod builds the pod that c describes, from the Job's pod template and
 // [Creation.Additions]. The pod has no name yet, so the caller must generate
 // one from its GenerateName. The pod shares unchanged maps and slices with the
 // template.

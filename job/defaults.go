@@ -16,13 +16,13 @@ const defaultBackoffLimit = 6
 // SetDefaults sets unset fields to their defaults, as the API server does
 // (upstream: SetDefaults_Job in pkg/apis/batch/v1). It is idempotent.
 //
-// A Job without labels shares its template's label map until
-// [Job.PrepareForCreate] separates the two. As in the API server, the labels
-// that PrepareForCreate adds to the template then also appear on the Job.
+// A Job without labels gets the labels of its pod template. The two share one
+// map until [Job.PrepareForCreate] has added the generated labels, so the Job
+// gets the generated labels too, as in the API server.
 //
 // The API server also applies defaults when it reads a Job from storage. If the
-// template had no labels, the Job gets the generated labels at that point. To
-// match this, call SetDefaults again after storing the Job.
+// template had no labels of its own, the Job gets the generated labels only on
+// that read. To match this, call SetDefaults again after storing the Job.
 func (j *Job) SetDefaults() {
 	if len(j.Labels) == 0 && j.Spec.Template.Labels != nil {
 		j.Labels = j.Spec.Template.Labels
@@ -138,10 +138,10 @@ func setLabel(labels *map[string]string, name, value string) {
 	}
 }
 
-// PrepareForUpdate prepares j to replace the stored Job old, as the API server
-// does between defaulting and validation. It keeps the status, UID and
-// server-set timestamps of old. It sets the generation to old's generation,
-// plus one if the spec changed.
+// PrepareForUpdate prepares j to replace the stored Job, which is passed as
+// old. It does what the API server does between defaulting and validation. It
+// copies the status, UID and server-set timestamps from the stored Job. It sets
+// j's generation to the stored generation, plus one if the spec changed.
 func (j *Job) PrepareForUpdate(old *Job) {
 	if old == nil {
 		return

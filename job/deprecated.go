@@ -34,9 +34,10 @@ func Release12() Controller {
 // Deprecated: Use [Job.PrepareForCreate].
 func (j *Job) GenerateSelector() { j.generateSelector() }
 
-// WithDefaults returns c with the settings in effect written to PodFailureDelay, MaxPodsPerSync,
-// MaxUncountedPods, SyncBatchPeriod and Retry. The result is for reading: a zero duration in it
-// means no delay.
+// WithDefaults returns a copy of c in which PodFailureDelay, MaxPodsPerSync,
+// MaxUncountedPods, SyncBatchPeriod and Retry hold the values that c actually
+// uses. Use the copy only to read these values, because a zero duration in it
+// means no delay rather than the default.
 //
 // Deprecated: Use [Controller.SyncDelay], [Controller.RetryAfter] and [backoff.PodFailure].
 func (c Controller) WithDefaults() Controller {

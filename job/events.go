@@ -29,7 +29,8 @@ func DeletedEvent(podName string) jobsim.EventNote {
 }
 
 // FailedDeleteEvent returns the FailedDelete event to record on the Job if
-// deleting a pod fails. Do not record it if the error is [ErrFinalizer].
+// deleting a pod fails. Do not record it if err wraps [ErrFinalizer], which
+// means that the deletion was not attempted.
 func FailedDeleteEvent(err error) jobsim.EventNote {
 	return jobsim.EventNote{Type: jobsim.EventWarning, Reason: "FailedDelete", Message: fmt.Sprintf("Error deleting: %v", err)}
 }

@@ -11,42 +11,45 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// FinishedPod describes a pod whose TrackingFinalizer this sync may remove, and
-// how the pod is counted. The controller uses these pods to check the back-off
-// limit, update the back-off record and fill status.uncountedTerminatedPods.
+// FinishedPod describes how a sync counts one pod that has finished, or whose
+// Job is ending. The sync may remove the pod's [TrackingFinalizer]. The
+// controller uses these pods to check spec.backoffLimit, compute the back-off
+// delay and fill status.uncountedTerminatedPods.
 //
-// As in Kubernetes, the index lists and the FailJob action also consider other
-// pods, whose finalizer is being removed or is already gone.
+// A pod whose finalizer is being removed or is already gone has no FinishedPod.
+// As in Kubernetes, such a pod can still affect status.completedIndexes and
+// status.failedIndexes, or match a FailJob rule of the podFailurePolicy.
 type FinishedPod struct {
-	// Pod is one of Observation.Pods.
+	// Pod points to the pod, which is an element of [Observation.Pods].
 	Pod *pod.Pod
 	// Index is the pod's [CompletionIndex], or -1 in a NonIndexed Job.
 	Index int
 	// Result is pod.Succeeded or pod.Failed, or empty if the pod has not
-	// finished. An unfinished pod loses its finalizer only if the Job is
-	// finishing or being deleted.
+	// finished. An unfinished pod loses its [TrackingFinalizer] only if the Job
+	// is finishing or being deleted.
 	Result pod.Phase
 	// New is true if this is the first sync to see that the pod has finished.
-	// Only such pods add to the failure count and the back-off record
-	// (upstream: getNewFinishedPods).
+	// Only such pods add to the failure count and the back-off delay (upstream:
+	// getNewFinishedPods).
 	New bool
-	// Counts selects the status counter that the pod is added to: pod.Succeeded
-	// or pod.Failed. A pod without a Result is counted only if the Job fails.
-	// Counts is empty if the pod is already counted or its index is invalid.
+	// Counts is pod.Succeeded if the pod is added to the Job's
+	// status.succeeded, and pod.Failed if it is added to status.failed. It is
+	// empty if the pod is already counted or its completion index is invalid.
+	// An unfinished pod is added only if the Job fails.
 	Counts pod.Phase
 	// Action is the action of the podFailurePolicy rule that matches the pod,
-	// or empty if no rule matches. An ignored failure is not counted, but it
-	// still delays the next pod.
+	// or empty if no rule matches. With [ActionIgnore], the failure does not
+	// count toward spec.backoffLimit, but it still adds to the back-off delay.
 	Action PodFailurePolicyAction
-	// Delayed is true if the failed pod keeps its finalizer until its
+	// Delayed is true if the failed pod keeps its [TrackingFinalizer] until its
 	// replacement exists. With backoffLimitPerIndex, this applies to the latest
 	// failed pod of each index that will be retried.
 	Delayed bool
 }
 
-// IsHistory reports whether p can no longer affect the Job, so that it may be
-// omitted from Observation.Pods. That is the case once p has terminated and
-// lost its TrackingFinalizer.
+// IsHistory reports whether the pod p can no longer affect the Job, so that it
+// may be omitted from [Observation.Pods]. That is the case once p has
+// terminated and lost its TrackingFinalizer.
 //
 // The exception is a failed pod that matches a FailJob rule of the
 // podFailurePolicy. Such a pod can fail the Job even after it was counted, for

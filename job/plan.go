@@ -26,9 +26,9 @@ type planContext struct {
 	lastFailures map[int]*FinishedPod
 }
 
-// Plan performs the first half of a sync and returns the API calls to make.
-// Pass their results to [Controller.Settle] (upstream: syncJob up to the API
-// calls of manageJob).
+// Plan performs the first half of a sync: it decides which pods to create,
+// delete, adopt or orphan. Make these API calls and pass their results to
+// [Controller.Settle] (upstream: syncJob up to the API calls of manageJob).
 func (c Controller) Plan(o Observation) Plan {
 	if ignores(o.Job) {
 		return Plan{Findings: Findings{Why: whyIgnored(o.Job)}}

@@ -14,8 +14,9 @@ import (
 // before you pass the Job to a [Controller] in your own scheduler. A Job that is created in a
 // simulated cluster does not need it.
 //
-// If the Job has no UID, Prepare derives one from the namespace and name. Set the UID first if a
-// Job may meet the pods of an earlier Job of the same name.
+// If the Job has no UID, Prepare derives one from the namespace and name. If
+// pods of an earlier Job with the same name may still exist, set a unique UID
+// first, so that the new Job does not treat them as its own.
 //
 // If the Job is invalid, Prepare returns a *[jobsim.InvalidError] and leaves the Job unchanged.
 func (j *Job) Prepare() error {

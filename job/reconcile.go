@@ -15,20 +15,23 @@ import (
 // Neither method may modify or retain the data that the Observation points to.
 // The caller may reuse the Pods slice for the next Observation.
 type Reconciler interface {
-	// Plan returns the API calls to make.
+	// Plan returns the API calls that a sync of the observed Job must make,
+	// such as pod creations and deletions.
 	Plan(Observation) Plan
-	// Settle computes the outcome of the sync from the results of the Plan's
-	// calls. It receives the same Observation as Plan. It may be called again
-	// with more results.
+	// Settle computes the Job's new status and events from the results of the
+	// Plan's API calls. It receives the same Observation as Plan. If removing a
+	// pod's finalizer then fails, Settle is called again with [Results.Release]
+	// set.
 	Settle(Observation, Plan, Results) Outcome
 }
 
-// Observation is the input of a sync. Plan and Settle do not change it.
+// Observation is the input of one sync of a Job: the Job, its pods and the
+// time. [Controller.Plan] and [Controller.Settle] do not change it.
 //
 // The Job should come from an API server or have been through [Job.Prepare]. A
 // Job without a selector, such as a result of [New], also works but is not
-// validated. It gets the defaults, owns the pods made by its [Job.NewPod], and
-// adopts no other pods.
+// validated. The controller then applies the defaults, treats the pods built by
+// [Job.NewPod] as the Job's pods, and adopts no other pods.
 //
 // The controller reads these pod fields:
 //
@@ -45,7 +48,8 @@ type Reconciler interface {
 type Observation struct {
 	// Now is the current time.
 	Now time.Time
-	// Job is the stored Job. Pass the same version to Plan and Settle.
+	// Job is the stored Job. Pass the same version to [Controller.Plan] and
+	// [Controller.Settle].
 	Job *Job
 	// Pods lists the Job's pods. To keep syncs cheap, you may omit pods for
 	// which [Job.IsHistory] is true. You may also append pods from the Job's
@@ -53,21 +57,25 @@ type Observation struct {
 	// selector (upstream: FilterPodsByOwner).
 	Pods []*pod.Pod
 	// PodsExpected is the number of pod creations and deletions from earlier
-	// syncs that Pods does not show yet. It is needed only if Pods comes from a
-	// cache. While it is positive, the sync does not create pods, delete excess
-	// pods or finish the Job (upstream: satisfiedExpectations in syncJob).
+	// syncs that [Observation.Pods] does not show yet. It is needed only if
+	// Pods comes from a cache. While it is positive, the sync does not create
+	// pods, delete excess pods or finish the Job (upstream:
+	// satisfiedExpectations in syncJob).
 	PodsExpected int
-	// Releasing holds the UIDs of pods whose TrackingFinalizer was removed by
-	// an earlier sync but still appears in Pods. The sync treats the finalizer
-	// as gone, so that no pod is counted twice (upstream:
-	// uidTrackingExpectations).
+	// Releasing holds the UIDs of pods whose [TrackingFinalizer] an earlier
+	// sync removed, but whose cached copy in [Observation.Pods] still has it.
+	// The sync treats the finalizer as gone, so that no pod is counted twice
+	// (upstream: uidTrackingExpectations).
 	Releasing map[jobsim.UID]bool
-	// Backoff is the Outcome.Backoff of the last sync whose Status was stored.
-	// It is zero for a new Job and after a controller restart.
+	// Backoff records the Job's recent pod failures, which determine the delay
+	// before the next pod. Set it to the [Outcome.Backoff] of the last sync
+	// whose status was stored. It is zero for a new Job and after a controller
+	// restart.
 	Backoff backoff.Record
-	// Refused is the number of pods that the caller could not create for this
-	// same Observation. Only [Controller.Reconcile] reads it, and corrects the
-	// status accordingly.
+	// Refused is the number of pods that the caller failed to create after an
+	// earlier call of [Controller.Reconcile] with the same Observation.
+	// Reconcile then leaves these pods out of the status. Other methods ignore
+	// Refused.
 	//
 	// Deprecated: Pass the errors to [Controller.Settle] in Results.Create.
 	Refused int `json:"-"`
@@ -86,8 +94,9 @@ type Plan struct {
 	Orphan []*pod.Pod
 	// Adopt lists pods that match the selector and have no controller. Add
 	// [Job.ControllerReference] and the TrackingFinalizer to each. If a pod no
-	// longer exists, call Plan again without it, and do not repeat the
-	// adoptions (upstream: ClaimObject).
+	// longer exists, remove it from [Observation.Pods] and call
+	// [Controller.Plan] again. Skip the adoptions that were already made
+	// (upstream: ClaimObject).
 	Adopt []*pod.Pod
 	// Delete lists the pods to delete. Record a [DeletedEvent] or
 	// [FailedDeleteEvent] for each.
@@ -96,11 +105,13 @@ type Plan struct {
 	// [Creation.Additions], and record a [CreatedEvent] or [RefusedEvent] for
 	// it. A Plan never has both creations and deletions.
 	Create []Creation
-	// Findings is the state that Plan passes to Settle.
+	// Findings holds the intermediate results that [Controller.Plan] passes to
+	// [Controller.Settle]. Most callers can ignore it.
 	Findings Findings
 }
 
-// Findings is the state that Plan passes to Settle, so that Settle does not
+// Findings holds the intermediate results, such as pod counts, that
+// [Controller.Plan] passes to [Controller.Settle], so that Settle does not
 // depend on pods that may have changed in between. Most callers pass it on
 // unchanged. The fields are exported for tests and for custom [Reconciler]
 // implementations.
@@ -108,8 +119,9 @@ type Findings struct {
 	// Active, Ready and Terminating are the pod counts before the Plan's API
 	// calls.
 	Active, Ready, Terminating int32
-	// Succeeded and Failed are the Job's totals, including the pods in
-	// Finished. They are compared with spec.completions and spec.backoffLimit.
+	// Succeeded and Failed are the Job's total numbers of succeeded and failed
+	// pods, including pods that its status does not count yet. They are
+	// compared with spec.completions and spec.backoffLimit.
 	Succeeded, Failed int32
 	// CompletedIndexes is status.completedIndexes plus the indexes that have
 	// succeeded since that status was written.
@@ -120,19 +132,23 @@ type Findings struct {
 	// Finished lists the pods whose TrackingFinalizer this sync may remove.
 	Finished []FinishedPod
 	// Uncounted lists the pods in status.uncountedTerminatedPods that still
-	// have their finalizer (upstream: cleanUncountedPodsWithoutFinalizers).
+	// have their [TrackingFinalizer] and so cannot be counted yet (upstream:
+	// cleanUncountedPodsWithoutFinalizers).
 	Uncounted UncountedTerminatedPods
 	// FinishedCondition is the FailureTarget or SuccessCriteriaMet condition
-	// that ends the Job, or nil if Plan found no reason to end it.
+	// that ends the Job, or nil if [Controller.Plan] found no reason to end it.
 	FinishedCondition *Condition
-	// Managed is true if Plan compared the number of active pods with the
-	// desired number (upstream: manageJobCalled).
+	// Managed is true if the sync reached the step that creates or deletes pods
+	// to match the desired number, even if no change was needed (upstream:
+	// manageJobCalled).
 	Managed bool
 	// RequeueAfter is the delay until the next sync, and Backoff is the updated
-	// back-off record. Settle uses them to fill the Outcome.
+	// record of recent pod failures. [Controller.Settle] uses them to fill the
+	// [Outcome] fields of the same names.
 	RequeueAfter time.Duration
 	Backoff      backoff.Record
-	// Why explains the Plan. Outcome.Why begins with these reasons.
+	// Why lists the reasons for the decisions in the [Plan]. [Outcome.Why]
+	// begins with these reasons.
 	Why []jobsim.Reason
 }
 
@@ -141,24 +157,26 @@ type Findings struct {
 type Creation struct {
 	// Index is the pod's completion index, or nil in a NonIndexed Job.
 	Index *int
-	// FailureCount is the number of earlier failures of the index that count
-	// toward its limit. IgnoredFailureCount is the number that the
-	// podFailurePolicy ignored. Each becomes a pod annotation unless it is nil.
+	// FailureCount is the number of earlier pods with this index whose failure
+	// counts toward spec.backoffLimitPerIndex. IgnoredFailureCount is the
+	// number of earlier pods with this index whose failure the podFailurePolicy
+	// ignored. Each becomes an annotation on the new pod unless it is nil.
 	FailureCount, IgnoredFailureCount *int32
 }
 
 // Deletion describes one pod to delete. Treat a pod that is already gone as
 // successfully deleted.
 type Deletion struct {
-	// Pod is one of Observation.Pods.
+	// Pod is the pod to delete. It is an element of [Observation.Pods].
 	Pod *pod.Pod
 	// Uncounted is true if the pod must count as neither failed nor succeeded.
 	// In that case, remove its TrackingFinalizer before deleting it. If the
 	// removal fails, do not delete the pod. Report [ErrPodGone] if the pod was
 	// not found, and otherwise an error that wraps [ErrFinalizer].
 	//
-	// You can skip the removal if the observed pod has no such finalizer,
-	// unless the same Plan adopts the pod.
+	// You can skip the removal if the observed pod has no TrackingFinalizer. Do
+	// not skip it for a pod in [Plan.Adopt], because adoption adds the
+	// finalizer.
 	Uncounted bool
 	// Ready is true if the pod was ready when it was observed.
 	Ready bool
@@ -167,23 +185,26 @@ type Deletion struct {
 // Results holds the errors of a sync's API calls, in the same order as the
 // calls. A nil error or a nil slice means success.
 //
-// Report success if the pod was already gone, except as described at
-// [ErrPodGone]. Also report success if a creation was rejected because the
+// Report success if a pod was already gone. The exception is a pod that is not
+// found while its finalizer is removed before a deletion: report [ErrPodGone]
+// for that pod. Also report success if a creation was rejected because the
 // namespace is being deleted.
 type Results struct {
 	// Create holds the errors for Plan.Create, as returned by [SlowStart].
 	Create []error
 	// Delete holds the errors for Plan.Delete.
 	Delete []error
-	// Release holds the errors for Outcome.Release. If removing a finalizer
-	// fails, set it and call Settle again.
+	// Release holds the errors from removing the [TrackingFinalizer] from the
+	// pods in [Outcome.Release], in the same order. If a removal fails, set
+	// this field and call [Controller.Settle] again.
 	Release []error
 }
 
-// Equal reports whether r and other are equivalent for Settle. The same calls
-// must have failed with the same messages, and the errors must agree on whether
-// they match [ErrNotTried], [ErrFinalizer] or [ErrPodGone]. go-cmp uses Equal,
-// so it can compare Results that contain any error type.
+// Equal reports whether r and other would have the same effect on
+// [Controller.Settle]. The same calls must have failed with the same messages,
+// and the errors must agree on whether they match [ErrNotTried], [ErrFinalizer]
+// or [ErrPodGone]. go-cmp uses Equal, so it can compare Results that contain
+// any error type.
 func (r Results) Equal(other Results) bool {
 	return field.SameErrors(r.Create, other.Create, isNotTried) && field.SameErrors(r.Delete, other.Delete, isFinalizerError, isPodGone) &&
 		field.SameErrors(r.Release, other.Release)
@@ -209,34 +230,40 @@ func (r Results) Equal(other Results) bool {
 type Outcome struct {
 	// Events lists events to record on the Job, even if storing a status fails.
 	Events []jobsim.EventNote
-	// Status is the first status to store, or nil if no update is needed. It
-	// lists the pods in Release as uncounted, so that no pod is missed or
+	// Status is the Job status to store before removing the finalizers of the
+	// pods in [Outcome.Release], or nil if no update is needed. It lists those
+	// pods in status.uncountedTerminatedPods, so that no pod is missed or
 	// counted twice.
 	Status *Status
 	// Release lists the pods whose TrackingFinalizer must be removed.
 	Release []*pod.Pod
-	// Final is the status to store after the finalizers are removed, or nil if
-	// no second update is needed.
+	// Final is the Job status to store after removing the finalizers of the
+	// pods in [Outcome.Release], or nil if this second status update is not
+	// needed.
 	Final *Status
-	// FinalEvents lists events to record on the Job after Final is stored.
+	// FinalEvents lists events to record on the Job after the status in
+	// [Outcome.Final] is stored.
 	FinalEvents []jobsim.EventNote
 	// RequeueAfter is the delay until the next sync if nothing changes before
 	// then. If it is 0, sync only after a change.
 	RequeueAfter time.Duration
-	// Backoff is the updated back-off record. Once Status is stored, pass it in
-	// the next Observation.
+	// Backoff is the updated record of the Job's recent pod failures. Once
+	// [Outcome.Status] is stored, pass it to the next sync as
+	// [Observation.Backoff].
 	Backoff backoff.Record
 	// Failed is true if an API call failed, so that the sync must be retried.
 	Failed bool
-	// Why explains the sync's decisions, starting with the reasons from the
-	// Plan.
+	// Why explains the sync's decisions, starting with the reasons from
+	// [Controller.Plan].
 	Why []jobsim.Reason
 }
 
-// Decision is the result of [Controller.Reconcile]. It holds a Plan and the
-// Outcome that follows if all of the Plan's API calls succeed.
+// Decision is the result of [Controller.Reconcile]. It holds the API calls to
+// make (the [Plan]) and the updates to apply if all of those calls succeed (the
+// [Outcome]).
 type Decision struct {
-	// Apply the Plan first, and then the Outcome.
+	// Plan lists the API calls to make first. Outcome lists the status updates,
+	// finalizer removals and events to apply afterwards.
 	Plan
 	Outcome
 	// Requeue is a copy of RequeueAfter.
@@ -245,10 +272,10 @@ type Decision struct {
 	Requeue time.Duration `json:"-"`
 }
 
-// Reconcile performs a whole sync, assuming that every API call succeeds. It
-// combines [Controller.Plan] and [Controller.Settle]. Apply the returned Plan
-// first, and then the Outcome. See [Observation] for the pod fields that must
-// be set.
+// Reconcile computes one whole sync of a Job, assuming that every API call
+// succeeds. It combines [Controller.Plan] and [Controller.Settle]. Make the API
+// calls in the returned [Plan] first, and then apply the updates in the
+// returned [Outcome]. See [Observation] for the pod fields that must be set.
 func (c Controller) Reconcile(o Observation) Decision {
 	p := c.Plan(o)
 	out := c.Settle(o, p, refusedResults(&p, o.Refused))

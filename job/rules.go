@@ -120,7 +120,8 @@ var rules = []*jobsim.Rule{
 	ruleSuccessPolicy, ruleFailureTarget, ruleSuccessCriteriaMet, ruleTracking, ruleTTL, ruleExpectations, ruleStatusValidation, ruleAPI,
 }
 
-// Rules returns a copy of every rule that this package's reasons can cite.
+// Rules returns a copy of every Kubernetes rule that the Job controller can
+// cite in a [jobsim.Reason] to explain a decision.
 func Rules() []jobsim.Rule { return clone.Values(rules) }
 
 // StatusRefused returns a Reason that explains why the API server rejected a

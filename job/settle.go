@@ -24,8 +24,8 @@ type settleContext struct {
 // finalizer removals and events from a Plan and the results of its API calls
 // (upstream: the rest of syncJob).
 //
-// Pass the same Observation as to Plan, with the Job as it was before the
-// calls. Settle does not read o.Pods.
+// Pass the Observation that you passed to [Controller.Plan], with the Job as it
+// was before the calls. Settle does not read o.Pods.
 func (c Controller) Settle(o Observation, p Plan, r Results) Outcome {
 	if ignores(o.Job) {
 		return Outcome{Why: p.Findings.Why}

@@ -9,8 +9,9 @@ import (
 	"github.com/jobsim/jobsim/internal/apitime"
 )
 
-// Cleanup is the result of [CleanUp]. The zero value means that nothing needs
-// to be done until the Job changes.
+// Cleanup is the result of [CleanUp]. It says whether and when to delete a
+// finished Job. The zero value means that nothing needs to be done until the
+// Job changes.
 type Cleanup struct {
 	// Delete is true if the Job's TTL has expired. Delete the Job with
 	// foreground propagation, so that its pods do not outlive it. Use its UID
@@ -19,7 +20,7 @@ type Cleanup struct {
 	// RequeueAfter is the time left until the TTL expires. If it is 0, check
 	// again only when the Job changes.
 	RequeueAfter time.Duration
-	// Why explains the decision.
+	// Why lists the reasons for deleting or keeping the Job.
 	Why []jobsim.Reason
 }
 

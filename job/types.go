@@ -14,20 +14,28 @@ const (
 	// counted it.
 	TrackingFinalizer = "batch.kubernetes.io/job-tracking"
 
-	// These labels hold the Job's name and UID on each of its pods. The Legacy
-	// keys date from before Kubernetes 1.27. The generated selector matches
-	// ControllerUIDLabel.
-	NameLabel                = "batch.kubernetes.io/job-name"
-	LegacyNameLabel          = "job-name"
-	ControllerUIDLabel       = "batch.kubernetes.io/controller-uid"
+	// NameLabel is the pod label that holds the name of the pod's Job.
+	NameLabel = "batch.kubernetes.io/job-name"
+	// LegacyNameLabel is the pod label that held the Job's name before
+	// Kubernetes 1.27. It is still set, along with [NameLabel].
+	LegacyNameLabel = "job-name"
+	// ControllerUIDLabel is the pod label that holds the UID of the pod's Job.
+	// The Job's generated selector matches this label.
+	ControllerUIDLabel = "batch.kubernetes.io/controller-uid"
+	// LegacyControllerUIDLabel is the pod label that held the Job's UID before
+	// Kubernetes 1.27. It is still set, along with [ControllerUIDLabel].
 	LegacyControllerUIDLabel = "controller-uid"
 
-	// These annotations are set on the pods of an Indexed Job.
-	// CompletionIndexAnnotation holds the index and is also set as a label. The
-	// other two hold the number of earlier failures of the index that were
-	// counted, and the number that the podFailurePolicy ignored.
-	CompletionIndexAnnotation          = "batch.kubernetes.io/job-completion-index"
-	IndexFailureCountAnnotation        = "batch.kubernetes.io/job-index-failure-count"
+	// CompletionIndexAnnotation is the annotation that holds the completion
+	// index of a pod in an Indexed Job. The pod also has a label with the same
+	// key and value.
+	CompletionIndexAnnotation = "batch.kubernetes.io/job-completion-index"
+	// IndexFailureCountAnnotation is the pod annotation that holds how many
+	// earlier failures of the pod's index count toward
+	// spec.backoffLimitPerIndex.
+	IndexFailureCountAnnotation = "batch.kubernetes.io/job-index-failure-count"
+	// IndexIgnoredFailureCountAnnotation is the pod annotation that holds how
+	// many earlier failures of the pod's index the podFailurePolicy ignored.
 	IndexIgnoredFailureCountAnnotation = "batch.kubernetes.io/job-index-ignored-failure-count"
 
 	// ControllerName is the value of spec.managedBy that names the built-in
@@ -209,8 +217,9 @@ type SuccessPolicyRule struct {
 	// SucceededIndexes lists the indexes that the rule considers, such as
 	// "1,3-5". If it is nil, the rule considers all indexes.
 	SucceededIndexes *string `json:"succeededIndexes,omitempty"`
-	// SucceededCount is how many of the considered indexes must succeed. If it
-	// is nil, all of SucceededIndexes must succeed.
+	// SucceededCount is how many indexes must succeed. If SucceededIndexes is
+	// set, only the indexes listed there count. If SucceededCount is nil, all
+	// of the listed indexes must succeed.
 	SucceededCount *int32 `json:"succeededCount,omitempty"`
 }
 
@@ -284,11 +293,12 @@ const (
 
 // Condition is one condition of a Job. Times are whole seconds.
 type Condition struct {
-	// Type is unique among the conditions of a Job. Only Suspended may be False.
+	// Type is unique among the conditions of a Job. Status is True, except that
+	// a Suspended condition may also be False.
 	Type   ConditionType          `json:"type"`
 	Status jobsim.ConditionStatus `json:"status"`
-	// LastProbeTime and LastTransitionTime are both when the controller wrote
-	// the condition.
+	// LastProbeTime and LastTransitionTime both hold the time at which the
+	// controller wrote the condition.
 	LastProbeTime      time.Time `json:"lastProbeTime,omitzero"`
 	LastTransitionTime time.Time `json:"lastTransitionTime,omitzero"`
 	// Reason is a short machine-readable cause, and Message is the

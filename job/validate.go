@@ -14,7 +14,8 @@ import (
 // errors about labels and annotations are sorted by key.
 //
 // The Job must have its name, namespace and UID. Call [Job.SetDefaults] and
-// [Job.PrepareForCreate] first, or use [Job.Prepare], which does all of this.
+// [Job.PrepareForCreate] first, or use [Job.Prepare], which performs these
+// steps and validates the Job.
 func Validate(j *Job) []*jobsim.FieldError {
 	if j == nil {
 		return field.Nil("Job")
@@ -98,8 +99,8 @@ func (s *Spec) isIndexed() bool { return s.CompletionMode != nil && *s.Completio
 // errors. It checks everything except the selector (upstream: validateJobSpec).
 // Field paths in the errors are relative to the spec, such as "completions".
 //
-// For a creation, pass nil as old. For an update, pass the previous spec, so
-// that values which the API server accepted before remain valid.
+// The old argument is nil for a new object. For an update it is the previous
+// spec, so that values which the API server accepted before remain valid.
 //
 // Use it for a resource that creates Jobs from a template, as a CronJob does.
 // The resource's webhook can then reject a template that would only produce

@@ -9,11 +9,11 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ValidateStatusUpdate validates a status update from old to j and returns its
-// errors, or nil if the update is valid. Both Jobs must have the stored spec
-// and metadata. The errors have the API server's wording and order (upstream:
-// ValidateJobStatusUpdate in pkg/apis/batch/validation, with the options of
-// jobStatusStrategy).
+// ValidateStatusUpdate validates the change from the status of the stored Job
+// (old) to the status of j, and returns its errors, or nil if the update is
+// valid. Both Jobs must have the stored spec and metadata. The errors have the
+// API server's wording and order (upstream: ValidateJobStatusUpdate in
+// pkg/apis/batch/validation, with the options of jobStatusStrategy).
 //
 // The API server validates status updates from every controller, including the
 // built-in one. Most checks apply only to changed fields, so an existing

@@ -5,10 +5,10 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ValidateUpdate validates an update from old to j and returns its errors, or
-// nil if the update is valid. The errors have the API server's wording and
-// order, without duplicates (upstream: rest.BeforeUpdate, and ValidateJobUpdate
-// in pkg/apis/batch/validation).
+// ValidateUpdate validates an update that replaces the stored Job (old) with j,
+// and returns its errors, or nil if the update is valid. The errors have the
+// API server's wording and order, without duplicates (upstream:
+// rest.BeforeUpdate, and ValidateJobUpdate in pkg/apis/batch/validation).
 //
 // Call [Job.SetDefaults] and [Job.PrepareForUpdate] first. ValidateUpdate does
 // not repeat the creation-time checks of the metadata and the generated

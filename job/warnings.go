@@ -29,7 +29,7 @@ func Warnings(j *Job) []string {
 }
 
 // UpdateWarnings returns the warnings that the API server sends when j replaces
-// old. Call [Job.PrepareForUpdate] first (upstream:
+// the stored Job (old). Call [Job.PrepareForUpdate] first (upstream:
 // jobStrategy.WarningsOnUpdate).
 func UpdateWarnings(j, old *Job) []string {
 	if j == nil || old == nil {
@@ -42,9 +42,9 @@ func UpdateWarnings(j, old *Job) []string {
 }
 
 // SpecWarnings returns the API server's warnings for a Job spec (upstream:
-// WarningsForJobSpec). path is the spec's field path, such as "spec" or
-// "spec.jobTemplate.spec". Use it with [ValidateTemplateSpec] for a resource
-// that contains a Job template.
+// WarningsForJobSpec). The path argument is the spec's field path, such as
+// "spec" or "spec.jobTemplate.spec". Use it with [ValidateTemplateSpec] for a
+// resource that contains a Job template.
 func SpecWarnings(path string, s *Spec) []string {
 	if s == nil {
 		return nil

@@ -55,7 +55,8 @@ func (j *Job) WithMaxFailedIndexes(n int32) *Job {
 	return j.with(func(s *Spec) { s.MaxFailedIndexes = &n })
 }
 
-// WithSuspend returns a copy of j that is suspended or not. A suspended Job runs no pods.
+// WithSuspend returns a copy of j with spec.suspend set to the given value. A
+// suspended Job runs no pods.
 func (j *Job) WithSuspend(suspend bool) *Job {
 	return j.with(func(s *Spec) { s.Suspend = &suspend })
 }
@@ -74,14 +75,15 @@ func (j *Job) WithContainer(name, image string, command ...string) *Job {
 	})
 }
 
-// WithInitContainer returns a copy of j with one more init container, which must succeed before
-// the containers start. The command is optional.
+// WithInitContainer returns a copy of j with one more init container, which
+// must succeed before the regular containers start. The command is optional.
 func (j *Job) WithInitContainer(name, image string, command ...string) *Job {
 	return j.withInit(pod.Container{Name: name, Image: image, Command: command})
 }
 
-// WithSidecar returns a copy of j with one more native sidecar: an init container that keeps
-// running until the containers have ended. The command is optional.
+// WithSidecar returns a copy of j with one more native sidecar: an init
+// container that keeps running until the regular containers have ended. The
+// command is optional.
 func (j *Job) WithSidecar(name, image string, command ...string) *Job {
 	return j.withInit(pod.Container{Name: name, Image: image, Command: command, RestartPolicy: new(pod.RestartAlways)})
 }

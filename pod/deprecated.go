@@ -7,9 +7,11 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ValidateTemplateUpdate returns an error if the Job template at path, such as "spec.template",
-// differs from old. If mutable is set, the labels, the annotations, the scheduling directives and
-// the resources of containers may differ.
+// ValidateTemplateUpdate returns an error if a Job's pod template t differs
+// from the stored template (old). The path argument is the template's field
+// path, such as "spec.template". If the mutable argument is true, the labels,
+// the annotations, the scheduling directives and the resources of containers
+// may differ.
 //
 // Deprecated: Use job.ValidateUpdate, which also decides whether the template is mutable.
 func ValidateTemplateUpdate(t, old *Template, path string, mutable bool) []*jobsim.FieldError {

@@ -12,23 +12,31 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ExtraSpec holds the fields of a pod spec that the simulation does not act on. They are stored,
-// validated, copied to pods and compared on updates like any other field. In JSON they are fields
-// of the spec itself.
+// ExtraSpec holds the pod spec fields that have no effect on the simulation,
+// such as volumes and DNS settings. They are still stored, validated, copied to
+// pods and compared on updates. In JSON they appear directly in the pod spec,
+// not in a nested object.
 //
-// A field with a "default" tag is left empty if it is not set, and then compares equal to that value.
+// Some fields have their Kubernetes default in a `default` struct tag. If such
+// a field is unset, it stays empty, but comparisons treat it as having the
+// default value.
 type ExtraSpec struct {
-	// Volumes are the volumes that containers may mount. They are assumed to mount at once.
+	// Volumes lists the volumes that containers may mount. The simulation
+	// assumes that mounting takes no time.
 	Volumes []Volume `json:"volumes,omitempty"`
-	// ServiceAccountName is the identity of the pod. DeprecatedServiceAccount is its old name;
-	// defaulting makes the two equal.
+	// ServiceAccountName names the service account that the pod runs as.
+	// DeprecatedServiceAccount is an older field with the same meaning, and
+	// defaulting makes both fields equal.
 	ServiceAccountName           string                 `json:"serviceAccountName,omitempty"`
 	DeprecatedServiceAccount     string                 `json:"serviceAccount,omitempty"`
 	AutomountServiceAccountToken *bool                  `json:"automountServiceAccountToken,omitempty"`
 	ImagePullSecrets             []LocalObjectReference `json:"imagePullSecrets,omitempty"`
-	// SecurityContext applies to all containers.
+	// SecurityContext holds the security settings for all containers of the
+	// pod.
 	SecurityContext *PodSecurityContext `json:"securityContext,omitempty" default:"{}"`
-	// HostNetwork, HostPID, HostIPC and HostUsers select the node's namespaces. A nil HostUsers means true.
+	// HostNetwork, HostPID, HostIPC and HostUsers make the pod use the node's
+	// network, process, IPC and user namespaces. If HostUsers is nil, it counts
+	// as true.
 	HostNetwork           bool  `json:"hostNetwork,omitempty"`
 	HostPID               bool  `json:"hostPID,omitempty"`
 	HostIPC               bool  `json:"hostIPC,omitempty"`
@@ -42,7 +50,8 @@ type ExtraSpec struct {
 	HostnameOverride   *string     `json:"hostnameOverride,omitempty"`
 	HostAliases        []HostAlias `json:"hostAliases,omitempty"`
 	EnableServiceLinks *bool       `json:"enableServiceLinks,omitempty"`
-	// SchedulerName and the six fields that follow it affect scheduling in a
+	// SchedulerName, Priority, PreemptionPolicy, RuntimeClassName,
+	// TopologySpreadConstraints, Overhead and Resources affect scheduling in a
 	// real cluster, but not in the simulation.
 	SchedulerName             string                     `json:"schedulerName,omitempty" default:"default-scheduler"`
 	Priority                  *int32                     `json:"priority,omitempty"`
@@ -51,14 +60,16 @@ type ExtraSpec struct {
 	TopologySpreadConstraints []TopologySpreadConstraint `json:"topologySpreadConstraints,omitempty"`
 	Overhead                  ResourceList               `json:"overhead,omitempty"`
 	Resources                 *ResourceRequirements      `json:"resources,omitempty"`
-	// ResourceClaims, ReadinessGates and OS are not validated. EphemeralContainers must be empty.
+	// ResourceClaims, ReadinessGates and OS are stored as raw JSON and are not
+	// validated. EphemeralContainers must be empty.
 	ResourceClaims      RawJSON `json:"resourceClaims,omitempty"`
 	ReadinessGates      RawJSON `json:"readinessGates,omitempty"`
 	OS                  RawJSON `json:"os,omitempty"`
 	EphemeralContainers RawJSON `json:"ephemeralContainers,omitempty"`
 }
 
-// ExtraContainer holds the fields of a container that the simulation does not act on. See [ExtraSpec].
+// ExtraContainer holds the fields of a container that have no effect on the
+// simulation, such as ports and volume mounts. See [ExtraSpec].
 type ExtraContainer struct {
 	// Ports are the ports that the container listens on.
 	Ports []ContainerPort `json:"ports,omitempty"`
@@ -67,7 +78,8 @@ type ExtraContainer struct {
 	// VolumeMounts and VolumeDevices refer to the volumes of the pod by name.
 	VolumeMounts  []VolumeMount  `json:"volumeMounts,omitempty"`
 	VolumeDevices []VolumeDevice `json:"volumeDevices,omitempty"`
-	// TerminationMessagePolicy is File or FallbackToLogsOnError.
+	// TerminationMessagePolicy selects the source of the container's
+	// termination message. It is File or FallbackToLogsOnError.
 	TerminationMessagePolicy string `json:"terminationMessagePolicy,omitempty" default:"File"`
 	TerminationMessagePath   string `json:"terminationMessagePath,omitempty" default:"/dev/termination-log"`
 	// SecurityContext overrides the security context of the pod.
@@ -76,13 +88,15 @@ type ExtraContainer struct {
 	Stdin     bool `json:"stdin,omitempty"`
 	StdinOnce bool `json:"stdinOnce,omitempty"`
 	TTY       bool `json:"tty,omitempty"`
-	// ResizePolicy is not validated.
+	// ResizePolicy says whether a change of resources restarts the container.
+	// It is stored as raw JSON and is not validated.
 	ResizePolicy RawJSON `json:"resizePolicy,omitempty"`
 }
 
 // ContainerPort is a port that a container listens on.
 type ContainerPort struct {
-	// Name is optional. If set, it must be unique within the container.
+	// Name is an optional name for the port. If set, it must be unique within
+	// the container.
 	Name          string `json:"name,omitempty"`
 	HostPort      int32  `json:"hostPort,omitempty"`
 	ContainerPort int32  `json:"containerPort"`
@@ -93,7 +107,8 @@ type ContainerPort struct {
 
 // DNSConfig adds to the resolver configuration of a pod.
 type DNSConfig struct {
-	// Nameservers has at most 3 IP addresses, and Searches at most 32 domains.
+	// Nameservers lists at most 3 IP addresses of DNS servers. Searches lists
+	// at most 32 DNS search domains.
 	Nameservers []string    `json:"nameservers,omitempty"`
 	Searches    []string    `json:"searches,omitempty"`
 	Options     []DNSOption `json:"options,omitempty"`
@@ -101,7 +116,7 @@ type DNSConfig struct {
 
 // DNSOption is a resolver option, such as ndots.
 type DNSOption struct {
-	// Name is required.
+	// Name is the name of the resolver option, such as ndots. It is required.
 	Name  string  `json:"name,omitempty"`
 	Value *string `json:"value,omitempty"`
 }
@@ -115,14 +130,19 @@ type HostAlias struct {
 
 // TopologySpreadConstraint limits how unevenly pods are spread over groups of nodes.
 type TopologySpreadConstraint struct {
-	// MaxSkew is the largest difference in matching pods between two values of the node label TopologyKey.
+	// MaxSkew is the largest allowed difference in the number of matching pods
+	// between two groups of nodes. Nodes form a group if they have the same
+	// value for the label that TopologyKey names.
 	MaxSkew     int32  `json:"maxSkew"`
 	TopologyKey string `json:"topologyKey"`
-	// WhenUnsatisfiable is DoNotSchedule or ScheduleAnyway.
+	// WhenUnsatisfiable says what to do with a pod that would violate the
+	// constraint. It is DoNotSchedule or ScheduleAnyway.
 	WhenUnsatisfiable string                `json:"whenUnsatisfiable"`
 	LabelSelector     *jobsim.LabelSelector `json:"labelSelector,omitempty"`
 	MinDomains        *int32                `json:"minDomains,omitempty"`
-	// NodeAffinityPolicy and NodeTaintsPolicy are Honor or Ignore.
+	// NodeAffinityPolicy and NodeTaintsPolicy say whether the pod's node
+	// affinity and the nodes' taints limit which nodes are counted. Each is
+	// Honor or Ignore.
 	NodeAffinityPolicy *string  `json:"nodeAffinityPolicy,omitempty"`
 	NodeTaintsPolicy   *string  `json:"nodeTaintsPolicy,omitempty"`
 	MatchLabelKeys     []string `json:"matchLabelKeys,omitempty"`
@@ -161,7 +181,8 @@ type (
 	plainContainer Container
 )
 
-// MarshalJSON writes the fields of s and s.Extra as one object.
+// MarshalJSON encodes the pod spec as one flat JSON object that includes the
+// fields of s.Extra.
 func (s Spec) MarshalJSON() ([]byte, error) {
 	return marshal(struct {
 		plainSpec
@@ -169,12 +190,14 @@ func (s Spec) MarshalJSON() ([]byte, error) {
 	}{plainSpec(s), s.Extra})
 }
 
-// UnmarshalJSON reads the fields of s and s.Extra from one object.
+// UnmarshalJSON decodes a pod spec from one flat JSON object. The fields that
+// belong to [ExtraSpec] are stored in s.Extra.
 func (s *Spec) UnmarshalJSON(data []byte) error {
 	return unmarshalWithExtra(data, (*plainSpec)(s), &s.Extra)
 }
 
-// MarshalJSON writes the fields of c and c.Extra as one object.
+// MarshalJSON encodes the container as one flat JSON object that includes the
+// fields of c.Extra.
 func (c Container) MarshalJSON() ([]byte, error) {
 	return marshal(struct {
 		plainContainer
@@ -182,7 +205,8 @@ func (c Container) MarshalJSON() ([]byte, error) {
 	}{plainContainer(c), c.Extra})
 }
 
-// UnmarshalJSON reads the fields of c and c.Extra from one object.
+// UnmarshalJSON decodes a container from one flat JSON object. The fields that
+// belong to [ExtraContainer] are stored in c.Extra.
 func (c *Container) UnmarshalJSON(data []byte) error {
 	return unmarshalWithExtra(data, (*plainContainer)(c), &c.Extra)
 }

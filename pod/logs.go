@@ -8,9 +8,10 @@ import (
 // LogRun returns the number of the container run whose log kubectl logs would
 // show. The first run is 1, and each restart begins a new run.
 //
-// LogRun selects the latest run that has started or, if previous is true, the
-// run in the container's lastState. While the container waits to be restarted,
-// these are the same run.
+// LogRun selects the latest run that has started. If the previous argument is
+// true, as with kubectl logs --previous, it selects the run in the container's
+// lastState. While the container waits to be restarted, both choices give the
+// same run.
 //
 // If there is no such run, LogRun returns the kubelet's error, which the API
 // server reports as BadRequest (upstream: validateContainerLogStatus).

@@ -73,8 +73,8 @@ func (q Quantity) String() string {
 // otherwise. A malformed quantity counts as 0.
 func (q Quantity) Cmp(other Quantity) int { return q.amount().nano.Cmp(other.amount().nano) }
 
-// IsSame reports whether text denotes the same amount as q, such as "1" and
-// "1000m". Object comparisons use it to ignore differences in notation.
+// IsSame reports whether the given string denotes the same amount as q, as do
+// "1" and "1000m". Object comparisons use it to ignore differences in notation.
 func (q Quantity) IsSame(text string) bool { return q.Cmp(Quantity(text)) == 0 }
 
 // amount is the quantity as a number.

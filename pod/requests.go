@@ -70,8 +70,8 @@ func (q Quantity) plus(other Quantity) Quantity {
 // than that (upstream: Quantity.Value).
 func (q Quantity) Value() int64 { return q.in(nanosInOne) }
 
-// MilliValue is like [Quantity.Value] but returns thousandths, the unit in
-// which CPU is counted.
+// MilliValue returns q in thousandths, rounded up, or math.MaxInt64 if the
+// result is larger than that. For example, half a CPU gives 500.
 func (q Quantity) MilliValue() int64 { return q.in(nanosInMilli) }
 
 func (q Quantity) in(unit *big.Int) int64 {

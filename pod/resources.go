@@ -14,13 +14,15 @@ type ResourceRequirements struct {
 	// limit.
 	Limits   ResourceList `json:"limits,omitempty"`
 	Requests ResourceList `json:"requests,omitempty"`
-	// Claims names resource claims of the pod. It is not validated.
+	// Claims names the entries of the pod's resourceClaims that the container
+	// uses. It is not validated.
 	Claims []ResourceClaim `json:"claims,omitempty"`
 }
 
 // ResourceClaim refers to an entry of the pod's resourceClaims.
 type ResourceClaim struct {
-	// Name is the name of the entry. Request optionally selects one request of the claim.
+	// Name names an entry of the pod's resourceClaims. Request optionally
+	// selects one request of that claim.
 	Name    string `json:"name"`
 	Request string `json:"request,omitempty"`
 }

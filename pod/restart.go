@@ -67,8 +67,9 @@ func (c *Container) RestartsAllContainers(exitCode int32) bool {
 }
 
 // AllContainersCouldRestart reports whether any container has a
-// RestartAllContainers rule. If so, every container may run again, regardless
-// of how it exited (upstream: podutil.AllContainersCouldRestart).
+// RestartAllContainers rule. If so, any container of the pod may be started
+// again, even after it has succeeded (upstream:
+// podutil.AllContainersCouldRestart).
 func (s *Spec) AllContainersCouldRestart() bool {
 	if s == nil {
 		return false

@@ -90,8 +90,10 @@ type Spec struct {
 	// SchedulingGates keep the pod from being scheduled until all of them have
 	// been removed (KEP-3521).
 	SchedulingGates []SchedulingGate `json:"schedulingGates,omitempty"`
-	// Extra holds all other fields, or is nil if none is set. The pods of a Job
-	// share it with the template, so change it only on a copy.
+	// Extra holds the pod spec fields that have no effect on the simulation,
+	// such as volumes. It is nil if none of them is set. The pods of a Job
+	// share one ExtraSpec with the Job's template, so copy it before changing
+	// it.
 	Extra *ExtraSpec `json:"-" inline:"true" default:"{}"`
 }
 
@@ -104,7 +106,8 @@ type Container struct {
 	Image string `json:"image,omitempty"`
 	// Command overrides the image's entrypoint, and Args overrides its
 	// arguments. Command, Args, WorkingDir and Env are stored, but nothing is
-	// executed. In a simulation, the workload decides how the container behaves.
+	// executed. In a simulation, the workload, which is a script of run times
+	// and exit codes, decides how the container behaves.
 	Command    []string `json:"command,omitempty"`
 	Args       []string `json:"args,omitempty"`
 	WorkingDir string   `json:"workingDir,omitempty"`
@@ -140,7 +143,9 @@ type Container struct {
 	// Lifecycle holds the container's hooks. An init container may have hooks only if it
 	// is a sidecar.
 	Lifecycle *Lifecycle `json:"lifecycle,omitempty"`
-	// Extra holds all other fields, or is nil if none is set. See [Spec.Extra].
+	// Extra holds the container fields that have no effect on the simulation,
+	// such as ports. It is nil if none of them is set. Pods may share it with
+	// their template, so copy it before changing it.
 	Extra *ExtraContainer `json:"-" inline:"true" default:"{}"`
 }
 
@@ -182,8 +187,8 @@ const (
 	Succeeded Phase = "Succeeded"
 	// Failed means that the pod has finished without succeeding.
 	Failed Phase = "Failed"
-	// Unknown is no longer set by Kubernetes, but older tools still use it when
-	// they sort pods.
+	// Unknown is an obsolete pod phase. Kubernetes no longer sets it, but older
+	// tools still use it when they sort pods.
 	Unknown Phase = "Unknown"
 )
 
@@ -224,7 +229,8 @@ type Condition struct {
 	// condition was set (KEP-5067).
 	ObservedGeneration int64                  `json:"observedGeneration,omitempty"`
 	Status             jobsim.ConditionStatus `json:"status"`
-	// LastProbeTime is never set by Kubernetes, which writes null.
+	// LastProbeTime is unused for pod conditions. Kubernetes never sets it, so
+	// it appears as null in JSON.
 	LastProbeTime *time.Time `json:"lastProbeTime"`
 	// LastTransitionTime is the time when Status last changed, in whole seconds.
 	LastTransitionTime time.Time `json:"lastTransitionTime,omitzero"`
@@ -322,7 +328,8 @@ type ContainerStateTerminated struct {
 	// ExitCode is the exit code of the process, which is 0 on success. If a
 	// signal killed the process, it is 128 plus the signal number.
 	ExitCode int32 `json:"exitCode"`
-	// Signal is not set by today's container runtimes.
+	// Signal is the signal that ended the process. Current container runtimes
+	// do not set it.
 	Signal int32 `json:"signal,omitempty"`
 	// Reason is a machine-readable cause, such as Completed, Error, OOMKilled or
 	// StartError. Message is the container's termination message, or explains

@@ -2,7 +2,8 @@ package pod
 
 // EnvVar is one variable of a container's environment.
 type EnvVar struct {
-	// Name is required. References of the form $(NAME) in Value are not expanded.
+	// Name is the variable's name and is required. Value is its value. jobsim
+	// does not expand references of the form $(NAME) in Value.
 	Name  string `json:"name"`
 	Value string `json:"value,omitempty"`
 	// ValueFrom, if set, supplies the value instead of Value.
@@ -11,7 +12,8 @@ type EnvVar struct {
 
 // EnvVarSource is the source of a variable's value. Exactly one field must be set.
 type EnvVarSource struct {
-	// FieldRef selects a field of the pod, and ResourceFieldRef a request or limit of a container.
+	// FieldRef selects a field of the pod, and ResourceFieldRef selects a
+	// resource request or limit of a container.
 	FieldRef         *ObjectFieldSelector   `json:"fieldRef,omitempty"`
 	ResourceFieldRef *ResourceFieldSelector `json:"resourceFieldRef,omitempty"`
 	// ConfigMapKeyRef and SecretKeyRef select a key of a ConfigMap or Secret.
@@ -35,14 +37,16 @@ type ResourceFieldSelector struct {
 	// ContainerName selects the container. It is required in a downward API
 	// volume and optional in an environment variable.
 	ContainerName string `json:"containerName,omitempty"`
-	// Resource is a name such as limits.cpu, and Divisor the unit of the value.
+	// Resource names the request or limit, such as limits.cpu. Divisor is the
+	// unit in which its value is reported.
 	Resource string   `json:"resource"`
 	Divisor  Quantity `json:"divisor,omitempty"`
 }
 
 // KeySelector names a key of a ConfigMap or Secret.
 type KeySelector struct {
-	// Name and Key are required.
+	// Name names the ConfigMap or Secret, and Key selects one of its keys. Both
+	// are required.
 	Name     string `json:"name,omitempty"`
 	Key      string `json:"key"`
 	Optional *bool  `json:"optional,omitempty"`
@@ -50,7 +54,8 @@ type KeySelector struct {
 
 // FileKeySelector names a key in a file of KEY=VALUE lines.
 type FileKeySelector struct {
-	// VolumeName, Path and Key are required.
+	// VolumeName and Path locate the file, and Key selects a line in it. All
+	// three are required.
 	VolumeName string `json:"volumeName"`
 	Path       string `json:"path"`
 	Key        string `json:"key"`
@@ -59,7 +64,8 @@ type FileKeySelector struct {
 
 // EnvFromSource turns all keys of a ConfigMap or Secret into variables.
 type EnvFromSource struct {
-	// Prefix is put in front of each key.
+	// Prefix is prepended to each key of the ConfigMap or Secret to form the
+	// variable's name.
 	Prefix string `json:"prefix,omitempty"`
 	// Exactly one of ConfigMapRef and SecretRef must be set.
 	ConfigMapRef *EnvReference `json:"configMapRef,omitempty"`
@@ -68,7 +74,7 @@ type EnvFromSource struct {
 
 // EnvReference names the ConfigMap or Secret of an [EnvFromSource].
 type EnvReference struct {
-	// Name is required.
+	// Name names the ConfigMap or Secret. It is required.
 	Name     string `json:"name,omitempty"`
 	Optional *bool  `json:"optional,omitempty"`
 }

@@ -7,7 +7,8 @@ import (
 
 // Probe describes a startup, liveness or readiness check. Exactly one of Exec,
 // HTTPGet, TCPSocket and GRPC must be set. In a simulation the check is not
-// executed, and the container's workload decides its result.
+// executed, and its result comes from the container's scripted behavior (its
+// workload).
 type Probe struct {
 	// Exec runs a command, HTTPGet sends an HTTP request, TCPSocket opens a
 	// connection, and GRPC calls the gRPC health service.

@@ -147,7 +147,8 @@ type NodeAffinity struct {
 
 // NodeSelector matches a node if at least one of its terms matches.
 type NodeSelector struct {
-	// NodeSelectorTerms has at least one term.
+	// NodeSelectorTerms lists alternatives, of which a node must match at least
+	// one. It must not be empty.
 	NodeSelectorTerms []NodeSelectorTerm `json:"nodeSelectorTerms"`
 }
 
@@ -185,10 +186,10 @@ const (
 	// NodeSelectorDoesNotExist matches nodes that do not have the label.
 	NodeSelectorDoesNotExist NodeSelectorOperator = "DoesNotExist"
 	// NodeSelectorGt matches nodes whose label is an integer greater than the
-	// single listed value.
+	// requirement's only value.
 	NodeSelectorGt NodeSelectorOperator = "Gt"
 	// NodeSelectorLt matches nodes whose label is an integer less than the
-	// single listed value.
+	// requirement's only value.
 	NodeSelectorLt NodeSelectorOperator = "Lt"
 )
 

@@ -6,7 +6,9 @@ import "github.com/jobsim/jobsim"
 type Volume struct {
 	// Name is a DNS label that is unique in the pod.
 	Name string `json:"name"`
-	// EmptyDir through Image are the common volume sources, which have Go types.
+	// EmptyDir, HostPath, Secret, ConfigMap, PersistentVolumeClaim, NFS,
+	// DownwardAPI, Projected, CSI, Ephemeral and Image are the common volume
+	// sources. At most one source of a Volume may be set.
 	EmptyDir              *EmptyDirVolume    `json:"emptyDir,omitempty"`
 	HostPath              *HostPathVolume    `json:"hostPath,omitempty"`
 	Secret                *SecretVolume      `json:"secret,omitempty"`
@@ -18,7 +20,8 @@ type Volume struct {
 	CSI                   *CSIVolume         `json:"csi,omitempty"`
 	Ephemeral             *EphemeralVolume   `json:"ephemeral,omitempty"`
 	Image                 *ImageVolume       `json:"image,omitempty"`
-	// GitRepo and the sources below it are only checked for required fields.
+	// GitRepo, like every volume source of type [RawJSON], is stored as JSON
+	// text. Validation checks only that its required fields are set.
 	GitRepo              RawJSON `json:"gitRepo,omitempty"`
 	GCEPersistentDisk    RawJSON `json:"gcePersistentDisk,omitempty"`
 	AWSElasticBlockStore RawJSON `json:"awsElasticBlockStore,omitempty"`
@@ -42,42 +45,48 @@ type Volume struct {
 
 // EmptyDirVolume is a directory that lives as long as the pod.
 type EmptyDirVolume struct {
-	// Medium is empty for the node's disk, or Memory.
+	// Medium selects where the directory is stored. It is "Memory", or empty
+	// for the node's disk.
 	Medium    string   `json:"medium,omitempty"`
 	SizeLimit Quantity `json:"sizeLimit,omitempty"`
 }
 
 // HostPathVolume is a file or directory of the node.
 type HostPathVolume struct {
-	// Path is required. Type, such as Directory, specifies the kind of file that
-	// must exist at Path.
+	// Path is the path on the node and is required. Type, such as Directory,
+	// specifies the kind of file that must exist at Path.
 	Path string  `json:"path"`
 	Type *string `json:"type,omitempty"`
 }
 
 // SecretVolume holds the keys of a Secret as files.
 type SecretVolume struct {
-	// SecretName is required. Without Items, all keys are used.
+	// SecretName names the Secret and is required. Items selects the keys that
+	// become files. If Items is empty, all keys are used.
 	SecretName string      `json:"secretName,omitempty"`
 	Items      []KeyToPath `json:"items,omitempty"`
-	// DefaultMode ranges from 0 to 0777. The default is 0644.
+	// DefaultMode holds the default permission bits of the files, from 0 to
+	// 0777. If it is nil, 0644 applies.
 	DefaultMode *int32 `json:"defaultMode,omitempty"`
 	Optional    *bool  `json:"optional,omitempty"`
 }
 
 // ConfigMapVolume holds the keys of a ConfigMap as files.
 type ConfigMapVolume struct {
-	// Name is required. Without Items, all keys are used.
+	// Name names the ConfigMap and is required. Items selects the keys that
+	// become files. If Items is empty, all keys are used.
 	Name  string      `json:"name,omitempty"`
 	Items []KeyToPath `json:"items,omitempty"`
-	// DefaultMode ranges from 0 to 0777. The default is 0644.
+	// DefaultMode holds the default permission bits of the files, from 0 to
+	// 0777. If it is nil, 0644 applies.
 	DefaultMode *int32 `json:"defaultMode,omitempty"`
 	Optional    *bool  `json:"optional,omitempty"`
 }
 
 // KeyToPath maps a key to a file in a volume.
 type KeyToPath struct {
-	// Key is required, and Path must be relative.
+	// Key is a key of the Secret or ConfigMap and is required. Path is the
+	// relative path of the file that holds the key's value.
 	Key  string `json:"key"`
 	Path string `json:"path"`
 	Mode *int32 `json:"mode,omitempty"`
@@ -85,14 +94,16 @@ type KeyToPath struct {
 
 // ClaimVolume is the volume of a PersistentVolumeClaim.
 type ClaimVolume struct {
-	// ClaimName is required. The claim is assumed to be bound.
+	// ClaimName names the PersistentVolumeClaim and is required. The simulation
+	// assumes that the claim is bound.
 	ClaimName string `json:"claimName"`
 	ReadOnly  bool   `json:"readOnly,omitempty"`
 }
 
 // NFSVolume is an NFS export.
 type NFSVolume struct {
-	// Server is required, and Path must be absolute.
+	// Server is the address of the NFS server and is required. Path is the
+	// absolute path of the export.
 	Server   string `json:"server"`
 	Path     string `json:"path"`
 	ReadOnly bool   `json:"readOnly,omitempty"`
@@ -100,14 +111,16 @@ type NFSVolume struct {
 
 // DownwardAPIVolume holds fields of the pod as files.
 type DownwardAPIVolume struct {
-	// Items are the files. DefaultMode ranges from 0 to 0777; the default is 0644.
+	// Items lists the files to create. DefaultMode holds their default
+	// permission bits, from 0 to 0777. If it is nil, 0644 applies.
 	Items       []DownwardAPIFile `json:"items,omitempty"`
 	DefaultMode *int32            `json:"defaultMode,omitempty"`
 }
 
 // DownwardAPIFile is a file that holds one field of the pod.
 type DownwardAPIFile struct {
-	// Path must be relative. Exactly one of FieldRef and ResourceFieldRef must be set.
+	// Path is the relative path of the file in the volume. Exactly one of
+	// FieldRef and ResourceFieldRef must be set.
 	Path             string                 `json:"path"`
 	FieldRef         *ObjectFieldSelector   `json:"fieldRef,omitempty"`
 	ResourceFieldRef *ResourceFieldSelector `json:"resourceFieldRef,omitempty"`
@@ -116,40 +129,48 @@ type DownwardAPIFile struct {
 
 // ProjectedVolume combines several sources in one directory.
 type ProjectedVolume struct {
-	// Sources must not use the same path twice. DefaultMode ranges from 0 to 0777; the default is 0644.
+	// Sources lists the sources of the files. No two files may have the same
+	// path. DefaultMode holds the files' default permission bits, from 0 to
+	// 0777. If it is nil, 0644 applies.
 	Sources     []VolumeProjection `json:"sources"`
 	DefaultMode *int32             `json:"defaultMode,omitempty"`
 }
 
 // VolumeProjection is one source of a [ProjectedVolume]. At most one field may be set.
 type VolumeProjection struct {
-	// Secret, ConfigMap and DownwardAPI work like the volumes of the same names.
+	// Secret, ConfigMap and DownwardAPI supply files from a Secret, a ConfigMap
+	// and the pod's own fields.
 	Secret              *KeysProjection        `json:"secret,omitempty"`
 	ConfigMap           *KeysProjection        `json:"configMap,omitempty"`
 	DownwardAPI         *DownwardAPIProjection `json:"downwardAPI,omitempty"`
 	ServiceAccountToken *TokenProjection       `json:"serviceAccountToken,omitempty"`
-	// ClusterTrustBundle and PodCertificate are not validated.
+	// ClusterTrustBundle and PodCertificate are stored as raw JSON and are not
+	// validated.
 	ClusterTrustBundle RawJSON `json:"clusterTrustBundle,omitempty"`
 	PodCertificate     RawJSON `json:"podCertificate,omitempty"`
 }
 
-// KeysProjection projects the keys of a Secret or ConfigMap.
+// KeysProjection adds the keys of a Secret or ConfigMap to a [ProjectedVolume]
+// as files.
 type KeysProjection struct {
-	// Name is required. Without Items, all keys are used.
+	// Name names the Secret or ConfigMap and is required. Items selects the
+	// keys that become files. If Items is empty, all keys are used.
 	Name     string      `json:"name,omitempty"`
 	Items    []KeyToPath `json:"items,omitempty"`
 	Optional *bool       `json:"optional,omitempty"`
 }
 
-// DownwardAPIProjection projects fields of the pod.
+// DownwardAPIProjection adds fields of the pod to a [ProjectedVolume] as files.
 type DownwardAPIProjection struct {
 	// Items lists the files to create.
 	Items []DownwardAPIFile `json:"items,omitempty"`
 }
 
-// TokenProjection projects a token of the pod's service account.
+// TokenProjection adds a token of the pod's service account to a
+// [ProjectedVolume] as a file.
 type TokenProjection struct {
-	// Audience is the intended recipient. ExpirationSeconds is at least 600; the default is 3600.
+	// Audience is the intended recipient of the token. ExpirationSeconds is the
+	// token's lifetime. It must be at least 600, and the default is 3600.
 	Audience          string `json:"audience,omitempty"`
 	ExpirationSeconds *int64 `json:"expirationSeconds,omitempty"`
 	Path              string `json:"path"`
@@ -157,7 +178,7 @@ type TokenProjection struct {
 
 // CSIVolume is an inline volume of a CSI driver.
 type CSIVolume struct {
-	// Driver is required.
+	// Driver names the CSI driver that provides the volume. It is required.
 	Driver               string                `json:"driver"`
 	ReadOnly             *bool                 `json:"readOnly,omitempty"`
 	FSType               *string               `json:"fsType,omitempty"`
@@ -165,9 +186,11 @@ type CSIVolume struct {
 	NodePublishSecretRef *LocalObjectReference `json:"nodePublishSecretRef,omitempty"`
 }
 
-// EphemeralVolume is the volume of a claim that is created for the pod.
+// EphemeralVolume is a volume backed by a PersistentVolumeClaim that is created
+// for the pod.
 type EphemeralVolume struct {
-	// VolumeClaimTemplate is required.
+	// VolumeClaimTemplate describes the PersistentVolumeClaim to create for the
+	// pod. It is required.
 	VolumeClaimTemplate *ClaimTemplate `json:"volumeClaimTemplate,omitempty"`
 }
 
@@ -180,7 +203,8 @@ type ClaimTemplate struct {
 
 // ClaimSpec is the spec of a PersistentVolumeClaim.
 type ClaimSpec struct {
-	// AccessModes and a storage request in Resources are required.
+	// AccessModes lists how the volume may be mounted, such as ReadWriteOnce.
+	// It is required, and so is a storage request in Resources.
 	AccessModes      []string              `json:"accessModes,omitempty"`
 	Selector         *jobsim.LabelSelector `json:"selector,omitempty"`
 	Resources        ClaimResources        `json:"resources,omitzero"`
@@ -189,14 +213,16 @@ type ClaimSpec struct {
 	// VolumeMode is Filesystem (the default) or Block.
 	VolumeMode                *string `json:"volumeMode,omitempty"`
 	VolumeAttributesClassName *string `json:"volumeAttributesClassName,omitempty"`
-	// DataSource and DataSourceRef are not validated.
+	// DataSource and DataSourceRef are stored as raw JSON and are not
+	// validated.
 	DataSource    RawJSON `json:"dataSource,omitempty"`
 	DataSourceRef RawJSON `json:"dataSourceRef,omitempty"`
 }
 
-// ClaimResources is the size of a claim.
+// ClaimResources specifies the storage size of a PersistentVolumeClaim.
 type ClaimResources struct {
-	// Limits and Requests use the resource name "storage".
+	// Limits and Requests hold the maximum and minimum size of the volume,
+	// under the resource name "storage".
 	Limits   ResourceList `json:"limits,omitempty"`
 	Requests ResourceList `json:"requests,omitempty"`
 }
@@ -213,14 +239,17 @@ type VolumeMount struct {
 	// Name is the name of a volume of the pod.
 	Name     string `json:"name"`
 	ReadOnly bool   `json:"readOnly,omitempty"`
-	// RecursiveReadOnly is Disabled, IfPossible or Enabled.
+	// RecursiveReadOnly says whether a read-only mount also makes the mounts
+	// below it read-only. It is Disabled, IfPossible or Enabled.
 	RecursiveReadOnly *string `json:"recursiveReadOnly,omitempty"`
-	// MountPath is required, and unique in the container.
+	// MountPath is the path in the container at which the volume is mounted. It
+	// is required and must be unique in the container.
 	MountPath string `json:"mountPath"`
 	// SubPath or SubPathExpr selects a relative path in the volume.
 	SubPath     string `json:"subPath,omitempty"`
 	SubPathExpr string `json:"subPathExpr,omitempty"`
-	// MountPropagation is None, HostToContainer or Bidirectional.
+	// MountPropagation says whether new mounts are shared between the node and
+	// the container. It is None, HostToContainer or Bidirectional.
 	MountPropagation *string `json:"mountPropagation,omitempty"`
 }
 

@@ -39,10 +39,10 @@ func Validate(p *Pod) []*jobsim.FieldError {
 // (upstream: ValidatePodTemplateSpec). Field paths are relative to the
 // template, such as spec.restartPolicy.
 //
-// For a create, old is nil. For an update, old is the stored template, and
-// invalid values that the API server tolerates in old are also tolerated in t.
-// If allowInvalidValues is true, pod selectors may contain invalid label values
-// even if old has none.
+// The old argument is nil for a new object, and is the stored template for an
+// update. Like the API server, an update accepts certain invalid values if the
+// stored template already has such values. If allowInvalidValues is true,
+// invalid label values in pod selectors are always accepted.
 //
 // Use ValidateTemplate for any kind that embeds a pod template. For example,
 // the webhook of a custom resource can reject a template early if the API

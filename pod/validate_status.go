@@ -7,10 +7,11 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ValidateStatusUpdate checks an update from old's status to p's status and
-// returns its field errors, or nil if it is valid. The errors have the same
-// order and wording as the API server's (upstream: ValidatePodStatusUpdate in
-// pkg/apis/core/validation). p must have the same spec and metadata as old.
+// ValidateStatusUpdate checks the change from the status of the stored pod
+// (old) to the status of p, and returns its field errors, or nil if it is
+// valid. The errors have the same order and wording as the API server's
+// (upstream: ValidatePodStatusUpdate in pkg/apis/core/validation). Both pods
+// must have the same spec and metadata.
 //
 // Like the API server, it does not validate the phase or the Status field of a
 // condition.

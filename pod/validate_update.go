@@ -8,9 +8,10 @@ import (
 	"github.com/jobsim/jobsim/internal/field"
 )
 
-// ValidateUpdate checks an update from the stored pod old to p and returns its
-// field errors (upstream: ValidatePodUpdate in pkg/apis/core/validation). Call
-// [Pod.SetDefaults] and [Pod.PrepareForUpdate] first.
+// ValidateUpdate checks an update that replaces the stored pod (old) with p,
+// and returns its field errors (upstream: ValidatePodUpdate in
+// pkg/apis/core/validation). Call [Pod.SetDefaults] and [Pod.PrepareForUpdate]
+// first.
 //
 // An update may change labels, annotations, finalizers and owner references,
 // and may remove scheduling gates. Any other change to the spec is an error.
@@ -40,9 +41,9 @@ func validateOnlyDeletedGates(errs *field.Errors, p field.Path, gates, old []Sch
 	}
 }
 
-// PrepareForUpdate copies the status from the stored pod old, because an update
-// cannot change it. If the spec has changed, it also increments the generation
-// (upstream: podStrategy.PrepareForUpdate).
+// PrepareForUpdate copies the status from the stored pod (old) to p, because an
+// ordinary update cannot change the status. If the spec has changed, it also
+// increments p's generation (upstream: podStrategy.PrepareForUpdate).
 func (p *Pod) PrepareForUpdate(old *Pod) {
 	if old == nil {
 		return

@@ -60,8 +60,9 @@ func Warnings(p *Pod) []string {
 // GetWarningsForPodTemplate). The API server sends them when the enclosing
 // object is created or its spec changes.
 //
-// path is the template's field path in that object, such as "spec.template".
-// Like [ValidateTemplate], it works for any kind that embeds a pod template.
+// The path argument is the template's field path in that object, such as
+// "spec.template". Like [ValidateTemplate], TemplateWarnings works for any kind
+// that embeds a pod template.
 func TemplateWarnings(path string, t *Template) []string {
 	if t == nil {
 		return nil

@@ -26,11 +26,12 @@ import (
 // [Cadence.NextRelist] returns. The zero Cadence relists at whole seconds and
 // has no jitter.
 type Cadence struct {
-	// Offset is how long after each whole second the node relists.
+	// Offset is how long after each whole second the kubelet polls the
+	// container runtime.
 	Offset time.Duration
-	// Jitter lengthens the wait before a retry, from not at all (0) to 50%
-	// (65535). The caller picks a new, uniformly random value for each point in
-	// time at which it calls Sync.
+	// Jitter lengthens the wait before a retry. A value of 0 adds nothing, and
+	// 65535 adds 50%. Pick a new, uniformly random value whenever you call
+	// [Kubelet.Sync] with a new time.
 	Jitter uint16
 	// Synced is the last time before Observation.Now at which the pod was
 	// synced, or zero if it has not been synced before.
@@ -45,16 +46,18 @@ const (
 	resyncInterval = time.Minute
 )
 
-// NextRelist returns the time of the first relist at or after t.
+// NextRelist returns the first time at or after t at which the kubelet polls
+// the container runtime. Kubernetes calls this poll a relist.
 func (c Cadence) NextRelist(t time.Time) time.Time {
 	offset := c.Offset % relistPeriod
 	return t.Add(relistPeriod - 1 - offset).Truncate(relistPeriod).Add(offset)
 }
 
-// RetryAfter returns the delay from now until a failed pod sync is retried.
-// left is the remaining back-off. It is capped at one minute before jitter is
-// added, so a longer back-off takes several syncs. The retry is rounded up to
-// the next relist (upstream: completeWork in the pod workers).
+// RetryAfter returns how long the kubelet waits before it retries a failed pod
+// sync. The arguments are the current time and the remaining back-off. The wait
+// is capped at one minute before jitter is added, so a longer back-off takes
+// several syncs. The wait is then extended to the kubelet's next poll of the
+// container runtime (upstream: completeWork in the pod workers).
 func (c Cadence) RetryAfter(now time.Time, left time.Duration) time.Duration {
 	wait := min(max(0, left), resyncInterval)
 	wait += wait / 2 * time.Duration(c.Jitter) >> 16

@@ -47,15 +47,16 @@ type Observation struct {
 	// generation and deletion fields.
 	//
 	// Sync uses Pod.Status to determine which events it has already reported.
-	// If you call Sync twice at the same time and store only the last status,
-	// give the second call a copy of the pod with the first Decision's status.
+	// If you call Sync again without storing the status, pass a copy of the pod
+	// that has the status from the previous [Decision].
 	Pod *pod.Pod
 	// Runs holds the state of each container: first the init containers, then
 	// the regular containers, in spec order. A container without an entry is
 	// treated as never started.
 	Runs []Run
-	// Rebooted must be set for the first Sync after the pod's sandbox was lost,
-	// as in a node reboot. All Runs must then have Former set.
+	// Rebooted must be true in the first call of [Kubelet.Sync] after the pod's
+	// sandbox was lost, as in a node reboot. [Run.Former] must then be true for
+	// every container.
 	Rebooted bool
 	// Eviction is set if the kubelet is evicting the pod, and is nil otherwise.
 	// Once set, pass it to every Sync until the pod has terminated.
@@ -87,25 +88,27 @@ const (
 	Pull ActionKind = iota + 1
 	// Start starts or restarts the container.
 	Start
-	// Stop stops the container. Send SIGTERM after Action.PreStop, and SIGKILL
-	// after a further Action.Grace.
+	// Stop stops the container. Wait for the duration [Action.PreStop] and send
+	// SIGTERM. Then wait for the duration [Action.Grace] and send SIGKILL.
 	Stop
-	// Replace stops a container that failed a probe, in the same way as Stop.
-	// The pod keeps running, and the container may be restarted. If the
-	// container has already exited since a Mark action, there is nothing to
-	// stop.
+	// Replace stops a container that failed a probe, with the same signals and
+	// delays as [Stop]. The pod keeps running, and the container may be
+	// restarted. If the container exited while it was waiting for its turn (see
+	// [Mark]), there is nothing to stop.
 	Replace
-	// Mark records that a container failed a probe at the same time as another
-	// container. Such containers are stopped one at a time, so its Replace
-	// action comes later.
+	// Mark records that a container failed a probe and must wait for its turn
+	// to be stopped. If several containers fail probes at once, the kubelet
+	// stops them one at a time. A later [Replace] action stops the marked
+	// container.
 	Mark
-	// Reset discards the run of an exited container when all containers of the
-	// pod restart. The container then starts as if for the first time, except
-	// that its restart count increases.
+	// Reset clears the recorded state of an exited container when all
+	// containers of the pod restart. The container then starts as if for the
+	// first time, except that its restart count increases.
 	Reset
-	// Abandon discards the pod's sandbox. Sync returns it for all containers
-	// together, and it takes effect immediately. The caller must then set
-	// Observation.Rebooted and call Sync again.
+	// Abandon discards the pod's sandbox, as a node reboot would.
+	// [Kubelet.Sync] returns one Abandon action for every container of the pod,
+	// and the actions take effect immediately. The caller must then set
+	// [Observation.Rebooted] and call Sync again.
 	Abandon
 )
 
@@ -116,18 +119,20 @@ type Action struct {
 	// Observation.Runs.
 	Kind      ActionKind
 	Container int
-	// PreStop, Grace and PodGraceSeconds apply to Stop and Replace. PreStop is
-	// how long the preStop hook runs before SIGTERM. Grace is the time from
-	// SIGTERM to SIGKILL, at least 2s. A container that is still starting may
-	// be aborted at once. PodGraceSeconds is the grace period of the whole pod,
-	// which Run.Apply saves in the Run.
+	// PreStop, Grace and PodGraceSeconds are set for [Stop] and [Replace]
+	// actions. PreStop is how long the preStop hook runs before SIGTERM. Grace
+	// is the time from SIGTERM to SIGKILL, at least 2s. The caller may skip
+	// both waits if the container is still starting. PodGraceSeconds is the
+	// grace period of the whole pod, which [Run.Apply] saves.
 	PreStop, Grace  time.Duration
 	PodGraceSeconds int64
-	// KeepsStarted applies to Start after a probe failure. If it is true, the
-	// new run counts as started until its startup probe first runs.
+	// KeepsStarted can be true for a [Start] action that restarts a container
+	// after a probe failure. The restarted container then counts as having
+	// passed its startup probe until that probe first runs.
 	KeepsStarted bool
-	// CrashLoop is the new back-off state for a Start, and ImagePull is the new
-	// back-off state for a Pull. Run.Apply saves them in the Run.
+	// CrashLoop is the container's new restart back-off state, set for a
+	// [Start] action. ImagePull is its new image pull back-off state, set for a
+	// [Pull] action. [Run.Apply] saves both.
 	CrashLoop backoff.Entry
 	ImagePull backoff.Entry
 }
@@ -161,18 +166,19 @@ type Decision struct {
 	IsStopping bool
 	// IsOver is true if the caller should stop probing the pod. That is the
 	// case once the pod has succeeded or failed, or is certain to fail when its
-	// containers stop. If the regular containers exit on their own, IsOver
-	// stays false until the sidecars have stopped.
+	// containers stop. A pod whose regular containers exit on their own is
+	// still probed until its sidecars have stopped.
 	IsOver bool
 	// Events lists the events to record on the pod, in order. A real kubelet
 	// repeats some events while a state lasts, but Sync reports each only when
 	// the state begins.
 	Events []jobsim.EventNote
 	// RequeueAfter is the delay until the next Sync if nothing changes before
-	// then. If it is 0, no timer is needed. One nanosecond means to sync again
-	// as soon as Status is stored.
+	// then. If it is 0, no timer is needed. If it is one nanosecond, call Sync
+	// again as soon as the new status is stored.
 	RequeueAfter time.Duration
-	// Why explains the decision. Each reason cites one of [Rules] and is
-	// reported when the rule starts to apply. Why is nil for a routine Sync.
+	// Why lists the reasons for the decision. Each reason cites a rule from
+	// [Rules], and appears only in the Sync in which that rule starts to apply.
+	// Why is nil if there is nothing new to explain.
 	Why []jobsim.Reason
 }

@@ -23,7 +23,8 @@ var probeWords = [...]string{StartupProbe: "Startup", LivenessProbe: "Liveness",
 
 func (k ProbeKind) word() string { return strings.ToLower(probeWords[k]) }
 
-// Of returns the container's probe of kind k, or nil if the container has none.
+// Of returns c's startup, liveness or readiness probe, as selected by k. It
+// returns nil if the container has no such probe.
 func (k ProbeKind) Of(c *pod.Container) *pod.Probe {
 	switch {
 	case c == nil:
@@ -49,8 +50,8 @@ const (
 	ProbeSuccess
 	ProbeFailure
 	// ProbeAsPod means that a readiness probe has had no result since the
-	// kubelet restarted. The container is ready if the pod's Ready condition is
-	// true.
+	// kubelet restarted. Until it has one, the container counts as ready if the
+	// pod's Ready condition is true.
 	ProbeAsPod
 )
 
@@ -102,12 +103,14 @@ func (p *Probing) IsSettled(r *Run) bool {
 	return p != nil && r != nil && p.run == r.Number && p.latest == ProbeSuccess && *p.result(r) == ProbeSuccess
 }
 
-// IsNew reports whether the container's current run has not been probed yet.
+// IsNew reports whether the container has not been probed since it last started
+// or restarted.
 func (p *Probing) IsNew(r *Run) bool { return p != nil && r != nil && p.run != r.Number }
 
-// Look resets the probe's result in r if the container has started a new run,
-// and reports whether it did. If so, call Sync. Call Look whenever a probe is
-// due, even if you skip the probe because of initialDelaySeconds.
+// Look prepares for a probe. If the container has started or restarted since
+// the last call, Look resets the probe's result in r and returns true. The
+// caller must then call [Kubelet.Sync]. Call Look whenever a probe is due, even
+// if you skip the probe because of initialDelaySeconds.
 func (p *Probing) Look(r *Run) (isNew bool) {
 	if !p.IsNew(r) || p.Kind == 0 || int(p.Kind) >= len(probeWords) {
 		return false
@@ -117,8 +120,9 @@ func (p *Probing) Look(r *Run) (isNew bool) {
 	return true
 }
 
-// Note records the result of one probe, and updates r once the success or
-// failure threshold is reached. It reports whether r changed. If so, call Sync.
+// Note records the result of one probe of the container c. Once the success or
+// failure threshold is reached, it stores the result in r. It reports whether r
+// changed, in which case the caller must call [Kubelet.Sync].
 func (p *Probing) Note(c *pod.Container, r *Run, found ProbeResult) (hasChanged bool) {
 	if p == nil || r == nil || p.Kind.Of(c) == nil {
 		return false
@@ -143,9 +147,9 @@ func (p *Probing) Note(c *pod.Container, r *Run, found ProbeResult) (hasChanged 
 	return hasChanged
 }
 
-// Unhealthy returns the Unhealthy event for a failed probe. i is the
-// container's index as in [pod.Spec.Container], and output is the probe's
-// output.
+// Unhealthy returns the Unhealthy event to record when a probe of kind k fails.
+// The arguments are the pod, the container's index as in [pod.Spec.Container],
+// and the probe's output.
 func (k ProbeKind) Unhealthy(p *pod.Pod, i int, output string) jobsim.EventNote {
 	if p == nil || p.Spec.Container(i) == nil || int(k) >= len(probeWords) || k == 0 {
 		return jobsim.EventNote{}

@@ -33,9 +33,9 @@ const restartGrace = 10 * time.Second
 // Restart resets the probe's counters after the kubelet restarted at time now.
 //
 // A container that has run for more than 10s counts as started, even if its
-// startup probe has not succeeded. It takes its readiness from the pod until
-// its readiness probe has a result. A younger container must pass its probes
-// again (upstream: doProbe, isContainerStarted and
+// startup probe has not succeeded. Until its readiness probe has a result, it
+// is ready if the pod is ready. A container that started more recently must
+// pass its probes again (upstream: doProbe, isContainerStarted and
 // setReadyStateOnKubeletRestart in pkg/kubelet/prober).
 func (p *Probing) Restart(r *Run, now time.Time) {
 	if p == nil || r == nil || int(p.Kind) >= len(initialResults) {

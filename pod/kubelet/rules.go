@@ -67,8 +67,8 @@ var (
 
 var rules = []*jobsim.Rule{ruleCrashLoop, ruleRestartRules, ruleProbes, ruleImagePull, ruleDeadline, ruleInit, ruleDeleted, ruleEviction, ruleAdmission, rulePhase}
 
-// Rules returns a copy of every rule that [Decision.Why] can cite, in a fixed
-// order.
+// Rules returns a copy of every Kubernetes rule that the kubelet can cite in
+// [Decision.Why] to explain a decision. The order is fixed.
 func Rules() []jobsim.Rule { return clone.Values(rules) }
 
 // because adds a reason.

@@ -9,7 +9,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// RunState is the state of a container's latest run.
+// RunState says whether a container has never started, is starting, is running
+// or has exited.
 type RunState uint8
 
 // The states of a run.
@@ -52,19 +53,22 @@ const (
 // zero Run is a container that has never started and whose image has not been
 // checked.
 type Run struct {
-	// State is the state of the latest run.
+	// State says whether the container has never started, is starting, is
+	// running or has exited.
 	State RunState
-	// Startup, Liveness and Readiness are the probe results of the latest run.
-	// [Probing] updates them for the probes that the container defines.
+	// Startup, Liveness and Readiness are the container's probe results since
+	// it last started. [Probing] updates them for the probes that the container
+	// defines.
 	Startup, Liveness, Readiness ProbeResult
 	// Number is how many times the container has been started in this pod.
 	Number int32
-	// Stopping is true once a Stop action has been applied. It stays true after
-	// the container exits.
+	// Stopping is true once the container has been ordered to stop by a [Stop]
+	// action. It stays true after the container exits.
 	Stopping bool
-	// Replacing is set instead of Stopping if the container is stopped because
-	// it failed a probe while the pod keeps running. Marked is also set while
-	// the container waits for other unhealthy containers to stop first.
+	// Replacing is true if the container is being stopped because it failed a
+	// probe while the pod keeps running. [Run.Stopping] is not set in that
+	// case. Marked is true, in addition to Replacing, while the container waits
+	// for other unhealthy containers to stop first.
 	Replacing, Marked bool
 	// StopOrdered is when the container was ordered to stop, and
 	// PodGraceSeconds is the pod's grace period from the Stop action. Both stay
@@ -80,19 +84,21 @@ type Run struct {
 	// StartError. If Reason is empty, the status shows Completed or Error,
 	// depending on the exit code.
 	Reason, Message string
-	// Former is true if the run dates from before a node reboot. If the pod
-	// continues, it runs its init containers again. The caller sets Former, and
-	// the next Start action clears it.
+	// Former is true if the container last ran before a node reboot. If the pod
+	// continues after the reboot, its init containers run again. The caller
+	// sets Former, and the container's next [Start] action clears it.
 	Former bool
-	// Found is true if the container was not running when the kubelet
-	// restarted. The kubelet then forgets the container's waiting reason until
-	// it tries to start the container again (upstream: ReasonCache).
+	// Found is true if the kubelet restarted while the container was not
+	// running. The restarted kubelet does not know why the container is waiting
+	// until it tries to start the container again (upstream: ReasonCache).
 	Found bool
-	// StartFailed is true if the run ended because the process could not start.
+	// StartFailed is true if the container's process could not be started in
+	// the latest attempt.
 	StartFailed bool
 
-	// Last is the terminated state of the previous run, with its exact finish
-	// time. It is nil until the container has restarted.
+	// Last describes how the container ended before its latest restart. Its
+	// finish time is exact, not rounded to seconds. Last is nil until the
+	// container has restarted.
 	Last *pod.ContainerStateTerminated
 	// CrashLoop is the restart back-off state, copied from the last Start
 	// action.
@@ -124,8 +130,8 @@ func (r *Run) alive() bool { return r.State == Starting || r.State == Running }
 
 // Apply records in r that the action was issued at time now. Afterwards r
 // shows, for example, that the image is being pulled or that the container is
-// starting or stopping. The caller must record the outcome separately, by
-// setting fields such as Image and State.
+// starting or stopping. When the pull, start or stop completes, the caller must
+// set fields such as r.Image and r.State itself.
 func (r *Run) Apply(a Action, now time.Time) {
 	switch a.Kind {
 	case Pull:
