@@ -208,7 +208,7 @@ func deadlineNotes(c *sweep.Choice, want string, decimals int, latency sim.Laten
 		notes[0] += fmt.Sprintf("\nA shorter activeDeadlineSeconds: %d would stop at most 1%% of them", c.ShorterDeadline)
 		chosen := &c.Trials[slices.IndexFunc(c.Trials, func(t sweep.Trial) bool { return t.Limit == c.Limit })]
 		if sweep.NewOdds(chosen.Complete-chosen.Complete/100, chosen.Runs).Low < c.Want {
-			notes[0] += ", and might miss " + want
+			notes[0] += ", so the Job might not reach " + want
 		}
 		notes[0] += "."
 		if c.ShorterDeadline < c.LimitDeadline {

@@ -23,7 +23,8 @@ overlapping. Each time that a schedule names is called a slot. The report has a
 summary, the first ten slots, and the slots at which something unusual happens.
 
 With a Workload or --do, the Jobs are simulated. Otherwise the report follows
-from the schedule alone. The CronJobs are created at --start.
+from the schedule alone, unless a Forbid or Replace CronJob has a simple command
+that fails or sleeps for a minute or more. The CronJobs are created at --start.
 
 Exit status: 0 on success, 2 for invalid input or flags.`
 

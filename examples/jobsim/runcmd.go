@@ -149,6 +149,9 @@ func askCommand(e *environment, verb string) *cobra.Command {
 		Short:   "Simulates manifests, then runs kubectl " + verb,
 		Example: "  jobsim " + verb + " pods -f job.yaml\n  jobsim " + verb + " pods -f job.yaml -l app=x",
 	}
+	if verb == "events" {
+		cmd.Example = "  jobsim events -f job.yaml\n  jobsim events -f job.yaml --for job/pi"
+	}
 	o.defineRun(cmd)
 	cmd.Flags().Lookup("filename").Usage = "manifest file or directory to simulate, or - for standard input; may be repeated"
 	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {

@@ -17,8 +17,8 @@ takes and how it ends. The shortest form is one line, given with --do:
   --do 'fail x3, succeed after 2s'
   --do '90% succeed after 1m..3m else exit 42 after 10s'
 
-The line lists one step for each attempt. The last step also applies to all
-later attempts. A step starts with an outcome:
+The line has one entry for each attempt. The last entry also applies to all
+later attempts. An entry starts with an outcome:
 
   succeed, fail, exit CODE   exit with 0, 1 or CODE
   hang                       run until stopped
@@ -35,13 +35,15 @@ Any of these may follow the outcome:
   after 1s..2s..9s           quantiles: half of the runs take up to 2s
   after exponential 10s      exponentially distributed with that mean
   saying "text"              a log line
-  x3                         the step applies to three attempts
+  x3                         the entry applies to three attempts
 
-"P STEP else STEP" takes the first step with probability P: 40%, 0.4 or 2/5.
+"P ENTRY else ENTRY" takes the first entry with probability P: 40%, 0.4 or 2/5.
 A final "succeed" may be omitted. It then takes no time:
 
   --do 'fail x3'             the same as: fail x3, succeed
   --do '10% fail'            the same as: 10% fail else succeed
+
+However, 'fail x1' is the same as 'fail'. To fail once, write 'fail, succeed'.
 
 To treat Jobs, containers or indexes differently, write a Workload document. Put
 it in the manifest, or in NAME.workload.yaml beside NAME.yaml, or name its file
@@ -117,4 +119,4 @@ effect.
 
 Other settings are priorityClasses, jobController, cronJobController, watchLag,
 terminatedPodGCThreshold and eventTTL. For all fields, see
-docs/cluster.md in the jobsim repository.`
+https://github.com/jobsim/jobsim/blob/main/docs/cluster.md`

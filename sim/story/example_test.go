@@ -80,7 +80,7 @@ func ExampleHelp() {
 	// at TIME COMMAND
 	//     plans a command for a time after the cluster's start: at 40s delete pod pi-00001
 	// result [job/NAME|cronjob/NAME]
-	//     explains how a Job went, down to the first cause; without a name, every Job
+	//     explains a Job's outcome and its root cause; without a name, every Job
 	// why [TYPE/NAME] [from=TIME]
 	//     prints the rule and the numbers behind each decision
 	// expect [TYPE/NAME] [status=WORD] [reason=WORD] [duration<D] [pods<=N] [restarts<=N] [succeeded=N] [failed=N]

@@ -84,7 +84,7 @@ func init() { // a literal would refer to itself: at carries out other commands
 		{name: "at", args: "TIME COMMAND", what: "plans a command for a time after the cluster's start: at 40s delete pod pi-00001",
 			takesText: ofInner, do: (*Session).plan},
 
-		{name: "result", args: "[job/NAME|cronjob/NAME]", what: "explains how a Job went, down to the first cause; without a name, every Job", looksBack: true, do: (*Session).result},
+		{name: "result", args: "[job/NAME|cronjob/NAME]", what: "explains a Job's outcome and its root cause; without a name, every Job", looksBack: true, do: (*Session).result},
 		{name: "why", args: "[TYPE/NAME] [from=TIME]", what: "prints the rule and the numbers behind each decision", looksBack: true, do: (*Session).why},
 		{name: "expect", args: "[TYPE/NAME] [status=WORD] [reason=WORD] [duration<D] [pods<=N] [restarts<=N] [succeeded=N] [failed=N]",
 			what: "fails unless all the conditions hold; without an object, checks every Job", looksBack: true, do: (*Session).expect},

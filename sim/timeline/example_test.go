@@ -43,7 +43,7 @@ func Example() {
 	//               succeeded pods; spec.completions: 1 success of 1 wanted, and no
 	//               pod is active
 	//
-	// #+ a run that exits with 0, #x a run that exits otherwise, - the controller
+	// #+ a run that exits with 0, #x a run that ends in failure, - the controller
 	// waits before the next pod (back-off)
 }
 
@@ -93,5 +93,5 @@ func ExampleRead() {
 	//         |                     |                    |
 	// import  ......20s.....::10s:::#####################x  failed, exit 137 OOMKilled
 	//
-	// #x a run that exits otherwise, . waits for a node, : starts
+	// #x a run that ends in failure, . waits for a node, : starts
 }

@@ -30,7 +30,7 @@ type spanSign struct {
 var spanSigns = []spanSign{
 	{RunSucceeded, "a run that exits with 0", glyph{'█', '#'}, glyph{'✓', '+'}, "M-4 0L-1 3L4 -4",
 		paint{"#1a7f37", "#116329", "#ffffff"}, paint{"#3fb950", "#56d364", "#03130a"}, ""},
-	{RunFailed, "a run that exits otherwise", glyph{'█', '#'}, glyph{'✗', 'x'}, "M-4 -4L4 4M-4 4L4 -4",
+	{RunFailed, "a run that ends in failure", glyph{'█', '#'}, glyph{'✗', 'x'}, "M-4 -4L4 4M-4 4L4 -4",
 		paint{"#b3241c", "#82071e", "#ffffff"}, paint{"#ff8178", "#ffa198", "#260302"}, "M0 8L8 0M-2 2L2 -2M6 10L10 6"},
 	{Running, "a run that goes on", glyph{'█', '#'}, glyph{'▶', '>'}, "M-3 -4L3 0L-3 4",
 		paint{"#0969da", "#0550ae", "#ffffff"}, paint{"#58a6ff", "#79c0ff", "#02122a"}, "M2 1L5 4L2 7"},
