@@ -9,8 +9,8 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/jsonpath"
-	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/job"
 )
 
 // writeJSONPath is -o jsonpath.
