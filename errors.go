@@ -27,6 +27,9 @@ const (
 	ErrorTypeForbidden FieldErrorType = "FieldValueForbidden"
 	// ErrorTypeDuplicate means that a value that must be unique appears twice.
 	ErrorTypeDuplicate FieldErrorType = "FieldValueDuplicate"
+	// ErrorTypeNotFound means that the value refers to something that does not
+	// exist, such as a volume.
+	ErrorTypeNotFound FieldErrorType = "FieldValueNotFound"
 	// ErrorTypeTooLong means that a string has too many bytes.
 	ErrorTypeTooLong FieldErrorType = "FieldValueTooLong"
 	// ErrorTypeTooMany means that a list has too many items.
