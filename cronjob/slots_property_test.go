@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/internal/zones"
 )
 
@@ -56,6 +57,7 @@ func driven(c *cronjob.CronJob, during cronjob.Interval, outages []cronjob.Inter
 // TestSlotsAreThoseOfReconcile compares Slots with a controller that is asked
 // look by look.
 func TestSlotsAreThoseOfReconcile(t *testing.T) {
+	slow.Test(t)
 	rapid.Check(t, func(t *rapid.T) {
 		name := rapid.SampledFrom(zoneNames).Draw(t, "zone")
 		z, err := zones.Load(name)

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/jobsim/jobsim/internal/fuzz"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/sim"
 )
 
@@ -49,6 +50,7 @@ func FuzzHistory(f *testing.F) {
 // TestWhateverHappensLate plays random histories in which controllers see the
 // revisions up to some seconds late: all is well in the end.
 func TestWhateverHappensLate(t *testing.T) {
+	slow.Test(t)
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) { drawHistory(t).late(t).check(t) })
 }
@@ -111,6 +113,7 @@ func unfinished(c *sim.Cluster) (names []string) {
 // the byte. The second time the cluster of the first is used again, and the Job controller
 // looks at all pods at every sync, and not only at those that have changed.
 func TestWhateverHappensTwice(t *testing.T) {
+	slow.Test(t)
 	rapid.Check(t, func(t *rapid.T) {
 		h := drawHistory(t)
 		if rapid.Bool().Draw(t, "late") {

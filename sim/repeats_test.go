@@ -9,6 +9,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -197,6 +198,7 @@ func TestRunUntilSaysThatOnlyRetriesAreLeft(t *testing.T) {
 // Each sync of a Job with a deadline asks for another at that time, and each look at a pod with
 // one. The first keeps nothing, and the bound sees what the second keeps.
 func TestRetriesBeforeADeadline(t *testing.T) {
+	slow.Test(t)
 	const far = 2_000_000_000
 	cfg := sim.Config{Workload: workload.ImageCannotBePulled(), MaxBytes: 1 << 20, EventTTL: time.Hour}
 	c := newCluster(t, cfg, task("pi", func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = new(int64(far)) }))

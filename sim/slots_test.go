@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -84,6 +85,7 @@ func TestSlotsAfterABeginning(t *testing.T) {
 // Where each Job ends before the next slot, a run shows what the schedule alone
 // promises.
 func TestSlotsOfARunAreThoseOfTheSchedule(t *testing.T) {
+	slow.Test(t)
 	start := time.Date(2026, time.March, 1, 0, 0, 0, 0, time.UTC)
 	for _, schedule := range []string{"30 2 * * *", "*/30 * * * *", "0 0 * * *", "@every 7h", "15 1,2,3 * * SUN", "@monthly"} {
 		for _, zone := range []string{"America/New_York", "Europe/London", "America/Santiago", "Australia/Lord_Howe", "UTC"} {

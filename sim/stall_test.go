@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -34,6 +35,7 @@ func TestLoopWithoutTimeIsStopped(t *testing.T) {
 }
 
 func TestProgressIsNoStall(t *testing.T) {
+	slow.Test(t)
 	for run, completions := range map[string]int32{"fail x6000, succeed, fail x6000, succeed": 2, "fail x11000 after 1ms, succeed": 1} {
 		c := withoutBackoff(t, run, completions)
 		require.NoError(t, c.Run(), run)

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -51,6 +52,7 @@ func heavyJob(edit func(*job.Job)) *job.Job {
 // A run ends when it keeps more than its Config allows, and what that is counted as is
 // near to what the process has in use.
 func TestMaxBytes(t *testing.T) {
+	slow.Test(t)
 	const bound = 10 << 20
 	for _, h := range heavy {
 		before := heap()

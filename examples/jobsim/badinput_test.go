@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/slow"
 )
 
 var update = flag.Bool("update", false, "rewrite the program output that README.md and docs show")
@@ -28,13 +30,13 @@ var badInputs = []struct {
 	{"UTF-16, as Windows PowerShell writes it", nil, inUTF16(good)},
 	{"a million numbers", nil, strings.Repeat("- 1\n", 1_000_000)},
 	{"a billion laughs: aliases of aliases", nil, laughs()},
-	{"lists in lists in lists", nil, "a: " + strings.Repeat("[", 20_000)},
+	{"lists nested too deeply", nil, "a: " + strings.Repeat("[", 20_000)},
 	{"100,000 empty documents", nil, strings.Repeat("---\n", 100_001)},
 	{"a name of a megabyte", nil, strings.Replace(good, "name: pi", "name: "+strings.Repeat("A", 1_000_000), 1)},
 	{"a name that colours the terminal and begins a line", nil, strings.Replace(good, "name: pi", `name: "x\e[31m\nerror: forged"`, 1)},
 	{"10,000 variables without a name", nil, strings.Replace(good, "image: perl", "image: perl, env: ["+strings.Repeat("{value: x}, ", 10_000)+"]", 1)},
 	{"two billion completions, with --max-bytes 20000000", []string{"--max-bytes=20000000"}, strings.Replace(good, "backoffLimit: 0", "completions: 2000000000\n  parallelism: 1000", 1)},
-	{"an image that never comes", []string{"--do", "imageCannotBePulled"}, good},
+	{"an image that can never be pulled", []string{"--do", "imageCannotBePulled"}, good},
 	{"a container that hangs", []string{"--do", "hang"}, good},
 	{"--until 0s", []string{"--until=0s"}, good},
 	{"a start in the year 9999", []string{"--start=9999-12-31T00:00:00Z"}, good},
@@ -58,6 +60,7 @@ func laughs() string {
 
 // The table at the end of docs/input.md shows what the program does.
 func TestBadInputTable(t *testing.T) {
+	slow.Test(t)
 	if _, err := os.Stat("/dev/zero"); err != nil {
 		t.Skip(err)
 	}
@@ -78,7 +81,7 @@ func TestBadInputTable(t *testing.T) {
 		require.NoError(t, os.WriteFile(page, []byte(prose+got), 0o644))
 		return
 	}
-	assert.Equal(t, table, got, "update it: go test ./examples/jobsim -run TestBadInputTable -update")
+	assert.Equal(t, table, got, "update it: JOBSIM_SLOW=1 go test ./examples/jobsim -run TestBadInputTable -update")
 }
 
 // sentence is the first error, or else the first warning, as Markdown. Where it gets long

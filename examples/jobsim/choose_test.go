@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
@@ -122,6 +123,7 @@ func TestChooseRefusals(t *testing.T) {
 
 // With or without the workload, lint accepts the limit and the deadline that choose advises.
 func TestLintAcceptsWhatChooseAdvises(t *testing.T) {
+	slow.Test(t)
 	const manifest = `apiVersion: batch/v1
 kind: Job
 metadata: {name: pi}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/slow"
 )
 
 func contentOf(t *testing.T, name string) string {
@@ -166,6 +168,7 @@ func TestStoryWithoutCommands(t *testing.T) {
 }
 
 func TestShellSurvivesALoopWithoutTime(t *testing.T) {
+	slow.Test(t)
 	status, stdout, _ := shellWith("cluster release=1.2\ndo fail\njob pi\nrun 1m\ndo fail after 1s\nrun 5s\n")
 	assert.Equal(t, exitFailed, status)
 	assert.Regexp(t, `(?s)stopped at 0s: time does not advance: .* job default/pi .*\n5s: now\n$`, stdout)

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
@@ -126,6 +127,7 @@ func TestStartOfFlagAndDocument(t *testing.T) {
 
 // No value of any flag begins a line of its own, or fills the screen.
 func TestValuesOfFlags(t *testing.T) {
+	slow.Test(t)
 	inDirectory(t, good)
 	lines := []string{
 		"run @", "run http://@", "run in.yaml --set=backoffLimit=1 --job @",

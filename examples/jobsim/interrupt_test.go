@@ -13,6 +13,8 @@ import (
 	"github.com/creack/pty"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/slow"
 )
 
 // asProgram has the binary of the tests be jobsim itself, so that a signal can end it.
@@ -72,6 +74,7 @@ func TestInterruptWhileReading(t *testing.T) {
 
 // The first interrupt of a run has it print what there is, and the second one ends that.
 func TestSecondInterrupt(t *testing.T) {
+	slow.Test(t)
 	inDirectory(t, strings.Replace(good, "backoffLimit: 0", "backoffLimit: 2147483647", 1))
 	cmd, y := begin(t, "run", "in.yaml", "--do", "fail after 1s", "-o", "json")
 	y.waitFor(" steps, ")
@@ -82,6 +85,7 @@ func TestSecondInterrupt(t *testing.T) {
 
 // A simulated year shows how far it is, and an interrupt ends it.
 func TestCronIsInterrupted(t *testing.T) {
+	slow.Test(t)
 	inDirectory(t, strings.Replace(nightly, "30 2 * * *", "* * * * *", 1))
 	cmd, y := begin(t, "cron", "in.yaml", "--do", "succeed after 1s", "--for", "87600h")
 	y.waitFor(" of virtual time, ")

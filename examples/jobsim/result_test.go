@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -67,6 +68,7 @@ func heapInUse() uint64 {
 
 // What is printed of many pods is never in memory as a whole.
 func TestMemoryOfLongOutput(t *testing.T) {
+	slow.Test(t)
 	manifest := strings.Replace(good, "backoffLimit: 0", "parallelism: 200", 1)
 	inDirectory(t, strings.Replace(manifest, "  template:\n", "  template:\n    metadata: {annotations: {a: "+strings.Repeat("x", 50_000)+"}}\n", 1))
 	for _, flags := range []string{"-o json", "-o yaml", "-- get pods -o json", "-- get pods -o yaml"} {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/load"
 )
@@ -165,6 +166,7 @@ func TestOneJobOfACronJob(t *testing.T) {
 
 // A run that has no end is said to take long before the sweep begins.
 func TestSweepOfWhatDoesNotEnd(t *testing.T) {
+	slow.Test(t)
 	status, stdout, stderr := invoke("sweep", "-q", "--runs", "1", "--until", "1h", "../manifests/pi-2016.yaml")
 	require.Zero(t, status, stderr)
 	assert.NotContains(t, stderr, "runs may be slow")

@@ -76,6 +76,7 @@ var mayImport = map[string][]string{
 	"internal/random":     {},
 	"internal/share":      {".", "pod", "internal/block"},
 	"internal/strict":     {".", "internal/document", "internal/legible"},
+	"internal/slow":       {},
 	"internal/uuid":       {},
 	"internal/zones":      {"internal/apitime"},
 	"internal/house":      {},

@@ -78,7 +78,7 @@ func (s *suite) playFor(limit time.Duration, u unit, number int) outcome {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, u.path, args...)
 	cmd.Dir = filepath.Join(s.root, filepath.FromSlash(u.dir))
-	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d", switchVariable, number), fmt.Sprintf("GOMAXPROCS=%d", max(1, runtime.NumCPU()/s.workers)))
+	cmd.Env = append(os.Environ(), "JOBSIM_SLOW=1", fmt.Sprintf("%s=%d", switchVariable, number), fmt.Sprintf("GOMAXPROCS=%d", max(1, runtime.NumCPU()/s.workers)))
 	cmd.Env = append(cmd.Env, u.env...)
 	cmd.WaitDelay = time.Second
 	var out beginning

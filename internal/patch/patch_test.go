@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/patch"
+	"github.com/jobsim/jobsim/internal/slow"
 )
 
 // TestPatches plays cases that are held against Kubernetes' own code elsewhere: see TestPatches
@@ -66,6 +67,7 @@ func TestDifference(t *testing.T) {
 
 // A patch that would make a huge object of a small one is refused, as the API server does.
 func TestPatchesAreBounded(t *testing.T) {
+	slow.Test(t)
 	doubling := strings.Repeat(`,{"op": "copy", "from": "/a", "path": "/a/-"}`, 40)
 	_, err := patch.Types["json"](map[string]any{"a": []any{strings.Repeat("x", 1000)}}, []byte("["+doubling[1:]+"]"))
 	assert.ErrorContains(t, err, "exceeding the limit 3145728")

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/jobsim/jobsim/internal/nilcall"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -241,6 +242,7 @@ func TestSmallJobsReachTheirBounds(t *testing.T) {
 // So are those of pods side by side, which may fail as well, of pods in turn, and of an index with
 // two limits.
 func TestSmallParallelJobsReachTheirBounds(t *testing.T) {
+	slow.Test(t)
 	runs := workload.Extent{Shortest: 3 * second, Longest: 60 * second, MaySucceed: true}
 	for _, isQueue := range []bool{false, true} {
 		j := job.New("pi", "perl:5.34")
@@ -477,6 +479,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 		Functions: map[string]any{
 			"Of":                     bounds.Of,
 			"Path.String":            bounds.Path.String,
+			"TimeToLimit":            bounds.TimeToLimit,
 			"UnsupportedError.Error": (*bounds.UnsupportedError).Error,
 		},
 		Handles: []string{"UnsupportedError"},

@@ -16,6 +16,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/nilcall"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -56,6 +57,7 @@ func onFailure(j *job.Job) {
 
 // A known workload is found again within the intervals of 95%, in about 95 of 100 cases.
 func TestFindsAKnownWorkloadAgain(t *testing.T) {
+	slow.Test(t)
 	work := workload.Chance(0.4,
 		workload.AfterUniform(2*time.Second, 32*time.Second, workload.Succeed()),
 		workload.Chance(0.7, workload.AfterUniform(0, 10*time.Second, workload.Fail()), workload.OOMKilled()))

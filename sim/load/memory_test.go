@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/story"
 )
@@ -45,6 +46,7 @@ const (
 // TestMemory: whatever is read, that takes no more memory than its input
 // allows. Each input is read by a process of its own.
 func TestMemory(t *testing.T) {
+	slow.Test(t)
 	if testing.Short() || hasRaceDetector() {
 		t.Skip("takes a while, and the race detector takes memory")
 	}

@@ -3,6 +3,7 @@ package manifest
 import (
 	"bytes"
 	"fmt"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/pod"
 	"strings"
 	"testing"
@@ -15,6 +16,7 @@ import (
 
 // TestLimits: input that is made to be expensive is refused before it is.
 func TestLimits(t *testing.T) {
+	slow.Test(t)
 	laughs := "a: &a [lol, lol, lol, lol, lol, lol, lol, lol, lol, lol]\n"
 	merges := "a: &a {x: 1}\n"
 	for i := range 9 {

@@ -8,12 +8,14 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/sim/story"
 )
 
 // In release 1.2, a pod that fails at once is replaced at once, so time never advances. A command
 // that waits must then give up once, and with about as much work as run.
 func TestWaitingInALoopCostsWhatRunningDoes(t *testing.T) {
+	slow.Test(t)
 	allocations := func(command string) uint64 {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/story"
@@ -193,6 +194,7 @@ func TestInterrupt(t *testing.T) {
 
 // An interrupt also ends a command that has a practically endless amount to do at one instant.
 func TestInterruptWithinAnInstant(t *testing.T) {
+	slow.Test(t)
 	session := &story.Session{}
 	for _, command := range []string{"cluster release=1.2", "do succeed", "job pi completions=20000"} {
 		_, err := session.Do(t.Context(), command)

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -19,6 +20,7 @@ import (
 // P(Complete) is 1 − p^(L+1), which says what the smallest limit is. The wanted odds lie
 // well between those of two limits, so that chance has no say.
 func TestChoose(t *testing.T) {
+	slow.Test(t)
 	for _, c := range []struct {
 		p, want float64
 		limit   int32

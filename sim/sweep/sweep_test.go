@@ -15,6 +15,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/sweep"
@@ -40,6 +41,7 @@ func axis(t testing.TB, text string) sweep.Axis {
 // With restartPolicy Never the Job fails when all its limit+1 pods have failed:
 // P(Failed) = p^(L+1). The number of pods follows too.
 func TestClosedForm(t *testing.T) {
+	slow.Test(t)
 	limits := axis(t, "backoffLimit=0..4")
 	for _, p := range []float64{0.1, 0.5, 0.9} {
 		s := sweep.Sweep{Scenario: flaky(0, workload.Probability(p)), Axes: []sweep.Axis{limits}, Runs: 1000, Seed: 1}
@@ -63,6 +65,7 @@ func TestClosedForm(t *testing.T) {
 // Of 100 sweeps with different seeds, about 95 have an interval in which the true
 // probability lies.
 func TestCoverage(t *testing.T) {
+	slow.Test(t)
 	for _, c := range []struct {
 		limit int32
 		p     float64
@@ -98,6 +101,7 @@ func outputs(t *testing.T, r *sweep.Result) string {
 }
 
 func TestSameBytes(t *testing.T) {
+	slow.Test(t)
 	s := sweep.Sweep{
 		Scenario: flaky(0, 0.5), Runs: 100, Seed: 7, Input: "flaky",
 		Axes: []sweep.Axis{axis(t, "backoffLimit=0..3"), axis(t, "failure=0.2,0.8")},

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/simtest"
@@ -34,6 +35,7 @@ func many(t testing.TB, pods, parallelism int32, indexed bool) *timeline.Recorde
 // Ten pods and ten thousand give something that a person can read: in less than two
 // seconds, and less than two megabytes.
 func TestTenThousandPods(t *testing.T) {
+	slow.Test(t)
 	for _, test := range []struct {
 		pods, parallelism int32
 		indexed           bool

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/slow"
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
@@ -51,6 +52,7 @@ func pictureOf(text string) *timeline.Picture {
 }
 
 func TestHostileTexts(t *testing.T) {
+	slow.Test(t)
 	for _, text := range hostile {
 		checkPicture(t, pictureOf(text))
 	}
