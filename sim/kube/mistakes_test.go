@@ -92,7 +92,7 @@ func TestARunWaitsForTheBubble(t *testing.T) {
 		jobs := k.Clientset().BatchV1().Jobs("default")
 		j := pi()
 		j.Spec.Suspend = new(true)
-		j, err = jobs.Create(t.Context(), j, metav1.CreateOptions{})
+		_, err = jobs.Create(t.Context(), j, metav1.CreateOptions{})
 		require.NoError(t, err)
 		go func() {
 			time.Sleep(time.Hour)

@@ -352,9 +352,10 @@ func deref[S ~string](s *S) string {
 
 func deleteOptions(o metav1.DeleteOptions) jobsim.DeleteOptions {
 	d := jobsim.DeleteOptions{GracePeriodSeconds: o.GracePeriodSeconds, PropagationPolicy: jobsim.DeletionPropagation(deref(o.PropagationPolicy))}
-	if d.PropagationPolicy == "" && o.OrphanDependents != nil { //nolint:staticcheck // the old field is still served
+	//lint:ignore SA1019 API servers still honor the deprecated field.
+	if orphan := o.OrphanDependents; d.PropagationPolicy == "" && orphan != nil {
 		d.PropagationPolicy = jobsim.PropagateBackground
-		if *o.OrphanDependents { //nolint:staticcheck
+		if *orphan {
 			d.PropagationPolicy = jobsim.PropagateOrphan
 		}
 	}

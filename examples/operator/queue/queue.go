@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// The label of a queued Job. Its value is the priority, a whole number.
+// Label marks a queued Job. Its value is the priority, a whole number.
 const Label = "example.com/queue-priority"
 
 // Queue lets a number of Jobs run at once.

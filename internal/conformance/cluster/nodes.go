@@ -63,7 +63,7 @@ func newNodeControllers(ctx context.Context, client, evicting *fake.Clientset, f
 	*field[int](lifecycle, "nodeUpdateWorkerSize") = 1
 	*field[corelisters.NodeLister](lifecycle, "nodeLister") = inOrder{nodes.Lister()}
 	*field[func() metav1.Time](lifecycle, "now") = func() metav1.Time {
-		time.Sleep(1) // so that nodes wait for their taint in the order in which they are looked at
+		time.Sleep(time.Nanosecond) // so that nodes wait for their taint in the order in which they are looked at
 		return metav1.Now()
 	}
 	evictions, err := tainteviction.New(ctx, evicting, pods, nodes, "taint-eviction-controller")

@@ -77,13 +77,13 @@ func newScheduler(ctx context.Context, server *fake.Clientset, others clienttest
 			}
 			select {
 			case <-changed:
-				time.Sleep(1) // until the queue is notified, too
+				time.Sleep(time.Nanosecond) // until the queue is notified, too
 			case <-time.After(min(wait, longest)):
 			case <-ctx.Done():
 				return nil, nil
 			}
 		}
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		return next(logger)
 	}
 	return s, factory, nil

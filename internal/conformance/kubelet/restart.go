@@ -68,7 +68,7 @@ func (p *probes) AddPod(ctx context.Context, pod *corev1.Pod) {
 	}
 	*p.start = p.began.Add(-longRun)
 	p.add(ctx, pod)
-	time.Sleep(2)
+	time.Sleep(2 * time.Nanosecond)
 	*p.start = p.began
 }
 
@@ -81,7 +81,7 @@ type probedStatuses struct {
 // GetPodStatus waits until all probes that begin at this moment are here.
 func (s *probedStatuses) GetPodStatus(uid types.UID) (corev1.PodStatus, bool) {
 	if p := s.probes; !p.start.Equal(p.began) {
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		*p.start = p.began
 	}
 	return s.Manager.GetPodStatus(uid)

@@ -56,7 +56,7 @@ func (c *containers) CreateContainer(ctx context.Context, sandbox string, config
 
 // StartContainer starts a run, or fails to as containerd does.
 func (c *containers) StartContainer(ctx context.Context, id string) error {
-	time.Sleep(1) // so that no two containers are created at one nanosecond; their order would be that of a map
+	time.Sleep(time.Nanosecond) // so that no two containers are created at one nanosecond; their order would be that of a map
 	i := c.scenario.index(c.name(id))
 	run := c.attempts.started(i)
 	if run.StartFails {
