@@ -28,7 +28,7 @@ func NameInJSON(f reflect.StructField) (name string, inlined bool) {
 	return name, false
 }
 
-// hasInlineTag reports whether the JSON methods of f's struct inline f, as those of pod.Spec do with Extra.
+// hasInlineTag reports whether f's own fields appear directly in the JSON of its struct, as with pod.Spec.Extra.
 func hasInlineTag(f reflect.StructField) bool { return f.Tag.Get("inline") == "true" }
 
 // IsOpaque reports whether a type decodes itself, so that its fields do not describe its JSON form.

@@ -138,8 +138,8 @@ func indexArg(r Reason) string {
 	return fmt.Sprint(r.Args[2].Number)
 }
 
-// failedPods are those of a Job's pods since the latest success, up to a moment that only
-// goes forward.
+// failedPods tracks the pods of a Job that have failed since its latest success. It must be
+// queried with times that never decrease.
 type failedPods struct {
 	// rest are the pods that have not ended by then.
 	rest          []*Pod

@@ -101,7 +101,7 @@ type Reason struct {
 	jobsim.Reason
 }
 
-// At returns the reasons of one moment as sentences, except those of the named rules.
+// At returns the reasons recorded at one time as sentences. It omits the named rules.
 func (list Reasons) At(t time.Time, except ...string) []string {
 	return list.sentences(t, func(r *jobsim.Reason) bool { return !slices.Contains(except, r.Rule().Name) })
 }
