@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/jobsim/jobsim/backoff"
-	"github.com/jobsim/jobsim/internal/nilcall"
+	"github.com/jobsim/jobsim/internal/dev/nilcall"
 )
 
 func TestNothingPanicsOnNil(t *testing.T) {

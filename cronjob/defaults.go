@@ -3,7 +3,7 @@ package cronjob
 import (
 	"cmp"
 
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // How many finished Jobs are kept where the spec does not say.

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
 // missedSchedules is how many slots passed without a Job: none, a few, or more

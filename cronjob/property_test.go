@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/zones"
+	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
 // zoneNames are all zones, those with a clock change that is unusual first.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/robfig/cron/v3"
 
-	"github.com/jobsim/jobsim/internal/zones"
+	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
 // Schedule is a parsed cron schedule with its time zone. It is immutable and

@@ -3,7 +3,7 @@ package cronjob
 import (
 	"time"
 
-	"github.com/jobsim/jobsim/internal/zones"
+	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
 // findShift finds the next clock change after t.

@@ -6,7 +6,7 @@ import (
 	"iter"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
 // Interval is the half-open time range [From, To). It is empty if To is not

@@ -10,8 +10,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/slow"
-	"github.com/jobsim/jobsim/internal/zones"
+	"github.com/jobsim/jobsim/internal/dev/slow"
+	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
 // driven are the slots with a Job, and when it is created, if Reconcile is asked

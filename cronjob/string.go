@@ -1,6 +1,6 @@
 package cronjob
 
-import "github.com/jobsim/jobsim/internal/field"
+import "github.com/jobsim/jobsim/internal/k8s/field"
 
 // String returns the CronJob as one line of JSON, which shows values instead of pointer addresses.
 func (c CronJob) String() string { return field.JSON(c) }

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/field"
-	"github.com/jobsim/jobsim/internal/zones"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/zones"
 	"github.com/jobsim/jobsim/job"
 )
 

@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // defaultBackoffLimit is the number of failures that a Job forgives where its

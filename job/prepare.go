@@ -6,7 +6,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/clone"
-	"github.com/jobsim/jobsim/internal/uuid"
+	"github.com/jobsim/jobsim/internal/k8s/uuid"
 )
 
 // Prepare does to a new Job what the API server does when it creates one. It sets the namespace,

@@ -1,6 +1,6 @@
 package job
 
-import "github.com/jobsim/jobsim/internal/field"
+import "github.com/jobsim/jobsim/internal/k8s/field"
 
 // settleContext is the work in progress of Settle (upstream: syncJobCtx from the
 // results of manageJob on).

@@ -1,6 +1,6 @@
 package job
 
-import "github.com/jobsim/jobsim/internal/field"
+import "github.com/jobsim/jobsim/internal/k8s/field"
 
 // String returns the Job as one line of JSON, which shows values instead of pointer addresses.
 func (j Job) String() string { return field.JSON(j) }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
 // Cleanup is the result of [CleanUp]. It says whether and when to delete a

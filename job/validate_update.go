@@ -2,7 +2,7 @@ package job
 
 import (
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // ValidateUpdate validates an update that replaces the stored Job (old) with j,

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim/internal/clone"
-	"github.com/jobsim/jobsim/internal/image"
+	"github.com/jobsim/jobsim/internal/k8s/image"
 )
 
 // A filler sets default values in two passes, because the value may be shared with a template.

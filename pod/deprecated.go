@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // ValidateTemplateUpdate returns an error if a Job's pod template t differs

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/clone"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // ExtraSpec holds the pod spec fields that have no effect on the simulation,

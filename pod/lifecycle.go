@@ -3,7 +3,7 @@ package pod
 import (
 	"fmt"
 
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // Lifecycle holds the hooks of a container. Only a preStop hook that sleeps is simulated. Other

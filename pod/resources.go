@@ -4,7 +4,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // ResourceRequirements holds the resource requests and limits of a container.

@@ -1,6 +1,6 @@
 package pod
 
-import "github.com/jobsim/jobsim/internal/field"
+import "github.com/jobsim/jobsim/internal/k8s/field"
 
 // String returns the Pod as one line of JSON, which shows values instead of pointer addresses.
 func (p Pod) String() string { return field.JSON(p) }

@@ -1,6 +1,6 @@
 package pod
 
-import "github.com/jobsim/jobsim/internal/field"
+import "github.com/jobsim/jobsim/internal/k8s/field"
 
 // pullPolicy is a type of its own because that decides how a value is quoted.
 type pullPolicy string

@@ -3,7 +3,7 @@ package pod
 import (
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // validateMounts follows upstream's ValidateVolumeMounts, which reports some errors without the

@@ -3,7 +3,7 @@ package pod
 import (
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 const schemeHTTP = "HTTP"

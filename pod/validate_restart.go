@@ -3,7 +3,7 @@ package pod
 import (
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // The longest lists that the restart rules of a container may have.

@@ -3,7 +3,7 @@ package pod
 import (
 	"fmt"
 
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // validateSpread follows upstream's validateTopologySpreadConstraints.

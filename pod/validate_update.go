@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // ValidateUpdate checks an update that replaces the stored pod (old) with p,

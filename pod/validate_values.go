@@ -1,6 +1,6 @@
 package pod
 
-import "github.com/jobsim/jobsim/internal/field"
+import "github.com/jobsim/jobsim/internal/k8s/field"
 
 const notPositive = "must be greater than zero"
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim/internal/few"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/conditions"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"

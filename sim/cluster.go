@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/apitime"
 	"github.com/jobsim/jobsim/internal/gate"
-	"github.com/jobsim/jobsim/internal/podrecord"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/podrecord"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 

@@ -6,10 +6,10 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/few"
-	"github.com/jobsim/jobsim/internal/nils"
 	"github.com/jobsim/jobsim/internal/random"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // DefaultNamespace is the namespace of objects that do not specify one.

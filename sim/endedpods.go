@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/podrecord"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/podrecord"
 )
 
 // endedPods is the archive of pods. Those that have ended and are counted will hardly change any

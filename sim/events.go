@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/apitime"
-	"github.com/jobsim/jobsim/internal/correlate"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
 // Events returns the events in a namespace, ordered by first occurrence. An empty namespace means

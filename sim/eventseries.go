@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"github.com/jobsim/jobsim/internal/correlate"
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
 // observeAgain is observe for an event of the scheduler, whose recorder writes most repeats later.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/correlate"
 	"github.com/jobsim/jobsim/internal/few"
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
 	"github.com/jobsim/jobsim/internal/random"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
-	"github.com/jobsim/jobsim/internal/apikinds"
 	"github.com/jobsim/jobsim/internal/few"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 )
 
 // garbageCollector deletes what has lost its owner, and lets an object go that

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/gate"
-	"github.com/jobsim/jobsim/internal/nils"
+	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // Clock is the time source for [Follow]. The clocks of benbjohnson/clock, k8s.io/utils/clock and

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/few"
+	"github.com/jobsim/jobsim/internal/k8s/uuid"
 	"github.com/jobsim/jobsim/internal/random"
-	"github.com/jobsim/jobsim/internal/uuid"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 

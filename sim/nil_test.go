@@ -7,7 +7,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"testing"
 
-	"github.com/jobsim/jobsim/internal/nilcall"
+	"github.com/jobsim/jobsim/internal/dev/nilcall"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 )

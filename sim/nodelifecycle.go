@@ -6,7 +6,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/conditions"
-	"github.com/jobsim/jobsim/internal/outage"
+	"github.com/jobsim/jobsim/internal/k8s/outage"
 	"github.com/jobsim/jobsim/pod"
 )
 

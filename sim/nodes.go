@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/few"
-	"github.com/jobsim/jobsim/internal/unschedulable"
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 )
 

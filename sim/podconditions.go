@@ -1,8 +1,8 @@
 package sim
 
 import (
-	"github.com/jobsim/jobsim/internal/apitime"
 	"github.com/jobsim/jobsim/internal/conditions"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/pod"
 )
 

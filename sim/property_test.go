@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"github.com/jobsim/jobsim/internal/fuzz"
-	"github.com/jobsim/jobsim/internal/slow"
+	"github.com/jobsim/jobsim/internal/dev/fuzz"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/sim"
 )
 

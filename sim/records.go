@@ -8,11 +8,11 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/explain"
-	"github.com/jobsim/jobsim/internal/history"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/explain"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // records feeds the revisions of Jobs and pods to an explain.Record per Job. It exists only with

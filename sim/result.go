@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/explain"
-	"github.com/jobsim/jobsim/internal/field"
-	"github.com/jobsim/jobsim/internal/history"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/explain"
+	"github.com/jobsim/jobsim/sim/internal/history"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/unschedulable"
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
-	"github.com/jobsim/jobsim/internal/apitime"
 	"github.com/jobsim/jobsim/internal/conditions"
 	"github.com/jobsim/jobsim/internal/few"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -2,9 +2,9 @@ package sim
 
 import (
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/apitime"
 	"github.com/jobsim/jobsim/internal/clone"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 func (t *table[T, D]) admit(c *Cluster, b *batch, given jobsim.Object) (admitted, error) {

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/jobsim/jobsim/internal/slow"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
 // asProgram has the binary of the tests be jobsim itself, so that a signal can end it.

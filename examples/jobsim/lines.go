@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/jobsim/jobsim/internal/bounded"
+	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/sim/story"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/lint"
 	"github.com/jobsim/jobsim/sim/load"

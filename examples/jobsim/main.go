@@ -50,7 +50,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 

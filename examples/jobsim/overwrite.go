@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/bounded"
+	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // quote quotes a word for the shell, if it needs quotes.

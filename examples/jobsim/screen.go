@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/timeline"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/jobsim/jobsim/internal/bounded"
+	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 

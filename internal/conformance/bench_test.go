@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/conformance/kube"
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
-	"github.com/jobsim/jobsim/internal/cputime"
+	"github.com/jobsim/jobsim/internal/dev/cputime"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 )

@@ -3,7 +3,7 @@ package kubelet
 import (
 	"time"
 
-	"github.com/jobsim/jobsim/internal/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
 // What the status shows of a pod that was active for too long (upstream:

@@ -3,7 +3,7 @@ package kubelet_test
 import (
 	"testing"
 
-	"github.com/jobsim/jobsim/internal/nilcall"
+	"github.com/jobsim/jobsim/internal/dev/nilcall"
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
-	"github.com/jobsim/jobsim/internal/fuzz"
+	"github.com/jobsim/jobsim/internal/dev/fuzz"
 	"github.com/jobsim/jobsim/pod"
 )
 

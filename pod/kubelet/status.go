@@ -1,7 +1,7 @@
 package kubelet
 
 import (
-	"github.com/jobsim/jobsim/internal/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 )

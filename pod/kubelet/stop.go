@@ -3,7 +3,7 @@ package kubelet
 import (
 	"time"
 
-	"github.com/jobsim/jobsim/internal/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
 // minimumGraceSeconds is what every container gets to stop, whatever was asked

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"github.com/jobsim/jobsim/internal/nilcall"
-	"github.com/jobsim/jobsim/internal/slow"
+	"github.com/jobsim/jobsim/internal/dev/nilcall"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 )
 

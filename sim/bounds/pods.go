@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/workload"

@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/near"
-	"github.com/jobsim/jobsim/internal/nils"
+	"github.com/jobsim/jobsim/internal/text/near"
+	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // Cluster is the API that the simulated kubectl needs. *sim.Cluster implements it. Kinds are

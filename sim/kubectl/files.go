@@ -10,8 +10,8 @@ import (
 	"reflect"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/field"
-	"github.com/jobsim/jobsim/internal/patch"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/patch"
 )
 
 // manifest is an object of what -f names, and the name that the file has there.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/jsonpath"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/k8s/jsonpath"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // selector picks objects by their labels, as the flag -l does. All of it must hold; the zero

@@ -12,7 +12,7 @@ import (
 	"github.com/liggitt/tabwriter"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/nils"
+	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // TableOptions control how a table is printed. The zero value matches kubectl get without flags.

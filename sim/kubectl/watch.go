@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/nils"
+	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // A Watch prints the output of kubectl get -w for one kind: a table of the existing objects, then a

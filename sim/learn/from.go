@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/apikinds"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )

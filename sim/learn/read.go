@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/jobsim/jobsim/internal/apikinds"
-	"github.com/jobsim/jobsim/internal/document"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/apikinds"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 )
 
 // everyMinute finds a schedule that restricts the hour but not the minute. It accepts a plain range

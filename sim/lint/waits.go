@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
-	"github.com/jobsim/jobsim/internal/apitime"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )

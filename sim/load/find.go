@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/bounded"
+	"github.com/jobsim/jobsim/internal/input/bounded"
 )
 
 // extensions are how the names of manifests end, as kubectl has them.

@@ -3,7 +3,7 @@ package load_test
 import (
 	"testing"
 
-	"github.com/jobsim/jobsim/internal/nilcall"
+	"github.com/jobsim/jobsim/internal/dev/nilcall"
 	"github.com/jobsim/jobsim/sim/load"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // schema is the type against which an object of the kind is checked: that of

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/document"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )

@@ -3,7 +3,7 @@ package manifest_test
 import (
 	"testing"
 
-	"github.com/jobsim/jobsim/internal/nilcall"
+	"github.com/jobsim/jobsim/internal/dev/nilcall"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/manifest"
 )

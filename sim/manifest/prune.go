@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/jobsim/jobsim/internal/document"
-	"github.com/jobsim/jobsim/internal/field"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/apikinds"
-	"github.com/jobsim/jobsim/internal/document"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // session is what has been read so far of the sources of one Read.

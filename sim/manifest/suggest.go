@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/near"
+	"github.com/jobsim/jobsim/internal/text/near"
 )
 
 // suggest returns a hint for a field that does not exist: the field of a

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/document"
+	"github.com/jobsim/jobsim/internal/input/document"
 )
 
 // Skip identifies a file in which the [Reader] skipped at least one document, such as a Helm

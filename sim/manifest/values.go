@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/document"
+	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/legible"
-	"github.com/jobsim/jobsim/internal/strict"
+	"github.com/jobsim/jobsim/internal/input/strict"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/legible"
-	"github.com/jobsim/jobsim/internal/near"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/text/near"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/jobsim/jobsim/internal/nilcall"
+	"github.com/jobsim/jobsim/internal/dev/nilcall"
 	"github.com/jobsim/jobsim/sim/story"
 )
 

@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/bounded"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // A Story is a script of commands for a simulated cluster, with their expected output. See the

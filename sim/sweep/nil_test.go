@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/nilcall"
+	"github.com/jobsim/jobsim/internal/dev/nilcall"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/sweep"
 )

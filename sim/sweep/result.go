@@ -8,7 +8,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // Result holds the statistics of a [Sweep]. If the sweep's runs were split into parts (shards), a

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 var errNil = errors.New("sweep: nil Result or nil writer")

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/history"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // lanesOfJobs makes a lane for each Job, with all of its pods.

@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/apikinds"
-	"github.com/jobsim/jobsim/internal/apitime"
-	yamldoc "github.com/jobsim/jobsim/internal/document"
-	"github.com/jobsim/jobsim/internal/history"
-	"github.com/jobsim/jobsim/internal/legible"
-	"github.com/jobsim/jobsim/internal/nils"
+	yamldoc "github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/internal/history"
+	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // Read builds a timeline from saved JSON or YAML. Each stream may contain:

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/history"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // Recorder collects a cluster's history so that it can be drawn as a timeline. Use [Record] to make

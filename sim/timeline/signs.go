@@ -5,7 +5,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/nils"
+	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // glyph is a character of a text picture in Unicode, and the one in ASCII.

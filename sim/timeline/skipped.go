@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/history"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // mostSkipped is the most skipped slots that are marked for one CronJob.

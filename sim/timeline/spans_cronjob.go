@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/history"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // lateAfter is how long after its slot a Job must be created to count as late. It allows for

@@ -3,8 +3,8 @@ package timeline
 import (
 	"fmt"
 
-	"github.com/jobsim/jobsim/internal/history"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // delays returns the waits of the Job controller after failures. If each index has its own delay,

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/apitime"
-	"github.com/jobsim/jobsim/internal/history"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // jobLane is what happens to a Job itself, but for the delays of its controller.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/history"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // jobOutcome is what the Job came to, in a few words.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // After returns a workload that behaves like w, except that each container run takes d longer.

@@ -3,7 +3,7 @@ package workload_test
 import (
 	"testing"
 
-	"github.com/jobsim/jobsim/internal/nilcall"
+	"github.com/jobsim/jobsim/internal/dev/nilcall"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 

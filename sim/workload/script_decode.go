@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/document"
-	"github.com/jobsim/jobsim/internal/legible"
-	"github.com/jobsim/jobsim/internal/strict"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/input/strict"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // scriptDecoder reads one document.

@@ -3,8 +3,8 @@ package workload
 import (
 	"fmt"
 
-	"github.com/jobsim/jobsim/internal/document"
-	"github.com/jobsim/jobsim/internal/strict"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/input/strict"
 )
 
 // Parse parses a [Script] from YAML or JSON. name, usually a file name, is used in errors. If

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/image"
-	"github.com/jobsim/jobsim/internal/legible"
+	"github.com/jobsim/jobsim/internal/k8s/image"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
 	"github.com/jobsim/jobsim/internal/conformance/round"
-	"github.com/jobsim/jobsim/internal/patch"
+	"github.com/jobsim/jobsim/internal/k8s/patch"
 	"github.com/jobsim/jobsim/pod"
 )
 

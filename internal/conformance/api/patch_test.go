@@ -15,8 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/field"
-	"github.com/jobsim/jobsim/internal/patch"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/patch"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -90,7 +90,7 @@ func element(t reflect.Type) reflect.Type {
 	return t
 }
 
-// TestPatches plays the cases of internal/patch with the code that the API server has for them.
+// TestPatches plays the cases of internal/k8s/patch with the code that the API server has for them.
 func TestPatches(t *testing.T) {
 	text, err := os.ReadFile("../../patch/testdata/cases.json")
 	require.NoError(t, err)

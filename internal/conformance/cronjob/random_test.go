@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/zones"
+	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
 // random draws cases.

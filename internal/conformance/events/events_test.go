@@ -1,4 +1,4 @@
-// Package events holds internal/correlate against client-go's EventCorrelator:
+// Package events holds internal/k8s/correlate against client-go's EventCorrelator:
 // random histories of reports on a few objects go through both, each with the
 // writes to the API server that follow from it, and after each report the
 // server has to have the same events.
@@ -24,7 +24,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	_ "github.com/jobsim/jobsim/internal/conformance/round" // the flags of all tests
-	"github.com/jobsim/jobsim/internal/correlate"
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
 func init() {

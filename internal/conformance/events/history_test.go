@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/jobsim/jobsim/internal/correlate"
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
 // history draws report after report. It keeps clear of the two differences

@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/tools/events"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/correlate"
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
 // TestSeries holds correlate.Series against the recorder of the scheduler: what it says of a pod that changes now and then,

@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/internal/conditions"
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 	"github.com/jobsim/jobsim/internal/conformance/wire"
-	"github.com/jobsim/jobsim/internal/outage"
-	"github.com/jobsim/jobsim/internal/unschedulable"
+	"github.com/jobsim/jobsim/internal/k8s/outage"
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 )

@@ -12,8 +12,8 @@ import (
 	"k8s.io/kubernetes/pkg/apis/core"
 
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
-	"github.com/jobsim/jobsim/internal/outage"
-	"github.com/jobsim/jobsim/internal/unschedulable"
+	"github.com/jobsim/jobsim/internal/k8s/outage"
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 

@@ -9,7 +9,7 @@ import (
 	podutil "k8s.io/kubernetes/pkg/api/pod"
 	"k8s.io/kubernetes/pkg/apis/core"
 
-	"github.com/jobsim/jobsim/internal/unschedulable"
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 )
 
 // queue gives a pod its first turn with the scheduler, once it has no scheduling

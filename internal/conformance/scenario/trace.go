@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/correlate"
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
 	"github.com/jobsim/jobsim/job"
 )
 

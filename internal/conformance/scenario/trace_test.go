@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/jobsim/jobsim/internal/correlate"
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
 func TestCombinedEventsAreCounted(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 )
 
 // archive is jobsim's time zone database in its repository.
-const archive = "internal/zones/zoneinfo.zip"
+const archive = "internal/k8s/zones/zoneinfo.zip"
 
 // Use makes package time read jobsim's database, and UTC the zone of the
 // process, in which the CronJob controller reads schedules without one. It is

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/jobsim/jobsim/internal/conformance/round" // its flags
-	"github.com/jobsim/jobsim/internal/zones"
+	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
 // TestUse compares the clock changes of all zones up to 2040.

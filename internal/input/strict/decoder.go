@@ -1,0 +1,269 @@
+package strict
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/text/legible"
+)
+
+// Decoder reads the tree of one document and collects what is wrong with it.
+type Decoder struct {
+	// before is how many lines of the file come before the text that was read.
+	before int
+	errs   []*jobsim.FieldError
+}
+
+// Value is a part of the document, and its path. The Node is nil where there is
+// none; null counts as none, as in Kubernetes.
+type Value struct {
+	// Path leads to the value: rules[0].run.
+	Path string
+	*document.Node
+}
+
+// Given reports whether the document has the value.
+func (v Value) Given() bool { return v.Node != nil }
+
+// Object is a mapping in the document.
+type Object struct {
+	Value
+	// fields are nil where something else was found, which then has been noted.
+	fields map[string]*document.Node
+}
+
+// IsMapping reports whether there is the mapping that was expected.
+func (o Object) IsMapping() bool { return o.fields != nil }
+
+func (o Object) at(field string) string {
+	if o.Path == "" {
+		return field
+	}
+	return o.Path + "." + field
+}
+
+// Get returns the value of a field; its Node is nil where the mapping does not have it.
+func (o Object) Get(field string) Value {
+	n := o.fields[field]
+	if n != nil && n.Kind == document.Null {
+		n = nil
+	}
+	return Value{o.at(field), n}
+}
+
+// Object takes v as a mapping with no other fields than these.
+func (d *Decoder) Object(v Value, allowed ...string) Object {
+	if v.Kind != document.Object {
+		d.WrongType(v, "must be a mapping with the fields "+QuoteAll(allowed))
+		return Object{Value: v}
+	}
+	o := Object{v, map[string]*document.Node{}}
+	for _, f := range d.distinct(v) {
+		if !slices.Contains(allowed, f.Name) {
+			d.Add(jobsim.ErrorTypeForbidden, f.Line, o.at(f.Name), "", fmt.Sprintf("unknown field %q: allowed here are %s", f.Name, QuoteAll(allowed)))
+		}
+		o.fields[f.Name] = f.Value
+	}
+	return o
+}
+
+// distinct returns the fields of a mapping, and notes those that are repeated.
+func (d *Decoder) distinct(v Value) []document.Field {
+	var fields []document.Field
+	seen := map[string]bool{}
+	for _, f := range v.Fields {
+		if seen[f.Name] {
+			d.Add(jobsim.ErrorTypeDuplicate, f.Line, Object{Value: v}.at(f.Name), strconv.Quote(f.Name), "the field is given more than once")
+			continue
+		}
+		seen[f.Name] = true
+		fields = append(fields, f)
+	}
+	return fields
+}
+
+// Entries calls f for each field of a mapping whose fields are names.
+func (d *Decoder) Entries(v Value, f func(key string, v Value)) {
+	if v.Kind != document.Object {
+		d.WrongType(v, "must be a mapping")
+		return
+	}
+	for _, entry := range d.distinct(v) {
+		f(entry.Name, Value{fmt.Sprintf("%s[%s]", v.Path, entry.Name), entry.Value})
+	}
+}
+
+// List takes a field as a list with at least one entry.
+func (d *Decoder) List(o Object, field string) []Value {
+	v := o.Get(field)
+	switch {
+	case !o.IsMapping(): // noted where the mapping was expected
+		return nil
+	case v.Given() && v.Kind != document.List:
+		d.WrongType(v, "must be a list")
+		return nil
+	case !v.Given() || len(v.Items) == 0:
+		d.Required(o, field, "must have at least one entry")
+		return nil
+	}
+	return items(v)
+}
+
+func items(v Value) []Value {
+	all := make([]Value, len(v.Items))
+	for i, n := range v.Items {
+		all[i] = Value{fmt.Sprintf("%s[%d]", v.Path, i), n}
+	}
+	return all
+}
+
+// Lines takes a field as text: one string, or a list of them.
+func (d *Decoder) Lines(o Object, name string) []string {
+	v := o.Get(name)
+	if !v.Given() {
+		return nil
+	}
+	if v.Kind != document.List {
+		return strings.Split(strings.TrimSuffix(d.Text(v), "\n"), "\n")
+	}
+	return legible.Each(items(v), d.Text)
+}
+
+// Text takes a value as a text.
+func (d *Decoder) Text(v Value) string {
+	if v.Kind != document.Text {
+		d.WrongType(v, "must be a text")
+		return ""
+	}
+	return v.Value
+}
+
+// OptionalText takes a field as a text; "" where there is none.
+func (d *Decoder) OptionalText(o Object, field string) string {
+	if v := o.Get(field); v.Given() {
+		return d.Text(v)
+	}
+	return ""
+}
+
+// Constant takes a field that has only one right value.
+func (d *Decoder) Constant(o Object, field, want string) {
+	if !o.IsMapping() {
+		return
+	}
+	v := o.Get(field)
+	switch {
+	case !v.Given():
+		d.Required(o, field, "must be "+strconv.Quote(want))
+	case v.Kind != document.Text || v.Value != want:
+		d.unsupported(v, want)
+	}
+}
+
+// Choice takes a field as one of some words; "" where there is none.
+func (d *Decoder) Choice(o Object, field string, allowed ...string) string {
+	v := o.Get(field)
+	if !v.Given() {
+		return ""
+	}
+	if v.Kind != document.Text || !slices.Contains(allowed, v.Value) {
+		d.unsupported(v, allowed...)
+	}
+	return v.Value
+}
+
+func (d *Decoder) unsupported(v Value, allowed ...string) {
+	d.Add(jobsim.ErrorTypeNotSupported, v.Line, v.Path, show(v.Node), "supported values: "+QuoteAll(allowed))
+}
+
+// Boolean takes a field as true or false, which it is where there is none.
+func (d *Decoder) Boolean(o Object, field string) bool {
+	v := o.Get(field)
+	if !v.Given() {
+		return false
+	}
+	if v.Kind != document.Boolean {
+		d.WrongType(v, "must be true or false")
+	}
+	return v.Value == "true"
+}
+
+// Integer takes a field as a whole number from 0 to the largest; 0 where there is none.
+func (d *Decoder) Integer(o Object, field string, needed bool, largest int64) int64 {
+	wanted := fmt.Sprintf("must be a whole number from 0 to %d", largest)
+	v := o.Get(field)
+	if !v.Given() {
+		if needed {
+			d.Required(o, field, wanted)
+		}
+		return 0
+	}
+	n, err := strconv.ParseInt(v.Value, 10, 64)
+	if v.Kind != document.Number || err != nil || n < 0 || n > largest {
+		d.Invalid(v, wanted)
+		return 0
+	}
+	return n
+}
+
+// Required notes a field that is missing; the mapping's line is the nearest.
+func (d *Decoder) Required(o Object, field, detail string) {
+	d.Add(jobsim.ErrorTypeRequired, o.Line, o.at(field), "", detail)
+}
+
+// Forbidden notes a value that must not be there.
+func (d *Decoder) Forbidden(v Value, detail string) {
+	d.Add(jobsim.ErrorTypeForbidden, v.Line, v.Path, "", detail)
+}
+
+// Invalid notes a value that is not allowed; detail says what is.
+func (d *Decoder) Invalid(v Value, detail string) {
+	d.Add(jobsim.ErrorTypeInvalid, v.Line, v.Path, show(v.Node), detail)
+}
+
+// WrongType notes a value of a wrong type, such as a list for a text.
+func (d *Decoder) WrongType(v Value, detail string) {
+	shown := show(v.Node)
+	if v.Path == "" { // the whole of some other file, which may hold secrets
+		shown = strconv.Quote(v.Kind.String())
+	}
+	d.Add(jobsim.ErrorTypeTypeInvalid, v.Line, v.Path, shown, detail)
+}
+
+// Add notes what is wrong on a line of the text that was read. What is shown is the value.
+func (d *Decoder) Add(t jobsim.FieldErrorType, line int, path, shown, detail string) {
+	path = cmp.Or(path, "<root>")
+	d.errs = append(d.errs, &jobsim.FieldError{Type: t, Field: path, BadValue: shown, Detail: detail, Line: d.before + line})
+}
+
+// ScalarText returns the text of a string or a number, "" of anything else.
+func ScalarText(n *document.Node) string {
+	if n.Kind == document.Text || n.Kind == document.Number {
+		return n.Value
+	}
+	return ""
+}
+
+// show returns a value as it would stand in JSON, shortened.
+func show(n *document.Node) string {
+	const longest = 100
+	text := string(n.JSON())
+	if n.Kind == document.Text {
+		text = strconv.Quote(n.Value)
+	}
+	shown := []rune(text)
+	if len(shown) <= longest {
+		return text
+	}
+	return string(shown[:longest]) + "…"
+}
+
+// QuoteAll lists names in quotes.
+func QuoteAll(names []string) string {
+	return strings.Join(legible.Each(names, func(name string) string { return strconv.Quote(name) }), ", ")
+}

@@ -1,0 +1,39 @@
+// Package strict reads the documents of the API group jobsim.dev. Nothing unknown is ignored,
+// and all that is wrong comes back at once, each with file, line, path and what is allowed.
+package strict
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/text/legible"
+)
+
+// Read calls decode with each document of a text that begins at that line of the file, and
+// returns all that is wrong. The kind is for the errors, and so is the name that decode returns.
+func Read(file string, line int, data []byte, kind string, decode func(*Decoder, Value) (name string)) error {
+	var errs []error
+	for value, bad := range document.Read(data) {
+		if len(errs) > legible.MaxItems {
+			errs = append(errs, errors.New(document.At(file, 0)+"too many errors: the rest is not read"))
+			break
+		}
+		if bad != nil {
+			errs = append(errs, errors.New(document.At(file, bad.Line+line-1)+legible.Line(bad.Problem())))
+			continue
+		}
+		if value.Node.Kind == document.Null { // nothing but comments
+			continue
+		}
+		d := Decoder{before: line - 1}
+		name := decode(&d, Value{Node: value.Node})
+		if len(d.errs) > 0 {
+			slices.SortStableFunc(d.errs, func(a, b *jobsim.FieldError) int { return a.Line - b.Line })
+			errs = append(errs, &jobsim.InvalidError{File: strings.TrimSuffix(document.At(file, 0), ": "), Kind: kind, Name: name, Errs: d.errs})
+		}
+	}
+	return errors.Join(errs...)
+}

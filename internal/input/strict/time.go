@@ -1,0 +1,52 @@
+package strict
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/internal/input/document"
+)
+
+// durationWanted names what a length of time may be.
+const durationWanted = "must be a length of time such as 90s, 10m or 2h30m"
+
+// Duration takes a field as a length of time; nil where there is none.
+func (d *Decoder) Duration(o Object, field string) *time.Duration {
+	v := o.Get(field)
+	if !v.Given() {
+		return nil
+	}
+	length, err := time.ParseDuration(ScalarText(v.Node))
+	if err != nil || length < 0 || v.Kind == document.Number && length != 0 {
+		d.Invalid(v, durationWanted)
+		return nil
+	}
+	return &length
+}
+
+// RequiredDuration is Duration for a field that must be there.
+func (d *Decoder) RequiredDuration(o Object, field string) time.Duration {
+	length := d.Duration(o, field)
+	switch {
+	case length != nil:
+		return *length
+	case o.IsMapping() && !o.Get(field).Given():
+		d.Required(o, field, durationWanted)
+	}
+	return 0
+}
+
+// Time takes a field as a moment; zero where there is none.
+func (d *Decoder) Time(o Object, field string) time.Time {
+	v := o.Get(field)
+	if !v.Given() {
+		return time.Time{}
+	}
+	at, err := time.Parse(time.RFC3339, ScalarText(v.Node))
+	switch {
+	case err != nil:
+		d.Invalid(v, "must be a time such as 2026-01-31T18:30:00Z")
+	case at.IsZero():
+		d.Invalid(v, "must be later than 0001-01-01T00:00:00Z")
+	}
+	return at
+}

@@ -1,0 +1,132 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// Summary groups the Jobs of a CronJob that went the same way. The zero Summary is empty.
+type Summary struct{ groups []group }
+
+type group struct {
+	key         string
+	first       Explanation
+	jobs        int
+	least, most time.Duration
+}
+
+// shownGroups is how many groups are explained. The others are only counted.
+const shownGroups = 4
+
+// Add adds a Job.
+func (s *Summary) Add(e Explanation) {
+	key := fmt.Sprint(e.Outcome, e.Reason)
+	if len(s.groups) < maxEntries {
+		key += strings.Join(slices.Sorted(slices.Values(e.causes)), "\n")
+	}
+	i := slices.IndexFunc(s.groups, func(g group) bool { return g.key == key })
+	if i < 0 {
+		i, s.groups = len(s.groups), append(s.groups, group{key: key, first: e, least: e.Duration})
+	}
+	g := &s.groups[i]
+	g.jobs, g.least, g.most = g.jobs+1, min(g.least, e.Duration), max(g.most, e.Duration)
+}
+
+// Clone returns a copy to which Jobs can be added independently.
+func (s *Summary) Clone() *Summary { return &Summary{slices.Clone(s.groups)} }
+
+// Lines explains the CronJob and its Jobs. why are the reasons of its controller; partial is set if
+// some of them are missing.
+func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool) []string {
+	total, jobs := 0, map[history.Outcome]int{}
+	longest := map[bool]time.Duration{} // by whether the Job has ended
+	for _, g := range s.groups {
+		total, jobs[g.first.Outcome] = total+g.jobs, jobs[g.first.Outcome]+g.jobs
+		ended := g.first.Outcome != history.NotEnded
+		longest[ended] = max(longest[ended], g.most)
+	}
+	var counts []string
+	for _, o := range []history.Outcome{history.Succeeded, history.Failed, history.Removed, history.NotEnded} {
+		if jobs[o] > 0 && len(s.groups) > 1 {
+			counts = append(counts, fmt.Sprintf("%d %s", jobs[o], verb(o, jobs[o])))
+		}
+	}
+	lines := []string{sentence("CronJob %s created %s", qualified(&c.ObjectMeta), trimmed(legible.Count(total, "Job")+": "+list(counts)))}
+	lines = append(lines, scheduleLines(&c.Spec, why, partial, total == 0)...)
+	// Unless one has run for longer than any Job that ended, the unfinished Jobs only overlap.
+	if jobs[history.NotEnded] > 2 && longest[false] > longest[true] && c.Spec.ConcurrencyPolicy == cronjob.AllowConcurrent {
+		lines = append(lines, "Unfinished Jobs pile up: concurrencyPolicy is Allow, and the history limits remove only finished Jobs.")
+	}
+	// Each outcome's largest group comes before any second-largest one, so that rare failures show.
+	groups := slices.Clone(s.groups)
+	slices.SortStableFunc(groups, func(a, b group) int { return cmp.Compare(b.jobs, a.jobs) })
+	var first, rest []group
+	for _, g := range groups {
+		if slices.ContainsFunc(first, func(f group) bool { return f.first.Outcome == g.first.Outcome }) {
+			rest = append(rest, g)
+		} else {
+			first = append(first, g)
+		}
+	}
+	for _, g := range append(first, rest...)[:min(len(groups), shownGroups)] {
+		lines, total = append(lines, g.lines()...), total-g.jobs
+	}
+	if total > 0 {
+		lines = append(lines, sentence("%s went other ways", legible.Count(total, "more Job")))
+	}
+	return lines
+}
+
+func (g *group) lines() []string {
+	e := &g.first
+	head := e.Lines[0]
+	if g.jobs > 1 {
+		head = fmt.Sprintf("%d Jobs %s after %s", g.jobs, verb(e.Outcome, g.jobs), span(g.least, g.most))
+		if e.Outcome == history.Failed {
+			head += ": " + e.Reason
+		}
+		if head += "."; len(e.Lines) > 1 {
+			head += " For example, " + e.Name + ":"
+		}
+	}
+	return append([]string{head}, legible.Each(e.Lines[1:], func(line string) string { return "  " + line })...)
+}
+
+// scheduleLines says what kept the CronJob from creating Jobs on time.
+func scheduleLines(spec *cronjob.Spec, why history.Reasons, partial, noJobs bool) (lines []string) {
+	forbidden, missed := 0, false
+	for _, r := range why {
+		if r.Rule().Name == "spec.concurrencyPolicy" && r.Standing {
+			forbidden++
+		}
+		missed = missed || r.Rule().Name == "spec.startingDeadlineSeconds" && strings.HasSuffix(r.Text, "missed")
+	}
+	if forbidden > 0 {
+		count := legible.Count(forbidden, "scheduled run")
+		if partial {
+			count = "at least " + count
+		}
+		lines = append(lines, sentence("%s %s late or skipped because a Job was still active (concurrencyPolicy: Forbid)", count, pick(forbidden, "was", "were")))
+	}
+	if missed {
+		lines = append(lines, sentence("Runs that could not start within the startingDeadlineSeconds of %d were skipped", field.ValueOr(spec.StartingDeadlineSeconds, 0)))
+	}
+	switch n := len(why); {
+	case field.ValueOr(spec.Suspend, false):
+		lines = append(lines, "It is suspended, and creates no Jobs until suspend is set to false.")
+	case !noJobs || missed || n == 0:
+	case why[n-1].Until.IsZero():
+		lines = append(lines, sentence("The CronJob controller's last decision was: %s", why[n-1]))
+	default:
+		lines = append(lines, sentence("Its next run is due at %s", why[n-1].Until.UTC().Format(time.RFC3339)))
+	}
+	return lines
+}

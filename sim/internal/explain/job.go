@@ -1,0 +1,428 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// Explanation says why a Job went as it did.
+type Explanation struct {
+	// Name includes the namespace, unless that is the default one.
+	Name string
+	// Outcome and Reason say how the Job ended. Duration counts until then, or until now.
+	Outcome  history.Outcome
+	Reason   string
+	Duration time.Duration
+	// Lines are the sentences. The first says how the Job ended.
+	Lines []string
+	// causes has no names, counts or times. It is equal for Jobs that went the same way.
+	causes []string
+}
+
+// Headline returns an explanation of one line that needs only the Job's latest revision.
+func Headline(j *history.Job, now time.Time) Explanation {
+	e := Explanation{Name: qualified(&j.Meta), Outcome: j.Outcome(), Duration: max(0, cmp.Or(j.Over(), now).Sub(j.Created))}
+	if c := j.Status.FinishedCondition(); c != nil {
+		e.Reason = c.Reason
+	}
+	succeeded := ": " + legible.Count(int(j.Status.Succeeded), "pod") + " succeeded"
+	if n := j.Spec.Completions; n != nil && *n != j.Status.Succeeded {
+		succeeded = fmt.Sprintf(", with %d of %s", j.Status.Succeeded, legible.Count(int(*n), "completion"))
+	}
+	detail := ""
+	if e.Outcome == history.Failed {
+		detail = ": " + e.Reason
+	} else if j.Status.Succeeded > 0 {
+		detail = succeeded
+	}
+	e.Lines = []string{sentence("Job %s %s after %s%s", e.Name, verb(e.Outcome, 1), duration(e.Duration), trimmed(detail))}
+	return e
+}
+
+// verb says what n Jobs with an outcome did.
+func verb(o history.Outcome, n int) string {
+	switch o {
+	case history.Succeeded:
+		return "completed"
+	case history.Failed:
+		return "failed"
+	case history.Removed:
+		return pick(n, "was", "were") + " deleted unfinished"
+	}
+	return pick(n, "has", "have") + " not finished"
+}
+
+// writer writes the explanation of one Job.
+type writer struct {
+	*Record
+	Explanation
+	now time.Time
+	// counted adds the pods that are still active to the Record's causes. states says what the
+	// pods that have not ended are doing.
+	counted causes
+	states  tally
+	// awaitsEnd is set if the replacement of a terminating pod waits for that pod to end.
+	awaitsEnd bool
+	// brief leaves out details, for a Job that would need more than maxLines.
+	brief bool
+}
+
+// maxLines is how many lines an explanation should have at most.
+const maxLines = 10
+
+// Explain explains the Job as it is now. alive are its pods that have not ended.
+func (r *Record) Explain(now time.Time, alive iter.Seq[Pod]) Explanation {
+	w := &writer{Record: r, Explanation: Headline(&r.Job, now), now: now}
+	w.counted = causes{restarts: slices.Clone(r.restarts), holdups: slices.Clone(r.holdups)}
+	for p := range alive {
+		h := r.followed[p.UID]
+		if h == nil {
+			h = &history.Pod{}
+			h.Observe(history.Revision{At: now, Object: p.Pod})
+		}
+		text := state(h, p)
+		switch {
+		case p.Orphaned && w.Outcome != history.Removed:
+			continue
+		case !r.hasEnded(p.Pod):
+			w.counted.countDelays(h, now)
+			w.awaitsEnd = w.awaitsEnd || r.deleted[p.UID] != ""
+		case r.decision() == nil: // it has been counted as failed, and holds nothing up
+			continue
+		}
+		if p.DeletionTimestamp != nil && p.NodeLost {
+			text = "stuck terminating until " + node + ", which is lost, comes back or is removed"
+		} else if p.DeletionTimestamp != nil {
+			text = "terminating"
+		}
+		w.states.add(text, h, 1)
+	}
+	if w.write(); len(w.Lines) > maxLines {
+		w.Explanation, w.brief = Headline(&r.Job, now), true
+		w.write()
+	}
+	return w.Explanation
+}
+
+// write adds the sentences after the headline: the causes, their consequences, and the present.
+func (w *writer) write() {
+	w.sayRestarts()
+	w.sayFailures()
+	w.sayWaits()
+	w.sayObstacles()
+	w.sayDecision()
+	switch w.Outcome {
+	case history.NotEnded:
+		w.sayPresent()
+	case history.Removed:
+		if w.Replaced {
+			w.say("Its CronJob replaced it with the next Job (concurrencyPolicy: Replace)")
+		}
+		w.sayStates(w.states, "When the Job was deleted, ", "was", "were")
+		if len(w.states) == 0 {
+			w.say("When the Job was deleted, it had no active pod")
+		}
+	}
+	if w.Cut {
+		w.say("The list of runs is cut after %d runs or pods; the counts cover all", MaxRuns)
+	}
+}
+
+func (w *writer) say(format string, args ...any) {
+	w.Lines = append(w.Lines, sentence(format, args...))
+}
+
+// each calls say for the n most important entries of a tally, and returns the count of the others.
+func (w *writer) each(t tally, n int, say func(e *entry)) (others int) {
+	if w.brief {
+		n = max(1, n-1)
+	}
+	top, others := t.top(n)
+	for i := range top {
+		say(&top[i])
+		w.Explanation.causes = append(w.Explanation.causes, top[i].text)
+	}
+	return others
+}
+
+// sayObstacles says what held the Job up for a while.
+func (w *writer) sayObstacles() {
+	var suspended time.Duration
+	for _, c := range w.Job.Conditions {
+		if c.Type == job.Suspended && !c.Until.IsZero() {
+			suspended += c.Until.Sub(c.At)
+		}
+	}
+	if suspended > 0 {
+		w.say("It was suspended for %s", duration(suspended))
+	}
+	if w.suspended > 0 && !w.brief {
+		w.say("Suspending it deleted %s", legible.Count(w.suspended, "active pod"))
+	}
+	if n := w.surplus + w.withdrawn.total() - w.endedPods().total(); n > 0 && !w.brief {
+		w.say("The Job controller deleted %s that the Job no longer needed", legible.Count(n, "pod"))
+	}
+	if w.refusals > 0 {
+		if w.stillRefused && w.Outcome == history.NotEnded {
+			w.say("The API server refuses to create its pods: %s", trimmed(w.refusal))
+		} else {
+			w.say("The API server refused to create a pod %s: %s", times(w.refusals), trimmed(w.refusal))
+		}
+		w.Explanation.causes = append(w.Explanation.causes, "refused")
+	}
+	w.each(w.counted.holdups, 1, func(e *entry) {
+		w.say("%s waited %s%s %s", e.subject(), pick(e.count, "", "up to "), duration(e.longest), e.text)
+	})
+}
+
+// endedPods returns the pods that the controller deleted because the Job's outcome was decided.
+func (w *writer) endedPods() tally {
+	if c := w.decision(); c == nil || w.withdrawnAt.Before(c.At.Truncate(time.Second)) {
+		return nil
+	}
+	return w.withdrawn
+}
+
+// limitReached returns the failures or restarts that the controller counted against the
+// backoffLimit, if that ended the Job.
+func (w *writer) limitReached() (failures, restarts int) {
+	for _, r := range w.Job.Why {
+		if r.Rule().Name == "spec.backoffLimit" && strings.Contains(r.Text, "restart") {
+			return 0, int(r.Args[0].Number)
+		} else if r.Rule().Name == "spec.backoffLimit" {
+			return int(r.Args[0].Number), 0
+		}
+	}
+	return 0, 0
+}
+
+func (w *writer) sayRestarts() {
+	_, restarts := w.limitReached()
+	limit := int(field.ValueOr(w.Job.Spec.BackoffLimit, 0))
+	isLimit := restarts > 0 && len(w.counted.restarts) == 1 && w.counted.restarts.total() == limit
+	others := w.each(w.counted.restarts, 2, func(e *entry) {
+		text := e.text + " and was restarted " + times(e.count)
+		if len(w.Pods) > 1 && e.count > 1 {
+			text += " in all"
+		}
+		if isLimit {
+			text += ", which is the backoffLimit"
+		}
+		w.say("%s", text)
+	})
+	if others > 0 {
+		w.say("%s had %s", legible.Count(others, "more restart"), pick(others, "another cause", "other causes"))
+	}
+	if restarts > 0 && !isLimit {
+		w.say("With %s in its active pods, the Job used up its backoffLimit of %d", legible.Count(restarts, "restart"), limit)
+	}
+}
+
+// plural turns the text of a failure into one about several pods.
+var plural = strings.NewReplacer("the pod was", "they were", "the pod exceeded its", "they exceeded their",
+	"before it finished", "before they finished", "evicted the pod", "evicted them", "preempted the pod", "preempted them", "rejected the pod", "rejected them")
+
+func (w *writer) sayFailures() {
+	others := w.each(w.failures, 3, func(e *entry) {
+		w.say("%s failed: %s", e.subject(), pick(e.count, e.String(), plural.Replace(e.String())))
+	})
+	if others > 0 {
+		w.say("%s failed for %s", legible.Count(others, "more pod"), pick(others, "another reason", "other reasons"))
+	}
+}
+
+// sayWaits says how long the kubelet and the Job controller backed off.
+func (w *writer) sayWaits() {
+	if w.Cut || w.brief {
+		return
+	}
+	var restarts, replacements []time.Duration
+	for _, a := range w.Job.Attempts(w.Pods, w.now) {
+		if a.Number > 1 && (a.Wait == 0 || a.Cause == history.CrashLoop) {
+			restarts = append(restarts, a.Wait)
+		}
+	}
+	for _, r := range w.Job.Replacements(w.Pods) {
+		for _, share := range history.Divide(r.BackOffs, r.Since, r.Pod.Created) {
+			if share.Activity == history.BackOff {
+				replacements = append(replacements, share.Time)
+			}
+		}
+	}
+	if len(restarts) > 0 && slices.Max(restarts) >= time.Second {
+		w.say("The kubelet waited %s (CrashLoopBackOff)", durations(restarts, "restart"))
+	}
+	if len(replacements) > 0 {
+		w.say("The Job controller waited %s (back-off)", durations(replacements, "replacement pod"))
+	}
+}
+
+// sayDecision says which limit or rule decided the outcome, and what became of the remaining pods.
+func (w *writer) sayDecision() {
+	spec, status := &w.Job.Spec, &w.Job.Status
+	if failed := field.ValueOr(status.FailedIndexes, ""); failed != "" {
+		text := fmt.Sprintf("%s failed for good (backoffLimitPerIndex: %d)", indexes(failed), field.ValueOr(spec.BackoffLimitPerIndex, 0))
+		if c := w.decision(); c != nil && c.Reason == job.ReasonMaxFailedIndexesExceeded {
+			text += fmt.Sprintf(", which is more than the maxFailedIndexes of %d", field.ValueOr(spec.MaxFailedIndexes, 0))
+		}
+		w.say("%s; %d of %d succeeded", text, status.Succeeded, field.ValueOr(spec.Completions, 0))
+	}
+	c := w.decision()
+	if c == nil {
+		return
+	}
+	failures, restarts := w.limitReached()
+	switch c.Reason {
+	case job.ReasonBackoffLimitExceeded:
+		if failures > 0 {
+			w.say("With %s, the Job exceeded its backoffLimit of %d", legible.Count(failures, "failed pod"), field.ValueOr(spec.BackoffLimit, 0))
+		}
+	case job.ReasonDeadlineExceeded:
+		w.sayDeadline(c.At)
+		w.sayStates(w.endedPods(), "At the deadline ", "was", "were")
+	case job.ReasonPodFailurePolicy:
+		if !slices.ContainsFunc(w.failures, func(e entry) bool { return failsJob(e.text) }) {
+			w.say("%s", c.Message)
+		}
+	case job.ReasonSuccessPolicy:
+		w.saySuccessPolicy(c)
+	}
+	switch n := w.endedPods().total(); {
+	case w.Outcome == history.NotEnded: // the pods are still there
+	case restarts > 0 && n > 0:
+		w.say("%s. With restartPolicy: Never the failed pods would stay", pick(n, "The pod was deleted with its logs", "The pods were deleted with their logs"))
+	case n > 0:
+		w.say("The Job controller deleted %s", pick(n, "the unfinished pod with its logs", legible.Count(n, "unfinished pod")+" with their logs"))
+	}
+}
+
+func (w *writer) saySuccessPolicy(c *history.Condition) {
+	var i int
+	policy := w.Job.Spec.SuccessPolicy
+	if _, err := fmt.Sscanf(c.Message, "Matched rules at index %d", &i); err != nil || policy == nil || i < 0 || i >= len(policy.Rules) {
+		return
+	}
+	var fields []string
+	if text := policy.Rules[i].SucceededIndexes; text != nil {
+		fields = append(fields, "succeededIndexes: "+*text)
+	}
+	if n := policy.Rules[i].SucceededCount; n != nil {
+		fields = append(fields, fmt.Sprintf("succeededCount: %d", *n))
+	}
+	w.say("%s succeeded, which meets rule %d of the successPolicy (%s)", indexes(w.Job.Status.CompletedIndexes), i, strings.Join(fields, ", "))
+}
+
+// activities complete "The time was spent ...".
+var activities = map[history.Activity]string{
+	history.Running:     "running containers",
+	history.CrashLoop:   "in CrashLoopBackOff",
+	history.ImagePull:   "waiting for an image",
+	history.ConfigError: "in CreateContainerConfigError",
+	history.Starting:    "starting containers",
+	history.Scheduling:  "waiting for a node",
+	history.BackOff:     "in back-off between pods",
+	history.Ending:      "waiting for the kubelet to end a pod",
+	history.NoPod:       "without a pod",
+}
+
+// sayDeadline says where the time went until the deadline was reached.
+func (w *writer) sayDeadline(reached time.Time) {
+	seconds := field.ValueOr(w.Job.Spec.ActiveDeadlineSeconds, 0)
+	start := history.Later(field.ValueOr(w.Job.Status.StartTime, w.Job.Created), w.Job.Created)
+	var phases []history.Phase
+	for _, p := range w.Pods {
+		phases = append(phases, p.Phases(w.now)...)
+	}
+	for _, d := range w.Job.Delays(w.Pods) {
+		phases = append(phases, history.Phase{Activity: history.BackOff, From: d.From, To: d.Until})
+	}
+	if due := start.Add(apitime.Seconds(seconds)); reached.Sub(due) <= time.Second { // otherwise the deadline was lowered
+		reached = history.Earlier(reached, due)
+	}
+	shares := history.Divide(phases, start, reached)
+	text := fmt.Sprintf("The Job reached its activeDeadlineSeconds of %d", seconds)
+	completions, succeeded := field.ValueOr(w.Job.Spec.Completions, 1), w.Job.Status.Succeeded
+	if completions > 1 {
+		text += fmt.Sprintf(" with %d of %d completions", succeeded, completions)
+	}
+	switch {
+	case w.Cut || len(shares) == 0:
+		w.say("%s", text)
+	case len(shares) == 1:
+		w.say("%s. The whole time was spent %s", text, activities[shares[0].Activity])
+	default:
+		spent := legible.Each(shares, func(s history.Share) string { return activities[s.Activity] + " (" + duration(s.Time) + ")" })
+		w.say("%s. The time was spent %s", text, list(spent))
+	}
+	if w.Job.Spec.Completions != nil && succeeded >= completions {
+		w.say("Its pods succeeded, but the Job controller saw that only after the deadline")
+	}
+}
+
+// sayStates says what pods are or were doing.
+func (w *writer) sayStates(states tally, prefix, singular, plural string) {
+	lingers := false
+	others := w.each(states, 3, func(e *entry) {
+		w.say("%s%s %s %s", prefix, e.subject(), pick(e.count, singular, plural), e)
+		lingers = lingers || strings.Contains(e.text, lingering)
+	})
+	if others > 0 {
+		w.say("%s %s", legible.Count(others, "more pod"), pick(others, singular+" in another state", plural+" in other states"))
+	}
+	if lingers {
+		w.say("A pod ends only when all its containers have ended. If one is only a helper, make it a native sidecar (an init container with restartPolicy: Always)")
+	}
+}
+
+// sayPresent says what an unfinished Job is waiting for.
+func (w *writer) sayPresent() {
+	spec, before := &w.Job.Spec, len(w.Lines)
+	var latest history.Reason
+	if n := len(w.Job.Why); n > 0 {
+		latest = w.Job.Why[n-1]
+	}
+	var nextPod time.Time
+	for _, d := range w.Job.Delays(w.Pods) {
+		if d.Until.After(w.now) {
+			nextPod = history.Earlier(nextPod, d.Until)
+		}
+	}
+	switch c, manager := w.decision(), field.ValueOr(spec.ManagedBy, builtInController); {
+	case c != nil:
+		w.say("Its outcome is decided (%s: %s), but it finishes only when its pods have ended", c.Type, c.Reason)
+	case manager != builtInController:
+		w.say("It is left to the controller %s (managedBy), which has not finished it", manager)
+	case w.Job.Meta.DeletionTimestamp != nil:
+		w.say("It is being deleted, and waits for the %s %s", pick(len(w.Job.Meta.Finalizers), "finalizer", "finalizers"), list(w.Job.Meta.Finalizers))
+	case field.ValueOr(spec.Suspend, false):
+		w.say("It is suspended, and creates no pods until suspend is set to false")
+	case field.ValueOr(spec.Parallelism, 1) == 0:
+		w.say("Its parallelism is 0, so it creates no pods")
+	case w.awaitsEnd:
+		w.say("It replaces a deleted pod only when that pod has ended (podReplacementPolicy: Failed)")
+	case !nextPod.IsZero():
+		w.say("The Job controller is backing off, and creates the next pod in %s", duration(nextPod.Sub(w.now)))
+	case w.stillRefused:
+	case slices.Contains([]string{"API server", "status validation"}, latest.Rule().Name):
+		w.say("The Job controller's last sync failed (%s)", latest)
+	case len(w.states) == 0:
+		w.say("It has no active pod, and waits for the Job controller's next sync")
+	}
+	if len(w.Lines) > before && nextPod.IsZero() {
+		w.Explanation.causes = append(w.Explanation.causes, w.Lines[before])
+	}
+	w.sayStates(w.states, "", "is", "are")
+}
+
+// builtInController is the value of managedBy that means Kubernetes' own Job controller.
+const builtInController = "kubernetes.io/job-controller"

@@ -1,0 +1,212 @@
+// Package explain says in a few sentences why a Job went as it did. A [Record] follows one Job and
+// its pods, and counts their failures by cause. A [Summary] groups the Jobs of a CronJob.
+package explain
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// MaxRuns is how many container runs, and how many pods, a Record keeps the history of.
+const MaxRuns = 1000
+
+// Record is what is known about one Job.
+type Record struct {
+	// Job is fed with revisions and reasons by the caller.
+	Job history.Job
+	// Pods are the Job's first pods, in order of creation. Cut is set if later pods or runs are
+	// missing. The causes of their failures are still counted.
+	Pods []*history.Pod
+	Cut  bool
+	// Replaced is set by the caller if the CronJob controller deleted the Job.
+	Replaced bool
+
+	followed map[jobsim.UID]*history.Pod // the Pods whose revisions are still observed
+	runs     int
+	// deleted says why each terminating pod was deleted. By the time the pod has ended, the drain
+	// may be over or the lost node back.
+	deleted map[jobsim.UID]string
+	causes
+	// refusal is the API server's latest refusal to create a pod, and refusals counts them.
+	// stillRefused is set until a pod is created again.
+	refusal      string
+	refusals     int
+	stillRefused bool
+	// withdrawnAt is when the Job controller last deleted a pod. Earlier deletions are only counted:
+	// as suspended if the Job was suspended, and otherwise as surplus.
+	withdrawnAt        time.Time
+	suspended, surplus int
+}
+
+// causes counts what happened to the pods that have ended.
+type causes struct {
+	failures  tally // why pods failed
+	restarts  tally // why containers were restarted
+	holdups   tally // what kept containers from starting for a while
+	withdrawn tally // what pods were doing when the Job controller deleted them
+}
+
+// Pod is a revision of a pod, with the circumstances that the revision does not show.
+type Pod struct {
+	*pod.Pod
+	// Withdrawn is set if this revision is a deletion by the Job controller or the garbage
+	// collector, and Drained if it is a deletion by a drain.
+	Withdrawn, Drained bool
+	// NodeLost is set if the pod's node is cut off from the API server, and Orphaned if the Job no
+	// longer owns the pod.
+	NodeLost, Orphaned bool
+}
+
+// Skips reports whether ObservePod would ignore a change of a pod from old to p. Past MaxRuns, that
+// is true of most changes, and the caller can save the cost of making a revision.
+func (r *Record) Skips(old, p *pod.Pod, deleted bool) bool {
+	return old != nil && r.followed[p.UID] == nil && (r.hasEnded(old) || !deleted && !r.hasEnded(p) && !startsDeletion(old, p))
+}
+
+// startsDeletion reports whether the change from old to p deletes a pod that has not ended.
+func startsDeletion(old, p *pod.Pod) bool {
+	return old != nil && old.DeletionTimestamp == nil && !old.IsTerminal() && p.DeletionTimestamp != nil
+}
+
+// hasEnded reports whether the Job no longer counts on a pod.
+func (r *Record) hasEnded(p *pod.Pod) bool {
+	policy := r.Job.Spec.PodReplacementPolicy
+	return p.IsTerminal() || p.DeletionTimestamp != nil && (policy == nil || *policy != job.ReplaceFailed)
+}
+
+// ObservePod adds a revision of a pod. old is the previous revision, or nil if the pod is new to the Job.
+func (r *Record) ObservePod(now time.Time, old *pod.Pod, p Pod, deleted bool) {
+	if old == nil {
+		r.stillRefused = false
+		r.follow(p.UID)
+	}
+	ends := (old == nil || !r.hasEnded(old)) && (deleted || r.hasEnded(p.Pod))
+	h := r.followed[p.UID]
+	if h == nil && !ends && !startsDeletion(old, p.Pod) {
+		return
+	}
+	h = cmp.Or(h, &history.Pod{})
+	before := runsOf(h)
+	h.Observe(history.Revision{At: now, Exact: true, Deleted: deleted, Object: p.Pod})
+	r.countRuns(h, before)
+	if p.Withdrawn && old != nil && old.DeletionTimestamp == nil && !old.IsTerminal() {
+		r.withdraw(now, h, p)
+	} else if startsDeletion(old, p.Pod) {
+		if r.deleted == nil {
+			r.deleted = map[jobsim.UID]string{}
+		}
+		r.deleted[p.UID] = failure(h, p)
+	}
+	if ends {
+		r.countDelays(h, now)
+		// The controller takes the finalizer off a pod that it deletes without counting a failure.
+		counts := !h.Withdrawn && (old == nil || p.HasFinalizer(job.TrackingFinalizer))
+		if counts && p.Status.Phase != pod.Succeeded && r.decision() == nil {
+			cause := cmp.Or(r.deleted[p.UID], failure(h, p))
+			r.failures.add(cause+policyNote(&r.Job.Spec, p.Pod, cause), h, 1)
+		}
+		delete(r.deleted, p.UID)
+	}
+}
+
+// withdraw counts a pod that the Job controller or the garbage collector deletes.
+func (r *Record) withdraw(now time.Time, h *history.Pod, p Pod) {
+	h.Withdrawn = true
+	switch {
+	case r.Job.Meta.DeletionTimestamp != nil:
+		return
+	case field.ValueOr(r.Job.Spec.Suspend, false):
+		r.suspended++
+		return
+	case now.After(r.withdrawnAt) && r.decision() == nil:
+		r.surplus, r.withdrawn = r.surplus+r.withdrawn.total(), nil
+	}
+	r.withdrawnAt = now
+	r.withdrawn.add(state(h, p), h, 1)
+}
+
+// decision returns the condition that decided the Job's outcome, or nil.
+func (r *Record) decision() *history.Condition {
+	return r.Job.Condition(job.FailureTarget, job.SuccessCriteriaMet, job.Complete, job.Failed)
+}
+
+// follow begins the history of a new pod, if there is room.
+func (r *Record) follow(uid jobsim.UID) {
+	if r.followed[uid] != nil {
+		return
+	}
+	if len(r.Pods) >= MaxRuns || r.runs >= MaxRuns {
+		r.Cut = true
+		return
+	}
+	if r.followed == nil {
+		r.followed = map[jobsim.UID]*history.Pod{}
+	}
+	r.followed[uid] = &history.Pod{}
+	r.Pods = append(r.Pods, r.followed[uid])
+}
+
+// countRuns counts the runs that were added to a pod's history, and stops following the pod if
+// they are too many.
+func (r *Record) countRuns(h *history.Pod, before int) {
+	added := runsOf(h) - before
+	if added == 0 || r.followed[h.Meta.UID] == nil {
+		return
+	}
+	if r.runs += added; r.runs > MaxRuns {
+		r.Cut = true
+		delete(r.followed, h.Meta.UID)
+	}
+}
+
+func runsOf(h *history.Pod) (n int) {
+	for i := range h.Containers {
+		n += len(h.Containers[i].Runs)
+	}
+	return n
+}
+
+// Exited records the end of a run of a pod's i-th container; see [history.Container.Exited].
+func (r *Record) Exited(uid jobsim.UID, i int, number int32, end pod.ContainerStateTerminated, failedProbe string) {
+	if h := r.followed[uid]; h != nil {
+		before := runsOf(h)
+		h.Containers[i].Exited(number, new(end), failedProbe)
+		r.countRuns(h, before)
+	}
+}
+
+// Refused records that the API server refused to create a pod.
+func (r *Record) Refused(err error) {
+	r.refusal, r.stillRefused = err.Error(), true
+	r.refusals++
+}
+
+// countDelays counts a pod's restarts and the holdups that are over.
+func (c *causes) countDelays(h *history.Pod, now time.Time) {
+	for i := range h.Containers {
+		// A run that is missing from the history is taken to have ended like the next known one.
+		container, counted := &h.Containers[i], int32(0)
+		for _, run := range container.Runs {
+			if restarted := min(run.Number, container.LatestRun()-1); run.End != nil && restarted > counted {
+				if !container.Init || run.End.ExitCode != 0 { // otherwise it only ran again after a reboot
+					c.restarts.add(ending(h, i, run), h, int(restarted-counted))
+				}
+				counted = restarted
+			}
+		}
+	}
+	if started := h.FirstStart(); !started.IsZero() || h.Outcome() == history.Failed && !h.Withdrawn {
+		for _, share := range history.Divide(h.Phases(now), h.Created, cmp.Or(started, now)) {
+			if text := holdup(h, share.Activity); text != "" && share.Time >= time.Second {
+				e := c.holdups.add(text, h, 1)
+				e.longest = max(e.longest, share.Time)
+			}
+		}
+	}
+}

@@ -1,0 +1,89 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+)
+
+// maxListed is how many items a sentence lists.
+const maxListed = 8
+
+// list joins items as in "a, b and c".
+func list(items []string) string {
+	if len(items) < 2 {
+		return strings.Join(items, "")
+	}
+	return strings.Join(items[:len(items)-1], ", ") + " and " + items[len(items)-1]
+}
+
+// duration formats a time without the zeros at its end: "5m", not "5m0s".
+func duration(d time.Duration) string {
+	text := legible.Duration(d)
+	if strings.HasSuffix(text, "m0s") {
+		text = strings.TrimSuffix(text, "0s")
+	}
+	if strings.HasSuffix(text, "h0m") {
+		text = strings.TrimSuffix(text, "0m")
+	}
+	return text
+}
+
+// durations returns "10s and 20s before the restarts". It gives only the range of many or equal waits.
+func durations(waits []time.Duration, what string) string {
+	n := len(waits)
+	if n > maxListed || n > 1 && slices.Min(waits) == slices.Max(waits) {
+		return fmt.Sprintf("%s before each of the %d %ss", span(slices.Min(waits), slices.Max(waits)), n, what)
+	}
+	return list(legible.Each(waits, duration)) + " before the " + pick(n, what, what+"s")
+}
+
+// span returns "5s", or "5s to 1m".
+func span(least, most time.Duration) string {
+	if a, b := duration(least), duration(most); a != b {
+		return a + " to " + b
+	}
+	return duration(most)
+}
+
+// pick returns the singular if n is 1, and the plural otherwise.
+func pick(n int, singular, plural string) string {
+	if n == 1 {
+		return singular
+	}
+	return plural
+}
+
+func times(n int) string { return pick(n, "once", fmt.Sprintf("%d times", n)) }
+
+// trimmed returns a message without its final punctuation.
+func trimmed(message string) string { return strings.TrimRight(message, ".,: \n") }
+
+// indexes returns "index 3" or "indexes 1 and 4-6" for a list of indexes from a Job's status.
+func indexes(text string) string {
+	if !strings.ContainsAny(text, ",-") {
+		return "index " + text
+	}
+	ranges := strings.SplitN(text, ",", maxListed)
+	if rest := ranges[len(ranges)-1]; strings.Contains(rest, ",") {
+		more, _ := job.ParseIndexes(rest) // the API server has validated it
+		ranges[len(ranges)-1] = fmt.Sprintf("%d more", more.Count())
+	}
+	return "indexes " + list(ranges)
+}
+
+// sentence formats a sentence. It starts with a capital and is safe to print on a terminal.
+func sentence(format string, args ...any) string {
+	text := legible.Escape(legible.Short(fmt.Sprintf(format, args...), 600), "")
+	return strings.ToUpper(text[:1]) + text[1:] + "."
+}
+
+// qualified returns an object's name, with its namespace unless that is the default one.
+func qualified(m *jobsim.ObjectMeta) string {
+	return strings.TrimPrefix(m.Namespace+"/", "default/") + m.Name
+}

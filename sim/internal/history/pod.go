@@ -1,0 +1,311 @@
+package history
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// Pod is the history of a pod.
+type Pod struct {
+	Common
+	// Spec and Status are from the latest revision.
+	Spec   pod.Spec
+	Status pod.Status
+	// Exact is set if Removed is the actual time of the removal, and not an estimate.
+	Exact bool
+	// Bound is when the pod got its node.
+	Bound time.Time
+	// Unschedulable is the scheduler's latest message about why the pod had no node.
+	Unschedulable string
+	// Ended is when the last container of a succeeded or failed pod ended, and Reported is when the
+	// pod's phase showed that.
+	Ended, Reported time.Time
+	// Stopping is when the pod's deletion was requested, and Grace is its grace period.
+	Stopping time.Time
+	Grace    time.Duration
+	// Containers are in the order of the spec, init containers first.
+	Containers []Container
+	// Withdrawn is set by the caller if the Job controller or the garbage collector deleted the pod
+	// before it ended. Such a pod is not replaced because of a failure.
+	Withdrawn bool
+}
+
+// Container is the history of one container.
+type Container struct {
+	Name string // as in the spec
+	// Init is set for an init container that is not a sidecar, and Sidecar for one that is.
+	Init, Sidecar bool
+	// Runs are in order. Waits are the waiting states before and between them; each lasts until
+	// the next wait or run.
+	Runs  []Run
+	Waits []Wait
+}
+
+// Run is one run of a container.
+type Run struct {
+	// Number is counted from 1.
+	Number int32
+	// Started and Finished are equal if the container could not start.
+	Started, Finished time.Time
+	// End is the final state, or nil if the run has not ended.
+	End *pod.ContainerStateTerminated
+	// FailedProbe is "liveness" or "startup" if that probe stopped the run. Revisions do not show it.
+	FailedProbe string
+}
+
+// Wait is a waiting state of a container.
+type Wait struct {
+	// After is the number of the preceding run, or 0 if there was none.
+	After int32
+	// From is when the state was first seen.
+	From time.Time
+	// Reason and Message are from the container's status.
+	Reason, Message string
+}
+
+// Observe implements [Object].
+func (f *Pod) Observe(v Revision) {
+	p := v.Object.(*pod.Pod)
+	if f.Created.IsZero() {
+		for i := range p.Spec.InitContainers {
+			c := &p.Spec.InitContainers[i]
+			f.Containers = append(f.Containers, Container{Name: c.Name, Init: !c.IsSidecar(), Sidecar: c.IsSidecar()})
+		}
+		for i := range p.Spec.Containers {
+			f.Containers = append(f.Containers, Container{Name: p.Spec.Containers[i].Name})
+		}
+	}
+	f.Common.Observe(v)
+	f.Spec, f.Status = p.Spec, p.Status
+	var scheduled pod.Condition
+	if c := p.Status.Condition(pod.Scheduled); c != nil {
+		scheduled = *c
+	}
+	if f.Bound.IsZero() && p.Spec.NodeName != "" {
+		f.Bound = v.moment(scheduled.LastTransitionTime)
+	}
+	if scheduled.Status == jobsim.ConditionFalse {
+		f.Unschedulable = scheduled.Message
+	}
+	if f.Stopping.IsZero() && p.DeletionTimestamp != nil {
+		f.Grace = graceOf(&p.ObjectMeta)
+		f.Stopping = v.moment(p.DeletionTimestamp.Add(-f.Grace))
+	}
+	for c := range p.Status.AllContainers() {
+		f.observeContainer(v, c)
+	}
+	if f.Ended.IsZero() && p.IsTerminal() {
+		f.Ended = v.moment(f.LatestFinish())
+		if v.Exact {
+			f.Reported = v.At
+		}
+	}
+	if v.Deleted {
+		f.Removed, f.Exact = Later(v.At, f.Ended), v.Exact
+	}
+}
+
+func (f *Pod) observeContainer(v Revision, s *pod.ContainerStatus) {
+	for i := range f.Containers {
+		if c := &f.Containers[i]; c.Name == s.Name {
+			c.observe(v, s)
+			return
+		}
+	}
+}
+
+// observe takes in the status of a container. LastTerminationState is the run before
+// the one that State shows; while the container waits, State shows none, and
+// RestartCount still counts up to the run that has ended (kubelet:
+// convertToAPIContainerStatuses).
+func (c *Container) observe(v Revision, s *pod.ContainerStatus) {
+	number := s.RestartCount + 1
+	previous := number - 1
+	if s.State.Waiting != nil {
+		previous = number
+	}
+	if t := s.LastTerminationState.Terminated; t != nil && previous > 0 {
+		c.run(previous).finish(v, t)
+	}
+	switch {
+	case s.State.Running != nil:
+		c.run(number).start(v, s.State.Running.StartedAt)
+	case s.State.Terminated != nil:
+		c.run(number).finish(v, s.State.Terminated)
+	case s.State.Waiting != nil:
+		c.wait(v, s.State.Waiting, c.LatestRun())
+	}
+}
+
+// Exited records the end of a run as the container runtime saw it, with exact times. Revisions
+// can miss a run that is followed at once by the next.
+func (c *Container) Exited(number int32, end *pod.ContainerStateTerminated, failedProbe string) {
+	*c.run(number) = Run{Number: number, Started: end.StartedAt, Finished: end.FinishedAt, End: end, FailedProbe: failedProbe}
+}
+
+// run returns the run of that number, and adds it if it is new.
+func (c *Container) run(number int32) *Run {
+	i := len(c.Runs)
+	for i > 0 && c.Runs[i-1].Number > number {
+		i--
+	}
+	if i > 0 && c.Runs[i-1].Number == number {
+		return &c.Runs[i-1]
+	}
+	c.Runs = append(c.Runs, Run{})
+	copy(c.Runs[i+1:], c.Runs[i:])
+	c.Runs[i] = Run{Number: number}
+	return &c.Runs[i]
+}
+
+// LatestRun returns the number of the latest run, or 0 if there was none. It may exceed len(c.Runs),
+// because revisions can miss a run.
+func (c *Container) LatestRun() int32 {
+	if len(c.Runs) == 0 {
+		return 0
+	}
+	return c.Runs[len(c.Runs)-1].Number
+}
+
+func (c *Container) wait(v Revision, w *pod.ContainerStateWaiting, after int32) {
+	if n := len(c.Waits); n > 0 && c.Waits[n-1].Reason == w.Reason && c.Waits[n-1].After == after {
+		c.Waits[n-1].Message = w.Message
+		return
+	}
+	c.Waits = append(c.Waits, Wait{After: after, From: v.At, Reason: w.Reason, Message: w.Message})
+}
+
+func (r *Run) start(v Revision, stored time.Time) {
+	if r.Started.IsZero() {
+		r.Started = v.moment(stored)
+	}
+}
+
+// finish notes the end of the run, the first time that it is seen.
+func (r *Run) finish(v Revision, t *pod.ContainerStateTerminated) {
+	if r.End != nil {
+		return
+	}
+	r.End = t
+	r.Finished = v.moment(t.FinishedAt)
+	if r.Started.IsZero() {
+		r.Started = t.StartedAt
+	}
+	// A container that could not be started has 1970 as its start (kubelet: a zero
+	// time of the runtime).
+	if r.Started.Unix() <= 0 || r.Started.After(r.Finished) {
+		r.Started = r.Finished
+	}
+}
+
+// LatestFinish returns when the latest run ended.
+func (f *Pod) LatestFinish() time.Time {
+	var t time.Time
+	for i := range f.Containers {
+		for _, r := range f.Containers[i].Runs {
+			t = Later(t, r.Finished)
+		}
+	}
+	return t
+}
+
+// FirstStart returns when the first run started.
+func (f *Pod) FirstStart() time.Time {
+	var t time.Time
+	for i := range f.Containers {
+		for _, r := range f.Containers[i].Runs {
+			t = Earlier(t, r.Started)
+		}
+	}
+	return t
+}
+
+// Last implements [Object].
+func (f *Pod) Last() time.Time { return Later(f.Over(), f.LatestFinish()) }
+
+// Over returns when the pod ended or, if it did not, when it was removed.
+func (f *Pod) Over() time.Time {
+	if !f.Ended.IsZero() {
+		return f.Ended
+	}
+	return f.Removed
+}
+
+// Outcome implements [Object].
+func (f *Pod) Outcome() Outcome {
+	switch {
+	case f.Status.Phase == pod.Succeeded:
+		return Succeeded
+	case f.Status.Phase == pod.Failed:
+		return Failed
+	}
+	return f.Common.Outcome()
+}
+
+// Index returns the completion index, or "" if the pod has none.
+func (f *Pod) Index() string { return f.Meta.Annotations[job.CompletionIndexAnnotation] }
+
+func podTimes(o jobsim.Object) []*time.Time { return []*time.Time{new(o.(*pod.Pod).Status.Latest())} }
+
+// graceOf is how long the deletion of an object may take.
+func graceOf(m *jobsim.ObjectMeta) time.Duration {
+	if m.DeletionGracePeriodSeconds == nil {
+		return 0
+	}
+	return apitime.Seconds(max(0, *m.DeletionGracePeriodSeconds))
+}
+
+// IsPull reports whether a reason says that an image cannot be pulled (upstream:
+// pkg/kubelet/images/types.go).
+func IsPull(reason string) bool {
+	switch reason {
+	case pod.ReasonImagePullBackOff, pod.ReasonErrImagePull, pod.ReasonErrImageNeverPull, "InvalidImageName", "ErrRegistryUnavailable", "ImageInspectError":
+		return true
+	}
+	return false
+}
+
+// WaitsAfter reports whether the container is in CrashLoopBackOff after the run.
+func (c *Container) WaitsAfter(r *Run) bool {
+	n := len(c.Waits)
+	return n > 0 && c.Waits[n-1].After == r.Number && c.Waits[n-1].Reason == pod.ReasonCrashLoopBackOff
+}
+
+// LatestFinishOfAll returns when the last container ended, or zero if one is still running.
+func (f *Pod) LatestFinishOfAll() time.Time {
+	var t time.Time
+	for i := range f.Containers {
+		n := len(f.Containers[i].Runs)
+		if n > 0 && f.Containers[i].Runs[n-1].End == nil {
+			return time.Time{}
+		}
+		if n > 0 {
+			t = Later(t, f.Containers[i].Runs[n-1].Finished)
+		}
+	}
+	return t
+}
+
+// PullWait is the first wait of a container for its image.
+type PullWait struct {
+	Wait
+	Container string // the waiting container, by name
+}
+
+// PullWaits returns the first wait of each container for its image.
+func (f *Pod) PullWaits() []PullWait {
+	var list []PullWait
+	for _, c := range f.Containers {
+		for _, w := range c.Waits {
+			if IsPull(w.Reason) {
+				list = append(list, PullWait{w, c.Name})
+				break
+			}
+		}
+	}
+	return list
+}

@@ -1,0 +1,103 @@
+package podrecord
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// isLike reports whether a pod is equal to the model but for names, UIDs, its index, the times of timesOf and the
+// lists of the status, for which there is areListsLike. Lists and maps that come from the
+// template have to be the same ones: those of pods that were created by themselves, or edited,
+// are not compared.
+func (m *model) isLike(a *pod.Pod) bool {
+	b := &m.pod
+	return a.TypeMeta == b.TypeMeta && isLikeMeta(&a.ObjectMeta, &b.ObjectMeta) &&
+		isLikeSpec(&a.Spec, &b.Spec) && isLikeStatus(&a.Status, &b.Status) && m.isLabelledLike(a)
+}
+
+// isLabelledLike compares that in which the pods of two indexes differ.
+func (m *model) isLabelledLike(p *pod.Pod) bool {
+	if m.others != nil {
+		return m.others.match(p)
+	}
+	return p.GenerateName == m.pod.GenerateName && p.Spec.Hostname == m.pod.Spec.Hostname &&
+		field.SameMap(p.Labels, m.pod.Labels) && field.SameMap(p.Annotations, m.pod.Annotations)
+}
+
+func isLikeMeta(a, b *jobsim.ObjectMeta) bool {
+	return a.Namespace == b.Namespace && a.ResourceVersion == b.ResourceVersion &&
+		a.Generation == b.Generation && a.DeletionTimestamp == b.DeletionTimestamp &&
+		a.DeletionGracePeriodSeconds == b.DeletionGracePeriodSeconds &&
+		isSame(a.OwnerReferences, b.OwnerReferences) && isSame(a.Finalizers, b.Finalizers)
+}
+
+func isLikeSpec(a, b *pod.Spec) bool {
+	return a.NodeName == b.NodeName && a.RestartPolicy == b.RestartPolicy &&
+		a.PriorityClassName == b.PriorityClassName && a.Affinity == b.Affinity && a.Extra == b.Extra &&
+		a.TerminationGracePeriodSeconds == b.TerminationGracePeriodSeconds && a.ActiveDeadlineSeconds == b.ActiveDeadlineSeconds &&
+		isSame(a.InitContainers, b.InitContainers) && isSame(a.Containers, b.Containers) &&
+		isSame(a.Tolerations, b.Tolerations) && isSame(a.SchedulingGates, b.SchedulingGates) &&
+		field.SameMap(a.NodeSelector, b.NodeSelector)
+}
+
+func isLikeStatus(a, b *pod.Status) bool {
+	return a.ObservedGeneration == b.ObservedGeneration && a.Phase == b.Phase && a.Message == b.Message && a.Reason == b.Reason &&
+		a.HostIP == b.HostIP && a.PodIP == b.PodIP && a.QOSClass == b.QOSClass && (a.StartTime == nil) == (b.StartTime == nil)
+}
+
+// areListsLike reports whether the lists of two statuses are equal but for the times of timesOf.
+func areListsLike(a, b *pod.Status) bool {
+	return areLike(a.Conditions, b.Conditions, isLikeCondition) &&
+		areLike(a.InitContainerStatuses, b.InitContainerStatuses, isLikeContainer) &&
+		areLike(a.ContainerStatuses, b.ContainerStatuses, isLikeContainer)
+}
+
+// areSameLists reports whether the lists and the start of two statuses are the same ones.
+func areSameLists(a, b *pod.Status) bool {
+	return a.StartTime == b.StartTime && isSame(a.Conditions, b.Conditions) &&
+		isSame(a.InitContainerStatuses, b.InitContainerStatuses) && isSame(a.ContainerStatuses, b.ContainerStatuses)
+}
+
+func isLikeCondition(a, b pod.Condition) bool {
+	a.LastTransitionTime, b.LastTransitionTime = time.Time{}, time.Time{}
+	return a == b
+}
+
+func isLikeContainer(a, b pod.ContainerStatus) bool {
+	same := field.SamePointer(a.Started, b.Started) && isLikeState(&a.State, &b.State) && isLikeState(&a.LastTerminationState, &b.LastTerminationState)
+	a.Started, a.State, a.LastTerminationState = b.Started, b.State, b.LastTerminationState
+	return same && a == b
+}
+
+func isLikeState(a, b *pod.ContainerState) bool {
+	if (a.Running == nil) != (b.Running == nil) || (a.Terminated == nil) != (b.Terminated == nil) {
+		return false
+	}
+	return field.SamePointer(a.Waiting, b.Waiting) && (a.Terminated == nil || isLikeEnd(*a.Terminated, *b.Terminated))
+}
+
+func isLikeEnd(a, b pod.ContainerStateTerminated) bool {
+	a.StartedAt, a.FinishedAt = b.StartedAt, b.FinishedAt
+	return a == b
+}
+
+// areLike compares two lists.
+func areLike[T any](a, b []T, isLike func(a, b T) bool) bool {
+	if len(a) != len(b) || (a == nil) != (b == nil) {
+		return false
+	}
+	for i := range a {
+		if !isLike(a[i], b[i]) {
+			return false
+		}
+	}
+	return true
+}
+
+// isSame reports whether two lists are one.
+func isSame[T any](a, b []T) bool {
+	return len(a) == len(b) && (len(a) > 0 && &a[0] == &b[0] || len(a) == 0 && (a == nil) == (b == nil))
+}
