@@ -1,0 +1,274 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/bounds"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+const boundsHelp = `Computes the earliest and the latest time at which a Job can end, and the most
+pods that it can create. For a CronJob, it uses the jobTemplate.
+
+Nothing is sampled. The bounds cover all run times and outcomes that the
+Workload allows, or those given with --run and --ends.
+
+A bound is "exact" if some run reaches it. Otherwise it is "safe": no run goes
+beyond it, but perhaps none reaches it. All bounds are only safe if the Workload
+ties run times to outcomes, or ties either to attempts or indexes.
+
+Exit status: 0 on success, 2 for invalid input or flags, or if the Job cannot be
+bounded.`
+
+// boundsOptions are what the command line of jobsim bounds asks for.
+type boundsOptions struct {
+	input
+	runTimes *[2]time.Duration
+	ends     []string
+	job      string
+	format   string
+	out      output
+}
+
+// define adds the flags to those of a command.
+func (o *boundsOptions) define(cmd *cobra.Command) {
+	o.format = "text"
+	o.input.define(cmd)
+	o.defineSet(cmd)
+	flags := cmd.Flags()
+	flags.Var(funcValue{"FROM..TO", func(s string) (err error) {
+		o.runTimes, err = parseRunTimes(s)
+		return err
+	}}, "run", "range of container run times, such as 10s..5m; overrides the Workload")
+	flags.Var(funcValue{"LIST", func(s string) error {
+		o.ends = strings.Split(s, ",")
+		return among([]string{"succeed", "fail", "hang"}, o.ends...)
+	}}, "ends", "possible container outcomes, any of succeed,fail,hang; overrides the Workload")
+	flags.StringVar(&o.job, "job", "", "name of the Job, if there are several; the others are ignored")
+	flags.VarP(choiceValue{&o.format, []string{"text", "wide", "json"}}, "output", "o", "output format; wide shows the path to every bound")
+	flags.StringVar(&o.out.path, "to", "", "write to this file instead of standard output")
+}
+
+// boundsCommand is jobsim bounds.
+func boundsCommand(e *environment) *cobra.Command {
+	return reading(e, &boundsOptions{out: output{stdout: e.stdout}}, &cobra.Command{
+		Use: "bounds [FILE...] [flags]", Short: "Computes the best and worst case of a Job", Long: boundsHelp,
+		Example: "  jobsim bounds --run 1m..3m --ends succeed,fail job.yaml",
+	})
+}
+
+// run computes the bounds of the Job in the files.
+func (o *boundsOptions) run(_ context.Context, e *environment) error {
+	if err := o.out.check(); err != nil {
+		return fmt.Errorf("--to: %w", err)
+	}
+	in, err := o.read(e)
+	if err != nil {
+		return err
+	}
+	if err := o.out.spareResults(in.Files, nil); err != nil {
+		return err
+	}
+	withoutCluster("bounds", in, e)
+	warnOfCronJobs(in.Objects, e)
+	j, err := o.jobToBound(in, o.job)
+	if err != nil {
+		return err
+	}
+	runs, err := o.extents(j, in, e)
+	if err != nil {
+		return err
+	}
+	b, err := bounds.Of(j, runs...)
+	if err != nil {
+		return err
+	}
+	return o.out.write(func(w io.Writer) error {
+		if o.format == "json" {
+			return writeJSON(w, b)
+		}
+		report := boundsReport(b, ranges(containersOf(j), runs), o.format == "wide")
+		_, err := io.WriteString(w, o.out.screen(e, "text").fit(report))
+		return err
+	})
+}
+
+// parseRunTimes reads "5s" or "1s..5m".
+func parseRunTimes(text string) (*[2]time.Duration, error) {
+	from, to, isRange := strings.Cut(text, "..")
+	if !isRange {
+		to = from
+	}
+	shortest, err := time.ParseDuration(from)
+	longest, err2 := time.ParseDuration(to)
+	if err != nil || err2 != nil || shortest < 0 || longest < shortest {
+		return nil, errors.New("must be a duration of 0 or more (5s), or an ascending range (1s..5m)")
+	}
+	return &[2]time.Duration{shortest, longest}, nil
+}
+
+// extents are what the workload allows each container, with what the flags say in its place.
+func (o *boundsOptions) extents(j *job.Job, in *load.Input, e *environment) (runs []workload.Extent, err error) {
+	isAsked := o.runTimes == nil || o.ends == nil
+	if isAsked {
+		alone := &load.Input{Objects: []jobsim.Object{j}, Workload: in.Workload}
+		if err := newAssumptions(e).foresee(alone, o.strict); err != nil {
+			return nil, err
+		}
+	}
+	_, _, a := firstAttempt(j)
+	for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
+		var r workload.Extent
+		if isAsked {
+			a.Container, a.Spec = c.Name, &c
+			if r, err = workload.ExtentOf(withDefault(in), a); err != nil {
+				return nil, fmt.Errorf("%w; give them with --run and --ends", err)
+			}
+		}
+		runs = append(runs, o.instead(r))
+	}
+	return runs, nil
+}
+
+// containersOf are the names of a Job's containers, the init containers first.
+func containersOf(j *job.Job) (names []string) {
+	spec := &j.Spec.Template.Spec
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
+// instead is an extent with what the flags say.
+func (o *boundsOptions) instead(r workload.Extent) workload.Extent {
+	if o.ends != nil {
+		r.MaySucceed, r.MayFail, r.MayHang, r.ExitCodes = false, false, false, nil
+		for _, end := range o.ends {
+			*map[string]*bool{"succeed": &r.MaySucceed, "fail": &r.MayFail, "hang": &r.MayHang}[end] = true
+		}
+	}
+	if o.runTimes != nil {
+		r.Shortest, r.Longest = o.runTimes[0], o.runTimes[1]
+	}
+	return r
+}
+
+// boundsReport returns the answer, followed by each bound and its reason. It shows the path to
+// the latest end, and with allPaths the other two paths as well.
+func boundsReport(b *bounds.Bounds, ranges string, allPaths bool) string {
+	text := boundsSummary(b) + "\n" + ranges
+	if b.IsWidened {
+		text += "These ranges may allow more than the workload does, so no bound is exact.\n"
+	}
+	most := fmt.Sprint(b.Pods.Most)
+	if b.Pods.IsEndless {
+		most = "any number"
+	}
+	text += "\n" + boundText("Earliest end", endOf(&b.Earliest), b.Earliest.IsExact, b.Earliest.Why) +
+		boundText("Latest end", endOf(&b.Latest), b.Latest.IsExact, b.Latest.Why) +
+		boundText("Most pods", most, b.Pods.IsExact, b.Pods.Why)
+	if allPaths {
+		text += pathText("the earliest end", b.Earliest.IsExact, &b.Earliest.Path)
+	}
+	text += pathText("the latest end", b.Latest.IsExact, &b.Latest.Path)
+	if allPaths {
+		text += pathText("the most pods", b.Pods.IsExact, &b.Pods.Path)
+	}
+	return text
+}
+
+// boundsSummary returns the bounds in one sentence.
+func boundsSummary(b *bounds.Bounds) string {
+	earliest, latest := endOf(&b.Earliest), endOf(&b.Latest)
+	ends := fmt.Sprintf("takes between %s and %s", earliest, latest)
+	switch {
+	case b.Earliest.IsEndless:
+		ends = "never ends"
+	case b.Latest.IsEndless:
+		ends = fmt.Sprintf("takes at least %s, may never end,", earliest)
+	case earliest == latest:
+		ends = "takes " + latest
+	}
+	if b.Pods.IsEndless {
+		return fmt.Sprintf("The Job %s and may create any number of pods.", ends)
+	}
+	return fmt.Sprintf("The Job %s and creates at most %s.", ends, legible.Count(b.Pods.Most, "pod"))
+}
+
+// ranges says what the runs of each container may come to, in one line if it is the same.
+func ranges(names []string, runs []workload.Extent) string {
+	text, isSame := "", true
+	for i, name := range names {
+		text += fmt.Sprintf("Each run of %s %s.\n", name, rangeOf(runs[i]))
+		isSame = isSame && rangeOf(runs[i]) == rangeOf(runs[0])
+	}
+	if isSame {
+		return fmt.Sprintf("Each run %s.\n", rangeOf(runs[0]))
+	}
+	return text
+}
+
+// rangeOf says how long runs last and how they end.
+func rangeOf(runs workload.Extent) string {
+	var ends []string
+	for _, end := range []struct {
+		may  bool
+		word string
+	}{{runs.MaySucceed, "succeeds"}, {runs.MayFail, "fails"}, {runs.MayHang, "hangs"}} {
+		if end.may {
+			ends = append(ends, end.word)
+		}
+	}
+	text := strings.Join(ends, " or ")
+	if !runs.MaySucceed && !runs.MayFail {
+		return text
+	}
+	if runs.Shortest == runs.Longest {
+		return fmt.Sprintf("lasts %s and %s", runs.Longest, text)
+	}
+	return fmt.Sprintf("lasts %s to %s and %s", runs.Shortest, runs.Longest, text)
+}
+
+func endOf(e *bounds.End) string {
+	switch {
+	case e.IsEndless:
+		return "never"
+	case e.At == math.MaxInt64:
+		return "more than 290 years"
+	}
+	return e.At.String()
+}
+
+// boundText returns a bound and the reason for it.
+func boundText(name, value string, isExact bool, why string) string {
+	kind := "exact"
+	if !isExact {
+		kind = "safe: no run goes beyond it, but perhaps none reaches it"
+	}
+	return fmt.Sprintf("%s: %s (%s)\n  %s\n", name, value, kind, why)
+}
+
+// pathText returns the steps that lead to a bound, or that come closest to it.
+func pathText(to string, isExact bool, path *bounds.Path) string {
+	if len(path.Steps) == 0 {
+		return fmt.Sprintf("\nNo path to %s is shown: it has too many runs.\n", to)
+	}
+	title := "Path"
+	if !isExact {
+		title = "Closest path found"
+	}
+	return fmt.Sprintf("\n%s to %s (%s):\n  %s\n", title, to, legible.Count(path.Pods, "pod"), strings.Join(path.Steps, "\n  "))
+}

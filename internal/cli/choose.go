@@ -1,0 +1,231 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+const chooseHelp = `Finds the smallest backoffLimit with which a Job completes with the probability
+given by --want. It also suggests an activeDeadlineSeconds that is long enough
+for every simulated run that completed. For the worst case, see jobsim bounds.
+
+The limit and the deadline in the manifest are ignored. For a Job that sets
+backoffLimitPerIndex and restartPolicy: Never, choose varies that limit instead.
+For a CronJob, it uses the jobTemplate.
+
+A limit is accepted if the lower end of its 95% confidence interval reaches
+--want. It is an error if --runs is too small for that to be possible.
+
+Exit status: 0 if a limit was found, 1 if none is enough, 2 for invalid input or
+flags, 3 if interrupted.`
+
+// chooseOptions are what the command line of jobsim choose asks for.
+type chooseOptions struct {
+	input
+	chooser sweep.Chooser
+	job     string
+	until   time.Duration
+	output  string
+	to      string
+	quiet   bool
+}
+
+var chooseOutputs = []string{"text", "wide", "json"}
+
+// define adds the flags to those of a command.
+func (o *chooseOptions) define(cmd *cobra.Command) {
+	*o = chooseOptions{output: "text", until: aYear}
+	o.input.define(cmd)
+	o.defineSet(cmd)
+	flags := cmd.Flags()
+	flags.Var(funcValue{"P", func(s string) (err error) {
+		o.chooser.Want, err = parseWant(s)
+		return err
+	}}, "want", "probability with which the Job must complete, such as 0.999 or 99.9% (required)")
+	flags.Var(funcValue{"N", func(s string) (err error) {
+		o.chooser.Sweep.Runs, err = parseCount(s, 64)
+		return err
+	}}, "runs", "number of runs for each limit (default 40/(1-P), and at least 1000)")
+	flags.Var(funcValue{"N", func(s string) error {
+		n, err := parseCount(s, 32)
+		o.chooser.MaxLimit = int32(n)
+		return err
+	}}, "max-limit", "largest limit to try (default 100)")
+	flags.StringVar(&o.job, "job", "", "name of the Job, if there are several; the others are ignored")
+	flags.Uint64Var(&o.chooser.Sweep.Seed, "seed", 0, "seed from which the seed of each run is derived")
+	flags.IntVar(&o.chooser.Sweep.Workers, "workers", 0, "number of concurrent runs, or 0 for one per CPU")
+	flags.Var((*durationValue)(&o.until), "until", "virtual time after which a run counts as unfinished")
+	flags.VarP(choiceValue{&o.output, chooseOutputs}, "output", "o", "output format; wide shows all columns")
+	flags.StringVar(&o.to, "to", "", "write to this file instead of standard output")
+	flags.BoolVarP(&o.quiet, "quiet", "q", false, "do not show progress")
+}
+
+// take makes files of the arguments.
+func (o *chooseOptions) take(cmd *cobra.Command, args []string) error {
+	if o.chooser.Want == 0 {
+		return usageError(cmd, "--want: Required value: the probability with which the Job must complete, such as 0.999")
+	}
+	return o.input.take(cmd, args)
+}
+
+// parseCount reads a number of 1 or more.
+func parseCount(text string, bits int) (int64, error) {
+	n, err := strconv.ParseInt(text, 10, bits)
+	if err == nil && n < 1 {
+		err = errors.New("must be 1 or more")
+	}
+	return n, err
+}
+
+// chooseCommand is jobsim choose.
+func chooseCommand(e *environment) *cobra.Command {
+	return reading(e, &chooseOptions{}, &cobra.Command{
+		Use: "choose --want P [FILE...] [flags]", Short: "Finds the smallest backoffLimit for a target probability", Long: chooseHelp,
+		Example: "  jobsim choose --want 0.999 job.yaml",
+	})
+}
+
+// run tries limits until ctx is done.
+func (o *chooseOptions) run(ctx context.Context, e *environment) error {
+	out := output{o.to, e.stdout}
+	if err := out.check(); err != nil {
+		return fmt.Errorf("--to: %w", err)
+	}
+	scenario, in, err := o.scenario(e, o.job, o.until, o.chooser.Sweep.Seed)
+	if err != nil {
+		return err
+	}
+	if err := out.spareResults(in.Files, nil); err != nil {
+		return err
+	}
+	if err := checkChoice(in, o.job); err != nil {
+		return err
+	}
+	o.chooser.Sweep.Scenario, o.chooser.Sweep.Input, o.chooser.Sweep.Worst = scenario, in.Sum, -1
+	if !o.quiet {
+		o.chooser.Sweep.Progress = newProgress(e, "trying a limit: ").report
+	}
+	ctx, stop := untilInterrupt(ctx)
+	choice, err := o.chooser.Choose(ctx)
+	stop()
+	e.status.clear()
+	switch {
+	case errors.Is(err, context.Canceled):
+		return &statusError{exitBound, errors.New("interrupted before there was an answer")}
+	case err != nil:
+		return err
+	}
+	err = out.write(func(w io.Writer) error {
+		if o.output == "json" {
+			return writeJSON(w, choice)
+		}
+		_, err := io.WriteString(w, choiceReport(choice, scenario.Config.Latency, out.screen(e, o.output)))
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if !choice.Reached {
+		return exit(exitFailed)
+	}
+	return nil
+}
+
+// choiceReport returns the answer, the limits that were tried, and the caveats.
+func choiceReport(c *sweep.Choice, latency sim.Latency, s screen) string {
+	last := &c.Trials[len(c.Trials)-1]
+	want := strconv.FormatFloat(c.Want*100, 'g', 8, 64)
+	_, fraction, _ := strings.Cut(want, ".")
+	// With fewer decimals than want has, an interval that reaches it could seem not to.
+	decimals := max(legible.Decimals(last.Runs), min(len(fraction), 4))
+	want += "%"
+
+	var answer string
+	var notes []string
+	if c.Reached {
+		answer = fmt.Sprintf("With %s: %d, the Job completes at least %s of the time.\nSet these fields in %s:\n\n  %[1]s: %[2]d\n  activeDeadlineSeconds: %[5]d",
+			c.Field, c.Limit, want, c.Path, c.Deadline)
+		notes = deadlineNotes(c, want, decimals, latency)
+	} else {
+		answer = fmt.Sprintf("No %s up to %d reaches %s: with %[2]d, %[4]s of the runs completed.", c.Field, last.Limit, want, legible.Share(last.Complete, last.Runs, decimals))
+		if c.OfAll != nil {
+			notes = append(notes, fmt.Sprintf("The Job also has a backoffLimit of %d, which counts the failures of all indexes. Raise or remove it: a higher backoffLimitPerIndex alone does not help.", *c.OfAll))
+		}
+		if last.Unfinished > 0 {
+			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all. If a container hangs, no limit helps: set activeDeadlineSeconds in the pod template.", last.Unfinished, last.Runs))
+		}
+	}
+	if c.MayDo >= 0 {
+		notes = append(notes, fmt.Sprintf("%s: %d may be enough, but it takes more --runs to be sure.", c.Field, c.MayDo))
+	}
+	report := fmt.Sprintf("%s\n\n%s per limit:\n%s", answer, legible.Count(last.Runs, "run"), trialTable(c, decimals, s.width))
+	for _, note := range notes {
+		report += "\n" + note + "\n"
+	}
+	return s.fit(report)
+}
+
+// trialTable returns a table with a row for each limit that was tried.
+func trialTable(c *sweep.Choice, decimals, width int) string {
+	rows := [][]string{{c.Field, "COMPLETE", "95% INTERVAL", "REACHED", "DURATION P50", "P99", "MAX"}}
+	for i := range c.Trials {
+		t := &c.Trials[i]
+		reached := "no"
+		if t.Odds.Low >= c.Want {
+			reached = "yes"
+		}
+		interval := legible.AtLeast(t.Odds.Low, decimals) + "-" + legible.AtMost(t.Odds.High, decimals)
+		row := []string{fmt.Sprint(t.Limit), legible.Share(t.Complete, t.Runs, decimals), interval, reached}
+		for _, d := range []int64{t.Duration.Quantile(50, 100), t.Duration.Quantile(99, 100), t.Duration.Max()} {
+			if t.Duration.Count() == 0 {
+				row = append(row, "-")
+			} else {
+				row = append(row, legible.Duration(time.Duration(d)))
+			}
+		}
+		rows = append(rows, row)
+	}
+	return legible.Table(rows, width, 3)
+}
+
+// deadlineNotes explains the suggested deadline.
+func deadlineNotes(c *sweep.Choice, want string, decimals int, latency sim.Latency) []string {
+	notes := []string{fmt.Sprintf("The deadline is long enough for every run that completed here.\nIt would stop at most %s of such runs (95%% confidence).", legible.AtMost(c.Cost.High, decimals))}
+	if c.ShorterDeadline < c.Deadline {
+		notes[0] += fmt.Sprintf("\nA shorter activeDeadlineSeconds: %d would stop at most 1%% of them", c.ShorterDeadline)
+		chosen := &c.Trials[slices.IndexFunc(c.Trials, func(t sweep.Trial) bool { return t.Limit == c.Limit })]
+		if sweep.NewOdds(chosen.Complete-chosen.Complete/100, chosen.Runs).Low < c.Want {
+			notes[0] += ", so the Job might not reach " + want
+		}
+		notes[0] += "."
+		if c.ShorterDeadline < c.LimitDeadline {
+			notes[0] += "\nIt would also end a failing Job before the limit does, which jobsim lint reports."
+		}
+	}
+	if latency == (sim.Latency{}) {
+		notes = append(notes, "The deadline allows no time for scheduling, image pulls or container starts.\nTo include them, set latency in a Cluster document (jobsim help cluster).")
+	}
+	return notes
+}
+
+// parseWant reads a probability that can be wanted: neither 0 nor 1.
+func parseWant(text string) (float64, error) {
+	p, err := workload.ParseProbability(text)
+	if err == nil && (p <= 0 || p >= 1) {
+		err = errors.New("must be above 0 and below 1: no number of runs shows that something is certain")
+	}
+	return float64(p), err
+}

@@ -1,0 +1,158 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/dev/slow"
+	"github.com/jobsim/jobsim/sim/sweep"
+)
+
+func TestChoose(t *testing.T) {
+	inDirectory(t, flakyGood)
+	args := []string{"choose", "--want", "90%", "--runs", "1000", "in.yaml"}
+	status, stdout, stderr := invoke(args...)
+	require.Zero(t, status, stderr)
+	assert.Contains(t, stdout, "\n  backoffLimit: 3\n  activeDeadlineSeconds: ")
+	status, again, _ := invoke(append(args, "--workers", "1")...)
+	require.Zero(t, status)
+	assert.Equal(t, stdout, again)
+
+	status, stdout, _ = invoke(append(args, "-o", "json")...)
+	require.Zero(t, status)
+	var choice sweep.Choice
+	require.NoError(t, json.Unmarshal([]byte(stdout), &choice))
+	assert.Equal(t, int32(3), choice.Limit)
+
+	status, stdout, _ = invoke(append(args, "--max-limit", "1")...)
+	assert.Equal(t, exitFailed, status)
+	assert.Contains(t, stdout, "No backoffLimit up to 1 reaches 90%")
+}
+
+const indexed = `apiVersion: batch/v1
+kind: Job
+metadata: {name: pi}
+spec:
+  completions: 4
+  completionMode: Indexed
+  backoffLimitPerIndex: 1
+  template:
+    spec:
+      restartPolicy: OnFailure
+      containers: [{name: main, image: "perl:5"}]
+`
+
+// The limit is the one that counts: under OnFailure that is backoffLimit, and above the limit of all
+// indexes there is nothing to choose for each.
+func TestChooseForIndexes(t *testing.T) {
+	inDirectory(t, indexed)
+	args := []string{"choose", "--want", "0.9", "--runs", "300", "--do", "30% fail after 3s else succeed after 3s", "in.yaml"}
+	status, stdout, stderr := invoke(args...)
+	require.Zero(t, status, stderr)
+	assert.Regexp(t, `\n  backoffLimit: \d+\n`, stdout)
+
+	inDirectory(t, strings.NewReplacer("OnFailure", "Never", "PerIndex: 1", "PerIndex: 1\n  backoffLimit: 2").Replace(indexed))
+	status, stdout, _ = invoke(args...)
+	assert.Equal(t, exitFailed, status)
+	assert.Contains(t, stdout, "No backoffLimitPerIndex up to 2 reaches 90%")
+	assert.Contains(t, stdout, "The Job also has a backoffLimit of 2,")
+
+	inDirectory(t, strings.NewReplacer("OnFailure", "Never", "PerIndex: 1", "PerIndex: 1\n  backoffLimit: 0").Replace(indexed))
+	_, stdout, _ = invoke(args...)
+	assert.Contains(t, stdout, "The Job also has a backoffLimit of 0,")
+}
+
+// The lines that are proposed do not contradict each other, and take nothing away.
+func TestChosenLinesAreClean(t *testing.T) {
+	for _, work := range []string{"50% succeed after 2s else fail after 3s", "50% succeed after 10s..10m else fail after 1s..5m"} {
+		manifest := strings.Replace(flakyGood, "50% succeed after 2s else fail after 3s", work, 1)
+		inDirectory(t, manifest)
+		status, stdout, stderr := invoke("choose", "--want", "0.9", "in.yaml")
+		require.Zero(t, status, stderr)
+		assert.Regexp(t, `It would stop at most 0\.\d% of such runs`, stdout)
+		_, lines, _ := strings.Cut(stdout, "\n\n  backoffLimit: ")
+		lines, _, _ = strings.Cut(lines, "\n\n")
+		inDirectory(t, strings.Replace(manifest, "backoffLimit: 0", "backoffLimit: "+lines, 1))
+		status, stdout, stderr = invoke("lint", "in.yaml")
+		assert.Zero(t, status, stdout+stderr)
+	}
+}
+
+// One run in five hundred that takes ten hours decides the deadline, but not the shorter one.
+func TestChooseWithARareLongRun(t *testing.T) {
+	inDirectory(t, strings.Replace(flakyGood, "50% succeed after 2s else fail after 3s", "0.5% succeed after 10h else succeed after 2s", 1))
+	status, stdout, stderr := invoke("choose", "--want", "0.9", "--runs", "1000", "in.yaml")
+	require.Zero(t, status, stderr)
+	assert.Contains(t, stdout, "With backoffLimit: 0, the Job completes at least 90% of the time.\nSet these fields in spec:")
+	assert.Contains(t, stdout, "\n  activeDeadlineSeconds: 36003\n")
+	assert.Contains(t, stdout, "\nA shorter activeDeadlineSeconds: 4 would stop at most 1% of them.\n")
+	assert.Contains(t, stdout, "The deadline allows no time for scheduling")
+}
+
+func TestChooseAgainstAHang(t *testing.T) {
+	inDirectory(t, strings.Replace(flakyGood, "50% succeed after 2s else fail after 3s", "hang", 1))
+	status, stdout, _ := invoke("choose", "--want", "0.5", "--max-limit", "1", "--runs", "10", "in.yaml")
+	assert.Equal(t, exitFailed, status)
+	assert.Contains(t, stdout, "10 of 10 runs did not end at all")
+}
+
+func TestChooseRefusals(t *testing.T) {
+	inDirectory(t, flakyGood)
+	for args, want := range map[string]string{
+		"choose in.yaml":                          "--want: Required value",
+		"choose in.yaml --want 1":                 "must be above 0 and below 1",
+		"choose in.yaml --want 1.5":               `Invalid value: "1.5": must be from 0 to 1`,
+		"choose in.yaml --want 0.9 --runs 0":      "must be 1 or more",
+		"choose in.yaml --want 0.9 --max-limit 0": "must be 1 or more",
+		"choose in.yaml --want 0.999 --runs 100":  "it takes at least 3836",
+		"choose --want 0.9":                       "no FILE given",
+		"choose --want 0.9 in.yaml -o csv":        `-o, --output: Unsupported value: "csv"`,
+		"choose --want 0.9 in.yaml --job other":   "there is no Job other",
+	} {
+		status, stdout, stderr := invoke(strings.Fields(args)...)
+		assert.Equal(t, exitUsage, status, args)
+		assert.Empty(t, stdout, args)
+		assert.Contains(t, stderr, want, args)
+	}
+}
+
+// With or without the workload, lint accepts the limit and the deadline that choose advises.
+func TestLintAcceptsWhatChooseAdvises(t *testing.T) {
+	slow.Test(t)
+	const manifest = `apiVersion: batch/v1
+kind: Job
+metadata: {name: pi}
+spec:
+  %s
+  template:
+    spec:
+      restartPolicy: %s
+      containers: [{name: main, image: "perl:5"}]
+`
+	for _, c := range []struct{ spec, policy, work, want string }{
+		{"completions: 1", "OnFailure", "50% succeed after 4s else fail after 4s", "which jobsim lint reports"},
+		{"completions: 1", "OnFailure", "fail x4 after 20s, succeed after 20s", "backoffLimit: "},
+		{"completions: 10", "Never", "85% succeed after 4s else fail after 4s", "backoffLimit: "},
+		{"completions: 10\n  parallelism: 2\n  completionMode: Indexed", "Never", "90% succeed after 4s else fail after 4s", "backoffLimitPerIndex: "},
+	} {
+		written := c.spec
+		if strings.Contains(c.spec, "Indexed") {
+			written += "\n  backoffLimitPerIndex: 0"
+		}
+		inDirectory(t, fmt.Sprintf(manifest, written, c.policy))
+		status, stdout, stderr := invoke("choose", "--want", "0.95", "--do", c.work, "in.yaml")
+		require.Zero(t, status, stderr)
+		assert.Contains(t, stdout, c.want)
+		advice := strings.Split(stdout, "\n\n")[1]
+		inDirectory(t, fmt.Sprintf(manifest, c.spec+"\n"+advice, c.policy))
+		for _, args := range [][]string{{"lint", "in.yaml"}, {"lint", "in.yaml", "--do", c.work}} {
+			status, stdout, stderr = invoke(args...)
+			assert.Zero(t, status, "%s\n%s%s", advice, stdout, stderr)
+		}
+	}
+}

@@ -1,0 +1,331 @@
+// Package cli implements the jobsim program: its commands, flags, reports and exit statuses.
+// It reads files and terminals, and leaves the simulation to package sim and the public
+// packages below it.
+//
+// [Run] is the only entry point. The command in examples/jobsim calls it, and documents the
+// program for its users.
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/kubectl"
+)
+
+// The exit statuses.
+const (
+	exitComplete = iota
+	exitFailed
+	exitUsage
+	exitBound
+)
+
+// environment is where a command reads and writes.
+type environment struct {
+	stdin  io.Reader
+	stdout *stickyWriter
+	// stderr is for text, which may name whatever stands in a file; terminal is where it
+	// goes, for the line of progress.
+	stderr, terminal io.Writer
+	status           statusLine
+	warnings         int
+	failOnWarning    bool
+}
+
+// warn prints a warning on its own line. After a hundred warnings it only counts them.
+func (e *environment) warn(text string) {
+	if e.warnings++; e.warnings <= legible.MaxItems {
+		e.status.clear()
+		line := "Warning: " + legible.Escape(legible.Short(text, longestLine), "") + "\n"
+		io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // no place is left for the error
+	}
+}
+
+// statusError ends the program with an exit status. Its error may be nil: all is said.
+type statusError struct {
+	status int
+	err    error
+}
+
+func (s *statusError) Error() string {
+	if s.err == nil {
+		return ""
+	}
+	return s.err.Error()
+}
+
+func (s *statusError) Unwrap() error { return s.err }
+
+// exit is the end of a command with that status, and nothing more to say.
+func exit(status int) error {
+	if status == exitComplete {
+		return nil
+	}
+	return &statusError{status: status}
+}
+
+// commands are the subcommands, in the order in which help lists them. A new one is
+// a new row.
+var commands = []func(*environment) *cobra.Command{
+	runCommand, playCommand, shellCommand, lessonsCommand, applyCommand, getCommand, describeCommand, eventsCommand,
+	cronCommand, timelineCommand, sweepCommand, mergeCommand, chooseCommand, boundsCommand,
+	learnCommand, lintCommand,
+	versionCommand,
+}
+
+// Run runs the command that args name and returns the exit status. Args does not include the
+// name of the program. Commands that can be interrupted catch SIGINT and SIGTERM while they run.
+func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	e := &environment{stdin: stdin, stdout: &stickyWriter{to: stdout}, stderr: textWriter{stderr}, terminal: stderr, status: newStatusLine(stderr)}
+	err := newRoot(e, args).ExecuteContext(ctx)
+	if more := e.warnings - legible.MaxItems; more > 0 {
+		fmt.Fprintf(e.stderr, "Warning: and %d more\n", more)
+	}
+	status := exitComplete
+	if err != nil {
+		status = exitUsage
+		if s, ok := errors.AsType[*statusError](err); ok {
+			status = s.status
+		}
+		if text := err.Error(); text != "" && !errors.Is(err, e.stdout.err) {
+			fmt.Fprintln(e.stderr, unforged(withWordError(err), args))
+		}
+	}
+	if e.failOnWarning && e.warnings > 0 && status != exitUsage {
+		fmt.Fprintf(e.stderr, "error: --fail-on-warning: %s\n", legible.Count(e.warnings, "warning"))
+		status = exitUsage
+	}
+	if errors.Is(e.stdout.err, syscall.EPIPE) {
+		return 128 + int(syscall.SIGPIPE) // as shells report what the signal ends; see output.check
+	}
+	if e.stdout.err != nil {
+		fmt.Fprintln(e.stderr, "error: writing the output:", e.stdout.err)
+		return exitUsage
+	}
+	return status
+}
+
+// withWordError is an error as it is printed. Those of kubectl have their own beginning.
+func withWordError(err error) string {
+	text := strings.Join(messages(nil, err), "\n")
+	if _, ok := errors.AsType[*kubectl.Error](err); !ok { // kubectl prints all that the API server says
+		text = withoutPodRestartPolicy(text, err)
+	}
+	lines := strings.Split(text, "\n")
+	if more := len(lines) - legible.MaxItems; more > 1 { // a list that is short already has a line that says so
+		text = fmt.Sprintf("%s\nand %d more lines", strings.Join(lines[:legible.MaxItems], "\n"), more)
+	}
+	if _, ok := errors.AsType[*kubectl.Error](err); ok {
+		return text
+	}
+	return "error: " + strings.TrimPrefix(text, "error: ")
+}
+
+// withoutPodRestartPolicy returns text, the message of err, without the first of two errors about
+// a Job's restartPolicy. The API server checks that field first by the rules for pods, which
+// offer Always, and then by the rules for Jobs.
+func withoutPodRestartPolicy(text string, err error) string {
+	switch err := err.(type) {
+	case *jobsim.InvalidError:
+		last := map[string]*jobsim.FieldError{}
+		for _, e := range err.Errs {
+			if e.Type == jobsim.ErrorTypeNotSupported && strings.HasSuffix(e.Field, "template.spec.restartPolicy") {
+				last[e.Field] = e
+			}
+		}
+		if len(last) == 0 {
+			return text
+		}
+		shown := *err
+		shown.Errs = slices.DeleteFunc(slices.Clone(err.Errs), func(e *jobsim.FieldError) bool { return last[e.Field] != nil && last[e.Field] != e })
+		return strings.Replace(text, err.Error(), shown.Error(), 1)
+	case interface{ Unwrap() error }:
+		return withoutPodRestartPolicy(text, err.Unwrap())
+	case interface{ Unwrap() []error }:
+		for _, one := range err.Unwrap() {
+			text = withoutPodRestartPolicy(text, one)
+		}
+	}
+	return text
+}
+
+// messages appends the text of each error that is joined in err. No further line of one looks like the
+// beginning of another, whatever it quotes.
+func messages(list []string, err error) []string {
+	if s, ok := err.(*statusError); ok && s.err != nil {
+		err = s.err
+	}
+	if !isJoined(err) {
+		return append(list, beginnings.ReplaceAllString(err.Error(), `\n$1`))
+	}
+	for _, one := range err.(interface{ Unwrap() []error }).Unwrap() {
+		list = messages(list, one)
+	}
+	return list
+}
+
+// isJoined reports whether an error is one of errors.Join, which has no words of its own.
+func isJoined(err error) bool { return reflect.TypeOf(err) == reflect.TypeOf(errors.Join(io.EOF)) }
+
+// beginnings are the lines with which errors and warnings begin, after a line end.
+var beginnings = regexp.MustCompile(`\n(error:|Error from server|Warning:)`)
+
+// unforged is a message in one line if an argument, which it may repeat, has several.
+func unforged(message string, args []string) string {
+	if strings.Contains(strings.Join(args, ""), "\n") {
+		return legible.Escape(message, "")
+	}
+	return message
+}
+
+// newRoot returns the root command.
+func newRoot(e *environment, args []string) *cobra.Command {
+	root := &cobra.Command{
+		Use:   "jobsim",
+		Short: "Simulates Kubernetes Jobs in virtual time",
+		Long: `jobsim tells you what a Kubernetes Job or CronJob will do, without a cluster and
+without waiting. It simulates your manifests in virtual time and prints the
+result as kubectl would. Containers do not really run: you say what they do with
+--do or a Workload.`,
+		Example: `  jobsim run job.yaml
+  jobsim run job.yaml --do 'fail x3, succeed after 2s' --show pods,why
+  jobsim run job.yaml -- kubectl describe job pi
+  jobsim sweep job.yaml --do '10% fail' --vary backoffLimit=0..3`,
+		Version:       versions(),
+		SilenceErrors: true,
+		SilenceUsage:  true,
+		Args:          cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return usageError(cmd, "a command is required, such as jobsim run FILE")
+			}
+			return usageError(cmd, unknownCommand(cmd, args[0]))
+		},
+	}
+	root.PersistentFlags().BoolVar(&e.failOnWarning, "fail-on-warning", false, "exit with status 2 if a warning was printed")
+	root.SetVersionTemplate("{{.Version}}")
+	root.SuggestionsMinimumDistance = 1 // letters
+	root.SetIn(e.stdin)
+	root.SetOut(e.stdout)
+	root.SetErr(e.stderr)
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		if cmd == root && !strings.HasPrefix(args[0], "-") { // the flags are those of another program
+			return usageError(cmd, unknownCommand(cmd, args[0]))
+		}
+		return flagError(cmd, err)
+	})
+	for _, command := range commands {
+		root.AddCommand(command(e))
+	}
+	root.AddCommand(helpTopics()...)
+	root.SetArgs(respell(root, args))
+	completeChoices(root)
+	refuseUnknownTopics(root)
+	fitHelp(root, screenOf(e.stdout.to))
+	return root
+}
+
+// fitHelp makes help as wide as the terminal.
+func fitHelp(root *cobra.Command, s screen) {
+	if !s.terminal || s.width < leastWrapped {
+		return
+	}
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprintf(".FlagUsagesWrapped %d", s.width)))
+	write := root.HelpFunc()
+	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		var text strings.Builder
+		out := cmd.OutOrStdout()
+		cmd.SetOut(&text)
+		write(cmd, args)
+		cmd.SetOut(out)
+		io.WriteString(out, s.wrapHelp(text.String())) // stdout remembers what went wrong
+	})
+}
+
+// refuseUnknownTopics has help and completion refuse words that they do not know, for which
+// cobra prints other help, with the exit status 0.
+func refuseUnknownTopics(root *cobra.Command) {
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	for _, cmd := range root.Commands() {
+		switch cmd.Name() {
+		case "completion":
+			cmd.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+		case "help":
+			cmd.Run, cmd.RunE = nil, func(_ *cobra.Command, args []string) error {
+				about, left, err := root.Find(args)
+				if err != nil || len(left) > 0 {
+					return usageError(root, unknownCommand(root, strings.Join(args, " ")))
+				}
+				return about.Help()
+			}
+		}
+	}
+}
+
+// unknownCommand returns the message for an unknown command, with a hint if the word is a
+// kubectl verb, a file or a typo.
+func unknownCommand(root *cobra.Command, word string) string {
+	for _, verb := range []string{"kubectl", "logs", "delete", "create", "scale", "wait", "patch", "edit", "exec", "top"} {
+		if word == verb {
+			return fmt.Sprintf("unknown command %q: a simulated cluster exists for one command only; use jobsim run FILE -- kubectl %s, or jobsim shell", word, strings.TrimPrefix(word+" …", "kubectl "))
+		}
+	}
+	if _, err := os.Stat(word); err == nil {
+		return fmt.Sprintf("unknown command %q: to run that file: jobsim run %s", word, quote(word))
+	}
+	if meant := root.SuggestionsFor(word); len(meant) > 0 {
+		return fmt.Sprintf("unknown command %q; did you mean %s?", word, strings.Join(meant, " or "))
+	}
+	return fmt.Sprintf("unknown command %q", word)
+}
+
+// textWriter writes text to a terminal, which is to do nothing but show it: what is not
+// printed, but for line ends and tabs, becomes an escape, and a line that would fill the screen loses its middle.
+type textWriter struct{ to io.Writer }
+
+func (w textWriter) Write(p []byte) (int, error) {
+	var text strings.Builder
+	for line := range strings.Lines(string(p)) {
+		most := longestLine
+		if strings.Contains(line, "Invalid value: {") {
+			most += legible.MaxObject
+		}
+		text.WriteString(legible.Escape(legible.Short(line, most), "\n\t"))
+	}
+	if _, err := io.WriteString(w.to, text.String()); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
+
+// longestLine has room for a file, an object, a field and a value that were each made short.
+const longestLine = 5 * legible.MaxText
+
+// stickyWriter writes until it cannot, and remembers why.
+type stickyWriter struct {
+	to  io.Writer
+	err error
+}
+
+func (w *stickyWriter) Write(p []byte) (int, error) {
+	if w.err != nil {
+		return 0, w.err
+	}
+	n, err := w.to.Write(p)
+	w.err = err
+	return n, err
+}

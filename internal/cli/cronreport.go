@@ -1,0 +1,371 @@
+package cli
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+)
+
+const (
+	nextSlots   = 10 // of the beginning that are shown
+	maxOddSlots = 20 // that are shown, except as JSON
+	// maxOddInJSON is how many odd slots -o json lists: they stay in memory until the end.
+	maxOddInJSON = 10_000
+	// onTime is how long after its slot a Job may be created without being late.
+	onTime = time.Second
+)
+
+// cronReport is what became of the slots of one CronJob.
+type cronReport struct {
+	CronJob   string                    `json:"cronJob"`
+	Schedule  string                    `json:"schedule"`
+	TimeZone  string                    `json:"timeZone"`
+	Policy    cronjob.ConcurrencyPolicy `json:"concurrencyPolicy"`
+	From      time.Time                 `json:"from"`
+	To        time.Time                 `json:"to"`
+	Simulated bool                      `json:"simulated"`
+	// Never is whether the schedule has no slot at all. Where it has none in this
+	// time, After is the first one after it.
+	Never    bool                        `json:"never,omitempty"`
+	After    *time.Time                  `json:"after,omitempty"`
+	Slots    int                         `json:"slots"`
+	Outcomes map[cronjob.SlotOutcome]int `json:"outcomes"`
+	Results  map[sim.SlotResult]int      `json:"results,omitempty"`
+	Late     int                         `json:"late"`
+	Odd      []cronLine                  `json:"odd"`
+	OddSlots int                         `json:"oddSlots"`
+	Next     []cronLine                  `json:"next"`
+	// ShortestGap and LongestGap are between two Jobs, from one's creation to
+	// that of the next.
+	ShortestGap *gap `json:"shortestGap,omitempty"`
+	LongestGap  *gap `json:"longestGap,omitempty"`
+	// Overlapping counts Jobs that were created while others ran, and MostAtOnce
+	// is how many ran at most.
+	Overlapping int `json:"overlapping"`
+	MostAtOnce  int `json:"mostAtOnce"`
+
+	of     *cronjob.CronJob
+	output string
+	screen screen
+	last   time.Time // the latest creation
+	// out takes the report, if it is text: standard output, or kept until the reports before
+	// it are written.
+	out    io.Writer
+	kept   bytes.Buffer
+	isNext bool // after another
+}
+
+// gap is the time between two Jobs.
+type gap struct {
+	Length string    `json:"length"`
+	From   time.Time `json:"from"`
+	To     time.Time `json:"to"`
+
+	length time.Duration
+}
+
+// cronLine is one slot as it is shown.
+type cronLine struct {
+	Time    time.Time           `json:"time"`
+	Outcome cronjob.SlotOutcome `json:"outcome"`
+	Start   *time.Time          `json:"start,omitempty"`
+	Job     string              `json:"job,omitempty"`
+	Result  sim.SlotResult      `json:"result,omitempty"`
+	End     *time.Time          `json:"end,omitempty"`
+	Why     []string            `json:"why,omitempty"`
+}
+
+func newCronReport(cj *cronjob.CronJob, from time.Time, d time.Duration, simulated bool, output string) *cronReport {
+	zone := "UTC"
+	if cj.Spec.TimeZone != nil {
+		zone = *cj.Spec.TimeZone
+	}
+	return &cronReport{
+		CronJob: cj.Namespace + "/" + cj.Name, Schedule: cj.Spec.Schedule, TimeZone: zone, Policy: cj.Spec.ConcurrencyPolicy,
+		From: from, To: from.Add(d), Simulated: simulated, of: cj, output: output,
+		Outcomes: map[cronjob.SlotOutcome]int{}, Results: map[sim.SlotResult]int{}, Odd: []cronLine{}, Next: []cronLine{},
+	}
+}
+
+// findFirst says of a CronJob without slots that it never has one, or which is the first in the ten
+// years that follow.
+func (r *cronReport) findFirst() error {
+	if r.Slots > 0 {
+		return nil
+	}
+	slots, err := cronjob.Controller{}.Slots(r.of, cronjob.Interval{From: r.From, To: r.To.AddDate(10, 0, 0)})
+	if errors.Is(err, cronjob.ErrNoSlots) {
+		r.Never = true
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	for s := range slots {
+		if s.Outcome != cronjob.SlotIsLeftOut {
+			r.After = &s.Time
+			return nil
+		}
+	}
+	return nil
+}
+
+// add counts a slot, and keeps it if it is to be shown: a year may have half a million.
+func (r *cronReport) add(s sim.Slot) {
+	r.Slots++
+	r.Outcomes[s.Outcome]++
+	if s.Result != "" {
+		r.Results[s.Result]++
+	}
+	if isLate(&s) {
+		r.Late++
+	}
+	if !s.Start.IsZero() {
+		r.measure(&s)
+	}
+	why := remarks(&s)
+	isOdd, isNext := len(why) > 0, len(r.Next) < nextSlots
+	if isOdd {
+		r.OddSlots++
+	}
+	isShown := isOdd && (len(r.Odd) < maxOddSlots || r.output == "json" && len(r.Odd) < maxOddInJSON)
+	if r.output == "wide" || !isNext && !isShown {
+		return
+	}
+	line := lineOf(s, why)
+	if isNext {
+		r.Next = append(r.Next, line)
+	}
+	if isShown {
+		r.Odd = append(r.Odd, line)
+	}
+}
+
+// measure follows the gaps and overlaps of Jobs.
+func (r *cronReport) measure(s *sim.Slot) {
+	r.MostAtOnce = max(r.MostAtOnce, s.Overlaps+1)
+	if s.Overlaps > 0 {
+		r.Overlapping++
+	}
+	if !r.last.IsZero() {
+		length := s.Start.Sub(r.last)
+		if r.LongestGap == nil || length > r.LongestGap.length {
+			r.LongestGap = newGap(r.last, s.Start)
+		}
+		if r.ShortestGap == nil || length < r.ShortestGap.length {
+			r.ShortestGap = newGap(r.last, s.Start)
+		}
+	}
+	r.last = s.Start
+}
+
+func newGap(from, to time.Time) *gap {
+	length := to.Sub(from)
+	return &gap{Length: length.String(), From: from, To: to, length: length}
+}
+
+func isLate(s *sim.Slot) bool { return !s.Start.IsZero() && s.Start.Sub(s.Time) > onTime }
+
+func lineOf(s sim.Slot, why []string) cronLine {
+	line := cronLine{Time: s.Time, Outcome: s.Outcome, Job: s.Job, Result: s.Result, Why: why}
+	if !s.Start.IsZero() {
+		line.Start = &s.Start
+	}
+	if !s.End.IsZero() {
+		line.End = &s.End
+	}
+	return line
+}
+
+// outcomeRemarks say why a slot has no Job.
+var outcomeRemarks = map[cronjob.SlotOutcome]string{
+	cronjob.SlotMissesDeadline: "startingDeadlineSeconds is too short",
+	cronjob.SlotIsSuperseded:   "a later slot was already due",
+	cronjob.SlotIsInvalid:      "after a clock change, the controller treats the schedule as invalid until the CronJob is edited",
+	cronjob.SlotIsLeftOut:      "a clock change skips this time",
+	cronjob.SlotIsSuspended:    "the CronJob is suspended",
+	cronjob.SlotIsForbidden:    "the previous Job was running",
+	cronjob.SlotNameIsTaken:    "the Job name is taken: slots in the same minute get the same name",
+	cronjob.SlotIsDeleted:      "the CronJob was being deleted",
+	cronjob.SlotFails:          "the Job could not be created",
+	sim.SlotIsUnseen:           "the controller has not processed it",
+	sim.SlotIsDropped:          "the schedule was edited",
+}
+
+// resultRemarks are about Jobs that did not complete.
+var resultRemarks = map[sim.SlotResult]string{
+	sim.SlotFailed:     "the Job failed",
+	sim.SlotReplaced:   "the next Job replaced it",
+	sim.SlotDeleted:    "the Job was deleted",
+	sim.SlotUnfinished: "the Job had not ended",
+}
+
+// remarks are what is odd about a slot; none: nothing is.
+func remarks(s *sim.Slot) (list []string) {
+	if s.Outcome != cronjob.SlotRuns {
+		list = append(list, outcomeRemarks[s.Outcome])
+	}
+	if s.Repeated {
+		list = append(list, "a clock change repeats this time")
+	}
+	if s.Stray {
+		list = append(list, "a clock change moved it to this time")
+	}
+	if isLate(s) {
+		list = append(list, "the Job started "+legible.Duration(s.Start.Sub(s.Time))+" late")
+	}
+	if s.Overlaps > 0 {
+		list = append(list, othersRan(s.Overlaps))
+	}
+	if text := resultRemarks[s.Result]; text != "" {
+		list = append(list, text)
+	}
+	return list
+}
+
+func othersRan(n int) string {
+	if n == 1 {
+		return "another Job was running"
+	}
+	return fmt.Sprintf("%d other Jobs were running", n)
+}
+
+const slotTime = "Mon 2006-01-02 15:04:05 MST"
+
+// outcomeOrder and resultOrder are the orders in which counts are shown.
+var (
+	outcomeOrder = []cronjob.SlotOutcome{
+		cronjob.SlotRuns, cronjob.SlotIsForbidden, cronjob.SlotNameIsTaken, cronjob.SlotMissesDeadline, cronjob.SlotIsSuperseded, cronjob.SlotFails,
+		cronjob.SlotIsInvalid, cronjob.SlotIsLeftOut, cronjob.SlotIsSuspended, cronjob.SlotIsDeleted, sim.SlotIsUnseen, sim.SlotIsDropped,
+	}
+	resultOrder = []sim.SlotResult{sim.SlotCompleted, sim.SlotFailed, sim.SlotReplaced, sim.SlotDeleted, sim.SlotUnfinished}
+)
+
+// begin writes the start of a text report. With -o wide the slots follow as they are
+// simulated, because there may be half a million, so the summary has to come last.
+func (r *cronReport) begin(w io.Writer) {
+	if r.output != "json" && r.isNext {
+		fmt.Fprintln(w)
+	}
+	if r.output == "wide" {
+		fmt.Fprint(w, r.screen.fit(r.heading()+"\n"))
+	}
+}
+
+// end writes the rest of a text report.
+func (r *cronReport) end(w io.Writer) {
+	switch {
+	case r.output == "json":
+	case r.output == "wide" && r.Slots > 0:
+		fmt.Fprint(w, r.screen.fit("\n"+r.summary()+r.counts()))
+	case r.output == "wide":
+		fmt.Fprint(w, r.screen.fit(r.summary()))
+	case r.Slots == 0:
+		fmt.Fprint(w, r.screen.fit(r.summary()+"\n"+r.heading()))
+	default:
+		fmt.Fprint(w, r.screen.fit(r.summary()+"\n"+r.heading()+r.counts()))
+		r.writeLines(w, "First slots", r.Next)
+		if r.Slots > len(r.Next) { // otherwise all are listed already
+			r.writeLines(w, "Unusual slots", r.Odd)
+		}
+		if more := r.OddSlots - len(r.Odd); more > 0 {
+			fmt.Fprintf(w, "  and %d more; -o wide lists all\n", more)
+		}
+	}
+}
+
+// summary returns the report in one sentence.
+func (r *cronReport) summary() string {
+	text := fmt.Sprintf("runs at %d of %s", r.Outcomes[cronjob.SlotRuns], legible.Count(r.Slots, "scheduled time"))
+	switch complete := r.Results[sim.SlotCompleted]; {
+	case r.Never:
+		text = "never runs: its schedule never fires"
+	case r.After != nil:
+		text = "does not run in this period; its first slot is " + r.After.Format(slotTime)
+	case r.Slots == 0:
+		text = "does not run in this period"
+	case r.Simulated && complete == 1:
+		text += ", and 1 Job completes"
+	case r.Simulated && r.Outcomes[cronjob.SlotRuns] > 0:
+		text += fmt.Sprintf(", and %d Jobs complete", complete)
+	}
+	return fmt.Sprintf("CronJob %s %s.\n", strings.TrimPrefix(r.CronJob, sim.DefaultNamespace+"/"), text)
+}
+
+// heading returns the schedule and the period.
+func (r *cronReport) heading() string {
+	source := "from the schedule alone"
+	if r.Simulated {
+		source = "simulated"
+	}
+	return fmt.Sprintf("Schedule:  %q in %s, concurrencyPolicy %s\nPeriod:    %s to %s, %s\n",
+		r.Schedule, r.TimeZone, r.Policy, r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), source)
+}
+
+// counts returns a line each for the slots, the Jobs, the gaps and the overlaps.
+func (r *cronReport) counts() string {
+	text := "Slots:     " + listCounts(r.Outcomes, outcomeOrder) + "\n"
+	if len(r.Results) > 0 {
+		text += "Jobs:      " + listCounts(r.Results, resultOrder) + "\n"
+	}
+	if r.Late > 0 {
+		text += fmt.Sprintf("Late:      %s started more than %s late\n", legible.Count(r.Late, "Job"), onTime)
+	}
+	if r.LongestGap != nil {
+		gaps, longest := legible.Duration(r.ShortestGap.length), legible.Duration(r.LongestGap.length)
+		if gaps != longest {
+			gaps += fmt.Sprintf(" to %s (longest before %s)", longest, r.LongestGap.To.Format(slotTime))
+		}
+		text += "Gaps:      " + gaps + "\n"
+	}
+	switch {
+	case r.Overlapping > 0:
+		text += fmt.Sprintf("Overlaps:  %s started while others ran; at most %d ran at once\n", legible.Count(r.Overlapping, "Job"), r.MostAtOnce)
+	case r.Results[sim.SlotReplaced] > 0:
+		text += "Overlaps:  none, but the pods of a replaced Job keep running while they stop\n"
+	case r.Simulated:
+		text += "Overlaps:  none\n"
+	}
+	return text
+}
+
+// listCounts returns the counts that are not 0, in the given order: "364 Run, 1 LeftOut".
+func listCounts[K ~string](counts map[K]int, order []K) string {
+	var list []string
+	for _, key := range order {
+		if n := counts[key]; n > 0 {
+			list = append(list, fmt.Sprintf("%d %s", n, key))
+		}
+	}
+	return strings.Join(list, ", ")
+}
+
+func (r *cronReport) writeLines(w io.Writer, title string, lines []cronLine) {
+	if len(lines) > 0 {
+		fmt.Fprintf(w, "\n%s:\n", title)
+	}
+	for _, l := range lines {
+		r.writeLine(w, l)
+	}
+}
+
+// writeLine writes one slot. Remarks that do not fit continue in their own column.
+func (r *cronReport) writeLine(w io.Writer, l cronLine) {
+	outcome := string(l.Outcome)
+	if l.Result != "" {
+		outcome += ", " + string(l.Result)
+	}
+	start := fmt.Sprintf("  %-27s  %-15s  ", l.Time.Format(slotTime), outcome)
+	indent := len(start)
+	if r.screen.width-indent < leastColumn {
+		indent = 4
+	}
+	fmt.Fprint(w, r.screen.wrap(strings.TrimRight(start+strings.Join(l.Why, "; "), " ")+"\n", strings.Repeat(" ", indent)))
+}

@@ -1,0 +1,154 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// ending is the end of the command for the end of a run: the exit status, and why it
+// stopped before all was over.
+func (s *simulation) ending(err error) error {
+	if stop := s.whyStopped(err); stop != "" {
+		const prefix = "error: " // which is added when the error is printed
+		stop = strings.TrimPrefix(screenOf(s.env.terminal).wrap(prefix+stop, "    "), prefix)
+		return &statusError{exitBound, errors.New(strings.TrimSuffix(stop, "\n"))}
+	}
+	if err != nil {
+		return &statusError{exitUsage, err}
+	}
+	status := exitComplete
+	if s.cluster.Totals().Failed > 0 { // also of Jobs that were removed, such as by their time to live
+		status = exitFailed
+	}
+	for o := range s.cluster.EachObject(pod.Kind, "") {
+		if p := o.(*pod.Pod); p.Status.Phase == pod.Failed && len(p.OwnerReferences) == 0 {
+			status = exitFailed
+		}
+	}
+	return exit(status)
+}
+
+// whyStopped says why a run stopped although something was not over; empty: all was.
+func (s *simulation) whyStopped(err error) string {
+	at := legible.Duration(s.cluster.Elapsed())
+	bound, bounded := errors.AsType[*sim.BoundError](err)
+	idle, _ := errors.AsType[*sim.IdleError](err)
+	switch {
+	case idle != nil && s.cluster.Settled():
+		return ""
+	case errors.Is(err, errInterrupted):
+		return fmt.Sprintf("interrupted at %s of virtual time", at)
+	case idle != nil && idle.Repeats:
+		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them (use --until to keep simulating)%s", at, s.stillGoing())
+	case idle != nil:
+		return fmt.Sprintf("stopped at %s: nothing more will happen, so the run would wait forever%s", at, listed(idle.Going))
+	case bound == errPictureTooLarge:
+		return fmt.Sprintf("stopped at %s of virtual time%s: the timeline needs more than %d bytes; raise the limit with --max-bytes%s", at, s.podsSoFar(), s.maxBytes, s.stillGoing())
+	case bounded && bound.Kind == sim.StepBound:
+		return fmt.Sprintf("stopped at %s of virtual time%s: reached the limit of %d steps; raise it with --max-steps, or set an end time with --until%s", at, s.podsSoFar(), s.maxSteps, listed(bound.Going))
+	case bounded && bound.Kind == sim.ByteBound:
+		return fmt.Sprintf("stopped at %s of virtual time%s: the cluster stores more than %d bytes; raise the limit with --max-bytes%s", at, s.podsSoFar(), s.maxBytes, listed(bound.Going))
+	case bounded && bound.Kind == sim.StallBound:
+		return strings.TrimPrefix(bound.Error(), "sim: ")
+	case bounded:
+		return fmt.Sprintf("stopped at %s: the next event is later than the latest time that jobsim can simulate%s", at, listed(bound.Going))
+	case err == nil && !s.cluster.Settled() && s.untilAssumed:
+		return s.stuckAtHorizon()
+	case err == nil && !s.cluster.Settled():
+		return fmt.Sprintf("stopped at %s: reached the --until limit%s", at, s.stillGoing())
+	}
+	return ""
+}
+
+// stuckAtHorizon says that Jobs are stuck at the end of a CronJob's default day. It returns "" if
+// none is: a Job that happens to be running then is no error.
+func (s *simulation) stuckAtHorizon() string {
+	var stuck []*job.Job
+	moving := map[jobsim.UID]bool{} // the CronJobs that have a Job which makes progress
+	for _, j := range s.cluster.Jobs("") {
+		switch owner := j.ControllerOf(); {
+		case j.Status.Finished():
+		case !s.cluster.JobGoesOn(j.Namespace, j.Name):
+			stuck = append(stuck, j)
+		case owner != nil:
+			moving[owner.UID] = true
+		}
+	}
+	// A Job that queues for a node or a quota is not stuck if another Job will make room, and its
+	// CronJob's Jobs are known to fit.
+	for _, c := range s.cluster.CronJobs("") {
+		if len(moving) > 0 && c.Status.LastSuccessfulTime != nil {
+			moving[c.UID] = true
+		}
+	}
+	stuck = slices.DeleteFunc(stuck, func(j *job.Job) bool {
+		owner := j.ControllerOf()
+		return owner != nil && moving[owner.UID] && s.waitsForRoom(j)
+	})
+	if len(stuck) == 0 {
+		return ""
+	}
+	if len(stuck) > 1 {
+		return "stopped after the default 24h: several Jobs are stuck; the first is " + stuck[0].Name
+	}
+	return "stopped after the default 24h: Job " + stuck[0].Name + " is stuck"
+}
+
+// waitsForRoom reports whether a Job is not suspended and has no active pod on a node.
+func (s *simulation) waitsForRoom(j *job.Job) bool {
+	isPlaced := func(p *pod.Pod) bool { return !p.IsTerminal() && p.Spec.NodeName != "" }
+	return !j.Status.IsTrue(job.Suspended) && !slices.ContainsFunc(s.cluster.PodsOf(j.Namespace, j.Name), isPlaced)
+}
+
+// isIdle reports whether a run has ended because nothing new is left to happen.
+func isIdle(err error) bool {
+	_, is := errors.AsType[*sim.IdleError](err)
+	return is
+}
+
+// mostGoing is how many lines an error has of what is not finished: as many as those of package sim.
+const mostGoing = 10
+
+// stillGoing lists the Jobs that are not finished.
+func (s *simulation) stillGoing() string {
+	var lines []string
+	for _, j := range s.cluster.Jobs("") {
+		if !j.Status.Finished() {
+			lines = append(lines, fmt.Sprintf("job %s/%s: %d active, %d succeeded, %d failed", j.Namespace, j.Name, j.Status.Active, j.Status.Succeeded, j.Status.Failed))
+		}
+	}
+	for o := range s.cluster.EachObject(pod.Kind, "") {
+		if p := o.(*pod.Pod); isWorthNaming(p) {
+			lines = append(lines, fmt.Sprintf("pod %s/%s: %s", p.Namespace, p.Name, podWaits(p)))
+		}
+	}
+	return listed(legible.Items(lines, mostGoing))
+}
+
+// isWorthNaming reports whether a pod goes on in a way that no line about a Job shows.
+func isWorthNaming(p *pod.Pod) bool {
+	return !p.IsTerminal() && (p.ControllerOf() == nil || podWaits(p) != string(pod.Running))
+}
+
+// podsSoFar says how many pods the Jobs have had, if any.
+func (s *simulation) podsSoFar() string {
+	if n := s.cluster.Totals().Pods; n > 0 {
+		return ", with " + legible.Count(n, "pod") + " so far"
+	}
+	return ""
+}
+
+func listed(lines []string) string {
+	if len(lines) == 0 {
+		return ""
+	}
+	return "; not finished:\n  " + strings.Join(legible.Each(lines, legible.Line), "\n  ")
+}

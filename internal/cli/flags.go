@@ -1,0 +1,213 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// The values of flags. What Set returns is the end of a sentence that begins with the
+// flag and the value: see flagError.
+
+// durationValue is a length of time. Zero is what a flag has that is not given.
+type durationValue time.Duration
+
+func (d *durationValue) Type() string { return "DURATION" }
+func (d *durationValue) String() string {
+	if *d == 0 { // for which help would show a default of 0s
+		return ""
+	}
+	return time.Duration(*d).String()
+}
+func (d *durationValue) Set(text string) error {
+	value, err := time.ParseDuration(text)
+	switch {
+	case err != nil:
+		return errors.New("must be a length of time such as 90s, 10m or 2h30m")
+	case value <= 0:
+		return errors.New("must be greater than 0")
+	}
+	*d = durationValue(value)
+	return nil
+}
+
+// timeValue is the start of a cluster; zero: it is not given, so that a document may say it.
+type timeValue time.Time
+
+func (t *timeValue) String() string {
+	return cmp.Or(time.Time(*t), sim.DefaultStart).Format(time.RFC3339)
+}
+func (t *timeValue) Type() string { return "TIME" }
+func (t *timeValue) Set(text string) error {
+	value, err := time.Parse(time.RFC3339, text)
+	if err != nil {
+		return errors.New("must be a time such as 2026-01-31T18:30:00Z")
+	}
+	if value.IsZero() { // which would mean that none is given
+		return errors.New("must be later than 0001-01-01T00:00:00Z")
+	}
+	*t = timeValue(value)
+	return nil
+}
+
+// choiceValue is one of several words.
+type choiceValue struct {
+	to      *string
+	allowed []string
+}
+
+func (c choiceValue) String() string {
+	if c.to == nil {
+		return ""
+	}
+	return *c.to
+}
+func (c choiceValue) Type() string { return strings.Join(c.allowed, "|") }
+func (c choiceValue) Set(text string) error {
+	if err := among(c.allowed, text); err != nil {
+		return err
+	}
+	*c.to = text
+	return nil
+}
+
+// choiceListValue is a list of words with commas between, of which the last that is
+// given counts.
+type choiceListValue struct {
+	to      *[]string
+	allowed []string
+}
+
+func (c choiceListValue) String() string {
+	if c.to == nil {
+		return ""
+	}
+	return strings.Join(*c.to, ",")
+}
+func (c choiceListValue) Type() string { return "LIST" }
+func (c choiceListValue) Set(text string) error {
+	words := strings.Split(text, ",")
+	if err := among(c.allowed, words...); err != nil {
+		return err
+	}
+	*c.to = words
+	return nil
+}
+
+// completeChoices has the tab key offer the words that a flag may have, and no files.
+func completeChoices(root *cobra.Command) {
+	for _, cmd := range root.Commands() {
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			var complete cobra.CompletionFunc
+			switch value := f.Value.(type) {
+			case choiceValue:
+				complete = cobra.FixedCompletions(value.allowed, cobra.ShellCompDirectiveNoFileComp)
+			case choiceListValue:
+				complete = value.complete
+			default:
+				return
+			}
+			if err := cmd.RegisterFlagCompletionFunc(f.Name, complete); err != nil {
+				panic(err) // the flag is registered twice
+			}
+		})
+	}
+}
+
+// complete completes the last word of the list.
+func (c choiceListValue) complete(_ *cobra.Command, _ []string, begun string) ([]string, cobra.ShellCompDirective) {
+	before := begun[:strings.LastIndexByte(begun, ',')+1]
+	lists := legible.Each(c.allowed, func(word string) string { return before + word })
+	return lists, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
+}
+
+// funcValue is what a function makes of each value.
+type funcValue struct {
+	kind string
+	set  func(string) error
+}
+
+func (f funcValue) String() string        { return "" }
+func (f funcValue) Type() string          { return f.kind }
+func (f funcValue) Set(text string) error { return f.set(text) }
+
+// unsupportedError is a word that is none of those allowed.
+type unsupportedError struct{ word, allowed string }
+
+func (e *unsupportedError) Error() string {
+	return fmt.Sprintf("Unsupported value: %q: supported values: %s", e.word, e.allowed)
+}
+
+// among checks that each word is one of those allowed.
+func among(allowed []string, words ...string) error {
+	for _, word := range words {
+		if !slices.Contains(allowed, word) {
+			return &unsupportedError{word, strings.Join(allowed, ", ")}
+		}
+	}
+	return nil
+}
+
+// flagError is what a wrong flag is answered with: the flag, the value and what is
+// allowed, each once, and where there is help.
+func flagError(cmd *cobra.Command, err error) error {
+	text := err.Error()
+	if wrong, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
+		name := "--" + wrong.GetFlag().Name
+		if short := wrong.GetFlag().Shorthand; short != "" {
+			name = "-" + short + ", " + name
+		}
+		cause := plainCause(wrong.Unwrap())
+		if before, after, ok := strings.Cut(cause, fmt.Sprintf(" %q: ", wrong.GetValue())); ok && strings.HasPrefix(before, "invalid ") {
+			cause = after // what names the value itself, such as sweep.ParseAxis
+		}
+		text = fmt.Sprintf("%s: Invalid value: %q: %s", name, wrong.GetValue(), cause)
+		if unsupported, ok := errors.AsType[*unsupportedError](err); ok {
+			text = name + ": " + unsupported.Error()
+		}
+	}
+	return usageError(cmd, legible.Escape(text+twoDashes(cmd, err), ""))
+}
+
+// twoDashes is the hint for a long flag behind one dash, of which each letter counts as a flag:
+// -rewrite. Empty: it is no such flag.
+func twoDashes(cmd *cobra.Command, err error) string {
+	word := ""
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		word = unknown.GetSpecifiedShortnames()
+	}
+	if wrong, ok := errors.AsType[*pflag.InvalidValueError](err); ok { // -output: the letter o with a value
+		word = wrong.GetFlag().Shorthand + wrong.GetValue()
+	}
+	word, _, _ = strings.Cut(word, "=")
+	if len(word) < 2 || cmd.Flags().Lookup(word) == nil {
+		return ""
+	}
+	return "; did you mean --" + word + "?"
+}
+
+// plainCause is why a value is wrong, without the words of package strconv.
+func plainCause(err error) string {
+	text := err.Error()
+	if strings.HasPrefix(text, "strconv.ParseBool") {
+		return "must be true or false"
+	}
+	if strings.HasPrefix(text, "strconv.") {
+		return "must be a whole number, and not too large"
+	}
+	return text
+}
+
+// usageError is a command line that is wrong.
+func usageError(cmd *cobra.Command, text string) error {
+	return fmt.Errorf("%s\nSee '%s --help' for usage", text, cmd.CommandPath())
+}

@@ -1,0 +1,180 @@
+package cli
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/manifest"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// input holds the flags of every command that reads manifests.
+type input struct {
+	files     []string // -f, and the arguments
+	workloads []string
+	do        string
+	namespace string
+	recursive bool
+	strict    bool
+	warnings  string
+	// settings are the values of --set, in the commands that call defineSet.
+	settings []sweep.Setting
+	// linting reads each document by itself. It drops the warnings about Pods, which lint does not
+	// check, and about removed API versions, for which lint has a rule.
+	linting bool
+}
+
+// maxSaved is the most that a file with what was saved of a run may hold, in bytes. The
+// revisions of 10,000 pods are some 80 MB.
+const maxSaved = 256 << 20
+
+// The values of --warnings.
+const (
+	warnByDocument = "document"
+	warnOfAll      = "all"
+	warnOfNone     = "none"
+)
+
+// define adds the flags to those of a command.
+func (in *input) define(cmd *cobra.Command) {
+	in.warnings = warnByDocument
+	flags := cmd.Flags()
+	flags.StringSliceVarP(&in.files, "filename", "f", nil, "a manifest, a directory, or - for standard input; may be repeated; the same as FILE")
+	flags.BoolVarP(&in.recursive, "recursive", "R", false, "also read subdirectories")
+	flags.StringVarP(&in.namespace, "namespace", "n", "", "the namespace for objects that have none")
+	flags.StringArrayVar(&in.workloads, "workload", nil, "a file that says what the containers do, or - for standard input; may be repeated")
+	flags.StringVar(&in.do, "do", "", "what every container does, such as 'fail x3, succeed after 2s'; overrides all Workloads")
+	flags.VarP(funcValue{"DIR", func(string) error {
+		return errors.New("jobsim does not render kustomizations: use kubectl kustomize DIR | jobsim run -f -")
+	}}, "kustomize", "k", "")
+	flags.Lookup("kustomize").Hidden = true
+	flags.BoolVar(&in.strict, "strict", false, "fail if no Workload rule matches a container")
+	flags.Var(choiceValue{&in.warnings, []string{warnByDocument, warnOfAll, warnOfNone}}, "warnings", "how to print manifest warnings: grouped by document, all separately, or not at all")
+}
+
+// manifestCommand is what a command that reads manifests asks for.
+type manifestCommand interface {
+	// define adds the flags to those of the command.
+	define(*cobra.Command)
+	// take takes the arguments, and checks what the flags do not check by themselves.
+	take(*cobra.Command, []string) error
+	run(context.Context, *environment) error
+}
+
+// reading completes a command that reads manifests.
+func reading(e *environment, o manifestCommand, cmd *cobra.Command) *cobra.Command {
+	o.define(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := o.take(cmd, args); err != nil {
+			return err
+		}
+		return o.run(cmd.Context(), e)
+	}
+	return cmd
+}
+
+// take makes files of the arguments. A command without any file is an error.
+func (in *input) take(cmd *cobra.Command, args []string) error {
+	switch in.files = append(in.files, args...); {
+	case len(in.files) == 0:
+		return usageError(cmd, "no FILE given")
+	case in.do == "" && cmd.Flags().Changed("do"):
+		return usageError(cmd, `--do: Invalid value: "": must say what containers do, such as 'succeed after 2s'`)
+	}
+	return nil
+}
+
+// read reads the files and prints the warnings.
+func (in *input) read(e *environment) (*load.Input, error) {
+	got, err := load.Loader{Workloads: in.workloads, Namespace: in.namespace, Recursive: in.recursive, Independent: in.linting}.Files(in.files...)
+	if err != nil {
+		return nil, err
+	}
+	if in.do != "" {
+		run, err := workload.ParseRun(in.do)
+		if err != nil {
+			return nil, fmt.Errorf("--do: %s", strings.TrimPrefix(err.Error(), fmt.Sprintf("invalid run %q: ", in.do)))
+		}
+		got.Workload = &workload.Script{Rules: []workload.ScriptRule{{Run: run}}}
+		extendSum(got, in.do)
+	}
+	if in.linting {
+		got.Notes = nil
+		got.Warnings = slices.DeleteFunc(got.Warnings, func(w manifest.Warning) bool {
+			return w.Reason == manifest.ReasonRemovedAPI || strings.HasPrefix(w.Object, "Pod ")
+		})
+	}
+	for _, note := range got.Notes {
+		e.note(note.String())
+	}
+	for _, line := range warningLines(got, in.warnings) {
+		e.warn(line)
+	}
+	return got, nil
+}
+
+// extendSum makes the sum of the input depend on the text, so that shards merge only if they agree
+// on the text too.
+func extendSum(in *load.Input, text string) {
+	in.Sum = fmt.Sprintf("%x", sha256.Sum256([]byte(in.Sum+text)))
+}
+
+// note prints a remark that needs no action. It does not count for --fail-on-warning.
+func (e *environment) note(text string) {
+	e.status.clear()
+	line := "Note: " + legible.Escape(legible.Short(text, longestLine), "") + "\n"
+	io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // there is nowhere to report an error
+}
+
+// withoutCluster warns that a command ignores the Cluster document, if there is one.
+func withoutCluster(command string, in *load.Input, e *environment) {
+	if in.Setup != nil {
+		e.warn("jobsim " + command + " ignores the Cluster document: its results assume default cluster settings and no faults")
+	}
+}
+
+// warningLines are the warnings of manifests as they are printed.
+func warningLines(in *load.Input, how string) []string {
+	switch how {
+	case warnOfNone:
+		return nil
+	case warnByDocument:
+		return in.Summary()
+	}
+	return legible.Each(in.Warnings, func(w manifest.Warning) string { return w.String() })
+}
+
+// flagsAgain are the flags of the input as words, to repeat the command.
+func (in *input) flagsAgain() []string {
+	var words []string
+	add := func(flag string, values ...string) {
+		for _, value := range values {
+			if value != "" {
+				words = append(words, flag, quote(value))
+			}
+		}
+	}
+	add("--workload", in.workloads...)
+	add("--do", in.do)
+	add("-n", in.namespace)
+	add("--set", legible.Each(in.settings, sweep.Setting.String)...)
+	if in.recursive {
+		words = append(words, "-R")
+	}
+	return words
+}
+
+// filesAgain are the files as words.
+func (in *input) filesAgain() []string {
+	return legible.Each(in.files, quoteFile)
+}

@@ -1,0 +1,130 @@
+//go:build unix
+
+package cli
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/creack/pty"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/dev/slow"
+)
+
+// asProgram has the binary of the tests be jobsim itself, so that a signal can end it.
+const asProgram = "JOBSIM_TEST_AS_PROGRAM"
+
+func TestMain(m *testing.M) {
+	if os.Getenv(asProgram) != "" {
+		os.Exit(Run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+	}
+	os.Exit(m.Run())
+}
+
+// begin starts jobsim in a pseudo-terminal. What is typed there and what it shows go through the
+// typist.
+func begin(t *testing.T, args ...string) (*exec.Cmd, *typist) {
+	t.Helper()
+	cmd := exec.Command(os.Args[0], args...)
+	cmd.Env = append(os.Environ(), asProgram+"=1")
+	master, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 50, Cols: 120})
+	if err != nil {
+		t.Skip("there is no pseudo-terminal here:", err)
+	}
+	y := newTypist(t, master)
+	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = master.Close() })
+	return cmd, y
+}
+
+// endedBy waits for the end of a program and returns the signal that has ended it; 0: none has.
+func endedBy(t *testing.T, cmd *exec.Cmd) syscall.Signal {
+	t.Helper()
+	ended := make(chan error, 1)
+	go func() { ended <- cmd.Wait() }()
+	select {
+	case <-ended:
+	case <-time.After(time.Minute):
+		t.Fatal("the program does not end")
+	}
+	if status := cmd.ProcessState.Sys().(syscall.WaitStatus); status.Signaled() {
+		return status.Signal()
+	}
+	return 0
+}
+
+// An interrupt ends a command that waits for its input.
+func TestInterruptWhileReading(t *testing.T) {
+	inDirectory(t, good)
+	for _, args := range []string{"run -f -", "run in.yaml --workload -", "play -", "timeline -", "learn -", "lint -"} {
+		for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
+			cmd, y := begin(t, strings.Fields(args)...)
+			y.types("{\n", "{") // the terminal shows it, and nothing is wrong with it yet
+			time.Sleep(50 * time.Millisecond)
+			require.NoError(t, cmd.Process.Signal(s))
+			assert.Equal(t, s, endedBy(t, cmd), args)
+		}
+	}
+}
+
+// The first interrupt of a run has it print what there is, and the second one ends that.
+func TestSecondInterrupt(t *testing.T) {
+	slow.Test(t)
+	inDirectory(t, strings.Replace(good, "backoffLimit: 0", "backoffLimit: 2147483647", 1))
+	cmd, y := begin(t, "run", "in.yaml", "--do", "fail after 1s", "-o", "json")
+	y.waitFor(" steps, ")
+	y.types("\x03", `"seed": 0`)
+	y.types("\x03", "")
+	assert.Equal(t, syscall.SIGINT, endedBy(t, cmd))
+}
+
+// A simulated year shows how far it is, and an interrupt ends it.
+func TestCronIsInterrupted(t *testing.T) {
+	slow.Test(t)
+	inDirectory(t, strings.Replace(nightly, "30 2 * * *", "* * * * *", 1))
+	cmd, y := begin(t, "cron", "in.yaml", "--do", "succeed after 1s", "--for", "87600h")
+	y.waitFor(" of virtual time, ")
+	y.types("\x03", "")
+	assert.Equal(t, syscall.SIGINT, endedBy(t, cmd))
+}
+
+// What is written to a file is there although the reader of standard output has gone, as with | head.
+func TestWithoutReader(t *testing.T) {
+	inDirectory(t, good)
+	require.NoError(t, os.WriteFile("a.story", []byte("job a\n"), 0o600))
+	for _, args := range []string{"run in.yaml --do succeed --timeline run.html", "play a.story --junit report.xml", "run in.yaml"} {
+		words := strings.Fields(args)
+		reader, writer, err := os.Pipe()
+		require.NoError(t, err)
+		require.NoError(t, reader.Close())
+		var stderr strings.Builder
+		cmd := exec.Command(os.Args[0], words...)
+		cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), asProgram+"=1"), writer, &stderr
+		require.NoError(t, cmd.Start())
+		require.NoError(t, writer.Close())
+		if len(words) == 2 {
+			assert.Equal(t, syscall.SIGPIPE, endedBy(t, cmd), "there is nothing to wait for")
+			continue
+		}
+		assert.Zero(t, endedBy(t, cmd))
+		assert.Equal(t, 128+int(syscall.SIGPIPE), cmd.ProcessState.ExitCode(), args)
+		assert.Empty(t, stderr.String())
+		assert.FileExists(t, words[len(words)-1])
+	}
+}
+
+// A SIGTERM ends a shell that waits for a line.
+func TestShellIsTerminated(t *testing.T) {
+	cmd, y := begin(t, "shell")
+	y.waitFor("0s> ")
+	time.Sleep(50 * time.Millisecond)
+	require.NoError(t, cmd.Process.Signal(syscall.SIGTERM))
+	assert.Zero(t, endedBy(t, cmd))
+	assert.Equal(t, 128+int(syscall.SIGTERM), cmd.ProcessState.ExitCode())
+}

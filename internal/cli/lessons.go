@@ -1,0 +1,75 @@
+package cli
+
+import (
+	"fmt"
+	"io/fs"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim/examples/lessons"
+	"github.com/jobsim/jobsim/sim/story"
+)
+
+const lessonsHelp = `Lists ten short lessons on Jobs and CronJobs, or prints the lesson with that
+number. With --play, runs the lesson and then opens a shell on its cluster, so
+that you can try your own commands.`
+
+// lessonsCommand is jobsim lessons.
+func lessonsCommand(e *environment) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "lessons [NUMBER] [flags]", Short: "Lists, prints and plays the built-in lessons", Long: lessonsHelp,
+		Example:           "  jobsim lessons\n  jobsim lessons 2\n  jobsim lessons 2 --play\n  jobsim lessons 2 > mine.story",
+		ValidArgsFunction: cobra.NoFileCompletions,
+	}
+	play := cmd.Flags().Bool("play", false, "run the lesson, then continue in a shell")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		all, err := readLessons()
+		if err != nil {
+			return err
+		}
+		if len(args) == 0 && !*play {
+			for _, lesson := range all {
+				title, _, _ := strings.Cut(lesson.Steps[0].Prose, "\n")
+				fmt.Fprintln(e.stdout, strings.TrimPrefix(title, "# "))
+			}
+			fmt.Fprintln(e.stdout, "\nRead one with 'jobsim lessons 1', or run it with 'jobsim lessons 1 --play'.")
+			return nil
+		}
+		n, err := strconv.Atoi(strings.Join(args, " "))
+		if err != nil || n < 1 || n > len(all) {
+			return usageError(cmd, fmt.Sprintf("NUMBER: Invalid value: %q: must be between 1 and %d", strings.Join(args, " "), len(all)))
+		}
+		if !*play {
+			fmt.Fprint(e.stdout, all[n-1])
+			return nil
+		}
+		sh := newShell(e)
+		if err := sh.continueFrom(cmd.Context(), all[n-1]); err != nil {
+			return err
+		}
+		sh.greet()
+		return sh.loop(cmd.Context())
+	}
+	return cmd
+}
+
+// readLessons parses the embedded lessons, in order.
+func readLessons() ([]*story.Story, error) {
+	files, err := fs.ReadDir(lessons.Files, ".")
+	if err != nil {
+		return nil, err
+	}
+	all := make([]*story.Story, len(files))
+	for i, file := range files {
+		text, err := lessons.Files.ReadFile(file.Name())
+		if err != nil {
+			return nil, err
+		}
+		if all[i], err = story.Parse(file.Name(), text); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}

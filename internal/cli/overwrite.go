@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/sim/sweep"
+)
+
+// fileKind is a kind of file that a flag writes. A flag replaces only a file of its own kind.
+type fileKind struct {
+	flag, name string
+	// signatures are regular expressions. One of them matches near the start of each file of this
+	// kind. If a format changes, add a signature and keep the old one: users have files of both.
+	signatures []string
+}
+
+var (
+	junitFile = fileKind{"--junit", "a JUnit report", []string{
+		`^\x{feff}?\s*(<\?xml[^>]*>\s*)?(<!--[^>]*-->\s*)*<testsuites?[\s/>]`,
+	}}
+	resultFile = fileKind{"--to", "a result of sweep, merge, choose or bounds", []string{
+		`(?m)^(.* )?COMPLETE +95% FROM +TO `, // tables of sweep and choose
+		`(?m)^(.* )?COMPLETE +95% INTERVAL\b`,
+		`^.*runs,complete,odds,low,high,`,   // CSV
+		`^\{[^{]*"kind": *"Sweep"`,          // JSON of sweep
+		`^\{\s*"want":[^,]*,\s*"field":`,    // JSON of choose
+		`^\{\s*"earliest": *\{`,             // JSON of bounds
+		`^Each run (?s:.*)\nEarliest end: `, // text of bounds
+		`^The Job .*\nEach run (?s:.*)\nEarliest end: `,
+		`^<svg (?s:.*)>Odds that the Jobs complete`, // chart
+	}}
+	learnedFile = fileKind{"--to", "a Workload written by learn", []string{`^# Learned from \d`}}
+	pictureFile = fileKind{"--timeline", "a picture drawn by jobsim", []string{
+		`<title( id="t")?>Timeline\. `,
+		`^(Job|CronJob|Pod)(?s:.*)\n +[│|]( +[│|])*\n`, // text: the heading, and the ticks of the time axis
+	}}
+)
+
+// signatureWindow is how many bytes of a file are searched for a signature.
+const signatureWindow = 64 << 10
+
+// spare returns an error if writing the output would destroy a file: an input of the command, or
+// any other file that is neither empty nor of the given kind. A forgotten flag value is enough
+// for that, as in "--to *.yaml".
+func (o output) spare(kind fileKind, inputs []string) error {
+	target, err := os.Stat(o.path)
+	if o.isStdout() || err != nil || !target.Mode().IsRegular() { // check and write report these errors
+		return nil
+	}
+	if slices.ContainsFunc(inputs, func(name string) bool { return isSameFile(name, target) }) {
+		return fmt.Errorf("%s: Invalid value: %q: would overwrite the input of this command", kind.flag, o.path)
+	}
+	f, err := os.Open(o.path)
+	if err != nil {
+		return fmt.Errorf("%s: %w", kind.flag, err)
+	}
+	defer f.Close()
+	start, err := io.ReadAll(io.LimitReader(f, signatureWindow))
+	if err != nil {
+		return fmt.Errorf("%s: %w", kind.flag, err)
+	}
+	if len(start) == 0 || regexp.MustCompile(strings.Join(kind.signatures, "|")).Match(start) {
+		return nil
+	}
+	return fmt.Errorf("%s: Invalid value: %q: the file exists and is not %s: choose another name, or delete the file first", kind.flag, o.path, kind.name)
+}
+
+// spareResults is spare for the --to flag of sweep, merge, choose and bounds. It also protects
+// a shard, which is the input of a later merge: only a result that includes the shard may
+// replace it. next is the result that will be written as JSON, or nil for any other output.
+func (o output) spareResults(inputs []string, next *sweep.Result) error {
+	if err := o.spare(resultFile, inputs); err != nil {
+		return err
+	}
+	if info, err := os.Stat(o.path); o.isStdout() || err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	data, err := bounded.ReadFile(o.path, nil, maxSaved)
+	if err != nil {
+		return fmt.Errorf("--to: %w", err)
+	}
+	old, err := sweep.ReadResult(o.path, data)
+	if err != nil || old.IsWhole() || old.Interrupted || next.Includes(old) { // an interrupted shard cannot be merged
+		return nil
+	}
+	return fmt.Errorf("--to: Invalid value: %q: the file holds shard %d/%d of a sweep, which would be lost: choose another name, or delete the file first", o.path, old.Have[0], old.Shards)
+}
+
+// mergeable returns r if the format is JSON, the only one that merge reads, and otherwise nil.
+func mergeable(r *sweep.Result, format string) *sweep.Result {
+	if format != "json" {
+		return nil
+	}
+	return r
+}
+
+// isSameFile reports whether the named input is the file. The name - is standard input.
+func isSameFile(name string, file fs.FileInfo) bool {
+	info, err := os.Stat(name)
+	if name == "-" {
+		info, err = os.Stdin.Stat()
+	}
+	return err == nil && os.SameFile(info, file)
+}

@@ -1,0 +1,261 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/story"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+const playHelp = `Runs the commands in each story and compares their output with the recorded
+output. A story is a text file of commands. 'jobsim shell' saves a session as a
+story, and 'jobsim lessons' has ten examples. For a directory, play runs all
+*.story files in it.
+
+Recorded output follows a line of four dashes. A command without recorded output
+only has to succeed, so a check can be as short as this:
+
+  apply -f job.yaml
+  do fail x2, succeed after 3s
+  run
+  expect job/pi status=Complete duration<2m pods<=3
+
+Exit status: 0 if all stories pass, 1 if one fails, 2 for an invalid story,
+manifest or flag or a missing file, and 3 if interrupted.`
+
+// successAssumed is the warning about containers of a story that nothing is said about.
+func successAssumed(containers []string) string {
+	return fmt.Sprintf("assumed to succeed after %s: %s; to change that, use do, such as: do fail x3, succeed",
+		workload.DefaultRunTime, strings.Join(containers, ", "))
+}
+
+// playOptions are what the command line of jobsim play asks for.
+type playOptions struct {
+	files   []string
+	rewrite bool
+	print   bool
+	junit   string
+}
+
+// playCommand is jobsim play.
+func playCommand(e *environment) *cobra.Command {
+	o := &playOptions{}
+	cmd := &cobra.Command{
+		Use: "play FILE... [flags]", Short: "Runs stories and checks their output", Long: playHelp,
+		Example: "  jobsim play pi.story\n  jobsim play --junit report.xml stories/",
+	}
+	flags := cmd.Flags()
+	flags.StringSliceVarP(&o.files, "filename", "f", nil, "a story, a directory, or - for standard input, the same as FILE; may be repeated")
+	flags.BoolVar(&o.rewrite, "rewrite", false, "replace the recorded output with the actual output; review the changes afterwards")
+	flags.BoolVarP(&o.print, "print", "p", false, "print each story with its actual output")
+	flags.StringVar(&o.junit, "junit", "", "write a JUnit XML report to this file; - writes it to standard output and everything else to standard error")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if o.files = append(o.files, args...); len(o.files) == 0 {
+			return usageError(cmd, "no FILE given")
+		}
+		if o.rewrite && slices.Contains(o.files, "-") {
+			return usageError(cmd, "--rewrite needs a file and cannot rewrite standard input")
+		}
+		return o.run(cmd.Context(), e)
+	}
+	return cmd
+}
+
+// played is what came of a story; of one with a mistake only the error.
+type played struct {
+	name   string
+	result *story.Result
+	err    error
+}
+
+// run plays the stories, one after the other. One with a mistake does not keep it from the rest.
+func (o *playOptions) run(ctx context.Context, e *environment) error {
+	report, out := output{o.junit, e.stdout}, io.Writer(e.stdout)
+	if o.junit == "-" {
+		out = e.stderr
+	}
+	if err := report.check(); err != nil {
+		return fmt.Errorf("--junit: %w", err)
+	}
+	names, err := storyFiles(o.files)
+	if err != nil {
+		return err
+	}
+	if err := report.spare(junitFile, names); err != nil {
+		return err
+	}
+	var list []played
+	var errs []error
+	status, interrupted := exitComplete, false
+	for _, name := range names {
+		p := played{name: name}
+		if p.result, p.err = o.play(ctx, e, name); p.err == nil && o.say(out, p.result) {
+			status = exitFailed
+		}
+		if p.err == nil && o.rewrite {
+			p.err = rewrite(out, p.result)
+		}
+		list, errs = append(list, p), append(errs, p.err)
+		if interrupted = errors.Is(p.err, context.Canceled); interrupted {
+			break
+		}
+	}
+	if o.junit != "" {
+		errs = append(errs, report.write(func(w io.Writer) error { return writeJUnit(w, list) }))
+	}
+	err = errors.Join(errs...)
+	switch {
+	case interrupted:
+		return &statusError{exitBound, err}
+	case err != nil:
+		return err
+	}
+	return exit(status)
+}
+
+// play plays the story in a file.
+func (o *playOptions) play(ctx context.Context, e *environment, name string) (*story.Result, error) {
+	s, err := readStory(name, e.stdin)
+	if s != nil && !o.rewrite { // which may be there to write what is wrong
+		err = s.Check(filepath.Dir(name))
+	}
+	if err != nil {
+		return nil, err
+	}
+	progress := newRunProgress(e, 0)
+	defer progress.clear()
+	session := &story.Session{Dir: filepath.Dir(name), Passing: progress.passed}
+	ctx, stop := untilInterrupt(ctx)
+	defer stop()
+	result, err := s.Play(ctx, session)
+	err = errors.Join(err, o.mistakes(result))
+	for _, text := range result.Warnings {
+		e.warn(text)
+	}
+	if len(s.Steps) == 0 {
+		e.warn(s.Name + ": the story has no commands, so it checks nothing")
+	}
+	if assumed := session.Assumed(); err == nil && len(assumed) > 0 {
+		e.warn(name + ": " + successAssumed(assumed))
+	}
+	return result, err
+}
+
+// mistakes returns the errors of the failed commands that are wrong in themselves, or whose manifest
+// is wrong. --rewrite may record such an error where the story has no output to lose, unless the
+// error is that a file cannot be read.
+func (o *playOptions) mistakes(r *story.Result) error {
+	var errs []error
+	for _, f := range r.Failures {
+		_, unreadable := errors.AsType[*fs.PathError](f.Mistake)
+		err := f.Mistake
+		switch {
+		case err == nil:
+			continue
+		case !o.rewrite || unreadable:
+		case f.Step.Output == "":
+			continue
+		default:
+			err = fmt.Errorf("%w\nthe story is not rewritten; to record this error, first delete the output below the command", err)
+		}
+		errs = append(errs, &story.Error{Story: f.Story, Line: f.Step.Line, Err: err})
+	}
+	return errors.Join(errs...)
+}
+
+// say prints what came of a story, and reports whether it failed. What is rewritten has not
+// failed.
+func (o *playOptions) say(w io.Writer, r *story.Result) (failed bool) {
+	if o.print {
+		fmt.Fprintln(w, r.Story)
+	}
+	for i, failure := range r.Failures {
+		if i < legible.MaxItems {
+			fmt.Fprint(textWriter{w}, failure)
+		}
+		failed = failed || !o.rewrite || !failure.Step.Shown
+	}
+	if more := len(r.Failures) - legible.MaxItems; more > 0 {
+		fmt.Fprintf(w, "and %d more\n", more)
+	}
+	word := "ok  "
+	switch {
+	case failed:
+		word = "FAIL"
+	case len(r.Story.Steps) == 0:
+		word = "skip"
+	}
+	fmt.Fprintf(w, "%s  %s  %s\n", word, legible.Line(r.Story.Name), legible.Count(len(r.Story.Steps), "command"))
+	return failed
+}
+
+// readStory reads a story from a file.
+func readStory(name string, stdin io.Reader) (*story.Story, error) {
+	if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name)) {
+		return nil, fmt.Errorf("%s: this is a manifest, not a story; to run it: jobsim run %s", name, quoteFile(name))
+	}
+	text, err := bounded.ReadFile(name, stdin, bounded.MaxBytes)
+	if err != nil {
+		return nil, err
+	}
+	if name == "-" {
+		name = "STDIN" // as kubectl calls it
+	}
+	return story.Parse(name, text)
+}
+
+// storyEnding is how the names of stories end.
+const storyEnding = ".story"
+
+// isStory reports whether a file is a story by its name.
+func isStory(name string) bool { return filepath.Ext(name) == storyEnding }
+
+// storyFiles are the files that the arguments name, and those in directories.
+func storyFiles(args []string) ([]string, error) {
+	var names []string
+	for _, arg := range args {
+		if _, err := os.Stat(arg); err != nil { // reading it says what is wrong
+			names = append(names, arg)
+			continue
+		}
+		before := len(names)
+		err := filepath.WalkDir(arg, func(path string, d fs.DirEntry, err error) error {
+			if err == nil && !d.IsDir() && (path == arg || isStory(path)) {
+				names = append(names, path)
+			}
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+		if len(names) == before {
+			return nil, fmt.Errorf("%s: the directory has no %s files", arg, storyEnding)
+		}
+	}
+	return names, nil
+}
+
+// rewrite writes a story into its file if it went otherwise.
+func rewrite(w io.Writer, r *story.Result) error {
+	if !slices.ContainsFunc(r.Failures, func(f story.Failure) bool { return f.Step.Shown }) {
+		return nil
+	}
+	file := output{path: r.Story.Name}
+	if err := file.write(func(w io.Writer) error { _, err := io.WriteString(w, r.Story.String()); return err }); err != nil {
+		return err
+	}
+	fmt.Fprintf(w, "%s is rewritten\n", legible.Line(r.Story.Name))
+	return nil
+}

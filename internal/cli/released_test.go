@@ -1,0 +1,149 @@
+package cli
+
+import (
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/sim/timeline"
+)
+
+// The commands of each release give the same result from the same files. Output may gain JSON
+// fields and trailing CSV columns.
+func TestReleasedCommands(t *testing.T) {
+	for _, name := range releasedFiles(t, "commands.txt") {
+		text, err := os.ReadFile(name)
+		require.NoError(t, err)
+		for line := range strings.Lines(string(text)) {
+			if strings.HasPrefix(line, "#") {
+				continue
+			}
+			words := strings.Fields(line)
+			t.Run(filepath.Base(filepath.Dir(name))+"/"+words[2]+"/"+words[1], func(t *testing.T) {
+				t.Chdir(filepath.Dir(name))
+				want, err := os.ReadFile(words[1])
+				require.NoError(t, err)
+				status, got, stderr := invoke(words[2:]...)
+				require.Equal(t, words[0], strconv.Itoa(status), stderr)
+				if filepath.Ext(words[1]) == ".csv" {
+					assertSameColumns(t, string(want), got)
+					return
+				}
+				assert.Empty(t, lostJSON("", decodeAll(t, string(want)), decodeAll(t, got)))
+			})
+		}
+	}
+}
+
+func assertSameColumns(t *testing.T, released, today string) {
+	want, err := csv.NewReader(strings.NewReader(released)).ReadAll()
+	require.NoError(t, err)
+	got, err := csv.NewReader(strings.NewReader(today)).ReadAll()
+	require.NoError(t, err)
+	for i, row := range got {
+		got[i] = row[:min(len(row), len(want[0]))]
+	}
+	assert.Equal(t, want, got)
+}
+
+// decodeAll decodes a stream of JSON values.
+func decodeAll(t *testing.T, text string) []any {
+	var values []any
+	decoder := json.NewDecoder(strings.NewReader(text))
+	decoder.UseNumber()
+	for decoder.More() {
+		var v any
+		require.NoError(t, decoder.Decode(&v))
+		values = append(values, v)
+	}
+	return values
+}
+
+// proseFields are the JSON fields that hold jobsim's own sentences. They must stay, but their
+// wording may improve.
+var proseFields = []string{"why", "steps"}
+
+// lostJSON describes each value of want that got lacks or has changed.
+func lostJSON(path string, want, got any) []string {
+	var lost []string
+	switch want := want.(type) {
+	case map[string]any:
+		got, _ := got.(map[string]any)
+		for key, value := range want {
+			if !slices.Contains(proseFields, key) || got[key] == nil {
+				lost = append(lost, lostJSON(path+"."+key, value, got[key])...)
+			}
+		}
+	case []any:
+		got, _ := got.([]any)
+		if len(got) != len(want) {
+			return []string{fmt.Sprintf("%s: had %d items, has %d", path, len(want), len(got))}
+		}
+		for i := range want {
+			lost = append(lost, lostJSON(fmt.Sprintf("%s[%d]", path, i), want[i], got[i])...)
+		}
+	default:
+		if want != got {
+			return []string{fmt.Sprintf("%s: was %v, is %v", path, want, got)}
+		}
+	}
+	return lost
+}
+
+func TestLostJSON(t *testing.T) {
+	want := decodeAll(t, `{"gone": 1, "changed": [1], "short": [1, 2], "why": "old", "steps": "old"}`)
+	got := decodeAll(t, `{"added": 1, "changed": [2], "short": [1], "why": "new"}`)
+	assert.ElementsMatch(t, []string{
+		"[0].gone: was 1, is <nil>", "[0].changed[0]: was 1, is 2", "[0].short: had 2 items, has 1", "[0].steps: was old, is <nil>",
+	}, lostJSON("", want, got))
+}
+
+func TestReleasedStoriesPass(t *testing.T) {
+	for _, dir := range releasedFiles(t, "stories") {
+		status, stdout, stderr := invoke("play", dir)
+		assert.Zero(t, status, "%s\n%s", stdout, stderr)
+	}
+}
+
+// A shard that a release wrote merges with one that is written today.
+func TestReleasedShardMergesWithNewShard(t *testing.T) {
+	shard := filepath.Join(t.TempDir(), "shard0.json")
+	t.Chdir(filepath.Join("testdata", "released", "3e78339"))
+	status, _, stderr := invoke(append(strings.Fields("sweep -q --runs 30 --seed 7 --vary backoffLimit=1,3 flaky.yaml -o json --shard 0/2 --to"), shard)...)
+	require.Zero(t, status, stderr)
+	status, got, stderr := invoke("merge", "-o", "csv", shard, "shard1.json")
+	require.Zero(t, status, stderr)
+	want, err := os.ReadFile("sweep.csv")
+	require.NoError(t, err)
+	assertSameColumns(t, string(want), got)
+}
+
+// Each release saved the same run with -o json and with -o watch.
+func TestReleasedRunsOpen(t *testing.T) {
+	for _, name := range releasedFiles(t, "flaky.json*") {
+		picture, err := readPicture([]string{name}, nil)
+		require.NoError(t, err, name)
+		require.Len(t, picture.Groups, 1, name)
+		var runs []string
+		for _, lane := range picture.Groups[0].Lanes {
+			for _, s := range lane.Spans {
+				if s.Kind == timeline.RunFailed || s.Kind == timeline.RunSucceeded {
+					runs = append(runs, fmt.Sprint(s.Pod, " ", s.From, " ", s.To, " ", s.Kind))
+				}
+			}
+		}
+		assert.Equal(t, timeline.Succeeded, picture.Groups[0].Own.Result, name)
+		assert.Equal(t, []string{
+			"flaky-bws9c 0s 2s run-failed", "flaky-wvdzh 12s 14s run-failed", "flaky-774zx 34s 36s run-failed", "flaky-8jt6x 1m16s 1m18s run-succeeded",
+		}, runs, name)
+	}
+}

@@ -1,0 +1,230 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kubectl"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// options are what the command line of jobsim run asks for.
+type options struct {
+	input
+	until    time.Duration
+	seed     uint64
+	start    time.Time
+	job      string
+	once     bool
+	work     workload.Workload // where --set changes it; nil: that of the files
+	show     []string
+	all      bool // whole lists
+	output   string
+	watch    bool
+	timeline string
+	maxSteps int64
+	maxBytes int64
+	color    string
+	old      bool // kubectl of release 1.2
+	// kubectl is what to ask kubectl about the end, in the place of show.
+	kubectl []string
+}
+
+var (
+	shows   = []string{"cronjobs", "jobs", "pods", "logs", "events", "describe", "describe-pods", "result", "why"}
+	outputs = []string{"text", "json", "yaml", "watch"}
+)
+
+// defaultMaxSteps is how many steps a run takes at most, which is some minutes.
+const defaultMaxSteps = 10_000_000
+
+// define adds the flags to those of a command.
+func (o *options) define(cmd *cobra.Command) {
+	o.defineRun(cmd)
+	flags := cmd.Flags()
+	flags.Var(choiceListValue{&o.show, shows}, "show", "sections to print when the simulation ends: "+strings.Join(shows, ", "))
+	flags.BoolVar(&o.all, "all", false, "do not shorten long lists or wrap wide lines")
+	flags.VarP(choiceValue{&o.output, outputs}, "output", "o", "output format; json and yaml print the final results, objects and events; watch prints a line of JSON for each change to an object")
+	flags.Var(funcValue{"FILE", func(s string) error { o.timeline = s; return checkPicture(s) }}, "timeline", "write a timeline of the run to FILE.html, FILE.svg or FILE.txt; use - to print it as text")
+	flags.BoolVarP(&o.watch, "watch", "w", false, "print each change to a pod as it happens, like kubectl get pods -w")
+}
+
+// defineRun adds the flags that say what runs, and not what is printed.
+func (o *options) defineRun(cmd *cobra.Command) {
+	*o = options{show: []string{"jobs", "pods", "result"}, output: "text", color: "auto"}
+	o.input.define(cmd)
+	flags := cmd.Flags()
+	flags.Var((*durationValue)(&o.until), "until", "stop after this much virtual time, such as 10m or 2h30m; by default, stop when every Job has finished, or after 24h if there is a CronJob")
+	flags.Uint64Var(&o.seed, "seed", 0, "random seed; the same seed gives the same run")
+	flags.Var((*timeValue)(&o.start), "start", "date and time at which the simulation starts")
+	o.defineSet(cmd)
+	flags.StringVar(&o.job, "job", "", "name of the Job that --set changes, if there are several")
+	flags.BoolVar(&o.once, "once", false, "run a single Job from each CronJob instead of following its schedule")
+	flags.Int64Var(&o.maxSteps, "max-steps", defaultMaxSteps, "stop after this many simulation steps; a step is one task, such as a Job sync or a container exit")
+	flags.Int64Var(&o.maxBytes, "max-bytes", sim.DefaultMaxBytes, "stop when the simulated cluster stores more than this many bytes; the process uses more memory than this")
+	flags.BoolVar(&o.old, "old-kubectl", false, "imitate kubectl 1.2, whose tables hide finished pods unless you use get -a")
+	flags.Var(choiceValue{&o.color, []string{"auto", "always", "never"}}, "color", "when to use color; auto uses it on a terminal unless NO_COLOR is set")
+}
+
+// take makes files of the arguments before --, and a question to kubectl of those
+// after it.
+func (o *options) take(cmd *cobra.Command, args []string) error {
+	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
+		o.kubectl, args = args[dash:], args[:dash]
+		if len(o.kubectl) > 0 && o.kubectl[0] == "kubectl" {
+			o.kubectl = o.kubectl[1:]
+		}
+		if len(o.kubectl) == 0 {
+			return usageError(cmd, "-- must be followed by a kubectl command, such as kubectl get pods")
+		}
+	}
+	if err := o.input.take(cmd, args); err != nil {
+		return err
+	}
+	switch {
+	case o.timeline == "-" && o.output != "text":
+		return usageError(cmd, fmt.Sprintf("--timeline: Invalid value: \"-\": -o %s already uses standard output; write the timeline to a file", o.output))
+	case o.kubectl != nil && cmd.Flags().Changed("show"):
+		return usageError(cmd, "--show cannot be combined with a kubectl command after --; use one or the other")
+	case o.kubectl != nil && o.watch:
+		return usageError(cmd, "-w, --watch cannot be combined with a kubectl command after --; pass it to kubectl instead: -- kubectl get pods -w")
+	case o.kubectl != nil && o.output != "text":
+		return usageError(cmd, fmt.Sprintf("-o, --output: Invalid value: %q: cannot be combined with a kubectl command after --; pass -o to kubectl instead", o.output))
+	case o.maxSteps < 1:
+		return usageError(cmd, fmt.Sprintf("--max-steps: Invalid value: %d: must be 1 or more", o.maxSteps))
+	case o.maxBytes < 1:
+		return usageError(cmd, fmt.Sprintf("--max-bytes: Invalid value: %d: must be 1 or more", o.maxBytes))
+	}
+	return nil
+}
+
+const runHelp = `Simulates the Jobs, CronJobs and Pods in the files in virtual time and prints the outcome.
+
+Arguments after -- are run as a kubectl command when the simulation ends. Commands that
+watch or wait (get -w, events -w, logs -f and wait --timeout) run from the start instead.
+
+Exit status: 0 if no Job failed, 1 if a Job or the kubectl command failed, 2 for bad
+input or unwritable output, and 3 if the run stopped before every Job had finished. If a
+run with a CronJob stops at the default of 24 hours, the status is 3 only if a Job is stuck.`
+
+const runExamples = `  jobsim run job.yaml
+  jobsim run -f manifests/ -n team --until 2h
+  jobsim run job.yaml --do 'fail x3, succeed after 2s' --show pods,logs
+  jobsim run job.yaml -- kubectl logs -l app=x`
+
+// runCommand is jobsim run.
+func runCommand(e *environment) *cobra.Command {
+	return runAs(e, "run [FILE...] [flags] [-- kubectl ARGS...]", "Simulates manifests and prints the outcome")
+}
+
+// applyCommand is jobsim apply: a cluster that lasts as long as the command.
+func applyCommand(e *environment) *cobra.Command {
+	return runAs(e, "apply -f FILE [flags]", "Does the same as run")
+}
+
+func runAs(e *environment, use, short string) *cobra.Command {
+	return reading(e, &options{}, &cobra.Command{Use: use, Short: short, Long: runHelp, Example: runExamples})
+}
+
+func getCommand(e *environment) *cobra.Command      { return askCommand(e, "get") }
+func describeCommand(e *environment) *cobra.Command { return askCommand(e, "describe") }
+func eventsCommand(e *environment) *cobra.Command   { return askCommand(e, "events") }
+
+// askCommand is a verb of kubectl about the end of a run: its arguments and flags are
+// kubectl's, and -f names what to run. Without arguments it is about the objects in the files.
+func askCommand(e *environment, verb string) *cobra.Command {
+	o := &options{}
+	cmd := &cobra.Command{
+		Use:     verb + " [ARGS...] -f FILE [flags]",
+		Short:   "Simulates manifests, then runs kubectl " + verb,
+		Example: "  jobsim " + verb + " pods -f job.yaml\n  jobsim " + verb + " pods -f job.yaml -l app=x",
+	}
+	if verb == "events" {
+		cmd.Example = "  jobsim events -f job.yaml\n  jobsim events -f job.yaml --for job/pi"
+	}
+	o.defineRun(cmd)
+	cmd.Flags().Lookup("filename").Usage = "manifest file or directory to simulate, or - for standard input; may be repeated"
+	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+		if len(args) > 0 || verb == "events" { // the names of objects come with the run
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+		return kubectl.ResourceTypes(), cobra.ShellCompDirectiveNoFileComp
+	}
+	kubectl.Flags(verb).VisitAll(func(f *pflag.Flag) {
+		if cmd.Flags().Lookup(f.Name) != nil { // -f names what to run
+			return
+		}
+		passed := *f
+		passed.Usage = "same as in kubectl " + verb
+		passed.Value = funcValue{f.Value.Type(), func(text string) error {
+			o.kubectl = append(o.kubectl, "--"+f.Name+"="+text)
+			return f.Value.Set(text)
+		}}
+		cmd.Flags().AddFlag(&passed)
+	})
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		o.kubectl = slices.Concat([]string{verb}, args, o.kubectl)
+		if len(o.files) == 0 {
+			return usageError(cmd, "no -f FILE given: each command starts a new, empty cluster, so name the manifests to simulate; to keep a cluster between commands, use jobsim shell")
+		}
+		if len(args) == 0 && verb != "events" && !slices.Contains(o.files, "-") { // which is read once
+			for _, name := range o.files {
+				o.kubectl = append(o.kubectl, "--filename="+name)
+			}
+			if o.recursive {
+				o.kubectl = append(o.kubectl, "--recursive")
+			}
+		}
+		return o.run(cmd.Context(), e)
+	}
+	return cmd
+}
+
+// run runs the input.
+func (o *options) run(ctx context.Context, e *environment) error {
+	if o.timeline != "-" {
+		if err := (output{path: o.timeline}).check(); err != nil {
+			return fmt.Errorf("--timeline: %w", err)
+		}
+	}
+	in, err := o.read(e)
+	if err != nil {
+		return err
+	}
+	if err := (output{path: o.timeline}).spare(pictureFile, in.Files); err != nil {
+		return err
+	}
+	if o.work, err = o.applySettings(in, o.job); err != nil {
+		return err
+	}
+	warnOfNodes(in, e)
+	if err := suspended(in, ""); err != nil {
+		e.note(err.Error())
+	}
+	if o.once {
+		in.Objects = legible.Each(in.Objects, sweep.Single)
+	}
+	assumptions := newAssumptions(e)
+	if o.work == nil {
+		if err := assumptions.foresee(in, o.strict); err != nil {
+			return err
+		}
+	}
+	s, err := newSimulation(ctx, o, in, e, assumptions)
+	if err != nil {
+		return err
+	}
+	return s.play()
+}
+
+var errInterrupted = errors.New("interrupted before the end")

@@ -1,0 +1,166 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// withDefault returns the workload of the input, with workload.FromCommand for the containers that
+// no rule matches.
+func withDefault(in *load.Input) *workload.Script {
+	script := workload.Script{Else: workload.FromCommand()}
+	if in.Workload != nil {
+		script.Name, script.Rules = in.Workload.Name, in.Workload.Rules
+	}
+	return &script
+}
+
+// defineSet adds --set to a command.
+func (in *input) defineSet(cmd *cobra.Command) {
+	cmd.Flags().Var(funcValue{"FIELD=VALUE", func(s string) error {
+		setting, err := sweep.ParseSetting(s)
+		in.settings = append(in.settings, setting)
+		return err
+	}}, "set", "change a field of the Job, such as backoffLimit=3 or suspend=false, or the probability of failure, as in failure=0.1; may be repeated")
+}
+
+// applySettings applies --set to the named Job of the input. It returns the changed workload, or nil
+// if the workload is unchanged.
+func (in *input) applySettings(got *load.Input, job string) (workload.Workload, error) {
+	if len(in.settings) == 0 {
+		return nil, nil
+	}
+	if slices.ContainsFunc(in.settings, func(s sweep.Setting) bool { return s.Field != sweep.FailureField }) {
+		if _, err := jobNamed(got, job); err != nil {
+			return nil, fmt.Errorf("--set: %w", err)
+		}
+	}
+	script := withDefault(got)
+	changed, err := sweep.Scenario{Objects: got.Objects, Config: sim.Config{Workload: script}, Job: job}.With(in.settings...)
+	if err != nil {
+		return nil, fmt.Errorf("--set: %w", err)
+	}
+	got.Objects = changed.Objects
+	extendSum(got, fmt.Sprintf("--set %q --job %q", in.settings, job))
+	if changed.Config.Workload == workload.Workload(script) {
+		return nil, nil
+	}
+	return changed.Config.Workload, nil
+}
+
+// jobNamed returns the Job with that name, or one Job of the CronJob with that name. If the name is
+// empty, the input must have exactly one of either.
+func jobNamed(in *load.Input, name string) (*job.Job, error) {
+	var found []*job.Job
+	var names []string
+	for _, object := range in.Objects {
+		if j, ok := sweep.Single(object).(*job.Job); ok {
+			names = append(names, legible.Line(nameOf(object)))
+			if name == "" || object.GetObjectMeta().Name == name {
+				found = append(found, j)
+			}
+		}
+	}
+	list := strings.Join(legible.Items(names, legible.MaxNames), ", ")
+	switch {
+	case len(found) == 1:
+		return found[0], nil
+	case len(names) == 0:
+		return nil, errors.New(strings.TrimSpace("there is no Job " + legible.Line(name)))
+	case len(found) == 0:
+		return nil, fmt.Errorf("there is no Job %s: the files have %s", legible.Line(name), list)
+	case name != "":
+		return nil, fmt.Errorf("there are several Jobs named %s: pass a file with only one of them", legible.Line(name))
+	}
+	return nil, fmt.Errorf("there are several Jobs: %s; choose one with --job NAME", list)
+}
+
+// scenario reads what a sweep runs. A trial run with the seed of the first one
+// reports what has to be assumed, and what goes wrong with every seed.
+func (in *input) scenario(e *environment, job string, until time.Duration, seed uint64) (sweep.Scenario, *load.Input, error) {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400) // the runs leave garbage, and the sweep holds next to nothing
+	}
+	got, err := in.read(e)
+	if err != nil {
+		return sweep.Scenario{}, nil, err
+	}
+	work, err := in.applySettings(got, job)
+	if err != nil {
+		return sweep.Scenario{}, nil, err
+	}
+	if work == nil {
+		work = withDefault(got)
+	}
+	if followsCommand(got) { // earlier releases assumed another workload for the same files
+		extendSum(got, "FromCommand")
+	}
+	warnOfCronJobs(got.Objects, e)
+	warnOfNodes(got, e)
+	s := sweep.Scenario{Objects: got.Objects, Config: got.Config(sim.Config{Workload: work, MaxTime: until, KeepRemoved: -1}), Job: job}
+	return s, got, in.try(e, got, s.Config, sweep.SeedOf(seed, 0))
+}
+
+// warnOfCronJobs says what stands for a CronJob where only the end of a Job counts.
+func warnOfCronJobs(objects []jobsim.Object, e *environment) {
+	for _, o := range objects {
+		if c, ok := o.(*cronjob.CronJob); ok {
+			e.warn(fmt.Sprintf("cronjob %s: simulating one Job from its spec.jobTemplate; the schedule is ignored", nameOf(c)))
+		}
+	}
+}
+
+// trialSteps is how far the trial run goes. A Job of 10,000 pods ends before.
+const trialSteps = 200_000
+
+// try runs the input once, for its warnings.
+func (in *input) try(e *environment, got *load.Input, cfg sim.Config, seed uint64) error {
+	assumptions := newAssumptions(e)
+	if err := assumptions.foresee(got, in.strict); err != nil {
+		return err
+	}
+	cfg.MaxSteps = trialSteps
+	c, err := newCluster(got, cfg, seed, assumptions)
+	if err != nil {
+		return err
+	}
+	c.OnWarning(e.warn)
+	if err := c.Create(legible.Each(got.Objects, sweep.Single)...); err != nil {
+		return err
+	}
+	if bound, ok := errors.AsType[*sim.BoundError](c.Run()); ok && bound.Kind == sim.StepBound {
+		e.warn(fmt.Sprintf("runs may be slow: the first run is unfinished after %d steps (%s of virtual time, %s); use --until to limit each run",
+			trialSteps, bound.At.Round(time.Second), legible.Count(c.Totals().Pods, "pod")))
+	}
+	return nil // what else is wrong the runs themselves will say
+}
+
+// newCluster is a cluster with the workload of the input.
+func newCluster(in *load.Input, cfg sim.Config, seed uint64, as *assumptions) (*sim.Cluster, error) {
+	script := in.Workload
+	if script == nil {
+		script = &workload.Script{}
+	}
+	work, err := workload.Start(script)
+	if err != nil {
+		return nil, err
+	}
+	cfg.Seed, cfg.Workload = seed, as.assuming(work)
+	return sim.New(cfg)
+}

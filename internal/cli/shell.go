@@ -1,0 +1,407 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/kubectl"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/story"
+)
+
+const shellHelp = `Opens a simulated cluster in which time passes only when a command lets it.
+
+  apply -f job.yaml      create a Job; or, without a file: job pi limit=4
+  do fail x2, succeed    set what the containers do
+  run 30s                let time pass; run alone goes on to the end
+  get pods               use kubectl, with or without the word kubectl
+  at 40s delete job pi   plan a command for later
+  why                    explain the controllers' decisions
+  save pi.story          save the session for 'jobsim play'
+
+Type help for all commands, or help run for one. Pasted commands may have a
+leading $, continuation lines, # comments, ; and &&, <<EOF, and $(kubectl ...).
+FILE is a manifest to apply, or a story to play and continue.
+
+The exit status is 0 on a terminal. With other input it is 1 if a command
+failed, and 2 if a command is unknown or malformed, which ends the shell.`
+
+// shellCommand is jobsim shell.
+func shellCommand(e *environment) *cobra.Command {
+	var files []string
+	cmd := &cobra.Command{
+		Use: "shell [FILE...] [flags]", Short: "Opens an interactive simulated cluster", Long: shellHelp,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			files = append(files, args...)
+			if slices.Contains(files, "-") {
+				return usageError(cmd, "FILE cannot be -, because the shell reads its commands from standard input")
+			}
+			if len(files) > 1 && slices.ContainsFunc(files, isStory) {
+				return usageError(cmd, "a story cannot be combined with other files")
+			}
+			sh := newShell(e)
+			sh.greet()
+			for _, name := range files {
+				if err := sh.open(cmd.Context(), name); err != nil {
+					return err
+				}
+			}
+			return sh.loop(cmd.Context())
+		},
+	}
+	cmd.Flags().StringSliceVarP(&files, "filename", "f", nil, "a manifest or story to start with, the same as FILE; may be repeated")
+	return cmd
+}
+
+// lineReader is where a shell gets its lines.
+type lineReader interface {
+	// read returns a line without its end, and io.EOF behind the last one.
+	read(prompt string) (string, error)
+	// interactive reports whether a person types.
+	interactive() bool
+}
+
+// shell is a session with its story so far.
+type shell struct {
+	env     *environment
+	input   lineReader
+	out     io.Writer // the environment's, in colour on a terminal
+	session story.Session
+	story   *story.Story
+	prose   strings.Builder // comments since the latest command
+	line    int             // of the input
+	refused bool
+	// failed is set if the latest command was refused.
+	failed bool
+	// variables are set with NAME=$(kubectl ...).
+	variables map[string]string
+	warned    int // how many containers were named of which something is assumed
+	// saved is the file that the story was saved to last, or that it was begun with; empty: there is none.
+	saved string
+	// unreadable is set when the input cannot be read, which ends the shell.
+	unreadable bool
+	// hinted is set once the hint that a new Job has no pods has been shown.
+	hinted bool
+}
+
+func newShell(e *environment) *shell {
+	sh := &shell{env: e, story: &story.Story{}, out: e.stdout, variables: map[string]string{}}
+	if screenOf(e.stdout.to).hasColors() {
+		sh.out = &painter{to: e.stdout}
+	}
+	sh.input = newLineReader(e, &sh.session)
+	return sh
+}
+
+// greet shows an interactive user how to begin.
+func (sh *shell) greet() {
+	if sh.input.interactive() {
+		fmt.Fprintln(sh.env.stdout, "This is a simulated cluster. Time passes only when a command lets it.\nTry: job pi, run 3s, get pods, why, help. Type exit to leave.")
+	}
+}
+
+var errQuit = errors.New("quit")
+
+// loop carries out one command after the other.
+func (sh *shell) loop(ctx context.Context) error {
+	for {
+		err := sh.next(ctx)
+		switch {
+		case errors.Is(err, errCancelled): // the command and the text below it are forgotten
+		case errors.Is(err, errQuit):
+			if sh.refused && !sh.input.interactive() {
+				return exit(exitFailed)
+			}
+			return nil
+		case err != nil && (sh.unreadable || !sh.input.interactive()):
+			return fmt.Errorf("line %d: %w", sh.line, err)
+		case err != nil:
+			fmt.Fprintln(textWriter{wrapper{screenOf(sh.env.stdout.to), sh.env.stdout}}, "error:", err)
+		}
+	}
+}
+
+// next reads a command and carries it out.
+func (sh *shell) next(ctx context.Context) error {
+	line, err := sh.read(sh.prompt())
+	if errors.Is(err, io.EOF) {
+		if sh.input.interactive() {
+			fmt.Fprintln(sh.env.stdout)
+		}
+		return errQuit
+	}
+	if err != nil {
+		return err
+	}
+	line, comment, err := sh.complete(line)
+	if err != nil {
+		return err
+	}
+	if comment != "" || line == "" {
+		sh.prose.WriteString(comment + "\n")
+	}
+	return sh.list(ctx, line)
+}
+
+// command runs one command, after it has read the text below it.
+func (sh *shell) command(ctx context.Context, line string) error {
+	line, end := cutHereDocument(line)
+	word, rest, _ := strings.Cut(line, " ")
+	if own := shellVerbs[word]; own != nil {
+		return own(sh, strings.TrimSpace(rest))
+	}
+	takes, err := story.TakesText(line)
+	if err != nil {
+		return err
+	}
+	if takes {
+		if line, err = sh.below(line, end); err != nil {
+			return err
+		}
+	}
+	return sh.do(ctx, line, sh.out)
+}
+
+// complete reads the continuation lines of text, and splits the result into command and comment.
+func (sh *shell) complete(text string) (command, comment string, err error) {
+	for {
+		command, comment, more := story.Pasted(text)
+		if !more {
+			return command, comment, nil
+		}
+		line, err := sh.read("> ")
+		if errors.Is(err, io.EOF) {
+			err = errors.New("the input ends after a backslash")
+		}
+		if err != nil {
+			return "", "", err
+		}
+		text += "\n" + line
+	}
+}
+
+func (sh *shell) read(prompt string) (string, error) {
+	sh.line++
+	line, err := sh.input.read(prompt)
+	sh.unreadable = err != nil && !errors.Is(err, io.EOF)
+	return line, err
+}
+
+// prompt shows the virtual time: to a tenth of a second in the first minute, then to a second.
+func (sh *shell) prompt() string {
+	elapsed, unit := sh.session.Cluster().Elapsed(), time.Second
+	if elapsed < time.Minute {
+		unit /= 10
+	}
+	return elapsed.Truncate(unit).String() + "> "
+}
+
+// promptBelow is the prompt of the text below a command.
+const promptBelow = "---- ends> "
+
+// below appends the text below a command. The text ends at a line of dashes, at the word end of a
+// here-document, or at Ctrl-D on a terminal.
+func (sh *shell) below(command, end string) (string, error) {
+	command += "\n"
+	for {
+		line, err := sh.read(promptBelow)
+		switch {
+		case errors.Is(err, io.EOF) && sh.input.interactive():
+			if line != "" {
+				command += line + "\n"
+			}
+			return command, nil
+		case errors.Is(err, io.EOF):
+			return "", fmt.Errorf("the text below the command has no end: a line %s is missing", cmp.Or(end, "----"))
+		case err != nil:
+			return "", err
+		case end != "" && line == end, strings.HasPrefix(line, "----") && strings.Trim(line, "-") == "": // as in a story
+			return command, nil
+		}
+		command += line + "\n"
+	}
+}
+
+// do runs a command, writes its output to out, and adds the command to the story.
+func (sh *shell) do(ctx context.Context, command string, out io.Writer) error {
+	ctx, stop := untilSignal(ctx, os.Interrupt) // SIGTERM ends the shell
+	defer stop()
+	progress := newRunProgress(sh.env, 0)
+	sh.session.Passing = progress.passed
+	answer, err := sh.session.Do(ctx, command)
+	progress.clear()
+	if err != nil {
+		return err
+	}
+	text := answer.Text
+	line, _, _ := strings.Cut(command, "\n")
+	line, _, _ = strings.Cut(line, " | ")
+	words := strings.Fields(strings.TrimPrefix(line, "kubectl "))
+	if kubectl.Verb(words...) == "why" || kubectl.PrintsTable(words...) { // objects and logs stay as they are
+		text = screenOf(sh.env.stdout.to).wrap(text, "    ")
+	} else if answer.Refused != nil {
+		message := answer.Refused.Error() + "\n"
+		text = strings.Replace(text, message, screenOf(sh.env.stdout.to).wrap(message, "    "), 1)
+	}
+	io.WriteString(out, text) // stdout remembers what went wrong
+	if !sh.hinted && sh.input.interactive() && kubectl.Verb(words...) == "get" && sh.hasNewJob() {
+		fmt.Fprintln(sh.env.stderr, "Hint: a new Job has no pods until time passes. Try: run 1s")
+		sh.hinted = true
+	}
+	sh.failed = answer.Refused != nil
+	sh.refused = sh.refused || sh.failed
+	if assumed := sh.session.Assumed(); len(assumed) > sh.warned {
+		sh.env.warn(successAssumed(assumed[sh.warned:]))
+		sh.warned = len(assumed)
+	}
+	sh.story.Add(sh.prose.String(), answer)
+	sh.prose.Reset()
+	return nil
+}
+
+// hasNewJob reports whether there is a Job that the controller has not synced yet.
+func (sh *shell) hasNewJob() bool {
+	c := sh.session.Cluster()
+	at, due := c.Next()
+	return due && at <= c.Elapsed() && slices.ContainsFunc(c.Jobs(""), func(j *job.Job) bool {
+		return j.Status.StartTime == nil && len(j.Status.Conditions) == 0
+	})
+}
+
+// shellVerbs are the commands of the shell itself.
+var shellVerbs = map[string]func(*shell, string) error{
+	"exit": func(*shell, string) error { return errQuit },
+	"quit": func(*shell, string) error { return errQuit },
+	"echo": (*shell).echo,
+	"help": (*shell).help,
+	"save": (*shell).save,
+}
+
+// ownHelp are the lines of help about the commands of the shell itself.
+var ownHelp = []struct{ name, text string }{
+	{"help", "help [COMMAND]\n    explains one command, or lists all commands\n"},
+	{"save", "save [--force] FILE.story\n    saves the session for jobsim play; --force overwrites an existing file\n"},
+	{"echo", "echo TEXT\n    prints the text; after pods=$(kubectl get pods -o name), try: echo $pods\n"},
+	{"exit", "exit\n    ends the shell\n"},
+}
+
+func (sh *shell) help(about string) error {
+	about = strings.TrimPrefix(about, "kubectl ")
+	var own string
+	for _, h := range ownHelp {
+		if about == "" || about == h.name {
+			own += h.text
+		}
+	}
+	text := ""
+	switch {
+	case about == "":
+		text = story.Help()
+	case own == "":
+		var err error
+		if text, err = story.HelpOn(about); err != nil {
+			return err
+		}
+	}
+	fmt.Fprint(sh.env.stdout, screenOf(sh.env.stdout.to).wrap(text+own, "    "))
+	return nil
+}
+
+// save writes the story so far. Over another file than that of the story it writes only with --force.
+func (sh *shell) save(name string) error {
+	name, force := strings.CutPrefix(name, "--force ")
+	name = strings.TrimSpace(name)
+	if !isStory(name) {
+		return fmt.Errorf("save: Invalid value: %q: must be a name that ends in %s", name, storyEnding)
+	}
+	if err := sh.checkPlace(name); err != nil {
+		return err
+	}
+	place, err := filepath.Abs(name)
+	if err != nil {
+		return err
+	}
+	if _, err := os.Lstat(place); err == nil && !force && place != sh.saved {
+		return fmt.Errorf("save: Invalid value: %q: the file exists; to overwrite it: save --force %s", name, name)
+	}
+	sh.story.End = sh.prose.String()
+	file := output{path: name}
+	if err := file.write(func(w io.Writer) error { _, err := io.WriteString(w, sh.story.String()); return err }); err != nil {
+		return err
+	}
+	sh.saved = place
+	fmt.Fprintf(sh.env.stdout, "%s: %s; replay it with: jobsim play %s\n", name, legible.Count(len(sh.story.Steps), "command"), quoteFile(name))
+	return nil
+}
+
+// checkPlace refuses a story in another directory than the files that its commands read: a
+// story finds them beside itself.
+func (sh *shell) checkPlace(name string) error {
+	if !sh.session.ReadsBeside() {
+		return nil
+	}
+	is, err := filepath.Abs(filepath.Dir(name))
+	if err != nil {
+		return err
+	}
+	must, err := filepath.Abs(sh.session.Dir)
+	if err != nil || is == must {
+		return err
+	}
+	beside := filepath.Join(sh.session.Dir, filepath.Base(name))
+	return fmt.Errorf("save: Invalid value: %q: the story must be in the directory from which it reads files: save %s", name, beside)
+}
+
+// open begins with a story, or with a manifest.
+func (sh *shell) open(ctx context.Context, name string) error {
+	if !isStory(name) {
+		verb := "apply"
+		if in, err := load.Files(name); err == nil { // otherwise the command says what is wrong
+			verb = creating(in)
+		}
+		command := verb + " -f " + quote(name)
+		fmt.Fprintln(sh.env.stdout, sh.prompt()+legible.Line(command))
+		if err := sh.do(ctx, command, sh.out); err != nil {
+			return err
+		}
+		if sh.refused {
+			return exit(exitUsage)
+		}
+		return nil
+	}
+	s, err := readStory(name, sh.env.stdin)
+	if err != nil {
+		return err
+	}
+	sh.session.Dir = filepath.Dir(name)
+	if sh.saved, err = filepath.Abs(name); err != nil {
+		return err
+	}
+	return sh.continueFrom(ctx, s)
+}
+
+// continueFrom plays and prints a story. Later commands are appended to it.
+func (sh *shell) continueFrom(ctx context.Context, s *story.Story) error {
+	result, err := s.Play(ctx, &sh.session)
+	if err != nil {
+		return err
+	}
+	for _, text := range result.Warnings {
+		sh.env.warn(text)
+	}
+	sh.story = result.Story
+	fmt.Fprintln(sh.env.stdout, sh.story)
+	return nil
+}

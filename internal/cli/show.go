@@ -1,0 +1,280 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kubectl"
+	"github.com/jobsim/jobsim/sim/load"
+)
+
+// watchRevisions prints changes as they happen, where the options ask for it.
+func (s *simulation) watchRevisions() {
+	switch {
+	case s.kubectl != nil:
+	case s.output == "watch":
+		encoder := json.NewEncoder(s.stdout)
+		encoder.SetEscapeHTML(false)
+		s.cluster.Watch(func(e sim.WatchEvent) {
+			err := encoder.Encode(revision{At: seconds(e.At), Type: string(e.Type), Object: e.Object})
+			if _, is := errors.AsType[*json.MarshalerError](err); is { // stdout remembers what else went wrong
+				s.cluster.At(e.At, func(*sim.Cluster) error { return err })
+			}
+		})
+	case s.output == "text" && s.watch:
+		table := kubectl.NewWatch(s.stdout, kubectl.TableOptions{})
+		s.cluster.Watch(func(e sim.WatchEvent) {
+			if p, ok := e.Object.(*pod.Pod); ok {
+				_ = table.Rows(s.cluster.Now(), p)
+			}
+		})
+	}
+}
+
+// revision is a line of -o watch.
+type revision struct {
+	At     seconds `json:"at"`
+	Type   string  `json:"type"`
+	Object any     `json:"object"`
+}
+
+// seconds is a time since the start, as a number of seconds without rounding.
+type seconds time.Duration
+
+func (t seconds) MarshalJSON() ([]byte, error) {
+	whole, rest := t/seconds(time.Second), t%seconds(time.Second)
+	text := fmt.Sprintf("%d.%09d", whole, rest)
+	return []byte(strings.TrimSuffix(strings.TrimRight(text, "0"), ".")), nil
+}
+
+// get is how kubectl is asked for what --show names.
+var get = map[string][]string{
+	"cronjobs":      {"get", "cronjobs"},
+	"jobs":          {"get", "jobs"},
+	"pods":          {"get", "pods"},
+	"events":        {"get", "events", "--sort-by=.lastTimestamp"},
+	"describe":      {"describe", "jobs"},
+	"describe-pods": {"describe", "pods"},
+}
+
+// printEnd prints the end in kubectl's words.
+func (s *simulation) printEnd() error {
+	fmt.Fprintf(s.stdout, "\n# %s later (seed %d)\n", legible.Duration(s.cluster.Elapsed()), s.seed)
+	for _, line := range s.expiredLines() {
+		io.WriteString(s.stdout, s.screen.wrap("# "+line+"\n", "# "))
+	}
+	for _, what := range s.show {
+		var err error
+		switch what {
+		case "result":
+			s.printResult()
+		case "why":
+			s.printWhy()
+		case "logs":
+			err = s.printLogs()
+		default:
+			err = s.askShown(get[what]...)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	s.warnOfUnused()
+	return nil
+}
+
+// warnOfUnused names what no container has come to of what it was said to do, unless the run was
+// stopped before it could.
+func (s *simulation) warnOfUnused() {
+	if s.cutShort {
+		return
+	}
+	for _, line := range s.work.Unused() {
+		switch step := strings.TrimLeft(strings.TrimPrefix(line, "rule 1"), ": "); {
+		case s.do == "":
+			s.env.warn("part of the workload was not used: " + line)
+		case strings.HasPrefix(step, "("): // the whole rule
+			s.env.warn("--do was not used: no container started")
+		default:
+			s.env.warn("--do: no container reached " + step)
+		}
+	}
+}
+
+// expired are the Jobs that their time to live has removed, without those of CronJobs.
+func (s *simulation) expired() []*job.Job {
+	return slices.DeleteFunc(s.cluster.ExpiredJobs(""), func(j *job.Job) bool { return j.ControllerOf() != nil })
+}
+
+// expiredLines say how those Jobs ended.
+func (s *simulation) expiredLines() (lines []string) {
+	for _, j := range s.expired() {
+		lines = append(lines, fmt.Sprintf("job %s: %s; deleted because its ttlSecondsAfterFinished expired", j.Name, kubectl.JobStatus(j)))
+	}
+	return lines
+}
+
+// expiredPods are the pods that were removed with those Jobs, and not before.
+func (s *simulation) expiredPods() (pods []*pod.Pod) {
+	for _, j := range s.expired() {
+		for _, p := range s.cluster.RemovedPods(j.Namespace) {
+			if owner := p.ControllerOf(); owner != nil && owner.UID == j.UID && !p.DeletionTimestamp.Before(*j.DeletionTimestamp) {
+				pods = append(pods, p)
+			}
+		}
+	}
+	return pods
+}
+
+// printLogs prints the logs of all containers that have any.
+func (s *simulation) printLogs() error {
+	var all strings.Builder
+	for _, p := range slices.Concat(s.cluster.Pods(""), s.expiredPods()) {
+		for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
+			lines, err := s.cluster.Logs(p.Namespace, p.Name, c.Name, false)
+			if err != nil || len(lines) == 0 {
+				continue
+			}
+			args := []string{"logs", p.Name}
+			if len(p.Spec.Containers)+len(p.Spec.InitContainers) > 1 {
+				args = append(args, "-c", c.Name)
+			}
+			if p.Namespace != sim.DefaultNamespace {
+				args = append(args, "-n", p.Namespace)
+			}
+			if s.cluster.Pod(p.Namespace, p.Name) == nil {
+				fmt.Fprintf(&all, "\n# %s, before the pod was removed\n%s\n", kubectlLine(args), strings.Join(lines, "\n"))
+				continue
+			}
+			fmt.Fprintf(&all, "\n$ %s\n", kubectlLine(args))
+			if err := s.ask(&all, args...); err != nil {
+				return err
+			}
+		}
+	}
+	if all.Len() == 0 {
+		all.WriteString("\n# No container has written a log\n")
+	}
+	s.print(s.shorten(all.String()))
+	return nil
+}
+
+// manifests reads what -f of a command of kubectl names. There are warnings where objects are made
+// of it.
+func (s *simulation) manifests(name string, recursive bool) ([]jobsim.Object, error) {
+	in, err := load.Loader{Recursive: recursive}.Files(name)
+	if err != nil {
+		return nil, err
+	}
+	if kubectl.Creates(s.kubectl...) {
+		for _, line := range warningLines(in, s.warnings) {
+			s.env.warn(line)
+		}
+	}
+	return in.Objects, nil
+}
+
+// askShown asks kubectl, and shows the question with the answer.
+func (s *simulation) askShown(args ...string) error {
+	args = append(slices.Clone(args), s.inNamespace()...)
+	if s.manyNamespaces() {
+		args = append(args, "-A")
+	}
+	fmt.Fprintf(s.stdout, "\n$ %s\n", kubectlLine(args))
+	var text strings.Builder
+	err := s.ask(&text, args...)
+	list := s.shorten(text.String())
+	if args[0] == "get" && !s.all {
+		list = s.screen.wrapTable(list)
+	}
+	s.print(list)
+	return err
+}
+
+// ask asks kubectl about the cluster as it is.
+func (s *simulation) ask(w io.Writer, args ...string) error {
+	command := kubectl.Command{
+		Cluster: s.cluster, Out: w, ErrOut: s.env.stderr, Namespace: s.namespace, Legacy: s.old, Follow: s.follow, Files: s.manifests,
+	}
+	if !s.old && kubectl.NeedsLegacy(args...) {
+		s.env.warn("get -a requires --old-kubectl; you can omit -a, because get lists finished pods by default")
+	}
+	return command.Run(args...)
+}
+
+// manyNamespaces reports whether there is anything outside the one that is asked for.
+func (s *simulation) manyNamespaces() bool {
+	for _, o := range s.input.Objects {
+		if ns := o.GetObjectMeta().Namespace; ns != s.namespace && ns != sim.DefaultNamespace {
+			return true
+		}
+	}
+	return false
+}
+
+// printResult explains what has become of each Job and CronJob.
+func (s *simulation) printResult() {
+	if text := s.cluster.Explain(); text != "" {
+		s.print("\n" + s.shorten(text+"\n"))
+	}
+}
+
+// printWhy prints which rules decided, with their arithmetic.
+func (s *simulation) printWhy() {
+	for _, c := range s.cluster.CronJobs("") {
+		s.printReasons("cronjob "+c.Name, s.cluster.WhyCronJob(c.Namespace, c.Name))
+	}
+	for _, j := range slices.Concat(s.cluster.Jobs(""), s.expired()) {
+		s.printReasons("job "+j.Name, s.cluster.WhyJob(j.Namespace, j.Name))
+	}
+}
+
+func (s *simulation) printReasons(of string, why []sim.Explanation) {
+	fmt.Fprintf(s.stdout, "\n# Why %s went as it did\n", of)
+	var b strings.Builder
+	for _, e := range why {
+		for _, r := range e.Reasons {
+			fmt.Fprintf(&b, "%8s  %s\n", legible.Duration(e.At), r)
+		}
+		if e.Omitted > 0 {
+			fmt.Fprintf(&b, "%8s  … and %d more decisions, which are not kept\n", "", e.Omitted)
+		}
+	}
+	io.WriteString(s.stdout, s.screen.wrap(s.shorten(b.String()), "          ")) // stdout remembers what went wrong
+}
+
+// print writes whole lines, wrapped to the terminal unless --all is set.
+func (s *simulation) print(text string) {
+	if !s.all {
+		text = s.screen.wrap(text, "    ")
+	}
+	io.WriteString(s.stdout, text) // stdout remembers what went wrong
+}
+
+// Of a list that is longer than listMost lines the first and the last ones are printed.
+const (
+	listMost  = 40
+	listFirst = 25
+	listLast  = 10
+)
+
+// shorten leaves out the lines in the middle of a text that has many.
+func (s *simulation) shorten(text string) string {
+	lines := strings.SplitAfter(strings.TrimSuffix(text, "\n"), "\n")
+	if s.all || len(lines) <= listMost {
+		return text
+	}
+	return strings.Join(lines[:listFirst], "") +
+		fmt.Sprintf("… %d more lines; --all prints them\n", len(lines)-listFirst-listLast) +
+		strings.Join(lines[len(lines)-listLast:], "") + "\n"
+}

@@ -1,0 +1,269 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/sweep"
+)
+
+const sweepHelp = `Estimates how often the Jobs in the files complete, by running them with many
+seeds. For a CronJob, each run is one of its Jobs.
+
+The table shows the share of runs that completed, its 95% confidence interval,
+and percentiles of the duration. -o wide adds all columns that do not fit: pods,
+restarts, wasted container time and the reasons for failure.
+
+--vary repeats the sweep for each value of a field of the Job. Give it twice to
+try every combination of two fields:
+
+  backoffLimit=0..10                    a range; "limit" for short
+  activeDeadlineSeconds=60..600/60      with a step; "deadline" for short
+  template.spec.nodeSelector.pool=a,b   a list, here for a key of a map
+  failure=0.1,0.2                       the probability that a container fails
+
+"failure" changes only how often containers fail. Exit codes and run times still
+come from the Workload. If the Workload has no failure for a container, the
+container runs for its usual time and exits 1; if it has no success, it exits 0.
+Containers that hang or cannot start are not affected.
+
+Exit status: 0 on success, 2 for invalid input or flags, 3 if interrupted. An
+interrupted sweep still reports the runs that finished.`
+
+// sweepOptions are what the command line of jobsim sweep asks for.
+type sweepOptions struct {
+	input
+	sweep  sweep.Sweep
+	job    string
+	until  time.Duration
+	output string
+	to     string
+	quiet  bool
+}
+
+var sweepOutputs = []string{"table", "wide", "json", "csv", "svg"}
+
+// aYear is how much virtual time a run of a sweep may take.
+const aYear = 365 * 24 * time.Hour
+
+// define adds the flags to those of a command.
+func (o *sweepOptions) define(cmd *cobra.Command) {
+	*o = sweepOptions{output: "table", until: aYear}
+	o.input.define(cmd)
+	o.defineSet(cmd)
+	flags := cmd.Flags()
+	flags.Int64Var(&o.sweep.Runs, "runs", 1000, "number of runs for each setting")
+	flags.Var(funcValue{"FIELD=VALUES", func(s string) error {
+		axis, err := sweep.ParseAxis(s)
+		o.sweep.Axes = append(o.sweep.Axes, axis)
+		return err
+	}}, "vary", "field of the Job and the values to try, such as backoffLimit=0..10; may be given twice")
+	flags.StringVar(&o.job, "job", "", "name of the Job that --vary changes, if there are several")
+	flags.Uint64Var(&o.sweep.Seed, "seed", 0, "seed from which the seed of each run is derived")
+	flags.Var(funcValue{"I/N", func(s string) (err error) {
+		o.sweep.Shard, o.sweep.Shards, err = parseShard(s)
+		return err
+	}}, "shard", "run only part I of N (I from 0 to N-1); save it with -o json for jobsim merge")
+	flags.IntVar(&o.sweep.Workers, "workers", 0, "number of concurrent runs, or 0 for one per CPU; does not affect the result")
+	flags.IntVar(&o.sweep.Worst, "worst", sweep.DefaultWorst, "number of worst runs to keep for each setting; a table with several rows lists only one per row")
+	flags.Var((*durationValue)(&o.until), "until", "virtual time after which a run counts as unfinished")
+	flags.VarP(choiceValue{&o.output, sweepOutputs}, "output", "o", "output format; svg is a chart")
+	flags.StringVar(&o.to, "to", "", "write to this file instead of standard output")
+	flags.BoolVarP(&o.quiet, "quiet", "q", false, "do not show progress")
+}
+
+// take makes files of the arguments.
+func (o *sweepOptions) take(cmd *cobra.Command, args []string) error {
+	if o.sweep.Worst <= 0 { // of a Sweep, 0 is the default
+		o.sweep.Worst = -1
+	}
+	return o.input.take(cmd, args)
+}
+
+// sweepCommand is jobsim sweep. An interrupt ends it with what is counted by then.
+func sweepCommand(e *environment) *cobra.Command {
+	return reading(e, &sweepOptions{}, &cobra.Command{
+		Use: "sweep [FILE...] [flags]", Short: "Estimates how often Jobs complete", Long: sweepHelp,
+		Example: "  jobsim sweep --runs 10000 --vary backoffLimit=0..10/2 job.yaml",
+	})
+}
+
+// run counts until ctx is done.
+func (o *sweepOptions) run(ctx context.Context, e *environment) error {
+	out := output{o.to, e.stdout}
+	if err := out.check(); err != nil {
+		return fmt.Errorf("--to: %w", err)
+	}
+	scenario, in, err := o.scenario(e, o.job, o.until, o.sweep.Seed)
+	if err != nil {
+		return err
+	}
+	planned := &sweep.Result{Input: in.Sum, Seed: o.sweep.Seed, Runs: o.sweep.Runs, Axes: o.sweep.Axes, Shards: max(1, o.sweep.Shards), Have: []int64{o.sweep.Shard}}
+	if err := out.spareResults(in.Files, mergeable(planned, o.output)); err != nil {
+		return err
+	}
+	if err := o.checkAxes(in, o.job, o.sweep.Axes, e); err != nil {
+		return err
+	}
+	o.sweep.Scenario, o.sweep.Input, o.sweep.Replay = scenario, in.Sum, o.scenarioAgain(scenario.Objects)
+	if !o.quiet {
+		o.sweep.Progress = newProgress(e, "").report
+	}
+	ctx, stop := untilInterrupt(ctx)
+	result, err := o.sweep.Run(ctx)
+	stop()
+	e.status.clear()
+	if result == nil {
+		return err
+	}
+	if result.Interrupted && out.spareResults(nil, nil) != nil {
+		return &statusError{exitBound, fmt.Errorf("interrupted; the finished shard in %s is unchanged", quote(o.to))}
+	}
+	if err := out.write(func(w io.Writer) error { return writeResult(w, result, o.output, out.screen(e, o.output)) }); err != nil {
+		return err
+	}
+	if result.Interrupted {
+		return &statusError{exitBound, errInterrupted}
+	}
+	return nil
+}
+
+// parseShard reads I/N.
+func parseShard(text string) (shard, shards int64, err error) {
+	i, n, _ := strings.Cut(text, "/")
+	shard, errI := strconv.ParseInt(i, 10, 64)
+	shards, errN := strconv.ParseInt(n, 10, 64)
+	if errI != nil || errN != nil || shard < 0 || shard >= shards {
+		return 0, 0, errors.New("must be I/N with I from 0 to N-1, such as 0/4")
+	}
+	return shard, shards, nil
+}
+
+// writeResult writes a result in one of sweepOutputs. A table is followed by the commands that
+// repeat the worst runs.
+func writeResult(w io.Writer, r *sweep.Result, format string, s screen) error {
+	switch format {
+	case "json":
+		return r.WriteJSON(w)
+	case "csv":
+		return r.WriteCSV(w)
+	case "svg":
+		return r.WriteSVG(w)
+	}
+	var table strings.Builder
+	if err := r.WriteTableWidth(&table, s.width); err != nil {
+		return err
+	}
+	if _, err := io.WriteString(w, s.fit(table.String())); err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(r.Points, func(p sweep.Point) bool { return len(p.Worst) > 0 }) {
+		return nil
+	}
+	// With several points there is one run of each; -o json has all.
+	shown, title := r.Worst, "The worst runs:"
+	if len(r.Points) > 1 {
+		shown, title = 1, "The worst run of each row:"
+	}
+	fmt.Fprintf(w, "\n%s\n", title)
+	for _, p := range r.Points {
+		for _, ran := range p.Worst[:min(shown, len(p.Worst))] {
+			fmt.Fprint(w, s.command(fmt.Sprintf("%s after %s:", ran.End, legible.Duration(ran.Took)), replay(r, p, ran)))
+		}
+	}
+	return nil
+}
+
+// untilFlag bounds a run in time.
+const untilFlag = "--until"
+
+// scenarioAgain are the words of jobsim run that name the scenario.
+func (o *sweepOptions) scenarioAgain(objects []jobsim.Object) string {
+	words := o.flagsAgain()
+	if slices.ContainsFunc(objects, func(object jobsim.Object) bool { _, is := object.(*cronjob.CronJob); return is }) {
+		words = append(words, "--once")
+	}
+	if o.job != "" {
+		words = append(words, "--job", quote(o.job))
+	}
+	if o.until != aYear {
+		words = append(words, untilFlag, o.until.String())
+	}
+	return strings.Join(append(words, o.filesAgain()...), " ")
+}
+
+// replay is the command that runs one run again, to be shown.
+func replay(r *sweep.Result, p sweep.Point, ran sweep.Ran) string {
+	words := []string{"jobsim", "run"}
+	for _, s := range p.Settings {
+		words = append(words, "--set", quote(s.String()))
+	}
+	if ran.End == sweep.EndUnfinished && !strings.Contains(r.Replay, untilFlag) {
+		words = append(words, untilFlag, aYear.String())
+	}
+	words = append(words, "--seed", strconv.FormatUint(ran.Seed, 10), cmp.Or(r.Replay, "FILE..."))
+	return legible.Escape(strings.Join(words, " "), "")
+}
+
+// progress reports how far a sweep is: in the status line on a terminal, and otherwise in a
+// new line every two seconds, for logs.
+type progress struct {
+	env         *environment
+	title       string // of each line
+	began, next time.Time
+	done        int64
+}
+
+func newProgress(e *environment, title string) *progress {
+	now := time.Now()
+	return &progress{env: e, title: title, began: now, next: now.Add(progressEvery)}
+}
+
+// progressEvery is how long a command is silent. A test makes it shorter.
+var progressEvery = 2 * time.Second
+
+func (p *progress) report(done, all int64) {
+	now := time.Now()
+	if done < p.done { // another sweep has begun
+		p.began = now
+	}
+	p.done = done
+	if now.Before(p.next) || now.Equal(p.began) {
+		return
+	}
+	line := p.title + progressLine(done, all, now.Sub(p.began))
+	if p.env.status.to != nil {
+		p.next = now.Add(progressEvery / 4)
+		p.env.status.set(line)
+		return
+	}
+	p.next = now.Add(progressEvery)
+	fmt.Fprintln(p.env.stderr, line)
+}
+
+// progressLine says how far a sweep is, how fast it goes and how long it still takes.
+func progressLine(done, all int64, took time.Duration) string {
+	line := fmt.Sprintf("%d of %d runs (%d%%)", done, all, int64(float64(done)/float64(all)*100))
+	if done == 0 {
+		return fmt.Sprintf("%s after %s", line, took.Round(time.Second))
+	}
+	rate := float64(done) / took.Seconds()
+	speed := fmt.Sprintf("%.0f a second", rate)
+	if rate < 1 {
+		speed = fmt.Sprintf("one in %s", (took / time.Duration(done)).Round(time.Second))
+	}
+	left := time.Duration(float64(all-done) / rate * float64(time.Second))
+	return fmt.Sprintf("%s, %s, %s left", line, speed, left.Round(time.Second))
+}

@@ -1,0 +1,214 @@
+//go:build unix
+
+package cli
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"github.com/creack/pty"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// onTerminal runs the program in a pseudo-terminal of that width, and returns all that
+// it shows.
+func onTerminal(t *testing.T, columns uint16, args ...string) string {
+	t.Helper()
+	t.Setenv("COLUMNS", "")
+	master, terminal, err := pty.Open()
+	if err != nil {
+		t.Skip("there is no pseudo-terminal here:", err)
+	}
+	require.NoError(t, pty.Setsize(terminal, &pty.Winsize{Rows: 50, Cols: columns}))
+	shown := make(chan string)
+	go func() {
+		text, _ := io.ReadAll(master) // it ends with an error when the terminal is closed
+		shown <- string(text)
+	}()
+	Run(t.Context(), args, os.Stdin, terminal, terminal)
+	require.NoError(t, terminal.Close())
+	select {
+	case text := <-shown:
+		require.NoError(t, master.Close())
+		return strings.ReplaceAll(text, "\r\n", "\n")
+	case <-time.After(time.Minute):
+		t.Fatal("the terminal does not end")
+		return ""
+	}
+}
+
+// On a terminal there are colours; --color=never and NO_COLOR take them away.
+func TestColor(t *testing.T) {
+	inDirectory(t, good)
+	t.Setenv("NO_COLOR", "")
+	require.NoError(t, os.Unsetenv("NO_COLOR"))
+	args := []string{"run", "in.yaml", "--do", "fail", "--show", "jobs"}
+	assert.Contains(t, onTerminal(t, 100, args...), "\x1b[1m$ kubectl get jobs\x1b[0m\nNAME   STATUS   COMPLETIONS   DURATION   AGE\npi     \x1b[31mFailed\x1b[0m")
+	assert.NotContains(t, onTerminal(t, 100, append(args, "--color=never")...), "\x1b")
+	assert.NotContains(t, onTerminal(t, 100, append(args, "-o", "json")...), "\x1b")
+	t.Setenv("NO_COLOR", "1")
+	assert.NotContains(t, onTerminal(t, 100, args...), "\x1b")
+}
+
+// Tables, sentences and pictures are as wide as the terminal.
+func TestWidth(t *testing.T) {
+	inDirectory(t, good)
+	for _, columns := range []uint16{40, 60, 100} {
+		for _, args := range [][]string{
+			{"run", "in.yaml", "--do", "fail", "--show", "jobs,pods,events,why", "--color=never", "--timeline", "-"},
+			{"run", "in.yaml", "--color=never"}, // with a warning
+			{"run", "in.yaml", "--color=never", "--do", "fail", "--", "kubectl", "events"},
+			{"run", "in.yaml", "--color=never", "--do", "fail", "--", "kubectl", "get", "events", "-w"},
+			{"run", "-h"}, {"help", "shell"}, {"-h"},
+		} {
+			text := onTerminal(t, columns, args...)
+			assert.NotEmpty(t, text)
+			for line := range strings.Lines(text) {
+				if !strings.HasPrefix(line, "$ ") { // a command stays whole
+					assert.LessOrEqual(t, utf8.RuneCountInString(strings.TrimSuffix(line, "\n")), int(columns), "%s: %s", args, line)
+				}
+			}
+		}
+	}
+	events := []string{"run", "in.yaml", "--color=never", "--do", "fail", "--", "kubectl", "events"}
+	assert.Contains(t, onTerminal(t, 75, events...), " Job has\n    reached the specified backoff limit\n", "nothing is left out")
+	shown := onTerminal(t, 90, "run", "in.yaml", "--color=never", "--do", "fail", "--show", "events")
+	assert.Regexp(t, ` Job has reached the specified\n {50,}backoff limit\n`, shown, "what does not fit is below the last column")
+	assert.Contains(t, onTerminal(t, 75, append([]string{"run", "--all"}, events[1:]...)...), "Job has reached the specified backoff limit\n", "--all leaves lines as they are")
+}
+
+// terminalRuns has command lines for each command, to be run in examples/manifests.
+var terminalRuns = map[string][]string{
+	"run":      {"flaky.yaml --show jobs,pods,events,logs,why", "backoff-limit-per-index.yaml", "cron-poll.yaml --until 20m"},
+	"apply":    {"-f pi-deadline.yaml"},
+	"get":      {"pods -f pi-onfailure.yaml"},
+	"describe": {}, // prints exactly what kubectl prints
+	"events":   {"-f pi-never.yaml"},
+	"timeline": {"SAVED/run.json"},
+	"play":     {"../lessons/02-never.story"},
+	"lint":     {"pi-deadline.yaml", "pi-onfailure.yaml"},
+	"learn":    {}, // writes a YAML document, not a report
+	"shell":    {}, // see shell_terminal_test.go
+	"version":  {""},
+	"lessons":  {""},
+	"sweep": {
+		"flaky.yaml --runs 20", "backoff-limit-per-index.yaml --runs 2",
+		"flaky.yaml --runs 2 --vary template.spec.containers[0].resources.requests.cpu=1,2 --vary template.spec.activeDeadlineSeconds=1,60",
+	},
+	"merge":  {"SAVED/shard.json"},
+	"choose": {"flaky.yaml --want 0.7 --runs 40", "flaky.yaml --want 0.9 --runs 40 --max-limit 1", "sweep.yaml --want 0.5 --runs 5"},
+	"bounds": {"flaky.yaml", "sweep.yaml -o wide", "pod-failure-policy.yaml"},
+	"cron":   {"cron-backup.yaml --for 1700h", "cron-poll.yaml --for 30m -o wide", "cron-hello.yaml --for 1h"},
+}
+
+// No line of a report or of a help text is wider than the terminal.
+func TestReportsFitTheTerminal(t *testing.T) {
+	t.Chdir("../../examples/manifests")
+	t.Setenv("NO_COLOR", "1")
+	saved := t.TempDir()
+	for name, command := range map[string]string{"run.json": "run flaky.yaml -o json", "shard.json": "sweep flaky.yaml --runs 8 --shard 0/2 -o json"} {
+		_, stdout, _ := invoke(strings.Fields(command)...)
+		require.NoError(t, save(filepath.Join(saved, name), stdout))
+	}
+	lines := []string{"help"}
+	for _, cmd := range idleRoot().Commands() {
+		lines = append(lines, "help "+cmd.Name())
+		if cmd.Runnable() && cmd.Name() != "help" && cmd.Name() != "completion" {
+			assert.Contains(t, terminalRuns, cmd.Name(), "add the new command")
+		}
+		for _, args := range terminalRuns[cmd.Name()] {
+			lines = append(lines, cmd.Name()+" "+strings.ReplaceAll(args, "SAVED", saved))
+		}
+	}
+	for _, columns := range []uint16{80, 120} {
+		for _, command := range lines {
+			text := withoutProgress(onTerminal(t, columns, strings.Fields(command)...))
+			assert.NotEmpty(t, text, command)
+			assert.NotRegexp(t, `(?m)^error: `, text, command)
+			for line := range strings.SplitSeq(text, "\n") {
+				assert.LessOrEqual(t, utf8.RuneCountInString(line), int(columns), "%s: %s", command, line)
+			}
+		}
+	}
+}
+
+// withoutProgress returns what is left on the screen after the erased lines are gone.
+func withoutProgress(text string) string {
+	return regexp.MustCompile(`(?m)^.*\r\x1b\[K`).ReplaceAllString(text, "")
+}
+
+func TestSweepProgressIsErased(t *testing.T) {
+	inDirectory(t, flakyGood)
+	silent := progressEvery
+	progressEvery = 0
+	t.Cleanup(func() { progressEvery = silent })
+	for _, command := range []string{"sweep in.yaml --runs 200", "choose in.yaml --want 0.5 --runs 200"} {
+		text := onTerminal(t, 80, strings.Fields(command)...)
+		assert.Contains(t, text, " of 200 runs (")
+		assert.Equal(t, onTerminal(t, 80, strings.Fields(command+" -q")...), withoutProgress(text))
+	}
+}
+
+// A command that is too wide breaks only where a shell allows it.
+func TestCommandCanBePasted(t *testing.T) {
+	s := screen{terminal: true, width: 40}
+	assert.Equal(t, "Failed: jobsim run a.yaml\n", s.command("Failed:", "jobsim run a.yaml"))
+	assert.Equal(t, `Failed:
+  jobsim run --seed 1234567890 --do \
+    'fail saying "it'\''s up"' a.yaml
+`, s.command("Failed:", "jobsim run --seed 1234567890 --do "+quote(`fail saying "it's up"`)+" a.yaml"))
+}
+
+// Help in a narrow terminal breaks paragraphs and the texts of flags, and leaves lists as they are.
+func TestWrapHelp(t *testing.T) {
+	s := screen{terminal: true, width: 40}
+	assert.Equal(t, `A paragraph that has a line wider than
+the terminal is broken anew.
+
+This one
+is not.
+
+  a list keeps its lines
+  but for one which is so long that it
+    has to be broken
+`, s.wrapHelp(`A paragraph that has a line wider than the terminal
+is broken anew.
+
+This one
+is not.
+
+  a list keeps its lines
+  but for one which is so long that it has to be broken
+`))
+}
+
+// A long run shows on a terminal how far it is, and removes that in the end.
+func TestProgress(t *testing.T) {
+	inDirectory(t, strings.Replace(good, "backoffLimit: 0", "backoffLimit: 2147483647", 1))
+	silent := progressEvery
+	progressEvery = 0
+	t.Cleanup(func() { progressEvery = silent })
+	text := onTerminal(t, 100, "run", "in.yaml", "--do", "fail", "--show", "jobs", "--color=never", "--max-steps", "20000")
+	assert.Regexp(t, `\r\x1b\[K[0-9hms]+ of virtual time, [0-9]+ steps, [0-9]+ pods`, text)
+	assert.Contains(t, text, " pods\r\x1b[K\n# ")
+	text = onTerminal(t, 20, "run", "in.yaml", "--do", "fail", "--show", "jobs", "--color=never", "--max-steps", "20000")
+	assert.Regexp(t, `\r\x1b\[K[0-9hms]+ of[^\r]{0,16}\r`, text, "it is one line")
+	t.Setenv("TERM", "dumb")
+	text = onTerminal(t, 100, "run", "in.yaml", "--do", "fail", "--show", "jobs", "--max-steps", "20000")
+	assert.NotContains(t, text, "\x1b", "the terminal would show it")
+}
+
+func TestWrap(t *testing.T) {
+	s := screen{terminal: true, width: 40}
+	assert.Equal(t, "     12s  one two three four five six\n          seven eight nine\n", s.wrap("     12s  one two three four five six seven eight nine\n", "          "))
+	assert.Equal(t, "short\n", s.wrap("short\n", "  "))
+	assert.Equal(t, strings.Repeat("x", 40)+"\n  xx\n", s.wrap(strings.Repeat("x", 42)+"\n", "  "))
+	assert.Equal(t, strings.Repeat("x", 42)+"\n", screen{}.wrap(strings.Repeat("x", 42)+"\n", "  "))
+}

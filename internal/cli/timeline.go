@@ -1,0 +1,107 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/sim/timeline"
+)
+
+const timelineHelp = `Draws a saved run as a timeline. A FILE holds JSON or YAML; - is standard input. To save a
+simulated run, use jobsim run -o watch, or -o json for only the final state. To record a
+real cluster, watch Jobs and pods separately:
+
+  kubectl get jobs -o json --watch --output-watch-events >jobs.json &
+  kubectl get pods -o json --watch --output-watch-events >pods.json
+  jobsim timeline jobs.json pods.json
+
+Or draw a snapshot of the objects that still exist:
+
+  kubectl get jobs,pods -o json | jobsim timeline -
+
+Times from a real cluster are in whole seconds.
+
+Exit status: 0 on success, 2 for bad input or flags.`
+
+// timelineOptions are what the command line of jobsim timeline asks for.
+type timelineOptions struct {
+	files  []string
+	output string
+	width  int
+	ascii  bool
+}
+
+// leastWidths are those of each output; a page is as wide as its window.
+var leastWidths = map[string]int{"text": timeline.LeastWidth, "svg": timeline.LeastPixels}
+
+// timelineCommand is jobsim timeline.
+func timelineCommand(e *environment) *cobra.Command {
+	o := &timelineOptions{output: "text"}
+	cmd := &cobra.Command{
+		Use: "timeline FILE... [flags]", Short: "Draws a saved run of jobsim or of a real cluster", Long: timelineHelp,
+	}
+	flags := cmd.Flags()
+	flags.StringSliceVarP(&o.files, "filename", "f", nil, "a saved run, or - for standard input; may be repeated; the same as FILE")
+	flags.VarP(choiceValue{&o.output, []string{"text", "svg", "html"}}, "output", "o", "the output format")
+	flags.IntVar(&o.width, "width", 0, "the width in columns for text, or in pixels for SVG (default: fit the terminal or the content)")
+	flags.BoolVar(&o.ascii, "ascii", false, "use only ASCII characters in text output")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		switch o.files = append(o.files, args...); {
+		case len(o.files) == 0:
+			return usageError(cmd, "no FILE given")
+		case o.width != 0 && o.width < leastWidths[o.output]:
+			return usageError(cmd, fmt.Sprintf("--width: Invalid value: %d: must be 0, or at least %d with -o %s", o.width, leastWidths[o.output], o.output))
+		}
+		p, err := readPicture(o.files, e.stdin)
+		if err != nil {
+			return err
+		}
+		return o.write(p, e.stdout)
+	}
+	return cmd
+}
+
+// readPicture reads the files one after the other.
+func readPicture(files []string, stdin io.Reader) (*timeline.Picture, error) {
+	var streams []io.Reader
+	for _, name := range files {
+		if name == "-" {
+			streams = append(streams, named{"standard input", bounded.Limited(stdin, maxSaved)})
+			continue
+		}
+		f, err := bounded.Open(name)
+		if err != nil {
+			return nil, err
+		}
+		defer f.Close()
+		streams = append(streams, named{name, bounded.Limited(f, maxSaved)})
+	}
+	return timeline.Read(streams...)
+}
+
+func (o *timelineOptions) write(p *timeline.Picture, w *stickyWriter) error {
+	switch o.output {
+	case "svg":
+		return p.WriteSVG(w, timeline.SVGOptions{Width: o.width})
+	case "html":
+		return p.WriteHTML(w)
+	}
+	text := screenOf(w.to).text()
+	if o.width > 0 {
+		text.Width = o.width
+	}
+	text.ASCII = o.ascii
+	return p.WriteText(w, text)
+}
+
+// named is a reader with a name for errors.
+type named struct {
+	name string
+	io.Reader
+}
+
+// Name is what an error calls the reader.
+func (n named) Name() string { return n.name }

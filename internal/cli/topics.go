@@ -1,0 +1,122 @@
+package cli
+
+import "github.com/spf13/cobra"
+
+// helpTopics returns the reference pages of jobsim help. A test parses their examples.
+func helpTopics() []*cobra.Command {
+	return []*cobra.Command{
+		{Use: "workload", Short: "How to say what containers do", Long: workloadHelp},
+		{Use: "cluster", Short: "How to describe nodes, delays and failures", Long: clusterHelp},
+	}
+}
+
+const workloadHelp = `jobsim does not run containers. A workload says what they do: how long each run
+takes and how it ends. The shortest form is one line, given with --do:
+
+  --do 'succeed after 5m'
+  --do 'fail x3, succeed after 2s'
+  --do '90% succeed after 1m..3m else exit 42 after 10s'
+
+The line has one entry for each attempt. The last entry also applies to all
+later attempts. An entry starts with an outcome:
+
+  succeed, fail, exit CODE   exit with 0, 1 or CODE
+  hang                       run until stopped
+  oomKilled                  the container is killed for lack of memory
+  oomKilledChild             only a child process is killed
+  commandNotFound COMMAND    the container cannot start
+  configMapMissing NAME      the container cannot be created
+  imageCannotBePulled        the image pull fails
+
+Any of these may follow the outcome:
+
+  after 5s                   the run time; 0s if omitted
+  after 1s..3s               a run time sampled uniformly from the range
+  after 1s..2s..9s           quantiles: half of the runs take up to 2s
+  after exponential 10s      exponentially distributed with that mean
+  saying "text"              a log line
+  x3                         the entry applies to three attempts
+
+"P ENTRY else ENTRY" takes the first entry with probability P: 40%, 0.4 or 2/5.
+A final "succeed" may be omitted. It then takes no time:
+
+  --do 'fail x3'             the same as: fail x3, succeed
+  --do '10% fail'            the same as: 10% fail else succeed
+
+However, 'fail x1' is the same as 'fail'. To fail once, write 'fail, succeed'.
+
+To treat Jobs, containers or indexes differently, write a Workload document. Put
+it in the manifest, or in NAME.workload.yaml beside NAME.yaml, or name its file
+with --workload:
+
+  apiVersion: jobsim.dev/v1alpha1
+  kind: Workload
+  rules:                      # the first rule that matches applies
+  - container: proxy          # also job, pod, namespace; * and ? are wildcards
+    run: hang
+  - job: render
+    run:
+      indexes: {3: fail after 1m, "*": succeed after 10m}
+  - job: backup-*             # the Jobs of the CronJob "backup"
+    run:
+      do: succeed
+      after: 20m..40m
+      log: [copying, done]
+      onTerm: {after: 10s, exitCode: 0}   # or {ignore: true}
+  - job: consumer
+    run:
+      workQueue: {items: 100, item: succeed after 2s}
+
+If no rule matches a container, jobsim follows its command, provided that it
+only sleeps, prints and exits. Otherwise the container is assumed to succeed
+after 5s. With --strict, every container needs a rule. A container exits at once
+on SIGTERM unless its rule has onTerm.
+
+To derive a Workload from real pods, use jobsim learn. For all fields, see
+go doc github.com/jobsim/jobsim/sim/workload.Script`
+
+const clusterHelp = `By default, the simulated cluster has one node with unlimited capacity, no
+delays and no failures. A Cluster document changes that. Put it in the manifest,
+or in NAME.cluster.yaml beside NAME.yaml, or pass it as another FILE. Every
+setting is optional. lint and bounds ignore the document.
+
+  apiVersion: jobsim.dev/v1alpha1
+  kind: Cluster
+  start: 2026-03-01T00:00:00Z
+  names: numbered             # pods are named pi-00001, pi-00002, ...
+  latency: {schedule: 1s, pull: 30s, start: 2s}
+  kubelet: {cadence: true}    # react as slowly as a real kubelet
+  quotas:
+  - {name: team, namespace: default, pods: 20}
+  nodes:                      # a capacity that is omitted is unlimited
+  - {name: small, cpu: 2, memory: 4Gi, pods: 10}
+  - name: gpu
+    resources: {nvidia.com/gpu: 2}
+    labels: {disk: fast}
+    taints: ["team=ml:NoSchedule"]
+  steps:                      # what happens, and how long after the start
+  - {at: 1m, loseNode: small}
+  - {at: 10m, recoverNode: small}
+  - {at: 15m, drainNode: gpu, chance: 20%}
+  - {at: 20m, scale: job/pi, parallelism: 4}
+  faults:                     # API calls of Kubernetes components that fail
+  - {component: job-controller, verb: create, kind: Pod, last: 3}
+  - {chance: 1%, lasting: 30s, until: 1h, failure: timeout}
+
+Each step has a time and one verb. The verb takes job/NAME, cronjob/NAME or
+pod/NAME, or the name of a node, quota or controller:
+
+  objects       suspend, resume, scale, patch, delete, evict, setCondition
+  nodes         addNode, removeNode, setCapacity, labelNode, taintNode,
+                untaintNode, cordonNode, uncordonNode, drainNode, loseNode,
+                recoverNode, markOutOfService, rebootNode, restartKubelet
+  quotas        setQuota, removeQuota
+  controllers   stopController, startController, restartController
+
+The failure of a fault is connectionRefused (the default), conflict, timeout,
+lateTimeout, crash or lateCrash. A late failure comes after the call has taken
+effect.
+
+Other settings are priorityClasses, jobController, cronJobController, watchLag,
+terminatedPodGCThreshold and eventTTL. For all fields, see
+https://github.com/jobsim/jobsim/blob/main/docs/cluster.md`

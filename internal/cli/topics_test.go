@@ -1,0 +1,36 @@
+package cli
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// The examples of the help topics work as they are printed.
+func TestHelpTopicExamples(t *testing.T) {
+	for _, topic := range []string{"workload", "cluster"} {
+		status, help, stderr := invoke("help", topic)
+		require.Zero(t, status, stderr)
+		document := regexp.MustCompile(`(?m)^  apiVersion:.*\n(  .*\n)+`).FindString(help)
+		require.NotEmpty(t, document, topic)
+		inDirectory(t, good+"---\n"+strings.ReplaceAll("\n"+document, "\n  ", "\n"))
+		status, _, stderr = invoke("run", "in.yaml", "--until", "30m")
+		assert.Zero(t, status, stderr)
+	}
+	lines := regexp.MustCompile(`--do '(.*)'(?: +the same as: (.*))?`).FindAllStringSubmatch(workloadHelp, -1)
+	require.NotEmpty(t, lines)
+	for _, line := range lines {
+		short, err := workload.ParseRun(line[1])
+		require.NoError(t, err)
+		if line[2] != "" {
+			long, err := workload.ParseRun(line[2])
+			require.NoError(t, err)
+			assert.Equal(t, long, short)
+		}
+	}
+}
