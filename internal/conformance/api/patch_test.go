@@ -92,7 +92,7 @@ func element(t reflect.Type) reflect.Type {
 
 // TestPatches plays the cases of internal/k8s/patch with the code that the API server has for them.
 func TestPatches(t *testing.T) {
-	text, err := os.ReadFile("../../patch/testdata/cases.json")
+	text, err := os.ReadFile("../../k8s/patch/testdata/cases.json")
 	require.NoError(t, err)
 	var cases []struct {
 		Why, Type, Kind      string

@@ -1,5 +1,5 @@
-// Package archtest keeps the rules of the house: which room may look into which,
-// and what the core must not touch. Its tests name what to use instead.
+// Package archtest checks the architecture of the repository: which package may import which,
+// that the core is deterministic, and that the documentation matches the code.
 package archtest
 
 import (
@@ -8,7 +8,6 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -24,97 +23,84 @@ const (
 	module = "github.com/jobsim/jobsim"
 )
 
-// mayImport says which rooms of ours each room may import. A room stands for
-// the packages below it too.
+// components is the directory of the private packages of sim. Imports from and of these
+// packages are not restricted.
+const components = "sim/internal"
+
+// mayImport lists the groups that each group may import. A group is a directory of this table
+// with all packages below it that have no entry of their own. Tests may import any package.
 var mayImport = map[string][]string{
-	".":                       {"internal/text/legible"},
-	"backoff":                 {},
-	"pod":                     {".", "internal/clone", "internal/k8s/field", "internal/k8s/image"},
-	"pod/kubelet":             {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/share"},
-	"job":                     {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/text/legible", "internal/podorder", "internal/k8s/uuid"},
-	"cronjob":                 {".", "backoff", "pod", "job", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/k8s/zones"},
-	"sim":                     {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/block", "internal/clone", "internal/conditions", "internal/control", "internal/k8s/correlate", "sim/internal/explain", "internal/few", "sim/internal/history", "internal/k8s/field", "internal/gate", "internal/random", "internal/text/legible", "sim/internal/nils", "internal/podorder", "sim/internal/podrecord", "internal/share", "internal/k8s/uuid"},
-	"sim/workload":            {".", "pod", "internal/input/document", "internal/k8s/image", "internal/random", "internal/text/legible", "internal/input/strict"},
-	"sim/manifest":            {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/input/document", "internal/k8s/field", "internal/text/legible", "internal/text/near"},
-	"sim/kubectl":             {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/k8s/field", "internal/k8s/jsonpath", "internal/text/legible", "internal/text/near", "internal/k8s/patch", "sim/internal/nils", "internal/podorder"},
-	"sim/timeline":            {".", "pod", "job", "cronjob", "sim", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "sim/internal/history", "internal/text/legible", "sim/internal/nils"},
-	"sim/load":                {".", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/k8s/apikinds", "internal/input/bounded", "internal/input/document", "internal/text/legible"},
-	"sim/setup":               {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/input/document", "internal/text/legible", "internal/input/strict"},
-	"sim/simtest":             {".", "job", "sim", "sim/load", "sim/workload"},
-	"sim/bounds":              {".", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible"},
-	"sim/learn":               {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
-	"sim/lint":                {".", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field"},
-	"sim/story":               {".", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible"},
-	"sim/sweep":               {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random"},
-	"examples":                {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/input/bounded", "internal/text/legible"},
-	"internal/k8s/apikinds":   {},
-	"internal/k8s/apitime":    {},
-	"internal/block":          {},
-	"internal/input/bounded":  {"internal/input/document", "internal/text/legible"},
-	"internal/clone":          {},
-	"internal/conditions":     {"pod"},
-	"internal/podorder":       {"pod"},
-	"internal/control":        {".", "backoff"},
-	"internal/dev/nilcall":    {},
-	"sim/internal/nils":       {},
-	"internal/k8s/correlate":  {"."},
-	"internal/input/document": {"internal/text/legible"},
-	"internal/dev/cputime":    {},
-	"internal/few":            {},
-	"internal/k8s/field":      {".", "internal/text/legible"},
-	"internal/dev/fuzz":       {},
-	"internal/gate":           {},
-	"sim/internal/explain":    {".", "pod", "job", "cronjob", "internal/k8s/apitime", "internal/k8s/field", "sim/internal/history", "internal/text/legible"},
-	"sim/internal/history":    {".", "backoff", "pod", "job", "cronjob", "internal/k8s/apitime"},
-	"internal/k8s/image":      {},
-	"internal/k8s/jsonpath":   {},
-	"internal/dev/mutants":    {},
-	"internal/text/legible":   {},
-	"internal/text/near":      {},
-	"internal/k8s/patch":      {"internal/text/legible"},
-	"sim/internal/podrecord":  {".", "pod", "job", "internal/k8s/field", "internal/k8s/uuid"},
-	"internal/random":         {},
-	"internal/share":          {".", "pod", "internal/block"},
-	"internal/input/strict":   {".", "internal/input/document", "internal/text/legible"},
-	"internal/dev/slow":       {},
-	"internal/k8s/uuid":       {},
-	"internal/k8s/zones":      {"internal/k8s/apitime"},
-	"internal/dev/archtest":   {},
+	".":                {"internal/text/legible"},
+	"backoff":          {},
+	"pod":              {".", "internal/clone", "internal/k8s/field", "internal/k8s/image"},
+	"pod/kubelet":      {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/share"},
+	"job":              {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/text/legible", "internal/podorder", "internal/k8s/uuid"},
+	"cronjob":          {".", "backoff", "pod", "job", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/k8s/zones"},
+	"sim":              {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/block", "internal/clone", "internal/conditions", "internal/control", "internal/k8s/correlate", "internal/few", "internal/k8s/field", "internal/gate", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/random", "internal/text/legible", "internal/podorder", "internal/share", "internal/k8s/uuid"},
+	components:         {},
+	"sim/workload":     {".", "pod", "internal/input/document", "internal/k8s/image", "internal/random", "internal/text/legible", "internal/input/strict"},
+	"sim/manifest":     {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/input/document", "internal/k8s/field", "internal/text/legible", "internal/text/near"},
+	"sim/kubectl":      {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/k8s/field", "internal/k8s/jsonpath", "internal/text/legible", "internal/text/near", "internal/k8s/patch", "internal/podorder"},
+	"sim/timeline":     {".", "pod", "job", "cronjob", "sim", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
+	"sim/load":         {".", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/k8s/apikinds", "internal/input/bounded", "internal/input/document", "internal/text/legible"},
+	"sim/setup":        {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/input/document", "internal/text/legible", "internal/input/strict"},
+	"sim/simtest":      {".", "job", "sim", "sim/load", "sim/workload"},
+	"sim/bounds":       {".", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible"},
+	"sim/learn":        {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
+	"sim/lint":         {".", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field"},
+	"sim/story":        {".", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible"},
+	"sim/sweep":        {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random"},
+	"examples":         {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
+	"examples/lessons": {},
+
+	"internal/block":             {},
+	"internal/cli":               {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible"},
+	"internal/clone":             {},
+	"internal/conditions":        {"pod"},
+	"internal/control":           {".", "backoff"},
+	"internal/dev/archtest":      {},
+	"internal/dev/cputime":       {},
+	"internal/dev/fuzz":          {},
+	"internal/dev/mutants":       {},
+	"internal/dev/nilcall":       {},
+	"internal/dev/slow":          {},
+	"internal/few":               {},
+	"internal/gate":              {},
+	"internal/input/bounded":     {"internal/input/document", "internal/text/legible"},
+	"internal/input/document":    {"internal/text/legible"},
+	"internal/input/strict":      {".", "internal/input/document", "internal/text/legible"},
+	"internal/k8s/apikinds":      {},
+	"internal/k8s/apitime":       {},
+	"internal/k8s/correlate":     {"."},
+	"internal/k8s/field":         {".", "internal/text/legible"},
+	"internal/k8s/image":         {},
+	"internal/k8s/jsonpath":      {},
+	"internal/k8s/outage":        {},
+	"internal/k8s/patch":         {"internal/text/legible"},
+	"internal/k8s/unschedulable": {},
+	"internal/k8s/uuid":          {},
+	"internal/k8s/zones":         {"internal/k8s/apitime"},
+	"internal/podorder":          {"pod"},
+	"internal/random":            {},
+	"internal/share":             {".", "pod", "internal/block"},
+	"internal/text/legible":      {},
+	"internal/text/near":         {},
 }
 
-// An addition is a package that holds a kind and its controller and has no row
-// in mayImport: it is known by its import of seam. It is a room of its own
-// wherever it is, and pure; the rooms of additionsIn may import it.
-const seam = "internal/control"
-
-// additionsIn are the rooms with the tables in which a kind and a controller
-// are rows.
-var additionsIn = []string{"sim", "sim/manifest"}
-
-// additionMayImport says whether an addition may import a room.
-func additionMayImport(room string) bool {
-	if slices.Contains([]string{".", "backoff", "pod", "job"}, room) {
-		return true
-	}
-	return strings.HasPrefix(room, "internal/") && room != "internal/dev/archtest"
-}
-
-// pure are the rooms in which nothing may depend on anything but its input.
+// pure lists the groups whose results may depend only on their input.
 var pure = []string{
 	".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/learn", "sim/lint", "sim/setup", "sim/sweep", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/podorder",
 	"internal/control", "internal/k8s/correlate", "internal/input/document", "internal/k8s/field", "internal/k8s/image", "internal/text/legible", "internal/k8s/patch", "internal/random", "internal/share", "internal/input/strict",
-	"sim/internal/explain", "sim/internal/history", "sim/internal/podrecord", "internal/k8s/uuid", "internal/k8s/zones",
+	components, "internal/k8s/outage", "internal/k8s/unschedulable", "internal/k8s/uuid", "internal/k8s/zones",
 }
 
-// edge are the files of pure rooms that meet a clock on purpose.
+// edge lists the files in pure groups that may use the real clock.
 var edge = []string{"sim/live.go"}
 
-// concurrent are the files of pure rooms that have several goroutines on purpose.
-// Nothing else that they are forbidden is allowed there.
+// concurrent lists the files in pure groups that may import concurrentImports.
 var concurrent = []string{"sim/sweep/runner.go"}
 
-// forbidden are the names that a pure room must not use, with what to use
-// instead.
+// forbidden maps each name that a pure group must not use to its replacement.
 var forbidden = map[string]string{
 	"time.Now":         "take the time as an argument (Observation.Now, Cluster.Now)",
 	"time.Since":       "take the time as an argument and subtract",
@@ -129,7 +115,7 @@ var forbidden = map[string]string{
 	"maphash.MakeSeed": "derive from the cluster's seed: workload.NewRand",
 }
 
-// forbiddenImports are packages that a pure room must not import.
+// forbiddenImports are packages that a pure group must not import.
 var forbiddenImports = map[string]string{
 	"math/rand":    "workload.Rand, which derives from the seed and an identity",
 	"math/rand/v2": "workload.Rand, which derives from the seed and an identity",
@@ -147,24 +133,15 @@ var concurrentImports = map[string]string{
 // source is one Go file.
 type source struct {
 	path string // from the root, with slashes
-	room string
 	file *ast.File
 	set  *token.FileSet
 }
 
-// conformance is the directory of the module that compares jobsim with
-// Kubernetes' own code.
-const conformance = "internal/conformance"
+// otherModules lists the nested modules that these tests do not check.
+var otherModules = []string{"internal/conformance", "internal/dev/tools", "internal/dev/browser", "sim/kube", "examples/operator", "examples/controller"}
 
-// sources are the Go files of the root module.
+// sources parses the Go files of the repository, except for otherModules.
 func sources(t *testing.T) []source {
-	t.Helper()
-	return sourcesWithout(t, conformance, "internal/dev/tools", "internal/dev/browser", "sim/kube", "examples/operator", "examples/controller")
-}
-
-// sourcesWithout are the Go files of the repository, except those below the
-// directories in skip.
-func sourcesWithout(t *testing.T, skip ...string) []source {
 	t.Helper()
 	var found []source
 	require.NoError(t, filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
@@ -173,7 +150,7 @@ func sourcesWithout(t *testing.T, skip ...string) []source {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && (slices.Contains(skip, rel) || strings.HasPrefix(d.Name(), ".") && rel != "."):
+		case d.IsDir() && (slices.Contains(otherModules, rel) || strings.HasPrefix(d.Name(), ".") && rel != "."):
 			return fs.SkipDir
 		case !strings.HasSuffix(rel, ".go"):
 			return nil
@@ -186,24 +163,13 @@ func sourcesWithout(t *testing.T, skip ...string) []source {
 		return err
 	}))
 	require.NotEmpty(t, found)
-	return withRooms(found)
+	return found
 }
 
-// withRooms gives each file its room.
-func withRooms(files []source) []source {
-	additions := additionsAmong(files)
-	for i := range files {
-		f := &files[i]
-		if f.room = roomOf(f.dir()); additions[f.dir()] {
-			f.room = f.dir()
-		}
-	}
-	return files
-}
+// group returns the group of the file's package.
+func (s source) group() string { return groupOf(filepath.ToSlash(filepath.Dir(s.path))) }
 
-func (s source) dir() string { return filepath.ToSlash(filepath.Dir(s.path)) }
-
-// ours returns the directories of ours that a file imports.
+// ours returns the directories of the jobsim packages that the file imports.
 func (s source) ours() []string {
 	var dirs []string
 	for _, imported := range s.file.Imports {
@@ -217,20 +183,8 @@ func (s source) ours() []string {
 	return dirs
 }
 
-// additionsAmong are the directories of additions.
-func additionsAmong(sources []source) map[string]bool {
-	found := map[string]bool{}
-	for _, s := range sources {
-		if _, listed := mayImport[s.dir()]; !listed && !isTest(s.path) && slices.Contains(s.ours(), seam) {
-			found[s.dir()] = true
-		}
-	}
-	return found
-}
-
-// roomOf is the room that a directory belongs to: itself, or the nearest one
-// above it.
-func roomOf(dir string) string {
+// groupOf returns dir if mayImport lists it, and otherwise its nearest listed parent.
+func groupOf(dir string) string {
 	for {
 		if _, ok := mayImport[dir]; ok || dir == "." {
 			return dir
@@ -243,60 +197,42 @@ func isTest(path string) bool { return strings.HasSuffix(path, "_test.go") }
 
 func TestImportsPointOneWay(t *testing.T) {
 	for _, wrong := range wrongImports(sources(t)) {
-		assert.Fail(t, "import of a room that is closed to this one", "%s; move what is shared to a room that both may look into", wrong)
+		assert.Fail(t, "forbidden import", "%s; move the shared code to a package that both may import", wrong)
 	}
 }
 
 // wrongImports returns "file imports directory: …" for each import that is not
 // allowed.
 func wrongImports(all []source) []string {
-	additions := additionsAmong(all)
 	var found []string
 	for _, s := range all {
-		if isTest(s.path) {
+		from := s.group()
+		if isTest(s.path) || from == components {
 			continue
 		}
 		for _, dir := range s.ours() {
-			room, allowed := roomOf(dir), mayImport[s.room]
-			ok := room == s.room || slices.Contains(allowed, room)
-			switch {
-			case additions[dir]:
-				ok = dir == s.room || slices.Contains(additionsIn, s.room)
-			case additions[s.room]:
-				ok = additionMayImport(room)
-			}
-			if !ok {
-				found = append(found, fmt.Sprintf("%s imports %s: %s may import only %v", s.path, dir, s.room, allowed))
+			if to := groupOf(dir); to != from && to != components && !slices.Contains(mayImport[from], to) {
+				found = append(found, fmt.Sprintf("%s imports %s: %s may import only %v", s.path, dir, from, mayImport[from]))
 			}
 		}
 	}
 	return found
 }
 
-// A kind and its controller come without a row here, and no package else.
 func TestWrongImportsFindsThem(t *testing.T) {
 	for _, c := range []struct {
 		path, imports, want, why string
 	}{
-		{"toy/toy.go", ". job pod backoff internal/control internal/clone", "", "what an addition may import"},
-		{"sim/toy/toy.go", ". job internal/control", "", "wherever it is"},
-		{"toy/toy.go", "internal/control sim", "sim", "an addition does not know the cluster"},
-		{"toy/toy.go", "internal/control sim/workload", "sim/workload", "nor what is around it"},
-		{"sim/toy/toy.go", "internal/control sim", "sim", "also where it is below it"},
-		{"toy/toy.go", "internal/control internal/dev/archtest", "internal/dev/archtest", "nor the house"},
-		{"toy/toy.go", "internal/control added", "added", "nor another addition"},
-		{"toy/toy.go", "job", "job", "a package that is no addition needs a row"},
-		{"toy/toy_test.go", "sim internal/control", "", "a test is free"},
-		{"sim/kinds.go", "added", "", "the table of kinds"},
-		{"sim/manifest/kinds.go", "added", "", "the table of what is read"},
-		{"sim/kubectl/pods.go", "added", "added", "kubectl needs to know none"},
-		{"job/job.go", "added", "added", "nor does a kind"},
-		{"job/job.go", "sim", "sim", "a listed package has its row"},
-		{"job/job.go", "internal/control", "internal/control", "also for the seam"},
+		{"job/job.go", ". pod backoff", "", "listed imports"},
+		{"job/job.go", "pod sim", "sim", "an import that is not listed"},
+		{"job/job_test.go", "sim", "", "a test may import anything"},
+		{"job/sub/sub.go", "job pod sim", "sim", "a package belongs to the group of its parent"},
+		{"toy/toy.go", "job", "job", "a new package needs an entry"},
+		{"sim/new.go", "sim/internal/loop", "", "sim imports its components"},
+		{"sim/internal/store/table.go", "job sim/internal/loop", "", "components are not restricted"},
 	} {
-		files := withRooms([]source{parsed(t, "added/added.go", seam), parsed(t, c.path, c.imports)})
 		var found []string
-		for _, wrong := range wrongImports(files) {
+		for _, wrong := range wrongImports([]source{parsed(t, c.path, c.imports)}) {
 			_, rest, _ := strings.Cut(wrong, " imports ")
 			dir, _, _ := strings.Cut(rest, ":")
 			found = append(found, dir)
@@ -305,7 +241,7 @@ func TestWrongImportsFindsThem(t *testing.T) {
 	}
 }
 
-// parsed is a file of ours that imports these directories.
+// parsed returns a file at path that imports the given directories of the module.
 func parsed(t *testing.T, path, imports string) source {
 	t.Helper()
 	text := "package x\n"
@@ -319,10 +255,8 @@ func parsed(t *testing.T, path, imports string) source {
 }
 
 func TestCoreIsPure(t *testing.T) {
-	all := sources(t)
-	pure := slices.AppendSeq(slices.Clone(pure), maps.Keys(additionsAmong(all)))
-	for _, s := range all {
-		if isTest(s.path) || slices.Contains(edge, s.path) || !slices.Contains(pure, s.room) {
+	for _, s := range sources(t) {
+		if isTest(s.path) || slices.Contains(edge, s.path) || !slices.Contains(pure, s.group()) {
 			continue
 		}
 		for _, imported := range s.file.Imports {
@@ -353,7 +287,7 @@ const secondsHere = "internal/k8s/apitime/apitime.go"
 
 func TestSecondsAreConvertedInOnePlace(t *testing.T) {
 	for _, s := range sources(t) {
-		if isTest(s.path) || s.path == secondsHere || s.room == "examples" || s.room == "internal/dev/mutants" {
+		if isTest(s.path) || s.path == secondsHere || s.group() == "examples" || s.group() == "internal/cli" || s.group() == "internal/dev/mutants" {
 			continue
 		}
 		for _, at := range conversionsOfSeconds(s.file) {

@@ -139,11 +139,11 @@ func build(dir string, numbers []int, workers int) (*suite, error) {
 	return s, s.prepare()
 }
 
-// moduleRoot returns the directory of the root module, two levels above this one.
+// moduleRoot returns the directory of the root module, three levels above this one.
 func moduleRoot() (string, error) {
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}").Output()
 	if err != nil {
 		return "", fmt.Errorf("looking for the root of %s: %w", module, err)
 	}
-	return filepath.Join(string(bytes.TrimSpace(out)), "..", ".."), nil
+	return filepath.Join(string(bytes.TrimSpace(out)), "..", "..", ".."), nil
 }
