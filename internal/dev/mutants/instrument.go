@@ -312,25 +312,11 @@ func (s *instrumenter) call(d *ast.FuncDecl, name string) string {
 		}
 		args = append(args, parameter)
 	})
-	call := fmt.Sprintf("%s%s(%s)", name, typeArguments(d), strings.Join(args, ", "))
+	call := fmt.Sprintf("%s(%s)", name, strings.Join(args, ", "))
 	if d.Type.Results == nil {
 		return call + "; return"
 	}
 	return "return " + call
-}
-
-// typeArguments are the type parameters of a generic function, as arguments.
-func typeArguments(d *ast.FuncDecl) string {
-	if d.Type.TypeParams == nil {
-		return ""
-	}
-	var names []string
-	for _, field := range d.Type.TypeParams.List {
-		for _, name := range field.Names {
-			names = append(names, name.Name)
-		}
-	}
-	return "[" + strings.Join(names, ", ") + "]"
 }
 
 // switchName is the name under which an instrumented file imports switchDir.

@@ -25,7 +25,7 @@
 // survives, and when one that is said to survive is killed.
 //
 // With -judge the random Jobs and the other comparisons are asked for each mutant
-// of the packages backoff, job and sim, also where the root's tests have killed
+// of the packages backoff and job, also where the root's tests have killed
 // it: the share that they find is the strength of the judge.
 //
 // That each row still applies to the source is an ordinary test of this package.
@@ -59,7 +59,7 @@ func run() error {
 		part    = flag.String("shard", "1/1", "play only the `I/N`-th part")
 		workers = flag.Int("workers", runtime.NumCPU(), "how many mutants to play at once")
 		noJudge = flag.Bool("root", false, "ask only the tests of the root module")
-		judge   = flag.Bool("judge", false, "ask internal/conformance for each mutant of backoff, job and sim")
+		judge   = flag.Bool("judge", false, "ask internal/conformance for each mutant of backoff and job")
 		keep    = flag.Bool("keep", false, "keep the instrumented copy, and say where it is")
 	)
 	flag.Parse()

@@ -33,9 +33,8 @@ var table = slices.Concat(
 	backoffMutants,
 	jobEndMutants, jobPodMutants, jobIndexMutants, jobStatusMutants, jobObjectMutants,
 	podMutants, kubeletMutants, stopMutants, schedulingMutants,
-	controllerMutants, clusterMutants, workloadMutants,
-	cronJobRulesMutants, cronJobControlMutants, cachesMutants,
-	manifestMutants, kubectlMutants, oddsMutants,
+	cronJobMutants,
+	workloadMutants, manifestMutants, kubectlMutants, oddsMutants,
 )
 
 // short is how many mutants the short round plays.

@@ -31,7 +31,7 @@ type options struct {
 }
 
 // judgedDirs are the packages whose rules the judge compares.
-var judgedDirs = []string{"backoff", "job", "sim"}
+var judgedDirs = []string{"backoff", "job"}
 
 // kill runs the tests that see a mutant until one fails.
 func (s *suite) kill(m numbered, o options) result {

@@ -220,4 +220,10 @@ var jobEndMutants = []mutant{
 		old: "n > 0 &&", new: "n < 0 &&",
 		why: "the sync goes by the pods as they were before its calls (canRemoveFinalizer)",
 	},
+	{
+		name: "a pod is history although its finalizer is still on",
+		file: "job/finished.go", in: "Job.IsHistory",
+		old: "!p.IsTerminal() || p.HasFinalizer(TrackingFinalizer)", new: "p.Status.Phase != pod.Failed",
+		why: "a pod is looked at until it is counted",
+	},
 }

@@ -188,12 +188,6 @@ var kubeletMutants = []mutant{
 		why: "it is allowed for none (ValidateContainerStateTransition)",
 	},
 	{
-		name: "the status of a pod is stored without a check",
-		file: "sim/kinds.go", in: "podStrategy",
-		old: "pod.ValidateStatusUpdate", new: "nil",
-		why: "the API server checks it, whoever writes it (podStatusStrategy.ValidateUpdate)",
-	},
-	{
 		name: "a terminal phase shows while containers run",
 		file: "pod/kubelet/status.go", in: "podSync.write",
 		old: "case isTerminal && !s.ended:", new: "case isTerminal && !s.ended && !s.overdue:",

@@ -105,12 +105,6 @@ var stopMutants = []mutant{
 		why: "it gives all of it again (SyncTerminatingPod)",
 	},
 	{
-		name: "an eviction outlives its kubelet",
-		file: "sim/reboot.go", in: "kubelets.restart",
-		old: "w.eviction, w.restarts = nil, w.restarts+1", new: "w.restarts++",
-		why: "it is in memory until the containers have ended (mergePodStatus)",
-	},
-	{
 		name: "with the cadence a retry is up to twice as late",
 		file: "pod/kubelet/cadence.go", in: "Cadence.RetryAfter",
 		old: "wait / 2 *", new: "wait *",

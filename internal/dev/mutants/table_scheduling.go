@@ -98,4 +98,56 @@ var schedulingMutants = []mutant{
 		old: "if cpu != memory {", new: "if cpu == memory && cpu == QOSBurstable {",
 		why: "cpu and memory, of every container (ComputePodQOS)",
 	},
+	{
+		name: "a sidecar requests nothing once the pod runs",
+		file: "pod/requests.go", in: "Spec.Requests",
+		old: "total.add(c.Resources.Requests)", new: "_ = total",
+		why: "it runs beside the containers (PodRequests, KEP-753)",
+	},
+	{
+		name: "the requests of init containers do not count",
+		file: "pod/requests.go", in: "Spec.Requests",
+		old: "total.raise(most)", new: "_ = most",
+		why: "the greater one of them and of the containers counts (PodRequests)",
+	},
+
+	// Pods that wait for a node.
+	{
+		name: "a pod that waits never says what has become of the nodes",
+		file: "internal/k8s/unschedulable/unschedulable.go", in: "Pods.Outdate",
+		old: "len(w.waiting) > 0", new: "false",
+		why: "when a pod leaves, all are tried that were refused for want of room (isSchedulableAfterAssignedPodDelete)",
+	},
+	{
+		name: "of two pods that wait the older one comes first, whatever their priority",
+		file: "internal/k8s/unschedulable/unschedulable.go", in: "Pods.Add",
+		old: "w.waiting[i-1].Priority < r.Priority", new: "w.waiting[i-1].Priority < -1<<31",
+		why: "the more important one (PrioritySort)",
+	},
+
+	// Evictions after the loss of nodes.
+	{
+		name: "the pods of a cluster of which all nodes are lost are evicted",
+		file: "internal/k8s/outage/outage.go", in: "stateOf",
+		old: "silent > 0 && silent == all", new: "false",
+		why: "it may be the control plane that is cut off (nodelifecycle: handleDisruption)",
+	},
+	{
+		name: "most nodes may be lost at once without a pause of the evictions",
+		file: "internal/k8s/outage/outage.go", in: "stateOf",
+		old: "silent >= unhealthyNodes && silent*100 >= unhealthyPercent*all", new: "false",
+		why: "from 55 % on a small cluster evicts no more (--unhealthy-zone-threshold)",
+	},
+	{
+		name: "nodes that are lost at once are tainted at once",
+		file: "internal/k8s/outage/outage.go", in: "zone.takeTurn",
+		old: "z.next > now", new: "z.next == Never",
+		why: "one in ten seconds (--node-eviction-rate)",
+	},
+	{
+		name: "a node that has waited for its taint has it as soon as the others are back",
+		file: "internal/k8s/outage/outage.go", in: "zone.limit",
+		old: "z.next = now + to", new: "z.next = now",
+		why: "the new limiter begins without a token (SwapLimiter)",
+	},
 }
