@@ -1,0 +1,168 @@
+package store
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+)
+
+// A Table holds the objects of one kind. T is the object's struct type, such as job.Job.
+type Table[T any] struct {
+	kind *Kind
+	// revision points to the store's counter. It is nil in a replica.
+	revision *int64
+	rows     map[string]*Row[T]
+	// order lists the rows in creation order. It includes as many removed rows as stale says.
+	order []*Row[T]
+	stale int
+	// retained is a ring of up to retain removed rows, with the oldest at next.
+	retained     []*Row[T]
+	next, retain int
+	// archive is nil if the table keeps all objects in full. spare holds the memory of archived
+	// objects for reuse.
+	archive archive[T]
+	spare   []*T
+	// source is the table that a replica follows, or the table itself.
+	source      *Table[T]
+	attachments int
+
+	subscribers []func(Change[T])
+	onForget    func(*Row[T])
+	before      T // the object before the change in progress
+	notifying   bool
+}
+
+// A ChangeType says whether an object was added, modified or deleted.
+type ChangeType uint8
+
+// These are the types of change.
+const (
+	Added ChangeType = iota
+	Modified
+	Deleted
+)
+
+// A Change describes one revision of an object.
+type Change[T any] struct {
+	// Type is the type of the change, and Row holds the object after it.
+	Type ChangeType
+	Row  *Row[T]
+	// Old is the object before the change, or nil if it was added. It is valid only during the
+	// call of the subscriber.
+	Old *T
+}
+
+func (t *Table[T]) init(kind *Kind, revision *int64, retain int) {
+	t.kind, t.revision, t.retain, t.source = kind, revision, retain, t
+	t.subscribers = make([]func(Change[T]), 0, 12)
+}
+
+// Kind returns the kind of the table's objects.
+func (t *Table[T]) Kind() *Kind { return t.kind }
+
+// Len returns the number of objects.
+func (t *Table[T]) Len() int { return len(t.rows) }
+
+// Subscribe arranges for f to be called for every change. Subscribers are called in the order in
+// which they subscribed. They may schedule tasks, but must not change an object.
+func (t *Table[T]) Subscribe(f func(Change[T])) { t.subscribers = append(t.subscribers, f) }
+
+// OnForget sets the function that is called when a removed row is no longer retained.
+func (t *Table[T]) OnForget(f func(*Row[T])) { t.onForget = f }
+
+// Find returns the row of the named object, or nil if there is none.
+func (t *Table[T]) Find(namespace, name string) *Row[T] {
+	return t.rows[Key{namespace, name}.String()]
+}
+
+// FindRetained is like Find, but falls back to the most recently removed row of that name.
+func (t *Table[T]) FindRetained(namespace, name string) *Row[T] {
+	found := t.Find(namespace, name)
+	if found != nil {
+		return found
+	}
+	for r := range t.Retained {
+		if m := r.Meta(); m.Namespace == cmp.Or(namespace, DefaultNamespace) && m.Name == name {
+			found = r
+		}
+	}
+	return found
+}
+
+// All yields the rows of a namespace in creation order. An empty namespace means all namespaces.
+// It skips rows that are removed during the iteration.
+func (t *Table[T]) All(namespace string) iter.Seq[*Row[T]] {
+	return func(yield func(*Row[T]) bool) {
+		for _, r := range t.order {
+			if !r.removed && (namespace == "" || namespace == r.Namespace()) && !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+// Retained yields the removed rows that the table retains, in the order of removal.
+func (t *Table[T]) Retained(yield func(*Row[T]) bool) {
+	for i := range t.retained {
+		if !yield(t.retained[(t.next+i)%len(t.retained)]) {
+			return
+		}
+	}
+}
+
+func (t *Table[T]) notify(typ ChangeType, r *Row[T], old *T) {
+	if t.notifying {
+		panic("sim: a subscriber of " + t.kind.Name + " has asked for a change")
+	}
+	t.notifying = true
+	defer func() { t.notifying = false }()
+	if t.revision != nil {
+		*t.revision++
+		r.revision = *t.revision
+	}
+	for _, f := range t.subscribers {
+		f(Change[T]{typ, r, old})
+	}
+}
+
+func (t *Table[T]) add(r *Row[T]) {
+	if t.rows == nil {
+		t.rows = map[string]*Row[T]{}
+	}
+	t.rows[r.Key().String()] = r
+	if len(t.order) == cap(t.order) { // append would grow a long list by only a quarter
+		t.order = slices.Grow(t.order, max(8, len(t.order)))
+	}
+	t.order = append(t.order, r)
+	t.notify(Added, r, nil)
+}
+
+// remove takes the row out of the table. t.before must hold the old object.
+func (t *Table[T]) remove(r *Row[T]) {
+	delete(t.rows, r.Key().String())
+	r.removed = true
+	t.stale++
+	if t.stale > 64 && t.stale > len(t.order)/8 {
+		t.order = slices.DeleteFunc(t.order, (*Row[T]).Removed)
+		t.stale = 0
+	}
+	forgotten := t.keep(r)
+	t.notify(Deleted, r, &t.before)
+	if forgotten != nil && t.onForget != nil {
+		t.onForget(forgotten)
+	}
+}
+
+// keep retains a removed row. It returns the row that no longer fits, or nil.
+func (t *Table[T]) keep(r *Row[T]) (forgotten *Row[T]) {
+	if t.retain <= 0 {
+		return r
+	}
+	if len(t.retained) < t.retain {
+		t.retained = append(t.retained, r)
+		return nil
+	}
+	forgotten, t.retained[t.next] = t.retained[t.next], r
+	t.next = (t.next + 1) % len(t.retained)
+	return forgotten
+}
