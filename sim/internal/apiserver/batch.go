@@ -1,0 +1,154 @@
+package apiserver
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/errlist"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// Create stores copies of the user's objects and returns their rows. If any object is rejected, it
+// stores none.
+func (s *Server) Create(objects []jobsim.Object) ([]store.AnyRow, error) {
+	return s.create(&batch{}, objects)
+}
+
+// DryRunCreate returns the objects as Create would store them.
+func (s *Server) DryRunCreate(objects []jobsim.Object) ([]jobsim.Object, error) {
+	rows, err := s.admitAll(&batch{}, objects)
+	if err != nil {
+		return nil, err
+	}
+	previews := make([]jobsim.Object, len(rows))
+	for i, r := range rows {
+		previews[i] = s.resourceOf(r.Kind().Name).preview(r)
+	}
+	return previews, nil
+}
+
+// Import is like Create for one object, but keeps its UID, creationTimestamp and status.
+func (s *Server) Import(o jobsim.Object) (store.AnyRow, error) {
+	rows, err := s.create(&batch{imports: true}, []jobsim.Object{o})
+	if err != nil {
+		return nil, err
+	}
+	r := rows[0]
+	s.resourceOf(r.Kind().Name).importStatus(r, o)
+	if p, ok := r.(*store.Pod); ok {
+		s.opts.Imports.AddPod(p)
+	}
+	return r, nil
+}
+
+func (s *Server) create(b *batch, objects []jobsim.Object) ([]store.AnyRow, error) {
+	rows, err := s.admitAll(b, objects)
+	if err != nil {
+		return nil, err
+	}
+	var errs errlist.List
+	for _, r := range rows {
+		errs.Add(s.resourceOf(r.Kind().Name).commit(r))
+	}
+	return rows, errs.Err()
+}
+
+// admitAll returns a new row for each object, or the errors of all objects that would be rejected.
+func (s *Server) admitAll(b *batch, objects []jobsim.Object) ([]store.AnyRow, error) {
+	rows := make([]store.AnyRow, len(objects))
+	var errs errlist.List
+	for i, o := range objects {
+		b.last = i == len(objects)-1
+		res, err := s.resourceFor(o)
+		if err == nil {
+			rows[i], err = res.admit(b, o)
+		}
+		errs.Add(err)
+	}
+	return rows, errs.Err()
+}
+
+func (res *resource[T]) admit(b *batch, given jobsim.Object) (store.AnyRow, error) {
+	s, r := res.server, res.writer.NewRow(any(given).(*T))
+	clone.Detach(r.Get())
+	res.prepare(r.Get(), b)
+	if err := cmp.Or(res.validate(r.Get()), s.opts.Guard.CheckWrite()); err != nil {
+		return nil, err
+	}
+	id := objectID{res.kind(), r.Namespace(), r.Name()}
+	if err := (Creation{Row: r, Ahead: b.counts[id.scope()], server: s}).admit(res.table()); err != nil {
+		return nil, err
+	}
+	if b.has(id) {
+		return nil, AlreadyExists(id.kind.Resource, id.name, false)
+	}
+	if b.imports {
+		if err := s.checkImport(given); err != nil {
+			return nil, err
+		}
+	}
+	b.add(id)
+	return r, nil
+}
+
+func (res *resource[T]) commit(r store.AnyRow) error {
+	return execute(res.server, creation[T]{res: res, row: r.(*store.Row[T]), warn: res.server.OnWarning != nil})
+}
+
+func (res *resource[T]) preview(r store.AnyRow) jobsim.Object {
+	o := r.(*store.Row[T]).Get()
+	res.strategy.setDefaults(o) // as in creation.Execute
+	return store.AsObject(o)
+}
+
+// checkImport rejects an object with which the simulation could not continue.
+func (s *Server) checkImport(o jobsim.Object) error {
+	if m := o.GetObjectMeta(); s.opts.Imports.HasUID(m.UID) {
+		return fmt.Errorf("sim: %s: metadata.uid %q is that of another object: give each its own, or none", m.Name, m.UID)
+	}
+	// A Job that starts in the future could not finish now, because its completionTime would be
+	// before its startTime.
+	j, isJob := o.(*job.Job)
+	now := s.opts.Loop.Now()
+	if !isJob || j.Status.StartTime == nil || !j.Status.StartTime.After(now) || j.Status.Finished() {
+		return nil
+	}
+	return fmt.Errorf("sim: Job %s: status.startTime %s is after the cluster's present, %s: set Config.Start to that time or a later one",
+		j.Name, j.Status.StartTime.UTC().Format(time.RFC3339Nano), now.UTC().Format(time.RFC3339Nano))
+}
+
+// A batch tracks the objects that one call of Create has admitted so far.
+type batch struct {
+	imports bool // objects keep their UID and creationTimestamp
+	last    bool // no object follows the current one, so it need not be tracked
+	// counts has an entry for each admitted object, and the number of objects for each scope.
+	counts map[objectID]int
+	// generated holds the state of name generation for each generateName.
+	generated map[objectID]nameAttempt
+}
+
+type objectID struct {
+	kind            *store.Kind
+	namespace, name string
+}
+
+// scope returns the ID that stands for all objects of the same kind and namespace.
+func (id objectID) scope() objectID { return objectID{id.kind, id.namespace, ""} }
+
+// has reports whether the batch has admitted the object. A nil batch is empty.
+func (b *batch) has(id objectID) bool { return b != nil && b.counts[id] > 0 }
+
+func (b *batch) add(id objectID) {
+	if b.last {
+		return
+	}
+	if b.counts == nil {
+		b.counts = map[objectID]int{}
+	}
+	b.counts[id]++
+	b.counts[id.scope()]++
+}

@@ -1,0 +1,138 @@
+package apiserver
+
+import (
+	"cmp"
+	"errors"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// A Fault makes some requests of components fail. Its fields are documented at sim.Fault.
+type Fault struct {
+	Component   string
+	Verb        Verb
+	Kind        string
+	From, Until time.Duration
+	First, Last int
+	Chance      workload.Probability
+	Lasting     time.Duration
+	Failure     Failure
+	Down        time.Duration
+}
+
+// A Failure is the way in which a request fails. The values are those of sim.Failure. The empty
+// Failure means that the connection is refused.
+type Failure string
+
+const (
+	failConflict    Failure = "conflict"
+	failTimeout     Failure = "timeout"
+	failLateTimeout Failure = "lateTimeout"
+	failCrash       Failure = "crash"
+	failLateCrash   Failure = "lateCrash"
+)
+
+// These are the errors that faults cause.
+var (
+	ErrConnectionRefused = errors.New("connect: connection refused")
+	ErrCrashed           = &APIError{"InternalError", "the process has ended"}
+
+	errTimeout = &APIError{"Timeout", "the server was unable to return a response in the time allotted, but may still be processing the request"}
+)
+
+// faultState is a Fault with its history.
+type faultState struct {
+	Fault
+	random    random.Identity
+	matches   int64
+	outageEnd time.Duration
+}
+
+func newFaults(faults []Fault, seed uint64) []faultState {
+	states := make([]faultState, len(faults))
+	for i, f := range faults {
+		states[i] = faultState{Fault: f, random: random.New(seed).Name("fault").Number(int64(i))}
+	}
+	return states
+}
+
+// fails counts a request if the fault matches it, and reports whether the request fails.
+func (f *faultState) fails(now time.Duration, component string, verb Verb, kind string) bool {
+	if f.Component != "" && f.Component != component || f.Verb != "" && f.Verb != verb || f.Kind != "" && f.Kind != kind {
+		return false
+	}
+	if now < f.From || f.Until > 0 && now >= f.Until {
+		return false
+	}
+	f.matches++
+	if now < f.outageEnd {
+		return true
+	}
+	r := workload.Rand(f.random.Number(f.matches).Source())
+	if f.matches < int64(f.First) || f.Last > 0 && f.matches > int64(f.Last) || f.Chance > 0 && !r.Chance(f.Chance) {
+		return false
+	}
+	f.outageEnd = now + f.Lasting
+	return true
+}
+
+// submitUnreliably submits a request, unless a fault or Intercept prevents that.
+func (c *Client) submitUnreliably(verb Verb, kind *store.Kind, op Operation) error {
+	if c.crashed {
+		return ErrCrashed
+	}
+	var first *Fault
+	for i := range c.server.faults { // every fault counts the requests that it matches
+		if f := &c.server.faults[i]; f.fails(c.server.opts.Loop.Elapsed(), c.name, verb, kind.Name) && first == nil {
+			first = &f.Fault
+		}
+	}
+	if first == nil {
+		return c.intercept(verb, kind, op)
+	}
+	if first.Failure == failLateTimeout || first.Failure == failLateCrash {
+		_ = c.intercept(verb, kind, op) // the response is lost
+	}
+	switch first.Failure {
+	case failConflict:
+		return conflict(kind, op.Target().Name)
+	case failTimeout, failLateTimeout:
+		return errTimeout
+	case failCrash, failLateCrash:
+		c.crash(first.Down)
+		return ErrCrashed
+	}
+	return ErrConnectionRefused
+}
+
+// leaseDuration is how long a new leader waits for the lease of a crashed one (upstream:
+// RecommendedDefaultLeaderElectionConfiguration).
+const leaseDuration = 15 * time.Second
+
+// OnCrash sets the functions that stop the component after a crash and start it again. A component
+// without them must not be the target of a crash.
+func (c *Client) OnCrash(stop, start func()) { c.stop, c.start = stop, start }
+
+// Crashed reports whether the component has crashed and has not started again. All its requests
+// fail during that time.
+func (c *Client) Crashed() bool { return c.crashed }
+
+// BeforeCrash calls f, and lets the requests that f makes through although the component has just
+// crashed. It is for requests that a real component would have sent before the crash.
+func (c *Client) BeforeCrash(f func()) {
+	c.crashed = false
+	f()
+	c.crashed = true
+}
+
+func (c *Client) crash(down time.Duration) {
+	c.crashed = true
+	c.server.opts.Loop.AfterFunc(0, c.stop)
+	c.server.opts.Loop.AfterFunc(cmp.Or(down, leaseDuration), func() {
+		c.crashed = false
+		c.start()
+	})
+}
