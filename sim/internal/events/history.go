@@ -1,0 +1,116 @@
+package events
+
+import (
+	"slices"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// A history holds the state of one object's events, which may outlive the object.
+type history struct {
+	object  subject
+	latest  ID
+	written int32
+	// repeats is nil until the object has a repeated event, or many events.
+	repeats *correlate.Object
+}
+
+// A subject is the object of an event: a row, or a formerObject.
+type subject interface {
+	Kind() *store.Kind
+	Key() store.Key
+	UID() jobsim.UID
+	Removed() bool
+	Version() string
+}
+
+// A formerObject replaces a row that the store no longer retains, so that the events do not keep
+// the whole object in memory.
+type formerObject struct {
+	kind *store.Kind
+	key  store.Key
+	uid  jobsim.UID
+	node string
+}
+
+func (o *formerObject) Kind() *store.Kind { return o.kind }
+func (o *formerObject) Key() store.Key    { return o.key }
+func (o *formerObject) UID() jobsim.UID   { return o.uid }
+func (*formerObject) Removed() bool       { return true }
+func (*formerObject) Version() string     { return "" }
+
+// nodeOf returns the node of a pod, and "" for other objects.
+func nodeOf(s subject) string {
+	switch s := s.(type) {
+	case *store.Pod:
+		return s.Outline().Spec.NodeName
+	case *formerObject:
+		return s.node
+	}
+	return ""
+}
+
+func attach[T any](t *store.Table[T]) store.Attachment[T, history] {
+	a := store.Attach[history](t)
+	t.OnForget(func(r *store.Row[T]) {
+		if h := a.Get(r); h != nil {
+			h.object = &formerObject{r.Kind(), r.Key(), r.UID(), nodeOf(r)}
+		}
+	})
+	return a
+}
+
+func (rec *Recorder) historyOf(r store.AnyRow) (h *history) {
+	r = r.AnyOrigin()
+	switch r := r.(type) {
+	case *store.Job:
+		h = rec.jobs.Of(r)
+	case *store.Pod:
+		h = rec.pods.Of(r)
+	case *store.CronJob:
+		h = rec.cronJobs.Of(r)
+	}
+	if h.object == nil {
+		h.object = r
+	}
+	return h
+}
+
+// fewEvents is how many events an object can have before client-go might aggregate similar ones.
+const fewEvents = correlate.MaxSimilar - 2
+
+// isRepeat reports whether the object has had the same event. It applies only while the object's
+// repeats are not tracked.
+func (rec *Recorder) isRepeat(e *record, note *jobsim.EventNote) bool {
+	for id := e.about.latest; id != 0; {
+		old := rec.at(id)
+		if old.source == e.source && (old.note == e.note || *old.note == *note) {
+			return true
+		}
+		id = old.previous
+	}
+	return false
+}
+
+// trackRepeats starts to track an object's repeats, if it does not already.
+func (rec *Recorder) trackRepeats(h *history) {
+	if h.repeats != nil {
+		return
+	}
+	h.repeats = &correlate.Object{}
+	ids := make([]ID, 0, fewEvents)
+	for id := h.latest; id != 0; id = rec.at(id).previous {
+		ids = append(ids, id)
+	}
+	for _, id := range slices.Backward(ids) {
+		e := rec.at(id)
+		h.repeats.Observe(e.reported(e.note)).Record = int(id)
+	}
+}
+
+// reported returns the event as it was first reported.
+func (e *record) reported(note *jobsim.EventNote) correlate.Event {
+	return correlate.Event{EventNote: *note, Source: e.source.client.Name(), At: e.first}
+}

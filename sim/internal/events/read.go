@@ -1,0 +1,64 @@
+package events
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
+)
+
+// Select yields the events in a namespace for which filter returns true, ordered by first
+// occurrence. An empty namespace means all namespaces, and a nil filter accepts every event. The
+// filter receives a partial event; see sim.Cluster.EventsWhere.
+func (rec *Recorder) Select(namespace string, filter func(*jobsim.Event) bool, yield func(jobsim.Event) bool) {
+	var partial jobsim.Event
+	for n, c := range rec.chunks {
+		for i := 0; c != nil && i < len(c.events); i++ {
+			e := c.at(i)
+			partial = e.partial()
+			visible := (namespace == "" || namespace == partial.Namespace) && !rec.expired(e.last, rec.opts.Loop.Elapsed())
+			if visible && (filter == nil || filter(&partial)) && !yield(rec.event(&e, ID(n*chunkSize+i+1))) {
+				return
+			}
+		}
+	}
+}
+
+// Get returns the event that was passed to [Options.OnWrite].
+func (rec *Recorder) Get(id ID) jobsim.Event {
+	e := rec.at(id)
+	return rec.event(&e, id)
+}
+
+// partial returns the fields of the event that are cheap to compute.
+func (e *record) partial() jobsim.Event {
+	event := jobsim.Event{TypeMeta: Kind.TypeMeta()}
+	kind, key := e.about.object.Kind(), e.about.object.Key()
+	event.Namespace, event.Type, event.Reason, event.Count = key.Namespace, e.note.Type, e.note.Reason, e.count
+	event.InvolvedObject = jobsim.ObjectReference{
+		APIVersion: kind.APIVersion, Kind: kind.Name, Namespace: key.Namespace, Name: key.Name, FieldPath: e.note.FieldPath,
+	}
+	event.Source = jobsim.EventSource{Component: e.source.client.Name(), Host: e.sender().node}
+	if !strings.HasPrefix(e.note.Message, correlate.CombinedPrefix) { // client-go's EventAggregator omits these
+		event.ReportingController, event.ReportingInstance = event.Source.Component, event.Source.Host
+	}
+	return event
+}
+
+func (rec *Recorder) event(e *record, id ID) jobsim.Event {
+	event, start := e.partial(), rec.opts.Loop.Start
+	event.Name = rec.name(e, id)
+	event.Message = strings.Replace(e.note.Message, ObjectName, event.Namespace+"/"+event.InvolvedObject.Name, 1)
+	event.FirstTimestamp, event.LastTimestamp = apitime.Whole(start.Add(e.first)), apitime.Whole(start.Add(e.last))
+	event.CreationTimestamp = event.FirstTimestamp
+	if e.source.style != WithoutUID {
+		event.InvolvedObject.UID = e.about.object.UID()
+	}
+	return event
+}
+
+func (rec *Recorder) name(e *record, id ID) string {
+	return fmt.Sprintf("%s.%x", e.about.object.Key().Name, rec.opts.Loop.Start.Add(e.first).UnixNano()+int64(id))
+}

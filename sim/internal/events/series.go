@@ -1,0 +1,44 @@
+package events
+
+import (
+	"github.com/jobsim/jobsim/internal/k8s/correlate"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+)
+
+// observeSeries is observe for a source with the style [Series].
+//
+// The scheduler's recorder treats a new message about the same revision as a repeat, and drops the
+// message. Whether that happens depends on how often a real scheduler tries, so here a new message
+// is always a new event.
+func (rec *Recorder) observeSeries(e correlate.Event) bool {
+	w, l := &rec.current, rec.opts.Loop
+	series, due := w.about.repeats.Again(e, w.about.object.Version()+" "+e.Message)
+	if due {
+		w.repeat(&series.Entry)
+	} else if !series.IsPlanned {
+		series.IsPlanned = true
+		l.After(series.Wait(l.Elapsed()), &seriesFlush{w.record, series}, 0)
+	}
+	return due
+}
+
+// seriesFlush is the task that writes the count of a series.
+type seriesFlush struct {
+	record record // of one of the repeats
+	series *correlate.Series
+}
+
+func (f *seriesFlush) Fire(uint32) {
+	rec := f.record.source.rec
+	if wait := f.series.Wait(rec.opts.Loop.Elapsed()); wait > 0 { // the event has repeated since
+		rec.opts.Loop.After(wait, f, 0)
+		return
+	}
+	f.series.IsPlanned = false
+	rec.current = write{record: f.record, own: f.series.Note}
+	rec.current.repeat(&f.series.Entry)
+	rec.send() // not retried: if the API server is unreachable, the count is lost
+}
+
+// Prospect says that a run need not wait for the count.
+func (*seriesFlush) Prospect(*loop.Entry) loop.Prospect { return loop.NoEffect }
