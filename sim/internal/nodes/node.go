@@ -1,0 +1,119 @@
+package nodes
+
+import (
+	"maps"
+	"time"
+
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// Spec is the part of a node that the user configures. It has the same fields as sim.Node, which
+// documents them.
+type Spec struct {
+	Name          string
+	Pods          int
+	Allocatable   pod.ResourceList
+	Labels        map[string]string
+	Taints        []pod.Taint
+	Unschedulable bool
+}
+
+// A Node is a machine and its current state. A shallow copy serves as a snapshot of the node before
+// a change.
+type Node struct {
+	Spec
+
+	// Lost is set while the node is disconnected from the API server.
+	Lost bool
+	// Unreachable is set once the control plane has noticed that the node is lost. The node then
+	// has the unreachable taint with the effect NoSchedule. Evicting is set if it also has that
+	// taint with the effect NoExecute.
+	Unreachable, Evicting bool
+	// OutOfService is set if the node has the out-of-service taint.
+	OutOfService bool
+	// Pressure is what the kubelet has observed, and Reported is what the API server knows of it.
+	Pressure, Reported Pressure
+
+	created   time.Time
+	podCount  int
+	placed    []*store.Pod // only if Options.HasPriorities is set
+	resources []Resource   // the limited ones
+	// allLabels caches the result of labels. If labelsCount is false, the node is assumed to have
+	// every other label too.
+	allLabels   map[string]string
+	labelsCount bool
+}
+
+// PodCount returns the number of non-terminated pods on the node.
+func (n *Node) PodCount() int { return n.podCount }
+
+// Placed returns the non-terminated pods on the node in the order of their arrival. It returns nil
+// unless [Options.HasPriorities] is set. The caller must not modify the slice.
+func (n *Node) Placed() []*store.Pod { return n.placed }
+
+// hostnameLabel is a label that every node has.
+const hostnameLabel = "kubernetes.io/hostname"
+
+// labels returns all labels of the node, including the defaults (upstream: labelReconcileInfo).
+func (n *Node) labels() map[string]string {
+	all := map[string]string{"kubernetes.io/arch": "amd64", hostnameLabel: n.Name, "kubernetes.io/os": "linux"}
+	maps.Copy(all, n.Labels)
+	for _, name := range []string{"arch", "os"} {
+		all["beta.kubernetes.io/"+name] = all["kubernetes.io/"+name]
+	}
+	return all
+}
+
+// Zone returns a key for the node's region and zone (upstream: GetZoneKey).
+func (n *Node) Zone() string {
+	key := ""
+	for _, part := range []string{"region", "zone"} {
+		value, ok := n.Labels["failure-domain.beta.kubernetes.io/"+part]
+		if !ok {
+			value = n.Labels["topology.kubernetes.io/"+part]
+		}
+		key += value + "/"
+	}
+	return key
+}
+
+// Matches reports whether the node satisfies the pod's node selector and required node affinity
+// (upstream: the NodeAffinity plugin).
+func (n *Node) Matches(p *pod.Pod) bool {
+	spec := &p.Spec
+	if spec.NodeSelector == nil && spec.Affinity == nil {
+		return true
+	}
+	if n.allLabels == nil {
+		n.allLabels = n.labels()
+	}
+	if !n.labelsCount {
+		spec = n.withoutAssumedLabels(spec)
+	}
+	return spec.SelectsNode(n.Name, n.allLabels)
+}
+
+// withoutAssumedLabels returns the pod's requirements for the labels that the node really has.
+func (n *Node) withoutAssumedLabels(spec *pod.Spec) *pod.Spec {
+	isAssumed := func(key string) bool { _, ok := n.allLabels[key]; return !ok }
+	labels := maps.Clone(spec.NodeSelector)
+	maps.DeleteFunc(labels, func(key, _ string) bool { return isAssumed(key) })
+	if spec.Affinity == nil || spec.Affinity.NodeAffinity == nil || spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
+		return &pod.Spec{NodeSelector: labels}
+	}
+	var terms []pod.NodeSelectorTerm
+	for _, term := range spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
+		var expressions []pod.NodeSelectorRequirement
+		for _, r := range term.MatchExpressions {
+			if isAssumed(r.Key) {
+				r = pod.NodeSelectorRequirement{Key: hostnameLabel, Operator: pod.NodeSelectorExists} // always true
+			}
+			expressions = append(expressions, r)
+		}
+		terms = append(terms, pod.NodeSelectorTerm{MatchExpressions: expressions, MatchFields: term.MatchFields})
+	}
+	return &pod.Spec{NodeSelector: labels, Affinity: &pod.Affinity{NodeAffinity: &pod.NodeAffinity{
+		RequiredDuringSchedulingIgnoredDuringExecution: &pod.NodeSelector{NodeSelectorTerms: terms},
+	}}}
+}

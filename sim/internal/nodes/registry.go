@@ -1,0 +1,176 @@
+// Package nodes holds the nodes of a simulated cluster.
+//
+// The [Registry] owns the list of nodes, their capacity, and which pod is on which node. A [Node]
+// answers questions about its labels, taints and free capacity. The scheduler, the kubelets, the
+// node lifecycle controller and the pod garbage collector all read the Registry.
+//
+// The package uses the store's table of pods.
+package nodes
+
+import (
+	"iter"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// Options are the dependencies and settings of a [Registry].
+type Options struct {
+	// Pods is the store's table of pods.
+	Pods *store.Table[pod.Pod]
+	// HasPriorities is set if pods can differ in priority. The Registry then lists the pods of each
+	// node, for preemption.
+	HasPriorities bool
+}
+
+// A Registry holds the nodes.
+type Registry struct {
+	opts      Options
+	list      []*Node
+	placement store.Attachment[pod.Pod, Node]
+	// extended holds the extended resources that any node has ever listed, without amounts.
+	extended pod.ResourceList
+	labelled bool // some node has had labels of its own
+	limited  bool
+	// cached is the latest result of Demand, identified by the pod's first containers.
+	cached struct {
+		containers [2]*pod.Container
+		demand     Demand
+	}
+}
+
+// NewRegistry returns a Registry without nodes.
+func NewRegistry(opts Options) *Registry {
+	return &Registry{opts: opts, placement: store.Attach[Node](opts.Pods)}
+}
+
+// All returns the nodes in the order in which they were added. The caller must not modify the
+// slice.
+func (g *Registry) All() []*Node { return g.list }
+
+// Find returns the named node, or nil if there is none.
+func (g *Registry) Find(name string) *Node {
+	if i := slices.IndexFunc(g.list, func(n *Node) bool { return n.Name == name }); i >= 0 {
+		return g.list[i]
+	}
+	return nil
+}
+
+// Add adds a node with a copy of the spec. The caller must call Recompute afterwards.
+func (g *Registry) Add(spec Spec, created time.Time) *Node {
+	n := &Node{Spec: spec, created: created}
+	clone.Detach(&n.Spec)
+	g.list = append(g.list, n)
+	return n
+}
+
+// Remove removes a node. Its pods are then on no node, although their nodeName stays.
+func (g *Registry) Remove(n *Node) {
+	g.list = slices.DeleteFunc(g.list, func(other *Node) bool { return other == n })
+	for r := range g.PodsOn(n) {
+		g.placement.Set(r, nil)
+	}
+	g.Recompute()
+}
+
+// PodsOn yields the pods that are bound to the node, oldest first. That includes terminated pods.
+func (g *Registry) PodsOn(n *Node) iter.Seq[*store.Pod] { return store.PodsOn(g.opts.Pods, n.Name) }
+
+// NodeOf returns the node on which the pod takes up capacity. It returns nil if the pod is not
+// bound, has terminated or has lost its node, and for a row of a lagging view.
+func (g *Registry) NodeOf(r *store.Pod) *Node { return g.placement.Get(r) }
+
+// Place counts a pod on a node.
+func (g *Registry) Place(r *store.Pod, n *Node) {
+	g.placement.Set(r, n)
+	n.Count(g.Demand(r.Get()), 1)
+	if g.opts.HasPriorities {
+		n.placed = append(n.placed, r)
+	}
+}
+
+// Unplace stops counting a pod on its node, and returns that node.
+func (g *Registry) Unplace(r *store.Pod) *Node {
+	n := g.placement.Get(r)
+	g.placement.Set(r, nil)
+	n.Count(g.Demand(r.Get()), -1)
+	if i := slices.Index(n.placed, r); i >= 0 {
+		n.placed = slices.Delete(n.placed, i, i+1)
+	}
+	return n
+}
+
+// PodsDiffer reports whether pods can differ in size or priority. If it is false, each pod only
+// takes one of a node's places.
+func (g *Registry) PodsDiffer() bool { return g.limited || g.opts.HasPriorities }
+
+// Recompute updates the capacity and labels of all nodes. It must be called after a node's Spec has
+// changed.
+//
+// A node depends on all others, including removed ones. Once any node lists an extended resource,
+// nodes that omit it have none. Once any node has labels, the labels of all nodes count.
+func (g *Registry) Recompute() {
+	for _, n := range g.list {
+		g.labelled = g.labelled || len(n.Labels) > 0
+		for name := range n.Allocatable {
+			if !slices.Contains(StandardResources, name) {
+				if g.extended == nil {
+					g.extended = pod.ResourceList{}
+				}
+				g.extended[name] = ""
+			}
+		}
+	}
+	g.limited = false
+	for _, n := range g.list {
+		n.allLabels, n.labelsCount, n.resources = nil, g.labelled, nil
+		has := n.Allocatable
+		if len(g.extended) > 0 {
+			has = maps.Clone(g.extended)
+			maps.Copy(has, n.Allocatable)
+		}
+		for _, name := range field.Keys(has) {
+			n.resources = append(n.resources, Resource{Name: name, Allocatable: amountOf(name, has[name])})
+		}
+		g.limited = g.limited || len(has) > 0
+	}
+	if !g.limited {
+		return
+	}
+	for r := range g.opts.Pods.All("") {
+		if n := g.NodeOf(r); n != nil {
+			n.request(g.Demand(r.Get()), 1)
+		}
+	}
+}
+
+// Demand returns the resources that a pod requests, or nil if [Registry.PodsDiffer] is false. The
+// pods of a Job share their containers, so the previous result can usually be reused.
+func (g *Registry) Demand(p *pod.Pod) Demand {
+	if !g.PodsDiffer() {
+		return nil
+	}
+	containers := [2]*pod.Container{first(p.Spec.InitContainers), first(p.Spec.Containers)}
+	if g.cached.containers != containers {
+		g.cached.containers, g.cached.demand = containers, nil
+		list := p.Spec.Requests()
+		for _, name := range field.Keys(list) {
+			if amount := amountOf(name, list[name]); amount > 0 {
+				g.cached.demand = append(g.cached.demand, request{name, amount})
+			}
+		}
+	}
+	return g.cached.demand
+}
+
+func first(containers []pod.Container) *pod.Container {
+	if len(containers) == 0 {
+		return nil
+	}
+	return &containers[0]
+}
