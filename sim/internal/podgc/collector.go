@@ -1,0 +1,143 @@
+// Package podgc is the pod garbage collector of a simulated cluster (upstream:
+// pkg/controller/podgc).
+//
+// The [Collector] owns the cleanup of pods that no kubelet will finish: terminating pods that were
+// never scheduled, and pods whose node is gone or shut down. It also limits the number of
+// terminated pods. It uses the event loop, a view of the store, the nodes and an API client.
+package podgc
+
+import (
+	"errors"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// checkPeriod is the time between checks, counted from the start of the cluster (upstream: podgc's
+// gcCheckPeriod).
+const checkPeriod = 20 * time.Second
+
+// Options are the dependencies and settings of a [Collector].
+type Options struct {
+	// Loop runs the collector's work.
+	Loop *loop.Loop
+	// View is the collector's view of the store.
+	View store.View
+	// Nodes holds the cluster's nodes.
+	Nodes *nodes.Registry
+	// Client makes the collector's requests.
+	Client *apiserver.Client
+	// Threshold is the number of terminated pods to keep. If it is negative, all are kept.
+	Threshold int
+}
+
+// A Collector is the pod garbage collector.
+type Collector struct {
+	opts          Options
+	checks        loop.WorkQueue[struct{}]
+	missingNodes  loop.WorkQueue[string]
+	shutDownNodes loop.WorkQueue[*nodes.Node]
+	// unscheduled lists the pods that the next check marks as Failed. listed holds the same pods.
+	unscheduled []*store.Pod
+	listed      map[*store.Pod]bool
+	// terminated is nil until a check finds more pods than the threshold.
+	terminated *terminatedPods
+}
+
+// New returns a Collector that is subscribed to the pods of the view.
+func New(opts Options) *Collector {
+	c := &Collector{opts: opts}
+	c.checks = loop.NewWorkQueue(opts.Loop, retryAtNextCheck, c.check)
+	c.missingNodes = loop.NewWorkQueue(opts.Loop, retryAfterQuarantine, c.syncMissingNode)
+	c.shutDownNodes = loop.NewWorkQueue(opts.Loop, retryAtNextCheck, c.syncShutDownNode)
+	opts.View.Pods.Subscribe(c.podChanged)
+	return c
+}
+
+var retryAtNextCheck, retryAfterQuarantine = loop.Every(checkPeriod), loop.Every(quarantine)
+
+// untilCheck returns the time until the next check, which is always positive.
+func (c *Collector) untilCheck() time.Duration {
+	return checkPeriod - c.opts.Loop.Elapsed()%checkPeriod
+}
+
+func (c *Collector) podChanged(change store.Change[pod.Pod]) {
+	r := change.Row
+	if c.terminated != nil {
+		c.terminated.update(r)
+	}
+	if c.mayExceedThreshold() && r.Outline().IsTerminal() {
+		c.checks.AddAfter(struct{}{}, c.untilCheck())
+	}
+	switch node := c.opts.Nodes.NodeOf(r); {
+	case change.Type == store.Added && c.isOrphaned(r.Get()):
+		c.quarantineNodeOf(r)
+	case change.Type != store.Modified || r.Get().DeletionTimestamp == nil:
+	case node != nil:
+		c.NodeChanged(node)
+	case isUnscheduledTerminating(r) && len(r.Get().Finalizers) > 0:
+		c.addUnscheduled(r)
+		c.checks.AddAfter(struct{}{}, c.untilCheck())
+	}
+}
+
+func (c *Collector) addUnscheduled(r *store.Pod) {
+	if c.listed == nil {
+		c.listed = map[*store.Pod]bool{}
+	}
+	if !c.listed[r] {
+		c.unscheduled, c.listed[r] = append(c.unscheduled, r), true
+	}
+}
+
+// check deletes excess terminated pods and marks unscheduled terminating pods as Failed. If a
+// request fails, the next check repeats it.
+func (c *Collector) check(struct{}) error {
+	unscheduled := c.unscheduled
+	c.unscheduled = nil
+	clear(c.listed)
+	errs := c.deleteTerminated()
+	for _, r := range unscheduled {
+		if err := c.failUnscheduled(r); err != nil {
+			c.addUnscheduled(r)
+			errs = append(errs, err)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// failUnscheduled marks a terminating pod without a node as Failed, because no kubelet will do so.
+// A Job that replaces only failed pods waits for this (upstream: gcUnscheduledTerminating).
+func (c *Collector) failUnscheduled(r *store.Pod) error {
+	if r.Removed() || !isUnscheduledTerminating(r) {
+		return nil
+	}
+	return apiserver.IgnoreNotFound(c.opts.Client.FailPod(r, nil))
+}
+
+func isUnscheduledTerminating(r *store.Pod) bool {
+	return r.Get().IsTerminating() && r.Get().Spec.NodeName == ""
+}
+
+// forceDelete deletes a pod without a grace period. If the pod has not terminated, it first marks
+// the pod as Failed and, unless list is nil, replaces its conditions. A missing pod is not an error
+// (upstream: markFailedAndDeletePodWithCondition).
+func (c *Collector) forceDelete(r *store.Pod, list []pod.Condition) error {
+	if !r.Get().IsTerminal() {
+		if err := c.opts.Client.FailPod(r, list); err != nil {
+			return apiserver.IgnoreNotFound(err)
+		}
+	}
+	return apiserver.IgnoreNotFound(c.opts.Client.Delete(r, jobsim.DeleteOptions{GracePeriodSeconds: new(int64)}))
+}
+
+// isForceDeleted reports whether forceDelete has nothing left to do, and only finalizers hold the
+// pod.
+func isForceDeleted(p *pod.Pod) bool {
+	return p.IsTerminal() && p.DeletionTimestamp != nil && *p.DeletionGracePeriodSeconds == 0
+}

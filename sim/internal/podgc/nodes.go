@@ -1,0 +1,85 @@
+package podgc
+
+import (
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/conditions"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/errlist"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// quarantine is the time from the check that finds a node missing to the deletion of its pods
+// (upstream: podgc's quarantineTime).
+const quarantine = 40 * time.Second
+
+// isOrphaned reports whether the pod is bound to a node that does not exist.
+func (c *Collector) isOrphaned(p *pod.Pod) bool {
+	return p.Spec.NodeName != "" && c.opts.Nodes.Find(p.Spec.NodeName) == nil
+}
+
+// quarantineNodeOf starts the quarantine of the pod's node at the next check, if the pod still
+// exists then.
+func (c *Collector) quarantineNodeOf(r *store.Pod) {
+	c.opts.Loop.AfterFunc(c.untilCheck(), func() {
+		if !r.Removed() {
+			c.missingNodes.AddAfter(r.Outline().Spec.NodeName, quarantine)
+		}
+	})
+}
+
+// NodeRemoved schedules the deletion of the pods of a node that no longer exists.
+func (c *Collector) NodeRemoved(name string) {
+	c.missingNodes.AddAfter(name, c.untilCheck()%checkPeriod+quarantine)
+}
+
+// syncMissingNode deletes the pods bound to the named node, unless such a node exists again. If
+// there are pods to delete, the next quarantine starts at once, so a pod that is created later may
+// be deleted sooner.
+func (c *Collector) syncMissingNode(name string) error {
+	if c.opts.Nodes.Find(name) != nil {
+		return nil
+	}
+	var errs errlist.List
+	for _, r := range slices.Collect(store.PodsOn(c.opts.View.Pods, name)) {
+		if isForceDeleted(r.Outline()) {
+			continue
+		}
+		c.missingNodes.AddInBackground(name, quarantine)
+		errs.Add(c.forceDelete(r, c.disruptedConditions(r.Get())))
+	}
+	return errs.Err()
+}
+
+// disruptedConditions returns the conditions for a pod whose node is gone.
+func (c *Collector) disruptedConditions(p *pod.Pod) []pod.Condition {
+	return conditions.With(p.Status.Conditions, pod.Condition{
+		Type: pod.DisruptionTarget, Status: jobsim.ConditionTrue, LastTransitionTime: c.opts.Loop.Timestamp(), ObservedGeneration: p.Generation,
+		Reason: "DeletionByPodGC", Message: "PodGC: node no longer exists",
+	})
+}
+
+// NodeChanged schedules the deletion of the node's terminating pods for the next check, if the node
+// is shut down (upstream: gcTerminating).
+func (c *Collector) NodeChanged(n *nodes.Node) {
+	if n.IsShutDown() {
+		c.shutDownNodes.AddAfter(n, c.untilCheck())
+	}
+}
+
+// syncShutDownNode force-deletes the node's terminating pods if the node is still shut down.
+func (c *Collector) syncShutDownNode(n *nodes.Node) error {
+	if !n.IsShutDown() {
+		return nil
+	}
+	var errs errlist.List
+	for _, r := range slices.Collect(store.PodsOn(c.opts.View.Pods, n.Name)) {
+		if p := r.Outline(); p.DeletionTimestamp != nil && !isForceDeleted(p) {
+			errs.Add(c.forceDelete(r, nil))
+		}
+	}
+	return errs.Err()
+}
