@@ -1,0 +1,195 @@
+// Package quota limits the number of pods in a namespace, like a ResourceQuota with spec.hard.pods.
+//
+// The [Controller] owns the quotas and their usage, and provides the admission plugin that enforces
+// them. It uses the event loop and the store's table of pods.
+package quota
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// syncPeriod is the time between recalculations of all usage, counted from the start of the cluster
+// (kube-controller-manager: --resource-quota-sync-period).
+const syncPeriod = 5 * time.Minute
+
+var retryAtNextSync = loop.Every(syncPeriod)
+
+// Options are the dependencies of a [Controller].
+type Options struct {
+	// Loop runs the periodic recalculation of usage.
+	Loop *loop.Loop
+	// Pods is the store's table of pods.
+	Pods *store.Table[pod.Pod]
+}
+
+// A Controller tracks the usage of quotas.
+type Controller struct {
+	opts   Options
+	quotas []quota
+	// charged is set on the pods that count toward the usage of their namespace, whether or not it
+	// has a quota. An empty struct needs no allocation.
+	charged store.Attachment[pod.Pod, struct{}]
+	// terminating lists the charged pods that are being deleted. None of them expires before
+	// nextExpiry.
+	terminating []*store.Pod
+	nextExpiry  time.Time
+	syncs       loop.WorkQueue[struct{}]
+}
+
+type quota struct {
+	namespace, name string
+	limit, used     int
+}
+
+// New returns a Controller without quotas that is subscribed to the pods.
+func New(opts Options) *Controller {
+	c := &Controller{opts: opts, charged: store.Attach[struct{}](opts.Pods)}
+	c.syncs = loop.NewWorkQueue(opts.Loop, retryAtNextSync, func(struct{}) error {
+		c.releaseExpired("")
+		return nil
+	})
+	opts.Pods.Subscribe(c.podChanged)
+	return c
+}
+
+// Set creates or changes the named quota. A negative number of pods removes it. An empty namespace
+// means the default namespace.
+func (c *Controller) Set(namespace, name string, pods int) {
+	namespace = cmp.Or(namespace, store.DefaultNamespace)
+	if i := slices.IndexFunc(c.quotas, func(q quota) bool { return q.namespace == namespace && q.name == name }); i >= 0 {
+		if c.quotas[i].limit == pods {
+			return // an unchanged quota is not recalculated
+		}
+		c.quotas = slices.Delete(c.quotas, i, i+1)
+	}
+	if pods < 0 {
+		return
+	}
+	c.terminating = slices.DeleteFunc(c.terminating, func(r *store.Pod) bool { return r.Get().Namespace == namespace })
+	used := 0
+	for r := range c.opts.Pods.All(namespace) {
+		if c.isCharged(r) {
+			used++
+			c.trackDeletion(r, nil)
+		}
+	}
+	c.quotas = append(c.quotas, quota{namespace, name, pods, used})
+	c.releaseExpired(namespace)
+}
+
+// IsFull reports whether some quota allows no further pod in the namespace.
+func (c *Controller) IsFull(namespace string) bool {
+	return slices.ContainsFunc(c.quotas, func(q quota) bool { return q.namespace == namespace && q.used >= q.limit })
+}
+
+// Admit is an [apiserver.Admission]. It rejects a pod that would exceed a quota, with the message
+// of the ResourceQuota plugin.
+func (c *Controller) Admit(creation apiserver.Creation) error {
+	r, ok := creation.Row.(*store.Pod)
+	if !ok {
+		return nil
+	}
+	for _, q := range c.quotas {
+		if used := q.used + creation.Ahead; q.namespace == r.Get().Namespace && used >= q.limit {
+			return creation.Forbid(fmt.Sprintf("exceeded quota: %s, requested: pods=1, used: pods=%d, limited: pods=%d", q.name, used, q.limit))
+		}
+	}
+	return nil
+}
+
+func (c *Controller) podChanged(change store.Change[pod.Pod]) {
+	r := change.Row
+	if change.Type == store.Modified && len(c.quotas) > 0 {
+		c.trackDeletion(r, change.Old.DeletionTimestamp)
+	}
+	switch {
+	case change.Type == store.Added:
+		c.setCharged(r, !r.Get().IsTerminal())
+	case change.Type == store.Deleted, c.counts(change.Old) && !c.counts(r.Get()):
+		c.setCharged(r, false)
+		c.releaseExpired(r.Get().Namespace)
+	}
+}
+
+// counts reports whether a pod should count toward a quota (upstream: QuotaV1Pod). A terminating
+// pod no longer counts at the instant of its expiry, because a real controller runs slightly later.
+func (c *Controller) counts(p *pod.Pod) bool {
+	return !p.IsTerminal() && (p.DeletionTimestamp == nil || c.opts.Loop.Now().Before(expiry(p)))
+}
+
+// expiry returns when a terminating pod stops counting: one grace period after it should be gone.
+func expiry(p *pod.Pod) time.Time {
+	return p.DeletionTimestamp.Add(apitime.Seconds(*p.DeletionGracePeriodSeconds))
+}
+
+func (c *Controller) isCharged(r *store.Pod) bool { return c.charged.Get(r) != nil }
+
+// setCharged adds a pod to the usage of its namespace, or removes it.
+func (c *Controller) setCharged(r *store.Pod, charged bool) {
+	if c.isCharged(r) == charged {
+		return
+	}
+	mark, delta := &struct{}{}, 1
+	if !charged {
+		mark, delta = nil, -1
+	}
+	c.charged.Set(r, mark)
+	for i := range c.quotas {
+		if c.quotas[i].namespace == r.Get().Namespace {
+			c.quotas[i].used += delta
+		}
+	}
+}
+
+// trackDeletion notes the expiry of a charged pod if its deletionTimestamp differs from old.
+func (c *Controller) trackDeletion(r *store.Pod, old *time.Time) {
+	at := r.Get().DeletionTimestamp
+	if !c.isCharged(r) || at == nil || old != nil && old.Equal(*at) {
+		return
+	}
+	if e := expiry(r.Get()); len(c.terminating) == 0 || e.Before(c.nextExpiry) {
+		c.nextExpiry = e
+	}
+	if old == nil {
+		c.terminating = append(c.terminating, r)
+	}
+	c.scheduleSync()
+}
+
+// scheduleSync schedules the first periodic recalculation after the next expiry.
+func (c *Controller) scheduleSync() {
+	if len(c.terminating) > 0 {
+		now := c.opts.Loop.Elapsed()
+		due := max(now, c.nextExpiry.Sub(c.opts.Loop.Start))
+		c.syncs.AddAfter(struct{}{}, due-due%syncPeriod+syncPeriod-now)
+	}
+}
+
+// releaseExpired stops counting the expired pods of a namespace, such as pods on a lost node. An
+// empty namespace means all namespaces.
+func (c *Controller) releaseExpired(namespace string) {
+	if len(c.terminating) == 0 || c.opts.Loop.Now().Before(c.nextExpiry) {
+		return
+	}
+	c.terminating = slices.DeleteFunc(c.terminating, func(r *store.Pod) bool {
+		if (namespace == "" || namespace == r.Get().Namespace) && !c.counts(r.Get()) {
+			c.setCharged(r, false)
+		}
+		return !c.isCharged(r)
+	})
+	for i, r := range c.terminating {
+		if e := expiry(r.Get()); i == 0 || e.Before(c.nextExpiry) {
+			c.nextExpiry = e
+		}
+	}
+	c.scheduleSync()
+}
