@@ -1,0 +1,121 @@
+package cronjobcontroller
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// readLive fills o.Reads with the objects for which the controller does not trust its cache.
+func (c *Controller) readLive(r *store.CronJob, o *cronjob.Observation) {
+	if o.Unexpected() {
+		live, err := c.opts.Client.Get(cronjob.Kind, r.Key())
+		if o.Reads.CronJobErr = err; err != nil {
+			return
+		}
+		o.Reads.CronJob = live.(*store.CronJob).Snapshot()
+	}
+	for _, ref := range o.Unseen() {
+		j, err := c.getJob(store.Key{Namespace: ref.Namespace, Name: ref.Name})
+		switch {
+		case err == nil:
+			o.Reads.Jobs = append(o.Reads.Jobs, j)
+		case !apiserver.IsNotFound(err):
+			o.Reads.JobErrs = map[string]error{ref.Name: err}
+			return
+		}
+	}
+}
+
+// execute makes the requests of a plan. It overwrites the elements of plan.Replace with the Jobs
+// that it reads from the API server.
+func (c *Controller) execute(r *store.CronJob, o cronjob.Observation, plan cronjob.Plan) (results cronjob.Results) {
+	for i, j := range plan.Delete {
+		if err := c.deleteJob(j); err != nil {
+			if results.Delete == nil {
+				results.Delete = make([]error, len(plan.Delete))
+			}
+			results.Delete[i] = err
+		}
+	}
+	for i, j := range plan.Replace {
+		live, err := c.replaceJob(j)
+		if live != nil {
+			plan.Replace[i] = live
+		}
+		if err != nil {
+			results.Replace = make([]error, len(plan.Replace))
+			results.Replace[i] = err
+			return results
+		}
+	}
+	if plan.Create != nil {
+		s, generation := c.state.Of(r), c.templateGeneration(o)
+		results.Created, results.CreateErr = c.createJob(plan.Create, generation != 0 && generation == s.validGeneration)
+		if results.CreateErr == nil {
+			s.validGeneration = generation
+		}
+	}
+	return results
+}
+
+// templateGeneration returns the generation of the CronJob from whose template the sync builds a
+// Job, or 0 if that is unknown, as with a user's Reconciler.
+func (c *Controller) templateGeneration(o cronjob.Observation) int64 {
+	if _, builtIn := c.opts.Rules.(cronjob.Controller); !builtIn || o.Reads.CronJob != nil {
+		return 0
+	}
+	return o.CronJob.Generation
+}
+
+func keyOf(j *job.Job) store.Key { return store.Key{Namespace: j.Namespace, Name: j.Name} }
+
+// getJob reads a Job from the API server, bypassing the cache.
+func (c *Controller) getJob(key store.Key) (*job.Job, error) {
+	r, err := c.opts.Client.Get(job.Kind, key)
+	if err != nil {
+		return nil, err
+	}
+	return r.(*store.Job).Snapshot(), nil
+}
+
+// deleteJob deletes whichever Job now has j's name.
+func (c *Controller) deleteJob(j *job.Job) error {
+	return c.opts.Client.DeleteByName(job.Kind, keyOf(j), "", jobsim.DeleteOptions{PropagationPolicy: jobsim.PropagateBackground})
+}
+
+// replaceJob reads, deletes and returns the Job that now has j's name, which need not be j.
+func (c *Controller) replaceJob(j *job.Job) (*job.Job, error) {
+	live, err := c.getJob(keyOf(j))
+	if err != nil {
+		return nil, &cronjob.GetError{Err: err}
+	}
+	return live, c.deleteJob(live)
+}
+
+// createJob creates a Job and returns it as stored. If the name is in use, it returns
+// cronjob.ErrAlreadyExists together with the existing Job, or with nil if it cannot read that Job.
+func (c *Controller) createJob(j *job.Job, knownValid bool) (*job.Job, error) {
+	created, err := c.opts.Client.CreateJob(j, knownValid)
+	if err == nil {
+		created.ReadInto(&c.created)
+		return &c.created, nil
+	}
+	var refused *apiserver.APIError
+	if !errors.As(err, &refused) {
+		return nil, err
+	}
+	switch refused.Reason {
+	case apiserver.ReasonAlreadyExists:
+		existing, _ := c.getJob(keyOf(j))
+		return existing, fmt.Errorf("%w: %w", cronjob.ErrAlreadyExists, err)
+	case apiserver.ReasonNamespaceTerminating:
+		err = fmt.Errorf("%w: %w", cronjob.ErrNamespaceTerminating, err)
+	}
+	return nil, err
+}

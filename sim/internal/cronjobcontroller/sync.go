@@ -1,0 +1,92 @@
+package cronjobcontroller
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+var errSyncFailed = errors.New("a call of the sync failed")
+
+// sync syncs the named CronJob, in the order that cronjob.Plan and cronjob.Outcome specify. If it
+// returns an error, the queue retries the key.
+func (c *Controller) sync(key store.Key) error {
+	r := c.opts.View.CronJobs.Find(key.Namespace, key.Name)
+	if r == nil {
+		return nil
+	}
+	revision, alive := r.Revision(), !c.opts.Client.Crashed()
+	o := c.observation(r)
+	plan := c.opts.Rules.Plan(o)
+	out := c.opts.Rules.Settle(o, plan, c.execute(r, o, plan))
+	c.state.Of(r.Origin()).why.Add(c.opts.Loop.Elapsed(), out.Why, out.Failed)
+	standing := standingOutcome(out)
+	c.state.Of(r).standing = standing
+	for _, observer := range c.observers {
+		observer.synced(r, out.SlotDecision, standing)
+	}
+	if alive && c.opts.Client.Crashed() {
+		c.recordUntilCrash(r, out.Events)
+	} else {
+		c.record(r, out.Events)
+	}
+	if out.Status != nil {
+		if err := c.opts.Client.UpdateCronJobStatus(r, revision, out.Status); err != nil {
+			return err
+		}
+	}
+	if out.Failed {
+		return errSyncFailed
+	}
+	if out.RequeueAfter > 0 {
+		c.queue.AddInBackground(key, out.RequeueAfter)
+	}
+	return nil
+}
+
+// standingOutcome returns the outcome of a sync if no further sync follows, because the outcome
+// then applies to later scheduled times too. Otherwise it returns "".
+func standingOutcome(out cronjob.Outcome) cronjob.SlotOutcome {
+	if out.Failed || out.RequeueAfter > 0 {
+		return ""
+	}
+	return out.SlotDecision.Outcome
+}
+
+// observation returns the input of a sync.
+func (c *Controller) observation(r *store.CronJob) cronjob.Observation {
+	o := cronjob.Observation{Now: c.opts.Loop.Now(), CronJob: r.Get(), Schedule: c.state.Of(r).schedule}
+	c.observed = c.observed[:0]
+	for _, j := range c.byController[r.UID()] {
+		c.observed = append(c.observed, j.Get())
+	}
+	if len(c.observed) > 0 {
+		o.Jobs = c.observed
+	}
+	c.readLive(r, &o)
+	return o
+}
+
+func (c *Controller) record(r *store.CronJob, notes []jobsim.EventNote) {
+	for _, note := range notes {
+		c.opts.Events.Record(r, note)
+	}
+}
+
+// recordUntilCrash records the events that precede the call at which the controller crashed.
+//
+// Kubernetes records each event as the sync reaches it (upstream: deleteJob, syncCronJob), but
+// Settle returns all events after the last call. The events are in order, so the first event that
+// reports the crash as a failed call is the first that the process did not live to record.
+func (c *Controller) recordUntilCrash(r *store.CronJob, notes []jobsim.EventNote) {
+	reportsCrash := func(e jobsim.EventNote) bool { return strings.Contains(e.Message, apiserver.ErrCrashed.Message) }
+	if i := slices.IndexFunc(notes, reportsCrash); i >= 0 {
+		notes = notes[:i]
+	}
+	c.opts.Client.BeforeCrash(func() { c.record(r, notes) })
+}
