@@ -1,0 +1,178 @@
+package slots
+
+import (
+	"iter"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// A follower tracks the slots of one CronJob. To save memory, it stores only the slots that have a
+// Job. It computes the other slots a second time when it yields them, and looks up their outcomes.
+type follower struct {
+	opts     *Options
+	owner    *store.CronJob
+	schedule cronjob.Schedule
+	end      time.Time
+	yield    func(Slot) bool
+	stopped  bool // yield has returned false, or Follow has returned
+	final    bool // the run has ended, so the remaining slots are yielded as they are
+
+	// ahead iterates over the schedule in step with virtual time. upcoming is its next slot, or nil
+	// at the end. skipped counts the slots before upcoming that a clock change skips. Such slots
+	// have no time of their own, so they become due together with upcoming.
+	ahead    func() (cronjob.Slot, bool)
+	upcoming *cronjob.Slot
+	skipped  int
+	// behind iterates over the schedule as slots are yielded. head is its next slot, or nil if that
+	// has not been fetched. due counts the slots that are due and have not been yielded.
+	behind    func() (cronjob.Slot, bool)
+	head      *cronjob.Slot
+	due       int
+	latestDue time.Time
+	outcomes  outcomes
+
+	// jobs lists the slots with a Job that have not been yielded, in order.
+	jobs []*jobSlot
+	// running maps the UID of each unfinished Job to its slot.
+	running map[jobsim.UID]*jobSlot
+	// deleted lists the slots whose unfinished Jobs were deleted at the time deletedAt.
+	deleted   []*jobSlot
+	deletedAt time.Duration
+	cleanups  []func()
+}
+
+// A jobSlot is a slot that has a Job.
+type jobSlot struct {
+	Slot
+	ended bool // the Job has finished or was deleted
+}
+
+// newFollower returns a follower for the slots of a CronJob from now until end.
+func newFollower(opts *Options, r *store.CronJob, end time.Time, yield func(Slot) bool) (*follower, error) {
+	cj := r.Copy()
+	planned, err := opts.Settings.Slots(cj, cronjob.Interval{From: opts.Loop.Now(), To: end})
+	if err != nil {
+		return nil, err
+	}
+	schedule, err := opts.Settings.Schedule(cj)
+	if err != nil {
+		return nil, err
+	}
+	f := &follower{opts: opts, owner: r, schedule: schedule, end: end, running: map[jobsim.UID]*jobSlot{}}
+	f.yield = func(s Slot) bool {
+		s.Namespace, s.CronJob = cj.Namespace, cj.Name
+		return yield(s)
+	}
+	var stopAhead, stopBehind func()
+	f.ahead, stopAhead = iter.Pull(planned)
+	f.behind, stopBehind = iter.Pull(planned)
+	f.cleanups = []func(){stopAhead, stopBehind, f.watch()}
+	f.fetchUpcoming()
+	return f, nil
+}
+
+func (f *follower) close() {
+	f.stopped = true
+	for _, cleanup := range f.cleanups {
+		cleanup()
+	}
+}
+
+// fetchUpcoming finds the next slot of the schedule, before time advances to it.
+func (f *follower) fetchUpcoming() {
+	f.upcoming, f.skipped = nil, 0
+	for f.upcoming == nil {
+		switch s, ok := f.ahead(); {
+		case !ok:
+			return
+		case s.Outcome == cronjob.SlotIsLeftOut:
+			f.skipped++
+		default:
+			f.upcoming = &s
+			f.outcomes.expect(s.Time)
+		}
+	}
+}
+
+// advance marks the upcoming slot as due and fetches the next slot.
+func (f *follower) advance() {
+	f.due += f.skipped + 1
+	f.latestDue = f.upcoming.Time
+	f.fetchUpcoming()
+}
+
+// flush yields slots in order until it reaches a slot whose result may still change.
+func (f *follower) flush() {
+	f.outcomes.catchUp(f.opts.Loop.Now())
+	for !f.stopped {
+		s, ok := f.pop()
+		if !ok {
+			return
+		}
+		f.stopped = !f.yield(s)
+	}
+}
+
+// pop removes and returns the first slot, if its result can no longer change.
+func (f *follower) pop() (Slot, bool) {
+	planned := f.peekPlanned()
+	switch {
+	case planned != nil && planned.Outcome == cronjob.SlotIsLeftOut:
+		f.dropPlanned()
+		return Slot{Slot: *planned}, true
+	case len(f.jobs) > 0 && (planned == nil || !planned.Time.Before(f.jobs[0].Time)):
+		return f.popJob(planned)
+	case planned == nil || !f.final && !planned.Time.Before(f.latestDue):
+		return Slot{}, false
+	}
+	outcome := f.outcomes.of(planned.Time)
+	if outcome == "" && !f.final {
+		return Slot{}, false
+	}
+	s := Slot{Slot: *planned}
+	s.Start, s.Outcome = time.Time{}, outcome
+	if outcome == "" {
+		s.Outcome = f.outcomes.fallback(planned.Time)
+	}
+	f.dropPlanned()
+	return s, true
+}
+
+// popJob removes and returns the first slot with a Job, if the Job or the run has ended. The slot
+// need not be part of the schedule.
+func (f *follower) popJob(planned *cronjob.Slot) (Slot, bool) {
+	s := f.jobs[0]
+	if !s.ended && !f.final {
+		return Slot{}, false
+	}
+	f.jobs[0] = nil
+	f.jobs = f.jobs[1:]
+	if planned != nil && planned.Time.Equal(s.Time) {
+		s.Repeated, s.Stray = planned.Repeated, planned.Stray
+		f.dropPlanned()
+	}
+	return s.Slot, true
+}
+
+// peekPlanned returns the first slot of the schedule that is due and has not been yielded, or nil
+// if there is none. After the run, all slots are due.
+func (f *follower) peekPlanned() *cronjob.Slot {
+	if f.due == 0 && !f.final {
+		return nil
+	}
+	if f.head == nil {
+		if s, ok := f.behind(); ok {
+			f.head = &s
+		}
+	}
+	return f.head
+}
+
+// dropPlanned consumes the slot that peekPlanned returned.
+func (f *follower) dropPlanned() {
+	f.head = nil
+	f.due--
+}
