@@ -1,0 +1,163 @@
+package scheduler
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/errlist"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// reasonPreempted is the reason of a victim's DisruptionTarget condition.
+const reasonPreempted = "PreemptionByScheduler"
+
+// A candidate is a node with the pods that would be preempted there. The lowest cost wins. It
+// consists of the victims' highest priority, the sum of their priorities, their number, and how
+// long the first victim has run (upstream: pickOneNodeForPreemption).
+type candidate struct {
+	node    *nodes.Node
+	victims []*store.Pod
+	cost    [4]int64
+}
+
+// preempt deletes pods of lower priority if that makes room for an unschedulable pod. It returns
+// the scheduler's message about the outcome (upstream: Evaluator.Preempt).
+func (s *Scheduler) preempt(r *store.Pod, p podInfo) string {
+	if p.neverPreempts {
+		return "not eligible due to preemptionPolicy=Never."
+	}
+	if n := s.nominatedNode(r); n != nil && s.awaitsVictims(n, p) {
+		return "not eligible due to a terminating pod on the nominated node."
+	}
+	var best candidate
+	all, counts := s.opts.Nodes.All(), map[string]int{}
+	for _, n := range all {
+		victims, messages := s.selectVictims(n, p)
+		for _, m := range messages {
+			counts[m]++
+		}
+		if len(victims) == 0 {
+			continue
+		}
+		if cost := s.cost(victims); best.node == nil || slices.Compare(cost[:], best.cost[:]) < 0 {
+			best = candidate{n, victims, cost}
+		}
+	}
+	if best.node == nil {
+		s.nominate(r, nil, 0)
+		return fmt.Sprintf("0/%d nodes are available: %s", len(all), histogram(counts))
+	}
+	if s.preemptOn(best, r, p) != nil {
+		s.retryIfWaitingAfter(r, podBackoff.Initial)
+	}
+	return fmt.Sprintf("found a potential placement for pod on node %s, preempting %d victims", best.node.Name, len(best.victims))
+}
+
+// awaitsVictims reports whether a preempted pod is still terminating on a node that may then
+// accept p.
+func (s *Scheduler) awaitsVictims(n *nodes.Node, p podInfo) bool {
+	return !isUnresolvable(s.withNominated(n, p), p) && slices.ContainsFunc(s.lowerPriority(n, p), func(r *store.Pod) bool {
+		c := r.Get().Status.Condition(pod.DisruptionTarget)
+		return r.Get().DeletionTimestamp != nil && c != nil && c.Reason == reasonPreempted
+	})
+}
+
+// selectVictims returns the pods that must go for p to fit on the node, highest priority first. If
+// preemption would not help, it returns messages that say why (upstream: SelectVictimsOnNode).
+func (s *Scheduler) selectVictims(n *nodes.Node, p podInfo) (victims []*store.Pod, messages []string) {
+	seen := s.withNominated(n, p)
+	if isUnresolvable(seen, p) {
+		return nil, []string{"Preemption is not helpful for scheduling"}
+	}
+	lower := s.lowerPriority(n, p)
+	if len(lower) == 0 {
+		return nil, []string{"No preemption victims found for incoming pod"}
+	}
+	trial := seen.Hypothetical()
+	for _, r := range lower {
+		trial.Count(s.podInfo(r).demand, -1)
+	}
+	if !trial.Fits(p.demand) {
+		return nil, trial.Shortages(p.demand)
+	}
+	slices.SortStableFunc(lower, func(a, b *store.Pod) int {
+		return cmp.Or(cmp.Compare(s.podInfo(b).priority, s.podInfo(a).priority), s.startTime(a).Compare(s.startTime(b)))
+	})
+	for _, r := range lower { // keep as many as possible
+		demand := s.podInfo(r).demand
+		if trial.Count(demand, 1); !trial.Fits(p.demand) {
+			trial.Count(demand, -1)
+			victims = append(victims, r)
+		}
+	}
+	return victims, nil
+}
+
+// isUnresolvable reports whether removing other pods would not change the node's answer to p.
+func isUnresolvable(n *nodes.Node, p podInfo) bool {
+	return n.IsTooSmall(p.demand) || filter(n, p) != unschedulable.Full
+}
+
+// lowerPriority returns the pods on the node that p may preempt.
+func (s *Scheduler) lowerPriority(n *nodes.Node, p podInfo) (pods []*store.Pod) {
+	for _, r := range n.Placed() {
+		if s.podInfo(r).priority < p.priority {
+			pods = append(pods, r)
+		}
+	}
+	return pods
+}
+
+// startTime returns when the pod started, or the current time if it has not.
+func (s *Scheduler) startTime(r *store.Pod) time.Time {
+	if at := r.Get().Status.StartTime; at != nil {
+		return *at
+	}
+	return s.opts.Loop.Timestamp()
+}
+
+func (s *Scheduler) cost(victims []*store.Pod) [4]int64 {
+	sum := int64(0)
+	for _, r := range victims {
+		sum += int64(s.podInfo(r).priority) + 1<<31 // the offset keeps a negative priority from lowering the sum
+	}
+	return [4]int64{int64(s.podInfo(victims[0]).priority), sum, int64(len(victims)), -s.startTime(victims[0]).Unix()}
+}
+
+// preemptOn nominates the pod for the candidate's node and deletes the victims (upstream:
+// PreemptPod). Pods of lower priority lose their nomination for that node.
+func (s *Scheduler) preemptOn(c candidate, r *store.Pod, p podInfo) error {
+	for _, m := range slices.Clone(s.nominations) {
+		if m.node == c.node && m.priority < p.priority {
+			s.nominate(m.pod, nil, 0)
+		}
+	}
+	s.nominate(r, c.node, p.priority)
+	s.waiting.Moved()
+	var errs errlist.List
+	for _, victim := range c.victims {
+		if victim.Get().DeletionTimestamp == nil {
+			errs.Add(apiserver.IgnoreNotFound(s.deleteVictim(victim, fmt.Sprintf("Preempted by pod %s on node %s", p.UID, c.node.Name))))
+		}
+	}
+	return errs.Err()
+}
+
+func (s *Scheduler) deleteVictim(r *store.Pod, message string) error {
+	client := s.opts.Client
+	if err := client.SetPodCondition(r, pod.Condition{
+		Type: pod.DisruptionTarget, Status: jobsim.ConditionTrue, LastTransitionTime: s.opts.Loop.Timestamp(), ObservedGeneration: r.Get().Generation,
+		Reason: reasonPreempted, Message: client.Name() + ": preempting to accommodate a higher priority pod",
+	}); err != nil {
+		return err
+	}
+	s.opts.Events.Record(r, jobsim.EventNote{Type: jobsim.EventNormal, Reason: "Preempted", Message: message})
+	return client.Delete(r, jobsim.DeleteOptions{})
+}

@@ -1,0 +1,143 @@
+package scheduler
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// attempts is the task of all pending scheduling attempts. The token is an index into slots, which
+// avoids an allocation for each attempt.
+type attempts struct {
+	scheduler *Scheduler
+	slots     []attemptSlot
+	free      uint32 // the first unused slot, or len(slots) if there is none
+}
+
+type attemptSlot struct {
+	pod      *store.Pod
+	nextFree uint32
+}
+
+// Fire implements loop.Task.
+func (a *attempts) Fire(i uint32) {
+	r := a.slots[i].pod
+	a.slots[i], a.free = attemptSlot{nextFree: a.free}, i
+	a.scheduler.schedule(r)
+}
+
+// scheduleAfter makes an attempt to schedule the pod after the duration d.
+func (s *Scheduler) scheduleAfter(r *store.Pod, d time.Duration) {
+	a := &s.attempts
+	i := a.free
+	if int(i) == len(a.slots) {
+		a.slots = append(a.slots, attemptSlot{nextFree: i + 1})
+	}
+	a.slots[i].pod, a.free = r, a.slots[i].nextFree
+	s.opts.Loop.After(d, a, i)
+}
+
+// Advances reports whether the entry is an attempt to schedule one of the Job's pods.
+func (s *Scheduler) Advances(job *store.Job, e *loop.Entry) bool {
+	a, ok := e.Task.(*attempts)
+	return ok && a.slots[e.Token].pod.Owner() == job
+}
+
+// enqueue makes an attempt to schedule each pod after its latency.
+func (s *Scheduler) enqueue(pods ...*store.Pod) {
+	for _, r := range pods {
+		d := s.opts.Latency
+		if s.opts.PodLatency != nil {
+			d = s.opts.PodLatency(r.Get())
+		}
+		s.scheduleAfter(r, d)
+	}
+}
+
+// requeue enqueues the waiting pods that have one of the given reasons.
+func (s *Scheduler) requeue(mask unschedulable.Reasons) {
+	s.enqueue(s.waiting.Again(func(_ *store.Pod, reasons unschedulable.Reasons) bool { return reasons&mask != 0 })...)
+}
+
+// retryIfWaitingAfter retries the pod after the duration d, if it is still unschedulable then.
+func (s *Scheduler) retryIfWaitingAfter(r *store.Pod, d time.Duration) {
+	s.opts.Loop.AfterFunc(d, func() {
+		if s.waiting.Remove(r) {
+			s.schedule(r)
+		}
+	})
+}
+
+// capacityFreed retries the pods that may fit now that a pod has left the node n. If that node is
+// gone, n is nil, and Kubernetes retries them all the same (upstream:
+// isSchedulableAfterAssignedPodDelete).
+func (s *Scheduler) capacityFreed(n *nodes.Node) {
+	switch {
+	case !s.opts.Nodes.PodsDiffer() && !s.wakePending:
+		s.enqueue(s.waiting.Room(func(r *store.Pod) bool { return n != nil && filter(n, s.podInfo(r)) == 0 })...)
+	case s.opts.PodLatency != nil, s.wakePending: // each pod needs its own delay, or its place among the woken pods
+		s.requeue(unschedulable.Full)
+	case !s.retryPending:
+		s.retryPending = true
+		s.opts.Loop.After(s.opts.Latency, (*retryTask)(s), 0)
+	}
+}
+
+// retryTask calls retryWaiting without the allocation of a method value.
+type retryTask Scheduler
+
+// Fire implements loop.Task.
+func (t *retryTask) Fire(uint32) { (*Scheduler)(t).retryWaiting() }
+
+// retryWaiting retries the pods that wait for capacity. It reports a failure only if the message
+// has changed.
+func (s *Scheduler) retryWaiting() {
+	s.retryPending = false
+	s.waiting.Retry(func(r *store.Pod, before unschedulable.Refusal) (again unschedulable.Refusal, refused bool) {
+		p := s.podInfo(r)
+		if p.DeletionTimestamp != nil || s.selectNode(r, p) != nil {
+			s.schedule(r)
+			return again, false
+		}
+		again = s.diagnose(r, p)
+		if again.Words != before.Words {
+			s.reportFailure(r, reasonUnschedulable, again.Words)
+		}
+		return again, true
+	})
+}
+
+// NodeChanged retries the pods that were rejected for a reason that no longer applies to the node.
+// For a new node, before is nil (upstream: isSchedulableAfterNodeChange of the plugins). Pods that
+// failed because there were no nodes are retried after any change (upstream: isPodWorthRequeuing).
+func (s *Scheduler) NodeChanged(before, after *nodes.Node) {
+	mayHelp := func(r *store.Pod, reasons unschedulable.Reasons) bool {
+		p := s.podInfo(r)
+		resolved := func(reason unschedulable.Reasons, applies func(*nodes.Node) bool) bool {
+			return reasons&reason != 0 && !applies(after) && (before == nil || applies(before))
+		}
+		return reasons == 0 ||
+			resolved(unschedulable.Cordoned, func(n *nodes.Node) bool { return n.Unschedulable }) ||
+			resolved(unschedulable.Tainted, func(n *nodes.Node) bool { return n.Repels(p.Pod) }) ||
+			resolved(unschedulable.Unselected, func(n *nodes.Node) bool { return !n.Matches(p.Pod) }) ||
+			reasons&unschedulable.Full != 0 && after.HasGrown(before, p.demand)
+	}
+	switch {
+	case s.opts.PodLatency != nil:
+		s.enqueue(s.waiting.Again(mayHelp)...)
+	case s.waiting.Wake(mayHelp):
+		s.wakePending = true
+		s.opts.Loop.AfterFunc(0, s.requeueWoken)
+	}
+	s.waiting.Outdate()
+}
+
+// requeueWoken enqueues the pods that NodeChanged has woken. It is a separate task because the same
+// change may also free capacity: a recovered node reports which of its pods have terminated.
+func (s *Scheduler) requeueWoken() {
+	s.wakePending = false
+	s.requeue(unschedulable.Woken)
+}

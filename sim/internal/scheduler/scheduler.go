@@ -1,0 +1,140 @@
+// Package scheduler binds the pods of a simulated cluster to nodes, like kube-scheduler.
+//
+// The [Scheduler] owns the queue of unschedulable pods and the nominations of preempting pods. It
+// also tells the node registry when a pod arrives on a node or leaves it.
+//
+// The package uses the event loop, the store's table of pods, the node registry, the priority
+// classes, an API client and an event source.
+package scheduler
+
+import (
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/events"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// Options are the dependencies and settings of a [Scheduler].
+type Options struct {
+	// Loop runs the scheduler's tasks.
+	Loop *loop.Loop
+	// Pods is the store's table of pods.
+	Pods *store.Table[pod.Pod]
+	// Nodes holds the nodes and their free capacity.
+	Nodes *nodes.Registry
+	// Classes determine the priority of pods.
+	Classes priority.Classes
+	// Client makes the scheduler's requests.
+	Client *apiserver.Client
+	// Events records the scheduler's events.
+	Events *events.Source
+	// Latency is the delay before each attempt to schedule a pod.
+	Latency time.Duration
+	// PodLatency, if not nil, overrides Latency for each pod. Its result must not be negative.
+	PodLatency func(*pod.Pod) time.Duration
+}
+
+// A Scheduler takes pods in the order of their arrival, and binds each to the feasible node with
+// the fewest pods.
+type Scheduler struct {
+	opts        Options
+	attempts    attempts
+	waiting     unschedulable.Pods[*store.Pod]
+	nominations []nomination
+	// retryPending and wakePending are set while a call of retryWaiting or requeueWoken is due.
+	retryPending, wakePending bool
+	// scheduled is the PodScheduled condition that all pods bound in the same second share.
+	scheduled []pod.Condition
+	// notes holds, for each node, the event that all pods bound to it share.
+	notes map[*nodes.Node]*jobsim.EventNote
+	// bindFailures has an entry for each pod whose latest binding failed.
+	bindFailures map[*store.Pod]bindFailures
+}
+
+// New returns a Scheduler that is subscribed to the pods.
+func New(opts Options) *Scheduler {
+	s := &Scheduler{opts: opts}
+	s.attempts.scheduler = s
+	opts.Pods.Subscribe(s.podChanged)
+	return s
+}
+
+func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
+	r, p, registry := c.Row, c.Row.Get(), s.opts.Nodes
+	if s.nominatedNode(r) != nil && (c.Type == store.Deleted || p.Spec.NodeName != "") {
+		s.nominate(r, nil, 0)
+	}
+	done := c.Type == store.Deleted || p.IsTerminal()
+	switch {
+	case p.Spec.NodeName == "" && done:
+		s.waiting.Remove(r)
+	case becameSchedulable(c):
+		s.enqueue(r)
+	case c.Type == store.Added, c.Type == store.Modified && c.Old.Spec.NodeName != p.Spec.NodeName:
+		if n := registry.Find(p.Spec.NodeName); n != nil {
+			registry.Place(r, n)
+		}
+	case done && registry.NodeOf(r) != nil:
+		s.capacityFreed(registry.Unplace(r))
+	case done && !c.Old.IsTerminal(): // the pod's node is gone
+		s.capacityFreed(nil)
+	}
+}
+
+// becameSchedulable reports whether an unbound pod is new and has no scheduling gates, or has just
+// lost its last gate.
+func becameSchedulable(c store.Change[pod.Pod]) bool {
+	spec := &c.Row.Get().Spec
+	if spec.NodeName != "" || len(spec.SchedulingGates) > 0 {
+		return false
+	}
+	return c.Type == store.Added || c.Type == store.Modified && len(c.Old.Spec.SchedulingGates) > 0
+}
+
+// schedule makes one attempt to schedule a pod.
+func (s *Scheduler) schedule(r *store.Pod) {
+	p := s.podInfo(r)
+	n := s.selectNode(r, p)
+	switch {
+	case p.Spec.NodeName != "": // an earlier binding succeeded, but its response was lost
+		s.release(n)
+	case r.Removed() || p.IsTerminal(): // the scheduler does not see these (upstream: NewInformerFactory)
+		s.release(n)
+	case p.DeletionTimestamp != nil: // upstream: skipPodSchedule
+		s.warn(r, "skip schedule deleting pod: "+p.Namespace+"/"+p.Name)
+		s.release(n)
+	case n == nil:
+		refusal := s.diagnose(r, p)
+		s.waiting.Add(r, refusal)
+		s.reportFailure(r, reasonUnschedulable, refusal.Words)
+	default:
+		if err := s.bind(r, n); err != nil {
+			s.retryBinding(r, err)
+			return
+		}
+	}
+	delete(s.bindFailures, r)
+}
+
+// release offers other pods the place on n that a pod turned out not to need. That is unnecessary
+// if pods differ, because all waiting pods have then been retried already.
+func (s *Scheduler) release(n *nodes.Node) {
+	if n != nil && !s.opts.Nodes.PodsDiffer() {
+		s.capacityFreed(n)
+	}
+}
+
+// NodeRemoved forgets a node that has been removed from the registry.
+func (s *Scheduler) NodeRemoved(n *nodes.Node) {
+	s.nominations = slices.DeleteFunc(s.nominations, func(m nomination) bool { return m.node == n })
+	delete(s.notes, n)
+	s.waiting.Outdate()
+}
