@@ -1,0 +1,223 @@
+// Package jobcontroller runs the Job controller of a simulated cluster (upstream:
+// pkg/controller/job). A [job.Reconciler] makes the decisions. This package queues the syncs with
+// upstream's timing and turns each plan into requests.
+//
+// The package owns the controller's work queues, expectations, back-off records and explanations,
+// and its indexes of pods. It reads a [store.View], writes through an [apiserver.Client] and
+// reports to an [events.Source].
+package jobcontroller
+
+import (
+	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/events"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/internal/why"
+)
+
+// Options holds the dependencies and settings of a [Controller].
+type Options struct {
+	// Loop provides the time and runs the syncs.
+	Loop *loop.Loop
+	// Budget is charged for the labels and annotations of indexed pods.
+	Budget *loop.Budget
+	// View is the controller's cache, which may lag.
+	View store.View
+	// Imports supplies the pods that were imported before their Job.
+	Imports *store.Imports
+	// Client makes the controller's requests.
+	Client *apiserver.Client
+	// Events records the controller's events.
+	Events *events.Source
+	// Rules decides what each sync does.
+	Rules job.Reconciler
+	// Settings determines the delays of syncs and retries.
+	Settings job.Controller
+	// SkipConsistencyCheck lets a sync run before View shows the controller's own writes.
+	SkipConsistencyCheck bool
+	// RejectionLasts reports whether the API server will keep rejecting new pods in a namespace.
+	RejectionLasts func(namespace string) bool
+	// OnRejected is called with the stored Job when creating a pod fails. It must not be nil.
+	OnRejected func(stored *store.Job, err error)
+}
+
+// A Controller syncs the Jobs of one cluster.
+type Controller struct {
+	opts Options
+	jobs store.Attachment[job.Job, jobState]
+	pods store.Attachment[pod.Pod, podState]
+	// queue is keyed by name, as upstream's is. A sync that is queued for a deleted Job therefore
+	// applies to the next Job with that name.
+	queue   loop.WorkQueue[store.Key]
+	orphans orphans
+	unowned unowned
+	written map[store.Key]ownWrite
+
+	down         bool   // the controller has crashed and has not started again
+	unfinished   int    // the number of unfinished Jobs
+	lastPosition uint32 // the latest podState.position assigned
+
+	// The remaining fields belong to the current sync, and the next sync reuses their memory.
+	// observed holds the pods passed to Rules, and listed holds their states.
+	observed []*pod.Pod
+	listed   []*podState
+	// snapshot is the Job at the start of the sync. revision is the snapshot's revision, or the
+	// revision of the latest status that the sync has stored.
+	snapshot job.Job
+	revision int64
+}
+
+// jobState is the controller's state for one Job.
+type jobState struct {
+	row      *store.Job
+	backoff  backoff.Record
+	inIndex  uint32 // the Job's number in unowned.jobs
+	pods     podList
+	expected expectations
+	// template caches a pod from Job.NewPod until the Job's spec changes. New pods share its spec,
+	// except for the fields that depend on their index.
+	template *pod.Pod
+	// why is used only on the stored row. It survives a restart.
+	why why.Log
+}
+
+func (j *jobState) get() *job.Job { return j.row.Get() }
+
+func (j *jobState) key() store.Key {
+	return store.Key{Namespace: j.get().Namespace, Name: j.get().Name}
+}
+
+// New returns a Controller that follows opts.View and handles crashes of opts.Client.
+func New(opts Options) *Controller {
+	c := &Controller{opts: opts, jobs: store.Attach[jobState](opts.View.Jobs), pods: store.Attach[podState](opts.View.Pods)}
+	retry := c.opts.Settings.RetryAfter
+	c.queue = loop.NewWorkQueue(opts.Loop, retry, c.sync)
+	c.queue.FailsAgain = c.failsAgain
+	c.orphans = newOrphans(loop.NewWorkQueue(opts.Loop, retry, c.syncOrphan))
+	c.unowned = newUnowned()
+	opts.View.Jobs.Subscribe(c.jobChanged)
+	opts.View.Pods.Subscribe(c.podChanged)
+	opts.Client.OnCrash(c.stop, c.start)
+	return c
+}
+
+// jobOf returns the state of a Job, or nil if r is nil.
+func (c *Controller) jobOf(r *store.Job) *jobState {
+	if r == nil {
+		return nil
+	}
+	j := c.jobs.Of(r)
+	j.row = r
+	return j
+}
+
+// Busy reports whether a Job is unfinished or an orphaned pod is queued.
+func (c *Controller) Busy() bool { return c.unfinished > 0 || c.orphans.queue.Busy() }
+
+// Why returns the explanations of a stored Job's syncs, oldest first.
+func (c *Controller) Why(stored *store.Job) []why.Explanation {
+	if j := c.jobs.Get(stored); j != nil {
+		return j.why.List()
+	}
+	return nil
+}
+
+// Advances reports whether a pending task leads to a sync of the Job that may have a new result.
+func (c *Controller) Advances(stored *store.Job, e *loop.Entry) bool {
+	return c.queue.WillProcess(stored.Key(), e)
+}
+
+// failsAgain reports whether the next sync of a Job will fail like the latest two, because its
+// pods are still being rejected.
+func (c *Controller) failsAgain(key store.Key) bool {
+	_, builtIn := c.opts.Rules.(job.Controller)
+	r := c.opts.View.Jobs.Find(key.Namespace, key.Name)
+	return builtIn && r != nil && c.jobOf(r.Origin()).why.FailsAgain() &&
+		r.Get().Spec.ActiveDeadlineSeconds == nil && c.opts.RejectionLasts(key.Namespace)
+}
+
+// jobChanged updates a Job's state and queues the Job (upstream: addJob, updateJob, deleteJob).
+func (c *Controller) jobChanged(change store.Change[job.Job]) {
+	j := c.jobOf(change.Row)
+	c.unowned.jobChanged(j, change.Type)
+	finished := j.get().Status.Finished()
+	if change.Type != store.Deleted && !finished {
+		c.unfinished++
+	}
+	if change.Old != nil && !change.Old.Status.Finished() {
+		c.unfinished--
+	}
+	switch {
+	case change.Type == store.Added:
+		c.queue.Add(j.key())
+		for _, r := range c.opts.Imports.EarlyPods(j.row, c.opts.View) {
+			p := c.podOf(r)
+			c.assign(p, j)
+			j.pods.classify(p, j.get().Spec.Selector)
+		}
+		c.opts.Imports.ForgetEarlyPods(j.get().UID) // the numbering has already seen them
+	case change.Type == store.Deleted:
+		j.backoff, j.template = backoff.Record{}, nil
+		c.forgetWrites(j)
+		c.queue.Add(j.key())
+		c.orphans.addSelector(j)
+	case finished:
+		j.backoff = backoff.Record{}
+		c.orphans.addSelector(j)
+	case change.Old.Generation != j.get().Generation:
+		j.template = nil
+		c.queue.Add(j.key())
+		c.syncAtDeadline(j, change.Old)
+	default:
+		c.syncLater(j)
+	}
+}
+
+// syncAtDeadline queues a Job for its deadline if the deadline has changed (upstream: updateJob).
+func (c *Controller) syncAtDeadline(j *jobState, old *job.Job) {
+	start, before, deadline := j.get().Status.StartTime, old.Spec.ActiveDeadlineSeconds, j.get().Spec.ActiveDeadlineSeconds
+	if start == nil || deadline == nil || before != nil && *before == *deadline {
+		return
+	}
+	c.queue.AddAfter(j.key(), apitime.Seconds(*deadline)-c.opts.Loop.Now().Sub(*start))
+}
+
+// syncLater queues a Job after the batching delay (upstream: enqueueSyncJobBatched).
+func (c *Controller) syncLater(j *jobState) { c.queue.AddAfter(j.key(), c.opts.Settings.SyncDelay()) }
+
+// stop handles a crash. Syncs do nothing until start is called.
+func (c *Controller) stop() {
+	c.down = true
+	c.queue.Clear()
+	c.orphans.clear()
+}
+
+func (c *Controller) start() {
+	c.down = false
+	c.Restart()
+}
+
+// Restart discards the controller's in-memory state and lists all objects again, as a new process
+// would.
+func (c *Controller) Restart() {
+	c.opts.Events.DropBacklog()
+	c.opts.View.Relist()
+	clear(c.written)
+	c.queue.Clear()
+	c.orphans.clear()
+	for r := range c.opts.View.Jobs.All("") {
+		j := c.jobOf(r)
+		j.backoff, j.expected = backoff.Record{}, expectations{}
+		c.opts.Events.ForgetAll(r)
+		if !j.get().Status.Finished() {
+			c.queue.Add(j.key())
+		}
+	}
+	for r := range c.opts.View.Pods.All("") {
+		c.podListed(c.podOf(r))
+	}
+}

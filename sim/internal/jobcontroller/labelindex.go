@@ -1,0 +1,117 @@
+package jobcontroller
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/jobsim/jobsim"
+)
+
+// label is a label and its value in a namespace. A label with an empty key stands for all objects
+// in the namespace.
+type label struct{ namespace, key, value string }
+
+// labelIndex finds items by label, in the order of insertion (client-go: Indexer.ByIndex).
+//
+// Each item stores the number under which it was inserted, and setting that number to 0 removes the
+// item in constant time. Entries with an outdated number are stale. They are dropped when their
+// list is read, or when the index has doubled in size.
+type labelIndex[T any] struct {
+	// numberOf returns the location of an item's number.
+	numberOf func(T) *uint32
+	lists    map[label][]entry[T]
+	last     uint32 // the latest number
+	// size counts all entries. When it reaches limit, the stale entries are dropped.
+	size, limit int
+}
+
+// entry is an item together with the number that it had when it was added to a list.
+type entry[T any] struct {
+	item   T
+	number uint32
+}
+
+func sortEntries[T any](list []entry[T]) {
+	slices.SortFunc(list, func(a, b entry[T]) int { return cmp.Compare(a.number, b.number) })
+}
+
+// renumber gives an item a new number, which makes its existing entries stale.
+func (x *labelIndex[T]) renumber(item T) {
+	if x.size >= x.limit {
+		for l := range x.lists {
+			x.lookup(l)
+		}
+		x.limit = max(64, 2*x.size)
+	}
+	x.last++
+	*x.numberOf(item) = x.last
+}
+
+// put appends an item to the list of a label, under the item's current number.
+func (x *labelIndex[T]) put(l label, item T) {
+	if x.lists == nil {
+		x.lists = map[label][]entry[T]{}
+	}
+	x.lists[l] = append(x.lists[l], entry[T]{item, *x.numberOf(item)})
+	x.size++
+}
+
+// lookup drops a label's stale entries and returns the others. The result is valid until the index
+// changes.
+func (x *labelIndex[T]) lookup(l label) []entry[T] {
+	list := x.lists[l]
+	live := slices.DeleteFunc(list, func(e entry[T]) bool { return e.number != *x.numberOf(e.item) })
+	x.size -= len(list) - len(live)
+	if len(live) == 0 {
+		delete(x.lists, l)
+		return nil
+	}
+	x.lists[l] = live
+	return live
+}
+
+// rarest returns the label with the fewest entries among those that the selector requires. The
+// smallest key breaks ties. If the selector has no matchLabels, rarest returns the whole namespace.
+func (x *labelIndex[T]) rarest(namespace string, s *jobsim.LabelSelector) label {
+	best, fewest := label{namespace: namespace}, -1
+	if s == nil {
+		return best
+	}
+	for key, value := range s.MatchLabels {
+		l := label{namespace, key, value}
+		if n := len(x.lists[l]); fewest < 0 || n < fewest || n == fewest && key < best.key {
+			best, fewest = l, n
+		}
+	}
+	return best
+}
+
+// podIndex indexes each pod under all of its labels.
+type podIndex struct{ labelIndex[*podState] }
+
+func newPodIndex(numberOf func(*podState) *uint32) podIndex {
+	return podIndex{labelIndex[*podState]{numberOf: numberOf}}
+}
+
+// add inserts a pod, replacing its earlier entries.
+func (x *podIndex) add(p *podState) {
+	x.renumber(p)
+	o := p.get()
+	x.put(label{namespace: o.Namespace}, p)
+	for key, value := range o.Labels {
+		x.put(label{o.Namespace, key, value}, p)
+	}
+}
+
+// appendMatching appends the pods that a selector matches to dst.
+func (x *podIndex) appendMatching(dst []*podState, namespace string, s *jobsim.LabelSelector) []*podState {
+	if len(x.lists) == 0 {
+		return dst
+	}
+	for _, e := range x.lookup(x.rarest(namespace, s)) {
+		if s.Matches(e.item.get().Labels) {
+			dst = append(dst, e.item)
+		}
+	}
+	return dst
+}
