@@ -1,0 +1,140 @@
+package results
+
+import (
+	"cmp"
+	"iter"
+	"maps"
+	"slices"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/explain"
+	"github.com/jobsim/jobsim/sim/internal/history"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// A record holds the history of one Job.
+type record struct {
+	// live is the history until the Job is removed. After that only the final result is kept.
+	live  *explain.Record
+	final Result
+	// pods counts the Job's pods so far, and active holds those that have not terminated.
+	pods   int32
+	active map[*store.Pod]struct{}
+}
+
+// liveRecord returns the record of a Job that has not been removed, or nil if there is none. The
+// Job may be nil.
+func (rep *Reporter) liveRecord(j *store.Job) *record {
+	if j == nil {
+		return nil
+	}
+	if rec := rep.records.Get(j); rec != nil && rec.live != nil {
+		return rec
+	}
+	return nil
+}
+
+func (rep *Reporter) cronJobChanged(c store.Change[cronjob.CronJob]) {
+	switch c.Type {
+	case store.Added:
+		rep.removed[c.Row.UID()] = &explain.Summary{}
+	case store.Deleted:
+		delete(rep.removed, c.Row.UID())
+	}
+}
+
+func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
+	if c.Type == store.Added {
+		rep.records.Set(c.Row, &record{live: &explain.Record{}, active: map[*store.Pod]struct{}{}})
+	}
+	rec, j := rep.records.Get(c.Row), c.Row.Get()
+	rec.live.Job.Observe(history.Revision{At: rep.opts.Loop.Now(), Exact: true, Deleted: c.Type == store.Deleted, Object: j})
+	if c.Type == store.Added && rep.opts.Numbering.Pods(c.Row) > 0 { // its pods were imported before it
+		for p := range rep.opts.Objects.Pods.All(j.Namespace) {
+			if p.Owner() == c.Row {
+				rep.podChanged(store.Change[pod.Pod]{Type: store.Added, Row: p})
+			}
+		}
+	}
+	if c.Type != store.Deleted {
+		return
+	}
+	rec.live.Replaced = rep.opts.Deletion() == ByCronJob
+	final, explanation := rep.compute(c.Row)
+	*rec = record{final: final}
+	if rep.IsSummarized(c.Row) {
+		rep.removed[j.ControllerOf().UID].Add(explanation)
+	}
+}
+
+func (rep *Reporter) podChanged(c store.Change[pod.Pod]) {
+	rec := rep.liveRecord(c.Row.Owner())
+	if rec == nil {
+		return
+	}
+	p, old, deleted := c.Row.Get(), c.Old, c.Type == store.Deleted
+	if ordinal := c.Row.Ordinal(); ordinal > rec.pods {
+		rec.pods, old = ordinal, nil
+	}
+	if deleted || p.IsTerminal() {
+		delete(rec.active, c.Row)
+	} else if old == nil {
+		rec.active[c.Row] = struct{}{}
+	}
+	if !rec.live.Skips(old, p, deleted) {
+		rec.live.ObservePod(rep.opts.Loop.Now(), old, rep.withContext(c.Row), deleted)
+	}
+}
+
+// withContext returns a pod together with the facts that it does not show itself.
+func (rep *Reporter) withContext(r *store.Pod) explain.Pod {
+	n := rep.opts.Nodes.NodeOf(r)
+	return explain.Pod{Pod: r.Get(), Withdrawn: rep.opts.Deletion() == ByOwner, Drained: rep.Draining, NodeLost: n != nil && n.Lost}
+}
+
+// ContainerExited records the end of a container run. It ignores runs on a lost node, because
+// nothing in the cluster learns of them.
+func (rep *Reporter) ContainerExited(r *store.Pod, container int, run *kubelet.Run) {
+	rec, n := rep.liveRecord(r.Owner()), rep.opts.Nodes.NodeOf(r)
+	if rec == nil || n == nil || n.Lost {
+		return
+	}
+	end := pod.ContainerStateTerminated{ExitCode: run.ExitCode, Reason: run.Reason, Message: run.Message, StartedAt: run.StartedAt, FinishedAt: run.FinishedAt}
+	probe := ""
+	switch {
+	case run.StartFailed:
+		end.StartedAt, end.Reason = end.FinishedAt, cmp.Or(end.Reason, pod.ReasonStartError)
+	case run.Startup == kubelet.ProbeFailure:
+		probe = "startup"
+	case run.Liveness == kubelet.ProbeFailure:
+		probe = "liveness"
+	}
+	if end.ExitCode == 0 {
+		end.Reason = cmp.Or(end.Reason, pod.ReasonCompleted)
+	}
+	end.Reason = cmp.Or(end.Reason, pod.ReasonError)
+	rec.live.Exited(r.UID(), container, run.Number, end, probe)
+}
+
+// PodRejected records that a pod of the Job could not be created.
+func (rep *Reporter) PodRejected(j *store.Job, err error) {
+	if rec := rep.liveRecord(j); rec != nil {
+		rec.live.Refused(err)
+	}
+}
+
+// activePods yields the Job's non-terminated pods in the order in which the Job got them.
+func (rep *Reporter) activePods(j *store.Job) iter.Seq[explain.Pod] {
+	return func(yield func(explain.Pod) bool) {
+		byOrdinal := func(a, b *store.Pod) int { return cmp.Compare(a.Ordinal(), b.Ordinal()) }
+		for _, r := range slices.SortedFunc(maps.Keys(rep.records.Get(j).active), byOrdinal) {
+			p := rep.withContext(r)
+			if p.Orphaned = r.Owner() != j; !r.Removed() && !p.IsTerminal() && !yield(p) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,205 @@
+// Package results reports how the Jobs of a simulated cluster ended, and why.
+//
+// If runs are recorded, a [Reporter] feeds every revision of a Job and its pods to package explain.
+// It uses the store, the node registry and the totals, and is told of container exits and rejected
+// pods.
+package results
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/explain"
+	"github.com/jobsim/jobsim/sim/internal/history"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/internal/totals"
+	"github.com/jobsim/jobsim/sim/internal/why"
+)
+
+// Options are the dependencies and settings of a [Reporter].
+type Options struct {
+	// Loop provides the time.
+	Loop *loop.Loop
+	// Objects is a view without a lag. Numbering and Totals must have subscribed to it first.
+	Objects   store.View
+	Numbering *store.Numbering
+	Totals    *totals.Counter
+	// Nodes says whether a pod's node is lost.
+	Nodes *nodes.Registry
+	// RecordRuns corresponds to the field of sim.Config.
+	RecordRuns bool
+	// Why returns the Job controller's reasons for a Job.
+	Why func(*store.Job) []why.Explanation
+	// Deletion says who is responsible for the change in progress, if that is a deletion.
+	Deletion func() Deletion
+}
+
+// A Deletion says who deletes an object.
+type Deletion uint8
+
+// These are the kinds of deletion.
+const (
+	ByOther   Deletion = iota // anyone else, or no deletion is in progress
+	ByOwner                   // the Job controller or the garbage collector
+	ByCronJob                 // the CronJob controller
+)
+
+// A Reporter produces results.
+type Reporter struct {
+	// Draining must be set while a node is being drained.
+	Draining bool
+
+	opts    Options
+	records store.Attachment[job.Job, record]
+	// removed summarizes the removed Jobs of each CronJob. It is nil unless runs are recorded.
+	removed map[jobsim.UID]*explain.Summary
+}
+
+// New returns a Reporter.
+func New(opts Options) *Reporter {
+	rep := &Reporter{opts: opts, records: store.Attach[record](opts.Objects.Jobs)}
+	if opts.RecordRuns {
+		rep.removed = map[jobsim.UID]*explain.Summary{}
+		opts.Objects.Jobs.Subscribe(rep.jobChanged)
+		opts.Objects.Pods.Subscribe(rep.podChanged)
+		opts.Objects.CronJobs.Subscribe(rep.cronJobChanged)
+	}
+	return rep
+}
+
+// A Result is the outcome of a Job. Its fields are documented at sim.Result.
+type Result struct {
+	Status                    job.ConditionType
+	Reason                    string
+	Duration                  time.Duration
+	Pods, Restarts            int
+	Active, Succeeded, Failed int
+	FailedIndexes             []int
+	Runs                      []Run
+	RunsCut                   bool
+	Explanation               []string
+}
+
+// A Run is one execution of a container. Its fields are documented at sim.ContainerRun.
+type Run struct {
+	Pod, Container    string
+	Index, ExitCode   int
+	Start, End, Wait  time.Duration
+	Exited, Retry     bool
+	Reason, WaitCause string
+}
+
+// Job returns the result of a Job so far. The caller must not modify its slices.
+func (rep *Reporter) Job(r *store.Job) Result {
+	if rec := rep.records.Get(r); rec != nil && rec.live == nil {
+		return rec.final
+	}
+	result, _ := rep.compute(r)
+	return result
+}
+
+// compute returns the result of a Job that has no final result yet.
+func (rep *Reporter) compute(r *store.Job) (Result, explain.Explanation) {
+	j, l := r.Get(), rep.opts.Loop
+	result := Result{
+		Status: statusOf(j, r.Removed()), Pods: int(rep.opts.Numbering.Pods(r)), Restarts: rep.opts.Totals.Restarts(r),
+		Active: int(j.Status.Active), Succeeded: int(j.Status.Succeeded), Failed: int(j.Status.Failed),
+		FailedIndexes: expandIndexes(field.ValueOr(j.Status.FailedIndexes, "")),
+	}
+	var e explain.Explanation
+	if rec := rep.records.Get(r); rec == nil {
+		var h history.Job
+		h.Observe(history.Revision{At: history.LatestTime(j), Deleted: r.Removed(), Object: j})
+		e = explain.Headline(&h, l.Timestamp())
+		e.Lines = append(e.Lines, "Container runs were not recorded. Set Config.RecordRuns to get the runs and the causes.")
+	} else {
+		rec.live.Job.Why, _ = rep.flatten(rep.opts.Why(r))
+		e = rec.live.Explain(l.Now(), rep.activePods(r))
+		result.Runs, result.RunsCut = rep.runsOf(rec.live), rec.live.Cut
+	}
+	result.Reason, result.Duration, result.Explanation = e.Reason, e.Duration, slices.Clone(e.Lines)
+	return result, e
+}
+
+// statusOf returns the value for sim.Result.Status.
+func statusOf(j *job.Job, removed bool) job.ConditionType {
+	switch end := j.Status.FinishedCondition(); {
+	case end != nil:
+		return end.Type
+	case removed:
+		return "Deleted"
+	case field.ValueOr(j.Spec.Suspend, false):
+		return job.Suspended
+	}
+	return "Running"
+}
+
+// expandIndexes returns the numbers of a list such as "1,3-5", which the API server has validated.
+func expandIndexes(text string) (indexes []int) {
+	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
+		first, last, _ := strings.Cut(part, "-")
+		from, _ := strconv.Atoi(first)
+		to, _ := strconv.Atoi(last)
+		for i := from; i <= max(from, to); i++ {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+func (rep *Reporter) runsOf(rec *explain.Record) (runs []Run) {
+	l := rep.opts.Loop
+	attempts := rec.Job.Attempts(rec.Pods, l.Now())
+	for _, a := range attempts[:min(len(attempts), explain.MaxRuns)] {
+		run := Run{
+			Pod: a.Pod.Meta.Name, Container: a.Container, Index: -1, Start: a.Started.Sub(l.Start),
+			Retry: a.Retry, Wait: a.Wait, WaitCause: string(a.Cause),
+		}
+		if i, err := strconv.Atoi(a.Pod.Index()); err == nil {
+			run.Index = i
+		}
+		if a.End != nil {
+			run.Exited, run.End, run.ExitCode, run.Reason = true, a.Finished.Sub(l.Start), int(a.End.ExitCode), a.End.Reason
+		}
+		runs = append(runs, run)
+	}
+	return runs
+}
+
+// IsSummarized reports whether the summary of a CronJob covers the Job.
+func (rep *Reporter) IsSummarized(r *store.Job) bool {
+	owner := r.Meta().ControllerOf()
+	return owner != nil && rep.removed[owner.UID] != nil
+}
+
+// CronJob returns the lines of a summary of all the CronJob's Jobs, given the CronJob controller's
+// reasons. Runs must be recorded.
+func (rep *Reporter) CronJob(r *store.CronJob, explanations []why.Explanation) []string {
+	summary := rep.removed[r.UID()].Clone()
+	for j := range rep.opts.Objects.Jobs.All(r.Namespace()) {
+		if owner := j.Meta().ControllerOf(); owner != nil && owner.UID == r.UID() {
+			_, explanation := rep.compute(j)
+			summary.Add(explanation)
+		}
+	}
+	reasons, partial := rep.flatten(explanations)
+	return summary.Lines(r.Get(), reasons, partial)
+}
+
+// flatten returns the reasons of all explanations, and reports whether some were omitted.
+func (rep *Reporter) flatten(explanations []why.Explanation) (reasons history.Reasons, partial bool) {
+	for _, e := range explanations {
+		for _, reason := range e.Reasons {
+			reasons = append(reasons, history.Reason{At: rep.opts.Loop.Start.Add(e.At), Reason: reason})
+		}
+		partial = partial || e.Omitted > 0
+	}
+	return reasons, partial
+}

@@ -1,0 +1,116 @@
+// Package totals counts the Jobs, pods and container runs of a simulated cluster, and detects a Job
+// that keeps virtual time from advancing. It uses the store, and is told of container runs.
+package totals
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// Totals has the same fields as sim.Totals, which documents them.
+type Totals struct {
+	Jobs, Complete, Failed int64
+	FirstFailure           string
+	Finished               time.Duration
+	Pods                   int64
+	Restarts               int64
+	RunTime                time.Duration
+	WastedTime             time.Duration
+}
+
+// Options are the dependencies of a [Counter].
+type Options struct {
+	// Loop provides the time.
+	Loop *loop.Loop
+	// Objects is a view without a lag. Numbering must have subscribed to it first.
+	Objects   store.View
+	Numbering *store.Numbering
+}
+
+// A Counter keeps the totals up to date.
+type Counter struct {
+	// Totals holds the current values.
+	Totals Totals
+
+	opts       Options
+	jobs       store.Attachment[job.Job, jobCounts]
+	activePods int
+	stalled    *store.Job // a Job that has stalled, or nil
+}
+
+type jobCounts struct {
+	restarts int
+	burst    podBurst
+}
+
+// New returns a Counter that follows the store.
+func New(opts Options) *Counter {
+	c := &Counter{opts: opts, jobs: store.Attach[jobCounts](opts.Objects.Jobs)}
+	opts.Objects.Jobs.Subscribe(c.jobChanged)
+	opts.Objects.Pods.Subscribe(c.podChanged)
+	return c
+}
+
+// ActivePods returns the number of stored pods that have not terminated.
+func (c *Counter) ActivePods() int { return c.activePods }
+
+// Restarts returns the number of container restarts in the Job's pods.
+func (c *Counter) Restarts(j *store.Job) int { return c.jobs.Of(j).restarts }
+
+func (c *Counter) jobChanged(change store.Change[job.Job]) {
+	t, status := &c.Totals, &change.Row.Get().Status
+	if change.Type == store.Added {
+		t.Jobs++
+		t.Pods += int64(c.opts.Numbering.Pods(change.Row)) // pods that were imported before their Job
+	}
+	if change.Type != store.Modified || !status.Finished() || change.Old.Status.Finished() {
+		return
+	}
+	t.Finished = c.opts.Loop.Elapsed()
+	if !status.IsTrue(job.Failed) {
+		t.Complete++
+		return
+	}
+	if t.Failed == 0 {
+		t.FirstFailure = status.Condition(job.Failed).Reason
+	}
+	t.Failed++
+}
+
+func (c *Counter) podChanged(change store.Change[pod.Pod]) {
+	if change.Old != nil && !change.Old.IsTerminal() {
+		c.activePods--
+	}
+	if change.Type != store.Deleted && !change.Row.Get().IsTerminal() {
+		c.activePods++
+	}
+	if owner := change.Row.Owner(); change.Type == store.Added && owner != nil {
+		c.Totals.Pods++
+		c.countBurst(owner)
+	}
+}
+
+// ContainerStarted counts the start of a container run.
+func (c *Counter) ContainerStarted(r *store.Pod, run *kubelet.Run) {
+	if run.Number <= 1 {
+		return
+	}
+	c.Totals.Restarts++
+	if owner := r.Owner(); owner != nil {
+		c.jobs.Of(owner).restarts++
+	}
+}
+
+// ContainerExited counts the end of a run whose process had started.
+func (c *Counter) ContainerExited(r *store.Pod, container int, run *kubelet.Run) {
+	d := run.FinishedAt.Sub(run.StartedAt)
+	c.Totals.RunTime += d
+	if run.ExitCode != 0 && !r.Get().Spec.Container(container).IsSidecar() {
+		c.Totals.WastedTime += d
+	}
+}
