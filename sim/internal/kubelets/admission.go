@@ -1,0 +1,123 @@
+package kubelets
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/priority"
+)
+
+// admit decides whether the kubelet runs the pod. It is called in the pod's first sync since the
+// kubelet started (upstream: HandlePodAdditions, canAdmitPod).
+func (w *podWorker) admit() {
+	w.admissionDone = true
+	k := w.kubelets
+	n := k.opts.Nodes.NodeOf(w.pod)
+	if n == nil || w.pod.Get().IsTerminal() {
+		return
+	}
+	if w.rejection = k.checkAdmission(n, w.pod.Get()); w.rejection != nil {
+		k.opts.Events.Record(w.pod, jobsim.EventNote{Type: jobsim.EventWarning, Reason: w.rejection.Reason, Message: w.rejection.Message})
+		return
+	}
+	w.host = k.stateOf(n)
+	w.hostIndex = len(w.host.admitted)
+	w.host.admitted = append(w.host.admitted, w)
+}
+
+// leaveHost removes the pod from the admitted pods of its node.
+func (w *podWorker) leaveHost() {
+	if w.host == nil {
+		return
+	}
+	list := w.host.admitted
+	last := len(list) - 1
+	list[w.hostIndex], list[last].hostIndex = list[last], w.hostIndex
+	list[last] = nil
+	w.host.admitted, w.host = list[:last], nil
+}
+
+// checkAdmission returns the first reason to reject a pod, or nil if there is none (upstream:
+// managerImpl.Admit of package eviction, and generalFilter of package lifecycle).
+//
+// If a critical pod does not fit, a real kubelet stops other pods (CriticalPodAdmissionHandler).
+// Here the critical pod is admitted and the other pods keep running.
+func (k *Kubelets) checkAdmission(n *nodes.Node, p *pod.Pod) *kubelet.Rejection {
+	if rejection := checkPressure(n.Pressure, p); rejection != nil {
+		return rejection
+	}
+	if n.IsOvercommitted() && !priority.IsCritical(p) {
+		if rejection := k.checkCapacity(n, p); rejection != nil {
+			return rejection
+		}
+	}
+	if !n.Matches(p) {
+		return &kubelet.Rejection{Reason: "NodeAffinity", Message: "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"}
+	}
+	if n.HasTaints() {
+		if _, tolerated := n.TolerationTime(p); !tolerated {
+			return &kubelet.Rejection{Reason: "TaintToleration", Message: "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate"}
+		}
+	}
+	return nil
+}
+
+// checkPressure rejects a pod on a node under pressure. Memory pressure alone affects only
+// best-effort pods (upstream: managerImpl.Admit).
+func checkPressure(pressure nodes.Pressure, p *pod.Pod) *kubelet.Rejection {
+	if pressure == (nodes.Pressure{}) || priority.IsCritical(p) {
+		return nil
+	}
+	conditions := pressure.Conditions()
+	onlyMemory := len(conditions) == 1 && pressure[nodes.MemoryPressure] > 0
+	if onlyMemory && (p.Spec.QOSClass() != pod.QOSBestEffort || nodes.Tolerates(p.Spec.Tolerations, pressure.Taints()[0])) {
+		return nil
+	}
+	return &kubelet.Rejection{Reason: "Evicted", Message: fmt.Sprintf("The node had condition: %v. ", conditions)}
+}
+
+// checkCapacity rejects a pod that does not fit beside the admitted pods. It ignores extended
+// resources that the node does not list (upstream: removeMissingExtendedResources).
+func (k *Kubelets) checkCapacity(n *nodes.Node, p *pod.Pod) *kubelet.Rejection {
+	want, admitted := k.opts.Nodes.Demand(p), k.stateOf(n).admitted
+	if n.Pods > 0 && len(admitted) >= n.Pods {
+		return outOf("pods", 1, int64(len(admitted)), int64(n.Pods))
+	}
+	resources := slices.Clone(n.Resources())
+	for i := range resources {
+		resources[i].Requested = 0
+	}
+	for _, other := range admitted {
+		demand := k.opts.Nodes.Demand(other.pod.Get())
+		for i := range resources {
+			resources[i].Requested += demand.Of(resources[i].Name)
+		}
+	}
+	slices.SortStableFunc(resources, func(a, b nodes.Resource) int { return cmp.Compare(checkOrder(a.Name), checkOrder(b.Name)) })
+	for _, r := range resources {
+		if _, listed := n.Allocatable[r.Name]; listed && want.Exceeds(r) {
+			return outOf(r.Name, want.Of(r.Name), r.Requested, r.Allocatable)
+		}
+	}
+	return nil
+}
+
+// checkOrder returns a resource's position in the order of checks (upstream: fitsRequest).
+func checkOrder(name string) int {
+	if i := slices.Index(nodes.StandardResources, name); i >= 0 {
+		return i
+	}
+	return len(nodes.StandardResources)
+}
+
+// outOf returns the rejection for a lack of a resource. Amounts of cpu are in millicores (upstream:
+// InsufficientResourceError).
+func outOf(resource string, requested, used, capacity int64) *kubelet.Rejection {
+	return &kubelet.Rejection{Reason: "OutOf" + resource, Message: fmt.Sprintf(
+		"Node didn't have enough resource: %s, requested: %d, used: %d, capacity: %d", resource, requested, used, capacity)}
+}

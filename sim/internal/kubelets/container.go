@@ -1,0 +1,248 @@
+package kubelets
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// A container is the container runtime's state for one container of a pod, and the task that
+// carries out the workload's outcomes.
+type container struct {
+	worker *podWorker // nil while the worker is idle
+	index  int
+	// activity ends when the task fires with token. A run that is being stopped has a second task,
+	// which fires with killToken|killBit.
+	activity         activity
+	token, killToken uint32
+	changedAt        uint32 // worker.syncs at the container's latest change
+
+	outcome workload.Outcome
+	// prepared is set if outcome belongs to the next run, which has not started.
+	prepared bool
+	// sameLength counts the preceding outcomes with the same duration, up to surelyConstant.
+	sameLength uint8
+	attempt    workload.Attempt
+	job        *store.Job // the latest Job that owned the pod during an attempt, or nil
+	rand       workload.Rand
+	tries      int // attempts to start the next run
+	steps      int // calls of the workload in this run
+
+	term     workload.Termination
+	stopWith stopResult
+	// grace is the grace period that begins after the preStop hook, or 0 if SIGTERM has been sent.
+	grace time.Duration
+	// exitsAt is when the run ends after SIGTERM unless it is killed first, or 0 before SIGTERM.
+	exitsAt time.Duration
+
+	// health is what probes find, or nil if they all succeed. Its times count from healthSince.
+	health      *workload.Health
+	healthSince time.Duration
+}
+
+// An activity is what a container does until its next task is due.
+type activity uint8
+
+const (
+	pulling activity = iota + 1
+	starting
+	working
+	retryingConfig
+	awaitingRelist // the start has failed, and the kubelet has not seen that yet
+)
+
+// These exit codes come from the runtime and not from the workload.
+const (
+	exitNotStarted = 128
+	exitKilled     = 128 + 9
+	exitTerminated = 128 + 15
+)
+
+func (c *container) loop() *loop.Loop { return c.worker.opts().Loop }
+
+func (c *container) run() *kubelet.Run { return &c.worker.runs[c.index] }
+
+func (c *container) spec() *pod.Container { return c.worker.pod.Get().Spec.Container(c.index) }
+
+// isAlive reports whether the run is starting or running.
+func isAlive(r kubelet.Run) bool { return r.State == kubelet.Running || r.State == kubelet.Starting }
+
+// reset prepares the container for another pod, and invalidates its pending tasks.
+func (c *container) reset() {
+	*c = container{token: (c.token + 1) &^ killBit, killToken: (c.killToken + 1) &^ killBit}
+}
+
+// schedule replaces the current activity with one that ends after the duration d.
+func (c *container) schedule(a activity, d time.Duration) {
+	c.activity = a
+	c.token = (c.token + 1) &^ killBit
+	c.loop().After(d, c, c.token)
+}
+
+// Fire implements loop.Task.
+func (c *container) Fire(token uint32) {
+	w := c.worker
+	if w == nil || !c.advance(token) && !w.syncDeferred {
+		return
+	}
+	// One sync covers consecutive, simultaneous changes of a pod's containers. But there is a sync
+	// between two changes of the same container. A sidecar that exits immediately then counts as
+	// having run, so the next container may start.
+	c.changedAt = w.syncs
+	if next, ok := c.loop().NextDue().(*container); ok && next.worker == w && next.changedAt != w.syncs {
+		w.syncDeferred = true
+		return
+	}
+	if delay := c.detectionDelay(); delay > 0 {
+		w.syncDeferred, w.expectsChange = false, true
+		w.syncAfter(delay)
+		return
+	}
+	w.sync()
+}
+
+// advance does the work that was scheduled with the token, and reports whether the kubelet can see
+// a change.
+func (c *container) advance(token uint32) bool {
+	if token == c.killToken|killBit {
+		if c.grace > 0 {
+			return c.signal(c.grace)
+		}
+		c.finishStop()
+		return true
+	}
+	if token != c.token {
+		return false
+	}
+	switch run := c.run(); c.activity {
+	case pulling:
+		c.finishPull()
+	case starting:
+		c.finishStart()
+	case working:
+		c.finishStep()
+		return run.State != kubelet.Running
+	case retryingConfig:
+		before := run.ConfigError
+		c.discardOutcome()
+		c.prepareOutcome()
+		if run.ConfigError = c.outcome.ConfigError; run.ConfigError != "" {
+			c.schedule(retryingConfig, c.worker.configRetry())
+		}
+		return run.ConfigError != before
+	}
+	return true
+}
+
+// act carries out an action of the kubelet, and reports whether it had an immediate effect.
+func (c *container) act(a kubelet.Action) bool {
+	if a.Kind == kubelet.Start {
+		c.prepareOutcome()
+		if c.outcome.ConfigError != "" {
+			c.run().ConfigError = c.outcome.ConfigError
+			c.schedule(retryingConfig, c.worker.configRetry())
+			return true
+		}
+	}
+	c.run().Apply(a, c.loop().Now())
+	switch w := c.worker; a.Kind {
+	case kubelet.Pull:
+		c.discardOutcome()
+		latency, _ := w.opts().Latency(w.pod.Get())
+		return c.finishAfter(pulling, latency, c.finishPull)
+	case kubelet.Start:
+		_, latency := w.opts().Latency(w.pod.Get())
+		return c.finishAfter(starting, latency, c.finishStart) && c.noticeStart()
+	case kubelet.Abandon:
+		w.rebooted = true
+		return true
+	case kubelet.Reset, kubelet.Mark:
+		return a.Kind == kubelet.Reset
+	}
+	return c.stop(a)
+}
+
+// finishAfter schedules an activity. If the latency is zero, it calls finish and returns true.
+func (c *container) finishAfter(a activity, latency time.Duration, finish func()) bool {
+	if latency > 0 {
+		c.schedule(a, latency)
+		return false
+	}
+	finish()
+	return true
+}
+
+func (c *container) finishPull() {
+	c.prepareOutcome()
+	run := c.run()
+	if c.outcome.PullError != "" {
+		run.Image, run.PullError, run.PullFailed = kubelet.ImageFailed, c.outcome.PullError, c.loop().Now()
+		c.discardOutcome()
+		return
+	}
+	run.Image, run.PullError = kubelet.ImagePresent, ""
+	c.worker.addImage(c.spec().Image)
+}
+
+// finishStart starts the process, or fails to.
+func (c *container) finishStart() {
+	run := c.run()
+	c.prepared, c.exitsAt = false, 0
+	c.worker.opts().OnStart(c.worker.pod, run)
+	if c.outcome.StartError != "" {
+		run.StartFailed = true
+		c.exit(c.outcome.ExitCode, c.outcome.Reason, c.outcome.StartError)
+		return
+	}
+	run.State, run.StartedAt = kubelet.Running, c.loop().Now()
+	c.attempt.Start = run.StartedAt
+	c.beginStep()
+}
+
+func (c *container) beginStep() {
+	if c.outcome.Term != nil {
+		c.term = *c.outcome.Term
+	}
+	if c.outcome.Health != nil {
+		c.health, c.healthSince = c.outcome.Health, c.loop().Elapsed()
+		for _, p := range c.worker.probers {
+			p.schedule()
+		}
+	}
+	c.schedule(working, max(0, c.outcome.After))
+}
+
+// finishStep ends a step of the run, which then hangs, continues or exits.
+func (c *container) finishStep() {
+	c.log(c.outcome.Log)
+	switch {
+	case c.outcome.Hang:
+		c.activity = 0
+		c.token++
+	case c.outcome.Next != nil:
+		c.attempt.Elapsed = c.loop().Now().Sub(c.run().StartedAt)
+		c.outcome = c.nextOutcome()
+		c.beginStep()
+	default:
+		c.exit(c.outcome.ExitCode, c.outcome.Reason, c.outcome.Message)
+	}
+}
+
+func (c *container) exit(code int32, reason, message string) {
+	run, o := c.run(), c.worker.opts()
+	wasRunning := run.State == kubelet.Running
+	run.State, run.FinishedAt = kubelet.Exited, o.Loop.Now()
+	run.ExitCode, run.Reason, run.Message = code, reason, message
+	o.Budget.Add(int64(len(message)))
+	if wasRunning || run.StartFailed {
+		o.OnExit(c.worker.pod, c.index, run, wasRunning)
+	}
+	c.activity = 0
+	c.token++
+	c.killToken++
+	c.outcome.Next, c.tries = nil, 0
+}

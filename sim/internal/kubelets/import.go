@@ -1,0 +1,102 @@
+package kubelets
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// Imported tells the kubelets that a pod was imported with its status. The pod's containers
+// continue from that status once a kubelet admits the pod.
+func (k *Kubelets) Imported(r *store.Pod) {
+	if !r.Get().IsTerminal() {
+		if k.imported == nil {
+			k.imported = map[*store.Pod]bool{}
+		}
+		k.imported[r] = true
+	} else if w := k.workers.Get(r); w != nil {
+		w.finish() // a sync would report on containers that the kubelet has never run
+	}
+}
+
+// restoreImported gives the containers of an imported pod the runs that the pod's status shows.
+func (w *podWorker) restoreImported() {
+	p := w.pod.Get()
+	if !w.kubelets.imported[w.pod] {
+		return
+	}
+	delete(w.kubelets.imported, w.pod)
+	if w.rejection != nil {
+		return
+	}
+	for s := range p.Status.AllContainers() {
+		for i := range w.containers {
+			if c := &w.containers[i]; c.spec().Name == s.Name {
+				c.restore(s)
+			}
+		}
+	}
+	if p.Status.Phase == pod.Running {
+		w.assumeInitialized()
+	}
+}
+
+// assumeInitialized fills in the init containers that a running pod's status omits. Sidecars are
+// running, and the others have succeeded.
+func (w *podWorker) assumeInitialized() {
+	now := w.opts().Loop.Now()
+	for i := range w.pod.Get().Spec.InitContainers {
+		switch c := &w.containers[i]; {
+		case c.run().State != kubelet.NotStarted:
+		case c.spec().IsSidecar():
+			c.restoreRunning(&pod.ContainerStatus{Ready: true, State: pod.ContainerState{Running: &pod.ContainerStateRunning{}}})
+		default:
+			*c.run() = exitedRun(&pod.ContainerStateTerminated{StartedAt: now, FinishedAt: now}, 0)
+		}
+	}
+}
+
+// restore gives the container the run that the status shows, if there is one.
+func (c *container) restore(s *pod.ContainerStatus) {
+	run, last := c.run(), s.LastTerminationState.Terminated
+	switch {
+	case s.State.Running != nil:
+		c.restoreRunning(s)
+		run.Last = last
+	case s.State.Terminated != nil:
+		*run = exitedRun(s.State.Terminated, s.RestartCount)
+		run.Last = last
+	case last != nil: // the container is waiting for its restart
+		*run = exitedRun(last, s.RestartCount)
+	}
+}
+
+// restoreRunning starts the workload of a container that is already running.
+func (c *container) restoreRunning(s *pod.ContainerStatus) {
+	run := c.run()
+	run.Image, run.Number = kubelet.ImagePresent, max(0, s.RestartCount)
+	c.prepareOutcome()
+	if problem := cmp.Or(c.outcome.PullError, c.outcome.ConfigError, c.outcome.StartError); problem != "" {
+		c.discardOutcome()
+		c.outcome = c.failWorkload(fmt.Errorf("container %s of pod %s was imported as running, but its workload does not start: %s", c.attempt.Container, c.attempt.Pod, problem))
+	}
+	run.Apply(kubelet.Action{Kind: kubelet.Start, KeepsStarted: s.Ready || s.Started != nil && *s.Started}, c.loop().Now())
+	if s.Ready {
+		run.Readiness = kubelet.ProbeSuccess
+	}
+	c.finishStart()
+	if since := s.State.Running.StartedAt; !since.IsZero() && since.Before(run.StartedAt) {
+		run.StartedAt = since
+	}
+}
+
+// exitedRun returns the run that ended in the state t after the given number of restarts.
+func exitedRun(t *pod.ContainerStateTerminated, restarts int32) kubelet.Run {
+	return kubelet.Run{
+		State: kubelet.Exited, Number: max(1, restarts+1), Image: kubelet.ImagePresent,
+		StartedAt: t.StartedAt, FinishedAt: t.FinishedAt, ExitCode: t.ExitCode, Reason: t.Reason, Message: t.Message,
+	}
+}

@@ -1,0 +1,136 @@
+// Package kubelets simulates the kubelets and container runtimes of all nodes. Package kubelet
+// makes the decisions, and this package carries them out.
+//
+// The package owns the containers, probes, logs and explanations of each pod, and the images and
+// resource pressure of each node. It watches the store's pods, reads the node registry, runs the
+// workload, and reports through an API client and an event source.
+package kubelets
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/events"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/size"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// Options are the dependencies and settings of [Kubelets].
+type Options struct {
+	// Loop runs the kubelets' tasks.
+	Loop *loop.Loop
+	// Guard protects the calls of the Workload.
+	Guard *loop.Guard
+	// Budget counts the memory of container statuses, messages and logs.
+	Budget *loop.Budget
+	// Pods is the store's table of pods.
+	Pods *store.Table[pod.Pod]
+	// Numbering gives Jobs of the same name different random numbers.
+	Numbering *store.Numbering
+	// Client updates the status of pods and deletes pods that have stopped.
+	Client *apiserver.Client
+	// Events records the kubelets' events.
+	Events *events.Source
+	// Nodes says which node a pod is on.
+	Nodes *nodes.Registry
+	// Workload decides what each run of a container does.
+	Workload *workload.Instance
+	// Rules holds the kubelets' settings.
+	Rules kubelet.Kubelet
+	// Cadence gives the kubelets the timing of real ones. Otherwise they react immediately.
+	Cadence bool
+	// Seed is the seed of all random numbers.
+	Seed uint64
+	// Latency returns how long an image pull and a container start take in a pod. It is called once
+	// for each pull and each start.
+	Latency func(*pod.Pod) (pull, start time.Duration)
+	// Pool holds reusable memory. Only one Kubelets may use it at a time.
+	Pool *Pool
+	// OnStart is called just before a run starts or fails to start.
+	OnStart func(r *store.Pod, run *kubelet.Run)
+	// OnExit is called after a running container has exited, and after a failed start. Containers
+	// are numbered as in [pod.Spec.Container].
+	OnExit func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool)
+	// OnPressure is called after a node's Pressure has changed.
+	OnPressure func(before, after *nodes.Node)
+}
+
+// Kubelets are the kubelets of all nodes.
+type Kubelets struct {
+	opts    Options
+	workers store.Attachment[pod.Pod, podWorker]
+	notes   store.Attachment[pod.Pod, podNotes]
+	nodes   map[*nodes.Node]*nodeState
+	// imported holds the imported pods whose containers have not been restored yet.
+	imported map[*store.Pod]bool
+	active   int // stored pods that have a worker
+}
+
+// New returns kubelets that follow the changes of opts.Pods.
+func New(opts Options) *Kubelets {
+	k := &Kubelets{opts: opts, workers: store.Attach[podWorker](opts.Pods), notes: store.Attach[podNotes](opts.Pods)}
+	opts.Pods.Subscribe(k.podChanged)
+	return k
+}
+
+// Busy reports whether a kubelet is still working on a stored pod.
+func (k *Kubelets) Busy() bool { return k.active > 0 }
+
+// HasWorker reports whether a kubelet is still working on the pod.
+func (k *Kubelets) HasWorker(r *store.Pod) bool { return k.workers.Get(r) != nil }
+
+func (k *Kubelets) podChanged(c store.Change[pod.Pod]) {
+	r, p := c.Row, c.Row.Get()
+	w, n := k.workers.Get(r), k.opts.Nodes.NodeOf(r)
+	switch {
+	case c.Type == store.Deleted:
+		k.podRemoved(r)
+	case w == nil && n != nil && !n.Lost && (c.Type == store.Added || c.Old.Spec.NodeName != p.Spec.NodeName):
+		k.Start(r)
+	case w != nil && !w.view.offline && c.Type == store.Modified && hastensDeletion(c.Old, p):
+		w.queueSync()
+	}
+}
+
+// hastensDeletion reports whether a change starts a pod's deletion or shortens its grace period.
+func hastensDeletion(old, p *pod.Pod) bool {
+	return p.DeletionTimestamp != nil &&
+		(old.DeletionTimestamp == nil || *old.DeletionGracePeriodSeconds != *p.DeletionGracePeriodSeconds)
+}
+
+// Start hands a bound pod to the kubelet of its node. The pod must not have a worker.
+func (k *Kubelets) Start(r *store.Pod) {
+	p := r.Get()
+	k.active++
+	k.opts.Budget.Add(size.ExtraContainers(p))
+	w := k.opts.Pool.worker(len(p.Spec.InitContainers) + len(p.Spec.Containers))
+	w.kubelets, w.pod = k, r
+	k.workers.Set(r, w)
+	for i := range w.containers {
+		w.containers[i].worker, w.containers[i].index = w, i
+	}
+	w.startProbers()
+	w.queueSync()
+}
+
+// podRemoved kills the containers of a pod that has left the store. On a disconnected node they
+// keep running until the node is back.
+func (k *Kubelets) podRemoved(r *store.Pod) {
+	delete(k.imported, r)
+	w := k.workers.Get(r)
+	if w == nil {
+		return
+	}
+	k.active--
+	if !w.view.offline {
+		w.kill()
+		return
+	}
+	s := k.stateOf(k.opts.Nodes.Find(r.Get().Spec.NodeName))
+	s.orphans = append(s.orphans, w)
+}

@@ -1,0 +1,106 @@
+package kubelets
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/size"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// A runLog holds the lines that one run of a container wrote, and the time of each line.
+type runLog struct {
+	container int
+	run       int32
+	lines     []string
+	times     []time.Duration
+}
+
+// log appends output to the current run's log. Like a real node, it keeps the logs of the latest
+// run and the one before.
+func (c *container) log(output []string) {
+	if len(output) == 0 {
+		return
+	}
+	k, run := c.worker.kubelets, c.run().Number
+	k.opts.Budget.Add(size.Lines(output))
+	n := k.privateNotes(c.worker.pod)
+	i := slices.IndexFunc(n.logs, func(l runLog) bool { return l.container == c.index && l.run == run })
+	if i < 0 {
+		n.logs = slices.DeleteFunc(n.logs, func(l runLog) bool { return l.container == c.index && l.run < run-1 })
+		i = len(n.logs)
+		n.logs = append(n.logs, runLog{container: c.index, run: run})
+	}
+	l, lines := &n.logs[i], splitLines(output)
+	if l.lines == nil {
+		l.lines = slices.Clip(lines)
+	} else {
+		l.lines = append(l.lines, lines...)
+	}
+	for range lines {
+		l.times = append(l.times, k.opts.Loop.Elapsed())
+	}
+}
+
+// splitLines splits the strings at newlines. It returns its argument if there are none.
+func splitLines(output []string) []string {
+	if !slices.ContainsFunc(output, func(s string) bool { return strings.Contains(s, "\n") }) {
+		return output
+	}
+	lines := make([]string, 0, len(output))
+	for _, s := range output {
+		lines = append(lines, strings.Split(s, "\n")...)
+	}
+	return lines
+}
+
+// Log returns the lines of a container's latest or previous run, and the time of each line. The
+// container name may be empty if the pod has only one container. The caller must not modify the
+// slices.
+func (k *Kubelets) Log(r *store.Pod, container string, previous bool) (lines []string, times []time.Duration, err error) {
+	p := r.Get()
+	index, err := findContainer(p, container)
+	if err != nil {
+		return nil, nil, err
+	}
+	run, err := p.LogRun(p.Spec.Container(index).Name, previous)
+	if err != nil {
+		return nil, nil, apiserver.BadRequest(err.Error())
+	}
+	if n := k.notes.Get(r); n != nil && n.private != nil {
+		for _, l := range n.private.logs {
+			if l.container == index && l.run == run {
+				return l.lines, l.times, nil
+			}
+		}
+	}
+	return nil, nil, nil
+}
+
+// findContainer returns the index of the named container, counting init containers first.
+func findContainer(p *pod.Pod, name string) (int, error) {
+	inits, regular := containerNames(p.Spec.InitContainers), containerNames(p.Spec.Containers)
+	if name != "" {
+		if i := slices.Index(append(inits, regular...), name); i >= 0 {
+			return i, nil
+		}
+		return 0, apiserver.BadRequest(fmt.Sprintf("container %s is not valid for pod %s", name, p.Name))
+	}
+	if len(inits)+len(regular) == 1 {
+		return 0, nil
+	}
+	message := fmt.Sprintf("a container name must be specified for pod %s, choose one of: %v", p.Name, regular)
+	if len(inits) > 0 {
+		message += fmt.Sprintf(" or one of the init containers: %v", inits)
+	}
+	return 0, apiserver.BadRequest(message)
+}
+
+func containerNames(containers []pod.Container) []string {
+	return legible.Each(containers, func(c pod.Container) string { return c.Name })
+}

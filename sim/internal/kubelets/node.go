@@ -1,0 +1,152 @@
+package kubelets
+
+import (
+	"iter"
+	"time"
+
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// nodeState is the state of one node's kubelet and container runtime.
+type nodeState struct {
+	images   map[string]imagePull
+	admitted []*podWorker // in no particular order
+	// orphans are the workers of pods that were removed while the node was disconnected.
+	orphans []*podWorker
+}
+
+// An imagePull records when an image was last pulled, and for which pod.
+type imagePull struct {
+	at time.Duration
+	by *store.Pod
+}
+
+func (k *Kubelets) stateOf(n *nodes.Node) *nodeState {
+	s := k.nodes[n]
+	if s == nil {
+		if k.nodes == nil {
+			k.nodes = map[*nodes.Node]*nodeState{}
+		}
+		s = new(nodeState)
+		k.nodes[n] = s
+	}
+	return s
+}
+
+// addImage records that the image is now on the pod's node.
+func (w *podWorker) addImage(image string) {
+	if n := w.opts().Nodes.NodeOf(w.pod); n != nil {
+		s := w.kubelets.stateOf(n)
+		if s.images == nil {
+			s.images = map[string]imagePull{}
+		}
+		s.images[image] = imagePull{w.opts().Loop.Elapsed(), w.pod}
+	}
+}
+
+// findImages marks the containers whose image is on the node. An image that another pod has pulled
+// at this instant does not count, because a real pull takes time.
+func (w *podWorker) findImages() {
+	n := w.opts().Nodes.NodeOf(w.pod)
+	if n == nil {
+		return
+	}
+	for i := range w.runs {
+		if w.runs[i].Image != kubelet.ImageUnknown {
+			continue
+		}
+		spec := w.containers[i].spec()
+		pull, ok := w.kubelets.stateOf(n).images[spec.Image]
+		if ok && spec.ImagePullPolicy != pod.PullAlways && (pull.at < w.opts().Loop.Elapsed() || pull.by == w.pod) {
+			w.runs[i].Image = kubelet.ImagePresent
+		}
+	}
+}
+
+// workersOn yields the workers of the node's stored pods, oldest pod first.
+func (k *Kubelets) workersOn(n *nodes.Node) iter.Seq[*podWorker] {
+	return func(yield func(*podWorker) bool) {
+		for r := range k.opts.Nodes.PodsOn(n) {
+			if w := k.workers.Get(r); w != nil && !yield(w) {
+				return
+			}
+		}
+	}
+}
+
+// Restart restarts the node's kubelet. The kubelet loses its in-memory state and admits its pods
+// again, oldest first. Containers keep running.
+func (k *Kubelets) Restart(n *nodes.Node) {
+	for w := range k.workersOn(n) {
+		w.eviction, w.restarts, w.admissionDone = nil, w.restarts+1, false
+		w.leaveHost()
+		k.opts.Events.Forget(w.pod)
+		for i := range w.runs {
+			w.runs[i].Restart()
+			w.containers[i].kubeletRestarted()
+		}
+		w.restartProbers()
+		w.queueSync()
+	}
+	k.clearPressure(n)
+}
+
+// Reboot ends all containers on the node with an unknown result, and restarts its kubelet.
+func (k *Kubelets) Reboot(n *nodes.Node) {
+	for w := range k.workersOn(n) {
+		for i := range w.containers {
+			w.containers[i].nodeRebooted()
+			w.runs[i].Former = true
+		}
+		w.rebooted = true
+	}
+	k.Restart(n)
+}
+
+// Disconnect cuts the node's kubelet off from the API server. Containers keep running. The caller
+// sets n.Lost.
+func (k *Kubelets) Disconnect(n *nodes.Node) {
+	for w := range k.workersOn(n) {
+		w.view.goOffline(w.pod, k.opts.Pool)
+	}
+}
+
+// Reconnect lets the node's kubelet catch up with the pods that were changed, bound or removed
+// while it was disconnected. The caller clears n.Lost first.
+func (k *Kubelets) Reconnect(n *nodes.Node) {
+	for r := range k.opts.Nodes.PodsOn(n) {
+		if w := k.workers.Get(r); w != nil {
+			w.view.goOnline(k.opts.Pool)
+			w.queueSync()
+		} else if k.opts.Nodes.NodeOf(r) != nil {
+			k.Start(r)
+		}
+	}
+	k.stateOf(n).killOrphans()
+}
+
+func (s *nodeState) killOrphans() {
+	for _, w := range s.orphans {
+		w.kill()
+	}
+	s.orphans = nil
+}
+
+// PowerOff kills the containers of the node's stored pods without updating the pods' status.
+func (k *Kubelets) PowerOff(n *nodes.Node) {
+	for w := range k.workersOn(n) {
+		k.active--
+		w.kill()
+	}
+}
+
+// NodeRemoved kills all containers on a node that has left the registry, and forgets the node.
+func (k *Kubelets) NodeRemoved(n *nodes.Node) {
+	n.Pressure = nodes.Pressure{}
+	k.PowerOff(n)
+	k.stateOf(n).killOrphans()
+	delete(k.nodes, n)
+}

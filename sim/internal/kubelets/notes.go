@@ -1,0 +1,96 @@
+package kubelets
+
+import (
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/sim/internal/size"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/internal/why"
+)
+
+// podNotes hold a pod's explanations and logs. Most pods have one explanation and no logs. Such
+// notes are immutable, and pods with the same explanation at the same time share them.
+type podNotes struct {
+	at      time.Duration
+	reasons *[]jobsim.Reason
+	// private, if not nil, holds all notes of a single pod in place of the fields above.
+	private *privateNotes
+}
+
+type privateNotes struct {
+	logs []runLog
+	why  []why.Explanation
+}
+
+// Why returns the explanations of the kubelet's decisions about a pod, oldest first. The caller
+// must not modify them.
+func (k *Kubelets) Why(r *store.Pod) []why.Explanation {
+	n := k.notes.Get(r)
+	switch {
+	case n == nil:
+		return nil
+	case n.private != nil:
+		return n.private.why
+	}
+	return []why.Explanation{{At: n.at, Reasons: *n.reasons}}
+}
+
+// NotesSize returns the estimated size in bytes of a pod's explanations and logs.
+func (k *Kubelets) NotesSize(r *store.Pod, counter *size.Counter) int64 {
+	n := k.notes.Get(r)
+	if n == nil {
+		return 0
+	}
+	bytes := counter.SharedReasons(n.reasons)
+	if n.private != nil {
+		bytes += why.Size(n.private.why) + size.Notes
+		for i := range n.private.logs {
+			bytes += size.Lines(n.private.logs[i].lines)
+		}
+	}
+	return bytes
+}
+
+// privateNotes returns the pod's notes in a form that the caller may modify.
+func (k *Kubelets) privateNotes(r *store.Pod) *privateNotes {
+	if n := k.notes.Get(r); n != nil && n.private != nil {
+		return n.private
+	}
+	n := new(struct { // a single allocation
+		podNotes
+		own privateNotes
+	})
+	n.own.why, n.private = k.Why(r), &n.own
+	k.notes.Set(r, &n.podNotes)
+	return n.private
+}
+
+// explain records the reasons for a decision.
+func (k *Kubelets) explain(r *store.Pod, reasons []jobsim.Reason) {
+	now := k.opts.Loop.Elapsed()
+	if k.notes.Get(r) == nil {
+		k.notes.Set(r, k.opts.Pool.sharedNotes(now, reasons))
+		return
+	}
+	n := k.privateNotes(r)
+	n.why = why.Append(n.why, why.Explanation{At: now, Reasons: reasons})
+}
+
+// sharedNotes returns notes with a single explanation, reusing recent notes where possible.
+func (p *Pool) sharedNotes(at time.Duration, reasons []jobsim.Reason) *podNotes {
+	recent := p.decisions[:]
+	i := slices.IndexFunc(recent, func(n *podNotes) bool { return n != nil && slices.Equal(*n.reasons, reasons) })
+	if i < 0 {
+		i = len(recent) - 1
+		recent[i] = &podNotes{at: at, reasons: new(reasons)}
+	}
+	found := recent[i]
+	if found.at != at {
+		found = &podNotes{at: at, reasons: found.reasons}
+	}
+	copy(recent[1:], recent[:i])
+	recent[0] = found
+	return found
+}

@@ -1,0 +1,292 @@
+package kubelets
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// A prober runs one probe of one container periodically (upstream: worker in pkg/kubelet/prober).
+// It skips ticks that cannot change anything.
+//
+// Ticks count from when the kubelet first saw the pod. A sync probes the readiness of an unready
+// container immediately, so the ticks of a readiness probe count from that sync.
+type prober struct {
+	container *container
+	loop      *loop.Loop
+	state     kubelet.Probing
+	token     uint32
+	tick      time.Duration // the earliest time of the next probe
+	notBefore time.Duration // earlier ticks do not see that the container has started
+	at        time.Duration // the time of the pending task, or loop.Never
+	// syncAfterProbe is set for the first probe of a run. The kubelet syncs after it, which causes
+	// another probe.
+	syncAfterProbe bool
+	// noticedRun is the latest run that a readiness probe saw before the startup probe succeeded.
+	// onlyNotices is set if the pending task does nothing but notice such a run.
+	noticedRun  int32
+	onlyNotices bool
+	// probedRun is the run with a probe in flight, or 0 if there is none. response is the outcome
+	// of the latest probe.
+	probedRun int32
+	response  probeResponse
+}
+
+type probeResponse struct {
+	result kubelet.ProbeResult
+	output string
+}
+
+func (w *podWorker) startProbers() {
+	l := w.opts().Loop
+	for i := range w.containers {
+		c := &w.containers[i]
+		if spec := c.spec(); spec.HasProbes() {
+			for kind := kubelet.StartupProbe; kind <= kubelet.ReadinessProbe; kind++ {
+				if kind.Of(spec) != nil {
+					p := &prober{container: c, loop: l, state: kubelet.Probing{Kind: kind}, at: loop.Never}
+					p.tick = l.Elapsed() + p.period()
+					w.probers = append(w.probers, p)
+				}
+			}
+		}
+	}
+}
+
+func (w *podWorker) stopProbers() {
+	for _, p := range w.probers {
+		p.token++
+	}
+	w.probers = nil
+}
+
+// updateProbers reschedules the probes after a sync. The kubelet does not trigger readiness probes
+// while it waits for a container to stop.
+func (w *podWorker) updateProbers() {
+	if len(w.probers) == 0 {
+		return
+	}
+	l := w.opts().Loop
+	waiting := slices.ContainsFunc(w.runs, func(r kubelet.Run) bool {
+		return r.State == kubelet.Running && (r.Stopping || r.Replacing) && r.StopOrdered.Before(l.Now())
+	})
+	for _, p := range w.probers {
+		run := p.container.run()
+		if p.state.Kind == kubelet.ReadinessProbe && !waiting && p.isDue() && run.Readiness != kubelet.ProbeSuccess {
+			p.syncAfterProbe = p.state.Look(run) && l.Elapsed() >= p.initialDelayEnd()
+			p.tick, p.notBefore = l.Elapsed(), 0
+		}
+		p.schedule()
+	}
+}
+
+// restartProbers resets the probes after a restart of the kubelet. The new kubelet does not probe a
+// pod that is already being deleted (upstream: SyncTerminatingPod).
+func (w *podWorker) restartProbers() {
+	for _, p := range w.probers {
+		p.state.Restart(p.container.run(), p.loop.Now())
+		p.token++
+		p.probedRun, p.syncAfterProbe, p.notBefore, p.at, p.tick = 0, false, 0, loop.Never, p.loop.Elapsed()
+		if p.state.Kind == kubelet.StartupProbe { // the container counts as started until the first sync
+			p.tick += p.period()
+		}
+	}
+	if w.view.of(w.pod).DeletionTimestamp != nil {
+		w.stopProbers()
+	}
+}
+
+func (p *prober) spec() *pod.Probe { return p.state.Kind.Of(p.container.spec()) }
+
+func (p *prober) period() time.Duration { return apitime.Seconds(int64(p.spec().PeriodSeconds)) }
+
+// isDue reports whether the container should be probed. A stopping container gets only readiness
+// probes, unless it is a sidecar (upstream: StopLivenessAndStartup).
+func (p *prober) isDue() bool {
+	run, spec := p.container.run(), p.container.spec()
+	return (p.state.Kind == kubelet.ReadinessProbe || !run.Stopping || spec.IsSidecar()) && p.state.IsDue(spec, run)
+}
+
+// awaitsStartup reports whether a readiness probe has yet to see a run that has not passed its
+// startup probe. The next tick then only triggers a sync (upstream: doProbe sets the initial value).
+func (p *prober) awaitsStartup() bool {
+	run := p.container.run()
+	return p.state.Kind == kubelet.ReadinessProbe && run.State == kubelet.Running && p.noticedRun != run.Number && p.state.IsNew(run) && !p.isDue()
+}
+
+// initialDelayEnd returns when initialDelaySeconds end. They count from the run's start in whole
+// seconds.
+func (p *prober) initialDelayEnd() time.Duration {
+	started := apitime.Whole(p.container.run().StartedAt)
+	return started.Sub(p.loop.Start) + apitime.Seconds(int64(p.spec().InitialDelaySeconds))
+}
+
+// afterStart returns the first instant after the run's start.
+func (p *prober) afterStart() time.Duration { return p.container.run().StartedAt.Sub(p.loop.Start) + 1 }
+
+// schedule schedules the next probe that may change something.
+func (p *prober) schedule() {
+	at, now := loop.Never, p.loop.Elapsed()
+	p.onlyNotices = p.awaitsStartup()
+	switch {
+	case p.probedRun > 0:
+		return
+	case p.isDue():
+		at = p.nextProbe()
+	case p.onlyNotices:
+		at = p.tickFrom(max(now, p.afterStart()))
+	}
+	if at == p.at {
+		return
+	}
+	p.token++
+	if p.at = at; at != loop.Never {
+		p.loop.After(at-now, p, p.token)
+	}
+}
+
+// nextProbe returns the time of the next probe that may change something, or loop.Never.
+func (p *prober) nextProbe() time.Duration {
+	c, from := p.container, max(p.loop.Elapsed(), p.notBefore)
+	if p.state.Kind != kubelet.ReadinessProbe {
+		from = max(from, p.afterStart())
+	}
+	if p.state.Kind == kubelet.StartupProbe && p.state.IsNew(c.run()) {
+		return p.tickFrom(from)
+	}
+	at := p.tickFrom(max(p.initialDelayEnd(), from))
+	for p.state.IsSettled(c.run()) {
+		if _, r := c.respond(p.state.Kind, at); r.result != kubelet.ProbeSuccess {
+			break
+		}
+		change, ok := c.currentHealth().NextChange(at - c.healthSince)
+		if !ok || change > math.MaxInt64-c.healthSince-p.period() { // the tick would overflow
+			return loop.Never
+		}
+		at = p.tickFrom(c.healthSince + change)
+	}
+	return at
+}
+
+// tickFrom returns the first tick at or after the given time.
+func (p *prober) tickFrom(from time.Duration) time.Duration {
+	if from <= p.tick {
+		return p.tick
+	}
+	period := p.period()
+	return p.tick + (from-p.tick+period-1)/period*period
+}
+
+// Fire starts a probe, or finishes the probe in flight.
+func (p *prober) Fire(token uint32) {
+	if token != p.token {
+		return
+	}
+	if p.at = loop.Never; p.probedRun > 0 {
+		p.finishProbe()
+		return
+	}
+	c, now := p.container, p.loop.Elapsed()
+	p.tick = now + p.period()
+	if p.onlyNotices {
+		p.noticedRun = c.run().Number
+		c.worker.queueSync()
+		return
+	}
+	if p.state.Kind == kubelet.StartupProbe {
+		// The first tick that sees a run triggers a sync. It does not probe if the previous run's
+		// success still counts, or during the initial delay.
+		passed := c.run().Startup == kubelet.ProbeSuccess
+		if p.state.Look(c.run()) {
+			c.worker.queueSync()
+		}
+		if passed || now < p.initialDelayEnd() {
+			p.schedule()
+			return
+		}
+	}
+	takes, response := c.respond(p.state.Kind, now)
+	p.probedRun, p.response = c.run().Number, response
+	if takes > 0 {
+		p.loop.After(takes, p, p.token)
+		return
+	}
+	p.finishProbe()
+}
+
+// finishProbe records the response, unless the probed run has ended in the meantime.
+func (p *prober) finishProbe() {
+	c, w, now := p.container, p.container.worker, p.loop.Elapsed()
+	run, current := c.run(), p.probedRun == c.run().Number && p.isDue()
+	p.probedRun, p.tick = 0, max(p.tick, now)
+	if current {
+		p.state.Look(run)
+		if p.response.result == kubelet.ProbeFailure && !w.view.offline {
+			note := p.state.Kind.Unhealthy(w.pod.Get(), c.index, p.response.output)
+			w.opts().Events.RecordShared(w.pod, &note)
+		}
+		if p.state.Note(c.spec(), run, p.response.result) || p.syncAfterProbe {
+			for _, other := range w.probers {
+				if p.state.Kind == kubelet.StartupProbe && other.container == c {
+					other.notBefore = now + 1
+				}
+			}
+			w.queueSync()
+		}
+	}
+	p.syncAfterProbe = false
+	p.schedule()
+}
+
+func (c *container) currentHealth() workload.Health {
+	if c.health == nil {
+		return workload.Health{}
+	}
+	return *c.health
+}
+
+// respond returns the duration and the response of a probe that starts at the given time.
+func (c *container) respond(kind kubelet.ProbeKind, at time.Duration) (takes time.Duration, r probeResponse) {
+	probe, health := kind.Of(c.spec()), c.currentHealth()
+	timeout := apitime.Seconds(int64(probe.TimeoutSeconds))
+	refused, timedOut := probeErrors(probe, timeout)
+	switch {
+	case !health.Answers(at-c.healthSince, kind == kubelet.ReadinessProbe):
+		r = probeResponse{kubelet.ProbeFailure, refused}
+	case health.Takes < timeout:
+		return health.Takes, probeResponse{result: kubelet.ProbeSuccess}
+	default:
+		takes, r = timeout, probeResponse{kubelet.ProbeFailure, timedOut}
+	}
+	if health.Output != "" {
+		r.output = health.Output
+	}
+	return takes, r
+}
+
+// probeErrors returns a probe's output for an unhealthy program and for a timeout (upstream:
+// pkg/probe). The messages have no IP address, because simulated pods have none.
+func probeErrors(p *pod.Probe, timeout time.Duration) (refused, timedOut string) {
+	switch {
+	case p.HTTPGet != nil:
+		get := p.HTTPGet
+		return "HTTP probe failed with statuscode: 503", fmt.Sprintf("Get \"%s://%s:%s%s\": context deadline exceeded (Client.Timeout exceeded while awaiting headers)",
+			strings.ToLower(get.Scheme), get.Host, get.Port, get.Path)
+	case p.TCPSocket != nil:
+		dial := fmt.Sprintf("dial tcp %s:%s: ", p.TCPSocket.Host, p.TCPSocket.Port)
+		return dial + "connect: connection refused", dial + "i/o timeout"
+	case p.GRPC != nil:
+		return `service unhealthy (responded with "NOT_SERVING")`, fmt.Sprintf("timeout: health rpc did not complete within %v", timeout)
+	case p.Exec != nil:
+		return "", fmt.Sprintf("command timed out: %q timed out after %s", strings.Join(p.Exec.Command, " "), timeout)
+	}
+	return "", ""
+}

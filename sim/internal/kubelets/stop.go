@@ -1,0 +1,107 @@
+package kubelets
+
+import (
+	"math"
+	"time"
+
+	"github.com/jobsim/jobsim/pod/kubelet"
+)
+
+// killBit marks the token of a task that stops a run.
+const killBit = 1 << 31
+
+// A stopResult describes how a run that is being stopped will end.
+type stopResult struct {
+	exitCode int32
+	log      []string
+}
+
+// stop begins to stop the run, and reports whether the run has already ended.
+func (c *container) stop(a kubelet.Action) bool {
+	if !isAlive(*c.run()) {
+		return true
+	}
+	if c.run().State == kubelet.Starting {
+		c.discardOutcome()
+		c.exit(exitKilled, "", "")
+		return true
+	}
+	if a.PreStop > 0 && (c.exitsAt == 0 || c.exitsAt-c.loop().Elapsed() > a.PreStop) {
+		c.grace = a.Grace
+		c.scheduleKill(a.PreStop)
+		return false
+	}
+	// If an earlier kubelet has sent SIGTERM, the run ends before the hook does.
+	return c.signal(max(a.PreStop, a.Grace))
+}
+
+// scheduleKill schedules the next stage of stopping the run, in place of a pending one.
+func (c *container) scheduleKill(d time.Duration) {
+	c.killToken++
+	c.loop().After(d, c, c.killToken|killBit)
+}
+
+// signal sends SIGTERM now and SIGKILL after the grace period. It reports whether the run has
+// already ended.
+func (c *container) signal(grace time.Duration) bool {
+	c.grace = 0
+	c.sendSIGTERM()
+	left := c.exitsAt - c.loop().Elapsed()
+	c.stopWith = stopResult{c.term.ExitCode, c.term.Log}
+	if left > grace {
+		left, c.stopWith = grace, stopResult{exitCode: exitKilled}
+	}
+	if left <= 0 {
+		c.finishStop()
+		return true
+	}
+	c.scheduleKill(left)
+	return false
+}
+
+// sendSIGTERM cancels the current step, unless the process ignores the signal. A run gets the
+// signal only once (containerd: StopContainer).
+func (c *container) sendSIGTERM() {
+	switch now := c.loop().Elapsed(); {
+	case c.exitsAt != 0:
+	case c.term.Ignore:
+		c.exitsAt = math.MaxInt64
+	default:
+		c.token++
+		c.exitsAt = now + min(c.term.After, math.MaxInt64-now)
+	}
+}
+
+func (c *container) finishStop() {
+	c.interrupt()
+	c.log(c.stopWith.log)
+	c.exit(c.stopWith.exitCode, "", "")
+}
+
+// kubeletRestarted drops the timers of the old kubelet. Nothing follows the end of a preStop hook
+// or grace period any more, and a container that could not be created is retried immediately.
+func (c *container) kubeletRestarted() {
+	if c.activity == retryingConfig {
+		c.schedule(retryingConfig, 0)
+	}
+	if c.run().State != kubelet.Running {
+		return
+	}
+	if c.exitsAt == 0 || c.exitsAt == math.MaxInt64 {
+		c.killToken++
+		return
+	}
+	c.grace, c.stopWith = 0, stopResult{c.term.ExitCode, c.term.Log}
+	c.scheduleKill(c.exitsAt - c.loop().Elapsed())
+}
+
+// nodeRebooted ends the run with an unknown result (containerd: unknownExitCode,
+// unknownExitReason).
+func (c *container) nodeRebooted() {
+	if !isAlive(*c.run()) {
+		return
+	}
+	c.discardOutcome()
+	c.interrupt()
+	c.exit(255, "Unknown", "")
+}

@@ -1,0 +1,194 @@
+package kubelets
+
+import (
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+const (
+	// statusRetry is the delay before a failed request is sent again (upstream: the status
+	// manager's syncPeriod).
+	statusRetry = 10 * time.Second
+	// containersPerStep is the number of containers for which a sync counts as one more step.
+	containersPerStep = 16
+)
+
+// A podWorker is a kubelet's state for one pod, and the task that syncs that pod. Workers are
+// reused for other pods.
+type podWorker struct {
+	kubelets *Kubelets
+	pod      *store.Pod // nil while the worker is idle
+	view     podView
+	// runs and containers have an element for each container, init containers first.
+	runs       []kubelet.Run
+	containers []container
+	probers    []*prober
+
+	token  uint32 // of the only valid pending sync
+	queued bool   // that sync is due now
+	// syncDeferred is set if a container has changed and has left the sync to another container
+	// that is about to change.
+	syncDeferred bool
+	// expectsChange is set if the next sync will find something new, because the pod is stopping or
+	// a container has exited since the last relist.
+	expectsChange bool
+	syncs         uint32       // includes the syncs of the worker's earlier pods
+	syncTimes     [2]time.Time // of the latest sync and the one before, if Options.Cadence is set
+
+	admissionDone bool
+	rejection     *kubelet.Rejection // nil unless admission has failed
+	eviction      *kubelet.Eviction  // nil unless the pod was evicted
+	host          *nodeState         // the node that has admitted the pod, or nil
+	hostIndex     int                // position in host.admitted
+	restarts      uint32             // of the kubelet since it first saw the pod
+	rebooted      bool               // the node has rebooted since the latest sync
+}
+
+func (w *podWorker) opts() *Options { return &w.kubelets.opts }
+
+// finish releases the worker of a pod that has terminated.
+func (w *podWorker) finish() {
+	w.kubelets.active--
+	w.release()
+}
+
+// kill interrupts the running containers without reporting that, and releases the worker.
+func (w *podWorker) kill() {
+	for i := range w.containers {
+		if w.runs[i].State == kubelet.Running {
+			w.containers[i].interrupt()
+		}
+	}
+	w.release()
+}
+
+// release detaches the worker from its pod and returns it to the pool.
+func (w *podWorker) release() {
+	w.kubelets.workers.Set(w.pod, nil)
+	w.pod = nil
+	w.cancelSync()
+	w.stopProbers()
+	for i := range w.containers {
+		w.containers[i].reset()
+	}
+	clear(w.runs)
+	w.view.offline, w.syncDeferred, w.eviction, w.rebooted = false, false, nil, false
+	w.admissionDone, w.rejection, w.restarts, w.expectsChange = false, nil, 0, false
+	clear(w.syncTimes[:])
+	w.leaveHost()
+	pool := w.opts().Pool
+	w.view.markStored(pool)
+	pool.workers = append(pool.workers, w)
+}
+
+// queueSync schedules a sync for the current time.
+func (w *podWorker) queueSync() {
+	if w.queued {
+		return
+	}
+	w.cancelSync()
+	w.queued = true
+	w.syncAfter(0)
+}
+
+func (w *podWorker) syncAfter(d time.Duration) { w.opts().Loop.After(d, w, w.token) }
+
+func (w *podWorker) cancelSync() {
+	w.token++
+	w.queued = false
+}
+
+// Fire implements loop.Task.
+func (w *podWorker) Fire(token uint32) {
+	if token != w.token {
+		return
+	}
+	w.queued = false
+	w.sync()
+}
+
+// sync carries out the kubelet's decisions and then stores the pod's status.
+func (w *podWorker) sync() {
+	w.syncDeferred = false
+	w.syncs++
+	w.recordSyncTime()
+	if !w.admissionDone && !w.view.offline {
+		w.admit()
+		w.restoreImported()
+	}
+	d := w.decide()
+	w.expectsChange = d.IsStopping
+	w.cancelSync()
+	if d.RequeueAfter > 0 {
+		w.syncAfter(d.RequeueAfter)
+	}
+	if d.IsOver {
+		w.stopProbers()
+	}
+	w.updateProbers()
+	if w.view.offline {
+		return
+	}
+	r, o := w.pod, w.opts()
+	if w.view.unsaved {
+		if err := o.Client.MergePodStatus(r, &w.view.copy.Status); err != nil {
+			w.syncAfter(statusRetry)
+			return
+		}
+		w.view.markStored(o.Pool)
+	}
+	if d.Remove {
+		if err := o.Client.Delete(r, jobsim.DeleteOptions{GracePeriodSeconds: new(int64)}); err != nil {
+			if w.pod == r { // otherwise the pod is gone, and only the response was lost
+				w.syncAfter(statusRetry)
+			}
+			return
+		}
+	}
+	if w.pod != nil && r.Get().IsTerminal() && !slices.ContainsFunc(w.runs, isAlive) {
+		w.finish()
+	}
+}
+
+// decide applies the kubelet's rules until none of their actions has an immediate effect. It
+// returns the last decision, and leaves a changed status in the view.
+func (w *podWorker) decide() kubelet.Decision {
+	o := w.opts()
+	for {
+		w.findImages()
+		d := o.Pool.rules.Sync(o.Rules, kubelet.Observation{
+			Now: o.Loop.Now(), Pod: w.view.of(w.pod), Runs: w.runs, Eviction: w.eviction, Rejection: w.rejection, Rebooted: w.rebooted,
+			Cadence: w.cadence(),
+		})
+		w.rebooted = false
+		w.report(&d)
+		if d.StatusChanged {
+			w.view.setStatus(&d.Status, o.Pool)
+		}
+		again := false
+		for _, a := range d.Actions {
+			again = w.containers[a.Container].act(a) || again
+		}
+		// Counting steps makes rules that never settle run into MaxSteps.
+		if !o.Loop.AddSteps(1+int64(len(w.containers)/containersPerStep)) || !again {
+			return d
+		}
+	}
+}
+
+// report records a decision's events and reasons, unless the node is disconnected.
+func (w *podWorker) report(d *kubelet.Decision) {
+	if w.view.offline {
+		return
+	}
+	for i := range d.Events {
+		w.opts().Events.RecordShared(w.pod, &d.Events[i])
+	}
+	if d.Why != nil {
+		w.kubelets.explain(w.pod, d.Why)
+	}
+}

@@ -1,0 +1,113 @@
+package kubelets
+
+import (
+	"fmt"
+
+	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// prepareOutcome gets the outcome of the next run from the workload, unless it has done so already.
+func (c *container) prepareOutcome() {
+	if c.prepared {
+		return
+	}
+	c.prepared, c.steps = true, 0
+	c.tries++
+	if c.tries > 1 && c.failsAsBefore() {
+		c.attempt.Try = c.tries
+		return
+	}
+	r, spec := c.worker.pod, c.spec()
+	c.attempt = workload.Attempt{
+		Namespace: r.Get().Namespace,
+		Pod:       r.Get().Name,
+		Container: spec.Name,
+		Image:     spec.Image,
+		Index:     job.CompletionIndex(r.Get()),
+		Replica:   max(1, int(r.Replica())),
+		Run:       int(c.run().Number) + 1,
+		Try:       c.tries,
+		Start:     c.loop().Now(),
+	}
+	if len(spec.Command)+len(spec.Args) > 0 {
+		c.attempt.Spec = spec
+	}
+	if owner := r.Owner(); owner != nil {
+		c.attempt.Job, c.job = owner.Get().Name, owner
+	}
+	before := c.outcome.After
+	c.outcome, c.sameLength = c.nextOutcome(), min(c.sameLength+1, surelyConstant)
+	if c.outcome.After != before {
+		c.sameLength = 0
+	}
+	c.term, c.health = workload.Termination{ExitCode: exitTerminated}, nil
+}
+
+// failsAsBefore asks the workload whether this try has the same outcome as the previous one.
+func (c *container) failsAsBefore() (same bool) {
+	o := c.worker.opts()
+	o.Guard.Attempt = &c.attempt
+	o.Guard.Call(loop.WorkloadCall, func() { same = o.Workload.Lasts(c.attempt, c.outcome) })
+	return same
+}
+
+// nextOutcome asks the workload for the run's first or next step.
+func (c *container) nextOutcome() workload.Outcome {
+	c.steps++
+	a, o := &c.attempt, c.worker.opts()
+	id := random.New(o.Seed).Name(a.Namespace).Name(a.Job)
+	if a.Job == "" {
+		id = id.Name(a.Pod)
+	}
+	if c.job != nil {
+		id = o.Numbering.Distinguish(id, c.job)
+	}
+	c.rand = workload.Rand(id.Number(int64(a.Index)).Number(int64(a.Replica)).Name(a.Container).
+		Number(int64(a.Run)).Number(int64(a.Try)).Number(int64(c.steps)).Source())
+	a.Rand = &c.rand
+	o.Guard.Attempt = a
+	var outcome workload.Outcome
+	o.Guard.Call(loop.WorkloadCall, func() {
+		if c.steps == 1 {
+			outcome = o.Workload.Run(*a)
+		} else {
+			outcome = o.Workload.Continue(c.outcome, *a)
+		}
+	})
+	if outcome.Err != nil {
+		return c.failWorkload(outcome.Err)
+	}
+	return outcome
+}
+
+// failWorkload fails the current step, and returns the outcome of a run that cannot start.
+func (c *container) failWorkload(err error) workload.Outcome {
+	o := c.worker.opts()
+	o.Loop.Fail(fmt.Errorf("at %s: workload: %w (seed %d)", o.Loop.Elapsed(), err, o.Seed))
+	return workload.Outcome{ExitCode: exitNotStarted, StartError: err.Error(), Message: err.Error()}
+}
+
+// discardOutcome drops a prepared outcome whose run will not start.
+func (c *container) discardOutcome() {
+	if c.prepared {
+		c.prepared = false
+		c.interrupt()
+	}
+}
+
+// interrupt tells a workload with further steps that they will not run.
+func (c *container) interrupt() {
+	if i, ok := c.outcome.Next.(workload.Interrupter); ok {
+		c.attempt.Elapsed = 0
+		if c.run().State == kubelet.Running {
+			c.attempt.Elapsed = c.loop().Now().Sub(c.run().StartedAt)
+		}
+		c.attempt.Rand = nil
+		c.worker.opts().Guard.Call(loop.WorkloadCall, func() { i.Interrupted(c.attempt) })
+	}
+	c.outcome.Next = nil
+}
