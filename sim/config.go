@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/internal/nils"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -179,26 +180,6 @@ var DefaultStart = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 // year), so that times which lie ahead, such as that of a deletion, can be said too.
 var lastMoment = time.Date(9700, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// Latency holds the delays in starting a pod. A zero field means no delay.
-type Latency struct {
-	// Schedule is how long the scheduler takes to bind a pod to a node. It counts from the pod's
-	// creation or, if the pod did not fit, from when capacity becomes available.
-	Schedule time.Duration
-	// Pull is how long it takes to pull an image.
-	Pull time.Duration
-	// Start is how long a container takes to begin running after the kubelet starts it.
-	Start time.Duration
-}
-
-// latency is how long the parts of the cluster take for a pod.
-func (c *Cluster) latency(p *pod.Pod) (l Latency) {
-	if c.cfg.PodLatency == nil {
-		return c.cfg.Latency
-	}
-	c.call("Config.PodLatency", func() { l = c.cfg.PodLatency(p) })
-	return Latency{Schedule: max(0, l.Schedule), Pull: max(0, l.Pull), Start: max(0, l.Start)}
-}
-
 // withDefaults returns the config with each zero field filled in, or all that
 // is wrong with it.
 func (cfg Config) withDefaults() (Config, error) {
@@ -245,9 +226,9 @@ func ownCopy[T comparable](settings T) (none T) {
 }
 
 func (cfg Config) validate() error {
-	var errs errorList
+	var errs errlist.List
 	if year := cfg.Start.Year(); year < 1 || !cfg.Start.Before(lastMoment) {
-		errs.add(fmt.Errorf("sim.Config.Start: Invalid value: year %d: must be between 1 and 9699", year))
+		errs.Add(fmt.Errorf("sim.Config.Start: Invalid value: year %d: must be between 1 and 9699", year))
 	}
 	notNegative(&errs, "Latency.Schedule", cfg.Latency.Schedule)
 	notNegative(&errs, "Latency.Pull", cfg.Latency.Pull)
@@ -260,29 +241,33 @@ func (cfg Config) validate() error {
 	notNegative(&errs, "MaxBytes", cfg.MaxBytes)
 	checkNil := func(field string, value any) {
 		if nils.Is(value) {
-			errs.add(fmt.Errorf("sim.Config.%s: Invalid value: a nil %T", field, value))
+			errs.Add(fmt.Errorf("sim.Config.%s: Invalid value: a nil %T", field, value))
 		}
 	}
 	checkNil("Reconciler", cfg.Reconciler)
 	checkNil("CronJobReconciler", cfg.CronJobReconciler)
 	for _, err := range cfg.Controller.Validate() {
 		err.Field = "sim.Config.Controller." + err.Field
-		errs.add(err)
+		errs.Add(err)
 	}
 	for _, err := range cfg.CronJobController.Validate() {
 		err.Field = "sim.Config.CronJobController." + err.Field
-		errs.add(err)
+		errs.Add(err)
 	}
-	errs.add(validateNodes("sim.Config.Nodes", cfg.Nodes, nil))
-	errs.add(cfg.validatePriorityClasses())
-	errs.add(cfg.validatePlans())
-	errs.add(cfg.validateFaults())
-	return errs.err()
+	errs.Add(validateNodes("sim.Config.Nodes", cfg.Nodes, nil))
+	var classErrs errlist.List
+	for _, err := range cfg.priorityClasses().Validate("sim.Config.PriorityClasses") {
+		classErrs.Add(err)
+	}
+	errs.Add(classErrs.Err())
+	errs.Add(cfg.validatePlans())
+	errs.Add(cfg.validateFaults())
+	return errs.Err()
 }
 
 // notNegative refuses a number or a duration below 0.
-func notNegative[T ~int64](errs *errorList, field string, value T) {
+func notNegative[T ~int64](errs *errlist.List, field string, value T) {
 	if value < 0 {
-		errs.add(fmt.Errorf("sim.Config.%s: Invalid value: %v: must be greater than or equal to 0", field, value))
+		errs.Add(fmt.Errorf("sim.Config.%s: Invalid value: %v: must be greater than or equal to 0", field, value))
 	}
 }

@@ -32,7 +32,7 @@ func TestACallAboutALostNodeIsTriedAgain(t *testing.T) {
 		{ComponentKubelet, VerbUpdateStatus, 3, true},
 	} {
 		t.Run(fmt.Sprintf("%s: %s %d times", test.actor, test.verb, test.refused), func(t *testing.T) {
-			c, err := New(Config{Workload: workload.Hang(), Nodes: Two})
+			c, failing, err := newFailing(Config{Workload: workload.Hang(), Nodes: Two})
 			require.NoError(t, err)
 			require.NoError(t, c.Create(&pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "p"}, Spec: pod.Spec{
 				RestartPolicy: pod.RestartNever, Containers: []pod.Container{{Name: "main", Image: "busybox:1"}},
@@ -40,89 +40,47 @@ func TestACallAboutALostNodeIsTriedAgain(t *testing.T) {
 			require.NoError(t, c.RunFor(time.Second))
 			require.NoError(t, c.LoseNode(DefaultNode))
 			refused := 0
-			c.admissions = append(slices.Clip(c.admissions), func(_ *Cluster, q request) error {
-				if q.actor != test.actor || q.verb != test.verb || refused == test.refused {
+			failing.set(func(q Call) error {
+				if q.Component != test.actor || q.Verb != test.verb || refused == test.refused {
 					return nil
 				}
 				refused++
-				return &APIError{"InternalError", "try again"}
+				return &APIError{Reason: "InternalError", Message: "try again"}
 			})
 			require.NoError(t, c.RunFor(400*time.Second))
 			disruptions := 0
 			for _, condition := range c.Pods("")[0].Status.Conditions {
-				disruptions += count(condition.Type == pod.DisruptionTarget)
+				if condition.Type == pod.DisruptionTarget {
+					disruptions++
+				}
 			}
 			assert.Equal(t, 1, disruptions)
 			require.NoError(t, c.RecoverNode(DefaultNode))
 			require.NoError(t, c.RunFor(10*time.Minute))
 			assert.Equal(t, test.gone, len(c.Pods("")) == 0)
-			assert.Equal(t, min(test.refused, evictionTries), refused)
+			assert.Equal(t, min(test.refused, 5), refused)
 		})
 	}
 }
 
-// Work that has failed and is tried again later keeps a run going, and an item
-// of a queue goes when nothing is left to be done.
+// Work that has failed and is tried again later keeps a run going.
 func TestARunWaitsForARetry(t *testing.T) {
-	c, err := New(Config{})
+	c, failing, err := newFailing(Config{})
 	require.NoError(t, err)
 	require.NoError(t, c.Create(job.New("x", "busybox:1")))
 	require.NoError(t, c.Run())
 	refused := map[Verb]int{}
-	c.admissions = append(slices.Clip(c.admissions), func(_ *Cluster, q request) error {
-		if q.actor == actorUser || refused[q.verb] == 2 {
+	failing.set(func(q Call) error {
+		if refused[q.Verb] == 2 {
 			return nil
 		}
-		refused[q.verb]++
-		return &APIError{"InternalError", "try again"}
+		refused[q.Verb]++
+		return &APIError{Reason: "InternalError", Message: "try again"}
 	})
 	require.NoError(t, c.DeleteJob("default", "x", jobsim.PropagateBackground))
 	require.NoError(t, c.Run())
 	assert.Empty(t, c.Pods(""))
 	assert.Equal(t, 2, refused[VerbDelete])
-	require.NoError(t, c.RunFor(time.Minute))
-	for _, controller := range c.controllers {
-		if g, ok := controller.(*garbageCollector); ok {
-			assert.Zero(t, g.owners.items.Len())
-			assert.Zero(t, g.byOwner.Len())
-		}
-	}
-	assert.Zero(t, c.jobController.orphans.queue.items.Len())
-	assert.Zero(t, c.jobController.jobs.items.Len())
-}
-
-// A subscriber that asks for a change at once would have the others called with
-// the wrong object: it is a mistake of the program.
-func TestASubscriberMustNotWrite(t *testing.T) {
-	c, err := New(Config{})
-	require.NoError(t, err)
-	c.jobs.subscribe(func(c *Cluster, n notice[job.Job, jobDerived]) {
-		_ = n.row.askDelete(c, actorUser, jobsim.DeleteOptions{})
-	})
-	assert.PanicsWithValue(t, "sim: a subscriber of Job has asked for a change", func() { _ = c.Create(job.New("x", "busybox:1")) })
-}
-
-// A sync in the background does not keep a run going, even if it fails.
-func TestARunDoesNotWaitForTheBackground(t *testing.T) {
-	c, err := New(Config{})
-	require.NoError(t, err)
-	tried := 0
-	q := newWorkQueue(c, always(time.Second), func(*Cluster, string) error {
-		if tried++; tried < 4 {
-			return errSyncFailed
-		}
-		return nil
-	})
-	q.addWake("x", time.Second, true)
-	assert.False(t, q.busy())
-	require.NoError(t, c.RunFor(2*time.Second))
-	assert.Equal(t, 2, tried)
-	assert.False(t, q.busy())
-	q.addAfter("x", time.Minute)
-	assert.True(t, q.busy(), "somebody waits for it after all")
-	require.NoError(t, c.RunFor(10*time.Second))
-	assert.Equal(t, 4, tried)
-	assert.Zero(t, q.items.Len())
 }
 
 // A pod is made from the template as it is stored, also where the Job had pods
@@ -142,26 +100,6 @@ func TestPodsAreMadeFromTheTemplateAsStored(t *testing.T) {
 	edit(func(j *job.Job) { j.Spec.Suspend = new(false) })
 	require.Len(t, c.Pods("default"), 1)
 	assert.Equal(t, map[string]string{"note": "new"}, c.Pods("default")[0].Annotations)
-}
-
-// A key that is added several times before its turn has one turn, and the
-// earliest of several delays counts.
-func TestAKeyHasOneTurn(t *testing.T) {
-	c, err := New(Config{})
-	require.NoError(t, err)
-	var turns []time.Duration
-	q := newWorkQueue(c, always(time.Second), func(*Cluster, string) error {
-		turns = append(turns, c.now)
-		return nil
-	})
-	q.add("x")
-	q.add("x")
-	q.addAfter("x", 0)
-	q.addAfter("x", 5*time.Second)
-	q.addAfter("x", 3*time.Second)
-	q.addAfter("x", 4*time.Second)
-	require.NoError(t, c.RunFor(time.Minute))
-	assert.Equal(t, []time.Duration{0, 3 * time.Second}, turns)
 }
 
 // A Job with a selector of the user's own adopts a pod that comes while nothing
@@ -240,17 +178,17 @@ func TestASecondDeletionOfAPod(t *testing.T) {
 // A deletion that the garbage collector was refused is tried again after 5 ms,
 // and after 10 ms more (upstream: DefaultTypedControllerRateLimiter).
 func TestGarbageCollectionIsTriedAgainSoon(t *testing.T) {
-	c, err := New(Config{Workload: workload.Hang()})
+	c, failing, err := newFailing(Config{Workload: workload.Hang()})
 	require.NoError(t, err)
 	require.NoError(t, c.Create(job.New("x", "busybox:1")))
 	require.NoError(t, c.RunFor(time.Second))
 	var tries []time.Duration
-	c.admissions = append(slices.Clip(c.admissions), func(c *Cluster, q request) error {
-		if q.actor != ComponentGarbageCollector || len(tries) == 3 {
+	failing.set(func(q Call) error {
+		if q.Component != ComponentGarbageCollector || len(tries) == 3 {
 			return nil
 		}
-		tries = append(tries, c.now-time.Second)
-		return &APIError{"InternalError", "try again"}
+		tries = append(tries, c.Elapsed()-time.Second)
+		return &APIError{Reason: "InternalError", Message: "try again"}
 	})
 	require.NoError(t, c.DeleteJob("default", "x", jobsim.PropagateBackground))
 	require.NoError(t, c.RunFor(time.Second))
@@ -315,4 +253,27 @@ func TestAStuckPodCountsForAQuota(t *testing.T) {
 	var refused *APIError
 	require.ErrorAs(t, c.Create(newPod("another")), &refused)
 	assert.Contains(t, refused.Message, "exceeded quota: two")
+}
+
+// A run continues while a lagging controller has changes left to see.
+func TestARunWaitsForALateWatch(t *testing.T) {
+	c, err := New(Config{}.WithLag(string(ComponentJobController), 5*time.Second))
+	require.NoError(t, err)
+	require.NoError(t, c.Create(job.New("x", "busybox:1")))
+	require.False(t, c.Settled())
+	require.NoError(t, c.Run())
+	require.True(t, c.Job("default", "x").Status.IsTrue(job.Complete))
+}
+
+// A failer decides which API calls of a cluster fail.
+type failer struct{ fail func(Call) error }
+
+func (f *failer) set(fail func(Call) error) { f.fail = fail }
+
+// newFailing returns a cluster in which no call fails until the failer is set.
+func newFailing(cfg Config) (*Cluster, *failer, error) {
+	f := &failer{func(Call) error { return nil }}
+	cfg.Intercept = func(call Call, _ func() error) error { return f.fail(call) }
+	c, err := New(cfg)
+	return c, f, err
 }

@@ -1,7 +1,5 @@
 package sim
 
-//lint:file-ignore SA1019 Config.Reconcile works with the deprecated fields of package job.
-
 import (
 	"errors"
 	"fmt"
@@ -381,7 +379,7 @@ func (c *Cluster) PodWhy(namespace, name string) []Explanation { return c.WhyPod
 func (c *Cluster) SetNode(name string, pods int) {
 	edit := func(n *Node) { n.Name, n.Pods, n.Unschedulable = name, max(0, pods), pods < 0 }
 	var err error
-	if c.orZero().scheduler.node(name) != nil {
+	if !c.isZero() && c.nodes.Find(name) != nil {
 		err = c.UpdateNode(name, edit)
 	} else {
 		var n Node

@@ -1,7 +1,5 @@
 package sim_test
 
-//lint:file-ignore SA1019 This file tests the deprecated names.
-
 import (
 	"encoding/json"
 	"errors"

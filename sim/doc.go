@@ -51,30 +51,8 @@
 //
 // # How the simulator is built
 //
-// Packages job, cronjob and pod/kubelet hold Kubernetes' decision logic as pure functions. This
-// package adds time and state, and carries out their decisions. It has four parts.
-//
-// The task queue holds all future work, ordered by time and then by insertion. A run executes one
-// task at a time; each task is one step (queue.go, run.go). The errors that stop a run early are
-// in stopped.go.
-//
-// The store has one typed table for each kind, and only the table writes its objects (table.go,
-// changes.go). It ignores changes that have no effect. It numbers every other change and passes
-// the old and new object to its subscribers. Subscribers maintain all derived state, such as pod
-// ownership, the number of pods on each node and quota usage.
-//
-// The API server sends every request, from a user or a controller, through the same admission
-// checks, including quotas (door.go, create.go, update.go, delete.go). [Config.Faults] and
-// [Config.Intercept] can fail a component's request before or after it takes effect (faults.go,
-// intercept.go).
-//
-// Each controller reads the store through an informer, has work queues and makes API requests
-// (informer.go, workqueue.go). With [Config.WatchLag], the informer reads replicas of the tables
-// that receive each change late. The Job and CronJob controllers are in job*.go and cronjob*.go,
-// and the kubelets are in kubelet*.go and container.go. Quotas, the scheduler, node lifecycle, the
-// TTL controller and both garbage collectors follow the same pattern.
-//
-// To add a kind or a controller, add an entry to the list in kinds.go or cluster.go. The code may
-// live in its own package; see internal/control. The simulated kubectl serves every listed kind.
-// To load a new kind from manifests, also add it to sim/manifest/kinds.go.
+// Packages job, cronjob and pod/kubelet hold Kubernetes' decision logic as pure functions. The
+// packages under sim/internal add time and state, with one package for each component of the
+// cluster. This package declares the API and connects the components; see new.go and
+// docs/architecture.md.
 package sim

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"fmt"
+	"math"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -28,9 +29,8 @@ func TestEndedPodsOfManyNodesAndJobs(t *testing.T) {
 		require.NoError(t, c.Create(j))
 	}
 	require.NoError(t, c.Run())
-	records, waiting := c.Records()
-	assert.Equal(t, jobs*(pods-nodes), records+waiting)
-	assert.Less(t, waiting, 64)
+	assert.Greater(t, c.Archived(math.MaxInt), jobs*(pods-nodes)-64, "less than one batch is waiting")
+	assert.Equal(t, jobs*(pods-nodes), c.Archived(1))
 }
 
 // Pods with a completion index are records too, and come back as they were.
@@ -44,9 +44,7 @@ func TestEndedPodsWithAnIndex(t *testing.T) {
 	c.Watch(func(e sim.WatchEvent) { last[e.Object.GetObjectMeta().Name] = e.Object })
 	require.NoError(t, c.Create(j))
 	require.NoError(t, c.Run())
-	records, waiting := c.Records()
-	assert.Equal(t, 127, records, "all but the model")
-	assert.Zero(t, waiting)
+	assert.Equal(t, 127, c.Archived(math.MaxInt), "all but the model")
 	for _, p := range c.Pods("default") {
 		assert.Equal(t, last[p.Name], p)
 	}

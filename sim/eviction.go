@@ -2,10 +2,14 @@ package sim
 
 import (
 	"fmt"
-	"time"
+	"slices"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/errlist"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // Resource names a resource that a node can run out of, such as memory.
@@ -32,56 +36,44 @@ const (
 // pods with reason Evicted, including pods that set nodeName. If the only pressure is on memory,
 // the kubelet still admits pods that tolerate the taint or have resource requests.
 func (c *Cluster) EvictPod(namespace, name string, resource Resource) error {
-	if pressureOf(resource) < 0 {
+	kind, ok := nodes.PressureOn(string(resource))
+	if !ok {
 		return fmt.Errorf("sim: EvictPod: Unsupported value: %q: supported values: %q, %q, %q", resource, Memory, EphemeralStorage, PIDs)
 	}
-	return c.set(func() error {
-		r, err := c.pod(namespace, name)
-		if err != nil {
-			return err
+	return c.change(func() error {
+		r := c.store.Pods.Find(namespace, name)
+		if r == nil {
+			return apiserver.NotFound("pods", name)
 		}
-		return c.kubelets.evict(c, r, resource)
+		return c.kubelets.Evict(r, kind)
 	})
 }
 
-func (k *kubelets) evict(c *Cluster, r *podRow, resource Resource) error {
-	w, n := r.derived.worker, r.derived.node
-	switch {
-	case w == nil && r.get().IsTerminal():
-		return nil
-	case w == nil || n == nil || n.lost:
-		return &APIError{"BadRequest", "pod " + r.get().Name + " is on no node that could evict it"}
+// EvictByAPI evicts a pod through the Eviction API, as kubectl drain does. The pod gets the
+// DisruptionTarget condition and is deleted with its own grace period (upstream:
+// addConditionAndDeletePod). PodDisruptionBudgets are not simulated, so they never block the
+// eviction. For node-pressure eviction, see [Cluster.EvictPod].
+func (c *Cluster) EvictByAPI(namespace, name string) error {
+	err := c.SetPodCondition(namespace, name, pod.Condition{
+		Type: pod.DisruptionTarget, Status: jobsim.ConditionTrue, Reason: "EvictionByEvictionAPI", Message: "Eviction API: evicting",
+	})
+	if err != nil {
+		return err
 	}
-	if w.view.of(r).IsTerminal() {
-		return nil // the kubelet may know of an end that it has not stored yet
-	}
-	if isCritical(r.get()) {
-		c.runOut(n, resource)
-		return nil
-	}
-	message := "The node was low on resource: " + string(resource) + ". "
-	c.record(r, ComponentKubelet, jobsim.EventNote{Type: jobsim.EventWarning, Reason: "Evicted", Message: message})
-	if w.view.of(r).DeletionTimestamp == nil && w.eviction == nil {
-		w.eviction = &kubelet.Eviction{Message: message}
-		k.sync(c, w)
-	}
-	c.after(evictionTimeout, (*eviction)(r), w.restarts)
-	c.runOut(n, resource)
-	return nil
+	return c.DeletePod(namespace, name, nil)
 }
 
-// evictionTimeout is how long an eviction may take before the kubelet says that it does
-// (upstream: killPodNow). It is longer where containers had begun to stop before.
-const evictionTimeout = 10 * time.Second
-
-// eviction is a pod as the task of looking whether it has ended since it was evicted.
-type eviction podRow
-
-func (e *eviction) fire(c *Cluster, restarts uint32) {
-	r := (*podRow)(e)
-	if w := r.derived.worker; w != nil && !w.view.offline && w.restarts == restarts {
-		c.record(r, ComponentKubelet, jobsim.EventNote{
-			Type: jobsim.EventWarning, Reason: "ExceededGracePeriod", Message: "Container runtime did not kill the pod within specified grace period.",
-		})
+// DrainNode cordons a node and evicts all its pods, as kubectl drain --force does. That includes
+// terminated pods and pods without a controller.
+func (c *Cluster) DrainNode(name string) error {
+	if err := c.Cordon(name); err != nil {
+		return err
 	}
+	c.results.Draining = true
+	defer func() { c.results.Draining = false }()
+	var errs errlist.List
+	for _, r := range slices.Collect(store.PodsOn(&c.store.Pods, name)) {
+		errs.Add(c.EvictByAPI(r.Namespace(), r.Name()))
+	}
+	return errs.Err()
 }

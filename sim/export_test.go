@@ -30,36 +30,22 @@ func (cfg Config) WithoutConsistency() Config {
 	return cfg
 }
 
-// Weight looks at how many bytes the cluster keeps.
-func (c *Cluster) Weight() int64 {
-	c.weight.next = 0
-	c.tooHeavy()
-	return c.weight.bytes
-}
+// Weight returns the estimated size of what the cluster retains.
+func (c *Cluster) Weight() int64 { return c.budget.Used() }
 
-// Records is how many pods are kept as records, and how many wait to be.
-func (c *Cluster) Records() (records, waiting int) {
-	for r := range c.pods.all("") {
-		records += count(r.derived.record != nil)
-	}
-	return records, len(c.ended.waiting)
-}
-
-// OnRefusedStatus has f called with what is wrong with each status of a Job or a pod that the
-// API server refuses to store, whoever asked for that.
-func (c *Cluster) OnRefusedStatus(f func(jobsim.Object, []*jobsim.FieldError)) {
-	noteRefusals(c.jobs, f)
-	noteRefusals(c.pods, f)
-}
-
-func noteRefusals[T, D any](t *table[T, D], f func(jobsim.Object, []*jobsim.FieldError)) {
-	s, validate := *t.strategy, t.strategy.ValidateStatusUpdate
-	s.ValidateStatusUpdate = func(o, old *T) []*jobsim.FieldError {
-		errs := validate(o, old)
-		if len(errs) > 0 {
-			f(any(o).(jobsim.Object), errs)
+// Archived returns the number of archived pods. It first archives the waiting pods if there are
+// at least batch of them.
+func (c *Cluster) Archived(batch int) (pods int) {
+	c.store.ArchivePods(batch, c.kubelets.HasWorker)
+	for r := range c.store.Pods.All("") {
+		if r.Archived() {
+			pods++
 		}
-		return errs
 	}
-	t.strategy = &s
+	return pods
+}
+
+// OnRefusedStatus calls f with the errors in each status that the API server rejects.
+func (c *Cluster) OnRefusedStatus(f func(jobsim.Object, []*jobsim.FieldError)) {
+	c.api.OnInvalidStatus(f)
 }

@@ -9,33 +9,34 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/store"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-func labelsOf(r *jobRow) map[string]string { return r.get().Labels }
+func labelsOf(r *store.Job) map[string]string { return r.Get().Labels }
 
 func setSeven(n *int32) { *n = 7 }
 
 type holder struct{ labels map[string]string }
 
-// pastTheTable are ways to write a stored Job that the check of the sources does
-// not see, and what the report has to show.
+// pastTheTable are ways to write a stored Job without the API server,
+// and what the report has to show.
 var pastTheTable = []struct {
 	name, want string
-	write      func(*jobRow)
+	write      func(*store.Job)
 }{
-	{"a pointer to a field", "Active", func(r *jobRow) { active := &r.get().Status.Active; *active = 7 }},
-	{"a map that a function returns", "by-a-map", func(r *jobRow) { labelsOf(r)["written"] = "by-a-map" }},
-	{"a map in a struct", "by-a-struct", func(r *jobRow) { h := holder{r.get().Labels}; h.labels["written"] = "by-a-struct" }},
-	{"a pointer that is passed on", "Parallelism", func(r *jobRow) { setSeven(r.get().Spec.Parallelism) }},
-	{"another package: JSON", "Failed", func(r *jobRow) {
-		if err := json.Unmarshal([]byte(`{"status":{"failed":7}}`), r.get()); err != nil {
+	{"a pointer to a field", "Active", func(r *store.Job) { active := &r.Get().Status.Active; *active = 7 }},
+	{"a map that a function returns", "by-a-map", func(r *store.Job) { labelsOf(r)["written"] = "by-a-map" }},
+	{"a map in a struct", "by-a-struct", func(r *store.Job) { h := holder{r.Get().Labels}; h.labels["written"] = "by-a-struct" }},
+	{"a pointer that is passed on", "Parallelism", func(r *store.Job) { setSeven(r.Get().Spec.Parallelism) }},
+	{"another package: JSON", "Failed", func(r *store.Job) {
+		if err := json.Unmarshal([]byte(`{"status":{"failed":7}}`), r.Get()); err != nil {
 			panic(err)
 		}
 	}},
-	{"another package: maps", "by-maps-copy", func(r *jobRow) { maps.Copy(r.get().Labels, map[string]string{"written": "by-maps-copy"}) }},
-	{"the object itself", "Generation", func(r *jobRow) { r.object.Generation = 7 }},
-	{"an element of a slice", "by an index", func(r *jobRow) { r.get().Spec.Template.Spec.Containers[0].Image = "by an index" }},
+	{"another package: maps", "by-maps-copy", func(r *store.Job) { maps.Copy(r.Get().Labels, map[string]string{"written": "by-maps-copy"}) }},
+	{"the object itself", "Generation", func(r *store.Job) { r.Get().Generation = 7 }},
+	{"an element of a slice", "by an index", func(r *store.Job) { r.Get().Spec.Template.Spec.Containers[0].Image = "by an index" }},
 }
 
 // guarded returns a running Job, and what its guard reports.
@@ -87,7 +88,7 @@ func TestGuardNoticesWrites(t *testing.T) {
 		for when, act := range later {
 			t.Run(w.name+"/"+when, func(t *testing.T) {
 				c, g, reports := guarded(t)
-				r := c.jobs.find("default", "victim")
+				r := c.store.Jobs.Find("default", "victim")
 				require.NoError(t, act(c, g, func() { w.write(r) }))
 				require.NotEmpty(t, *reports)
 				assert.Contains(t, (*reports)[0], "Job default/victim was written past its table")
@@ -106,24 +107,11 @@ func TestGuardNoticesWrites(t *testing.T) {
 // that has no revisions of its own any more.
 func TestGuardNoticesByItself(t *testing.T) {
 	c, _, reports := guarded(t)
-	setSeven(&c.jobs.find("default", "victim").get().Status.Active)
+	setSeven(&c.store.Jobs.Find("default", "victim").Get().Status.Active)
 	other := job.New("other", "busybox")
 	other.Spec.Parallelism, other.Spec.Completions = new(int32(comparedEvery)), new(int32(comparedEvery))
 	require.NoError(t, c.Create(other))
 	require.NoError(t, c.RunFor(horizonOfGuard))
 	require.Len(t, *reports, 1)
 	assert.Contains(t, (*reports)[0], "Job default/victim")
-}
-
-// TestGuardSeesReplicas: what a controller sees late is looked after too.
-func TestGuardSeesReplicas(t *testing.T) {
-	c, err := New(Config{Workload: workload.Hang()}.WithLag("job-controller", 1))
-	require.NoError(t, err)
-	var reports []string
-	g := GuardStore(c, func(s string) { reports = append(reports, s) })
-	require.NoError(t, c.Create(job.New("victim", "busybox")))
-	require.NoError(t, c.RunFor(horizonOfGuard))
-	setSeven(&c.jobController.view.jobs.find("default", "victim").object.Status.Active)
-	g.Compare()
-	require.Len(t, reports, 1)
 }

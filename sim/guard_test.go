@@ -3,12 +3,15 @@ package sim
 import (
 	"fmt"
 	"reflect"
-	"slices"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // Guard notices writes of stored objects that were not made by their table, by
@@ -21,49 +24,12 @@ type Guard struct {
 	stored   int // objects that there are
 	notices  int // revisions since all were compared
 	stopped  bool
+	written  jobsim.Object // the latest revision, before any component saw it
 }
 
 // comparedEvery is after how many revisions all objects of the store are compared,
 // or after as many as there are objects: that of the revision is compared at each.
 const comparedEvery = 64
-
-// GuardStore begins to watch over the objects of a cluster that is new, those of
-// the store and those that controllers see late. Each write that is noticed is
-// reported once, with the kind and the name of the object and what differs.
-func GuardStore(c *Cluster, report func(string)) *Guard {
-	g := &Guard{cluster: c, report: report}
-	c.ended.atOnce = true // what is put away comes back as it was
-	seen := slices.Clone(c.tables)
-	for _, view := range c.views() {
-		if view.watch != nil {
-			seen = append(seen, view.tables...)
-		}
-	}
-	for _, t := range seen {
-		g.compares = append(g.compares, t.(interface{ guard(*Guard) func(int) }).guard(g))
-	}
-	return g
-}
-
-// views are the informers of the controllers.
-func (c *Cluster) views() []informer {
-	var views []informer
-	for _, controller := range c.controllers {
-		switch controller := controller.(type) {
-		case *jobController:
-			views = append(views, controller.view)
-		case *cronJobController:
-			views = append(views, controller.view)
-		case *garbageCollector:
-			views = append(views, controller.view)
-		case *podGC:
-			views = append(views, controller.view)
-		case *ttlController:
-			views = append(views, controller.view)
-		}
-	}
-	return views
-}
 
 // Which rows are compared.
 const (
@@ -83,50 +49,76 @@ func (g *Guard) compare(rows int) {
 // Stop ends the guard.
 func (g *Guard) Stop() { g.stopped, g.compares = true, nil }
 
+// GuardStore starts to guard the objects of a new cluster. It reports each illegal write once, with
+// the object's kind and name and the difference.
+func GuardStore(c *Cluster, report func(string)) *Guard {
+	g := &Guard{cluster: c, report: report}
+	c.archiveBatch = 0 // also check that archived pods come back unchanged
+	c.Watch(func(e WatchEvent) {
+		if !g.stopped {
+			switch o := e.Object.(type) {
+			case *job.Job:
+				g.written = clone.Of(o)
+			case *pod.Pod:
+				g.written = clone.Of(o)
+			case *cronjob.CronJob:
+				g.written = clone.Of(o)
+			}
+		}
+	})
+	g.compares = []func(int){guardTable(g, &c.store.Jobs), guardTable(g, &c.store.Pods), guardTable(g, &c.store.CronJobs)}
+	return g
+}
+
 // noticed counts a revision.
-func (g *Guard) noticed(kind WatchType) {
-	g.stored += count(kind == Added) - count(kind == Deleted)
+func (g *Guard) noticed(t store.ChangeType) {
+	switch t {
+	case store.Added:
+		g.stored++
+	case store.Deleted:
+		g.stored--
+	}
 	if g.notices++; g.notices >= max(comparedEvery, g.stored) {
 		g.notices = 0
 		g.compare(storedRows)
 	}
 }
 
-// guard keeps the copies of one table. It returns the function that compares
-// them.
-func (t *table[T, D]) guard(g *Guard) func(rows int) {
-	copies := map[*row[T, D]]*T{}
-	compare := func(r *row[T, D], is *T) {
-		was := copies[r]
+// guardTable keeps the copies of one table. It returns the function that compares them.
+func guardTable[T any](g *Guard, t *store.Table[T]) func(rows int) {
+	copies := map[*store.Row[T]]*T{}
+	differs := func(was, is *T) bool {
 		if was == nil || reflect.DeepEqual(was, is) {
-			return
+			return false
 		}
-		copies[r] = clone.Of(is)
-		m := any(was).(jobsim.Object).GetObjectMeta()
+		m := store.AsObject(was).GetObjectMeta()
 		g.report(fmt.Sprintf("%s: %s %s/%s was written past its table (-revision +now):\n%s",
-			g.cluster.now, t.kind.name, m.Namespace, m.Name, cmp.Diff(was, is)))
+			g.cluster.Elapsed(), t.Kind().Name, m.Namespace, m.Name, cmp.Diff(was, is)))
+		return true
 	}
-	// The first that is notified sees the object as the table wrote it, and the old
-	// one as it was before that.
-	t.subscribers = slices.Insert(t.subscribers, 0, subscriber[T, D]{typed: func(_ *Cluster, n notice[T, D]) {
+	compare := func(r *store.Row[T], is *T) {
+		if differs(copies[r], is) {
+			copies[r] = clone.Of(is)
+		}
+	}
+	t.Subscribe(func(c store.Change[T]) {
 		if g.stopped {
 			return
 		}
-		if n.old != nil {
-			compare(n.row, n.old)
+		if c.Old != nil {
+			compare(c.Row, c.Old)
 		}
-		copies[n.row] = clone.Of(n.row.get())
-		g.noticed(n.kind)
-	}})
+		differs(any(g.written).(*T), c.Row.Snapshot()) // the other subscribers ran in between
+		copies[c.Row] = clone.Of(c.Row.Get())
+		g.noticed(c.Type)
+	})
 	return func(rows int) {
-		for _, r := range t.order {
-			if !r.removed {
-				compare(r, r.get())
-			}
+		for r := range t.All("") {
+			compare(r, r.Get())
 		}
 		if rows == allRows {
 			for r := range copies {
-				compare(r, r.get())
+				compare(r, r.Get())
 			}
 		}
 	}

@@ -1,6 +1,6 @@
 package sim
 
-import "errors"
+import "github.com/jobsim/jobsim/sim/internal/apiserver"
 
 // Component identifies a part of the cluster that makes API calls. Its value is the name that
 // appears as the source of the component's events.
@@ -63,34 +63,23 @@ type Call struct {
 	Kind, Namespace, Name string
 }
 
-// errCallIsOver refuses to carry a call out when the answer has been given: the
-// component has gone on.
-var errCallIsOver = errors.New("sim: Intercept has returned: its call is over and cannot be carried out any more")
+// APIError is an error response from the API server, such as NotFound or Conflict. Validation
+// errors in an object's fields are reported as *jobsim.InvalidError instead. It is a struct with
+// two fields:
+//
+//	Reason  string // the cause: NotFound, AlreadyExists, Forbidden, Conflict, BadRequest, Invalid, …
+//	Message string // the description, in the API server's wording
+//
+// A *APIError is an error. Its Error method returns Message, and StatusReason returns Reason.
+type APIError = apiserver.APIError
 
-// intercept carries out a request of a component as the function of Intercept
-// says.
-func (c *Cluster) intercept(q request, carryOut func() error) error {
-	call := Call{Component: q.actor, Verb: q.verb, Kind: q.kind.name}
-	call.Namespace, call.Name = q.about.key()
-	done, over := false, false
-	var result error
-	do := func() error {
-		switch {
-		case over:
-			return errCallIsOver
-		case !done:
-			done = true
-			defer func(calling string) { c.calling = calling }(c.calling)
-			c.calling = ""
-			result = carryOut()
-		}
-		return result
+// intercept converts Config.Intercept for the API server.
+func (cfg *Config) intercept() func(apiserver.Call, func() error) error {
+	f := cfg.Intercept
+	if f == nil {
+		return nil
 	}
-	var refusal error
-	c.call("the function of Intercept", func() { refusal = c.cfg.Intercept(call, do) })
-	if refusal == nil {
-		refusal = do()
+	return func(c apiserver.Call, do func() error) error {
+		return f(Call{Component(c.Component), Verb(c.Verb), c.Kind, c.Namespace, c.Name}, do)
 	}
-	over = true
-	return refusal
 }

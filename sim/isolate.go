@@ -8,6 +8,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/loop"
 )
 
 // reconciler is a job.Reconciler or a cronjob.Reconciler: O is its Observation, P
@@ -22,7 +23,7 @@ type reconciler[O, P, R, D any] interface {
 // Plan whatever the calls have changed meanwhile. It may look at the cluster, and
 // not change it.
 type isolated[O, P, R, D any] struct {
-	cluster  *Cluster
+	guard    *loop.Guard
 	name     string // of the field of Config
 	rules    reconciler[O, P, R, D]
 	about    func(O) jobsim.Object
@@ -43,9 +44,9 @@ func (i *isolated[O, P, R, D]) Settle(_ O, p P, r R) (out D) {
 
 func (i *isolated[O, P, R, D]) call(f func()) {
 	o := i.about(*i.observed)
-	i.cluster.decided = fmt.Sprintf("%s %s/%s", strings.ToLower(o.GetTypeMeta().Kind), o.GetObjectMeta().Namespace, o.GetObjectMeta().Name)
-	i.cluster.call("the "+i.name, f)
-	i.cluster.decided = ""
+	i.guard.Object = fmt.Sprintf("%s %s/%s", strings.ToLower(o.GetTypeMeta().Kind), o.GetObjectMeta().Namespace, o.GetObjectMeta().Name)
+	i.guard.Call("the "+i.name, f)
+	i.guard.Object = ""
 }
 
 func copyOf[T any](v T) T {
@@ -60,7 +61,7 @@ func (c *Cluster) jobReconciler() job.Reconciler {
 		return c.cfg.Reconciler
 	}
 	return &isolated[job.Observation, job.Plan, job.Results, job.Outcome]{
-		cluster: c, name: "Reconciler", rules: c.cfg.Reconciler,
+		guard: &c.guard, name: "Reconciler", rules: c.cfg.Reconciler,
 		about: func(o job.Observation) jobsim.Object { return o.Job },
 	}
 }
@@ -70,7 +71,7 @@ func (c *Cluster) cronJobReconciler() cronjob.Reconciler {
 		return c.cfg.CronJobReconciler
 	}
 	return &isolated[cronjob.Observation, cronjob.Plan, cronjob.Results, cronjob.Outcome]{
-		cluster: c, name: "CronJobReconciler", rules: c.cfg.CronJobReconciler,
+		guard: &c.guard, name: "CronJobReconciler", rules: c.cfg.CronJobReconciler,
 		about: func(o cronjob.Observation) jobsim.Object { return o.CronJob },
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/gate"
+	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
@@ -68,7 +69,7 @@ var ErrStopped = errors.New("sim: the clock no longer drives the cluster: it was
 // to clock.Now().
 func Follow(c *Cluster, clock Clock) *Live {
 	l := &Live{
-		clock: clock, awaited: never,
+		clock: clock, awaited: loop.Never,
 		stop: make(chan struct{}), moved: make(chan struct{}, 1), changed: make(chan struct{}),
 	}
 	l.mu.Lock()
@@ -267,13 +268,13 @@ func (l *Live) catchUp() {
 	if l.err != nil {
 		return
 	}
-	steps := l.cluster.steps
+	steps := l.cluster.loop.Steps()
 	if d := l.base + l.clock.Now().Sub(l.began) - l.cluster.Elapsed(); d >= 0 {
 		if l.runFor(d); l.err != nil {
 			return
 		}
 	}
-	if l.cluster.steps != steps {
+	if l.cluster.loop.Steps() != steps {
 		l.wakeAll()
 	}
 	if l.next() == l.awaited {
@@ -291,7 +292,7 @@ func (l *Live) runFor(d time.Duration) {
 	l.serving = true
 	defer func() {
 		if l.serving = false; err != nil {
-			l.end(cmp.Or(l.cluster.broken, err))
+			l.end(cmp.Or(l.cluster.guard.Broken(), err))
 		}
 	}()
 	defer l.mu.Calls()()
@@ -302,10 +303,10 @@ var errNotReturned = errors.New("sim: Live: a function of At has not returned: i
 
 // next is when the next thing is due, in virtual time; never: nothing is.
 func (l *Live) next() time.Duration {
-	if at, ok := l.cluster.queue.peek(l.cluster.now); ok {
+	if at, ok := l.cluster.loop.Next(); ok {
 		return at
 	}
-	return never
+	return loop.Never
 }
 
 // arm returns a channel that receives when the clock has come to the next thing; nil: there
@@ -320,7 +321,7 @@ func (l *Live) arm() <-chan time.Time {
 	case <-l.moved: // it is looked at right now
 	default:
 	}
-	if l.awaited = l.next(); l.awaited == never {
+	if l.awaited = l.next(); l.awaited == loop.Never {
 		return nil
 	}
 	now := l.clock.Now()

@@ -1,18 +1,30 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
-	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/block"
-	"github.com/jobsim/jobsim/internal/share"
-	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/cronjobcontroller"
+	"github.com/jobsim/jobsim/sim/internal/events"
+	"github.com/jobsim/jobsim/sim/internal/gc"
+	"github.com/jobsim/jobsim/sim/internal/jobcontroller"
+	"github.com/jobsim/jobsim/sim/internal/kubelets"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/nodelifecycle"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/podgc"
+	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/internal/quota"
+	"github.com/jobsim/jobsim/sim/internal/results"
+	"github.com/jobsim/jobsim/sim/internal/scheduler"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/internal/totals"
+	"github.com/jobsim/jobsim/sim/internal/ttl"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -20,7 +32,7 @@ import (
 // problem.
 func New(cfg Config) (*Cluster, error) {
 	c := new(Cluster)
-	if err := c.start(cfg, newMemory()); err != nil {
+	if err := c.start(cfg, kubelets.NewPool()); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -37,133 +49,170 @@ func (c *Cluster) Reset(cfg Config) error {
 	switch {
 	case c == nil:
 		return errZeroCluster
-	case c.running || c.loops > 0 || c.live != nil || c.calling != "":
+	case c.running || c.iterators > 0 || c.live != nil || c.guard.Calling() != "":
 		return errors.New("sim: Reset: the cluster is in use")
 	}
-	m := c.memory
-	if m == nil {
-		m = newMemory()
+	pool := c.pool
+	if pool == nil {
+		pool = kubelets.NewPool()
 	}
-	m.take(c)
+	pool.Reset()
 	*c = Cluster{}
-	if err := c.start(cfg, m); err != nil {
-		*c = Cluster{}
-		return err
-	}
-	return nil
+	return c.start(cfg, pool)
 }
 
-// memory is what a cluster leaves to the next one: room, and values that never change.
-type memory struct {
-	kubelet    sharingKubelet
-	workers    []*podWorker // of kubelets, without a pod
-	view       *pod.Pod     // room for a podView
-	decisions  [4]*podNotes // the latest ones of kubelets, the newest first
-	notes      block.Of[jobsim.EventNote]
-	conditions block.Of[pod.Condition]
-	events     eventChunk // room for the first chunk
-	// rows and observed are room for a sync of the Job controller.
-	rows     []*podRow
-	observed []*pod.Pod
-	ended    []*podRow // room for endedPods.waiting
-}
-
-// sharingKubelet decides as a Kubelet does. What pods have in common it makes once.
-type sharingKubelet interface {
-	Sync(kubelet.Kubelet, kubelet.Observation) kubelet.Decision
-}
-
-func newMemory() *memory { return &memory{kubelet: share.NewKubelet().(sharingKubelet)} }
-
-// take empties what the cluster leaves.
-func (m *memory) take(c *Cluster) {
-	m.events = c.recorder.first.emptied()
-	m.rows, m.observed = emptied(c.jobController.rows), emptied(c.jobController.observed)
-	m.ended = emptied(c.ended.waiting)
-	m.view = nil // it has the last pod that was copied
-	kept := min(len(m.workers), mostWorkers)
-	clear(m.workers[kept:])
-	m.workers = m.workers[:kept]
-	for _, w := range m.workers {
-		clear(w.runs)
-		clear(w.containers)
-		*w = podWorker{runs: w.runs, containers: w.containers}
-	}
-}
-
-// mostKept is how many elements a list may have that is left to the next cluster, and mostWorkers
-// how many workers are. More would cost each small run the time to empty them.
-const (
-	mostKept    = 1024
-	mostWorkers = 64
-)
-
-// taken is the room of a list, which is the caller's from now on.
-func taken[T any](room *[]T) []T {
-	list := *room
-	*room = nil
-	return list
-}
-
-// emptied is the room of a list.
-func emptied[T any](list []T) []T {
-	if cap(list) > mostKept {
-		return nil
-	}
-	clear(list[:cap(list)])
-	return list[:0]
-}
-
-// store has the tables of the kinds that every cluster has, and room for the lists of all
-// tables and controllers.
-type store struct {
-	jobs        table[job.Job, jobDerived]
-	pods        table[pod.Pod, podDerived]
-	cronJobs    table[cronjob.CronJob, cronJobDerived]
-	tables      [4]anyTable
-	controllers [12]controller
-}
-
-// start makes a zero cluster a new one.
-func (c *Cluster) start(cfg Config, m *memory) error {
+// start initializes a zero Cluster. If it fails, the Cluster stays zero.
+//
+// The components are notified of each change in the order in which they are created here. That
+// order determines resource versions, so changing it changes the run that a seed gives.
+func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	cfg, err := cfg.withDefaults()
 	work, workErr := workload.Start(cfg.Workload)
-	if err := errors.Join(err, workErr); err != nil {
+	if err := cmp.Or(errors.Join(err, workErr), cfg.validateWatchLag()); err != nil {
 		return err
 	}
-	c.cfg, c.workload, c.memory, c.admissions = cfg, work, m, admissions
-	c.faults, c.meddled = newFaults(&cfg), cfg.Intercept != nil || len(cfg.Faults) > 0
-	c.tables, c.controllers = c.store.tables[:0], c.store.controllers[:0]
-	for i := range kinds {
-		c.tables = append(c.tables, kinds[i].open(c, &kinds[i]))
+	c.cfg, c.workload, c.pool, c.archiveBatch = cfg, work, pool, store.ArchiveBatch
+
+	c.loop.Start, c.loop.MaxSteps = cfg.Start, cfg.MaxSteps
+	c.guard.PanicError = c.panicError
+	c.budget = loop.Budget{Loop: &c.loop, Max: cfg.MaxBytes, Measure: c.measure, Error: c.byteBound}
+
+	c.store.Init(&c.loop, cfg.KeepRemoved)
+	objects := c.store.View(0)
+	for _, t := range objects.Tables() {
+		t.SubscribeAny(c.notifyWatchers)
 	}
-	// The order of those that subscribe is that in which they are notified.
-	for _, t := range c.tables {
-		t.observe((*Cluster).notifyWatchers)
+	objects.Jobs.Subscribe(c.countJobSize)
+	imports := store.NewImports(&c.store)
+	numbering := store.NewNumbering(&c.store, imports)
+
+	c.api = apiserver.New(apiserver.Options{
+		Loop: &c.loop, Guard: &c.guard, Store: &c.store, Numbering: numbering, Imports: imports,
+		Seed: cfg.Seed, NumberedPods: cfg.NumberedPods, Faults: cfg.faults(), Intercept: cfg.intercept(),
+	})
+	c.events = events.New(events.Options{
+		Loop: &c.loop, Budget: &c.budget, Objects: objects, Seed: cfg.Seed, TTL: cfg.EventTTL, OnWrite: c.notifyEventWatchers,
+	})
+	classes := cfg.priorityClasses()
+	c.nodes = nodes.NewRegistry(nodes.Options{Pods: objects.Pods, HasPriorities: len(classes) > 0})
+	for _, n := range cfg.Nodes {
+		c.nodes.Add(nodes.Spec(n), c.loop.Timestamp())
 	}
-	startNumbering(c)
-	startTotals(c)
-	startRecords(c)
-	startEndedPods(c)
-	startWeighing(c)
-	for _, start := range controllers {
-		c.controllers = append(c.controllers, start(c))
+	c.nodes.Recompute()
+
+	c.totals = totals.New(totals.Options{Loop: &c.loop, Objects: objects, Numbering: numbering})
+	c.results = results.New(results.Options{
+		Loop: &c.loop, Objects: objects, Numbering: numbering, Nodes: c.nodes, Totals: c.totals,
+		RecordRuns: cfg.RecordRuns, Why: c.whyJobController, Deletion: c.deletionInProgress,
+	})
+
+	c.quotas = quota.New(quota.Options{Loop: &c.loop, Pods: objects.Pods})
+	if len(classes) > 0 {
+		c.api.AddAdmission(classes.Admit)
 	}
-	if len(cfg.WatchLag) > 0 {
-		if err := c.checkWatchLag(); err != nil {
-			return err
-		}
+	c.api.AddAdmission(c.quotas.Admit)
+
+	c.startWorkloadControllers(imports)
+	c.startNodeComponents(numbering, classes)
+	c.startCollectors()
+
+	for _, q := range cfg.Quotas {
+		c.quotas.Set(cmp.Or(q.Namespace, DefaultNamespace), q.Name, q.Pods)
 	}
-	c.begin()
+	c.scheduleSteps()
 	return nil
 }
 
-// checkWatchLag refuses a lag of what has no informer, and one below 0.
-func (c *Cluster) checkWatchLag() error {
-	for _, who := range slices.Sorted(maps.Keys(c.cfg.WatchLag)) {
-		switch lag := c.cfg.WatchLag[who]; {
-		case !slices.Contains(c.informed, who):
-			return fmt.Errorf("sim.Config.WatchLag: Unsupported value: %q: supported values: %q", who, c.informed)
+// startWorkloadControllers starts the Job and CronJob controllers.
+func (c *Cluster) startWorkloadControllers(imports *store.Imports) {
+	cfg := &c.cfg
+	client, source := c.connect(ComponentJobController, events.Plain)
+	c.jobController = jobcontroller.New(jobcontroller.Options{
+		Loop: &c.loop, Budget: &c.budget, View: c.view(ComponentJobController), Imports: imports, Client: client, Events: source,
+		Rules: c.jobReconciler(), Settings: cfg.Controller, SkipConsistencyCheck: cfg.inconsistent,
+		RejectionLasts: func(namespace string) bool { return !c.api.Unreliable() && c.quotas.IsFull(namespace) },
+		OnRejected:     c.results.PodRejected,
+	})
+
+	client, source = c.connect(ComponentCronJobController, events.Plain)
+	c.cronJobController = cronjobcontroller.New(cronjobcontroller.Options{
+		Loop: &c.loop, View: c.view(ComponentCronJobController), Client: client, Events: source,
+		Rules: c.cronJobReconciler(), Settings: cfg.CronJobController, ResyncPeriod: cfg.ResyncPeriod, Seed: cfg.Seed,
+	})
+}
+
+// startNodeComponents starts the scheduler, the kubelets and the node lifecycle controller. The
+// scheduler must come first, because it places each bound pod on its node for the others.
+func (c *Cluster) startNodeComponents(numbering *store.Numbering, classes priority.Classes) {
+	cfg, pods := &c.cfg, &c.store.Pods
+	client, source := c.connect(ComponentScheduler, events.Series)
+	c.scheduler = scheduler.New(scheduler.Options{
+		Loop: &c.loop, Pods: pods, Nodes: c.nodes, Classes: classes, Client: client, Events: source,
+		Latency: cfg.Latency.Schedule, PodLatency: c.schedulingLatency(),
+	})
+	nodeChanged := c.scheduler.NodeChanged
+
+	client, source = c.connect(ComponentKubelet, events.PerNode)
+	c.kubelets = kubelets.New(kubelets.Options{
+		Loop: &c.loop, Guard: &c.guard, Budget: &c.budget, Pods: pods, Numbering: numbering, Nodes: c.nodes, Client: client, Events: source,
+		Workload: c.workload, Rules: cfg.Kubelet, Cadence: cfg.KubeletCadence, Seed: cfg.Seed, Latency: c.startLatency, Pool: c.pool,
+		OnStart: c.totals.ContainerStarted,
+		OnExit: func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool) {
+			if wasRunning {
+				c.totals.ContainerExited(r, container, run)
+			}
+			c.results.ContainerExited(r, container, run)
+		},
+		OnPressure: nodeChanged,
+	})
+
+	client, source = c.connect(ComponentNodeController, events.Plain)
+	evictionClient, evictionSource := c.connect(ComponentTaintEviction, events.WithoutUID)
+	c.nodeLifecycle = nodelifecycle.New(nodelifecycle.Options{
+		Loop: &c.loop, Pods: pods, Nodes: c.nodes,
+		NodeClient: client, NodeEvents: source, EvictionClient: evictionClient, EvictionEvents: evictionSource,
+		OnUnreachable: func(before, n *nodes.Node) {
+			nodeChanged(before, n)
+			c.podGC.NodeChanged(n)
+		},
+		OnTainted: nodeChanged,
+	})
+}
+
+// startCollectors starts the controllers that delete objects.
+func (c *Cluster) startCollectors() {
+	c.ttlController = ttl.New(ttl.Options{
+		Loop: &c.loop, View: c.view(ComponentTTLAfterFinished), Client: c.api.Client(string(ComponentTTLAfterFinished)),
+	})
+	c.garbageCollector = gc.New(gc.Options{
+		Loop: &c.loop, View: c.view(ComponentGarbageCollector), Client: c.api.Client(string(ComponentGarbageCollector)),
+	})
+	c.podGC = podgc.New(podgc.Options{
+		Loop: &c.loop, View: c.view(ComponentPodGC), Nodes: c.nodes, Client: c.api.Client(string(ComponentPodGC)),
+		Threshold: c.cfg.TerminatedPodGCThreshold,
+	})
+}
+
+// connect returns the API client and the event source for a component.
+func (c *Cluster) connect(who Component, style events.Style) (*apiserver.Client, *events.Source) {
+	client := c.api.Client(string(who))
+	return client, c.events.Source(client, style)
+}
+
+// view returns a controller's view of the store.
+func (c *Cluster) view(who Component) store.View { return c.store.View(c.cfg.WatchLag[who]) }
+
+// canLag lists the components that support [Config.WatchLag].
+var canLag = []Component{ComponentJobController, ComponentCronJobController, ComponentTTLAfterFinished, ComponentGarbageCollector, ComponentPodGC}
+
+func (cfg *Config) validateWatchLag() error {
+	if len(cfg.WatchLag) == 0 {
+		return nil
+	}
+	for _, who := range slices.Sorted(maps.Keys(cfg.WatchLag)) {
+		switch lag := cfg.WatchLag[who]; {
+		case !slices.Contains(canLag, who):
+			return fmt.Errorf("sim.Config.WatchLag: Unsupported value: %q: supported values: %q", who, canLag)
 		case lag < 0:
 			return fmt.Errorf("sim.Config.WatchLag[%s]: Invalid value: %v: must be greater than or equal to 0", who, lag)
 		}

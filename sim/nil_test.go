@@ -2,13 +2,13 @@ package sim_test
 
 import (
 	"context"
-	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/pod"
 	"testing"
 
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/dev/nilcall"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 )
 

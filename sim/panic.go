@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"runtime/debug"
 	"time"
+
+	"github.com/jobsim/jobsim/sim/internal/loop"
 )
 
 // PanicError is returned by a run when a callback, such as a Workload or a Reconciler, panics. The
@@ -51,38 +53,12 @@ func (e *PanicError) Unwrap() error {
 	return err
 }
 
-// catch ends the run with a panic of a function that call has called. It is to be deferred.
-func (c *Cluster) catch() {
-	if c.called == "" {
-		return
+// panicError returns the error for a panic in the described callback. It must be called while the
+// panic is being recovered, so that the stack shows where it happened.
+func (c *Cluster) panicError(value any, during string) error {
+	e := &PanicError{At: c.loop.Elapsed(), During: during, Object: c.guard.Object, Value: value, Stack: debug.Stack(), Seed: c.cfg.Seed}
+	if a := c.guard.Attempt; during == loop.WorkloadCall && a != nil {
+		e.Pod, e.Container = a.Namespace+"/"+a.Pod, a.Container
 	}
-	value := recover()
-	if value == nil && (c.called == anEdit || c.broken != nil) { // a function of At has recovered from it
-		return
-	}
-	if value == nil {
-		value = "it has ended its goroutine, as t.FailNow does"
-	}
-	c.halfDone(value, c.called)
-	c.failure = c.broken
-}
-
-// halfDone makes the cluster refuse further use after a panic of a function that it has called.
-func (c *Cluster) halfDone(value any, during string) {
-	e := &PanicError{At: c.now, During: during, Object: c.decided, Value: value, Stack: debug.Stack(), Seed: c.cfg.Seed}
-	if during == aWorkload && c.asked != nil {
-		e.Pod, e.Container = c.asked.Namespace+"/"+c.asked.Pod, c.asked.Container
-	}
-	c.broken = e
-}
-
-// passOn lets a panic in a change of the caller's go on to the caller. It is to be deferred.
-func (c *Cluster) passOn() {
-	if c.serving || c.called == "" || c.called == anEdit {
-		return // serve catches it, or there is none, or nothing has changed
-	}
-	if value := recover(); value != nil {
-		c.halfDone(value, c.called)
-		panic(value)
-	}
+	return e
 }

@@ -6,10 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
-	"github.com/stretchr/testify/require"
 )
 
 // BenchmarkIndexedRatio runs Jobs of 100,000 pods with and without indexes by

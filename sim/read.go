@@ -4,51 +4,67 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/events"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/internal/ttl"
 )
 
 // Job returns a copy of the named Job, or nil if it does not exist.
 func (c *Cluster) Job(namespace, name string) *job.Job {
-	return c.orZero().jobs.find(namespace, name).copied()
+	return c.orZero().store.Jobs.Find(namespace, name).Copy()
 }
 
 // Pod returns a copy of the named pod, or nil if it does not exist.
 func (c *Cluster) Pod(namespace, name string) *pod.Pod {
-	return c.orZero().pods.find(namespace, name).copied()
+	return c.orZero().store.Pods.Find(namespace, name).Copy()
 }
 
 // CronJob returns a copy of the named CronJob, or nil if it does not exist.
 func (c *Cluster) CronJob(namespace, name string) *cronjob.CronJob {
-	return c.orZero().cronJobs.find(namespace, name).copied()
+	return c.orZero().store.CronJobs.Find(namespace, name).Copy()
 }
 
 // CronJobs returns copies of the CronJobs in a namespace, in creation order. An empty namespace
 // means all namespaces.
 func (c *Cluster) CronJobs(namespace string) []*cronjob.CronJob {
-	return copies(c.orZero().cronJobs.all(namespace))
+	return copies(c.orZero().store.CronJobs.All(namespace))
 }
 
 // Jobs returns copies of the Jobs in a namespace, in creation order. An empty namespace means all
 // namespaces.
-func (c *Cluster) Jobs(namespace string) []*job.Job { return copies(c.orZero().jobs.all(namespace)) }
+func (c *Cluster) Jobs(namespace string) []*job.Job {
+	return copies(c.orZero().store.Jobs.All(namespace))
+}
 
 // Pods returns copies of the pods in a namespace, in creation order. An empty namespace means all
 // namespaces.
-func (c *Cluster) Pods(namespace string) []*pod.Pod { return copies(c.orZero().pods.all(namespace)) }
+func (c *Cluster) Pods(namespace string) []*pod.Pod {
+	return copies(c.orZero().store.Pods.All(namespace))
+}
+
+func copies[T any](rows iter.Seq[*store.Row[T]]) (objects []*T) {
+	for r := range rows {
+		objects = append(objects, r.Copy())
+	}
+	return objects
+}
 
 // PodsOf returns copies of the pods that the named Job controls, in creation order.
 func (c *Cluster) PodsOf(namespace, name string) []*pod.Pod {
 	c = c.orZero()
-	owner := c.jobs.find(namespace, name)
+	owner := c.store.Jobs.Find(namespace, name)
 	var pods []*pod.Pod
-	for r := range c.pods.all(namespace) {
-		if owner != nil && r.derived.owner == owner {
-			pods = append(pods, r.copied())
+	for r := range c.store.Pods.All(namespace) {
+		if owner != nil && r.Owner() == owner {
+			pods = append(pods, r.Copy())
 		}
 	}
 	return pods
@@ -59,23 +75,23 @@ func (c *Cluster) PodsOf(namespace, name string) []*pod.Pod {
 // returned while the cluster retains it; see [Config.KeepRemoved].
 func (c *Cluster) PodOf(namespace, name string, n int) *pod.Pod {
 	c, namespace = c.orZero(), cmp.Or(namespace, DefaultNamespace)
-	owner := c.jobs.find(namespace, name)
-	isWanted := func(r *podRow) bool {
-		o := r.derived.owner
-		return int(r.derived.ordinal) == n && o != nil && (o == owner || owner == nil) && o.namespace() == namespace && o.name() == name
+	owner := c.store.Jobs.Find(namespace, name)
+	isWanted := func(r *store.Pod) bool {
+		o := r.Owner()
+		return int(r.Ordinal()) == n && o != nil && (o == owner || owner == nil) && o.Namespace() == namespace && o.Name() == name
 	}
-	for r := range c.pods.all(namespace) {
+	for r := range c.store.Pods.All(namespace) {
 		if isWanted(r) {
-			return r.copied()
+			return r.Copy()
 		}
 	}
-	var latest *podRow
-	for r := range c.pods.removedRows() {
+	var latest *store.Pod
+	for r := range c.store.Pods.Retained {
 		if isWanted(r) {
 			latest = r
 		}
 	}
-	return latest.copied()
+	return latest.Copy()
 }
 
 // RemovedPods returns copies of the deleted pods that the cluster still retains; see
@@ -84,9 +100,9 @@ func (c *Cluster) PodOf(namespace, name string, n int) *pod.Pod {
 func (c *Cluster) RemovedPods(namespace string) []*pod.Pod {
 	c = c.orZero()
 	var pods []*pod.Pod
-	for r := range c.pods.removedRows() {
-		if namespace == "" || namespace == r.namespace() {
-			pods = append(pods, r.copied())
+	for r := range c.store.Pods.Retained {
+		if namespace == "" || namespace == r.Namespace() {
+			pods = append(pods, r.Copy())
 		}
 	}
 	return pods
@@ -97,26 +113,15 @@ func (c *Cluster) RemovedPods(namespace string) []*pod.Pod {
 // state and in the order of removal. A Job is omitted if a newer Job has the same name. An empty
 // namespace means all namespaces.
 func (c *Cluster) ExpiredJobs(namespace string) []*job.Job {
-	c = c.orZero()
+	table := &c.orZero().store.Jobs
 	var jobs []*job.Job
-	for r := range c.jobs.removedRows() {
-		m := r.meta()
-		if (namespace == "" || namespace == m.Namespace) && hasExpired(*r.get()) && c.jobs.findKept(m.Namespace, m.Name) == r {
-			jobs = append(jobs, r.copied())
+	for r := range table.Retained {
+		m := r.Meta()
+		if (namespace == "" || namespace == m.Namespace) && ttl.HasExpired(*r.Get()) && table.FindRetained(m.Namespace, m.Name) == r {
+			jobs = append(jobs, r.Copy())
 		}
 	}
 	return jobs
-}
-
-// hasExpired reports whether a Job was deleted when its time to live was over.
-func hasExpired(j job.Job) bool {
-	at := j.DeletionTimestamp
-	if at == nil {
-		return false
-	}
-	j.DeletionTimestamp = nil // of a Job that is being deleted nothing is to become
-	clean, err := job.CleanUp(*at, &j)
-	return err == nil && clean.Delete
 }
 
 // Objects returns copies of the objects of the given kind, such as "Job", in creation order. An
@@ -129,43 +134,24 @@ func (c *Cluster) Objects(kind, namespace string) []jobsim.Object {
 // EachObject is like [Cluster.Objects], but copies one object at a time, which saves memory in a
 // large cluster. It skips objects that are removed during the iteration.
 func (c *Cluster) EachObject(kind, namespace string) iter.Seq[jobsim.Object] {
-	c = c.orZero()
-	switch t := c.tables.of(kind); {
-	case kind == KindEvent:
-		return c.eachEvent(namespace)
-	case kind == nodeKind && !c.isZero():
-		return c.eachNode
-	case t != nil:
-		return eachStored(t, namespace)
-	}
-	return func(func(jobsim.Object) bool) {}
-}
-
-func (c *Cluster) eachEvent(namespace string) iter.Seq[jobsim.Object] {
 	return func(yield func(jobsim.Object) bool) {
-		for e := range c.EventsWhere(namespace, nil) {
-			if !yield(&e) {
-				return
-			}
-		}
-	}
-}
-
-func (c *Cluster) eachNode(yield func(jobsim.Object) bool) {
-	for _, n := range slices.Clone(c.scheduler.nodes) {
-		if !yield(n.object()) {
+		if c.isZero() {
 			return
 		}
-	}
-}
-
-func eachStored(t anyTable, namespace string) iter.Seq[jobsim.Object] {
-	return func(yield func(jobsim.Object) bool) {
-		var rows []stored // the caller may change the table
-		t.each(namespace, func(r stored) { rows = append(rows, r) })
-		for _, r := range rows {
-			if !r.isRemoved() && !yield(r.toKeep()) {
-				return
+		switch t := c.store.View(0).Table(kind); {
+		case kind == KindEvent:
+			c.events.Select(namespace, nil, func(e jobsim.Event) bool { return yield(&e) })
+		case kind == nodes.Kind:
+			for _, n := range slices.Clone(c.nodes.All()) {
+				if !yield(n.Object()) {
+					return
+				}
+			}
+		case t != nil:
+			for _, r := range t.List(namespace) {
+				if !r.Removed() && !yield(r.CopyObject()) {
+					return
+				}
 			}
 		}
 	}
@@ -174,15 +160,17 @@ func eachStored(t anyTable, namespace string) iter.Seq[jobsim.Object] {
 // Object returns a copy of the object with the given kind and name, or nil if it does not exist. It
 // does not find events; use [Cluster.EventsOn] for those.
 func (c *Cluster) Object(kind, namespace, name string) jobsim.Object {
-	c = c.orZero()
-	if t := c.tables.of(kind); t != nil {
-		if r := t.lookup(namespace, name); r != nil {
-			return r.toKeep()
+	if c.isZero() {
+		return nil
+	}
+	if t := c.store.View(0).Table(kind); t != nil {
+		if r := t.FindAny(namespace, name); r != nil {
+			return r.CopyObject()
 		}
 	}
-	if kind == nodeKind && !c.isZero() {
-		if n := c.scheduler.node(name); n != nil {
-			return n.object()
+	if kind == nodes.Kind {
+		if n := c.nodes.Find(name); n != nil {
+			return n.Object()
 		}
 	}
 	return nil
@@ -196,10 +184,8 @@ func (c *Cluster) Kinds() []string {
 // APIResources describes the resources that the simulated API server serves, like kubectl
 // api-resources.
 func (c *Cluster) APIResources() []jobsim.APIResource {
-	var list []jobsim.APIResource
-	for i := range kinds {
-		k := &kinds[i]
-		list = append(list, jobsim.APIResource{Name: k.plural(), APIVersion: k.apiVersion, Kind: k.name})
-	}
-	return append(list, jobsim.APIResource{Name: "events", APIVersion: "v1", Kind: KindEvent})
+	return legible.Each(append(store.Kinds[:], events.Kind), func(k *store.Kind) jobsim.APIResource {
+		plural, _, _ := strings.Cut(k.Resource, ".")
+		return jobsim.APIResource{Name: plural, APIVersion: k.APIVersion, Kind: k.Name}
+	})
 }

@@ -4,14 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/explain"
-	"github.com/jobsim/jobsim/sim/internal/history"
+	"github.com/jobsim/jobsim/sim/internal/results"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/internal/why"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -167,84 +167,23 @@ func RunJob(j *job.Job, w workload.Workload) (Result, error) {
 // Job's status and counters: it does not list container runs or explain causes, and its Duration is
 // in whole seconds.
 func (c *Cluster) Result(namespace, name string) Result {
-	r := c.orZero().jobs.findKept(namespace, name)
-	if r == nil {
-		return Result{Namespace: namespace, Name: name, Explanation: []string{fmt.Sprintf("There is no Job %q.", keyOf(namespace, name))}}
+	row := c.orZero().store.Jobs.FindRetained(namespace, name)
+	if row == nil {
+		return Result{Namespace: namespace, Name: name, Explanation: []string{fmt.Sprintf("There is no Job %q.", store.Key{Namespace: namespace, Name: name})}}
 	}
-	result, _ := c.resultOf(r)
-	return result
-}
-
-// resultOf returns the result of a Job. If the Job was removed earlier, the explanation is empty.
-func (c *Cluster) resultOf(r *jobRow) (Result, explain.Explanation) {
-	rec, j := r.derived.record, r.get()
-	if rec != nil && rec.live == nil {
-		final := rec.final
-		final.FailedIndexes, final.Runs, final.Explanation = slices.Clone(final.FailedIndexes), slices.Clone(final.Runs), slices.Clone(final.Explanation)
-		return final, explain.Explanation{}
-	}
+	r := c.results.Job(row)
 	result := Result{
-		Namespace: j.Namespace, Name: j.Name, Status: statusOf(j, r.removed),
-		Pods: int(r.derived.numbers.pods), Restarts: r.derived.restarts,
-		Active: int(j.Status.Active), Succeeded: int(j.Status.Succeeded), Failed: int(j.Status.Failed),
-		FailedIndexes: expandIndexes(field.ValueOr(j.Status.FailedIndexes, "")),
+		Namespace: row.Namespace(), Name: row.Name(), Status: r.Status, Reason: r.Reason, Duration: r.Duration,
+		Pods: r.Pods, Restarts: r.Restarts, Active: r.Active, Succeeded: r.Succeeded, Failed: r.Failed,
+		FailedIndexes: slices.Clone(r.FailedIndexes), RunsRecorded: r.RunsRecorded, RunsCut: r.RunsCut, Explanation: slices.Clone(r.Explanation),
 	}
-	var e explain.Explanation
-	if rec == nil {
-		var h history.Job
-		h.Observe(history.Revision{At: history.LatestTime(j), Deleted: r.removed, Object: j})
-		e = explain.Headline(&h, c.nowWhole())
-		e.Lines = append(e.Lines, "Container runs were not recorded. Set Config.RecordRuns to get the runs and the causes.")
-	} else {
-		rec.live.Job.Why, _ = c.reasonsOf(r.derived.why.list)
-		e = rec.live.Explain(c.Now(), c.alivePods(r))
-		result.Runs, result.RunsRecorded, result.RunsCut = c.runsOf(rec.live), true, rec.live.Cut
+	for _, run := range r.Runs {
+		result.Runs = append(result.Runs, ContainerRun{
+			Pod: run.Pod, Container: run.Container, Index: run.Index, Start: run.Start, End: run.End, Exited: run.Exited,
+			ExitCode: run.ExitCode, Reason: run.Reason, Retry: run.Retry, Wait: run.Wait, WaitCause: WaitCause(run.WaitCause),
+		})
 	}
-	result.Reason, result.Duration, result.Explanation = e.Reason, e.Duration, slices.Clone(e.Lines)
-	return result, e
-}
-
-func statusOf(j *job.Job, removed bool) job.ConditionType {
-	switch end := j.Status.FinishedCondition(); {
-	case end != nil:
-		return end.Type
-	case removed:
-		return JobDeleted
-	case field.ValueOr(j.Spec.Suspend, false):
-		return job.Suspended
-	}
-	return JobRunning
-}
-
-// expandIndexes returns the numbers of a list such as "1,3-5", which the API server has validated.
-func expandIndexes(text string) (indexes []int) {
-	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
-		first, last, _ := strings.Cut(part, "-")
-		from, _ := strconv.Atoi(first)
-		to, _ := strconv.Atoi(last)
-		for i := from; i <= max(from, to); i++ {
-			indexes = append(indexes, i)
-		}
-	}
-	return indexes
-}
-
-func (c *Cluster) runsOf(rec *explain.Record) (runs []ContainerRun) {
-	attempts := rec.Job.Attempts(rec.Pods, c.Now())
-	for _, a := range attempts[:min(len(attempts), MaxRecordedRuns)] {
-		run := ContainerRun{
-			Pod: a.Pod.Meta.Name, Container: a.Container, Index: -1, Start: a.Started.Sub(c.cfg.Start),
-			Retry: a.Retry, Wait: a.Wait, WaitCause: WaitCause(a.Cause),
-		}
-		if i, err := strconv.Atoi(a.Pod.Index()); err == nil {
-			run.Index = i
-		}
-		if a.End != nil {
-			run.Exited, run.End, run.ExitCode, run.Reason = true, a.Finished.Sub(c.cfg.Start), int(a.End.ExitCode), a.End.Reason
-		}
-		runs = append(runs, run)
-	}
-	return runs
+	return result
 }
 
 // Explain returns an explanation of every CronJob and Job, separated by blank lines. It includes
@@ -254,15 +193,14 @@ func (c *Cluster) runsOf(rec *explain.Record) (runs []ContainerRun) {
 func (c *Cluster) Explain() string {
 	c = c.orZero()
 	var texts []string
-	for r := range c.cronJobs.all("") {
-		if c.records != nil {
-			texts = append(texts, c.ExplainCronJob(r.namespace(), r.name()))
+	for r := range c.store.CronJobs.All("") {
+		if c.cfg.RecordRuns {
+			texts = append(texts, c.ExplainCronJob(r.Namespace(), r.Name()))
 		}
 	}
-	for _, r := range slices.AppendSeq(slices.Collect(c.jobs.removedRows()), c.jobs.all("")) {
-		if owner := r.meta().ControllerOf(); owner == nil || c.records == nil || c.records.removed[owner.UID] == nil {
-			result, _ := c.resultOf(r)
-			texts = append(texts, result.String())
+	for _, r := range slices.AppendSeq(slices.Collect(c.store.Jobs.Retained), c.store.Jobs.All("")) {
+		if !c.results.IsSummarized(r) {
+			texts = append(texts, strings.Join(c.results.Job(r).Explanation, "\n"))
 		}
 	}
 	return strings.Join(texts, "\n\n")
@@ -271,21 +209,25 @@ func (c *Cluster) Explain() string {
 // ExplainCronJob returns a summary of all Jobs that the named CronJob has created. Jobs with the
 // same outcome and cause are counted together and explained once. It requires [Config.RecordRuns].
 func (c *Cluster) ExplainCronJob(namespace, name string) string {
-	cron := c.orZero().cronJobs.find(namespace, name)
+	r, key := c.orZero().store.CronJobs.Find(namespace, name), store.Key{Namespace: namespace, Name: name}
 	switch {
-	case cron == nil:
-		return fmt.Sprintf("There is no CronJob %q.", keyOf(namespace, name))
-	case c.records == nil:
-		return fmt.Sprintf("The Jobs of CronJob %s were not recorded. Set Config.RecordRuns.", keyOf(namespace, name))
+	case r == nil:
+		return fmt.Sprintf("There is no CronJob %q.", key)
+	case !c.cfg.RecordRuns:
+		return fmt.Sprintf("The Jobs of CronJob %s were not recorded. Set Config.RecordRuns.", key)
 	}
-	uid := cron.get().UID
-	summary := c.records.removed[uid].Clone()
-	for r := range c.jobs.all(cron.namespace()) {
-		if owner := r.meta().ControllerOf(); owner != nil && owner.UID == uid {
-			_, explanation := c.resultOf(r)
-			summary.Add(explanation)
-		}
+	return strings.Join(c.results.CronJob(r, c.cronJobController.Why(r)), "\n")
+}
+
+func (c *Cluster) whyJobController(r *store.Job) []why.Explanation { return c.jobController.Why(r) }
+
+// deletionInProgress classifies the delete request that the API server is handling, if any.
+func (c *Cluster) deletionInProgress() results.Deletion {
+	switch Component(c.api.Deleter()) {
+	case ComponentCronJobController:
+		return results.ByCronJob
+	case ComponentJobController, ComponentGarbageCollector:
+		return results.ByOwner
 	}
-	why, partial := c.reasonsOf(cron.derived.why.list)
-	return strings.Join(summary.Lines(cron.get(), why, partial), "\n")
+	return results.ByOther
 }

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -145,7 +144,7 @@ func TestWhereAPodGoes(t *testing.T) {
 	place := func(name string) string {
 		require.NoError(t, c.Create(newPod(name)))
 		require.NoError(t, c.RunFor(time.Second))
-		return c.pods.find("default", name).get().Spec.NodeName
+		return c.Pod("default", name).Spec.NodeName
 	}
 	places := func(names string) (nodes string) {
 		for _, name := range strings.Fields(names) {
@@ -156,7 +155,7 @@ func TestWhereAPodGoes(t *testing.T) {
 	assert.Equal(t, "abcabcab", places("p1 p2 p3 p4 p5 p6 p7 p8"), "c has room for two")
 	require.NoError(t, c.LoseNode("a"))
 	assert.Equal(t, "a", place("early"), "nobody has noticed that a is lost")
-	require.NoError(t, c.RunFor(nodeMonitorGrace))
+	require.NoError(t, c.RunFor(50*time.Second))
 	assert.Equal(t, "bb", places("p9 p10"), "a is lost")
 	require.NoError(t, c.RecoverNode("a"))
 	require.NoError(t, c.Cordon("b"))
@@ -168,24 +167,24 @@ func TestWhereAPodGoes(t *testing.T) {
 	assert.Equal(t, "FailedScheduling", events[len(events)-1].Reason)
 	require.NoError(t, c.DeletePod("default", "p3", nil))
 	require.NoError(t, c.RunFor(time.Minute))
-	assert.Equal(t, "c", c.pods.find("default", "p14").get().Spec.NodeName, "a place has become free")
+	assert.Equal(t, "c", c.Pod("default", "p14").Spec.NodeName, "a place has become free")
 }
 
 // A status that cannot be stored costs time and nothing else: no failure counts
 // twice for the delay, and no end is reported twice.
 func TestAStatusThatIsNotStored(t *testing.T) {
 	for refuse := 1; refuse <= 6; refuse++ {
-		c, err := New(Config{Workload: workload.After(time.Second, workload.Sequence(workload.Fail(), workload.Succeed()))})
+		c, failing, err := newFailing(Config{Workload: workload.After(time.Second, workload.Sequence(workload.Fail(), workload.Succeed()))})
 		require.NoError(t, err)
 		updates := 0
-		c.admissions = append(slices.Clip(c.admissions), func(_ *Cluster, q request) error {
-			if q.actor != ComponentJobController || q.verb != VerbUpdateStatus {
+		failing.set(func(q Call) error {
+			if q.Component != ComponentJobController || q.Verb != VerbUpdateStatus {
 				return nil
 			}
 			if updates++; updates != refuse {
 				return nil
 			}
-			return &APIError{"InternalError", "try again"}
+			return &APIError{Reason: "InternalError", Message: "try again"}
 		})
 		require.NoError(t, c.Create(job.New("x", "busybox:1")))
 		require.NoError(t, c.RunFor(time.Minute))

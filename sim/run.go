@@ -5,26 +5,21 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 )
 
 // RunFor runs the cluster for d of virtual time. Tasks that are due exactly at the end of that
 // period also run.
 func (c *Cluster) RunFor(d time.Duration) error {
-	c = c.orZero()
 	if d < 0 {
 		return fmt.Errorf("sim: RunFor: Invalid value: %s: must be greater than or equal to 0", d)
-	}
-	end := c.now + d
-	if end < c.now {
-		end = math.MaxInt64
 	}
 	if err := c.mayRun(); err != nil {
 		return err
 	}
+	end := c.loop.Elapsed() + min(d, math.MaxInt64-c.loop.Elapsed())
 	for {
-		at, ok := c.queue.peek(c.now)
+		at, ok := c.loop.Next()
 		if !ok || at > end {
 			break
 		}
@@ -35,7 +30,7 @@ func (c *Cluster) RunFor(d time.Duration) error {
 	if err := c.checkTime(end); err != nil {
 		return err
 	}
-	c.now = end
+	c.loop.AdvanceTo(end)
 	return nil
 }
 
@@ -55,12 +50,12 @@ func (c *Cluster) RunUntil(condition func(*Cluster) bool) error {
 		return err
 	}
 	for !c.holds(condition) {
-		err := c.runStep()
+		err := c.Step()
 		if _, bound := errors.AsType[*BoundError](err); bound && c.onlyRepeats() {
 			return c.idle(true)
 		}
 		if err != nil {
-			return cmp.Or(c.broken, err)
+			return cmp.Or(c.guard.Broken(), err)
 		}
 	}
 	return nil
@@ -84,7 +79,7 @@ func (c *Cluster) Run() error {
 		if done, err := c.isOver(); done || err != nil {
 			return err
 		}
-		if err := c.runStep(); err != nil {
+		if err := c.Step(); err != nil {
 			return err
 		}
 	}
@@ -94,43 +89,49 @@ func (c *Cluster) Run() error {
 // deletion is in progress. A settled cluster may still delete objects later: Jobs whose TTL
 // expires, pods whose node was removed, and pods in excess of [Config.TerminatedPodGCThreshold].
 func (c *Cluster) Settled() bool {
-	c = c.orZero()
-	return !slices.ContainsFunc(c.controllers, controller.busy) && !slices.ContainsFunc(c.watches, (*watch).pending)
+	return c.isZero() || !(c.totals.ActivePods() > 0 || c.jobController.Busy() || c.cronJobController.Busy() || c.kubelets.Busy() ||
+		c.ttlController.Busy() || c.garbageCollector.Busy() || c.events.Busy() || c.store.Lagging())
 }
 
-// isOver reports whether a run to the end is over, or will never be.
-func (c *Cluster) isOver() (bool, error) {
-	if err := c.endless(); err != nil {
-		return true, err
+// Done reports whether [Cluster.Run] would return now. If Run would fail, Done also returns the
+// error: a [*PanicError] after a panic, an [*EndlessError] if a CronJob keeps scheduling Jobs, or
+// an [*IdleError] if only endless retries are left.
+func (c *Cluster) Done() (bool, error) {
+	c = c.orZero()
+	if c.isZero() {
+		return true, errZeroCluster
 	}
-	if c.planned == 0 && c.Settled() {
-		return true, nil
+	if c.guard.Broken() != nil {
+		return true, c.guard.Broken()
+	}
+	return c.isOver()
+}
+
+// isOver reports whether Run should return, and with which error.
+func (c *Cluster) isOver() (bool, error) {
+	if c.planned == 0 {
+		if names := c.cronJobController.Endless(); len(names) > 0 {
+			return true, &EndlessError{At: c.loop.Elapsed(), CronJobs: names}
+		}
+		if c.Settled() {
+			return true, nil
+		}
 	}
 	if c.onlyRepeats() {
 		return true, c.idle(true)
 	}
-	return c.broken != nil, c.broken
+	return c.guard.Broken() != nil, c.guard.Broken()
 }
 
-// endless is an error if a controller will keep the cluster going for ever.
-func (c *Cluster) endless() error {
-	if c.planned > 0 {
-		return nil
-	}
-	for _, controller := range c.controllers {
-		if names := controller.endless(); len(names) > 0 {
-			return &EndlessError{At: c.now, CronJobs: names}
-		}
-	}
-	return nil
-}
+// onlyRepeats reports whether only endless retries are left.
+func (c *Cluster) onlyRepeats() bool { return c.planned == 0 && c.loop.OnlyRepeats() }
 
 // JobFinished returns a condition for [Cluster.RunUntil] that is true when the named Job is
 // Complete or Failed.
 func JobFinished(namespace, name string) func(*Cluster) bool {
 	return func(c *Cluster) bool {
-		r := c.orZero().jobs.find(namespace, name)
-		return r != nil && r.get().Status.Finished()
+		r := c.orZero().store.Jobs.Find(namespace, name)
+		return r != nil && r.Get().Status.Finished()
 	}
 }
 
@@ -139,127 +140,45 @@ func JobFinished(namespace, name string) func(*Cluster) bool {
 // have a different result. It returns false for a stuck Job, even though an outside change could
 // still unblock it, such as an edit or another pod freeing capacity.
 func (c *Cluster) JobGoesOn(namespace, name string) bool {
-	c = c.orZero()
-	r := c.jobs.find(namespace, name)
-	if r == nil || r.get().Status.Finished() {
+	r := c.orZero().store.Jobs.Find(namespace, name)
+	if r == nil || r.Get().Status.Finished() {
 		return false
 	}
-	for _, pending := range [...][]entry{c.queue.due[c.queue.next:], c.queue.heap} {
-		for i := range pending {
-			if e := &pending[i]; c.bringsFurther(r, e) {
-				return true
-			}
+	for e := range c.loop.Pending {
+		if c.jobController.Advances(r, e) || c.scheduler.Advances(r, e) || c.kubelets.Advances(r, e) {
+			return true
 		}
 	}
 	return false
 }
 
-// At schedules f to be called at virtual time t, measured from the start of the cluster. If t has
-// already passed, f is scheduled for the current time. f may change the cluster but must not run
-// it. If f returns an error, the run stops and returns that error, wrapped.
-func (c *Cluster) At(t time.Duration, f func(*Cluster) error) {
-	c = c.orZero()
-	c.planned++
-	c.queue.push(c.now, max(t, c.now), taskFunc(func(c *Cluster) {
-		c.planned--
-		err := errors.New("the function is nil")
-		if f != nil {
-			err = f(c)
-		}
-		if err != nil {
-			c.fail(fmt.Errorf("at %s: %w", c.now, err))
-		}
-	}), 0)
-}
-
-// fail ends the run that is under way with an error, the first one if there
-// are more.
-func (c *Cluster) fail(err error) {
-	if c.failure == nil {
-		c.failure = err
-	}
-}
-
-// mayRun is an error for a run within a run, which would turn the clock back
-// when it returns, and for a cluster that cannot run.
+// mayRun returns an error if the cluster cannot run now. For example, a run inside another run
+// would turn the clock back when it returned.
 func (c *Cluster) mayRun() error {
 	switch {
 	case c.isZero():
 		return errZeroCluster
-	case c.broken != nil:
-		return c.broken
+	case c.guard.Broken() != nil:
+		return c.guard.Broken()
 	case c.running:
 		return errors.New("sim: a run is under way: neither a function that it calls nor another goroutine may run the cluster")
 	case c.live != nil && !c.live.serving:
 		return errFollowed
-	case c.calling != "":
-		return fmt.Errorf("sim: %s must not run the cluster", c.calling)
+	case c.guard.Calling() != "":
+		return fmt.Errorf("sim: %s must not run the cluster", c.guard.Calling())
 	}
 	return nil
 }
 
-// runStep serves the next task, whenever it is due.
-func (c *Cluster) runStep() error {
-	if err := c.mayRun(); err != nil {
-		return err
-	}
-	at, ok := c.Next()
-	if !ok {
-		return c.idle(false)
-	}
-	return c.step(at)
-}
-
-// step moves time to at and serves one task.
-func (c *Cluster) step(at time.Duration) error {
-	if err := c.checkTime(at); err != nil {
-		return err
-	}
-	if c.steps >= c.cfg.MaxSteps {
-		return c.bounded(StepBound, fmt.Sprintf("%d steps", c.cfg.MaxSteps))
-	}
-	if c.tooHeavy() {
-		return c.byteBound()
-	}
-	c.ended.putAway(c)
-	c.steps++
-	c.now = at
-	c.serve()
-	err := c.failure
-	c.failure = nil
-	if err == nil && c.stalled != nil {
-		return c.stallBound()
-	}
-	return err
-}
-
-// serve serves the task that is next.
-func (c *Cluster) serve() {
-	c.called, c.serving = "", true
-	defer func() { c.serving = false }()
-	defer c.catch()
-	c.withoutRuns(func() {
-		e := c.queue.pop(c.now)
-		e.task.fire(c, e.token)
-	})
-}
-
-// withoutRuns calls a function that must not run the cluster.
+// withoutRuns calls f, which must not run the cluster.
 func (c *Cluster) withoutRuns(f func()) {
 	defer func() { c.running = false }()
 	c.running = true
 	f()
 }
 
-// holds asks a condition of the user's.
+// holds evaluates a condition of the user's.
 func (c *Cluster) holds(condition func(*Cluster) bool) (holds bool) {
 	c.withoutRuns(func() { holds = condition(c) })
 	return holds
-}
-
-func (c *Cluster) checkTime(at time.Duration) error {
-	if at <= c.cfg.MaxTime {
-		return nil
-	}
-	return c.bounded(TimeBound, c.cfg.MaxTime.String()+" of virtual time")
 }

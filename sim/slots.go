@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/slots"
+	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // Slot is one time at which a CronJob's schedule fires, together with what happened to it in a
@@ -76,12 +79,12 @@ const (
 // daylight saving, are the same as in [cronjob.Controller.Slots]. A long-running Job delays all
 // later slots, but only the slots that have a Job take up memory meanwhile.
 func (c *Cluster) Slots(namespace, name string, d time.Duration) iter.Seq2[Slot, error] {
-	return c.slotsOf(d, func() ([]*cronJobRow, error) {
-		r := c.cronJobs.find(namespace, name)
+	return c.slotsOf(d, func() ([]*store.CronJob, error) {
+		r := c.store.CronJobs.Find(namespace, name)
 		if r == nil {
-			return nil, notFoundError("cronjobs.batch", name)
+			return nil, apiserver.NotFound("cronjobs.batch", name)
 		}
-		return []*cronJobRow{r}, nil
+		return []*store.CronJob{r}, nil
 	})
 }
 
@@ -89,9 +92,9 @@ func (c *Cluster) Slots(namespace, name string, d time.Duration) iter.Seq2[Slot,
 // each scheduled time. Each CronJob's slots are in schedule order. Slots of different CronJobs are
 // interleaved as their outcomes become known. A CronJob whose schedule never fires has no slots.
 func (c *Cluster) AllSlots(d time.Duration) iter.Seq2[Slot, error] {
-	return c.slotsOf(d, func() (list []*cronJobRow, err error) {
-		for r := range c.cronJobs.all("") {
-			_, err := c.cfg.CronJobController.Slots(r.get(), cronjob.Interval{From: c.Now(), To: c.Now()})
+	return c.slotsOf(d, func() (list []*store.CronJob, err error) {
+		for r := range c.store.CronJobs.All("") {
+			_, err := c.cfg.CronJobController.Slots(r.Get(), cronjob.Interval{From: c.Now(), To: c.Now()})
 			if !errors.Is(err, cronjob.ErrNoSlots) {
 				list = append(list, r)
 			}
@@ -100,83 +103,32 @@ func (c *Cluster) AllSlots(d time.Duration) iter.Seq2[Slot, error] {
 	})
 }
 
-// slotsOf hands out the slots of the CronJobs that owners returns.
-func (c *Cluster) slotsOf(d time.Duration, owners func() ([]*cronJobRow, error)) iter.Seq2[Slot, error] {
+// slotsOf runs the cluster and yields the slots of the CronJobs that cronJobs returns.
+func (c *Cluster) slotsOf(d time.Duration, cronJobs func() ([]*store.CronJob, error)) iter.Seq2[Slot, error] {
 	return func(yield func(Slot, error) bool) {
-		if err := c.followSlots(owners, d, func(s Slot) bool { return yield(s, nil) }); err != nil {
+		err := c.followSlots(d, cronJobs, func(s slots.Slot) bool {
+			return yield(Slot{s.Slot, s.Namespace, s.CronJob, s.Job, SlotResult(s.Result), s.End, s.Overlaps}, nil)
+		})
+		if err != nil {
 			yield(Slot{}, err)
 		}
 	}
 }
 
-func (c *Cluster) followSlots(owners func() ([]*cronJobRow, error), d time.Duration, yield func(Slot) bool) error {
+func (c *Cluster) followSlots(d time.Duration, cronJobs func() ([]*store.CronJob, error), yield func(slots.Slot) bool) error {
 	if err := c.mayRun(); err != nil {
 		return err
 	}
-	c.loops++
-	defer func() { c.loops-- }()
-	list, err := owners()
+	c.iterators++
+	defer func() { c.iterators-- }()
+	list, err := cronJobs()
 	if err != nil {
 		return err
 	}
 	if d < 0 {
 		return fmt.Errorf("sim: Slots: Invalid value: %s: must be greater than or equal to 0", d)
 	}
-	end := c.Now().Add(d)
-	var followers []*slotFollower
-	for _, r := range list {
-		f, err := c.newSlotFollower(r, end, yield)
-		if err != nil {
-			return err
-		}
-		defer f.ends()
-		followers = append(followers, f)
-	}
-	for f := nextFollower(followers); f != nil; f = nextFollower(followers) {
-		if f.handOut(); f.stopped {
-			return nil
-		}
-		if err := c.runTo(f.coming.Time); err != nil {
-			return err
-		}
-		f.pass()
-	}
-	if handOutAll(followers, false) {
-		return nil
-	}
-	if err := c.runTo(end); err != nil {
-		return err
-	}
-	handOutAll(followers, true)
-	return nil
-}
-
-// handOutAll hands out what is decided, or with over, at the end of the run, all that is left. It
-// reports whether the caller wants no more.
-func handOutAll(list []*slotFollower, over bool) (stopped bool) {
-	for _, f := range list {
-		f.over = over
-		if f.handOut(); f.stopped {
-			return true
-		}
-	}
-	return false
-}
-
-// nextFollower is the one whose next slot comes first; nil: none has any.
-func nextFollower(list []*slotFollower) (next *slotFollower) {
-	for _, f := range list {
-		if f.coming != nil && (next == nil || f.coming.Time.Before(next.coming.Time)) {
-			next = f
-		}
-	}
-	return next
-}
-
-// runTo lets time pass up to a moment, if it is still to come.
-func (c *Cluster) runTo(t time.Time) error {
-	if d := t.Sub(c.Now()); d > 0 {
-		return c.RunFor(d)
-	}
-	return nil
+	return slots.Follow(slots.Options{
+		Loop: &c.loop, Objects: c.store.View(0), Controller: c.cronJobController, Settings: c.cfg.CronJobController, RunFor: c.RunFor,
+	}, list, d, yield)
 }

@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -21,55 +23,56 @@ type Step struct {
 	Chance workload.Probability
 }
 
-// PodQuota is a ResourceQuota that limits the number of pods in a namespace; see
-// [Cluster.SetPodQuota].
-type PodQuota struct {
-	// Namespace and Name identify the quota. An empty Namespace means "default".
-	Namespace, Name string
-	// Pods is the maximum number of non-terminated pods in the namespace.
-	Pods int
-}
-
-// begin sets the quotas of a new cluster and arranges for its steps.
-func (c *Cluster) begin() {
-	for _, q := range c.cfg.Quotas {
-		c.quotas.set(c, namespaceOr(q.Namespace), q.Name, q.Pods)
-	}
-	for i, s := range c.cfg.Steps {
-		if c.happens(i, s.Chance) {
-			c.At(s.At, s.Do)
+// At schedules f to be called at virtual time t, measured from the start of the cluster. If t has
+// already passed, f is scheduled for the current time. f may change the cluster but must not run
+// it. If f returns an error, the run stops and returns that error, wrapped.
+func (c *Cluster) At(t time.Duration, f func(*Cluster) error) {
+	c = c.orZero()
+	c.planned++
+	c.loop.AfterFunc(max(t, c.loop.Elapsed())-c.loop.Elapsed(), func() {
+		c.planned--
+		err := errors.New("the function is nil")
+		if f != nil {
+			err = f(c)
 		}
-	}
-}
-
-// happens reports whether the Step of that place does.
-func (c *Cluster) happens(i int, chance workload.Probability) bool {
-	draw := workload.Rand(random.New(c.cfg.Seed).Name("step").Number(int64(i)).Source())
-	return chance == 0 || draw.Chance(chance)
+		if err != nil {
+			c.loop.Fail(fmt.Errorf("at %s: %w", c.loop.Elapsed(), err))
+		}
+	})
 }
 
 // Planned returns the number of functions scheduled with [Cluster.At] or [Config.Steps] that have
 // not been called yet.
 func (c *Cluster) Planned() int { return c.orZero().planned }
 
-// validatePlans returns what is wrong with the Quotas and the Steps.
+// scheduleSteps schedules those of Config.Steps that happen with the cluster's seed.
+func (c *Cluster) scheduleSteps() {
+	for i, s := range c.cfg.Steps {
+		r := workload.Rand(random.New(c.cfg.Seed).Name("step").Number(int64(i)).Source())
+		if s.Chance == 0 || r.Chance(s.Chance) {
+			c.At(s.At, s.Do)
+		}
+	}
+}
+
+// validatePlans returns the errors in Quotas and Steps.
 func (cfg Config) validatePlans() error {
-	var errs errorList
+	var errs errlist.List
 	for i, q := range cfg.Quotas {
 		if q.Pods < 0 {
-			errs.add(fmt.Errorf("sim.Config.Quotas[%d].Pods: Invalid value: %d: must be greater than or equal to 0", i, q.Pods))
+			errs.Add(fmt.Errorf("sim.Config.Quotas[%d].Pods: Invalid value: %d: must be greater than or equal to 0", i, q.Pods))
 		}
 	}
 	for i, s := range cfg.Steps {
 		if s.At < 0 {
-			errs.add(fmt.Errorf("sim.Config.Steps[%d].At: Invalid value: %s: must be greater than or equal to 0", i, s.At))
+			errs.Add(fmt.Errorf("sim.Config.Steps[%d].At: Invalid value: %s: must be greater than or equal to 0", i, s.At))
 		}
 		if s.Do == nil {
-			errs.add(fmt.Errorf("sim.Config.Steps[%d].Do: Required value", i))
+			errs.Add(fmt.Errorf("sim.Config.Steps[%d].Do: Required value", i))
 		}
 		if !(s.Chance >= 0 && s.Chance <= 1) {
-			errs.add(fmt.Errorf("sim.Config.Steps[%d].Chance: Invalid value: %v: must be from 0 to 1", i, float64(s.Chance)))
+			errs.Add(fmt.Errorf("sim.Config.Steps[%d].Chance: Invalid value: %v: must be from 0 to 1", i, float64(s.Chance)))
 		}
 	}
-	return errs.err()
+	return errs.Err()
 }

@@ -10,12 +10,6 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Why a run was stopped before all was done, and what was still going on.
-
-func (c *Cluster) bounded(kind BoundKind, bound string) error {
-	return &BoundError{Kind: kind, Bound: bound, At: c.now, Going: c.going(), Seed: c.cfg.Seed}
-}
-
 // BoundKind identifies a limit that can stop a simulation. Except for StallBound, its value is the
 // name of the [Config] field that sets the limit.
 type BoundKind string
@@ -55,6 +49,10 @@ func (e *BoundError) Error() string {
 	return fmt.Sprintf("sim: stopped at %s: the bound of %s was reached (seed %d)%s", e.At, e.Bound, e.Seed, still(e.Going))
 }
 
+func (c *Cluster) bounded(kind BoundKind, bound string) error {
+	return &BoundError{Kind: kind, Bound: bound, At: c.loop.Elapsed(), Going: c.going(), Seed: c.cfg.Seed}
+}
+
 // IdleError is returned when a simulation would wait forever. The cluster can make no more
 // progress, but a Job or pod has not finished, or the condition passed to [Cluster.RunUntil] is
 // still false.
@@ -82,7 +80,7 @@ func (e *IdleError) Error() string {
 }
 
 func (c *Cluster) idle(repeats bool) *IdleError {
-	return &IdleError{At: c.now, Repeats: repeats, Waits: c.waits(), Going: c.going(), Seed: c.cfg.Seed}
+	return &IdleError{At: c.loop.Elapsed(), Repeats: repeats, Waits: c.waits(), Going: c.going(), Seed: c.cfg.Seed}
 }
 
 // EndlessError is returned by [Cluster.Run] when the run would never end because a CronJob keeps
@@ -114,11 +112,10 @@ func still(going []string) string {
 	return "; still going on:\n  " + strings.Join(going, "\n  ")
 }
 
-// maxGoing is how many lines of what is going on an error has.
+// maxGoing limits the lists in a BoundError and an IdleError.
 const maxGoing = 10
 
-// going lists the CronJobs, the Jobs that are not finished and the pods that have
-// not ended.
+// going describes the CronJobs, the unfinished Jobs and the non-terminated pods.
 func (c *Cluster) going() []string {
 	var lines []string
 	more := 0
@@ -129,18 +126,18 @@ func (c *Cluster) going() []string {
 		}
 		lines = append(lines, legible.Line(fmt.Sprintf(format, args...)))
 	}
-	for r := range c.cronJobs.all("") {
-		cj := r.get()
+	for r := range c.store.CronJobs.All("") {
+		cj := r.Get()
 		add("cronjob %s/%s: schedule %s, %d active", cj.Namespace, cj.Name, cj.Spec.Schedule, len(cj.Status.Active))
 	}
-	for r := range c.jobs.all("") {
-		if j := r.get(); !j.Status.Finished() {
+	for r := range c.store.Jobs.All("") {
+		if j := r.Get(); !j.Status.Finished() {
 			add("job %s/%s: %d active, %d succeeded, %d failed", j.Namespace, j.Name, j.Status.Active, j.Status.Succeeded, j.Status.Failed)
 		}
 	}
-	for r := range c.pods.all("") {
-		if r.derived.alive {
-			p := r.get()
+	for r := range c.store.Pods.All("") {
+		if !r.Outline().IsTerminal() {
+			p := r.Get()
 			add("pod %s/%s: %s", p.Namespace, p.Name, podState(p))
 		}
 	}
@@ -150,7 +147,7 @@ func (c *Cluster) going() []string {
 	return lines
 }
 
-// podState says what a pod is doing: its phase, and why it waits if it does.
+// podState returns a pod's phase, and what the pod is waiting for.
 func podState(p *pod.Pod) string {
 	phase := string(p.Status.Phase)
 	switch w := waitOf(p); {
@@ -176,19 +173,19 @@ type Wait struct {
 }
 
 func (c *Cluster) waits() (list []Wait) {
-	for r := range c.pods.all("") {
+	for r := range c.store.Pods.All("") {
 		if len(list) == maxGoing {
 			break
 		}
-		if r.derived.alive {
-			list = append(list, waitOf(r.get()))
+		if !r.Outline().IsTerminal() {
+			list = append(list, waitOf(r.Get()))
 		}
 	}
 	return list
 }
 
-// waitOf finds what the pod waits for: a node, the first container that waits, or one that
-// runs.
+// waitOf returns what a pod is waiting for: a node, the first waiting container, or else a running
+// container.
 func waitOf(p *pod.Pod) Wait {
 	w := Wait{Pod: p.Namespace + "/" + p.Name}
 	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Message != "" {

@@ -1,12 +1,6 @@
 package sim
 
-import (
-	"time"
-
-	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/pod/kubelet"
-)
+import "time"
 
 // Totals holds cumulative statistics for a cluster. They include Jobs and pods that have since been
 // deleted.
@@ -36,56 +30,9 @@ type Totals struct {
 }
 
 // Totals returns the cluster's cumulative statistics. It takes constant time.
-func (c *Cluster) Totals() Totals { return c.orZero().totals }
-
-// startTotals counts what can be seen in the store. The runs of containers are
-// counted where they begin and end.
-func startTotals(c *Cluster) {
-	c.jobs.subscribe(func(c *Cluster, n notice[job.Job, jobDerived]) {
-		if n.kind == Added {
-			c.totals.Jobs++
-		}
-		if n.kind == Modified && n.row.get().Status.Finished() && !n.old.Status.Finished() {
-			c.totals.finished(&n.row.get().Status, c.now)
-		}
-	})
-	c.pods.subscribe(func(c *Cluster, n notice[pod.Pod, podDerived]) {
-		if n.kind == Added && n.row.derived.owner != nil {
-			c.totals.Pods++
-			c.noteNewPod(n.row.derived.owner)
-		}
-	})
-}
-
-// finished counts a Job that has become Complete or Failed.
-func (t *Totals) finished(s *job.Status, now time.Duration) {
-	t.Finished = now
-	if !s.IsTrue(job.Failed) {
-		t.Complete++
-		return
+func (c *Cluster) Totals() Totals {
+	if c.isZero() {
+		return Totals{}
 	}
-	if t.Failed == 0 {
-		t.FirstFailure = s.Condition(job.Failed).Reason
-	}
-	t.Failed++
-}
-
-// began counts a run of a container that begins.
-func (t *Totals) began(r *kubelet.Run, owner *jobRow) {
-	if r.Number <= 1 {
-		return
-	}
-	t.Restarts++
-	if owner != nil {
-		owner.derived.restarts++
-	}
-}
-
-// ended counts a run that has ended, whose process had been started.
-func (t *Totals) ended(r *kubelet.Run, isSidecar bool) {
-	d := r.FinishedAt.Sub(r.StartedAt)
-	t.RunTime += d
-	if r.ExitCode != 0 && !isSidecar {
-		t.WastedTime += d
-	}
+	return Totals(c.totals.Totals)
 }

@@ -1,14 +1,18 @@
 package sim
 
 import (
-	"fmt"
-	"strings"
+	"errors"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/store"
 )
+
+var errNilEdit = errors.New("sim: Update: the function is nil")
 
 // UpdateJob changes a Job's spec, labels or annotations. It calls the edit function with a copy of
 // the stored Job, then validates and stores the result as the API server does. Changes to the
@@ -37,51 +41,59 @@ func (c *Cluster) UpdateCronJob(namespace, name string, edit func(*cronjob.CronJ
 // resourceVersion that differs from the stored one. It returns a *jobsim.InvalidError if the change
 // is invalid.
 func (c *Cluster) Update(kind, namespace, name string, edit func(jobsim.Object)) error {
-	if edit == nil {
+	switch {
+	case edit == nil:
 		return errNilEdit
+	case c.isZero():
+		return errZeroCluster
 	}
-	t, err := c.tableFor("Update", kind)
-	if err != nil {
-		return err
-	}
-	return t.update(c, actorUser, namespace, name, edit)
+	return c.api.Update(kind, store.Key{Namespace: namespace, Name: name}, edit)
 }
 
 // DryRunUpdate returns the object as [Cluster.Update] would store it, without changing the cluster.
 func (c *Cluster) DryRunUpdate(kind, namespace, name string, edit func(jobsim.Object)) (jobsim.Object, error) {
-	if edit == nil {
+	switch {
+	case edit == nil:
 		return nil, errNilEdit
-	}
-	t, err := c.tableFor("DryRunUpdate", kind)
-	if err != nil {
-		return nil, err
-	}
-	return t.dryUpdate(c, namespace, name, edit)
-}
-
-// updateStatus stores the status of an object, and nothing else of it.
-func (c *Cluster) updateStatus(who Component, o jobsim.Object) error {
-	t, err := c.tableOf(o)
-	if err != nil {
-		return err
-	}
-	return t.updateStatus(c, who, o)
-}
-
-var errNilEdit = fmt.Errorf("sim: Update: the function is nil")
-
-// tableFor returns the table of a kind that a caller names.
-func (c *Cluster) tableFor(method, kind string) (anyTable, error) {
-	if c.isZero() {
+	case c.isZero():
 		return nil, errZeroCluster
 	}
-	if t := c.tables.of(kind); t != nil {
-		return t, nil
-	}
-	return nil, fmt.Errorf("sim: %s: kind: Unsupported value: %q: supported values: %s", method, kind, strings.Join(c.kindNames(), ", "))
+	return c.api.DryRunUpdate(kind, store.Key{Namespace: namespace, Name: name}, edit)
 }
 
-// kindNames are the kinds that the cluster stores.
-func (c *Cluster) kindNames() []string {
-	return legible.Each(c.tables, func(t anyTable) string { return t.of().name })
+// UpdateStatus replaces the stored status of an object with the status of o, like an update of the
+// status subresource. Use it to set a pod's phase in a test, or to act as the controller of a Job
+// that sets managedBy. The object is looked up by namespace and name. If o has a UID or a
+// resourceVersion, it must match the stored object.
+//
+// UpdateStatus returns a *jobsim.InvalidError if the status is invalid, and an *[APIError] for
+// other rejections.
+func (c *Cluster) UpdateStatus(o jobsim.Object) error {
+	if c.isZero() {
+		return errZeroCluster
+	}
+	return c.api.UpdateStatus(o)
+}
+
+// SetPodCondition sets a condition in a pod's status, as an external controller would. It replaces
+// the condition of the same type, or appends the condition if there is none. A Job's
+// podFailurePolicy can match the condition. The kubelet preserves it, unless the kubelet manages
+// that type itself, such as Ready.
+//
+// A zero LastTransitionTime defaults to the current time. If the condition's status does not
+// change, the existing LastTransitionTime is kept. If the resulting pod status is invalid,
+// SetPodCondition returns a *jobsim.InvalidError; see [pod.ValidateStatusUpdate].
+func (c *Cluster) SetPodCondition(namespace, name string, condition pod.Condition) error {
+	if c.isZero() {
+		return errZeroCluster
+	}
+	r := c.store.Pods.Find(namespace, name)
+	if r == nil {
+		return apiserver.NotFound("pods", name)
+	}
+	condition.LastTransitionTime = apitime.Whole(condition.LastTransitionTime)
+	if condition.LastTransitionTime.IsZero() {
+		condition.LastTransitionTime = c.loop.Timestamp()
+	}
+	return c.api.User().SetPodCondition(r, condition)
 }

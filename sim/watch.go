@@ -8,6 +8,8 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/events"
+	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // WatchType says whether an object was added, modified or deleted.
@@ -40,7 +42,10 @@ type WatchEvent struct {
 	Pod *pod.Pod `json:"-"`
 }
 
-// watcher is a function given to Watch.
+// watchTypes maps each store.ChangeType to its WatchType.
+var watchTypes = [...]WatchType{store.Added: Added, store.Modified: Modified, store.Deleted: Deleted}
+
+// A watcher is a function that was passed to Watch or WatchEvents.
 type watcher struct {
 	f       func(WatchEvent)
 	stopped bool
@@ -73,23 +78,21 @@ func addWatcher(list *[]*watcher, f func(WatchEvent)) (stop func()) {
 	}
 }
 
-func (c *Cluster) notifyWatchers(n anyNotice) {
+func (c *Cluster) notifyWatchers(change store.AnyChange) {
 	if len(c.watchers) > 0 {
-		c.callWatchers(c.watchers, WatchEvent{At: c.now, Type: n.kind, Object: n.row.toRead()}.withTypedObject())
+		e := WatchEvent{At: c.loop.Elapsed(), Type: watchTypes[change.Type], Object: change.Row.SnapshotObject()}
+		c.callWatchers(c.watchers, e.withTypedObject())
 	}
 }
 
-// notifyOfEvent is called when the event of an index was written.
-func (c *Cluster) notifyOfEvent(t WatchType, index int32) {
-	if len(c.eventWatchers) == 0 {
-		return
+func (c *Cluster) notifyEventWatchers(t store.ChangeType, id events.ID) {
+	if len(c.eventWatchers) > 0 {
+		c.callWatchers(c.eventWatchers, WatchEvent{At: c.loop.Elapsed(), Type: watchTypes[t], Object: new(c.events.Get(id))})
 	}
-	e := c.recorder.at(index)
-	c.callWatchers(c.eventWatchers, WatchEvent{At: c.now, Type: t, Object: new(c.event(&e, int(index)))})
 }
 
 func (c *Cluster) callWatchers(list []*watcher, e WatchEvent) {
-	c.call("a function of Watch", func() {
+	c.guard.Call("a function of Watch", func() {
 		for _, w := range list {
 			if !w.stopped {
 				w.f(e)
@@ -111,15 +114,15 @@ func (c *Cluster) Revisions() iter.Seq2[WatchEvent, error] {
 			yield(WatchEvent{}, err)
 			return
 		}
-		c.loops++
-		defer func() { c.loops-- }()
+		c.iterators++
+		defer func() { c.iterators-- }()
 		var made []WatchEvent
 		stop := c.Watch(func(e WatchEvent) { made = append(made, e) })
 		defer stop()
 		for {
 			done, err := c.isOver()
 			if !done {
-				err = c.runStep()
+				err = c.Step()
 			}
 			for ; len(made) > 0; made = made[1:] {
 				if !yield(made[0], nil) {

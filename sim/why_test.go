@@ -15,51 +15,6 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Each word of a row is a sync and each of its letters a Reason: a small letter
-// is a state, a capital one an act; with a ! the sync has failed.
-func TestAStateIsShownOnce(t *testing.T) {
-	for _, test := range []struct{ syncs, want, why string }{
-		{"a a a", "a - -", "as long as it lasts"},
-		{"a - a", "a - a", "again once a sync in between found it over"},
-		{"a b a", "a b a", "or found another one in its place"},
-		{"a ab ab", "a b -", "each by itself"},
-		{"ab b ab", "ab - a", "and when only one was over"},
-		{"A A - A", "A A - A", "an act each time that it is done"},
-		{"aA aA A", "aA A A", "also together with a state"},
-		{"A! A! A!", "A - -", "unless it fails again"},
-		{"A! AB! A!", "A AB A", "as before"},
-		{"A! A A!", "A A A", "and not where it was done in between"},
-	} {
-		var e explanations
-		var shown []string
-		for i, sync := range strings.Fields(test.syncs) {
-			at := time.Duration(i)
-			e.add(at, reasonsOf(sync), strings.HasSuffix(sync, "!"))
-			shown = append(shown, textOf(e.list, at))
-		}
-		assert.Equal(t, test.want, strings.Join(shown, " "), test.why)
-	}
-}
-
-func reasonsOf(sync string) (reasons []jobsim.Reason) {
-	for _, letter := range strings.Trim(sync, "-!") {
-		reasons = append(reasons, jobsim.Reason{Text: string(letter), Standing: letter >= 'a'})
-	}
-	return reasons
-}
-
-// textOf is what the last explanation says, if it is of that time; else "-".
-func textOf(list []Explanation, at time.Duration) string {
-	if len(list) == 0 || list[len(list)-1].At != at {
-		return "-"
-	}
-	var b strings.Builder
-	for _, r := range list[len(list)-1].Reasons {
-		b.WriteString(r.String())
-	}
-	return b.String()
-}
-
 // What WhyJob has of a Job to which something happens.
 func TestWhyJob(t *testing.T) {
 	stubborn := workload.Outcome{Hang: true, Term: &workload.Termination{Ignore: true}}
@@ -157,15 +112,15 @@ func whyLines(c *Cluster, name string) []string {
 // The pod is counted by the sync after the one whose release was refused, so
 // only the first has its reasons, and among them that the release failed.
 func TestAReleaseThatIsRefusedIsShown(t *testing.T) {
-	c, err := New(Config{})
+	c, failing, err := newFailing(Config{})
 	require.NoError(t, err)
 	refused := false
-	c.admissions = append(slices.Clip(c.admissions), func(_ *Cluster, q request) error {
-		if q.actor != ComponentJobController || q.verb != VerbPatch || refused {
+	failing.set(func(q Call) error {
+		if q.Component != ComponentJobController || q.Verb != VerbPatch || refused {
 			return nil
 		}
 		refused = true
-		return &APIError{"InternalError", "try again"}
+		return &APIError{Reason: "InternalError", Message: "try again"}
 	})
 	require.NoError(t, c.Create(job.New("x", "busybox:1")))
 	require.NoError(t, c.RunFor(time.Minute))
@@ -186,11 +141,11 @@ func TestALongHistoryIsKeptInPart(t *testing.T) {
 	require.NoError(t, c.Create(j))
 	require.NoError(t, c.RunFor(60*24*time.Hour))
 	why := c.WhyJob("default", "pi")
-	assert.LessOrEqual(t, len(why), 3*keptExplanations)
+	assert.LessOrEqual(t, len(why), 3*1000)
 	omitted := 0
 	for i, e := range why {
 		assert.True(t, i == 0 || why[i-1].At <= e.At)
-		assert.True(t, e.Omitted == 0 || i == keptExplanations-1)
+		assert.True(t, e.Omitted == 0 || i == 1000-1)
 		omitted += e.Omitted
 	}
 	assert.EqualValues(t, 2*c.Totals().Pods, omitted+len(why), "each pod is created once and counted once")

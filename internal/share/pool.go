@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/block"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -27,15 +26,6 @@ type Pool struct {
 	runs       recent[*pod.ContainerStateRunning]
 	times      recent[*time.Time]
 	texts      recent[string]
-
-	// What is new is put into these, side by side.
-	newConditions block.Of[pod.Condition]
-	newContainers block.Of[pod.ContainerStatus]
-	newEvents     block.Of[jobsim.EventNote]
-	newReasons    block.Of[jobsim.Reason]
-	newEnds       block.Of[pod.ContainerStateTerminated]
-	newRuns       block.Of[pod.ContainerStateRunning]
-	newTimes      block.Of[time.Time]
 
 	containerRoom []pod.ContainerStatus
 	eventRoom     [8]jobsim.EventNote
@@ -94,7 +84,7 @@ func (p *Pool) Events(fresh []jobsim.EventNote) []jobsim.EventNote {
 	if p == nil {
 		return fresh
 	}
-	return sharedSlice(&p.events, &p.newEvents, fresh)
+	return sharedSlice(&p.events, fresh)
 }
 
 // Reasons returns shared reasons; nil for none.
@@ -102,10 +92,10 @@ func (p *Pool) Reasons(fresh []jobsim.Reason) []jobsim.Reason {
 	if p == nil {
 		return fresh
 	}
-	return sharedSlice(&p.reasons, &p.newReasons, fresh)
+	return sharedSlice(&p.reasons, fresh)
 }
 
-func sharedSlice[T comparable](r *recent[[]T], room *block.Of[T], fresh []T) []T {
+func sharedSlice[T comparable](r *recent[[]T], fresh []T) []T {
 	if len(fresh) == 0 {
 		return nil
 	}
@@ -114,7 +104,7 @@ func sharedSlice[T comparable](r *recent[[]T], room *block.Of[T], fresh []T) []T
 			return known
 		}
 	}
-	return r.add(room.Copy(fresh))
+	return r.add(clone(fresh))
 }
 
 // Containers returns shared container statuses.
@@ -127,7 +117,7 @@ func (p *Pool) Containers(fresh []pod.ContainerStatus) []pod.ContainerStatus {
 			return known
 		}
 	}
-	return p.containers.add(p.newContainers.Copy(fresh))
+	return p.containers.add(clone(fresh))
 }
 
 // Conditions returns shared conditions. Whoever writes the first condition of a
@@ -141,7 +131,7 @@ func (p *Pool) Conditions(fresh []pod.Condition) []pod.Condition {
 			return known
 		}
 	}
-	return p.conditions.add(p.newConditions.Copy(fresh))
+	return p.conditions.add(clone(fresh))
 }
 
 // Findings is all that the next conditions of a pod follow from.
@@ -207,7 +197,7 @@ func (p *Pool) Terminated(end *pod.ContainerStateTerminated) *pod.ContainerState
 			return known
 		}
 	}
-	return p.ends.add(p.newEnds.New(*end))
+	return p.ends.add(new(*end))
 }
 
 // RunningSince returns the shared state of a run that runs since t.
@@ -220,7 +210,7 @@ func (p *Pool) RunningSince(t time.Time) *pod.ContainerStateRunning {
 			return known
 		}
 	}
-	return p.runs.add(p.newRuns.New(pod.ContainerStateRunning{StartedAt: t}))
+	return p.runs.add(new(pod.ContainerStateRunning{StartedAt: t}))
 }
 
 // Time returns a shared time.
@@ -233,7 +223,7 @@ func (p *Pool) Time(t time.Time) *time.Time {
 			return known
 		}
 	}
-	return p.times.add(p.newTimes.New(t))
+	return p.times.add(new(t))
 }
 
 // Text returns a shared string of these bytes.

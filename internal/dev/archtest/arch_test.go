@@ -23,9 +23,26 @@ const (
 	module = "github.com/jobsim/jobsim"
 )
 
-// components is the directory of the private packages of sim. Imports from and of these
-// packages are not restricted.
+// components is the directory of the private packages of sim. The compiler restricts who may
+// import them.
 const components = "sim/internal"
+
+// layers lists the packages in components, lowest layer first. A package may import only packages
+// of lower layers, so no controller can import another.
+var layers = []string{
+	"errlist history nils podrecord size",
+	"explain loop why",
+	"store",
+	"apiserver nodes totals",
+	"events priority",
+	"cronjobcontroller gc jobcontroller kubelets nodelifecycle podgc quota results scheduler slots ttl",
+}
+
+// layerOf returns the index in layers of the package in dir, or -1 if it is not listed.
+func layerOf(dir string) int {
+	name, _ := strings.CutPrefix(dir, components+"/")
+	return slices.IndexFunc(layers, func(layer string) bool { return slices.Contains(strings.Fields(layer), name) })
+}
 
 // mayImport lists the groups that each group may import. A group is a directory of this table
 // with all packages below it that have no entry of their own. Tests may import any package.
@@ -36,8 +53,8 @@ var mayImport = map[string][]string{
 	"pod/kubelet":      {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/share"},
 	"job":              {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/text/legible", "internal/podorder", "internal/k8s/uuid"},
 	"cronjob":          {".", "backoff", "pod", "job", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/k8s/zones"},
-	"sim":              {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/block", "internal/clone", "internal/conditions", "internal/control", "internal/k8s/correlate", "internal/few", "internal/k8s/field", "internal/gate", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/random", "internal/text/legible", "internal/podorder", "internal/share", "internal/k8s/uuid"},
-	components:         {},
+	"sim":              {".", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/gate", "internal/random", "internal/text/legible"},
+	components:         {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/k8s/correlate", "internal/k8s/field", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/random", "internal/text/legible", "internal/podorder", "internal/share", "internal/k8s/uuid"},
 	"sim/workload":     {".", "pod", "internal/input/document", "internal/k8s/image", "internal/random", "internal/text/legible", "internal/input/strict"},
 	"sim/manifest":     {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/input/document", "internal/k8s/field", "internal/text/legible", "internal/text/near"},
 	"sim/kubectl":      {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/k8s/field", "internal/k8s/jsonpath", "internal/text/legible", "internal/text/near", "internal/k8s/patch", "internal/podorder"},
@@ -53,18 +70,15 @@ var mayImport = map[string][]string{
 	"examples":         {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
 	"examples/lessons": {},
 
-	"internal/block":             {},
 	"internal/cli":               {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible"},
 	"internal/clone":             {},
 	"internal/conditions":        {"pod"},
-	"internal/control":           {".", "backoff"},
 	"internal/dev/archtest":      {},
 	"internal/dev/cputime":       {},
 	"internal/dev/fuzz":          {},
 	"internal/dev/mutants":       {},
 	"internal/dev/nilcall":       {},
 	"internal/dev/slow":          {},
-	"internal/few":               {},
 	"internal/gate":              {},
 	"internal/input/bounded":     {"internal/input/document", "internal/text/legible"},
 	"internal/input/document":    {"internal/text/legible"},
@@ -82,7 +96,7 @@ var mayImport = map[string][]string{
 	"internal/k8s/zones":         {"internal/k8s/apitime"},
 	"internal/podorder":          {"pod"},
 	"internal/random":            {},
-	"internal/share":             {".", "pod", "internal/block"},
+	"internal/share":             {".", "pod"},
 	"internal/text/legible":      {},
 	"internal/text/near":         {},
 }
@@ -90,7 +104,7 @@ var mayImport = map[string][]string{
 // pure lists the groups whose results may depend only on their input.
 var pure = []string{
 	".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/learn", "sim/lint", "sim/setup", "sim/sweep", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/podorder",
-	"internal/control", "internal/k8s/correlate", "internal/input/document", "internal/k8s/field", "internal/k8s/image", "internal/text/legible", "internal/k8s/patch", "internal/random", "internal/share", "internal/input/strict",
+	"internal/k8s/correlate", "internal/input/document", "internal/k8s/field", "internal/k8s/image", "internal/text/legible", "internal/k8s/patch", "internal/random", "internal/share", "internal/input/strict",
 	components, "internal/k8s/outage", "internal/k8s/unschedulable", "internal/k8s/uuid", "internal/k8s/zones",
 }
 
@@ -207,11 +221,15 @@ func wrongImports(all []source) []string {
 	var found []string
 	for _, s := range all {
 		from := s.group()
-		if isTest(s.path) || from == components {
+		if isTest(s.path) {
 			continue
 		}
 		for _, dir := range s.ours() {
-			if to := groupOf(dir); to != from && to != components && !slices.Contains(mayImport[from], to) {
+			to := groupOf(dir)
+			if from == components && to == components && (layerOf(dir) < 0 || layerOf(dir) >= layerOf(filepath.ToSlash(filepath.Dir(s.path)))) {
+				found = append(found, fmt.Sprintf("%s imports %s: it is not in a lower layer", s.path, dir))
+			}
+			if to != from && to != components && !slices.Contains(mayImport[from], to) {
 				found = append(found, fmt.Sprintf("%s imports %s: %s may import only %v", s.path, dir, from, mayImport[from]))
 			}
 		}
@@ -229,7 +247,9 @@ func TestWrongImportsFindsThem(t *testing.T) {
 		{"job/sub/sub.go", "job pod sim", "sim", "a package belongs to the group of its parent"},
 		{"toy/toy.go", "job", "job", "a new package needs an entry"},
 		{"sim/new.go", "sim/internal/loop", "", "sim imports its components"},
-		{"sim/internal/store/table.go", "job sim/internal/loop", "", "components are not restricted"},
+		{"sim/internal/store/table.go", "job sim/internal/loop", "", "a component imports a lower layer"},
+		{"sim/internal/scheduler/bind.go", "sim/internal/nodes sim/internal/kubelets", "sim/internal/kubelets", "a controller imports another"},
+		{"sim/internal/scheduler/bind.go", "sim", "sim", "a component imports sim"},
 	} {
 		var found []string
 		for _, wrong := range wrongImports([]source{parsed(t, c.path, c.imports)}) {

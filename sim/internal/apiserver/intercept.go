@@ -6,9 +6,9 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// A Call describes a component's request to the Intercept function.
+// A Call describes a component's request to the Intercept function. Its fields are documented at
+// sim.Call.
 type Call struct {
-	// The fields are documented at sim.Call.
 	Component             string
 	Verb                  Verb
 	Kind, Namespace, Name string

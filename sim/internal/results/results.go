@@ -83,7 +83,7 @@ type Result struct {
 	Active, Succeeded, Failed int
 	FailedIndexes             []int
 	Runs                      []Run
-	RunsCut                   bool
+	RunsRecorded, RunsCut     bool
 	Explanation               []string
 }
 
@@ -122,7 +122,7 @@ func (rep *Reporter) compute(r *store.Job) (Result, explain.Explanation) {
 	} else {
 		rec.live.Job.Why, _ = rep.flatten(rep.opts.Why(r))
 		e = rec.live.Explain(l.Now(), rep.activePods(r))
-		result.Runs, result.RunsCut = rep.runsOf(rec.live), rec.live.Cut
+		result.Runs, result.RunsRecorded, result.RunsCut = rep.runsOf(rec.live), true, rec.live.Cut
 	}
 	result.Reason, result.Duration, result.Explanation = e.Reason, e.Duration, slices.Clone(e.Lines)
 	return result, e

@@ -1,0 +1,98 @@
+package sim
+
+import (
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+)
+
+// LoseNode simulates a network partition between a node and the API server. The node's containers
+// keep running, but its kubelet cannot report their status.
+//
+// The control plane notices after 50s. Until then, the scheduler may still bind pods to the node,
+// and those pods do not start. After that, the node is tainted node.kubernetes.io/unreachable and
+// its pods are marked not ready. Only new pods that tolerate the taint are scheduled there.
+//
+// The pods on the node are deleted 300s later, or when their own toleration of the taint expires.
+// Pods that had already terminated are removed immediately, with their logs. The others stay
+// Terminating until the node recovers. By default a Job replaces a terminating pod at once, so two
+// pods may be doing the same work.
+//
+// As in Kubernetes, eviction is limited to one lost node every 10s in each zone. If at least three
+// nodes and at least 55% of a zone are lost, eviction there stops, or slows to one node every 100s
+// if the zone has more than 50 nodes. If a whole zone is lost, the normal rate applies. If every
+// node in the cluster is lost, no pod is evicted. The labels topology.kubernetes.io/region and
+// topology.kubernetes.io/zone define the zones.
+func (c *Cluster) LoseNode(name string) error {
+	return c.changeNode(name, func(n *nodes.Node) error {
+		if !n.Lost {
+			n.Lost = true
+			c.kubelets.Disconnect(n)
+			c.nodeLifecycle.NodeLost(n)
+		}
+		return nil
+	})
+}
+
+// RecoverNode reconnects a node after [Cluster.LoseNode]. Its kubelet reports the current status of
+// its pods, and stops the pods that were deleted in the meantime.
+func (c *Cluster) RecoverNode(name string) error {
+	return c.changeNode(name, func(n *nodes.Node) error {
+		before := *n
+		n.Lost, n.OutOfService, n.Reported = false, false, n.Pressure
+		c.nodeLifecycle.TaintsChanged(&before, n)
+		c.kubelets.Reconnect(n)
+		c.nodeLifecycle.NodeRecovered(n) // after the kubelet, which reports the pods that have ended
+		c.scheduler.NodeChanged(&before, n)
+		return nil
+	})
+}
+
+// MarkOutOfService simulates a non-graceful shutdown of a node that was disconnected with
+// [Cluster.LoseNode]. The node's containers stop, and the node gets the taint
+// node.kubernetes.io/out-of-service. It is an error if the node is not lost.
+//
+// The taint evicts the node's pods immediately instead of after 300s. Once the node is marked
+// unreachable, the pod garbage collector force-deletes them (upstream: gcTerminating). Without the
+// taint, they would stay Terminating until the node recovers.
+func (c *Cluster) MarkOutOfService(name string) error {
+	return c.changeNode(name, func(n *nodes.Node) error {
+		if !n.Lost {
+			return apiserver.BadRequest("node " + name + " answers: only a node that is lost can be out of service")
+		}
+		before := *n
+		n.OutOfService = true
+		c.kubelets.PowerOff(n)
+		c.taintsChanged(&before, n)
+		return nil
+	})
+}
+
+// RestartKubelet restarts the kubelet on the named node. Running containers are not restarted, but
+// the kubelet loses its in-memory state, including back-offs and resource pressure.
+//
+// Containers in CrashLoopBackOff restart immediately, and failed image pulls are retried
+// immediately. Probe counters are reset. A terminating pod gets its full grace period again, and a
+// pod that the kubelet was evicting keeps running.
+//
+// The kubelet also admits its pods again. If a pod no longer fits the node's labels, taints or
+// capacity, the kubelet stops the pod and marks it Failed.
+func (c *Cluster) RestartKubelet(name string) error {
+	return c.changeNode(name, func(n *nodes.Node) error {
+		c.kubelets.Restart(n)
+		return nil
+	})
+}
+
+// RebootNode reboots the named node. The node is back before the control plane notices. Its
+// containers terminate with exit code 255 and reason Unknown, as containerd reports after a reboot,
+// and their restart policies decide what happens next. A pod that restarts runs its init containers
+// again.
+//
+// Nothing restarts in a pod whose pod-level restartPolicy is Never. If a container in such a pod
+// has its own policy that calls for a restart, the pod stays Running forever.
+func (c *Cluster) RebootNode(name string) error {
+	return c.changeNode(name, func(n *nodes.Node) error {
+		c.kubelets.Reboot(n)
+		return nil
+	})
+}

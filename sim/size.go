@@ -1,0 +1,54 @@
+package sim
+
+import (
+	"fmt"
+	"iter"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/size"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/internal/why"
+)
+
+// measure returns the number of stored objects, and the estimated size of everything that the
+// cluster retains.
+func (c *Cluster) measure() (objects, bytes int64) {
+	var counter size.Counter
+	bytes = c.events.Size()
+	for r := range withRetained(&c.store.Jobs) {
+		objects++
+		bytes += size.Object + size.JobExtra + size.Job(r.Get()) + why.Size(c.jobController.Why(r)) + why.Size(c.ttlController.Why(r))
+	}
+	for r := range withRetained(&c.store.Pods) {
+		objects++
+		bytes += counter.Pod(r.Outline(), r.Archived()) + c.kubelets.NotesSize(r, &counter)
+	}
+	for r := range c.store.CronJobs.All("") {
+		objects++
+		bytes += size.Object + size.JobExtra + why.Size(c.cronJobController.Why(r))
+	}
+	return objects, bytes
+}
+
+// withRetained yields a table's rows, followed by the removed rows that it retains.
+func withRetained[T any](t *store.Table[T]) iter.Seq[*store.Row[T]] {
+	return func(yield func(*store.Row[T]) bool) {
+		for r := range t.All("") {
+			if !yield(r) {
+				return
+			}
+		}
+		t.Retained(yield)
+	}
+}
+
+// countJobSize counts a new Job, whose template may be large, against the memory limit.
+func (c *Cluster) countJobSize(change store.Change[job.Job]) {
+	if change.Type == store.Added {
+		c.budget.Add(size.Job(change.Row.Get()))
+	}
+}
+
+func (c *Cluster) byteBound() error {
+	return c.bounded(ByteBound, fmt.Sprintf("%d bytes that are kept", c.cfg.MaxBytes))
+}
