@@ -149,8 +149,8 @@ type Config struct {
 	// Deprecated: Use Reconciler.
 	Reconcile func(job.Observation) job.Decision `json:"-"`
 
-	// inconsistent switches the gate StaleControllerConsistencyJob off, as
-	// before Kubernetes 1.36.
+	// inconsistent disables the StaleControllerConsistencyJob feature gate, which gives the
+	// behavior of Kubernetes before 1.36.
 	inconsistent bool
 }
 
@@ -165,7 +165,7 @@ const (
 	DefaultTerminatedPodGCThreshold = 12_500
 )
 
-// What most clusters have in common: none of them changes it.
+// These defaults are shared between clusters and must not be modified.
 var (
 	defaultNodes                           = []Node{{Name: DefaultNode}}
 	defaultJobRules     job.Reconciler     = job.Controller{}
@@ -176,12 +176,12 @@ var (
 // UTC on January 1, 2026.
 var DefaultStart = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// lastMoment is more than the longest Duration, 292 years, before the last that JSON can say (RFC 3339 has four digits for a
-// year), so that times which lie ahead, such as that of a deletion, can be said too.
+// lastMoment is the upper limit of virtual time. RFC 3339 ends with the year 9999, and the longest
+// Duration is 292 years, so a future time such as a deletion timestamp can always be encoded as
+// JSON.
 var lastMoment = time.Date(9700, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// withDefaults returns the config with each zero field filled in, or all that
-// is wrong with it.
+// withDefaults returns cfg with defaults applied, and an error that lists every invalid field.
 func (cfg Config) withDefaults() (Config, error) {
 	if cfg.Start.IsZero() {
 		cfg.Start = DefaultStart
@@ -217,9 +217,9 @@ func (cfg Config) withDefaults() (Config, error) {
 	return cfg, cfg.validate()
 }
 
-// ownCopy returns settings that share nothing with those of the caller, who may change them later.
+// ownCopy returns a deep copy of settings, so that the caller may modify the original later.
 func ownCopy[T comparable](settings T) (none T) {
-	if settings == none { // as in most runs of a sweep, which a copy would cost an allocation
+	if settings == none { // the common case; avoids an allocation in each run of a sweep
 		return none
 	}
 	return *clone.Of(new(settings))
@@ -265,7 +265,7 @@ func (cfg Config) validate() error {
 	return errs.Err()
 }
 
-// notNegative refuses a number or a duration below 0.
+// notNegative adds an error to errs if value is negative.
 func notNegative[T ~int64](errs *errlist.List, field string, value T) {
 	if value < 0 {
 		errs.Add(fmt.Errorf("sim.Config.%s: Invalid value: %v: must be greater than or equal to 0", field, value))

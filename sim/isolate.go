@@ -11,23 +11,22 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/loop"
 )
 
-// reconciler is a job.Reconciler or a cronjob.Reconciler: O is its Observation, P
-// its Plan, R its Results and D its Outcome.
+// reconciler is a job.Reconciler or a cronjob.Reconciler. O, P, R and D are its Observation, Plan,
+// Results and Outcome types.
 type reconciler[O, P, R, D any] interface {
 	Plan(O) P
 	Settle(O, P, R) D
 }
 
-// isolated is a Reconciler of the user's, which shares nothing with the store: what
-// it is given and what it returns are deep copies, and Settle gets the Observation of
-// Plan whatever the calls have changed meanwhile. It may look at the cluster, and
-// not change it.
+// isolated wraps a user's Reconciler so that it shares no memory with the store. Arguments and
+// results are deep copies. Settle receives the same Observation as Plan, even if API calls have
+// changed the objects since. The Reconciler may read the cluster but not change it.
 type isolated[O, P, R, D any] struct {
 	guard    *loop.Guard
-	name     string // of the field of Config
+	name     string // the name of the Config field
 	rules    reconciler[O, P, R, D]
 	about    func(O) jobsim.Object
-	observed *O // by the latest Plan
+	observed *O // the argument of the latest Plan
 }
 
 func (i *isolated[O, P, R, D]) Plan(o O) (plan P) {
@@ -54,8 +53,8 @@ func copyOf[T any](v T) T {
 	return v
 }
 
-// jobReconciler is that of the Config. The controllers of packages job and cronjob
-// neither change nor keep anything, and need no copies.
+// jobReconciler returns the configured Job reconciler, isolated unless it is the built-in one. The
+// built-in reconcilers neither modify nor retain their arguments, so they need no copies.
 func (c *Cluster) jobReconciler() job.Reconciler {
 	if _, builtIn := c.cfg.Reconciler.(job.Controller); builtIn {
 		return c.cfg.Reconciler
@@ -66,6 +65,7 @@ func (c *Cluster) jobReconciler() job.Reconciler {
 	}
 }
 
+// cronJobReconciler is like jobReconciler, for CronJobs.
 func (c *Cluster) cronJobReconciler() cronjob.Reconciler {
 	if _, builtIn := c.cfg.CronJobReconciler.(cronjob.Controller); builtIn {
 		return c.cfg.CronJobReconciler

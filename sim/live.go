@@ -43,18 +43,18 @@ func (RealClock) After(d time.Duration) <-chan time.Time { return time.After(d) 
 // called.
 type Live struct {
 	clock Clock
-	began time.Time     // what the clock showed when virtual time was base
+	began time.Time     // the clock's time at Follow
 	base  time.Duration // virtual time at Follow
 	stop  chan struct{} // closed by Stop
-	moved chan struct{} // receives when the next thing is due at another moment
+	moved chan struct{} // tells drive that the time of the next task has changed
 
-	mu      gate.Mutex    // functions of the user's, such as that of Do, or of an At, are called under it
-	serving bool          // the cluster runs because the clock has moved
-	cluster *Cluster      // nil once the drive has ended: it is its owner's again
-	err     error         // with which the drive has ended
-	stopped bool          // by a function that was called under mu: the drive ends when mu is free
-	awaited time.Duration // the virtual time that drive waits for; never: none
-	changed chan struct{} // closed, and replaced, whenever something has happened
+	mu      gate.Mutex    // guards the fields below; held during the user's callbacks
+	serving bool          // whether runFor is running the cluster
+	cluster *Cluster      // nil after the Live has stopped
+	err     error         // the error that stopped the Live
+	stopped bool          // whether Stop was called; takes effect in leave
+	awaited time.Duration // the virtual time that drive waits for, or loop.Never
+	changed chan struct{} // closed and replaced whenever the cluster may have changed
 }
 
 // ErrStopped is returned by [Live.Do] and [Live.Wait] after [Live.Stop] has been called.
@@ -86,7 +86,7 @@ func Follow(c *Cluster, clock Clock) *Live {
 	return l
 }
 
-// claim takes a cluster for one Live, if it may follow the clock.
+// claim reserves c for one Live. It returns an error if c cannot follow the clock.
 func claim(c *Cluster, clock Clock) error {
 	switch {
 	case c == nil:
@@ -129,21 +129,22 @@ func (l *Live) Do(f func(*Cluster) error) error {
 	}
 	err := l.call(f)
 	l.catchUp()
-	l.wakeAll() // f may have changed what no task follows from
+	l.wakeAll() // f may have changed the cluster without scheduling a task
 	if err != nil && l.err != nil {
 		return errors.Join(err, l.err)
 	}
 	return cmp.Or(err, l.err)
 }
 
-// call calls a function of the user's, in which a run is refused.
+// call calls the user's function f. The cluster refuses to run until f returns.
 func (l *Live) call(f func(*Cluster) error) (err error) {
 	defer l.mu.Calls()()
 	l.cluster.withoutRuns(func() { err = f(l.cluster) })
 	return err
 }
 
-// enter locks the Live, but for a function that it calls, or that the cluster calls.
+// enter locks the Live. It returns an error instead if the caller is a callback that already runs
+// under the lock.
 func (l *Live) enter() error {
 	if !l.mu.Enter() {
 		return errors.New("sim: Live: a function that Do, Wait or the cluster calls must use the cluster that it is given")
@@ -151,8 +152,7 @@ func (l *Live) enter() error {
 	return nil
 }
 
-// leave unlocks the Live. It ends the drive if a function has asked for that which was called since
-// the Live was locked.
+// leave unlocks the Live. If Stop was called while the lock was held, leave first stops the Live.
 func (l *Live) leave() {
 	if l.stopped && l.err == nil {
 		l.end(ErrStopped)
@@ -180,7 +180,7 @@ func (l *Live) Wait(ctx context.Context, condition func(*Cluster) bool) error {
 		if err := l.enter(); err != nil {
 			return err
 		}
-		changed, err := l.look(condition)
+		changed, err := l.poll(condition)
 		if changed == nil {
 			return err
 		}
@@ -192,9 +192,9 @@ func (l *Live) Wait(ctx context.Context, condition func(*Cluster) bool) error {
 	}
 }
 
-// look returns what to wait for until something has happened; nil: the wait is
-// over, with that error. It unlocks the Live.
-func (l *Live) look(condition func(*Cluster) bool) (changed <-chan struct{}, err error) {
+// poll evaluates the condition and unlocks the Live. It returns a channel that is closed at the
+// next change. If the wait is over, it returns a nil channel and the result of Wait.
+func (l *Live) poll(condition func(*Cluster) bool) (changed <-chan struct{}, err error) {
 	defer l.leave()
 	if err := l.present(); err != nil {
 		return nil, err
@@ -230,14 +230,14 @@ func (l *Live) Stop() {
 	if l == nil || l.stop == nil {
 		return
 	}
-	locked := l.mu.Enter() // false: whoever has locked the Live calls this function, and will leave
+	locked := l.mu.Enter() // false in a callback, whose caller holds the lock and will call leave
 	l.stopped = true
 	if locked {
 		l.leave()
 	}
 }
 
-// end ends the drive with an error, and lets go of the cluster.
+// end stops the Live with err and releases the cluster.
 func (l *Live) end(err error) {
 	if l.err = err; l.cluster != nil {
 		l.cluster.live = nil
@@ -248,14 +248,14 @@ func (l *Live) end(err error) {
 	l.wakeAll()
 }
 
-// wakeAll lets all that wait look again.
+// wakeAll makes every blocked Wait check its condition again.
 func (l *Live) wakeAll() {
 	close(l.changed)
 	l.changed = make(chan struct{})
 }
 
-// present serves all that is due by now. The error is the one with which the drive has ended, or
-// ends when the Live is unlocked.
+// present runs the tasks that are due. It returns the error that stopped the Live, or ErrStopped if
+// the Live will stop when it is unlocked.
 func (l *Live) present() error {
 	if l.catchUp(); l.stopped && l.err == nil {
 		return ErrStopped
@@ -263,7 +263,8 @@ func (l *Live) present() error {
 	return l.err
 }
 
-// catchUp serves all that is due by now.
+// catchUp advances the cluster to the clock's current time. It notifies drive if the time of the
+// next task has changed.
 func (l *Live) catchUp() {
 	if l.err != nil {
 		return
@@ -286,7 +287,7 @@ func (l *Live) catchUp() {
 	}
 }
 
-// runFor runs the cluster, and ends the drive if that fails or does not return.
+// runFor runs the cluster for d. It stops the Live if the run fails, panics or exits its goroutine.
 func (l *Live) runFor(d time.Duration) {
 	err := errNotReturned
 	l.serving = true
@@ -301,7 +302,7 @@ func (l *Live) runFor(d time.Duration) {
 
 var errNotReturned = errors.New("sim: Live: a function of At has not returned: it has panicked, or ended its goroutine, as t.FailNow does")
 
-// next is when the next thing is due, in virtual time; never: nothing is.
+// next returns the virtual time of the next task, or loop.Never if there is none.
 func (l *Live) next() time.Duration {
 	if at, ok := l.cluster.loop.Next(); ok {
 		return at
@@ -309,8 +310,8 @@ func (l *Live) next() time.Duration {
 	return loop.Never
 }
 
-// arm returns a channel that receives when the clock has come to the next thing; nil: there
-// is none, or the drive has ended.
+// arm returns a channel that receives a value when the next task is due. It returns nil if there is
+// no task or the Live has stopped.
 func (l *Live) arm() <-chan time.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -318,7 +319,7 @@ func (l *Live) arm() <-chan time.Time {
 		return nil
 	}
 	select {
-	case <-l.moved: // it is looked at right now
+	case <-l.moved: // discard the signal, because the next task is read below
 	default:
 	}
 	if l.awaited = l.next(); l.awaited == loop.Never {
@@ -334,7 +335,7 @@ func (l *Live) arm() <-chan time.Time {
 	return due
 }
 
-// drive serves what is due whenever the clock has come to it.
+// drive runs tasks as they become due, until the Live stops.
 func (l *Live) drive() {
 	for {
 		alarm := l.arm()
@@ -349,15 +350,15 @@ func (l *Live) drive() {
 	}
 }
 
-// serve is catchUp for the goroutine of the Live.
+// serve locks the Live and calls catchUp.
 func (l *Live) serve() {
 	l.mu.Lock()
 	defer l.leave()
 	l.catchUp()
 }
 
-// drain receives from a channel that is waited for no longer. The mock of
-// benbjohnson/clock may send to it twice, and blocks if the first is still there.
+// drain receives from an abandoned timer channel. The mock clock of benbjohnson/clock may send to
+// the channel twice, and blocks if the first value has not been received.
 func (l *Live) drain(alarm <-chan time.Time) {
 	select {
 	case <-alarm:

@@ -105,6 +105,7 @@ func IsBound(err error) bool {
 	return errors.As(err, &bound) || errors.As(err, &idle)
 }
 
+// still formats the result of going as the end of an error message.
 func still(going []string) string {
 	if len(going) == 0 {
 		return ""
@@ -201,7 +202,7 @@ func waitOf(p *pod.Pod) Wait {
 			w.Container = c.Name
 		}
 	}
-	for c := range p.Status.AllContainers() { // with the kubelet's cadence a crash loop shows late
+	for c := range p.Status.AllContainers() { // with KubeletCadence, the status reports a crash loop late
 		if end := c.State.Terminated; end != nil && c.RestartCount > 0 && w.Container == "" {
 			w.Container, w.Reason, w.Message = c.Name, end.Reason, end.Message
 		}

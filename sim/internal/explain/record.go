@@ -1,5 +1,6 @@
-// Package explain says in a few sentences why a Job went as it did. A [Record] follows one Job and
-// its pods, and counts their failures by cause. A [Summary] groups the Jobs of a CronJob.
+// Package explain describes the outcome of a Job in a few sentences. A [Record] follows one Job and
+// its pods, and counts their failures by cause. A [Summary] groups the Jobs of a CronJob. The
+// package uses package history and no other part of the cluster.
 package explain
 
 import (

@@ -1,6 +1,6 @@
 // Package history derives what happened to pods, Jobs and CronJobs from their revisions: when
-// each container ran, how the run ended, and what was waited for. Timelines and results are both
-// built on it.
+// each container ran, how the run ended, and what it waited for. Timelines and results are both
+// built on this package, which uses no other part of the cluster.
 //
 // A zero time means that the event has not happened, or that its time is unknown.
 package history

@@ -32,8 +32,8 @@ type Phase struct {
 	From, To time.Time // the phase is empty unless To is after From
 }
 
-// Within returns how much of the phase lies between two times.
-func (p Phase) Within(from, to time.Time) time.Duration {
+// within returns how much of the phase lies between two times.
+func (p Phase) within(from, to time.Time) time.Duration {
 	return max(0, Earlier(p.To, to).Sub(Later(p.From, from)))
 }
 
@@ -99,14 +99,14 @@ func Divide(phases []Phase, from, to time.Time) []Share {
 	phases = append(slices.Clip(phases), Phase{NoPod, from, to})
 	for _, activity := range precedence {
 		for _, p := range phases {
-			if p.Activity == activity && p.Within(from, to) > 0 {
+			if p.Activity == activity && p.within(from, to) > 0 {
 				covering = append(covering, p)
 			}
 		}
 		slices.SortFunc(covering, func(a, b Phase) int { return a.From.Compare(b.From) })
 		total, next := time.Duration(0), from
 		for _, p := range covering {
-			total, next = total+p.Within(next, to), Later(next, p.To)
+			total, next = total+p.within(next, to), Later(next, p.To)
 		}
 		if total > covered {
 			shares, covered = append(shares, Share{activity, total - covered}), total
@@ -116,9 +116,9 @@ func Divide(phases []Phase, from, to time.Time) []Share {
 	return shares
 }
 
-// FailedAt returns when the Job began to count a pod as failed, or zero if it does not. Unless the
+// failedAt returns when the Job began to count a pod as failed, or zero if it does not. Unless the
 // podReplacementPolicy is Failed, a pod counts as failed as soon as it is being deleted.
-func (f *Job) FailedAt(p *Pod) time.Time {
+func (f *Job) failedAt(p *Pod) time.Time {
 	var at time.Time
 	if o := p.Outcome(); o == Failed || o == Removed {
 		at = p.Over()
@@ -151,7 +151,7 @@ func (f *Job) Replacements(pods []*Pod) []Replacement {
 			r := Replacement{Pod: p, Since: open[0]}
 			var all []Phase
 			for _, d := range delays {
-				if phase := (Phase{BackOff, d.From, d.Until}); phase.Within(r.Since, p.Created) > 0 {
+				if phase := (Phase{BackOff, d.From, d.Until}); phase.within(r.Since, p.Created) > 0 {
 					if all = append(all, phase); d.Index == p.Index() {
 						r.BackOffs = append(r.BackOffs, phase)
 					}
@@ -162,7 +162,7 @@ func (f *Job) Replacements(pods []*Pod) []Replacement {
 			}
 			list, open = append(list, r), open[1:]
 		}
-		if at := f.FailedAt(p); !at.IsZero() && !p.Withdrawn {
+		if at := f.failedAt(p); !at.IsZero() && !p.Withdrawn {
 			i, _ := slices.BinarySearchFunc(open, at, time.Time.Compare)
 			open = slices.Insert(open, i, at)
 		}

@@ -1,4 +1,4 @@
-// Package nils finds out whether an interface holds anything.
+// Package nils detects nil values inside interfaces.
 package nils
 
 import "reflect"

@@ -1,6 +1,7 @@
-// Package podrecord keeps pods that have ended in 48 bytes each, beside their names and times. Pods
-// of one template that went the same way on a node differ in their names, UIDs and times. A Record
-// has these, and a model has the rest for all of them. A completion index follows from the name.
+// Package podrecord stores a terminated pod in 48 bytes, plus its name and timestamps. Pods that
+// have the same template, node and history differ only in their names, UIDs and timestamps. A
+// [Record] holds those fields, and a shared model holds the rest. The completion index is derived
+// from the name. The package uses no other part of the cluster.
 package podrecord
 
 import (

@@ -37,7 +37,8 @@ func (p podInfo) signature() string {
 	return fmt.Sprint(p.demand) + string(text)
 }
 
-// filter returns the first reason why the node rejects the pod, or 0 if it accepts the pod.
+// filter returns the first reason why the node rejects the pod, or 0 if it accepts the pod. Every
+// pod field that filter reads must be part of podInfo.signature.
 func filter(n *nodes.Node, p podInfo) unschedulable.Reasons {
 	switch {
 	case n.IsCordonedFor(p.Pod):
