@@ -1,5 +1,7 @@
 package sim
 
+//lint:file-ignore SA1019 Config.Reconcile works with the deprecated fields of package job.
+
 import (
 	"errors"
 	"fmt"

@@ -63,16 +63,6 @@ type Call struct {
 	Kind, Namespace, Name string
 }
 
-// APIError is an error response from the API server, such as NotFound or Conflict. Validation
-// errors in an object's fields are reported as *jobsim.InvalidError instead. It is a struct with
-// two fields:
-//
-//	Reason  string // the cause: NotFound, AlreadyExists, Forbidden, Conflict, BadRequest, Invalid, …
-//	Message string // the description, in the API server's wording
-//
-// A *APIError is an error. Its Error method returns Message, and StatusReason returns Reason.
-type APIError = apiserver.APIError
-
 // intercept converts Config.Intercept for the API server.
 func (cfg *Config) intercept() func(apiserver.Call, func() error) error {
 	f := cfg.Intercept

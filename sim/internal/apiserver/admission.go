@@ -31,7 +31,7 @@ func (c Creation) Forbid(reason string) error {
 	if c.owner != nil {
 		name = c.server.rejectedPodName(c.owner, m.GenerateName)
 	}
-	return &APIError{"Forbidden", fmt.Sprintf("%s %q is forbidden: %s", c.Row.Kind().Resource, name, reason)}
+	return NewError("Forbidden", fmt.Sprintf("%s %q is forbidden: %s", c.Row.Kind().Resource, name, reason))
 }
 
 // admit runs the admission plugins, and then checks that the name is free.

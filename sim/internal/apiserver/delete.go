@@ -34,8 +34,8 @@ func (c *Client) DeleteByName(kind string, key store.Key, uid jobsim.UID, o jobs
 		return err
 	}
 	if _, known := finalizerOf[o.PropagationPolicy]; !known && o.PropagationPolicy != "" {
-		return &APIError{"Invalid", fmt.Sprintf("propagationPolicy: Unsupported value: %q: "+
-			`supported values: "Foreground", "Background", "Orphan"`, o.PropagationPolicy)}
+		return NewError("Invalid", fmt.Sprintf("propagationPolicy: Unsupported value: %q: "+
+			`supported values: "Foreground", "Background", "Orphan"`, o.PropagationPolicy))
 	}
 	return c.submitByName(VerbDelete, byName{res.table(), key, uid, func(r store.AnyRow) error { return deletion{c, r, o}.Execute() }})
 }

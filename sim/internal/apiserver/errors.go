@@ -6,25 +6,16 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// APIError is an error response. Package sim exports it under the same name.
-type APIError struct {
-	// Reason is the machine-readable cause, such as NotFound, AlreadyExists, Forbidden, Conflict,
-	// BadRequest, Invalid or NamespaceTerminating.
-	Reason string
-	// Message is the human-readable description, in the API server's wording.
-	Message string
+// An Error is an error response from the API server.
+type Error interface {
+	error
+	// StatusReason returns the machine-readable cause, such as NotFound.
+	StatusReason() string
 }
 
-// Error returns e.Message.
-func (e *APIError) Error() string { return e.Message }
-
-// Is always reports false, so an APIError matches only itself.
-//
-// Deprecated: Check Reason.
-func (e *APIError) Is(error) bool { return false }
-
-// StatusReason returns e.Reason. The simulated kubectl prints it in "Error from server (Reason)".
-func (e *APIError) StatusReason() string { return e.Reason }
+// NewError returns an error response. Users inspect these errors as *sim.APIError, a type that this
+// package cannot import, so package sim sets NewError when it is initialized.
+var NewError func(reason, message string) Error
 
 // These are the reasons that components distinguish. In Kubernetes, NamespaceTerminating is the
 // cause of a Forbidden error and not a reason of its own.
@@ -35,10 +26,10 @@ const (
 	ReasonNamespaceTerminating = "NamespaceTerminating"
 )
 
-// HasReason reports whether err is an *APIError with the given reason.
+// HasReason reports whether err is an [Error] with the given reason.
 func HasReason(err error, reason string) bool {
-	e, ok := err.(*APIError)
-	return ok && e.Reason == reason
+	e, ok := err.(Error)
+	return ok && e.StatusReason() == reason
 }
 
 // IsNotFound reports whether err says that the object does not exist.
@@ -54,7 +45,7 @@ func IgnoreNotFound(err error) error {
 
 // NotFound returns the error for a missing object of a resource such as "pods".
 func NotFound(resource, name string) error {
-	return &APIError{ReasonNotFound, fmt.Sprintf("%s %q not found", resource, name)}
+	return NewError(ReasonNotFound, fmt.Sprintf("%s %q not found", resource, name))
 }
 
 // AlreadyExists returns the error for a name that is in use (upstream: Store.create).
@@ -63,13 +54,13 @@ func AlreadyExists(resource, name string, beingDeleted bool) error {
 	if beingDeleted {
 		message = "object is being deleted: " + message
 	}
-	return &APIError{ReasonAlreadyExists, message}
+	return NewError(ReasonAlreadyExists, message)
 }
 
 // BadRequest returns the error for a request that makes no sense in the current state.
-func BadRequest(message string) error { return &APIError{"BadRequest", message} }
+func BadRequest(message string) error { return NewError("BadRequest", message) }
 
 func conflict(k *store.Kind, name string) error {
-	return &APIError{ReasonConflict, fmt.Sprintf("Operation cannot be fulfilled on %s %q: the object has been modified; "+
-		"please apply your changes to the latest version and try again", k.Resource, name)}
+	return NewError(ReasonConflict, fmt.Sprintf("Operation cannot be fulfilled on %s %q: the object has been modified; "+
+		"please apply your changes to the latest version and try again", k.Resource, name))
 }

@@ -35,13 +35,11 @@ const (
 	failLateCrash   Failure = "lateCrash"
 )
 
-// These are the errors that faults cause.
-var (
-	ErrConnectionRefused = errors.New("connect: connection refused")
-	ErrCrashed           = &APIError{"InternalError", "the process has ended"}
+// ErrConnectionRefused is the error of a request that does not reach the API server.
+var ErrConnectionRefused = errors.New("connect: connection refused")
 
-	errTimeout = &APIError{"Timeout", "the server was unable to return a response in the time allotted, but may still be processing the request"}
-)
+// CrashedMessage is the message of the error that the requests of a crashed component get.
+const CrashedMessage = "the process has ended"
 
 // faultState is a Fault with its history.
 type faultState struct {
@@ -82,7 +80,7 @@ func (f *faultState) fails(now time.Duration, component string, verb Verb, kind 
 // submitUnreliably submits a request, unless a fault or Intercept prevents that.
 func (c *Client) submitUnreliably(verb Verb, kind *store.Kind, op Operation) error {
 	if c.crashed {
-		return ErrCrashed
+		return NewError("InternalError", CrashedMessage)
 	}
 	var first *Fault
 	for i := range c.server.faults { // every fault counts the requests that it matches
@@ -100,10 +98,10 @@ func (c *Client) submitUnreliably(verb Verb, kind *store.Kind, op Operation) err
 	case failConflict:
 		return conflict(kind, op.Target().Name)
 	case failTimeout, failLateTimeout:
-		return errTimeout
+		return NewError("Timeout", "the server was unable to return a response in the time allotted, but may still be processing the request")
 	case failCrash, failLateCrash:
 		c.crash(first.Down)
-		return ErrCrashed
+		return NewError("InternalError", CrashedMessage)
 	}
 	return ErrConnectionRefused
 }

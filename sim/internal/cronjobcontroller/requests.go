@@ -106,11 +106,11 @@ func (c *Controller) createJob(j *job.Job, knownValid bool) (*job.Job, error) {
 		created.ReadInto(&c.created)
 		return &c.created, nil
 	}
-	var refused *apiserver.APIError
+	var refused apiserver.Error
 	if !errors.As(err, &refused) {
 		return nil, err
 	}
-	switch refused.Reason {
+	switch refused.StatusReason() {
 	case apiserver.ReasonAlreadyExists:
 		existing, _ := c.getJob(keyOf(j))
 		return existing, fmt.Errorf("%w: %w", cronjob.ErrAlreadyExists, err)

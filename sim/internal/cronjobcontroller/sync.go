@@ -84,7 +84,7 @@ func (c *Controller) record(r *store.CronJob, notes []jobsim.EventNote) {
 // Settle returns all events after the last call. The events are in order, so the first event that
 // reports the crash as a failed call is the first that the process did not live to record.
 func (c *Controller) recordUntilCrash(r *store.CronJob, notes []jobsim.EventNote) {
-	reportsCrash := func(e jobsim.EventNote) bool { return strings.Contains(e.Message, apiserver.ErrCrashed.Message) }
+	reportsCrash := func(e jobsim.EventNote) bool { return strings.Contains(e.Message, apiserver.CrashedMessage) }
 	if i := slices.IndexFunc(notes, reportsCrash); i >= 0 {
 		notes = notes[:i]
 	}
