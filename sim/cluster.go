@@ -12,9 +12,11 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/jobcontroller"
 	"github.com/jobsim/jobsim/sim/internal/kubelets"
 	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/missing"
 	"github.com/jobsim/jobsim/sim/internal/nodelifecycle"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/podgc"
+	"github.com/jobsim/jobsim/sim/internal/priority"
 	"github.com/jobsim/jobsim/sim/internal/quota"
 	"github.com/jobsim/jobsim/sim/internal/results"
 	"github.com/jobsim/jobsim/sim/internal/scheduler"
@@ -50,14 +52,16 @@ type Cluster struct {
 	cfg Config
 
 	// These parts are values, so that the zero Cluster can be read.
-	loop   loop.Loop
-	guard  loop.Guard
-	budget loop.Budget
-	store  store.Store
+	loop    loop.Loop
+	guard   loop.Guard
+	budget  loop.Budget
+	store   store.Store
+	missing missing.Set
 
 	api               *apiserver.Server // nil in the zero Cluster
 	events            *events.Recorder
 	nodes             *nodes.Registry
+	classes           priority.Classes
 	quotas            *quota.Controller
 	jobController     *jobcontroller.Controller
 	cronJobController *cronjobcontroller.Controller

@@ -47,6 +47,14 @@ type Config struct {
 	PriorityClasses []PriorityClass
 	// Quotas limit how many pods a namespace may have.
 	Quotas []PodQuota
+	// Missing lists the objects that pods refer to and that do not exist. Every other object is
+	// assumed to exist. See also [Cluster.SetMissing].
+	Missing []Reference
+
+	// PreemptEvery is the mean time for which a pod runs before it is preempted, as on a spot node.
+	// The actual times depend on Seed. Zero means that no pod is preempted.
+	PreemptEvery time.Duration
+
 	// Steps are changes to make to the cluster at given times. They are scheduled in order, as if
 	// each were passed to [Cluster.At]. Package sim/setup reads steps from a file.
 	Steps []Step
@@ -236,6 +244,7 @@ func (cfg Config) validate() error {
 	notNegative(&errs, "MaxTime", cfg.MaxTime)
 	notNegative(&errs, "EventTTL", cfg.EventTTL)
 	notNegative(&errs, "ResyncPeriod", cfg.ResyncPeriod)
+	notNegative(&errs, "PreemptEvery", cfg.PreemptEvery)
 	notNegative(&errs, "MaxSteps", cfg.MaxSteps)
 	notNegative(&errs, "MaxEvents", cfg.MaxEvents)
 	notNegative(&errs, "MaxBytes", cfg.MaxBytes)
@@ -260,6 +269,7 @@ func (cfg Config) validate() error {
 		classErrs.Add(err)
 	}
 	errs.Add(classErrs.Err())
+	errs.Add(cfg.validateMissing())
 	errs.Add(cfg.validatePlans())
 	errs.Add(cfg.validateFaults())
 	return errs.Err()

@@ -18,7 +18,6 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/nodelifecycle"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/podgc"
-	"github.com/jobsim/jobsim/sim/internal/priority"
 	"github.com/jobsim/jobsim/sim/internal/quota"
 	"github.com/jobsim/jobsim/sim/internal/results"
 	"github.com/jobsim/jobsim/sim/internal/scheduler"
@@ -93,8 +92,8 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	c.events = events.New(events.Options{
 		Loop: &c.loop, Budget: &c.budget, Objects: objects, Seed: cfg.Seed, TTL: cfg.EventTTL, OnWrite: c.notifyEventWatchers,
 	})
-	classes := cfg.priorityClasses()
-	c.nodes = nodes.NewRegistry(nodes.Options{Pods: objects.Pods, HasPriorities: len(classes) > 0})
+	c.classes = cfg.priorityClasses()
+	c.nodes = nodes.NewRegistry(nodes.Options{Pods: objects.Pods, HasPriorities: len(c.classes) > 0})
 	for _, n := range cfg.Nodes {
 		c.nodes.Add(nodes.Spec(n), c.loop.Timestamp())
 	}
@@ -106,14 +105,15 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 		RecordRuns: cfg.RecordRuns, Why: c.whyJobController, Deletion: c.deletionInProgress,
 	})
 
+	c.startMissing()
 	c.quotas = quota.New(quota.Options{Loop: &c.loop, Pods: objects.Pods})
-	if len(classes) > 0 {
-		c.api.AddAdmission(classes.Admit)
+	if len(c.classes) > 0 {
+		c.api.AddAdmission(c.classes.Admit)
 	}
 	c.api.AddAdmission(c.quotas.Admit)
 
 	c.startWorkloadControllers(imports)
-	c.startNodeComponents(numbering, classes)
+	c.startNodeComponents(numbering)
 	c.startCollectors()
 
 	for _, q := range cfg.Quotas {
@@ -143,11 +143,11 @@ func (c *Cluster) startWorkloadControllers(imports *store.Imports) {
 
 // startNodeComponents starts the scheduler, the kubelets and the node lifecycle controller. The
 // scheduler must come first, because it places each bound pod on its node for the others.
-func (c *Cluster) startNodeComponents(numbering *store.Numbering, classes priority.Classes) {
+func (c *Cluster) startNodeComponents(numbering *store.Numbering) {
 	cfg, pods := &c.cfg, &c.store.Pods
 	client, source := c.connect(ComponentScheduler, events.Series)
 	c.scheduler = scheduler.New(scheduler.Options{
-		Loop: &c.loop, Pods: pods, Nodes: c.nodes, Classes: classes, Client: client, Events: source,
+		Loop: &c.loop, Pods: pods, Nodes: c.nodes, Classes: &c.classes, Missing: &c.missing, Client: client, Events: source,
 		Latency: cfg.Latency.Schedule, PodLatency: c.schedulingLatency(),
 	})
 	nodeChanged := c.scheduler.NodeChanged
@@ -156,6 +156,7 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering, classes priori
 	c.kubelets = kubelets.New(kubelets.Options{
 		Loop: &c.loop, Guard: &c.guard, Budget: &c.budget, Pods: pods, Numbering: numbering, Nodes: c.nodes, Client: client, Events: source,
 		Workload: c.workload, Rules: cfg.Kubelet, Cadence: cfg.KubeletCadence, Seed: cfg.Seed, Latency: c.startLatency, Pool: c.pool,
+		Missing: &c.missing, PreemptEvery: cfg.PreemptEvery,
 		OnStart: c.totals.ContainerStarted,
 		OnExit: func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool) {
 			if wasRunning {

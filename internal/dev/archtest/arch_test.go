@@ -30,7 +30,7 @@ const components = "sim/internal"
 // layers lists the packages in components, lowest layer first. A package may import only packages
 // of lower layers, so no controller can import another.
 var layers = []string{
-	"errlist history nils podrecord size",
+	"errlist history missing nils podrecord size",
 	"explain loop why",
 	"store",
 	"apiserver nodes totals",

@@ -14,6 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/events"
 	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/missing"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/size"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -44,6 +45,10 @@ type Options struct {
 	Rules kubelet.Kubelet
 	// Cadence gives the kubelets the timing of real ones. Otherwise they react immediately.
 	Cadence bool
+	// Missing says which Secrets and ConfigMaps do not exist.
+	Missing *missing.Set
+	// PreemptEvery is the mean time for which a pod runs before it is preempted, or 0 for never.
+	PreemptEvery time.Duration
 	// Seed is the seed of all random numbers.
 	Seed uint64
 	// Latency returns how long an image pull and a container start take in a pod. It is called once

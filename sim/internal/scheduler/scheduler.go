@@ -17,6 +17,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/events"
 	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/missing"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/priority"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -31,7 +32,9 @@ type Options struct {
 	// Nodes holds the nodes and their free capacity.
 	Nodes *nodes.Registry
 	// Classes determine the priority of pods.
-	Classes priority.Classes
+	Classes *priority.Classes
+	// Missing says which PersistentVolumeClaims do not exist.
+	Missing *missing.Set
 	// Client makes the scheduler's requests.
 	Client *apiserver.Client
 	// Events records the scheduler's events.
