@@ -49,6 +49,20 @@ func NewRegistry(opts Options) *Registry {
 	return &Registry{opts: opts, placement: store.Attach[Node](opts.Pods)}
 }
 
+// EnablePriorities sets [Options.HasPriorities] in a cluster that may already have pods. Those pods
+// count as having arrived on their nodes in the order of their creation.
+func (g *Registry) EnablePriorities() {
+	if g.opts.HasPriorities {
+		return
+	}
+	g.opts.HasPriorities = true
+	for r := range g.opts.Pods.All("") {
+		if n := g.NodeOf(r); n != nil {
+			n.placed = append(n.placed, r)
+		}
+	}
+}
+
 // All returns the nodes in the order in which they were added. The caller must not modify the
 // slice.
 func (g *Registry) All() []*Node { return g.list }
