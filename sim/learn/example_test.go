@@ -52,6 +52,7 @@ items:
 	// - job: pi
 	//   container: main
 	//   run:
+	//     observedRuns: 2
 	//     # 1 of 2 runs: 50.0% (9.5% to 90.5%)
 	//     chance: 1/2
 	//     then:

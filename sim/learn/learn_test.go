@@ -146,10 +146,12 @@ func TestDistinguishesAttempts(t *testing.T) {
     # 80 runs, 80 failed: 100.0% (95.4% to 100.0%)
     - attempts: "1-2"
       run:
+        observedRuns: 80
         do: exit 7
     # 40 runs, 0 failed: 0.0% (0.0% to 8.8%)
     - attempts: "3-"
       run:
+        observedRuns: 40
         do: succeed
         # median 5s (5s to 5s), 90% within 5s (5s to 5s)
         after: 5s

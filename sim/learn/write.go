@@ -223,6 +223,7 @@ func (d *writer) attempts(list []Stretch) {
 // were forgotten are taken to have ended as those did that are known: they weigh where
 // success is the other side, and not between two failures.
 func (d *writer) stretch(s *Stretch) {
+	d.line("observedRuns: %d", s.Runs)
 	ends := s.Ends
 	failed := 0 // of which the exit code is known
 	for _, e := range ends {

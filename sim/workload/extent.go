@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -26,6 +27,10 @@ type Extent struct {
 	// Extent does not record, for example, that failures are shorter than successes, or that only
 	// the first attempts fail.
 	IsWidened bool
+	// ObservedRuns is the number of real runs from which the container's workload was estimated,
+	// or 0 if the workload does not say. If its parts have different numbers, it is the smallest.
+	// See [Cautious].
+	ObservedRuns int
 }
 
 // ErrNoExtent is wrapped by the error of [ExtentOf] if a container's possible run times and
@@ -170,8 +175,9 @@ func (c *choice) matching(rules byPatterns, a Attempt) (parts []part) {
 func (e Extent) union(o Extent) Extent {
 	codes := slices.Sorted(slices.Values(slices.Concat(e.ExitCodes, o.ExitCodes)))
 	return Extent{
-		ExitCodes: slices.Compact(codes),
-		Shortest:  min(e.Shortest, o.Shortest), Longest: max(e.Longest, o.Longest),
+		ObservedRuns: min(cmp.Or(e.ObservedRuns, o.ObservedRuns), cmp.Or(o.ObservedRuns, e.ObservedRuns)),
+		ExitCodes:    slices.Compact(codes),
+		Shortest:     min(e.Shortest, o.Shortest), Longest: max(e.Longest, o.Longest),
 		MaySucceed: e.MaySucceed || o.MaySucceed, MayFail: e.MayFail || o.MayFail, MayHang: e.MayHang || o.MayHang,
 		LongestStop: max(e.LongestStop, o.LongestStop),
 	}

@@ -20,6 +20,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"AfterUniform":         workload.AfterUniform,
 			"Attempt.Number":       workload.Attempt.Number,
 			"Attempts":             workload.Attempts,
+			"Cautious":             workload.Cautious,
 			"Chance":               workload.Chance,
 			"CommandNotFound":      workload.CommandNotFound,
 			"CommandOutcome":       workload.CommandOutcome,

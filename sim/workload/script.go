@@ -64,6 +64,9 @@ const (
 // An onProbe has the fields of [Health]: answersAfter, readyAfter, unhealthyAfter, takes
 // and output.
 //
+// A do or a chance may have the field observedRuns: the number of real runs from which it was
+// estimated. The field does not change what containers do; see [Cautious].
+//
 // A rule without patterns matches every container. A container that matches no rule uses Else.
 type Script struct {
 	// Name is metadata.name of the document; it may be empty.

@@ -98,7 +98,7 @@ func (d scriptDecoder) run(v strict.Value) Task {
 		names = append(names, form.field)
 		fields = append(append(fields, form.field), form.with...)
 	}
-	o := d.Object(v, append(fields, "after", "onTerm", "onProbe")...)
+	o := d.Object(v, append(fields, "after", "observedRuns", "onTerm", "onProbe")...)
 	if !o.IsMapping() {
 		return Task{}
 	}
@@ -106,7 +106,23 @@ func (d scriptDecoder) run(v strict.Value) Task {
 	if !ok {
 		return Task{}
 	}
-	return d.onProbe(o, d.onTerm(o, d.after(o, form.decode(d, o))))
+	return d.onProbe(o, d.onTerm(o, d.observedRuns(o, d.after(o, form.decode(d, o)))))
+}
+
+// observedRuns records the size of the sample, if it is given, with t.
+func (d scriptDecoder) observedRuns(o strict.Object, t Task) Task {
+	v := o.Get("observedRuns")
+	if !v.Given() {
+		return t
+	}
+	n := d.Integer(o, "observedRuns", true, math.MaxInt32)
+	if n == 0 {
+		return t
+	}
+	if _, ok := sampleOf(t, float64(n)); !ok {
+		d.Forbidden(v, `may only be given for "do" and "chance" with outcomes that exit after a fixed time or after quantiles`)
+	}
+	return modify(t, observed(n))
 }
 
 // formOf returns the one form that the mapping has, and notes fields that

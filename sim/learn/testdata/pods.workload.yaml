@@ -11,6 +11,7 @@ rules:
 - job: report
   container: fetch
   run:
+    observedRuns: 3
     do: succeed
     # Too little to learn from: 3 run times.
     after: 4s
@@ -21,6 +22,7 @@ rules:
 - job: report
   container: main
   run:
+    observedRuns: 3
     # 1 of 3 runs: 33.3% (6.1% to 79.2%)
     chance: 1/3
     then:
@@ -46,6 +48,7 @@ rules:
 - job: loop
   container: main
   run:
+    observedRuns: 5
     do: fail
     # Too little to learn from: 1 run time.
     after: 2s
@@ -67,6 +70,7 @@ rules:
 - job: big
   container: main
   run:
+    observedRuns: 2
     # 1 of 2 failures: 50.0% (9.5% to 90.5%)
     chance: 1/2
     then:
