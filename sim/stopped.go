@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // BoundKind identifies a limit that can stop a simulation. Except for StallBound, its value is the
@@ -62,7 +63,8 @@ type IdleError struct {
 	// Repeats reports whether the cluster would keep retrying forever with the same result, for
 	// example by pulling a missing image. If it is false, no scheduled tasks are left at all.
 	Repeats bool
-	// Waits describes what each non-terminated pod is waiting for. It lists at most ten pods.
+	// Waits describes what each non-terminated pod is waiting for, and then each Job whose pods the
+	// API server refuses to create. It has at most ten entries.
 	Waits []Wait
 	// Going describes what was still active when the simulation stopped: the CronJobs, unfinished
 	// Jobs and non-terminated pods, one per line. After ten lines, a final line counts the rest.
@@ -139,7 +141,7 @@ func (c *Cluster) going() []string {
 	for r := range c.store.Pods.All("") {
 		if !r.Outline().IsTerminal() {
 			p := r.Get()
-			add("pod %s/%s: %s", p.Namespace, p.Name, podState(p))
+			add("pod %s/%s: %s", p.Namespace, p.Name, podState(p, c.waitOf(r)))
 		}
 	}
 	if more > 0 {
@@ -149,9 +151,9 @@ func (c *Cluster) going() []string {
 }
 
 // podState returns a pod's phase, and what the pod is waiting for.
-func podState(p *pod.Pod) string {
+func podState(p *pod.Pod, w Wait) string {
 	phase := string(p.Status.Phase)
-	switch w := waitOf(p); {
+	switch {
 	case w.Reason == "":
 		return phase
 	case w.Container == "":
@@ -161,16 +163,19 @@ func podState(p *pod.Pod) string {
 	}
 }
 
-// Wait describes what a pod is waiting for; see [IdleError.Waits].
+// Wait describes what a pod or a Job is waiting for; see [IdleError.Waits].
 type Wait struct {
-	// Pod identifies the pod, as namespace/name.
+	// Pod identifies the pod, as namespace/name. It is empty if the pod could not be created.
 	Pod string
 	// Container is the name of the container that is waiting or still running. It is empty if the
-	// pod is waiting to be scheduled.
+	// pod is waiting to be scheduled or for a volume.
 	Container string
 	// Reason and Message come from the status of the container or pod. An example of a Reason is
-	// ImagePullBackOff. Both are empty if the container is running.
+	// ImagePullBackOff. Both are empty if the container is running. For the reasons FailedMount and
+	// FailedCreate, which no status shows, they come from the event.
 	Reason, Message string
+	// Job identifies the Job that cannot create a pod, as namespace/name. It is empty if Pod is set.
+	Job string
 }
 
 func (c *Cluster) waits() (list []Wait) {
@@ -179,16 +184,26 @@ func (c *Cluster) waits() (list []Wait) {
 			break
 		}
 		if !r.Outline().IsTerminal() {
-			list = append(list, waitOf(r.Get()))
+			list = append(list, c.waitOf(r))
+		}
+	}
+	for r := range c.store.Jobs.All("") {
+		if err := c.results.Rejection(r); err != nil && len(list) < maxGoing {
+			list = append(list, Wait{Job: r.Namespace() + "/" + r.Name(), Reason: "FailedCreate", Message: err.Error()})
 		}
 	}
 	return list
 }
 
-// waitOf returns what a pod is waiting for: a node, the first waiting container, or else a running
-// container.
-func waitOf(p *pod.Pod) Wait {
+// waitOf returns what a pod is waiting for: a node, a volume, the first waiting container, or else
+// a running container.
+func (c *Cluster) waitOf(r *store.Pod) Wait {
+	p := r.Get()
 	w := Wait{Pod: p.Namespace + "/" + p.Name}
+	if failure := c.results.MountFailure(r); failure != "" {
+		w.Reason, w.Message = string(WaitMount), failure
+		return w
+	}
 	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Message != "" {
 		w.Reason, w.Message = c.Reason, c.Message
 		return w

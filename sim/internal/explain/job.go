@@ -180,6 +180,9 @@ func (w *writer) sayObstacles() {
 		}
 		w.Explanation.causes = append(w.Explanation.causes, "refused")
 	}
+	w.each(w.protected, 1, func(e *entry) {
+		w.say("The API server refused to evict %s %s", e.subject(), e)
+	})
 	w.each(w.counted.holdups, 1, func(e *entry) {
 		w.say("%s waited %s%s %s", e.subject(), pick(e.count, "", "up to "), duration(e.longest), e.text)
 	})
@@ -230,7 +233,8 @@ func (w *writer) sayRestarts() {
 
 // plural turns the text of a failure into one about several pods.
 var plural = strings.NewReplacer("the pod was", "they were", "the pod exceeded its", "they exceeded their",
-	"before it finished", "before they finished", "evicted the pod", "evicted them", "preempted the pod", "preempted them", "rejected the pod", "rejected them")
+	"before it finished", "before they finished", "evicted the pod", "evicted them", "preempted the pod", "preempted them", "rejected the pod", "rejected them",
+	"terminated the pod", "terminated them", "its own storage", "their own storage")
 
 func (w *writer) sayFailures() {
 	others := w.each(w.failures, 3, func(e *entry) {
@@ -328,6 +332,7 @@ var activities = map[history.Activity]string{
 	history.CrashLoop:   "in CrashLoopBackOff",
 	history.ImagePull:   "waiting for an image",
 	history.ConfigError: "in CreateContainerConfigError",
+	history.Mounting:    "waiting for a volume",
 	history.Starting:    "starting containers",
 	history.Scheduling:  "waiting for a node",
 	history.BackOff:     "in back-off between pods",

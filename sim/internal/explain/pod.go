@@ -18,6 +18,9 @@ import (
 // The functions in this file describe one pod. Their texts name neither the pod nor a time, so
 // that pods with the same outcome can be counted together.
 
+// rejectedPrefix begins the status message of a pod that a kubelet did not admit.
+const rejectedPrefix = "Pod was rejected: "
+
 // failure says why a pod failed. A cause outside the pod comes first, because the exit codes are
 // then only its consequence.
 func failure(h *history.Pod, p Pod) string {
@@ -33,6 +36,8 @@ func failure(h *history.Pod, p Pod) string {
 		return "the pod was evicted from " + node + " through the Eviction API"
 	case disruption.Reason == "PreemptionByScheduler":
 		return "the scheduler preempted the pod on " + node + " to make room for a pod of higher priority"
+	case status.Reason == "Terminated":
+		return node + " was preempted or shut down, which terminated the pod"
 	case disruption.Reason == "DeletionByTaintManager" && p.NodeLost:
 		return node + " was lost (unreachable), so the pod was evicted"
 	case disruption.Reason == "DeletionByTaintManager":
@@ -45,8 +50,10 @@ func failure(h *history.Pod, p Pod) string {
 		return pastDeadline(h)
 	case status.Reason == "Evicted" && disruption.Reason != "":
 		return "the kubelet evicted the pod from " + node + " (" + trimmed(status.Message) + ")"
+	case status.Reason == "Evicted" && !strings.HasPrefix(status.Message, rejectedPrefix):
+		return "the kubelet evicted the pod for exceeding its own storage limit, which sets no DisruptionTarget condition (" + trimmed(status.Message) + ")"
 	case status.Reason != "":
-		return "the kubelet of " + node + " rejected the pod (" + status.Reason + ": " + trimmed(strings.TrimPrefix(status.Message, "Pod was rejected: ")) + ")"
+		return "the kubelet of " + node + " rejected the pod (" + status.Reason + ": " + trimmed(strings.TrimPrefix(status.Message, rejectedPrefix)) + ")"
 	case p.DeletionTimestamp != nil && p.NodeLost:
 		return node + " was lost (unreachable), and the pod was deleted"
 	case p.DeletionTimestamp != nil || !h.Removed.IsZero():
@@ -176,6 +183,8 @@ func state(h *history.Pod, p Pod) string {
 		return "cut off: " + node + " is lost (unreachable)"
 	case p.Spec.NodeName == "":
 		return "waiting " + cmp.Or(holdup(h, history.Scheduling), "for a node")
+	case p.MountFailure != "":
+		return "waiting " + mountHoldup(p.MountFailure)
 	}
 	var running, exited []string
 	for s := range p.Status.AllContainers() {
@@ -220,6 +229,9 @@ func holdup(h *history.Pod, activity history.Activity) string {
 		why, _, _ = strings.Cut(why, " no new claims to deallocate")
 		return "for a node (" + trimmed(why) + ")"
 	}
+	if activity == history.Mounting {
+		return mountHoldup(h.MountFailure)
+	}
 	for i := range h.Containers {
 		for _, w := range h.Containers[i].Waits {
 			switch {
@@ -248,6 +260,10 @@ func pullHoldup(h *history.Pod, i int) string {
 		}
 	}
 	return fmt.Sprintf("for image %s, which could not be pulled (%s)", h.Spec.Container(i).Image, why)
+}
+
+func mountHoldup(message string) string {
+	return "in ContainerCreating for a volume (FailedMount: " + trimmed(message) + ")"
 }
 
 func configHoldup(c *history.Container, reason, message string) string {

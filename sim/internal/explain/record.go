@@ -39,6 +39,9 @@ type Record struct {
 	refusal      string
 	refusals     int
 	stillRefused bool
+	// protected counts the pods whose eviction was refused, and refusedEviction holds their UIDs.
+	protected       tally
+	refusedEviction map[jobsim.UID]bool
 	// withdrawnAt is when the Job controller last deleted a pod. Earlier deletions are only counted:
 	// as suspended if the Job was suspended, and otherwise as surplus.
 	withdrawnAt        time.Time
@@ -62,6 +65,8 @@ type Pod struct {
 	// NodeLost is set if the pod's node is cut off from the API server, and Orphaned if the Job no
 	// longer owns the pod.
 	NodeLost, Orphaned bool
+	// MountFailure says why the kubelet cannot mount the pod's volumes. It is empty if it can.
+	MountFailure string
 }
 
 // Skips reports whether ObservePod would ignore a change of a pod from old to p. Past MaxRuns, that
@@ -186,6 +191,30 @@ func (r *Record) Exited(uid jobsim.UID, i int, number int32, end pod.ContainerSt
 func (r *Record) Refused(err error) {
 	r.refusal, r.stillRefused = err.Error(), true
 	r.refusals++
+}
+
+// Mounted records why a pod's volumes cannot be mounted or, if failure is empty, that they now are.
+func (r *Record) Mounted(now time.Time, uid jobsim.UID, failure string) {
+	switch h := r.followed[uid]; {
+	case h == nil:
+	case failure == "":
+		h.Mounted = now
+	default:
+		h.MountFailure, h.Mounted = failure, time.Time{}
+	}
+}
+
+// EvictionRefused records that the API server refused to evict a pod. Each pod is counted once.
+func (r *Record) EvictionRefused(p Pod, err error) {
+	if r.refusedEviction[p.UID] {
+		return
+	}
+	if r.refusedEviction == nil {
+		r.refusedEviction = map[jobsim.UID]bool{}
+	}
+	r.refusedEviction[p.UID] = true
+	h := &history.Pod{Common: history.Common{Meta: p.ObjectMeta}, Spec: p.Spec}
+	r.protected.add("from "+node+" ("+trimmed(err.Error())+")", h, 1)
 }
 
 // countDelays counts a pod's restarts and the holdups that are over.

@@ -19,6 +19,7 @@ const (
 	CrashLoop   Activity = pod.ReasonCrashLoopBackOff
 	ImagePull   Activity = pod.ReasonImagePullBackOff
 	ConfigError Activity = pod.ReasonCreateContainerConfigError
+	Mounting    Activity = "FailedMount"
 	Starting    Activity = pod.ReasonContainerCreating
 	Ending      Activity = "Ending" // the containers have ended, but the pod's phase does not show it yet
 	Scheduling  Activity = "Scheduling"
@@ -43,6 +44,9 @@ func (f *Pod) Phases(now time.Time) []Phase {
 	end := Later(over, f.Reported)
 	bound := Earlier(f.Bound, end)
 	phases := []Phase{{Scheduling, f.Created, bound}, {Starting, bound, over}, {Ending, over, end}}
+	if f.MountFailure != "" {
+		phases = append(phases, Phase{Mounting, bound, Earlier(f.Mounted, over)})
+	}
 	for i := range f.Containers {
 		c := &f.Containers[i]
 		for n, r := range c.Runs {
@@ -82,7 +86,7 @@ func (r *Run) Rebooted() bool {
 }
 
 // precedence decides between phases that overlap: the first activity counts.
-var precedence = []Activity{Running, ImagePull, ConfigError, CrashLoop, Starting, Scheduling, BackOff, Ending, NoPod}
+var precedence = []Activity{Running, Mounting, ImagePull, ConfigError, CrashLoop, Starting, Scheduling, BackOff, Ending, NoPod}
 
 // Share is the time spent on one activity.
 type Share struct {

@@ -21,6 +21,10 @@ type Pod struct {
 	Bound time.Time
 	// Unschedulable is the scheduler's latest message about why the pod had no node.
 	Unschedulable string
+	// MountFailure is the kubelet's latest message about a volume that it could not mount, and
+	// Mounted is when it succeeded after all. The caller sets both, because revisions show neither.
+	MountFailure string
+	Mounted      time.Time
 	// Ended is when the last container of a succeeded or failed pod ended, and Reported is when the
 	// pod's phase showed that.
 	Ended, Reported time.Time

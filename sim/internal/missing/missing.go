@@ -1,6 +1,8 @@
 // Package missing tracks which of the objects that pods refer to do not exist. Every other object
-// is assumed to exist. The package uses no other part of the cluster.
+// is assumed to exist. The package also holds the ServiceAccount admission plugin.
 package missing
+
+import "maps"
 
 // These are the kinds of object that can be missing.
 const (
@@ -12,6 +14,11 @@ const (
 
 // A Ref names an object. An empty Namespace or Name matches any value.
 type Ref struct{ Kind, Namespace, Name string }
+
+// Covers reports whether r matches every object that other matches.
+func (r Ref) Covers(other Ref) bool {
+	return r.Kind == other.Kind && (r.Namespace == "" || r.Namespace == other.Namespace) && (r.Name == "" || r.Name == other.Name)
+}
 
 // A Set says which objects are missing. In the zero Set, none is.
 type Set struct {
@@ -32,10 +39,14 @@ func (s *Set) Has(kind, namespace, name string) bool {
 	return false
 }
 
-// Put declares that the objects that r matches are missing, or that they exist.
+// Put declares that the objects that r matches are missing, or that they exist. It replaces the
+// entries that r covers.
 func (s *Set) Put(r Ref, missing bool) {
 	if s.missing == nil {
 		s.missing = map[Ref]bool{}
+	}
+	if r.Namespace == "" || r.Name == "" {
+		maps.DeleteFunc(s.missing, func(old Ref, _ bool) bool { return r.Covers(old) })
 	}
 	s.missing[r] = missing
 	if !missing {

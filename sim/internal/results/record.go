@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -23,6 +24,9 @@ type record struct {
 	// pods counts the Job's pods so far, and active holds those that have not terminated.
 	pods   int32
 	active map[*store.Pod]struct{}
+	// owner is the Job's controller in Reporter.owned, and created is the revision that added the Job.
+	owner   jobsim.UID
+	created int64
 }
 
 // liveRecord returns the record of a Job that has not been removed, or nil if there is none. The
@@ -48,9 +52,10 @@ func (rep *Reporter) cronJobChanged(c store.Change[cronjob.CronJob]) {
 
 func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 	if c.Type == store.Added {
-		rep.records.Set(c.Row, &record{live: &explain.Record{}, active: map[*store.Pod]struct{}{}})
+		rep.records.Set(c.Row, &record{live: &explain.Record{}, active: map[*store.Pod]struct{}{}, created: c.Row.Revision()})
 	}
 	rec, j := rep.records.Get(c.Row), c.Row.Get()
+	rep.index(c.Row, c.Type == store.Deleted)
 	rec.live.Job.Observe(history.Revision{At: rep.opts.Loop.Now(), Exact: true, Deleted: c.Type == store.Deleted, Object: j})
 	if c.Type == store.Added && rep.opts.Numbering.Pods(c.Row) > 0 { // its pods were imported before it
 		for p := range rep.opts.Objects.Pods.All(j.Namespace) {
@@ -68,6 +73,28 @@ func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 	if rep.IsSummarized(c.Row) {
 		rep.removed[j.ControllerOf().UID].Add(explanation)
 	}
+}
+
+// index files a Job under its current controller, unless the Job is deleted.
+func (rep *Reporter) index(j *store.Job, deleted bool) {
+	var owner jobsim.UID
+	if ref := j.Meta().ControllerOf(); ref != nil && !deleted {
+		owner = ref.UID
+	}
+	rec := rep.records.Get(j)
+	if owner == rec.owner {
+		return
+	}
+	if delete(rep.owned[rec.owner], j); len(rep.owned[rec.owner]) == 0 {
+		delete(rep.owned, rec.owner)
+	}
+	if rec.owner = owner; owner == "" {
+		return
+	}
+	if rep.owned[owner] == nil {
+		rep.owned[owner] = map[*store.Job]struct{}{}
+	}
+	rep.owned[owner][j] = struct{}{}
 }
 
 func (rep *Reporter) podChanged(c store.Change[pod.Pod]) {
@@ -92,7 +119,10 @@ func (rep *Reporter) podChanged(c store.Change[pod.Pod]) {
 // withContext returns a pod together with the facts that it does not show itself.
 func (rep *Reporter) withContext(r *store.Pod) explain.Pod {
 	n := rep.opts.Nodes.NodeOf(r)
-	return explain.Pod{Pod: r.Get(), Withdrawn: rep.opts.Deletion() == ByOwner, Drained: rep.Draining, NodeLost: n != nil && n.Lost}
+	return explain.Pod{
+		Pod: r.Get(), Withdrawn: rep.opts.Deletion() == ByOwner, Drained: rep.Draining, NodeLost: n != nil && n.Lost,
+		MountFailure: rep.MountFailure(r),
+	}
 }
 
 // ContainerExited records the end of a container run. It ignores runs on a lost node, because
@@ -117,13 +147,6 @@ func (rep *Reporter) ContainerExited(r *store.Pod, container int, run *kubelet.R
 	}
 	end.Reason = cmp.Or(end.Reason, pod.ReasonError)
 	rec.live.Exited(r.UID(), container, run.Number, end, probe)
-}
-
-// PodRejected records that a pod of the Job could not be created.
-func (rep *Reporter) PodRejected(j *store.Job, err error) {
-	if rec := rep.liveRecord(j); rec != nil {
-		rec.live.Refused(err)
-	}
 }
 
 // activePods yields the Job's non-terminated pods in the order in which the Job got them.

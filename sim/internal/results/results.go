@@ -1,11 +1,13 @@
 // Package results reports how the Jobs of a simulated cluster ended, and why.
 //
 // If runs are recorded, a [Reporter] feeds every revision of a Job and its pods to package explain.
-// It uses the store, the node registry and the totals, and is told of container exits and rejected
-// pods.
+// It uses the store, the node registry and the totals, and is told of container exits, rejected
+// pods, failed mounts and refused evictions.
 package results
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +16,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/explain"
 	"github.com/jobsim/jobsim/sim/internal/history"
 	"github.com/jobsim/jobsim/sim/internal/loop"
@@ -60,13 +63,21 @@ type Reporter struct {
 	records store.Attachment[job.Job, record]
 	// removed summarizes the removed Jobs of each CronJob. It is nil unless runs are recorded.
 	removed map[jobsim.UID]*explain.Summary
+	// owned holds the existing Jobs of each controller, if runs are recorded.
+	owned map[jobsim.UID]map[*store.Job]struct{}
+
+	rejections    store.Attachment[job.Job, rejection]
+	mountFailures store.Attachment[pod.Pod, string]
 }
 
 // New returns a Reporter.
 func New(opts Options) *Reporter {
-	rep := &Reporter{opts: opts, records: store.Attach[record](opts.Objects.Jobs)}
+	rep := &Reporter{
+		opts: opts, records: store.Attach[record](opts.Objects.Jobs),
+		rejections: store.Attach[rejection](opts.Objects.Jobs), mountFailures: store.Attach[string](opts.Objects.Pods),
+	}
 	if opts.RecordRuns {
-		rep.removed = map[jobsim.UID]*explain.Summary{}
+		rep.removed, rep.owned = map[jobsim.UID]*explain.Summary{}, map[jobsim.UID]map[*store.Job]struct{}{}
 		opts.Objects.Jobs.Subscribe(rep.jobChanged)
 		opts.Objects.Pods.Subscribe(rep.podChanged)
 		opts.Objects.CronJobs.Subscribe(rep.cronJobChanged)
@@ -183,8 +194,9 @@ func (rep *Reporter) IsSummarized(r *store.Job) bool {
 // reasons. Runs must be recorded.
 func (rep *Reporter) CronJob(r *store.CronJob, explanations []why.Explanation) []string {
 	summary := rep.removed[r.UID()].Clone()
-	for j := range rep.opts.Objects.Jobs.All(r.Namespace()) {
-		if owner := j.Meta().ControllerOf(); owner != nil && owner.UID == r.UID() {
+	byCreation := func(a, b *store.Job) int { return cmp.Compare(rep.records.Get(a).created, rep.records.Get(b).created) }
+	for _, j := range slices.SortedFunc(maps.Keys(rep.owned[r.UID()]), byCreation) {
+		if j.Namespace() == r.Namespace() {
 			_, explanation := rep.compute(j)
 			summary.Add(explanation)
 		}

@@ -1,0 +1,53 @@
+package results
+
+import (
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// This file records what holds up a Job or a pod without showing in its status.
+
+// A rejection is the API server's latest refusal to create a pod of a Job.
+type rejection struct {
+	err  error
+	pods int // how many pods the Job had had by then
+}
+
+// PodRejected records that a pod of the Job could not be created.
+func (rep *Reporter) PodRejected(j *store.Job, err error) {
+	*rep.rejections.Of(j) = rejection{err, int(rep.opts.Numbering.Pods(j))}
+	if rec := rep.liveRecord(j); rec != nil {
+		rec.live.Refused(err)
+	}
+}
+
+// Rejection returns the error of the Job's latest attempt to create a pod. It returns nil if that
+// attempt succeeded, or if the Job is finished or suspended.
+func (rep *Reporter) Rejection(j *store.Job) error {
+	r := rep.rejections.Get(j)
+	if r == nil || r.pods != int(rep.opts.Numbering.Pods(j)) || j.Get().Status.Finished() || field.ValueOr(j.Get().Spec.Suspend, false) {
+		return nil
+	}
+	return r.err
+}
+
+// Mounted records why the kubelet could not mount a pod's volumes or, if failure is empty, that it
+// has now mounted them.
+func (rep *Reporter) Mounted(r *store.Pod, failure string) {
+	*rep.mountFailures.Of(r) = failure
+	if rec := rep.liveRecord(r.Owner()); rec != nil {
+		rec.live.Mounted(rep.opts.Loop.Now(), r.UID(), failure)
+	}
+}
+
+// MountFailure returns why the pod's volumes cannot be mounted, or "" if nothing is wrong.
+func (rep *Reporter) MountFailure(r *store.Pod) string {
+	return field.ValueOr(rep.mountFailures.Get(r), "")
+}
+
+// EvictionRefused records that a disruption budget kept a pod from being evicted.
+func (rep *Reporter) EvictionRefused(r *store.Pod, err error) {
+	if rec := rep.liveRecord(r.Owner()); rec != nil {
+		rec.live.EvictionRefused(rep.withContext(r), err)
+	}
+}
