@@ -28,7 +28,8 @@ type Node struct {
 	// (amd64 by default), beta.kubernetes.io/os and beta.kubernetes.io/arch.
 	//
 	// As long as no node in the cluster sets Labels, a pod may require any label besides these, and
-	// every node is assumed to have it.
+	// every node is assumed to have it. If such a label is the topology key of a pod affinity term,
+	// all nodes count as one domain. For anti-affinity, each node counts as its own domain.
 	Labels map[string]string
 	// Taints repel or evict pods that do not tolerate them. The taints that Kubernetes manages
 	// itself, such as node.kubernetes.io/unreachable, do not appear here, and setting one is an
@@ -43,16 +44,13 @@ type Node struct {
 // valid. The field paths in the errors refer to the fields of [Node].
 func (n Node) Validate() []*jobsim.FieldError { return nodes.Spec(n).Validate() }
 
-// validateNodes returns the errors in a list of nodes that are to be added to the existing ones.
-// The errors refer to the list by the given path.
-func validateNodes(path string, list []Node, existing []*nodes.Node) error {
+// validateNodes returns the errors in a list of nodes that are to be added to the existing ones,
+// which may be nil. The errors refer to the list by the given path.
+func validateNodes(path string, list []Node, existing *nodes.Registry) error {
 	var errs errlist.List
 	seen := map[string]bool{}
-	for _, n := range existing {
-		seen[n.Name] = true
-	}
 	for i, n := range list {
-		if seen[n.Name] && n.Name != "" {
+		if (seen[n.Name] || existing != nil && existing.Find(n.Name) != nil) && n.Name != "" {
 			errs.Add(fmt.Errorf("%s[%d].Name: Duplicate value: %q", path, i, n.Name))
 		}
 		for _, err := range n.Validate() {
@@ -81,7 +79,7 @@ func (c *Cluster) changeNode(name string, f func(*nodes.Node) error) error {
 // AddNode adds a node to the cluster. The scheduler then retries pending pods that might fit on it.
 func (c *Cluster) AddNode(n Node) error {
 	return c.change(func() error {
-		if err := validateNodes("sim: AddNode", []Node{n}, c.nodes.All()); err != nil {
+		if err := validateNodes("sim: AddNode", []Node{n}, c.nodes); err != nil {
 			return err
 		}
 		added := c.nodes.Add(nodes.Spec(n), c.loop.Timestamp())
@@ -91,7 +89,7 @@ func (c *Cluster) AddNode(n Node) error {
 				c.kubelets.Start(r)
 			}
 		}
-		c.nodes.Recompute()
+		c.nodes.RecomputeAdded(added)
 		c.nodeLifecycle.ZonesChanged()
 		c.nodeLifecycle.TaintsChanged(nil, added)
 		c.scheduler.NodeChanged(nil, added)

@@ -9,7 +9,7 @@ import (
 )
 
 // Reasons are those for which nodes do not take a pod. They are combined with |.
-type Reasons uint8
+type Reasons uint16
 
 // The reasons, in the order in which the scheduler looks for them on each node.
 const (
@@ -21,9 +21,20 @@ const (
 	Unselected
 	// Full is a node that has as many pods as it may have, or too little left of a resource.
 	Full
+	// Affinity is a node that does not satisfy the pod's required pod affinity.
+	Affinity
+	// AntiAffinity is a node that does not satisfy the pod's required pod anti-affinity.
+	AntiAffinity
+	// ExistingAntiAffinity is a node from which another pod's anti-affinity excludes the pod.
+	ExistingAntiAffinity
+	// NoClaim applies to all nodes: a PersistentVolumeClaim of the pod does not exist.
+	NoClaim
 	// Woken is no reason of a node: the pod is about to be tried again, in its turn among those that wait for room.
 	Woken
 )
+
+// InterPod combines the reasons that come from pod affinity and anti-affinity.
+const InterPod = Affinity | AntiAffinity | ExistingAntiAffinity
 
 // Refusal is what the scheduler says of a pod that no node takes.
 type Refusal struct {
@@ -100,6 +111,16 @@ func (w *Pods[P]) Remove(pod P) bool {
 	}
 	w.take(i)
 	return true
+}
+
+// Has reports whether some pod waits for one of the reasons.
+func (w *Pods[P]) Has(reasons Reasons) bool {
+	for r := range w.refused {
+		if r.Reasons&reasons != 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // Moved notes, while Retry tries a pod that it has changed what the others find.

@@ -36,6 +36,9 @@ type Node struct {
 	Pressure, Reported Pressure
 
 	created   time.Time
+	ordinal   int  // the number of nodes that were added earlier
+	heapIndex int  // the position in Registry.byLoad
+	used      bool // some pod has been bound to a node of this name
 	podCount  int
 	placed    []*store.Pod // only if Options.HasPriorities is set
 	resources []Resource   // the limited ones
@@ -65,6 +68,24 @@ func (n *Node) labels() map[string]string {
 	return all
 }
 
+func (n *Node) cacheLabels() {
+	if n.allLabels == nil {
+		n.allLabels = n.labels()
+	}
+}
+
+// Label returns the value of one of the node's labels, including the defaults, and whether the node
+// has that label.
+func (n *Node) Label(key string) (string, bool) {
+	n.cacheLabels()
+	value, ok := n.allLabels[key]
+	return value, ok
+}
+
+// AssumesLabels reports whether the node is assumed to have any other label that a pod requires.
+// That is so until some node in the cluster has labels of its own.
+func (n *Node) AssumesLabels() bool { return !n.labelsCount }
+
 // Zone returns a key for the node's region and zone (upstream: GetZoneKey).
 func (n *Node) Zone() string {
 	key := ""
@@ -85,9 +106,7 @@ func (n *Node) Matches(p *pod.Pod) bool {
 	if spec.NodeSelector == nil && spec.Affinity == nil {
 		return true
 	}
-	if n.allLabels == nil {
-		n.allLabels = n.labels()
-	}
+	n.cacheLabels()
 	if !n.labelsCount {
 		spec = n.withoutAssumedLabels(spec)
 	}

@@ -8,6 +8,7 @@
 package nodes
 
 import (
+	"container/heap"
 	"iter"
 	"maps"
 	"slices"
@@ -24,14 +25,21 @@ type Options struct {
 	// Pods is the store's table of pods.
 	Pods *store.Table[pod.Pod]
 	// HasPriorities is set if pods can differ in priority. The Registry then lists the pods of each
-	// node, for preemption.
+	// node, for preemption. Pod affinity turns it on too.
 	HasPriorities bool
 }
+
+// maxScanned is the number of nodes up to which Find needs no index.
+const maxScanned = 8
 
 // A Registry holds the nodes.
 type Registry struct {
 	opts      Options
 	list      []*Node
+	byLoad    byLoad
+	byName    map[string]*Node // nil until there are more than maxScanned nodes
+	added     int              // the number of nodes ever added
+	orphaned  map[string]bool  // the names of absent nodes to which pods may be bound
 	placement store.Attachment[pod.Pod, Node]
 	// extended holds the extended resources that any node has ever listed, without amounts.
 	extended pod.ResourceList
@@ -69,31 +77,64 @@ func (g *Registry) All() []*Node { return g.list }
 
 // Find returns the named node, or nil if there is none.
 func (g *Registry) Find(name string) *Node {
+	if g.byName != nil {
+		return g.byName[name]
+	}
 	if i := slices.IndexFunc(g.list, func(n *Node) bool { return n.Name == name }); i >= 0 {
 		return g.list[i]
 	}
 	return nil
 }
 
-// Add adds a node with a copy of the spec. The caller must call Recompute afterwards.
+// Add adds a node with a copy of the spec. The caller must call Recompute or RecomputeAdded
+// afterwards.
 func (g *Registry) Add(spec Spec, created time.Time) *Node {
-	n := &Node{Spec: spec, created: created}
+	n := &Node{Spec: spec, created: created, ordinal: g.added, used: g.orphaned[spec.Name]}
 	clone.Detach(&n.Spec)
+	delete(g.orphaned, n.Name)
+	g.added++
 	g.list = append(g.list, n)
+	heap.Push(&g.byLoad, n)
+	switch {
+	case g.byName != nil:
+		g.byName[n.Name] = n
+	case len(g.list) > maxScanned:
+		g.byName = map[string]*Node{}
+		for _, n := range g.list {
+			g.byName[n.Name] = n
+		}
+	}
 	return n
 }
 
 // Remove removes a node. Its pods are then on no node, although their nodeName stays.
 func (g *Registry) Remove(n *Node) {
 	g.list = slices.DeleteFunc(g.list, func(other *Node) bool { return other == n })
+	heap.Remove(&g.byLoad, n.heapIndex)
+	delete(g.byName, n.Name)
 	for r := range g.PodsOn(n) {
 		g.placement.Set(r, nil)
+		g.NoteOrphan(n.Name)
 	}
 	g.Recompute()
 }
 
+// NoteOrphan records that a pod is bound to a node that does not exist.
+func (g *Registry) NoteOrphan(node string) {
+	if g.orphaned == nil {
+		g.orphaned = map[string]bool{}
+	}
+	g.orphaned[node] = true
+}
+
 // PodsOn yields the pods that are bound to the node, oldest first. That includes terminated pods.
-func (g *Registry) PodsOn(n *Node) iter.Seq[*store.Pod] { return store.PodsOn(g.opts.Pods, n.Name) }
+func (g *Registry) PodsOn(n *Node) iter.Seq[*store.Pod] {
+	return func(yield func(*store.Pod) bool) {
+		if n.used {
+			store.PodsOn(g.opts.Pods, n.Name)(yield)
+		}
+	}
+}
 
 // NodeOf returns the node on which the pod takes up capacity. It returns nil if the pod is not
 // bound, has terminated or has lost its node, and for a row of a lagging view.
@@ -102,7 +143,9 @@ func (g *Registry) NodeOf(r *store.Pod) *Node { return g.placement.Get(r) }
 // Place counts a pod on a node.
 func (g *Registry) Place(r *store.Pod, n *Node) {
 	g.placement.Set(r, n)
+	n.used = true
 	n.Count(g.Demand(r.Get()), 1)
+	g.loadChanged(n)
 	if g.opts.HasPriorities {
 		n.placed = append(n.placed, r)
 	}
@@ -113,10 +156,17 @@ func (g *Registry) Unplace(r *store.Pod) *Node {
 	n := g.placement.Get(r)
 	g.placement.Set(r, nil)
 	n.Count(g.Demand(r.Get()), -1)
+	g.loadChanged(n)
 	if i := slices.Index(n.placed, r); i >= 0 {
 		n.placed = slices.Delete(n.placed, i, i+1)
 	}
 	return n
+}
+
+func (g *Registry) loadChanged(n *Node) {
+	if len(g.byLoad) > 1 {
+		heap.Fix(&g.byLoad, n.heapIndex)
+	}
 }
 
 // PodsDiffer reports whether pods can differ in size or priority. If it is false, each pod only
@@ -130,28 +180,11 @@ func (g *Registry) PodsDiffer() bool { return g.limited || g.opts.HasPriorities 
 // nodes that omit it have none. Once any node has labels, the labels of all nodes count.
 func (g *Registry) Recompute() {
 	for _, n := range g.list {
-		g.labelled = g.labelled || len(n.Labels) > 0
-		for name := range n.Allocatable {
-			if !slices.Contains(StandardResources, name) {
-				if g.extended == nil {
-					g.extended = pod.ResourceList{}
-				}
-				g.extended[name] = ""
-			}
-		}
+		g.learn(n)
 	}
 	g.limited = false
 	for _, n := range g.list {
-		n.allLabels, n.labelsCount, n.resources = nil, g.labelled, nil
-		has := n.Allocatable
-		if len(g.extended) > 0 {
-			has = maps.Clone(g.extended)
-			maps.Copy(has, n.Allocatable)
-		}
-		for _, name := range field.Keys(has) {
-			n.resources = append(n.resources, Resource{Name: name, Allocatable: amountOf(name, has[name])})
-		}
-		g.limited = g.limited || len(has) > 0
+		g.reset(n)
 	}
 	if !g.limited {
 		return
@@ -161,6 +194,46 @@ func (g *Registry) Recompute() {
 			n.request(g.Demand(r.Get()), 1)
 		}
 	}
+}
+
+// RecomputeAdded is like Recompute if the only change is that n has been added. It usually leaves
+// the other nodes alone.
+func (g *Registry) RecomputeAdded(n *Node) {
+	if g.learn(n) || n.podCount > 0 {
+		g.Recompute()
+		return
+	}
+	g.reset(n)
+}
+
+// learn records the node's extended resources and whether it has labels. It reports whether that
+// affects other nodes.
+func (g *Registry) learn(n *Node) bool {
+	labelled, extended := g.labelled, len(g.extended)
+	g.labelled = g.labelled || len(n.Labels) > 0
+	for name := range n.Allocatable {
+		if !slices.Contains(StandardResources, name) {
+			if g.extended == nil {
+				g.extended = pod.ResourceList{}
+			}
+			g.extended[name] = ""
+		}
+	}
+	return g.labelled != labelled || len(g.extended) != extended
+}
+
+// reset derives the node's labels and resources from its Spec. No resource is then requested.
+func (g *Registry) reset(n *Node) {
+	n.allLabels, n.labelsCount, n.resources = nil, g.labelled, nil
+	has := n.Allocatable
+	if len(g.extended) > 0 {
+		has = maps.Clone(g.extended)
+		maps.Copy(has, n.Allocatable)
+	}
+	for _, name := range field.Keys(has) {
+		n.resources = append(n.resources, Resource{Name: name, Allocatable: amountOf(name, has[name])})
+	}
+	g.limited = g.limited || len(has) > 0
 }
 
 // Demand returns the resources that a pod requests, or nil if [Registry.PodsDiffer] is false. The

@@ -1,7 +1,6 @@
 package scheduler
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -19,6 +18,8 @@ type podInfo struct {
 	demand        nodes.Demand
 	priority      int32
 	neverPreempts bool
+	// neighbors is set during an attempt to schedule the pod, if the cluster uses pod affinity.
+	neighbors *neighbors
 }
 
 func (s *Scheduler) podInfo(r *store.Pod) podInfo {
@@ -27,7 +28,14 @@ func (s *Scheduler) podInfo(r *store.Pod) podInfo {
 		return podInfo{Pod: p}
 	}
 	class, _ := s.opts.Classes.Of(p) // an unknown class counts as the zero Class
-	return podInfo{p, s.opts.Nodes.Demand(p), class.Value, class.PreemptionPolicy == pod.PreemptNever}
+	return podInfo{Pod: p, demand: s.opts.Nodes.Demand(p), priority: class.Value, neverPreempts: class.PreemptionPolicy == pod.PreemptNever}
+}
+
+// startAttempt returns the podInfo for one attempt to schedule the pod.
+func (s *Scheduler) startAttempt(r *store.Pod) podInfo {
+	p := s.podInfo(r)
+	p.neighbors = s.neighborsOf(p.Pod)
+	return p
 }
 
 // signature encodes everything about the pod that determines which nodes accept it.
@@ -53,32 +61,63 @@ func filter(n *nodes.Node, p podInfo) unschedulable.Reasons {
 	return 0
 }
 
+// check is like filter, but also applies pod affinity. The node seen is n as withNominated returns
+// it. Pod affinity must hold both with and without the pods nominated for n (upstream:
+// RunFilterPluginsWithNominatedPods).
+func (s *Scheduler) check(n, seen *nodes.Node, p podInfo) unschedulable.Reasons {
+	reason := filter(seen, p)
+	if reason != 0 || p.neighbors == nil {
+		return reason
+	}
+	s.countNominated(n, p, 1)
+	reason = p.neighbors.filter(n)
+	s.countNominated(n, p, -1)
+	if reason != 0 {
+		return reason
+	}
+	return p.neighbors.filter(n)
+}
+
+// rejection returns the messages for a reason why the node rejects the pod.
+func rejection(reason unschedulable.Reasons, n *nodes.Node, p podInfo) []string {
+	if reason == unschedulable.Full {
+		return n.Shortages(p.demand)
+	}
+	return []string{filterMessages[reason]}
+}
+
 // filterMessages are the messages of the filter plugins. Node.Shortages has those for a full node.
 var filterMessages = map[unschedulable.Reasons]string{
 	unschedulable.Cordoned:   "node(s) were unschedulable",
 	unschedulable.Tainted:    "node(s) had untolerated taint(s)",
 	unschedulable.Unselected: "node(s) didn't match Pod's node affinity/selector",
+
+	unschedulable.Affinity:             "node(s) didn't match pod affinity rules",
+	unschedulable.AntiAffinity:         "node(s) didn't match pod anti-affinity rules",
+	unschedulable.ExistingAntiAffinity: "node(s) didn't satisfy existing pods anti-affinity rules",
 }
 
 // selectNode returns the best node that accepts the pod, or nil if there is none. The pod's
-// nominated node comes first (upstream: evaluateNominatedNode).
+// nominated node comes first (upstream: evaluateNominatedNode). Otherwise the best node is the
+// emptiest of the nodes with the fewest untolerated PreferNoSchedule taints.
 func (s *Scheduler) selectNode(r *store.Pod, p podInfo) *nodes.Node {
-	if n := s.nominatedNode(r); n != nil && filter(s.withNominated(n, p), p) == 0 {
+	if n := s.nominatedNode(r); n != nil && s.check(n, s.withNominated(n, p), p) == 0 {
 		return n
 	}
 	var best *nodes.Node
-	for _, n := range s.opts.Nodes.All() {
-		if filter(s.withNominated(n, p), p) == 0 && (best == nil || isBetter(n, best, p.Pod)) {
-			best = n
+	bestTaints := 0
+	s.opts.Nodes.Search(func(n *nodes.Node) bool {
+		if best != nil && bestTaints == 0 && best.IsEmptierThan(n) {
+			return false
 		}
-	}
+		if s.check(n, s.withNominated(n, p), p) == 0 {
+			if taints := n.SoftTaints(p.Pod); best == nil || taints < bestTaints || taints == bestTaints && n.IsEmptierThan(best) {
+				best, bestTaints = n, taints
+			}
+		}
+		return true
+	})
 	return best
-}
-
-// isBetter reports whether a has fewer untolerated PreferNoSchedule taints than b, or as many and
-// fewer pods.
-func isBetter(a, b *nodes.Node, p *pod.Pod) bool {
-	return cmp.Or(cmp.Compare(a.SoftTaints(p), b.SoftTaints(p)), cmp.Compare(a.PodCount(), b.PodCount())) < 0
 }
 
 // diagnose returns why no node accepts the pod (upstream: framework.FitError). It also attempts
@@ -89,21 +128,29 @@ func (s *Scheduler) diagnose(r *store.Pod, p podInfo) unschedulable.Refusal {
 		return unschedulable.Refusal{Words: "no nodes available to schedule pods"}
 	}
 	refusal, counts := unschedulable.Refusal{Priority: p.priority}, map[string]int{}
+	if claim := s.missingClaim(p.Pod); claim != "" {
+		s.watchClaims()
+		refusal.Reasons = unschedulable.NoClaim
+		refusal.Words = fmt.Sprintf("0/%d nodes are available: persistentvolumeclaim %q not found. preemption: %s", len(all), claim, s.preempt(r, p))
+		return refusal
+	}
 	for _, n := range all {
-		n = s.withNominated(n, p)
-		reason := filter(n, p)
+		seen := s.withNominated(n, p)
+		reason := s.check(n, seen, p)
 		refusal.Reasons |= reason
-		messages := []string{filterMessages[reason]}
-		if reason == unschedulable.Full {
-			messages = n.Shortages(p.demand)
-		}
-		for _, m := range messages {
+		for _, m := range rejection(reason, seen, p) {
 			counts[m]++
 		}
+	}
+	if refusal.Reasons&unschedulable.InterPod != 0 {
+		refusal.Reasons |= unschedulable.Full // a pod that leaves may help, as if it freed capacity
 	}
 	refusal.Words = fmt.Sprintf("0/%d nodes are available: %s preemption: %s", len(all), histogram(counts), s.preempt(r, p))
 	if s.opts.Nodes.PodsDiffer() {
 		refusal.Of = p.signature()
+	}
+	if s.hasAffinity {
+		refusal.Of += s.affinitySignature(p.Pod)
 	}
 	return refusal
 }

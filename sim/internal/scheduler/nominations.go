@@ -14,6 +14,11 @@ type nomination struct {
 	priority int32
 }
 
+// precedes reports whether p must yield to the nominated pod on the node n.
+func (m nomination) precedes(p podInfo, n *nodes.Node) bool {
+	return m.node == n && m.priority >= p.priority && m.pod.Get() != p.Pod
+}
+
 // nominatedNode returns the node for which the pod is nominated, or nil if there is none.
 func (s *Scheduler) nominatedNode(r *store.Pod) *nodes.Node {
 	for _, m := range s.nominations {
@@ -41,7 +46,7 @@ func (s *Scheduler) nominate(r *store.Pod, n *nodes.Node, priority int32) {
 func (s *Scheduler) withNominated(n *nodes.Node, p podInfo) *nodes.Node {
 	seen := n
 	for _, m := range s.nominations {
-		if m.node != n || m.priority < p.priority || m.pod.Get() == p.Pod {
+		if !m.precedes(p, n) {
 			continue
 		}
 		if seen == n {
@@ -50,4 +55,13 @@ func (s *Scheduler) withNominated(n *nodes.Node, p podInfo) *nodes.Node {
 		seen.Count(s.podInfo(m.pod).demand, 1)
 	}
 	return seen
+}
+
+// countNominated adds the same pods to p's neighbors if delta is 1, and subtracts them if it is -1.
+func (s *Scheduler) countNominated(n *nodes.Node, p podInfo, delta int) {
+	for _, m := range s.nominations {
+		if m.precedes(p, n) {
+			p.neighbors.count(m.pod.Get(), n, delta)
+		}
+	}
 }

@@ -63,7 +63,7 @@ func (s *Scheduler) preempt(r *store.Pod, p podInfo) string {
 // awaitsVictims reports whether a preempted pod is still terminating on a node that may then
 // accept p.
 func (s *Scheduler) awaitsVictims(n *nodes.Node, p podInfo) bool {
-	return !isUnresolvable(s.withNominated(n, p), p) && slices.ContainsFunc(s.lowerPriority(n, p), func(r *store.Pod) bool {
+	return !s.isUnresolvable(n, s.withNominated(n, p), p) && slices.ContainsFunc(s.lowerPriority(n, p), func(r *store.Pod) bool {
 		c := r.Get().Status.Condition(pod.DisruptionTarget)
 		return r.Get().DeletionTimestamp != nil && c != nil && c.Reason == reasonPreempted
 	})
@@ -73,7 +73,7 @@ func (s *Scheduler) awaitsVictims(n *nodes.Node, p podInfo) bool {
 // preemption would not help, it returns messages that say why (upstream: SelectVictimsOnNode).
 func (s *Scheduler) selectVictims(n *nodes.Node, p podInfo) (victims []*store.Pod, messages []string) {
 	seen := s.withNominated(n, p)
-	if isUnresolvable(seen, p) {
+	if s.isUnresolvable(n, seen, p) {
 		return nil, []string{"Preemption is not helpful for scheduling"}
 	}
 	lower := s.lowerPriority(n, p)
@@ -81,28 +81,35 @@ func (s *Scheduler) selectVictims(n *nodes.Node, p podInfo) (victims []*store.Po
 		return nil, []string{"No preemption victims found for incoming pod"}
 	}
 	trial := seen.Hypothetical()
-	for _, r := range lower {
-		trial.Count(s.podInfo(r).demand, -1)
+	count := func(delta int, pods ...*store.Pod) {
+		for _, r := range pods {
+			trial.Count(s.podInfo(r).demand, delta)
+			p.neighbors.count(r.Get(), n, delta)
+		}
 	}
-	if !trial.Fits(p.demand) {
-		return nil, trial.Shortages(p.demand)
+	count(-1, lower...)
+	if reason := s.check(n, trial, p); reason != 0 {
+		messages = rejection(reason, trial, p)
+		count(1, lower...) // the neighbors are also used for the other nodes
+		return nil, messages
 	}
 	slices.SortStableFunc(lower, func(a, b *store.Pod) int {
 		return cmp.Or(cmp.Compare(s.podInfo(b).priority, s.podInfo(a).priority), s.startTime(a).Compare(s.startTime(b)))
 	})
 	for _, r := range lower { // keep as many as possible
-		demand := s.podInfo(r).demand
-		if trial.Count(demand, 1); !trial.Fits(p.demand) {
-			trial.Count(demand, -1)
+		if count(1, r); s.check(n, trial, p) != 0 {
+			count(-1, r)
 			victims = append(victims, r)
 		}
 	}
+	count(1, victims...)
 	return victims, nil
 }
 
 // isUnresolvable reports whether removing other pods would not change the node's answer to p.
-func isUnresolvable(n *nodes.Node, p podInfo) bool {
-	return n.IsTooSmall(p.demand) || filter(n, p) != unschedulable.Full
+func (s *Scheduler) isUnresolvable(n, seen *nodes.Node, p podInfo) bool {
+	const resolvable = unschedulable.Full | unschedulable.AntiAffinity | unschedulable.ExistingAntiAffinity
+	return n.IsTooSmall(p.demand) || s.check(n, seen, p)&resolvable == 0 || s.missingClaim(p.Pod) != ""
 }
 
 // lowerPriority returns the pods on the node that p may preempt.

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"maps"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
@@ -97,8 +98,8 @@ func (t *retryTask) Fire(uint32) { (*Scheduler)(t).retryWaiting() }
 func (s *Scheduler) retryWaiting() {
 	s.retryPending = false
 	s.waiting.Retry(func(r *store.Pod, before unschedulable.Refusal) (again unschedulable.Refusal, refused bool) {
-		p := s.podInfo(r)
-		if p.DeletionTimestamp != nil || s.selectNode(r, p) != nil {
+		p := s.startAttempt(r)
+		if p.DeletionTimestamp != nil || s.selectNode(r, p) != nil && s.missingClaim(p.Pod) == "" {
 			s.schedule(r)
 			return again, false
 		}
@@ -123,6 +124,8 @@ func (s *Scheduler) NodeChanged(before, after *nodes.Node) {
 			resolved(unschedulable.Cordoned, func(n *nodes.Node) bool { return n.Unschedulable }) ||
 			resolved(unschedulable.Tainted, func(n *nodes.Node) bool { return n.Repels(p.Pod) }) ||
 			resolved(unschedulable.Unselected, func(n *nodes.Node) bool { return !n.Matches(p.Pod) }) ||
+			reasons&unschedulable.NoClaim != 0 && before == nil ||
+			reasons&unschedulable.InterPod != 0 && (before == nil || !maps.Equal(before.Labels, after.Labels)) ||
 			reasons&unschedulable.Full != 0 && after.HasGrown(before, p.demand)
 	}
 	switch {

@@ -60,6 +60,12 @@ type Scheduler struct {
 	notes map[*nodes.Node]*jobsim.EventNote
 	// bindFailures has an entry for each pod whose latest binding failed.
 	bindFailures map[*store.Pod]bindFailures
+	// hasAffinity is set once a pod has had required pod affinity or anti-affinity. selectorKeys are
+	// the label keys in the selectors of all such terms, sorted.
+	hasAffinity  bool
+	selectorKeys []string
+	// watchesClaims is set once watchClaims has been called.
+	watchesClaims bool
 }
 
 // New returns a Scheduler that is subscribed to the pods.
@@ -75,6 +81,9 @@ func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
 	if s.nominatedNode(r) != nil && (c.Type == store.Deleted || p.Spec.NodeName != "") {
 		s.nominate(r, nil, 0)
 	}
+	if p.Spec.Affinity != nil && c.Type == store.Added {
+		s.noteAffinity(p)
+	}
 	done := c.Type == store.Deleted || p.IsTerminal()
 	switch {
 	case p.Spec.NodeName == "" && done:
@@ -84,11 +93,16 @@ func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
 	case c.Type == store.Added, c.Type == store.Modified && c.Old.Spec.NodeName != p.Spec.NodeName:
 		if n := registry.Find(p.Spec.NodeName); n != nil {
 			registry.Place(r, n)
+		} else {
+			registry.NoteOrphan(p.Spec.NodeName)
 		}
 	case done && registry.NodeOf(r) != nil:
 		s.capacityFreed(registry.Unplace(r))
 	case done && !c.Old.IsTerminal(): // the pod's node is gone
 		s.capacityFreed(nil)
+	}
+	if s.hasAffinity && !done {
+		s.neighborChanged(c)
 	}
 }
 
@@ -104,7 +118,7 @@ func becameSchedulable(c store.Change[pod.Pod]) bool {
 
 // schedule makes one attempt to schedule a pod.
 func (s *Scheduler) schedule(r *store.Pod) {
-	p := s.podInfo(r)
+	p := s.startAttempt(r)
 	n := s.selectNode(r, p)
 	switch {
 	case p.Spec.NodeName != "": // an earlier binding succeeded, but its response was lost
@@ -114,10 +128,11 @@ func (s *Scheduler) schedule(r *store.Pod) {
 	case p.DeletionTimestamp != nil: // upstream: skipPodSchedule
 		s.warn(r, "skip schedule deleting pod: "+p.Namespace+"/"+p.Name)
 		s.release(n)
-	case n == nil:
+	case n == nil || s.missingClaim(p.Pod) != "":
 		refusal := s.diagnose(r, p)
 		s.waiting.Add(r, refusal)
 		s.reportFailure(r, reasonUnschedulable, refusal.Words)
+		s.release(n)
 	default:
 		if err := s.bind(r, n); err != nil {
 			s.retryBinding(r, err)

@@ -1,0 +1,195 @@
+package scheduler
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// namespaceNameLabel is the only label of a simulated namespace.
+const namespaceNameLabel = "kubernetes.io/metadata.name"
+
+// affinityTerms returns the pod's required affinity terms.
+func affinityTerms(p *pod.Pod) []pod.PodAffinityTerm {
+	if a := p.Spec.Affinity; a != nil && a.PodAffinity != nil {
+		return a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	}
+	return nil
+}
+
+// antiAffinityTerms returns the pod's required anti-affinity terms.
+func antiAffinityTerms(p *pod.Pod) []pod.PodAffinityTerm {
+	if a := p.Spec.Affinity; a != nil && a.PodAntiAffinity != nil {
+		return a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	}
+	return nil
+}
+
+// selects reports whether a term of the owner selects the other pod (upstream:
+// AffinityTerm.Matches). The API server has already merged matchLabelKeys into the selector.
+func selects(t *pod.PodAffinityTerm, owner, other *pod.Pod) bool {
+	switch {
+	case t.LabelSelector == nil || !t.LabelSelector.Matches(other.Labels):
+		return false
+	case slices.Contains(t.Namespaces, other.Namespace):
+		return true
+	case t.NamespaceSelector != nil:
+		return t.NamespaceSelector.Matches(map[string]string{namespaceNameLabel: other.Namespace})
+	}
+	return len(t.Namespaces) == 0 && owner.Namespace == other.Namespace
+}
+
+// attracts reports whether all of p's affinity terms select the other pod.
+func attracts(p, other *pod.Pod) bool {
+	return !slices.ContainsFunc(affinityTerms(p), func(t pod.PodAffinityTerm) bool { return !selects(&t, p, other) })
+}
+
+// A domain is the set of nodes that have the same value for a topology key.
+type domain struct{ key, value string }
+
+// domainOf returns the node's domain for a key, and whether it has one. If the node is only assumed
+// to have the label, the value is the one that suits the term best: all nodes share a domain for
+// affinity, and each node has its own for anti-affinity.
+func domainOf(n *nodes.Node, key string, anti bool) (domain, bool) {
+	value, ok := n.Label(key)
+	if ok || !n.AssumesLabels() {
+		return domain{key, value}, ok
+	}
+	if anti {
+		value = n.Name
+	}
+	return domain{key, value}, true
+}
+
+// domainCounts holds a number of pods for each domain. It has no zero entries.
+type domainCounts map[domain]int
+
+func (c domainCounts) add(n *nodes.Node, key string, anti bool, delta int) {
+	if d, ok := domainOf(n, key, anti); ok {
+		if c[d] += delta; c[d] == 0 {
+			delete(c, d)
+		}
+	}
+}
+
+// neighbors counts the pods that matter to the pod being scheduled (upstream: the preFilterState of
+// InterPodAffinity).
+type neighbors struct {
+	pod *pod.Pod
+	// wanted counts the pods that its affinity selects, and unwanted those that its anti-affinity
+	// selects. hostile counts the pods whose anti-affinity selects it, under the keys hostileKeys.
+	wanted, unwanted, hostile domainCounts
+	hostileKeys               []string
+}
+
+// neighborsOf counts the pods on all nodes. It returns nil if no pod has ever had required terms.
+func (s *Scheduler) neighborsOf(p *pod.Pod) *neighbors {
+	if !s.hasAffinity {
+		return nil
+	}
+	b := &neighbors{pod: p, wanted: domainCounts{}, unwanted: domainCounts{}, hostile: domainCounts{}}
+	for _, n := range s.opts.Nodes.All() {
+		for _, r := range n.Placed() {
+			b.count(r.Get(), n, 1)
+		}
+	}
+	return b
+}
+
+// count adds a pod on a node if delta is 1, and subtracts it if delta is -1. It does nothing if b is
+// nil (upstream: updateWithPod).
+func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
+	if b == nil {
+		return
+	}
+	if attracts(b.pod, other) {
+		for _, t := range affinityTerms(b.pod) {
+			b.wanted.add(n, t.TopologyKey, false, delta)
+		}
+	}
+	for _, t := range antiAffinityTerms(b.pod) {
+		if selects(&t, b.pod, other) {
+			b.unwanted.add(n, t.TopologyKey, true, delta)
+		}
+	}
+	for _, t := range antiAffinityTerms(other) {
+		if selects(&t, other, b.pod) {
+			b.hostile.add(n, t.TopologyKey, true, delta)
+			if !slices.Contains(b.hostileKeys, t.TopologyKey) {
+				b.hostileKeys = append(b.hostileKeys, t.TopologyKey)
+			}
+		}
+	}
+}
+
+// filter returns the first rule that keeps the pod off the node, or 0 if there is none (upstream:
+// InterPodAffinity.Filter).
+func (b *neighbors) filter(n *nodes.Node) unschedulable.Reasons {
+	for _, t := range affinityTerms(b.pod) {
+		// The first pod of a group that wants to be together may go to any domain.
+		d, ok := domainOf(n, t.TopologyKey, false)
+		if !ok || b.wanted[d] == 0 && (len(b.wanted) > 0 || !attracts(b.pod, b.pod)) {
+			return unschedulable.Affinity
+		}
+	}
+	for _, t := range antiAffinityTerms(b.pod) {
+		if d, ok := domainOf(n, t.TopologyKey, true); ok && b.unwanted[d] > 0 {
+			return unschedulable.AntiAffinity
+		}
+	}
+	for _, key := range b.hostileKeys {
+		if d, ok := domainOf(n, key, true); ok && b.hostile[d] > 0 {
+			return unschedulable.ExistingAntiAffinity
+		}
+	}
+	return 0
+}
+
+// noteAffinity records the label keys that a new pod's required terms read. The first pod with such
+// terms turns on the checks for all pods.
+func (s *Scheduler) noteAffinity(p *pod.Pod) {
+	for _, t := range slices.Concat(affinityTerms(p), antiAffinityTerms(p)) {
+		s.hasAffinity = true
+		s.opts.Nodes.EnablePriorities() // affinity needs the same list of each node's pods
+		if t.LabelSelector == nil {
+			continue
+		}
+		keys := slices.AppendSeq(s.selectorKeys, maps.Keys(t.LabelSelector.MatchLabels))
+		for _, e := range t.LabelSelector.MatchExpressions {
+			keys = append(keys, e.Key)
+		}
+		slices.Sort(keys)
+		s.selectorKeys = slices.Compact(keys)
+	}
+}
+
+// affinitySignature encodes everything about the pod that a term can select by.
+func (s *Scheduler) affinitySignature(p *pod.Pod) string {
+	text := p.Namespace
+	for _, key := range s.selectorKeys {
+		value, ok := p.Labels[key]
+		text += fmt.Sprintf(" %s %t %s", key, ok, value)
+	}
+	return text
+}
+
+// neighborChanged retries the pods that may be helped by a pod's arrival on a node or by its new
+// labels (upstream: the EventsToRegister of InterPodAffinity). capacityFreed covers departures.
+func (s *Scheduler) neighborChanged(c store.Change[pod.Pod]) {
+	r, p := c.Row, c.Row.Get()
+	relabeled := c.Type == store.Modified && !maps.Equal(c.Old.Labels, p.Labels)
+	switch {
+	case s.opts.Nodes.NodeOf(r) == nil:
+		if relabeled && s.waiting.Remove(r) {
+			s.enqueue(r)
+		}
+	case relabeled && s.waiting.Has(unschedulable.InterPod),
+		(c.Type == store.Added || c.Old.Spec.NodeName == "") && s.waiting.Has(unschedulable.Affinity):
+		s.capacityFreed(nil)
+	}
+}

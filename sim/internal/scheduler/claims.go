@@ -1,0 +1,46 @@
+package scheduler
+
+import (
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/missing"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// missingClaim returns the name of the pod's first PersistentVolumeClaim that does not exist, or ""
+// if all exist (upstream: VolumeRestrictions.PreFilter).
+func (s *Scheduler) missingClaim(p *pod.Pod) string {
+	for i := range p.Spec.Volumes {
+		if v := p.Spec.Volumes[i].PersistentVolumeClaim; v != nil && s.opts.Missing.Has(missing.PersistentVolumeClaim, p.Namespace, v.ClaimName) {
+			return v.ClaimName
+		}
+	}
+	return ""
+}
+
+// watchClaims arranges for waiting pods to be retried when one of their claims is created (upstream:
+// isSchedulableAfterPersistentVolumeClaimAdded).
+func (s *Scheduler) watchClaims() {
+	if s.watchesClaims {
+		return
+	}
+	s.watchesClaims = true
+	s.opts.Missing.OnCreate(func(created missing.Ref) {
+		s.enqueue(s.waiting.Again(func(r *store.Pod, reasons unschedulable.Reasons) bool {
+			return reasons&unschedulable.NoClaim != 0 && usesClaim(r.Get(), created)
+		})...)
+	})
+}
+
+// usesClaim reports whether the reference matches one of the pod's claims.
+func usesClaim(p *pod.Pod, ref missing.Ref) bool {
+	if ref.Kind != missing.PersistentVolumeClaim || ref.Namespace != "" && ref.Namespace != p.Namespace {
+		return false
+	}
+	for i := range p.Spec.Volumes {
+		if v := p.Spec.Volumes[i].PersistentVolumeClaim; v != nil && (ref.Name == "" || ref.Name == v.ClaimName) {
+			return true
+		}
+	}
+	return false
+}
