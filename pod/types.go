@@ -78,8 +78,8 @@ type Spec struct {
 	// Hostname is the pod's hostname. If it is empty, the pod's name is used.
 	Hostname string `json:"hostname,omitempty"`
 	// Affinity holds optional scheduling constraints. The simulated scheduler
-	// honors only required node affinity. The other constraints are stored but
-	// have no effect.
+	// honors the required constraints. Preferences are stored but have no
+	// effect.
 	Affinity *Affinity `json:"affinity,omitempty"`
 	// Tolerations allow the pod to be scheduled on, and to stay on, nodes with
 	// matching taints.

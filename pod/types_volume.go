@@ -95,7 +95,7 @@ type KeyToPath struct {
 // ClaimVolume is the volume of a PersistentVolumeClaim.
 type ClaimVolume struct {
 	// ClaimName names the PersistentVolumeClaim and is required. The simulation
-	// assumes that the claim is bound.
+	// assumes that the claim is bound, unless it is declared missing.
 	ClaimName string `json:"claimName"`
 	ReadOnly  bool   `json:"readOnly,omitempty"`
 }

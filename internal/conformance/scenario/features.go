@@ -109,7 +109,9 @@ var jobFeatures = []feature{
 	{"nodeSelector", 8, func(_ *random, s *Scenario) { s.template().NodeSelector = map[string]string{"disk": "fast"} }},
 	{"scheduling directives", 8, func(_ *random, s *Scenario) {
 		term := pod.PodAffinityTerm{TopologyKey: "zone", LabelSelector: &jobsim.LabelSelector{}, MatchLabelKeys: []string{job.NameLabel, job.CompletionIndexAnnotation}}
-		s.template().Affinity = &pod.Affinity{PodAntiAffinity: &pod.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []pod.PodAffinityTerm{term}}}
+		s.template().Affinity = &pod.Affinity{PodAntiAffinity: &pod.PodAntiAffinity{
+			PreferredDuringSchedulingIgnoredDuringExecution: []pod.WeightedPodAffinityTerm{{Weight: 1, PodAffinityTerm: term}},
+		}}
 		s.template().Tolerations = []pod.Toleration{{Key: "gpu", Operator: pod.TolerationExists}}
 	}},
 	{"resources", 8, func(_ *random, s *Scenario) {

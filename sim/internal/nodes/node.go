@@ -30,6 +30,9 @@ type Node struct {
 	// has the unreachable taint with the effect NoSchedule. Evicting is set if it also has that
 	// taint with the effect NoExecute.
 	Unreachable, Evicting bool
+	// NotReady is set once the kubelet has reported that the node is shutting down. Until the node
+	// is unreachable, it has the not-ready taint in place of the unreachable taint.
+	NotReady bool
 	// OutOfService is set if the node has the out-of-service taint.
 	OutOfService bool
 	// Pressure is what the kubelet has observed, and Reported is what the API server knows of it.

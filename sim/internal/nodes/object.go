@@ -55,6 +55,9 @@ func (n *Node) Object() jobsim.Object {
 		return o
 	}
 	o.Status.Conditions = []nodeCondition{{"Ready", jobsim.ConditionTrue}}
+	if n.NotReady {
+		o.Status.Conditions[0].Status = jobsim.ConditionFalse
+	}
 	for _, name := range n.Reported.Conditions() {
 		o.Status.Conditions = append(o.Status.Conditions, nodeCondition{name, jobsim.ConditionTrue})
 	}

@@ -23,7 +23,7 @@ const defaultTolerationSeconds = 300
 
 // HasTaints reports whether the node has any taints.
 func (n *Node) HasTaints() bool {
-	return n.Unschedulable || n.Unreachable || n.Evicting || n.OutOfService || n.Reported != Pressure{} || len(n.Taints) > 0
+	return n.Unschedulable || n.Unreachable || n.NotReady || n.Evicting || n.OutOfService || n.Reported != Pressure{} || len(n.Taints) > 0
 }
 
 // allTaints returns the user's taints and those that follow from the node's state.
@@ -37,8 +37,13 @@ func (n *Node) allTaints() []pod.Taint {
 	} else {
 		all = append(all, n.Reported.Taints()...)
 	}
+	key := unreachableTaint
+	if n.NotReady && !n.Unreachable {
+		key = notReadyTaint
+		all = append(all, pod.Taint{Key: key, Effect: pod.NoSchedule})
+	}
 	if n.Evicting {
-		all = append(all, pod.Taint{Key: unreachableTaint, Effect: pod.NoExecute})
+		all = append(all, pod.Taint{Key: key, Effect: pod.NoExecute})
 	}
 	if n.OutOfService {
 		all = append(all, pod.Taint{Key: outOfServiceTaint, Value: "nodeshutdown", Effect: pod.NoExecute})

@@ -1,18 +1,34 @@
 package scheduler
 
 import (
+	"iter"
+
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/missing"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
+// claims yields the names of the PersistentVolumeClaims that the pod's volumes refer to.
+func claims(p *pod.Pod) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		if p.Spec.Extra == nil {
+			return
+		}
+		for i := range p.Spec.Extra.Volumes {
+			if v := p.Spec.Extra.Volumes[i].PersistentVolumeClaim; v != nil && !yield(v.ClaimName) {
+				return
+			}
+		}
+	}
+}
+
 // missingClaim returns the name of the pod's first PersistentVolumeClaim that does not exist, or ""
 // if all exist (upstream: VolumeRestrictions.PreFilter).
 func (s *Scheduler) missingClaim(p *pod.Pod) string {
-	for i := range p.Spec.Volumes {
-		if v := p.Spec.Volumes[i].PersistentVolumeClaim; v != nil && s.opts.Missing.Has(missing.PersistentVolumeClaim, p.Namespace, v.ClaimName) {
-			return v.ClaimName
+	for name := range claims(p) {
+		if s.opts.Missing.Has(missing.PersistentVolumeClaim, p.Namespace, name) {
+			return name
 		}
 	}
 	return ""
@@ -37,8 +53,8 @@ func usesClaim(p *pod.Pod, ref missing.Ref) bool {
 	if ref.Kind != missing.PersistentVolumeClaim || ref.Namespace != "" && ref.Namespace != p.Namespace {
 		return false
 	}
-	for i := range p.Spec.Volumes {
-		if v := p.Spec.Volumes[i].PersistentVolumeClaim; v != nil && (ref.Name == "" || ref.Name == v.ClaimName) {
+	for name := range claims(p) {
+		if ref.Name == "" || ref.Name == name {
 			return true
 		}
 	}

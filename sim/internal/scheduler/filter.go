@@ -131,7 +131,8 @@ func (s *Scheduler) diagnose(r *store.Pod, p podInfo) unschedulable.Refusal {
 	if claim := s.missingClaim(p.Pod); claim != "" {
 		s.watchClaims()
 		refusal.Reasons = unschedulable.NoClaim
-		refusal.Words = fmt.Sprintf("0/%d nodes are available: persistentvolumeclaim %q not found. preemption: %s", len(all), claim, s.preempt(r, p))
+		// The DynamicResources plugin then fails with the last two words, so preemption is not tried.
+		refusal.Words = fmt.Sprintf("0/%d nodes are available: persistentvolumeclaim %q not found. not found", len(all), claim)
 		return refusal
 	}
 	for _, n := range all {

@@ -109,7 +109,7 @@ func (s *Scheduler) selectVictims(n *nodes.Node, p podInfo) (victims []*store.Po
 // isUnresolvable reports whether removing other pods would not change the node's answer to p.
 func (s *Scheduler) isUnresolvable(n, seen *nodes.Node, p podInfo) bool {
 	const resolvable = unschedulable.Full | unschedulable.AntiAffinity | unschedulable.ExistingAntiAffinity
-	return n.IsTooSmall(p.demand) || s.check(n, seen, p)&resolvable == 0 || s.missingClaim(p.Pod) != ""
+	return n.IsTooSmall(p.demand) || s.check(n, seen, p)&resolvable == 0
 }
 
 // lowerPriority returns the pods on the node that p may preempt.
