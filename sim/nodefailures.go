@@ -1,7 +1,12 @@
 package sim
 
 import (
+	"cmp"
+	"fmt"
+	"time"
+
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/kubelets"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 )
 
@@ -24,25 +29,63 @@ import (
 // topology.kubernetes.io/zone define the zones.
 func (c *Cluster) LoseNode(name string) error {
 	return c.changeNode(name, func(n *nodes.Node) error {
-		if !n.Lost {
-			n.Lost = true
-			c.kubelets.Disconnect(n)
-			c.nodeLifecycle.NodeLost(n)
-		}
+		c.disconnect(n)
 		return nil
 	})
 }
 
+func (c *Cluster) disconnect(n *nodes.Node) {
+	if !n.Lost {
+		n.Lost = true
+		c.kubelets.Disconnect(n)
+		c.nodeLifecycle.NodeLost(n)
+	}
+}
+
 // RecoverNode reconnects a node after [Cluster.LoseNode]. Its kubelet reports the current status of
-// its pods, and stops the pods that were deleted in the meantime.
+// its pods, and stops the pods that were deleted in the meantime. After [Cluster.ShutdownNode],
+// RecoverNode starts the node again, or cancels the shutdown if the node is still on.
 func (c *Cluster) RecoverNode(name string) error {
 	return c.changeNode(name, func(n *nodes.Node) error {
 		before := *n
-		n.Lost, n.OutOfService, n.Reported = false, false, n.Pressure
+		n.Lost, n.NotReady, n.OutOfService, n.Reported = false, false, false, n.Pressure
 		c.nodeLifecycle.TaintsChanged(&before, n)
 		c.kubelets.Reconnect(n)
 		c.nodeLifecycle.NodeRecovered(n) // after the kubelet, which reports the pods that have ended
 		c.scheduler.NodeChanged(&before, n)
+		return nil
+	})
+}
+
+// ShutdownNode simulates a graceful node shutdown, as when a spot instance gets notice (upstream:
+// pkg/kubelet/nodeshutdown). The grace period is the kubelet's shutdownGracePeriod, in whole
+// seconds. Zero means 30s. It is an error if the node is lost.
+//
+// The node becomes not ready at once and gets the taint node.kubernetes.io/not-ready. Its kubelet
+// rejects new pods with reason NodeShutdown. It stops all its pods, critical ones included, within
+// the grace period or their terminationGracePeriodSeconds, whichever is shorter. Each pod gets the
+// DisruptionTarget condition. It becomes Failed with reason Terminated, or Succeeded if all its
+// containers exit with code 0. A pod that was already being deleted keeps its own grace period.
+//
+// The machine goes off 5s after the grace period, and the node is then lost until
+// [Cluster.RecoverNode]. Its pods are deleted when their toleration of the taint expires, by
+// default 300s after the shutdown began. The limits described at [Cluster.LoseNode] apply.
+func (c *Cluster) ShutdownNode(name string, grace time.Duration) error {
+	if grace < 0 {
+		return fmt.Errorf("sim: ShutdownNode: Invalid value: %s: must be greater than or equal to 0", grace)
+	}
+	return c.changeNode(name, func(n *nodes.Node) error {
+		if n.NotReady {
+			return nil
+		}
+		if n.Lost {
+			return apiserver.BadRequest("node " + name + " is lost, so its kubelet cannot report a shutdown")
+		}
+		before := *n
+		n.NotReady = true
+		c.scheduler.NodeChanged(&before, n)
+		c.nodeLifecycle.ZonesChanged()
+		c.kubelets.ShutDown(n, cmp.Or(grace, kubelets.DefaultShutdownGrace), func() { c.disconnect(n) })
 		return nil
 	})
 }

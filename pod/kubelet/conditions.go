@@ -75,7 +75,7 @@ func (s *podSync) conditions(p pod.Phase, inits, mains []pod.ContainerStatus, sa
 // disrupted returns the conditions before, and with them DisruptionTarget if the pod was
 // evicted and has ended. It shows no sooner (upstream: mergePodStatus).
 func (s *podSync) disrupted() []pod.Condition {
-	if s.eviction == nil || !s.ended {
+	if !s.endedByDisruption() {
 		return s.old.Conditions
 	}
 	return conditions.With(s.old.Conditions, pod.Condition{
@@ -85,12 +85,18 @@ func (s *podSync) disrupted() []pod.Condition {
 	})
 }
 
+// endedByDisruption reports whether the pod has ended in an eviction that it did not cause itself
+// (upstream: localStorageEviction passes no condition to evictPod).
+func (s *podSync) endedByDisruption() bool {
+	return s.eviction != nil && s.ended && s.eviction.Cause != StorageLimit
+}
+
 // evictedLate reports whether the pod was evicted while only its sidecars had to stop, since the
 // containers had ended. The kubelet looks at the eviction when the sidecars have stopped. Where the
 // pod has failed, the first status of that look is the last, and it has the condition
 // DisruptionTarget at its end (upstream: computePodActions, SyncTerminatingPod).
 func (s *podSync) evictedLate() bool {
-	if s.eviction == nil || !s.ended || !s.progress.over() || s.old.Condition(pod.DisruptionTarget) != nil {
+	if !s.endedByDisruption() || !s.progress.over() || s.old.Condition(pod.DisruptionTarget) != nil {
 		return false
 	}
 	for i := range s.size {

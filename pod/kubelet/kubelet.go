@@ -64,19 +64,42 @@ type Observation struct {
 	// Rejection is set if the kubelet refused to admit the pod, and is nil
 	// otherwise. Once set, pass it to every later Sync.
 	Rejection *Rejection
+	// AwaitsVolumes is true while a volume of the pod is not mounted yet. The
+	// pod then has no sandbox, and no image is pulled or container started.
+	AwaitsVolumes bool
 	// Cadence enables the delays of a real kubelet. If it is nil, the kubelet
 	// reacts instantly.
 	Cadence *Cadence
 }
 
-// Eviction describes a node-pressure eviction, in which the kubelet terminates
-// a pod because the node is low on a resource (upstream: the kubelet's eviction
-// manager).
+// Eviction describes why the kubelet terminates a pod that was not deleted
+// (upstream: the kubelet's eviction manager and node shutdown manager).
 type Eviction struct {
 	// Message explains the eviction. It appears in the pod's status and in its
 	// DisruptionTarget condition.
 	Message string
+	// Cause is the kind of eviction. The zero value is [NodePressure].
+	Cause EvictionCause
+	// GraceSeconds limits the pod's grace period in a [NodeShutdown]. For the
+	// other causes it is ignored, and containers get 2s to stop.
+	GraceSeconds int64
 }
+
+// EvictionCause identifies the kind of an [Eviction].
+type EvictionCause uint8
+
+// The causes of an Eviction.
+const (
+	// NodePressure means that the node is low on a resource. The pod gets the
+	// DisruptionTarget condition and, if it fails, the reason Evicted.
+	NodePressure EvictionCause = iota
+	// StorageLimit means that the pod has exceeded its own limit on local
+	// storage. It is like NodePressure, but sets no DisruptionTarget condition.
+	StorageLimit
+	// NodeShutdown means that the node is shutting down. The pod gets the
+	// DisruptionTarget condition and, if it fails, the reason Terminated.
+	NodeShutdown
+)
 
 // ActionKind identifies the operation of an [Action]. The zero value is not
 // valid.

@@ -53,6 +53,16 @@ var (
 		Says:   "A kubelet that runs out of a resource stops pods, with 2 s before their containers are killed. Such a pod has failed, unless all its containers ended with exit code 0.",
 		Source: "https://kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction/; pkg/kubelet/eviction: evictPod",
 	}
+	ruleStorageLimit = &jobsim.Rule{
+		Name:   "local storage limit",
+		Says:   "A kubelet evicts a pod that exceeds its own limit on local storage. The pod gets no DisruptionTarget condition.",
+		Source: "https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/; pkg/kubelet/eviction: localStorageEviction",
+	}
+	ruleShutdown = &jobsim.Rule{
+		Name:   "graceful node shutdown",
+		Says:   "A kubelet stops its pods before the node shuts down, and gives them the DisruptionTarget condition. Such a pod has failed, unless all its containers ended with exit code 0.",
+		Source: "https://kubernetes.io/docs/concepts/cluster-administration/node-shutdown/; pkg/kubelet/nodeshutdown: killPods",
+	}
 	ruleAdmission = &jobsim.Rule{
 		Name:   "pod admission",
 		Says:   "A kubelet looks at each pod once, also when it is restarted: one for which its node has no room, or which asks for another node, has failed.",
@@ -65,7 +75,7 @@ var (
 	}
 )
 
-var rules = []*jobsim.Rule{ruleCrashLoop, ruleRestartRules, ruleProbes, ruleImagePull, ruleDeadline, ruleInit, ruleDeleted, ruleEviction, ruleAdmission, rulePhase}
+var rules = []*jobsim.Rule{ruleCrashLoop, ruleRestartRules, ruleProbes, ruleImagePull, ruleDeadline, ruleInit, ruleDeleted, ruleEviction, ruleAdmission, rulePhase, ruleStorageLimit, ruleShutdown}
 
 // Rules returns a copy of every Kubernetes rule that the kubelet can cite in
 // [Decision.Why] to explain a decision. The order is fixed.
@@ -127,6 +137,11 @@ func (s *podSync) becausePhase(phase pod.Phase) {
 	containers := jobsim.NumberArg(s.size - s.inits)
 	switch {
 	case s.overdue:
+	case s.eviction != nil && phase == pod.Failed && s.eviction.Cause == StorageLimit:
+		s.because(ruleStorageLimit, "the pod exceeded its own storage limit, was evicted and has failed")
+	case s.eviction != nil && phase == pod.Failed && s.eviction.Cause == NodeShutdown:
+		s.because(ruleShutdown, "the pod was stopped for a node shutdown and has failed: {0} of {1 container|containers} ended with an exit code other than 0",
+			jobsim.NumberArg(failed), containers)
 	case s.eviction != nil && phase == pod.Failed:
 		s.because(ruleEviction, "the pod was evicted and has failed: {0} of {1 container|containers} ended with an exit code other than 0",
 			jobsim.NumberArg(failed), containers)

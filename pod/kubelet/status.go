@@ -29,7 +29,7 @@ func (s *podSync) updateStatus(next *pod.Status) bool {
 		return false
 	}
 	found := s.phase(inits, mains)
-	next.Conditions = s.conditions(found, inits, mains, !s.ended && !s.progress.stranded && !s.hidesSandbox())
+	next.Conditions = s.conditions(found, inits, mains, !s.ended && !s.awaitsVolumes && !s.progress.stranded && !s.hidesSandbox())
 	if s.ended {
 		inits, mains = terminate(&s.pod.Spec, s.old, inits, mains)
 	}
@@ -82,8 +82,14 @@ func (s *podSync) mustShowEnd(i int, old *pod.ContainerStatus) bool {
 	return s.isWithheld(i, old) && r.State == Exited && !r.Former && !r.endShownBy(old)
 }
 
-// reasonEvicted is that of a pod which the kubelet has evicted.
-const reasonEvicted = "Evicted"
+// reason returns the status.reason of a pod that fails in the eviction (upstream: eviction.Reason,
+// nodeShutdownReason).
+func (e *Eviction) reason() string {
+	if e.Cause == NodeShutdown {
+		return "Terminated"
+	}
+	return "Evicted"
+}
 
 // write sets phase, reason and message. A terminal phase is held back until
 // nothing in the pod runs, so that its readers can rely on that; and a pod that
@@ -108,7 +114,7 @@ func (s *podSync) write(next *pod.Status, found pod.Phase) {
 	case s.overdue:
 		next.Reason, next.Message = reasonDeadlineExceeded, messageDeadlineExceeded
 	case s.eviction != nil && found == pod.Failed:
-		next.Reason, next.Message = reasonEvicted, s.eviction.Message
+		next.Reason, next.Message = s.eviction.reason(), s.eviction.Message
 	}
 }
 

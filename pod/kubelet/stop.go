@@ -108,6 +108,11 @@ func (s *podSync) nextSidecar(i int) int {
 // calculateEffectiveGracePeriod, setTerminationGracePeriod).
 func (s *podSync) graceSeconds() int64 {
 	switch asked := s.pod.DeletionGracePeriodSeconds; {
+	case s.eviction != nil && s.eviction.Cause == NodeShutdown: // upstream: podManager.killPods
+		if own := s.pod.Spec.TerminationGracePeriodSeconds; own != nil {
+			return max(1, min(*own, s.eviction.GraceSeconds))
+		}
+		return max(1, s.eviction.GraceSeconds)
 	case s.eviction != nil:
 		return evictionGraceSeconds
 	case s.deleted && asked != nil:

@@ -38,10 +38,10 @@ func (k Kubelet) Sync(o Observation) Decision {
 func newPodSync(k Kubelet, o *Observation, parts *share.Pool) podSync {
 	return podSync{
 		k: k, pool: parts, now: o.Now, pod: o.Pod, old: &o.Pod.Status, runs: o.Runs, eviction: o.Eviction, rebooted: o.Rebooted,
-		cadence: o.Cadence,
-		inits:   len(o.Pod.Spec.InitContainers),
-		size:    len(o.Pod.Spec.InitContainers) + len(o.Pod.Spec.Containers),
-		events:  parts.EventRoom(), why: parts.ReasonRoom(),
+		cadence: o.Cadence, awaitsVolumes: o.AwaitsVolumes,
+		inits:  len(o.Pod.Spec.InitContainers),
+		size:   len(o.Pod.Spec.InitContainers) + len(o.Pod.Spec.Containers),
+		events: parts.EventRoom(), why: parts.ReasonRoom(),
 	}
 }
 
@@ -81,6 +81,8 @@ type podSync struct {
 	cadence  *Cadence  // nil: the kubelet is an ideal one
 	rebooted bool      // the sandbox has just been lost
 	eviction *Eviction // nil: the pod is not evicted, or has ended
+
+	awaitsVolumes bool // a volume is not mounted yet
 
 	deleted  bool // the deletion of the pod was asked for
 	overdue  bool // the pod's own deadline has passed
@@ -187,6 +189,7 @@ func (s *podSync) act() {
 		case s.isRestartingAll():
 		case s.stopping:
 			s.stop(i)
+		case s.awaitsVolumes:
 		case s.anew && !(s.run(i).Replacing && s.isReplaced(i)):
 		case s.unhealthy != nil && !s.anew:
 			// The kubelet does nothing else until that container has stopped.

@@ -64,6 +64,9 @@ func (k *Kubelets) checkAdmission(n *nodes.Node, p *pod.Pod) *kubelet.Rejection 
 			return &kubelet.Rejection{Reason: "TaintToleration", Message: "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate"}
 		}
 	}
+	if n.NotReady { // upstream: managerImpl.Admit of package nodeshutdown
+		return &kubelet.Rejection{Reason: "NodeShutdown", Message: "Pod was rejected as the node is shutting down."}
+	}
 	return nil
 }
 

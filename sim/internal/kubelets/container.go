@@ -1,6 +1,7 @@
 package kubelets
 
 import (
+	"math"
 	"time"
 
 	"github.com/jobsim/jobsim/pod"
@@ -20,6 +21,7 @@ type container struct {
 	activity         activity
 	token, killToken uint32
 	changedAt        uint32 // worker.syncs at the container's latest change
+	activityEnd      time.Duration
 
 	outcome workload.Outcome
 	// prepared is set if outcome belongs to the next run, which has not started.
@@ -52,6 +54,7 @@ const (
 	starting
 	working
 	retryingConfig
+	retryingEnv    // the environment refers to a missing object
 	awaitingRelist // the start has failed, and the kubelet has not seen that yet
 )
 
@@ -78,7 +81,7 @@ func (c *container) reset() {
 
 // schedule replaces the current activity with one that ends after the duration d.
 func (c *container) schedule(a activity, d time.Duration) {
-	c.activity = a
+	c.activity, c.activityEnd = a, c.loop().Elapsed()+min(d, math.MaxInt64-c.loop().Elapsed())
 	c.token = (c.token + 1) &^ killBit
 	c.loop().After(d, c, c.token)
 }
@@ -125,7 +128,15 @@ func (c *container) advance(token uint32) bool {
 		c.finishStart()
 	case working:
 		c.finishStep()
-		return run.State != kubelet.Running
+		if run.State != kubelet.Running {
+			return true
+		}
+		c.worker.planPreemption()
+		return false
+	case retryingEnv:
+		before := run.ConfigError
+		c.awaitEnv()
+		return run.ConfigError != before
 	case retryingConfig:
 		before := run.ConfigError
 		c.discardOutcome()
@@ -141,6 +152,9 @@ func (c *container) advance(token uint32) bool {
 // act carries out an action of the kubelet, and reports whether it had an immediate effect.
 func (c *container) act(a kubelet.Action) bool {
 	if a.Kind == kubelet.Start {
+		if !c.worker.opts().Missing.IsEmpty() && c.awaitEnv() {
+			return true
+		}
 		c.prepareOutcome()
 		if c.outcome.ConfigError != "" {
 			c.run().ConfigError = c.outcome.ConfigError

@@ -1,9 +1,12 @@
 package kubelets
 
 import (
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
@@ -23,16 +26,13 @@ const (
 // Evict puts the pod's node under pressure and evicts the pod, unless the pod is critical or being
 // deleted. It does nothing for a terminated pod, and fails if the pod is not on a connected node.
 func (k *Kubelets) Evict(r *store.Pod, kind nodes.PressureKind) error {
-	w, n := k.workers.Get(r), k.opts.Nodes.NodeOf(r)
-	switch {
-	case w == nil && r.Get().IsTerminal():
-		return nil
-	case w == nil || n == nil || n.Lost:
-		return apiserver.BadRequest("pod " + r.Get().Name + " is on no node that could evict it")
-	case w.view.of(r).IsTerminal(): // the kubelet has not stored that status yet
-		return nil
-	case !priority.IsCritical(r.Get()):
-		w.evict("The node was low on resource: " + kind.Resource() + ". ")
+	w, err := k.evictable(r)
+	if w == nil {
+		return err
+	}
+	n := k.opts.Nodes.NodeOf(r)
+	if !priority.IsCritical(r.Get()) {
+		w.evict(kubelet.NodePressure, "The node was low on resource: "+kind.Resource()+". ")
 	}
 	until := k.opts.Loop.Elapsed() + pressureTransition
 	k.setPressure(n, kind, until)
@@ -44,13 +44,75 @@ func (k *Kubelets) Evict(r *store.Pod, kind nodes.PressureKind) error {
 	return nil
 }
 
-func (w *podWorker) evict(message string) {
-	k, r := w.kubelets, w.pod
-	k.opts.Events.Record(r, jobsim.EventNote{Type: jobsim.EventWarning, Reason: "Evicted", Message: message})
-	if w.view.of(r).DeletionTimestamp == nil && w.eviction == nil {
-		w.eviction = &kubelet.Eviction{Message: message}
+// EvictOverLimit evicts a pod for exceeding its own limit on local storage. It is like Evict, but
+// leaves the node alone, and fails if the pod is critical or has no such limit.
+func (k *Kubelets) EvictOverLimit(r *store.Pod) error {
+	p := r.Get()
+	message := overLimitMessage(&p.Spec)
+	switch {
+	case message == "":
+		return apiserver.BadRequest("pod " + p.Name + " has no storage limit to exceed: " +
+			"set resources.limits.ephemeral-storage in a container, or sizeLimit in an emptyDir volume on disk")
+	case priority.IsCritical(p):
+		return apiserver.BadRequest("pod " + p.Name + " is critical, and a kubelet does not evict critical pods")
+	}
+	w, err := k.evictable(r)
+	if w != nil {
+		w.evict(kubelet.StorageLimit, message)
+	}
+	return err
+}
+
+// overLimitMessage returns the message for exceeding the total limit of a pod's containers, or else
+// the limit of an emptyDir volume. It returns "" if there is no limit (upstream:
+// podEphemeralStorageLimitEviction, emptyDirLimitEviction).
+func overLimitMessage(spec *pod.Spec) string {
+	limits := pod.Spec{InitContainers: slices.Clone(spec.InitContainers), Containers: slices.Clone(spec.Containers)}
+	for i := range len(spec.InitContainers) + len(spec.Containers) {
+		resources := &limits.Container(i).Resources
+		resources.Requests = resources.Limits // limits add up in the same way as requests
+	}
+	if total, ok := limits.Requests()["ephemeral-storage"]; ok {
+		return fmt.Sprintf("Pod ephemeral local storage usage exceeds the total limit of containers %s. ", total)
+	}
+	if spec.Extra == nil {
+		return ""
+	}
+	for _, v := range spec.Extra.Volumes {
+		if dir := v.EmptyDir; dir != nil && dir.Medium != "Memory" && dir.SizeLimit.Value() > 0 {
+			return fmt.Sprintf("Usage of EmptyDir volume %q exceeds the limit %q. ", v.Name, dir.SizeLimit)
+		}
+	}
+	return ""
+}
+
+// evictable returns the pod's worker, or nil if the pod has terminated. It fails if the pod is not
+// on a connected node.
+func (k *Kubelets) evictable(r *store.Pod) (*podWorker, error) {
+	w, n := k.workers.Get(r), k.opts.Nodes.NodeOf(r)
+	switch {
+	case w == nil && r.Get().IsTerminal():
+		return nil, nil
+	case w == nil || n == nil || n.Lost:
+		return nil, apiserver.BadRequest("pod " + r.Get().Name + " is on no node that could evict it")
+	case w.view.of(r).IsTerminal(): // the kubelet has not stored that status yet
+		return nil, nil
+	}
+	return w, nil
+}
+
+// terminate begins to stop the pod, unless it has been deleted or evicted already.
+func (w *podWorker) terminate(e kubelet.Eviction) {
+	if w.view.of(w.pod).DeletionTimestamp == nil && w.eviction == nil {
+		w.eviction = &e
 		w.sync()
 	}
+}
+
+func (w *podWorker) evict(cause kubelet.EvictionCause, message string) {
+	k, r := w.kubelets, w.pod
+	k.opts.Events.Record(r, jobsim.EventNote{Type: jobsim.EventWarning, Reason: "Evicted", Message: message})
+	w.terminate(kubelet.Eviction{Cause: cause, Message: message})
 	restarts := w.restarts
 	k.opts.Loop.AfterFunc(evictionTimeout, func() {
 		if w := k.workers.Get(r); w != nil && !w.view.offline && w.restarts == restarts {

@@ -45,7 +45,7 @@ type Options struct {
 	Rules kubelet.Kubelet
 	// Cadence gives the kubelets the timing of real ones. Otherwise they react immediately.
 	Cadence bool
-	// Missing says which Secrets and ConfigMaps do not exist.
+	// Missing says which Secrets, ConfigMaps and claims do not exist.
 	Missing *missing.Set
 	// PreemptEvery is the mean time for which a pod runs before it is preempted, or 0 for never.
 	PreemptEvery time.Duration
@@ -61,6 +61,9 @@ type Options struct {
 	// OnExit is called after a running container has exited, and after a failed start. Containers
 	// are numbered as in [pod.Spec.Container].
 	OnExit func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool)
+	// OnMount, if not nil, is called with the message of a failed mount, and with "" when such a pod
+	// has mounted all its volumes.
+	OnMount func(r *store.Pod, failure string)
 	// OnPressure is called after a node's Pressure has changed.
 	OnPressure func(before, after *nodes.Node)
 }
@@ -74,6 +77,8 @@ type Kubelets struct {
 	// imported holds the imported pods whose containers have not been restored yet.
 	imported map[*store.Pod]bool
 	active   int // stored pods that have a worker
+	// streaks has an entry for each Job that has lost a pod to preemption.
+	streaks map[*store.Job]streak
 }
 
 // New returns kubelets that follow the changes of opts.Pods.

@@ -16,6 +16,8 @@ type nodeState struct {
 	admitted []*podWorker // in no particular order
 	// orphans are the workers of pods that were removed while the node was disconnected.
 	orphans []*podWorker
+	// shutdowns counts the graceful shutdowns that have begun.
+	shutdowns int
 }
 
 // An imagePull records when an image was last pulled, and for which pod.

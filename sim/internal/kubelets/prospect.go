@@ -21,6 +21,10 @@ func (k *Kubelets) Advances(job *store.Job, e *loop.Entry) bool {
 		w = t.worker
 	case *prober:
 		w = t.container.worker
+	case *mounts:
+		w = t.worker
+	case *preemption:
+		w = t.worker
 	}
 	return w != nil && w.pod != nil && w.pod.Owner() == job && e.Task.(loop.Predictable).Prospect(e) == loop.Unknown
 }
@@ -65,6 +69,7 @@ func (c *container) Prospect(e *loop.Entry) loop.Prospect {
 	case isKill:
 		return loop.Unknown
 	case c.activity == retryingConfig && c.outcomeRepeats(),
+		c.activity == retryingEnv && c.envError() == c.run().ConfigError,
 		c.activity == awaitingRelist && c.loopsForever(c.run().FinishedAt),
 		c.activity == working && c.outcome.Next == nil && !c.outcome.Hang && c.loopsForever(c.loop().Start.Add(e.At)):
 		return loop.Repeat
@@ -77,6 +82,8 @@ func (c *container) Prospect(e *loop.Entry) loop.Prospect {
 func (c *container) waitsAsBefore() bool {
 	run := c.run()
 	switch {
+	case c.activity == retryingEnv:
+		return true // the container's own task has the prospect
 	case run.Image == kubelet.ImageFailed:
 		next := c.worker.opts().Rules.ImagePull.Next(run.ImagePull, run.PullFailed, run.PullFailed)
 		return next.Delay == run.ImagePull.Delay && c.outcomeRepeats()

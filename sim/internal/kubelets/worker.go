@@ -46,6 +46,9 @@ type podWorker struct {
 	hostIndex     int                // position in host.admitted
 	restarts      uint32             // of the kubelet since it first saw the pod
 	rebooted      bool               // the node has rebooted since the latest sync
+
+	mounts     *mounts     // nil unless a volume refers to a missing object
+	preemption *preemption // nil unless pods are preempted and a container has started
 }
 
 func (w *podWorker) opts() *Options { return &w.kubelets.opts }
@@ -78,6 +81,7 @@ func (w *podWorker) release() {
 	clear(w.runs)
 	w.view.offline, w.syncDeferred, w.eviction, w.rebooted = false, false, nil, false
 	w.admissionDone, w.rejection, w.restarts, w.expectsChange = false, nil, 0, false
+	w.mounts, w.preemption = nil, nil
 	clear(w.syncTimes[:])
 	w.leaveHost()
 	pool := w.opts().Pool
@@ -119,6 +123,7 @@ func (w *podWorker) sync() {
 	if !w.admissionDone && !w.view.offline {
 		w.admit()
 		w.restoreImported()
+		w.mountVolumes()
 	}
 	d := w.decide()
 	w.expectsChange = d.IsStopping
@@ -130,6 +135,9 @@ func (w *podWorker) sync() {
 		w.stopProbers()
 	}
 	w.updateProbers()
+	if !d.IsStopping && !d.IsOver {
+		w.planPreemption()
+	}
 	if w.view.offline {
 		return
 	}
@@ -162,7 +170,7 @@ func (w *podWorker) decide() kubelet.Decision {
 		w.findImages()
 		d := o.Pool.rules.Sync(o.Rules, kubelet.Observation{
 			Now: o.Loop.Now(), Pod: w.view.of(w.pod), Runs: w.runs, Eviction: w.eviction, Rejection: w.rejection, Rebooted: w.rebooted,
-			Cadence: w.cadence(),
+			AwaitsVolumes: w.mounts != nil, Cadence: w.cadence(),
 		})
 		w.rebooted = false
 		w.report(&d)

@@ -83,14 +83,14 @@ func (c *Controller) NodeRecovered(n *nodes.Node) {
 
 // NodeRemoved forgets a node that is being removed.
 func (c *Controller) NodeRemoved(n *nodes.Node) {
-	if n.Unreachable && !n.Evicting {
+	if (n.Unreachable || n.NotReady) && !n.Evicting {
 		c.zones.Removed(n.Zone())
 	}
 	c.NodeRecovered(n)
 }
 
 // ZonesChanged schedules an update of the NoExecute taints, which depend on the size and health of
-// each zone. It must be called when a node is added or moves to another zone.
+// each zone. It must be called when a node is added, moves to another zone or becomes not ready.
 func (c *Controller) ZonesChanged() { c.taints.Add(struct{}{}) }
 
 func (c *Controller) markUnreachable(n *nodes.Node) error {
@@ -98,7 +98,11 @@ func (c *Controller) markUnreachable(n *nodes.Node) error {
 		before := *n
 		n.Unreachable = true
 		c.opts.OnUnreachable(&before, n)
-		c.notReady.Add(n)
+		if n.NotReady {
+			c.TaintsChanged(&before, n) // unreachable replaces not-ready
+		} else {
+			c.notReady.Add(n) // only on a change from Ready (upstream: monitorNodeHealth)
+		}
 		c.ZonesChanged()
 	}
 	return nil
@@ -124,12 +128,13 @@ func (c *Controller) markPodsNotReady(n *nodes.Node) error {
 	return errs.Err()
 }
 
-// updateTaints adds and removes the unreachable NoExecute taint as the zones' rate limits allow.
+// updateTaints adds and removes the unreachable or not-ready NoExecute taint as the zones' rate
+// limits allow.
 func (c *Controller) updateTaints(struct{}) error {
 	all, now := c.opts.Nodes.All(), c.opts.Loop.Elapsed()
 	states := make([]outage.Node, len(all))
 	for i, n := range all {
-		states[i] = outage.Node{Zone: n.Zone(), Silent: n.Unreachable, Tainted: n.Evicting}
+		states[i] = outage.Node{Zone: n.Zone(), Silent: n.Unreachable || n.NotReady, Tainted: n.Evicting}
 	}
 	if next := c.zones.Look(now, states); next != outage.Never {
 		c.taints.AddAfter(struct{}{}, next-now)

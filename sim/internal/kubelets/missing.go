@@ -1,0 +1,238 @@
+package kubelets
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/missing"
+)
+
+// A lookup collects the distinct errors from reading a pod's Secrets and ConfigMaps.
+type lookup struct {
+	worker *podWorker
+	errs   []string
+}
+
+// get adds an error if a required object is missing (upstream: objectCache.Get).
+func (l *lookup) get(kind, name string, optional *bool) {
+	if optional != nil && *optional || !l.worker.isMissing(kind, name) {
+		return
+	}
+	if err := fmt.Sprintf("%s %q not found", strings.ToLower(kind), name); !slices.Contains(l.errs, err) {
+		l.errs = append(l.errs, err)
+	}
+}
+
+func (w *podWorker) isMissing(kind, name string) bool {
+	return w.opts().Missing.Has(kind, w.pod.Namespace(), name)
+}
+
+// envError returns the first error in building the container's environment, or "" if there is none
+// (upstream: makeEnvironmentVariables).
+func (c *container) envError() string {
+	l, spec := lookup{worker: c.worker}, c.spec()
+	if spec.Extra != nil {
+		for _, from := range spec.Extra.EnvFrom {
+			if ref := from.ConfigMapRef; ref != nil {
+				l.get(missing.ConfigMap, ref.Name, ref.Optional)
+			} else if ref := from.SecretRef; ref != nil {
+				l.get(missing.Secret, ref.Name, ref.Optional)
+			}
+		}
+	}
+	for _, env := range spec.Env {
+		switch from := env.ValueFrom; {
+		case from == nil:
+		case from.ConfigMapKeyRef != nil:
+			l.get(missing.ConfigMap, from.ConfigMapKeyRef.Name, from.ConfigMapKeyRef.Optional)
+		case from.SecretKeyRef != nil:
+			l.get(missing.Secret, from.SecretKeyRef.Name, from.SecretKeyRef.Optional)
+		}
+	}
+	if len(l.errs) == 0 {
+		return ""
+	}
+	return l.errs[0]
+}
+
+// awaitEnv reports whether the container's environment cannot be built, and if so schedules a retry.
+func (c *container) awaitEnv() bool {
+	run := c.run()
+	if run.ConfigError = c.envError(); run.ConfigError == "" {
+		c.activity = 0
+		return false
+	}
+	c.schedule(retryingEnv, c.worker.configRetry())
+	return true
+}
+
+// mountBackOff is the delay between attempts to set up a volume (upstream: package
+// exponentialbackoff).
+var mountBackOff = backoff.Exponential{Initial: 500 * time.Millisecond, Max: 2*time.Minute + 2*time.Second}
+
+// mounts holds the volumes that keep a pod from starting, and is the task that retries them.
+type mounts struct {
+	worker *podWorker
+	// volumes is indexed by the token of the task.
+	volumes   [2][]*pod.Volume
+	failures  int  // of tokenSetUp
+	hasFailed bool // OnMount has been told of a failure
+}
+
+// The two kinds of volume are retried independently.
+const (
+	tokenSetUp  = iota // the volume manager retries Secrets and ConfigMaps
+	tokenClaims        // each sync of the pod retries claims
+)
+
+// mountVolumes makes the first attempt to mount the volumes of an admitted pod that has not started.
+// It skips volumes that no container uses (upstream: processPodVolumes).
+func (w *podWorker) mountVolumes() {
+	hadFailed := w.mounts != nil // before the kubelet restarted
+	w.mounts = nil
+	if w.opts().Missing.IsEmpty() || w.host == nil {
+		return
+	}
+	spec := &w.pod.Get().Spec
+	if spec.Extra == nil || slices.ContainsFunc(w.runs, hasStarted) {
+		return
+	}
+	m := &mounts{worker: w, hasFailed: hadFailed}
+	for i := range spec.Extra.Volumes {
+		switch v := &spec.Extra.Volumes[i]; {
+		case !w.uses(v.Name):
+		case v.PersistentVolumeClaim != nil:
+			m.volumes[tokenClaims] = append(m.volumes[tokenClaims], v)
+		default:
+			m.volumes[tokenSetUp] = append(m.volumes[tokenSetUp], v)
+		}
+	}
+	w.mounts = m
+	m.try(tokenSetUp)
+	m.try(tokenClaims)
+}
+
+func hasStarted(r kubelet.Run) bool { return r.Number > 0 }
+
+// uses reports whether a container mounts the volume or uses it as a device.
+func (w *podWorker) uses(volume string) bool {
+	for i := range w.containers {
+		if e := w.containers[i].spec().Extra; e != nil &&
+			(slices.ContainsFunc(e.VolumeMounts, func(m pod.VolumeMount) bool { return m.Name == volume }) ||
+				slices.ContainsFunc(e.VolumeDevices, func(d pod.VolumeDevice) bool { return d.Name == volume })) {
+			return true
+		}
+	}
+	return false
+}
+
+// Fire implements loop.Task.
+func (m *mounts) Fire(token uint32) {
+	if w := m.worker; w.mounts == m {
+		if m.try(token); w.mounts == nil {
+			w.sync()
+		}
+	}
+}
+
+// Prospect implements loop.Predictable. A retry repeats once its delay is constant, as long as its
+// objects are missing.
+func (m *mounts) Prospect(e *loop.Entry) loop.Prospect {
+	switch {
+	case m.worker.mounts != m:
+		return loop.NoEffect
+	case e.Token == tokenSetUp && mountBackOff.After(m.failures) < mountBackOff.Max, slices.ContainsFunc(m.volumes[e.Token], m.canMount):
+		return loop.Unknown
+	}
+	return loop.Repeat
+}
+
+// try mounts the volumes of one kind, and reports and retries those that fail. If no volume of
+// either kind is left, it clears the worker's mounts.
+func (m *mounts) try(token uint32) {
+	w := m.worker
+	failed := slices.DeleteFunc(m.volumes[token], m.canMount)
+	m.volumes[token] = failed
+	switch {
+	case len(m.volumes[tokenSetUp])+len(m.volumes[tokenClaims]) == 0:
+		w.mounts = nil
+		m.notify("")
+	case len(failed) == 0:
+	case token == tokenSetUp: // upstream: GenerateMountVolumeFunc
+		var messages []string
+		for _, v := range failed {
+			messages = append(messages, fmt.Sprintf("MountVolume.SetUp failed for volume %q : %s", v.Name, m.volumeError(v)))
+		}
+		m.report(messages...)
+		m.failures++
+		w.opts().Loop.After(mountBackOff.After(m.failures), m, token)
+	default: // upstream: WaitForAttachAndMount
+		var unmounted, claims, errs []string
+		for _, v := range m.volumes[tokenSetUp] {
+			unmounted = append(unmounted, v.Name)
+		}
+		for _, v := range failed {
+			claims, errs = append(claims, v.Name), append(errs, m.volumeError(v))
+		}
+		m.report(fmt.Sprintf("Unable to attach or mount volumes: unmounted volumes=%v, unattached volumes=[], failed to process volumes=%v: %s",
+			sortedSet(append(unmounted, claims...)), sortedSet(claims), strings.Join(sortedSet(errs), "; ")))
+		w.opts().Loop.After(w.configRetry(), m, token)
+	}
+}
+
+func sortedSet(list []string) []string {
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+func (m *mounts) report(messages ...string) {
+	m.notify(messages[0])
+	if w := m.worker; !w.view.offline {
+		for _, message := range messages {
+			w.opts().Events.Record(w.pod, jobsim.EventNote{Type: jobsim.EventWarning, Reason: "FailedMount", Message: message})
+		}
+	}
+}
+
+func (m *mounts) notify(failure string) {
+	if onMount := m.worker.opts().OnMount; onMount != nil && (failure != "" || m.hasFailed) {
+		m.hasFailed = failure != ""
+		onMount(m.worker.pod, failure)
+	}
+}
+
+func (m *mounts) canMount(v *pod.Volume) bool { return m.volumeError(v) == "" }
+
+// volumeError returns why a volume cannot be mounted, or "" if it can (upstream: SetUpAt of the
+// secret and configmap plugins, collectData of the projected plugin, and createVolumeSpec).
+func (m *mounts) volumeError(v *pod.Volume) string {
+	l := lookup{worker: m.worker}
+	switch claim := v.PersistentVolumeClaim; {
+	case claim != nil && m.worker.isMissing(missing.PersistentVolumeClaim, claim.ClaimName):
+		return fmt.Sprintf("error processing PVC %s/%s: failed to fetch PVC from API server: persistentvolumeclaims %[2]q not found",
+			m.worker.pod.Namespace(), claim.ClaimName)
+	case v.Secret != nil:
+		l.get(missing.Secret, v.Secret.SecretName, v.Secret.Optional)
+	case v.ConfigMap != nil:
+		l.get(missing.ConfigMap, v.ConfigMap.Name, v.ConfigMap.Optional)
+	case v.Projected != nil:
+		for _, source := range v.Projected.Sources {
+			if ref := source.Secret; ref != nil {
+				l.get(missing.Secret, ref.Name, ref.Optional)
+			} else if ref := source.ConfigMap; ref != nil {
+				l.get(missing.ConfigMap, ref.Name, ref.Optional)
+			}
+		}
+	}
+	if len(l.errs) > 1 {
+		return "[" + strings.Join(l.errs, ", ") + "]"
+	}
+	return strings.Join(l.errs, "")
+}

@@ -1,0 +1,121 @@
+package kubelets
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// A preemption is the task that ends a pod as in a node shutdown; see Options.PreemptEvery.
+type preemption struct {
+	worker    *podWorker
+	at        time.Duration
+	scheduled bool
+}
+
+// A streak counts the preemptions of a Job's pods since the Job last counted a pod as succeeded or
+// failed.
+type streak struct {
+	counted     int32 // the Job's succeeded and failed pods
+	preemptions int
+}
+
+// A Job is taken to replace its pods forever if its streak has reached endlessStreak, and also
+// endlessStreakPerPod for each active pod. Only a Job that ignores preemptions gets that far. The
+// workload cannot be asked instead, because it predicts nothing about other pods.
+const (
+	endlessStreak       = 1000
+	endlessStreakPerPod = 64
+)
+
+// planPreemption schedules the pod's preemption, if there is one.
+func (w *podWorker) planPreemption() {
+	if w.opts().PreemptEvery > 0 {
+		w.schedulePreemption()
+	}
+}
+
+// schedulePreemption samples the time of the preemption when the first container has started. A
+// task cannot be removed from the queue, so the preemption is not scheduled while a container's
+// step ends sooner. A pod that finishes in time then leaves no task behind.
+func (w *podWorker) schedulePreemption() {
+	l := w.opts().Loop
+	if w.preemption == nil {
+		if !slices.ContainsFunc(w.runs, func(r kubelet.Run) bool { return r.State == kubelet.Running || r.State == kubelet.Exited }) {
+			return
+		}
+		w.preemption = &preemption{worker: w, at: l.Elapsed() + min(w.lifetime(), math.MaxInt64-l.Elapsed())}
+	}
+	p := w.preemption
+	if p.scheduled {
+		return
+	}
+	for i := range w.containers {
+		if c := &w.containers[i]; c.activity == working && c.exitsAt == 0 && c.activityEnd < p.at {
+			return
+		}
+	}
+	p.scheduled = true
+	l.After(max(0, p.at-l.Elapsed()), p, 0)
+}
+
+// lifetime returns how long the pod may run. Like the workload's random numbers, it does not depend
+// on the name of a Job's pod or on what other pods do.
+func (w *podWorker) lifetime() time.Duration {
+	r, o := w.pod, w.opts()
+	id := random.New(o.Seed).Name("preemption").Name(r.Namespace())
+	if owner := r.Owner(); owner != nil {
+		id = o.Numbering.Distinguish(id.Name(owner.Name()), owner).Number(int64(job.CompletionIndex(r.Get()))).Number(int64(r.Replica()))
+	} else {
+		id = id.Name("").Name(r.Name())
+	}
+	rand := workload.Rand(id.Source())
+	return rand.Exponential(o.PreemptEvery)
+}
+
+// Fire implements loop.Task.
+func (p *preemption) Fire(uint32) {
+	w := p.worker
+	if w.preemption != p {
+		return
+	}
+	if k, owner := w.kubelets, w.pod.Owner(); owner != nil {
+		if k.streaks == nil {
+			k.streaks = map[*store.Job]streak{}
+		}
+		s := k.streakOf(owner)
+		s.preemptions++
+		k.streaks[owner] = s
+	}
+	w.shutDown(DefaultShutdownGrace)
+}
+
+// Prospect implements loop.Predictable. A preemption ends even a pod that hangs, so it repeats only
+// if that has long made no difference to the pod's Job.
+func (p *preemption) Prospect(*loop.Entry) loop.Prospect {
+	w := p.worker
+	if w.preemption != p {
+		return loop.NoEffect
+	}
+	if owner := w.pod.Owner(); owner != nil &&
+		w.kubelets.streakOf(owner).preemptions >= max(endlessStreak, endlessStreakPerPod*int(owner.Get().Status.Active)) {
+		return loop.Repeat
+	}
+	return loop.Unknown
+}
+
+func (k *Kubelets) streakOf(j *store.Job) streak {
+	status := &j.Get().Status
+	s := k.streaks[j]
+	if counted := status.Succeeded + status.Failed; counted != s.counted {
+		return streak{counted: counted}
+	}
+	return s
+}
