@@ -84,7 +84,7 @@ func (c *Cluster) ShutdownNode(name string, grace time.Duration) error {
 		before := *n
 		n.NotReady = true
 		c.scheduler.NodeChanged(&before, n)
-		c.nodeLifecycle.ZonesChanged()
+		c.nodeLifecycle.NodeNotReady()
 		c.kubelets.ShutDown(n, cmp.Or(grace, kubelets.DefaultShutdownGrace), func() { c.disconnect(n) })
 		return nil
 	})

@@ -19,7 +19,7 @@ import (
 func survivesDisruptions(j *job.Job) {
 	j.Spec.BackoffLimit = new(int32(0))
 	j.Spec.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{{
-		Action: "Ignore", OnPodConditions: []job.PodFailurePolicyOnPodConditionsPattern{{Type: pod.DisruptionTarget}},
+		Action: "Ignore", OnPodConditions: []job.PodFailurePolicyOnPodCondition{{Type: pod.DisruptionTarget}},
 	}}}
 }
 

@@ -56,6 +56,8 @@ type Controller struct {
 	taints    loop.WorkQueue[struct{}]    // the next update of the NoExecute taints
 	evictions loop.WorkQueue[*store.Pod]  // pods to evict
 	canceled  loop.WorkQueue[*store.Pod]  // pods whose canceled eviction must be reported
+	// hadOutage is set once a node has been unreachable or not ready.
+	hadOutage bool
 }
 
 // New returns a Controller that is subscribed to the pods.
@@ -72,6 +74,12 @@ func New(opts Options) *Controller {
 
 // NodeLost starts the grace period of a node that has stopped responding.
 func (c *Controller) NodeLost(n *nodes.Node) { c.lost.AddAfter(n, monitorGracePeriod) }
+
+// NodeNotReady schedules the NoExecute taint of a node that has reported that it is not ready.
+func (c *Controller) NodeNotReady() {
+	c.hadOutage = true
+	c.ZonesChanged()
+}
 
 // NodeRecovered marks a node as reachable, and schedules the removal of its NoExecute taint.
 func (c *Controller) NodeRecovered(n *nodes.Node) {
@@ -90,13 +98,13 @@ func (c *Controller) NodeRemoved(n *nodes.Node) {
 }
 
 // ZonesChanged schedules an update of the NoExecute taints, which depend on the size and health of
-// each zone. It must be called when a node is added, moves to another zone or becomes not ready.
+// each zone. It must be called when a node is added or moves to another zone.
 func (c *Controller) ZonesChanged() { c.taints.Add(struct{}{}) }
 
 func (c *Controller) markUnreachable(n *nodes.Node) error {
 	if n.Lost {
 		before := *n
-		n.Unreachable = true
+		n.Unreachable, c.hadOutage = true, true
 		c.opts.OnUnreachable(&before, n)
 		if n.NotReady {
 			c.TaintsChanged(&before, n) // unreachable replaces not-ready
@@ -131,6 +139,9 @@ func (c *Controller) markPodsNotReady(n *nodes.Node) error {
 // updateTaints adds and removes the unreachable or not-ready NoExecute taint as the zones' rate
 // limits allow.
 func (c *Controller) updateTaints(struct{}) error {
+	if !c.hadOutage {
+		return nil
+	}
 	all, now := c.opts.Nodes.All(), c.opts.Loop.Elapsed()
 	states := make([]outage.Node, len(all))
 	for i, n := range all {
