@@ -250,6 +250,9 @@ func (c *container) exit(code int32, reason, message string) {
 	run, o := c.run(), c.worker.opts()
 	wasRunning := run.State == kubelet.Running
 	run.State, run.FinishedAt = kubelet.Exited, o.Loop.Now()
+	if code != 0 && message == "" {
+		message = c.messageFromLog()
+	}
 	run.ExitCode, run.Reason, run.Message = code, reason, message
 	o.Budget.Add(int64(len(message)))
 	if wasRunning || run.StartFailed {

@@ -47,6 +47,30 @@ func (c *container) log(output []string) {
 	}
 }
 
+// These limit a termination message that is taken from the log (upstream:
+// MaxContainerTerminationMessageLogLines, MaxContainerTerminationMessageLogLength).
+const (
+	maxMessageLines = 80
+	maxMessageBytes = 2048
+)
+
+// messageFromLog returns the end of the current run's log if the container's
+// terminationMessagePolicy asks for that, and "" otherwise (upstream:
+// readLastStringFromContainerLogs).
+func (c *container) messageFromLog() string {
+	extra, n := c.spec().Extra, c.worker.kubelets.notes.Get(c.worker.pod)
+	if extra == nil || extra.TerminationMessagePolicy != "FallbackToLogsOnError" || n == nil || n.private == nil {
+		return ""
+	}
+	for _, l := range n.private.logs {
+		if l.container == c.index && l.run == c.run().Number {
+			text := strings.Join(l.lines[max(0, len(l.lines)-maxMessageLines):], "\n") + "\n"
+			return strings.Clone(strings.ToValidUTF8(text[max(0, len(text)-maxMessageBytes):], ""))
+		}
+	}
+	return ""
+}
+
 // splitLines splits the strings at newlines. It returns its argument if there are none.
 func splitLines(output []string) []string {
 	if !slices.ContainsFunc(output, func(s string) bool { return strings.Contains(s, "\n") }) {
