@@ -156,7 +156,7 @@ func TestPreemptionDependsOnlyOnSeedAndPod(t *testing.T) {
 		assert.EqualValues(t, 7, c.Job("default", "a").Status.Failed)
 		return c.Elapsed()
 	}
-	assert.Equal(t, "GOLDEN", run(1).String())
+	assert.Equal(t, "8h18m48.393881816s", run(1).String())
 	assert.Equal(t, run(1), run(1, task("b")))
 	assert.NotEqual(t, run(1), run(2))
 }

@@ -54,7 +54,7 @@ func (w *podWorker) schedulePreemption() {
 		w.preemption = &preemption{worker: w, at: l.Elapsed() + min(w.lifetime(), math.MaxInt64-l.Elapsed())}
 	}
 	p := w.preemption
-	if p.scheduled {
+	if p.scheduled || w.view.of(w.pod).IsTerminal() {
 		return
 	}
 	for i := range w.containers {
