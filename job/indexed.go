@@ -92,7 +92,7 @@ func (s *planContext) readIndexes() {
 	for i, p := range s.pods {
 		s.indexes[i] = CompletionIndex(p)
 	}
-	s.activeIndexes = s.indexesOfPods((*pod.Pod).IsActive)
+	s.activeIndexes = s.activeIndexes.Union(s.indexesOfPods((*pod.Pod).IsActive))
 }
 
 // indexesOfPods are the indexes of some of the pods (upstream: getIndexes).

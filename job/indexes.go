@@ -30,8 +30,8 @@ func ParseIndexes(text string) (Indexes, error) { return parseIndexes(text, math
 
 // parseIndexes reads indexes that must be below completions.
 func parseIndexes(text string, completions int32) (Indexes, error) {
-	if text == "" {
-		return Indexes{}, nil
+	if x, ok := parsePlain(text, int(completions)); ok {
+		return x, nil
 	}
 	var x Indexes
 	previous := -1
@@ -47,6 +47,38 @@ func parseIndexes(text string, completions int32) (Indexes, error) {
 		previous = run.last
 	}
 	return x, nil
+}
+
+// parsePlain is the fast path of the parsers. It accepts only the empty string and valid lists of
+// increasing numbers below completions, without signs. Each sync of an Indexed Job parses a list
+// that can have thousands of ranges.
+func parsePlain(text string, completions int) (Indexes, bool) {
+	if text == "" {
+		return Indexes{}, true
+	}
+	runs := make([]indexRange, 0, strings.Count(text, ",")+1)
+	previous, separator := -1, byte(',')
+	for i := 0; ; i++ {
+		n, start := int64(0), i
+		for ; i < len(text) && text[i]-'0' <= 9; i++ {
+			n = 10*n + int64(text[i]-'0')
+		}
+		if i == start || i-start > 10 || n <= int64(previous) || n >= int64(completions) {
+			return Indexes{}, false
+		}
+		if len(runs) > 0 && (separator == '-' || int(n) == previous+1) {
+			runs[len(runs)-1].last = int(n)
+		} else {
+			runs = append(runs, indexRange{int(n), int(n)})
+		}
+		if i == len(text) {
+			return Indexes{runs}, true
+		}
+		if text[i] != ',' && (text[i] != '-' || separator == '-') {
+			return Indexes{}, false
+		}
+		previous, separator = int(n), text[i]
+	}
 }
 
 // parseIndexRange reads "3" or "3-5".
@@ -89,7 +121,10 @@ func nonIncreasing(previous, current int) error {
 // dropped, as after a Job was made smaller, and what cannot be read is left out
 // (upstream: parseIndexesFromString).
 func storedIndexes(text string, completions int) Indexes {
-	var x Indexes
+	x, ok := parsePlain(text, completions)
+	if ok {
+		return x
+	}
 	for part := range strings.SplitSeq(text, ",") {
 		first, last, isRange := strings.Cut(part, "-")
 		from, err := strconv.Atoi(first)
@@ -119,6 +154,40 @@ func (x *Indexes) append(run indexRange) {
 		return
 	}
 	x.runs[n-1].last = max(x.runs[n-1].last, run.last)
+}
+
+// search returns the position of the first run that ends at the index or later.
+func (x Indexes) search(index int) int {
+	i, _ := slices.BinarySearchFunc(x.runs, index, func(r indexRange, index int) int { return r.last - index })
+	return i
+}
+
+// insert adds an index that is not in the set, in place.
+func (x *Indexes) insert(index int) {
+	run, from := indexRange{index, index}, x.search(index)
+	to := from
+	if from > 0 && x.runs[from-1].last == index-1 {
+		from--
+		run.first = x.runs[from].first
+	}
+	if to < len(x.runs) && x.runs[to].first-1 == index {
+		run.last = x.runs[to].last
+		to++
+	}
+	x.runs = slices.Replace(x.runs, from, to, run)
+}
+
+// remove removes an index that is in the set, in place.
+func (x *Indexes) remove(index int) {
+	i := x.search(index)
+	run, rest := x.runs[i], make([]indexRange, 0, 2)
+	if run.first < index {
+		rest = append(rest, indexRange{run.first, index - 1})
+	}
+	if index < run.last {
+		rest = append(rest, indexRange{index + 1, run.last})
+	}
+	x.runs = slices.Replace(x.runs, i, i+1, rest...)
 }
 
 // indexesOf is the set of indexes that are listed in any order. The list is
@@ -168,8 +237,8 @@ func (x Indexes) Union(y Indexes) Indexes {
 
 // Contains reports whether the index is in the set.
 func (x Indexes) Contains(index int) bool {
-	i, found := slices.BinarySearchFunc(x.runs, index, func(r indexRange, index int) int { return r.last - index })
-	return found || i < len(x.runs) && x.runs[i].first <= index
+	i := x.search(index)
+	return i < len(x.runs) && x.runs[i].first <= index
 }
 
 // Count returns the number of indexes in the set.
@@ -232,7 +301,7 @@ func (x Indexes) Equal(y Indexes) bool { return slices.Equal(x.runs, y.runs) }
 // String formats the set as in a Job's status, such as "0,2-4". A range of
 // exactly two indexes is written with a comma, as in "0,1".
 func (x Indexes) String() string {
-	var text []byte
+	text := make([]byte, 0, 10*len(x.runs))
 	for _, r := range x.runs {
 		if len(text) > 0 {
 			text = append(text, ',')

@@ -18,8 +18,8 @@ type planContext struct {
 	restarts   int64      // of the containers of pods that have not ended
 	plan       Plan
 	// indexes are the completion indexes of pods, by position, activeIndexes those of
-	// the active ones, and completedBefore those that the status lists; only of an
-	// Indexed Job.
+	// the active ones (rest included), and completedBefore those that the status lists;
+	// only of an Indexed Job.
 	indexes                        []int
 	activeIndexes, completedBefore Indexes
 	// lastFailures are the Delayed pods of Findings.Finished, by their index.

@@ -246,17 +246,27 @@ func (w *world) carryOut(t *rapid.T) bool {
 // only their numbers is the same.
 func checkCounted(t *rapid.T, c job.Controller, o job.Observation, want job.Plan) {
 	var rest job.PodCounts
+	var summary job.PodSummary
+	for _, p := range o.Pods {
+		summary.Add(p)
+	}
 	some := rapid.IntRange(1, 3).Draw(t, "every so many active pods are listed")
 	o.Pods = slices.DeleteFunc(slices.Clone(o.Pods), func(p *pod.Pod) bool {
 		counted := p.IsActive() && (some == 1 || int(rest.Active)%some > 0)
 		if counted {
 			rest.Count(p, 1)
+		} else {
+			summary.Remove(p)
 		}
 		return counted
 	})
 	got, ok := c.PlanCounted(o, rest)
 	if ok && cmp.Diff(want, got) != "" {
 		t.Fatalf("with %+v of the pods counted only there is another plan:\n%s", rest, cmp.Diff(want, got))
+	}
+	got, ok = c.PlanSummarized(o, &summary)
+	if ok && cmp.Diff(want, got) != "" {
+		t.Fatalf("the summary %+v gives another plan:\n%s", summary, cmp.Diff(want, got))
 	}
 }
 

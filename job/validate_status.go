@@ -257,7 +257,7 @@ func unreadable(name, indexes string, completions int32) string {
 // overlappingIndexes is why an index may not be both completed and failed: the
 // first that is. Runs that cannot be read are left out; there is an error about them.
 func overlappingIndexes(j *Job) string {
-	if j.Spec.Completions == nil || j.Status.FailedIndexes == nil {
+	if j.Spec.Completions == nil || field.ValueOr(j.Status.FailedIndexes, "") == "" {
 		return ""
 	}
 	completed := readableRanges(j.Status.CompletedIndexes, *j.Spec.Completions)
