@@ -14,10 +14,11 @@ import (
 type follower struct {
 	opts     *Options
 	owner    *store.CronJob
+	position int // among the followers, to order slots of the same time
 	schedule cronjob.Schedule
 	end      time.Time
 	yield    func(Slot) bool
-	stopped  bool // yield has returned false, or Follow has returned
+	stopped  bool // yield has returned false
 	final    bool // the run has ended, so the remaining slots are yielded as they are
 
 	// ahead iterates over the schedule in step with virtual time. upcoming is its next slot, or nil
@@ -41,7 +42,8 @@ type follower struct {
 	// deleted lists the slots whose unfinished Jobs were deleted at the time deletedAt.
 	deleted   []*jobSlot
 	deletedAt time.Duration
-	cleanups  []func()
+
+	stopAhead, stopBehind func()
 }
 
 // A jobSlot is a slot that has a Job.
@@ -66,19 +68,16 @@ func newFollower(opts *Options, r *store.CronJob, end time.Time, yield func(Slot
 		s.Namespace, s.CronJob = cj.Namespace, cj.Name
 		return yield(s)
 	}
-	var stopAhead, stopBehind func()
-	f.ahead, stopAhead = iter.Pull(planned)
-	f.behind, stopBehind = iter.Pull(planned)
-	f.cleanups = []func(){stopAhead, stopBehind, f.watch()}
+	f.ahead, f.stopAhead = iter.Pull(planned)
+	f.behind, f.stopBehind = iter.Pull(planned)
+	f.outcomes.standing = opts.Controller.Standing(r.Key())
 	f.fetchUpcoming()
 	return f, nil
 }
 
 func (f *follower) close() {
-	f.stopped = true
-	for _, cleanup := range f.cleanups {
-		cleanup()
-	}
+	f.stopAhead()
+	f.stopBehind()
 }
 
 // fetchUpcoming finds the next slot of the schedule, before time advances to it.

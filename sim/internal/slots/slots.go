@@ -6,6 +6,8 @@
 package slots
 
 import (
+	"cmp"
+	"container/heap"
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
@@ -71,31 +73,40 @@ type Options struct {
 // become known. The slots of each CronJob are in order. The run stops if yield returns false.
 func Follow(opts Options, cronJobs []*store.CronJob, d time.Duration, yield func(Slot) bool) error {
 	end := opts.Loop.Now().Add(d)
-	var followers []*follower
-	for _, r := range cronJobs {
+	var list []*follower
+	var waiting queue
+	byUID := followers{}
+	for i, r := range cronJobs {
 		f, err := newFollower(&opts, r, end, yield)
 		if err != nil {
 			return err
 		}
 		defer f.close()
-		followers = append(followers, f)
+		list, byUID[r.UID()], f.position = append(list, f), f, i
+		if f.upcoming != nil {
+			heap.Push(&waiting, f)
+		}
 	}
-	for f := earliest(followers); f != nil; f = earliest(followers) {
+	defer byUID.watch(&opts)()
+	for len(waiting) > 0 {
+		f := heap.Pop(&waiting).(*follower)
 		if f.flush(); f.stopped {
 			return nil
 		}
 		if err := opts.runUntil(f.upcoming.Time); err != nil {
 			return err
 		}
-		f.advance()
+		if f.advance(); f.upcoming != nil {
+			heap.Push(&waiting, f)
+		}
 	}
-	if flushAll(followers, false) {
+	if flushAll(list, false) {
 		return nil
 	}
 	if err := opts.runUntil(end); err != nil {
 		return err
 	}
-	flushAll(followers, true)
+	flushAll(list, true)
 	return nil
 }
 
@@ -111,14 +122,21 @@ func flushAll(list []*follower, final bool) (stopped bool) {
 	return false
 }
 
-// earliest returns the follower with the earliest upcoming slot, or nil if no slot is left.
-func earliest(list []*follower) (first *follower) {
-	for _, f := range list {
-		if f.upcoming != nil && (first == nil || f.upcoming.Time.Before(first.upcoming.Time)) {
-			first = f
-		}
-	}
-	return first
+// A queue is a heap of followers, ordered by their upcoming slots.
+type queue []*follower
+
+func (q queue) Len() int      { return len(q) }
+func (q queue) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
+func (q *queue) Push(f any)   { *q = append(*q, f.(*follower)) }
+
+func (q queue) Less(i, j int) bool {
+	return cmp.Or(q[i].upcoming.Time.Compare(q[j].upcoming.Time), q[i].position-q[j].position) < 0
+}
+
+func (q *queue) Pop() any {
+	last := (*q)[len(*q)-1]
+	*q = (*q)[:len(*q)-1]
+	return last
 }
 
 // runUntil runs the cluster until t, if t is in the future.

@@ -4,31 +4,58 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// watch subscribes to the objects and the controller. It returns the function that stops observing
-// the controller. Jobs that are already running count as overlaps, but their slots are not yielded.
-func (f *follower) watch() (cancel func()) {
-	objects, controller := f.opts.Objects, f.opts.Controller
-	for r := range objects.Jobs.All(f.owner.Namespace()) {
-		if j := r.Get(); f.owns(j) && !j.Status.Finished() && j.DeletionTimestamp == nil {
+// followers maps the UID of each followed CronJob to its follower.
+type followers map[jobsim.UID]*follower
+
+// watch passes each change of the objects and each sync of the controller to the follower that it
+// concerns, until cancel is called. Jobs that are already running count as overlaps, but their
+// slots are not yielded.
+func (all followers) watch(opts *Options) (cancel func()) {
+	for r := range opts.Objects.Jobs.All("") {
+		j := r.Get()
+		if f := all.of(j); f != nil && j.Namespace == f.owner.Namespace() && !j.Status.Finished() && j.DeletionTimestamp == nil {
 			if _, ok := cronjob.SlotOf(j.ObjectMeta); ok {
 				f.running[j.UID] = &jobSlot{}
 			}
 		}
 	}
-	f.outcomes.standing = controller.Standing(f.owner.Key())
-	objects.Jobs.Subscribe(f.jobChanged)
-	objects.CronJobs.Subscribe(f.cronJobChanged)
-	return controller.Observe(f.synced, func() { f.outcomes.controllerStopped(f.opts.Loop.Now()) })
+	opts.Objects.Jobs.Subscribe(func(c store.Change[job.Job]) {
+		if f := all.of(c.Row.Get()); f != nil {
+			f.jobChanged(c)
+		}
+	})
+	opts.Objects.CronJobs.Subscribe(func(c store.Change[cronjob.CronJob]) {
+		if f := all[c.Row.UID()]; f != nil {
+			f.cronJobChanged(c)
+		}
+	})
+	stop := opts.Controller.Observe(func(r *store.CronJob, d cronjob.SlotDecision, standing cronjob.SlotOutcome) {
+		if f := all[r.UID()]; f != nil {
+			f.synced(r, d, standing)
+		}
+	}, func() {
+		for _, f := range all {
+			f.outcomes.controllerStopped(opts.Loop.Now())
+		}
+	})
+	return func() {
+		stop()
+		clear(all) // subscriptions cannot be canceled
+	}
 }
 
-func (f *follower) owns(j *job.Job) bool {
-	ref := j.ControllerOf()
-	return ref != nil && ref.UID == f.owner.UID()
+// of returns the follower of the Job's CronJob, or nil if there is none.
+func (all followers) of(j *job.Job) *follower {
+	if ref := j.ControllerOf(); ref != nil {
+		return all[ref.UID]
+	}
+	return nil
 }
 
 func (f *follower) synced(r *store.CronJob, d cronjob.SlotDecision, standing cronjob.SlotOutcome) {
@@ -39,7 +66,7 @@ func (f *follower) synced(r *store.CronJob, d cronjob.SlotDecision, standing cro
 
 // cronJobChanged handles the deletion of the CronJob and edits of its schedule.
 func (f *follower) cronJobChanged(c store.Change[cronjob.CronJob]) {
-	if f.stopped || c.Row != f.owner {
+	if c.Row != f.owner {
 		return
 	}
 	now := f.opts.Loop.Now()
@@ -58,9 +85,6 @@ func (f *follower) cronJobChanged(c store.Change[cronjob.CronJob]) {
 // jobChanged records when the CronJob's Jobs start and end.
 func (f *follower) jobChanged(c store.Change[job.Job]) {
 	j := c.Row.Get()
-	if f.stopped || !f.owns(j) {
-		return
-	}
 	switch s := f.running[j.UID]; {
 	case c.Type == store.Added:
 		f.jobCreated(j)
