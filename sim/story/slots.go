@@ -43,7 +43,7 @@ func (s *Session) slots(c *call) (string, error) {
 		}
 		return s.pass(lasting(0), false)
 	}
-	s.events = len(s.cluster.Events(""))
+	s.events = s.eventCount()
 	return b.String(), nil
 }
 

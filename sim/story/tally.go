@@ -13,6 +13,8 @@ type tally struct {
 	unfinished map[jobsim.UID]bool
 	// jobs has the pods that each Job ever had; those of CronJobs as long as there is the Job.
 	jobs map[jobsim.UID]*podCount
+	// events is the number of events that the cluster has stored, including expired ones.
+	events int
 }
 
 // podCount is how many pods a Job ever created, and how often containers of those were
@@ -22,7 +24,20 @@ type podCount struct{ pods, restarts int }
 func newTally(c *sim.Cluster) *tally {
 	t := &tally{unfinished: map[jobsim.UID]bool{}, jobs: map[jobsim.UID]*podCount{}}
 	c.Watch(t.count)
+	c.WatchEvents(func(e sim.WatchEvent) {
+		if e.Type == sim.Added {
+			t.events++
+		}
+	})
 	return t
+}
+
+// eventCount returns the number of events that the cluster has now.
+func (s *Session) eventCount() int {
+	if s.setting.EventTTL > 0 {
+		return len(s.cluster.Events(""))
+	}
+	return s.tally.events
 }
 
 func (t *tally) count(e sim.WatchEvent) {

@@ -3,10 +3,12 @@ package story
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -348,7 +350,7 @@ func (s *Session) plan(c *call) (string, error) {
 	s.later++
 	s.cluster.At(at, func(*sim.Cluster) error {
 		s.later--
-		d := done{events: len(s.cluster.Events(""))}
+		d := done{events: s.eventCount()}
 		if s.printing != nil {
 			d.printed = s.printing.Len()
 		}
@@ -398,15 +400,18 @@ func (s *Session) print(act func(*strings.Builder) error, filters []filter) (tex
 // refused that were.
 func (s *Session) happened(withEvents bool) (text string, refused error) {
 	var b strings.Builder
-	events, planned := s.cluster.Events(""), s.planned
-	for i := min(s.events, len(events)); i <= len(events); i++ {
-		for len(planned) > 0 && (planned[0].events <= i || i == len(events)) {
+	planned := s.planned
+	writePlanned := func(events int) { // the commands that ran before more events existed
+		for ; len(planned) > 0 && planned[0].events <= events; planned = planned[1:] {
 			b.WriteString(planned[0].text)
 			refused = planned[0].reported(refused)
-			planned = planned[1:]
 		}
-		if withEvents && i < len(events) {
-			e := &events[i]
+	}
+	if withEvents {
+		n := 0
+		isNew := func(*jobsim.Event) bool { n++; return n > s.events }
+		for e := range s.cluster.EventsWhere("", isNew) {
+			writePlanned(n - 1)
 			fmt.Fprintf(&b, "%s: %s %s/%s: %s", e.FirstTimestamp.Sub(s.cluster.Start()), e.Reason,
 				strings.ToLower(e.InvolvedObject.Kind), e.InvolvedObject.Name, e.Message)
 			if e.Count > 1 {
@@ -415,6 +420,7 @@ func (s *Session) happened(withEvents bool) (text string, refused error) {
 			b.WriteByte('\n')
 		}
 	}
-	s.events, s.planned = len(events), nil
+	writePlanned(math.MaxInt)
+	s.events, s.planned = s.eventCount(), nil
 	return b.String(), refused
 }
