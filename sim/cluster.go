@@ -16,6 +16,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/nodelifecycle"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/podgc"
+	"github.com/jobsim/jobsim/sim/internal/policies"
 	"github.com/jobsim/jobsim/sim/internal/priority"
 	"github.com/jobsim/jobsim/sim/internal/quota"
 	"github.com/jobsim/jobsim/sim/internal/results"
@@ -63,6 +64,7 @@ type Cluster struct {
 	nodes             *nodes.Registry
 	classes           priority.Classes
 	quotas            *quota.Controller
+	policies          policies.Registry
 	jobController     *jobcontroller.Controller
 	cronJobController *cronjobcontroller.Controller
 	scheduler         *scheduler.Scheduler

@@ -12,6 +12,7 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/internal/nils"
+	"github.com/jobsim/jobsim/sim/policy"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -47,12 +48,18 @@ type Config struct {
 	PriorityClasses []PriorityClass
 	// Quotas limit how many pods a namespace may have.
 	Quotas []PodQuota
+	// Policies are the ResourceQuotas, LimitRanges, PriorityClasses and PodDisruptionBudgets that
+	// exist from the start. They apply in addition to PriorityClasses and Quotas. [Cluster.Create],
+	// [Cluster.Update] and [Cluster.Delete] change them later.
+	Policies []policy.Object
 	// Missing lists the objects that pods refer to and that do not exist. Every other object is
 	// assumed to exist. See also [Cluster.SetMissing].
 	Missing []Reference
 
 	// PreemptEvery is the mean time for which a pod runs before it is preempted, as on a spot node.
-	// The actual times depend on Seed. Zero means that no pod is preempted.
+	// The time counts from the start of the pod's first container, is exponentially distributed,
+	// and depends on Seed. The pod ends as in [Cluster.ShutdownNode] with a grace period of 30s, but
+	// its node stays usable. Zero means that no pod is preempted.
 	PreemptEvery time.Duration
 
 	// Steps are changes to make to the cluster at given times. They are scheduled in order, as if

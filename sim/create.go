@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -12,9 +14,16 @@ const DefaultNamespace = "default"
 // validates the objects as the API server does. If any object is rejected, none is created. The
 // error is a *jobsim.InvalidError, an *[APIError], or several of these joined.
 //
+// Objects of package [github.com/jobsim/jobsim/sim/policy] are created first, so they apply to the
+// other objects of the same call.
+//
 // Create does not modify or retain its arguments. To get the stored objects, use
 // [Cluster.CreateAll] or the generic function [Create].
 func (c *Cluster) Create(objects ...jobsim.Object) error {
+	if slices.ContainsFunc(objects, isPolicy) {
+		_, err := c.createWithPolicies(objects, false)
+		return err
+	}
 	_, err := c.create(objects)
 	return err
 }
@@ -22,6 +31,9 @@ func (c *Cluster) Create(objects ...jobsim.Object) error {
 // CreateAll is like [Cluster.Create], but also returns the stored objects, in the same order. They
 // include defaults and any names generated from generateName.
 func (c *Cluster) CreateAll(objects ...jobsim.Object) ([]jobsim.Object, error) {
+	if slices.ContainsFunc(objects, isPolicy) {
+		return c.createWithPolicies(objects, false)
+	}
 	rows, err := c.create(objects)
 	if err != nil {
 		return nil, err
@@ -62,6 +74,9 @@ func (c *Cluster) Check(objects ...jobsim.Object) error {
 func (c *Cluster) DryRunCreate(objects ...jobsim.Object) ([]jobsim.Object, error) {
 	if c.isZero() {
 		return nil, errZeroCluster
+	}
+	if slices.ContainsFunc(objects, isPolicy) {
+		return c.createWithPolicies(objects, true)
 	}
 	return c.api.DryRunCreate(objects)
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/policy"
 )
 
 // DeleteJob deletes a Job with the given propagation policy. An empty policy means the API's
@@ -34,6 +35,9 @@ func (c *Cluster) DeletePod(namespace, name string, gracePeriodSeconds *int64) e
 func (c *Cluster) Delete(kind, namespace, name string, o jobsim.DeleteOptions) error {
 	if c.isZero() {
 		return errZeroCluster
+	}
+	if policy.New(kind) != nil {
+		return c.change(func() error { return c.policies.Delete(kind, namespace, name) })
 	}
 	return c.api.User().DeleteByName(kind, store.Key{Namespace: namespace, Name: name}, "", o)
 }

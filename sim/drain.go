@@ -2,38 +2,113 @@ package sim
 
 import (
 	"slices"
+	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/errlist"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/policies"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// EvictByAPI evicts a pod through the Eviction API, as kubectl drain does. The pod gets the
-// DisruptionTarget condition and is deleted with its own grace period (upstream:
-// addConditionAndDeletePod). PodDisruptionBudgets are not simulated, so they never block the
-// eviction. For node-pressure eviction, see [Cluster.EvictPod].
+// EvictByAPI is [Cluster.Evict] with the pod's own grace period.
 func (c *Cluster) EvictByAPI(namespace, name string) error {
+	return c.Evict(namespace, name, jobsim.DeleteOptions{})
+}
+
+// Evict evicts a pod through the Eviction API, as kubectl drain does. The pod gets the
+// DisruptionTarget condition and is deleted (upstream: addConditionAndDeletePod). For node-pressure
+// eviction, see [Cluster.EvictPod].
+//
+// If a PodDisruptionBudget refuses the eviction, Evict returns an *[APIError] with the reason
+// TooManyRequests. If several budgets select the pod, the reason is InternalError.
+func (c *Cluster) Evict(namespace, name string, o jobsim.DeleteOptions) error {
+	if err := c.CheckEviction(namespace, name); err != nil {
+		if r := c.orZero().store.Pods.Find(namespace, name); r != nil {
+			c.results.EvictionRefused(r, err)
+		}
+		return err
+	}
 	err := c.SetPodCondition(namespace, name, pod.Condition{
 		Type: pod.DisruptionTarget, Status: jobsim.ConditionTrue, Reason: "EvictionByEvictionAPI", Message: "Eviction API: evicting",
 	})
 	if err != nil {
 		return err
 	}
-	return c.DeletePod(namespace, name, nil)
+	return c.Delete(pod.Kind, namespace, name, o)
+}
+
+// CheckEviction returns the error with which [Cluster.Evict] would refuse to evict a pod.
+func (c *Cluster) CheckEviction(namespace, name string) error {
+	if c.isZero() {
+		return errZeroCluster
+	}
+	r := c.store.Pods.Find(namespace, name)
+	if r == nil {
+		return apiserver.NotFound("pods", name)
+	}
+	return c.policies.CheckEviction(r.Get(), &c.store.Pods)
 }
 
 // DrainNode cordons a node and evicts all its pods, as kubectl drain --force does. That includes
 // terminated pods and pods without a controller.
+//
+// If a PodDisruptionBudget refuses an eviction, DrainNode does not fail. As kubectl does, the
+// cluster tries again every five seconds, until the pod is gone or the node is uncordoned.
 func (c *Cluster) DrainNode(name string) error {
 	if err := c.Cordon(name); err != nil {
 		return err
 	}
-	c.results.Draining = true
-	defer func() { c.results.Draining = false }()
 	var errs errlist.List
 	for _, r := range slices.Collect(store.PodsOn(&c.store.Pods, name)) {
-		errs.Add(c.EvictByAPI(r.Namespace(), r.Name()))
+		errs.Add((&drainedPod{c, r, name}).evict())
 	}
 	return errs.Err()
+}
+
+// evictionRetry is how long kubectl drain waits after a refused eviction.
+const evictionRetry = 5 * time.Second
+
+// A drainedPod is a task that evicts a pod for a drain.
+type drainedPod struct {
+	cluster *Cluster
+	pod     *store.Pod
+	node    string
+}
+
+func (d *drainedPod) evict() error {
+	c := d.cluster
+	c.results.Draining = true
+	defer func() { c.results.Draining = false }()
+	err := c.EvictByAPI(d.pod.Namespace(), d.pod.Name())
+	if apiserver.HasReason(err, policies.ReasonTooManyRequests) {
+		c.loop.After(evictionRetry, d, 0)
+		return nil
+	}
+	return err
+}
+
+func (d *drainedPod) isOver() bool {
+	n := d.cluster.nodes.Find(d.node)
+	return d.pod.Removed() || n == nil || !n.Unschedulable
+}
+
+// Fire tries the eviction again.
+func (d *drainedPod) Fire(uint32) {
+	if !d.isOver() {
+		_ = d.evict() // kubectl gives up on a pod after any other error
+	}
+}
+
+// Prospect implements loop.Predictable.
+func (d *drainedPod) Prospect(*loop.Entry) loop.Prospect {
+	if d.isOver() {
+		return loop.NoEffect
+	}
+	if d.cluster.CheckEviction(d.pod.Namespace(), d.pod.Name()) != nil {
+		return loop.Repeat
+	}
+	return loop.Unknown
 }

@@ -36,6 +36,8 @@ type Fault struct {
 	// Down is how long the controller stays down after a [Crash] or [LateCrash]. Zero means 15s,
 	// the time that a new leader waits for the old lease to expire (--leader-elect-lease-duration).
 	Down time.Duration
+	// Message says why a [Forbidden] call is denied. It is optional.
+	Message string
 }
 
 // Failure is the way in which a [Fault] makes an API call fail.
@@ -58,11 +60,14 @@ const (
 	// LateCrash is like Crash, but the call takes effect and the controller crashes before it gets
 	// the response.
 	LateCrash Failure = "lateCrash"
+	// Forbidden means that the API server denies the call with status 403, as it does for an
+	// admission webhook or a policy. See [Fault.Message].
+	Forbidden Failure = "forbidden"
 )
 
 // AllFailures returns every [Failure] constant, in declaration order.
 func AllFailures() []Failure {
-	return []Failure{ConnectionRefused, Conflict, Timeout, LateTimeout, Crash, LateCrash}
+	return []Failure{ConnectionRefused, Conflict, Timeout, LateTimeout, Crash, LateCrash, Forbidden}
 }
 
 // faults converts Config.Faults for the API server.
@@ -71,6 +76,7 @@ func (cfg *Config) faults() (list []apiserver.Fault) {
 		list = append(list, apiserver.Fault{
 			Component: string(f.Component), Verb: apiserver.Verb(f.Verb), Kind: f.Kind, From: f.From, Until: f.Until,
 			First: f.First, Last: f.Last, Chance: f.Chance, Lasting: f.Lasting, Failure: apiserver.Failure(f.Failure), Down: f.Down,
+			Message: f.Message,
 		})
 	}
 	return list
@@ -93,6 +99,7 @@ func (cfg Config) validateFaults() error {
 		check("Lasting", f.Lasting < 0, f.Lasting, notNegative)
 		check("Down", f.Down < 0, f.Down, notNegative)
 		check("Failure", f.Failure != "" && !slices.Contains(AllFailures(), f.Failure), f.Failure, fmt.Sprintf("supported values: %v", AllFailures()))
+		check("Message", f.Message != "" && f.Failure != Forbidden, f.Message, "only the failure forbidden has a message")
 		crashes := f.Failure == Crash || f.Failure == LateCrash
 		check("Component", crashes && !slices.Contains(crashing, f.Component), f.Component, fmt.Sprintf("for a crash it must be one of %v", crashing))
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/nodelifecycle"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/podgc"
+	"github.com/jobsim/jobsim/sim/internal/policies"
 	"github.com/jobsim/jobsim/sim/internal/quota"
 	"github.com/jobsim/jobsim/sim/internal/results"
 	"github.com/jobsim/jobsim/sim/internal/scheduler"
@@ -105,11 +106,11 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 		RecordRuns: cfg.RecordRuns, Why: c.whyJobController, Deletion: c.deletionInProgress,
 	})
 
+	c.quotas = quota.New(quota.Options{Loop: &c.loop, Objects: objects})
+	c.policies = policies.Registry{Loop: &c.loop, Quotas: c.quotas, Classes: &c.classes}
+	c.api.AddAdmission(c.policies.SetDefaults)
 	c.startMissing()
-	c.quotas = quota.New(quota.Options{Loop: &c.loop, Pods: objects.Pods})
-	if len(c.classes) > 0 {
-		c.api.AddAdmission(c.classes.Admit)
-	}
+	c.api.AddAdmission(c.policies.Admit)
 	c.api.AddAdmission(c.quotas.Admit)
 
 	c.startWorkloadControllers(imports)
@@ -118,6 +119,10 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 
 	for _, q := range cfg.Quotas {
 		c.quotas.Set(cmp.Or(q.Namespace, DefaultNamespace), q.Name, q.Pods)
+	}
+	if err := c.startPolicies(); err != nil {
+		*c = Cluster{}
+		return err
 	}
 	c.scheduleSteps()
 	return nil
@@ -130,8 +135,7 @@ func (c *Cluster) startWorkloadControllers(imports *store.Imports) {
 	c.jobController = jobcontroller.New(jobcontroller.Options{
 		Loop: &c.loop, Budget: &c.budget, View: c.view(ComponentJobController), Imports: imports, Client: client, Events: source,
 		Rules: c.jobReconciler(), Settings: cfg.Controller, SkipConsistencyCheck: cfg.inconsistent,
-		RejectionLasts: func(namespace string) bool { return !c.api.Unreliable() && c.quotas.IsFull(namespace) },
-		OnRejected:     c.results.PodRejected,
+		OnRejected: c.results.PodRejected,
 	})
 
 	client, source = c.connect(ComponentCronJobController, events.Plain)
@@ -157,6 +161,7 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering) {
 		Loop: &c.loop, Guard: &c.guard, Budget: &c.budget, Pods: pods, Numbering: numbering, Nodes: c.nodes, Client: client, Events: source,
 		Workload: c.workload, Rules: cfg.Kubelet, Cadence: cfg.KubeletCadence, Seed: cfg.Seed, Latency: c.startLatency, Pool: c.pool,
 		Missing: &c.missing, PreemptEvery: cfg.PreemptEvery,
+		OnMount: c.results.Mounted,
 		OnStart: c.totals.ContainerStarted,
 		OnExit: func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool) {
 			if wasRunning {

@@ -50,6 +50,13 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Cluster.PodWhy":      (*sim.Cluster).PodWhy,
 			"Cluster.SetNode":     (*sim.Cluster).SetNode,
 
+			"Cluster.ShutdownNode":             (*sim.Cluster).ShutdownNode,
+			"Cluster.EvictPodOverLimit":        (*sim.Cluster).EvictPodOverLimit,
+			"Cluster.SetMissing":               (*sim.Cluster).SetMissing,
+			"Cluster.Evict":                    (*sim.Cluster).Evict,
+			"Cluster.CheckEviction":            (*sim.Cluster).CheckEviction,
+			"ParseReference":                   sim.ParseReference,
+			"Reference.String":                 sim.Reference.String,
 			"AllFailures":                      sim.AllFailures,
 			"APIError.Error":                   (*sim.APIError).Error,
 			"APIError.Is":                      (*sim.APIError).Is,

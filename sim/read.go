@@ -15,6 +15,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/store"
 	"github.com/jobsim/jobsim/sim/internal/ttl"
+	"github.com/jobsim/jobsim/sim/policy"
 )
 
 // Job returns a copy of the named Job, or nil if it does not exist.
@@ -125,8 +126,9 @@ func (c *Cluster) ExpiredJobs(namespace string) []*job.Job {
 }
 
 // Objects returns copies of the objects of the given kind, such as "Job", in creation order. An
-// empty namespace means all namespaces. The kind may also be "Event" or "Node"; for nodes, the
-// namespace is ignored. Objects returns nil for a kind that is not simulated.
+// empty namespace means all namespaces. The kind may also be "Event", "Node" or a kind of package
+// [policy]. For nodes and priority classes, the namespace is ignored.
+// Objects returns nil for a kind that is not simulated.
 func (c *Cluster) Objects(kind, namespace string) []jobsim.Object {
 	return slices.Collect(c.EachObject(kind, namespace))
 }
@@ -147,7 +149,13 @@ func (c *Cluster) EachObject(kind, namespace string) iter.Seq[jobsim.Object] {
 					return
 				}
 			}
-		case t != nil:
+		case t == nil:
+			for _, o := range c.policies.List(kind, namespace) {
+				if !yield(o) {
+					return
+				}
+			}
+		default:
 			for _, r := range t.List(namespace) {
 				if !r.Removed() && !yield(r.CopyObject()) {
 					return
@@ -167,6 +175,10 @@ func (c *Cluster) Object(kind, namespace, name string) jobsim.Object {
 		if r := t.FindAny(namespace, name); r != nil {
 			return r.CopyObject()
 		}
+	}
+	if policy.New(kind) != nil {
+		o, _ := c.policies.Get(kind, namespace, name)
+		return o
 	}
 	if kind == nodes.Kind {
 		if n := c.nodes.Find(name); n != nil {

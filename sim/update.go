@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/policy"
 )
 
 var errNilEdit = errors.New("sim: Update: the function is nil")
@@ -46,6 +47,9 @@ func (c *Cluster) Update(kind, namespace, name string, edit func(jobsim.Object))
 		return errNilEdit
 	case c.isZero():
 		return errZeroCluster
+	case policy.New(kind) != nil:
+		_, err := c.updatePolicy(kind, namespace, name, edit, false)
+		return err
 	}
 	return c.api.Update(kind, store.Key{Namespace: namespace, Name: name}, edit)
 }
@@ -57,6 +61,8 @@ func (c *Cluster) DryRunUpdate(kind, namespace, name string, edit func(jobsim.Ob
 		return nil, errNilEdit
 	case c.isZero():
 		return nil, errZeroCluster
+	case policy.New(kind) != nil:
+		return c.updatePolicy(kind, namespace, name, edit, true)
 	}
 	return c.api.DryRunUpdate(kind, store.Key{Namespace: namespace, Name: name}, edit)
 }

@@ -172,7 +172,7 @@ func (s *simulation) printLogs() error {
 // manifests reads what -f of a command of kubectl names. There are warnings where objects are made
 // of it.
 func (s *simulation) manifests(name string, recursive bool) ([]jobsim.Object, error) {
-	in, err := load.Loader{Recursive: recursive}.Files(name)
+	in, err := load.Loader{Recursive: recursive, AllowOnlyPolicies: true}.Files(name)
 	if err != nil {
 		return nil, err
 	}
@@ -181,7 +181,7 @@ func (s *simulation) manifests(name string, recursive bool) ([]jobsim.Object, er
 			s.env.warn(line)
 		}
 	}
-	return in.Objects, nil
+	return in.All(), nil
 }
 
 // askShown asks kubectl, and shows the question with the answer.

@@ -179,6 +179,9 @@ func (s *session) deleteObject(o jobsim.Object, d *deletion) error {
 	if d.nameOnly {
 		return say(s.out, "%s/%s", r.singular(), m.Name)
 	}
+	if r.inNoNamespace {
+		return say(s.out, "%s %q %s%s", r.singular(), m.Name, d.word(), afterwards[s.dry])
+	}
 	return say(s.out, "%s %q %s from %s namespace%s", r.singular(), m.Name, d.word(), m.Namespace, afterwards[s.dry])
 }
 

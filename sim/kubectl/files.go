@@ -47,7 +47,9 @@ func (s *session) manifests() ([]manifest, error) {
 		for _, o := range objects {
 			m := o.GetObjectMeta()
 			m.Namespace = cmp.Or(m.Namespace, s.namespace)
-			if s.changed("namespace") && m.Namespace != s.namespace {
+			if s.kinds.of(o).inNoNamespace {
+				m.Namespace = ""
+			} else if s.changed("namespace") && m.Namespace != s.namespace {
 				return nil, errorf("the namespace from the provided object %q does not match the namespace %q. You must pass '--namespace=%s' to perform this operation.", m.Namespace, s.namespace, m.Namespace)
 			}
 			list = append(list, manifest{o, from})

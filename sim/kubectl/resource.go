@@ -165,7 +165,7 @@ func (r *resource) refuses(verb string) error {
 
 // named returns the row that a word of the command line means.
 func (k kinds) named(word string) (*resource, error) {
-	for _, r := range k {
+	for _, r := range slices.Concat(k, policyKinds) {
 		if r.isNamed(strings.ToLower(word)) {
 			return r, nil
 		}
@@ -189,6 +189,9 @@ func (k kinds) of(o jobsim.Object) *resource {
 		if r.is != nil && r.is(o) || r.is == nil && r.kind == m.Kind {
 			return r
 		}
+	}
+	if i := slices.IndexFunc(policyKinds, func(r *resource) bool { return r.kind == m.Kind }); i >= 0 {
+		return policyKinds[i]
 	}
 	return &resource{kind: m.Kind, apiVersion: m.APIVersion, plural: strings.ToLower(m.Kind) + "s"}
 }

@@ -18,6 +18,7 @@
 package load
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -33,6 +34,7 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/manifest"
+	"github.com/jobsim/jobsim/sim/policy"
 	"github.com/jobsim/jobsim/sim/setup"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -46,6 +48,9 @@ type Input struct {
 	// Origins is parallel to Objects: Origins[i] says where Objects[i] came
 	// from.
 	Origins []manifest.Origin
+	// Policies holds the ResourceQuotas, LimitRanges, PriorityClasses and
+	// PodDisruptionBudgets. [Input.Config] puts them in force.
+	Policies []policy.Object
 	// Workload holds the rules of all Workload documents in the order in which
 	// they were read. It is nil if there was no Workload document.
 	Workload *workload.Script
@@ -89,6 +94,8 @@ type Loader struct {
 	// [manifest.Reader.KeepExports]. If Independent is true, the input may also contain more than
 	// one Cluster document, and [Input.Setup] holds the last one.
 	Independent, KeepExports bool
+	// AllowOnlyPolicies accepts input that has [Input.Policies] but nothing to run.
+	AllowOnlyPolicies bool
 }
 
 // Files reads the named manifest files and directories. The name "-" means
@@ -107,7 +114,7 @@ type Loader struct {
 func Files(names ...string) (*Input, error) { return Loader{}.Files(names...) }
 
 // Config returns a copy of cfg in which each zero-valued field is filled in from the Workload and
-// Cluster documents that were read.
+// Cluster documents that were read. The input's policies come before those of cfg.
 func (in *Input) Config(cfg sim.Config) sim.Config {
 	if in == nil {
 		return cfg
@@ -115,7 +122,19 @@ func (in *Input) Config(cfg sim.Config) sim.Config {
 	if cfg.Workload == nil && in.Workload != nil {
 		cfg.Workload = in.Workload
 	}
+	cfg.Policies = slices.Concat(in.Policies, cfg.Policies)
 	return in.Setup.Config(cfg)
+}
+
+// All returns the policies followed by the objects, for creating them in an existing cluster.
+func (in *Input) All() (all []jobsim.Object) {
+	if in == nil {
+		return nil
+	}
+	for _, o := range in.Policies {
+		all = append(all, o)
+	}
+	return append(all, in.Objects...)
 }
 
 // Cluster creates a cluster that contains the input's objects and has not run
@@ -159,7 +178,7 @@ func (l Loader) Files(names ...string) (*Input, error) {
 			errs = append(errs, err)
 		} else {
 			in.Objects, in.Origins, in.Warnings, in.Notes = result.Objects, result.Origins, result.Warnings, result.Notes
-			skipped = append(skipped, result.Skipped...)
+			in.Policies, skipped = result.Policies, append(skipped, result.Skipped...)
 		}
 	}
 	scripts := l.readAll(found.workloads, &errs)
@@ -179,11 +198,12 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		return nil, err
 	}
 	if l.Namespace != "" {
-		for _, o := range in.Objects {
-			o.GetObjectMeta().Namespace = l.Namespace
+		for _, o := range in.All() {
+			m := o.GetObjectMeta()
+			m.Namespace = cmp.Or(m.Namespace, l.Namespace)
 		}
 	}
-	if len(in.Objects) == 0 {
+	if len(in.Objects) == 0 && (len(in.Policies) == 0 || !l.AllowOnlyPolicies) {
 		text := strings.Join(names, ", ") + ": no Jobs, CronJobs or Pods to run" + found.recursionHint()
 		if len(skipped) > 0 {
 			text += "; " + describeSkipped(skipped)

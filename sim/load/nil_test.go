@@ -11,6 +11,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
 			"Files":         load.Files,
+			"Input.All":     (*load.Input).All,
 			"Input.Cluster": (*load.Input).Cluster,
 			"Input.Config":  (*load.Input).Config,
 			"Input.Summary": (*load.Input).Summary,

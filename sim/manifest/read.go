@@ -4,6 +4,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/policy"
 )
 
 // Source is the name and content of a manifest file.
@@ -31,6 +32,9 @@ type Result struct {
 	// Origins is parallel to Objects: Origins[i] says where Objects[i] came
 	// from.
 	Origins []Origin
+	// Policies holds the ResourceQuotas, LimitRanges, PriorityClasses and PodDisruptionBudgets in
+	// input order. They have been validated, and are not passed to [Reader.Check].
+	Policies []policy.Object
 	// Workloads holds jobsim's own documents (API group jobsim.dev), not yet decoded. Despite the
 	// name, it includes documents of kind Cluster as well as kind Workload.
 	Workloads []Raw
@@ -133,12 +137,13 @@ func (r Reader) Read(sources ...Source) (*Result, error) {
 		s.source(source)
 	}
 	s.skipCustom()
-	if len(s.errs) == 0 && len(s.entries)+len(s.result.Workloads)+len(s.skipped)+len(s.result.Skipped) == 0 {
+	if len(s.errs) == 0 && len(s.entries)+len(s.result.Policies)+len(s.result.Workloads)+len(s.skipped)+len(s.result.Skipped) == 0 {
 		s.nothingRead(sources)
 	}
 	if len(s.errs) > 0 {
 		return nil, s.errs
 	}
+	s.warnOfNamespaces()
 	s.warnOfSkipped()
 	s.finishExports()
 	for _, e := range s.entries {

@@ -16,6 +16,8 @@ var (
 	oldGroupTable string
 	//go:embed known/cronjobs.txt
 	oldCronJobsTable string
+	//go:embed known/policies.txt
+	policiesTable string
 )
 
 // shape is what the values of a type look like.
@@ -62,7 +64,9 @@ type knownField struct {
 type knownTypes map[string]*knownType
 
 // known returns the tables, read when they are first wanted.
-var known = sync.OnceValue(func() knownTypes { return readTables(kubernetesTable, oldGroupTable, oldCronJobsTable) })
+var known = sync.OnceValue(func() knownTypes {
+	return readTables(kubernetesTable, oldGroupTable, oldCronJobsTable, policiesTable)
+})
 
 // readTables reads tables whose types may name each other. The tables are part
 // of the program: a type without a line is a mistake in it, so readTables

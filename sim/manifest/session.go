@@ -12,6 +12,7 @@ import (
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/policy"
 )
 
 // session is what has been read so far of the sources of one Read.
@@ -29,6 +30,7 @@ type session struct {
 	custom []*Error
 	// skipped are the objects of kinds that Kubernetes has and jobsim does not.
 	skipped []Place
+	markers []namespaceMarker
 }
 
 // entry is an object that has been read.
@@ -164,6 +166,13 @@ func (s *session) value(v document.Value) {
 		s.list(what, known()[listType], v.Node)
 		return
 	}
+	if o := policy.New(what.kind); o != nil && o.APIResource().APIVersion == what.apiVersion {
+		s.policy(o, v.Node)
+		return
+	}
+	if what == (groupVersionKind{"v1", "Namespace"}) {
+		s.noteNamespace(v.Node)
+	}
 	kind := readableOf(what)
 	if kind == nil && (apikinds.Has(what.apiVersion, what.kind) || s.Optional[s.file] && !isMistyped(what)) {
 		s.skipped = append(s.skipped, Place{File: s.file, Line: v.Line, Object: describe(v.Node)})
@@ -196,7 +205,7 @@ func isMistyped(what groupVersionKind) bool {
 // error: the file is not for jobsim, or the name of a group is mistyped.
 func (s *session) skipCustom() {
 	for _, unknown := range s.custom {
-		if len(s.entries) > 0 {
+		if len(s.entries)+len(s.result.Policies) > 0 {
 			s.skipped = append(s.skipped, unknown.Place)
 		} else if s.goesOn() {
 			s.wrong(unknown)
@@ -288,6 +297,7 @@ func (s *session) object(kind *readable, n *document.Node) {
 			Text:  l.field + " " + l.text,
 		})
 	}
+	s.warnOfInjection(object, n)
 	s.accept(kind, object, place, n)
 }
 

@@ -1,6 +1,9 @@
 package manifest
 
 import (
+	"slices"
+
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -10,7 +13,12 @@ import (
 // service accounts, are assumed to exist and work, so they are not reported.
 func unsimulated(s *pod.Spec, warn warner) {
 	e := field.ValueOr(s.Extra, pod.ExtraSpec{})
-	schedulingWarnings(warn, &e, field.ValueOr(s.Affinity, pod.Affinity{}))
+	schedulingWarnings(warn, &e)
+	if a := s.Affinity; a != nil {
+		const required = ".requiredDuringSchedulingIgnoredDuringExecution"
+		affinityWarnings(warn, "affinity.podAffinity"+required, field.ValueOr(a.PodAffinity, pod.PodAffinity{}).RequiredDuringSchedulingIgnoredDuringExecution)
+		affinityWarnings(warn, "affinity.podAntiAffinity"+required, field.ValueOr(a.PodAntiAffinity, pod.PodAntiAffinity{}).RequiredDuringSchedulingIgnoredDuringExecution)
+	}
 	for i := range s.InitContainers {
 		containerWarnings(warn, field.Path("initContainers").Index(i), &s.InitContainers[i], e.HostNetwork)
 	}
@@ -22,12 +30,7 @@ func unsimulated(s *pod.Spec, warn warner) {
 // A warner reports a field and its effect if the condition applies.
 type warner func(applies bool, at field.Path, effect string)
 
-func schedulingWarnings(warn warner, e *pod.ExtraSpec, a pod.Affinity) {
-	const required = "requiredDuringSchedulingIgnoredDuringExecution"
-	warn(a.PodAffinity != nil && len(a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0,
-		"affinity.podAffinity."+required, "a pod stays Pending until it can run near a matching pod")
-	warn(a.PodAntiAffinity != nil && len(a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0,
-		"affinity.podAntiAffinity."+required, "a pod stays Pending while every node is near a matching pod")
+func schedulingWarnings(warn warner, e *pod.ExtraSpec) {
 	for i, c := range e.TopologySpreadConstraints {
 		warn(c.WhenUnsatisfiable == "DoNotSchedule", field.Path("topologySpreadConstraints").Index(i),
 			"a pod stays Pending if no node has the label "+c.TopologyKey+" or the pods cannot be spread evenly")
@@ -39,6 +42,19 @@ func schedulingWarnings(warn warner, e *pod.ExtraSpec, a pod.Affinity) {
 	warn(len(e.Overhead) > 0, "overhead", "pods need more of a node, and are refused unless their RuntimeClass has the same overhead")
 	warn(e.Resources != nil && len(e.Resources.Limits)+len(e.Resources.Requests) > 0, "resources",
 		"a pod stays Pending until a node has these resources free")
+}
+
+// affinityWarnings reports terms that select namespaces by a label other than their name.
+func affinityWarnings(warn warner, p field.Path, terms []pod.PodAffinityTerm) {
+	for i, term := range terms {
+		selector := field.ValueOr(term.NamespaceSelector, jobsim.LabelSelector{})
+		keys := field.Keys(selector.MatchLabels)
+		for _, r := range selector.MatchExpressions {
+			keys = append(keys, r.Key)
+		}
+		warn(slices.ContainsFunc(keys, func(key string) bool { return key != "kubernetes.io/metadata.name" }), p.Index(i).Child("namespaceSelector"),
+			"namespaces have more labels than their name, so the term may select other pods")
+	}
 }
 
 func containerWarnings(warn warner, p field.Path, c *pod.Container, hostNetwork bool) {

@@ -2,11 +2,17 @@ package apiserver
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // An Admission decides whether an object may be created. It returns an error to reject the object.
+// It may change the object, but nothing else: it also runs for objects that will not be stored.
 type Admission func(Creation) error
 
 // AddAdmission adds an admission plugin. Plugins run in the order in which they were added.
@@ -19,6 +25,9 @@ type Creation struct {
 	// Ahead is the number of objects of the same kind and namespace that the same call will create
 	// first.
 	Ahead int
+	// Reserved is the quota that those objects will use. The quota plugin adds to it. It is nil if
+	// the call creates only one object.
+	Reserved pod.ResourceList
 
 	server *Server
 	owner  *store.Job // the Job whose controller creates the pod, or nil
@@ -26,12 +35,48 @@ type Creation struct {
 
 // Forbid returns the error with which an admission plugin rejects the object.
 func (c Creation) Forbid(reason string) error {
-	m := c.Row.Meta()
-	name := m.Name
-	if c.owner != nil {
-		name = c.server.rejectedPodName(c.owner, m.GenerateName)
+	return forbidden(c.Row.Kind(), c.rejectedName(), reason)
+}
+
+// Invalid returns the error for an object that an admission plugin has made invalid.
+func (c Creation) Invalid(errs []*jobsim.FieldError) error {
+	err := &jobsim.InvalidError{Kind: c.Row.Kind().Name, Name: c.rejectedName(), Errs: errs}
+	if c.owner == nil {
+		return err
 	}
-	return NewError("Forbidden", fmt.Sprintf("%s %q is forbidden: %s", c.Row.Kind().Resource, name, reason))
+	causes := legible.Each(errs, (*jobsim.FieldError).Error)
+	return NewError("Invalid", fmt.Sprintf("%s %q is invalid: %s", err.Kind, err.Name, Aggregate(causes)))
+}
+
+// Aggregate joins the causes of an error as the API server does.
+func Aggregate(causes []string) string {
+	if len(causes) == 1 {
+		return causes[0]
+	}
+	return "[" + strings.Join(causes, ", ") + "]"
+}
+
+func (c Creation) rejectedName() string {
+	if c.owner != nil {
+		return c.server.rejectedPodName(c.owner, c.Row.Meta().GenerateName)
+	}
+	return c.Row.Meta().Name
+}
+
+// WillRejectPod reports whether every attempt of the client to create a pod from the template will
+// fail, unless objects change.
+func (c *Client) WillRejectPod(template *pod.Pod) bool {
+	s := c.server
+	if s.opts.Intercept != nil {
+		return false // the user's function may do anything
+	}
+	if c.AlwaysFails(VerbCreate, store.PodKind) {
+		return true
+	}
+	r := s.pods.writer.NewRow(template)
+	r.Get().Name = "pod" // the name is generated later, and a valid pod needs one
+	r.Get().PrepareForCreate()
+	return slices.ContainsFunc(s.admissions, func(a Admission) bool { return a(Creation{Row: r, server: s}) != nil })
 }
 
 // admit runs the admission plugins, and then checks that the name is free.

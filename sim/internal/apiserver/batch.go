@@ -8,6 +8,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -80,7 +81,7 @@ func (res *resource[T]) admit(b *batch, given jobsim.Object) (store.AnyRow, erro
 		return nil, err
 	}
 	id := objectID{res.kind(), r.Namespace(), r.Name()}
-	if err := (Creation{Row: r, Ahead: b.counts[id.scope()], server: s}).admit(res.table()); err != nil {
+	if err := (Creation{Row: r, Ahead: b.counts[id.scope()], Reserved: b.reservedIn(id.namespace), server: s}).admit(res.table()); err != nil {
 		return nil, err
 	}
 	if b.has(id) {
@@ -127,6 +128,8 @@ type batch struct {
 	last    bool // no object follows the current one, so it need not be tracked
 	// counts has an entry for each admitted object, and the number of objects for each scope.
 	counts map[objectID]int
+	// reserved holds Creation.Reserved for each namespace.
+	reserved map[string]pod.ResourceList
 	// generated holds the state of name generation for each generateName.
 	generated map[objectID]nameAttempt
 }
@@ -141,6 +144,16 @@ func (id objectID) scope() objectID { return objectID{id.kind, id.namespace, ""}
 
 // has reports whether the batch has admitted the object. A nil batch is empty.
 func (b *batch) has(id objectID) bool { return b != nil && b.counts[id] > 0 }
+
+func (b *batch) reservedIn(namespace string) pod.ResourceList {
+	if !b.last && b.reserved[namespace] == nil {
+		if b.reserved == nil {
+			b.reserved = map[string]pod.ResourceList{}
+		}
+		b.reserved[namespace] = pod.ResourceList{}
+	}
+	return b.reserved[namespace]
+}
 
 func (b *batch) add(id objectID) {
 	if b.last {

@@ -60,6 +60,10 @@ func AlreadyExists(resource, name string, beingDeleted bool) error {
 // BadRequest returns the error for a request that makes no sense in the current state.
 func BadRequest(message string) error { return NewError("BadRequest", message) }
 
+func forbidden(k *store.Kind, name, reason string) error {
+	return NewError("Forbidden", fmt.Sprintf("%s %q is forbidden: %s", k.Resource, name, reason))
+}
+
 func conflict(k *store.Kind, name string) error {
 	return NewError(ReasonConflict, fmt.Sprintf("Operation cannot be fulfilled on %s %q: the object has been modified; "+
 		"please apply your changes to the latest version and try again", k.Resource, name))

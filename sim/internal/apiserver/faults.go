@@ -21,6 +21,7 @@ type Fault struct {
 	Lasting     time.Duration
 	Failure     Failure
 	Down        time.Duration
+	Message     string
 }
 
 // A Failure is the way in which a request fails. The values are those of sim.Failure. The empty
@@ -29,6 +30,7 @@ type Failure string
 
 const (
 	failConflict    Failure = "conflict"
+	failForbidden   Failure = "forbidden"
 	failTimeout     Failure = "timeout"
 	failLateTimeout Failure = "lateTimeout"
 	failCrash       Failure = "crash"
@@ -57,12 +59,28 @@ func newFaults(faults []Fault, seed uint64) []faultState {
 	return states
 }
 
+func (f *Fault) selects(component string, verb Verb, kind string) bool {
+	return (f.Component == "" || f.Component == component) && (f.Verb == "" || f.Verb == verb) && (f.Kind == "" || f.Kind == kind)
+}
+
+// AlwaysFails reports whether a fault will keep all future requests of this sort from taking effect.
+func (c *Client) AlwaysFails(verb Verb, kind *store.Kind) bool {
+	now := c.server.opts.Loop.Elapsed()
+	for i := range c.server.faults {
+		switch f := &c.server.faults[i]; {
+		case !f.selects(c.name, verb, kind.Name), f.Until > 0 && now >= f.Until:
+		case f.Failure == failLateTimeout, f.Failure == failLateCrash:
+			return false // the request takes effect, whatever the later faults say
+		case now >= f.From && f.Until == 0 && f.matches+1 >= int64(f.First) && f.Last == 0 && (f.Chance == 0 || f.Chance == 1):
+			return true
+		}
+	}
+	return false
+}
+
 // fails counts a request if the fault matches it, and reports whether the request fails.
 func (f *faultState) fails(now time.Duration, component string, verb Verb, kind string) bool {
-	if f.Component != "" && f.Component != component || f.Verb != "" && f.Verb != verb || f.Kind != "" && f.Kind != kind {
-		return false
-	}
-	if now < f.From || f.Until > 0 && now >= f.Until {
+	if !f.selects(component, verb, kind) || now < f.From || f.Until > 0 && now >= f.Until {
 		return false
 	}
 	f.matches++
@@ -97,6 +115,8 @@ func (c *Client) submitUnreliably(verb Verb, kind *store.Kind, op Operation) err
 	switch first.Failure {
 	case failConflict:
 		return conflict(kind, op.Target().Name)
+	case failForbidden:
+		return forbidden(kind, op.Target().Name, cmp.Or(first.Message, "an admission webhook or policy denied the request"))
 	case failTimeout, failLateTimeout:
 		return NewError("Timeout", "the server was unable to return a response in the time allotted, but may still be processing the request")
 	case failCrash, failLateCrash:

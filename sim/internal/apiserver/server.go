@@ -61,6 +61,7 @@ type Server struct {
 // New returns a Server for the store.
 func New(opts Options) *Server {
 	s := &Server{opts: opts, faults: newFaults(opts.Faults, opts.Seed), rejections: store.Attach[rejectedNames](&opts.Store.Jobs)}
+	s.admissions = make([]Admission, 0, 4)
 	jobs, pods, cronJobs := opts.Store.Writers()
 	s.jobs = resource[job.Job]{s, jobs, &jobStrategy}
 	s.pods = resource[pod.Pod]{s, pods, &podStrategy}
@@ -71,14 +72,11 @@ func New(opts Options) *Server {
 
 // Client returns a new client for the named component.
 func (s *Server) Client(component string) *Client {
-	return &Client{server: s, name: component, unreliable: s.Unreliable()}
+	return &Client{server: s, name: component, unreliable: s.opts.Intercept != nil || len(s.faults) > 0}
 }
 
 // User returns the client for the user's requests, to which faults and Intercept do not apply.
 func (s *Server) User() *Client { return &s.user }
-
-// Unreliable reports whether faults or Intercept may fail the requests of components.
-func (s *Server) Unreliable() bool { return s.opts.Intercept != nil || len(s.faults) > 0 }
 
 // Deleter returns the name of the client whose delete request is in progress, or "" if there is
 // none.

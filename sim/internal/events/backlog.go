@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/loop"
 )
 
 // These limits apply when the API server cannot be reached (client-go: tools/record).
@@ -63,6 +65,14 @@ func (b *backlog) scheduleRetry() bool {
 	}
 	l.After(wait, b, 0)
 	return true
+}
+
+// Prospect says that a run need not wait for events that can never be written.
+func (b *backlog) Prospect(*loop.Entry) loop.Prospect {
+	if b.sender.source.client.AlwaysFails(apiserver.VerbCreate, Kind) {
+		return loop.NoEffect
+	}
+	return loop.Unknown
 }
 
 // Fire tries to write the events in order.

@@ -39,8 +39,6 @@ type Options struct {
 	Settings job.Controller
 	// SkipConsistencyCheck lets a sync run before View shows the controller's own writes.
 	SkipConsistencyCheck bool
-	// RejectionLasts reports whether the API server will keep rejecting new pods in a namespace.
-	RejectionLasts func(namespace string) bool
 	// OnRejected is called with the stored Job when creating a pod fails. It must not be nil.
 	OnRejected func(stored *store.Job, err error)
 }
@@ -81,6 +79,9 @@ type jobState struct {
 	// template caches a pod from Job.NewPod until the Job's spec changes. New pods share its spec,
 	// except for the fields that depend on their index.
 	template *pod.Pod
+	// mayRecover is set if the latest sync failed in a request that may succeed next time, other
+	// than the creation of a pod.
+	mayRecover bool
 	// why is used only on the stored row. It survives a restart.
 	why why.Log
 }
@@ -136,8 +137,17 @@ func (c *Controller) Advances(stored *store.Job, e *loop.Entry) bool {
 func (c *Controller) failsAgain(key store.Key) bool {
 	_, builtIn := c.opts.Rules.(job.Controller)
 	r := c.opts.View.Jobs.Find(key.Namespace, key.Name)
-	return builtIn && r != nil && c.jobOf(r.Origin()).why.FailsAgain() &&
-		r.Get().Spec.ActiveDeadlineSeconds == nil && c.opts.RejectionLasts(key.Namespace)
+	if !builtIn || r == nil || !c.jobOf(r.Origin()).why.FailsAgain() {
+		return false
+	}
+	// A deadline is counted from the stored start time.
+	j, hasDeadline := c.jobOf(r), r.Get().Spec.ActiveDeadlineSeconds != nil && r.Get().Status.StartTime != nil
+	if j.mayRecover || hasDeadline {
+		return false
+	}
+	p := j.get().NewPod(job.Creation{})
+	p.SetDefaults()
+	return c.opts.Client.WillRejectPod(p)
 }
 
 // jobChanged updates a Job's state and queues the Job (upstream: addJob, updateJob, deleteJob).

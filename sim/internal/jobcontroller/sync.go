@@ -8,6 +8,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -32,9 +33,11 @@ func (c *Controller) sync(key store.Key) error {
 func (c *Controller) reconcile(j *jobState) error {
 	o, plan, err := c.plan(j)
 	if err != nil {
+		j.mayRecover = true
 		return err
 	}
 	results := c.execute(j, plan)
+	j.mayRecover = results.Delete != nil
 	out := c.opts.Rules.Settle(o, plan, results)
 	log := &c.jobOf(j.row.Origin()).why
 	before := *log
@@ -50,6 +53,8 @@ func (c *Controller) reconcile(j *jobState) error {
 	update := func(s *job.Status) error {
 		err := c.updateStatus(j, s)
 		if err != nil {
+			_, invalid := errors.AsType[*jobsim.InvalidError](err)
+			j.mayRecover = j.mayRecover || !invalid && !c.opts.Client.AlwaysFails(apiserver.VerbUpdateStatus, store.JobKind)
 			explain(withRejection(out.Why, err), true)
 		}
 		return err
@@ -60,6 +65,7 @@ func (c *Controller) reconcile(j *jobState) error {
 	j.backoff = out.Backoff
 	var releaseErr error
 	if results.Release, releaseErr = c.release(j, out.Release); releaseErr != nil {
+		j.mayRecover = true
 		out = c.opts.Rules.Settle(o, plan, results)
 		explain(out.Why, true) // the second Outcome includes the reasons of the first
 	}

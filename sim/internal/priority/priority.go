@@ -1,5 +1,5 @@
-// Package priority holds the priority classes of a simulated cluster, and the admission plugin that
-// rejects pods of an unknown class. It uses the API server's admission types.
+// Package priority holds the priority classes of a simulated cluster. It uses no other part of the
+// cluster.
 package priority
 
 import (
@@ -10,8 +10,6 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // A Class has the same fields as sim.PriorityClass, which documents them.
@@ -53,16 +51,6 @@ func (classes Classes) Of(p *pod.Pod) (Class, bool) {
 		}
 	}
 	return Class{}, name == ""
-}
-
-// Admit rejects a pod whose class does not exist (upstream: the Priority admission plugin).
-func (classes Classes) Admit(c apiserver.Creation) error {
-	if r, isPod := c.Row.(*store.Pod); isPod {
-		if _, ok := classes.Of(r.Get()); !ok {
-			return c.Forbid("no PriorityClass with name " + r.Get().Spec.PriorityClassName + " was found")
-		}
-	}
-	return nil
 }
 
 // IsCritical reports whether the pod has a built-in class. A kubelet never evicts such a pod

@@ -1,7 +1,7 @@
-// Package quota limits the number of pods in a namespace, like a ResourceQuota with spec.hard.pods.
+// Package quota enforces ResourceQuota objects, and quotas that only limit the number of pods.
 //
 // The [Controller] owns the quotas and their usage, and provides the admission plugin that enforces
-// them. It uses the event loop and the store's table of pods.
+// them. It uses the event loop and the store.
 package quota
 
 import (
@@ -27,14 +27,15 @@ var retryAtNextSync = loop.Every(syncPeriod)
 type Options struct {
 	// Loop runs the periodic recalculation of usage.
 	Loop *loop.Loop
-	// Pods is the store's table of pods.
-	Pods *store.Table[pod.Pod]
+	// Objects is the store.
+	Objects store.View
 }
 
 // A Controller tracks the usage of quotas.
 type Controller struct {
-	opts   Options
-	quotas []quota
+	opts    Options
+	quotas  []quota
+	objects []object
 	// charged is set on the pods that count toward the usage of their namespace, whether or not it
 	// has a quota. An empty struct needs no allocation.
 	charged store.Attachment[pod.Pod, struct{}]
@@ -52,12 +53,12 @@ type quota struct {
 
 // New returns a Controller without quotas that is subscribed to the pods.
 func New(opts Options) *Controller {
-	c := &Controller{opts: opts, charged: store.Attach[struct{}](opts.Pods)}
+	c := &Controller{opts: opts, charged: store.Attach[struct{}](opts.Objects.Pods)}
 	c.syncs = loop.NewWorkQueue(opts.Loop, retryAtNextSync, func(struct{}) error {
 		c.releaseExpired("")
 		return nil
 	})
-	opts.Pods.Subscribe(c.podChanged)
+	opts.Objects.Pods.Subscribe(c.podChanged)
 	return c
 }
 
@@ -74,41 +75,41 @@ func (c *Controller) Set(namespace, name string, pods int) {
 	if pods < 0 {
 		return
 	}
-	c.terminating = slices.DeleteFunc(c.terminating, func(r *store.Pod) bool { return r.Get().Namespace == namespace })
 	used := 0
-	for r := range c.opts.Pods.All(namespace) {
-		if c.isCharged(r) {
-			used++
-			c.trackDeletion(r, nil)
-		}
-	}
+	c.recount(namespace, func(*store.Pod) { used++ })
 	c.quotas = append(c.quotas, quota{namespace, name, pods, used})
 	c.releaseExpired(namespace)
 }
 
-// IsFull reports whether some quota allows no further pod in the namespace.
-func (c *Controller) IsFull(namespace string) bool {
-	return slices.ContainsFunc(c.quotas, func(q quota) bool { return q.namespace == namespace && q.used >= q.limit })
+// recount calls count for each charged pod of a namespace that is getting a quota.
+func (c *Controller) recount(namespace string, count func(*store.Pod)) {
+	c.terminating = slices.DeleteFunc(c.terminating, func(r *store.Pod) bool { return r.Get().Namespace == namespace })
+	for r := range c.opts.Objects.Pods.All(namespace) {
+		if c.isCharged(r) {
+			count(r)
+			c.trackDeletion(r, nil)
+		}
+	}
 }
 
-// Admit is an [apiserver.Admission]. It rejects a pod that would exceed a quota, with the message
-// of the ResourceQuota plugin.
+// Admit is an [apiserver.Admission]. It rejects an object that would exceed a quota, with the
+// message of the ResourceQuota plugin.
 func (c *Controller) Admit(creation apiserver.Creation) error {
-	r, ok := creation.Row.(*store.Pod)
-	if !ok {
-		return nil
-	}
+	r, isPod := creation.Row.(*store.Pod)
 	for _, q := range c.quotas {
-		if used := q.used + creation.Ahead; q.namespace == r.Get().Namespace && used >= q.limit {
+		if used := q.used + creation.Ahead; isPod && q.namespace == r.Get().Namespace && used >= q.limit {
 			return creation.Forbid(fmt.Sprintf("exceeded quota: %s, requested: pods=1, used: pods=%d, limited: pods=%d", q.name, used, q.limit))
 		}
 	}
-	return nil
+	if len(c.objects) == 0 {
+		return nil
+	}
+	return c.admitByObjects(creation)
 }
 
 func (c *Controller) podChanged(change store.Change[pod.Pod]) {
 	r := change.Row
-	if change.Type == store.Modified && len(c.quotas) > 0 {
+	if change.Type == store.Modified && len(c.quotas)+len(c.objects) > 0 {
 		c.trackDeletion(r, change.Old.DeletionTimestamp)
 	}
 	switch {
@@ -138,14 +139,19 @@ func (c *Controller) setCharged(r *store.Pod, charged bool) {
 	if c.isCharged(r) == charged {
 		return
 	}
-	mark, delta := &struct{}{}, 1
+	mark, delta, op := &struct{}{}, 1, pod.Quantity.Add
 	if !charged {
-		mark, delta = nil, -1
+		mark, delta, op = nil, -1, pod.Quantity.Sub
 	}
 	c.charged.Set(r, mark)
 	for i := range c.quotas {
 		if c.quotas[i].namespace == r.Get().Namespace {
 			c.quotas[i].used += delta
+		}
+	}
+	for _, q := range c.objects {
+		if q.Namespace == r.Get().Namespace {
+			q.charge(r.Get(), op)
 		}
 	}
 }

@@ -1,0 +1,186 @@
+// Package policies stores the objects of package policy and puts them in force.
+//
+// The [Registry] provides the admission plugins for limit ranges and priority classes, and decides
+// whether a disruption budget allows an eviction. It passes resource quotas to package quota.
+package policies
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/internal/quota"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/policy"
+)
+
+// A Registry holds the policy objects of a cluster. Its exported fields must be set before use.
+type Registry struct {
+	// Loop provides the time.
+	Loop *loop.Loop
+	// Quotas enforces the resource quotas.
+	Quotas *quota.Controller
+	// Classes are the cluster's priority classes. A deleted class stays in the list, because
+	// existing pods keep their priority.
+	Classes *priority.Classes
+
+	objects []policy.Object // in creation order; the objects are never modified
+	deleted []string        // the names of the deleted priority classes
+}
+
+// all returns the objects of type O in a namespace.
+func all[O policy.Object](g *Registry, namespace string) (list []O) {
+	for _, object := range g.objects {
+		if o, ok := object.(O); ok && o.GetObjectMeta().Namespace == namespace {
+			list = append(list, o)
+		}
+	}
+	return list
+}
+
+// List returns copies of the objects of a kind. An empty namespace means all namespaces.
+func (g *Registry) List(kind, namespace string) (list []policy.Object) {
+	for _, o := range g.objects {
+		if m := o.GetObjectMeta(); o.GetTypeMeta().Kind == kind && (namespace == "" || m.Namespace == "" || m.Namespace == namespace) {
+			list = append(list, g.copy(o))
+		}
+	}
+	return list
+}
+
+// Get returns a copy of an object, or a NotFound error.
+func (g *Registry) Get(kind, namespace, name string) (policy.Object, error) {
+	i := g.index(kind, namespace, name)
+	if i < 0 {
+		return nil, apiserver.NotFound(resource(policy.New(kind)), name)
+	}
+	return g.copy(g.objects[i]), nil
+}
+
+func (g *Registry) index(kind, namespace, name string) int {
+	return slices.IndexFunc(g.objects, func(o policy.Object) bool {
+		m := o.GetObjectMeta()
+		return o.GetTypeMeta().Kind == kind && m.Name == name && (m.Namespace == "" || m.Namespace == cmp.Or(namespace, store.DefaultNamespace))
+	})
+}
+
+// copy returns a copy of a stored object, with its status.
+func (g *Registry) copy(stored policy.Object) policy.Object {
+	o, _ := policy.Prepare(stored) // a stored object is valid
+	if q, ok := o.(*policy.ResourceQuota); ok {
+		q.Status = g.Quotas.Status(stored.(*policy.ResourceQuota))
+	}
+	return o
+}
+
+// resource returns the name of an object's resource in error messages.
+func resource(o policy.Object) string {
+	r := o.APIResource()
+	if group, _, ok := strings.Cut(r.APIVersion, "/"); ok {
+		return r.Name + "." + group
+	}
+	return r.Name
+}
+
+// Checkpoint returns a function that undoes all later changes.
+func (g *Registry) Checkpoint() (undo func()) {
+	objects, classes, deleted := slices.Clone(g.objects), slices.Clone(*g.Classes), slices.Clone(g.deleted)
+	return func() {
+		g.objects, *g.Classes, g.deleted = objects, classes, deleted
+		g.Quotas.SetObjects(g.objects)
+	}
+}
+
+// Create stores a copy of an object, and returns another copy.
+func (g *Registry) Create(given policy.Object) (policy.Object, error) {
+	o, err := policy.Prepare(given)
+	if err != nil {
+		return nil, err
+	}
+	m := o.GetObjectMeta()
+	if g.index(o.GetTypeMeta().Kind, m.Namespace, m.Name) >= 0 {
+		return nil, apiserver.AlreadyExists(resource(o), m.Name, false)
+	}
+	m.CreationTimestamp = g.Loop.Timestamp()
+	return g.put(len(g.objects), o)
+}
+
+// Update replaces old, a result of [Registry.Get], with a copy of edited.
+func (g *Registry) Update(old, edited policy.Object) (policy.Object, error) {
+	o, err := policy.Prepare(edited)
+	if err != nil {
+		return nil, err
+	}
+	var errs field.Errors
+	kind, m, was := o.GetTypeMeta().Kind, o.GetObjectMeta(), old.GetObjectMeta()
+	errs.Immutable("metadata.name", m.Name, was.Name)
+	errs.Immutable("metadata.namespace", m.Namespace, was.Namespace)
+	if class, ok := o.(*policy.PriorityClass); ok {
+		if class.Value != old.(*policy.PriorityClass).Value {
+			errs.Forbidden("value", "may not be changed in an update.")
+		}
+		errs.Immutable("preemptionPolicy", class.PreemptionPolicy, old.(*policy.PriorityClass).PreemptionPolicy)
+	}
+	if list := errs.List(); len(list) > 0 {
+		return nil, &jobsim.InvalidError{Kind: kind, Name: was.Name, Errs: list}
+	}
+	m.CreationTimestamp = was.CreationTimestamp
+	return g.put(g.index(kind, m.Namespace, m.Name), o)
+}
+
+// put stores an object at index i, which may be the end of the list.
+func (g *Registry) put(i int, o policy.Object) (policy.Object, error) {
+	if c, ok := o.(*policy.PriorityClass); ok {
+		for _, other := range *g.Classes {
+			if c.GlobalDefault && other.GlobalDefault && other.Name != c.Name {
+				const format = "%s %q is forbidden: PriorityClass %s is already marked as default. Only one default can exist"
+				return nil, apiserver.NewError("Forbidden", fmt.Sprintf(format, resource(o), c.Name, other.Name))
+			}
+		}
+		g.setClass(priority.Class{Name: c.Name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy, GlobalDefault: c.GlobalDefault})
+		g.deleted = slices.DeleteFunc(g.deleted, func(name string) bool { return name == c.Name })
+	}
+	g.objects = slices.Replace(g.objects, i, min(i+1, len(g.objects)), o)
+	g.Quotas.SetObjects(g.objects)
+	return g.copy(o), nil
+}
+
+func (g *Registry) setClass(class priority.Class) {
+	*g.Classes = append(slices.DeleteFunc(*g.Classes, func(c priority.Class) bool { return c.Name == class.Name }), class)
+}
+
+// Delete removes an object.
+func (g *Registry) Delete(kind, namespace, name string) error {
+	o, err := g.Get(kind, namespace, name)
+	if err != nil {
+		return err
+	}
+	if c, ok := o.(*policy.PriorityClass); ok {
+		g.setClass(priority.Class{Name: name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy})
+		g.deleted = append(g.deleted, name)
+	}
+	i := g.index(kind, namespace, name)
+	g.objects = slices.Delete(g.objects, i, i+1)
+	g.Quotas.SetObjects(g.objects)
+	return nil
+}
+
+// Admit is an [apiserver.Admission]. It rejects a pod whose priority class does not exist
+// (upstream: the Priority admission plugin), or that violates a limit range.
+func (g *Registry) Admit(c apiserver.Creation) error {
+	r, ok := c.Row.(*store.Pod)
+	if !ok {
+		return nil
+	}
+	p := r.Get()
+	if _, ok := g.Classes.Of(p); !ok || slices.Contains(g.deleted, p.Spec.PriorityClassName) {
+		return c.Forbid("no PriorityClass with name " + p.Spec.PriorityClassName + " was found")
+	}
+	return g.checkLimits(c, p)
+}

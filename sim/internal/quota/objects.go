@@ -1,0 +1,188 @@
+package quota
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/policy"
+)
+
+// An object is a ResourceQuota that is enforced.
+type object struct {
+	*policy.ResourceQuota
+	charged pod.ResourceList // the usage of the charged pods
+}
+
+// SetObjects enforces the resource quotas in the list, and no others. It ignores quotas with scopes.
+func (c *Controller) SetObjects(list []policy.Object) {
+	before := c.objects
+	c.objects = nil
+	for _, o := range list {
+		q, ok := o.(*policy.ResourceQuota)
+		if !ok || len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != "" {
+			continue
+		}
+		if i := slices.IndexFunc(before, func(old object) bool { return old.ResourceQuota == q }); i >= 0 {
+			c.objects = append(c.objects, before[i])
+			continue
+		}
+		added := object{q, pod.ResourceList{}}
+		c.recount(q.Namespace, func(r *store.Pod) { added.charge(r.Get(), pod.Quantity.Add) })
+		c.objects = append(c.objects, added)
+	}
+	for _, q := range c.objects {
+		if !slices.ContainsFunc(before, func(old object) bool { return old.ResourceQuota == q.ResourceQuota }) {
+			c.releaseExpired(q.Namespace)
+		}
+	}
+}
+
+// charge adds a pod to the usage or subtracts it.
+func (q object) charge(p *pod.Pod, op func(a, b pod.Quantity) pod.Quantity) {
+	for name, amount := range usage(Totals(&p.Spec)) {
+		if _, ok := q.Spec.Hard[name]; ok {
+			q.charged[name] = op(q.charged[name], amount)
+		}
+	}
+}
+
+// Status returns the status of a quota that was passed to SetObjects.
+func (c *Controller) Status(stored *policy.ResourceQuota) (status policy.QuotaStatus) {
+	for _, q := range c.objects {
+		if q.ResourceQuota == stored {
+			status = policy.QuotaStatus{Hard: maps.Clone(q.Spec.Hard), Used: pod.ResourceList{}}
+			for name := range q.Spec.Hard {
+				status.Used[name] = c.used(q, name)
+			}
+		}
+	}
+	return status
+}
+
+// used returns the usage of one resource. An object count includes finished objects.
+func (c *Controller) used(q object, name string) pod.Quantity {
+	for _, t := range c.opts.Objects.Tables() {
+		if name == countOf(t.Kind()) {
+			return pod.Quantity(strconv.Itoa(len(t.List(q.Namespace))))
+		}
+	}
+	return pod.Quantity(q.charged[name].String())
+}
+
+func countOf(k *store.Kind) string { return "count/" + k.Resource }
+
+// admitByObjects follows upstream's CheckRequest.
+func (c *Controller) admitByObjects(creation apiserver.Creation) error {
+	namespace := creation.Row.Meta().Namespace
+	quotas := slices.DeleteFunc(slices.Clone(c.objects), func(q object) bool { return q.Namespace != namespace })
+	requested := pod.ResourceList{}
+	if r, ok := creation.Row.(*store.Pod); ok {
+		for _, q := range quotas {
+			if missing := unspecified(&r.Get().Spec, q.Spec.Hard); missing != "" {
+				return creation.Forbid(fmt.Sprintf("failed quota: %s: must specify %s", q.Name, missing))
+			}
+		}
+		requested = usage(Totals(&r.Get().Spec))
+	}
+	requested[countOf(creation.Row.Kind())] = "1"
+	for _, q := range quotas {
+		var wanted, used, limited []string
+		for _, name := range field.Keys(q.Spec.Hard) {
+			if requested[name].IsSame("0") {
+				continue
+			}
+			have := c.used(q, name)
+			if reserved, ok := creation.Reserved[name]; ok {
+				have = have.Add(reserved)
+			}
+			if hard := q.Spec.Hard[name]; have.Add(requested[name]).Cmp(hard) > 0 {
+				wanted = append(wanted, name+"="+requested[name].String())
+				used, limited = append(used, name+"="+have.String()), append(limited, name+"="+hard.String())
+			}
+		}
+		if len(wanted) > 0 {
+			return creation.Forbid(fmt.Sprintf("exceeded quota: %s, requested: %s, used: %s, limited: %s",
+				q.Name, strings.Join(wanted, ","), strings.Join(used, ","), strings.Join(limited, ",")))
+		}
+	}
+	if creation.Reserved != nil {
+		for name, amount := range requested {
+			creation.Reserved[name] = creation.Reserved[name].Add(amount)
+		}
+	}
+	return nil
+}
+
+// unspecified lists the limited amounts of cpu and memory that containers do not set (upstream:
+// podEvaluator.Constraints).
+func unspecified(s *pod.Spec, hard pod.ResourceList) string {
+	if own := podLevel(s); len(own.Requests)+len(own.Limits) > 0 {
+		return ""
+	}
+	missing := map[string][]string{}
+	for _, c := range slices.Concat(s.Containers, s.InitContainers) {
+		set := usage(c.Resources)
+		for _, name := range [...]string{"cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"} {
+			if _, limited := hard[name]; limited && set[name] == "" {
+				missing[name] = append(missing[name], c.Name)
+			}
+		}
+	}
+	var parts []string
+	for _, name := range field.Keys(missing) {
+		slices.Sort(missing[name])
+		parts = append(parts, name+" for: "+strings.Join(missing[name], ","))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// usage returns what a pod uses, by the names that quotas have (upstream: podComputeUsageHelper).
+func usage(r pod.ResourceRequirements) pod.ResourceList {
+	list := pod.ResourceList{"pods": "1"}
+	for name, amount := range r.Requests {
+		list["requests."+name] = amount
+		if !strings.Contains(name, "/") {
+			list[name] = amount
+		}
+	}
+	for _, name := range [...]string{"cpu", "memory", "ephemeral-storage"} {
+		if amount, ok := r.Limits[name]; ok {
+			list["limits."+name] = amount
+		}
+	}
+	return list
+}
+
+// Totals returns the requests and limits of a whole pod (upstream: PodRequests, PodLimits).
+func Totals(s *pod.Spec) pod.ResourceRequirements {
+	limits := pod.Spec{Containers: slices.Clone(s.Containers), InitContainers: slices.Clone(s.InitContainers)}
+	for _, list := range [...][]pod.Container{limits.Containers, limits.InitContainers} {
+		for i := range list {
+			list[i].Resources.Requests = list[i].Resources.Limits // limits add up as requests do
+		}
+	}
+	total, own := pod.ResourceRequirements{Requests: s.Requests(), Limits: limits.Requests()}, podLevel(s)
+	for name, limit := range own.Limits {
+		total.Limits[name] = limit
+		if _, ok := total.Requests[name]; !ok {
+			total.Requests[name] = limit
+		}
+	}
+	maps.Copy(total.Requests, own.Requests)
+	return total
+}
+
+// podLevel returns spec.resources.
+func podLevel(s *pod.Spec) pod.ResourceRequirements {
+	if s.Extra == nil {
+		return pod.ResourceRequirements{}
+	}
+	return field.ValueOr(s.Extra.Resources, pod.ResourceRequirements{})
+}

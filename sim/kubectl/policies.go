@@ -1,0 +1,43 @@
+package kubectl
+
+import (
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/sim/policy"
+)
+
+// policyKinds are the rows of the kinds in package policy.
+var policyKinds = kinds{
+	policyRow(policy.KindResourceQuota, "quota", view{columns: columnsOf("NAME,REQUEST,LIMIT,AGE"), cells: quotaCells}),
+	policyRow(policy.KindLimitRange, "limits", view{}),
+	policyRow(policy.KindPriorityClass, "pc", view{}),
+	policyRow(policy.KindPodDisruptionBudget, "pdb", view{}),
+}
+
+func policyRow(kind, alias string, v view) *resource {
+	r := policy.New(kind).APIResource()
+	return &resource{
+		kind: kind, apiVersion: r.APIVersion, plural: r.Name, aliases: []string{alias}, view: v,
+		inNoNamespace: kind == policy.KindPriorityClass, notSimulated: []string{"watching"},
+	}
+}
+
+// quotaCells returns the row of a ResourceQuota (upstream: printResourceQuota).
+func quotaCells(now time.Time, o jobsim.Object) []string {
+	var requests, limits []string
+	if q, ok := o.(*policy.ResourceQuota); ok {
+		for _, name := range field.Keys(q.Status.Hard) {
+			cell := name + ": " + q.Status.Used[name].String() + "/" + q.Status.Hard[name].String()
+			if strings.HasPrefix(name, "limits.") {
+				limits = append(limits, cell)
+			} else {
+				requests = append(requests, cell)
+			}
+		}
+	}
+	m := o.GetObjectMeta()
+	return []string{m.Name, strings.Join(requests, ", "), strings.Join(limits, ", "), since(now, m.CreationTimestamp)}
+}

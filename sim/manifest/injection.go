@@ -1,0 +1,117 @@
+package manifest
+
+import (
+	"slices"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/job"
+)
+
+// A marker is a label or annotation that makes a real cluster change or refuse pods.
+type marker struct {
+	in, key string // in is "labels" or "annotations"
+	// values are the values that have the effect. If it is nil, all values do.
+	values []string
+	effect string
+	// optOut, if not empty, is the label or annotation with which a pod overrides its namespace.
+	optOut string
+}
+
+const (
+	istioInject   = "sidecar.istio.io/inject"
+	linkerdInject = "linkerd.io/inject"
+
+	proxyEffect   = " may add a proxy container that never exits, so the Job never completes unless the proxy is a native sidecar"
+	istioEffect   = "Istio" + proxyEffect
+	linkerdEffect = "Linkerd" + proxyEffect
+)
+
+var (
+	podMarkers = []marker{
+		{"labels", istioInject, []string{"true"}, istioEffect, ""},
+		{"annotations", istioInject, []string{"true"}, istioEffect, ""},
+		{"labels", "istio.io/rev", nil, istioEffect, istioInject},
+		{"annotations", linkerdInject, []string{"enabled", "ingress"}, linkerdEffect, ""},
+	}
+	namespaceMarkers = []marker{
+		{"labels", "istio-injection", []string{"enabled"}, istioEffect, istioInject},
+		{"labels", "istio.io/rev", nil, istioEffect, istioInject},
+		{"annotations", linkerdInject, []string{"enabled", "ingress"}, linkerdEffect, linkerdInject},
+		{"labels", "pod-security.kubernetes.io/enforce", []string{"baseline", "restricted"},
+			"pods that violate this Pod Security level are refused, and their Job waits with FailedCreate events", ""},
+	}
+)
+
+// hasEffect reports whether the marker, with the given value, affects a pod.
+func (m marker) hasEffect(value string, pod *jobsim.ObjectMeta) bool {
+	off := []string{"false", "disabled"}
+	return value != "" && (m.values == nil || slices.Contains(m.values, value)) &&
+		!slices.Contains(off, pod.Labels[m.optOut]) && !slices.Contains(off, pod.Annotations[m.optOut])
+}
+
+// podMeta returns the metadata of an object's pods, and its path.
+func podMeta(o jobsim.Object) (*jobsim.ObjectMeta, string) {
+	switch o := o.(type) {
+	case *job.Job:
+		return &o.Spec.Template.ObjectMeta, "spec.template.metadata"
+	case *cronjob.CronJob:
+		return &o.Spec.JobTemplate.Spec.Template.ObjectMeta, "spec.jobTemplate.spec.template.metadata"
+	}
+	return o.GetObjectMeta(), "metadata"
+}
+
+// warnOfInjection warns of the markers on the pods of an object.
+func (s *session) warnOfInjection(o jobsim.Object, n *document.Node) {
+	meta, path := podMeta(o)
+	for _, m := range podMarkers {
+		value := meta.Labels[m.key]
+		if m.in == "annotations" {
+			value = meta.Annotations[m.key]
+		}
+		if m.hasEffect(value, meta) {
+			s.result.Warnings = append(s.result.Warnings, s.notSimulated(n, path+"."+m.in+"["+m.key+"]", m.effect))
+		}
+	}
+}
+
+// A namespaceMarker is a marker that was found on a Namespace.
+type namespaceMarker struct {
+	marker
+	namespace, value string
+	warning          Warning
+}
+
+// noteNamespace records the markers of a Namespace.
+func (s *session) noteNamespace(n *document.Node) {
+	meta := n.Get("metadata")
+	for _, m := range namespaceMarkers {
+		if meta != nil && meta.Get(m.in) != nil {
+			warning := s.notSimulated(n, "metadata."+m.in+"["+m.key+"]", m.effect)
+			s.markers = append(s.markers, namespaceMarker{m, meta.GetText("name"), meta.Get(m.in).GetText(m.key), warning})
+		}
+	}
+}
+
+// warnOfNamespaces warns of the markers that affect some object. An object without a namespace
+// may be created in any.
+func (s *session) warnOfNamespaces() {
+	for _, m := range s.markers {
+		if slices.ContainsFunc(s.entries, func(e entry) bool {
+			meta, _ := podMeta(e.object)
+			namespace := e.object.GetObjectMeta().Namespace
+			return (namespace == "" || namespace == m.namespace) && m.hasEffect(m.value, meta)
+		}) {
+			s.result.Warnings = append(s.result.Warnings, m.warning)
+		}
+	}
+}
+
+// notSimulated returns a warning that says what a field does in a real cluster.
+func (s *session) notSimulated(n *document.Node, path, effect string) Warning {
+	return Warning{
+		Place: Place{File: s.file, Line: n.LineOf(path), Object: describe(n), Field: path},
+		Text:  path + " is not simulated: in a real cluster, " + effect,
+	}
+}

@@ -1,0 +1,62 @@
+package manifest
+
+import (
+	"cmp"
+	"encoding/json"
+	"reflect"
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/sim/policy"
+)
+
+// policy reads a document into o, an empty object of the document's kind.
+func (s *session) policy(o policy.Object, n *document.Node) {
+	if findings := check(known()["v1."+o.APIResource().Kind], n); len(findings) > 0 {
+		s.failObject(n, findings...)
+		return
+	}
+	kept := new(pruner).prune(withoutServerManaged(n).Without("status"), reflect.TypeOf(o), "")
+	if err := json.Unmarshal(kept.JSON(), o); err != nil {
+		s.failObject(n, finding{line: n.Line, reason: ReasonWrongType, text: err.Error()})
+		return
+	}
+	place := Place{File: s.file, Line: n.Line, Object: describe(n)}
+	if _, err := policy.Prepare(o); err != nil {
+		s.wrong(refusal(err, place, n))
+		return
+	}
+	list := slices.DeleteFunc(s.result.Policies, func(other policy.Object) bool { return policyID(other) == policyID(o) })
+	if len(list) < len(s.result.Policies) && !s.Independent {
+		s.result.Warnings = append(s.result.Warnings, Warning{Place: place, Text: "replaces an earlier object of the same name"})
+	}
+	s.result.Policies = list
+	if isDefaultClass(o) && slices.ContainsFunc(list, isDefaultClass) {
+		if !s.Independent {
+			s.failObject(n, finding{line: n.LineOf("globalDefault"), reason: ReasonRefused, text: "globalDefault: Forbidden: only one default can exist"})
+		}
+		return
+	}
+	s.result.Policies = append(list, o)
+	if q, ok := o.(*policy.ResourceQuota); ok && (len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != "") {
+		path := "spec.scopes"
+		if len(q.Spec.Scopes) == 0 {
+			path = "spec.scopeSelector"
+		}
+		s.result.Warnings = append(s.result.Warnings,
+			s.notSimulated(n, path, "this quota can refuse the pods in its scope; jobsim does not enforce it"))
+	}
+}
+
+func policyID(o policy.Object) identity {
+	r, m := o.APIResource(), o.GetObjectMeta()
+	if r.Kind == policy.KindPriorityClass {
+		return identity{r.Name, "", m.Name}
+	}
+	return identity{r.Name, cmp.Or(m.Namespace, "default"), m.Name}
+}
+
+func isDefaultClass(o policy.Object) bool {
+	class, ok := o.(*policy.PriorityClass)
+	return ok && class.GlobalDefault
+}

@@ -1,0 +1,220 @@
+package policy
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/nils"
+	"github.com/jobsim/jobsim/sim/internal/priority"
+)
+
+// Prepare returns a copy of o with the API server's defaults. If the object is invalid, it returns
+// a *jobsim.InvalidError. Unlike in Kubernetes, the object needs a name: generateName is ignored.
+func Prepare(o Object) (Object, error) {
+	switch given := o.(type) {
+	case nil:
+	case *ResourceQuota:
+		o = clone.Of(given)
+	case *LimitRange:
+		o = clone.Of(given)
+	case *PriorityClass:
+		o = clone.Of(given)
+	case *PodDisruptionBudget:
+		o = clone.Of(given)
+	default:
+		return nil, fmt.Errorf("policy: %T is not simulated", o)
+	}
+	if o == nil || nils.Is(o) {
+		return nil, errors.New("policy: the object is nil")
+	}
+	r, m := o.APIResource(), o.GetObjectMeta()
+	*o.GetTypeMeta() = jobsim.TypeMeta{APIVersion: r.APIVersion, Kind: r.Kind}
+	m.Namespace = cmp.Or(m.Namespace, "default")
+	var errs problems
+	if r.Kind != KindPodDisruptionBudget || m.Name == "" { // a budget may have any name
+		errs.ObjectMeta("metadata", m)
+	}
+	o.setDefaults()
+	o.validate(&errs)
+	if list := errs.List(); len(list) > 0 {
+		return nil, &jobsim.InvalidError{Kind: r.Kind, Name: m.Name, Errs: list}
+	}
+	return o, nil
+}
+
+type problems struct{ field.Errors }
+
+// quantities checks that each value is a quantity that is not negative, and normalizes it.
+func (errs *problems) quantities(p field.Path, list pod.ResourceList) {
+	for _, name := range field.Keys(list) {
+		errs.InvalidEach(p.Key(name), name, field.IsQualifiedName(name))
+		q, err := pod.ParseQuantity(list[name].String())
+		switch {
+		case err != nil:
+			errs.Invalid(p.Key(name), string(list[name]), err.Error())
+		case q.Cmp("0") < 0:
+			errs.Invalid(p.Key(name), q.String(), "must be greater than or equal to 0")
+		default:
+			list[name] = q
+		}
+	}
+}
+
+// The resources without a domain, other than huge pages, that containers use and that quotas count.
+var (
+	computeResources = []string{"cpu", "memory", "ephemeral-storage"}
+	countedResources = []string{
+		"pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "configmaps",
+		"persistentvolumeclaims", "services.nodeports", "services.loadbalancers",
+	}
+)
+
+func isCompute(name string) bool {
+	return slices.Contains(computeResources, name) || strings.HasPrefix(name, "hugepages-")
+}
+
+func isExtended(name string) bool {
+	return strings.Contains(name, "/") && !strings.Contains(name, "kubernetes.io/") && !strings.HasPrefix(name, "requests.")
+}
+
+func (q *ResourceQuota) setDefaults() { q.Status = QuotaStatus{} }
+
+// validate follows upstream's ValidateResourceQuotaSpec, except for the scopes.
+func (q *ResourceQuota) validate(errs *problems) {
+	const hard field.Path = "spec.hard"
+	errs.quantities(hard, q.Spec.Hard)
+	for _, name := range field.Keys(q.Spec.Hard) {
+		counted, value := slices.Contains(countedResources, name), q.Spec.Hard[name]
+		standard := counted || name == "requests.storage" || isCompute(strings.TrimPrefix(name, "requests.")) ||
+			slices.Contains(computeResources, strings.TrimPrefix(name, "limits."))
+		if !standard && !strings.Contains(name, "/") {
+			errs.Invalid(hard.Key(name), name, "must be a standard resource for quota")
+		}
+		if (counted || isExtended(name)) && !value.IsSame(fmt.Sprint(value.Value())) {
+			errs.Invalid(hard.Key(name), value, "must be an integer")
+		}
+	}
+}
+
+// setDefaults follows upstream's SetDefaults_LimitRangeItem.
+func (r *LimitRange) setDefaults() {
+	merged := func(lists ...pod.ResourceList) pod.ResourceList {
+		all := pod.ResourceList{}
+		for _, list := range lists {
+			maps.Copy(all, list)
+		}
+		return all
+	}
+	for i := range r.Spec.Limits {
+		if l := &r.Spec.Limits[i]; l.Type == LimitContainer {
+			l.Default = merged(l.Max, l.Default)
+			l.DefaultRequest = merged(l.Min, l.Default, l.DefaultRequest)
+		}
+	}
+}
+
+// validate follows upstream's ValidateLimitRange.
+func (r *LimitRange) validate(errs *problems) {
+	for i, l := range r.Spec.Limits {
+		p := field.Path("spec.limits").Index(i)
+		if !slices.Contains([]string{LimitContainer, LimitPod, "PersistentVolumeClaim"}, l.Type) && !strings.Contains(l.Type, "/") {
+			errs.Invalid(p.Child("type"), l.Type, "must be a standard limit type or fully qualified")
+		}
+		if slices.ContainsFunc(r.Spec.Limits[:i], func(other Limit) bool { return other.Type == l.Type }) {
+			errs.Duplicate(p.Child("type"), l.Type)
+		}
+		l.validate(errs, p)
+	}
+}
+
+func (l *Limit) validate(errs *problems, p field.Path) {
+	lists := map[string]pod.ResourceList{
+		"max": l.Max, "min": l.Min, "default": l.Default, "defaultRequest": l.DefaultRequest, "maxLimitRequestRatio": l.MaxLimitRequestRatio,
+	}
+	for _, key := range field.Keys(lists) {
+		errs.quantities(p.Child(key), lists[key])
+		for _, name := range field.Keys(lists[key]) {
+			if (l.Type == LimitContainer || l.Type == LimitPod) && !isCompute(name) && !strings.Contains(name, "/") {
+				errs.Invalid(p.Child(key).Key(name), name, "must be a standard resource for containers")
+			}
+			if l.Type == LimitPod && strings.HasPrefix(key, "default") {
+				errs.Forbidden(p.Child(key), "may not be specified when `type` is 'Pod'")
+			}
+		}
+	}
+	for _, order := range []struct {
+		low, high   pod.ResourceList
+		key, format string
+	}{
+		{l.Min, l.Max, "min", "min value %s is greater than max value %s"},
+		{l.Min, l.DefaultRequest, "defaultRequest", "min value %s is greater than default request value %s"},
+		{l.DefaultRequest, l.Max, "defaultRequest", "default request value %s is greater than max value %s"},
+		{l.DefaultRequest, l.Default, "defaultRequest", "default request value %s is greater than default limit value %s"},
+		{l.Min, l.Default, "default", "min value %s is greater than default value %s"},
+		{l.Default, l.Max, "default", "default value %s is greater than max value %s"},
+	} {
+		for _, name := range field.Keys(order.low) {
+			if high, ok := order.high[name]; ok && order.low[name].Cmp(high) > 0 {
+				errs.Invalid(p.Child(order.key).Key(name), lists[order.key][name], fmt.Sprintf(order.format, order.low[name], high))
+			}
+		}
+	}
+	for _, name := range field.Keys(l.MaxLimitRequestRatio) {
+		at, ratio := p.Child("maxLimitRequestRatio").Key(name), l.MaxLimitRequestRatio[name]
+		if ratio.Cmp("1") < 0 {
+			errs.Invalid(at, ratio, fmt.Sprintf("ratio %s is less than 1", ratio))
+		}
+		if most := float64(l.Max[name].MilliValue()) / float64(l.Min[name].MilliValue()); l.Max[name] != "" && float64(ratio.MilliValue())/1000 > most {
+			errs.Invalid(at, ratio, fmt.Sprintf("ratio %s is greater than max/min = %f", ratio, most))
+		}
+	}
+	for _, name := range field.Keys(l.Default) {
+		if request, ok := l.DefaultRequest[name]; ok && (isExtended(name) || strings.HasPrefix(name, "hugepages-")) && request.Cmp(l.Default[name]) != 0 {
+			errs.Invalid(p.Child("defaultRequest").Key(name), request, fmt.Sprintf("default value %s must equal to defaultRequest value %s in %s", l.Default[name], request, name))
+		}
+	}
+}
+
+func (c *PriorityClass) setDefaults() {
+	c.Namespace, c.PreemptionPolicy = "", cmp.Or(c.PreemptionPolicy, pod.PreemptLowerPriority)
+}
+
+func (c *PriorityClass) validate(errs *problems) {
+	paths := map[string]string{"Name": "metadata.name", "Value": "value", "PreemptionPolicy": "preemptionPolicy"}
+	for _, err := range (priority.Class{Name: c.Name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy, GlobalDefault: c.GlobalDefault}).Validate() {
+		err.Field = paths[err.Field]
+		errs.Add(err)
+	}
+}
+
+func (*PodDisruptionBudget) setDefaults() {}
+
+// validate follows upstream's ValidatePodDisruptionBudgetSpec.
+func (b *PodDisruptionBudget) validate(errs *problems) {
+	check := func(p field.Path, n *PodCount) {
+		if n == nil {
+			return
+		}
+		errs.Nonnegative(p, int64(n.Value))
+		if n.Percent && n.Value > 100 {
+			errs.Invalid(p, fmt.Sprint(n.Value, "%"), "must not be greater than 100%")
+		}
+	}
+	check("spec.minAvailable", b.Spec.MinAvailable)
+	check("spec.maxUnavailable", b.Spec.MaxUnavailable)
+	if b.Spec.MinAvailable != nil && b.Spec.MaxUnavailable != nil {
+		errs.Invalid("spec", field.Omitted, "minAvailable and maxUnavailable cannot be both set")
+	}
+	errs.LabelSelector("spec.selector", b.Spec.Selector, false)
+	if given := b.Spec.UnhealthyPodEvictionPolicy; given != "" {
+		field.OneOf(&errs.Errors, "spec.unhealthyPodEvictionPolicy", given, []string{AlwaysAllow, "IfHealthyBudget"}, "")
+	}
+}
