@@ -71,8 +71,9 @@ func (c *Cluster) SetMissing(r Reference, isMissing bool) error {
 	})
 }
 
-// startMissing applies Config.Missing.
+// startMissing applies Config.Missing and adds the ServiceAccount admission plugin.
 func (c *Cluster) startMissing() {
+	c.api.AddAdmission(c.missing.Admit)
 	for _, r := range c.cfg.Missing {
 		c.missing.Put(missing.Ref(r), true)
 	}

@@ -27,6 +27,7 @@ type input struct {
 	recursive bool
 	strict    bool
 	warnings  string
+	cluster   clusterFlags
 	// settings are the values of --set, in the commands that call defineSet.
 	settings []sweep.Setting
 	// linting reads each document by itself. It drops the warnings about Pods, which lint does not
@@ -60,6 +61,9 @@ func (in *input) define(cmd *cobra.Command) {
 	flags.Lookup("kustomize").Hidden = true
 	flags.BoolVar(&in.strict, "strict", false, "fail if no Workload rule matches a container")
 	flags.Var(choiceValue{&in.warnings, []string{warnByDocument, warnOfAll, warnOfNone}}, "warnings", "how to print manifest warnings: grouped by document, all separately, or not at all")
+	if name := cmd.Name(); name != "lint" && name != "bounds" { // these ignore cluster settings
+		in.cluster.define(cmd)
+	}
 }
 
 // manifestCommand is what a command that reads manifests asks for.
@@ -107,6 +111,10 @@ func (in *input) read(e *environment) (*load.Input, error) {
 		}
 		got.Workload = &workload.Script{Rules: []workload.ScriptRule{{Run: run}}}
 		extendSum(got, in.do)
+	}
+	in.cluster.apply(got)
+	for _, text := range got.Setup.Warnings(got.Objects) {
+		e.warn(text)
 	}
 	if in.linting {
 		got.Notes = nil
@@ -168,6 +176,8 @@ func (in *input) flagsAgain() []string {
 	add("--do", in.do)
 	add("-n", in.namespace)
 	add("--set", legible.Each(in.settings, sweep.Setting.String)...)
+	add("--missing", in.cluster.missingNames()...)
+	add("--preempt-every", in.cluster.preemptEvery.String())
 	if in.recursive {
 		words = append(words, "-R")
 	}

@@ -41,6 +41,7 @@ failed, and 2 if a command is unknown or malformed, which ends the shell.`
 // shellCommand is jobsim shell.
 func shellCommand(e *environment) *cobra.Command {
 	var files []string
+	var cluster clusterFlags
 	cmd := &cobra.Command{
 		Use: "shell [FILE...] [flags]", Short: "Opens an interactive simulated cluster", Long: shellHelp,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -51,8 +52,16 @@ func shellCommand(e *environment) *cobra.Command {
 			if len(files) > 1 && slices.ContainsFunc(files, isStory) {
 				return usageError(cmd, "a story cannot be combined with other files")
 			}
+			if len(cluster.commands()) > 0 && slices.ContainsFunc(files, isStory) {
+				return usageError(cmd, "--missing and --preempt-every cannot be combined with a story, which has its own cluster")
+			}
 			sh := newShell(e)
 			sh.greet()
+			for _, command := range cluster.commands() {
+				if err := sh.enter(cmd.Context(), command); err != nil {
+					return err
+				}
+			}
 			for _, name := range files {
 				if err := sh.open(cmd.Context(), name); err != nil {
 					return err
@@ -61,6 +70,7 @@ func shellCommand(e *environment) *cobra.Command {
 			return sh.loop(cmd.Context())
 		},
 	}
+	cluster.define(cmd)
 	cmd.Flags().StringSliceVarP(&files, "filename", "f", nil, "a manifest or story to start with, the same as FILE; may be repeated")
 	return cmd
 }
@@ -364,6 +374,18 @@ func (sh *shell) checkPlace(name string) error {
 	return fmt.Errorf("save: Invalid value: %q: the story must be in the directory from which it reads files: save %s", name, beside)
 }
 
+// enter prints and runs a command that stands for an argument of jobsim shell.
+func (sh *shell) enter(ctx context.Context, command string) error {
+	fmt.Fprintln(sh.env.stdout, sh.prompt()+legible.Line(command))
+	if err := sh.do(ctx, command, sh.out); err != nil {
+		return err
+	}
+	if sh.refused {
+		return exit(exitUsage)
+	}
+	return nil
+}
+
 // open begins with a story, or with a manifest.
 func (sh *shell) open(ctx context.Context, name string) error {
 	if !isStory(name) {
@@ -371,15 +393,7 @@ func (sh *shell) open(ctx context.Context, name string) error {
 		if in, err := load.Files(name); err == nil { // otherwise the command says what is wrong
 			verb = creating(in)
 		}
-		command := verb + " -f " + quote(name)
-		fmt.Fprintln(sh.env.stdout, sh.prompt()+legible.Line(command))
-		if err := sh.do(ctx, command, sh.out); err != nil {
-			return err
-		}
-		if sh.refused {
-			return exit(exitUsage)
-		}
-		return nil
+		return sh.enter(ctx, verb+" -f "+quote(name))
 	}
 	s, err := readStory(name, sh.env.stdin)
 	if err != nil {

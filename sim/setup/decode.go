@@ -20,17 +20,18 @@ import (
 // read; they note what is wrong and go on.
 type decoder struct {
 	*strict.Decoder
-	file   string
-	before int      // lines of the file that come before the document
-	nodes  []string // those so far
-	toCome []string // those that steps add
-	toGo   []string // those that steps remove
-	aims   []aim
+	file    string
+	before  int      // lines of the file that come before the document
+	nodes   []string // those so far
+	toCome  []string // those that steps add
+	toGo    []string // those that steps remove
+	aims    []aim
+	created []mention // by steps
 }
 
 func (d *decoder) cluster(v strict.Value) *Cluster {
 	o := d.Object(v, "apiVersion", "kind", "metadata", "start", "names", "nodes", "priorityClasses", "latency", "quotas",
-		"jobController", "cronJobController", "kubelet", "watchLag", "eventTTL", "terminatedPodGCThreshold", "faults", "steps")
+		"jobController", "cronJobController", "kubelet", "watchLag", "eventTTL", "terminatedPodGCThreshold", "faults", "steps", "missing", "preemptEvery")
 	d.Constant(o, "apiVersion", APIVersion)
 	d.Constant(o, "kind", Kind)
 	c := &Cluster{file: strings.TrimSuffix(document.At(d.file, 0), ": ")}
@@ -54,7 +55,9 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 	d.cronJobController(o, &c.config)
 	d.kubelet(o, &c.config)
 	c.steps = d.steps(o)
-	c.aims = d.aims
+	d.missing(o, c)
+	c.PreemptEvery = d.positiveDuration(o, "preemptEvery")
+	c.aims, c.created = d.aims, d.created
 	return c
 }
 

@@ -31,7 +31,7 @@ func textsOf[T ~string](values ...T) []string {
 func (d *decoder) faults(o strict.Object) []sim.Fault {
 	var faults []sim.Fault
 	for _, v := range d.optionalList(o, "faults") {
-		f := d.Object(v, "component", "verb", "kind", "from", "until", "first", "last", "chance", "lasting", "failure", "down")
+		f := d.Object(v, "component", "verb", "kind", "from", "until", "first", "last", "chance", "lasting", "failure", "down", "message")
 		faults = append(faults, sim.Fault{
 			Component: sim.Component(d.Choice(f, "component", components...)),
 			Verb:      sim.Verb(d.Choice(f, "verb", callVerbs...)),
@@ -44,7 +44,11 @@ func (d *decoder) faults(o strict.Object) []sim.Fault {
 			Lasting:   valueOf(d.Duration(f, "lasting")),
 			Failure:   sim.Failure(d.Choice(f, "failure", textsOf(sim.AllFailures()...)...)),
 			Down:      d.positiveDuration(f, "down"),
+			Message:   d.OptionalText(f, "message"),
 		})
+		if message := f.Get("message"); message.Given() && faults[len(faults)-1].Failure != sim.Forbidden {
+			d.Forbidden(message, `may only be set if failure is "forbidden"`)
+		}
 		d.crash(f, &faults[len(faults)-1])
 	}
 	return faults

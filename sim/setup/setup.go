@@ -25,6 +25,8 @@ package setup
 import (
 	"fmt"
 	"reflect"
+	"slices"
+	"time"
 
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/strict"
@@ -47,11 +49,17 @@ type Cluster struct {
 	// Namespace is the namespace for the document's steps (scheduled actions) that do not specify
 	// one. If it is empty, "default" is used.
 	Namespace string
+	// Missing and PreemptEvery are the document's values for the fields of [sim.Config] with the
+	// same names. A caller may change them, for example to apply command-line flags.
+	Missing      []sim.Reference
+	PreemptEvery time.Duration
 
 	file   string
 	config sim.Config // but for the steps
 	steps  []step
 	aims   []aim
+	// declared holds the entries of the list missing, and created the objects of the create steps.
+	declared, created []mention
 }
 
 // Parse parses a Cluster document. name is the file name to use in errors. If
@@ -81,12 +89,14 @@ func ParseAt(name string, line int, data []byte) (*Cluster, error) {
 }
 
 // Config returns cfg with its zero fields filled in from the document. Fields
-// that are already set in cfg override the document.
+// that are already set in cfg override the document, except that the lists of
+// missing objects are joined.
 func (c *Cluster) Config(cfg sim.Config) sim.Config {
 	if c == nil {
 		return cfg
 	}
 	says := c.config
+	says.PreemptEvery, cfg.Missing = c.PreemptEvery, slices.Concat(cfg.Missing, c.Missing)
 	for i := range c.steps {
 		says.Steps = append(says.Steps, c.steps[i].in(c.Namespace))
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"math"
+	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
@@ -36,8 +37,9 @@ var verbs = []verb{
 	{"scale", []string{"namespace", "parallelism", "completions"}, (*decoder).scale},
 	{"patch", []string{"namespace", "with"}, (*decoder).patch},
 	{"delete", []string{"namespace", "propagationPolicy", "gracePeriodSeconds"}, (*decoder).delete},
-	{"evict", []string{"namespace", "resource"}, (*decoder).evict},
+	{"evict", []string{"namespace", "resource", "ownLimit"}, (*decoder).evict},
 	{"setCondition", []string{"namespace", "type", "status", "reason", "message"}, (*decoder).setCondition},
+	{"create", []string{"namespace"}, (*decoder).create},
 
 	{addNode, nodeFields, (*decoder).addNode},
 	{"setCapacity", capacityFields, (*decoder).setCapacity},
@@ -51,6 +53,7 @@ var verbs = []verb{
 	{"markOutOfService", nil, onNode((*sim.Cluster).MarkOutOfService)},
 	{"drainNode", nil, onNode((*sim.Cluster).DrainNode)},
 	{removeNode, nil, onNode((*sim.Cluster).RemoveNode)},
+	{"shutdownNode", []string{"gracePeriod"}, (*decoder).shutdownNode},
 	{"rebootNode", nil, onNode((*sim.Cluster).RebootNode)},
 	{"restartKubelet", nil, onNode((*sim.Cluster).RestartKubelet)},
 
@@ -120,10 +123,19 @@ func (d *decoder) delete(o strict.Object, field string) action {
 	}
 }
 
-// evict is the eviction API, or with a resource the kubelet, whose node runs out of it.
+// evict reads an eviction through the API. With a resource, the kubelet evicts the pod instead,
+// because the node runs out of the resource or because the pod exceeds its own limit.
 func (d *decoder) evict(o strict.Object, field string) action {
 	t := d.target(o, field, job.Kind, pod.Kind)
 	resource := sim.Resource(d.Choice(o, "resource", string(sim.Memory), string(sim.EphemeralStorage), string(sim.PIDs)))
+	if d.Boolean(o, "ownLimit") {
+		if resource != "" && resource != sim.EphemeralStorage {
+			d.Invalid(o.Get("resource"), `with ownLimit, must be "ephemeral-storage"; for a container over its memory limit, use oomKilled in the Workload`)
+		}
+		return t.eachPod(func(c *sim.Cluster, namespace, name string) error {
+			return c.EvictPodOverLimit(namespace, name, sim.EphemeralStorage)
+		})
+	}
 	if resource == "" {
 		return t.eachPod((*sim.Cluster).EvictByAPI)
 	}
@@ -148,6 +160,11 @@ func onNode(change func(*sim.Cluster, string) error) func(*decoder, strict.Objec
 		name := d.knownNode(o, field)
 		return func(c *sim.Cluster, _ string) error { return change(c, name) }
 	}
+}
+
+func (d *decoder) shutdownNode(o strict.Object, field string) action {
+	name, grace := d.knownNode(o, field), cmp.Or(d.positiveDuration(o, "gracePeriod"), 30*time.Second)
+	return func(c *sim.Cluster, _ string) error { return c.ShutdownNode(name, grace) }
 }
 
 func (d *decoder) setQuota(o strict.Object, field string) action {

@@ -8,6 +8,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
@@ -50,6 +51,10 @@ func (s *Session) deleteThroughAPI(c *call) (string, error) {
 
 // evict is the command evict.
 func (s *Session) evict(c *call) (string, error) {
+	evict, resource := s.cluster.EvictPod, sim.Memory
+	if c.has("ownlimit") {
+		evict, resource = s.cluster.EvictPodOverLimit, sim.EphemeralStorage
+	}
 	r := s.object(c, job.Kind, pod.Kind)
 	if err := c.end(); err != nil {
 		return "", err
@@ -65,7 +70,7 @@ func (s *Session) evict(c *call) (string, error) {
 	}
 	var b strings.Builder
 	for _, name := range names {
-		if err := s.cluster.EvictPod(r.namespace, name, "memory"); err != nil {
+		if err := evict(r.namespace, name, resource); err != nil {
 			return b.String(), err
 		}
 		fmt.Fprintf(&b, "pod/%s evicted\n", name)

@@ -48,7 +48,7 @@ func (s *Session) newCluster(c *call) (string, error) {
 	}
 	to.Latency = sim.Latency{Schedule: c.duration("schedule", 0), Pull: c.duration("pull", 0), Start: c.duration("start", 0)}
 	to.Kubelet.CrashLoop = c.crashLoop()
-	to.Nodes = c.nodes()
+	to.Nodes, to.PreemptEvery = c.nodes(), c.duration("preempt", 0)
 	if _, err := sim.New(to.Config); err != nil && len(c.wrong) == 0 {
 		c.wrong = append(c.wrong, err)
 	}

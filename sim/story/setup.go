@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -18,6 +19,7 @@ var errBegunAnew = errors.New("story: there is a new cluster")
 // has happened already.
 func (s *Session) setUp(in *load.Input) error {
 	if in.Setup == nil || s.setting.from == in.Sum {
+		s.warnOfUnused(in.Setup, s.setting.Missing, in.Objects)
 		return nil
 	}
 	if s.hasBegun() {
@@ -32,7 +34,10 @@ func (s *Session) setUp(in *load.Input) error {
 
 // hasBegun reports whether time has passed in the cluster, or something is in it or planned.
 func (s *Session) hasBegun() bool {
-	return s.cluster.Elapsed() > 0 || s.later > 0 || slices.ContainsFunc([]string{job.Kind, cronjob.Kind, pod.Kind}, func(kind string) bool {
-		return len(s.cluster.Objects(kind, "")) > 0
-	})
+	return s.cluster.Elapsed() > 0 || s.later > 0 || len(s.objects()) > 0
+}
+
+// objects returns the cluster's Jobs, CronJobs and pods.
+func (s *Session) objects() []jobsim.Object {
+	return slices.Concat(s.cluster.Objects(job.Kind, ""), s.cluster.Objects(cronjob.Kind, ""), s.cluster.Objects(pod.Kind, ""))
 }

@@ -63,7 +63,7 @@ var kubectlVerb = &verb{name: "kubectl", args: "ARGS… [| grep [-A N] TEXT] [| 
 
 func init() { // a literal would refer to itself: at carries out other commands
 	verbs = []*verb{
-		{name: "cluster", args: "[seed=N] [at=TIME] [nodes=NAME:PODS,…] [schedule=D] [pull=D] [start=D] [crashloop=D,D] [names=numbered] [release=1.2]",
+		{name: "cluster", args: "[seed=N] [at=TIME] [nodes=NAME:PODS,…] [schedule=D] [pull=D] [start=D] [crashloop=D,D] [preempt=D] [names=numbered] [release=1.2]",
 			what: "starts over with an empty cluster that has these settings", before: true, notLater: "begins anew", foreseen: true, do: (*Session).newCluster},
 		{name: "seed", args: "N", what: "starts over with another random seed; keeps the cluster's settings and the do rules", before: true, notLater: "begins anew", do: (*Session).newSeed},
 		{name: "do", args: "[TYPE/NAME] [succeed|fail|exit|hang|… after D xN saying TEXT, …]", what: "sets what containers do from their next start: do fail x3, succeed after 2s; without arguments, reads a Workload from the next lines",
@@ -96,11 +96,13 @@ func init() { // a literal would refer to itself: at carries out other commands
 		{name: "slots", args: "cronjob/NAME for=D [odd]", what: "lets time pass, and prints the outcome of each scheduled run; odd omits the runs that start on time and complete normally", notLater: "lets time pass", do: (*Session).slots},
 		{name: "unused", what: "prints the parts of the do rules that no container has used", do: (*Session).unused},
 
-		{name: "evict", args: "TYPE/NAME", what: "makes the kubelet evict a pod, or all unfinished pods of a Job", do: (*Session).evict},
+		{name: "missing", args: "TYPE/NAME…", what: "declares that a ServiceAccount, Secret, ConfigMap or claim does not exist: missing secret/db pvc/cache", do: (*Session).declareMissing},
+		createVerb,
+		{name: "evict", args: "TYPE/NAME [ownlimit]", what: "makes the kubelet evict a pod, or all unfinished pods of a Job; with ownlimit, for exceeding its own storage limit", do: (*Session).evict},
 		{name: "condition", args: "pod/NAME TYPE[=STATUS]", what: "sets a pod condition, as another controller would", do: (*Session).setCondition},
 		{name: "delete-through-api", args: "TYPE/NAME [policy=WORD]", what: "deletes an object as a client library does; by default, this orphans a Job's pods", do: (*Session).deleteThroughAPI},
 		{name: "quota", args: "NAME pods=N", what: "limits the number of pods in the default namespace", do: (*Session).setQuota},
-		{name: "node", args: "add|lose|recover|cordon|uncordon|drain|reboot|restart-kubelet|remove|out-of-service NAME [pods=N]", what: "adds, disrupts or restores a node; lose cuts it off from the API server", do: (*Session).changeNode},
+		{name: "node", args: "add|lose|recover|cordon|uncordon|drain|shutdown|reboot|restart-kubelet|remove|out-of-service NAME [pods=N] [grace=D]", what: "adds, disrupts or restores a node; lose cuts it off from the API server", do: (*Session).changeNode},
 		{name: "controller", args: "restart job|cronjob, or stop|start cronjob", what: "restarts, stops or starts a controller", do: (*Session).changeController},
 		kubectlVerb,
 	}
@@ -112,7 +114,7 @@ func lookUp(line string) (*verb, string, error) {
 	line = strings.TrimSpace(line)
 	name, rest, _ := strings.Cut(line, " ")
 	for _, v := range verbs {
-		if v.name == name {
+		if v.name == name && (v != createVerb || createsMissing(rest)) {
 			return v, strings.TrimSpace(rest), nil
 		}
 	}
@@ -166,6 +168,8 @@ func HelpOn(name string) (string, error) {
 	switch {
 	case err != nil:
 		return "", err
+	case name == createVerb.name:
+		return kubectl.Usage(name) + createVerb.help(), nil
 	case v == kubectlVerb && name != v.name:
 		return kubectl.Usage(name), nil
 	}

@@ -1,6 +1,8 @@
 package story
 
 import (
+	"time"
+
 	"github.com/jobsim/jobsim/sim"
 )
 
@@ -34,7 +36,7 @@ var nodeChanges = map[string]func(*sim.Cluster, string) error{
 
 // changeNode is the command node.
 func (s *Session) changeNode(c *call) (string, error) {
-	const all = "add, lose, recover, cordon, uncordon, drain, reboot, restart-kubelet, remove, out-of-service"
+	const all = "add, lose, recover, cordon, uncordon, drain, shutdown, reboot, restart-kubelet, remove, out-of-service"
 	what := c.word("one of " + all)
 	name := c.word("NAME")
 	change := nodeChanges[what]
@@ -45,6 +47,9 @@ func (s *Session) changeNode(c *call) (string, error) {
 			n.Pods = c.number("pods", text)
 		}
 		change = func(c *sim.Cluster, _ string) error { return c.AddNode(n) }
+	case what == "shutdown":
+		grace := c.duration("grace", 30*time.Second)
+		change = func(c *sim.Cluster, name string) error { return c.ShutdownNode(name, grace) }
 	case change == nil && what != "":
 		c.fail("Unsupported value: %q: supported values: "+all, what)
 	}

@@ -1,0 +1,97 @@
+package setup
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/input/strict"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/internal/missing"
+)
+
+// A mention is a reference in the document, with its file and line as the prefix of a message.
+type mention struct {
+	sim.Reference
+	place string
+}
+
+func (d *decoder) reference(v strict.Value) mention {
+	r, err := sim.ParseReference(strict.ScalarText(v.Node))
+	if err != nil {
+		d.Invalid(v, err.Error())
+	}
+	return mention{r, document.At(d.file, d.before+v.Line)}
+}
+
+func (d *decoder) missing(o strict.Object, c *Cluster) {
+	for _, v := range d.optionalList(o, "missing") {
+		m := d.reference(v)
+		c.Missing, c.declared = append(c.Missing, m.Reference), append(c.declared, m)
+	}
+}
+
+// create reads the step that brings a missing object.
+func (d *decoder) create(o strict.Object, field string) action {
+	if !o.Get(field).Given() {
+		d.Required(o, field, "must be TYPE/NAME, such as secret/db")
+		return nil
+	}
+	m := d.reference(o.Get(field))
+	m.Namespace = cmp.Or(m.Namespace, d.OptionalText(o, "namespace"))
+	d.created = append(d.created, m)
+	return func(c *sim.Cluster, _ string) error { return c.SetMissing(m.Reference, false) }
+}
+
+// Warnings returns a warning for each entry of c.Missing that no pod of the given Jobs, CronJobs
+// and Pods refers to, and for each create step whose object is not missing. Both are likely typos.
+func (c *Cluster) Warnings(objects []jobsim.Object) (warnings []string) {
+	if c == nil || len(c.Missing)+len(c.created) == 0 {
+		return nil
+	}
+	var used []missing.Ref
+	for _, o := range objects {
+		if spec := podSpecOf(o); spec != nil {
+			used = append(used, missing.References(cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace), spec)...)
+		}
+	}
+	for i, r := range c.Missing {
+		if slices.Index(c.Missing, r) < i || slices.ContainsFunc(used, missing.Ref(r).Covers) {
+			continue
+		}
+		place := ""
+		if n := slices.IndexFunc(c.declared, func(m mention) bool { return m.Reference == r }); n >= 0 {
+			place = c.declared[n].place
+		}
+		text := fmt.Sprintf("%s%s is declared missing, but no pod refers to it", place, r)
+		if r.Kind == missing.Secret {
+			text += " in env, envFrom or volumes; for a missing image pull secret, use the outcome imageCannotBePulled"
+		}
+		warnings = append(warnings, text)
+	}
+	for _, m := range c.created {
+		created := missing.Ref(m.Reference)
+		if !slices.ContainsFunc(c.Missing, func(r sim.Reference) bool { return created.Covers(missing.Ref(r)) || missing.Ref(r).Covers(created) }) {
+			warnings = append(warnings, fmt.Sprintf("%screate: %s is assumed to exist already; add it to the list missing", m.place, m.Reference))
+		}
+	}
+	return warnings
+}
+
+// podSpecOf returns the spec of the object's pods, or nil if it has none.
+func podSpecOf(o jobsim.Object) *pod.Spec {
+	switch o := o.(type) {
+	case *pod.Pod:
+		return &o.Spec
+	case *job.Job:
+		return &o.Spec.Template.Spec
+	case *cronjob.CronJob:
+		return &o.Spec.JobTemplate.Spec.Template.Spec
+	}
+	return nil
+}

@@ -1,0 +1,70 @@
+package story
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/setup"
+)
+
+// createVerb is the command that creates a missing object. Any other create is kubectl's.
+var createVerb = &verb{name: "create", args: "TYPE/NAME…", what: "creates objects that were declared missing; any other create command is kubectl's",
+	do: func(s *Session, c *call) (string, error) { return s.setMissing(c, false) }}
+
+// createsMissing reports whether the arguments of create begin with TYPE/NAME.
+func createsMissing(args string) bool {
+	first, _, _ := strings.Cut(strings.TrimSpace(args), " ")
+	_, err := sim.ParseReference(first)
+	return err == nil
+}
+
+// declareMissing is the command missing.
+func (s *Session) declareMissing(c *call) (string, error) { return s.setMissing(c, true) }
+
+func (s *Session) setMissing(c *call, isMissing bool) (string, error) {
+	var refs []sim.Reference
+	for word := c.word("TYPE/NAME"); word != ""; word = c.word("") {
+		r, err := sim.ParseReference(word)
+		if err != nil {
+			c.fail("Invalid value: %q: %w", word, err)
+		}
+		if refs = append(refs, r); len(c.args) == 0 {
+			break
+		}
+	}
+	if err := c.end(); err != nil {
+		return "", err
+	}
+	var b strings.Builder
+	for _, r := range refs {
+		if err := s.cluster.SetMissing(r, isMissing); err != nil {
+			return b.String(), err
+		}
+		if !isMissing {
+			b.WriteString(r.String() + " created\n")
+		}
+	}
+	switch {
+	case s.hasBegun() && isMissing:
+		s.warnOfUnused(nil, refs, nil)
+	case s.hasBegun():
+	case isMissing: // as a setting, it survives the new cluster that a Cluster document starts
+		s.setting.Missing = slices.Concat(s.setting.Missing, refs)
+	default:
+		s.setting.Missing = slices.DeleteFunc(slices.Clone(s.setting.Missing), func(r sim.Reference) bool { return slices.Contains(refs, r) })
+	}
+	return b.String(), nil
+}
+
+// warnOfUnused warns of the references that neither the cluster's objects nor the new ones use.
+// The document may be nil.
+func (s *Session) warnOfUnused(document *setup.Cluster, refs []sim.Reference, objects []jobsim.Object) {
+	check := *cmp.Or(document, &setup.Cluster{})
+	if check.Missing = refs; len(refs) > 0 {
+		objects = slices.Concat(objects, s.objects())
+	}
+	s.warnOwn(check.Warnings(objects)...)
+}
