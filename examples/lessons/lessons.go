@@ -1,4 +1,4 @@
-// Package lessons embeds ten stories that teach how Jobs and CronJobs behave.
+// Package lessons embeds the stories that teach how Jobs and CronJobs behave.
 package lessons
 
 import "embed"

@@ -12,7 +12,7 @@ import (
 	"github.com/jobsim/jobsim/sim/story"
 )
 
-const lessonsHelp = `Lists ten short lessons on Jobs and CronJobs, or prints the lesson with that
+const lessonsHelp = `Lists the short lessons on Jobs and CronJobs, or prints the lesson with that
 number. With --play, runs the lesson and then opens a shell on its cluster, so
 that you can try your own commands.`
 

@@ -86,6 +86,8 @@ setting is optional. lint and bounds ignore the document.
   names: numbered             # pods are named pi-00001, pi-00002, ...
   latency: {schedule: 1s, pull: 30s, start: 2s}
   kubelet: {cadence: true}    # react as slowly as a real kubelet
+  missing: [secret/db]        # also serviceaccount, configmap, pvc; or --missing
+  preemptEvery: 4h            # mean run time on spot nodes; or --preempt-every
   quotas:
   - {name: team, namespace: default, pods: 20}
   nodes:                      # a capacity that is omitted is unlimited
@@ -96,6 +98,7 @@ setting is optional. lint and bounds ignore the document.
     taints: ["team=ml:NoSchedule"]
   steps:                      # what happens, and how long after the start
   - {at: 1m, loseNode: small}
+  - {at: 5m, create: secret/db}
   - {at: 10m, recoverNode: small}
   - {at: 15m, drainNode: gpu, chance: 20%}
   - {at: 20m, scale: job/pi, parallelism: 4}
@@ -104,18 +107,23 @@ setting is optional. lint and bounds ignore the document.
   - {chance: 1%, lasting: 30s, until: 1h, failure: timeout}
 
 Each step has a time and one verb. The verb takes job/NAME, cronjob/NAME or
-pod/NAME, or the name of a node, quota or controller:
+pod/NAME, or the name of a node, missing object, quota or controller:
 
   objects       suspend, resume, scale, patch, delete, evict, setCondition
   nodes         addNode, removeNode, setCapacity, labelNode, taintNode,
                 untaintNode, cordonNode, uncordonNode, drainNode, loseNode,
-                recoverNode, markOutOfService, rebootNode, restartKubelet
+                recoverNode, markOutOfService, rebootNode, restartKubelet,
+                shutdownNode
+  missing       create
   quotas        setQuota, removeQuota
   controllers   stopController, startController, restartController
 
 The failure of a fault is connectionRefused (the default), conflict, timeout,
-lateTimeout, crash or lateCrash. A late failure comes after the call has taken
-effect.
+lateTimeout, crash, lateCrash or forbidden. A late failure comes after the call
+has taken effect. forbidden stands for a webhook or policy, and takes a message.
+
+ResourceQuotas, LimitRanges, PriorityClasses and PodDisruptionBudgets in the
+manifests take effect without a Cluster document.
 
 Other settings are priorityClasses, jobController, cronJobController, watchLag,
 terminatedPodGCThreshold and eventTTL. For all fields, see

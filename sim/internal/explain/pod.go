@@ -36,8 +36,10 @@ func failure(h *history.Pod, p Pod) string {
 		return "the pod was evicted from " + node + " through the Eviction API"
 	case disruption.Reason == "PreemptionByScheduler":
 		return "the scheduler preempted the pod on " + node + " to make room for a pod of higher priority"
+	case status.Reason == "Terminated" && p.NodeShutDown:
+		return node + " shut down, which terminated the pod"
 	case status.Reason == "Terminated":
-		return node + " was preempted or shut down, which terminated the pod"
+		return "the pod was preempted, as on a spot node"
 	case disruption.Reason == "DeletionByTaintManager" && p.NodeLost:
 		return node + " was lost (unreachable), so the pod was evicted"
 	case disruption.Reason == "DeletionByTaintManager":

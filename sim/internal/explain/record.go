@@ -65,6 +65,8 @@ type Pod struct {
 	// NodeLost is set if the pod's node is cut off from the API server, and Orphaned if the Job no
 	// longer owns the pod.
 	NodeLost, Orphaned bool
+	// NodeShutDown is set if the pod's node is shutting down, or has done so.
+	NodeShutDown bool
 	// MountFailure says why the kubelet cannot mount the pod's volumes. It is empty if it can.
 	MountFailure string
 }

@@ -1,11 +1,30 @@
 package results
 
 import (
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // This file records what holds up a Job or a pod without showing in its status.
+
+// A sparse holds a value for a few rows of a table, until they are deleted. Unlike an attachment,
+// it costs nothing while it is unused.
+type sparse[T, V any] map[jobsim.UID]V
+
+func (s *sparse[T, V]) set(t *store.Table[T], r *store.Row[T], v V) {
+	if *s == nil {
+		*s = sparse[T, V]{}
+		t.Subscribe(func(c store.Change[T]) {
+			if c.Type == store.Deleted {
+				delete(*s, c.Row.UID())
+			}
+		})
+	}
+	if !r.Removed() {
+		(*s)[r.UID()] = v
+	}
+}
 
 // A rejection is the API server's latest refusal to create a pod of a Job.
 type rejection struct {
@@ -15,7 +34,7 @@ type rejection struct {
 
 // PodRejected records that a pod of the Job could not be created.
 func (rep *Reporter) PodRejected(j *store.Job, err error) {
-	*rep.rejections.Of(j) = rejection{err, int(rep.opts.Numbering.Pods(j))}
+	rep.rejections.set(rep.opts.Objects.Jobs, j, rejection{err, int(rep.opts.Numbering.Pods(j))})
 	if rec := rep.liveRecord(j); rec != nil {
 		rec.live.Refused(err)
 	}
@@ -24,8 +43,8 @@ func (rep *Reporter) PodRejected(j *store.Job, err error) {
 // Rejection returns the error of the Job's latest attempt to create a pod. It returns nil if that
 // attempt succeeded, or if the Job is finished or suspended.
 func (rep *Reporter) Rejection(j *store.Job) error {
-	r := rep.rejections.Get(j)
-	if r == nil || r.pods != int(rep.opts.Numbering.Pods(j)) || j.Get().Status.Finished() || field.ValueOr(j.Get().Spec.Suspend, false) {
+	r := rep.rejections[j.UID()]
+	if r.err == nil || r.pods != int(rep.opts.Numbering.Pods(j)) || j.Get().Status.Finished() || field.ValueOr(j.Get().Spec.Suspend, false) {
 		return nil
 	}
 	return r.err
@@ -34,16 +53,14 @@ func (rep *Reporter) Rejection(j *store.Job) error {
 // Mounted records why the kubelet could not mount a pod's volumes or, if failure is empty, that it
 // has now mounted them.
 func (rep *Reporter) Mounted(r *store.Pod, failure string) {
-	*rep.mountFailures.Of(r) = failure
+	rep.mountFailures.set(rep.opts.Objects.Pods, r, failure)
 	if rec := rep.liveRecord(r.Owner()); rec != nil {
 		rec.live.Mounted(rep.opts.Loop.Now(), r.UID(), failure)
 	}
 }
 
 // MountFailure returns why the pod's volumes cannot be mounted, or "" if nothing is wrong.
-func (rep *Reporter) MountFailure(r *store.Pod) string {
-	return field.ValueOr(rep.mountFailures.Get(r), "")
-}
+func (rep *Reporter) MountFailure(r *store.Pod) string { return rep.mountFailures[r.UID()] }
 
 // EvictionRefused records that a disruption budget kept a pod from being evicted.
 func (rep *Reporter) EvictionRefused(r *store.Pod, err error) {

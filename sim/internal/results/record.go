@@ -121,7 +121,7 @@ func (rep *Reporter) withContext(r *store.Pod) explain.Pod {
 	n := rep.opts.Nodes.NodeOf(r)
 	return explain.Pod{
 		Pod: r.Get(), Withdrawn: rep.opts.Deletion() == ByOwner, Drained: rep.Draining, NodeLost: n != nil && n.Lost,
-		MountFailure: rep.MountFailure(r),
+		NodeShutDown: n != nil && n.NotReady, MountFailure: rep.MountFailure(r),
 	}
 }
 

@@ -66,16 +66,13 @@ type Reporter struct {
 	// owned holds the existing Jobs of each controller, if runs are recorded.
 	owned map[jobsim.UID]map[*store.Job]struct{}
 
-	rejections    store.Attachment[job.Job, rejection]
-	mountFailures store.Attachment[pod.Pod, string]
+	rejections    sparse[job.Job, rejection]
+	mountFailures sparse[pod.Pod, string]
 }
 
 // New returns a Reporter.
 func New(opts Options) *Reporter {
-	rep := &Reporter{
-		opts: opts, records: store.Attach[record](opts.Objects.Jobs),
-		rejections: store.Attach[rejection](opts.Objects.Jobs), mountFailures: store.Attach[string](opts.Objects.Pods),
-	}
+	rep := &Reporter{opts: opts, records: store.Attach[record](opts.Objects.Jobs)}
 	if opts.RecordRuns {
 		rep.removed, rep.owned = map[jobsim.UID]*explain.Summary{}, map[jobsim.UID]map[*store.Job]struct{}{}
 		opts.Objects.Jobs.Subscribe(rep.jobChanged)
