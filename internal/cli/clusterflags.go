@@ -16,11 +16,13 @@ import (
 
 // clusterFlags are the settings of the Cluster document that are also flags.
 type clusterFlags struct {
+	defined      bool // whether the command takes cluster settings
 	missing      []sim.Reference
 	preemptEvery durationValue
 }
 
 func (f *clusterFlags) define(cmd *cobra.Command) {
+	f.defined = true
 	cmd.Flags().Var(funcValue{"TYPE/NAME", func(list string) error {
 		for text := range strings.SplitSeq(list, ",") {
 			r, err := sim.ParseReference(text)

@@ -229,6 +229,7 @@ func holdup(h *history.Pod, activity history.Activity) string {
 	if activity == history.Scheduling && h.Unschedulable != "" {
 		why, _, _ := strings.Cut(h.Unschedulable, " preemption: ")
 		why, _, _ = strings.Cut(why, " no new claims to deallocate")
+		why = strings.Replace(why, " not found. not found", " not found", 1) // the scheduler repeats this for a claim
 		return "for a node (" + trimmed(why) + ")"
 	}
 	if activity == history.Mounting {

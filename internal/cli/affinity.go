@@ -1,0 +1,46 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/load"
+)
+
+// builtInTopology lists the labels that every simulated node has.
+var builtInTopology = []string{hostnameLabel, "kubernetes.io/os", "kubernetes.io/arch"}
+
+// warnOfAffinity warns of the first required pod affinity or anti-affinity whose effect depends on
+// nodes that the input does not describe.
+func warnOfAffinity(in *load.Input, e *environment) {
+	nodes := in.Config(sim.Config{}).Nodes
+	hasLabels := slices.ContainsFunc(nodes, func(n sim.Node) bool { return len(n.Labels) > 0 })
+	for _, o := range in.Objects {
+		kind, spec, _ := firstAttempt(o)
+		if spec == nil || spec.Affinity == nil {
+			continue
+		}
+		near := field.ValueOr(spec.Affinity.PodAffinity, pod.PodAffinity{}).RequiredDuringSchedulingIgnoredDuringExecution
+		apart := field.ValueOr(spec.Affinity.PodAntiAffinity, pod.PodAntiAffinity{}).RequiredDuringSchedulingIgnoredDuringExecution
+		j, isJob := o.(*job.Job)
+		if len(in.Objects) == 1 && isJob && field.ValueOr(j.Spec.Parallelism, 1) <= 1 { // there is no other pod to avoid
+			apart = nil
+		}
+		terms := slices.Concat(near, apart)
+		custom := slices.IndexFunc(terms, func(t pod.PodAffinityTerm) bool { return !slices.Contains(builtInTopology, t.TopologyKey) })
+		switch {
+		case len(nodes) == 0 && len(apart) > 0:
+			e.warn(fmt.Sprintf("%s %s has a required podAntiAffinity, and the default cluster has one node, so pods that avoid each other "+
+				"run one at a time; list your nodes in a Cluster document, as in nodes: [{name: a}, {name: b}]", kind, nameOf(o)))
+			return
+		case len(nodes) > 1 && !hasLabels && custom >= 0:
+			e.warn(fmt.Sprintf("%s %s uses the topologyKey %s, but no node has labels, so all nodes count as one domain in podAffinity "+
+				"and each as its own in podAntiAffinity; give the nodes labels in the Cluster document", kind, nameOf(o), terms[custom].TopologyKey))
+			return
+		}
+	}
+}
