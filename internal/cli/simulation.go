@@ -28,6 +28,7 @@ type simulation struct {
 	created []jobsim.Object // those of the input, with their names
 	cluster *sim.Cluster
 	work    *workload.Instance
+	cronJob *cronjob.CronJob // see hasCronJob
 	// recorder is of the picture; nil: none is asked for.
 	recorder *timeline.Recorder
 	drawn    int64     // revisions that it has taken in
@@ -208,7 +209,20 @@ func (s *simulation) goesOn() bool {
 		return true
 	}
 	expires := func(j *job.Job) bool { return j.Spec.TTLSecondsAfterFinished != nil && j.DeletionTimestamp == nil }
-	return s.until > 0 && (len(s.cluster.CronJobs("")) > 0 || slices.ContainsFunc(s.cluster.Jobs(""), expires))
+	return s.until > 0 && (s.hasCronJob() || slices.ContainsFunc(s.cluster.Jobs(""), expires))
+}
+
+// hasCronJob reports whether the cluster has a CronJob. It is called after most steps, so it lists
+// the CronJobs only if the one that it found last is gone.
+func (s *simulation) hasCronJob() bool {
+	if c := s.cronJob; c != nil && s.cluster.CronJob(c.Namespace, c.Name) != nil {
+		return true
+	}
+	all := s.cluster.CronJobs("")
+	if len(all) > 0 {
+		s.cronJob = all[0]
+	}
+	return len(all) > 0
 }
 
 // creating is the command of kubectl that creates the objects: apply refuses generateName.

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -55,13 +56,16 @@ func (s *Session) object(c *call, kinds ...string) reference {
 		r.namespace = parts[1]
 	}
 	found, err := s.find(r)
-	if gone := s.expired(r); err != nil && gone != nil {
+	if err == nil {
+		return found
+	}
+	if gone := s.expired(r); gone != nil {
 		if c.verb.looksBack {
 			return reference{job.Kind, gone.Namespace, gone.Name}
 		}
 		err = errors.New("its ttlSecondsAfterFinished has removed it")
 	}
-	if err != nil && c.refused == nil {
+	if c.refused == nil {
 		c.refused = fmt.Errorf("%s: %w", word, err)
 	}
 	return found
@@ -76,6 +80,9 @@ func (s *Session) find(r reference) (reference, error) {
 			return r, fmt.Errorf("the cluster has %s", legible.Count(len(pods), "pod"))
 		}
 		return reference{r.kind, pods[n-1].Namespace, pods[n-1].Name}, nil
+	}
+	if o := s.cluster.Object(r.kind, cmp.Or(r.namespace, sim.DefaultNamespace), r.name); o != nil {
+		return reference{r.kind, o.GetObjectMeta().Namespace, r.name}, nil
 	}
 	var in []string
 	for _, o := range s.cluster.Objects(r.kind, r.namespace) {
@@ -98,10 +105,5 @@ func (s *Session) find(r reference) (reference, error) {
 
 // get returns the object; nil if it is gone.
 func (s *Session) get(r reference) jobsim.Object {
-	for _, o := range s.cluster.Objects(r.kind, r.namespace) {
-		if o.GetObjectMeta().Name == r.name {
-			return o
-		}
-	}
-	return nil
+	return s.cluster.Object(r.kind, r.namespace, r.name)
 }
