@@ -126,7 +126,7 @@ func TestEvictPodOverLimitErrors(t *testing.T) {
 }
 
 func TestPreemptionRate(t *testing.T) {
-	const pods, mean = 2000, 4 * time.Hour
+	const pods, mean = 10000, 4 * time.Hour
 	var objects []jobsim.Object
 	for i := range pods {
 		objects = append(objects, barePod(fmt.Sprint("p", i)))
@@ -144,9 +144,8 @@ func TestPreemptionRate(t *testing.T) {
 		}
 	}
 	// The tolerances are three standard errors.
-	assert.InEpsilon(t, mean.Seconds(), total.Seconds()/pods, 0.067)
-	assert.InDelta(t, 0.368, float64(longer)/pods, 0.033)
-	t.Log(total/pods, longer)
+	assert.InEpsilon(t, mean.Seconds(), total.Seconds()/pods, 0.03)
+	assert.InDelta(t, 0.368, float64(longer)/pods, 0.015)
 }
 
 func TestPreemptionDependsOnlyOnSeedAndPod(t *testing.T) {
