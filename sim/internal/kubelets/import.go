@@ -36,6 +36,9 @@ func (w *podWorker) restoreImported() {
 		for i := range w.containers {
 			if c := &w.containers[i]; c.spec().Name == s.Name {
 				c.restore(s)
+				if f := w.kubelets.afterRestore; f != nil {
+					f(c, s)
+				}
 			}
 		}
 	}

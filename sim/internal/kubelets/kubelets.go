@@ -79,6 +79,8 @@ type Kubelets struct {
 	active   int // stored pods that have a worker
 	// streaks has an entry for each Job that has lost a pod to preemption.
 	streaks map[*store.Job]streak
+	// afterRestore, if not nil, is called for each container that was restored from its status.
+	afterRestore func(*container, *pod.ContainerStatus)
 }
 
 // New returns kubelets that follow the changes of opts.Pods.

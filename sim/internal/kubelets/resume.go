@@ -1,0 +1,63 @@
+package kubelets
+
+import (
+	"regexp"
+	"time"
+
+	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// ResumeImported makes the containers of imported pods keep their restart back-off and the time
+// that they have already run. The argument is the kubelet's restart back-off.
+func (k *Kubelets) ResumeImported(delays backoff.Exponential) {
+	k.afterRestore = func(c *container, s *pod.ContainerStatus) {
+		c.run().CrashLoop = crashLoopOf(s, delays)
+		if s.State.Running != nil && c.activity == working {
+			c.schedule(working, max(0, c.outcome.After-c.loop().Now().Sub(c.run().StartedAt)))
+		}
+	}
+}
+
+// backOffMessage matches the message of a container in CrashLoopBackOff.
+var backOffMessage = regexp.MustCompile(`(?i)^back-off (\S+) restarting`)
+
+// crashLoopOf infers a container's restart back-off from its status. The message of a waiting
+// container states the delay. Otherwise every restart has doubled the delay, unless the wait before
+// the latest restart was too short for that.
+func crashLoopOf(s *pod.ContainerStatus, delays backoff.Exponential) backoff.Entry {
+	var e backoff.Entry
+	last := s.LastTerminationState.Terminated
+	switch {
+	case s.State.Running != nil:
+		e.Updated = s.State.Running.StartedAt
+	case s.State.Terminated != nil:
+		e.Updated = startOf(s.State.Terminated)
+	case last != nil:
+		e.Updated, last = startOf(last), nil // the run before that one is not shown
+	}
+	n := min(int(s.RestartCount), 64) // any delay has reached its limit by then
+	for last != nil && n > 1 && delays.After(n-1) > e.Updated.Sub(last.FinishedAt)+time.Second {
+		n--
+	}
+	e.Delay = delays.After(n)
+	if w := s.State.Waiting; w != nil {
+		if m := backOffMessage.FindStringSubmatch(w.Message); m != nil {
+			if d, err := time.ParseDuration(m[1]); err == nil {
+				e.Delay = d
+			}
+		}
+	}
+	if e.Delay <= 0 {
+		return backoff.Entry{}
+	}
+	return e
+}
+
+// startOf returns when a run started. A process that could not start has no start time, or 1970.
+func startOf(t *pod.ContainerStateTerminated) time.Time {
+	if t.StartedAt.Unix() <= 0 {
+		return t.FinishedAt
+	}
+	return t.StartedAt
+}
