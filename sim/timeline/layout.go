@@ -201,11 +201,11 @@ func (h *heap) add(s *Span) {
 }
 
 // lines are the marks of the lane of a Job or CronJob that concern all lanes: its end and
-// deadline, and its slots.
+// deadline, its slots, and the present.
 func (l *Lane) lines() []Mark {
 	return slices.DeleteFunc(slices.Clone(l.Marks), func(m Mark) bool {
 		switch m.Kind {
-		case MarkComplete, MarkFailed, MarkDeadline, MarkSlot:
+		case MarkComplete, MarkFailed, MarkDeadline, MarkSlot, MarkNow:
 			return false
 		}
 		return true

@@ -63,6 +63,8 @@ type textWriter struct {
 	set int
 	// names, chart and notes are the widths of the columns of a group.
 	names, chart, notes int
+	// now is the group's mark of the present, or nil if it has none.
+	now *Mark
 }
 
 // textLimits are those of a group in text.
@@ -102,6 +104,10 @@ func (t *textWriter) group(g *Group) {
 	t.columns(slices.Concat(own, v.lanes), v.counts)
 	if v.counts != nil {
 		v.counts = countPods(g.Lanes, t.picture.End, t.chart)
+	}
+	t.now = nil
+	if i := slices.IndexFunc(g.Own.Marks, func(m Mark) bool { return m.Kind == MarkNow }); i >= 0 {
+		t.now = &g.Own.Marks[i]
 	}
 	t.line("")
 	t.axis()
@@ -183,6 +189,9 @@ func (t *textWriter) lane(l *Lane) {
 	}
 	name, note := cutMiddle(plain(l.Name), t.names, ellipsis[t.set]), cut(plain(t.tags.note(l)), t.notes, ellipsis[t.set])
 	for _, row := range rows {
+		if t.now != nil && !t.isSign(row[t.cell(t.now.At)]) && !slices.Contains(row, signOfMark(MarkNow).glyph[t.set]) {
+			t.mark(row, t.now)
+		}
 		t.line(fmt.Sprintf("%-*s  %s  %s", t.names, name, string(row), note))
 		name, note = "", ""
 	}
