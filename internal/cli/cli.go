@@ -82,7 +82,7 @@ func exit(status int) error {
 var commands = []func(*environment) *cobra.Command{
 	runCommand, playCommand, shellCommand, lessonsCommand, applyCommand, getCommand, describeCommand, eventsCommand,
 	cronCommand, timelineCommand, sweepCommand, mergeCommand, chooseCommand, boundsCommand,
-	learnCommand, lintCommand,
+	learnCommand, forecastCommand, lintCommand,
 	versionCommand,
 }
 

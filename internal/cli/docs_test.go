@@ -40,6 +40,7 @@ func TestPagesShowWhatTheProgramPrints(t *testing.T) {
 			text := readText(t, page)
 			t.Chdir(t.TempDir())
 			require.NoError(t, os.CopyFS("examples/manifests", os.DirFS(filepath.Join(root, "examples", "manifests"))))
+			require.NoError(t, os.CopyFS("examples/exports", os.DirFS(filepath.Join(root, "examples", "exports"))))
 			for _, file := range pageFile.FindAllStringSubmatch(text, -1) {
 				require.NoError(t, os.WriteFile(file[1], []byte(file[2]), 0o644))
 			}

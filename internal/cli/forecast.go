@@ -1,0 +1,125 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/sim/forecast"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+const forecastHelp = `Predicts what a Job in a real cluster will do next: when it retries, and when and
+how it ends. A FILE holds the output of kubectl get with -o yaml or -o json; - is
+standard input. jobsim does not connect to the cluster.
+
+By default, attempts go on as they have so far. Use --do or --workload for another
+case. Attempts are numbered from the start of the Job, not from the present.
+
+Exit status: 0 on success, even if the Job will fail; 2 for bad input or flags.`
+
+// forecastOptions holds the arguments and flags of jobsim forecast.
+type forecastOptions struct {
+	forecast.Options
+	files                          []string
+	do, workload, output, timeline string
+}
+
+// forecastCommand is jobsim forecast.
+func forecastCommand(e *environment) *cobra.Command {
+	o := &forecastOptions{output: "text"}
+	cmd := &cobra.Command{
+		Use: "forecast FILE... [flags]", Short: "Predicts what a running Job will do next", Long: forecastHelp,
+		Example: `  kubectl get jobs,pods -o yaml | jobsim forecast - --now now
+  jobsim forecast export.yaml --do '30% fail after 20s'`,
+	}
+	flags := cmd.Flags()
+	flags.StringSliceVarP(&o.files, "filename", "f", nil, "an export, or - for standard input; may be repeated; the same as FILE")
+	flags.Var(funcValue{"TIME", o.setNow}, "now", "the present, such as 2026-01-31T18:30:00Z, or now for this computer's clock (default: the latest time in the input)")
+	flags.StringVar(&o.do, "do", "", "what every container does, such as 'succeed after 2m'")
+	flags.StringVar(&o.workload, "workload", "", "a file that says what the containers do")
+	flags.VarP(choiceValue{&o.output, []string{"text", "json"}}, "output", "o", "the output format")
+	flags.Var(funcValue{"FILE", func(s string) error { o.timeline = s; return checkPicture(s) }}, "timeline", "write a timeline of past and future to FILE.html, FILE.svg or FILE.txt; use - to print it as text")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		switch o.files = append(o.files, args...); {
+		case len(o.files) == 0:
+			return usageError(cmd, "no FILE given")
+		case flags.Changed("do") && o.workload != "":
+			return usageError(cmd, "--do cannot be combined with --workload; use one or the other")
+		case o.timeline == "-" && o.output != "text":
+			return usageError(cmd, `--timeline: Invalid value: "-": -o json already uses standard output; write the timeline to a file`)
+		}
+		if err := o.readWorkload(e, flags.Changed("do")); err != nil {
+			return err
+		}
+		return o.run(e)
+	}
+	return cmd
+}
+
+func (o *forecastOptions) setNow(text string) error {
+	if text == "now" {
+		o.Now = time.Now().Truncate(time.Second)
+		return nil
+	}
+	return (*timeValue)(&o.Now).Set(text)
+}
+
+func (o *forecastOptions) readWorkload(e *environment, do bool) (err error) {
+	if do {
+		if o.Workload, err = workload.ParseRun(o.do); err != nil {
+			return fmt.Errorf("--do: %w", err)
+		}
+	}
+	if o.workload == "" {
+		return nil
+	}
+	data, err := bounded.ReadFile(o.workload, e.stdin, maxSaved)
+	if err != nil {
+		return err
+	}
+	script, err := workload.Parse(o.workload, data)
+	o.Workload = script
+	return err
+}
+
+func (o *forecastOptions) run(e *environment) error {
+	if err := (output{path: o.timeline}).spare(pictureFile, append(slices.Clip(o.files), o.workload)); err != nil {
+		return err
+	}
+	var objects []jobsim.Object
+	for _, name := range o.files {
+		data, err := bounded.ReadFile(name, e.stdin, maxSaved)
+		if err != nil {
+			return err
+		}
+		more, err := forecast.Read(name, data)
+		if err != nil {
+			return err
+		}
+		objects = append(objects, more...)
+	}
+	o.Timeline = o.timeline != ""
+	f, err := forecast.From(objects, o.Options)
+	if err != nil {
+		return err
+	}
+	screen := screenOf(e.stdout.to)
+	if o.output == "json" {
+		err = writeJSON(e.stdout, f)
+	} else {
+		_, err = io.WriteString(e.stdout, screen.wrap(f.String()+"\n", "  "))
+	}
+	if err != nil || !o.Timeline {
+		return err
+	}
+	if o.timeline == "-" {
+		fmt.Fprintln(e.stdout)
+	}
+	return writePicture(f.Timeline, o.timeline, screen.text(), e.stdout)
+}

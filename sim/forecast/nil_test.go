@@ -1,0 +1,19 @@
+package forecast_test
+
+import (
+	"testing"
+
+	"github.com/jobsim/jobsim/internal/dev/nilcall"
+	"github.com/jobsim/jobsim/sim/forecast"
+)
+
+func TestNothingPanicsOnNil(t *testing.T) {
+	nilcall.Package{
+		Functions: map[string]any{
+			"Forecast.String": (*forecast.Forecast).String,
+			"From":            forecast.From,
+			"Read":            forecast.Read,
+		},
+		Handles: []string{"Forecast"},
+	}.Check(t)
+}
