@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/explain"
 	"github.com/jobsim/jobsim/sim/internal/results"
@@ -218,7 +219,15 @@ func (c *Cluster) ExplainCronJob(namespace, name string) string {
 	case !c.cfg.RecordRuns:
 		return fmt.Sprintf("The Jobs of CronJob %s were not recorded. Set Config.RecordRuns.", key)
 	}
-	return strings.Join(c.results.CronJob(r, c.cronJobController.Why(r)), "\n")
+	refusal := func() (message string) {
+		for _, e := range c.EventsOn(cronjob.Kind, r.Namespace(), r.Name()) {
+			if e.Reason == "FailedCreate" {
+				_, message, _ = strings.Cut(e.Message, "Error creating job: ")
+			}
+		}
+		return message
+	}
+	return strings.Join(c.results.CronJob(r, c.cronJobController.Why(r), refusal), "\n")
 }
 
 func (c *Cluster) whyJobController(r *store.Job) []why.Explanation { return c.jobController.Why(r) }

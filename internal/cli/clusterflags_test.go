@@ -26,6 +26,12 @@ func TestClusterFlags(t *testing.T) {
 	for name, text := range map[string]string{
 		"job.yaml":   needsSecret,
 		"later.yaml": document + "steps: [{at: 5m, create: secret/db}]\n",
+		"cron.yaml": "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: tick}\nspec: {schedule: '@hourly', jobTemplate: {spec: {template: {spec: " +
+			"{restartPolicy: Never, containers: [{name: main, image: app}]}}}}}\n",
+		"quota.yaml": "apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: q}\nspec: {hard: {count/jobs.batch: '2'}}\n",
+		"apart.yaml": strings.Replace(needsSecret, "backoffLimit: 0", "parallelism: 2", 1) +
+			"      affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {}}]}}\n",
+		"nodes.yaml": document + "nodes: [{name: a}, {name: b}]\n",
 		"typo.yaml":  document + "missing:\n- cm/db\n",
 	} {
 		require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
@@ -45,6 +51,9 @@ func TestClusterFlags(t *testing.T) {
 		{"run job.yaml --preempt-every 1s", exitFailed, "the pod was preempted"},
 		{"run job.yaml --preempt-every -4h", exitUsage, "must be greater than 0"},
 		{"sweep job.yaml --runs 2 --preempt-every 1s", exitComplete, "--preempt-every 1s"},
+		{"run cron.yaml quota.yaml", exitBound, "CronJob tick cannot create Jobs"},
+		{"run apart.yaml", exitComplete, "pods that avoid each other run one at a time"},
+		{"run apart.yaml nodes.yaml", exitComplete, "uses the topologyKey zone, but no node has labels"},
 		{"lint job.yaml --missing secret/db", exitUsage, "unknown flag"},
 	} {
 		status, stdout, stderr := invoke(append(strings.Fields(test.args), "--do", "succeed after 1h")...)

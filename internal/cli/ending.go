@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -47,7 +49,7 @@ func (s *simulation) whyStopped(err error) string {
 	case errors.Is(err, errInterrupted):
 		return fmt.Sprintf("interrupted at %s of virtual time", at)
 	case idle != nil && idle.Repeats:
-		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them (use --until to keep simulating)%s", at, s.stillGoing())
+		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them (use --until to keep simulating)%s", at, s.stillGoing(idle.Waits...))
 	case idle != nil:
 		return fmt.Sprintf("stopped at %s: nothing more will happen, so the run would wait forever%s", at, listed(idle.Going))
 	case bound == errPictureTooLarge:
@@ -93,6 +95,9 @@ func (s *simulation) stuckAtHorizon() string {
 		owner := j.ControllerOf()
 		return owner != nil && moving[owner.UID] && s.waitsForRoom(j)
 	})
+	if len(stuck) == 0 && len(moving) == 0 {
+		return s.refusedAtHorizon()
+	}
 	if len(stuck) == 0 {
 		return ""
 	}
@@ -100,6 +105,22 @@ func (s *simulation) stuckAtHorizon() string {
 		return "stopped after the default 24h: several Jobs are stuck; the first is " + stuck[0].Name
 	}
 	return "stopped after the default 24h: Job " + stuck[0].Name + " is stuck"
+}
+
+// refusedAtHorizon says that admission still refuses the Jobs of a CronJob, or returns "" if it does not.
+func (s *simulation) refusedAtHorizon() string {
+	for e := range s.cluster.EventsWhere("", func(e *jobsim.Event) bool { return e.Reason == "FailedCreate" && e.InvolvedObject.Kind == cronjob.Kind }) {
+		c := s.cluster.CronJob(e.Namespace, e.InvolvedObject.Name)
+		if c == nil || !fires(c) || !strings.Contains(e.Message, " is forbidden: ") {
+			continue
+		}
+		// A refused Job is retried at least every 1,000 seconds, so an older refusal is over.
+		isLatest := c.Status.LastScheduleTime == nil || s.cluster.Now().Sub(e.LastTimestamp) < time.Hour && e.LastTimestamp.After(*c.Status.LastScheduleTime)
+		if isLatest && len(c.Status.Active) == 0 {
+			return "stopped after the default 24h: CronJob " + c.Name + " cannot create Jobs"
+		}
+	}
+	return ""
 }
 
 // waitsForRoom reports whether a Job is not suspended and has no active pod on a node.
@@ -117,8 +138,8 @@ func isIdle(err error) bool {
 // mostGoing is how many lines an error has of what is not finished: as many as those of package sim.
 const mostGoing = 10
 
-// stillGoing lists the Jobs that are not finished.
-func (s *simulation) stillGoing() string {
+// stillGoing lists the Jobs that are not finished. waits adds the failed mounts, which no status shows.
+func (s *simulation) stillGoing(waits ...sim.Wait) string {
 	var lines []string
 	for _, j := range s.cluster.Jobs("") {
 		if !j.Status.Finished() {
@@ -127,7 +148,11 @@ func (s *simulation) stillGoing() string {
 	}
 	for o := range s.cluster.EachObject(pod.Kind, "") {
 		if p := o.(*pod.Pod); isWorthNaming(p) {
-			lines = append(lines, fmt.Sprintf("pod %s/%s: %s", p.Namespace, p.Name, podWaits(p)))
+			name, state := p.Namespace+"/"+p.Name, podWaits(p)
+			if i := slices.IndexFunc(waits, func(w sim.Wait) bool { return w.Pod == name && w.Reason == string(sim.WaitMount) }); i >= 0 {
+				state = waits[i].Message
+			}
+			lines = append(lines, "pod "+name+": "+state)
 		}
 	}
 	return listed(legible.Items(lines, mostGoing))

@@ -3,6 +3,7 @@ package setup
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"io"
 	"math"
 	"time"
@@ -137,9 +138,18 @@ func (d *decoder) evict(o strict.Object, field string) action {
 		})
 	}
 	if resource == "" {
-		return t.eachPod((*sim.Cluster).EvictByAPI)
+		return t.eachPod(evictByAPI)
 	}
 	return t.eachPod(func(c *sim.Cluster, namespace, name string) error { return c.EvictPod(namespace, name, resource) })
+}
+
+// evictByAPI evicts a pod. A disruption budget's refusal is an outcome, and not an error in the step.
+func evictByAPI(c *sim.Cluster, namespace, name string) error {
+	err := c.EvictByAPI(namespace, name)
+	if response, ok := errors.AsType[*sim.APIError](err); ok && response.Reason == "TooManyRequests" {
+		return nil
+	}
+	return err
 }
 
 func (d *decoder) setCondition(o strict.Object, field string) action {

@@ -8,7 +8,9 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/policy"
 )
 
 // errBegunAnew says that a manifest came with a document of kind Cluster, and that the command
@@ -26,8 +28,17 @@ func (s *Session) setUp(in *load.Input) error {
 		return errors.New("a document of kind Cluster says what a cluster is like from its beginning: begin anew, with the command cluster, before this one")
 	}
 	s.setting.Config, s.setting.from = in.Setup.Config(s.setting.Config), in.Sum
+	var policies []jobsim.Object // applied earlier, and kept
+	for _, kind := range []string{policy.KindResourceQuota, policy.KindLimitRange, policy.KindPriorityClass, policy.KindPodDisruptionBudget} {
+		policies = append(policies, s.cluster.Objects(kind, "")...)
+	}
 	if err := s.begin(); err != nil {
 		return err
+	}
+	for _, o := range policies {
+		if err := s.cluster.Create(o); err != nil && !apiserver.HasReason(err, apiserver.ReasonAlreadyExists) {
+			return err
+		}
 	}
 	return errBegunAnew
 }

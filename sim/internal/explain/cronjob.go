@@ -44,8 +44,8 @@ func (s *Summary) Add(e Explanation) {
 func (s *Summary) Clone() *Summary { return &Summary{slices.Clone(s.groups)} }
 
 // Lines explains the CronJob and its Jobs. why are the reasons of its controller; partial is set if
-// some of them are missing.
-func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool) []string {
+// some of them are missing. refusal is called if a Job could not be created, and returns the error.
+func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, refusal func() string) []string {
 	total, jobs := 0, map[history.Outcome]int{}
 	longest := map[bool]time.Duration{} // by whether the Job has ended
 	for _, g := range s.groups {
@@ -60,7 +60,14 @@ func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool) [
 		}
 	}
 	lines := []string{sentence("CronJob %s created %s", qualified(&c.ObjectMeta), trimmed(legible.Count(total, "Job")+": "+list(counts)))}
-	lines = append(lines, scheduleLines(&c.Spec, why, partial, total == 0)...)
+	refused := ""
+	if slices.ContainsFunc(why, func(r history.Reason) bool { return strings.Contains(r.Text, "could not be created") }) {
+		refused = refusal()
+	}
+	lines = append(lines, scheduleLines(&c.Spec, why, partial, total == 0 && refused == "")...)
+	if refused != "" {
+		lines = append(lines, sentence("The API server refused to create a Job: %s", trimmed(refused)))
+	}
 	// Unless one has run for longer than any Job that ended, the unfinished Jobs only overlap.
 	if jobs[history.NotEnded] > 2 && longest[false] > longest[true] && c.Spec.ConcurrencyPolicy == cronjob.AllowConcurrent {
 		lines = append(lines, "Unfinished Jobs pile up: concurrencyPolicy is Allow, and the history limits remove only finished Jobs.")

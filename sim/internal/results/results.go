@@ -188,8 +188,8 @@ func (rep *Reporter) IsSummarized(r *store.Job) bool {
 }
 
 // CronJob returns the lines of a summary of all the CronJob's Jobs, given the CronJob controller's
-// reasons. Runs must be recorded.
-func (rep *Reporter) CronJob(r *store.CronJob, explanations []why.Explanation) []string {
+// reasons. refusal returns the latest error in creating a Job. Runs must be recorded.
+func (rep *Reporter) CronJob(r *store.CronJob, explanations []why.Explanation, refusal func() string) []string {
 	summary := rep.removed[r.UID()].Clone()
 	byCreation := func(a, b *store.Job) int { return cmp.Compare(rep.records.Get(a).created, rep.records.Get(b).created) }
 	for _, j := range slices.SortedFunc(maps.Keys(rep.owned[r.UID()]), byCreation) {
@@ -199,7 +199,7 @@ func (rep *Reporter) CronJob(r *store.CronJob, explanations []why.Explanation) [
 		}
 	}
 	reasons, partial := rep.flatten(explanations)
-	return summary.Lines(r.Get(), reasons, partial)
+	return summary.Lines(r.Get(), reasons, partial, refusal)
 }
 
 // flatten returns the reasons of all explanations, and reports whether some were omitted.

@@ -38,3 +38,44 @@ result
 
 expect status=Complete pods<=1
 ----
+
+# A refused evict step does not stop the run.
+
+cluster names=numbered
+
+do succeed after 30m
+
+apply
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: keep}
+spec: {maxUnavailable: 0, selector: {matchLabels: {app: long}}}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: long
+spec:
+  backoffLimit: 0
+  template:
+    metadata: {labels: {app: long}}
+    spec:
+      restartPolicy: Never
+      containers:
+      - name: main
+        image: registry.example/app:1
+---
+apiVersion: jobsim.dev/v1alpha1
+kind: Cluster
+nodes: [{name: a}, {name: b}]
+steps: [{at: 5m, evict: job/long}]
+----
+
+run
+----
+
+result
+----
+
+expect status=Complete pods<=1
+----
