@@ -6,9 +6,15 @@ do succeed after 6h
 
 job train never limit=2
 ----
+job.batch/train created
 
 run
 ----
+5h12m15.056805135s: now
 
 result
 ----
+Job train failed after 5h12m15s: BackoffLimitExceeded.
+3 pods failed: they were preempted, as on a spot node.
+The Job controller waited 9s and 19.8s before the replacement pods (back-off).
+With 3 failed pods, the Job exceeded its backoffLimit of 2.
