@@ -12,8 +12,9 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// ExtraSpec holds the pod spec fields that have no effect on the simulation,
-// such as volumes and DNS settings. They are still stored, validated, copied to
+// ExtraSpec holds the pod spec fields that rarely affect the simulation, such as
+// volumes and DNS settings. Most have no effect, and the rest matter only if they
+// refer to an object that is declared missing. All are stored, validated, copied to
 // pods and compared on updates. In JSON they appear directly in the pod spec,
 // not in a nested object.
 //
@@ -68,7 +69,7 @@ type ExtraSpec struct {
 	EphemeralContainers RawJSON `json:"ephemeralContainers,omitempty"`
 }
 
-// ExtraContainer holds the fields of a container that have no effect on the
+// ExtraContainer holds the fields of a container that rarely affect the
 // simulation, such as ports and volume mounts. See [ExtraSpec].
 type ExtraContainer struct {
 	// Ports are the ports that the container listens on.
@@ -151,7 +152,7 @@ type TopologySpreadConstraint struct {
 // LocalObjectReference names an object in the namespace of the pod.
 type LocalObjectReference struct {
 	// Name is the name of the object. The simulation assumes that the object
-	// exists.
+	// exists, unless it is declared missing.
 	Name string `json:"name,omitempty"`
 }
 

@@ -17,7 +17,8 @@ type EnvVarSource struct {
 	FieldRef         *ObjectFieldSelector   `json:"fieldRef,omitempty"`
 	ResourceFieldRef *ResourceFieldSelector `json:"resourceFieldRef,omitempty"`
 	// ConfigMapKeyRef and SecretKeyRef select a key of a ConfigMap or Secret.
-	// The simulation assumes that the key exists.
+	// The simulation assumes that the key exists, unless the object is declared
+	// missing.
 	ConfigMapKeyRef *KeySelector `json:"configMapKeyRef,omitempty"`
 	SecretKeyRef    *KeySelector `json:"secretKeyRef,omitempty"`
 	// FileKeyRef selects a key of a file in an emptyDir volume.
