@@ -17,7 +17,8 @@ get a separate entry. Comments in the output give sample sizes and confidence in
 point out data that was omitted or is too sparse.
 
 PODS are files with the output of kubectl get pods -o json or -o yaml, or - for standard
-input. You can combine snapshots taken at different times.
+input. You can combine snapshots taken at different times. Jobs of one CronJob, and Jobs with
+generated or numbered names, share a rule.
 
 Exit status: 0 on success, 1 if no container has finished a run, 2 for bad input or flags.`
 
@@ -43,6 +44,9 @@ func learnCommand(e *environment) *cobra.Command {
 			model := learn.From(pods)
 			if _, err := model.Script(); err != nil {
 				return &statusError{exitFailed, err}
+			}
+			for _, text := range model.Warnings() {
+				e.warn(text)
 			}
 			return out.write(model.WriteWorkload)
 		},

@@ -14,8 +14,12 @@
 //     running.
 //   - A run that was stopped from outside says nothing about the workload and is not counted. A
 //     comment gives the reason: the pod was evicted, deleted, preempted or past its deadline,
-//     or its node was lost.
+//     or its node was lost or rebooted.
 //   - A sidecar is written as a container that hangs, because the kubelet stops it.
+//
+// Jobs share a rule if their names differ only in a CronJob's scheduled time, in the suffix that
+// the API server appends to generateName, or in a number after a hyphen. A numbered Job with
+// [Enough] runs also gets a rule of its own.
 //
 // Attempts are numbered as in [workload.Attempt.Number]. They get separate failure rates only
 // if their confidence intervals do not overlap, and only for Jobs that ran one pod at a time.

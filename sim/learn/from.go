@@ -3,7 +3,6 @@ package learn
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -20,16 +19,31 @@ func From(pods []*pod.Pod) *Model {
 	histories := historiesOf(pods)
 	learned := map[key]*learner{}
 	spaces := map[string]bool{}
+	jobs := familiesOf(histories)
 	for _, h := range histories {
 		spaces[h.last().Namespace] = true
-		h.teach(learned)
+		k := keyOf(h.last())
+		f, certain := familyOf(h.last())
+		if !certain && len(jobs[f]) < 2 {
+			h.teach(learned, k)
+			continue
+		}
+		if !certain { // stage-1 and stage-2 may do different work
+			k.pooled = true
+			h.teach(learned, k)
+		}
+		h.teach(learned, key{namespace: k.namespace, job: literal(f.prefix) + "*", family: f})
 	}
 	m := &Model{Pods: len(histories)}
 	for k, l := range learned {
 		if len(spaces) == 1 {
 			k.namespace = ""
 		}
-		m.Rules = append(m.Rules, l.rule(k))
+		if !k.pooled || len(l.runs) >= Enough {
+			r := l.rule(k)
+			r.HasGaps = hasGaps(jobs[k.family])
+			m.Rules = append(m.Rules, r)
+		}
 	}
 	slices.SortFunc(m.Rules, func(a, b Rule) int {
 		return cmp.Or(
@@ -141,19 +155,17 @@ func owner(p *pod.Pod) (name, uid string) {
 }
 
 // key is what a rule is for.
-type key struct{ namespace, job, pod, container string }
+type key struct {
+	namespace, job, pod, container string
+	family                         family // if the rule is for several Jobs
+	pooled                         bool   // the rule is for one Job that its family's rule covers too
+}
 
-// ofCronJob matches the name of a CronJob's Job: that of the CronJob, and the time of
-// the slot in minutes, which had eight digits from 1989 on.
-var ofCronJob = regexp.MustCompile(`^(.+-)[0-9]{8}$`)
-
-// keyOf is the key of a pod's containers, but for their name.
+// keyOf returns the key of a pod's containers, without their names.
 func keyOf(p *pod.Pod) key {
 	name, _ := owner(p)
 	k := key{namespace: literal(p.Namespace)}
-	switch match := ofCronJob.FindStringSubmatch(name); {
-	case match != nil:
-		k.job = literal(match[1]) + "*"
+	switch {
 	case name != "":
 		k.job = literal(name)
 	case p.GenerateName != "":
@@ -169,9 +181,8 @@ func keyOf(p *pod.Pod) key {
 var literal = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace
 
 // teach gives what the pod's containers did to the learners.
-func (h *history) teach(learned map[key]*learner) {
+func (h *history) teach(learned map[key]*learner, k key) {
 	p := h.last()
-	k := keyOf(p)
 	for i := 0; p.Spec.Container(i) != nil; i++ {
 		c := p.Spec.Container(i)
 		k.container = literal(c.Name)

@@ -326,6 +326,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"From":                learn.From,
 			"Model.Script":        (*learn.Model).Script,
 			"Model.WriteWorkload": (*learn.Model).WriteWorkload,
+			"Model.Warnings":      (*learn.Model).Warnings,
 			"Read":                learn.Read,
 			"Stretch.Odds":        (*learn.Stretch).Odds,
 		},

@@ -1,6 +1,7 @@
 package learn
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -35,7 +36,8 @@ type Model struct {
 type Rule struct {
 	// Namespace, Job, Pod and Container are name patterns that select the containers, as in
 	// [workload.ScriptRule]. Namespace is empty if all input pods are in one namespace. For the
-	// Jobs of a CronJob called NAME, Job is "NAME-*". Pod is set only for pods without a Job.
+	// Jobs of a CronJob called NAME, Job is "NAME-*". The same goes for Jobs whose names are
+	// generated from, or numbered after, "NAME-". Pod is set only for pods without a Job.
 	Namespace, Job, Pod, Container string
 	// IsInit reports whether the container is a regular init container, and IsSidecar whether
 	// it is a sidecar. At most one of them is true.
@@ -63,6 +65,9 @@ type Rule struct {
 	// for example by an eviction. Waiting counts the containers that never ran. Both have one
 	// element per reason.
 	LeftOut, Waiting []Count
+	// HasGaps reports whether a CronJob's history limits seem to have removed some of its Jobs.
+	// The failure rate then reflects those limits. See [Model.Warnings].
+	HasGaps bool
 }
 
 // Count says how often containers were stopped, or never ran, for one reason. See [Rule.LeftOut].
@@ -153,10 +158,11 @@ func (e *End) at(i, of int) time.Duration {
 
 // Quantile is an estimated quantile of a container's run time, such as the median, with a 95%
 // confidence interval. The interval does not assume a particular distribution: its ends are
-// observed run times, picked by rank with the Wilson score method.
+// observed run times, picked by rank from the binomial distribution.
 type Quantile struct {
 	// Value is the estimated run time at this quantile. Low and High are the lower and upper ends
-	// of its 95% confidence interval.
+	// of its 95% confidence interval. If there are too few run times to bound the quantile, Low is
+	// 0 or High is the maximum Duration. An upper bound for the 90th percentile takes 36 run times.
 	Value, Low, High time.Duration
 }
 
@@ -167,12 +173,24 @@ func (e *End) Quantile(percent int) Quantile {
 		return Quantile{}
 	}
 	percent = max(0, min(100, percent))
-	n := len(e.Times)
-	// The hits are rounded: a quantile between two run times belongs to both.
-	odds := sweep.NewOdds(int64((percent*n+50)/100), int64(n))
-	low, high := int(odds.Low*float64(n)), int(odds.High*float64(n))+1
-	return Quantile{Value: e.at(percent, 100), Low: e.Times[min(low, n-1)], High: e.Times[min(high, n-1)]}
+	q := Quantile{Value: e.at(percent, 100), High: unbounded}
+	n, p := float64(len(e.Times)), max(1e-12, min(1-1e-12, float64(percent)/100))
+	logExactly := n * math.Log1p(-p) // of the probability that exactly i runs are below the quantile
+	above := 0.0                     // the probability that e.Times[i] is above the quantile
+	for i, t := range e.Times {
+		if above += math.Exp(logExactly); above <= 0.025 {
+			q.Low = t
+		} else if above >= 0.975 {
+			q.High = t
+			break
+		}
+		logExactly += math.Log((n - float64(i)) / float64(i+1) * p / (1 - p))
+	}
+	return q
 }
+
+// unbounded is the upper end of an open-ended interval.
+const unbounded = time.Duration(math.MaxInt64)
 
 // stretches cuts numbered attempts where their rates differ: an attempt begins a new
 // stretch if its interval does not overlap with that of the stretch before it, and if it

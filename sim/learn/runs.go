@@ -112,6 +112,8 @@ func endedRun(t *pod.ContainerStateTerminated, c cut) run {
 	switch {
 	case t.Reason == pod.ReasonContainerStatusUnknown:
 		r.state, r.why = leftOut, pod.ReasonContainerStatusUnknown
+	case t.Reason == "Unknown" && t.ExitCode == 255: // containerd found the process gone
+		r.state, r.why = leftOut, "node reboot"
 	case c.reason != "" && !t.FinishedAt.Before(c.at):
 		r.state, r.why = leftOut, c.reason
 	case r.length < 0:

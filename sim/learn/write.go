@@ -54,6 +54,24 @@ func (m *Model) Script() (*workload.Script, error) {
 	return workload.Parse("", []byte(text.String()))
 }
 
+// Warnings returns a message for each CronJob whose sample seems biased; see [Rule.HasGaps].
+func (m *Model) Warnings() (list []string) {
+	if m == nil {
+		return nil
+	}
+	for _, r := range m.Rules {
+		if r.HasGaps {
+			list = append(list, fmt.Sprintf("%s: %s %s", r.subject(), biasedSample, fairSample))
+		}
+	}
+	return slices.Compact(list) // the rules of one CronJob are adjacent
+}
+
+const (
+	biasedSample = "Jobs seem to be missing. A CronJob's history limits keep fixed numbers of successes and failures, which biases the failure rate."
+	fairSample   = "For a fair sample, raise both limits until no Job is removed, or save the pods after every run and pass all files."
+)
+
 // canBeWritten reports whether it is known what the containers do.
 func (r Rule) canBeWritten() bool { return len(r.Stretches) > 0 || r.IsSidecar }
 
@@ -123,6 +141,11 @@ func (r *Rule) title() string {
 	case r.IsInit:
 		kind = "init container"
 	}
+	return fmt.Sprintf("%s, %s %s: %s", r.subject(), kind, r.Container, legible.Count(r.Pods, "pod"))
+}
+
+// subject names the Jobs or pods that a rule is for.
+func (r *Rule) subject() string {
 	of := "Job " + r.Job
 	if r.Pod != "" {
 		of = "Pod " + r.Pod
@@ -130,7 +153,7 @@ func (r *Rule) title() string {
 	if r.Namespace != "" {
 		of = r.Namespace + ": " + of
 	}
-	return fmt.Sprintf("%s, %s %s: %s", of, kind, r.Container, legible.Count(r.Pods, "pod"))
+	return of
 }
 
 // about writes what was counted, and what was not.
@@ -146,6 +169,10 @@ func (d *writer) about(r *Rule) {
 			d.comment("Too little to learn from: with %s the interval is wide. %d are wanted.", legible.Count(r.Runs, "run"), Enough)
 		}
 		d.byAttempt(r)
+	}
+	if r.HasGaps {
+		d.comment(biasedSample)
+		d.comment(fairSample)
 	}
 	if r.Forgotten > 0 {
 		d.comment("Of %s only the failure is known: a pod shows the last two runs of a container.", legible.Count(r.Forgotten, "run"))
@@ -331,7 +358,12 @@ func (d *writer) times(e *End) {
 	d.line("after: %s", strings.Join(texts, ".."))
 }
 
-func quantile(q Quantile) string { return fmt.Sprintf("%s (%s to %s)", q.Value, q.Low, q.High) }
+func quantile(q Quantile) string {
+	if q.High == unbounded {
+		return fmt.Sprintf("%s (%s or more)", q.Value, q.Low)
+	}
+	return fmt.Sprintf("%s (%s to %s)", q.Value, q.Low, q.High)
+}
 
 // verb is the end as a workload names it, and whether that says the reason, too.
 func (e *End) verb() (verb string, saysReason bool) {

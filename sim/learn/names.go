@@ -1,0 +1,85 @@
+package learn
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+// These match the names of Jobs that run the same manifest. The first group is the common prefix.
+var (
+	// ofCronJob matches a CronJob's name and a scheduled time in minutes, which has had eight
+	// digits since 1989.
+	ofCronJob = regexp.MustCompile(`^(.+-)([0-9]{8})$`)
+	// generatedName matches the five characters that the API server appends to generateName.
+	generatedName = regexp.MustCompile(`^(.+)[bcdfghjklmnpqrstvwxz2456789]{5}$`)
+	// numberedName matches a build number, a version or a date.
+	numberedName = regexp.MustCompile(`^(.+?-)[0-9][-.0-9]*$`)
+)
+
+// A family is a set of Jobs in one namespace whose names differ only in a suffix.
+type family struct{ namespace, prefix string }
+
+// familyOf returns the family of the pod's Job, and whether the name alone shows that the next Job
+// will have another suffix. The prefix is empty if the name has no suffix.
+func familyOf(p *pod.Pod) (f family, certain bool) {
+	name, _ := owner(p)
+	generated, numbered := generatedName.FindStringSubmatch(name), numberedName.FindStringSubmatch(name)
+	switch scheduled := ofCronJob.FindStringSubmatch(name); {
+	case scheduled != nil:
+		return family{p.Namespace, scheduled[1]}, true
+	case generated != nil && name[len(generated[1])-1] == '-':
+		return family{p.Namespace, generated[1]}, numbered == nil
+	case numbered != nil:
+		return family{p.Namespace, numbered[1]}, false
+	case generated != nil:
+		return family{p.Namespace, generated[1]}, false
+	}
+	return family{}, false
+}
+
+// families holds the Jobs of each family by name, and whether any of a Job's pods has succeeded.
+type families map[family]map[string]bool
+
+func familiesOf(histories []*history) families {
+	all := families{}
+	for _, h := range histories {
+		p := h.last()
+		if f, _ := familyOf(p); f.prefix != "" {
+			if all[f] == nil {
+				all[f] = map[string]bool{}
+			}
+			name, _ := owner(p)
+			all[f][name] = all[f][name] || p.Status.Phase == pod.Succeeded
+		}
+	}
+	return all
+}
+
+// hasGaps reports whether history limits seem to have removed some Jobs of a CronJob. The limits
+// keep the latest successes and the latest failures, so no Job is missing since the oldest success
+// or the oldest failure, whichever is later. The Jobs before that must not be further apart.
+func hasGaps(succeeded map[string]bool) bool {
+	names := slices.Sorted(maps.Keys(succeeded))
+	var gaps []int
+	previous := 0
+	for _, name := range names {
+		match := ofCronJob.FindStringSubmatch(name)
+		if match == nil || strings.HasPrefix(match[2], "20") { // that is a date, or a time before 2010
+			return false
+		}
+		minute, _ := strconv.Atoi(match[2]) // it has eight digits
+		gaps, previous = append(gaps, minute-previous), minute
+	}
+	whole := slices.IndexFunc(names, func(name string) bool { return succeeded[name] != succeeded[names[0]] })
+	if whole < 0 {
+		return false
+	}
+	gaps = gaps[1:]
+	usual := slices.Max(append([]int{slices.Min(gaps)}, gaps[whole:]...))
+	return 2*slices.Max(gaps[:whole]) > 3*usual // days and months differ in length
+}
