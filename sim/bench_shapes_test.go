@@ -52,6 +52,10 @@ var shapes = []shape{
 	{"jobs-deleted-in-foreground", 1, deletedJobs(workload.Succeed(), jobsim.PropagateForeground)},
 	{"jobs-orphaning", 1, deletedJobs(workload.After(time.Hour, workload.Succeed()), jobsim.PropagateOrphan)},
 	{"refused-beside-ended", 1, refusedBesideEnded},
+	{"indexed", 1, oneJob(sim.Config{Workload: byIndex}, 1, indexedWithLimit)},
+	{"cronjob-slots", 2, cronJobSlots},
+	{"cronjobs-program", 2, cronJobsInProgram},
+	{"story", 1, longStory},
 	{"node-changes", 1, nodeChanges},
 }
 
