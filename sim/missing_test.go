@@ -45,8 +45,8 @@ func TestWaitsShowCausesThatNoStatusHas(t *testing.T) {
 	require.NoError(t, err)
 	j := job.New("pi", "perl")
 	spec := &j.Spec.Template.Spec
-	spec.Extra = &pod.SpecExtra{ServiceAccountName: "x", Volumes: []pod.Volume{{Name: "v", Secret: &pod.SecretVolume{SecretName: "key"}}}}
-	spec.Containers[0].Extra = &pod.ContainerExtra{VolumeMounts: []pod.VolumeMount{{Name: "v", MountPath: "/v"}}}
+	spec.Extra = &pod.ExtraSpec{ServiceAccountName: "x", Volumes: []pod.Volume{{Name: "v", Secret: &pod.SecretVolume{SecretName: "key"}}}}
+	spec.Containers[0].Extra = &pod.ExtraContainer{VolumeMounts: []pod.VolumeMount{{Name: "v", MountPath: "/v"}}}
 	require.NoError(t, c.Create(j))
 	waits := func() []sim.Wait {
 		idle, ok := errors.AsType[*sim.IdleError](c.Run())
