@@ -4,6 +4,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 // Add puts an object in with its UID, its age and its status: a list is one of objects. With
@@ -13,15 +14,13 @@ func (t *tracker) Add(o runtime.Object) error {
 	if meta.IsListType(o) {
 		return meta.EachListItem(o, t.Add)
 	}
+	importer := &tracker{cluster: t.cluster, imports: true}
 	k := kindOfObject(o)
 	if k == nil {
-		added := o.DeepCopyObject()
-		t.cluster.identify(added)
-		return t.cluster.others.Add(added)
+		return importer.addStored(o)
 	}
-	importer := &tracker{cluster: t.cluster, imports: true}
 	return importer.atOnce(func(importer *tracker) error {
-		added, err := importer.add(k, o.(object))
+		added, err := importer.add(k, o)
 		if o.(object).GetResourceVersion() == "" {
 			return err
 		}
@@ -30,10 +29,37 @@ func (t *tracker) Add(o runtime.Object) error {
 }
 
 // add creates an object, and deletes it if it was being deleted.
-func (t *tracker) add(k *kind, o object) (object, error) {
-	added, err := t.create(k, o, o.GetNamespace())
+func (t *tracker) add(k *kind, given runtime.Object) (object, error) {
+	o, err := k.typed(given)
+	if err != nil {
+		return nil, err
+	}
+	added, err := t.create(k, o)
 	if err != nil || o.GetDeletionTimestamp() == nil {
 		return added, err
 	}
-	return t.deleteHeld(k, added, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)})
+	return t.deleteHeld(k.gvr, added, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)})
+}
+
+// addStored adds an object of a kind that is not simulated. Like client-go's tracker, it guesses
+// the resource from the kind.
+func (t *tracker) addStored(given runtime.Object) error {
+	gvks, _, err := t.cluster.known.ObjectKinds(given)
+	if partial, ok := given.(*metav1.PartialObjectMetadata); ok && partial.APIVersion != "" {
+		gvks = []schema.GroupVersionKind{partial.GroupVersionKind()}
+	}
+	if err != nil {
+		return err
+	}
+	for _, gvk := range gvks {
+		gvr, _ := meta.UnsafeGuessKindToResource(gvk)
+		o, err := accept(gvr, given, "")
+		if err == nil {
+			_, err = t.createIn(gvr, o)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -2,6 +2,8 @@ package kube
 
 import (
 	"errors"
+	"reflect"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -14,6 +16,8 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/gate"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
 // Cluster wraps a [sim.Cluster] so that Kubernetes clients can use it. Jobs
@@ -28,19 +32,26 @@ type Cluster struct {
 	mu   gate.Mutex
 	live atomic.Pointer[drive]
 
-	sim      *sim.Cluster
-	bases    map[key]object // what the simulation has no fields for, of each object
-	pending  object         // that of the object which is being created
-	revision int64          // the latest one
-	history  []change       // the latest revisions, in order
-	watches  []*watcher     // in the order in which they began
-	others   *others
-	known    schemes // the types of others
+	sim     *sim.Cluster
+	bases   map[key]object // what the simulation has no fields for, of each object
+	pending object         // that of the object which is being created
+	// tables hold the objects as clients see them. The simulated kinds share simRevision, and all
+	// other kinds share storedRevision.
+	tables                      map[schema.GroupVersionResource]*table.Table
+	simRevision, storedRevision int64
+	identified                  int64 // the number of UIDs given to stored objects
+	collector                   collector
+	served                      bool // whether the API server has had a request
+	mirrors
+
+	// These fields need no lock.
+	known    schemes // the Go types of the fake clients
+	server   *apiserver.Server
+	missing  []sim.Reference
+	eventTTL time.Duration
 
 	running atomic.Bool           // a run is under way
 	mistake atomic.Pointer[error] // that of the caller which ends all; nil: none
-
-	identified atomic.Int64 // how many of others were given a UID
 
 	bubble  bool
 	began   time.Time     // what the clock of the bubble showed at the start
@@ -60,7 +71,11 @@ func keyOfMeta(kind string, m *jobsim.ObjectMeta) key { return key{kind, m.Names
 // bubble's time. Waiting on a watch is not such a call. If your code only waits
 // on a watch, advance the cluster with [Cluster.Run] or [Cluster.Follow].
 func New(cfg sim.Config) (*Cluster, error) {
-	k := &Cluster{bases: map[key]object{}, bubble: inBubble(), touched: make(chan struct{}, 1)}
+	k := &Cluster{
+		bases: map[key]object{}, tables: map[schema.GroupVersionResource]*table.Table{}, collector: newCollector(),
+		simRevision: emptyRevision, storedRevision: emptyRevision, missing: slices.Clone(cfg.Missing), eventTTL: cfg.EventTTL,
+		bubble: inBubble(), touched: make(chan struct{}, 1),
+	}
 	if k.bubble {
 		k.began = time.Now()
 		if cfg.Start.IsZero() {
@@ -73,7 +88,7 @@ func New(cfg sim.Config) (*Cluster, error) {
 	}
 	k.sim = c
 	k.known.add(scheme.Scheme)
-	k.others = &others{ObjectTracker: clienttesting.NewObjectTracker(&k.known, scheme.Codecs.UniversalDecoder()), cluster: k}
+	k.server = apiserver.New(k.serve)
 	c.Watch(k.changed)
 	return k, nil
 }
@@ -91,6 +106,7 @@ func (k *Cluster) Do(f func(*sim.Cluster) error) error {
 	}
 	return k.do(func(c *sim.Cluster) error {
 		defer k.mu.Calls()()
+		defer k.pollNodes()
 		return f(c)
 	})
 }
@@ -127,8 +143,8 @@ func (k *Cluster) touch() {
 //
 //	c := fake.NewClientBuilder().WithObjectTracker(k.Tracker()).Build()
 //
-// Jobs, CronJobs and Pods are simulated. Other kinds are stored in an ordinary
-// client-go tracker. To use kinds that client-go does not know, such as custom
+// Jobs, CronJobs and Pods are simulated, and other kinds are stored.
+// To use kinds that client-go does not know, such as custom
 // resources, pass the client's scheme. Create and Update write the stored
 // object back into their argument, as controller-runtime's client does. The
 // tracker's Add method is described under Fixtures in the package
@@ -149,13 +165,20 @@ func (k *Cluster) Tracker(more ...*runtime.Scheme) clienttesting.ObjectTracker {
 }
 
 // Clientset returns a new client-go fake clientset that is backed by the
-// cluster. A cluster can have several clientsets. The clientset's own Tracker
-// stays empty, so use [Cluster.Tracker] instead.
+// cluster. A cluster can have several clientsets.
+//
+// The fake's GetLogs method does not pass on the name of the pod, so it works
+// only if the namespace has one pod. Clients made from [Cluster.RESTConfig] do
+// not have this limitation.
 func (k *Cluster) Clientset() *fake.Clientset {
 	c := fake.NewClientset()
 	r := &reactor{tracker: &tracker{cluster: k}}
 	c.PrependReactor("*", "*", r.react)
 	c.PrependWatchReactor("*", r.watch)
+	// client-go has no way to set the tracker that c.Tracker returns, to which tests add fixtures.
+	if f := reflect.ValueOf(c).Elem().FieldByName("tracker"); f.IsValid() && f.Type() == reflect.TypeFor[clienttesting.ObjectTracker]() {
+		*(*clienttesting.ObjectTracker)(f.Addr().UnsafePointer()) = r.tracker
+	}
 	return c
 }
 
@@ -171,10 +194,18 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	if e.Type == sim.Added {
 		k.bases[at] = k.baseOf(m)
 	}
-	k.revision = innerOf(outer(m.ResourceVersion))
-	k.publish(change{revision: k.revision, kind: kind, event: e, base: k.bases[at]})
-	if e.Type == sim.Deleted {
+	base, deleted := k.bases[at], e.Type == sim.Deleted
+	if deleted {
 		delete(k.bases, at)
+	}
+	k.simRevision, _ = table.ParseRevision(outer(m.ResourceVersion))
+	k.table(kind.gvr).Put(tableKey(m), func() object { return kind.toClient(e.Object, base) }, deleted)
+	idle := len(k.collector.todo) == 0 && !k.collector.busy
+	if k.collector.observeSimulated(address{kind.gvr, tableKey(m)}, m, deleted); idle && len(k.collector.todo) > 0 {
+		// A watch must not change the cluster.
+		k.sim.At(k.sim.Elapsed(), func(c *sim.Cluster) error {
+			return (&tracker{cluster: k, locked: c}).collectAfter(func() error { return nil })
+		})
 	}
 }
 

@@ -5,9 +5,8 @@ import (
 	"runtime/debug"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
@@ -21,26 +20,30 @@ func valueOf[T any](options *T) (value T) {
 	return value
 }
 
-// deleteAll deletes all objects that the selectors pick.
-func (t *tracker) deleteAll(k *kind, ns string, opts metav1.DeleteOptions, picked metav1.ListOptions) error {
-	list, err := t.List(k.gvr, k.gvk, ns, picked)
+// deleteAll deletes the selected objects.
+func (t *tracker) deleteAll(gvr schema.GroupVersionResource, ns string, opts metav1.DeleteOptions, selected metav1.ListOptions) error {
+	selector, err := fakeSelector(gvr, ns, selected)
 	if err != nil {
 		return err
 	}
-	return meta.EachListItem(list, func(o runtime.Object) error {
-		m := o.(object)
-		return t.Delete(k.gvr, m.GetNamespace(), m.GetName(), opts)
+	return t.about(gvr, func(t *tracker) error {
+		for _, row := range t.cluster.currentTable(gvr).List(selector) {
+			if err := t.deleteIn(gvr, row.Key, opts); err != nil && !apierrors.IsNotFound(err) {
+				return err
+			}
+		}
+		return nil
 	})
 }
 
 // delete deletes an object, after first has been done to it; nil: nothing is.
 func (t *tracker) delete(k *kind, ns, name string, o metav1.DeleteOptions, first func(*sim.Cluster) error) error {
 	return t.write(func(c *sim.Cluster) error {
-		if err := t.cluster.meets(c, k, ns, name, o.Preconditions); err != nil {
+		old, err := t.cluster.get(c, k, ns, name)
+		if err != nil {
 			return err
 		}
-		if t.dry || isDry(o.DryRun) {
-			_, err := t.cluster.get(c, k, ns, name)
+		if err := checkPreconditions(k.gvr, old, o.Preconditions); err != nil || t.dry || isDry(o.DryRun) {
 			return err
 		}
 		if first != nil {

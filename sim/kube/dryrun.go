@@ -6,15 +6,12 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/sim"
 )
 
-// A dry run answers as the request would, and stores nothing. A status is not checked, nor
-// whether there is an object of a kind that is not simulated.
+// A dry run answers as the request would, and stores nothing. A status is not checked.
 
 // asked returns the tracker for a request with that option.
 func (t *tracker) asked(dryRun []string) *tracker {
@@ -74,29 +71,6 @@ func (t *tracker) checkStatus(k *kind, o object) (updated object, err error) {
 		return nil
 	})
 	return updated, err
-}
-
-// dryOther answers a dry run about a kind that is not simulated, which stock trackers would
-// store; handled is false for any other request.
-func (r *reactor) dryOther(action clienttesting.Action) (handled bool, o runtime.Object, err error) {
-	switch a := action.(type) {
-	case clienttesting.CreateActionImpl:
-		return isDry(a.CreateOptions.DryRun), a.GetObject(), nil
-	case clienttesting.UpdateActionImpl:
-		return isDry(a.UpdateOptions.DryRun), a.GetObject(), nil
-	case clienttesting.DeleteActionImpl:
-		return isDry(a.DeleteOptions.DryRun), nil, nil
-	case clienttesting.DeleteCollectionActionImpl:
-		return isDry(a.DeleteOptions.DryRun), nil, nil
-	case clienttesting.PatchActionImpl:
-		if !isDry(a.PatchOptions.DryRun) {
-			return false, nil, nil
-		}
-		p := &patched{tracker: r.tracker}
-		_, _, err := clienttesting.ObjectReaction(p)(a)
-		return true, p.object, err
-	}
-	return false, nil, nil
 }
 
 func isDry(dryRun []string) bool { return slices.Contains(dryRun, metav1.DryRunAll) }

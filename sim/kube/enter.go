@@ -1,6 +1,9 @@
 package kube
 
-import "errors"
+import (
+	"errors"
+	"strings"
+)
 
 // enter locks the cluster, but for a function that it calls.
 func (k *Cluster) enter() error {
@@ -11,3 +14,9 @@ func (k *Cluster) enter() error {
 }
 
 var errInside = errors.New("kube: a function that the cluster calls, such as that of At or a Workload, must not use its clients, but the cluster that it is given")
+
+// refusedCallback reports whether err is the error that a callback of the cluster gets when it uses
+// a client. A sim.Live has an error of its own, which it does not export.
+func (k *Cluster) refusedCallback(err error) bool {
+	return k.mistake.Load() == nil && (errors.Is(err, errInside) || strings.HasPrefix(err.Error(), "sim: Live: a function that Do, Wait or the cluster calls"))
+}

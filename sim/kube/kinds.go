@@ -8,7 +8,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -17,6 +16,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
 
 // kind is a kind of objects that the simulated cluster stores, with its types on
@@ -24,10 +24,9 @@ import (
 type kind struct {
 	gvr schema.GroupVersionResource
 	gvk schema.GroupVersionKind
-	// new, newList and newSim return empty ones.
-	new     func() object
-	newList func() runtime.Object
-	newSim  func() jobsim.Object
+	// new and newSim return empty ones.
+	new    func() object
+	newSim func() jobsim.Object
 	// template is that of the pods or Jobs which an object of the kind controls, as
 	// one of them; nil: it controls none.
 	template func(object) object
@@ -36,17 +35,13 @@ type kind struct {
 	immutable func(object) (any, *field.Error)
 }
 
-// object is an object of k8s.io/api.
-type object interface {
-	runtime.Object
-	metav1.Object
-}
+// object is a typed or unstructured Kubernetes object.
+type object = objects.Object
 
 var kinds = []*kind{
 	{
 		gvr: batchv1.SchemeGroupVersion.WithResource("jobs"), gvk: batchv1.SchemeGroupVersion.WithKind(job.Kind),
 		new:       func() object { return new(batchv1.Job) },
-		newList:   func() runtime.Object { return new(batchv1.JobList) },
 		newSim:    func() jobsim.Object { return new(job.Job) },
 		template:  podOf,
 		immutable: immutableOfJob,
@@ -54,14 +49,12 @@ var kinds = []*kind{
 	{
 		gvr: batchv1.SchemeGroupVersion.WithResource("cronjobs"), gvk: batchv1.SchemeGroupVersion.WithKind(cronjob.Kind),
 		new:      func() object { return new(batchv1.CronJob) },
-		newList:  func() runtime.Object { return new(batchv1.CronJobList) },
 		newSim:   func() jobsim.Object { return new(cronjob.CronJob) },
 		template: jobOf,
 	},
 	{
 		gvr: corev1.SchemeGroupVersion.WithResource("pods"), gvk: corev1.SchemeGroupVersion.WithKind(pod.Kind),
 		new:       func() object { return new(corev1.Pod) },
-		newList:   func() runtime.Object { return new(corev1.PodList) },
 		newSim:    func() jobsim.Object { return new(pod.Pod) },
 		immutable: immutableOfPod,
 	},

@@ -2,7 +2,9 @@ package kube
 
 import (
 	"cmp"
+	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	policyv1beta1 "k8s.io/api/policy/v1beta1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,6 +16,9 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
 // reactor answers the actions of a fake clientset. Unlike a tracker it is given the
@@ -28,39 +33,57 @@ func (k *Cluster) React(action clienttesting.Action) (handled bool, answer runti
 }
 
 func (r *reactor) react(action clienttesting.Action) (bool, runtime.Object, error) {
-	k := kindOf(action.GetResource())
-	if k == nil {
-		if handled, o, err := r.dryOther(action); handled {
-			return true, o, err
-		}
+	switch k, sub := kindOf(action.GetResource()), action.GetSubresource(); {
+	case sub == "" || sub == "status":
+		return r.answer(action)
+	case k == nil:
+		return clienttesting.ObjectReaction(r.tracker)(action)
+	case sub == "log" && k.gvk.Kind == pod.Kind:
+		log, err := r.log(action)
+		return true, &runtime.Unknown{Raw: log}, err
+	case sub == "eviction" && k.gvk.Kind == pod.Kind:
+		return true, nil, r.evict(action)
+	default:
+		return true, nil, apierrors.NewBadRequest("kube: " + k.gvr.Resource + "/" + sub + " is not simulated")
+	}
+}
+
+// answer carries out an action on an object or its status.
+func (r *reactor) answer(action clienttesting.Action) (handled bool, o runtime.Object, err error) {
+	w := fakeWrite{gvr: action.GetResource(), namespace: action.GetNamespace(), subresource: action.GetSubresource()}
+	switch a := action.(type) {
+	case clienttesting.CreateActionImpl:
+		w.manager = a.CreateOptions.FieldManager
+		o, err = none(r.tracker.asked(a.CreateOptions.DryRun).save(w, a.GetObject(), true))
+	case clienttesting.UpdateActionImpl:
+		w.manager = a.UpdateOptions.FieldManager
+		o, err = none(r.tracker.asked(a.UpdateOptions.DryRun).save(w, a.GetObject(), false))
+	case clienttesting.PatchActionImpl:
+		w.manager = a.PatchOptions.FieldManager
+		o, err = none(r.patch(w, a))
+	case clienttesting.DeleteCollectionActionImpl:
+		err = r.tracker.deleteAll(w.gvr, w.namespace, a.DeleteOptions, a.ListOptions)
+	default:
 		return clienttesting.ObjectReaction(r.tracker)(action)
 	}
-	o, err := r.answer(k, action)
 	return true, o, err
 }
 
-// answer carries out an action on an object that is simulated.
-func (r *reactor) answer(k *kind, action clienttesting.Action) (runtime.Object, error) {
-	switch sub := action.GetSubresource(); {
-	case sub == "log":
-		return nil, nil // the clientset has an answer of its own
-	case sub == "eviction" && k.gvk.Kind == pod.Kind:
-		return nil, r.evict(action)
-	case sub != "" && sub != "status":
-		return nil, apierrors.NewBadRequest("kube: " + k.gvr.Resource + "/" + sub + " is not simulated")
-	}
-	switch a := action.(type) {
-	case clienttesting.CreateActionImpl:
-		return none(r.tracker.asked(a.CreateOptions.DryRun).create(k, a.GetObject(), a.GetNamespace()))
-	case clienttesting.UpdateActionImpl:
-		return update(r.tracker.asked(a.UpdateOptions.DryRun), k, a, a.GetObject())
-	case clienttesting.PatchActionImpl:
-		return r.patch(k, a)
-	case clienttesting.DeleteCollectionActionImpl:
-		return nil, r.tracker.deleteAll(k, a.GetNamespace(), a.DeleteOptions, a.ListOptions)
-	}
-	_, o, err := clienttesting.ObjectReaction(r.tracker)(action)
-	return o, err
+// log answers GetLogs. The fake clientset does not say which pod it means, so there must be only one.
+func (r *reactor) log(action clienttesting.Action) (log []byte, err error) {
+	a, _ := action.(clienttesting.GenericActionImpl)
+	opts, _ := a.Value.(*corev1.PodLogOptions)
+	err = r.tracker.do(func(c *sim.Cluster) error {
+		pods := r.tracker.cluster.table(action.GetResource()).List(table.Selector{Namespace: action.GetNamespace()})
+		if len(pods) != 1 {
+			return apierrors.NewBadRequest(fmt.Sprintf(
+				"kube: the fake clientset does not pass on the pod's name in GetLogs, and namespace %q has %d pods: make the client from Cluster.RESTConfig",
+				action.GetNamespace(), len(pods)))
+		}
+		log, err = apiserver.Log(c, pods[0].Key, valueOf(opts))
+		return err
+	})
+	return log, err
 }
 
 // evict carries out the creation of an Eviction.
@@ -84,39 +107,25 @@ func none(o object, err error) (runtime.Object, error) {
 	return o, nil
 }
 
-// update replaces the status, or all but the status.
-func update(t *tracker, k *kind, a clienttesting.Action, given runtime.Object) (runtime.Object, error) {
-	o, err := k.typed(given)
-	if err != nil {
-		return nil, err
-	}
-	if err := inNamespace(o, a.GetNamespace()); err != nil {
-		return nil, err
-	}
-	if a.GetSubresource() == "status" {
-		return none(t.updateStatus(k, o))
-	}
-	return none(t.update(k, o))
-}
-
 // patch lets client-go's reaction make the patched object, and stores that. Nothing happens in
 // between, so only a patch that names a resourceVersion can conflict.
-func (r *reactor) patch(k *kind, a clienttesting.PatchActionImpl) (stored runtime.Object, err error) {
-	if a.GetPatchType() == types.ApplyPatchType {
-		return nil, r.tracker.Apply(k.gvr, nil, a.GetNamespace())
-	}
-	err = r.tracker.atOnce(func(t *tracker) (err error) {
+func (r *reactor) patch(w fakeWrite, a clienttesting.PatchActionImpl) (stored object, err error) {
+	err = r.tracker.asked(a.PatchOptions.DryRun).about(w.gvr, func(t *tracker) (err error) {
 		p := &patched{tracker: t}
 		if _, _, err := clienttesting.ObjectReaction(p)(a); err != nil {
 			return err
 		}
-		stored, err = update(t.asked(a.PatchOptions.DryRun), k, a, p.object)
+		if a.GetPatchType() == types.ApplyPatchType {
+			stored, err = t.apply(w, p.object, valueOf(a.PatchOptions.Force))
+		} else {
+			stored, err = t.save(w, p.object, false)
+		}
 		return err
 	})
 	return stored, err
 }
 
-// patched is a tracker that keeps what a patch makes of an object.
+// patched is a tracker that keeps the result of a patch, or an apply configuration, instead of storing it.
 type patched struct {
 	*tracker
 	object runtime.Object
@@ -127,9 +136,9 @@ func (p *patched) Patch(_ schema.GroupVersionResource, o runtime.Object, _ strin
 	return nil
 }
 
-func (p *patched) Apply(gvr schema.GroupVersionResource, o runtime.Object, ns string, opts ...metav1.PatchOptions) (err error) {
-	p.object, err = p.cluster.others.applied(gvr, o, ns, firstOf(opts))
-	return err
+func (p *patched) Apply(_ schema.GroupVersionResource, config runtime.Object, _ string, _ ...metav1.PatchOptions) error {
+	p.object = config
+	return nil
 }
 
 func (p *patched) Get(gvr schema.GroupVersionResource, ns, name string, opts ...metav1.GetOptions) (runtime.Object, error) {

@@ -4,10 +4,11 @@ import (
 	"slices"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/managedfields"
-	"k8s.io/client-go/applyconfigurations"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
 
 // schemes are several schemes as one: the first that knows a type has it. More may be added
@@ -52,23 +53,30 @@ func (s *schemes) ObjectKinds(o runtime.Object) ([]schema.GroupVersionKind, bool
 	}).ObjectKinds(o)
 }
 
-// fieldManager returns what keeps the owners of fields for a kind, and an empty object of it.
-func (s *schemes) fieldManager(gvk schema.GroupVersionKind) (*managedfields.FieldManager, runtime.Object, error) {
-	known := s.of(func(one *runtime.Scheme) bool { return one.Recognizes(gvk) })
-	empty, err := known.New(gvk)
-	if err != nil {
-		return nil, nil, err
+// typed returns a copy of a stored object for a fake client. The API server stores custom resources
+// in unstructured form; the copy has their Go type if a scheme knows it.
+func (s *schemes) typed(o object) object {
+	gvk := o.GetObjectKind().GroupVersionKind()
+	if _, ok := o.(runtime.Unstructured); ok {
+		empty, _ := s.New(gvk)
+		if like, ok := empty.(object); ok && !objects.IsBuiltin(like) {
+			like.GetObjectKind().SetGroupVersionKind(gvk)
+			if converted, err := objects.As(o, like); err == nil {
+				return converted
+			}
+		}
 	}
-	empty.GetObjectKind().SetGroupVersionKind(gvk)
-	converter := applyconfigurations.NewTypeConverter(known)
-	if _, err := converter.ObjectToTyped(empty); err != nil { // client-go has no schema of the kind
-		converter = managedfields.NewDeducedTypeConverter()
-	}
-	fields, err := managedfields.NewDefaultFieldManager(converter, known, noDefaults{}, known, gvk, gvk.GroupVersion(), "", nil)
-	return fields, empty, err
+	return objects.Copy(o)
 }
 
-// noDefaults sets no defaults, as the stock fakes do.
-type noDefaults struct{}
-
-func (noDefaults) Default(runtime.Object) {}
+// item returns a copy of a stored object that has the type of the list's items.
+func (s *schemes) item(o object, list runtime.Object, gvk schema.GroupVersionKind) (object, error) {
+	if _, ok := list.(runtime.Unstructured); ok {
+		return objects.As(o, objects.WithKind(new(unstructured.Unstructured), gvk))
+	}
+	empty, _ := s.New(gvk)
+	if like, ok := empty.(object); ok {
+		return objects.As(o, like)
+	}
+	return objects.Copy(o), nil
+}

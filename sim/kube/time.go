@@ -33,12 +33,35 @@ func inBubble() (in bool) {
 //
 // If the Jobs are unfinished and the cluster is idle or only repeats the same
 // retries, Run waits up to one day of bubble time for a goroutine to change
-// something. If nothing changes, it returns a [*sim.IdleError].
+// something. If nothing changes, it returns a [*sim.IdleError]. If the cluster
+// has never had a Job, CronJob or pod, Run waits up to one day for the first. It
+// does not wait for further Jobs once all have finished, so use RunFor or
+// RunUntil if an operator sleeps between Jobs.
 //
 // Outside a bubble, Run does not wait for other goroutines, so their reactions
 // take effect at an unpredictable later virtual time. If an operator runs
 // concurrently with the test, use a bubble or [Cluster.Follow].
 func (k *Cluster) Run() error {
+	if err := k.runToEnd(); err != nil || !k.bubble {
+		return err
+	}
+	// An operator may sleep before it creates its first Job.
+	used, deadline := false, time.Since(k.began)+patience
+	err := k.run(func(c *sim.Cluster) (bool, error) {
+		used = k.simRevision != emptyRevision
+		return used || c.Elapsed() >= deadline, nil
+	})
+	if _, idle := errors.AsType[*sim.IdleError](err); idle {
+		return nil
+	}
+	if err != nil || !used {
+		return err
+	}
+	return k.runToEnd()
+}
+
+// runToEnd runs the cluster until its Jobs have finished or cannot finish.
+func (k *Cluster) runToEnd() error {
 	repeatsSince := time.Duration(-1)
 	return k.run(func(c *sim.Cluster) (bool, error) {
 		done, err := c.Done()

@@ -3,20 +3,17 @@ package kube
 import (
 	"fmt"
 	"reflect"
-	"slices"
 
-	"github.com/google/uuid"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
 // tracker is the cluster as an ObjectTracker of client-go.
@@ -42,7 +39,33 @@ func (t *tracker) do(f func(*sim.Cluster) error) error {
 // write is do for a change by a client.
 func (t *tracker) write(f func(*sim.Cluster) error) error {
 	defer t.cluster.touch()
-	return t.do(f)
+	return t.atOnce(func(t *tracker) error { return t.collectAfter(func() error { return f(t.locked) }) })
+}
+
+// writeStored is write for a kind that is not simulated. It wakes a run only if the simulation has
+// new work, so that a client that keeps renewing a Lease does not keep an idle run alive.
+func (t *tracker) writeStored(gvr schema.GroupVersionResource, f func(*tracker) error) error {
+	return t.about(gvr, func(t *tracker) error {
+		before, wasDue := t.locked.Next()
+		err := t.collectAfter(func() error { return f(t) })
+		if next, due := t.locked.Next(); next != before || due != wasDue {
+			t.cluster.touch()
+		}
+		return err
+	})
+}
+
+// about is atOnce for a request about a resource. If the resource is not simulated, it also serves
+// the cluster's callbacks, which already hold the lock.
+func (t *tracker) about(gvr schema.GroupVersionResource, f func(*tracker) error) error {
+	k, called := t.cluster, false
+	err := t.atOnce(func(t *tracker) error { called = true; return f(t) })
+	if called || kindOf(gvr) != nil || !k.refusedCallback(err) {
+		return err
+	}
+	within := *t
+	within.locked = k.sim
+	return f(&within)
 }
 
 // atOnce calls f with a tracker between whose calls nothing else happens in the cluster.
@@ -52,22 +75,6 @@ func (t *tracker) atOnce(f func(*tracker) error) error {
 		within.locked = c
 		return f(&within)
 	})
-}
-
-func (t *tracker) Get(gvr schema.GroupVersionResource, ns, name string, opts ...metav1.GetOptions) (runtime.Object, error) {
-	k := kindOf(gvr)
-	if k == nil {
-		return t.cluster.getOther(gvr, ns, name, opts)
-	}
-	var found object
-	err := t.do(func(c *sim.Cluster) (err error) {
-		found, err = t.cluster.get(c, k, ns, name)
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	return found, nil
 }
 
 // get returns the object of a name as clients see it.
@@ -80,27 +87,8 @@ func (k *Cluster) get(c *sim.Cluster, of *kind, ns, name string) (object, error)
 }
 
 func (t *tracker) Create(gvr schema.GroupVersionResource, o runtime.Object, ns string, opts ...metav1.CreateOptions) error {
-	k := kindOf(gvr)
-	if k == nil {
-		if !t.fills {
-			o = o.DeepCopyObject()
-		}
-		t.cluster.identify(o)
-		return t.cluster.others.Create(gvr, o, ns, opts...)
-	}
-	created, err := t.create(k, o, ns)
+	created, err := t.save(fakeWrite{gvr, ns, "", firstOf(opts).FieldManager}, o, true)
 	return t.answer(o, created, err)
-}
-
-// identify gives an object of a kind that is not simulated what stock trackers leave out
-// and owner references need: a UID of its own.
-func (k *Cluster) identify(o runtime.Object) {
-	m, err := meta.Accessor(o)
-	if err != nil || m.GetUID() != "" {
-		return
-	}
-	name := fmt.Sprintf("%T %s/%s %d", o, m.GetNamespace(), m.GetName(), k.identified.Add(1))
-	m.SetUID(types.UID(uuid.NewSHA1(uuid.NameSpaceURL, []byte(name)).String()))
 }
 
 // answer gives the caller's object what was stored.
@@ -118,15 +106,8 @@ func (t *tracker) answer(o runtime.Object, stored object, err error) error {
 	return nil
 }
 
-// create creates a copy of an object.
-func (t *tracker) create(k *kind, given runtime.Object, ns string) (created object, err error) {
-	o, err := k.typed(given)
-	if err != nil {
-		return nil, err
-	}
-	if err := inNamespace(o, ns); err != nil {
-		return nil, err
-	}
+// create creates an object of a simulated kind, and takes ownership of o.
+func (t *tracker) create(k *kind, o object) (created object, err error) {
 	s := k.toSim(o)
 	s.GetObjectMeta().ResourceVersion = ""
 	with := sim.Import[jobsim.Object]
@@ -163,42 +144,35 @@ func inNamespace(o object, ns string) error {
 	return nil
 }
 
-// Update replaces the object but for its status, as an update of the main resource
-// does. controller-runtime's fake client asks for that of a status in the same words,
-// with the stored object but for the status: then the status is what is replaced.
+// Update replaces an object. For a simulated kind, it replaces either the status or the rest: see
+// updateAny.
 func (t *tracker) Update(gvr schema.GroupVersionResource, o runtime.Object, ns string, opts ...metav1.UpdateOptions) error {
-	k := kindOf(gvr)
-	if k == nil {
-		return t.cluster.others.Update(gvr, o, ns, opts...)
-	}
-	given, err := k.typed(o)
+	given, err := accept(gvr, o, ns)
 	if err != nil {
 		return err
 	}
-	if err := inNamespace(given, ns); err != nil {
-		return err
-	}
-	stored, err := t.updateAny(k, given)
+	stored, err := t.updateAny(fakeWrite{gvr, ns, "", firstOf(opts).FieldManager}, given)
 	return t.answer(o, stored, err)
 }
 
 func (t *tracker) Patch(gvr schema.GroupVersionResource, o runtime.Object, ns string, opts ...metav1.PatchOptions) error {
-	if kindOf(gvr) == nil {
-		return t.cluster.others.Patch(gvr, o, ns, opts...)
-	}
-	return t.Update(gvr, o, ns)
+	return t.Update(gvr, o, ns, metav1.UpdateOptions{FieldManager: firstOf(opts).FieldManager})
 }
 
 // updateAny takes an update in which only the status differs for one of the status, and
 // one that sets the deletionTimestamp for a deletion: controller-runtime's fake client
 // deletes so what has finalizers.
-func (t *tracker) updateAny(k *kind, o object) (object, error) {
-	stored, err := t.Get(k.gvr, o.GetNamespace(), o.GetName())
+func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
+	k := kindOf(w.gvr)
+	stored, err := t.Get(w.gvr, o.GetNamespace(), o.GetName())
 	if err != nil {
 		return nil, err
 	}
-	if stored.(object).GetDeletionTimestamp() == nil && o.GetDeletionTimestamp() != nil {
-		return t.deleteHeld(k, o)
+	if stored.(object).GetDeletionTimestamp() == nil && o.GetDeletionTimestamp() != nil && (k != nil || isCalledBy("(*fakeClient).deleteObjectLocked")) {
+		return t.deleteHeld(w.gvr, o)
+	}
+	if k == nil {
+		return t.save(w, o, false)
 	}
 	rest := stored.DeepCopyObject().(object)
 	k.setStatus(rest, o)
@@ -206,24 +180,24 @@ func (t *tracker) updateAny(k *kind, o object) (object, error) {
 	rest.SetManagedFields(o.GetManagedFields())
 	rest.GetObjectKind().SetGroupVersionKind(o.GetObjectKind().GroupVersionKind())
 	if equality.Semantic.DeepEqual(rest, o) {
-		return t.updateStatus(k, o)
+		w.subresource = "status"
 	}
-	return t.update(k, o)
+	return t.save(w, o, false)
 }
 
 // deleteHeld deletes an object and returns what is left of it, or what was given.
-func (t *tracker) deleteHeld(k *kind, o object, opts ...metav1.DeleteOptions) (object, error) {
-	if err := t.Delete(k.gvr, o.GetNamespace(), o.GetName(), opts...); err != nil {
+func (t *tracker) deleteHeld(gvr schema.GroupVersionResource, o object, opts ...metav1.DeleteOptions) (object, error) {
+	if err := t.deleteIn(gvr, table.KeyOf(o), firstOf(opts)); err != nil {
 		return nil, err
 	}
-	left, err := t.Get(k.gvr, o.GetNamespace(), o.GetName())
+	left, err := t.Get(gvr, o.GetNamespace(), o.GetName())
 	if apierrors.IsNotFound(err) {
 		return o, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	return left.(object), nil
+	return objects.As(left.(object), o)
 }
 
 // update replaces all but the status.
@@ -251,6 +225,7 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 		if apierrors.IsNotFound(err) { // the last finalizer is gone, and the object with it
 			updated, err = o, nil
 		}
+		t.cluster.table(k.gvr).Amend(objects.Copy(updated)) // the base may have changed without a revision
 		return err
 	})
 	return updated, err
@@ -285,47 +260,44 @@ func (t *tracker) updateStatus(k *kind, o object) (updated object, err error) {
 			base = old.DeepCopyObject().(object)
 		}
 		k.setStatus(base, o)
+		base.SetManagedFields(o.GetManagedFields())
 		if err := t.cluster.rebase(at, base, func() error { return c.UpdateStatus(s) }); err != nil {
 			return k.apiError(at.name, err)
 		}
-		updated, err = t.cluster.get(c, k, at.namespace, at.name)
+		if updated, err = t.cluster.get(c, k, at.namespace, at.name); err == nil {
+			t.cluster.table(k.gvr).Amend(objects.Copy(updated))
+		}
 		return err
 	})
 	return updated, err
 }
 
-// Apply is not there for the kinds that are simulated: a server-side apply needs the
-// owners of fields.
 func (t *tracker) Apply(gvr schema.GroupVersionResource, o runtime.Object, ns string, opts ...metav1.PatchOptions) error {
-	if kindOf(gvr) == nil {
-		return t.cluster.others.Apply(gvr, o, ns, opts...)
+	w := fakeWrite{gvr, ns, "", firstOf(opts).FieldManager}
+	if kindOf(gvr) != nil && isCalledBy("(*fakeSubResourceClient).statusPatch") {
+		w.subresource = "status"
 	}
-	return apierrors.NewBadRequest("kube: server-side apply of " + gvr.Resource + " is not simulated: use Create, Update or another kind of Patch")
+	_, err := t.apply(w, o, valueOf(firstOf(opts).Force))
+	return err
 }
 
 func (t *tracker) Delete(gvr schema.GroupVersionResource, ns, name string, opts ...metav1.DeleteOptions) error {
-	k := kindOf(gvr)
-	if k == nil {
-		return t.cluster.others.Delete(gvr, ns, name, opts...)
-	}
-	o := firstOf(opts)
-	switch {
-	case t.fills && isCalledBy("versionedTracker.updateObject"):
+	k, at, o := kindOf(gvr), table.Key{Namespace: ns, Name: name}, firstOf(opts)
+	switch releases := t.fills && isCalledBy("versionedTracker.updateObject"); {
+	case releases && k != nil:
 		return t.release(k, ns, name)
-	case t.fills && isCalledBy("(*fakeSubResourceClient).Create"):
+	case releases:
+		return t.writeStored(gvr, func(t *tracker) error { return t.edit(address{gvr, at}, func(o object) { o.SetFinalizers(nil) }) })
+	case t.fills && k != nil && isCalledBy("(*fakeSubResourceClient).Create"):
 		return t.evict(ns, name, &o)
 	}
-	return t.delete(k, ns, name, o, nil)
+	return t.deleteIn(gvr, at, o)
 }
 
-// meets refuses a deletion of an object that is not the one which is meant.
-func (k *Cluster) meets(c *sim.Cluster, of *kind, ns, name string, p *metav1.Preconditions) error {
+// checkPreconditions returns a Conflict error if o is not the object that a deletion means.
+func checkPreconditions(gvr schema.GroupVersionResource, o object, p *metav1.Preconditions) error {
 	if p == nil {
 		return nil
-	}
-	o, err := k.get(c, of, ns, name)
-	if err != nil {
-		return err
 	}
 	for _, p := range []struct {
 		what      string
@@ -336,7 +308,7 @@ func (k *Cluster) meets(c *sim.Cluster, of *kind, ns, name string, p *metav1.Pre
 		{"ResourceVersion", deref(p.ResourceVersion), o.GetResourceVersion(), p.ResourceVersion != nil},
 	} {
 		if p.set && p.want != p.has {
-			return apierrors.NewConflict(of.gvr.GroupResource(), name, fmt.Errorf(
+			return apierrors.NewConflict(gvr.GroupResource(), o.GetName(), fmt.Errorf(
 				"the %s in the precondition (%s) does not match the %s in record (%s)", p.what, p.want, p.what, p.has))
 		}
 	}
@@ -361,49 +333,3 @@ func deleteOptions(o metav1.DeleteOptions) jobsim.DeleteOptions {
 	}
 	return d
 }
-
-func (t *tracker) List(gvr schema.GroupVersionResource, gvk schema.GroupVersionKind, ns string, opts ...metav1.ListOptions) (runtime.Object, error) {
-	k := kindOf(gvr)
-	if k == nil {
-		return t.cluster.listOthers(gvr, gvk, ns, opts)
-	}
-	picked, err := selection(k.new(), opts)
-	if err != nil {
-		return nil, err
-	}
-	list := k.newList()
-	err = t.do(func(c *sim.Cluster) error {
-		var items []runtime.Object
-		for _, s := range c.Objects(k.gvk.Kind, ns) {
-			o := k.toClient(s, t.cluster.bases[keyOfMeta(k.gvk.Kind, s.GetObjectMeta())])
-			if picked(o) {
-				items = append(items, o)
-			}
-		}
-		slices.SortFunc(items, byName)
-		lm, err := meta.ListAccessor(list)
-		if err != nil {
-			return err
-		}
-		lm.SetResourceVersion(outerOf(t.cluster.revision))
-		return meta.SetList(list, items)
-	})
-	if err != nil {
-		return nil, err
-	}
-	return list, nil
-}
-
-func (t *tracker) Watch(gvr schema.GroupVersionResource, ns string, opts ...metav1.ListOptions) (watch.Interface, error) {
-	if gvr == eventsResource {
-		return t.cluster.watchEvents(ns, opts)
-	}
-	k := kindOf(gvr)
-	if k == nil {
-		return t.cluster.others.Watch(gvr, ns, opts...)
-	}
-	return t.cluster.watch(k, ns, opts)
-}
-
-// IsWatchListSemanticsUnSupported makes reflectors list before they watch.
-func (t *tracker) IsWatchListSemanticsUnSupported() bool { return true }

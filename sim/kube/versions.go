@@ -8,6 +8,8 @@ import "strconv"
 // newer revision can be mistaken for it. An empty cluster is at 2, since 0 has a
 // meaning of its own in lists.
 
+const emptyRevision = 2
+
 func outerOf(revision int64) string { return strconv.FormatInt(2*revision+2, 10) }
 
 // outer is a simulated resourceVersion as clients see it.

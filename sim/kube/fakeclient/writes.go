@@ -6,7 +6,9 @@ import (
 	"encoding/json"
 	"reflect"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	clienttesting "k8s.io/client-go/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -19,7 +21,7 @@ type writer struct{ cluster *kube.Cluster }
 func (w writer) create(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 	resource, simulated := kube.ResourceOf(o)
 	if !simulated || o.GetResourceVersion() != "" { // the fake client refuses that, as an API server does
-		return c.Create(ctx, o, opts...)
+		return readBack(ctx, c, o, c.Create(ctx, o, opts...))
 	}
 	all := new(client.CreateOptions).ApplyOptions(opts)
 	return w.ask(clienttesting.NewCreateActionWithOptions(resource, o.GetNamespace(), o, *all.AsCreateOptions()), o)
@@ -36,14 +38,14 @@ func (w writer) createSub(ctx context.Context, c client.Client, sub string, o, b
 
 func (w writer) update(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.UpdateOption) error {
 	if _, simulated := kube.ResourceOf(o); !simulated {
-		return c.Update(ctx, o, opts...)
+		return readBack(ctx, c, o, c.Update(ctx, o, opts...))
 	}
 	return w.askUpdate("", o, o, new(client.UpdateOptions).ApplyOptions(opts))
 }
 
 func (w writer) updateSub(ctx context.Context, c client.Client, sub string, o client.Object, opts ...client.SubResourceUpdateOption) error {
 	if _, simulated := kube.ResourceOf(o); !simulated {
-		return c.SubResource(sub).Update(ctx, o, opts...)
+		return readBack(ctx, c, o, c.SubResource(sub).Update(ctx, o, opts...))
 	}
 	all := new(client.SubResourceUpdateOptions).ApplyOptions(opts)
 	return w.askUpdate(sub, o, cmp.Or(all.SubResourceBody, o), &all.UpdateOptions)
@@ -80,10 +82,14 @@ func (w writer) askPatch(sub string, o, body client.Object, p client.Patch, opts
 
 func (w writer) delete(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
 	resource, simulated := kube.ResourceOf(o)
-	if !simulated {
-		return c.Delete(ctx, o, opts...)
-	}
 	all := new(client.DeleteOptions).ApplyOptions(opts)
+	if !simulated {
+		gvk, err := c.GroupVersionKindFor(o)
+		if err != nil || all.PropagationPolicy == nil { // the fake client would drop the policy
+			return c.Delete(ctx, o, opts...)
+		}
+		resource, _ = meta.UnsafeGuessKindToResource(gvk)
+	}
 	return w.ask(clienttesting.NewDeleteActionWithOptions(resource, o.GetNamespace(), o.GetName(), *all.AsDeleteOptions()), o)
 }
 
@@ -113,4 +119,20 @@ func (w writer) ask(action clienttesting.Action, into client.Object) error {
 	}
 	reflect.ValueOf(into).Elem().SetZero()
 	return json.Unmarshal(text, into)
+}
+
+// readBack gives an unstructured object the metadata that a successful write has stored. The fake
+// client passes only a typed copy to the tracker.
+func readBack(ctx context.Context, c client.Client, o client.Object, err error) error {
+	u, ok := o.(*unstructured.Unstructured)
+	if err != nil || !ok {
+		return err
+	}
+	if stored := u.DeepCopy(); c.Get(ctx, client.ObjectKeyFromObject(u), stored) == nil { // a dry run or a finalizer's removal leaves none
+		u.SetUID(stored.GetUID())
+		u.SetResourceVersion(stored.GetResourceVersion())
+		u.SetCreationTimestamp(stored.GetCreationTimestamp())
+		u.SetGeneration(stored.GetGeneration())
+	}
+	return nil
 }

@@ -1,0 +1,213 @@
+package kube
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+)
+
+var namespacesResource = corev1.SchemeGroupVersion.WithResource("namespaces")
+
+// address identifies an object of any resource.
+type address struct {
+	gvr schema.GroupVersionResource
+	table.Key
+}
+
+func (a address) compare(b address) int {
+	return cmp.Or(cmp.Compare(a.gvr.String(), b.gvr.String()), table.Compare(a.Key, b.Key))
+}
+
+// collector is the garbage collector for the owner references that the simulation does not follow:
+// those from or to a stored kind. It ignores references to owners that have never existed.
+type collector struct {
+	owners     map[address][]metav1.OwnerReference
+	dependents map[types.UID]map[address]bool
+	gone       map[types.UID]bool    // stored objects that have been deleted
+	waiting    map[types.UID]address // stored objects that are being deleted in the foreground
+	todo       []func(*tracker) error
+	busy       bool // whether a write is in progress, after which todo is done
+}
+
+func newCollector() collector {
+	return collector{
+		owners: map[address][]metav1.OwnerReference{}, dependents: map[types.UID]map[address]bool{},
+		gone: map[types.UID]bool{}, waiting: map[types.UID]address{},
+	}
+}
+
+// observeSimulated is observe for an object of a simulated kind.
+func (g *collector) observeSimulated(at address, m *jobsim.ObjectMeta, deleted bool) {
+	o := &metav1.ObjectMeta{UID: types.UID(m.UID), Finalizers: m.Finalizers}
+	if m.DeletionTimestamp != nil {
+		o.DeletionTimestamp = &metav1.Time{Time: *m.DeletionTimestamp}
+	}
+	for _, ref := range m.OwnerReferences {
+		if k := kindNamed(ref.Kind); k == nil || k.gvk.GroupVersion().String() != ref.APIVersion {
+			o.OwnerReferences = append(o.OwnerReferences, *over(&ref, new(metav1.OwnerReference)))
+		}
+	}
+	g.observe(at, o, deleted)
+}
+
+// observe notes a change to an object, and queues the work that follows from it.
+func (g *collector) observe(at address, o metav1.Object, deleted bool) {
+	g.index(at, o, deleted)
+	uid, stored := o.GetUID(), kindOf(at.gvr) == nil
+	finalizing := func(name string) bool {
+		return o.GetDeletionTimestamp() != nil && slices.Contains(o.GetFinalizers(), name)
+	}
+	delete(g.gone, uid) // a fixture can return with its UID
+	delete(g.waiting, uid)
+	switch {
+	case deleted:
+		g.releaseAll(uid, metav1.DeletePropagationBackground)
+		if stored && at.gvr != eventsResource {
+			g.gone[uid] = true
+		}
+		if at.gvr == namespacesResource || at.gvr == apiserver.CRDs {
+			g.todo = append(g.todo, func(t *tracker) error { return t.deleteContents(at) })
+		}
+	case finalizing(metav1.FinalizerOrphanDependents):
+		if g.releaseAll(uid, metav1.DeletePropagationOrphan); stored {
+			g.todo = append(g.todo, func(t *tracker) error { return t.dropFinalizer(at, metav1.FinalizerOrphanDependents) })
+		}
+	case finalizing(metav1.FinalizerDeleteDependents):
+		if g.releaseAll(uid, metav1.DeletePropagationForeground); stored {
+			g.waiting[uid] = at
+			g.finishWaiting(uid)
+		}
+	}
+}
+
+// index records the owners of an object.
+func (g *collector) index(at address, o metav1.Object, deleted bool) {
+	for _, ref := range g.owners[at] {
+		if delete(g.dependents[ref.UID], at); len(g.dependents[ref.UID]) == 0 {
+			delete(g.dependents, ref.UID)
+		}
+		g.finishWaiting(ref.UID)
+	}
+	if g.owners[at] = o.GetOwnerReferences(); deleted || len(g.owners[at]) == 0 {
+		delete(g.owners, at)
+	}
+	for _, ref := range g.owners[at] {
+		if g.dependents[ref.UID] == nil {
+			g.dependents[ref.UID] = map[address]bool{}
+		}
+		g.dependents[ref.UID][at] = valueOf(ref.BlockOwnerDeletion)
+		if _, waits := g.waiting[ref.UID]; (waits || g.gone[ref.UID]) && o.GetDeletionTimestamp() == nil {
+			g.todo = append(g.todo, func(t *tracker) error { return t.disown(at, ref.UID, metav1.DeletePropagationBackground) })
+		}
+	}
+}
+
+// releaseAll deletes or orphans the dependents of an owner.
+func (g *collector) releaseAll(owner types.UID, policy metav1.DeletionPropagation) {
+	for _, at := range slices.SortedFunc(maps.Keys(g.dependents[owner]), address.compare) {
+		g.todo = append(g.todo, func(t *tracker) error { return t.disown(at, owner, policy) })
+	}
+}
+
+// finishWaiting ends the foreground deletion of an owner once no dependent blocks it.
+func (g *collector) finishWaiting(owner types.UID) {
+	at, waits := g.waiting[owner]
+	if !waits {
+		return
+	}
+	g.todo = append(g.todo, func(t *tracker) error {
+		for _, blocks := range g.dependents[owner] {
+			if blocks {
+				return nil
+			}
+		}
+		return t.dropFinalizer(at, metav1.FinalizerDeleteDependents)
+	})
+}
+
+// collectAfter calls write and then does the collector's queued work. The tracker must be locked.
+func (t *tracker) collectAfter(write func() error) error {
+	g, plain := &t.cluster.collector, &tracker{cluster: t.cluster, locked: t.locked}
+	if g.busy {
+		return write()
+	}
+	g.busy = true
+	defer func() { g.busy, g.todo = false, nil }()
+	err := write()
+	for i := 0; i < len(g.todo); i++ {
+		if failed := g.todo[i](plain); !apierrors.IsNotFound(failed) {
+			err = cmp.Or(err, failed)
+		}
+	}
+	return err
+}
+
+// edit updates an object if it exists.
+func (t *tracker) edit(at address, f func(object)) error {
+	o := t.cluster.table(at.gvr).Get(at.Key)
+	if o == nil {
+		return nil
+	}
+	o = objects.Copy(o)
+	f(o)
+	_, err := t.updateIn(at.gvr, o, "")
+	return err
+}
+
+func (t *tracker) dropFinalizer(at address, name string) error {
+	return t.edit(at, func(o object) {
+		o.SetFinalizers(slices.DeleteFunc(o.GetFinalizers(), func(f string) bool { return f == name }))
+	})
+}
+
+// disown deletes a dependent of an owner. If the policy is Orphan or the dependent has other owners,
+// disown only removes the reference.
+func (t *tracker) disown(at address, owner types.UID, policy metav1.DeletionPropagation) error {
+	if _, owned := t.cluster.collector.dependents[owner][at]; !owned {
+		return nil
+	}
+	o := t.cluster.table(at.gvr).Get(at.Key)
+	others := slices.DeleteFunc(slices.Clone(o.GetOwnerReferences()), func(ref metav1.OwnerReference) bool { return ref.UID == owner })
+	switch {
+	case policy == metav1.DeletePropagationOrphan || len(others) > 0:
+		return t.edit(at, func(o object) { o.SetOwnerReferences(others) })
+	case o.GetDeletionTimestamp() != nil:
+		return nil
+	}
+	return t.deleteIn(at.gvr, at.Key, metav1.DeleteOptions{PropagationPolicy: &policy})
+}
+
+// deleteContents deletes the objects in a namespace, or those of a CustomResourceDefinition.
+func (t *tracker) deleteContents(of address) error {
+	var contents []address
+	for gvr, all := range t.cluster.tables {
+		var selector table.Selector
+		if of.gvr == namespacesResource {
+			selector.Namespace = of.Name
+		} else if gvr.GroupResource().String() != of.Name {
+			continue
+		}
+		for _, row := range all.List(selector) {
+			contents = append(contents, address{gvr, row.Key})
+		}
+	}
+	slices.SortFunc(contents, address.compare)
+	for _, at := range contents {
+		err := t.deleteIn(at.gvr, at.Key, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)})
+		if err != nil && !apierrors.IsNotFound(err) {
+			return err
+		}
+	}
+	return nil
+}

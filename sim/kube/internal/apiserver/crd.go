@@ -1,0 +1,190 @@
+package apiserver
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apimachinery/pkg/util/yaml"
+	"k8s.io/apimachinery/pkg/version"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+)
+
+// CRDs is the resource of CustomResourceDefinitions.
+var CRDs = schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"}
+
+const crdKind = "CustomResourceDefinition"
+
+// crdSpec holds the fields of a CustomResourceDefinition's spec that the server uses.
+type crdSpec struct {
+	Group string `json:"group"`
+	Scope string `json:"scope"`
+	Names struct {
+		Plural     string   `json:"plural"`
+		Singular   string   `json:"singular,omitempty"`
+		Kind       string   `json:"kind"`
+		ShortNames []string `json:"shortNames,omitempty"`
+		Categories []string `json:"categories,omitempty"`
+	} `json:"names"`
+	Versions []struct {
+		Name         string `json:"name"`
+		Served       bool   `json:"served"`
+		Storage      bool   `json:"storage"`
+		Subresources struct {
+			Status *struct{} `json:"status"`
+		} `json:"subresources"`
+		Columns []column `json:"additionalPrinterColumns"`
+	} `json:"versions"`
+
+	storage schema.GroupVersionResource
+}
+
+// parseCRD returns the spec of a valid CustomResourceDefinition.
+func parseCRD(o objects.Object) (*crdSpec, error) {
+	var crd struct {
+		Spec crdSpec `json:"spec"`
+	}
+	if err := objects.Convert(o, &crd); err != nil {
+		return nil, badRequest(err)
+	}
+	spec, path, stored := &crd.Spec, field.NewPath("spec"), 0
+	for _, v := range spec.Versions {
+		if v.Storage {
+			spec.storage = schema.GroupVersionResource{Group: spec.Group, Version: v.Name, Resource: spec.Names.Plural}
+			stored++
+		}
+	}
+	var invalid *field.Error
+	switch {
+	case o.GetName() != spec.Names.Plural+"."+spec.Group:
+		invalid = field.Invalid(field.NewPath("metadata", "name"), o.GetName(), `must be spec.names.plural+"."+spec.group`)
+	case !strings.Contains(spec.Group, "."):
+		invalid = field.Invalid(path.Child("group"), spec.Group, "should be a domain with at least one dot")
+	case spec.Names.Kind == "":
+		invalid = field.Required(path.Child("names", "kind"), "")
+	case spec.Scope != "Namespaced" && spec.Scope != "Cluster":
+		invalid = field.NotSupported(path.Child("scope"), spec.Scope, []string{"Cluster", "Namespaced"})
+	case stored != 1 || spec.storage.Version == "":
+		invalid = field.Invalid(path.Child("versions"), field.OmitValueType{}, "must have exactly one version marked as storage version")
+	default:
+		return spec, nil
+	}
+	return nil, apierrors.NewInvalid(schema.GroupKind{Group: CRDs.Group, Kind: crdKind}, o.GetName(), field.ErrorList{invalid})
+}
+
+// resources returns the served versions, with the preferred one first.
+func (c *crdSpec) resources() (served []*resource) {
+	for _, v := range c.Versions {
+		r := &resource{
+			gvk: schema.GroupVersionKind{Group: c.Group, Version: v.Name, Kind: c.Names.Kind}, storage: c.storage,
+			singular: cmp.Or(c.Names.Singular, strings.ToLower(c.Names.Kind)), shortNames: c.Names.ShortNames, categories: c.Names.Categories,
+			namespaced: c.Scope == "Namespaced", custom: true, columns: v.Columns,
+		}
+		if v.Subresources.Status != nil {
+			r.subresources = []string{"status"}
+		}
+		if v.Served {
+			served = append(served, r)
+		}
+	}
+	slices.SortFunc(served, func(a, b *resource) int { return version.CompareKubeAwareVersionStrings(b.gvk.Version, a.gvk.Version) })
+	return served
+}
+
+// establish validates a CustomResourceDefinition and sets the status that clients wait for.
+func establish(crd *unstructured.Unstructured, now time.Time) error {
+	spec, err := parseCRD(crd)
+	if err != nil {
+		return err
+	}
+	since := cmp.Or(crd.GetCreationTimestamp(), metav1.NewTime(now))
+	var status map[string]any
+	err = objects.Convert(map[string]any{
+		"acceptedNames": spec.Names, "storedVersions": []string{spec.storage.Version},
+		"conditions": []metav1.Condition{
+			{Type: "NamesAccepted", Status: metav1.ConditionTrue, Reason: "NoConflicts", LastTransitionTime: since},
+			{Type: "Established", Status: metav1.ConditionTrue, Reason: "InitialNamesAccepted", LastTransitionTime: since},
+		},
+	}, &status)
+	crd.Object["status"] = status
+	return err
+}
+
+// InstallCRDs creates or updates the CustomResourceDefinitions in a file, or in the YAML and JSON
+// files of a folder. It skips other objects.
+func (s *Server) InstallCRDs(path string) error {
+	files := []string{path}
+	if entries, err := os.ReadDir(path); err == nil {
+		files = nil
+		for _, e := range entries {
+			if !e.IsDir() && slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(e.Name())) {
+				files = append(files, filepath.Join(path, e.Name()))
+			}
+		}
+	}
+	total := 0
+	for _, file := range files {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			return err
+		}
+		n, err := s.installAll(data)
+		if err != nil {
+			return fmt.Errorf("%s: %w", file, err)
+		}
+		total += n
+	}
+	if total == 0 {
+		return fmt.Errorf("%s contains no %s", path, crdKind)
+	}
+	return nil
+}
+
+// installAll installs the CustomResourceDefinitions among the documents in data, and counts them.
+func (s *Server) installAll(data []byte) (n int, err error) {
+	for documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(data), 4096); ; {
+		var document any
+		if err := documents.Decode(&document); errors.Is(err, io.EOF) {
+			return n, nil
+		} else if err != nil {
+			return n, err
+		}
+		if fields, _ := document.(map[string]any); fields["kind"] == crdKind {
+			if err := s.do(func(store Store) error { return s.install(store, fields) }); err != nil {
+				return n, err
+			}
+			n++
+		}
+	}
+}
+
+func (s *Server) install(store Store, fields map[string]any) error {
+	r := &request{Request: new(http.Request), resource: find(builtins(), CRDs), server: s, store: store}
+	data, err := encode(fields)
+	if err != nil {
+		return err
+	}
+	crd, err := r.decode(data, "")
+	if err != nil {
+		return err
+	}
+	crd.SetResourceVersion("")
+	crd.SetUID("")
+	r.key.Name = crd.GetName()
+	_, err = r.save(r.rows().Get(r.key), crd, nil)
+	return err
+}

@@ -1,0 +1,118 @@
+package apiserver
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+
+	jsonpatch "github.com/evanphx/json-patch/v5"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/validation"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/strategicpatch"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apimachinery/pkg/util/yaml"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+)
+
+// patchTypes returns the media types of the patches that the resource accepts.
+func (r *resource) patchTypes() []string {
+	accepted := []string{string(types.JSONPatchType), string(types.MergePatchType), string(types.ApplyYAMLPatchType)}
+	if !r.custom && r.storage != CRDs {
+		accepted = append(accepted, string(types.StrategicMergePatchType))
+	}
+	return accepted
+}
+
+func (r *request) patch() (*response, error) {
+	mediaType, err := r.mediaType(r.patchTypes()...)
+	patchType, opts := types.PatchType(mediaType), new(metav1.PatchOptions)
+	if err := cmp.Or(err, r.options(opts), invalidOptions("PatchOptions", validation.ValidatePatchOptions(opts, patchType))); err != nil {
+		return nil, err
+	}
+	old, err := r.existing()
+	if patchType == types.ApplyYAMLPatchType && (err == nil || r.subresource == "") {
+		return r.apply(old, opts)
+	}
+	if err != nil {
+		return nil, err
+	}
+	data, err := encode(objects.WithKind(old, r.gvk))
+	if err != nil {
+		return nil, err
+	}
+	if data, err = r.patched(data, patchType); err != nil {
+		return nil, err
+	}
+	o, err := r.decodePatched(data, opts)
+	if err != nil {
+		return nil, err
+	}
+	return r.replace(old, o, opts.DryRun)
+}
+
+// patched applies the body to the JSON form of an object.
+func (r *request) patched(data []byte, patchType types.PatchType) (result []byte, err error) {
+	switch patchType {
+	case types.MergePatchType:
+		result, err = jsonpatch.MergePatch(data, r.body)
+		return result, badRequest(err)
+	case types.StrategicMergePatchType:
+		result, err = strategicpatch.StrategicMergePatch(data, r.body, objects.New(r.gvk))
+		return result, badRequest(err)
+	}
+	operations, err := jsonpatch.DecodePatch(r.body)
+	if err != nil {
+		return nil, badRequest(err)
+	}
+	if result, err = operations.ApplyWithOptions(data, &jsonpatch.ApplyOptions{SupportNegativeIndices: true, AccumulatedCopySizeLimit: maxBody}); err != nil {
+		return nil, failure(http.StatusUnprocessableEntity, metav1.StatusReasonInvalid, "%v", err)
+	}
+	return result, nil
+}
+
+// decodePatched decodes the result of a patch.
+func (r *request) decodePatched(data []byte, opts *metav1.PatchOptions) (objects.Object, error) {
+	if len(data) > maxBody {
+		return nil, errTooLarge
+	}
+	o, err := r.decode(data, opts.FieldValidation)
+	if err != nil && o == nil {
+		return nil, apierrors.NewInvalid(r.gvk.GroupKind(), r.key.Name, field.ErrorList{field.Invalid(field.NewPath("patch"), field.OmitValueType{}, err.Error())})
+	}
+	return o, err
+}
+
+// apply carries out a server-side apply. old is nil if the object does not exist.
+func (r *request) apply(old objects.Object, opts *metav1.PatchOptions) (*response, error) {
+	config := new(unstructured.Unstructured)
+	if err := yaml.Unmarshal(r.body, &config.Object); err != nil {
+		return nil, badRequest(err)
+	}
+	if config.GroupVersionKind() != r.gvk {
+		return nil, badRequest(errors.New("an apply patch must have apiVersion " + r.gvk.GroupVersion().String() + " and kind " + r.gvk.Kind))
+	}
+	config.SetName(cmp.Or(config.GetName(), r.key.Name))
+	if r.has("status") {
+		objects.RestrictConfig(config, r.subresource)
+	}
+	applied, err := r.manager().Apply(old, config, opts.Force != nil && *opts.Force)
+	if err != nil {
+		return nil, err
+	}
+	data, err := encode(applied)
+	if err != nil {
+		return nil, err
+	}
+	o, err := r.decodePatched(data, opts)
+	if err != nil {
+		return nil, err
+	}
+	if old == nil && o.GetUID() != "" {
+		return nil, apierrors.NewConflict(r.storage.GroupResource(), r.key.Name, errors.New("the patch has a UID, but the object does not exist"))
+	}
+	return r.save(old, o, opts.DryRun)
+}

@@ -1,0 +1,166 @@
+package apiserver
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/duration"
+	"k8s.io/client-go/util/jsonpath"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/kubectl"
+)
+
+// A view is the form in which a client wants objects.
+type view int
+
+const (
+	asObject view = iota
+	asMetadata
+	asTable
+)
+
+// view returns the client's first choice in the Accept header. The encoding is always JSON.
+func (r *request) view() view {
+	switch first, _, _ := strings.Cut(r.Header.Get("Accept"), ","); {
+	case strings.Contains(first, "as=Table"):
+		return asTable
+	case strings.Contains(first, "as=PartialObjectMetadata"):
+		return asMetadata
+	}
+	return asObject
+}
+
+// present returns o in the view that the client wants. Only a table needs the store.
+func (r *request) present(s Store, o objects.Object) runtime.Object {
+	switch r.view() {
+	case asTable:
+		return r.table(s, metav1.ListMeta{ResourceVersion: o.GetResourceVersion()}, []objects.Object{o})
+	case asMetadata:
+		return metadataOf(o)
+	}
+	return objects.WithKind(o, r.gvk)
+}
+
+func metadataOf(o objects.Object) runtime.Object {
+	m := meta.AsPartialObjectMetadata(o)
+	m.TypeMeta = metaType("PartialObjectMetadata")
+	return m
+}
+
+func metaType(kind string) metav1.TypeMeta {
+	return metav1.TypeMeta{APIVersion: metav1.SchemeGroupVersion.String(), Kind: kind}
+}
+
+// presentList is like present for a list.
+func (r *request) presentList(s Store, m metav1.ListMeta, items []objects.Object) runtime.Object {
+	list := &metav1.List{TypeMeta: metav1.TypeMeta{APIVersion: r.gvk.GroupVersion().String(), Kind: r.gvk.Kind + "List"}, ListMeta: m}
+	switch r.view() {
+	case asTable:
+		return r.table(s, m, items)
+	case asMetadata:
+		list.TypeMeta = metaType("PartialObjectMetadataList")
+	}
+	list.Items = make([]runtime.RawExtension, len(items))
+	for i, o := range items {
+		list.Items[i].Object = r.present(s, o)
+	}
+	return list
+}
+
+func (r *request) table(s Store, m metav1.ListMeta, items []objects.Object) *metav1.Table {
+	t := &metav1.Table{TypeMeta: metaType("Table"), ListMeta: m, Rows: make([]metav1.TableRow, len(items))}
+	for i, o := range items {
+		row, now := &t.Rows[i], s.Sim().Now()
+		if simulated := s.Simulated(o); simulated != nil {
+			t.ColumnDefinitions, row.Cells = simulatedRow(simulated, now)
+		} else {
+			t.ColumnDefinitions, row.Cells = r.storedRow(o, now)
+		}
+		switch metav1.IncludeObjectPolicy(r.query.Get("includeObject")) {
+		case metav1.IncludeNone:
+		case metav1.IncludeObject:
+			row.Object.Object = objects.WithKind(o, r.gvk)
+		default:
+			row.Object.Object = metadataOf(o)
+		}
+	}
+	return t
+}
+
+// heading matches a column heading of kubectl, which may contain single spaces.
+var heading = regexp.MustCompile(`\S+( \S+)*`)
+
+// simulatedRow returns the columns and cells that package kubectl prints for o.
+func simulatedRow(o jobsim.Object, now time.Time) (columns []metav1.TableColumnDefinition, cells []any) {
+	lines := func(wide bool) (header, row string) {
+		var b strings.Builder
+		_ = kubectl.WriteTable(&b, now, []jobsim.Object{o}, kubectl.TableOptions{Wide: wide}) // a Builder does not fail
+		header, row, _ = strings.Cut(b.String(), "\n")
+		return header, row
+	}
+	narrow, _ := lines(false)
+	header, text := lines(true)
+	row, spans := []rune(text), heading.FindAllStringIndex(header, -1)
+	for i, span := range spans {
+		c, end := metav1.TableColumnDefinition{Name: header[span[0]:span[1]], Type: "string"}, len(row)
+		if !strings.Contains("  "+narrow+"  ", "  "+c.Name+"  ") {
+			c.Priority = 1
+		}
+		if c.Name == "NAME" {
+			c.Format = "name"
+		}
+		c.Name = strings.ToLower(c.Name)
+		for _, word := range strings.Fields(c.Name) {
+			c.Name = strings.Replace(c.Name, word, strings.ToUpper(word[:1])+word[1:], 1)
+		}
+		if i+1 < len(spans) {
+			end = min(end, spans[i+1][0])
+		}
+		columns, cells = append(columns, c), append(cells, strings.TrimSpace(string(row[min(span[0], end):end])))
+	}
+	return columns, cells
+}
+
+// column is one of the additionalPrinterColumns of a CustomResourceDefinition.
+type column struct {
+	metav1.TableColumnDefinition
+	JSONPath string `json:"jsonPath"`
+}
+
+// storedRow returns the name of o, and the printer columns of its resource or else its age.
+func (r *resource) storedRow(o objects.Object, now time.Time) (columns []metav1.TableColumnDefinition, cells []any) {
+	columns, cells = []metav1.TableColumnDefinition{{Name: "Name", Type: "string", Format: "name"}}, []any{o.GetName()}
+	if len(r.columns) == 0 {
+		age := duration.HumanDuration(now.Sub(o.GetCreationTimestamp().Time))
+		return append(columns, metav1.TableColumnDefinition{Name: "Age", Type: "date"}), append(cells, age)
+	}
+	content, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(o) // after an error, the cells are empty
+	for _, c := range r.columns {
+		columns, cells = append(columns, c.TableColumnDefinition), append(cells, c.cell(content, now))
+	}
+	return columns, cells
+}
+
+// cell returns the column's value for an object, or nil if it has none.
+func (c column) cell(content map[string]any, now time.Time) any {
+	path := jsonpath.New(c.Name).AllowMissingKeys(true)
+	parseErr := path.Parse("{" + c.JSONPath + "}")
+	found, err := path.FindResults(content)
+	if cmp.Or(parseErr, err) != nil || len(found) == 0 || len(found[0]) == 0 {
+		return nil
+	}
+	value := found[0][0].Interface()
+	if text, ok := value.(string); ok && c.Type == "date" {
+		if at, err := time.Parse(time.RFC3339, text); err == nil {
+			return duration.HumanDuration(now.Sub(at))
+		}
+	}
+	return value
+}

@@ -1,0 +1,103 @@
+package apiserver
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+)
+
+// resource describes one version of a resource.
+type resource struct {
+	gvk schema.GroupVersionKind
+	// storage names the table. All versions of a custom resource share one table.
+	storage                      schema.GroupVersionResource
+	singular                     string
+	shortNames, categories       []string
+	subresources                 []string
+	namespaced, readOnly, custom bool
+	columns                      []column
+}
+
+func (r *resource) has(subresource string) bool { return slices.Contains(r.subresources, subresource) }
+
+// builtinKinds lists the built-in kinds by API version. A kind is followed by its short name, its
+// subresources, and the flags "cluster" (not namespaced), "readonly" and "all" (the category).
+var builtinKinds = [][]string{
+	{"v1",
+		"Pod po /status /log /eviction all", "Service svc /status all", "ReplicationController rc /status all",
+		"ConfigMap cm", "Secret", "ServiceAccount sa", "Event ev", "Endpoints ep", "PodTemplate", "LimitRange limits",
+		"ResourceQuota quota /status", "PersistentVolumeClaim pvc /status", "PersistentVolume pv /status cluster",
+		"Namespace ns /status cluster", "Node no /status cluster readonly"},
+	{"batch/v1", "Job /status all", "CronJob cj /status all"},
+	{"apps/v1", "Deployment deploy /status all", "ReplicaSet rs /status all", "StatefulSet sts /status all", "DaemonSet ds /status all", "ControllerRevision"},
+	{"admissionregistration.k8s.io/v1",
+		"MutatingWebhookConfiguration cluster", "ValidatingWebhookConfiguration cluster",
+		"ValidatingAdmissionPolicy /status cluster", "ValidatingAdmissionPolicyBinding cluster"},
+	{"apiextensions.k8s.io/v1", "CustomResourceDefinition crd crds /status cluster"},
+	{"autoscaling/v2", "HorizontalPodAutoscaler hpa /status all"},
+	{"certificates.k8s.io/v1", "CertificateSigningRequest csr /status cluster"},
+	{"coordination.k8s.io/v1", "Lease"},
+	{"discovery.k8s.io/v1", "EndpointSlice"},
+	{"events.k8s.io/v1", "Event"},
+	{"networking.k8s.io/v1", "Ingress ing /status", "IngressClass cluster", "NetworkPolicy netpol"},
+	{"node.k8s.io/v1", "RuntimeClass cluster"},
+	{"policy/v1", "PodDisruptionBudget pdb /status"},
+	{"rbac.authorization.k8s.io/v1", "Role", "RoleBinding", "ClusterRole cluster", "ClusterRoleBinding cluster"},
+	{"resource.k8s.io/v1", "ResourceClaim /status", "ResourceClaimTemplate", "ResourceSlice cluster", "DeviceClass cluster"},
+	{"scheduling.k8s.io/v1", "PriorityClass pc cluster"},
+	{"storage.k8s.io/v1", "StorageClass sc cluster", "CSIDriver cluster"},
+}
+
+var builtins = sync.OnceValue(func() (all []*resource) {
+	for _, group := range builtinKinds {
+		for _, line := range group[1:] {
+			words := strings.Fields(line)
+			r := &resource{gvk: schema.FromAPIVersionAndKind(group[0], words[0]), singular: strings.ToLower(words[0]), namespaced: true}
+			r.storage, _ = meta.UnsafeGuessKindToResource(r.gvk)
+			for _, word := range words[1:] {
+				switch {
+				case word == "cluster":
+					r.namespaced = false
+				case word == "readonly":
+					r.readOnly = true
+				case word == "all":
+					r.categories = []string{word}
+				case word[0] == '/':
+					r.subresources = append(r.subresources, word[1:])
+				default:
+					r.shortNames = append(r.shortNames, word)
+				}
+			}
+			all = append(all, r)
+		}
+	}
+	return all
+})
+
+// catalog returns the resources that the server serves.
+func (s *Server) catalog(store Store) []*resource {
+	if crds := store.Table(CRDs); s.resources == nil || s.crdsRead != crds.Changed() {
+		s.resources, s.crdsRead = slices.Clone(builtins()), crds.Changed()
+		for _, row := range crds.List(table.Selector{}) {
+			if crd, err := parseCRD(row.Object()); err == nil { // fake clients can store invalid ones
+				s.resources = append(s.resources, crd.resources()...)
+			}
+		}
+	}
+	return s.resources
+}
+
+// find returns the resource with the given name, or nil if there is none.
+func find(resources []*resource, gvr schema.GroupVersionResource) *resource {
+	for _, r := range resources {
+		if r.storage.Resource == gvr.Resource && r.gvk.GroupVersion() == gvr.GroupVersion() {
+			return r
+		}
+	}
+	return nil
+}

@@ -1,0 +1,217 @@
+// Package apiserver serves the Kubernetes HTTP API from a [Store]. It routes, decodes, admits and
+// encodes requests. The store keeps the objects and runs the simulation.
+package apiserver
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/kubernetes/scheme"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+)
+
+// Store is exclusive access to a cluster.
+type Store interface {
+	// Sim returns the simulated cluster, for reading.
+	Sim() *sim.Cluster
+	// Simulated converts o to the simulator's type. It returns nil if there is no such type.
+	Simulated(o objects.Object) jobsim.Object
+	// Table returns the objects of a resource, for reading.
+	Table(schema.GroupVersionResource) *table.Table
+	// Create stores a new object and returns the result.
+	Create(gvr schema.GroupVersionResource, o objects.Object, dryRun []string) (objects.Object, error)
+	// Update replaces an object, or its status if subresource is "status", and returns the result.
+	Update(gvr schema.GroupVersionResource, o objects.Object, subresource string, dryRun []string) (objects.Object, error)
+	// Delete deletes an object, or marks it for deletion.
+	Delete(schema.GroupVersionResource, table.Key, metav1.DeleteOptions) error
+	// Evict evicts a pod.
+	Evict(table.Key, metav1.DeleteOptions) error
+}
+
+// Server is an [http.Handler], and an [http.RoundTripper] that needs no network. It is safe for
+// concurrent use.
+type Server struct {
+	do func(func(Store) error) error
+
+	// These fields are accessed only within do.
+	resources []*resource
+	crdsRead  int64 // the revision of the CustomResourceDefinitions in resources
+}
+
+// New returns a server. The function do calls its argument with exclusive access to the cluster.
+func New(do func(func(Store) error) error) *Server { return &Server{do: do} }
+
+// request is a request for a resource.
+type request struct {
+	*http.Request
+	*resource
+	server      *Server
+	store       Store // valid until the response has been returned
+	key         table.Key
+	subresource string
+	query       url.Values
+	body        []byte
+	warnings    []string
+}
+
+// response is the answer to a request. It has either a value, which is sent as JSON, or a stream.
+type response struct {
+	code        int    // 0 means 200
+	contentType string // empty means JSON
+	warnings    []string
+	value       any
+
+	// next waits for the next part of a stream. It returns io.EOF with or after the last part.
+	next func(context.Context) ([]byte, error)
+	// stop, if not nil, releases the stream.
+	stop func()
+	// dropped is closed if the client has fallen too far behind the stream.
+	dropped <-chan struct{}
+}
+
+// respond carries out a request.
+func (s *Server) respond(r *http.Request) (answer *response) {
+	req := &request{Request: r, server: s, query: r.URL.Query()}
+	err := req.readBody()
+	if err == nil {
+		err = s.do(func(store Store) (err error) {
+			req.store = store
+			answer, err = req.route()
+			return err
+		})
+	}
+	if err != nil {
+		if answer != nil && answer.stop != nil {
+			answer.stop()
+		}
+		status := statusOf(err)
+		answer = &response{code: int(status.Code), value: status}
+	}
+	answer.warnings = req.warnings
+	return answer
+}
+
+// route finds the resource of a request and calls the handler of its verb.
+func (r *request) route() (*response, error) {
+	resources := r.server.catalog(r.store)
+	gv, rest := splitPath(r.URL.Path)
+	if len(rest) == 0 {
+		return r.discover(resources, gv)
+	}
+	if len(rest) > 2 && rest[0] == "namespaces" && rest[2] != "status" {
+		r.key.Namespace, rest = rest[1], rest[2:]
+	}
+	r.resource = find(resources, gv.WithResource(rest[0]))
+	rest = append(rest, "", "")
+	r.key.Name, r.subresource = rest[1], rest[2]
+	inScope := r.resource != nil && (r.namespaced == (r.key.Namespace != "") || r.namespaced && r.key.Name == "")
+	if !inScope || len(rest) > 5 || r.subresource != "" && !r.has(r.subresource) {
+		return nil, errNoPath
+	}
+	named, main := r.key.Name != "", r.subresource == ""
+	switch method := r.Method; {
+	case r.subresource == "log" && method == http.MethodGet:
+		return r.log()
+	case r.subresource == "eviction" && method == http.MethodPost:
+		return r.evict()
+	case !main && r.subresource != "status":
+	case method == http.MethodGet && named:
+		return r.get()
+	case method == http.MethodGet:
+		return r.list()
+	case r.readOnly || r.namespaced && r.key.Namespace == "":
+	case method == http.MethodPost && !named:
+		return r.create()
+	case method == http.MethodPut && named:
+		return r.update()
+	case method == http.MethodPatch && named:
+		return r.patch()
+	case method == http.MethodDelete && named && main:
+		return r.delete()
+	case method == http.MethodDelete && main:
+		return r.deleteCollection()
+	}
+	return nil, errMethod
+}
+
+// splitPath returns the API group and version in a path, and the segments that follow them.
+func splitPath(path string) (gv schema.GroupVersion, rest []string) {
+	switch parts := strings.Split(strings.Trim(path, "/"), "/"); {
+	case parts[0] == "api" && len(parts) > 1:
+		return schema.GroupVersion{Version: parts[1]}, parts[2:]
+	case parts[0] == "apis" && len(parts) > 2:
+		return schema.GroupVersion{Group: parts[1], Version: parts[2]}, parts[3:]
+	}
+	return gv, nil
+}
+
+// options decodes the query into options such as *metav1.ListOptions.
+func (r *request) options(into runtime.Object) error {
+	return badRequest(scheme.ParameterCodec.DecodeParameters(r.query, schema.GroupVersion{Version: "v1"}, into))
+}
+
+// rows returns the table of the request's resource.
+func (r *request) rows() *table.Table { return r.store.Table(r.storage) }
+
+// existing returns the object that the request names, which must not be modified.
+func (r *request) existing() (objects.Object, error) {
+	if o := r.rows().Get(r.key); o != nil {
+		return o, nil
+	}
+	return nil, apierrors.NewNotFound(r.storage.GroupResource(), r.key.Name)
+}
+
+// now returns the cluster's time.
+func (r *request) now() time.Time { return r.store.Sim().Now() }
+
+var (
+	errNoPath = failure(http.StatusNotFound, metav1.StatusReasonNotFound, "the server could not find the requested resource")
+	errMethod = failure(http.StatusMethodNotAllowed, metav1.StatusReasonMethodNotAllowed, "the server does not allow this method on the requested resource")
+
+	statusType = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
+)
+
+func failure(code int32, reason metav1.StatusReason, format string, args ...any) error {
+	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: fmt.Sprintf(format, args...)}}
+}
+
+// badRequest wraps err in a BadRequest status. It returns nil if err is nil.
+func badRequest(err error) error {
+	if err == nil {
+		return nil
+	}
+	return apierrors.NewBadRequest(err.Error())
+}
+
+// statusOf returns the Status that reports err.
+func statusOf(err error) metav1.Status {
+	known, ok := errors.AsType[*apierrors.StatusError](err)
+	if !ok {
+		known = apierrors.NewInternalError(err)
+	}
+	status := known.Status()
+	status.TypeMeta = statusType
+	return status
+}
+
+// encode returns the JSON form of v on one line.
+func encode(v any) ([]byte, error) {
+	var b bytes.Buffer
+	err := json.NewEncoder(&b).Encode(v)
+	return b.Bytes(), err
+}

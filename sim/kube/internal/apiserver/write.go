@@ -1,0 +1,255 @@
+package apiserver
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	apivalidation "k8s.io/apimachinery/pkg/api/validation"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/validation"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/client-go/rest"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+)
+
+func (r *request) create() (*response, error) {
+	var opts metav1.CreateOptions
+	if err := cmp.Or(r.options(&opts), invalidOptions("CreateOptions", validation.ValidateCreateOptions(&opts))); err != nil {
+		return nil, err
+	}
+	o, err := r.bodyObject(opts.FieldValidation)
+	if err != nil {
+		return nil, err
+	}
+	o.SetUID("")
+	return r.replace(nil, o, opts.DryRun)
+}
+
+func (r *request) update() (*response, error) {
+	var opts metav1.UpdateOptions
+	if err := cmp.Or(r.options(&opts), invalidOptions("UpdateOptions", validation.ValidateUpdateOptions(&opts))); err != nil {
+		return nil, err
+	}
+	o, err := r.bodyObject(opts.FieldValidation)
+	if err != nil {
+		return nil, err
+	}
+	old, err := r.existing()
+	if err != nil {
+		return nil, err
+	}
+	if r.custom && o.GetResourceVersion() == "" {
+		return nil, r.invalid(o, field.ErrorList{field.Invalid(metadataPath.Child("resourceVersion"), 0, "must be specified for an update")})
+	}
+	return r.replace(old, o, opts.DryRun)
+}
+
+func (r *request) bodyObject(fieldValidation string) (objects.Object, error) {
+	data, err := r.bodyJSON()
+	if err != nil {
+		return nil, err
+	}
+	return r.decode(data, fieldValidation)
+}
+
+// manager returns the owner of the fields that the request writes.
+func (r *request) manager() objects.Manager {
+	program, _, _ := strings.Cut(r.UserAgent(), "/")
+	return objects.Manager{Name: cmp.Or(r.query.Get("fieldManager"), program[:min(len(program), 128)]), Kind: r.gvk, Subresource: r.subresource}
+}
+
+// replace is like save, but first records which fields the client has changed.
+func (r *request) replace(old, o objects.Object, dryRun []string) (*response, error) {
+	o, err := r.restrict(old, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.manager().Track(old, o); err != nil {
+		return nil, err
+	}
+	return r.save(old, o, dryRun)
+}
+
+// restrict undoes the changes in o that the request may not make: changes to the status through
+// the main resource, and other changes through the status subresource.
+func (r *request) restrict(old, o objects.Object) (_ objects.Object, err error) {
+	if old != nil {
+		if old, err = objects.As(old, o); err != nil {
+			return nil, err
+		}
+	}
+	if r.subresource == "status" {
+		objects.CopyField(old, o, objects.Status)
+		old.SetResourceVersion(o.GetResourceVersion())
+		old.SetUID(o.GetUID())
+		return old, nil
+	}
+	if r.has("status") {
+		objects.CopyField(o, old, objects.Status)
+	}
+	return o, nil
+}
+
+// save admits and stores o, which replaces old. old is nil if o is new.
+func (r *request) save(old, o objects.Object, dryRun []string) (*response, error) {
+	if err := cmp.Or(r.admit(old, o), r.setDefaults(o)); err != nil {
+		return nil, err
+	}
+	answer := &response{code: http.StatusOK}
+	var err error
+	if old == nil {
+		answer.code = http.StatusCreated
+		o, err = r.store.Create(r.storage, o, dryRun)
+	} else {
+		o, err = r.store.Update(r.storage, o, r.subresource, dryRun)
+	}
+	if err != nil {
+		return nil, err
+	}
+	answer.value = r.present(r.store, o)
+	return answer, nil
+}
+
+var (
+	metadataPath = field.NewPath("metadata")
+	errModified  = errors.New("the object has been modified; please apply your changes to the latest version and try again")
+)
+
+// admit resets the metadata that only the server may set, and validates the rest.
+func (r *request) admit(old, o objects.Object) error {
+	switch {
+	case old == nil && o.GetResourceVersion() != "":
+		return apierrors.NewBadRequest("resourceVersion should not be set on objects to be created")
+	case old == nil:
+		old = objects.New(r.gvk)
+	case o.GetUID() != "" && o.GetUID() != old.GetUID() && r.Method == http.MethodPut:
+		return apierrors.NewConflict(r.storage.GroupResource(), o.GetName(), errors.New("the UID in the object does not match the UID in record"))
+	case o.GetResourceVersion() != "" && o.GetResourceVersion() != old.GetResourceVersion():
+		return apierrors.NewConflict(r.storage.GroupResource(), o.GetName(), errModified)
+	}
+	o.SetUID(cmp.Or(o.GetUID(), old.GetUID()))
+	o.SetResourceVersion(old.GetResourceVersion())
+	o.SetGeneration(old.GetGeneration())
+	o.SetCreationTimestamp(old.GetCreationTimestamp())
+	o.SetDeletionTimestamp(old.GetDeletionTimestamp())
+	o.SetDeletionGracePeriodSeconds(old.GetDeletionGracePeriodSeconds())
+	if old.GetName() != "" {
+		return r.invalid(o, apivalidation.ValidateObjectMetaAccessorUpdate(o, old, metadataPath))
+	}
+	return r.invalid(o, r.validateNew(o))
+}
+
+// validateNew returns the errors in the metadata of a new object.
+func (r *request) validateNew(o objects.Object) field.ErrorList {
+	validName := apivalidation.NameIsDNSSubdomain
+	switch {
+	case r.gvk.Group == "batch" || r.has("log"):
+		return nil // the simulator reports these errors together with the errors in the spec
+	case r.gvk.Group == rbacv1.GroupName || r.gvk.Kind == "Event":
+		validName = func(name string, _ bool) []string { return rest.IsValidPathSegmentName(name) }
+	case r.gvk.Group == "" && (r.gvk.Kind == "Namespace" || r.gvk.Kind == "Service"):
+		validName = apivalidation.NameIsDNSLabel
+	}
+	m := meta.AsPartialObjectMetadata(o)
+	if m.Name == "" && m.GenerateName != "" {
+		m.Name = "generated"
+	}
+	return apivalidation.ValidateObjectMetaAccessor(m, r.namespaced, validName, metadataPath)
+}
+
+// invalid returns an Invalid status, or nil if there are no errors.
+func (r *request) invalid(o objects.Object, errs field.ErrorList) error {
+	if len(errs) == 0 {
+		return nil
+	}
+	return apierrors.NewInvalid(r.gvk.GroupKind(), o.GetName(), errs)
+}
+
+// setDefaults sets the few defaults of stored kinds that clients depend on.
+func (r *request) setDefaults(o objects.Object) error {
+	switch o := o.(type) {
+	case *corev1.Secret:
+		if o.Data = maps.Clone(o.Data); o.Data == nil && len(o.StringData) > 0 {
+			o.Data = map[string][]byte{}
+		}
+		for key, value := range o.StringData {
+			o.Data[key] = []byte(value)
+		}
+		o.StringData, o.Type = nil, cmp.Or(o.Type, corev1.SecretTypeOpaque)
+	case *corev1.Namespace:
+		o.Status.Phase = cmp.Or(o.Status.Phase, corev1.NamespaceActive)
+	case *unstructured.Unstructured:
+		if r.storage == CRDs {
+			return establish(o, r.now())
+		}
+	}
+	return nil
+}
+
+// deleteOptions returns the options in the query and the body.
+func (r *request) deleteOptions() (opts metav1.DeleteOptions, err error) {
+	err = cmp.Or(r.options(&opts), r.decodeBody(&opts))
+	return opts, cmp.Or(err, invalidOptions("DeleteOptions", validation.ValidateDeleteOptions(&opts)))
+}
+
+// delete returns the object if it still exists or is a pod, and otherwise a Status.
+func (r *request) delete() (*response, error) {
+	opts, err := r.deleteOptions()
+	old, missing := r.existing()
+	if err := cmp.Or(err, missing); err != nil {
+		return nil, err
+	}
+	if err := r.store.Delete(r.storage, r.key, opts); err != nil {
+		return nil, err
+	}
+	if left := r.rows().Get(r.key); left != nil || r.has("log") {
+		return &response{value: r.present(r.store, cmp.Or(left, old))}, nil
+	}
+	details := &metav1.StatusDetails{Name: r.key.Name, Group: r.gvk.Group, Kind: r.storage.Resource, UID: old.GetUID()}
+	return &response{value: metav1.Status{TypeMeta: statusType, Status: metav1.StatusSuccess, Details: details}}, nil
+}
+
+func (r *request) deleteCollection() (*response, error) {
+	opts, err := r.deleteOptions()
+	_, selector, selectorErr := r.selection()
+	if err := cmp.Or(err, selectorErr); err != nil {
+		return nil, err
+	}
+	deleted := objectsOf(r.rows().List(selector))
+	for _, o := range deleted {
+		if err := r.store.Delete(r.storage, table.KeyOf(o), opts); err != nil && !apierrors.IsNotFound(err) {
+			return nil, err
+		}
+	}
+	return &response{value: r.presentList(r.store, metav1.ListMeta{}, deleted)}, nil
+}
+
+func (r *request) evict() (*response, error) {
+	var create metav1.CreateOptions
+	var eviction policyv1.Eviction
+	if err := cmp.Or(r.options(&create), r.decodeBody(&eviction)); err != nil {
+		return nil, err
+	}
+	if eviction.Name != r.key.Name {
+		return nil, apierrors.NewBadRequest("name in URL does not match name in Eviction object")
+	}
+	opts := cmp.Or(eviction.DeleteOptions, new(metav1.DeleteOptions))
+	opts.DryRun = slices.Concat(opts.DryRun, create.DryRun)
+	if err := invalidOptions("DeleteOptions", validation.ValidateDeleteOptions(opts)); err != nil {
+		return nil, err
+	}
+	success := metav1.Status{TypeMeta: statusType, Status: metav1.StatusSuccess, Code: http.StatusCreated}
+	return &response{code: http.StatusCreated, value: success}, r.store.Evict(r.key, *opts)
+}

@@ -1,0 +1,101 @@
+package objects
+
+import (
+	"errors"
+	"sync"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/client-go/applyconfigurations"
+	"k8s.io/client-go/kubernetes/scheme"
+)
+
+// A Manager is a client that owns the fields that it writes, as recorded in managedFields.
+type Manager struct {
+	Name string
+	Kind schema.GroupVersionKind
+	// Subresource is "status" or empty.
+	Subresource string
+}
+
+// Track updates the managedFields of o, which replaces old. old is nil if o is new.
+func (m Manager) Track(old, o Object) error {
+	fields, live, changed, err := m.prepare(old, o)
+	if err != nil {
+		return err
+	}
+	o.SetManagedFields(fields.UpdateNoErrors(live, changed, m.Name).(Object).GetManagedFields())
+	return nil
+}
+
+// Apply returns the result of a server-side apply of config to old. old is nil if the object does
+// not exist. With force, the manager takes over fields that others own.
+func (m Manager) Apply(old, config Object, force bool) (Object, error) {
+	fields, live, applied, err := m.prepare(old, config)
+	if err != nil {
+		return nil, err
+	}
+	result, err := fields.Apply(live, applied, m.Name, force)
+	if _, ok := errors.AsType[*apierrors.StatusError](err); ok {
+		return nil, err
+	} else if err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
+	}
+	return result.(Object), nil
+}
+
+// builtinTypes parses client-go's schemas, which is too slow to repeat.
+var builtinTypes = sync.OnceValue(func() managedfields.TypeConverter {
+	return applyconfigurations.NewTypeConverter(scheme.Scheme)
+})
+
+// prepare returns a field manager, and unstructured copies of old and o.
+func (m Manager) prepare(old, o Object) (fields *managedfields.FieldManager, live, changed Object, err error) {
+	types, empty := managedfields.NewDeducedTypeConverter(), New(m.Kind)
+	if IsBuiltin(empty) {
+		types = builtinTypes()
+	}
+	if old == nil {
+		old = empty
+	}
+	like := WithKind(new(unstructured.Unstructured), m.Kind)
+	live, liveErr := As(WithKind(old, m.Kind), like)
+	changed, changedErr := As(WithKind(o, m.Kind), like)
+	fields, err = managedfields.NewDefaultCRDFieldManager(types, untyped{}, untyped{}, untyped{}, m.Kind, m.Kind.GroupVersion(), m.Subresource, nil)
+	return fields, live, changed, errors.Join(liveErr, changedErr, err)
+}
+
+// untyped is a scheme of unstructured objects that have no defaults, and whose versions differ only
+// in name. Field managers do not call the other methods of ObjectConvertor.
+type untyped struct{ runtime.ObjectConvertor }
+
+func (untyped) ConvertToVersion(o runtime.Object, target runtime.GroupVersioner) (runtime.Object, error) {
+	gvk, ok := target.KindForGroupVersionKinds([]schema.GroupVersionKind{o.GetObjectKind().GroupVersionKind()})
+	if !ok {
+		return o, nil
+	}
+	return WithKind(o.(Object), gvk), nil
+}
+
+func (untyped) Default(runtime.Object) {}
+
+func (untyped) New(gvk schema.GroupVersionKind) (runtime.Object, error) {
+	return WithKind(new(unstructured.Unstructured), gvk), nil
+}
+
+// RestrictConfig removes the fields of an apply configuration that a request for the subresource
+// cannot change. The subresource is "status" or empty.
+func RestrictConfig(config *unstructured.Unstructured, subresource string) {
+	if subresource == "" {
+		CopyField(config, nil, Status)
+		return
+	}
+	kept := WithKind(new(unstructured.Unstructured), config.GroupVersionKind())
+	kept.SetName(config.GetName())
+	kept.SetResourceVersion(config.GetResourceVersion())
+	CopyField(kept, config, Status)
+	*config = *kept.(*unstructured.Unstructured)
+}

@@ -1,0 +1,102 @@
+package table
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+)
+
+// A Selector selects the objects of a request. The zero Selector selects all objects.
+type Selector struct {
+	// Namespace is empty for all namespaces.
+	Namespace string
+	byLabel   labels.Selector
+	byField   fields.Selector
+}
+
+// NewSelector parses the selectors in opts for objects of the same type as example.
+func NewSelector(example objects.Object, namespace string, opts metav1.ListOptions) (s Selector, err error) {
+	s.Namespace = namespace
+	if opts.LabelSelector == "" && opts.FieldSelector == "" {
+		return s, nil
+	}
+	if s.byLabel, err = labels.Parse(opts.LabelSelector); err != nil {
+		return s, apierrors.NewBadRequest(err.Error())
+	}
+	if s.byField, err = fields.ParseSelector(opts.FieldSelector); err != nil {
+		return s, apierrors.NewBadRequest(err.Error())
+	}
+	known := fieldsToSelect(example)
+	for _, r := range s.byField.Requirements() {
+		if !known.Has(r.Field) {
+			return s, apierrors.NewBadRequest("field label not supported: " + r.Field)
+		}
+	}
+	return s, nil
+}
+
+func (s Selector) matches(row *Row) bool {
+	if s.Namespace != "" && s.Namespace != row.Key.Namespace {
+		return false
+	}
+	return s.byLabel == nil ||
+		s.byLabel.Matches(labels.Set(row.Object().GetLabels())) && (s.byField.Empty() || s.byField.Matches(fieldsToSelect(row.Object())))
+}
+
+// sorted returns the rows that match, ordered by key.
+func (s Selector) sorted(rows map[Key]*Row) (selected []*Row) {
+	for _, row := range rows {
+		if s.matches(row) {
+			selected = append(selected, row)
+		}
+	}
+	slices.SortFunc(selected, func(a, b *Row) int { return Compare(a.Key, b.Key) })
+	return selected
+}
+
+// fieldsToSelect returns the fields of an object that field selectors may name
+// (upstream: ToSelectableFields of the registries).
+func fieldsToSelect(o objects.Object) fields.Set {
+	set := fields.Set{"metadata.name": o.GetName(), "metadata.namespace": o.GetNamespace()}
+	switch o := o.(type) {
+	case *batchv1.Job:
+		set["status.successful"] = strconv.Itoa(int(o.Status.Succeeded))
+	case *corev1.Pod:
+		set["spec.nodeName"] = o.Spec.NodeName
+		set["spec.restartPolicy"] = string(o.Spec.RestartPolicy)
+		set["spec.schedulerName"] = o.Spec.SchedulerName
+		set["spec.serviceAccountName"] = o.Spec.ServiceAccountName
+		set["spec.hostNetwork"] = strconv.FormatBool(o.Spec.HostNetwork)
+		set["status.phase"] = string(o.Status.Phase)
+		set["status.podIP"] = o.Status.PodIP
+		set["status.nominatedNodeName"] = o.Status.NominatedNodeName
+	case *corev1.Secret:
+		set["type"] = string(o.Type)
+	case *corev1.Namespace:
+		set["status.phase"] = string(o.Status.Phase)
+	case *corev1.Node:
+		set["spec.unschedulable"] = strconv.FormatBool(o.Spec.Unschedulable)
+	case *corev1.Event:
+		set["involvedObject.kind"] = o.InvolvedObject.Kind
+		set["involvedObject.namespace"] = o.InvolvedObject.Namespace
+		set["involvedObject.name"] = o.InvolvedObject.Name
+		set["involvedObject.uid"] = string(o.InvolvedObject.UID)
+		set["involvedObject.apiVersion"] = o.InvolvedObject.APIVersion
+		set["involvedObject.resourceVersion"] = o.InvolvedObject.ResourceVersion
+		set["involvedObject.fieldPath"] = o.InvolvedObject.FieldPath
+		set["reason"] = o.Reason
+		set["reportingComponent"] = o.ReportingController
+		set["source"] = cmp.Or(o.Source.Component, o.ReportingController)
+		set["type"] = o.Type
+	}
+	return set
+}

@@ -1,0 +1,108 @@
+package kube
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/rest"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+)
+
+// RESTConfig returns a configuration that connects any Kubernetes client to the
+// cluster's API server. Requests are served in memory, without a port or a rate
+// limit, and also work inside a testing/synctest bubble. There is nothing to
+// close. Each call returns a new Config, which the caller may modify.
+func (k *Cluster) RESTConfig() *rest.Config {
+	return &rest.Config{
+		Host: "http://jobsim.invalid", Transport: k.server, QPS: -1,
+		// Exec and port-forward bypass Transport. Stop them before they dial.
+		Proxy: func(*http.Request) (*url.URL, error) {
+			return nil, errors.New("kube: the in-memory API server does not support exec, attach or port-forward")
+		},
+	}
+}
+
+// Handler returns the cluster's API server, for clients that need a network
+// address. It does not authenticate requests. Watches and followed logs end when
+// the request's context is done, so cancel [http.Server.BaseContext] before you
+// shut the server down.
+func (k *Cluster) Handler() http.Handler { return k.server }
+
+// InstallCRDs creates or updates the CustomResourceDefinitions in the given
+// files and folders, so that the API server serves their kinds. In a folder it
+// reads the .yaml, .yml and .json files, but not subfolders. It skips other
+// objects, and returns an error if a path contains no definition.
+func (k *Cluster) InstallCRDs(paths ...string) error {
+	for _, path := range paths {
+		if err := k.server.InstallCRDs(path); err != nil {
+			return fmt.Errorf("kube: InstallCRDs: %w", err)
+		}
+	}
+	return nil
+}
+
+// serve locks the cluster for a request to the API server. The first request creates the
+// namespaces that every cluster has, which tests with fake clients may create themselves.
+func (k *Cluster) serve(f func(apiserver.Store) error) error {
+	return (&tracker{cluster: k}).atOnce(func(t *tracker) error {
+		if !k.served {
+			k.served = true
+			for _, name := range []string{metav1.NamespaceDefault, corev1.NamespaceNodeLease, metav1.NamespacePublic, metav1.NamespaceSystem} {
+				ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive}}
+				if _, err := t.createStored(namespacesResource, ns); err != nil && !apierrors.IsAlreadyExists(err) {
+					return err
+				}
+			}
+		}
+		return f(store{t})
+	})
+}
+
+// store adapts a locked tracker to [apiserver.Store].
+type store struct{ t *tracker }
+
+func (s store) Sim() *sim.Cluster { return s.t.locked }
+
+func (s store) Simulated(o objects.Object) jobsim.Object {
+	switch o := o.(type) {
+	case *corev1.Node:
+		return s.t.cluster.nodes[table.KeyOf(o)]
+	case *corev1.Event:
+		return over(o, new(jobsim.Event))
+	}
+	if k := kindOfObject(o); k != nil {
+		return k.toSim(o)
+	}
+	return nil
+}
+
+func (s store) Table(gvr schema.GroupVersionResource) *table.Table {
+	return s.t.cluster.currentTable(gvr)
+}
+
+func (s store) Create(gvr schema.GroupVersionResource, o objects.Object, dryRun []string) (objects.Object, error) {
+	return s.t.asked(dryRun).createIn(gvr, o)
+}
+
+func (s store) Update(gvr schema.GroupVersionResource, o objects.Object, subresource string, dryRun []string) (objects.Object, error) {
+	return s.t.asked(dryRun).updateIn(gvr, o, subresource)
+}
+
+func (s store) Delete(gvr schema.GroupVersionResource, at table.Key, opts metav1.DeleteOptions) error {
+	return s.t.deleteIn(gvr, at, opts)
+}
+
+func (s store) Evict(at table.Key, opts metav1.DeleteOptions) error {
+	return s.t.evict(at.Namespace, at.Name, &opts)
+}

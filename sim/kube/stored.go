@@ -1,0 +1,143 @@
+package kube
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/google/uuid"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+)
+
+// The methods in this file write objects of the kinds that are stored but not simulated. They need
+// a locked tracker, and take ownership of their argument. They accept whatever a fake client
+// accepts; package apiserver makes the stricter checks of an API server.
+
+func newUID(seed string) types.UID {
+	return types.UID(uuid.NewSHA1(uuid.NameSpaceURL, []byte(seed)).String())
+}
+
+// now returns the cluster's time in whole seconds.
+func (t *tracker) now() metav1.Time { return metav1.NewTime(t.locked.Now().Truncate(time.Second)) }
+
+// createStored adds an object and fills in the metadata that it lacks.
+func (t *tracker) createStored(gvr schema.GroupVersionResource, o object) (object, error) {
+	k := t.cluster
+	if gvr == nodesResource {
+		k.ownNodes = true
+	}
+	all := k.currentTable(gvr)
+	k.identified++
+	uid := newUID(fmt.Sprintf("%T %s/%s %d", o, o.GetNamespace(), o.GetName(), k.identified))
+	if prefix := o.GetGenerateName(); o.GetName() == "" && prefix != "" {
+		for seed := uid; o.GetName() == "" || all.Get(table.KeyOf(o)) != nil; seed = newUID(string(seed)) {
+			o.SetName(prefix[:min(len(prefix), 58)] + string(seed[:5]))
+		}
+	}
+	if all.Get(table.KeyOf(o)) != nil {
+		return nil, apierrors.NewAlreadyExists(gvr.GroupResource(), o.GetName())
+	}
+	o.SetUID(cmp.Or(o.GetUID(), uid))
+	o.SetCreationTimestamp(cmp.Or(o.GetCreationTimestamp(), t.now()))
+	if objects.HasGeneration(o) {
+		o.SetGeneration(max(o.GetGeneration(), 1))
+	}
+	return t.put(gvr, o, false)
+}
+
+// findStored returns an object that clients may change. The caller must not modify it.
+func (t *tracker) findStored(gvr schema.GroupVersionResource, at table.Key, verb string) (object, error) {
+	o := t.cluster.currentTable(gvr).Get(at)
+	switch {
+	case o == nil:
+		return nil, apierrors.NewNotFound(gvr.GroupResource(), at.Name)
+	case gvr == nodesResource && !t.cluster.ownNodes:
+		return nil, apierrors.NewMethodNotSupported(gvr.GroupResource(), verb)
+	}
+	return o, nil
+}
+
+// updateStored replaces an object, or only its status. An update that changes nothing creates no
+// revision.
+func (t *tracker) updateStored(gvr schema.GroupVersionResource, o object, subresource string) (object, error) {
+	old, err := t.findStored(gvr, table.KeyOf(o), "update")
+	if err != nil {
+		return nil, err
+	}
+	if old, err = objects.As(old, o); err != nil {
+		return nil, err
+	}
+	if subresource == "status" {
+		given := o
+		o = objects.Copy(old)
+		objects.CopyField(o, given, objects.Status)
+		o.SetManagedFields(given.GetManagedFields())
+	}
+	o.SetUID(old.GetUID())
+	o.SetResourceVersion(old.GetResourceVersion())
+	o.SetCreationTimestamp(cmp.Or(o.GetCreationTimestamp(), old.GetCreationTimestamp()))
+	o.SetDeletionTimestamp(cmp.Or(old.GetDeletionTimestamp(), o.GetDeletionTimestamp()))
+	o.SetGeneration(max(o.GetGeneration(), old.GetGeneration()))
+	if objects.Equal(o, old) {
+		return old, nil
+	}
+	if objects.HasGeneration(o) && !objects.Equal(o, old, objects.Metadata, objects.Status) {
+		o.SetGeneration(max(o.GetGeneration(), old.GetGeneration()+1))
+	}
+	return t.put(gvr, o, old.GetDeletionTimestamp() != nil && len(o.GetFinalizers()) == 0)
+}
+
+// deleteStored removes an object, or marks it for deletion if it has finalizers.
+func (t *tracker) deleteStored(gvr schema.GroupVersionResource, at table.Key, opts metav1.DeleteOptions) error {
+	old, err := t.findStored(gvr, at, "delete")
+	if err != nil {
+		return err
+	}
+	if err := checkPreconditions(gvr, old, opts.Preconditions); err != nil {
+		return err
+	}
+	o := objects.Copy(old)
+	finalizer := map[metav1.DeletionPropagation]string{
+		metav1.DeletePropagationOrphan: metav1.FinalizerOrphanDependents, metav1.DeletePropagationForeground: metav1.FinalizerDeleteDependents,
+	}[metav1.DeletionPropagation(deleteOptions(opts).PropagationPolicy)]
+	if finalizer != "" && !slices.Contains(o.GetFinalizers(), finalizer) {
+		o.SetFinalizers(append(o.GetFinalizers(), finalizer))
+	}
+	held := len(o.GetFinalizers()) > 0
+	if held && o.GetDeletionTimestamp() == nil {
+		o.SetDeletionTimestamp(new(t.now()))
+		o.SetDeletionGracePeriodSeconds(new(int64(0)))
+		if o.GetGeneration() > 0 {
+			o.SetGeneration(o.GetGeneration() + 1)
+		}
+	}
+	if !held || !objects.Equal(o, old) {
+		_, err = t.asked(opts.DryRun).put(gvr, o, !held)
+	}
+	return err
+}
+
+// put stores or removes an object at a new revision, and returns a copy.
+func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (object, error) {
+	k := t.cluster
+	if err := t.takeEffect(gvr, o, deleted); err != nil || t.dry {
+		return o, err
+	}
+	k.storedRevision++
+	if given, err := table.ParseRevision(o.GetResourceVersion()); t.imports && given > 0 && err == nil {
+		k.storedRevision = max(k.storedRevision, given) // a fixture keeps its version, so that the test can update it
+	} else {
+		o.SetResourceVersion(strconv.FormatInt(k.storedRevision, 10))
+	}
+	k.table(gvr).Put(table.KeyOf(o), func() object { return o }, deleted)
+	k.collector.observe(address{gvr, table.KeyOf(o)}, o, deleted)
+	return objects.Copy(o), nil
+}

@@ -1,0 +1,157 @@
+package kube
+
+import (
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+)
+
+// The methods in this file write objects of any kind, for both the fake clients and the API server.
+
+// createIn creates o, and takes ownership of it.
+func (t *tracker) createIn(gvr schema.GroupVersionResource, o object) (created object, err error) {
+	if k := kindOf(gvr); k != nil {
+		return t.create(k, o)
+	}
+	err = t.writeStored(gvr, func(t *tracker) error { created, err = t.createStored(gvr, o); return err })
+	return created, err
+}
+
+// updateIn replaces an object or its status with o, and takes ownership of o.
+func (t *tracker) updateIn(gvr schema.GroupVersionResource, o object, subresource string) (updated object, err error) {
+	switch k := kindOf(gvr); {
+	case k != nil && subresource == "status":
+		return t.updateStatus(k, o)
+	case k != nil:
+		return t.update(k, o)
+	}
+	err = t.writeStored(gvr, func(t *tracker) error { updated, err = t.updateStored(gvr, o, subresource); return err })
+	return updated, err
+}
+
+func (t *tracker) deleteIn(gvr schema.GroupVersionResource, at table.Key, opts metav1.DeleteOptions) error {
+	if k := kindOf(gvr); k != nil {
+		return t.delete(k, at.Namespace, at.Name, opts, nil)
+	}
+	return t.writeStored(gvr, func(t *tracker) error { return t.deleteStored(gvr, at, opts) })
+}
+
+// accept returns a copy of an object from a fake client, in the namespace of the request.
+func accept(gvr schema.GroupVersionResource, given runtime.Object, ns string) (o object, err error) {
+	if k := kindOf(gvr); k != nil {
+		o, err = k.typed(given)
+	} else if whole, ok := given.(object); ok {
+		o = objects.Copy(whole)
+	} else {
+		err = apierrors.NewBadRequest(fmt.Sprintf("kube: a %T has no object metadata", given))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return o, inNamespace(o, ns)
+}
+
+// A fakeWrite is a fake client's request to create, update or apply an object.
+type fakeWrite struct {
+	gvr                             schema.GroupVersionResource
+	namespace, subresource, manager string
+}
+
+// save creates or updates an object, and records the owner of the changed fields. For speed, it
+// records owners in a simulated object only if the object already has some.
+func (t *tracker) save(w fakeWrite, given runtime.Object, isNew bool) (saved object, err error) {
+	o, err := accept(w.gvr, given, w.namespace)
+	if err != nil {
+		return nil, err
+	}
+	err = t.about(w.gvr, func(t *tracker) error {
+		old := t.cluster.table(w.gvr).Get(table.KeyOf(o))
+		if kindOf(w.gvr) == nil || old != nil && len(old.GetManagedFields()) > 0 {
+			if m, unknown := t.manager(w, o); unknown == nil {
+				if err := m.Track(old, o); err != nil {
+					return err
+				}
+			}
+		}
+		if isNew {
+			saved, err = t.createIn(w.gvr, o)
+		} else {
+			saved, err = t.updateIn(w.gvr, o, w.subresource)
+		}
+		return err
+	})
+	return saved, err
+}
+
+// manager returns the field manager of a write. It fails if no scheme knows the kind of o.
+func (t *tracker) manager(w fakeWrite, o runtime.Object) (objects.Manager, error) {
+	gvks, _, err := t.cluster.known.ObjectKinds(o)
+	return objects.Manager{Name: w.manager, Kind: w.gvr.GroupVersion().WithKind(firstOf(gvks).Kind), Subresource: w.subresource}, err
+}
+
+// apply carries out a server-side apply.
+func (t *tracker) apply(w fakeWrite, given runtime.Object, force bool) (applied object, err error) {
+	m, err := t.manager(w, given)
+	if err != nil {
+		return nil, err
+	}
+	config := new(unstructured.Unstructured)
+	if err := objects.Convert(given, config); err != nil {
+		return nil, err
+	}
+	config.SetGroupVersionKind(m.Kind)
+	if err := inNamespace(config, w.namespace); err != nil {
+		return nil, err
+	}
+	at := table.KeyOf(config)
+	if _, isUnstructured := given.(runtime.Unstructured); !isUnstructured {
+		dropNulls(config.Object)
+	}
+	if kindOf(w.gvr) != nil || w.subresource != "" {
+		objects.RestrictConfig(config, w.subresource)
+	}
+	err = t.about(w.gvr, func(t *tracker) error {
+		old := t.cluster.currentTable(w.gvr).Get(at)
+		if old == nil && w.subresource != "" {
+			return apierrors.NewNotFound(w.gvr.GroupResource(), at.Name)
+		}
+		o, err := m.Apply(old, config, force)
+		if err != nil {
+			return err
+		}
+		if typed := objects.New(m.Kind); objects.IsBuiltin(typed) {
+			if o, err = objects.As(o, typed); err != nil {
+				return apierrors.NewBadRequest(err.Error())
+			}
+		}
+		if old == nil {
+			applied, err = t.createIn(w.gvr, o)
+		} else {
+			applied, err = t.updateIn(w.gvr, o, w.subresource)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return t.cluster.known.typed(applied), nil
+}
+
+// dropNulls removes the nulls that stand for the unset fields of a typed object. In an apply
+// configuration they would clear those fields.
+func dropNulls(fields map[string]any) {
+	for name, value := range fields {
+		if nested, ok := value.(map[string]any); ok {
+			dropNulls(nested)
+		} else if value == nil {
+			delete(fields, name)
+		}
+	}
+}
