@@ -36,32 +36,30 @@ func (t *tracker) deleteAll(gvr schema.GroupVersionResource, ns string, opts met
 	})
 }
 
-// delete deletes an object, after first has been done to it; nil: nothing is.
-func (t *tracker) delete(k *kind, ns, name string, o metav1.DeleteOptions, first func(*sim.Cluster) error) error {
+// delete deletes an object of a simulated kind. If evict is true, it evicts a pod.
+func (t *tracker) delete(k *kind, ns, name string, o metav1.DeleteOptions, evict bool) error {
 	return t.write(func(c *sim.Cluster) error {
 		old, err := t.cluster.get(c, k, ns, name)
 		if err != nil {
 			return err
 		}
-		if err := checkPreconditions(k.gvr, old, o.Preconditions); err != nil || t.dry || isDry(o.DryRun) {
+		if err := checkPreconditions(k.gvr, old, o.Preconditions); err != nil {
 			return err
 		}
-		if first != nil {
-			if err := first(c); err != nil {
-				return k.apiError(name, err)
-			}
+		switch dry := t.dry || isDry(o.DryRun); {
+		case evict && dry:
+			err = c.CheckEviction(ns, name)
+		case evict:
+			err = c.Evict(ns, name, deleteOptions(o))
+		case !dry:
+			err = c.Delete(k.gvk.Kind, ns, name, deleteOptions(o))
 		}
-		return k.apiError(name, c.Delete(k.gvk.Kind, ns, name, deleteOptions(o)))
+		return k.apiError(name, err)
 	})
 }
 
-// evict is [sim.Cluster.EvictByAPI] with the options of a deletion.
 func (t *tracker) evict(ns, name string, o *metav1.DeleteOptions) error {
-	return t.delete(kindNamed(pod.Kind), ns, name, valueOf(o), func(c *sim.Cluster) error {
-		return c.SetPodCondition(ns, name, pod.Condition{
-			Type: pod.DisruptionTarget, Status: jobsim.ConditionTrue, Reason: "EvictionByEvictionAPI", Message: "Eviction API: evicting",
-		})
-	})
+	return t.delete(kindNamed(pod.Kind), ns, name, valueOf(o), true)
 }
 
 // isCalledBy reports whether a function of controller-runtime's fake client is among the callers.

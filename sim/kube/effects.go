@@ -2,11 +2,16 @@ package kube
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/policy"
 )
 
 // referenceKinds are the core resources that pods refer to, and that can be missing.
@@ -14,9 +19,21 @@ var referenceKinds = map[string]string{
 	"secrets": "Secret", "configmaps": "ConfigMap", "serviceaccounts": "ServiceAccount", "persistentvolumeclaims": "PersistentVolumeClaim",
 }
 
+// policyKinds are the resources that the simulation enforces.
+var policyKinds = map[schema.GroupVersionResource]string{
+	{Version: "v1", Resource: "resourcequotas"}:                              policy.KindResourceQuota,
+	{Version: "v1", Resource: "limitranges"}:                                 policy.KindLimitRange,
+	{Group: "scheduling.k8s.io", Version: "v1", Resource: "priorityclasses"}: policy.KindPriorityClass,
+	{Group: "policy", Version: "v1", Resource: "poddisruptionbudgets"}:       policy.KindPodDisruptionBudget,
+}
+
 // takeEffect tells the simulation about a change to a stored object. It returns an error if the
 // simulation rejects the object.
 func (t *tracker) takeEffect(gvr schema.GroupVersionResource, o object, deleted bool) error {
+	if name := policyKinds[gvr]; name != "" {
+		k := kind{gvr: gvr, gvk: gvr.GroupVersion().WithKind(name)}
+		return k.apiError(o.GetName(), t.setPolicy(k.gvk, o, deleted))
+	}
 	ref := sim.Reference{Kind: referenceKinds[gvr.Resource], Namespace: o.GetNamespace(), Name: o.GetName()}
 	if gvr.Group == "" && !t.dry && slices.ContainsFunc(t.cluster.missing, func(m sim.Reference) bool {
 		return ref == sim.Reference{Kind: m.Kind, Namespace: cmp.Or(m.Namespace, ref.Namespace), Name: cmp.Or(m.Name, ref.Name)}
@@ -24,4 +41,33 @@ func (t *tracker) takeEffect(gvr schema.GroupVersionResource, o object, deleted 
 		return t.locked.SetMissing(ref, deleted)
 	}
 	return nil
+}
+
+// setPolicy creates, replaces or deletes the simulation's copy of a policy.
+func (t *tracker) setPolicy(gvk schema.GroupVersionKind, o object, deleted bool) (err error) {
+	c, ns, name := t.locked, cmp.Or(o.GetNamespace(), sim.DefaultNamespace), o.GetName()
+	p := policy.New(gvk.Kind)
+	if err := objects.Convert(objects.WithKind(o, gvk), p); err != nil {
+		return apierrors.NewBadRequest(err.Error())
+	}
+	m := p.GetObjectMeta()
+	*m = jobsim.ObjectMeta{Name: name, Namespace: m.Namespace}
+	replace := func(old jobsim.Object) {
+		*m = *old.GetObjectMeta()
+		reflect.ValueOf(old).Elem().Set(reflect.ValueOf(p).Elem())
+	}
+	switch exists := c.Object(gvk.Kind, ns, name) != nil; {
+	case deleted && (t.dry || !exists):
+	case deleted:
+		err = c.Delete(gvk.Kind, ns, name, jobsim.DeleteOptions{})
+	case exists && t.dry:
+		_, err = c.DryRunUpdate(gvk.Kind, ns, name, replace)
+	case exists:
+		err = c.Update(gvk.Kind, ns, name, replace)
+	case t.dry:
+		_, err = c.DryRunCreate(p)
+	default:
+		err = c.Create(p)
+	}
+	return err
 }

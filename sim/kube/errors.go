@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -21,6 +22,8 @@ var codes = map[metav1.StatusReason]int32{
 	metav1.StatusReasonForbidden:     http.StatusForbidden,
 	metav1.StatusReasonBadRequest:    http.StatusBadRequest,
 	metav1.StatusReasonInvalid:       http.StatusUnprocessableEntity,
+
+	metav1.StatusReasonTooManyRequests: http.StatusTooManyRequests,
 }
 
 // apiError makes a refusal by the simulated API server one that the functions of
@@ -47,7 +50,7 @@ func (k *kind) status(name string, reason metav1.StatusReason, message string, c
 		details.Kind = k.gvk.Kind // as apierrors.NewInvalid has it
 	}
 	return &apierrors.StatusError{ErrStatus: metav1.Status{
-		Status: metav1.StatusFailure, Code: codes[reason], Reason: reason, Message: message, Details: details,
+		Status: metav1.StatusFailure, Code: cmp.Or(codes[reason], http.StatusInternalServerError), Reason: reason, Message: message, Details: details,
 	}}
 }
 

@@ -137,7 +137,7 @@ func TestErrors(t *testing.T) {
 	assert.True(t, apierrors.IsAlreadyExists(err), "%v", err)
 	assert.True(t, apierrors.IsNotFound(jobs.Delete(ctx, "other", metav1.DeleteOptions{})))
 	_, err = jobs.Patch(ctx, "pi", types.ApplyPatchType, []byte("{}"), metav1.PatchOptions{FieldManager: "me"})
-	assert.ErrorContains(t, err, "server-side apply")
+	assert.True(t, apierrors.IsBadRequest(err), "%v", err)
 }
 
 // An Update ignores the status, UpdateStatus ignores the spec, and a stale

@@ -1,14 +1,18 @@
 package kube
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
+	"runtime/debug"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	policyv1beta1 "k8s.io/api/policy/v1beta1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -18,6 +22,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
@@ -28,8 +33,25 @@ type reactor struct{ tracker *tracker }
 // React applies one request from a client-go fake client to the cluster, as a
 // clientset from [Cluster.Clientset] does. Package fakeclient calls it directly
 // for requests that controller-runtime's fake client would otherwise alter.
+//
+// React can also be the reactor of a fake dynamic client, but it cannot serve
+// that client's watches. Prefer a dynamic client made from [Cluster.RESTConfig].
 func (k *Cluster) React(action clienttesting.Action) (handled bool, answer runtime.Object, err error) {
-	return (&reactor{tracker: &tracker{cluster: k}}).react(action)
+	handled, answer, err = (&reactor{tracker: &tracker{cluster: k}}).react(action)
+	// The fake dynamic client needs unstructured answers, and only the stack shows that it is asking.
+	if err != nil || answer == nil || !bytes.Contains(debug.Stack(), []byte("k8s.io/client-go/dynamic/fake.")) {
+		return handled, answer, err
+	}
+	setKind := func(o runtime.Object) error {
+		gvks, _, err := k.known.ObjectKinds(o)
+		o.GetObjectKind().SetGroupVersionKind(firstOf(gvks))
+		return err
+	}
+	u := new(unstructured.Unstructured)
+	if meta.IsListType(answer) {
+		err = meta.EachListItem(answer, setKind)
+	}
+	return handled, u, cmp.Or(err, setKind(answer), objects.Convert(answer, u))
 }
 
 func (r *reactor) react(action clienttesting.Action) (bool, runtime.Object, error) {

@@ -39,21 +39,23 @@ func TestDeleteWithControllerRuntime(t *testing.T) {
 	assert.NotEqual(t, first, pods.Items[0].Name)
 }
 
-// A server-side apply is refused in one sentence, of a Job that is there and of a new one, and
-// a dry run stores nothing.
+// A server-side apply of a Job is validated, and keeps the fields that it does not name.
 func TestApplyWithControllerRuntime(t *testing.T) {
-	ctx := context.Background()
-	k, err := kube.New(sim.Config{})
-	require.NoError(t, err)
+	k := newCluster(t, nil)
 	c := crfake.NewClientBuilder().WithObjectTracker(k.Tracker()).Build()
-	job := batchac.Job("pi", "default").WithLabels(map[string]string{"a": "b"})
-	const refused = "server-side apply of jobs is not simulated: use Create, Update or another kind of Patch"
-	assert.ErrorContains(t, c.Apply(ctx, job, crclient.FieldOwner("me")), refused)
+	labeled := func(key string) *batchac.JobApplyConfiguration {
+		return batchac.Job("pi", "default").WithLabels(map[string]string{key: "yes"})
+	}
+	assert.ErrorContains(t, c.Apply(ctx, labeled("a"), crclient.FieldOwner("me")), "containers: Required value")
 	require.NoError(t, c.Create(ctx, exampleJob(), crclient.DryRunAll))
 	require.NoError(t, c.Create(ctx, exampleJob()))
-	assert.ErrorContains(t, c.Apply(ctx, job, crclient.FieldOwner("me")), refused)
-	_, err = k.Clientset().BatchV1().Jobs("default").Apply(ctx, job, metav1.ApplyOptions{FieldManager: "me"})
-	assert.ErrorContains(t, err, refused)
+	require.NoError(t, k.Run())
+	require.NoError(t, c.Apply(ctx, labeled("a"), crclient.FieldOwner("me")))
+	require.NoError(t, c.Apply(ctx, labeled("b"), crclient.FieldOwner("me")))
+	j, err := k.Clientset().BatchV1().Jobs("default").Apply(ctx, labeled("c"), metav1.ApplyOptions{FieldManager: "you"})
+	require.NoError(t, err)
+	assert.Equal(t, []string{"", "yes", "yes"}, []string{j.Labels["a"], j.Labels["b"], j.Labels["c"]})
+	assert.EqualValues(t, 1, j.Status.Succeeded)
 }
 
 // controller-runtime's fake client sets the status of a pod, whose quantities are

@@ -187,7 +187,7 @@ func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
 
 // deleteHeld deletes an object and returns what is left of it, or what was given.
 func (t *tracker) deleteHeld(gvr schema.GroupVersionResource, o object, opts ...metav1.DeleteOptions) (object, error) {
-	if err := t.deleteIn(gvr, table.KeyOf(o), firstOf(opts)); err != nil {
+	if err := t.Delete(gvr, o.GetNamespace(), o.GetName(), opts...); err != nil {
 		return nil, err
 	}
 	left, err := t.Get(gvr, o.GetNamespace(), o.GetName())

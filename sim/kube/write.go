@@ -38,7 +38,7 @@ func (t *tracker) updateIn(gvr schema.GroupVersionResource, o object, subresourc
 
 func (t *tracker) deleteIn(gvr schema.GroupVersionResource, at table.Key, opts metav1.DeleteOptions) error {
 	if k := kindOf(gvr); k != nil {
-		return t.delete(k, at.Namespace, at.Name, opts, nil)
+		return t.delete(k, at.Namespace, at.Name, opts, false)
 	}
 	return t.writeStored(gvr, func(t *tracker) error { return t.deleteStored(gvr, at, opts) })
 }
@@ -100,7 +100,7 @@ func (t *tracker) manager(w fakeWrite, o runtime.Object) (objects.Manager, error
 func (t *tracker) apply(w fakeWrite, given runtime.Object, force bool) (applied object, err error) {
 	m, err := t.manager(w, given)
 	if err != nil {
-		return nil, err
+		return nil, apierrors.NewBadRequest(err.Error())
 	}
 	config := new(unstructured.Unstructured)
 	if err := objects.Convert(given, config); err != nil {
