@@ -21,7 +21,9 @@ const (
 	horizon = 30 * 24 * time.Hour
 	// The odds come from maxRuns simulations, or from fewer if those would exceed stepBudget steps.
 	minRuns, maxRuns = 20, 1000
-	stepBudget       = 2_000_000
+	stepBudget       = 500_000
+	// stepsPerImport is roughly what it costs to import a pod.
+	stepsPerImport = 5
 )
 
 // simulator continues an export from the present.
@@ -90,6 +92,7 @@ func (s *simulator) run(seed uint64, draw bool) (*course, error) {
 		byKey[keyOf(&j.ObjectMeta)] = f
 		f.End.Status = sim.JobRunning
 		f.observeJob(j.Job)
+		r.steps += stepsPerImport * len(j.pods)
 		for _, p := range j.pods {
 			new(Job).observePod(p, restarts, s.now)
 		}

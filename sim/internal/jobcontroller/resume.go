@@ -32,9 +32,9 @@ func (c *Controller) Resume(r *store.Job, pods []*pod.Pod) {
 	j.Status = job.Status{StartTime: j.Status.StartTime}
 	slices.SortStableFunc(counted, func(a, b *pod.Pod) int { return a.Status.Latest().Compare(b.Status.Latest()) })
 	var record backoff.Record
-	for len(counted) > 0 { // one sync saw the pods that ended in the same second
+	for len(counted) > 0 { // one sync saw the pods that ended during its delay
 		n := 1
-		for n < len(counted) && counted[n].Status.Latest().Equal(counted[0].Status.Latest()) {
+		for n < len(counted) && counted[n].Status.Latest().Sub(counted[0].Status.Latest()) <= (job.Controller{}).SyncDelay() {
 			n++
 		}
 		o := job.Observation{Now: c.opts.Loop.Now(), Job: &j, Pods: counted[:n], Backoff: record}
