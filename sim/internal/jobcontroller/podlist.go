@@ -20,7 +20,7 @@ type podList struct {
 	size int
 	// notable lists the pods that are not in counts, and some that were counted since.
 	notable []entry[*podState]
-	counts  job.PodCounts
+	counts  job.PodSummary
 	// matched is the latest label map that the selector matched. Pods of one template share it.
 	matched map[string]string
 }
@@ -51,7 +51,7 @@ func (p *podState) setPosition(position uint32) {
 func (l *podList) uncount(p *podState, old *pod.Pod) {
 	if p.counted {
 		p.counted = false
-		l.counts.Count(old, -1)
+		l.counts.Remove(old)
 	}
 }
 
@@ -63,7 +63,7 @@ func (l *podList) classify(p *podState, selector *jobsim.LabelSelector) {
 		l.remove(p)
 	case o.IsActive() && (p.matched || l.matches(o, selector)):
 		p.counted, p.matched = true, true
-		l.counts.Count(o, 1)
+		l.counts.Add(o)
 	case !p.notable:
 		p.notable = true
 		l.notable = append(l.notable, entry[*podState]{p, p.position})

@@ -106,7 +106,7 @@ func (c *Controller) decide(j *jobState, o *job.Observation) job.Plan {
 	c.listed = j.pods.appendNotable(c.listed[:0], j.get())
 	if rules, builtIn := c.opts.Rules.(job.Controller); builtIn {
 		o.Pods = c.observe(j)
-		plan, ok := rules.PlanCounted(*o, j.pods.counts)
+		plan, ok := rules.PlanSummarized(*o, &j.pods.counts)
 		if ok && len(plan.Adopt) == 0 {
 			return plan
 		}
