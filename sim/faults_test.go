@@ -100,7 +100,7 @@ func TestFaultsAreChecked(t *testing.T) {
 	_, err := sim.New(sim.Config{Faults: []sim.Fault{{From: -1, Chance: 2, Failure: "odd"}, {Failure: sim.Crash, Component: sim.ComponentKubelet}}})
 	assert.EqualError(t, err, `sim.Config.Faults[0].From: Invalid value: -1ns: must be greater than or equal to 0
 sim.Config.Faults[0].Chance: Invalid value: 2: must be from 0 to 1
-sim.Config.Faults[0].Failure: Invalid value: odd: supported values: [connectionRefused conflict timeout lateTimeout crash lateCrash]
+sim.Config.Faults[0].Failure: Invalid value: odd: supported values: [connectionRefused conflict timeout lateTimeout crash lateCrash forbidden]
 sim.Config.Faults[1].Component: Invalid value: kubelet: for a crash it must be one of [job-controller cronjob-controller]`)
 }
 

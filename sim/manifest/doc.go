@@ -36,7 +36,9 @@
 //     not simulate.
 //   - A repeated key causes a warning, and the last value is used.
 //   - The whole pod spec is kept. A field that is not simulated causes a
-//     warning if it could change the outcome, as required pod affinity could.
+//     warning if it could change the outcome, as a required topology spread
+//     could. So do labels and annotations that inject a sidecar or enforce Pod
+//     Security.
 //   - The few Kubernetes fields that jobsim's Go types lack are dropped, with a
 //     warning unless the value is null or empty.
 //   - The status and server-managed metadata, such as uid, resourceVersion and
@@ -52,6 +54,9 @@
 // [Reader.Check].
 //
 // # Other documents
+//
+// ResourceQuotas, LimitRanges, PriorityClasses and PodDisruptionBudgets are
+// validated and returned in [Result.Policies].
 //
 // Objects of other kinds are skipped, with one warning for all of them. An
 // unrendered template, such as a file of a Helm chart, causes an error that

@@ -36,9 +36,9 @@ func TestPodSpecIsKeptWithoutWarnings(t *testing.T) {
 func TestFieldsThatCouldChangeTheOutcome(t *testing.T) {
 	const required = "requiredDuringSchedulingIgnoredDuringExecution"
 	for spec, path := range map[string]string{
-		`{affinity: {podAffinity: {` + required + `: [{topologyKey: a}]}}}`:     "affinity.podAffinity." + required,
-		`{affinity: {podAntiAffinity: {` + required + `: [{topologyKey: a}]}}}`: "affinity.podAntiAffinity." + required,
-		`{topologySpreadConstraints: [{whenUnsatisfiable: DoNotSchedule}]}`:     "topologySpreadConstraints[0]",
+		`{affinity: {podAffinity: {` + required + `: [{}, {namespaceSelector: {matchLabels: {a: b}}}]}}}`:          "affinity.podAffinity." + required + "[1].namespaceSelector",
+		`{affinity: {podAntiAffinity: {` + required + `: [{namespaceSelector: {matchExpressions: [{key: a}]}}]}}}`: "affinity.podAntiAffinity." + required + "[0].namespaceSelector",
+		`{topologySpreadConstraints: [{whenUnsatisfiable: DoNotSchedule}]}`:                                        "topologySpreadConstraints[0]",
 		`{schedulerName: volcano}`:        "schedulerName",
 		`{priority: 5}`:                   "priority",
 		`{preemptionPolicy: Never}`:       "preemptionPolicy",

@@ -23,9 +23,14 @@ var (
 	fieldAdvice  = regexp.MustCompile(`(: (?:Workload|Cluster)\b[^:\n]*: (?:\S+: )?(?:Invalid value|Required value|Duplicate value|Forbidden)).*`)
 )
 
+// policyLine matches what kubectl prints about an object of package policy. Stories written when
+// such objects were skipped lack these lines.
+var policyLine = regexp.MustCompile(`(?m)^ *(resourcequota|limitrange|priorityclass\.scheduling\.k8s\.io|poddisruptionbudget\.policy)(/\S+ (created|configured|unchanged|replaced)| "\S+" (force )?deleted).*\n`)
+
 // compared returns the part of a command's output that must match between a story and a run.
 func compared(output string) string {
 	output = simulatedList.ReplaceAllString(output, "$1$2")
+	output = policyLine.ReplaceAllString(output, "")
 	output = syntaxAdvice.ReplaceAllString(output, ": invalid YAML")
 	output = hint.ReplaceAllString(output, "$1")
 	output = fieldAdvice.ReplaceAllString(output, "$1")

@@ -43,14 +43,14 @@ func (s *Session) kubectl(c *call) (string, error) {
 		Files: func(name string, recursive bool) ([]jobsim.Object, error) {
 			s.readsBeside = s.readsBeside || name != "-" && !filepath.IsAbs(name)
 			keepsExports := !kubectl.Creates(args...) || slices.Contains(args, "replace") && !slices.Contains(args, "--force")
-			in, err := load.Loader{Dir: s.Dir, Stdin: strings.NewReader(c.text), Recursive: recursive, KeepExports: keepsExports}.Files(name)
+			in, err := load.Loader{Dir: s.Dir, Stdin: strings.NewReader(c.text), Recursive: recursive, KeepExports: keepsExports, AllowOnlyPolicies: true}.Files(name)
 			if err == nil && !s.foresees && kubectl.Creates(args...) {
 				err = s.install(name, in)
 			}
 			if err != nil {
 				return nil, &manifestError{err}
 			}
-			return in.Objects, nil
+			return in.All(), nil
 		},
 	}
 	// A command planned with at runs inside a step of the cluster, so delete cannot wait there.
