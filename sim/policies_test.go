@@ -37,10 +37,6 @@ func oneCPU(j *job.Job) {
 	j.Spec.Template.Spec.Containers[0].Resources.Requests = pod.ResourceList{"cpu": "1"}
 }
 
-func ofClass(name string) func(*job.Job) {
-	return func(j *job.Job) { j.Spec.Template.Spec.PriorityClassName = name }
-}
-
 var tenMinutesEach = workload.After(10*time.Minute, workload.Succeed())
 
 func TestResourceQuotaIsReleasedByFinishedPods(t *testing.T) {
