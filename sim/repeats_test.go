@@ -88,7 +88,8 @@ func TestRunEndsWhereOnlyRetriesAreLeft(t *testing.T) {
 	})
 	t.Run("a quota that stays full", func(t *testing.T) {
 		idle, _ := waitsFor(job.New("pi", "perl"), nil, func(c *sim.Cluster) { require.NoError(t, c.SetPodQuota("", "none", 0)) })
-		assert.Empty(t, idle.Waits)
+		require.Len(t, idle.Waits, 1)
+		assert.Contains(t, idle.Waits[0].Message, "exceeded quota: none")
 		assert.Contains(t, idle.Going[0], "job default/pi: 0 active")
 	})
 	t.Run("after another Job, however long that takes", func(t *testing.T) {

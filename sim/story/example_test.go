@@ -55,7 +55,7 @@ func ExampleSession_Do() {
 func ExampleHelp() {
 	fmt.Print(story.Help())
 	// Output:
-	// cluster [seed=N] [at=TIME] [nodes=NAME:PODS,…] [schedule=D] [pull=D] [start=D] [crashloop=D,D] [names=numbered] [release=1.2]
+	// cluster [seed=N] [at=TIME] [nodes=NAME:PODS,…] [schedule=D] [pull=D] [start=D] [crashloop=D,D] [preempt=D] [names=numbered] [release=1.2]
 	//     starts over with an empty cluster that has these settings
 	// seed N
 	//     starts over with another random seed; keeps the cluster's settings and the do rules
@@ -99,15 +99,19 @@ func ExampleHelp() {
 	//     lets time pass, and prints the outcome of each scheduled run; odd omits the runs that start on time and complete normally
 	// unused
 	//     prints the parts of the do rules that no container has used
-	// evict TYPE/NAME
-	//     makes the kubelet evict a pod, or all unfinished pods of a Job
+	// missing TYPE/NAME…
+	//     declares that a ServiceAccount, Secret, ConfigMap or claim does not exist: missing secret/db pvc/cache
+	// create TYPE/NAME…
+	//     creates objects that were declared missing; any other create command is kubectl's
+	// evict TYPE/NAME [ownlimit]
+	//     makes the kubelet evict a pod, or all unfinished pods of a Job; with ownlimit, for exceeding its own storage limit
 	// condition pod/NAME TYPE[=STATUS]
 	//     sets a pod condition, as another controller would
 	// delete-through-api TYPE/NAME [policy=WORD]
 	//     deletes an object as a client library does; by default, this orphans a Job's pods
 	// quota NAME pods=N
 	//     limits the number of pods in the default namespace
-	// node add|lose|recover|cordon|uncordon|drain|reboot|restart-kubelet|remove|out-of-service NAME [pods=N]
+	// node add|lose|recover|cordon|uncordon|drain|shutdown|reboot|restart-kubelet|remove|out-of-service NAME [pods=N] [grace=D]
 	//     adds, disrupts or restores a node; lose cuts it off from the API server
 	// controller restart job|cronjob, or stop|start cronjob
 	//     restarts, stops or starts a controller

@@ -39,7 +39,7 @@ var facts = []fact{
 			job.ReasonBackoffLimitExceeded, job.ReasonCompletionsReached, job.ReasonDeadlineExceeded, job.ReasonFailedIndexes,
 			job.ReasonMaxFailedIndexesExceeded, job.ReasonPodFailurePolicy, job.ReasonSuccessPolicy,
 		}, " "),
-		pod.Kind: "DeadlineExceeded Evicted",
+		pod.Kind: "DeadlineExceeded Evicted NodeShutdown Terminated",
 	}},
 	{name: "restarts", number: (*Session).restarts},
 	{name: "duration", length: (*Session).duration, ofJob: true},
