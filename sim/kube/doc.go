@@ -1,28 +1,55 @@
-// Package kube backs the fake Kubernetes clients with a simulated cluster. Use
-// it to test an operator, workflow engine or queue that creates Jobs. The Jobs
-// run in virtual time and fail as the test specifies, so the test never has to
-// write a Job status by hand.
+// Package kube connects Kubernetes clients to a simulated cluster. Use it to
+// test an operator, workflow engine or queue that creates Jobs. The Jobs run in
+// virtual time and fail as the test specifies, so the test never has to write a
+// Job status by hand.
 //
-//	k, err := kube.New(sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())})
+// Any program that takes a rest.Config can use the cluster's API server, which
+// runs in memory:
+//
+//	k, err := kube.New(sim.Config{Workload: workload.MustParseRun("fail x2, succeed after 1m")})
+//	mgr, err := ctrl.NewManager(k.RESTConfig(), options)
+//
+// The fake clients work too, and see the same objects:
+//
 //	c := k.Clientset() // for a controller-runtime client, see package fakeclient
 //	c.BatchV1().Jobs("default").Create(ctx, job, metav1.CreateOptions{}) // the code under test
 //	err = k.Run()
-//	j, _ := c.BatchV1().Jobs("default").Get(ctx, "pi", metav1.GetOptions{}) // Complete after one retry
+//	j, _ := c.BatchV1().Jobs("default").Get(ctx, "pi", metav1.GetOptions{}) // Complete after two retries
 //
-// A [Cluster] needs no API server. If your test already has an API server
-// without controllers, such as envtest's, use package sim/kube/controller to
-// run its Jobs and a [Kubelet] to run its pods.
+// If your test already has an API server without controllers, such as
+// envtest's, use package sim/kube/controller to run its Jobs and a [Kubelet] to
+// run its pods.
 //
 // # What is simulated
 //
 // Jobs, CronJobs and Pods are simulated. They are defaulted and validated, and
 // they get UIDs, generated names and resourceVersions. Graceful deletion and
-// garbage collection apply to them. Objects of all other kinds are stored in an
-// ordinary client-go object tracker.
+// garbage collection apply to them.
 //
 // Fields that jobsim's types do not have, such as those behind a feature gate
 // that is off by default, are preserved. Clients read them back unchanged, and
 // pods inherit them from their template.
+//
+// # Other kinds
+//
+// Objects of other kinds are stored, but no controller acts on them. They get a
+// UID, a creationTimestamp, a generation and resourceVersions. Finalizers delay
+// their deletion, and an update that changes nothing creates no revision.
+// Garbage collection follows owner references between all kinds, except to
+// owners that have never existed. See [Cluster.InstallCRDs] for custom kinds.
+//
+// ResourceQuotas, LimitRanges, PriorityClasses and PodDisruptionBudgets take
+// effect, but their status is not filled in. The simulated Nodes can be read.
+// Pods assume that their Secrets and ConfigMaps exist. To make them missing
+// until a client creates them, set Missing in [sim.Config]:
+//
+//	Missing: []sim.Reference{{Kind: "Secret"}, {Kind: "ConfigMap"}}
+//
+// For these kinds the fake clients are more lenient than the API server, so that
+// a test can set up any state. They do not validate metadata. Create and the
+// clientset's Update store the given status, and the clientset accepts a stale
+// resourceVersion. Nodes that a fake client creates hide the simulated Nodes,
+// but do not affect scheduling.
 //
 // # Fixtures
 //
@@ -52,27 +79,26 @@
 // [Cluster.Follow]). Inside a testing/synctest bubble, an operator reacts to
 // each change at the virtual time of that change.
 //
-// In a bubble, every request for a simulated object also advances the cluster
-// to the bubble's time. Code that sleeps and polls therefore needs neither Run
-// nor Follow. Code that only waits on a watch or an informer makes no requests.
-// Its Jobs make progress only during a run, or if the test calls:
+// In a bubble, every request also advances the cluster to the
+// bubble's time. Code that sleeps and polls therefore needs neither Run nor
+// Follow. Code that only waits on a watch or an informer makes no requests. It
+// sees changes on time only during a run, or if the test calls:
 //
 //	defer k.Follow(sim.RealClock{})()
 //
 // # Limitations
 //
-//   - Server-side apply of a simulated kind returns an error, as do
-//     subresources other than status and eviction.
-//   - PodDisruptionBudgets do not block evictions.
-//   - Events from the simulation are read-only, and watches do not report when
-//     they expire. A watch can resume from the resourceVersion of a simulated
-//     event. Events written by clients get no resourceVersion.
+//   - The API server has no authorization, webhooks, exec, attach or
+//     port-forward, and no subresources other than status, log and eviction.
+//   - Custom resources are not validated, defaulted or pruned by their schema.
+//     Server-side apply replaces their lists as a whole.
+//   - A namespace need not exist before objects are created in it.
+//   - Watches may report late that a Node has changed or an event has expired.
 //   - Fields that jobsim's types do not have are neither defaulted nor
 //     validated. They are immutable in a Job's template and a pod's spec.
 //     Elsewhere, an update that changes only such fields creates no new
 //     revision.
-//   - Objects of other kinds, and the objects that they own, are not garbage
-//     collected. A Job therefore outlives any owner other than a CronJob.
-//   - Watches of other kinds use client-go's fake watcher, which panics after
-//     100 unread events.
+//   - The API server ends a watch if more than 1,000 events are waiting and the
+//     client reads none for five seconds, or if 250,000 are waiting. Watches of
+//     the fake clients have no limit.
 package kube

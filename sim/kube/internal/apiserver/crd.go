@@ -56,7 +56,10 @@ type crdSpec struct {
 // parseCRD returns the spec of a valid CustomResourceDefinition.
 func parseCRD(o objects.Object) (*crdSpec, error) {
 	var crd struct {
-		Spec crdSpec `json:"spec"`
+		Spec   crdSpec `json:"spec"`
+		Status struct {
+			StoredVersions []string `json:"storedVersions"`
+		} `json:"status"`
 	}
 	if err := objects.Convert(o, &crd); err != nil {
 		return nil, badRequest(err)
@@ -81,6 +84,8 @@ func parseCRD(o objects.Object) (*crdSpec, error) {
 	case stored != 1 || spec.storage.Version == "":
 		invalid = field.Invalid(path.Child("versions"), field.OmitValueType{}, "must have exactly one version marked as storage version")
 	default:
+		// Existing objects stay in the table of the first storage version.
+		spec.storage.Version = append(crd.Status.StoredVersions, spec.storage.Version)[0]
 		return spec, nil
 	}
 	return nil, apierrors.NewInvalid(schema.GroupKind{Group: CRDs.Group, Kind: crdKind}, o.GetName(), field.ErrorList{invalid})
@@ -185,6 +190,9 @@ func (s *Server) install(store Store, fields map[string]any) error {
 	crd.SetResourceVersion("")
 	crd.SetUID("")
 	r.key.Name = crd.GetName()
-	_, err = r.save(r.rows().Get(r.key), crd, nil)
+	old := r.rows().Get(r.key)
+	if crd, err = r.restrict(old, crd); err == nil {
+		_, err = r.save(old, crd, nil)
+	}
 	return err
 }

@@ -79,6 +79,9 @@ func (a *response) header() http.Header {
 func (a *response) open(ctx context.Context) io.ReadCloser {
 	b := &body{response: a}
 	b.ctx, b.cancel = context.WithCancelCause(ctx)
+	if a.stop != nil {
+		context.AfterFunc(b.ctx, a.stop) // a client may cancel its request and never close the body
+	}
 	if a.next == nil {
 		b.unread, b.err = encode(a.value)
 		b.err = cmp.Or(b.err, io.EOF)
@@ -111,8 +114,5 @@ func (b *body) Read(p []byte) (int, error) {
 
 func (b *body) Close() error {
 	b.cancel(io.EOF) // client-go logs any other error of a watch that it has stopped
-	if b.stop != nil {
-		b.stop()
-	}
 	return nil
 }

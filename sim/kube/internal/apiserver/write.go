@@ -146,6 +146,11 @@ func (r *request) admit(old, o objects.Object) error {
 	o.SetDeletionTimestamp(old.GetDeletionTimestamp())
 	o.SetDeletionGracePeriodSeconds(old.GetDeletionGracePeriodSeconds())
 	if old.GetName() != "" {
+		if r.custom && !r.has("status") { // the status then counts as part of the spec
+			if same, err := objects.As(old, o); err == nil && !objects.Equal(same, o, objects.Metadata) {
+				o.SetGeneration(old.GetGeneration() + 1)
+			}
+		}
 		return r.invalid(o, apivalidation.ValidateObjectMetaAccessorUpdate(o, old, metadataPath))
 	}
 	return r.invalid(o, r.validateNew(o))
