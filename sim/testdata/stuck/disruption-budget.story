@@ -29,12 +29,17 @@ kind: Cluster
 nodes: [{name: a}, {name: b}]
 steps: [{at: 5m, drainNode: a}]
 ----
+poddisruptionbudget.policy/keep created
+job.batch/long created
 
 run
 ----
+30m1s: now
 
 result
 ----
+Job long completed after 30m1s: 1 pod succeeded.
+The API server refused to evict pod long-00001 from node a (Cannot evict pod as it would violate the pod's disruption budget).
 
 expect status=Complete pods<=1
 ----
@@ -70,12 +75,17 @@ kind: Cluster
 nodes: [{name: a}, {name: b}]
 steps: [{at: 5m, evict: job/long}]
 ----
+poddisruptionbudget.policy/keep created
+job.batch/long created
 
 run
 ----
+30m1s: now
 
 result
 ----
+Job long completed after 30m1s: 1 pod succeeded.
+The API server refused to evict pod long-00001 from node a (Cannot evict pod as it would violate the pod's disruption budget).
 
 expect status=Complete pods<=1
 ----

@@ -25,9 +25,15 @@ spec:
         image: registry.example/app:1
         resources: {requests: {memory: 2Gi}}
 ----
+limitrange/defaults created
+job.batch/big created
 
 run
 ----
+stopped at 1m3s: nothing is left to happen but the same retries (seed 0); still going on:
+  job default/big: 0 active, 0 succeeded, 0 failed
 
 result
 ----
+Job big has not finished after 1m3s.
+The API server refuses to create its pods: Pod "big-x0007" is invalid: spec.containers[0].resources.requests: Invalid value: "2Gi": must be less than or equal to memory limit of 512Mi.
