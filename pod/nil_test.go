@@ -34,6 +34,8 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Spec.AllContainersCouldRestart":  (*pod.Spec).AllContainersCouldRestart,
 			"Spec.RestartPolicyOf":            (*pod.Spec).RestartPolicyOf,
 			"ParseQuantity":                   pod.ParseQuantity,
+			"Quantity.Add":                    pod.Quantity.Add,
+			"Quantity.Sub":                    pod.Quantity.Sub,
 			"Quantity.Cmp":                    pod.Quantity.Cmp,
 			"Quantity.IsSame":                 pod.Quantity.IsSame,
 			"Quantity.MarshalJSON":            pod.Quantity.MarshalJSON,
