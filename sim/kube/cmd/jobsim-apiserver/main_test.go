@@ -1,0 +1,109 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// Module sim/kube/clienttest runs the program with real clients.
+
+// runCanceled runs the program as if it got a signal as soon as it was ready.
+func runCanceled(t *testing.T, args ...string) (status int, output string) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	var b strings.Builder
+	return run(ctx, args, &b, &b), b.String()
+}
+
+func TestInvalidFlags(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("bad.yaml", []byte("kind: Workload\nrulez: []\n"), 0o600))
+	for args, want := range map[string]string{
+		"":                                     "--kubeconfig is required",
+		"--kubeconfig k --port 1":              "not defined: -port",
+		"--kubeconfig k job.yaml":              `unexpected argument "job.yaml"`,
+		"--kubeconfig k --speed 0":             "--speed 0: must be greater than 0",
+		"--kubeconfig k --speed NaN":           "--speed NaN: must be",
+		"--kubeconfig k --speed 1e9":           "at most 100000",
+		"--kubeconfig k --do explode":          "--do: ",
+		"--kubeconfig k --do x --workload y":   "cannot be used together",
+		"--kubeconfig k --workload none.yaml":  "--workload: open none.yaml",
+		"--kubeconfig k --workload bad.yaml":   "rulez",
+		"--kubeconfig k --crds bad.yaml":       "bad.yaml",
+		"--kubeconfig .":                       "the file exists",
+		"--kubeconfig no-such-folder/k.config": "--kubeconfig no-such-folder/k.config: ",
+	} {
+		status, output := runCanceled(t, strings.Fields(args)...)
+		assert.Equal(t, 2, status, args)
+		assert.Contains(t, output, want, args)
+	}
+	files, err := os.ReadDir(".")
+	require.NoError(t, err)
+	assert.Len(t, files, 1)
+}
+
+func TestHelp(t *testing.T) {
+	status, output := runCanceled(t, "--help")
+	assert.Zero(t, status)
+	assert.Equal(t, usage, output)
+}
+
+func TestOnlyItsOwnKubeconfigIsReplaced(t *testing.T) {
+	t.Chdir(t.TempDir())
+	own := withChecksum("kind: Config\n")
+	for name, text := range map[string]string{"foreign": "kind: Config\n", "empty": "", "edited": own + "users: []\n"} {
+		require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
+		status, output := runCanceled(t, "--kubeconfig", name)
+		assert.Equal(t, 2, status, name)
+		assert.Contains(t, output, "choose another name", name)
+		assert.FileExists(t, name)
+		assert.Equal(t, text, contents(name))
+	}
+
+	require.NoError(t, os.WriteFile("stale", []byte(own), 0o600))
+	require.NoError(t, os.Symlink("stale", "link"))
+	status, _ := runCanceled(t, "--kubeconfig", "link")
+	assert.Equal(t, 2, status)
+	status, output := runCanceled(t, "--kubeconfig", "stale")
+	assert.Zero(t, status, output)
+	assert.NoFileExists(t, "stale")
+
+	_, err := writeKubeconfig("foreign", &server{})
+	assert.ErrorIs(t, err, os.ErrExist, "a file that appears after the check")
+}
+
+func TestChangedKubeconfigIsKept(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "kubeconfig")
+	ctx, cancel := context.WithCancel(t.Context())
+	stdout, w := io.Pipe()
+	status := make(chan int, 1)
+	go func() {
+		defer w.Close()
+		status <- run(ctx, []string{"--kubeconfig", path}, w, t.Output())
+	}()
+	_, err := bufio.NewReader(stdout).ReadString('\n')
+	assert.NoError(t, err)
+	assert.NoError(t, os.WriteFile(path, []byte("changed"), 0o600))
+	cancel()
+	assert.Zero(t, <-status)
+	assert.Equal(t, "changed", contents(path))
+}
+
+func TestScaledClock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := scaledClock{began: time.Now(), speed: 60}
+		<-c.After(time.Hour)
+		assert.Equal(t, time.Minute, time.Since(c.began))
+		assert.Equal(t, time.Hour, c.Now().Sub(c.began))
+	})
+}
