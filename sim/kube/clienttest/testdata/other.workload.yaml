@@ -1,0 +1,5 @@
+apiVersion: jobsim.dev/v1alpha1
+kind: Workload
+rules:
+- job: other
+  run: succeed

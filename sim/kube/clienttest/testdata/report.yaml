@@ -1,0 +1,6 @@
+apiVersion: example.com/v1
+kind: Report
+metadata:
+  name: sales
+spec:
+  every: 1h
