@@ -221,7 +221,7 @@ func (c *Cluster) ExplainCronJob(namespace, name string) string {
 	}
 	refusal := func() (message string) {
 		for _, e := range c.EventsOn(cronjob.Kind, r.Namespace(), r.Name()) {
-			if e.Reason == "FailedCreate" {
+			if e.Reason == "FailedCreate" && strings.Contains(e.Message, " is forbidden: ") {
 				_, message, _ = strings.Cut(e.Message, "Error creating job: ")
 			}
 		}

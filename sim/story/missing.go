@@ -14,11 +14,12 @@ import (
 var createVerb = &verb{name: "create", args: "TYPE/NAME…", what: "creates objects that were declared missing; any other create command is kubectl's",
 	do: func(s *Session, c *call) (string, error) { return s.setMissing(c, false) }}
 
-// createsMissing reports whether the arguments of create begin with TYPE/NAME.
+// createsMissing reports whether the arguments of create begin with a type that can be missing,
+// and a slash.
 func createsMissing(args string) bool {
-	first, _, _ := strings.Cut(strings.TrimSpace(args), " ")
-	_, err := sim.ParseReference(first)
-	return err == nil
+	kind, _, hasSlash := strings.Cut(strings.TrimSpace(args), "/")
+	_, err := sim.ParseReference(kind + "/name")
+	return hasSlash && err == nil
 }
 
 // declareMissing is the command missing.

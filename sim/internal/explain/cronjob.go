@@ -44,7 +44,8 @@ func (s *Summary) Add(e Explanation) {
 func (s *Summary) Clone() *Summary { return &Summary{slices.Clone(s.groups)} }
 
 // Lines explains the CronJob and its Jobs. why are the reasons of its controller; partial is set if
-// some of them are missing. refusal is called if a Job could not be created, and returns the error.
+// some of them are missing. refusal is called only if a Job could not be created, and returns
+// the error if admission refused the Job.
 func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, refusal func() string) []string {
 	total, jobs := 0, map[history.Outcome]int{}
 	longest := map[bool]time.Duration{} // by whether the Job has ended

@@ -188,7 +188,8 @@ func (rep *Reporter) IsSummarized(r *store.Job) bool {
 }
 
 // CronJob returns the lines of a summary of all the CronJob's Jobs, given the CronJob controller's
-// reasons. refusal returns the latest error in creating a Job. Runs must be recorded.
+// reasons. refusal returns the error of the latest Job that admission refused, if any. Runs must be
+// recorded.
 func (rep *Reporter) CronJob(r *store.CronJob, explanations []why.Explanation, refusal func() string) []string {
 	summary := rep.removed[r.UID()].Clone()
 	byCreation := func(a, b *store.Job) int { return cmp.Compare(rep.records.Get(a).created, rep.records.Get(b).created) }
