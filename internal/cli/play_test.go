@@ -18,7 +18,7 @@ import (
 func TestLessons(t *testing.T) {
 	lessons, err := filepath.Glob("../../examples/lessons/*.story")
 	require.NoError(t, err)
-	assert.Len(t, lessons, 10)
+	assert.Len(t, lessons, 11)
 	status, stdout, stderr := invoke("play", "../../examples/lessons", "../../sim/testdata", "../../sim/story/testdata")
 	assert.Zero(t, status, stdout)
 	for line := range strings.Lines(stderr) {

@@ -2,6 +2,8 @@
 
 cluster names=numbered
 
+do succeed after 5s
+
 missing sa/default secret/prod/db
 ----
 
