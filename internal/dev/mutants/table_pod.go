@@ -435,8 +435,8 @@ var kubeletMutants = []mutant{
 	},
 	{
 		name: "an evicted pod is disrupted before it has ended",
-		file: "pod/kubelet/conditions.go", in: "podSync.disrupted",
-		old: "s.eviction == nil || !s.ended", new: "s.eviction == nil",
+		file: "pod/kubelet/conditions.go", in: "podSync.endedByDisruption",
+		old: "s.eviction != nil && s.ended", new: "s.eviction != nil",
 		why: "the condition is sent with the terminal phase (mergePodStatus)",
 	},
 	{
