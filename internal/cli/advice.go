@@ -5,15 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
+	"time"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // suspended returns an error if the named Job, or any Job if the name is empty, is suspended and no
@@ -31,8 +36,8 @@ func suspended(in *load.Input, name string) error {
 	return nil
 }
 
-// checkChoice returns an error if jobsim choose has no single Job to work on, or if no limit can make
-// that Job complete.
+// checkChoice returns an error if jobsim choose has no single Job to work on, if no limit can make
+// that Job complete, or if its workload would have to be assumed.
 func checkChoice(in *load.Input, name string) error {
 	if _, err := jobNamed(in, name); err != nil {
 		return err
@@ -40,7 +45,72 @@ func checkChoice(in *load.Input, name string) error {
 	if err := suspended(in, name); err != nil {
 		return &statusError{exitFailed, err}
 	}
+	chosen := load.Input{Workload: in.Workload, Objects: slices.DeleteFunc(slices.Clone(in.Objects), func(o jobsim.Object) bool {
+		_, isJob := sweep.Single(o).(*job.Job)
+		return !isJob || name != "" && o.GetObjectMeta().Name != name
+	})}
+	for _, a := range unmatched(&chosen) {
+		if _, follows := workload.CommandOutcome(a.first.Spec); !follows {
+			return fmt.Errorf("no advice without knowing how long %s runs and how often it fails: "+
+				"give a Workload that matches it (see jobsim learn), or use --do '95%% succeed after 10m else fail after 1m'", a.who)
+		}
+	}
 	return nil
+}
+
+// warnOfLastAttempt warns if a result depends on a race. Under OnFailure, the last restart reaches
+// backoffLimit, and the Job controller sees that a second later. A run that succeeds within this
+// second completes the Job, but only if the kubelet reports it at once.
+func warnOfLastAttempt(s sweep.Scenario, axes []sweep.Axis, e *environment) {
+	scenarios := []sweep.Scenario{s}
+	for _, axis := range axes {
+		if axis.Field == "backoffLimit" || axis.Field == "spec.backoffLimit" {
+			scenarios = legible.Each(axis.Values, func(value string) sweep.Scenario {
+				with, _ := s.With(sweep.Setting{Field: axis.Field, Value: value}) // the sweep reports an error
+				return with
+			})
+		}
+	}
+	for _, s := range scenarios {
+		for _, o := range s.Objects {
+			if limit, ok := lastAttemptRaces(o, s.Config.Workload); ok {
+				e.warn(fmt.Sprintf("the result for %s depends on the kubelet's timing: with OnFailure and backoffLimit %d, the Job fails a second after "+
+					"the last restart, and that run can succeed within the second. A real kubelet usually reports the success too late; "+
+					"compare with and without kubelet: {cadence: true} in a Cluster document", nameOf(o), limit))
+				return
+			}
+		}
+	}
+}
+
+// lastAttemptRaces samples the workload and reports whether a container of a Job can reach its last
+// restart under OnFailure, and then often succeeds within a second. It also returns the backoffLimit.
+func lastAttemptRaces(o jobsim.Object, w workload.Workload) (limit int, races bool) {
+	j, isJob := sweep.Single(o).(*job.Job)
+	work, err := workload.Start(w)
+	if !isJob || err != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartOnFailure {
+		return 0, false
+	}
+	defaulted := job.Job{Spec: job.Spec{BackoffLimit: j.Spec.BackoffLimit, BackoffLimitPerIndex: j.Spec.BackoffLimitPerIndex}}
+	defaulted.SetDefaults()
+	limit = int(*defaulted.Spec.BackoffLimit)
+	const samples, often = 1000, 50
+	_, spec, a := firstAttempt(o)
+	for _, c := range spec.Containers {
+		a.Container, a.Image, a.Spec = c.Name, c.Image, &c
+		failures, quick := 0, 0
+		for range samples {
+			if a.Run = max(1, min(limit, math.MaxInt16)); work.Run(a).ExitCode != 0 {
+				failures++
+			}
+			a.Run++
+			if last := work.Run(a); last.Err == nil && last.Next == nil && !last.Hang && last.ExitCode == 0 && last.After <= time.Second {
+				quick++
+			}
+		}
+		races = races || failures > 0 && quick >= often
+	}
+	return limit, races
 }
 
 // checkAxes returns an error if --vary has no single Job to change or conflicts with --set. It warns

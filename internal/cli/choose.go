@@ -12,22 +12,31 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
 const chooseHelp = `Finds the smallest backoffLimit with which a Job completes with the probability
 given by --want. It also suggests an activeDeadlineSeconds that is long enough
-for every simulated run that completed. For the worst case, see jobsim bounds.
+for every simulated run that completed, plus a margin for a real kubelet's
+slower timing. For the worst case, see jobsim bounds.
 
 The limit and the deadline in the manifest are ignored. For a Job that sets
 backoffLimitPerIndex and restartPolicy: Never, choose varies that limit instead.
 For a CronJob, it uses the jobTemplate.
 
-A limit is accepted if the lower end of its 95% confidence interval reaches
---want. It is an error if --runs is too small for that to be possible.
+If the odds can be computed, the limit is exact. Otherwise a limit is accepted if
+the lower end of its 95% confidence interval reaches --want, and it is an error
+if --runs is too small for that to be possible.
+
+Each container needs a Workload, --do or a simple command. For a Workload from
+jobsim learn, the advice allows for the number of runs that were observed.
 
 Exit status: 0 if a limit was found, 1 if none is enough, 2 for invalid input or
 flags, 3 if interrupted.`
@@ -38,6 +47,7 @@ type chooseOptions struct {
 	chooser sweep.Chooser
 	job     string
 	until   time.Duration
+	engine  string
 	output  string
 	to      string
 	quiet   bool
@@ -58,7 +68,7 @@ func (o *chooseOptions) define(cmd *cobra.Command) {
 	flags.Var(funcValue{"N", func(s string) (err error) {
 		o.chooser.Sweep.Runs, err = parseCount(s, 64)
 		return err
-	}}, "runs", "number of runs for each limit (default 40/(1-P), and at least 1000)")
+	}}, "runs", "number of runs for each limit (default 40/(1-P), at least 1000, and at most 10000 if the odds are exact)")
 	flags.Var(funcValue{"N", func(s string) error {
 		n, err := parseCount(s, 32)
 		o.chooser.MaxLimit = int32(n)
@@ -67,6 +77,7 @@ func (o *chooseOptions) define(cmd *cobra.Command) {
 	flags.StringVar(&o.job, "job", "", "name of the Job, if there are several; the others are ignored")
 	flags.Uint64Var(&o.chooser.Sweep.Seed, "seed", 0, "seed from which the seed of each run is derived")
 	flags.IntVar(&o.chooser.Sweep.Workers, "workers", 0, "number of concurrent runs, or 0 for one per CPU")
+	defineEngine(cmd, &o.engine)
 	flags.Var((*durationValue)(&o.until), "until", "virtual time after which a run counts as unfinished")
 	flags.VarP(choiceValue{&o.output, chooseOutputs}, "output", "o", "output format; wide shows all columns")
 	flags.StringVar(&o.to, "to", "", "write to this file instead of standard output")
@@ -115,11 +126,16 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 		return err
 	}
 	o.chooser.Sweep.Scenario, o.chooser.Sweep.Input, o.chooser.Sweep.Worst = scenario, in.Sum, -1
+	o.chooser.Sweep.FullSimulator = o.engine == engineFull
 	if !o.quiet {
 		o.chooser.Sweep.Progress = newProgress(e, "trying a limit: ").report
 	}
 	ctx, stop := untilInterrupt(ctx)
 	choice, err := o.chooser.Choose(ctx)
+	var spared *sweep.Choice
+	if ch, ok := ignoringPreemption(o.chooser); ok && err == nil && o.output != "json" {
+		spared, err = ch.Choose(ctx)
+	}
 	stop()
 	e.status.clear()
 	switch {
@@ -128,11 +144,14 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	case err != nil:
 		return err
 	}
+	if choice.Reached && choice.Field == "backoffLimit" {
+		warnOfLastAttempt(scenario, []sweep.Axis{{Field: choice.Field, Values: []string{fmt.Sprint(choice.Limit)}}}, e)
+	}
 	err = out.write(func(w io.Writer) error {
 		if o.output == "json" {
 			return writeJSON(w, choice)
 		}
-		_, err := io.WriteString(w, choiceReport(choice, scenario.Config.Latency, out.screen(e, o.output)))
+		_, err := io.WriteString(w, choiceReport(choice, scenario.Config.Latency, out.screen(e, o.output))+policyAdvice(spared, out.screen(e, o.output)))
 		return err
 	})
 	if err != nil {
@@ -142,6 +161,45 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 		return exit(exitFailed)
 	}
 	return nil
+}
+
+// ignoringPreemption returns the Chooser for the same Job with a podFailurePolicy that ignores
+// disruptions. It returns false if no pod is preempted, or if the Job has a policy or cannot have one.
+func ignoringPreemption(ch sweep.Chooser) (sweep.Chooser, bool) {
+	s := &ch.Sweep.Scenario
+	given, err := jobNamed(&load.Input{Objects: s.Objects}, s.Job)
+	if err != nil || s.Config.PreemptEvery == 0 || given.Spec.PodFailurePolicy != nil || given.Spec.Template.Spec.RestartPolicy != pod.RestartNever {
+		return ch, false
+	}
+	j := *given
+	j.Spec.PodReplacementPolicy = nil // a podFailurePolicy allows only its default
+	j.Spec.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{{
+		Action: job.ActionIgnore, OnPodConditions: []job.PodFailurePolicyOnPodCondition{{Type: pod.DisruptionTarget}},
+	}}}
+	s.Objects = append(slices.DeleteFunc(slices.Clone(s.Objects), func(o jobsim.Object) bool {
+		_, isJob := sweep.Single(o).(*job.Job)
+		return isJob
+	}), &j)
+	s.Job = ""
+	return ch, true
+}
+
+// policyAdvice describes the choice for the Chooser of ignoringPreemption. c may be nil.
+func policyAdvice(c *sweep.Choice, s screen) string {
+	if c == nil || !c.Reached {
+		return ""
+	}
+	return s.fit(fmt.Sprintf(`
+Each preemption counts as a failure. If a podFailurePolicy ignores preemptions, these fields are enough:
+
+  %s: %d
+  activeDeadlineSeconds: %d
+  podFailurePolicy:
+    rules:
+    - action: Ignore
+      onPodConditions:
+      - type: DisruptionTarget
+`, c.Field, c.Limit, c.Deadline))
 }
 
 // choiceReport returns the answer, the limits that were tried, and the caveats.
@@ -168,10 +226,19 @@ func choiceReport(c *sweep.Choice, latency sim.Latency, s screen) string {
 			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all. If a container hangs, no limit helps: set activeDeadlineSeconds in the pod template.", last.Unfinished, last.Runs))
 		}
 	}
+	if c.ObservedRuns > 0 {
+		notes = slices.Insert(notes, 0, fmt.Sprintf("The Workload was learned from %s. To allow for that, all figures use the upper end of the failure rate's 95%% interval, "+
+			"and let up to %s of runs take longer than any that was observed. How much longer is an assumption: the sample cannot show it.",
+			legible.Count(c.ObservedRuns, "run"), legible.AtMost(sweep.NewOdds(0, int64(c.ObservedRuns)).High, 1)))
+	}
 	if c.MayDo >= 0 {
 		notes = append(notes, fmt.Sprintf("%s: %d may be enough, but it takes more --runs to be sure.", c.Field, c.MayDo))
 	}
-	report := fmt.Sprintf("%s\n\n%s per limit:\n%s", answer, legible.Count(last.Runs, "run"), trialTable(c, decimals, s.width))
+	heading := legible.Count(last.Runs, "run") + " per limit"
+	if c.Exact {
+		heading = "The odds are exact. The durations are sampled"
+	}
+	report := fmt.Sprintf("%s\n\n%s:\n%s", answer, heading, trialTable(c, decimals, s.width))
 	for _, note := range notes {
 		report += "\n" + note + "\n"
 	}
@@ -181,14 +248,20 @@ func choiceReport(c *sweep.Choice, latency sim.Latency, s screen) string {
 // trialTable returns a table with a row for each limit that was tried.
 func trialTable(c *sweep.Choice, decimals, width int) string {
 	rows := [][]string{{c.Field, "COMPLETE", "95% INTERVAL", "REACHED", "DURATION P50", "P99", "MAX"}}
+	if c.Exact {
+		rows[0] = []string{c.Field, "EXACT", "REACHED", "RUNS", "DURATION P50", "P99", "MAX"}
+	}
 	for i := range c.Trials {
 		t := &c.Trials[i]
 		reached := "no"
-		if t.Odds.Low >= c.Want {
+		if c.Reached && t.Limit >= c.Limit {
 			reached = "yes"
 		}
 		interval := legible.AtLeast(t.Odds.Low, decimals) + "-" + legible.AtMost(t.Odds.High, decimals)
 		row := []string{fmt.Sprint(t.Limit), legible.Share(t.Complete, t.Runs, decimals), interval, reached}
+		if c.Exact {
+			row = []string{fmt.Sprint(t.Limit), legible.Probability(t.Exact), reached, fmt.Sprint(t.Runs)}
+		}
 		for _, d := range []int64{t.Duration.Quantile(50, 100), t.Duration.Quantile(99, 100), t.Duration.Max()} {
 			if t.Duration.Count() == 0 {
 				row = append(row, "-")
@@ -203,11 +276,22 @@ func trialTable(c *sweep.Choice, decimals, width int) string {
 
 // deadlineNotes explains the suggested deadline.
 func deadlineNotes(c *sweep.Choice, want string, decimals int, latency sim.Latency) []string {
-	notes := []string{fmt.Sprintf("The deadline is long enough for every run that completed here.\nIt would stop at most %s of such runs (95%% confidence).", legible.AtMost(c.Cost.High, decimals))}
+	chosen := &c.Trials[slices.IndexFunc(c.Trials, func(t sweep.Trial) bool { return t.Limit == c.Limit })]
+	margin := ""
+	if c.Margin > 0 {
+		margin = fmt.Sprintf(", plus %ds for a real kubelet's slower timing", c.Margin)
+	}
+	notes := []string{fmt.Sprintf("The deadline is long enough for the %s that completed here%s.\nIt would stop at most %s of such runs (95%% confidence).",
+		legible.Count(chosen.Complete, "run"), margin, legible.AtMost(c.Cost.High, decimals))}
+	odds := chosen.Odds.Low
+	if c.Exact && chosen.Exact != nil {
+		if odds = *chosen.Exact; odds*(1-c.Cost.High) < c.Want {
+			notes[0] += "\nSo the sample does not confirm " + want + " with the deadline. For more certainty, raise --runs or take the deadline from jobsim bounds."
+		}
+	}
 	if c.ShorterDeadline < c.Deadline {
-		notes[0] += fmt.Sprintf("\nA shorter activeDeadlineSeconds: %d would stop at most 1%% of them", c.ShorterDeadline)
-		chosen := &c.Trials[slices.IndexFunc(c.Trials, func(t sweep.Trial) bool { return t.Limit == c.Limit })]
-		if sweep.NewOdds(chosen.Complete-chosen.Complete/100, chosen.Runs).Low < c.Want {
+		notes[0] += fmt.Sprintf("\nA shorter activeDeadlineSeconds: %d would stop at most 1%% of those runs", c.ShorterDeadline)
+		if odds*0.99 < c.Want {
 			notes[0] += ", so the Job might not reach " + want
 		}
 		notes[0] += "."

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,7 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -25,6 +27,7 @@ summary, the first ten slots, and the slots at which something unusual happens.
 With a Workload or --do, the Jobs are simulated. Otherwise the report follows
 from the schedule alone, unless a Forbid or Replace CronJob has a simple command
 that fails or sleeps for a minute or more. The CronJobs are created at --start.
+If Jobs pile up because they can never finish, the report may end early.
 
 Exit status: 0 on success, 2 for invalid input or flags.`
 
@@ -34,6 +37,7 @@ type cronOptions struct {
 	length time.Duration
 	start  time.Time
 	seed   uint64
+	engine string
 	output string
 }
 
@@ -47,6 +51,7 @@ func (o *cronOptions) define(cmd *cobra.Command) {
 	flags.Var((*durationValue)(&o.length), "for", "length of the period to report on")
 	flags.Var((*timeValue)(&o.start), "start", "start of the period")
 	flags.Uint64Var(&o.seed, "seed", 0, "seed for everything that is random")
+	defineEngine(cmd, &o.engine)
 	flags.VarP(choiceValue{&o.output, cronOutputs}, "output", "o", "output format; wide lists every slot, followed by the summary")
 }
 
@@ -78,12 +83,16 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
+	scenario := sweep.Scenario{Objects: in.Objects, Config: o.config(in, withDefault(in))}
+	if in.Workload != nil && !o.isFast(scenario) {
+		o.stopAtPileUp(scenario, e)
+	}
 	reports := o.reports(in, c)
 	switch {
 	case len(reports) == 0:
 		return errors.New("no CronJob in the files")
 	case in.Workload != nil:
-		err = o.follow(c, c.AllSlots(o.length), reports, e)
+		err = o.follow(c, o.slots(scenario, c), reports, e)
 	default:
 		for i := range reports {
 			if err = o.follow(c, ofSchedule(reports[i].of, c.Now(), o.length), reports[i:i+1], e); err != nil {
@@ -99,20 +108,123 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 
 // cluster is one that begins with the input.
 func (o *cronOptions) cluster(in *load.Input, e *environment, as *assumptions) (*sim.Cluster, error) {
-	cfg := sim.Config{Seed: o.seed, Start: o.start, EventTTL: time.Hour, MaxTime: o.length, MaxSteps: math.MaxInt64}
+	var w workload.Workload
 	if in.Workload != nil {
 		work, err := workload.Start(in.Workload)
 		if err != nil {
 			return nil, err
 		}
-		cfg.Workload = as.assuming(work)
+		w = as.assuming(work)
 	}
-	c, err := sim.New(in.Config(cfg))
+	c, err := sim.New(o.config(in, w))
 	if err != nil {
 		return nil, err
 	}
 	c.OnWarning(e.warn)
 	return c, c.Create(in.Objects...)
+}
+
+func (o *cronOptions) config(in *load.Input, w workload.Workload) sim.Config {
+	return in.Config(sim.Config{Seed: o.seed, Start: o.start, Workload: w, EventTTL: time.Hour, MaxTime: o.length, MaxSteps: math.MaxInt64})
+}
+
+// isFast reports whether the fast path covers at least the first slot.
+func (o *cronOptions) isFast(s sweep.Scenario) bool {
+	for _, ok := range s.FastSlots(o.length) {
+		return ok
+	}
+	return true
+}
+
+// slots yields the slots from the fast path as far as it goes, and the rest from the cluster.
+func (o *cronOptions) slots(s sweep.Scenario, c *sim.Cluster) iter.Seq2[sim.Slot, error] {
+	if o.engine == engineFull {
+		return c.AllSlots(o.length)
+	}
+	return func(yield func(sim.Slot, error) bool) {
+		var done perCronJob[int]
+		covered := true
+		for slot, ok := range s.FastSlots(o.length) {
+			if covered = ok; !ok {
+				break
+			}
+			if *done.of(&slot)++; !yield(slot, nil) {
+				return
+			}
+		}
+		if covered {
+			return
+		}
+		for slot, err := range c.AllSlots(o.length) {
+			if n := done.of(&slot); *n > 0 {
+				*n--
+			} else if !yield(slot, err) {
+				return
+			}
+		}
+	}
+}
+
+// perCronJob holds a value for each CronJob. It is quick to ask for the same CronJob again.
+type perCronJob[T any] struct {
+	values map[[2]string]*T
+	key    [2]string
+	last   *T
+}
+
+// of returns the value for the CronJob of a slot, which is zero at first.
+func (p *perCronJob[T]) of(s *sim.Slot) *T {
+	if p.last != nil && p.key[0] == s.Namespace && p.key[1] == s.CronJob {
+		return p.last
+	}
+	if p.values == nil {
+		p.values = map[[2]string]*T{}
+	}
+	p.key = [2]string{s.Namespace, s.CronJob}
+	if p.last = p.values[p.key]; p.last == nil {
+		p.last = new(T)
+		p.values[p.key] = p.last
+	}
+	return p.last
+}
+
+// The search for a pile-up ends after this many steps or Jobs of one CronJob.
+const (
+	pileUpSteps = 100_000
+	pileUpJobs  = 200
+)
+
+// stopAtPileUp shortens the period and warns if the Jobs of a CronJob pile up because they can never
+// finish. Each such Job makes all later time slower to simulate. It tries each CronJob alone, until
+// one of its Jobs finishes.
+func (o *cronOptions) stopAtPileUp(s sweep.Scenario, e *environment) {
+	cfg := s.Config
+	cfg.RecordRuns = true
+	for _, object := range s.Objects {
+		cj, ok := object.(*cronjob.CronJob)
+		if !ok || cmp.Or(cj.Spec.ConcurrencyPolicy, cronjob.AllowConcurrent) != cronjob.AllowConcurrent {
+			continue
+		}
+		cfg.MaxTime = o.length
+		c, err := sim.New(cfg)
+		if err != nil || c.Create(cj) != nil {
+			continue
+		}
+		steps := 0
+		err = c.RunUntil(func(c *sim.Cluster) bool {
+			t := c.Totals()
+			steps++
+			return t.Complete+t.Failed > 0 || c.Planned() == 0 && (steps > pileUpSteps || t.Jobs > pileUpJobs)
+		})
+		jobs, t := c.Jobs(""), c.Totals()
+		if err != nil || t.Complete+t.Failed > 0 || len(jobs) < 2 || c.JobGoesOn(jobs[0].Namespace, jobs[0].Name) {
+			continue
+		}
+		o.length = c.Elapsed().Truncate(time.Minute)
+		result, _ := c.Result(jobs[0].Namespace, jobs[0].Name) // the Job exists
+		e.warn(fmt.Sprintf("the Jobs of cronjob %s pile up and never finish, so the report ends after %s. "+
+			"To limit them, set activeDeadlineSeconds or concurrencyPolicy. %s", cj.Name, legible.Duration(o.length), strings.Join(result.Explanation, " ")))
+	}
 }
 
 // reports are those of the CronJobs of the input, in its order, before anything has happened.
@@ -131,9 +243,9 @@ func (o *cronOptions) reports(in *load.Input, c *sim.Cluster) (list []*cronRepor
 // follow puts slots into the reports of their CronJobs and writes these, unless that is to be JSON.
 // What the first has to say is written as soon as it is known.
 func (o *cronOptions) follow(c *sim.Cluster, slots iter.Seq2[sim.Slot, error], reports []*cronReport, e *environment) error {
-	byName := map[string]*cronReport{}
+	var byName perCronJob[*cronReport]
 	for i, r := range reports {
-		byName[r.CronJob] = r
+		*byName.of(&sim.Slot{Namespace: r.of.Namespace, CronJob: r.of.Name}) = r
 		if r.out = &r.kept; i == 0 {
 			r.out = e.stdout
 		}
@@ -147,11 +259,11 @@ func (o *cronOptions) follow(c *sim.Cluster, slots iter.Seq2[sim.Slot, error], r
 		if err != nil {
 			return err
 		}
-		r := byName[s.Namespace+"/"+s.CronJob]
+		r := *byName.of(&s)
 		count++
 		if r.add(s); o.output == "wide" {
 			r.writeLine(r.out, lineOf(s, remarks(&s)))
-		} else if progress.isDue() {
+		} else if c.Elapsed() > 0 && progress.isDue() { // the fast path does not use the cluster
 			progress.show(c, legible.Count(count, "slot"))
 		}
 	}

@@ -23,8 +23,9 @@ const sweepHelp = `Estimates how often the Jobs in the files complete, by runnin
 seeds. For a CronJob, each run is one of its Jobs.
 
 The table shows the share of runs that completed, its 95% confidence interval,
-and percentiles of the duration. -o wide adds all columns that do not fit: pods,
-restarts, wasted container time and the reasons for failure.
+the exact probability if it can be computed, and percentiles of the duration.
+-o wide adds all columns that do not fit: pods, restarts, wasted container time
+and the reasons for failure.
 
 --vary repeats the sweep for each value of a field of the Job. Give it twice to
 try every combination of two fields:
@@ -48,6 +49,7 @@ type sweepOptions struct {
 	sweep  sweep.Sweep
 	job    string
 	until  time.Duration
+	engine string
 	output string
 	to     string
 	quiet  bool
@@ -77,11 +79,21 @@ func (o *sweepOptions) define(cmd *cobra.Command) {
 		return err
 	}}, "shard", "run only part I of N (I from 0 to N-1); save it with -o json for jobsim merge")
 	flags.IntVar(&o.sweep.Workers, "workers", 0, "number of concurrent runs, or 0 for one per CPU; does not affect the result")
+	defineEngine(cmd, &o.engine)
 	flags.IntVar(&o.sweep.Worst, "worst", sweep.DefaultWorst, "number of worst runs to keep for each setting; a table with several rows lists only one per row")
 	flags.Var((*durationValue)(&o.until), "until", "virtual time after which a run counts as unfinished")
 	flags.VarP(choiceValue{&o.output, sweepOutputs}, "output", "o", "output format; svg is a chart")
 	flags.StringVar(&o.to, "to", "", "write to this file instead of standard output")
 	flags.BoolVarP(&o.quiet, "quiet", "q", false, "do not show progress")
+}
+
+// engineFull is the value of --engine that turns the fast path off.
+const engineFull = "full"
+
+// defineEngine adds --engine to a command.
+func defineEngine(cmd *cobra.Command, engine *string) {
+	*engine = "auto"
+	cmd.Flags().Var(choiceValue{engine, []string{*engine, engineFull}}, "engine", "full simulates every object, even if a faster model gives the same result")
 }
 
 // take makes files of the arguments.
@@ -118,6 +130,8 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 		return err
 	}
 	o.sweep.Scenario, o.sweep.Input, o.sweep.Replay = scenario, in.Sum, o.scenarioAgain(scenario.Objects)
+	o.sweep.FullSimulator = o.engine == engineFull
+	warnOfLastAttempt(scenario, o.sweep.Axes, e)
 	if !o.quiet {
 		o.sweep.Progress = newProgress(e, "").report
 	}

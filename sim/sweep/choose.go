@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,24 +10,26 @@ import (
 	"slices"
 	"sort"
 	"strconv"
-	"time"
 
 	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/sim/bounds"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // Chooser finds the smallest backoffLimit (or backoffLimitPerIndex) with which a Job completes
 // with a required probability. It also suggests an activeDeadlineSeconds for that limit.
+//
+// If the workload was learned from a number of real runs, the Chooser uses [workload.Cautious].
 type Chooser struct {
 	// Sweep describes the simulations to run for each candidate backoff limit. Sweep.Runs is the
-	// number of simulations per candidate; if it is 0, [RunsFor] supplies the number. Sweep.Axes
-	// and Sweep.Shards must not be set. If Sweep.Scenario.Job names a Job, the scenario's other
-	// Jobs are not run.
+	// number of simulations per candidate; if it is 0, [RunsFor] supplies the number, up to 10,000
+	// if the odds are exact. Sweep.Axes and Sweep.Shards must not be set. If Sweep.Scenario.Job
+	// names a Job, the scenario's other Jobs are not run.
 	Sweep Sweep
 	// Want is the required probability that the Job completes, above 0 and below 1. A backoff
-	// limit is accepted if the lower end of the 95% confidence interval of that probability is at
-	// least Want. [Chooser.Choose] returns an error if Sweep.Runs is too small to confirm Want
-	// even when every run completes.
+	// limit is accepted if its exact probability is at least Want. If the exact probability is
+	// unknown, the lower end of its 95% confidence interval must be at least Want, and
+	// [Chooser.Choose] returns an error if Sweep.Runs is too small for that to be possible.
 	Want float64
 	// MaxLimit is the largest backoff limit to try. If it is 0, [DefaultMaxLimit] is used.
 	MaxLimit int32
@@ -63,14 +66,22 @@ type Choice struct {
 	Reached bool `json:"reached"`
 	// Limit is the smallest backoff limit that gives the required probability of completion.
 	Limit int32 `json:"limit"`
+	// Exact reports whether Limit and Reached follow from exact probabilities instead of samples.
+	Exact bool `json:"exact"`
+	// ObservedRuns is the number of real runs from which the workload was learned, or 0 if it was
+	// not learned. If it is positive, all results are for [workload.Cautious].
+	ObservedRuns int `json:"observedRuns,omitempty"`
 	// Path is the manifest path under which to set the backoff limit and the deadline: "spec" for
 	// a Job, or "spec.jobTemplate.spec" for a CronJob.
 	Path string `json:"path"`
 	// Deadline is an activeDeadlineSeconds that is long enough for every simulated run that
-	// completed. Longer runs may be possible; package sim/bounds computes the worst case.
+	// completed, plus Margin. Longer runs may be possible; package sim/bounds computes the worst case.
 	Deadline int64 `json:"deadline"`
+	// Margin is the number of seconds in Deadline and ShorterDeadline that allow for the slower
+	// timing of a real kubelet. It is 0 if the runs had that timing; see [sim.Config.KubeletCadence].
+	Margin int64 `json:"margin"`
 	// LimitDeadline is the shortest activeDeadlineSeconds that gives a failing Job time to reach
-	// the chosen backoff limit, or 0 if that time is unknown; see [bounds.TimeToLimit].
+	// the chosen backoff limit, or 0 if that time is unknown; see TimeToLimit in sim/bounds.
 	// [Choice.Deadline] is at least this long.
 	LimitDeadline int64 `json:"limitDeadline,omitempty"`
 	// ShorterDeadline is an activeDeadlineSeconds that is long enough for 99% of the simulated
@@ -85,7 +96,7 @@ type Choice struct {
 	// Want, but the lower end of its confidence interval is not. More runs might confirm it.
 	MayDo int32 `json:"mayDo"`
 	// Trials holds the results for the candidate backoff limits, in ascending order of limit. It
-	// omits candidates that were only screened with a reduced number of runs.
+	// omits most candidates that were only screened. A rejected candidate may have fewer runs.
 	Trials []Trial `json:"trials"`
 }
 
@@ -98,6 +109,8 @@ type Trial struct {
 	// Odds is the estimated probability that the Job completes with this backoff limit, computed
 	// from the embedded Tally.
 	Odds Odds `json:"odds"`
+	// Exact is the probability that Odds estimates, or nil if it is unknown; see [Point.Exact].
+	Exact *float64 `json:"exact,omitempty"`
 	Tally
 }
 
@@ -109,31 +122,40 @@ func (ch Chooser) Choose(ctx context.Context) (*Choice, error) {
 	if err := s.prepare(); err != nil {
 		return nil, err
 	}
-	start, err := s.guess(ctx)
+	if ctx == nil {
+		ctx = context.Background()
+	}
+	var found *Trial
+	limit, reached, err := s.solve()
+	exact := !errors.Is(err, errNotExact)
+	if !exact {
+		found, err = s.estimate(ctx)
+	} else if err == nil {
+		found, err = s.illustrate(ctx, limit, reached)
+	}
 	if err != nil {
 		return nil, err
 	}
-	found, err := s.confirm(ctx, start)
-	if err != nil {
-		return nil, err
-	}
-	c := s.choice(found)
-	if c.Reached {
-		if err := s.allowForLimit(c); err != nil {
-			return nil, err
-		}
-	}
-	return c, nil
+	return s.choice(found, exact)
 }
 
 // search is a Chooser at work.
 type search struct {
 	Chooser
-	field  string
-	path   string
-	ofAll  *int32
-	trials map[int32]*Trial // the close looks
+	field    string
+	path     string
+	ofAll    *int32
+	given    workload.Workload // before workload.Cautious
+	observed int               // see Choice.ObservedRuns
+	trials   map[int32]*Trial  // to be reported
 }
+
+const (
+	// deadlineRuns is the most runs that a search with exact odds makes by default.
+	deadlineRuns = 10_000
+	// fewRuns is the number of runs for a limit that is plainly too low.
+	fewRuns = 100
+)
 
 // prepare checks the Chooser, and takes the deadline off the Job.
 func (s *search) prepare() error {
@@ -146,12 +168,6 @@ func (s *search) prepare() error {
 		return fmt.Errorf("max limit: Invalid value: %d: must be greater than or equal to 0", s.MaxLimit)
 	case s.MaxLimit == 0:
 		s.MaxLimit = DefaultMaxLimit
-	}
-	if s.Sweep.Runs == 0 {
-		s.Sweep.Runs = RunsFor(s.Want)
-	}
-	if err := checkRuns(s.Sweep.Runs, s.Want); err != nil {
-		return err
 	}
 	s.Sweep.Scenario = s.Sweep.Scenario.alone()
 	var j *form
@@ -167,7 +183,136 @@ func (s *search) prepare() error {
 			s.ofAll, s.MaxLimit = l, *l
 		}
 	}
+	check := s.Sweep
+	check.Runs = cmp.Or(check.Runs, 1)
+	if check.Scenario, err = s.Sweep.Scenario.With(Setting{s.field, "0"}); err != nil {
+		return err
+	}
+	if _, err := check.withDefaults(); err != nil {
+		return err
+	}
+	s.given = s.Sweep.Scenario.Config.Workload
+	if s.observed = s.Sweep.Scenario.observedRuns(); s.observed > 0 {
+		s.Sweep.Scenario.Config.Workload = workload.Cautious(s.given)
+	}
 	return nil
+}
+
+// observedRuns returns the smallest number of real runs from which the workload of a container was
+// learned, or 0 if none was learned.
+func (s Scenario) observedRuns() (least int) {
+	for _, o := range s.Objects {
+		j, ok := Single(o).(*job.Job)
+		if !ok {
+			continue
+		}
+		for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
+			a := workload.Attempt{Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Job: sampleName(j), Container: c.Name, Spec: &c}
+			if e, err := workload.ExtentOf(s.Config.Workload, a); err == nil && e.ObservedRuns > 0 {
+				least = min(cmp.Or(least, math.MaxInt), e.ObservedRuns)
+			}
+		}
+	}
+	return least
+}
+
+// scenarioWith returns the prepared scenario with a limit.
+func (s *search) scenarioWith(limit int32) (Scenario, error) {
+	scenario, err := s.Sweep.Scenario.With(Setting{s.field, strconv.Itoa(int(limit))})
+	return scenario.prepared(), err
+}
+
+var errNotExact = errors.New("the odds are not exact")
+
+// solve finds the limit from exact odds, or returns errNotExact.
+func (s *search) solve() (limit int32, reached bool, err error) {
+	return s.bisect(func(limit int32) (bool, error) {
+		scenario, err := s.scenarioWith(limit)
+		if err != nil {
+			return false, err
+		}
+		p := scenario.exact()
+		if p == nil {
+			return false, errNotExact
+		}
+		return *p >= s.Want, nil
+	})
+}
+
+// illustrate simulates a limit that solve has found, for the deadline, and the limit below it. It
+// returns nil if the limit does not reach Want.
+func (s *search) illustrate(ctx context.Context, limit int32, reached bool) (*Trial, error) {
+	s.Sweep.Runs = cmp.Or(s.Sweep.Runs, min(RunsFor(s.Want), deadlineRuns))
+	below := limit
+	if reached {
+		below--
+	}
+	var err error
+	if below >= 0 {
+		s.trials[below], err = s.run(ctx, below, min(s.Sweep.Runs, fewRuns))
+	}
+	if !reached || err != nil {
+		return nil, err
+	}
+	return s.look(ctx, limit)
+}
+
+// estimate finds the limit from samples. It returns nil if no limit reaches Want.
+func (s *search) estimate(ctx context.Context) (*Trial, error) {
+	s.Sweep.Runs = cmp.Or(s.Sweep.Runs, RunsFor(s.Want))
+	if err := checkRuns(s.Sweep.Runs, s.Want); err != nil {
+		return nil, err
+	}
+	if limit, ok := s.onePass(ctx); ok {
+		return s.confirm(ctx, limit)
+	}
+	var last *Trial
+	limit, reached, err := s.bisect(func(limit int32) (ok bool, err error) {
+		if last, err = s.run(ctx, limit, min(fewRuns, s.Sweep.Runs)); err == nil && !s.isHopeless(last) && s.Sweep.Runs/10 > fewRuns {
+			last, err = s.run(ctx, limit, s.Sweep.Runs/10)
+		}
+		return err == nil && last.Odds.P >= s.Want, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if !reached && s.isHopeless(last) {
+		s.trials[limit] = last
+		return nil, nil
+	}
+	return s.confirm(ctx, limit)
+}
+
+// isHopeless reports whether a trial is so far below Want that more runs would be wasted: Want is
+// more than twice as far above the estimate as the end of the confidence interval.
+func (s *search) isHopeless(t *Trial) bool { return 2*t.Odds.High-t.Odds.P < s.Want }
+
+// onePass runs each seed once on the fast path, with the largest limit. A run that completes shows
+// the smallest limit that it needs, which gives the odds of all limits. onePass returns false if
+// the fast path does not cover the runs, or if no limit reaches Want.
+func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
+	scenario, err := s.scenarioWith(s.MaxLimit)
+	if err != nil || s.Sweep.FullSimulator {
+		return 0, false
+	}
+	model, needs, failed := scenario.fastJob(), map[int32]int64{}, int64(0)
+	for number := range s.Sweep.Runs {
+		r, ok := model.Run(SeedOf(s.Sweep.Seed, number), scenario.Config.MaxTime)
+		if failed += r.Totals.Failed; !ok || ctx.Err() != nil || float64(failed) > (1-s.Want)*float64(s.Sweep.Runs) {
+			return 0, false
+		}
+		needs[int32(r.Needed)] += r.Totals.Complete
+		if s.Sweep.Progress != nil && number%blockSize == 0 {
+			s.Sweep.Progress(number, s.Sweep.Runs)
+		}
+	}
+	var complete int64
+	for _, limit = range slices.Sorted(maps.Keys(needs)) {
+		if complete += needs[limit]; NewOdds(complete, s.Sweep.Runs).Low >= s.Want {
+			return limit, true
+		}
+	}
+	return s.MaxLimit, true
 }
 
 // checkRuns refuses runs that are too few to show a probability even if all of them complete.
@@ -179,21 +324,16 @@ func checkRuns(runs int64, want float64) error {
 	return fmt.Errorf("runs: Invalid value: %d: too few to confirm a probability of %v, even if every run completes: it takes at least %d, and the default is %d", runs, want, least, RunsFor(want))
 }
 
-// guess looks at limits with few runs each, and returns about the smallest that may
-// reach what is wanted: by doubling, and then by halving the interval.
-func (s *search) guess(ctx context.Context) (int32, error) {
-	few := max(1, s.Sweep.Runs/10)
-	reaches := func(limit int32) (bool, error) {
-		t, err := s.run(ctx, limit, few)
-		return err == nil && t.Odds.P >= s.Want, err
-	}
+// bisect returns the smallest limit that reaches Want, or MaxLimit and false if none does. It doubles
+// the limit, and then halves the interval.
+func (s *search) bisect(reaches func(limit int32) (bool, error)) (int32, bool, error) {
 	below, limit := int32(-1), int32(0)
 	for {
 		ok, err := reaches(limit)
-		if err != nil {
-			return 0, err
+		if err != nil || !ok && limit == s.MaxLimit {
+			return limit, false, err
 		}
-		if ok || limit == s.MaxLimit {
+		if ok {
 			break
 		}
 		below, limit = limit, limit+min(s.MaxLimit-limit, max(1, limit))
@@ -202,7 +342,7 @@ func (s *search) guess(ctx context.Context) (int32, error) {
 		middle := below + (limit-below)/2
 		ok, err := reaches(middle)
 		if err != nil {
-			return 0, err
+			return 0, false, err
 		}
 		if ok {
 			limit = middle
@@ -210,7 +350,7 @@ func (s *search) guess(ctx context.Context) (int32, error) {
 			below = middle
 		}
 	}
-	return limit, nil
+	return limit, true, nil
 }
 
 // confirm looks at limits closely, from a guess on, and returns the smallest that reaches
@@ -259,50 +399,25 @@ func (s *search) run(ctx context.Context, limit int32, runs int64) (*Trial, erro
 		return nil, err
 	}
 	p := r.Points[0]
-	return &Trial{Limit: limit, Odds: p.Odds, Tally: p.Tally}, nil
+	return &Trial{Limit: limit, Odds: p.Odds, Exact: p.Exact, Tally: p.Tally}, nil
 }
 
-// deadlineFor is the activeDeadlineSeconds that leave time for a run of so many nanoseconds. They
-// count from status.startTime, which is up to a second early.
-func deadlineFor(duration int64) int64 { return duration/int64(time.Second) + 2 }
-
 // choice puts together what was found.
-func (s *search) choice(found *Trial) *Choice {
-	c := &Choice{Want: s.Want, Field: s.field, Path: s.path, OfAll: s.ofAll, MayDo: -1}
-	if found != nil {
-		c.Reached, c.Limit = true, found.Limit
-		c.Deadline, c.Cost = deadlineFor(found.CompleteDuration.Max()), NewOdds(0, found.Complete)
-		c.ShorterDeadline = deadlineFor(found.CompleteDuration.Quantile(99, 100))
-	}
+func (s *search) choice(found *Trial, exact bool) (*Choice, error) {
+	c := &Choice{Want: s.Want, Field: s.field, Path: s.path, OfAll: s.ofAll, MayDo: -1, Exact: exact, ObservedRuns: s.observed}
 	for _, limit := range slices.Sorted(maps.Keys(s.trials)) {
 		t := s.trials[limit]
 		c.Trials = append(c.Trials, *t)
-		if c.MayDo < 0 && t.Odds.P >= s.Want && t.Odds.Low < s.Want {
+		if !exact && c.MayDo < 0 && t.Odds.P >= s.Want && t.Odds.Low < s.Want {
 			c.MayDo = limit
 		}
 	}
-	return c
-}
-
-// allowForLimit lengthens the deadline if it would end a failing Job before the limit does. The runs
-// that completed may all be shorter: under OnFailure, none of them waits for the last restart.
-func (s *search) allowForLimit(c *Choice) error {
-	scenario, err := s.Sweep.Scenario.With(Setting{s.field, strconv.Itoa(int(c.Limit))})
-	if err != nil {
-		return err
+	if found == nil {
+		return c, nil
 	}
-	for _, o := range scenario.Objects {
-		j, ok := Single(o).(*job.Job)
-		if !ok {
-			continue
-		}
-		needed, err := bounds.TimeToLimit(j, scenario.Config.Workload)
-		if err != nil {
-			return err
-		}
-		if c.LimitDeadline = int64(math.Ceil(needed.Seconds())); c.Deadline < c.LimitDeadline {
-			c.Deadline = deadlineFor(int64(needed))
-		}
+	c.Reached, c.Limit = true, found.Limit
+	if err := s.setDeadlines(c, found); err != nil {
+		return nil, err
 	}
-	return nil
+	return c, nil
 }

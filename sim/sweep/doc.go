@@ -23,9 +23,21 @@
 // [Histogram], so memory use does not grow with the number of runs. A quantile is at most
 // 1/1024 above the true value, and is exact for values below 2048.
 //
+// # Exact odds
+//
+// [Point.Exact] holds the true probability of completion for one ordinary Job in a default
+// cluster. It comes from a formula if the outcome cannot depend on run times. If run times are
+// fixed and the outcomes are few, it comes from simulating each outcome once. That also covers
+// deadlines, podFailurePolicy and successPolicy.
+//
 // # Performance
 //
-// A sweep allocates a lot but keeps very little, so the garbage collector runs many times a
-// second. A program that only runs sweeps is faster, and scales better with more workers, after
-// debug.SetGCPercent(400).
+// One ordinary Job in a default cluster takes a fast path that keeps no API objects and gives the
+// same result for each seed. Such a Job has one container without probes or hooks, sets
+// completions or leaves parallelism unset, and has no podFailurePolicy or successPolicy.
+// Anything else runs in a [sim.Cluster].
+//
+// With a cluster, a sweep allocates a lot but keeps very little, so the garbage collector runs many
+// times a second. A program that only runs sweeps is faster, and scales better with more workers,
+// after debug.SetGCPercent(400).
 package sweep

@@ -54,6 +54,9 @@ type Point struct {
 	// Odds is the estimated probability that all Jobs complete with these settings. [ReadResult]
 	// recomputes it from the embedded Tally.
 	Odds Odds `json:"odds"`
+	// Exact is the probability that Odds estimates, to twelve decimals, or nil if it cannot be
+	// computed. See "Exact odds" in the package documentation.
+	Exact *float64 `json:"exact,omitempty"`
 	Tally
 }
 
@@ -70,7 +73,7 @@ func (s *Sweep) result(points []point, tallies []Tally) *Result {
 		Shards: s.Shards, Have: []int64{s.Shard}, Worst: s.Worst,
 	}
 	for i, p := range points {
-		r.Points = append(r.Points, Point{Settings: p.settings, Odds: tallies[i].Odds(), Tally: tallies[i]})
+		r.Points = append(r.Points, Point{Settings: p.settings, Odds: tallies[i].Odds(), Exact: p.scenario.exact(), Tally: tallies[i]})
 	}
 	return r
 }
@@ -151,6 +154,9 @@ func (r *Result) check() error {
 		if !slices.Equal(p.Settings, settings[i]) {
 			return fmt.Errorf("points[%d]: the settings do not match the axes", i)
 		}
+		if p.Exact != nil && (*p.Exact < 0 || *p.Exact > 1) {
+			return fmt.Errorf("points[%d]: exact: must be from 0 to 1", i)
+		}
 		if err := p.check(want, r.Interrupted); err != nil {
 			return fmt.Errorf("points[%d]: %w", i, err)
 		}
@@ -214,6 +220,7 @@ func Merge(results ...*Result) (*Result, error) {
 		}
 		for j := range r.Points {
 			sum.Points[j].Settings = r.Points[j].Settings
+			sum.Points[j].Exact = cmp.Or(sum.Points[j].Exact, r.Points[j].Exact) // older shards lack it
 			sum.Points[j].merge(&r.Points[j].Tally, r.Worst)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/internal/fast"
 )
 
 // point is a scenario of the grid.
@@ -112,7 +113,7 @@ func (r *runner) take() (block, bool) {
 
 // work takes blocks until there are none.
 func (r *runner) work(ctx context.Context) error {
-	w := workplace{cluster: new(sim.Cluster), runs: make([]Ran, 0, r.size)}
+	w := workplace{cluster: new(sim.Cluster), runs: make([]Ran, 0, r.size), fast: map[int]*fast.Job{}}
 	for {
 		b, ok := r.take()
 		if !ok {
@@ -129,6 +130,17 @@ func (r *runner) work(ctx context.Context) error {
 type workplace struct {
 	cluster *sim.Cluster
 	runs    []Ran
+	fast    map[int]*fast.Job // by point; nil if the point needs the cluster
+}
+
+// fastJob returns the worker's fast simulator for a point, or nil if there is none.
+func (r *runner) fastJob(point int, w *workplace) *fast.Job {
+	j, ok := w.fast[point]
+	if !ok && !r.sweep.FullSimulator {
+		j = r.points[point].scenario.fastJob()
+		w.fast[point] = j
+	}
+	return j
 }
 
 // serve does the runs of a block. The error is that of ctx.
@@ -140,9 +152,15 @@ func (r *runner) serve(ctx context.Context, b block, w *workplace) error {
 		return ctx.Err()
 	}
 	var err error
+	scenario, model := &r.points[b.point].scenario, r.fastJob(b.point, w)
 	for number := b.first; number < b.end && err == nil && ctx.Err() == nil; number++ {
+		seed := SeedOf(r.sweep.Seed, number)
+		if result, ok := model.Run(seed, scenario.Config.MaxTime); ok {
+			runs = append(runs, newRan(number, seed, result.Totals, result.Totals.Finished))
+			continue
+		}
 		var ran Ran
-		if ran, err = runOne(w.cluster, r.points[b.point].scenario, number, SeedOf(r.sweep.Seed, number), pause); err == nil {
+		if ran, err = runOne(w.cluster, *scenario, number, seed, pause); err == nil {
 			runs = append(runs, ran)
 		}
 	}

@@ -34,6 +34,9 @@ type Sweep struct {
 	// Workers is the number of concurrent runs, capped at 1,024. If it is 0, there is one per
 	// processor. It does not affect the result.
 	Workers int
+	// FullSimulator makes every run use a [sim.Cluster]. By default, ordinary Jobs take a faster
+	// path that gives the same result.
+	FullSimulator bool
 	// Worst is how many of the worst runs (see [Tally.Worst]) to keep for each combination of
 	// parameter values. If it is 0, [DefaultWorst] is used. If it is negative, no runs are kept.
 	Worst int
@@ -136,9 +139,12 @@ func runOne(c *sim.Cluster, s Scenario, number int64, seed uint64, pause func() 
 	if err != nil && !sim.IsBound(err) {
 		return Ran{}, err
 	}
-	r := Ran{Run: number, Seed: seed, Totals: c.Totals()}
-	r.End, r.Took = endOf(r.Totals, c.Elapsed())
-	return r, nil
+	return newRan(number, seed, c.Totals(), c.Elapsed()), nil
+}
+
+func newRan(number int64, seed uint64, t sim.Totals, elapsed time.Duration) Ran {
+	end, took := endOf(t, elapsed)
+	return Ran{Run: number, Seed: seed, End: end, Took: took, Totals: t}
 }
 
 // stepsToPause is how many steps lie between two pauses of a run: some ten milliseconds.

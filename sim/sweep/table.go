@@ -21,7 +21,7 @@ var errNil = errors.New("sweep: nil Result or nil writer")
 // WriteTable writes a human-readable report: a one-sentence summary, and a table with a row for
 // each combination of parameter values. Percentages have as many digits as the number of runs
 // supports, and confidence intervals are rounded outwards. Use [Result.WriteCSV] or
-// [Result.WriteJSON] for exact values.
+// [Result.WriteJSON] for more digits.
 func (r *Result) WriteTable(w io.Writer) error { return r.WriteTableWidth(w, 0) }
 
 // WriteTableWidth is like [Result.WriteTable], but omits the columns that do not fit in width
@@ -33,13 +33,21 @@ func (r *Result) WriteTableWidth(w io.Writer, width int) error {
 	}
 	reasons := r.reasons()
 	head := append(r.headers(width), "COMPLETE", "95% INTERVAL")
+	hasExact := slices.ContainsFunc(r.Points, func(p Point) bool { return p.Exact != nil })
+	if hasExact {
+		head = append(head, "EXACT")
+	}
 	keep := len(head)
 	head = append(head, "DURATION P50", "P90", "P99", "MAX", "PODS P50", "P99", "RESTARTS P50", "P99", "WASTED P50", "P99")
 	rows := [][]string{append(head, reasons...)}
 	for i := range r.Points {
 		p := &r.Points[i]
 		d := &p.Duration
-		row := append(p.values(), p.share(), p.interval("-"), lasting(d, 50), lasting(d, 90), lasting(d, 99), longest(d))
+		row := append(p.values(), p.share(), p.interval("-"))
+		if hasExact {
+			row = append(row, legible.Probability(p.Exact))
+		}
+		row = append(row, lasting(d, 50), lasting(d, 90), lasting(d, 99), longest(d))
 		row = append(row, counted(&p.Pods, 50), counted(&p.Pods, 99), counted(&p.Restarts, 50), counted(&p.Restarts, 99))
 		row = append(row, lasting(&p.Wasted, 50), lasting(&p.Wasted, 99))
 		for _, reason := range reasons {
@@ -210,7 +218,7 @@ func (r *Result) WriteCSV(w io.Writer) error {
 			head = append(head, name+"_"+q)
 		}
 	}
-	if err := out.Write(legible.Each(head, csvCell)); err != nil {
+	if err := out.Write(legible.Each(append(head, "exact"), csvCell)); err != nil {
 		return err
 	}
 	for i := range r.Points {
@@ -260,5 +268,8 @@ func (p *Point) record(reasons []string) []string {
 			}
 		}
 	}
-	return line
+	if p.Exact == nil {
+		return append(line, "")
+	}
+	return append(line, strconv.FormatFloat(*p.Exact, 'f', -1, 64))
 }

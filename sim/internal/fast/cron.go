@@ -1,0 +1,250 @@
+package fast
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/sim"
+)
+
+const (
+	// slotDelay is how long after a slot the CronJob controller syncs, unless something makes it sync
+	// earlier.
+	slotDelay = 100 * time.Millisecond
+	// minResyncPeriod is half of the longest period between two syncs of all CronJobs.
+	minResyncPeriod = 12 * time.Hour
+)
+
+// A CronJob simulates one CronJob once. Jobs do not affect each other, so it simulates each Job to
+// its end as soon as the Job is created. Times count from start.
+type CronJob struct {
+	object        *cronjob.CronJob
+	schedule      cronjob.Schedule
+	job           *Job
+	seed          uint64
+	start         time.Time
+	until, resync time.Duration
+	// maxPods is the most terminated pods that the CronJob may keep without pod garbage collection.
+	maxPods int
+
+	// held lists the slots that are not yielded yet, because the outcome of the first may change.
+	held []sim.Slot
+	// missed is true if a slot before held[0] was forbidden since the latest Job was created.
+	missed   bool
+	lastSlot time.Time       // that got a Job
+	ends     []time.Duration // of the active Jobs that will finish, in ascending order
+	endless  int             // the other active Jobs
+	triggers []trigger
+	// mostPods is the most terminated pods of a Job, and endlessPods is the sum for the endless Jobs.
+	mostPods, endlessPods int
+}
+
+// A trigger is a change of a Job that causes a sync less than slotDelay after a whole minute.
+type trigger struct {
+	at time.Duration
+	// If result is set, the change is the expiry of a Job with that result, which finished at the time
+	// end. It does not happen if the history limit is reached first, after room more Jobs.
+	result sim.SlotResult
+	end    time.Duration
+	room   int32
+}
+
+// NewCronJob returns a simulator for the first d of a valid CronJob, or nil if the CronJob is not
+// covered. The cluster has cronJobs CronJobs in all, and cfg must satisfy [CoversConfig].
+func NewCronJob(cj *cronjob.CronJob, cfg *sim.Config, work Workload, d time.Duration, cronJobs int) *CronJob {
+	cj = clone.Of(cj)
+	cj.SetDefaults()
+	schedule, err := cronjob.Controller{}.Schedule(cj)
+	if err != nil || cj.Name == "" || d < 0 || d%time.Second != 0 || d > min(cmp.Or(cfg.MaxTime, sim.DefaultMaxTime), century) ||
+		!only(cj, "TypeMeta ObjectMeta Spec") || !only(&cj.ObjectMeta, coveredMeta) || !only(&cj.Spec.JobTemplate.ObjectMeta, coveredMeta) ||
+		!only(&cj.Spec, "Schedule TimeZone StartingDeadlineSeconds ConcurrencyPolicy Suspend JobTemplate SuccessfulJobsHistoryLimit FailedJobsHistoryLimit") ||
+		*cj.Spec.Suspend || strings.Contains(cj.Spec.Schedule, "@every") {
+		return nil
+	}
+	c := &CronJob{
+		object: cj, schedule: schedule, seed: cfg.Seed, start: cmp.Or(cfg.Start, sim.DefaultStart), until: d,
+		maxPods: sim.DefaultTerminatedPodGCThreshold / cronJobs,
+	}
+	cj.Namespace, cj.CreationTimestamp = cmp.Or(cj.Namespace, sim.DefaultNamespace), c.start
+	j := cj.NewJob(c.start, nil)
+	j.OwnerReferences = nil
+	if c.job = NewJob(SpecOf(j), work); c.job == nil {
+		return nil
+	}
+	c.job.keepUpdate = c.mayTrigger
+	source := random.New(cfg.Seed).Name("resync period").Number(0).Source()
+	c.resync = minResyncPeriod + time.Duration(source.Uint64()%uint64(minResyncPeriod))
+	return c
+}
+
+func (c *CronJob) mayTrigger(at time.Duration) bool {
+	return (at+time.Duration(c.start.Unix()%60+60)*time.Second)%time.Minute < slotDelay
+}
+
+// Slots yields the same slots as [sim.Cluster.Slots]. It returns false if it gives up before the
+// last slot, or if yield returns false.
+func (c *CronJob) Slots(yield func(sim.Slot) bool) bool {
+	// A slot at the very end is not reported, but it can affect the slot before it.
+	planned, err := cronjob.Controller{}.Slots(c.object, cronjob.Interval{From: c.start, To: c.start.Add(c.until + 1)})
+	if err != nil {
+		return false
+	}
+	end := c.start.Add(c.until)
+	flush := func() bool {
+		for i := range c.held {
+			if c.held[i].Time.Before(end) && !yield(c.held[i]) {
+				return false
+			}
+		}
+		c.held = c.held[:0]
+		return true
+	}
+	for p := range planned {
+		s := sim.Slot{Slot: p, Namespace: c.object.Namespace, CronJob: c.object.Name}
+		if p.Outcome == cronjob.SlotIsLeftOut {
+			c.held = append(c.held, s)
+			continue
+		}
+		at := p.Time.Sub(c.start)
+		if p.Outcome != cronjob.SlotRuns || p.Stray || !c.mayTrigger(at) || !c.startLate(at-1) {
+			return false
+		}
+		sync := c.firstSync(at)
+		if sync > c.until {
+			break
+		}
+		c.missed = len(c.held) > 0 && c.held[0].Outcome == cronjob.SlotIsForbidden
+		if !c.endJobs(sync, sync == at+slotDelay, p.Time.Equal(end)) || !flush() {
+			return false
+		}
+		s.Outcome, s.Start = cronjob.SlotIsForbidden, time.Time{}
+		c.held = append(c.held, s)
+		if (c.object.Spec.ConcurrencyPolicy != cronjob.ForbidConcurrent || len(c.ends)+c.endless == 0) && !c.create(sync) {
+			return false
+		}
+	}
+	return c.startLate(c.until) && flush()
+}
+
+// firstSync returns the time of the first sync for the slot at the given time.
+func (c *CronJob) firstSync(slot time.Duration) time.Duration {
+	first := min(slot+slotDelay, (slot+c.resync-1)/c.resync*c.resync)
+	c.triggers = slices.DeleteFunc(c.triggers, func(t trigger) bool {
+		if t.at >= slot {
+			first = min(first, t.at)
+		}
+		return t.at < slot+slotDelay
+	})
+	return first
+}
+
+// endJobs removes the Jobs that are over at the time of a sync, or that the sync replaces. A sync
+// that was planned for a slot precedes the Job syncs at the same time, and other syncs follow them.
+func (c *CronJob) endJobs(now time.Duration, planned, isLast bool) bool {
+	over := 0
+	for over < len(c.ends) && (c.ends[over] < now || c.ends[over] == now && !planned) {
+		over++
+	}
+	c.ends = slices.Delete(c.ends, 0, over)
+	if c.object.Spec.ConcurrencyPolicy != cronjob.ReplaceConcurrent || len(c.ends)+c.endless == 0 {
+		return true
+	}
+	if len(c.ends) > 0 && c.object.Spec.JobTemplate.Spec.TTLSecondsAfterFinished != nil {
+		return false // expire has already counted the Job as finished
+	}
+	s := &c.held[0]
+	if s.Result, s.End = sim.SlotReplaced, c.timeOf(now); isLast {
+		s.Result = sim.SlotDeleted // its successor is not part of the period
+	}
+	c.ends, c.endless, c.endlessPods = c.ends[:0], 0, 0
+	c.triggers = slices.DeleteFunc(c.triggers, func(t trigger) bool { return t.result == "" })
+	return true
+}
+
+// startLate creates the Job of a forbidden slot, if the active Job finishes by the given time.
+func (c *CronJob) startLate(by time.Duration) bool {
+	if len(c.held) == 0 || c.held[0].Outcome != cronjob.SlotIsForbidden || len(c.ends) == 0 || c.ends[0] > by {
+		return true
+	}
+	now := c.ends[0]
+	c.ends = c.ends[:0]
+	if deadline := c.object.Spec.StartingDeadlineSeconds; deadline != nil && int64(c.timeOf(now).Sub(c.held[0].Time)/time.Second) >= *deadline {
+		return true
+	}
+	if c.missed { // the controller estimates the latest of several slots, and may miss it
+		c.object.Status.LastScheduleTime = new(c.lastSlot)
+		plan := cronjob.Controller{}.Plan(cronjob.Observation{Now: c.timeOf(now), CronJob: c.object, Schedule: &c.schedule})
+		if !plan.Findings.Slot.Equal(c.held[0].Time) {
+			return false
+		}
+	}
+	return c.create(now)
+}
+
+// create simulates the Job for the first held slot.
+func (c *CronJob) create(now time.Duration) bool {
+	s, j, spec, until := &c.held[0], c.job, &c.object.Spec, c.until
+	s.Outcome, s.Start, s.Job, s.Overlaps = cronjob.SlotRuns, c.timeOf(now), c.object.JobName(s.Time), len(c.ends)+c.endless
+	c.lastSlot, j.attempt.Job = s.Time, s.Job
+	if spec.ConcurrencyPolicy == cronjob.ReplaceConcurrent {
+		if next := c.schedule.Next(s.Time); !next.IsZero() {
+			until = min(until, next.Sub(c.start)+slotDelay-1)
+		}
+	}
+	if !j.run(c.seed, now, until) {
+		return false
+	}
+	for _, at := range j.updates {
+		c.triggers = append(c.triggers, trigger{at: at})
+	}
+	c.mostPods = max(c.mostPods, int(j.result.Totals.Pods))
+	if t := &j.result.Totals; t.Complete+t.Failed == 0 {
+		s.Result = sim.SlotUnfinished
+		c.endless, c.endlessPods = c.endless+1, c.endlessPods+j.succeeded+j.failed
+	} else {
+		if s.Result, s.End = sim.SlotCompleted, c.timeOf(t.Finished); t.Failed > 0 {
+			s.Result = sim.SlotFailed
+		}
+		i, _ := slices.BinarySearch(c.ends, t.Finished)
+		c.ends = slices.Insert(c.ends, i, t.Finished)
+		if !c.expire(s.Result, t.Finished) {
+			return false
+		}
+	}
+	jobs := int64(*spec.SuccessfulJobsHistoryLimit) + int64(*spec.FailedJobsHistoryLimit) + int64(len(c.ends)) + 1
+	return int64(c.endlessPods)+jobs*int64(c.mostPods) <= int64(c.maxPods)
+}
+
+// expire accounts for the ttlSecondsAfterFinished of a Job that finishes at the time end. It returns
+// false if Jobs finish out of order, because the history limit then deletes them in another order.
+func (c *CronJob) expire(result sim.SlotResult, end time.Duration) bool {
+	spec := &c.object.Spec
+	ttl := time.Duration(field.ValueOr(spec.JobTemplate.Spec.TTLSecondsAfterFinished, 0)) * time.Second
+	if ttl == 0 {
+		return true
+	}
+	for i := range c.triggers {
+		if t := &c.triggers[i]; t.result == result && end < t.at {
+			if t.room--; end <= t.end {
+				return false
+			}
+		}
+	}
+	room := *spec.SuccessfulJobsHistoryLimit
+	if result == sim.SlotFailed {
+		room = *spec.FailedJobsHistoryLimit
+	}
+	c.triggers = slices.DeleteFunc(c.triggers, func(t trigger) bool { return t.result != "" && t.room <= 0 })
+	if at := end.Truncate(time.Second) + ttl; c.mayTrigger(at) && room > 0 {
+		c.triggers = append(c.triggers, trigger{at, result, end, room})
+	}
+	return true
+}
+
+func (c *CronJob) timeOf(d time.Duration) time.Time { return c.start.Add(d).In(c.schedule.Location()) }
