@@ -58,6 +58,28 @@ func checkChoice(in *load.Input, name string) error {
 	return nil
 }
 
+// whyStuck repeats a run, and returns what keeps a pod from being created or from starting in it. It
+// returns "" if the run does not get stuck in that way.
+func whyStuck(s sweep.Scenario, seed uint64, settings ...sweep.Setting) string {
+	s, err := s.With(settings...)
+	if err != nil {
+		return ""
+	}
+	s.Config.MaxSteps = trialSteps
+	c, err := s.Start(seed)
+	if err != nil {
+		return ""
+	}
+	if idle, ok := errors.AsType[*sim.IdleError](c.Run()); ok {
+		for _, w := range idle.Waits {
+			if w.Reason != "" && w.Message != "" {
+				return legible.Line(w.Reason + ": " + w.Message)
+			}
+		}
+	}
+	return ""
+}
+
 // warnOfLastAttempt warns if a result depends on a race. Under OnFailure, the last restart reaches
 // backoffLimit, and the Job controller sees that a second later. A run that succeeds within this
 // second completes the Job, but only if the kubelet reports it at once.

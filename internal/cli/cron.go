@@ -24,9 +24,10 @@ const cronHelp = `Shows when the CronJobs in the files run, and which runs are s
 overlapping. Each time that a schedule names is called a slot. The report has a
 summary, the first ten slots, and the slots at which something unusual happens.
 
-With a Workload or --do, the Jobs are simulated. Otherwise the report follows
-from the schedule alone, unless a Forbid or Replace CronJob has a simple command
-that fails or sleeps for a minute or more. The CronJobs are created at --start.
+The Jobs are simulated if there is a Workload, --do, --missing, --preempt-every
+or an object such as a ResourceQuota. Otherwise the report follows from the
+schedule alone, unless a Forbid or Replace CronJob has a simple command that
+fails or sleeps for a minute or more. The CronJobs are created at --start.
 If Jobs pile up because they can never finish, the report may end early.
 
 Exit status: 0 on success, 2 for invalid input or flags.`
@@ -70,6 +71,9 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 		return err
 	}
 	useCommandsForSlots(in)
+	if cfg := in.Config(sim.Config{}); in.Workload == nil && (len(cfg.Missing)+len(cfg.Policies) > 0 || cfg.PreemptEvery > 0) {
+		in.Workload = &workload.Script{} // the schedule alone would hide their effect
+	}
 	if in.Workload != nil {
 		warnOfNodes(in, e)
 	}
@@ -221,7 +225,7 @@ func (o *cronOptions) stopAtPileUp(s sweep.Scenario, e *environment) {
 			continue
 		}
 		o.length = c.Elapsed().Truncate(time.Minute)
-		result, _ := c.Result(jobs[0].Namespace, jobs[0].Name) // the Job exists
+		result := c.Result(jobs[0].Namespace, jobs[0].Name)
 		e.warn(fmt.Sprintf("the Jobs of cronjob %s pile up and never finish, so the report ends after %s. "+
 			"To limit them, set activeDeadlineSeconds or concurrencyPolicy. %s", cj.Name, legible.Duration(o.length), strings.Join(result.Explanation, " ")))
 	}

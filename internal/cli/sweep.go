@@ -151,6 +151,11 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	if result.Interrupted {
 		return &statusError{exitBound, errInterrupted}
 	}
+	if i := slices.IndexFunc(result.Points, func(p sweep.Point) bool { return p.Unfinished > 0 && len(p.Worst) > 0 }); i >= 0 {
+		if why := whyStuck(scenario, result.Points[i].Worst[0].Seed, result.Points[i].Settings...); why != "" {
+			e.note("an unfinished run is stuck: " + why)
+		}
+	}
 	return nil
 }
 

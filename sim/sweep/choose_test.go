@@ -41,9 +41,15 @@ func TestChoose(t *testing.T) {
 		assert.Zero(t, r.Points[0].Failed[job.ReasonDeadlineExceeded], "nor does it end any run that was seen")
 		// A pod takes 2 s, and the delay is 10 s, 20 s, 40 s.
 		longest := 2*(c.limit+1) + 10*(1<<c.limit-1)
-		assert.LessOrEqual(t, choice.Deadline, int64(longest+2))
+		assert.LessOrEqual(t, choice.Deadline, int64(longest+2)+choice.Margin)
 		assert.Equal(t, int64(1), *given.Spec.ActiveDeadlineSeconds, "the Job of the caller stays")
 	}
+}
+
+// sampled returns the scenario with a setting for which the odds are not exact.
+func sampled(s sweep.Scenario) sweep.Scenario {
+	s.Config.Latency.Start = time.Millisecond
+	return s
 }
 
 func TestChooseWhatCannotBeReached(t *testing.T) {
@@ -53,9 +59,9 @@ func TestChooseWhatCannotBeReached(t *testing.T) {
 	assert.Equal(t, int32(3), choice.Trials[len(choice.Trials)-1].Limit)
 
 	// 100 of 100 runs are no 99%, and 381 of 381 are.
-	_, err = sweep.Chooser{Sweep: sweep.Sweep{Scenario: flaky(0, 0), Runs: 100}, Want: 0.99}.Choose(t.Context())
+	_, err = sweep.Chooser{Sweep: sweep.Sweep{Scenario: sampled(flaky(0, 0)), Runs: 100}, Want: 0.99}.Choose(t.Context())
 	assert.ErrorContains(t, err, "it takes at least 381")
-	choice, err = sweep.Chooser{Sweep: sweep.Sweep{Scenario: flaky(0, 0), Runs: 381}, Want: 0.99}.Choose(t.Context())
+	choice, err = sweep.Chooser{Sweep: sweep.Sweep{Scenario: sampled(flaky(0, 0)), Runs: 381}, Want: 0.99}.Choose(t.Context())
 	require.NoError(t, err)
 	assert.True(t, choice.Reached)
 }
@@ -63,7 +69,7 @@ func TestChooseWhatCannotBeReached(t *testing.T) {
 // A share of complete runs that may be luck does not count as reached: with the limit of
 // 2 the share is above what is wanted, and the lower end of its interval below.
 func TestChooseWhatIsNoLuck(t *testing.T) {
-	some := sweep.Sweep{Scenario: flaky(2, 0.5), Runs: 500}
+	some := sweep.Sweep{Scenario: sampled(flaky(2, 0.5)), Runs: 500}
 	r, err := some.Run(t.Context())
 	require.NoError(t, err)
 	odds := r.Points[0].Odds

@@ -36,7 +36,7 @@ func randomJob(r *rand.Rand, longest int) (*job.Job, workload.Workload) {
 			s.BackoffLimitPerIndex, s.MaxFailedIndexes = new(r.Int32N(3)), oneOf(r, nil, new(r.Int32N(*s.Completions)))
 		}
 	}
-	s.ActiveDeadlineSeconds = oneOf(r, nil, nil, new(1+r.Int64N(200)))
+	s.ActiveDeadlineSeconds = oneOf(r, nil, nil, new(1+r.Int64N(oneOf[int64](r, 3, 200, 200))))
 	s.TTLSecondsAfterFinished = oneOf(r, nil, nil, new(int32(0)), new(r.Int32N(200)))
 	s.PodReplacementPolicy = oneOf(r, nil, new(job.ReplaceFailed))
 	p.TerminationGracePeriodSeconds = oneOf(r, nil, new(int64(1)))

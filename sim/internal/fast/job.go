@@ -119,9 +119,12 @@ func (j *Job) run(seed uint64, start, until time.Duration) bool {
 	}
 	j.result.Totals.Jobs, j.updates = 1, j.updates[:0]
 	if j.spec.Deadline > 0 {
-		j.deadline = start.Truncate(time.Second) + j.spec.Deadline
+		j.deadline = start + j.spec.Deadline
 	}
 	for !j.sync(until) {
+		if j.spec.Deadline > 0 { // after the first sync, it counts from status.startTime
+			j.deadline = start/time.Second*time.Second + j.spec.Deadline
+		}
 		// Pod garbage collection would cause further syncs.
 		j.gaveUp = j.gaveUp || j.succeeded+j.failed > sim.DefaultTerminatedPodGCThreshold
 		if !j.advance(until) {
