@@ -34,7 +34,7 @@
 //
 // One ordinary Job in a default cluster takes a fast path that keeps no API objects and gives the
 // same result for each seed. Such a Job has one container without probes or hooks, sets
-// completions or leaves parallelism unset, and has no podFailurePolicy or successPolicy.
+// completions or runs one pod at a time, and has no podFailurePolicy or successPolicy.
 // Anything else runs in a [sim.Cluster].
 //
 // With a cluster, a sweep allocates a lot but keeps very little, so the garbage collector runs many

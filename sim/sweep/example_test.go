@@ -57,5 +57,5 @@ func ExampleChooser_Choose() {
 	fmt.Printf("%s: %d\nactiveDeadlineSeconds: %d\n", choice.Field, choice.Limit, choice.Deadline)
 	// Output:
 	// backoffLimit: 3
-	// activeDeadlineSeconds: 80
+	// activeDeadlineSeconds: 92
 }

@@ -98,6 +98,9 @@ const century = 100 * 365 * 24 * time.Hour
 func SpecOf(j *job.Job) *Spec {
 	j = clone.Of(j)
 	j.SetDefaults()
+	if j.Spec.Completions == nil && *j.Spec.Parallelism == 1 { // a work queue with one worker
+		j.Spec.Completions = j.Spec.Parallelism
+	}
 	deadline := field.ValueOr(j.Spec.ActiveDeadlineSeconds, 1)
 	if !coversJob(j) || deadline < 1 || deadline > int64(century/time.Second) {
 		return nil

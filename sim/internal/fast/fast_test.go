@@ -35,6 +35,8 @@ func randomJob(r *rand.Rand, longest int) (*job.Job, workload.Workload) {
 		if r.IntN(2) == 0 {
 			s.BackoffLimitPerIndex, s.MaxFailedIndexes = new(r.Int32N(3)), oneOf(r, nil, new(r.Int32N(*s.Completions)))
 		}
+	} else if *s.Parallelism == 1 {
+		s.Completions = oneOf(r, nil, s.Completions)
 	}
 	s.ActiveDeadlineSeconds = oneOf(r, nil, nil, new(1+r.Int64N(oneOf[int64](r, 3, 200, 200))))
 	s.TTLSecondsAfterFinished = oneOf(r, nil, nil, new(int32(0)), new(r.Int32N(200)))
