@@ -58,19 +58,22 @@ func checkChoice(in *load.Input, name string) error {
 	return nil
 }
 
-// whyStuck repeats a run, and returns what keeps a pod from being created or from starting in it. It
-// returns "" if the run does not get stuck in that way.
-func whyStuck(s sweep.Scenario, seed uint64, settings ...sweep.Setting) string {
-	s, err := s.With(settings...)
-	if err != nil {
-		return ""
-	}
+// stuck simulates one run, and returns its error if the run would wait forever. Otherwise it returns nil.
+func stuck(s sweep.Scenario, seed uint64) *sim.IdleError {
 	s.Config.MaxSteps = trialSteps
 	c, err := s.Start(seed)
 	if err != nil {
-		return ""
+		return nil
 	}
-	if idle, ok := errors.AsType[*sim.IdleError](c.Run()); ok {
+	idle, _ := errors.AsType[*sim.IdleError](c.Run())
+	return idle
+}
+
+// whyStuck repeats a run, and returns what keeps a pod from being created or from starting in it. It
+// returns "" if the run does not get stuck in that way.
+func whyStuck(s sweep.Scenario, seed uint64, settings ...sweep.Setting) string {
+	s, _ = s.With(settings...) // the sweep has accepted them
+	if idle := stuck(s, seed); idle != nil {
 		for _, w := range idle.Waits {
 			if w.Reason != "" && w.Message != "" {
 				return legible.Line(w.Reason + ": " + w.Message)

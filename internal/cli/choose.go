@@ -147,16 +147,16 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	if choice.Reached && choice.Field == "backoffLimit" {
 		warnOfLastAttempt(scenario, []sweep.Axis{{Field: choice.Field, Values: []string{fmt.Sprint(choice.Limit)}}}, e)
 	}
-	stuck := ""
+	cause := ""
 	if last := &choice.Trials[len(choice.Trials)-1]; !choice.Reached && last.Unfinished > 0 {
-		stuck = whyStuck(scenario, sweep.SeedOf(o.chooser.Sweep.Seed, 0))
+		cause = whyStuck(scenario, sweep.SeedOf(o.chooser.Sweep.Seed, 0))
 	}
 	err = out.write(func(w io.Writer) error {
 		if o.output == "json" {
 			return writeJSON(w, choice)
 		}
 		s := out.screen(e, o.output)
-		_, err := io.WriteString(w, choiceReport(choice, scenario.Config.Latency, stuck, s)+policyAdvice(spared, s))
+		_, err := io.WriteString(w, choiceReport(choice, scenario.Config.Latency, cause, s)+policyAdvice(spared, s))
 		return err
 	})
 	if err != nil {
@@ -207,9 +207,9 @@ Each preemption counts as a failure. If a podFailurePolicy ignores preemptions, 
 `, c.Field, c.Limit, c.Deadline))
 }
 
-// choiceReport returns the answer, the limits that were tried, and the caveats. stuck is the result
+// choiceReport returns the answer, the limits that were tried, and the caveats. cause is the result
 // of whyStuck.
-func choiceReport(c *sweep.Choice, latency sim.Latency, stuck string, s screen) string {
+func choiceReport(c *sweep.Choice, latency sim.Latency, cause string, s screen) string {
 	last := &c.Trials[len(c.Trials)-1]
 	want := strconv.FormatFloat(c.Want*100, 'g', 8, 64)
 	_, fraction, _ := strings.Cut(want, ".")
@@ -228,8 +228,8 @@ func choiceReport(c *sweep.Choice, latency sim.Latency, stuck string, s screen) 
 		if c.OfAll != nil {
 			notes = append(notes, fmt.Sprintf("The Job also has a backoffLimit of %d, which counts the failures of all indexes. Raise or remove it: a higher backoffLimitPerIndex alone does not help.", *c.OfAll))
 		}
-		if stuck != "" {
-			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all, and no limit helps with this cause: %s", last.Unfinished, last.Runs, stuck))
+		if cause != "" {
+			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all, and no limit helps with this cause: %s", last.Unfinished, last.Runs, cause))
 		} else if last.Unfinished > 0 {
 			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all. If a container hangs, no limit helps: set activeDeadlineSeconds in the pod template.", last.Unfinished, last.Runs))
 		}

@@ -89,8 +89,8 @@ func TestChooseWithARareLongRun(t *testing.T) {
 	status, stdout, stderr := invoke("choose", "--want", "0.9", "--runs", "1000", "in.yaml")
 	require.Zero(t, status, stderr)
 	assert.Contains(t, stdout, "With backoffLimit: 0, the Job completes at least 90% of the time.\nSet these fields in spec:")
-	assert.Contains(t, stdout, "\n  activeDeadlineSeconds: 36003\n")
-	assert.Contains(t, stdout, "\nA shorter activeDeadlineSeconds: 4 would stop at most 1% of them.\n")
+	assert.Contains(t, stdout, "\n  activeDeadlineSeconds: 36006\n")
+	assert.Contains(t, stdout, "\nA shorter activeDeadlineSeconds: 7 would stop at most 1% of those runs.\n")
 	assert.Contains(t, stdout, "The deadline allows no time for scheduling")
 }
 
@@ -104,15 +104,15 @@ func TestChooseAgainstAHang(t *testing.T) {
 func TestChooseRefusals(t *testing.T) {
 	inDirectory(t, flakyGood)
 	for args, want := range map[string]string{
-		"choose in.yaml":                          "--want: Required value",
-		"choose in.yaml --want 1":                 "must be above 0 and below 1",
-		"choose in.yaml --want 1.5":               `Invalid value: "1.5": must be from 0 to 1`,
-		"choose in.yaml --want 0.9 --runs 0":      "must be 1 or more",
-		"choose in.yaml --want 0.9 --max-limit 0": "must be 1 or more",
-		"choose in.yaml --want 0.999 --runs 100":  "it takes at least 3836",
-		"choose --want 0.9":                       "no FILE given",
-		"choose --want 0.9 in.yaml -o csv":        `-o, --output: Unsupported value: "csv"`,
-		"choose --want 0.9 in.yaml --job other":   "there is no Job other",
+		"choose in.yaml":                                            "--want: Required value",
+		"choose in.yaml --want 1":                                   "must be above 0 and below 1",
+		"choose in.yaml --want 1.5":                                 `Invalid value: "1.5": must be from 0 to 1`,
+		"choose in.yaml --want 0.9 --runs 0":                        "must be 1 or more",
+		"choose in.yaml --want 0.9 --max-limit 0":                   "must be 1 or more",
+		"choose in.yaml --want 0.999 --runs 100 --preempt-every 1h": "it takes at least 3836",
+		"choose --want 0.9":                                         "no FILE given",
+		"choose --want 0.9 in.yaml -o csv":                          `-o, --output: Unsupported value: "csv"`,
+		"choose --want 0.9 in.yaml --job other":                     "there is no Job other",
 	} {
 		status, stdout, stderr := invoke(strings.Fields(args)...)
 		assert.Equal(t, exitUsage, status, args)
@@ -135,7 +135,7 @@ spec:
       containers: [{name: main, image: "perl:5"}]
 `
 	for _, c := range []struct{ spec, policy, work, want string }{
-		{"completions: 1", "OnFailure", "50% succeed after 4s else fail after 4s", "which jobsim lint reports"},
+		{"completions: 1", "OnFailure", "50% succeed after 4s else fail after 4s", "for a real kubelet"},
 		{"completions: 1", "OnFailure", "fail x4 after 20s, succeed after 20s", "backoffLimit: "},
 		{"completions: 10", "Never", "85% succeed after 4s else fail after 4s", "backoffLimit: "},
 		{"completions: 10\n  parallelism: 2\n  completionMode: Indexed", "Never", "90% succeed after 4s else fail after 4s", "backoffLimitPerIndex: "},

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
@@ -96,10 +97,10 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 	case len(reports) == 0:
 		return errors.New("no CronJob in the files")
 	case in.Workload != nil:
-		err = o.follow(c, o.slots(scenario, c), reports, e)
+		err = o.follow(o.slots(scenario, c), reports, e)
 	default:
 		for i := range reports {
-			if err = o.follow(c, ofSchedule(reports[i].of, c.Now(), o.length), reports[i:i+1], e); err != nil {
+			if err = o.follow(ofSchedule(reports[i].of, c.Now(), o.length), reports[i:i+1], e); err != nil {
 				break
 			}
 		}
@@ -194,7 +195,7 @@ func (p *perCronJob[T]) of(s *sim.Slot) *T {
 
 // The search for a pile-up ends after this many steps or Jobs of one CronJob.
 const (
-	pileUpSteps = 100_000
+	pileUpSteps = 200_000
 	pileUpJobs  = 200
 )
 
@@ -221,7 +222,7 @@ func (o *cronOptions) stopAtPileUp(s sweep.Scenario, e *environment) {
 			return t.Complete+t.Failed > 0 || c.Planned() == 0 && (steps > pileUpSteps || t.Jobs > pileUpJobs)
 		})
 		jobs, t := c.Jobs(""), c.Totals()
-		if err != nil || t.Complete+t.Failed > 0 || len(jobs) < 2 || c.JobGoesOn(jobs[0].Namespace, jobs[0].Name) {
+		if err != nil || t.Complete+t.Failed > 0 || len(jobs) < 2 || stuck(sweep.Scenario{Objects: []jobsim.Object{cj}, Config: cfg}, o.seed) == nil {
 			continue
 		}
 		o.length = c.Elapsed().Truncate(time.Minute)
@@ -246,7 +247,7 @@ func (o *cronOptions) reports(in *load.Input, c *sim.Cluster) (list []*cronRepor
 
 // follow puts slots into the reports of their CronJobs and writes these, unless that is to be JSON.
 // What the first has to say is written as soon as it is known.
-func (o *cronOptions) follow(c *sim.Cluster, slots iter.Seq2[sim.Slot, error], reports []*cronReport, e *environment) error {
+func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronReport, e *environment) error {
 	var byName perCronJob[*cronReport]
 	for i, r := range reports {
 		*byName.of(&sim.Slot{Namespace: r.of.Namespace, CronJob: r.of.Name}) = r
@@ -267,8 +268,9 @@ func (o *cronOptions) follow(c *sim.Cluster, slots iter.Seq2[sim.Slot, error], r
 		count++
 		if r.add(s); o.output == "wide" {
 			r.writeLine(r.out, lineOf(s, remarks(&s)))
-		} else if c.Elapsed() > 0 && progress.isDue() { // the fast path does not use the cluster
-			progress.show(c, legible.Count(count, "slot"))
+		} else if progress.isDue() {
+			progress.next = time.Now().Add(progressEvery / 4)
+			progress.set(fmt.Sprintf("%s of %s of virtual time, %s", s.Time.Sub(r.From).Round(time.Second), o.length, legible.Count(count, "slot")))
 		}
 	}
 	progress.clear()

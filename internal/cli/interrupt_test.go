@@ -88,7 +88,7 @@ func TestSecondInterrupt(t *testing.T) {
 func TestCronIsInterrupted(t *testing.T) {
 	slow.Test(t)
 	inDirectory(t, strings.Replace(nightly, "30 2 * * *", "* * * * *", 1))
-	cmd, y := begin(t, "cron", "in.yaml", "--do", "succeed after 1s", "--for", "87600h")
+	cmd, y := begin(t, "cron", "in.yaml", "--do", "succeed after 1s", "--for", "87600h", "--engine", "full")
 	y.waitFor(" of virtual time, ")
 	y.types("\x03", "")
 	assert.Equal(t, syscall.SIGINT, endedBy(t, cmd))
