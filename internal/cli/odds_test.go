@@ -82,7 +82,7 @@ func TestCronReportsAPileUp(t *testing.T) {
 // The last workload makes the fast path give up in the middle.
 func TestCronIsTheSameWithBothEngines(t *testing.T) {
 	two := nightly + "---" + strings.Replace(nightly, "{name: nightly}", "{name: other}", 1)
-	for _, run := range []string{"70% succeed after 1h..40h else fail after 1m", "90% succeed after 1h else commandNotFound"} {
+	for _, run := range []string{"70% succeed after 1h..40h else fail after 1m", "90% succeed after 1h else commandNotFound x"} {
 		_, fast, _ := cron(t, two, "--do", run, "--for", "2000h", "-o", "wide")
 		_, full, _ := cron(t, two, "--do", run, "--for", "2000h", "-o", "wide", "--engine", "full")
 		assert.Contains(t, full, "Run, Complete")
