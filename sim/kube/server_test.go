@@ -194,7 +194,7 @@ func TestGarbageCollection(t *testing.T) {
 				require.NoError(t, c.BatchV1().Jobs("default").Delete(ctx, "pi", metav1.DeleteOptions{}))
 				require.NoError(t, k.RunFor(time.Minute))
 				assert.Empty(t, must(c.CoreV1().ConfigMaps("").List(ctx, metav1.ListOptions{})).Items[0].OwnerReferences)
-				require.NoError(t, c.CoreV1().Namespaces().Delete(ctx, "default", metav1.DeleteOptions{}))
+				require.NoError(t, k.Clientset().CoreV1().Namespaces().Delete(ctx, "default", metav1.DeleteOptions{}))
 				assert.False(t, exists("/api/v1/configmaps"))
 			}
 		})
@@ -210,6 +210,7 @@ func TestBadRequestsChangeNothing(t *testing.T) {
 	k, c := serve(t, nil)
 	must(c.BatchV1().Jobs("default").Create(ctx, pi(), metav1.CreateOptions{}))
 	must(backups(k).Create(ctx, backup("b"), metav1.CreateOptions{}))
+	send(k, "POST", maps, `{"metadata":{"name":"fixed"},"immutable":true}`)
 	state := func() (all string) {
 		for _, path := range []string{jobs, maps, custom} {
 			_, body := send(k, "GET", path, "")
@@ -235,7 +236,7 @@ func TestBadRequestsChangeNothing(t *testing.T) {
 		{422, "POST", maps, "", `{"metadata":{"name":"Not_A_Name"}}`},
 		{422, "POST", maps + "?dryRun=Some", "", `{"metadata":{"name":"m"}}`},
 		{422, "POST", jobs, "", `{"metadata":{"name":"j"}}`},
-		{422, "POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "", `{"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","metadata":{"name":"a"}}`},
+		{422, "POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "", `{"metadata":{"name":"a"}}`},
 		{400, "POST", custom, "", `null`},
 		{400, "POST", custom, "", `{` + typeMeta + `,"metadata":{"name":"c","labels":{"a":1}}}`},
 		{409, "POST", custom, "", `{` + typeMeta + `,"metadata":{"name":"b"}}`},
@@ -264,6 +265,9 @@ func TestBadRequestsChangeNothing(t *testing.T) {
 		{404, "GET", jobs + "/pi/scale", "", ``},
 		{404, "GET", "/apis/batch/v1/jobs/pi", "", ``},
 		{404, "GET", "/apis/example.com/v2", "", ``},
+		{422, "PATCH", maps + "/fixed", merge, `{"data":{"a":"b"}}`},
+		{403, "DELETE", "/api/v1/namespaces/default", "", ``},
+		{405, "DELETE", "/api/v1/namespaces", "", ``},
 		{405, "POST", jobs + "/pi", "", `{}`},
 		{405, "POST", "/api/v1/nodes", "", `{"metadata":{"name":"n"}}`},
 	} {
@@ -322,6 +326,8 @@ func TestServerLogs(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		pods := c.CoreV1().Pods("default")
 		name := must(pods.List(ctx, metav1.ListOptions{})).Items[0].Name
+		unbound := must(pods.Create(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p"}, Spec: pi().Spec.Template.Spec}, metav1.CreateOptions{}))
+		assert.Empty(t, must(pods.GetLogs(unbound.Name, &corev1.PodLogOptions{}).DoRaw(ctx)))
 		log := func(o corev1.PodLogOptions) string { return string(must(pods.GetLogs(name, &o).DoRaw(ctx))) }
 		assert.Equal(t, "one\ntwo\n", log(corev1.PodLogOptions{Follow: true}))
 		assert.NotNil(t, must(pods.Get(ctx, name, metav1.GetOptions{})).Status.ContainerStatuses[0].State.Terminated)

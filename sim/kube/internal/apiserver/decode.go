@@ -86,6 +86,9 @@ func (r *request) decode(data []byte, fieldValidation string) (objects.Object, e
 	if err != nil {
 		return nil, r.undecodable(err)
 	}
+	if gvk := o.GetObjectKind().GroupVersionKind(); r.custom && (gvk.Kind == "" || gvk.Version == "") {
+		return nil, r.undecodable(errors.New("apiVersion and kind are required"))
+	}
 	if err := r.checkKind(o); err != nil {
 		return nil, err
 	}
@@ -119,8 +122,8 @@ func unmarshal(data []byte, o objects.Object) (unknown []error, err error) {
 	if unknown, err = kjson.UnmarshalStrict(data, &u.Object); err != nil {
 		return nil, err
 	}
-	if u.GetKind() == "" || u.GetAPIVersion() == "" {
-		return nil, errors.New("apiVersion and kind are required")
+	if u.Object == nil {
+		return nil, errors.New("the object is null")
 	}
 	var typed metav1.PartialObjectMetadata
 	if data, err = encode(map[string]any{"metadata": u.Object["metadata"]}); err != nil {

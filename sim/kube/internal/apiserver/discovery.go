@@ -82,7 +82,10 @@ func resourceList(resources []*resource, gv schema.GroupVersion) metav1.APIResou
 			ShortNames: r.shortNames, Categories: r.categories, Verbs: []string{"get", "list", "watch"},
 		}
 		if !r.readOnly {
-			main.Verbs = append(main.Verbs, "create", "update", "patch", "delete", "deletecollection")
+			main.Verbs = append(main.Verbs, "create", "update", "patch", "delete")
+			if r.deletesCollections() {
+				main.Verbs = append(main.Verbs, "deletecollection")
+			}
 		}
 		list.APIResources = append(list.APIResources, main)
 		for _, name := range r.subresources {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"net/http"
 	"slices"
 	"strconv"
 	"time"
@@ -94,9 +95,16 @@ func (l *logReader) status(c *sim.Cluster) (status pod.ContainerStatus) {
 
 func (r *request) log() (*response, error) {
 	var opts corev1.PodLogOptions
-	_, missing := r.existing()
+	o, missing := r.existing()
 	if err := cmp.Or(missing, r.logOptions(&opts)); err != nil {
 		return nil, err
+	}
+	spec := o.(*corev1.Pod).Spec
+	named := slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool { return c.Name == opts.Container })
+	if spec.NodeName == "" && (named || opts.Container == "" && len(spec.Containers) == 1) {
+		empty := plain("text/plain", "")
+		empty.code = http.StatusNoContent
+		return empty, nil
 	}
 	l, err := newLogReader(r.store.Sim(), r.key, opts)
 	if err != nil {

@@ -25,6 +25,9 @@ type resource struct {
 
 func (r *resource) has(subresource string) bool { return slices.Contains(r.subresources, subresource) }
 
+// deletesCollections reports whether one request can delete many objects.
+func (r *resource) deletesCollections() bool { return r.custom || r.gvk.Kind != "Namespace" }
+
 // builtinKinds lists the built-in kinds by API version. A kind is followed by its short name, its
 // subresources, and the flags "cluster" (not namespaced), "readonly" and "all" (the category).
 var builtinKinds = [][]string{

@@ -143,7 +143,7 @@ func (r *request) route() (*response, error) {
 		return r.patch()
 	case method == http.MethodDelete && named && main:
 		return r.delete()
-	case method == http.MethodDelete && main:
+	case method == http.MethodDelete && main && r.deletesCollections():
 		return r.deleteCollection()
 	}
 	return nil, errMethod

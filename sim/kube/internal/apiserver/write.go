@@ -104,7 +104,7 @@ func (r *request) restrict(old, o objects.Object) (_ objects.Object, err error) 
 
 // save admits and stores o, which replaces old. old is nil if o is new.
 func (r *request) save(old, o objects.Object, dryRun []string) (*response, error) {
-	if err := cmp.Or(r.admit(old, o), r.setDefaults(o)); err != nil {
+	if err := cmp.Or(r.admit(old, o), r.setDefaults(o), r.invalid(o, validateImmutable(old, o))); err != nil {
 		return nil, err
 	}
 	answer := &response{code: http.StatusOK}
@@ -174,6 +174,21 @@ func (r *request) validateNew(o objects.Object) field.ErrorList {
 	return apivalidation.ValidateObjectMetaAccessor(m, r.namespaced, validName, metadataPath)
 }
 
+// validateImmutable returns an error if o changes the data of an immutable Secret or ConfigMap.
+func validateImmutable(old, o objects.Object) field.ErrorList {
+	var immutable *bool
+	switch old := old.(type) {
+	case *corev1.Secret:
+		immutable = old.Immutable
+	case *corev1.ConfigMap:
+		immutable = old.Immutable
+	}
+	if immutable == nil || !*immutable || objects.Equal(old, o, objects.Metadata) {
+		return nil
+	}
+	return field.ErrorList{field.Forbidden(field.NewPath("data"), "field is immutable when `immutable` is set")}
+}
+
 // invalid returns an Invalid status, or nil if there are no errors.
 func (r *request) invalid(o objects.Object, errs field.ErrorList) error {
 	if len(errs) == 0 {
@@ -215,6 +230,9 @@ func (r *request) delete() (*response, error) {
 	old, missing := r.existing()
 	if err := cmp.Or(err, missing); err != nil {
 		return nil, err
+	}
+	if r.storage.GroupResource() == corev1.Resource("namespaces") && slices.Contains([]string{metav1.NamespaceDefault, metav1.NamespaceSystem, metav1.NamespacePublic}, r.key.Name) {
+		return nil, apierrors.NewForbidden(r.storage.GroupResource(), r.key.Name, errors.New("this namespace may not be deleted"))
 	}
 	if err := r.store.Delete(r.storage, r.key, opts); err != nil {
 		return nil, err
