@@ -34,14 +34,13 @@ type logReader struct {
 // Log returns the log that a pod has written so far.
 func Log(c *sim.Cluster, key table.Key, opts corev1.PodLogOptions) ([]byte, error) {
 	l, err := newLogReader(c, key, opts)
-	if err != nil {
+	if err := cmp.Or(validateLogOptions(&opts), err); err != nil {
 		return nil, err
 	}
 	return l.read(c)
 }
 
-func newLogReader(c *sim.Cluster, key table.Key, opts corev1.PodLogOptions) (*logReader, error) {
-	l := &logReader{pod: key, opts: opts}
+func validateLogOptions(opts *corev1.PodLogOptions) error {
 	var errs field.ErrorList
 	if n := opts.TailLines; n != nil && *n < 0 {
 		errs = append(errs, field.Invalid(field.NewPath("tailLines"), *n, "must be greater than or equal to 0"))
@@ -49,6 +48,11 @@ func newLogReader(c *sim.Cluster, key table.Key, opts corev1.PodLogOptions) (*lo
 	if n := opts.LimitBytes; n != nil && *n < 1 {
 		errs = append(errs, field.Invalid(field.NewPath("limitBytes"), *n, "must be greater than 0"))
 	}
+	return invalidOptions("PodLogOptions", errs)
+}
+
+func newLogReader(c *sim.Cluster, key table.Key, opts corev1.PodLogOptions) (*logReader, error) {
+	l := &logReader{pod: key, opts: opts}
 	if opts.SinceSeconds != nil {
 		l.start = c.Now().Add(-time.Duration(min(*opts.SinceSeconds, 1<<31)) * time.Second)
 	} else if opts.SinceTime != nil {
@@ -58,7 +62,7 @@ func newLogReader(c *sim.Cluster, key table.Key, opts corev1.PodLogOptions) (*lo
 	if opts.TailLines != nil {
 		l.lines = int(max(0, int64(len(lines))-*opts.TailLines))
 	}
-	return l, cmp.Or(invalidOptions("PodLogOptions", errs), badRequest(err))
+	return l, badRequest(err)
 }
 
 // read returns the lines that have been written since the last call.
@@ -96,7 +100,7 @@ func (l *logReader) status(c *sim.Cluster) (status pod.ContainerStatus) {
 func (r *request) log() (*response, error) {
 	var opts corev1.PodLogOptions
 	o, missing := r.existing()
-	if err := cmp.Or(missing, r.logOptions(&opts)); err != nil {
+	if err := cmp.Or(r.logOptions(&opts), validateLogOptions(&opts), missing); err != nil {
 		return nil, err
 	}
 	spec := o.(*corev1.Pod).Spec
