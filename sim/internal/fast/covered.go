@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -114,7 +115,7 @@ func SpecOf(j *job.Job) *Spec {
 		Completions: int(*spec.Completions), Parallelism: int(min(*spec.Parallelism, *spec.Completions)), Limit: int(*spec.BackoffLimit),
 		PerIndex:         int(field.ValueOr(spec.BackoffLimitPerIndex, math.MaxInt32)),
 		MaxFailedIndexes: int(field.ValueOr(spec.MaxFailedIndexes, math.MaxInt32)),
-		Deadline:         time.Duration(field.ValueOr(spec.ActiveDeadlineSeconds, 0)) * time.Second,
+		Deadline:         apitime.Seconds(field.ValueOr(spec.ActiveDeadlineSeconds, 0)),
 		Indexed:          *spec.CompletionMode == job.Indexed,
 		HasPerIndex:      spec.BackoffLimitPerIndex != nil,
 		OnFailure:        spec.Template.Spec.RestartPolicy == pod.RestartOnFailure,

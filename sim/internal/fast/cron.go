@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/random"
 	"github.com/jobsim/jobsim/sim"
@@ -84,7 +85,7 @@ func NewCronJob(cj *cronjob.CronJob, cfg *sim.Config, work Workload, d time.Dura
 }
 
 func (c *CronJob) mayTrigger(at time.Duration) bool {
-	return (at+time.Duration(c.start.Unix()%60+60)*time.Second)%time.Minute < slotDelay
+	return (at+apitime.Seconds(int64(c.start.UTC().Second())))%time.Minute < slotDelay
 }
 
 // Slots yields the same slots as [sim.Cluster.Slots]. It returns false if it gives up before the
@@ -225,7 +226,7 @@ func (c *CronJob) create(now time.Duration) bool {
 // false if Jobs finish out of order, because the history limit then deletes them in another order.
 func (c *CronJob) expire(result sim.SlotResult, end time.Duration) bool {
 	spec := &c.object.Spec
-	ttl := time.Duration(field.ValueOr(spec.JobTemplate.Spec.TTLSecondsAfterFinished, 0)) * time.Second
+	ttl := apitime.Seconds(int64(field.ValueOr(spec.JobTemplate.Spec.TTLSecondsAfterFinished, 0)))
 	if ttl == 0 {
 		return true
 	}

@@ -1,6 +1,7 @@
 package fast
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -23,11 +24,27 @@ var scale = flag.Int("scale", 1, "factor for the number of random inputs")
 
 func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
+// harmless is a pod spec with fields that the allow-lists accept because they have no effect.
+const harmless = `{
+	"serviceAccountName": "worker", "imagePullSecrets": [{"name": "registry"}], "tolerations": [{"operator": "Exists"}],
+	"securityContext": {"runAsNonRoot": true},
+	"volumes": [{"name": "a", "secret": {"secretName": "a"}}, {"name": "b", "persistentVolumeClaim": {"claimName": "b"}}],
+	"containers": [{
+		"name": "main", "image": "busybox:1", "env": [{"name": "A", "value": "a"}], "envFrom": [{"configMapRef": {"name": "c"}}],
+		"volumeMounts": [{"name": "a", "mountPath": "/a"}], "resources": {"limits": {"cpu": "64", "example.com/gpu": "8"}}
+	}]
+}`
+
 // randomJob returns a covered Job and a workload. Many run times are whole seconds, so that events
 // coincide.
 func randomJob(r *rand.Rand, longest int) (*job.Job, workload.Workload) {
 	j := job.New("random", "busybox")
 	s, p := &j.Spec, &j.Spec.Template.Spec
+	if r.IntN(8) == 0 {
+		if err := json.Unmarshal([]byte(harmless), p); err != nil {
+			panic(err)
+		}
+	}
 	p.RestartPolicy = oneOf(r, pod.RestartNever, pod.RestartOnFailure)
 	s.Completions, s.Parallelism, s.BackoffLimit = new(1+r.Int32N(oneOf[int32](r, 1, 4, 12))), new(1+r.Int32N(5)), new(r.Int32N(10))
 	if r.IntN(2) == 0 {
@@ -102,6 +119,25 @@ func TestJobsMatchTheSimulator(t *testing.T) {
 	t.Logf("%d of %d Jobs compared, %d differ", compared, n, len(differences))
 	assert.Empty(t, differences[:min(3, len(differences))])
 	assert.Greater(t, compared, n*3/4)
+}
+
+// All pods of the largest covered Jobs end at once.
+func TestLargeBatches(t *testing.T) {
+	for seed := range uint64(6) {
+		j, w := job.New("large", "busybox"), workload.After(3*time.Second, workload.Chance(0.3, workload.Fail(), workload.Succeed()))
+		s := &j.Spec
+		s.Template.Spec.RestartPolicy, s.Completions, s.Parallelism, s.BackoffLimit = pod.RestartNever, new(int32(600)), new(int32(batchSize-1)), new(int32(100*seed))
+		if seed%2 == 1 {
+			s.CompletionMode, s.BackoffLimitPerIndex, s.Parallelism = new(job.Indexed), new(int32(9)), new(int32(batchSize/2-1))
+		}
+		got, ok := NewJob(SpecOf(j), begin(t, w)).Run(seed, 0)
+		require.True(t, ok)
+		c, err := sim.New(sim.Config{Seed: seed, Workload: w})
+		require.NoError(t, err)
+		require.NoError(t, c.Create(j))
+		require.NoError(t, c.Run())
+		assert.Equal(t, c.Totals(), got.Totals, "seed %d", seed)
+	}
 }
 
 func TestComparisonFindsWrongRules(t *testing.T) {
