@@ -57,7 +57,6 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Cluster.CheckEviction":            (*sim.Cluster).CheckEviction,
 			"ParseReference":                   sim.ParseReference,
 			"Reference.String":                 sim.Reference.String,
-			"Cluster.Resume":                   (*sim.Cluster).Resume,
 			"AllFailures":                      sim.AllFailures,
 			"APIError.Error":                   (*sim.APIError).Error,
 			"APIError.Is":                      (*sim.APIError).Is,

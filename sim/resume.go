@@ -6,17 +6,15 @@ import (
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/resume"
 )
 
-// Resume imports a Job and its pods like [Import], and infers the state that a real cluster keeps
-// only in memory. The Job's back-off follows from the finish times of its pods, and a container's
-// restart back-off follows from its status. The time that a container has already run is deducted
-// from the first step of its workload. These rules for containers also apply to every other pod
-// that is imported into c. A terminating pod is deleted again, with the rest of its grace period.
-//
-// The Job's back-off is not restored if the Job controller has a [Config.WatchLag]. Package
-// sim/forecast builds on Resume.
-func (c *Cluster) Resume(j *job.Job, pods ...*pod.Pod) error {
+func init() {
+	resume.Job = func(c any, j *job.Job, pods []*pod.Pod) error { return c.(*Cluster).resume(j, pods) }
+}
+
+// resume implements [resume.Job].
+func (c *Cluster) resume(j *job.Job, pods []*pod.Pod) error {
 	j, err := Import(c, j)
 	if err != nil {
 		return err

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/sim/forecast"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -26,8 +25,8 @@ Exit status: 0 on success, even if the Job will fail; 2 for bad input or flags.`
 // forecastOptions holds the arguments and flags of jobsim forecast.
 type forecastOptions struct {
 	forecast.Options
-	files                          []string
-	do, workload, output, timeline string
+	input                      // only files and do are used
+	workload, output, timeline string
 }
 
 // forecastCommand is jobsim forecast.
@@ -46,16 +45,13 @@ func forecastCommand(e *environment) *cobra.Command {
 	flags.VarP(choiceValue{&o.output, []string{"text", "json"}}, "output", "o", "the output format")
 	flags.Var(funcValue{"FILE", func(s string) error { o.timeline = s; return checkPicture(s) }}, "timeline", "write a timeline of past and future to FILE.html, FILE.svg or FILE.txt; use - to print it as text")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		switch o.files = append(o.files, args...); {
-		case len(o.files) == 0:
-			return usageError(cmd, "no FILE given")
-		case flags.Changed("do") && o.workload != "":
+		switch err := o.take(cmd, args); {
+		case err != nil:
+			return err
+		case o.do != "" && o.workload != "":
 			return usageError(cmd, "--do cannot be combined with --workload; use one or the other")
 		case o.timeline == "-" && o.output != "text":
 			return usageError(cmd, `--timeline: Invalid value: "-": -o json already uses standard output; write the timeline to a file`)
-		}
-		if err := o.readWorkload(e, flags.Changed("do")); err != nil {
-			return err
 		}
 		return o.run(e)
 	}
@@ -70,8 +66,8 @@ func (o *forecastOptions) setNow(text string) error {
 	return (*timeValue)(&o.Now).Set(text)
 }
 
-func (o *forecastOptions) readWorkload(e *environment, do bool) (err error) {
-	if do {
+func (o *forecastOptions) readWorkload(e *environment) (err error) {
+	if o.do != "" {
 		if o.Workload, err = workload.ParseRun(o.do); err != nil {
 			return fmt.Errorf("--do: %w", err)
 		}
@@ -92,20 +88,12 @@ func (o *forecastOptions) run(e *environment) error {
 	if err := (output{path: o.timeline}).spare(pictureFile, append(slices.Clip(o.files), o.workload)); err != nil {
 		return err
 	}
-	var objects []jobsim.Object
-	for _, name := range o.files {
-		data, err := bounded.ReadFile(name, e.stdin, maxSaved)
-		if err != nil {
-			return err
-		}
-		more, err := forecast.Read(name, data)
-		if err != nil {
-			return err
-		}
-		objects = append(objects, more...)
+	if err := o.readWorkload(e); err != nil {
+		return err
 	}
-	o.Timeline = o.timeline != ""
-	f, err := forecast.From(objects, o.Options)
+	f, err := readSaved(o.files, e.stdin, func(exports ...io.Reader) (*forecast.Forecast, error) {
+		return forecast.Read(o.Options, exports...)
+	})
 	if err != nil {
 		return err
 	}
@@ -115,7 +103,7 @@ func (o *forecastOptions) run(e *environment) error {
 	} else {
 		_, err = io.WriteString(e.stdout, screen.wrap(f.String()+"\n", "  "))
 	}
-	if err != nil || !o.Timeline {
+	if err != nil || o.timeline == "" {
 		return err
 	}
 	if o.timeline == "-" {

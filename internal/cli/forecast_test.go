@@ -21,8 +21,8 @@ func TestForecast(t *testing.T) {
 	var f forecast.Forecast
 	require.NoError(t, json.Unmarshal([]byte(stdout), &f))
 	assert.True(t, f.NowInferred)
-	assert.EqualValues(t, "Complete", f.Jobs[0].End.Status)
-	assert.Equal(t, 2, f.Jobs[0].End.NewPods)
+	assert.EqualValues(t, "Complete", f.Jobs[0].Status)
+	assert.Equal(t, 2, f.Jobs[0].NewPods)
 	assert.Contains(t, readText(t, picture), `<line class="m-now"`)
 
 	_, stdout, _ = invoke("forecast", export, "--timeline", "-")

@@ -55,7 +55,7 @@ func timelineCommand(e *environment) *cobra.Command {
 		case o.width != 0 && o.width < leastWidths[o.output]:
 			return usageError(cmd, fmt.Sprintf("--width: Invalid value: %d: must be 0, or at least %d with -o %s", o.width, leastWidths[o.output], o.output))
 		}
-		p, err := readPicture(o.files, e.stdin)
+		p, err := readSaved(o.files, e.stdin, timeline.Read)
 		if err != nil {
 			return err
 		}
@@ -64,8 +64,8 @@ func timelineCommand(e *environment) *cobra.Command {
 	return cmd
 }
 
-// readPicture reads the files one after the other.
-func readPicture(files []string, stdin io.Reader) (*timeline.Picture, error) {
+// readSaved opens the files and passes them to read.
+func readSaved[T any](files []string, stdin io.Reader, read func(...io.Reader) (*T, error)) (*T, error) {
 	var streams []io.Reader
 	for _, name := range files {
 		if name == "-" {
@@ -79,7 +79,7 @@ func readPicture(files []string, stdin io.Reader) (*timeline.Picture, error) {
 		defer f.Close()
 		streams = append(streams, named{name, bounded.Limited(f, maxSaved)})
 	}
-	return timeline.Read(streams...)
+	return read(streams...)
 }
 
 func (o *timelineOptions) write(p *timeline.Picture, w *stickyWriter) error {

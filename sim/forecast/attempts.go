@@ -1,83 +1,45 @@
 package forecast
 
 import (
-	"slices"
+	"cmp"
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/learn"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// containerKey identifies a container in the pods of one completion index, or of all if index is -1.
-type containerKey struct {
-	name  string
-	index int
-}
-
-// endedRuns calls f for each run in the pod's status that ended by itself. Sidecars are omitted.
-func endedRuns(p *pod.Pod, f func(container string, o workload.Outcome)) {
-	stopped := p.DeletionTimestamp != nil || p.Status.Reason != "" || p.Status.Condition(pod.DisruptionTarget) != nil
-	for s := range p.Status.AllContainers() {
-		for i, t := range []*pod.ContainerStateTerminated{s.LastTerminationState.Terminated, s.State.Terminated} {
-			// A container that was restarted after exit code 0 was stopped by a probe.
-			if t == nil || i == 0 && t.ExitCode == 0 || i == 1 && stopped || t.Reason == pod.ReasonContainerStatusUnknown || p.Spec.HasSidecar(s.Name) {
-				continue
-			}
-			o := workload.Outcome{ExitCode: t.ExitCode, Reason: t.Reason}
-			if o.ExitCode < 0 || o.ExitCode > 255 { // as on Windows
-				o.ExitCode = 255
-			}
-			if t.StartedAt.Unix() > 0 { // a process that could not start has 1970
-				o.After = max(0, t.FinishedAt.Sub(t.StartedAt))
-			}
-			f(s.Name, o)
-		}
-	}
-}
-
-// findTypical sets j.typical to the most frequent exit code of each container, with the median
-// time of those runs. Among equally frequent exit codes, the latest wins.
-func (j *exportedJob) findTypical() {
-	type ending struct {
-		containerKey
-		code int32
-	}
-	j.typical = map[containerKey]workload.Outcome{}
-	times := map[ending][]time.Duration{}
-	for _, p := range j.pods {
-		endedRuns(p, func(name string, o workload.Outcome) {
-			for _, index := range slices.Compact([]int{-1, job.CompletionIndex(p)}) {
-				k := containerKey{name, index}
-				e := ending{k, o.ExitCode}
-				if times[e] = append(times[e], o.After); len(times[e]) >= len(times[ending{k, j.typical[k].ExitCode}]) {
-					j.typical[k] = o
+// usualRuns returns, by container, the median run with the most frequent exit code. It also reports
+// whether a container has both succeeded and failed.
+func usualRuns(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) {
+	usual = map[string]workload.Outcome{}
+	for _, r := range learn.From(pods).Rules {
+		mixed = mixed || 0 < r.Failures && r.Failures < r.Runs
+		most := 0
+		for _, stretch := range r.Stretches {
+			for _, end := range stretch.Ends {
+				if len(end.Times) >= most {
+					most = len(end.Times)
+					code := int32(min(255, uint32(end.ExitCode))) // Windows has larger exit codes
+					usual[r.Container] = workload.Outcome{ExitCode: code, Reason: end.Reason, After: end.Quantile(50).Value}
 				}
 			}
-		})
-	}
-	for e := range times {
-		j.mixed = j.mixed || e.code != 0 && times[ending{e.containerKey, 0}] != nil
-	}
-	for k, o := range j.typical {
-		list := times[ending{k, o.ExitCode}]
-		slices.Sort(list)
-		o.After = list[len(list)/2]
-		j.typical[k] = o
-	}
-}
-
-// statusOf returns the exported status of the container of an attempt, or an empty status.
-func (j *exportedJob) statusOf(a workload.Attempt) *pod.ContainerStatus {
-	if p := j.byName[a.Pod]; p != nil {
-		for s := range p.Status.AllContainers() {
-			if s.Name == a.Container {
-				return s
-			}
 		}
 	}
-	return &pod.ContainerStatus{}
+	return usual, mixed
+}
+
+// asBefore returns the usual run of a container in a completion index, or else in the whole Job.
+// If no run of the container has ended, the result never ends.
+func (j *exportedJob) asBefore(container string, index int) workload.Outcome {
+	for _, i := range []int{index, -1} {
+		if o, ok := j.usual[i][container]; ok {
+			return o
+		}
+	}
+	return workload.Outcome{Hang: true}
 }
 
 // isBlocked reports whether a container waits for something that time alone does not fix.
@@ -85,52 +47,46 @@ func isBlocked(w *pod.ContainerStateWaiting) bool {
 	return w != nil && (strings.Contains(w.Reason, "Image") || strings.HasPrefix(w.Reason, "CreateContainer"))
 }
 
-// cannotStart reports whether an active pod lacks a node or has a blocked container.
-func cannotStart(p *pod.Pod) bool {
-	blocked := unschedulable(p) != ""
-	for c := range p.Status.AllContainers() {
-		blocked = blocked || isBlocked(c.State.Waiting)
+// unschedulable returns the scheduler's message if it found no node for the pod, or else "".
+func unschedulable(p *pod.Pod) string {
+	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Status == jobsim.ConditionFalse && p.Spec.NodeName == "" {
+		return cmp.Or(c.Message, c.Reason, "no reason given")
 	}
-	return blocked && p.IsActive()
-}
-
-// asBefore returns the outcome of an attempt that goes as the earlier ones did. If no run of the
-// container has ended, the attempt never ends.
-func (j *exportedJob) asBefore(a workload.Attempt) workload.Outcome {
-	if w := j.statusOf(a).State.Waiting; isBlocked(w) {
-		return workload.Outcome{ConfigError: w.Reason}
-	}
-	for _, index := range []int{a.Index, -1} {
-		if o, ok := j.typical[containerKey{a.Container, index}]; ok {
-			return o
-		}
-	}
-	return workload.Outcome{Hang: true}
+	return ""
 }
 
 // attempts is the workload of one simulation.
 type attempts struct {
-	export *export
-	now    time.Time
-	given  *workload.Instance // nil if attempts go on as they have
-	random bool               // the given workload has used a random number
+	*simulator
+	given *workload.Instance // nil if attempts go on as they have
 }
 
 // maxSamples limits the search for a random run that lasts as long as a running container has.
 const maxSamples = 1000
 
 // Run implements [workload.Workload].
-func (w *attempts) Run(a workload.Attempt) workload.Outcome {
-	j := w.export.byKey[key{a.Namespace, a.Job}]
-	switch {
-	case j == nil: // a CronJob's next Job
+func (w attempts) Run(a workload.Attempt) workload.Outcome {
+	j := w.byKey[key{a.Namespace, a.Job}]
+	if j == nil { // a CronJob's next Job
 		return workload.Outcome{Hang: true}
-	case w.given == nil:
-		return j.asBefore(a)
+	}
+	var status pod.ContainerStatus // as exported; empty in a new pod
+	if p := j.byName[a.Pod]; p != nil {
+		for s := range p.Status.AllContainers() {
+			if s.Name == a.Container {
+				status = *s
+			}
+		}
+	}
+	if w.given == nil {
+		if isBlocked(status.State.Waiting) {
+			return workload.Outcome{ConfigError: status.State.Waiting.Reason}
+		}
+		return j.asBefore(a.Container, a.Index)
 	}
 	var elapsed time.Duration
-	if s := j.statusOf(a); s.State.Running != nil && a.Run == int(s.RestartCount)+1 {
-		elapsed = w.now.Sub(s.State.Running.StartedAt)
+	if status.State.Running != nil && a.Run == int(status.RestartCount)+1 {
+		elapsed = w.now.Sub(status.State.Running.StartedAt)
 	}
 	a.Replica += j.missing[a.Index]
 	for n := 1; ; n++ {
@@ -145,8 +101,8 @@ func (w *attempts) Run(a workload.Attempt) workload.Outcome {
 }
 
 // Lasts implements [workload.Lasting], so that the cluster recognizes endless retries.
-func (w *attempts) Lasts(a workload.Attempt, o workload.Outcome) bool {
-	j := w.export.byKey[key{a.Namespace, a.Job}]
+func (w attempts) Lasts(a workload.Attempt, o workload.Outcome) bool {
+	j := w.byKey[key{a.Namespace, a.Job}]
 	if j == nil || w.given == nil {
 		return true
 	}

@@ -4,30 +4,35 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/internal/history"
-	"github.com/jobsim/jobsim/sim/internal/nils"
+	"github.com/jobsim/jobsim/sim/internal/saved"
 	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// These are parts of errors.
+const (
+	wanted      = "must be the output of kubectl get jobs,pods -o yaml or -o json"
+	forManifest = "to simulate a manifest, use jobsim run"
 )
 
 // key identifies an object of a known kind.
 type key struct{ namespace, name string }
 
-func keyOf(m *jobsim.ObjectMeta) key { return key{m.Namespace, m.Name} }
-
-// export holds copies of the input objects, adapted to a simulated cluster.
+// export holds the input objects in creation order, adapted to a simulated cluster.
 type export struct {
 	latest   time.Time
-	jobs     []*exportedJob // in creation order
+	jobs     []*exportedJob
 	byKey    map[key]*exportedJob
 	cronJobs []*cronjob.CronJob
 }
@@ -35,88 +40,101 @@ type export struct {
 // exportedJob is a Job with its pods, in creation order.
 type exportedJob struct {
 	*job.Job
-	pods    []*pod.Pod
-	byName  map[string]*pod.Pod
-	cronJob *cronjob.CronJob // nil if the input does not have the Job's CronJob
+	pods   []*pod.Pod
+	byName map[string]*pod.Pod
 	// replacedAt is when the CronJob deletes the Job if it is still running, or zero.
 	replacedAt time.Time
-	// missing is the number of earlier pods that are not in the input, by completion index.
+	// missing is the number of finished pods that are not in the input, by completion index. Index
+	// -1 has the total, and the other indexes are known only with a backoffLimitPerIndex.
 	missing map[int]int
-	// typical is how the runs of each container have usually ended.
-	typical map[containerKey]workload.Outcome
-	mixed   bool // some container has both succeeded and failed
+	// absent is the number of active pods that are not in the input.
+	absent int
+	// usual has the result of usualRuns for each completion index, and for the whole Job at -1.
+	usual map[int]map[string]workload.Outcome
+	mixed bool
 }
 
-func newExport(objects []jobsim.Object) (*export, error) {
+func readExport(streams []io.Reader) (*export, error) {
+	objects := map[[3]string]jobsim.Object{}
 	e := &export{byKey: map[key]*exportedJob{}}
-	var pods []*pod.Pod
-	seen := map[[3]string]bool{}
-	for _, o := range objects {
-		if nils.Is(o) || history.KindOf(o.GetTypeMeta().Kind) == nil {
-			continue
+	r := saved.Reader{Want: wanted, ForManifest: forManifest, Observe: func(v history.Revision) {
+		m := v.Object.GetObjectMeta()
+		m.Namespace = cmp.Or(m.Namespace, sim.DefaultNamespace)
+		id := [3]string{v.Object.GetTypeMeta().Kind, m.Namespace, m.Name}
+		objects[id], e.latest = v.Object, history.Later(e.latest, v.At)
+		if v.Deleted {
+			delete(objects, id)
 		}
-		kind, m := o.GetTypeMeta().Kind, o.GetObjectMeta()
-		id := [3]string{kind, m.Namespace, m.Name}
-		if seen[id] {
-			return nil, fmt.Errorf("%s %s is in the input twice: a forecast needs a single snapshot", kind, m.Name)
+	}}
+	if err := r.Read(streams...); err != nil {
+		return nil, err
+	}
+	podsOf := map[[3]string][]*pod.Pod{} // by the namespace, name and UID of the owner
+	for _, o := range slices.SortedFunc(maps.Values(objects), byCreation) {
+		if m := o.GetObjectMeta(); m.CreationTimestamp.IsZero() {
+			return nil, fmt.Errorf("%s %s has no creationTimestamp: the input %s; %s", o.GetTypeMeta().Kind, m.Name, wanted, forManifest)
 		}
-		seen[id] = true
 		switch o := o.(type) {
 		case *job.Job:
-			e.jobs = append(e.jobs, &exportedJob{Job: clone.Of(o), byName: map[string]*pod.Pod{}})
+			e.jobs = append(e.jobs, &exportedJob{Job: o})
 		case *cronjob.CronJob:
-			e.cronJobs = append(e.cronJobs, clone.Of(o))
+			unpin(&o.Spec.JobTemplate.Spec.Template.Spec)
+			e.cronJobs = append(e.cronJobs, o)
 		case *pod.Pod:
-			pods = append(pods, clone.Of(o))
-		}
-		if m.CreationTimestamp.IsZero() {
-			return nil, fmt.Errorf("%s %s has no creationTimestamp, so it is not from a cluster: %s; to simulate a manifest, use jobsim run", kind, m.Name, howToExport)
-		}
-		e.latest = history.Later(e.latest, history.LatestTime(o))
-	}
-	if len(e.jobs)+len(e.cronJobs) == 0 {
-		return nil, errors.New("the input has no Job or CronJob: " + howToExport)
-	}
-	slices.SortStableFunc(e.jobs, func(a, b *exportedJob) int { return a.CreationTimestamp.Compare(b.CreationTimestamp) })
-	slices.SortStableFunc(pods, func(a, b *pod.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp) })
-	for _, c := range e.cronJobs {
-		c.Namespace = cmp.Or(c.Namespace, sim.DefaultNamespace)
-		unpin(&c.Spec.JobTemplate.Spec.Template.Spec)
-	}
-	for _, j := range e.jobs {
-		e.addJob(j)
-	}
-	for _, p := range pods {
-		p.Namespace = cmp.Or(p.Namespace, sim.DefaultNamespace)
-		if ref := p.ControllerOf(); ref != nil && ref.Kind == job.Kind {
-			if j := e.byKey[key{p.Namespace, ref.Name}]; j != nil && j.UID == ref.UID {
-				j.addPod(p)
+			if ref := o.ControllerOf(); ref != nil {
+				owner := [3]string{o.Namespace, ref.Name, string(ref.UID)}
+				podsOf[owner] = append(podsOf[owner], o)
 			}
 		}
 	}
+	if len(e.jobs)+len(e.cronJobs) == 0 {
+		return nil, errors.New("the input has no Job or CronJob: it " + wanted)
+	}
 	for _, j := range e.jobs {
-		j.countMissing()
-		j.findTypical()
+		e.byKey[key{j.Namespace, j.Name}] = j
+		j.adapt(podsOf[[3]string{j.Namespace, j.Name, string(j.UID)}])
 	}
 	return e, nil
 }
 
-func (e *export) addJob(j *exportedJob) {
-	j.Namespace = cmp.Or(j.Namespace, sim.DefaultNamespace)
-	e.byKey[keyOf(&j.ObjectMeta)] = j
-	for _, c := range e.cronJobs {
-		if ref := j.ControllerOf(); ref != nil && ref.UID == c.UID && ref.Name == c.Name {
-			j.cronJob = c
-		}
-	}
+func byCreation(a, b jobsim.Object) int {
+	x, y := a.GetObjectMeta(), b.GetObjectMeta()
+	return cmp.Or(x.CreationTimestamp.Compare(y.CreationTimestamp), cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name))
+}
+
+// adapt makes the Job and its pods acceptable to a simulated cluster, and fills in j.
+func (j *exportedJob) adapt(pods []*pod.Pod) {
 	j.SetDefaults()
 	// The selector was generated by the real API server, whose version may use other labels.
 	j.Spec.ManualSelector = new(j.Spec.Selector != nil)
 	j.Spec.TTLSecondsAfterFinished = nil
 	unpin(&j.Spec.Template.Spec)
+	j.pods, j.byName, j.missing = pods, map[string]*pod.Pod{}, map[int]int{}
+	finished, active := int(j.Status.Failed)+int(j.Status.Succeeded), int(j.Status.Active)
+	byIndex := map[int][]*pod.Pod{}
+	for _, p := range pods {
+		j.byName[p.Name] = p
+		adaptPod(p)
+		if p.HasFinalizer(job.TrackingFinalizer) {
+			active--
+		} else {
+			finished--
+		}
+		if i := job.CompletionIndex(p); i >= 0 {
+			failures, _ := strconv.Atoi(p.Annotations[job.IndexFailureCountAnnotation]) // 0 if there is none
+			j.missing[i] = max(j.missing[i], failures-len(byIndex[i]))
+			byIndex[i] = append(byIndex[i], p)
+		}
+	}
+	j.missing[-1], j.absent = max(0, finished), max(0, active)
+	j.usual = map[int]map[string]workload.Outcome{}
+	for i, pods := range byIndex {
+		j.usual[i], _ = usualRuns(pods)
+	}
+	j.usual[-1], j.mixed = usualRuns(pods)
 }
 
-func (j *exportedJob) addPod(p *pod.Pod) {
+func adaptPod(p *pod.Pod) {
 	bound := p.Spec.NodeName != ""
 	unpin(&p.Spec)
 	if bound {
@@ -128,58 +146,7 @@ func (j *exportedJob) addPod(p *pod.Pod) {
 	if p.IsActive() && !p.HasFinalizer(job.TrackingFinalizer) { // before Kubernetes 1.26
 		p.Finalizers = append(p.Finalizers, job.TrackingFinalizer)
 	}
-	j.pods, j.byName[p.Name] = append(j.pods, p), p
 }
 
 // unpin removes the constraints that refer to the nodes of the real cluster.
 func unpin(s *pod.Spec) { s.NodeName, s.NodeSelector, s.Affinity = "", nil, nil }
-
-// countMissing fills in j.missing. In an Indexed Job, only the per-index failure counts tell which
-// indexes had the missing pods.
-func (j *exportedJob) countMissing() {
-	j.missing = map[int]int{}
-	seen := map[int]int{}
-	for _, p := range j.pods {
-		i := job.CompletionIndex(p)
-		j.missing[i] = max(j.missing[i], failuresBefore(p)-seen[i])
-		seen[i]++
-	}
-	j.missing[-1] = j.missingPods()
-}
-
-// missingPods returns the number of finished pods that the status counts and the input lacks.
-func (j *exportedJob) missingPods() int {
-	n := int(j.Status.Failed) + int(j.Status.Succeeded)
-	for _, p := range j.pods {
-		if !p.HasFinalizer(job.TrackingFinalizer) {
-			n--
-		}
-	}
-	return max(0, n)
-}
-
-// absentPods returns the number of active pods that the status counts and the input lacks.
-func (j *exportedJob) absentPods() int {
-	n := int(j.Status.Active)
-	for _, p := range j.pods {
-		if p.HasFinalizer(job.TrackingFinalizer) {
-			n--
-		}
-	}
-	return max(0, n)
-}
-
-// failuresBefore returns how often the pod's index had failed when the pod was created. It is 0
-// unless the Job has a backoffLimitPerIndex.
-func failuresBefore(p *pod.Pod) int {
-	n, _ := strconv.Atoi(p.Annotations[job.IndexFailureCountAnnotation]) // 0 if there is none
-	return n
-}
-
-// unschedulable returns the scheduler's message if it found no node for the pod, or else "".
-func unschedulable(p *pod.Pod) string {
-	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Status == jobsim.ConditionFalse && p.Spec.NodeName == "" {
-		return cmp.Or(c.Message, c.Reason, "no reason given")
-	}
-	return ""
-}

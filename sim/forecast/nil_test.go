@@ -11,7 +11,6 @@ func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
 			"Forecast.String": (*forecast.Forecast).String,
-			"From":            forecast.From,
 			"Read":            forecast.Read,
 		},
 		Handles: []string{"Forecast"},

@@ -1,8 +1,10 @@
 package forecast_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -21,15 +23,16 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// export returns the cluster's objects after a round trip through the JSON that kubectl prints.
-func export(t *testing.T, c *sim.Cluster) []jobsim.Object {
+func objectsOf(c *sim.Cluster) []jobsim.Object {
+	return slices.Concat(c.Objects(cronjob.Kind, ""), c.Objects(job.Kind, ""), c.Objects(pod.Kind, ""))
+}
+
+// export returns the JSON that kubectl prints for the objects.
+func export(t *testing.T, items []jobsim.Object) io.Reader {
 	t.Helper()
-	items := slices.Concat(c.Objects(cronjob.Kind, ""), c.Objects(job.Kind, ""), c.Objects(pod.Kind, ""))
 	data, err := json.Marshal(map[string]any{"apiVersion": "v1", "kind": "List", "items": items})
 	require.NoError(t, err)
-	objects, err := forecast.Read("export.json", data)
-	require.NoError(t, err)
-	return objects
+	return bytes.NewReader(data)
 }
 
 // randomJob returns a Job and a workload whose outcomes depend only on the attempt.
@@ -84,24 +87,25 @@ func TestForecastMatchesTheRestOfTheRun(t *testing.T) {
 		j, w := randomJob(r)
 		whole, err := sim.RunJob(j, w)
 		require.NoError(t, err)
-		c, err := sim.New(sim.Config{Workload: w})
+		// The workload depends on the order of the pods, which only their names show within one second.
+		c, err := sim.New(sim.Config{Workload: w, NumberedPods: true})
 		require.NoError(t, err)
 		require.NoError(t, c.Create(j))
 		require.NoError(t, c.RunFor(time.Duration(r.Int64N(int64(whole.Duration)))))
 
-		f, err := forecast.From(export(t, c), forecast.Options{Now: c.Now(), Workload: w})
+		f, err := forecast.Read(forecast.Options{Now: c.Now(), Workload: w}, export(t, objectsOf(c)))
 		require.NoError(t, err, "seed %d", seed)
-		end := f.Jobs[0].End
+		end := f.Jobs[0]
 		about := fmt.Sprintf("seed %d at %s:\n%s\n%s", seed, c.Elapsed(), f, whole)
 		assert.Equal(t, []any{whole.Status, whole.Reason, whole.Pods}, []any{end.Status, end.Reason, c.Result("", "j").Pods + end.NewPods}, about)
-		assert.WithinDuration(t, c.Start().Add(whole.Duration), end.At, 2*time.Second, about)
-		if next := f.Jobs[0].Next; next != nil {
+		assert.WithinDuration(t, c.Start().Add(whole.Duration), end.End, 2*time.Second, about)
+		if next := f.Jobs[0].Next; !next.IsZero() {
 			before := c.Result("", "j")
 			require.NoError(t, c.RunUntil(func(c *sim.Cluster) bool {
 				after := c.Result("", "j")
 				return after.Pods > before.Pods || after.Restarts > before.Restarts || after.Status != sim.JobRunning
 			}), about)
-			assert.WithinDuration(t, c.Now(), next.At, 2*time.Second, about)
+			assert.WithinDuration(t, c.Now(), next, 2*time.Second, about)
 		}
 	}
 }

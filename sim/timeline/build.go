@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,29 +18,7 @@ func (r *Recorder) Picture() *Picture {
 	if r == nil {
 		return &Picture{}
 	}
-	return r.pictureFrom(r.start)
-}
-
-// PictureWithPast is like [Recorder.Picture] for a cluster with imported objects. The timeline
-// begins when the oldest object was created, and a [MarkNow] shows when the recording began.
-func (r *Recorder) PictureWithPast() *Picture {
-	if r == nil {
-		return &Picture{}
-	}
-	p := r.pictureFrom(time.Time{})
-	now := Mark{Kind: MarkNow, At: max(0, r.since.Sub(p.Start)), Label: "now", Why: "the present, " + r.since.Format(time.RFC3339) + "; everything later is simulated"}
-	for i := range p.Groups {
-		own := &p.Groups[i].Own
-		own.Marks = append(own.Marks, now)
-		slices.SortStableFunc(own.Marks, func(x, y Mark) int { return cmp.Compare(x.At, y.At) })
-	}
-	return p
-}
-
-// pictureFrom returns the timeline that begins at start, or at the earliest known time if start
-// is zero.
-func (r *Recorder) pictureFrom(start time.Time) *Picture {
-	b := &builder{recorder: r, start: start}
+	b := &builder{recorder: r, start: r.start}
 	if r.cluster != nil {
 		b.end = r.cluster.Now()
 	}

@@ -13,13 +13,12 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
-			"Picture.WriteHTML":        (*timeline.Picture).WriteHTML,
-			"Picture.WriteSVG":         (*timeline.Picture).WriteSVG,
-			"Picture.WriteText":        (*timeline.Picture).WriteText,
-			"Recorder.PictureWithPast": (*timeline.Recorder).PictureWithPast,
-			"Read":                     timeline.Read,
-			"Record":                   timeline.Record,
-			"Recorder.Picture":         (*timeline.Recorder).Picture,
+			"Picture.WriteHTML": (*timeline.Picture).WriteHTML,
+			"Picture.WriteSVG":  (*timeline.Picture).WriteSVG,
+			"Picture.WriteText": (*timeline.Picture).WriteText,
+			"Read":              timeline.Read,
+			"Record":            timeline.Record,
+			"Recorder.Picture":  (*timeline.Recorder).Picture,
 		},
 		Handles: []string{"Picture", "Recorder"},
 		Given:   []any{io.Discard, strings.NewReader("{}"), (*sim.Cluster)(nil), new(sim.Cluster), (*timeline.Picture)(nil), new(timeline.Picture)},

@@ -197,6 +197,6 @@ const (
 	MarkEdit MarkKind = "edit"
 	// MarkRemoved marks the removal of an object from the API server.
 	MarkRemoved MarkKind = "removed"
-	// MarkNow marks the present in a forecast; see [Recorder.PictureWithPast].
+	// MarkNow marks the present in the timeline of a forecast.
 	MarkNow MarkKind = "now"
 )

@@ -1,0 +1,329 @@
+// Package saved reads the Jobs, CronJobs and pods that kubectl get or jobsim run has printed.
+package saved
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	yamldoc "github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/internal/history"
+	"github.com/jobsim/jobsim/sim/internal/nils"
+)
+
+// Reader reads watch events, objects, lists and the results of runs, as JSON or YAML. It ignores
+// objects other than Jobs, CronJobs and pods.
+type Reader struct {
+	// Observe is called with each revision, in input order.
+	Observe func(history.Revision)
+	// Want and ForManifest are parts of errors. Want says what the input must be, and ForManifest
+	// says what to do with a manifest instead.
+	Want, ForManifest string
+	// Start and End are set by Read to the period of a simulated run, or are zero if it is unknown.
+	Start, End time.Time
+
+	// start is the moment from which the current stream counts, or zero if it is not known yet.
+	start time.Time
+	// last is when the latest revision of each object was made, as far as is known.
+	last map[key]time.Time
+	// values is how many values were read.
+	values int
+}
+
+// key is the identity of an object.
+type key struct {
+	kind, namespace, name string
+	uid                   jobsim.UID
+}
+
+// Read reads the streams in order. It returns an error if all of them are empty.
+func (r *Reader) Read(streams ...io.Reader) error {
+	r.last = map[key]time.Time{}
+	names := ""
+	for _, stream := range streams {
+		if nils.Is(stream) {
+			return errors.New("there is no stream")
+		}
+		r.start = time.Time{}
+		if err := r.read(stream); err != nil {
+			return fmt.Errorf("%s%w", nameOf(stream), err)
+		}
+		names += nameOf(stream)
+	}
+	if len(streams) > 0 && r.values == 0 {
+		return fmt.Errorf("%sempty: %s", names, r.Want)
+	}
+	return nil
+}
+
+// nameOf is the beginning of an error about a stream that has a name, as a file does.
+func nameOf(stream io.Reader) string {
+	if n, ok := stream.(interface{ Name() string }); ok {
+		return legible.Line(n.Name()) + ": "
+	}
+	return ""
+}
+
+// document is one value of a stream: a revision, an object, a list or the result of a run.
+type document struct {
+	At     json.Number `json:"at"`
+	Type   string      `json:"type"`
+	Object *decoded    `json:"object"`
+	Items  []decoded   `json:"items"`
+	// Objects are those at the end of a run, which lasted from Start to End, and Removed
+	// those that were there before.
+	Objects []decoded `json:"objects"`
+	Removed []decoded `json:"removed"`
+	Start   time.Time `json:"start"`
+	End     time.Time `json:"end"`
+	// These are of an object that stands by itself.
+	APIVersion string          `json:"apiVersion"`
+	Kind       string          `json:"kind"`
+	Metadata   json.RawMessage `json:"metadata"`
+	Spec       json.RawMessage `json:"spec"`
+	Status     json.RawMessage `json:"status"`
+}
+
+// decoded is an object that was read where it stands, so that a large stream is not read
+// over and over; nil is one of a kind that has no history.
+type decoded struct {
+	object jobsim.Object
+	err    error // is kept for whoever knows where the object stands
+	// raw is the object if it has no kind, as the items of a PodList have none.
+	raw []byte
+}
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (d *decoded) UnmarshalJSON(raw []byte) error {
+	if d.object, d.err = decode(raw); errors.Is(d.err, errNoKind) {
+		d.raw = bytes.Clone(raw)
+	}
+	return nil
+}
+
+// addItemKinds decodes the items that leave their kind to the list, such as a PodList.
+func (d *document) addItemKinds() {
+	kind, isList := strings.CutSuffix(d.Kind, "List")
+	if !isList || kind == "" {
+		return
+	}
+	for i := range d.Items {
+		if item := &d.Items[i]; item.raw != nil {
+			item.object, item.err = decodeAs(kind, d.APIVersion, item.raw)
+		}
+	}
+}
+
+// itself is the object that the document is.
+func (d *document) itself() (*decoded, error) {
+	raw, err := json.Marshal(map[string]any{"apiVersion": d.APIVersion, "kind": d.Kind, "metadata": d.Metadata, "spec": d.Spec, "status": d.Status})
+	if err != nil {
+		return nil, err
+	}
+	object := &decoded{}
+	return object, object.UnmarshalJSON(raw)
+}
+
+// read reads a stream as JSON if it begins like JSON, and as YAML otherwise.
+func (r *Reader) read(stream io.Reader) error {
+	buffered := bufio.NewReader(stream)
+	start, err := buffered.Peek(512)
+	if err != nil && err != io.EOF {
+		return err
+	}
+	if start = bytes.TrimSpace(start); len(start) == 0 || start[0] == '{' || start[0] == '[' {
+		return r.readJSON(buffered)
+	}
+	data, err := io.ReadAll(buffered)
+	if err != nil {
+		return err
+	}
+	for value, bad := range yamldoc.Read(data) {
+		if bad != nil {
+			return fmt.Errorf("line %d: %s", bad.Line, bad.Problem())
+		}
+		if value.Node.Kind == yamldoc.Null {
+			continue
+		}
+		if !isSaved(value.Node) {
+			return fmt.Errorf("line %d: %s; %s", value.Line, r.Want, r.ForManifest)
+		}
+		var d document
+		if err = json.Unmarshal(value.Node.JSON(), &d); err == nil {
+			err = r.document(&d)
+		}
+		if r.values++; err != nil {
+			return fmt.Errorf("line %d: %w", value.Line, err)
+		}
+	}
+	return nil
+}
+
+// isSaved reports whether a YAML document can come from a cluster or a run, unlike a manifest.
+func isSaved(n *yamldoc.Node) bool {
+	meta := n.Get("metadata")
+	return meta != nil && meta.GetText("creationTimestamp") != "" || n.Get("object") != nil || n.Get("items") != nil || n.Get("objects") != nil
+}
+
+func (r *Reader) readJSON(stream io.Reader) error {
+	decoder := json.NewDecoder(stream)
+	for n := 1; ; n++ {
+		var d document
+		err := decoder.Decode(&d)
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err == nil {
+			err = r.document(&d)
+		}
+		r.values++
+		if _, broken := errors.AsType[*json.SyntaxError](err); broken || errors.Is(err, io.ErrUnexpectedEOF) {
+			return fmt.Errorf("value %d, which begins at byte %d, is not valid JSON: %w", n, decoder.InputOffset(), err)
+		}
+		if err != nil {
+			return fmt.Errorf("value %d, which ends at byte %d: %w", n, decoder.InputOffset(), err)
+		}
+	}
+}
+
+func (r *Reader) document(d *document) error {
+	switch {
+	case d.Object != nil:
+		return r.revision(d)
+	case d.Items != nil:
+		d.addItemKinds()
+		return r.list("items", "", d.Items)
+	case d.Objects != nil:
+		r.Start, r.End = history.Earlier(r.Start, d.Start), history.Later(r.End, d.End)
+		return errors.Join(r.list("removed", "DELETED", d.Removed), r.list("objects", "", d.Objects))
+	}
+	object, err := d.itself()
+	if err != nil {
+		return err
+	}
+	return r.revision(&document{Object: object})
+}
+
+// list reads the objects of a field, each as a revision of that type.
+func (r *Reader) list(field, of string, objects []decoded) error {
+	for i := range objects {
+		if err := r.revision(&document{Type: of, Object: &objects[i]}); err != nil {
+			return fmt.Errorf("%s[%d]: %w", field, i, err)
+		}
+	}
+	return nil
+}
+
+func (r *Reader) revision(d *document) error {
+	if d.Type == "BOOKMARK" { // says how far a watch is, and has no object but its kind
+		return nil
+	}
+	if errors.Is(d.Object.err, errNoKind) {
+		return fmt.Errorf("%w: %s", errNoKind, r.Want)
+	}
+	object := d.Object.object
+	if object == nil || d.Object.err != nil {
+		return d.Object.err
+	}
+	v := history.Revision{Deleted: d.Type == "DELETED", Object: object}
+	if d.At != "" {
+		at, err := seconds(string(d.At))
+		if err != nil {
+			return fmt.Errorf("at: %w", err)
+		}
+		if r.start.IsZero() { // the first revision of a run is the creation of an object
+			r.start = object.GetObjectMeta().CreationTimestamp.Add(-at.Truncate(time.Second))
+			r.Start = history.Earlier(r.Start, r.start)
+		}
+		v.At, v.Exact = r.start.Add(at), true
+	} else {
+		m := object.GetObjectMeta()
+		k := key{object.GetTypeMeta().Kind, m.Namespace, m.Name, m.UID}
+		v.At = history.Later(r.last[k], history.LatestTime(object))
+		r.last[k] = v.At
+	}
+	r.Observe(v)
+	return nil
+}
+
+// decode returns an object of the kinds that have a history, or nil.
+func decode(raw []byte) (jobsim.Object, error) {
+	kind, err := kindOf(raw)
+	if err != nil {
+		return nil, err
+	}
+	if kind == "" {
+		return nil, errNoKind
+	}
+	return decodeAs(kind, "", raw)
+}
+
+var errNoKind = errors.New("kind: Required value")
+
+// decodeAs is decode for an object of a known kind. The apiVersion applies if the object has none.
+func decodeAs(kind, apiVersion string, raw []byte) (jobsim.Object, error) {
+	row := history.KindOf(kind)
+	if row == nil {
+		return nil, nil
+	}
+	object := row.NewObject()
+	*object.GetTypeMeta() = jobsim.TypeMeta{APIVersion: apiVersion, Kind: kind}
+	err := json.Unmarshal(raw, object)
+	if !apikinds.InGroupOf(row.APIVersion, object.GetTypeMeta().APIVersion, kind) {
+		return nil, nil // a custom resource of the same name, whose fields need not fit
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", kind, err)
+	}
+	return object, nil
+}
+
+// kindOf returns the kind of an object, which stands among its first fields.
+func kindOf(raw []byte) (string, error) {
+	decoder := json.NewDecoder(bytes.NewReader(raw))
+	if t, err := decoder.Token(); err != nil || t != json.Delim('{') {
+		return "", err
+	}
+	for decoder.More() {
+		field, err := decoder.Token()
+		if err != nil {
+			return "", err
+		}
+		if field == "kind" {
+			var kind string
+			err := decoder.Decode(&kind)
+			return kind, err
+		}
+		var other json.RawMessage
+		if err := decoder.Decode(&other); err != nil {
+			return "", err
+		}
+	}
+	return "", nil
+}
+
+// seconds reads a number of seconds, without rounding.
+func seconds(text string) (time.Duration, error) {
+	whole, rest, _ := strings.Cut(text, ".")
+	n, err := strconv.ParseInt(whole, 10, 64)
+	if err != nil || n < 0 || n > int64(1<<63-1)/int64(time.Second)-1 || len(rest) > 9 {
+		return 0, fmt.Errorf("invalid value %q: must be a number of seconds", text)
+	}
+	nanos := int64(0)
+	if rest != "" {
+		if nanos, err = strconv.ParseInt(rest+strings.Repeat("0", 9-len(rest)), 10, 64); err != nil || nanos < 0 {
+			return 0, fmt.Errorf("invalid value %q: must be a number of seconds", text)
+		}
+	}
+	return apitime.Seconds(n) + time.Duration(nanos), nil
+}
