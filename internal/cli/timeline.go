@@ -55,13 +55,18 @@ func timelineCommand(e *environment) *cobra.Command {
 		case o.width != 0 && o.width < leastWidths[o.output]:
 			return usageError(cmd, fmt.Sprintf("--width: Invalid value: %d: must be 0, or at least %d with -o %s", o.width, leastWidths[o.output], o.output))
 		}
-		p, err := readSaved(o.files, e.stdin, timeline.Read)
+		p, err := readPicture(o.files, e.stdin)
 		if err != nil {
 			return err
 		}
 		return o.write(p, e.stdout)
 	}
 	return cmd
+}
+
+// readPicture reads the files one after the other.
+func readPicture(files []string, stdin io.Reader) (*timeline.Picture, error) {
+	return readSaved(files, stdin, timeline.Read)
 }
 
 // readSaved opens the files and passes them to read.

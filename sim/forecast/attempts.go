@@ -2,6 +2,7 @@ package forecast
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -57,8 +58,17 @@ func unschedulable(p *pod.Pod) string {
 
 // attempts is the workload of one simulation.
 type attempts struct {
-	*simulator
+	jobs  []*exportedJob
+	now   time.Time
 	given *workload.Instance // nil if attempts go on as they have
+}
+
+// named returns the Job with the given name, or nil if there is none.
+func named(jobs []*exportedJob, namespace, name string) *exportedJob {
+	if i := slices.IndexFunc(jobs, func(j *exportedJob) bool { return j.Namespace == namespace && j.Name == name }); i >= 0 {
+		return jobs[i]
+	}
+	return nil
 }
 
 // maxSamples limits the search for a random run that lasts as long as a running container has.
@@ -66,7 +76,7 @@ const maxSamples = 1000
 
 // Run implements [workload.Workload].
 func (w attempts) Run(a workload.Attempt) workload.Outcome {
-	j := w.byKey[key{a.Namespace, a.Job}]
+	j := named(w.jobs, a.Namespace, a.Job)
 	if j == nil { // a CronJob's next Job
 		return workload.Outcome{Hang: true}
 	}
@@ -93,7 +103,7 @@ func (w attempts) Run(a workload.Attempt) workload.Outcome {
 		before := *a.Rand
 		o := w.given.Run(a)
 		random := *a.Rand != before
-		w.random = w.random || random
+		j.random = j.random || random
 		if !random || o.Hang || o.Next != nil || o.After >= elapsed || n == maxSamples {
 			return o
 		}
@@ -102,7 +112,7 @@ func (w attempts) Run(a workload.Attempt) workload.Outcome {
 
 // Lasts implements [workload.Lasting], so that the cluster recognizes endless retries.
 func (w attempts) Lasts(a workload.Attempt, o workload.Outcome) bool {
-	j := w.byKey[key{a.Namespace, a.Job}]
+	j := named(w.jobs, a.Namespace, a.Job)
 	if j == nil || w.given == nil {
 		return true
 	}

@@ -86,7 +86,7 @@ const maxSkew = time.Minute
 // It ignores other kinds, and pods that belong to none of the Jobs. If an object appears twice, the
 // last copy is used. Read returns an error if there is no Job or CronJob.
 func Read(o Options, exports ...io.Reader) (*Forecast, error) {
-	e, err := readExport(exports)
+	e, err := readExport(exports, o.Workload != nil)
 	if err != nil {
 		return nil, err
 	}
@@ -103,13 +103,11 @@ func Read(o Options, exports ...io.Reader) (*Forecast, error) {
 			return nil, err
 		}
 	}
-	if f.Jobs, f.Timeline, err = s.run(0, true); err == nil && s.random {
-		err = s.addOdds(f.Jobs)
-	}
-	if err != nil {
-		return nil, err
-	}
+	f.Jobs, f.Timeline = make([]Job, len(e.jobs)), &timeline.Picture{}
 	for i, j := range e.jobs {
+		if f.Jobs[i], err = s.forecast(j, f.Timeline); err != nil {
+			return nil, err
+		}
 		f.Jobs[i].Explanation = s.describe(&f.Jobs[i], j)
 	}
 	return f, nil

@@ -150,6 +150,15 @@ func TestOldExport(t *testing.T) {
 	assert.Contains(t, f.String(), "after the last failure. That is overdue")
 }
 
+// Containers on Windows have exit codes above 255.
+func TestLargeExitCode(t *testing.T) {
+	objects := objectsOf(clusterAfter(t, job.New("j", "busybox:1").WithRestartPolicy(pod.RestartNever), "fail after 20s", 25*time.Second))
+	objects[1].(*pod.Pod).Status.ContainerStatuses[0].State.Terminated.ExitCode = -1073741819
+	f, err := forecast.Read(forecast.Options{}, export(t, objects))
+	require.NoError(t, err)
+	assert.Equal(t, 6, f.Jobs[0].NewPods)
+}
+
 // A Job that finished long ago must not stretch the axis.
 func TestTimelineOmitsFinishedJobs(t *testing.T) {
 	c := clusterAfter(t, job.New("old", "busybox:1"), "succeed after 1m", 24*time.Hour)

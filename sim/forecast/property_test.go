@@ -98,6 +98,7 @@ func TestForecastMatchesTheRestOfTheRun(t *testing.T) {
 		end := f.Jobs[0]
 		about := fmt.Sprintf("seed %d at %s:\n%s\n%s", seed, c.Elapsed(), f, whole)
 		assert.Equal(t, []any{whole.Status, whole.Reason, whole.Pods}, []any{end.Status, end.Reason, c.Result("", "j").Pods + end.NewPods}, about)
+		assert.Equal(t, whole.Restarts, c.Result("", "j").Restarts+end.NewRestarts, about)
 		assert.WithinDuration(t, c.Start().Add(whole.Duration), end.End, 2*time.Second, about)
 		if next := f.Jobs[0].Next; !next.IsZero() {
 			before := c.Result("", "j")

@@ -83,11 +83,11 @@ func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
 	}
 	l.add("Job %s %s.", name(j.Namespace, j.Name), j.progress(s.now))
 	var pods lines
-	states := map[podState]bool{}
+	certain, anyBlocked := true, false // the next attempt is certain if no container can end before it
 	for _, p := range j.pods {
 		if !p.IsTerminal() {
-			state, text := s.stateOf(p, j)
-			states[state] = true
+			text, waiting, blocked := s.stateOf(p, j)
+			certain, anyBlocked = certain && waiting, anyBlocked || blocked
 			pods.add("Pod %s %s.", p.Name, strings.TrimRight(text, ":. "))
 		}
 	}
@@ -97,8 +97,6 @@ func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
 		return l
 	}
 
-	// The time of the next attempt is certain if no container can end before it.
-	certain := !states[running] && !states[blocked]
 	hasNext := !f.Next.IsZero() && (len(j.pods) > 0 || j.absent+j.missing[-1] == 0)
 	if hasNext && certain {
 		l.add("The next attempt is due %s%s.", s.at(f.Next), j.sinceFailure(f.Next))
@@ -110,16 +108,16 @@ func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
 		premise = "In one of the simulations,"
 	case j.Status.IsTrue(job.FailureTarget) || j.Status.IsTrue(job.SuccessCriteriaMet) || f.Next.IsZero() && !f.End.IsZero() && len(pods) == 0:
 		premise = "The outcome is already decided:"
-	case s.workload != nil && states[blocked]:
+	case s.workload != nil && anyBlocked:
 		premise = "With this workload, and if the Pending pods start now,"
 	case s.workload != nil:
 		premise = "With this workload,"
-	case states[blocked]:
+	case anyBlocked:
 		premise = "If nothing changes,"
 	default:
 		premise = j.assumption()
 	}
-	l.add("%s the Job %s.", premise, s.ending(f))
+	l.add("%s the Job %s.", premise, s.ending(f, j))
 	if hasNext && !certain {
 		l.add("In that case, the next attempt is due %s.", s.at(f.Next))
 	}
@@ -169,39 +167,30 @@ func lastExit(c *pod.ContainerStatus) *pod.ContainerStateTerminated {
 	return cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
 }
 
-// podState classifies a pod that has not terminated.
-type podState int
-
-const (
-	running podState = iota // or about to run
-	waiting                 // for a restart or for its own deletion
-	blocked                 // lacks a node, an image or its configuration
-)
-
-// stateOf says what a pod that has not terminated is doing.
-func (s *simulator) stateOf(p *pod.Pod, j *exportedJob) (podState, string) {
+// stateOf says what a pod that has not terminated is doing. A waiting pod waits for a restart or
+// for its own deletion. A blocked pod lacks a node, an image or its configuration.
+func (s *simulator) stateOf(p *pod.Pod, j *exportedJob) (text string, waiting, blocked bool) {
 	if p.DeletionTimestamp != nil {
-		return waiting, "is being deleted"
+		return "is being deleted", true, false
 	}
 	if why := unschedulable(p); why != "" {
-		return blocked, "is Pending without a node: " + why
+		return "is Pending without a node: " + why, false, true
 	}
-	state, text := running, "is starting"
 	for c := range p.Status.AllContainers() {
 		switch w, r, last := c.State.Waiting, c.State.Running, lastExit(c); {
 		case isBlocked(w):
-			return blocked, fmt.Sprintf("cannot start container %s (%s): %s", c.Name, w.Reason, w.Message)
+			return fmt.Sprintf("cannot start container %s (%s): %s", c.Name, w.Reason, w.Message), false, true
 		case r != nil && !p.Spec.HasSidecar(c.Name):
 			text = "has been running since " + s.clock(r.StartedAt)
 			if o := j.asBefore(c.Name, job.CompletionIndex(p)); s.workload == nil && !o.Hang && s.now.Sub(r.StartedAt) > o.After+o.After/10+2*time.Second {
 				text += ", longer than the usual " + seconds(o.After) + ". The forecast ends this attempt now"
 			}
-			return running, text
+			return text, false, false
 		case r == nil && last != nil && last.ExitCode != 0 && p.Spec.RestartPolicy != pod.RestartNever:
-			state, text = waiting, "is waiting to restart container "+c.Name
+			waiting, text = true, "is waiting to restart container "+c.Name
 		}
 	}
-	return state, text
+	return cmp.Or(text, "is starting"), waiting, false
 }
 
 // assumption says how the attempts go on without a workload. It describes the first container that
@@ -231,7 +220,7 @@ func (j *exportedJob) assumption() string {
 }
 
 // ending says how and when the Job ends.
-func (s *simulator) ending(f *Job) string {
+func (s *simulator) ending(f *Job, j *exportedJob) string {
 	when := s.at(f.End)
 	if n := f.NewPods + f.NewRestarts; n > 0 {
 		when += ", after " + legible.Count(n, "more attempt")
@@ -243,8 +232,8 @@ func (s *simulator) ending(f *Job) string {
 		return strings.TrimSuffix(fmt.Sprintf("fails %s: %s (%s)", when, f.Reason, f.FailedIndexes), " ()")
 	case f.Status == sim.JobDeleted:
 		return "is replaced by the next Job of its CronJob " + when
-	case !s.cutAt.IsZero():
-		return "is still running " + s.at(s.cutAt) + ", where the simulation stops"
+	case !j.cutAt.IsZero():
+		return "is still running " + s.at(j.cutAt) + ", where the simulation stops"
 	}
 	return "never ends"
 }
@@ -293,7 +282,7 @@ func (s *simulator) describeCronJob(f CronJob, cj *cronjob.CronJob, slot time.Ti
 		l.add("%s starts its next Job %s.", subject, s.at(f.Next))
 	}
 	for _, ref := range cj.Status.Active {
-		if s.byKey[key{cj.Namespace, ref.Name}] == nil {
+		if named(s.jobs, cj.Namespace, ref.Name) == nil {
 			l.add("Note: Its active Job %s is not in the input, so the forecast assumes that it has ended.", ref.Name)
 		}
 	}
