@@ -61,8 +61,8 @@ func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJ
 // forecast makes the forecast for a Job, and adds the Job to the picture unless it has finished.
 func (s *simulator) forecast(j *exportedJob, picture *timeline.Picture) (Job, error) {
 	if j.Status.Finished() {
-		f := outcomeOf(j.Job)
-		f.Finished = true
+		f := Job{Finished: true}
+		f.setOutcome(j.Job)
 		return f, nil
 	}
 	f, err := s.run(j, 0, picture)
@@ -92,36 +92,43 @@ func (s *simulator) run(j *exportedJob, seed uint64, picture *timeline.Picture) 
 	if picture != nil {
 		defer s.draw(picture, timeline.Record(c))
 	}
-	var next time.Time
+	f, restarts := Job{}, map[string]int64{}
+	for _, p := range j.pods {
+		restarts[p.Name] = p.Status.Restarts()
+	}
 	c.Watch(func(e sim.WatchEvent) {
-		if p, ok := e.Object.(*pod.Pod); ok && next.IsZero() {
-			if old := j.byName[p.Name]; old == nil || p.Status.Restarts() > old.Status.Restarts() {
-				next = c.Now()
+		if p, ok := e.Object.(*pod.Pod); ok {
+			before, known := restarts[p.Name]
+			restarts[p.Name] = max(before, p.Status.Restarts())
+			f.NewRestarts += int(restarts[p.Name] - before)
+			if !known {
+				f.NewPods++
+			}
+			if f.Next.IsZero() && f.NewPods+f.NewRestarts > 0 {
+				f.Next = c.Now()
 			}
 		}
 	})
-	before := c.Result(j.Namespace, j.Name)
 	if err = c.Run(); err != nil && !sim.IsBound(err) {
-		return Job{}, err
+		return f, err
 	}
-	f, after := outcomeOf(c.Job(j.Namespace, j.Name)), c.Result(j.Namespace, j.Name)
-	f.Next, f.NewPods, f.NewRestarts = next, after.Pods-before.Pods, after.Restarts-before.Restarts
+	f.setOutcome(c.Job(j.Namespace, j.Name))
 	if f.End.IsZero() && !j.replacedAt.IsZero() {
 		f.Status, f.End = sim.JobDeleted, j.replacedAt
-	} else if _, cut := errors.AsType[*sim.BoundError](err); cut && seed == 0 {
+	} else if _, cut := errors.AsType[*sim.BoundError](err); cut && picture != nil {
 		j.cutAt = c.Now()
 	}
 	return f, nil
 }
 
-func outcomeOf(j *job.Job) Job {
-	f := Job{Namespace: j.Namespace, Name: j.Name, Status: sim.JobRunning, FailedIndexes: field.ValueOr(j.Status.FailedIndexes, "")}
+func (f *Job) setOutcome(j *job.Job) {
+	f.Namespace, f.Name = j.Namespace, j.Name
+	f.Status, f.FailedIndexes = sim.JobRunning, field.ValueOr(j.Status.FailedIndexes, "")
 	if c := j.Status.FinishedCondition(); c != nil {
 		f.Status, f.Reason, f.End = c.Type, c.Reason, c.LastTransitionTime
 	} else if field.ValueOr(j.Spec.Suspend, false) {
 		f.Status = job.Suspended
 	}
-	return f
 }
 
 // draw adds the recorded Job to the picture, with a line at the present.
