@@ -247,6 +247,7 @@ func TestBadRequestsChangeNothing(t *testing.T) {
 		{415, "PATCH", custom + "/b", string(types.StrategicMergePatchType), `{}`},
 		{400, "PATCH", jobs + "/pi", merge, `{`},
 		{400, "PATCH", jobs + "/pi", string(types.StrategicMergePatchType), `{"spec":{"$patch":1}}`},
+		{400, "PATCH", jobs + "/pi", string(types.StrategicMergePatchType), `{"spec":{"template":{"spec":{"containers":[{"name":{}},{"name":{}}]}}}}`},
 		{422, "PATCH", jobs + "/pi", merge, `{"spec":{"parallelism":"many"}}`},
 		{422, "PATCH", jobs + "/pi", merge, `{"spec":{"completions":9}}`},
 		{422, "PATCH", custom + "/b", merge, `{"metadata":{"uid":"other"}}`},

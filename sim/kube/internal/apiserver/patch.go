@@ -3,6 +3,7 @@ package apiserver
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"net/http"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
@@ -56,6 +57,11 @@ func (r *request) patch() (*response, error) {
 
 // patched applies the body to the JSON form of an object.
 func (r *request) patched(data []byte, patchType types.PatchType) (result []byte, err error) {
+	defer func() {
+		if p := recover(); p != nil { // strategicpatch panics if a merge key is not a scalar
+			err = badRequest(fmt.Errorf("invalid patch: %v", p))
+		}
+	}()
 	switch patchType {
 	case types.MergePatchType:
 		result, err = jsonpatch.MergePatch(data, r.body)
