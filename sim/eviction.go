@@ -48,17 +48,9 @@ func (c *Cluster) EvictPod(namespace, name string, resource Resource) error {
 // (upstream: the eviction manager's localStorageEviction). The pod ends as in [Cluster.EvictPod],
 // but it gets no DisruptionTarget condition, and its node reports no pressure.
 //
-// The resource must be [EphemeralStorage]. It is an error if the pod is critical, or if it has
-// neither a container with an ephemeral-storage limit nor an emptyDir volume on disk with a
-// sizeLimit.
-func (c *Cluster) EvictPodOverLimit(namespace, name string, resource Resource) error {
-	if resource != EphemeralStorage {
-		hint := ""
-		if resource == Memory {
-			hint = "; a container over its memory limit is OOMKilled, not evicted"
-		}
-		return fmt.Errorf("sim: EvictPodOverLimit: Unsupported value: %q: supported values: %q%s", resource, EphemeralStorage, hint)
-	}
+// It is an error if the pod is critical, or if it has neither a container with an
+// ephemeral-storage limit nor an emptyDir volume on disk with a sizeLimit.
+func (c *Cluster) EvictPodOverLimit(namespace, name string) error {
 	return c.change(func() error {
 		r := c.store.Pods.Find(namespace, name)
 		if r == nil {

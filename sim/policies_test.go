@@ -202,3 +202,33 @@ func TestDrainWithABudget(t *testing.T) {
 		assert.ErrorContains(t, c.DrainNode("a"), "more than one PodDisruptionBudget")
 	})
 }
+
+func TestSetPodQuotaChangesAResourceQuotaOfTheSameName(t *testing.T) {
+	for _, pods := range []int{1, -1} {
+		c := newCluster(t, sim.Config{}, task("a"), teamQuota(pod.ResourceList{"pods": "0"}))
+		require.NoError(t, c.RunFor(time.Minute))
+		require.NoError(t, c.SetPodQuota("", "team", pods))
+		assert.NoError(t, c.Run())
+		assert.Equal(t, pods < 0, c.Object(policy.KindResourceQuota, "", "team") == nil)
+	}
+}
+
+func TestRequestsThatAreForbiddenForGoodEndTheRun(t *testing.T) {
+	for _, fault := range []sim.Fault{
+		{Verb: "bind"},
+		{Verb: "patch"},
+		{Verb: "update status", Kind: job.Kind},
+		{Component: sim.ComponentKubelet},
+	} {
+		fault.Failure = sim.Forbidden
+		c := newCluster(t, sim.Config{Faults: []sim.Fault{fault}, MaxSteps: 10_000}, task("a"))
+		var idle *sim.IdleError
+		if assert.ErrorAs(t, c.Run(), &idle, "%+v", fault) {
+			assert.Less(t, idle.At, 10*time.Minute, "%+v", fault)
+			assert.False(t, c.JobGoesOn("", "a"), "%+v", fault)
+		}
+
+		fault.Until = time.Hour
+		assert.NoError(t, newCluster(t, sim.Config{Faults: []sim.Fault{fault}}, task("a")).Run(), "%+v", fault)
+	}
+}

@@ -1,6 +1,12 @@
 package sim
 
-import "cmp"
+import (
+	"cmp"
+	"strconv"
+
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/policy"
+)
 
 // PodQuota is a ResourceQuota that limits the number of pods in a namespace; see
 // [Cluster.SetPodQuota].
@@ -13,14 +19,29 @@ type PodQuota struct {
 
 // SetPodQuota limits the number of non-terminated pods in a namespace, like a ResourceQuota with
 // the given name and spec.hard.pods. A negative limit removes the quota. An empty namespace means
-// "default".
+// "default". If a [policy.ResourceQuota] has that name, SetPodQuota changes or deletes that object.
 //
 // A pod that is stuck Terminating on a lost node counts against the quota for twice its grace
 // period, and after that until the quota's usage is next recalculated. That happens when another
 // pod terminates, and every five minutes.
 func (c *Cluster) SetPodQuota(namespace, name string, pods int) error {
 	return c.change(func() error {
-		c.quotas.Set(cmp.Or(namespace, DefaultNamespace), name, pods)
-		return nil
+		namespace = cmp.Or(namespace, DefaultNamespace)
+		old, err := c.policies.Get(policy.KindResourceQuota, namespace, name)
+		if err != nil {
+			c.quotas.Set(namespace, name, pods)
+			return nil
+		}
+		c.quotas.Set(namespace, name, -1) // the object replaces a PodQuota of the same name
+		if pods < 0 {
+			return c.policies.Delete(policy.KindResourceQuota, namespace, name)
+		}
+		q := old.(*policy.ResourceQuota)
+		if q.Spec.Hard == nil {
+			q.Spec.Hard = pod.ResourceList{}
+		}
+		q.Spec.Hard["pods"] = pod.Quantity(strconv.Itoa(pods))
+		_, err = c.policies.Update(q, q)
+		return err
 	})
 }

@@ -107,7 +107,7 @@ func TestEvictPodOverLimit(t *testing.T) {
 			task("scratch", survivesDisruptions, func(j *job.Job) { limit(&j.Spec.Template.Spec) }))
 		require.NoError(t, c.RunFor(10*time.Second))
 		name := c.Pods("")[0].Name
-		require.NoError(t, c.EvictPodOverLimit("default", name, sim.EphemeralStorage))
+		require.NoError(t, c.EvictPodOverLimit("default", name))
 		require.NoError(t, c.Create(barePod("next")))
 		require.NoError(t, c.Run())
 		status := c.Pod("default", name).Status
@@ -120,9 +120,8 @@ func TestEvictPodOverLimit(t *testing.T) {
 
 func TestEvictPodOverLimitErrors(t *testing.T) {
 	c := onEast(t, workload.Hang())
-	assert.ErrorContains(t, c.EvictPodOverLimit("default", "a", sim.Memory), "OOMKilled")
-	assert.ErrorContains(t, c.EvictPodOverLimit("default", "a", sim.EphemeralStorage), "has no storage limit")
-	assert.ErrorContains(t, c.EvictPodOverLimit("default", "b", sim.EphemeralStorage), "not found")
+	assert.ErrorContains(t, c.EvictPodOverLimit("default", "a"), "has no storage limit")
+	assert.ErrorContains(t, c.EvictPodOverLimit("default", "b"), "not found")
 }
 
 func TestPreemptionRate(t *testing.T) {
@@ -186,4 +185,13 @@ func TestPreemptionOfAJobThatIgnoresIt(t *testing.T) {
 	c, err = run(workload.ImageCannotBePulled())
 	require.ErrorAs(t, err, &idle)
 	assert.Len(t, c.Pods(""), 1)
+}
+
+func TestEndlessPreemptionIsRecognizedDuringBackOff(t *testing.T) {
+	for name, w := range map[string]workload.Workload{"hangs": workload.Hang(), "too long": workload.After(time.Hour, workload.Succeed())} {
+		c := newCluster(t, sim.Config{Workload: w, PreemptEvery: time.Minute, MaxSteps: 100_000}, task("a", survivesDisruptions, parallel(200, 200)))
+		var idle *sim.IdleError
+		assert.ErrorAs(t, c.Run(), &idle, name)
+		assert.Less(t, int(c.Totals().Pods), 2000, name)
+	}
 }

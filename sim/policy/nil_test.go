@@ -11,7 +11,6 @@ func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
 			"New":                             policy.New,
-			"Prepare":                         policy.Prepare,
 			"PodCount.MarshalJSON":            policy.PodCount.MarshalJSON,
 			"PodCount.UnmarshalJSON":          (*policy.PodCount).UnmarshalJSON,
 			"LimitRange.APIResource":          (*policy.LimitRange).APIResource,

@@ -30,9 +30,13 @@ type Object interface {
 	jobsim.Object
 	// APIResource describes the object's kind.
 	APIResource() jobsim.APIResource
-	setDefaults()
-	validate(*problems)
+	isPolicy()
 }
+
+func (*ResourceQuota) isPolicy()       {}
+func (*LimitRange) isPolicy()          {}
+func (*PriorityClass) isPolicy()       {}
+func (*PodDisruptionBudget) isPolicy() {}
 
 // New returns an empty object of the given kind, or nil if this package does not declare the kind.
 func New(kind string) Object {

@@ -134,7 +134,7 @@ func (d *decoder) evict(o strict.Object, field string) action {
 			d.Invalid(o.Get("resource"), `with ownLimit, must be "ephemeral-storage"; for a container over its memory limit, use oomKilled in the Workload`)
 		}
 		return t.eachPod(func(c *sim.Cluster, namespace, name string) error {
-			return c.EvictPodOverLimit(namespace, name, sim.EphemeralStorage)
+			return c.EvictPodOverLimit(namespace, name)
 		})
 	}
 	if resource == "" {

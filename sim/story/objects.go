@@ -51,9 +51,9 @@ func (s *Session) deleteThroughAPI(c *call) (string, error) {
 
 // evict is the command evict.
 func (s *Session) evict(c *call) (string, error) {
-	evict, resource := s.cluster.EvictPod, sim.Memory
+	evict := func(namespace, name string) error { return s.cluster.EvictPod(namespace, name, sim.Memory) }
 	if c.has("ownlimit") {
-		evict, resource = s.cluster.EvictPodOverLimit, sim.EphemeralStorage
+		evict = s.cluster.EvictPodOverLimit
 	}
 	r := s.object(c, job.Kind, pod.Kind)
 	if err := c.end(); err != nil {
@@ -70,7 +70,7 @@ func (s *Session) evict(c *call) (string, error) {
 	}
 	var b strings.Builder
 	for _, name := range names {
-		if err := evict(r.namespace, name, resource); err != nil {
+		if err := evict(r.namespace, name); err != nil {
 			return b.String(), err
 		}
 		fmt.Fprintf(&b, "pod/%s evicted\n", name)

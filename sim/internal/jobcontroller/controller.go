@@ -8,6 +8,8 @@
 package jobcontroller
 
 import (
+	"time"
+
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/job"
@@ -41,6 +43,9 @@ type Options struct {
 	SkipConsistencyCheck bool
 	// OnRejected is called with the stored Job when creating a pod fails. It must not be nil.
 	OnRejected func(stored *store.Job, err error)
+	// PreemptsForever reports whether every pod of the stored Job is expected to be preempted. It
+	// must not be nil.
+	PreemptsForever func(stored *store.Job) bool
 }
 
 // A Controller syncs the Jobs of one cluster.
@@ -82,6 +87,9 @@ type jobState struct {
 	// mayRecover is set if the latest sync failed in a request that may succeed next time, other
 	// than the creation of a pod.
 	mayRecover bool
+	// blocked is set if the latest sync failed in an update that will always fail, and has no
+	// back-off to wait for.
+	blocked bool
 	// why is used only on the stored row. It survives a restart.
 	why why.Log
 }
@@ -97,7 +105,7 @@ func New(opts Options) *Controller {
 	c := &Controller{opts: opts, jobs: store.Attach[jobState](opts.View.Jobs), pods: store.Attach[podState](opts.View.Pods)}
 	retry := c.opts.Settings.RetryAfter
 	c.queue = loop.NewWorkQueue(opts.Loop, retry, c.sync)
-	c.queue.FailsAgain = c.failsAgain
+	c.queue.FailsAgain, c.queue.Futile = c.failsAgain, c.replacesInVain
 	c.orphans = newOrphans(loop.NewWorkQueue(opts.Loop, retry, c.syncOrphan))
 	c.unowned = newUnowned()
 	opts.View.Jobs.Subscribe(c.jobChanged)
@@ -133,21 +141,35 @@ func (c *Controller) Advances(stored *store.Job, e *loop.Entry) bool {
 }
 
 // failsAgain reports whether the next sync of a Job will fail like the latest two, because its
-// pods are still being rejected.
+// pods or updates are still being rejected.
 func (c *Controller) failsAgain(key store.Key) bool {
 	_, builtIn := c.opts.Rules.(job.Controller)
 	r := c.opts.View.Jobs.Find(key.Namespace, key.Name)
 	if !builtIn || r == nil || !c.jobOf(r.Origin()).why.FailsAgain() {
 		return false
 	}
-	// A deadline is counted from the stored start time.
-	j, hasDeadline := c.jobOf(r), r.Get().Spec.ActiveDeadlineSeconds != nil && r.Get().Status.StartTime != nil
-	if j.mayRecover || hasDeadline {
+	j := c.jobOf(r)
+	if j.mayRecover || hasDeadline(r.Get()) {
 		return false
+	}
+	if j.blocked {
+		return true
 	}
 	p := j.get().NewPod(job.Creation{})
 	p.SetDefaults()
 	return c.opts.Client.WillRejectPod(p)
+}
+
+// replacesInVain reports whether the sync that is due after the delay only replaces pods that will
+// be preempted again. A sync within the batching delay may have a finished pod to count.
+func (c *Controller) replacesInVain(key store.Key, delay time.Duration) bool {
+	r := c.opts.View.Jobs.Find(key.Namespace, key.Name)
+	return r != nil && delay > c.opts.Settings.SyncDelay() && !hasDeadline(r.Get()) && c.opts.PreemptsForever(r.Origin())
+}
+
+// hasDeadline reports whether the Job's deadline is running. It counts from the stored start time.
+func hasDeadline(j *job.Job) bool {
+	return j.Spec.ActiveDeadlineSeconds != nil && j.Status.StartTime != nil
 }
 
 // jobChanged updates a Job's state and queues the Job (upstream: addJob, updateJob, deleteJob).

@@ -37,7 +37,7 @@ func (c *Controller) reconcile(j *jobState) error {
 		return err
 	}
 	results := c.execute(j, plan)
-	j.mayRecover = results.Delete != nil
+	j.mayRecover, j.blocked = results.Delete != nil, false
 	out := c.opts.Rules.Settle(o, plan, results)
 	log := &c.jobOf(j.row.Origin()).why
 	before := *log
@@ -50,11 +50,16 @@ func (c *Controller) reconcile(j *jobState) error {
 	if out.RequeueAfter > 0 {
 		c.queue.AddAfter(j.key(), out.RequeueAfter)
 	}
+	failed := func(verb apiserver.Verb, kind *store.Kind) {
+		always := c.opts.Client.AlwaysFails(verb, kind)
+		j.mayRecover, j.blocked = j.mayRecover || !always, always && out.RequeueAfter == 0
+	}
 	update := func(s *job.Status) error {
 		err := c.updateStatus(j, s)
 		if err != nil {
-			_, invalid := errors.AsType[*jobsim.InvalidError](err)
-			j.mayRecover = j.mayRecover || !invalid && !c.opts.Client.AlwaysFails(apiserver.VerbUpdateStatus, store.JobKind)
+			if _, invalid := errors.AsType[*jobsim.InvalidError](err); !invalid {
+				failed(apiserver.VerbUpdateStatus, store.JobKind)
+			}
 			explain(withRejection(out.Why, err), true)
 		}
 		return err
@@ -65,7 +70,7 @@ func (c *Controller) reconcile(j *jobState) error {
 	j.backoff = out.Backoff
 	var releaseErr error
 	if results.Release, releaseErr = c.release(j, out.Release); releaseErr != nil {
-		j.mayRecover = true
+		failed(apiserver.VerbPatch, store.PodKind)
 		out = c.opts.Rules.Settle(o, plan, results)
 		explain(out.Why, true) // the second Outcome includes the reasons of the first
 	}

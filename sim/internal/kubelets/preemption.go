@@ -104,11 +104,15 @@ func (p *preemption) Prospect(*loop.Entry) loop.Prospect {
 	if w.preemption != p {
 		return loop.NoEffect
 	}
-	if owner := w.pod.Owner(); owner != nil &&
-		w.kubelets.streakOf(owner).preemptions >= max(endlessStreak, endlessStreakPerPod*int(owner.Get().Status.Active)) {
+	if owner := w.pod.Owner(); owner != nil && w.kubelets.PreemptsForever(owner) {
 		return loop.Repeat
 	}
 	return loop.Unknown
+}
+
+// PreemptsForever reports whether the Job's streak is so long that it is taken to be endless.
+func (k *Kubelets) PreemptsForever(j *store.Job) bool {
+	return k.streakOf(j).preemptions >= max(endlessStreak, endlessStreakPerPod*int(j.Get().Status.Active))
 }
 
 func (k *Kubelets) streakOf(j *store.Job) streak {

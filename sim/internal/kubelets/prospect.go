@@ -6,6 +6,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -29,13 +30,15 @@ func (k *Kubelets) Advances(job *store.Job, e *loop.Entry) bool {
 	return w != nil && w.pod != nil && w.pod.Owner() == job && e.Task.(loop.Predictable).Prospect(e) == loop.Unknown
 }
 
-// Prospect implements loop.Predictable. A sync repeats if it only retries pulls and restarts.
+// Prospect implements loop.Predictable. A sync repeats if it only retries pulls, restarts and a
+// status update that will always fail.
 func (w *podWorker) Prospect(e *loop.Entry) loop.Prospect {
 	if e.Token != w.token || w.pod == nil {
 		return loop.NoEffect
 	}
 	p := w.view.of(w.pod)
-	if w.expectsChange || w.view.unsaved && !w.view.offline || w.eviction != nil || w.rejection != nil || p.DeletionTimestamp != nil || p.Spec.ActiveDeadlineSeconds != nil {
+	willSave := w.view.unsaved && !w.view.offline && !w.opts().Client.AlwaysFails(apiserver.VerbUpdateStatus, store.PodKind)
+	if w.expectsChange || willSave || w.eviction != nil || w.rejection != nil || p.DeletionTimestamp != nil || p.Spec.ActiveDeadlineSeconds != nil {
 		return loop.Unknown
 	}
 	for i := range w.containers {

@@ -13,6 +13,9 @@ type WorkQueue[K comparable] struct {
 	// FailsAgain, if not nil, reports whether the work for a key that has failed is certain to
 	// fail in the same way on the next try.
 	FailsAgain func(K) bool
+	// Futile, if not nil, reports whether the work for a key that is due after the given delay
+	// only continues an endless cycle.
+	Futile func(K, time.Duration) bool
 
 	loop  *Loop
 	work  func(K) error
@@ -239,7 +242,8 @@ func (it *workItem[K]) Prospect(e *Entry) Prospect {
 	switch {
 	case it.dropped, it.wake != e.At, it.background:
 		return NoEffect
-	case q.FailsAgain != nil && q.retry(it.failures) == q.retry(it.failures+1) && q.FailsAgain(it.key):
+	case q.FailsAgain != nil && q.retry(it.failures) == q.retry(it.failures+1) && q.FailsAgain(it.key),
+		q.Futile != nil && q.Futile(it.key, e.At-q.loop.now):
 		return Repeat
 	}
 	return Unknown

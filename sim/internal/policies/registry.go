@@ -1,7 +1,7 @@
 // Package policies stores the objects of package policy and puts them in force.
 //
 // The [Registry] provides the admission plugins for limit ranges and priority classes, and decides
-// whether a disruption budget allows an eviction. It passes resource quotas to package quota.
+// whether a disruption budget allows an eviction. It passes resource quotas on to [Quotas].
 package policies
 
 import (
@@ -14,18 +14,26 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/policycheck"
 	"github.com/jobsim/jobsim/sim/internal/priority"
-	"github.com/jobsim/jobsim/sim/internal/quota"
 	"github.com/jobsim/jobsim/sim/internal/store"
 	"github.com/jobsim/jobsim/sim/policy"
 )
+
+// Quotas enforces resource quotas.
+type Quotas interface {
+	// SetObjects enforces the resource quotas in the list, and no others.
+	SetObjects([]policy.Object)
+	// Status returns the limits and usage of a quota in that list.
+	Status(*policy.ResourceQuota) policy.QuotaStatus
+}
 
 // A Registry holds the policy objects of a cluster. Its exported fields must be set before use.
 type Registry struct {
 	// Loop provides the time.
 	Loop *loop.Loop
 	// Quotas enforces the resource quotas.
-	Quotas *quota.Controller
+	Quotas Quotas
 	// Classes are the cluster's priority classes. A deleted class stays in the list, because
 	// existing pods keep their priority.
 	Classes *priority.Classes
@@ -72,7 +80,7 @@ func (g *Registry) index(kind, namespace, name string) int {
 
 // copy returns a copy of a stored object, with its status.
 func (g *Registry) copy(stored policy.Object) policy.Object {
-	o, _ := policy.Prepare(stored) // a stored object is valid
+	o, _ := policycheck.Prepare(stored) // a stored object is valid
 	if q, ok := o.(*policy.ResourceQuota); ok {
 		q.Status = g.Quotas.Status(stored.(*policy.ResourceQuota))
 	}
@@ -99,7 +107,7 @@ func (g *Registry) Checkpoint() (undo func()) {
 
 // Create stores a copy of an object, and returns another copy.
 func (g *Registry) Create(given policy.Object) (policy.Object, error) {
-	o, err := policy.Prepare(given)
+	o, err := policycheck.Prepare(given)
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +121,7 @@ func (g *Registry) Create(given policy.Object) (policy.Object, error) {
 
 // Update replaces old, a result of [Registry.Get], with a copy of edited.
 func (g *Registry) Update(old, edited policy.Object) (policy.Object, error) {
-	o, err := policy.Prepare(edited)
+	o, err := policycheck.Prepare(edited)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/policycheck"
 	"github.com/jobsim/jobsim/sim/internal/store"
 	"github.com/jobsim/jobsim/sim/policy"
 )
@@ -46,7 +47,7 @@ func (c *Controller) SetObjects(list []policy.Object) {
 
 // charge adds a pod to the usage or subtracts it.
 func (q object) charge(p *pod.Pod, op func(a, b pod.Quantity) pod.Quantity) {
-	for name, amount := range usage(Totals(&p.Spec)) {
+	for name, amount := range usage(policycheck.Totals(&p.Spec)) {
 		if _, ok := q.Spec.Hard[name]; ok {
 			q.charged[name] = op(q.charged[name], amount)
 		}
@@ -89,7 +90,7 @@ func (c *Controller) admitByObjects(creation apiserver.Creation) error {
 				return creation.Forbid(fmt.Sprintf("failed quota: %s: must specify %s", q.Name, missing))
 			}
 		}
-		requested = usage(Totals(&r.Get().Spec))
+		requested = usage(policycheck.Totals(&r.Get().Spec))
 	}
 	requested[countOf(creation.Row.Kind())] = "1"
 	for _, q := range quotas {
@@ -123,7 +124,7 @@ func (c *Controller) admitByObjects(creation apiserver.Creation) error {
 // unspecified lists the limited amounts of cpu and memory that containers do not set (upstream:
 // podEvaluator.Constraints).
 func unspecified(s *pod.Spec, hard pod.ResourceList) string {
-	if own := podLevel(s); len(own.Requests)+len(own.Limits) > 0 {
+	if own := policycheck.PodLevel(s); len(own.Requests)+len(own.Limits) > 0 {
 		return ""
 	}
 	missing := map[string][]string{}
@@ -158,31 +159,4 @@ func usage(r pod.ResourceRequirements) pod.ResourceList {
 		}
 	}
 	return list
-}
-
-// Totals returns the requests and limits of a whole pod (upstream: PodRequests, PodLimits).
-func Totals(s *pod.Spec) pod.ResourceRequirements {
-	limits := pod.Spec{Containers: slices.Clone(s.Containers), InitContainers: slices.Clone(s.InitContainers)}
-	for _, list := range [...][]pod.Container{limits.Containers, limits.InitContainers} {
-		for i := range list {
-			list[i].Resources.Requests = list[i].Resources.Limits // limits add up as requests do
-		}
-	}
-	total, own := pod.ResourceRequirements{Requests: s.Requests(), Limits: limits.Requests()}, podLevel(s)
-	for name, limit := range own.Limits {
-		total.Limits[name] = limit
-		if _, ok := total.Requests[name]; !ok {
-			total.Requests[name] = limit
-		}
-	}
-	maps.Copy(total.Requests, own.Requests)
-	return total
-}
-
-// podLevel returns spec.resources.
-func podLevel(s *pod.Spec) pod.ResourceRequirements {
-	if s.Extra == nil {
-		return pod.ResourceRequirements{}
-	}
-	return field.ValueOr(s.Extra.Resources, pod.ResourceRequirements{})
 }

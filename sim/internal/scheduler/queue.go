@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -30,6 +31,15 @@ func (a *attempts) Fire(i uint32) {
 	a.scheduler.schedule(r)
 }
 
+// Prospect implements loop.Predictable. An attempt repeats if its binding will always fail.
+func (a *attempts) Prospect(e *loop.Entry) loop.Prospect {
+	s := a.scheduler
+	if s.bindFailures[a.slots[e.Token].pod].attempts > 0 && s.opts.Client.AlwaysFails(apiserver.VerbBind, store.PodKind) {
+		return loop.Repeat
+	}
+	return loop.Unknown
+}
+
 // scheduleAfter makes an attempt to schedule the pod after the duration d.
 func (s *Scheduler) scheduleAfter(r *store.Pod, d time.Duration) {
 	a := &s.attempts
@@ -41,10 +51,11 @@ func (s *Scheduler) scheduleAfter(r *store.Pod, d time.Duration) {
 	s.opts.Loop.After(d, a, i)
 }
 
-// Advances reports whether the entry is an attempt to schedule one of the Job's pods.
+// Advances reports whether the entry is an attempt to schedule one of the Job's pods, and may
+// have a new result.
 func (s *Scheduler) Advances(job *store.Job, e *loop.Entry) bool {
 	a, ok := e.Task.(*attempts)
-	return ok && a.slots[e.Token].pod.Owner() == job
+	return ok && a.slots[e.Token].pod.Owner() == job && a.Prospect(e) == loop.Unknown
 }
 
 // enqueue makes an attempt to schedule each pod after its latency.

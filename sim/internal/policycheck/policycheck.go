@@ -1,4 +1,6 @@
-package policy
+// Package policycheck defaults and validates the objects of package policy, as the API server does.
+// It also adds up the resources of a pod, which quotas and limit ranges both check.
+package policycheck
 
 import (
 	"cmp"
@@ -14,36 +16,38 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/nils"
 	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/policy"
 )
 
 // Prepare returns a copy of o with the API server's defaults. If the object is invalid, it returns
 // a *jobsim.InvalidError. Unlike in Kubernetes, the object needs a name: generateName is ignored.
-func Prepare(o Object) (Object, error) {
-	switch given := o.(type) {
-	case nil:
-	case *ResourceQuota:
-		o = clone.Of(given)
-	case *LimitRange:
-		o = clone.Of(given)
-	case *PriorityClass:
-		o = clone.Of(given)
-	case *PodDisruptionBudget:
-		o = clone.Of(given)
-	default:
-		return nil, fmt.Errorf("policy: %T is not simulated", o)
-	}
+func Prepare(o policy.Object) (policy.Object, error) {
 	if o == nil || nils.Is(o) {
 		return nil, errors.New("policy: the object is nil")
 	}
+	switch o := o.(type) {
+	case *policy.ResourceQuota:
+		return prepare(clone.Of(o), prepareQuota)
+	case *policy.LimitRange:
+		return prepare(clone.Of(o), prepareLimitRange)
+	case *policy.PriorityClass:
+		return prepare(clone.Of(o), prepareClass)
+	case *policy.PodDisruptionBudget:
+		return prepare(clone.Of(o), validateBudget)
+	}
+	return nil, fmt.Errorf("policy: %T is not simulated", o)
+}
+
+// prepare defaults and validates the metadata of o, and calls rest for the other fields.
+func prepare[O policy.Object](o O, rest func(O, *problems)) (policy.Object, error) {
 	r, m := o.APIResource(), o.GetObjectMeta()
 	*o.GetTypeMeta() = jobsim.TypeMeta{APIVersion: r.APIVersion, Kind: r.Kind}
 	m.Namespace = cmp.Or(m.Namespace, "default")
 	var errs problems
-	if r.Kind != KindPodDisruptionBudget || m.Name == "" { // a budget may have any name
+	if r.Kind != policy.KindPodDisruptionBudget || m.Name == "" { // a budget may have any name
 		errs.ObjectMeta("metadata", m)
 	}
-	o.setDefaults()
-	o.validate(&errs)
+	rest(o, &errs)
 	if list := errs.List(); len(list) > 0 {
 		return nil, &jobsim.InvalidError{Kind: r.Kind, Name: m.Name, Errs: list}
 	}
@@ -85,10 +89,9 @@ func isExtended(name string) bool {
 	return strings.Contains(name, "/") && !strings.Contains(name, "kubernetes.io/") && !strings.HasPrefix(name, "requests.")
 }
 
-func (q *ResourceQuota) setDefaults() { q.Status = QuotaStatus{} }
-
-// validate follows upstream's ValidateResourceQuotaSpec, except for the scopes.
-func (q *ResourceQuota) validate(errs *problems) {
+// prepareQuota follows upstream's ValidateResourceQuotaSpec, except for the scopes.
+func prepareQuota(q *policy.ResourceQuota, errs *problems) {
+	q.Status = policy.QuotaStatus{}
 	const hard field.Path = "spec.hard"
 	errs.quantities(hard, q.Spec.Hard)
 	for _, name := range field.Keys(q.Spec.Hard) {
@@ -104,8 +107,8 @@ func (q *ResourceQuota) validate(errs *problems) {
 	}
 }
 
-// setDefaults follows upstream's SetDefaults_LimitRangeItem.
-func (r *LimitRange) setDefaults() {
+// prepareLimitRange follows upstream's SetDefaults_LimitRangeItem and ValidateLimitRange.
+func prepareLimitRange(r *policy.LimitRange, errs *problems) {
 	merged := func(lists ...pod.ResourceList) pod.ResourceList {
 		all := pod.ResourceList{}
 		for _, list := range lists {
@@ -114,38 +117,34 @@ func (r *LimitRange) setDefaults() {
 		return all
 	}
 	for i := range r.Spec.Limits {
-		if l := &r.Spec.Limits[i]; l.Type == LimitContainer {
+		if l := &r.Spec.Limits[i]; l.Type == policy.LimitContainer {
 			l.Default = merged(l.Max, l.Default)
 			l.DefaultRequest = merged(l.Min, l.Default, l.DefaultRequest)
 		}
 	}
-}
-
-// validate follows upstream's ValidateLimitRange.
-func (r *LimitRange) validate(errs *problems) {
 	for i, l := range r.Spec.Limits {
 		p := field.Path("spec.limits").Index(i)
-		if !slices.Contains([]string{LimitContainer, LimitPod, "PersistentVolumeClaim"}, l.Type) && !strings.Contains(l.Type, "/") {
+		if !slices.Contains([]string{policy.LimitContainer, policy.LimitPod, "PersistentVolumeClaim"}, l.Type) && !strings.Contains(l.Type, "/") {
 			errs.Invalid(p.Child("type"), l.Type, "must be a standard limit type or fully qualified")
 		}
-		if slices.ContainsFunc(r.Spec.Limits[:i], func(other Limit) bool { return other.Type == l.Type }) {
+		if slices.ContainsFunc(r.Spec.Limits[:i], func(other policy.Limit) bool { return other.Type == l.Type }) {
 			errs.Duplicate(p.Child("type"), l.Type)
 		}
-		l.validate(errs, p)
+		validateLimit(l, errs, p)
 	}
 }
 
-func (l *Limit) validate(errs *problems, p field.Path) {
+func validateLimit(l policy.Limit, errs *problems, p field.Path) {
 	lists := map[string]pod.ResourceList{
 		"max": l.Max, "min": l.Min, "default": l.Default, "defaultRequest": l.DefaultRequest, "maxLimitRequestRatio": l.MaxLimitRequestRatio,
 	}
 	for _, key := range field.Keys(lists) {
 		errs.quantities(p.Child(key), lists[key])
 		for _, name := range field.Keys(lists[key]) {
-			if (l.Type == LimitContainer || l.Type == LimitPod) && !isCompute(name) && !strings.Contains(name, "/") {
+			if (l.Type == policy.LimitContainer || l.Type == policy.LimitPod) && !isCompute(name) && !strings.Contains(name, "/") {
 				errs.Invalid(p.Child(key).Key(name), name, "must be a standard resource for containers")
 			}
-			if l.Type == LimitPod && strings.HasPrefix(key, "default") {
+			if l.Type == policy.LimitPod && strings.HasPrefix(key, "default") {
 				errs.Forbidden(p.Child(key), "may not be specified when `type` is 'Pod'")
 			}
 		}
@@ -183,11 +182,8 @@ func (l *Limit) validate(errs *problems, p field.Path) {
 	}
 }
 
-func (c *PriorityClass) setDefaults() {
+func prepareClass(c *policy.PriorityClass, errs *problems) {
 	c.Namespace, c.PreemptionPolicy = "", cmp.Or(c.PreemptionPolicy, pod.PreemptLowerPriority)
-}
-
-func (c *PriorityClass) validate(errs *problems) {
 	paths := map[string]string{"Name": "metadata.name", "Value": "value", "PreemptionPolicy": "preemptionPolicy"}
 	for _, err := range (priority.Class{Name: c.Name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy, GlobalDefault: c.GlobalDefault}).Validate() {
 		err.Field = paths[err.Field]
@@ -195,11 +191,9 @@ func (c *PriorityClass) validate(errs *problems) {
 	}
 }
 
-func (*PodDisruptionBudget) setDefaults() {}
-
-// validate follows upstream's ValidatePodDisruptionBudgetSpec.
-func (b *PodDisruptionBudget) validate(errs *problems) {
-	check := func(p field.Path, n *PodCount) {
+// validateBudget follows upstream's ValidatePodDisruptionBudgetSpec.
+func validateBudget(b *policy.PodDisruptionBudget, errs *problems) {
+	check := func(p field.Path, n *policy.PodCount) {
 		if n == nil {
 			return
 		}
@@ -215,6 +209,6 @@ func (b *PodDisruptionBudget) validate(errs *problems) {
 	}
 	errs.LabelSelector("spec.selector", b.Spec.Selector, false)
 	if given := b.Spec.UnhealthyPodEvictionPolicy; given != "" {
-		field.OneOf(&errs.Errors, "spec.unhealthyPodEvictionPolicy", given, []string{AlwaysAllow, "IfHealthyBudget"}, "")
+		field.OneOf(&errs.Errors, "spec.unhealthyPodEvictionPolicy", given, []string{policy.AlwaysAllow, "IfHealthyBudget"}, "")
 	}
 }

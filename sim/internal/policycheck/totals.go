@@ -1,0 +1,36 @@
+package policycheck
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// Totals returns the requests and limits of a whole pod (upstream: PodRequests, PodLimits).
+func Totals(s *pod.Spec) pod.ResourceRequirements {
+	limits := pod.Spec{Containers: slices.Clone(s.Containers), InitContainers: slices.Clone(s.InitContainers)}
+	for _, list := range [...][]pod.Container{limits.Containers, limits.InitContainers} {
+		for i := range list {
+			list[i].Resources.Requests = list[i].Resources.Limits // limits add up as requests do
+		}
+	}
+	total, own := pod.ResourceRequirements{Requests: s.Requests(), Limits: limits.Requests()}, PodLevel(s)
+	for name, limit := range own.Limits {
+		total.Limits[name] = limit
+		if _, ok := total.Requests[name]; !ok {
+			total.Requests[name] = limit
+		}
+	}
+	maps.Copy(total.Requests, own.Requests)
+	return total
+}
+
+// PodLevel returns spec.resources.
+func PodLevel(s *pod.Spec) pod.ResourceRequirements {
+	if s.Extra == nil {
+		return pod.ResourceRequirements{}
+	}
+	return field.ValueOr(s.Extra.Resources, pod.ResourceRequirements{})
+}
