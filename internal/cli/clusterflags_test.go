@@ -32,6 +32,9 @@ func TestClusterFlags(t *testing.T) {
 		"apart.yaml": strings.Replace(needsSecret, "backoffLimit: 0", "parallelism: 2", 1) +
 			"      affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {}}]}}\n",
 		"nodes.yaml": document + "nodes: [{name: a}, {name: b}]\n",
+		"none.yaml":  "{apiVersion: v1, kind: ResourceQuota, metadata: {name: none}, spec: {hard: {pods: 0}}}",
+		"own.yaml":   document + "faults: [{verb: create, kind: Job, failure: forbidden}]\n",
+		"patch.yaml": document + "faults: [{verb: patch, failure: forbidden}]\n",
 		"typo.yaml":  document + "missing:\n- cm/db\n",
 	} {
 		require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
@@ -54,6 +57,12 @@ func TestClusterFlags(t *testing.T) {
 		{"run cron.yaml quota.yaml", exitBound, "CronJob tick cannot create Jobs"},
 		{"run apart.yaml", exitComplete, "pods that avoid each other run one at a time"},
 		{"run apart.yaml nodes.yaml", exitComplete, "uses the topologyKey zone, but no node has labels"},
+		{"run job.yaml own.yaml", exitComplete, "faults[0] does not refuse the Jobs in the input"},
+		{"run job.yaml patch.yaml", exitBound, "faults[0] of the Cluster document never ends"},
+		{"lint job.yaml none.yaml --fail-on note", exitFailed, "exceeded quota: none"},
+		{"lint cron.yaml none.yaml --fail-on note", exitFailed, "pods-refused"},
+		{"lint job.yaml quota.yaml --fail-on note --fail-on-warning", exitComplete, ""},
+		{"describe -f job.yaml -f none.yaml quota", exitBound, "Resource    Used  Hard\n--------    ----  ----\npods        0     0\n"},
 		{"lint job.yaml --missing secret/db", exitUsage, "unknown flag"},
 	} {
 		status, stdout, stderr := invoke(append(strings.Fields(test.args), "--do", "succeed after 1h")...)

@@ -49,7 +49,7 @@ func (s *simulation) whyStopped(err error) string {
 	case errors.Is(err, errInterrupted):
 		return fmt.Sprintf("interrupted at %s of virtual time", at)
 	case idle != nil && idle.Repeats:
-		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them (use --until to keep simulating)%s", at, s.stillGoing(idle.Waits...))
+		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them (use --until to keep simulating)%s%s", at, s.stillGoing(idle.Waits...), s.endlessFault(idle))
 	case idle != nil:
 		return fmt.Sprintf("stopped at %s: nothing more will happen, so the run would wait forever%s", at, listed(idle.Going))
 	case bound == errPictureTooLarge:
@@ -68,6 +68,17 @@ func (s *simulation) whyStopped(err error) string {
 		return fmt.Sprintf("stopped at %s: reached the --until limit%s", at, s.stillGoing())
 	}
 	return ""
+}
+
+// endlessFault names the first fault without an end, unless a pod or Job shows why it waits.
+func (s *simulation) endlessFault(idle *sim.IdleError) string {
+	i := slices.IndexFunc(s.input.Config(sim.Config{}).Faults, func(f sim.Fault) bool {
+		return f.Until == 0 && f.Last == 0 && (f.Chance == 0 || f.Chance == 1)
+	})
+	if i < 0 || slices.ContainsFunc(idle.Waits, func(w sim.Wait) bool { return w.Reason != "" }) {
+		return ""
+	}
+	return fmt.Sprintf("\nfaults[%d] of the Cluster document never ends; limit it with until or last", i)
 }
 
 // stuckAtHorizon says that Jobs are stuck at the end of a CronJob's default day. It returns "" if

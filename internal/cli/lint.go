@@ -35,6 +35,7 @@ Notes:
   every-minute        a schedule such as "* */3 * * *" fires 60 times in an hour
   forbid-no-deadline  with Forbid, a Job that hangs blocks all later ones
   removed-api         Kubernetes no longer serves the apiVersion
+  pods-refused        a ResourceQuota or LimitRange in the input refuses every pod
 
 limit-unreachable and ttl-too-short apply only to Jobs with one pod at a time or with
 backoffLimitPerIndex. Container run times are considered only with a Workload or --do.
@@ -88,7 +89,7 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	withoutCluster("lint", in, e)
+	withoutCluster("lint", &load.Input{Setup: in.Setup}, e) // it does use the policies
 	if o.strict || in.Workload != nil { // without a workload nothing is assumed
 		if err := newAssumptions(e).foresee(in, o.strict); err != nil {
 			return err
@@ -128,7 +129,7 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 		}
 		checked++
 		*object.GetTypeMeta() = jobsim.TypeMeta{APIVersion: origin.APIVersion, Kind: origin.Kind}
-		found, err := lint.Check(ctx, []jobsim.Object{object}, work)
+		found, err := lint.Check(ctx, (&load.Input{Policies: in.Policies, Objects: []jobsim.Object{object}}).All(), work)
 		if err != nil {
 			return nil, 0, fmt.Errorf("%s%w", origin.Place, err)
 		}

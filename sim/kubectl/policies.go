@@ -19,10 +19,29 @@ var policyKinds = kinds{
 
 func policyRow(kind, alias string, v view) *resource {
 	r := policy.New(kind).APIResource()
-	return &resource{
+	row := &resource{
 		kind: kind, apiVersion: r.APIVersion, plural: r.Name, aliases: []string{alias}, view: v,
 		inNoNamespace: kind == policy.KindPriorityClass, notSimulated: []string{"watching"},
 	}
+	if kind == policy.KindResourceQuota {
+		row.describe = describeQuota
+	}
+	return row
+}
+
+// describeQuota returns the limits and usage of a ResourceQuota (upstream: describeQuota).
+func describeQuota(o jobsim.Object, _ DescribeOptions) string {
+	w, m := newDescribeWriter(), o.GetObjectMeta()
+	w.line(0, "Name:\t%s", m.Name)
+	w.line(0, "Namespace:\t%s", m.Namespace)
+	w.line(0, "Resource\tUsed\tHard")
+	w.line(0, "--------\t----\t----")
+	if q, ok := o.(*policy.ResourceQuota); ok {
+		for _, name := range field.Keys(q.Status.Hard) {
+			w.line(0, "%s\t%s\t%s", name, q.Status.Used[name].String(), q.Status.Hard[name].String())
+		}
+	}
+	return w.String()
 }
 
 // quotaCells returns the row of a ResourceQuota (upstream: printResourceQuota).

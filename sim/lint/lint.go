@@ -29,6 +29,7 @@ import (
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/policy"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -84,6 +85,10 @@ const (
 	// finding, copy the original APIVersion and Kind from the object's manifest.Origin back into
 	// the object before calling [Check].
 	RemovedAPI Rule = "removed-api"
+	// PodsRefused reports a Job that can never get a pod, because a ResourceQuota or LimitRange
+	// among the objects refuses it. It is a note because those objects may be meant for another
+	// variant of the Job.
+	PodsRefused Rule = "pods-refused"
 )
 
 // Severity says how serious a finding is.
@@ -98,7 +103,7 @@ const (
 )
 
 // Rules lists all lint rules, in the order in which [Check] reports them.
-var Rules = []Rule{LimitUnreachable, DeadlineTooShort, LogsVanish, UncountedLimit, TTLTooShort, ForbidStarves, NeverFires, EveryMinute, ForbidNoDeadline, RemovedAPI}
+var Rules = []Rule{LimitUnreachable, DeadlineTooShort, LogsVanish, UncountedLimit, TTLTooShort, ForbidStarves, NeverFires, EveryMinute, ForbidNoDeadline, RemovedAPI, PodsRefused}
 
 // Finding describes one problem that a rule found in a Job or CronJob.
 type Finding struct {
@@ -115,12 +120,14 @@ type Finding struct {
 	// Arithmetic is the calculation or evidence that supports Message.
 	Arithmetic string `json:"arithmetic"`
 	// Severity says how serious the finding is. It is [Note] for the rules LogsVanish,
-	// TTLTooShort, EveryMinute, ForbidNoDeadline and RemovedAPI, and [Error] for the other rules.
+	// TTLTooShort, EveryMinute, ForbidNoDeadline, RemovedAPI and PodsRefused, and [Error] for the
+	// other rules.
 	Severity Severity `json:"severity"`
 }
 
-// Check lints the Jobs and CronJobs in objects and ignores other kinds. The
-// findings are ordered by object, and then as in [Rules].
+// Check lints the Jobs and CronJobs in objects. It uses ResourceQuotas and
+// LimitRanges for [PodsRefused], and ignores other kinds. The findings are
+// ordered by object, and then as in [Rules].
 //
 // The workload work supplies container run times. If it is nil, Check skips the checks that
 // depend on run times. Those checks simulate the Job, and Check returns an error if a simulation
@@ -130,8 +137,9 @@ func Check(ctx context.Context, objects []jobsim.Object, work workload.Workload)
 		ctx = context.Background()
 	}
 	var findings []Finding
+	policies := resourcePolicies(objects)
 	for _, o := range objects {
-		s := subject{ctx: ctx, work: work}
+		s := subject{ctx: ctx, work: work, policies: policies}
 		switch o := o.(type) {
 		case *job.Job:
 			if o == nil {
@@ -162,15 +170,16 @@ func Check(ctx context.Context, objects []jobsim.Object, work workload.Workload)
 
 // subject is an object that is looked at.
 type subject struct {
-	ctx     context.Context
-	work    workload.Workload
-	kind    string
-	written jobsim.TypeMeta
-	meta    jobsim.ObjectMeta
-	prefix  string           // of the fields of the Job
-	cronJob *cronjob.CronJob // nil: it is a Job
-	job     *job.Job         // that of the template, of a CronJob
-	trials  *sweep.Tally     // once they have been run
+	ctx      context.Context
+	work     workload.Workload
+	policies []policy.Object
+	kind     string
+	written  jobsim.TypeMeta
+	meta     jobsim.ObjectMeta
+	prefix   string           // of the fields of the Job
+	cronJob  *cronjob.CronJob // nil: it is a Job
+	job      *job.Job         // that of the template, of a CronJob
+	trials   *sweep.Tally     // once they have been run
 }
 
 // check looks for each rule that is not ignored.
@@ -216,6 +225,7 @@ var looks = []struct {
 	{EveryMinute, Note, false, pure((*subject).everyMinute)},
 	{ForbidNoDeadline, Note, true, pure((*subject).forbidNoDeadline)},
 	{RemovedAPI, Note, false, pure((*subject).removedAPI)},
+	{PodsRefused, Note, true, (*subject).podsRefused},
 }
 
 // pure makes a look of one that cannot go wrong.

@@ -50,9 +50,17 @@ func (d *decoder) create(o strict.Object, field string) action {
 
 // Warnings returns a warning for each entry of c.Missing that no pod of the given Jobs, CronJobs
 // and Pods refers to, and for each create step whose object is not missing. Both are likely typos.
+// It also warns of a forbidden fault that is aimed at the objects themselves, and so has no effect.
 func (c *Cluster) Warnings(objects []jobsim.Object) (warnings []string) {
-	if c == nil || len(c.Missing)+len(c.created) == 0 {
+	if c == nil {
 		return nil
+	}
+	for i, f := range c.config.Faults {
+		isOther := func(o jobsim.Object) bool { return o.GetTypeMeta().Kind != f.Kind }
+		if f.Failure == sim.Forbidden && f.Verb == "create" && len(objects) > 0 && !slices.ContainsFunc(objects, isOther) {
+			const format = "%s: faults[%d] does not refuse the %ss in the input: faults affect only the requests of Kubernetes' components"
+			warnings = append(warnings, fmt.Sprintf(format, c.file, i, f.Kind))
+		}
 	}
 	var used []missing.Ref
 	for _, o := range objects {
