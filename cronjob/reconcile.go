@@ -141,7 +141,7 @@ func (o Observation) lacking(active []jobsim.ObjectReference) (lacking []jobsim.
 
 func (o Observation) hasChild(uid jobsim.UID) bool {
 	for _, j := range o.Jobs {
-		if isChild(j, o.CronJob) && j.UID == uid {
+		if j != nil && j.UID == uid && isChild(j, o.CronJob) {
 			return true
 		}
 	}

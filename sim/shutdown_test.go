@@ -195,3 +195,11 @@ func TestEndlessPreemptionIsRecognizedDuringBackOff(t *testing.T) {
 		assert.Less(t, int(c.Totals().Pods), 2000, name)
 	}
 }
+
+func TestAJobThatCanOutlastPreemptionIsNotStuck(t *testing.T) {
+	// One pod in 3,000 runs for eight times the mean.
+	c := newCluster(t, sim.Config{Workload: workload.After(8*time.Hour, workload.Succeed()), PreemptEvery: time.Hour},
+		task("a", survivesDisruptions, parallel(3, 3)))
+	require.NoError(t, c.Run())
+	assert.Greater(t, int(c.Totals().Pods), 3000)
+}

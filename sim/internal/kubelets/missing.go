@@ -25,7 +25,7 @@ func (l *lookup) get(kind, name string, optional *bool) {
 	if optional != nil && *optional || !l.worker.isMissing(kind, name) {
 		return
 	}
-	if err := fmt.Sprintf("%s %q not found", strings.ToLower(kind), name); !slices.Contains(l.errs, err) {
+	if err := strings.ToLower(kind) + ` "` + name + `" not found`; !slices.Contains(l.errs, err) {
 		l.errs = append(l.errs, err)
 	}
 }

@@ -21,7 +21,7 @@ type preemption struct {
 }
 
 // A streak counts the preemptions of a Job's pods since the Job last counted a pod as succeeded or
-// failed.
+// failed. It leaves out the pods that had a real chance to finish.
 type streak struct {
 	counted     int32 // the Job's succeeded and failed pods
 	preemptions int
@@ -34,6 +34,10 @@ const (
 	endlessStreak       = 1000
 	endlessStreakPerPod = 64
 )
+
+// hopelessMeans is the remaining run time, as a multiple of the mean time between preemptions, that
+// fewer than one pod in a million survives.
+const hopelessMeans = 14
 
 // planPreemption schedules the pod's preemption, if there is one.
 func (w *podWorker) planPreemption() {
@@ -86,7 +90,7 @@ func (p *preemption) Fire(uint32) {
 	if w.preemption != p {
 		return
 	}
-	if k, owner := w.kubelets, w.pod.Owner(); owner != nil {
+	if k, owner := w.kubelets, w.pod.Owner(); owner != nil && !w.couldFinish() {
 		if k.streaks == nil {
 			k.streaks = map[*store.Job]streak{}
 		}
@@ -95,6 +99,17 @@ func (p *preemption) Fire(uint32) {
 		k.streaks[owner] = s
 	}
 	w.shutDown(DefaultShutdownGrace)
+}
+
+// couldFinish reports whether a container has a real chance to finish its step before a preemption.
+func (w *podWorker) couldFinish() bool {
+	o := w.opts()
+	for i := range w.containers {
+		if c := &w.containers[i]; c.activity == working && !c.outcome.Hang && (c.activityEnd-o.Loop.Elapsed())/hopelessMeans < o.PreemptEvery {
+			return true
+		}
+	}
+	return false
 }
 
 // Prospect implements loop.Predictable. A preemption ends even a pod that hangs, so it repeats only
