@@ -28,6 +28,8 @@ func TestClusterFlags(t *testing.T) {
 		"later.yaml": document + "steps: [{at: 5m, create: secret/db}]\n",
 		"cron.yaml": "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: tick}\nspec: {schedule: '@hourly', jobTemplate: {spec: {template: {spec: " +
 			"{restartPolicy: Never, containers: [{name: main, image: app}]}}}}}\n",
+		"often.yaml": "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: tick}\nspec: {schedule: '* 0-3 * * *', jobTemplate: {spec: {template: {spec: " +
+			"{restartPolicy: Never, containers: [{name: main, image: app}]}}}}}\n",
 		"quota.yaml": "apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: q}\nspec: {hard: {count/jobs.batch: '2'}}\n",
 		"apart.yaml": strings.Replace(needsSecret, "backoffLimit: 0", "parallelism: 2", 1) +
 			"      affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {}}]}}\n",
@@ -55,6 +57,9 @@ func TestClusterFlags(t *testing.T) {
 		{"run job.yaml --preempt-every -4h", exitUsage, "must be greater than 0"},
 		{"sweep job.yaml --runs 2 --preempt-every 1s", exitComplete, "--preempt-every 1s"},
 		{"run cron.yaml quota.yaml", exitBound, "CronJob tick cannot create Jobs"},
+		{"run often.yaml --missing sa/default", exitBound, "the Jobs of CronJob tick pile up"},
+		{"run often.yaml --missing sa/default --until 3h", exitBound, "3h0m0s later"},
+		{"run often.yaml", exitComplete, "24h0m0s later"},
 		{"run apart.yaml", exitComplete, "pods that avoid each other run one at a time"},
 		{"run apart.yaml nodes.yaml", exitComplete, "uses the topologyKey zone, but no node has labels"},
 		{"run job.yaml own.yaml", exitComplete, "faults[0] does not refuse the Jobs in the input"},

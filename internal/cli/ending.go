@@ -62,6 +62,9 @@ func (s *simulation) whyStopped(err error) string {
 		return strings.TrimPrefix(bound.Error(), "sim: ")
 	case bounded:
 		return fmt.Sprintf("stopped at %s: the next event is later than the latest time that jobsim can simulate%s", at, listed(bound.Going))
+	case err == nil && s.cluster.Elapsed() < s.until && s.pilesUp():
+		const format = "stopped at %s: the Jobs of CronJob %s pile up, and the first %d are stuck (use --until to keep simulating)"
+		return fmt.Sprintf(format, at, s.cluster.CronJobs("")[0].Name, stuckPile)
 	case err == nil && !s.cluster.Settled() && s.untilAssumed:
 		return s.stuckAtHorizon()
 	case err == nil && !s.cluster.Settled():
@@ -79,6 +82,26 @@ func (s *simulation) endlessFault(idle *sim.IdleError) string {
 		return ""
 	}
 	return fmt.Sprintf("\nfaults[%d] of the Cluster document never ends; limit it with until or last", i)
+}
+
+// stuckPile is the number of stuck Jobs that ends a CronJob's default day early.
+const stuckPile = 100
+
+// pilesUp reports whether the rest of the default day would only add stuck Jobs to those of the
+// only CronJob. Each such Job makes all later time slower to simulate.
+func (s *simulation) pilesUp() bool {
+	c := s.cluster
+	if t := c.Totals(); !s.untilAssumed || t.Jobs < stuckPile || t.Complete+t.Failed > 0 || c.Planned() > 0 {
+		return false
+	}
+	stuck := 0
+	for o := range c.EachObject(job.Kind, "") {
+		if m := o.GetObjectMeta(); stuck == stuckPile || c.JobGoesOn(m.Namespace, m.Name) {
+			break
+		}
+		stuck++
+	}
+	return stuck == stuckPile && len(c.CronJobs("")) == 1
 }
 
 // stuckAtHorizon says that Jobs are stuck at the end of a CronJob's default day. It returns "" if

@@ -90,7 +90,7 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 		return err
 	}
 	withoutCluster("lint", &load.Input{Setup: in.Setup}, e) // it does use the policies
-	if o.strict || in.Workload != nil { // without a workload nothing is assumed
+	if o.strict || in.Workload != nil {                     // without a workload nothing is assumed
 		if err := newAssumptions(e).foresee(in, o.strict); err != nil {
 			return err
 		}

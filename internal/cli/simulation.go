@@ -149,7 +149,11 @@ func (s *simulation) draw() error {
 // runToEnd lets time pass until all is over, --until says so, or it is certain that nothing
 // else will happen.
 func (s *simulation) runToEnd() error {
-	return s.advance(-1, func() bool { return s.cluster.Settled() && !s.goesOn() })
+	steps := 0
+	return s.advance(-1, func() bool {
+		steps++
+		return s.cluster.Settled() && !s.goesOn() || steps%1024 == 0 && s.pilesUp()
+	})
 }
 
 // advance lets time pass until over reports true, for so long at most, and not beyond --until;
