@@ -64,7 +64,7 @@ func (s *simulation) whyStopped(err error) string {
 		return fmt.Sprintf("stopped at %s: the next event is later than the latest time that jobsim can simulate%s", at, listed(bound.Going))
 	case err == nil && s.cluster.Elapsed() < s.until && s.pilesUp():
 		const format = "stopped at %s: the Jobs of CronJob %s pile up, and the first %d are stuck (use --until to keep simulating)"
-		return fmt.Sprintf(format, at, s.cluster.CronJobs("")[0].Name, stuckPile)
+		return fmt.Sprintf(format, at, s.cluster.CronJobs("")[0].Name, s.stuckPile())
 	case err == nil && !s.cluster.Settled() && s.untilAssumed:
 		return s.stuckAtHorizon()
 	case err == nil && !s.cluster.Settled():
@@ -84,24 +84,30 @@ func (s *simulation) endlessFault(idle *sim.IdleError) string {
 	return fmt.Sprintf("\nfaults[%d] of the Cluster document never ends; limit it with until or last", i)
 }
 
-// stuckPile is the number of stuck Jobs that ends a CronJob's default day early.
-const stuckPile = 100
+// stuckPile returns the number of stuck Jobs that ends a CronJob's default day early. It leaves
+// the day of a five-minute schedule whole, unless missing objects or policies make retries frequent.
+func (s *simulation) stuckPile() int {
+	if in := s.input; len(in.Policies) > 0 || in.Setup != nil && len(in.Setup.Missing) > 0 {
+		return 100
+	}
+	return 300
+}
 
 // pilesUp reports whether the rest of the default day would only add stuck Jobs to those of the
 // only CronJob. Each such Job makes all later time slower to simulate.
 func (s *simulation) pilesUp() bool {
-	c := s.cluster
-	if t := c.Totals(); !s.untilAssumed || t.Jobs < stuckPile || t.Complete+t.Failed > 0 || c.Planned() > 0 {
+	c, pile := s.cluster, s.stuckPile()
+	if t := c.Totals(); !s.untilAssumed || int(t.Jobs) < pile || t.Complete+t.Failed > 0 || c.Planned() > 0 {
 		return false
 	}
 	stuck := 0
 	for o := range c.EachObject(job.Kind, "") {
-		if m := o.GetObjectMeta(); stuck == stuckPile || c.JobGoesOn(m.Namespace, m.Name) {
+		if m := o.GetObjectMeta(); stuck == pile || c.JobGoesOn(m.Namespace, m.Name) {
 			break
 		}
 		stuck++
 	}
-	return stuck == stuckPile && len(c.CronJobs("")) == 1
+	return stuck == pile && len(c.CronJobs("")) == 1
 }
 
 // stuckAtHorizon says that Jobs are stuck at the end of a CronJob's default day. It returns "" if

@@ -89,8 +89,9 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	withoutCluster("lint", &load.Input{Setup: in.Setup}, e) // it does use the policies
-	if o.strict || in.Workload != nil {                     // without a workload nothing is assumed
+	// The policies are left out because lint uses them.
+	withoutCluster("lint", &load.Input{Setup: in.Setup}, e)
+	if o.strict || in.Workload != nil { // without a workload nothing is assumed
 		if err := newAssumptions(e).foresee(in, o.strict); err != nil {
 			return err
 		}
