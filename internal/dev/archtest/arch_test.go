@@ -30,12 +30,12 @@ const components = "sim/internal"
 // layers lists the packages in components, lowest layer first. A package may import only packages
 // of lower layers, so no controller can import another.
 var layers = []string{
-	"errlist history missing nils podrecord size",
-	"explain loop why",
+	"errlist history nils podrecord priority resume size",
+	"explain loop policycheck why",
 	"store",
 	"apiserver nodes totals",
-	"events priority",
-	"cronjobcontroller gc jobcontroller kubelets nodelifecycle podgc quota results scheduler slots ttl",
+	"events missing",
+	"cronjobcontroller gc jobcontroller kubelets nodelifecycle podgc policies quota results scheduler slots ttl",
 }
 
 // layerOf returns the index in layers of the package in dir, or -1 if it is not listed.
@@ -47,30 +47,33 @@ func layerOf(dir string) int {
 // mayImport lists the groups that each group may import. A group is a directory of this table
 // with all packages below it that have no entry of their own. Tests may import any package.
 var mayImport = map[string][]string{
-	".":                {"internal/text/legible"},
-	"backoff":          {},
-	"pod":              {".", "internal/clone", "internal/k8s/field", "internal/k8s/image"},
-	"pod/kubelet":      {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/share"},
-	"job":              {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/text/legible", "internal/podorder", "internal/k8s/uuid"},
-	"cronjob":          {".", "backoff", "pod", "job", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/k8s/zones"},
-	"sim":              {".", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/gate", "internal/random", "internal/text/legible"},
-	components:         {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/k8s/correlate", "internal/k8s/field", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/random", "internal/text/legible", "internal/podorder", "internal/share", "internal/k8s/uuid"},
-	"sim/workload":     {".", "pod", "internal/input/document", "internal/k8s/image", "internal/random", "internal/text/legible", "internal/input/strict"},
-	"sim/manifest":     {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/input/document", "internal/k8s/field", "internal/text/legible", "internal/text/near"},
-	"sim/kubectl":      {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/k8s/field", "internal/k8s/jsonpath", "internal/text/legible", "internal/text/near", "internal/k8s/patch", "internal/podorder"},
-	"sim/timeline":     {".", "pod", "job", "cronjob", "sim", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
-	"sim/load":         {".", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/k8s/apikinds", "internal/input/bounded", "internal/input/document", "internal/text/legible"},
-	"sim/setup":        {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/input/document", "internal/text/legible", "internal/input/strict"},
-	"sim/simtest":      {".", "job", "sim", "sim/load", "sim/workload"},
-	"sim/bounds":       {".", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible"},
-	"sim/learn":        {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
-	"sim/lint":         {".", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field"},
-	"sim/story":        {".", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible"},
-	"sim/sweep":        {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random"},
-	"examples":         {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
-	"examples/lessons": {},
+	".":                  {"internal/text/legible"},
+	"backoff":            {},
+	"pod":                {".", "internal/clone", "internal/k8s/field", "internal/k8s/image"},
+	"pod/kubelet":        {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/share"},
+	"job":                {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/text/legible", "internal/podorder", "internal/k8s/uuid"},
+	"cronjob":            {".", "backoff", "pod", "job", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/k8s/zones"},
+	"sim":                {".", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/gate", "internal/random", "internal/text/legible", "sim/policy", "internal/k8s/field"},
+	components:           {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/k8s/correlate", "internal/k8s/field", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/random", "internal/text/legible", "internal/podorder", "internal/share", "internal/k8s/uuid", "sim/policy"},
+	"sim/workload":       {".", "pod", "internal/input/document", "internal/k8s/image", "internal/random", "internal/text/legible", "internal/input/strict"},
+	"sim/policy":         {".", "pod"},
+	"sim/forecast":       {".", "pod", "job", "cronjob", "sim", "sim/learn", "sim/sweep", "sim/timeline", "sim/workload", "sim/internal/saved", "internal/k8s/field", "internal/text/legible"},
+	"sim/internal/saved": {".", "pod", "job", "cronjob", "internal/input/document", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/text/legible"},
+	"sim/manifest":       {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/input/document", "internal/k8s/field", "internal/text/legible", "internal/text/near", "sim/policy"},
+	"sim/kubectl":        {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/k8s/field", "internal/k8s/jsonpath", "internal/text/legible", "internal/text/near", "internal/k8s/patch", "internal/podorder", "sim/policy"},
+	"sim/timeline":       {".", "pod", "job", "cronjob", "sim", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible", "sim/internal/saved"},
+	"sim/load":           {".", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/k8s/apikinds", "internal/input/bounded", "internal/input/document", "internal/text/legible", "sim/policy"},
+	"sim/setup":          {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/input/document", "internal/text/legible", "internal/input/strict"},
+	"sim/simtest":        {".", "job", "sim", "sim/load", "sim/workload"},
+	"sim/bounds":         {".", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible"},
+	"sim/learn":          {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
+	"sim/lint":           {".", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "sim/policy"},
+	"sim/story":          {".", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible", "sim/policy", "sim/setup"},
+	"sim/sweep":          {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random", "backoff", "internal/k8s/field"},
+	"examples":           {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
+	"examples/lessons":   {},
 
-	"internal/cli":               {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible"},
+	"internal/cli":               {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field"},
 	"internal/clone":             {},
 	"internal/conditions":        {"pod"},
 	"internal/dev/archtest":      {},
@@ -103,7 +106,7 @@ var mayImport = map[string][]string{
 
 // pure lists the groups whose results may depend only on their input.
 var pure = []string{
-	".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/learn", "sim/lint", "sim/setup", "sim/sweep", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/podorder",
+	".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/forecast", "sim/learn", "sim/lint", "sim/policy", "sim/setup", "sim/sweep", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/podorder",
 	"internal/k8s/correlate", "internal/input/document", "internal/k8s/field", "internal/k8s/image", "internal/text/legible", "internal/k8s/patch", "internal/random", "internal/share", "internal/input/strict",
 	components, "internal/k8s/outage", "internal/k8s/unschedulable", "internal/k8s/uuid", "internal/k8s/zones",
 }
