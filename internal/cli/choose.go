@@ -25,7 +25,8 @@ import (
 const chooseHelp = `Finds the smallest backoffLimit with which a Job completes with the probability
 given by --want. It also suggests an activeDeadlineSeconds that is long enough
 for every simulated run that completed, plus a margin for a real kubelet's
-slower timing. For the worst case, see jobsim bounds.
+slower timing. If those runs are too few to confirm --want with that deadline,
+choose takes the worst case from jobsim bounds, or says what the runs confirm.
 
 The limit and the deadline in the manifest are ignored. For a Job that sets
 backoffLimitPerIndex and restartPolicy: Never, choose varies that limit instead.
@@ -220,11 +221,26 @@ func choiceReport(c *sweep.Choice, latency sim.Latency, cause string, s screen) 
 	var answer string
 	var notes []string
 	if c.Reached {
-		answer = fmt.Sprintf("With %s: %d, the Job completes at least %s of the time.\nSet these fields in %s:\n\n  %[1]s: %[2]d\n  activeDeadlineSeconds: %[5]d",
-			c.Field, c.Limit, want, c.Path, c.Deadline)
-		notes = deadlineNotes(c, want, decimals, latency)
+		chosen := &c.Trials[slices.IndexFunc(c.Trials, func(t sweep.Trial) bool { return t.Limit == c.Limit })]
+		answer = fmt.Sprintf("With %s: %d, the Job completes at least %s of the time.", c.Field, c.Limit, want)
+		odds := chosen.Odds.Low
+		if chosen.Exact != nil {
+			if odds = *chosen.Exact; odds*(1-c.Cost.High) < c.Want {
+				answer = fmt.Sprintf("With %s: %d and no deadline, the Job completes at least %s of the time.\nWith the deadline below, the sample confirms only %s; more --runs may confirm more.",
+					c.Field, c.Limit, want, legible.AtLeast(odds*(1-c.Cost.High), decimals))
+			}
+		}
+		answer += fmt.Sprintf("\nSet these fields in %s:\n\n  %s: %d\n  activeDeadlineSeconds: %d", c.Path, c.Field, c.Limit, c.Deadline)
+		notes = []string{deadlineNote(c, chosen.Complete, odds, decimals, latency)}
 	} else {
-		answer = fmt.Sprintf("No %s up to %d reaches %s: with %[2]d, %[4]s of the runs completed.", c.Field, last.Limit, want, legible.Share(last.Complete, last.Runs, decimals))
+		result := legible.Share(last.Complete, last.Runs, decimals) + " of the runs completed"
+		if last.Exact != nil {
+			result = "the Job completes " + legible.Probability(last.Exact) + " of the time"
+		}
+		answer = fmt.Sprintf("No %s up to %d reaches %s: with %[2]d, %[4]s.", c.Field, last.Limit, want, result)
+		if n := last.Failed[job.ReasonPodFailurePolicy]; n > 0 {
+			notes = append(notes, fmt.Sprintf("The podFailurePolicy failed the Job in %d of %d runs. No limit helps with that.", n, last.Runs))
+		}
 		if c.OfAll != nil {
 			notes = append(notes, fmt.Sprintf("The Job also has a backoffLimit of %d, which counts the failures of all indexes. Raise or remove it: a higher backoffLimitPerIndex alone does not help.", *c.OfAll))
 		}
@@ -235,8 +251,8 @@ func choiceReport(c *sweep.Choice, latency sim.Latency, cause string, s screen) 
 		}
 	}
 	if c.ObservedRuns > 0 {
-		notes = slices.Insert(notes, 0, fmt.Sprintf("The Workload was learned from %s. To allow for that, all figures use the upper end of the failure rate's 95%% interval, "+
-			"and let up to %s of runs take longer than any that was observed. How much longer is an assumption: the sample cannot show it.",
+		notes = slices.Insert(notes, 0, fmt.Sprintf("The Workload was learned from %s. The figures therefore assume the upper end of the failure rate's "+
+			"95%% interval, and that up to %s of runs take longer than any that was observed. How much longer is a guess.",
 			legible.Count(c.ObservedRuns, "run"), legible.AtMost(sweep.NewOdds(0, int64(c.ObservedRuns)).High, 1)))
 	}
 	if c.MayDo >= 0 {
@@ -282,35 +298,26 @@ func trialTable(c *sweep.Choice, decimals, width int) string {
 	return legible.Table(rows, width, 3)
 }
 
-// deadlineNotes explains the suggested deadline.
-func deadlineNotes(c *sweep.Choice, want string, decimals int, latency sim.Latency) []string {
-	chosen := &c.Trials[slices.IndexFunc(c.Trials, func(t sweep.Trial) bool { return t.Limit == c.Limit })]
+// deadlineNote explains the suggested deadline. The chosen limit has the given odds, and complete is
+// the number of its runs that completed.
+func deadlineNote(c *sweep.Choice, complete int64, odds float64, decimals int, latency sim.Latency) string {
 	margin := ""
 	if c.Margin > 0 {
-		margin = fmt.Sprintf(", plus %ds for a real kubelet's slower timing", c.Margin)
+		margin = fmt.Sprintf(", plus %ds for a real kubelet", c.Margin)
 	}
-	notes := []string{fmt.Sprintf("The deadline is long enough for the %s that completed here%s.\nIt would stop at most %s of such runs (95%% confidence).",
-		legible.Count(chosen.Complete, "run"), margin, legible.AtMost(c.Cost.High, decimals))}
-	odds := chosen.Odds.Low
-	if c.Exact && chosen.Exact != nil {
-		if odds = *chosen.Exact; odds*(1-c.Cost.High) < c.Want {
-			notes[0] += "\nSo the sample does not confirm " + want + " with the deadline. For more certainty, raise --runs or take the deadline from jobsim bounds."
-		}
-	}
-	if c.ShorterDeadline < c.Deadline {
-		notes[0] += fmt.Sprintf("\nA shorter activeDeadlineSeconds: %d would stop at most 1%% of those runs", c.ShorterDeadline)
-		if odds*0.99 < c.Want {
-			notes[0] += ", so the Job might not reach " + want
-		}
-		notes[0] += "."
-		if c.ShorterDeadline < c.LimitDeadline {
-			notes[0] += "\nIt would also end a failing Job before the limit does, which jobsim lint reports."
-		}
+	note := "The deadline covers the longest possible run" + margin + "."
+	if c.Cost.High > 0 {
+		note = fmt.Sprintf("The deadline covers the %s that completed%s.\nIt would stop at most %s of such runs (95%% confidence).",
+			legible.Count(complete, "run"), margin, legible.AtMost(c.Cost.High, decimals))
 	}
 	if latency == (sim.Latency{}) {
-		notes = append(notes, "The deadline allows no time for scheduling, image pulls or container starts.\nTo include them, set latency in a Cluster document (jobsim help cluster).")
+		note += "\nIt allows no time for scheduling or image pulls: see latency in jobsim help cluster."
 	}
-	return notes
+	// Offer the shorter deadline only if it is much shorter, reaches Want and does not contradict the limit.
+	if 2*c.ShorterDeadline <= c.Deadline && odds*0.99 >= c.Want && c.ShorterDeadline >= c.LimitDeadline {
+		note += fmt.Sprintf("\nA shorter activeDeadlineSeconds: %d would stop at most 1%% of the runs that completed.", c.ShorterDeadline)
+	}
+	return note
 }
 
 // parseWant reads a probability that can be wanted: neither 0 nor 1.

@@ -90,8 +90,8 @@ func TestChooseWithARareLongRun(t *testing.T) {
 	require.Zero(t, status, stderr)
 	assert.Contains(t, stdout, "With backoffLimit: 0, the Job completes at least 90% of the time.\nSet these fields in spec:")
 	assert.Contains(t, stdout, "\n  activeDeadlineSeconds: 36006\n")
-	assert.Contains(t, stdout, "\nA shorter activeDeadlineSeconds: 7 would stop at most 1% of those runs.\n")
-	assert.Contains(t, stdout, "The deadline allows no time for scheduling")
+	assert.Contains(t, stdout, "\nA shorter activeDeadlineSeconds: 7 would stop at most 1% of the runs that completed.\n")
+	assert.Contains(t, stdout, "It allows no time for scheduling")
 }
 
 func TestChooseAgainstAHang(t *testing.T) {

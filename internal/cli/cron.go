@@ -14,6 +14,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/fast"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
@@ -135,7 +136,7 @@ func (o *cronOptions) config(in *load.Input, w workload.Workload) sim.Config {
 
 // isFast reports whether the fast path covers at least the first slot.
 func (o *cronOptions) isFast(s sweep.Scenario) bool {
-	for _, ok := range s.FastSlots(o.length) {
+	for _, ok := range fast.Slots(s.Objects, &s.Config, o.length) {
 		return ok
 	}
 	return true
@@ -149,7 +150,7 @@ func (o *cronOptions) slots(s sweep.Scenario, c *sim.Cluster) iter.Seq2[sim.Slot
 	return func(yield func(sim.Slot, error) bool) {
 		var done perCronJob[int]
 		covered := true
-		for slot, ok := range s.FastSlots(o.length) {
+		for slot, ok := range fast.Slots(s.Objects, &s.Config, o.length) {
 			if covered = ok; !ok {
 				break
 			}

@@ -121,3 +121,29 @@ func TestLearnedAdviceHolds(t *testing.T) {
 	t.Logf("the advice held in %d of %d samples", held, samples)
 	assert.GreaterOrEqual(t, held, samples*9/10)
 }
+
+// The first lines must hold for the limit and the deadline together.
+func TestChooseAllowsForItsOwnDeadline(t *testing.T) {
+	// The longest run has nine pods of 2m each, and 1350s of back-off.
+	_, out, _ := onFile(t, oddsJob, "choose", "--want", "0.999999", "--do", "80% succeed after 1m..2m else fail after 1m..2m")
+	assert.Contains(t, out, "With backoffLimit: 8, the Job completes at least 99.9999% of the time.\nSet these")
+	assert.Contains(t, out, "The deadline covers the longest possible run, plus 27s")
+	var deadline int
+	_, after, _ := strings.Cut(out, "activeDeadlineSeconds:")
+	_, err := fmt.Sscan(after, &deadline)
+	require.NoError(t, err)
+	assert.Greater(t, deadline, 9*120+1350+27)
+	assert.NotContains(t, out, "shorter")
+
+	_, out, _ = onFile(t, oddsJob, "choose", "--want", "0.999999", "--do", "80% succeed after exponential 1h else fail")
+	assert.Contains(t, out, "With backoffLimit: 8 and no deadline, the Job completes at least 99.9999% of the time.\n"+
+		"With the deadline below, the sample confirms only 99.96")
+}
+
+func TestChooseSaysWhyNoLimitIsEnough(t *testing.T) {
+	policy := strings.Replace(oddsJob, "backoffLimit: 3", "podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: In, values: [42]}}]}", 1)
+	status, out, _ := onFile(t, policy, "choose", "--want", "0.99", "--do", "80% succeed after 1m else exit 42")
+	assert.Equal(t, exitFailed, status)
+	assert.Contains(t, out, "with 100, the Job completes 80% of the time.")
+	assert.Contains(t, out, "The podFailurePolicy failed the Job in ")
+}

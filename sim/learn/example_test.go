@@ -39,9 +39,9 @@ items:
 		fmt.Println(err)
 	}
 	// Output:
-	// # Learned from 2 pods. A comment gives what was counted, and behind it the interval
-	// # of 95% in which the true value lies. Times of pods are whole seconds: each run time
-	// # is true to a second.
+	// # Learned from 2 pods. Comments give the observed values, each followed by its
+	// # 95% confidence interval. Pods record times in whole seconds, so each run time
+	// # can be off by up to a second.
 	// apiVersion: jobsim.dev/v1alpha1
 	// kind: Workload
 	// rules:

@@ -41,7 +41,7 @@ func From(pods []*pod.Pod) *Model {
 		}
 		if !k.pooled || len(l.runs) >= Enough {
 			r := l.rule(k)
-			r.HasGaps = hasGaps(jobs[k.family])
+			r.hasGaps = hasGaps(jobs[k.family])
 			m.Rules = append(m.Rules, r)
 		}
 	}

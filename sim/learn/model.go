@@ -65,9 +65,9 @@ type Rule struct {
 	// for example by an eviction. Waiting counts the containers that never ran. Both have one
 	// element per reason.
 	LeftOut, Waiting []Count
-	// HasGaps reports whether a CronJob's history limits seem to have removed some of its Jobs.
-	// The failure rate then reflects those limits. See [Model.Warnings].
-	HasGaps bool
+	// hasGaps reports whether a CronJob's history limits seem to have removed some of its Jobs.
+	// The failure rate then reflects those limits.
+	hasGaps bool
 }
 
 // Count says how often containers were stopped, or never ran, for one reason. See [Rule.LeftOut].

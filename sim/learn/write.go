@@ -31,9 +31,9 @@ func (m *Model) WriteWorkload(w io.Writer) error {
 		return errors.New("learn: there is no writer")
 	}
 	d := &writer{}
-	d.comment("Learned from %s. A comment gives what was counted, and behind it the interval", legible.Count(m.Pods, "pod"))
-	d.comment("of 95%% in which the true value lies. Times of pods are whole seconds: each run time")
-	d.comment("is true to a second.")
+	d.comment("Learned from %s. Comments give the observed values, each followed by its", legible.Count(m.Pods, "pod"))
+	d.comment("95%% confidence interval. Pods record times in whole seconds, so each run time")
+	d.comment("can be off by up to a second.")
 	d.line("apiVersion: %s", workload.APIVersion)
 	d.line("kind: %s", workload.Kind)
 	d.line("rules:")
@@ -54,13 +54,13 @@ func (m *Model) Script() (*workload.Script, error) {
 	return workload.Parse("", []byte(text.String()))
 }
 
-// Warnings returns a message for each CronJob whose sample seems biased; see [Rule.HasGaps].
+// Warnings returns a message for each CronJob whose sample seems biased by its history limits.
 func (m *Model) Warnings() (list []string) {
 	if m == nil {
 		return nil
 	}
 	for _, r := range m.Rules {
-		if r.HasGaps {
+		if r.hasGaps {
 			list = append(list, fmt.Sprintf("%s: %s %s", r.subject(), biasedSample, fairSample))
 		}
 	}
@@ -170,7 +170,7 @@ func (d *writer) about(r *Rule) {
 		}
 		d.byAttempt(r)
 	}
-	if r.HasGaps {
+	if r.hasGaps {
 		d.comment(biasedSample)
 		d.comment(fairSample)
 	}

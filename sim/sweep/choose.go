@@ -75,7 +75,9 @@ type Choice struct {
 	// a Job, or "spec.jobTemplate.spec" for a CronJob.
 	Path string `json:"path"`
 	// Deadline is an activeDeadlineSeconds that is long enough for every simulated run that
-	// completed, plus Margin. Longer runs may be possible; package sim/bounds computes the worst case.
+	// completed, plus Margin. If the odds are exact but the runs are too few to confirm Want with
+	// that deadline, Deadline is the worst case from package sim/bounds, unless that is more than
+	// twice as long.
 	Deadline int64 `json:"deadline"`
 	// Margin is the number of seconds in Deadline and ShorterDeadline that allow for the slower
 	// timing of a real kubelet. It is 0 if the runs had that timing; see [sim.Config.KubeletCadence].
@@ -89,7 +91,8 @@ type Choice struct {
 	ShorterDeadline int64 `json:"shorterDeadline"`
 	// Cost estimates the probability that the recommended [Choice.Deadline] stops a Job that
 	// would otherwise complete. The deadline is chosen to stop none of the simulated runs, so
-	// only Cost.High, the upper end of the confidence interval, is informative.
+	// only Cost.High, the upper end of the confidence interval, is informative. It is 0 if
+	// Deadline is the worst case.
 	Cost Odds `json:"cost"`
 	// MayDo is the smallest backoff limit that may be enough but could not be confirmed, or a
 	// negative number if there is none. With this limit, the observed completion rate is at least

@@ -8,6 +8,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/bounds"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // deadlineFor returns the activeDeadlineSeconds that leave time for a run of so many nanoseconds.
@@ -37,12 +38,40 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 			c.Deadline = deadlineFor(int64(needed))
 		}
 		if !scenario.Config.KubeletCadence {
-			c.Margin = kubeletMargin(&j.Spec, found)
+			c.Margin = kubeletMargin(&j.Spec, found.Pods.Max(), found.Restarts.Max())
+		}
+	}
+	// The sample may be too small to show that the deadline leaves the odds above Want. The worst case
+	// needs no sample, but a far longer deadline would hardly stop a Job that hangs.
+	if found.Exact != nil && *found.Exact*(1-c.Cost.High) < c.Want {
+		if deadline, margin, ok := scenario.worstCase(); ok && deadline+margin <= 2*(c.Deadline+c.Margin) {
+			c.Deadline, c.Margin, c.Cost = max(c.Deadline, deadline), margin, Odds{}
 		}
 	}
 	c.Deadline += c.Margin
 	c.ShorterDeadline += c.Margin
 	return nil
+}
+
+// worstCase returns a deadline that stops no run of a scenario with exact odds, and the margin for
+// that deadline. It returns false if package bounds knows no latest end.
+func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
+	j := s.onlyJob()
+	spec := plainSpec(j)
+	spec.First.Job = sampleName(j)
+	extent, err := workload.ExtentOf(s.Config.Workload, spec.First)
+	if err != nil {
+		return 0, 0, false
+	}
+	b, err := bounds.Of(j, extent)
+	if err != nil || b.Latest.IsEndless || b.Pods.IsEndless {
+		return 0, 0, false
+	}
+	var restarts int64
+	if spec.OnFailure {
+		restarts = int64(spec.Completions) * int64(max(1, spec.Limit))
+	}
+	return deadlineFor(int64(b.Latest.At)), kubeletMargin(&j.Spec, b.Pods.Most, restarts), true
 }
 
 const (
@@ -54,15 +83,15 @@ const (
 	maxRestartMargin = 30 * time.Second
 )
 
-// kubeletMargin returns by how many seconds a real kubelet can delay the runs of a trial. It assumes
-// that all retries follow one another.
-func kubeletMargin(spec *job.Spec, t *Trial) int64 {
+// kubeletMargin returns by how many seconds a real kubelet can delay a Job with so many pods and
+// restarts. It assumes that all retries follow one another.
+func kubeletMargin(spec *job.Spec, pods, restarts int64) int64 {
 	parallelism := int64(max(1, field.ValueOr(spec.Parallelism, 1)))
 	completions := int64(field.ValueOr(spec.Completions, int32(parallelism)))
-	pods := (completions+parallelism-1)/parallelism + max(0, t.Pods.Max()-completions)
-	runs := pods*int64(1+len(spec.Template.Spec.InitContainers)) + t.Restarts.Max()
+	inRow := (completions+parallelism-1)/parallelism + max(0, pods-completions)
+	runs := inRow*int64(1+len(spec.Template.Spec.InitContainers)) + restarts
 	margin := time.Duration(runs) * runMargin
-	for n := range int(t.Restarts.Max()) { // the first restart has no back-off
+	for n := range int(restarts) { // the first restart has no back-off
 		margin += min(backoff.CrashLoop{}.Delays().After(n)/2, maxRestartMargin)
 	}
 	return int64(margin / time.Second)

@@ -8,9 +8,10 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/k8s/fast"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/internal/fast"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -38,7 +39,7 @@ const maxTerms = 20_000_000
 // not depend on how long they take. Products are converted so that no processor fuses them with a sum.
 type formula struct {
 	*fast.Spec
-	work *workload.Instance
+	work fast.Inspector
 	// rate overrides the workload's probability of failure if it is not nil.
 	rate *workload.Probability
 	// terms counts the work. It is above maxTerms if the formula has no result.
@@ -58,7 +59,8 @@ func (s *Scenario) byFormula(j *job.Job) (float64, bool) {
 	if err != nil || extent.MayHang || f.longest(extent.Longest) >= min(cmp.Or(s.Config.MaxTime, sim.DefaultMaxTime), cmp.Or(f.Deadline, math.MaxInt64)).Seconds() {
 		return 0, false
 	}
-	f.work, _ = workload.Start(w) // ExtentOf has checked it
+	work, _ := workload.Start(w) // ExtentOf has checked it
+	f.work = fast.Inspect(work)
 	var p float64
 	switch {
 	case f.OnFailure && (f.Parallelism > 1 || extent.Shortest <= time.Second):
@@ -114,7 +116,7 @@ func (f *formula) failure(i, n int) float64 {
 	var p float64
 	for i := range branches {
 		if branches[i].Outcome.ExitCode != 0 {
-			p += float64(branches[i].Chance)
+			p += branches[i].Chance
 		}
 	}
 	return p
@@ -186,13 +188,19 @@ const maxEnumerated = 1000
 
 var errNotEnumerable = errors.New("the outcomes cannot be enumerated")
 
+// plainSpec returns the fast.Spec of a Job without its policies, which add no randomness, or nil if
+// there is none.
+func plainSpec(j *job.Job) *fast.Spec {
+	plain := *j
+	plain.Spec.PodFailurePolicy, plain.Spec.SuccessPolicy = nil, nil
+	return fast.SpecOf(&plain)
+}
+
 // byEnumeration runs the full simulator once for each combination of the workload's random choices.
 // It needs fixed run times, and gives up if there are many combinations.
 func (s *Scenario) byEnumeration(j *job.Job) (complete float64, ok bool) {
-	plain := *j
-	plain.Spec.PodFailurePolicy, plain.Spec.SuccessPolicy = nil, nil // they add no randomness
 	work, err := workload.Start(s.Config.Workload)
-	if err != nil || fast.SpecOf(&plain) == nil {
+	if err != nil || plainSpec(j) == nil {
 		return 0, false
 	}
 	// path holds, for each container run in turn, how many of its branches are still to be taken.
@@ -201,9 +209,9 @@ func (s *Scenario) byEnumeration(j *job.Job) (complete float64, ok bool) {
 	var chance float64
 	leaf := *s
 	leaf.Config.Workload = workload.Func(func(a workload.Attempt) workload.Outcome {
-		branches := work.Branches(a)
+		branches := fast.Inspect(work).Branches(a)
 		if runs++; branches == nil || runs > maxEnumerated ||
-			slices.ContainsFunc(branches, func(b workload.Branch) bool { return b.Longest != b.Outcome.After }) {
+			slices.ContainsFunc(branches, func(b share.Branch[workload.Outcome]) bool { return b.Longest != b.Outcome.After }) {
 			return workload.Outcome{Err: errNotEnumerable}
 		}
 		if len(branches) == 1 {
@@ -213,7 +221,7 @@ func (s *Scenario) byEnumeration(j *job.Job) (complete float64, ok bool) {
 			path = append(path, len(branches)-1)
 		}
 		b := &branches[path[depth-1]]
-		chance *= float64(b.Chance)
+		chance *= b.Chance
 		return b.Outcome
 	})
 	for c := new(sim.Cluster); ; path[len(path)-1]-- {

@@ -34,7 +34,6 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Result.WriteTable":       (*sweep.Result).WriteTable,
 			"Result.WriteTableWidth":  (*sweep.Result).WriteTableWidth,
 			"RunsFor":                 sweep.RunsFor,
-			"Scenario.FastSlots":      sweep.Scenario.FastSlots,
 			"Scenario.Start":          sweep.Scenario.Start,
 			"Scenario.With":           sweep.Scenario.With,
 			"SeedOf":                  sweep.SeedOf,

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/jobsim/jobsim/internal/k8s/fast"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/internal/fast"
 )
 
 // point is a scenario of the grid.

@@ -2,31 +2,29 @@ package workload
 
 import (
 	"slices"
-	"time"
+
+	"github.com/jobsim/jobsim/internal/share"
 )
 
-// End says when and how a container run ends.
-type End struct {
-	// After is the duration of the run.
-	After time.Duration
-	// Fails is true if the run exits with a nonzero code. Hangs is true if it never exits.
-	Fails, Hangs bool
-}
-
-// End is a faster form of [Instance.Run] for a caller that needs only the end of the run. It draws
-// the same random numbers, ignores a.Pod and a.Start, and does not affect [Instance.Unused].
-//
-// It returns false if the run needs more than an End to describe it, for example because it cannot
-// start or handles SIGTERM. It also returns false for a [WorkQueue], a custom workload, and a
-// rule with a pod pattern.
-func (i *Instance) End(a *Attempt) (End, bool) {
-	if i == nil || a == nil {
-		return End{}, false
+func init() {
+	share.Inspect = func(instance any) any {
+		if i := instance.(*Instance); i != nil {
+			return &inspector{i.work}
+		}
+		return &inspector{}
 	}
-	return endOf(i.work, a)
 }
 
-func endOf(w Workload, a *Attempt) (End, bool) {
+// inspector implements [share.Inspector]. It names the kinds of workload that have no state and call
+// no function of the user's, and gives up on all others.
+type inspector struct{ work Workload }
+
+type branch = share.Branch[Outcome]
+
+func (i *inspector) End(a *Attempt) (share.End, bool) { return endOf(i.work, a) }
+func (i *inspector) Branches(a Attempt) []branch      { return branchesOf(i.work, &a) }
+
+func endOf(w Workload, a *Attempt) (share.End, bool) {
 	switch w := w.(type) {
 	case *choice:
 		if coin, ok := w.picker.(byChance); ok {
@@ -47,7 +45,7 @@ func endOf(w Workload, a *Attempt) (End, bool) {
 		}
 		return e, ok
 	case Outcome:
-		return End{max(0, w.After), w.ExitCode != 0, w.Hang}, w.isOneStep() && w.Term == nil && w.Health == nil
+		return endFor(&w), w.isOneStep() && w.Term == nil && w.Health == nil
 	case *fromCommand:
 		t := w.traceOf(a.Spec)
 		if t == nil {
@@ -59,9 +57,13 @@ func endOf(w Workload, a *Attempt) (End, bool) {
 		}
 		// The steps of a command can change the order of simultaneous events. That order does not
 		// matter if the last step takes time and succeeds.
-		return End{o.After, o.ExitCode != 0, o.Hang}, last == t || o.Hang || last.sleep > 0 && o.ExitCode == 0
+		return endFor(&o), last == t || o.Hang || last.sleep > 0 && o.ExitCode == 0
 	}
-	return End{}, false
+	return share.End{}, false
+}
+
+func endFor(o *Outcome) share.End {
+	return share.End{After: max(0, o.After), Fails: o.ExitCode != 0, Hangs: o.Hang}
 }
 
 // entryForAnyPod returns the entry that a run uses, or nil if there is none or if the entry may
@@ -81,27 +83,7 @@ func (c *choice) entryForAnyPod(a *Attempt) Workload {
 	return c.list[i].work
 }
 
-// Branch is one of the ways in which a workload can randomly decide a container run.
-type Branch struct {
-	// Chance is the probability of the branch. It is above 0.
-	Chance Probability
-	// Outcome is the outcome with the shortest run time in the branch.
-	Outcome Outcome
-	// Longest is the longest run time in the branch.
-	Longest time.Duration
-}
-
-// Branches lists all that the workload can do in the container run a, without drawing random
-// numbers. It returns nil if that is unknown: for a run that cannot start, answers probes in its own
-// way or has several steps, for a custom workload, and for a rule with a pod pattern.
-func (i *Instance) Branches(a Attempt) []Branch {
-	if i == nil {
-		return nil
-	}
-	return branchesOf(i.work, &a)
-}
-
-func branchesOf(w Workload, a *Attempt) []Branch {
+func branchesOf(w Workload, a *Attempt) []branch {
 	switch w := w.(type) {
 	case *choice:
 		coin, ok := w.picker.(byChance)
@@ -109,18 +91,18 @@ func branchesOf(w Workload, a *Attempt) []Branch {
 			return branchesOf(w.entryForAnyPod(a), a)
 		}
 		p := threshold(coin).probability()
-		var all []Branch
+		var all []branch
 		for side, chance := range [...]Probability{p, 1 - p} {
 			list := branchesOf(w.list[side].work, a)
 			if list == nil {
 				return nil
 			}
 			for i := range list {
-				list[i].Chance *= chance
+				list[i].Chance *= float64(chance)
 			}
 			all = append(all, list...)
 		}
-		return slices.DeleteFunc(all, func(b Branch) bool { return b.Chance == 0 })
+		return slices.DeleteFunc(all, func(b branch) bool { return b.Chance == 0 })
 	case *modified:
 		list := branchesOf(w.work, a)
 		for i := range list {
@@ -138,7 +120,7 @@ func branchesOf(w Workload, a *Attempt) []Branch {
 		return list
 	case Outcome:
 		if w.After = max(0, w.After); w.isOneStep() && w.Health == nil {
-			return []Branch{{1, w.owned(), w.After}}
+			return []branch{{Chance: 1, Outcome: w.owned(), Longest: w.After}}
 		}
 	case *fromCommand:
 		if t := w.traceOf(a.Spec); t != nil {

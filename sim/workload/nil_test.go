@@ -37,8 +37,6 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"ImageCannotBePulled":  workload.ImageCannotBePulled,
 			"Instance.Continue":    (*workload.Instance).Continue,
 			"Instance.Lasts":       (*workload.Instance).Lasts,
-			"Instance.End":         (*workload.Instance).End,
-			"Instance.Branches":    (*workload.Instance).Branches,
 			"Instance.Run":         (*workload.Instance).Run,
 			"Instance.Unused":      (*workload.Instance).Unused,
 			"MustParseRun":         func() workload.Task { return workload.MustParseRun("fail") }, // it panics on bad input by design

@@ -35,6 +35,12 @@ func Cautious(w Workload) Workload {
 			c.list[i].work = plain(Cautious(c.list[i].work))
 		}
 		return Task{&c}
+	case *fromCommand:
+		return FromCommand().Else(Cautious(given.otherwise))
+	case *Instance:
+		if given != nil {
+			return Cautious(given.work)
+		}
 	case *modified:
 		if runs, ok := given.modifier.(observed); ok {
 			return runs.cautious(given.work)

@@ -83,3 +83,16 @@ func TestObservedRunsNeedASample(t *testing.T) {
 		assert.ErrorContains(t, err, "observedRuns: Forbidden", run)
 	}
 }
+
+// Cautious must reach every sample that Extent.ObservedRuns reports.
+func TestCautiousLooksInsideOtherWorkloads(t *testing.T) {
+	script, err := parseRunMapping("{observedRuns: 30, do: succeed}")
+	require.NoError(t, err)
+	instance, err := workload.Start(script)
+	require.NoError(t, err)
+	for _, w := range []workload.Workload{workload.FromCommand().Else(script), instance} {
+		e, err := workload.ExtentOf(workload.Cautious(w), workload.Attempt{})
+		require.NoError(t, err)
+		assert.True(t, e.MayFail, "%T", w)
+	}
+}

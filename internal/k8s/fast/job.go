@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -23,11 +24,17 @@ const (
 	maxRestarts = 1_000_000
 )
 
-// A Workload decides container runs, as [workload.Instance.End] does.
+// A Workload decides container runs, as an [Inspector] does.
 type Workload interface {
 	// End returns the end of a run, or false if only package sim can simulate the run.
-	End(*workload.Attempt) (workload.End, bool)
+	End(*workload.Attempt) (share.End, bool)
 }
+
+// An Inspector describes the container runs of a workload.
+type Inspector = share.Inspector[workload.Attempt, workload.Outcome]
+
+// Inspect returns the Inspector of a workload. If i is nil, the Inspector can describe no run.
+func Inspect(i *workload.Instance) Inspector { return share.Inspect(i).(Inspector) }
 
 // A Job simulates runs of one Job. It is not safe for concurrent use.
 type Job struct {

@@ -2,16 +2,19 @@ package fast
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/random"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 const (
@@ -22,9 +25,38 @@ const (
 	minResyncPeriod = 12 * time.Hour
 )
 
-// A CronJob simulates one CronJob once. Jobs do not affect each other, so it simulates each Job to
+// Slots yields the slots that [sim.Cluster.AllSlots] yields for a new cluster with valid objects. It
+// yields one CronJob after the other, each slot together with true. As soon as it meets anything
+// that is not covered, it yields false and stops. The remaining slots then need a [sim.Cluster].
+func Slots(objects []jobsim.Object, cfg *sim.Config, d time.Duration) iter.Seq2[sim.Slot, bool] {
+	return func(yield func(sim.Slot, bool) bool) {
+		work, _ := workload.Start(cfg.Workload) // if it is invalid, the first run gives up
+		var all []*cronJob
+		for _, o := range objects {
+			var c *cronJob
+			if cj, _ := o.(*cronjob.CronJob); cj != nil && CoversConfig(cfg) {
+				c = newCronJob(cj, cfg, Inspect(work), d, len(objects))
+			}
+			if all = append(all, c); c == nil {
+				yield(sim.Slot{}, false)
+				return
+			}
+		}
+		more := true
+		for _, c := range all {
+			if !c.slots(func(slot sim.Slot) bool { more = yield(slot, true); return more }) {
+				if more {
+					yield(sim.Slot{}, false)
+				}
+				return
+			}
+		}
+	}
+}
+
+// A cronJob simulates one CronJob once. Jobs do not affect each other, so it simulates each Job to
 // its end as soon as the Job is created. Times count from start.
-type CronJob struct {
+type cronJob struct {
 	object        *cronjob.CronJob
 	schedule      cronjob.Schedule
 	job           *Job
@@ -56,9 +88,9 @@ type trigger struct {
 	room   int32
 }
 
-// NewCronJob returns a simulator for the first d of a valid CronJob, or nil if the CronJob is not
+// newCronJob returns a simulator for the first d of a valid CronJob, or nil if the CronJob is not
 // covered. The cluster has cronJobs CronJobs in all, and cfg must satisfy [CoversConfig].
-func NewCronJob(cj *cronjob.CronJob, cfg *sim.Config, work Workload, d time.Duration, cronJobs int) *CronJob {
+func newCronJob(cj *cronjob.CronJob, cfg *sim.Config, work Workload, d time.Duration, cronJobs int) *cronJob {
 	cj = clone.Of(cj)
 	cj.SetDefaults()
 	schedule, err := cronjob.Controller{}.Schedule(cj)
@@ -68,7 +100,7 @@ func NewCronJob(cj *cronjob.CronJob, cfg *sim.Config, work Workload, d time.Dura
 		*cj.Spec.Suspend || strings.Contains(cj.Spec.Schedule, "@every") {
 		return nil
 	}
-	c := &CronJob{
+	c := &cronJob{
 		object: cj, schedule: schedule, seed: cfg.Seed, start: cmp.Or(cfg.Start, sim.DefaultStart), until: d,
 		maxPods: sim.DefaultTerminatedPodGCThreshold / cronJobs,
 	}
@@ -84,13 +116,13 @@ func NewCronJob(cj *cronjob.CronJob, cfg *sim.Config, work Workload, d time.Dura
 	return c
 }
 
-func (c *CronJob) mayTrigger(at time.Duration) bool {
+func (c *cronJob) mayTrigger(at time.Duration) bool {
 	return (at+apitime.Seconds(int64(c.start.UTC().Second())))%time.Minute < slotDelay
 }
 
-// Slots yields the same slots as [sim.Cluster.Slots]. It returns false if it gives up before the
+// slots yields the same slots as [sim.Cluster.Slots]. It returns false if it gives up before the
 // last slot, or if yield returns false.
-func (c *CronJob) Slots(yield func(sim.Slot) bool) bool {
+func (c *cronJob) slots(yield func(sim.Slot) bool) bool {
 	// A slot at the very end is not reported, but it can affect the slot before it.
 	planned, err := cronjob.Controller{}.Slots(c.object, cronjob.Interval{From: c.start, To: c.start.Add(c.until + 1)})
 	if err != nil {
@@ -134,7 +166,7 @@ func (c *CronJob) Slots(yield func(sim.Slot) bool) bool {
 }
 
 // firstSync returns the time of the first sync for the slot at the given time.
-func (c *CronJob) firstSync(slot time.Duration) time.Duration {
+func (c *cronJob) firstSync(slot time.Duration) time.Duration {
 	first := min(slot+slotDelay, (slot+c.resync-1)/c.resync*c.resync)
 	c.triggers = slices.DeleteFunc(c.triggers, func(t trigger) bool {
 		if t.at >= slot {
@@ -147,7 +179,7 @@ func (c *CronJob) firstSync(slot time.Duration) time.Duration {
 
 // endJobs removes the Jobs that are over at the time of a sync, or that the sync replaces. A sync
 // that was planned for a slot precedes the Job syncs at the same time, and other syncs follow them.
-func (c *CronJob) endJobs(now time.Duration, planned, isLast bool) bool {
+func (c *cronJob) endJobs(now time.Duration, planned, isLast bool) bool {
 	over := 0
 	for over < len(c.ends) && (c.ends[over] < now || c.ends[over] == now && !planned) {
 		over++
@@ -169,7 +201,7 @@ func (c *CronJob) endJobs(now time.Duration, planned, isLast bool) bool {
 }
 
 // startLate creates the Job of a forbidden slot, if the active Job finishes by the given time.
-func (c *CronJob) startLate(by time.Duration) bool {
+func (c *cronJob) startLate(by time.Duration) bool {
 	if len(c.held) == 0 || c.held[0].Outcome != cronjob.SlotIsForbidden || len(c.ends) == 0 || c.ends[0] > by {
 		return true
 	}
@@ -189,7 +221,7 @@ func (c *CronJob) startLate(by time.Duration) bool {
 }
 
 // create simulates the Job for the first held slot.
-func (c *CronJob) create(now time.Duration) bool {
+func (c *cronJob) create(now time.Duration) bool {
 	s, j, spec, until := &c.held[0], c.job, &c.object.Spec, c.until
 	s.Outcome, s.Start, s.Job, s.Overlaps = cronjob.SlotRuns, c.timeOf(now), c.object.JobName(s.Time), len(c.ends)+c.endless
 	c.lastSlot, j.attempt.Job = s.Time, s.Job
@@ -224,7 +256,7 @@ func (c *CronJob) create(now time.Duration) bool {
 
 // expire accounts for the ttlSecondsAfterFinished of a Job that finishes at the time end. It returns
 // false if Jobs finish out of order, because the history limit then deletes them in another order.
-func (c *CronJob) expire(result sim.SlotResult, end time.Duration) bool {
+func (c *cronJob) expire(result sim.SlotResult, end time.Duration) bool {
 	spec := &c.object.Spec
 	ttl := apitime.Seconds(int64(field.ValueOr(spec.JobTemplate.Spec.TTLSecondsAfterFinished, 0)))
 	if ttl == 0 {
@@ -248,4 +280,4 @@ func (c *CronJob) expire(result sim.SlotResult, end time.Duration) bool {
 	return true
 }
 
-func (c *CronJob) timeOf(d time.Duration) time.Time { return c.start.Add(d).In(c.schedule.Location()) }
+func (c *cronJob) timeOf(d time.Duration) time.Time { return c.start.Add(d).In(c.schedule.Location()) }

@@ -79,10 +79,10 @@ func randomJob(r *rand.Rand, longest int) (*job.Job, workload.Workload) {
 	return j, w
 }
 
-func begin(t *testing.T, w workload.Workload) *workload.Instance {
+func begin(t *testing.T, w workload.Workload) Inspector {
 	work, err := workload.Start(w)
 	require.NoError(t, err)
-	return work
+	return Inspect(work)
 }
 
 // compareJobs runs n random Jobs in both simulators, and returns the differences and the number of
@@ -173,7 +173,7 @@ func TestNeededIsTheSmallestLimit(t *testing.T) {
 // compareSlots compares the slots that the fast simulator yields, and reports whether it yields all.
 func compareSlots(t *testing.T, cj *cronjob.CronJob, cfg sim.Config, d time.Duration) bool {
 	var got, want []sim.Slot
-	whole := NewCronJob(cj, &cfg, begin(t, cfg.Workload), d, 1).Slots(func(s sim.Slot) bool { got = append(got, s); return true })
+	whole := newCronJob(cj, &cfg, begin(t, cfg.Workload), d, 1).slots(func(s sim.Slot) bool { got = append(got, s); return true })
 	c, err := sim.New(cfg)
 	require.NoError(t, err)
 	require.NoError(t, c.Create(cj))
@@ -218,10 +218,10 @@ func TestResyncStartsAJobEarly(t *testing.T) {
 		Schedule: "@hourly", JobTemplate: cronjob.JobTemplate{Spec: job.New("main", "busybox").Spec},
 	}}
 	cfg := sim.Config{Workload: workload.Default()}
-	for NewCronJob(cj, &cfg, nil, 0, 1).resync%time.Second >= slotDelay {
+	for newCronJob(cj, &cfg, nil, 0, 1).resync%time.Second >= slotDelay {
 		cfg.Seed++
 	}
-	cfg.Start = sim.DefaultStart.Add(-NewCronJob(cj, &cfg, nil, 0, 1).resync.Truncate(time.Second))
+	cfg.Start = sim.DefaultStart.Add(-newCronJob(cj, &cfg, nil, 0, 1).resync.Truncate(time.Second))
 	assert.True(t, compareSlots(t, cj, cfg, 25*time.Hour))
 }
 

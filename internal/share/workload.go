@@ -1,0 +1,41 @@
+package share
+
+import "time"
+
+// Inspect returns an [Inspector] for a *workload.Instance, which may be nil. Package workload sets
+// it, so that the methods of Inspector stay out of its API.
+var Inspect func(instance any) any
+
+// An Inspector describes container runs without changing the state of a workload. Its type arguments
+// are workload.Attempt and workload.Outcome.
+type Inspector[Attempt, Outcome any] interface {
+	// End is a faster form of Instance.Run for a caller that needs only the end of the run. It draws
+	// the same random numbers, and ignores the Attempt's Pod and Start.
+	//
+	// It returns false if the run needs more than an End to describe it, for example because it cannot
+	// start or handles SIGTERM. It also returns false for a work queue, a custom workload, and a
+	// rule with a pod pattern.
+	End(*Attempt) (End, bool)
+	// Branches lists all that the workload can do in a container run, without drawing random
+	// numbers. It returns nil if that is unknown: for a run that cannot start, answers probes in its own
+	// way or has several steps, for a custom workload, and for a rule with a pod pattern.
+	Branches(Attempt) []Branch[Outcome]
+}
+
+// End says when and how a container run ends.
+type End struct {
+	// After is the duration of the run.
+	After time.Duration
+	// Fails is true if the run exits with a nonzero code. Hangs is true if it never exits.
+	Fails, Hangs bool
+}
+
+// Branch is one of the ways in which a workload can randomly decide a container run.
+type Branch[Outcome any] struct {
+	// Chance is the probability of the branch. It is above 0.
+	Chance float64
+	// Outcome is the outcome with the shortest run time in the branch.
+	Outcome Outcome
+	// Longest is the longest run time in the branch.
+	Longest time.Duration
+}
