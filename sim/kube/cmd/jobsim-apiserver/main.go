@@ -4,9 +4,8 @@
 //	jobsim-apiserver --kubeconfig FILE --do 'fail x2, succeed after 1m' --speed 60
 //
 // It listens on a free loopback port, with a self-signed certificate and a random
-// token. It writes FILE when it is ready for requests. On SIGINT, SIGTERM or SIGHUP
-// it stops and removes FILE. It never replaces or removes a file that another
-// program has written or changed.
+// token. It creates FILE, which must not exist, when it is ready for requests. On
+// SIGINT, SIGTERM or SIGHUP it stops and removes FILE, unless FILE has changed.
 //
 // The exit status is 0 after a signal, 1 if the server or the simulation fails, and
 // 2 if the flags or the files that they name are invalid.
@@ -35,7 +34,7 @@ const usage = `Usage: jobsim-apiserver --kubeconfig FILE [flags]
 
 Serves the Kubernetes API of a simulated cluster on a loopback port, until it is interrupted.
 
-  --kubeconfig FILE  where to write the kubeconfig when the server is ready
+  --kubeconfig FILE  the kubeconfig to create when the server is ready; must not exist
   --do LINE          what containers do, such as 'fail x2, succeed after 1m'
                      (default: succeed after 5s)
   --workload FILE    a Workload document, instead of --do
@@ -72,9 +71,6 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	k, err := o.cluster()
 	if err != nil {
-		return fail(2, err)
-	}
-	if err := removeStaleKubeconfig(o.kubeconfig); err != nil {
 		return fail(2, err)
 	}
 	defer k.Follow(scaledClock{began: time.Now(), speed: o.speed})()

@@ -58,31 +58,20 @@ func TestHelp(t *testing.T) {
 	assert.Equal(t, usage, output)
 }
 
-func TestOnlyItsOwnKubeconfigIsReplaced(t *testing.T) {
+func TestExistingFileIsNotReplaced(t *testing.T) {
 	t.Chdir(t.TempDir())
-	own := withChecksum("kind: Config\n")
-	for name, text := range map[string]string{"foreign": "kind: Config\n", "empty": "", "edited": own + "users: []\n"} {
-		require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
+	require.NoError(t, os.WriteFile("file", []byte("mine"), 0o600))
+	require.NoError(t, os.Symlink("absent", "link"))
+	for _, name := range []string{"file", "link"} {
 		status, output := runCanceled(t, "--kubeconfig", name)
 		assert.Equal(t, 2, status, name)
 		assert.Contains(t, output, "choose another name", name)
-		assert.FileExists(t, name)
-		assert.Equal(t, text, contents(name))
 	}
-
-	require.NoError(t, os.WriteFile("stale", []byte(own), 0o600))
-	require.NoError(t, os.Symlink("stale", "link"))
-	status, _ := runCanceled(t, "--kubeconfig", "link")
-	assert.Equal(t, 2, status)
-	status, output := runCanceled(t, "--kubeconfig", "stale")
-	assert.Zero(t, status, output)
-	assert.NoFileExists(t, "stale")
-
-	_, err := writeKubeconfig("foreign", &server{})
-	assert.ErrorIs(t, err, os.ErrExist, "a file that appears after the check")
+	assert.Equal(t, "mine", contents(t, "file"))
+	assert.NoFileExists(t, "absent")
 }
 
-func TestChangedKubeconfigIsKept(t *testing.T) {
+func TestKubeconfigInUseOrChangedIsKept(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "kubeconfig")
 	ctx, cancel := context.WithCancel(t.Context())
 	stdout, w := io.Pipe()
@@ -93,10 +82,21 @@ func TestChangedKubeconfigIsKept(t *testing.T) {
 	}()
 	_, err := bufio.NewReader(stdout).ReadString('\n')
 	assert.NoError(t, err)
+	first := contents(t, path)
+	second, _ := runCanceled(t, "--kubeconfig", path)
+	assert.Equal(t, 2, second)
+	assert.Equal(t, first, contents(t, path))
+
 	assert.NoError(t, os.WriteFile(path, []byte("changed"), 0o600))
 	cancel()
 	assert.Zero(t, <-status)
-	assert.Equal(t, "changed", contents(path))
+	assert.Equal(t, "changed", contents(t, path))
+}
+
+func contents(t *testing.T, path string) string {
+	data, err := os.ReadFile(path)
+	assert.NoError(t, err)
+	return string(data)
 }
 
 func TestScaledClock(t *testing.T) {
