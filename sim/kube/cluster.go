@@ -2,7 +2,6 @@ package kube
 
 import (
 	"errors"
-	"reflect"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -49,6 +48,8 @@ type Cluster struct {
 	server   *apiserver.Server
 	missing  []sim.Reference
 	eventTTL time.Duration
+
+	connected atomic.Bool // whether RESTConfig or Handler has been called
 
 	running atomic.Bool           // a run is under way
 	mistake atomic.Pointer[error] // that of the caller which ends all; nil: none
@@ -143,19 +144,19 @@ func (k *Cluster) touch() {
 //
 //	c := fake.NewClientBuilder().WithObjectTracker(k.Tracker()).Build()
 //
-// Jobs, CronJobs and Pods are simulated, and other kinds are stored.
-// To use kinds that client-go does not know, such as custom
-// resources, pass the client's scheme. Create and Update write the stored
-// object back into their argument, as controller-runtime's client does. The
-// tracker's Add method is described under Fixtures in the package
-// documentation.
+// Jobs, CronJobs and Pods are simulated, and other kinds are stored. To use
+// kinds that client-go does not know, such as custom resources, pass the
+// client's scheme. Create and Update write the stored object back into their
+// argument, as controller-runtime's client does. The tracker's Add method is
+// described under Fixtures in the package documentation.
 //
 // Prefer fakeclient.NewClientBuilder. With only a tracker, controller-runtime's
 // fake client has these limitations:
 //
 //   - It drops the options of deletions and evictions.
 //   - An Unstructured object has no UID or resourceVersion until it is read
-//     back.
+//     back. For a simulated kind, or if the test also uses the API server, read
+//     it back between two writes.
 //   - An update that removes the last finalizer from a terminating object loses
 //     its other changes. Later updates of a terminating pod are rejected.
 //   - A patch may fail with a conflict while time is advancing.
@@ -165,7 +166,8 @@ func (k *Cluster) Tracker(more ...*runtime.Scheme) clienttesting.ObjectTracker {
 }
 
 // Clientset returns a new client-go fake clientset that is backed by the
-// cluster. A cluster can have several clientsets.
+// cluster. A cluster can have several clientsets. The clientset's own Tracker
+// stays empty, so use [Cluster.Tracker] instead.
 //
 // The fake's GetLogs method does not pass on the name of the pod, so it works
 // only if the namespace has one pod. Clients made from [Cluster.RESTConfig] do
@@ -175,10 +177,6 @@ func (k *Cluster) Clientset() *fake.Clientset {
 	r := &reactor{tracker: &tracker{cluster: k}}
 	c.PrependReactor("*", "*", r.react)
 	c.PrependWatchReactor("*", r.watch)
-	// client-go has no way to set the tracker that c.Tracker returns, to which tests add fixtures.
-	if f := reflect.ValueOf(c).Elem().FieldByName("tracker"); f.IsValid() && f.Type() == reflect.TypeFor[clienttesting.ObjectTracker]() {
-		*(*clienttesting.ObjectTracker)(f.Addr().UnsafePointer()) = r.tracker
-	}
 	return c
 }
 

@@ -79,10 +79,10 @@
 // [Cluster.Follow]). Inside a testing/synctest bubble, an operator reacts to
 // each change at the virtual time of that change.
 //
-// In a bubble, every request also advances the cluster to the
-// bubble's time. Code that sleeps and polls therefore needs neither Run nor
-// Follow. Code that only waits on a watch or an informer makes no requests. It
-// sees changes on time only during a run, or if the test calls:
+// In a bubble, every request also advances the cluster to the bubble's time.
+// Code that sleeps and polls therefore needs neither Run nor Follow. Code that
+// only waits on a watch or an informer makes no requests. It sees changes on
+// time only during a run, or if the test calls:
 //
 //	defer k.Follow(sim.RealClock{})()
 //
@@ -93,6 +93,8 @@
 //   - Custom resources are not validated, defaulted or pruned by their schema.
 //     Server-side apply replaces their lists as a whole.
 //   - A namespace need not exist before objects are created in it.
+//   - The API server copies events from events.k8s.io to the core group, but not
+//     the reverse.
 //   - Watches may report late that a Node has changed or an event has expired.
 //   - Fields that jobsim's types do not have are neither defaulted nor
 //     validated. They are immutable in a Job's template and a pod's spec.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -109,5 +110,17 @@ func (k *Cluster) expireEvents(period time.Duration) {
 	if k.eventTTL > 0 && k.sim.Elapsed()-k.expired >= period {
 		k.expired = k.sim.Elapsed()
 		k.prune(eventsResource, k.events, k.sim.Objects(sim.KindEvent, metav1.NamespaceAll))
+	}
+}
+
+// coreEvent returns e as the core API group shows it.
+func coreEvent(e *eventsv1.Event) *corev1.Event {
+	return &corev1.Event{
+		ObjectMeta: e.ObjectMeta, InvolvedObject: e.Regarding, Related: e.Related,
+		Type: e.Type, Reason: e.Reason, Message: e.Note, Action: e.Action,
+		EventTime: e.EventTime, Series: (*corev1.EventSeries)(e.Series),
+		ReportingController: e.ReportingController, ReportingInstance: e.ReportingInstance,
+		Source: e.DeprecatedSource, Count: e.DeprecatedCount,
+		FirstTimestamp: e.DeprecatedFirstTimestamp, LastTimestamp: e.DeprecatedLastTimestamp,
 	}
 }

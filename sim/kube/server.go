@@ -24,6 +24,7 @@ import (
 // limit, and also work inside a testing/synctest bubble. There is nothing to
 // close. Each call returns a new Config, which the caller may modify.
 func (k *Cluster) RESTConfig() *rest.Config {
+	k.connected.Store(true)
 	return &rest.Config{
 		Host: "http://jobsim.invalid", Transport: k.server, QPS: -1,
 		// Exec and port-forward bypass Transport. Stop them before they dial.
@@ -37,7 +38,10 @@ func (k *Cluster) RESTConfig() *rest.Config {
 // address. It does not authenticate requests. Watches and followed logs end when
 // the request's context is done, so cancel [http.Server.BaseContext] before you
 // shut the server down.
-func (k *Cluster) Handler() http.Handler { return k.server }
+func (k *Cluster) Handler() http.Handler {
+	k.connected.Store(true)
+	return k.server
+}
 
 // InstallCRDs creates or updates the CustomResourceDefinitions in the given
 // files and folders, so that the API server serves their kinds. In a folder it

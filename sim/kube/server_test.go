@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -383,4 +384,31 @@ func TestFakesStayLenient(t *testing.T) {
 	defer k.Follow(sim.RealClock{})()
 	require.NoError(t, k.Do(inside))
 	assert.Len(t, must(kubernetes.NewForConfigOrDie(k.RESTConfig()).CoreV1().Secrets("").List(ctx, metav1.ListOptions{})).Items, 2)
+}
+
+// A Manager sleeps until its caches have synced.
+func TestRunWaitsForTheFirstJobOfAServerClient(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := newCluster(t, nil)
+		c := kubernetes.NewForConfigOrDie(k.RESTConfig())
+		time.AfterFunc(time.Second, func() { must(c.BatchV1().Jobs("default").Create(ctx, exampleJob(), metav1.CreateOptions{})) })
+		require.NoError(t, k.Run())
+		assert.EqualValues(t, 1, must(c.BatchV1().Jobs("default").Get(ctx, "pi", metav1.GetOptions{})).Status.Succeeded)
+	})
+}
+
+// controller-runtime records events in events.k8s.io, and kubectl reads them from the core group.
+func TestRecordedEventsAppearInTheCoreGroup(t *testing.T) {
+	_, c := serve(t, nil)
+	recorded, about := c.EventsV1().Events("default"), metav1.ListOptions{FieldSelector: "involvedObject.name=b"}
+	must(recorded.Create(ctx, &eventsv1.Event{
+		ObjectMeta: metav1.ObjectMeta{Name: "e"}, Regarding: corev1.ObjectReference{Kind: "Backup", Name: "b"}, Reason: "Started", Note: "a note",
+	}, metav1.CreateOptions{}))
+	must(recorded.Patch(ctx, "e", types.MergePatchType, []byte(`{"series":{"count":2}}`), metav1.PatchOptions{}))
+	events := must(c.CoreV1().Events("default").List(ctx, about)).Items
+	require.Len(t, events, 1)
+	assert.Equal(t, "Started: a note", events[0].Reason+": "+events[0].Message)
+	assert.EqualValues(t, 2, events[0].Series.Count)
+	require.NoError(t, recorded.Delete(ctx, "e", metav1.DeleteOptions{}))
+	assert.Empty(t, must(c.CoreV1().Events("default").List(ctx, about)).Items)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -86,7 +87,7 @@ func (t *tracker) updateStored(gvr schema.GroupVersionResource, o object, subres
 	o.SetCreationTimestamp(cmp.Or(o.GetCreationTimestamp(), old.GetCreationTimestamp()))
 	o.SetDeletionTimestamp(cmp.Or(old.GetDeletionTimestamp(), o.GetDeletionTimestamp()))
 	o.SetGeneration(max(o.GetGeneration(), old.GetGeneration()))
-	if objects.Equal(o, old) {
+	if objects.Equal(o, old) && !t.alwaysRevises {
 		return old, nil
 	}
 	if objects.HasGeneration(o) && !objects.Equal(o, old, objects.Metadata, objects.Status) {
@@ -131,13 +132,35 @@ func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (
 	if err := t.takeEffect(gvr, o, deleted); err != nil || t.dry {
 		return o, err
 	}
-	k.storedRevision++
-	if given, err := table.ParseRevision(o.GetResourceVersion()); t.imports && given > 0 && err == nil {
-		k.storedRevision = max(k.storedRevision, given) // a fixture keeps its version, so that the test can update it
-	} else {
-		o.SetResourceVersion(strconv.FormatInt(k.storedRevision, 10))
-	}
+	o.SetResourceVersion(strconv.FormatInt(t.nextVersion(gvr, o), 10))
 	k.table(gvr).Put(table.KeyOf(o), func() object { return o }, deleted)
 	k.collector.observe(address{gvr, table.KeyOf(o)}, o, deleted)
+	if e, ok := o.(*eventsv1.Event); ok && k.connected.Load() {
+		if _, err := t.put(eventsResource, coreEvent(e), deleted); err != nil {
+			return nil, err
+		}
+	}
 	return objects.Copy(o), nil
+}
+
+// countsPerObject reports whether the tracker numbers the versions of each object from 1, as
+// controller-runtime's fake client expects. The API server's clients resume watches from an
+// object's version, so they need the cluster's revision instead.
+func (t *tracker) countsPerObject() bool { return t.fills && !t.cluster.connected.Load() }
+
+// nextVersion starts a revision, and returns the resourceVersion that o gets in it.
+func (t *tracker) nextVersion(gvr schema.GroupVersionResource, o object) int64 {
+	k := t.cluster
+	k.storedRevision++
+	version := k.storedRevision
+	switch given, _ := table.ParseRevision(o.GetResourceVersion()); {
+	case t.imports && given > 0: // a fixture keeps its version, so that the test can update it
+		version = given
+	case t.countsPerObject() && k.table(gvr).Get(table.KeyOf(o)) == nil:
+		version = 1
+	case t.countsPerObject():
+		version = given + 1
+	}
+	k.storedRevision = max(k.storedRevision, version)
+	return version
 }

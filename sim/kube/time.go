@@ -33,19 +33,21 @@ func inBubble() (in bool) {
 //
 // If the Jobs are unfinished and the cluster is idle or only repeats the same
 // retries, Run waits up to one day of bubble time for a goroutine to change
-// something. If nothing changes, it returns a [*sim.IdleError]. If the cluster
-// has never had a Job, CronJob or pod, Run waits up to one day for the first. It
-// does not wait for further Jobs once all have finished, so use RunFor or
-// RunUntil if an operator sleeps between Jobs.
+// something. If nothing changes, it returns a [*sim.IdleError].
+//
+// Run does not wait for an operator that sleeps between Jobs or after the last
+// one, so use RunFor or RunUntil in that case. It waits for the first Job, for
+// up to one day, only if [Cluster.RESTConfig] or [Cluster.Handler] has been
+// called.
 //
 // Outside a bubble, Run does not wait for other goroutines, so their reactions
 // take effect at an unpredictable later virtual time. If an operator runs
 // concurrently with the test, use a bubble or [Cluster.Follow].
 func (k *Cluster) Run() error {
-	if err := k.runToEnd(); err != nil || !k.bubble {
+	if err := k.runToEnd(); err != nil || !k.bubble || !k.connected.Load() {
 		return err
 	}
-	// An operator may sleep before it creates its first Job.
+	// A Manager sleeps until its caches have synced, and only then creates its first Job.
 	used, deadline := false, time.Since(k.began)+patience
 	err := k.run(func(c *sim.Cluster) (bool, error) {
 		used = k.simRevision != emptyRevision

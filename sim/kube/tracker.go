@@ -1,8 +1,10 @@
 package kube
 
 import (
+	"bytes"
 	"fmt"
 	"reflect"
+	"runtime/debug"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -24,6 +26,8 @@ type tracker struct {
 	fills   bool
 	dry     bool // nothing is stored: see dryrun.go
 	imports bool // what is created keeps its UID, its age and its status
+	// alwaysRevises makes an update of a stored kind create a revision even if nothing changes.
+	alwaysRevises bool
 	// locked is the cluster within atOnce; nil: each call locks it.
 	locked *sim.Cluster
 }
@@ -151,7 +155,12 @@ func (t *tracker) Update(gvr schema.GroupVersionResource, o runtime.Object, ns s
 	if err != nil {
 		return err
 	}
-	stored, err := t.updateAny(fakeWrite{gvr, ns, "", firstOf(opts).FieldManager}, given)
+	// An object with a kind may be a typed copy of the caller's Unstructured object, whose version
+	// the fake client has already raised. Only package fakeclient can take that back.
+	updater := *t
+	updater.alwaysRevises = kindOf(gvr) == nil && t.countsPerObject() && !o.GetObjectKind().GroupVersionKind().Empty() &&
+		!bytes.Contains(debug.Stack(), []byte("jobsim/sim/kube/fakeclient.writer."))
+	stored, err := updater.updateAny(fakeWrite{gvr, ns, "", firstOf(opts).FieldManager}, given)
 	return t.answer(o, stored, err)
 }
 
