@@ -51,7 +51,8 @@ func server(objects ...kruntime.Object) *fake.Clientset {
 	})
 	c.AddReactor("*", "*", clienttesting.ObjectReaction(stored))
 	c.AddWatchReactor("*", func(a clienttesting.Action) (bool, watch.Interface, error) {
-		w, err := stored.Watch(a.GetResource(), a.GetNamespace())
+		// The options make the watch start where the list ended, so that no change is lost.
+		w, err := stored.Watch(a.GetResource(), a.GetNamespace(), a.(clienttesting.WatchActionImpl).ListOptions)
 		return true, w, err
 	})
 	return c

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -83,7 +84,12 @@ func (s store) Simulated(o objects.Object) jobsim.Object {
 	case *corev1.Node:
 		return s.t.cluster.nodes[table.KeyOf(o)]
 	case *corev1.Event:
-		return over(o, new(jobsim.Event))
+		e := over(o, new(jobsim.Event))
+		e.FirstTimestamp = cmp.Or(e.FirstTimestamp, o.EventTime.Time)
+		if o.Series != nil {
+			e.Count, e.LastTimestamp = o.Series.Count, o.Series.LastObservedTime.Time
+		}
+		return e
 	}
 	if k := kindOfObject(o); k != nil {
 		return k.toSim(o)

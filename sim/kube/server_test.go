@@ -399,16 +399,19 @@ func TestRunWaitsForTheFirstJobOfAServerClient(t *testing.T) {
 
 // controller-runtime records events in events.k8s.io, and kubectl reads them from the core group.
 func TestRecordedEventsAppearInTheCoreGroup(t *testing.T) {
-	_, c := serve(t, nil)
+	k, c := serve(t, nil)
 	recorded, about := c.EventsV1().Events("default"), metav1.ListOptions{FieldSelector: "involvedObject.name=b"}
 	must(recorded.Create(ctx, &eventsv1.Event{
 		ObjectMeta: metav1.ObjectMeta{Name: "e"}, Regarding: corev1.ObjectReference{Kind: "Backup", Name: "b"}, Reason: "Started", Note: "a note",
+		EventTime: metav1.NewMicroTime(must(c.CoreV1().Namespaces().Get(ctx, "default", metav1.GetOptions{})).CreationTimestamp.Time),
 	}, metav1.CreateOptions{}))
 	must(recorded.Patch(ctx, "e", types.MergePatchType, []byte(`{"series":{"count":2}}`), metav1.PatchOptions{}))
 	events := must(c.CoreV1().Events("default").List(ctx, about)).Items
 	require.Len(t, events, 1)
 	assert.Equal(t, "Started: a note", events[0].Reason+": "+events[0].Message)
 	assert.EqualValues(t, 2, events[0].Series.Count)
+	_, table := send(k, "GET", "/api/v1/events", "", "Accept", "application/json;as=Table;g=meta.k8s.io;v=v1")
+	assert.Contains(t, table, `"cells":["0s",`)
 	require.NoError(t, recorded.Delete(ctx, "e", metav1.DeleteOptions{}))
 	assert.Empty(t, must(c.CoreV1().Events("default").List(ctx, about)).Items)
 }

@@ -56,7 +56,9 @@ var builtinTypes = sync.OnceValue(func() managedfields.TypeConverter {
 func (m Manager) prepare(old, o Object) (fields *managedfields.FieldManager, live, changed Object, err error) {
 	types, empty := managedfields.NewDeducedTypeConverter(), New(m.Kind)
 	if IsBuiltin(empty) {
-		types = builtinTypes()
+		if _, err := builtinTypes().ObjectToTyped(WithKind(empty, m.Kind)); err == nil { // some, such as reviews, have no schema
+			types = builtinTypes()
+		}
 	}
 	if old == nil {
 		old = empty
