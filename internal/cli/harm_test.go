@@ -40,7 +40,7 @@ func TestForeignFilesAreKept(t *testing.T) {
 		"sweep in.yaml --runs 1 --to out", "sweep in.yaml --runs 1 --vary backoffLimit=1,2 --to out",
 		"sweep in.yaml --runs 1 -o json --to out", "sweep in.yaml --runs 1 -o svg --to out",
 		"sweep in.yaml --runs 1 --vary backoffLimit=1,2 -o csv --to out",
-		"choose in.yaml --want 0.5 --runs 20 --to out", "choose in.yaml --want 0.5 --runs 20 -o json --to out",
+		"choose in.yaml --want 0.5 --runs 20 --do succeed --to out", "choose in.yaml --want 0.5 --runs 20 --do succeed -o json --to out",
 		"bounds in.yaml --to out", "bounds in.yaml -o wide --to out", "sweep in.yaml --runs 1 -o wide --to out", "bounds in.yaml -o json --to out",
 	} {
 		args := strings.Fields(command)

@@ -127,6 +127,7 @@ func TestSuggestedNodesWork(t *testing.T) {
 		name = filepath.Join("testdata", "manifests", "node-selector-default", name)
 		_, _, stderr := invoke("sweep", name, "--do=succeed", "--runs=1")
 		advice, document, _ := strings.Cut(stderr, "---\n")
+		document, _, _ = strings.Cut(document, "Note: ")
 		assert.Contains(t, advice, "no nodes are declared")
 		_, _, stderr = invoke("run", name, "--do=succeed")
 		assert.Contains(t, stderr, document)

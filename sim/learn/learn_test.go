@@ -83,9 +83,9 @@ func TestFindsAKnownWorkloadAgain(t *testing.T) {
 			oom += within(kills.Low, 0.3, kills.High)
 			// Times are whole seconds: what lasts 17s may be shown as 16s or 18s.
 			q := s.Ends[0].Quantile(50)
-			median += within((q.Low - time.Second).Seconds(), 17, (q.High + time.Second).Seconds())
+			median += within(q.Low.Seconds()-1, 17, q.High.Seconds()+1)
 			q = s.Ends[1].Quantile(90)
-			p90 += within((q.Low - time.Second).Seconds(), 9, (q.High + time.Second).Seconds())
+			p90 += within(q.Low.Seconds()-1, 9, q.High.Seconds()+1)
 		}
 		looked := seeds - separated
 		assert.LessOrEqual(t, separated, 4, "%s: attempts are alike", name)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
-	"github.com/jobsim/jobsim/internal/k8s/fast"
+	"github.com/jobsim/jobsim/internal/fast"
 	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"

@@ -1,7 +1,7 @@
 package sweep
 
 import (
-	"github.com/jobsim/jobsim/internal/k8s/fast"
+	"github.com/jobsim/jobsim/internal/fast"
 	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/workload"

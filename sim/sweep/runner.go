@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/jobsim/jobsim/internal/k8s/fast"
+	"github.com/jobsim/jobsim/internal/fast"
 	"github.com/jobsim/jobsim/sim"
 )
 

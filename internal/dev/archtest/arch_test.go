@@ -55,10 +55,11 @@ var mayImport = map[string][]string{
 	"cronjob":            {".", "backoff", "pod", "job", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/k8s/zones"},
 	"sim":                {".", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/gate", "internal/random", "internal/text/legible", "sim/policy", "internal/k8s/field"},
 	components:           {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/k8s/correlate", "internal/k8s/field", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/random", "internal/text/legible", "internal/podorder", "internal/share", "internal/k8s/uuid", "sim/policy"},
-	"sim/workload":       {".", "pod", "internal/input/document", "internal/k8s/image", "internal/random", "internal/text/legible", "internal/input/strict"},
+	"sim/workload":       {".", "pod", "internal/input/document", "internal/k8s/image", "internal/random", "internal/text/legible", "internal/input/strict", "internal/share"},
 	"sim/policy":         {".", "pod"},
 	"sim/forecast":       {".", "pod", "job", "cronjob", "sim", "sim/learn", "sim/sweep", "sim/timeline", "sim/workload", "sim/internal/saved", "internal/k8s/field", "internal/text/legible"},
 	"sim/internal/saved": {".", "pod", "job", "cronjob", "internal/input/document", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/text/legible"},
+	"internal/fast":      {".", "backoff", "pod", "job", "cronjob", "sim", "sim/workload", "internal/clone", "internal/random", "internal/share", "internal/k8s/apitime", "internal/k8s/field"},
 	"sim/manifest":       {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/input/document", "internal/k8s/field", "internal/text/legible", "internal/text/near", "sim/policy"},
 	"sim/kubectl":        {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/k8s/field", "internal/k8s/jsonpath", "internal/text/legible", "internal/text/near", "internal/k8s/patch", "internal/podorder", "sim/policy"},
 	"sim/timeline":       {".", "pod", "job", "cronjob", "sim", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible", "sim/internal/saved"},
@@ -69,11 +70,11 @@ var mayImport = map[string][]string{
 	"sim/learn":          {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
 	"sim/lint":           {".", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "sim/policy"},
 	"sim/story":          {".", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible", "sim/policy", "sim/setup"},
-	"sim/sweep":          {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random", "backoff", "internal/k8s/field"},
+	"sim/sweep":          {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random", "backoff", "internal/k8s/field", "internal/fast", "internal/share"},
 	"examples":           {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
 	"examples/lessons":   {},
 
-	"internal/cli":               {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field"},
+	"internal/cli":               {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast"},
 	"internal/clone":             {},
 	"internal/conditions":        {"pod"},
 	"internal/dev/archtest":      {},
@@ -108,7 +109,7 @@ var mayImport = map[string][]string{
 var pure = []string{
 	".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/forecast", "sim/learn", "sim/lint", "sim/policy", "sim/setup", "sim/sweep", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/podorder",
 	"internal/k8s/correlate", "internal/input/document", "internal/k8s/field", "internal/k8s/image", "internal/text/legible", "internal/k8s/patch", "internal/random", "internal/share", "internal/input/strict",
-	components, "internal/k8s/outage", "internal/k8s/unschedulable", "internal/k8s/uuid", "internal/k8s/zones",
+	components, "internal/fast", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/k8s/uuid", "internal/k8s/zones",
 }
 
 // edge lists the files in pure groups that may use the real clock.
