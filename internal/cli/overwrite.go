@@ -28,6 +28,7 @@ var (
 	resultFile = fileKind{"--to", "a result of sweep, merge, choose or bounds", []string{
 		`(?m)^(.* )?COMPLETE +95% FROM +TO `, // tables of sweep and choose
 		`(?m)^(.* )?COMPLETE +95% INTERVAL\b`,
+		`(?m)^backoffLimit\w* +EXACT +REACHED `,
 		`^.*runs,complete,odds,low,high,`,   // CSV
 		`^\{[^{]*"kind": *"Sweep"`,          // JSON of sweep
 		`^\{\s*"want":[^,]*,\s*"field":`,    // JSON of choose
