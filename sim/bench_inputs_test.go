@@ -2,17 +2,12 @@ package sim_test
 
 import (
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/cli"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/story"
@@ -42,24 +37,6 @@ func cronJobSlots(b *testing.B, n int) (*sim.Cluster, func()) {
 			slots++
 		}
 		require.Equal(b, 2*n, slots)
-	}
-}
-
-// cronJobsInProgram runs "jobsim run" on n hourly CronJobs for two hours.
-func cronJobsInProgram(b *testing.B, n int) (*sim.Cluster, func()) {
-	var text strings.Builder
-	for i := range n {
-		fmt.Fprintf(&text, `---
-{apiVersion: batch/v1, kind: CronJob, metadata: {name: c%d}, spec: {schedule: "%d * * * *", jobTemplate: {spec: {template: {spec:
-  {restartPolicy: Never, containers: [{name: main, image: "busybox:1"}]}}}}}}
-`, i, 1+i%50)
-	}
-	file := filepath.Join(b.TempDir(), "cronjobs.yaml")
-	require.NoError(b, os.WriteFile(file, []byte(text.String()), 0o644))
-	return nil, func() {
-		var stderr strings.Builder
-		status := cli.Run(b.Context(), []string{"run", file, "--do", "succeed after 5s", "--until", "2h"}, nil, io.Discard, &stderr)
-		require.Zero(b, status, stderr.String())
 	}
 }
 

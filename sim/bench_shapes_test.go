@@ -54,7 +54,6 @@ var shapes = []shape{
 	{"refused-beside-ended", 1, refusedBesideEnded},
 	{"indexed", 1, oneJob(sim.Config{Workload: byIndex}, 1, indexedWithLimit)},
 	{"cronjob-slots", 2, cronJobSlots},
-	{"cronjobs-program", 2, cronJobsInProgram},
 	{"story", 1, longStory},
 	{"node-changes", 1, nodeChanges},
 }

@@ -26,7 +26,7 @@ func BenchmarkSweep(b *testing.B) {
 			scenario := flaky(6, 0.6)
 			swept := func(workers int) time.Duration {
 				return timed(func() {
-					if _, err := (sweep.Sweep{Scenario: scenario, Runs: runs, Workers: workers}).Run(context.Background()); err != nil {
+					if _, err := (sweep.Sweep{Scenario: scenario, Runs: runs, Workers: workers, FullSimulator: true}).Run(context.Background()); err != nil {
 						b.Fatal(err)
 					}
 				})
