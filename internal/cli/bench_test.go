@@ -4,6 +4,8 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -22,10 +24,12 @@ func BenchmarkShapes(b *testing.B) {
   {restartPolicy: Never, containers: [{name: main, image: "busybox:1"}]}}}}}}
 `, i, 1+i%50)
 		}
-		args := []string{"run", "-", "--do", "succeed after 5s", "--until", "2h"}
+		file := filepath.Join(b.TempDir(), "cronjobs.yaml")
+		require.NoError(b, os.WriteFile(file, []byte(text.String()), 0o600))
+		args := []string{"run", file, "--do", "succeed after 5s", "--until", "2h"}
 		for b.Loop() {
 			var stderr strings.Builder
-			require.Zero(b, Run(b.Context(), args, strings.NewReader(text.String()), io.Discard, &stderr), stderr.String())
+			require.Zero(b, Run(b.Context(), args, nil, io.Discard, &stderr), stderr.String())
 		}
 	})
 }
