@@ -32,6 +32,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/jobsim/jobsim"
+	_ "github.com/jobsim/jobsim/internal/conformance/round" // the flags of all tests
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"

@@ -21,6 +21,7 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/core/install" // registers its types
 	"k8s.io/kubernetes/plugin/pkg/admission/serviceaccount"
 
+	_ "github.com/jobsim/jobsim/internal/conformance/round" // the flags of all tests
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 )
