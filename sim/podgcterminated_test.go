@@ -76,3 +76,23 @@ func TestTerminatedPodsOfOneSecondGoByName(t *testing.T) {
 	slices.Sort(left)
 	assert.Equal(t, []string{"pod-090", "pod-091", "pod-092", "pod-093", "pod-094", "pod-095", "pod-096", "pod-097", "pod-098", "pod-099"}, left)
 }
+
+// A check applies the threshold before it deletes the pods of a missing node, so those pods still
+// count toward the threshold (upstream: PodGCController.gc).
+func TestThresholdIsAppliedBeforePodsOfMissingNodesGo(t *testing.T) {
+	c, err := sim.New(sim.Config{TerminatedPodGCThreshold: 1, Nodes: []sim.Node{{Name: "stays"}, {Name: "goes"}}, Workload: workload.Hang()})
+	require.NoError(t, err)
+	for _, node := range []string{"stays", "goes"} {
+		require.NoError(t, c.Create(barePod(node, func(p *pod.Pod) { p.Spec.RestartPolicy, p.Spec.NodeName = pod.RestartNever, node })))
+		require.NoError(t, c.RunFor(time.Second))
+	}
+	require.NoError(t, c.EvictPod("", "goes", sim.Memory))
+	require.NoError(t, c.RunFor(time.Second))
+	require.NoError(t, c.RemoveNode("goes")) // its pod is deleted at 1m
+	require.NoError(t, c.RunFor(47*time.Second))
+	require.NoError(t, c.EvictPod("", "stays", sim.Memory))
+	require.NoError(t, c.RunFor(9*time.Second))
+	require.Len(t, c.Pods(""), 2)
+	require.NoError(t, c.RunFor(time.Second))
+	assert.Empty(t, c.Pods(""), "the older pod exceeded the threshold")
+}

@@ -47,6 +47,8 @@ type Collector struct {
 	listed      map[*store.Pod]bool
 	// terminated is nil until a check finds more pods than the threshold.
 	terminated *terminatedPods
+	// thresholdApplied is when deleteTerminated last ran.
+	thresholdApplied time.Duration
 }
 
 // New returns a Collector that is subscribed to the pods of the view.

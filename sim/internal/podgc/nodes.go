@@ -43,6 +43,7 @@ func (c *Collector) syncMissingNode(name string) error {
 	if c.opts.Nodes.Find(name) != nil {
 		return nil
 	}
+	c.applyThresholdFirst()
 	var errs errlist.List
 	for _, r := range slices.Collect(store.PodsOn(c.opts.View.Pods, name)) {
 		if isForceDeleted(r.Outline()) {
@@ -75,6 +76,7 @@ func (c *Collector) syncShutDownNode(n *nodes.Node) error {
 	if !n.IsShutDown() {
 		return nil
 	}
+	c.applyThresholdFirst()
 	var errs errlist.List
 	for _, r := range slices.Collect(store.PodsOn(c.opts.View.Pods, n.Name)) {
 		if p := r.Outline(); p.DeletionTimestamp != nil && !isForceDeleted(p) {

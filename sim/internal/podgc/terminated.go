@@ -19,6 +19,7 @@ func (c *Collector) mayExceedThreshold() bool {
 // deleteTerminated deletes the terminated pods in excess of the threshold. A pod that its Job has
 // not counted yet is held by its finalizer (upstream: gcTerminated).
 func (c *Collector) deleteTerminated() (errs errlist.List) {
+	c.thresholdApplied = c.opts.Loop.Elapsed()
 	if !c.mayExceedThreshold() {
 		return nil
 	}
@@ -35,6 +36,15 @@ func (c *Collector) deleteTerminated() (errs errlist.List) {
 		c.terminated.update(r)
 	}
 	return errs
+}
+
+// applyThresholdFirst calls deleteTerminated unless it has already run at this time. In Kubernetes
+// it is the first part of every check, but here the parts are separate tasks. The task for the
+// threshold still runs, and repeats any request that fails now.
+func (c *Collector) applyThresholdFirst() {
+	if c.thresholdApplied != c.opts.Loop.Elapsed() {
+		_ = c.deleteTerminated()
+	}
 }
 
 // terminatedPods is a heap of the terminated pods in the order of deletion: evicted pods first,
