@@ -31,7 +31,7 @@ func (s *subject) podsRefused() (*Finding, error) {
 		return nil, err
 	}
 	j := s.withoutDeadline()
-	j.Spec.Selector, j.Spec.ManualSelector, j.Spec.Parallelism = nil, nil, new(int32(1))
+	j.Spec.Parallelism = new(int32(1))
 	found := &Finding{Field: s.prefix + "spec.template", Message: "a ResourceQuota or LimitRange in the input keeps the Job from getting any pod"}
 	err = c.Create(j)
 	if refusal, ok := errors.AsType[*sim.APIError](err); ok {

@@ -21,7 +21,9 @@ var errBegunAnew = errors.New("story: there is a new cluster")
 // has happened already.
 func (s *Session) setUp(in *load.Input) error {
 	if in.Setup == nil || s.setting.from == in.Sum {
-		s.warnOfUnused(in.Setup, s.setting.Missing, in.Objects)
+		if len(in.Objects) > 0 { // an input with only policies has no pods yet
+			s.warnOfUnused(in.Setup, s.setting.Missing, in.Objects)
+		}
 		return nil
 	}
 	if s.hasBegun() {
