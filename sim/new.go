@@ -158,7 +158,7 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering) {
 
 	client, source = c.connect(ComponentKubelet, events.PerNode)
 	c.kubelets = kubelets.New(kubelets.Options{
-		Loop: &c.loop, Guard: &c.guard, Budget: &c.budget, Pods: pods, Numbering: numbering, Nodes: c.nodes, Client: client, Events: source,
+		Loop: &c.loop, Guard: &c.guard, Budget: &c.budget, Pods: pods, Jobs: &c.store.Jobs, Numbering: numbering, Nodes: c.nodes, Client: client, Events: source,
 		Workload: c.workload, Rules: cfg.Kubelet, Cadence: cfg.KubeletCadence, Seed: cfg.Seed, Latency: c.startLatency, Pool: c.pool,
 		Missing: &c.missing, PreemptEvery: cfg.PreemptEvery,
 		OnMount: c.results.Mounted,

@@ -2,7 +2,6 @@ package kubelets
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -10,6 +9,7 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/policycheck"
 	"github.com/jobsim/jobsim/sim/internal/priority"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -67,12 +67,7 @@ func (k *Kubelets) EvictOverLimit(r *store.Pod) error {
 // the limit of an emptyDir volume. It returns "" if there is no limit (upstream:
 // podEphemeralStorageLimitEviction, emptyDirLimitEviction).
 func overLimitMessage(spec *pod.Spec) string {
-	limits := pod.Spec{InitContainers: slices.Clone(spec.InitContainers), Containers: slices.Clone(spec.Containers)}
-	for i := range len(spec.InitContainers) + len(spec.Containers) {
-		resources := &limits.Container(i).Resources
-		resources.Requests = resources.Limits // limits add up in the same way as requests
-	}
-	if total, ok := limits.Requests()["ephemeral-storage"]; ok {
+	if total, ok := policycheck.Totals(spec).Limits["ephemeral-storage"]; ok {
 		return fmt.Sprintf("Pod ephemeral local storage usage exceeds the total limit of containers %s. ", total)
 	}
 	if spec.Extra == nil {

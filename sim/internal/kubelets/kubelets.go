@@ -9,6 +9,7 @@ package kubelets
 import (
 	"time"
 
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
@@ -31,6 +32,8 @@ type Options struct {
 	Budget *loop.Budget
 	// Pods is the store's table of pods.
 	Pods *store.Table[pod.Pod]
+	// Jobs is the store's table of Jobs. The kubelets count the preemptions of each Job.
+	Jobs *store.Table[job.Job]
 	// Numbering gives Jobs of the same name different random numbers.
 	Numbering *store.Numbering
 	// Client updates the status of pods and deletes pods that have stopped.
@@ -77,15 +80,15 @@ type Kubelets struct {
 	// imported holds the imported pods whose containers have not been restored yet.
 	imported map[*store.Pod]bool
 	active   int // stored pods that have a worker
-	// streaks has an entry for each Job that has lost a pod to preemption.
-	streaks map[*store.Job]streak
+	// streaks has a value for each Job that has lost a pod to preemption.
+	streaks store.Attachment[job.Job, streak]
 	// afterRestore, if not nil, is called for each container that was restored from its status.
 	afterRestore func(*container, *pod.ContainerStatus)
 }
 
 // New returns kubelets that follow the changes of opts.Pods.
 func New(opts Options) *Kubelets {
-	k := &Kubelets{opts: opts, workers: store.Attach[podWorker](opts.Pods), notes: store.Attach[podNotes](opts.Pods)}
+	k := &Kubelets{opts: opts, workers: store.Attach[podWorker](opts.Pods), notes: store.Attach[podNotes](opts.Pods), streaks: store.Attach[streak](opts.Jobs)}
 	opts.Pods.Subscribe(k.podChanged)
 	return k
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/internal/missing"
 )
@@ -231,8 +232,8 @@ func (m *mounts) volumeError(v *pod.Volume) string {
 			}
 		}
 	}
-	if len(l.errs) > 1 {
-		return "[" + strings.Join(l.errs, ", ") + "]"
+	if len(l.errs) == 0 {
+		return ""
 	}
-	return strings.Join(l.errs, "")
+	return apiserver.Aggregate(l.errs)
 }

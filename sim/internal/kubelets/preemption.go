@@ -91,12 +91,9 @@ func (p *preemption) Fire(uint32) {
 		return
 	}
 	if k, owner := w.kubelets, w.pod.Owner(); owner != nil && !w.couldFinish() {
-		if k.streaks == nil {
-			k.streaks = map[*store.Job]streak{}
-		}
 		s := k.streakOf(owner)
 		s.preemptions++
-		k.streaks[owner] = s
+		*k.streaks.Of(owner) = s
 	}
 	w.shutDown(DefaultShutdownGrace)
 }
@@ -132,9 +129,9 @@ func (k *Kubelets) PreemptsForever(j *store.Job) bool {
 
 func (k *Kubelets) streakOf(j *store.Job) streak {
 	status := &j.Get().Status
-	s := k.streaks[j]
-	if counted := status.Succeeded + status.Failed; counted != s.counted {
-		return streak{counted: counted}
+	counted := status.Succeeded + status.Failed
+	if s := k.streaks.Get(j); s != nil && s.counted == counted {
+		return *s
 	}
-	return s
+	return streak{counted: counted}
 }

@@ -50,11 +50,8 @@ func (s *Scheduler) watchClaims() {
 
 // usesClaim reports whether the reference matches one of the pod's claims.
 func usesClaim(p *pod.Pod, ref missing.Ref) bool {
-	if ref.Kind != missing.PersistentVolumeClaim || ref.Namespace != "" && ref.Namespace != p.Namespace {
-		return false
-	}
 	for name := range claims(p) {
-		if ref.Name == "" || ref.Name == name {
+		if ref.Covers(missing.Ref{Kind: missing.PersistentVolumeClaim, Namespace: p.Namespace, Name: name}) {
 			return true
 		}
 	}

@@ -131,6 +131,9 @@ func (t *Table) List(s Selector) []*Row { return s.sorted(t.rows) }
 // ListAt is like List for an earlier revision.
 func (t *Table) ListAt(s Selector, revision int64) ([]*Row, error) {
 	later, err := t.since(revision)
+	if len(later) == 0 {
+		return t.List(s), err
+	}
 	rows := maps.Clone(t.rows)
 	for _, c := range slices.Backward(later) {
 		if rows[c.row.Key] = c.old; c.old == nil {
