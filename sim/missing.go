@@ -53,7 +53,8 @@ func ParseReference(text string) (Reference, error) {
 	return r, nil
 }
 
-// String returns the reference in the form that [ParseReference] reads. An empty name becomes "*".
+// String returns the reference in the form that [ParseReference] reads. An empty name becomes "*",
+// which ParseReference does not accept.
 func (r Reference) String() string {
 	return strings.ToLower(r.Kind) + "/" + strings.TrimPrefix(r.Namespace+"/", "/") + cmp.Or(r.Name, "*")
 }

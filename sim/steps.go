@@ -45,7 +45,7 @@ func (c *Cluster) At(t time.Duration, f func(*Cluster) error) {
 // not been called yet.
 func (c *Cluster) Planned() int { return c.orZero().planned }
 
-// scheduleSteps schedules those of Config.Steps that happen with the cluster's seed.
+// scheduleSteps schedules each of the Config's Steps that happens with the cluster's seed.
 func (c *Cluster) scheduleSteps() {
 	for i, s := range c.cfg.Steps {
 		r := workload.Rand(random.New(c.cfg.Seed).Name("step").Number(int64(i)).Source())

@@ -222,7 +222,7 @@ result as kubectl would. Containers do not really run: you say what they do with
 	root.SetOut(e.stdout)
 	root.SetErr(e.stderr)
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		if cmd == root && !strings.HasPrefix(args[0], "-") { // the flags are those of another program
+		if cmd == root && !strings.HasPrefix(args[0], "-") { // the flags belong to another program
 			return usageError(cmd, unknownCommand(cmd, args[0]))
 		}
 		return flagError(cmd, err)
@@ -293,8 +293,8 @@ func unknownCommand(root *cobra.Command, word string) string {
 	return fmt.Sprintf("unknown command %q", word)
 }
 
-// textWriter writes text to a terminal, which is to do nothing but show it: what is not
-// printed, but for line ends and tabs, becomes an escape, and a line that would fill the screen loses its middle.
+// textWriter writes text safely to a terminal. It escapes unprintable characters except newlines
+// and tabs, and cuts the middle out of a line that would fill the screen.
 type textWriter struct{ to io.Writer }
 
 func (w textWriter) Write(p []byte) (int, error) {

@@ -46,7 +46,7 @@ type cronOptions struct {
 
 var cronOutputs = []string{"text", "wide", "json"}
 
-// define adds the flags to those of a command.
+// define adds the flags to a command.
 func (o *cronOptions) define(cmd *cobra.Command) {
 	*o = cronOptions{output: "text", length: aYear}
 	o.input.define(cmd)
@@ -66,7 +66,7 @@ func cronCommand(e *environment) *cobra.Command {
 	})
 }
 
-// run looks at all CronJobs in one run, or without a Workload at one schedule after the other.
+// run simulates all CronJobs together. Without a Workload, it only reads each schedule.
 func (o *cronOptions) run(_ context.Context, e *environment) error {
 	in, err := o.read(e)
 	if err != nil {
@@ -233,7 +233,7 @@ func (o *cronOptions) stopAtPileUp(s sweep.Scenario, e *environment) {
 	}
 }
 
-// reports are those of the CronJobs of the input, in its order, before anything has happened.
+// reports returns an empty report for each CronJob of the input, in order.
 func (o *cronOptions) reports(in *load.Input, c *sim.Cluster) (list []*cronReport) {
 	for _, object := range in.Objects {
 		if cj, ok := object.(*cronjob.CronJob); ok {

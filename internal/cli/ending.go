@@ -93,8 +93,8 @@ func (s *simulation) stuckPile() int {
 	return 300
 }
 
-// pilesUp reports whether the rest of the default day would only add stuck Jobs to those of the
-// only CronJob. Each such Job makes all later time slower to simulate.
+// pilesUp reports whether the rest of the default day would only add more stuck Jobs to the
+// cluster's single CronJob. Each such Job makes all later time slower to simulate.
 func (s *simulation) pilesUp() bool {
 	c, pile := s.cluster, s.stuckPile()
 	if t := c.Totals(); !s.untilAssumed || int(t.Jobs) < pile || t.Complete+t.Failed > 0 || c.Planned() > 0 {

@@ -33,7 +33,7 @@ type Cluster struct {
 
 	sim     *sim.Cluster
 	bases   map[key]object // what the simulation has no fields for, of each object
-	pending object         // that of the object which is being created
+	pending object         // the base of the object that is being created
 	// tables hold the objects as clients see them. The simulated kinds share simRevision, and all
 	// other kinds share storedRevision.
 	tables                      map[schema.GroupVersionResource]*table.Table
@@ -98,9 +98,9 @@ func New(cfg sim.Config) (*Cluster, error) {
 // Kubernetes clients do not offer, such as losing a node, scheduling an action
 // with [sim.Cluster.At], or reading logs and explanations.
 //
-// f must not retain or run the cluster. The cluster's clients return an error
-// if they are used from f or from any other callback of the cluster, such as a
-// Workload.
+// f must not retain or run the cluster. Requests for Jobs, CronJobs and Pods,
+// and all requests to the API server, fail if they are made from f or from any
+// other callback of the cluster, such as a Workload.
 func (k *Cluster) Do(f func(*sim.Cluster) error) error {
 	if f == nil {
 		return errors.New("kube: Do: the function is nil")

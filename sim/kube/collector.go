@@ -188,7 +188,7 @@ func (t *tracker) disown(at address, owner types.UID, policy metav1.DeletionProp
 	return t.deleteIn(at.gvr, at.Key, metav1.DeleteOptions{PropagationPolicy: &policy})
 }
 
-// deleteContents deletes the objects in a namespace, or those of a CustomResourceDefinition.
+// deleteContents deletes the objects in a namespace, or the custom resources of a definition.
 func (t *tracker) deleteContents(of address) error {
 	var contents []address
 	for gvr, all := range t.cluster.tables {

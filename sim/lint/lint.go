@@ -178,7 +178,7 @@ type subject struct {
 	meta     jobsim.ObjectMeta
 	prefix   string           // of the fields of the Job
 	cronJob  *cronjob.CronJob // nil: it is a Job
-	job      *job.Job         // that of the template, of a CronJob
+	job      *job.Job         // for a CronJob, the Job from its template
 	trials   *sweep.Tally     // once they have been run
 }
 

@@ -114,7 +114,7 @@ type Loader struct {
 func Files(names ...string) (*Input, error) { return Loader{}.Files(names...) }
 
 // Config returns a copy of cfg in which each zero-valued field is filled in from the Workload and
-// Cluster documents that were read. The input's policies come before those of cfg.
+// Cluster documents that were read. The input's policies come before cfg.Policies.
 func (in *Input) Config(cfg sim.Config) sim.Config {
 	if in == nil {
 		return cfg

@@ -286,13 +286,13 @@ func (s *search) estimate(ctx context.Context) (*Trial, error) {
 	return s.confirm(ctx, limit)
 }
 
-// isHopeless reports whether a trial is so far below Want that more runs would be wasted: Want is
-// more than twice as far above the estimate as the end of the confidence interval.
+// isHopeless reports whether a trial is so far below Want that more runs would be wasted: Want
+// exceeds the estimate by more than twice the upper half of the confidence interval.
 func (s *search) isHopeless(t *Trial) bool { return 2*t.Odds.High-t.Odds.P < s.Want }
 
 // onePass runs each seed once on the fast path, with the largest limit. A run that completes shows
 // the smallest limit that it needs, which gives the odds of all limits. onePass returns false if
-// the fast path does not cover the runs, or if no limit reaches Want.
+// the fast path does not cover the runs, or if too few runs complete even with the largest limit.
 func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
 	scenario, err := s.scenarioWith(s.MaxLimit)
 	if err != nil || s.Sweep.FullSimulator {

@@ -19,7 +19,7 @@ type Client struct {
 // Name returns the name of the client's component.
 func (c *Client) Name() string { return c.name }
 
-// A Verb is the operation of a request. The values are those of sim.Verb.
+// A Verb is the operation of a request. It has the same values as sim.Verb.
 type Verb string
 
 // These are the verbs that components use.

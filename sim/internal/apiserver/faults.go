@@ -24,7 +24,7 @@ type Fault struct {
 	Message     string
 }
 
-// A Failure is the way in which a request fails. The values are those of sim.Failure. The empty
+// A Failure is the way in which a request fails. It has the same values as sim.Failure. The empty
 // Failure means that the connection is refused.
 type Failure string
 

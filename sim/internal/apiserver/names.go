@@ -75,7 +75,7 @@ type rejectedNames struct {
 }
 
 // rejectedPodName returns the name for the error message about a rejected pod. As in Kubernetes,
-// each rejection has a different name. These names do not affect those of the created pods.
+// each rejection has a different name. These names do not affect later pod names.
 func (s *Server) rejectedPodName(owner *store.Job, prefix string) string {
 	const remembered = 16
 	rejected := s.rejections.Of(owner)

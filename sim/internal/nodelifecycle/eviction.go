@@ -30,7 +30,7 @@ func (c *Controller) TaintsChanged(before, after *nodes.Node) {
 	}
 }
 
-// podChanged cancels the eviction of a deleted pod, and plans that of a pod that arrives on a
+// podChanged cancels the eviction of a deleted pod, and schedules one for a pod that arrives on a
 // tainted node.
 func (c *Controller) podChanged(change store.Change[pod.Pod]) {
 	r := change.Row

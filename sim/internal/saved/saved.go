@@ -86,7 +86,7 @@ type document struct {
 	Removed []decoded `json:"removed"`
 	Start   time.Time `json:"start"`
 	End     time.Time `json:"end"`
-	// These are of an object that stands by itself.
+	// These fields are set if the document is a single object.
 	APIVersion string          `json:"apiVersion"`
 	Kind       string          `json:"kind"`
 	Metadata   json.RawMessage `json:"metadata"`
@@ -94,11 +94,11 @@ type document struct {
 	Status     json.RawMessage `json:"status"`
 }
 
-// decoded is an object that was read where it stands, so that a large stream is not read
-// over and over; nil is one of a kind that has no history.
+// decoded is an object that is decoded in place, to avoid parsing the stream twice. object is nil
+// if its kind has no history.
 type decoded struct {
 	object jobsim.Object
-	err    error // is kept for whoever knows where the object stands
+	err    error // reported by the caller, which knows the position
 	// raw is the object if it has no kind, as the items of a PodList have none.
 	raw []byte
 }

@@ -131,7 +131,7 @@ func (s *Scheduler) diagnose(r *store.Pod, p podInfo) unschedulable.Refusal {
 	if claim := s.missingClaim(p.Pod); claim != "" {
 		s.watchClaims()
 		refusal.Reasons = unschedulable.NoClaim
-		// The DynamicResources plugin then fails with the last two words, so preemption is not tried.
+		// The final "not found" comes from the DynamicResources plugin, whose failure prevents preemption.
 		refusal.Words = fmt.Sprintf("0/%d nodes are available: persistentvolumeclaim %q not found. not found", len(all), claim)
 		return refusal
 	}

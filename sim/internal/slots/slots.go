@@ -28,7 +28,7 @@ type Slot struct {
 	Overlaps int
 }
 
-// A Result describes how a slot's Job ended. The values are those of sim.SlotResult.
+// A Result describes how a slot's Job ended. It has the same values as sim.SlotResult.
 type Result string
 
 const (

@@ -9,7 +9,7 @@ const maxAttachments = 8
 // about an object. Unlike a map entry, the state is freed together with the row.
 //
 // An Attachment works on the rows of its table and of that table's replicas. A row in a replica
-// has its own value, separate from that of its origin.
+// does not share its value with its origin.
 type Attachment[T, V any] struct {
 	// slot indexes Row.attached. Only this Attachment uses the slot, so it always holds a *V.
 	slot int

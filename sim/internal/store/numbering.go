@@ -69,8 +69,8 @@ func (n *Numbering) Pods(j *Job) int32 { return n.jobs.Of(j).pods }
 // negative index means none.
 func (n *Numbering) NextReplica(j *Job, index int) int32 { return n.jobs.Of(j).nextReplica(index) }
 
-// Distinguish extends a random identity so that the Job's differs from those of earlier Jobs of the
-// same name.
+// Distinguish extends a random identity so that the Job gets different random numbers than earlier
+// Jobs of the same name.
 func (n *Numbering) Distinguish(id random.Identity, j *Job) random.Identity {
 	if earlier := n.jobs.Of(j).predecessors; earlier > 0 {
 		return id.Name("after namesakes").Number(earlier)

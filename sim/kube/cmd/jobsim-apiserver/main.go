@@ -27,7 +27,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// maxSpeed keeps virtual time within the range of a time.Duration.
+// At maxSpeed, virtual time fits in a time.Duration for about one real day.
 const maxSpeed = 100_000
 
 const usage = `Usage: jobsim-apiserver --kubeconfig FILE [flags]
