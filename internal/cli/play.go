@@ -101,11 +101,15 @@ func (o *playOptions) run(ctx context.Context, e *environment) error {
 	status, interrupted := exitComplete, false
 	for _, name := range names {
 		p := played{name: name}
-		if p.result, p.err = o.play(ctx, e, name); p.err == nil && o.say(out, p.result) {
+		recorded, err := o.read(e, name)
+		if p.err = err; err == nil {
+			p.result, p.err = o.play(ctx, e, name, recorded)
+		}
+		if p.err == nil && o.say(out, p.result) {
 			status = exitFailed
 		}
 		if p.err == nil && o.rewrite {
-			p.err = rewrite(out, p.result)
+			p.err = rewrite(out, recorded, p.result)
 		}
 		list, errs = append(list, p), append(errs, p.err)
 		if interrupted = errors.Is(p.err, context.Canceled); interrupted {
@@ -125,15 +129,17 @@ func (o *playOptions) run(ctx context.Context, e *environment) error {
 	return exit(status)
 }
 
-// play plays the story in a file.
-func (o *playOptions) play(ctx context.Context, e *environment, name string) (*story.Result, error) {
+// read reads the story in a file and checks it for mistakes.
+func (o *playOptions) read(e *environment, name string) (*story.Story, error) {
 	s, err := readStory(name, e.stdin)
-	if s != nil && !o.rewrite { // which may be there to write what is wrong
+	if s != nil && !o.rewrite { // --rewrite may be meant to record an error
 		err = s.Check(filepath.Dir(name))
 	}
-	if err != nil {
-		return nil, err
-	}
+	return s, err
+}
+
+// play plays a story that was read from the named file.
+func (o *playOptions) play(ctx context.Context, e *environment, name string, s *story.Story) (*story.Result, error) {
 	progress := newRunProgress(e, 0)
 	defer progress.clear()
 	session := &story.Session{Dir: filepath.Dir(name), Passing: progress.passed}
@@ -247,9 +253,10 @@ func storyFiles(args []string) ([]string, error) {
 	return names, nil
 }
 
-// rewrite writes a story into its file if it went otherwise.
-func rewrite(w io.Writer, r *story.Result) error {
-	if !slices.ContainsFunc(r.Failures, func(f story.Failure) bool { return f.Step.Shown }) {
+// rewrite writes the played story to its file if any output differs from the recorded output,
+// even in a part that play does not compare.
+func rewrite(w io.Writer, recorded *story.Story, r *story.Result) error {
+	if slices.EqualFunc(recorded.Steps, r.Story.Steps, func(a, b story.Step) bool { return a.Output == b.Output }) {
 		return nil
 	}
 	file := output{path: r.Story.Name}

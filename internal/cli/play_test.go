@@ -24,6 +24,11 @@ func TestLessons(t *testing.T) {
 	for line := range strings.Lines(stderr) {
 		assert.Contains(t, line, "was removed in Kubernetes") // some transcripts show old API versions
 	}
+	for _, name := range lessons { // play does not compare explanations, which a lesson must show correctly
+		_, stdout, _ = invoke("play", "--print", name)
+		printed, _, _ := strings.Cut(stdout, "\nok    "+name)
+		assert.Equal(t, contentOf(t, name), printed, name)
+	}
 }
 
 func TestPlayAManifest(t *testing.T) {
@@ -192,4 +197,17 @@ func TestPlayIsInterrupted(t *testing.T) {
 	var stdout, stderr bytes.Buffer
 	assert.Equal(t, exitBound, Run(ctx, []string{"play", "a.story"}, os.Stdin, &stdout, &stderr))
 	assert.Equal(t, "error: a.story:1: interrupted before the end\n", stderr.String())
+}
+
+func TestRewriteUpdatesExplanations(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const current = "do succeed after 5s\n\njob a\n\nrun\n\nresult\n----\nJob a completed after 6s: 1 pod succeeded.\n"
+	require.NoError(t, save("a.story", current+"An outdated explanation.\n"))
+	status, stdout, _ := invoke("play", "a.story")
+	assert.Zero(t, status, stdout)
+	_, stdout, _ = invoke("play", "--rewrite", "a.story")
+	assert.Contains(t, stdout, "a.story is rewritten")
+	assert.Equal(t, current, contentOf(t, "a.story"))
+	_, stdout, _ = invoke("play", "--rewrite", "a.story")
+	assert.NotContains(t, stdout, "rewritten")
 }

@@ -1,6 +1,9 @@
 package story
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+)
 
 // Stories do not record jobsim's own warnings (see Session.warnOwn), so those can change freely.
 // Stories written by the first release did record them, and some errors in those stories quote
@@ -35,4 +38,69 @@ func compared(output string) string {
 	output = hint.ReplaceAllString(output, "$1")
 	output = fieldAdvice.ReplaceAllString(output, "$1")
 	return quotedInput.ReplaceAllString(recordedWarning.ReplaceAllString(output, ""), "$1")
+}
+
+// The explanations of results and of stopped runs improve from release to release. These
+// expressions describe the parts that stories rely on, whose wording must stay.
+var (
+	// outcome matches the sentence that says how a Job, a group of Jobs or a CronJob ended.
+	outcome = regexp.MustCompile(`^(?:CronJob \S+ created .*|(?:Job \S+|\d+ Jobs) (?:completed|failed|\w+ deleted unfinished|\w+ not finished) after .*?\.(?: |$))`)
+	// stopTime matches the start of the error of a run that stopped early.
+	stopTime = regexp.MustCompile(`^(?:error: )?stopped (?:at|after) \d[\d.hmsµn]*`)
+	// plannedCommand matches the line above the indented output of a command that at planned.
+	plannedCommand = regexp.MustCompile(`^\d[\d.hmsµn]*: (.*)`)
+)
+
+// matches reports whether a command's answer agrees with the output that the step records.
+func (s Step) matches(a Answer) bool {
+	essence := func(output string) string { return withoutExplanations(s.Command, compared(output), a.Refused != nil) }
+	return essence(a.recorded()) == essence(s.Output)
+}
+
+// withoutExplanations returns a command's output with only the outcome sentences of each result.
+// If the command failed, it also cuts the error of a stopped run after its time.
+func withoutExplanations(command, output string, failed bool) string {
+	var b strings.Builder
+	explains := isResult(command)
+	for output != "" {
+		var line string
+		line, output, _ = strings.Cut(output, "\n")
+		switch planned := plannedCommand.FindStringSubmatch(line); {
+		case explains && outcome.MatchString(line):
+			b.WriteString(strings.TrimSpace(outcome.FindString(line)) + "\n")
+		case explains && b.Len() > 0: // a first line that is no outcome is an error, and stays
+		case failed && stopTime.MatchString(line):
+			return b.String() + stopTime.FindString(line) + "\n"
+		case planned != nil:
+			var block string
+			block, output = cutIndented(output)
+			b.WriteString(line + "\n" + indented(withoutExplanations(planned[1], block, failed)))
+		default:
+			b.WriteString(line + "\n")
+		}
+	}
+	return b.String()
+}
+
+// isResult reports whether a command is result, also after within.
+func isResult(command string) bool {
+	words := strings.Fields(command)
+	for len(words) > 2 && words[0] == "within" {
+		words = words[2:]
+	}
+	return len(words) > 0 && words[0] == "result"
+}
+
+// cutIndented splits text after its leading indented lines, and removes their indentation.
+func cutIndented(text string) (block, rest string) {
+	var b strings.Builder
+	for line := range strings.Lines(text) {
+		inner, ok := strings.CutPrefix(line, "  ")
+		if !ok {
+			break
+		}
+		b.WriteString(inner)
+		text = text[len(line):]
+	}
+	return b.String(), text
 }

@@ -90,3 +90,49 @@ func TestErrorsOfTheFirstRelease(t *testing.T) {
 		assert.Error(t, s.Check(t.TempDir()), compared)
 	}
 }
+
+func TestExplanationsAreNotCompared(t *testing.T) {
+	const (
+		failing = "do fail after 1s\njob a limit=0\njob b limit=1\n"
+		cron    = "do fail after 1s\ncronjob c @hourly limit=0\nrun 150m\n"
+		stuck   = "do hang\njob a\n"
+	)
+	for _, test := range []struct {
+		commands, old, new string
+		passes             bool
+	}{
+		{failing + "run\nresult", "exceeded its backoffLimit of 0.", "gave up.\nThat is all.", true},
+		{failing + "run\nresult", "With 2 failed pods, the Job exceeded its backoffLimit of 1.\n", "", true},
+		{failing + "run\nresult", "Job a failed", "Job a completed", false},
+		{failing + "run\nresult", "Job b failed after", "Job b failed after 1h", false},
+		{failing + "run\nresult job/a", "BackoffLimitExceeded", "DeadlineExceeded", false},
+		{failing + "run\nwithin 1s result job/a", "exited with", "ended with", true},
+		{failing + "result job/none", "no such job", "a job", false},
+		{failing + "run\nwhy job/a", "backoffLimit", "limit", false},
+		{failing + "at 1m result\nrun 2m", "exited with", "ended with", true},
+		{failing + "at 1m result\nrun 2m", "Job b failed", "Job b completed", false},
+		{failing + "at 1m result\nrun 2m", "2m0s: now", "3m0s: now", false},
+		{failing + "at 1m result\nat 1m get jobs\nrun 2m", "0/1", "1/1", false},
+		{cron + "result", "For example", "Such as", true},
+		{cron + "result", "exited with", "ended with", true},
+		{cron + "result", "created 2 Jobs", "created 3 Jobs", false},
+		{cron + "result", "2 Jobs failed", "2 Jobs completed", false},
+		{stuck + "run", "nothing is left to happen", "it is stuck.\nThis is why", true},
+		{stuck + "run", "1 active", "one pod", true},
+		{stuck + "run", "stopped at ", "stopped at 1h", false},
+		{stuck + "watch pods", "still going on", "not finished", true},
+		{stuck + "watch pods", "Pending", "Waiting", false},
+		{stuck + "until done", "still going on", "not finished", true},
+		{"do succeed saying \"stopped at 5s: tired\"\njob a\nrun\nlogs job/a", "\nstopped at 5s: tired", "\nstopped at 5s: done", false},
+	} {
+		recorded, err := play(t, "in.story", test.commands+"\n----\n")
+		require.NoError(t, err)
+		last := &recorded.Story.Steps[len(recorded.Story.Steps)-1]
+		output := "\n" + last.Output
+		require.Contains(t, output, test.old, test.commands)
+		last.Output = strings.Replace(output, test.old, test.new, 1)[1:]
+		result, err := play(t, "in.story", recorded.Story.String())
+		require.NoError(t, err)
+		assert.Equal(t, test.passes, len(result.Failures) == 0, "%s\nrecorded:\n%s", test.commands, last.Output)
+	}
+}

@@ -71,6 +71,10 @@ func difference(want, got string) string {
 // Play runs the story's commands in the given [Session], which should be unused, and compares each
 // command's output with the recorded output. It continues after a failure.
 //
+// Of the output of "result", Play compares only each Job's outcome sentence. Of the error of a run
+// that stopped early, it compares only the time. To compare everything, compare the text of
+// [Result.Story] with the text of s.
+//
 // The returned error wraps an [*Error] for each unknown or malformed command. If a command has
 // no recorded output, a missing or invalid manifest or an invalid kubectl command line is also
 // an error. [Story.Check] finds most of these errors in advance. If ctx is canceled, Play stops
@@ -101,7 +105,7 @@ func (s *Story) Play(ctx context.Context, session *Session) (*Result, error) {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s:%d: %s", legible.Line(s.Name), step.Line, text))
 		}
 		got := answer.recorded()
-		if step.Shown && compared(got) != compared(step.Output) || !step.Shown && answer.Refused != nil {
+		if step.Shown && !step.matches(answer) || !step.Shown && answer.Refused != nil {
 			r.Failures = append(r.Failures, Failure{s.Name, step, got, mistake})
 		}
 		if step.Shown {
