@@ -80,7 +80,6 @@ var mayImport = map[string][]string{
 	"internal/dev/archtest":      {},
 	"internal/dev/cputime":       {},
 	"internal/dev/fuzz":          {},
-	"internal/dev/mutants":       {},
 	"internal/dev/nilcall":       {},
 	"internal/dev/slow":          {},
 	"internal/gate":              {},
@@ -311,7 +310,7 @@ const secondsHere = "internal/k8s/apitime/apitime.go"
 
 func TestSecondsAreConvertedInOnePlace(t *testing.T) {
 	for _, s := range sources(t) {
-		if isTest(s.path) || s.path == secondsHere || s.group() == "examples" || s.group() == "internal/cli" || s.group() == "internal/dev/mutants" {
+		if isTest(s.path) || s.path == secondsHere || s.group() == "examples" || s.group() == "internal/cli" {
 			continue
 		}
 		for _, at := range conversionsOfSeconds(s.file) {
