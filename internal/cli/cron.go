@@ -126,8 +126,8 @@ func (o *cronOptions) cluster(in *load.Input, e *environment, as *assumptions) (
 	if err != nil {
 		return nil, err
 	}
-	c.OnWarning(e.warn)
-	return c, c.Create(in.Objects...)
+	_, err = e.create(c, in.Objects, in.Origins)
+	return c, err
 }
 
 func (o *cronOptions) config(in *load.Input, w workload.Workload) sim.Config {

@@ -140,8 +140,7 @@ func (in *input) try(e *environment, got *load.Input, cfg sim.Config, seed uint6
 	if err != nil {
 		return err
 	}
-	c.OnWarning(e.warn)
-	if err := c.Create(legible.Each(got.Objects, sweep.Single)...); err != nil {
+	if _, err := e.create(c, legible.Each(got.Objects, sweep.Single), got.Origins); err != nil {
 		return err
 	}
 	if bound, ok := errors.AsType[*sim.BoundError](c.Run()); ok && bound.Kind == sim.StepBound {

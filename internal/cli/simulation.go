@@ -65,13 +65,12 @@ func newSimulation(ctx context.Context, o *options, in *load.Input, e *environme
 	if s.colored() {
 		s.stdout = &painter{to: e.stdout}
 	}
-	c.OnWarning(e.warn)
 	s.watchRevisions()
 	if o.timeline != "" {
 		s.recorder = timeline.Record(c)
 		c.Watch(func(sim.WatchEvent) { s.drawn++ })
 	}
-	if s.created, err = c.CreateAll(in.Objects...); err != nil {
+	if s.created, err = e.create(c, in.Objects, in.Origins); err != nil {
 		return nil, err
 	}
 	if o.until == 0 && slices.ContainsFunc(c.CronJobs(""), fires) {

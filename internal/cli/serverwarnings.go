@@ -1,0 +1,39 @@
+package cli
+
+import (
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/manifest"
+)
+
+// create creates the objects of the input and returns them as stored. It prints the API server's
+// warnings about each object after that object's origin, and all later warnings as they are.
+func (e *environment) create(c *sim.Cluster, objects []jobsim.Object, origins []manifest.Origin) ([]jobsim.Object, error) {
+	created, err := c.CreateAll(objects...)
+	if err != nil {
+		return nil, err
+	}
+	for i, o := range created {
+		for _, text := range creationWarnings(o) {
+			e.warn(origins[i].Place.String() + text)
+		}
+	}
+	c.OnWarning(e.warn)
+	return created, nil
+}
+
+// creationWarnings returns the warnings that the API server sent when it stored the object.
+func creationWarnings(o jobsim.Object) []string {
+	switch o := o.(type) {
+	case *job.Job:
+		return job.Warnings(o)
+	case *cronjob.CronJob:
+		return cronjob.Warnings(o)
+	case *pod.Pod:
+		return pod.Warnings(o)
+	}
+	return nil
+}
