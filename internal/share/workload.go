@@ -1,6 +1,14 @@
 package share
 
-import "time"
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+// NewlyFollowed reports whether workload.FromCommand follows a command or probe of the container
+// that its first release ignored. Package workload sets it.
+var NewlyFollowed func(*pod.Container) bool
 
 // Inspect returns an [Inspector] for a *workload.Instance, which may be nil. Package workload sets
 // it, so that the methods of Inspector stay out of its API.

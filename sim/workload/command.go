@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -14,6 +15,12 @@ import (
 // be joined by ;, &&, || and newlines:
 //
 //	command: [sh, -c, "echo start && sleep 30 && exit 42"]
+//
+// A command that never ends hangs, even if it also runs other programs. Examples are tail -f, and a
+// while true loop that cannot break or exit. The log has only the output before the loop or the
+// first unknown program.
+//
+// An exec probe with such a command is followed too, unless [OnProbe] says otherwise.
 //
 // The command is parsed, never executed. Variables are not expanded: echo logs them as written.
 // SIGTERM ends the run at once, unless [OnTerm] says otherwise.
@@ -46,6 +53,25 @@ type parsedCommand struct {
 	trace     *trace
 }
 
+func init() {
+	share.NewlyFollowed = func(c *pod.Container) bool {
+		t := parseCommand(c)
+		return t != nil && t.isPartial || followsProbe(c)
+	}
+}
+
+// followsProbe reports whether the container has an exec probe whose command is understood, and does
+// not succeed immediately.
+func followsProbe(c *pod.Container) bool {
+	return c.HasProbes() && slices.ContainsFunc([]*pod.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe}, func(p *pod.Probe) bool {
+		if p == nil || p.Exec == nil {
+			return false
+		}
+		o, _ := CommandOutcome(&pod.Container{Command: p.Exec.Command})
+		return o.Hang || o.ExitCode != 0 || o.After > 0
+	})
+}
+
 // traceOf returns the trace of the container's command, or nil if it is not understood.
 func (f *fromCommand) traceOf(c *pod.Container) *trace {
 	if c == nil {
@@ -61,11 +87,16 @@ func (f *fromCommand) traceOf(c *pod.Container) *trace {
 	return p.trace
 }
 
-func (f *fromCommand) Run(a Attempt) Outcome {
+func (f *fromCommand) Run(a Attempt) (o Outcome) {
 	if t := f.traceOf(a.Spec); t != nil {
-		return t.Run(a)
+		o = t.Run(a)
+	} else {
+		o = f.otherwise.Run(a)
 	}
-	return f.otherwise.Run(a)
+	if o.Health == nil && followsProbe(a.Spec) {
+		o.Health = &Health{FollowExec: true}
+	}
+	return o
 }
 
 func (f *fromCommand) parts() []part { return []part{{work: f.otherwise}} }
@@ -84,6 +115,8 @@ type trace struct {
 	next     *trace
 	hangs    bool
 	exitCode int32
+	// isPartial is set in the first part of a trace that omits the rest of an endless command.
+	isPartial bool
 }
 
 // printed is the output of one echo or date. For date, text is the format.

@@ -45,12 +45,12 @@ func parseCommand(c *pod.Container) *trace {
 		understood = sh.start(words[1:])
 	case name == "exit": // only a shell has it
 	case len(c.Command) > 0 || baseImages.MatchString(c.Image):
-		understood = sh.call(words)
+		understood = sh.call(words) || callFate(words) == neverEnds && words[0] != "exec" && sh.hang()
 	}
 	if !understood {
 		return nil
 	}
-	sh.last.exitCode = sh.status
+	sh.last.exitCode, first.isPartial = sh.status, sh.isPartial
 	return first
 }
 
@@ -69,6 +69,14 @@ type shell struct {
 	status  int32 // of the latest command
 	errExit bool  // sh -e
 	ended   bool  // no further command runs
+	// isPartial is set if the recording stopped early, in a command that never ends.
+	isPartial bool
+}
+
+// hang ends the recording of a command that never ends.
+func (sh *shell) hang() bool {
+	sh.last.hangs, sh.status, sh.isPartial = true, 0, true
+	return true
 }
 
 // start records a shell that is started with these arguments.
@@ -101,7 +109,7 @@ func (sh *shell) start(args []string) bool {
 	}
 	for _, s := range file.Stmts {
 		if !sh.statement(s, false) {
-			return false
+			return sh.isEndless(file.Stmts) && sh.hang()
 		}
 	}
 	return true
@@ -161,7 +169,7 @@ func (sh *shell) unquote(parts []syntax.WordPart, escape *regexp.Regexp) (word s
 		case *syntax.DblQuoted:
 			text, ok = sh.unquote(p.Parts, quotedEscape)
 		default:
-			text = sh.script[min(int(p.Pos().Offset()), len(sh.script)):min(int(p.End().Offset()), len(sh.script))]
+			text = sh.source(p)
 			ok = variable.MatchString(text)
 		}
 		if !ok {
@@ -170,6 +178,11 @@ func (sh *shell) unquote(parts []syntax.WordPart, escape *regexp.Regexp) (word s
 		word += text
 	}
 	return word, true
+}
+
+// source returns the text of a part of the script.
+func (sh *shell) source(n syntax.Node) string {
+	return sh.script[min(int(n.Pos().Offset()), len(sh.script)):min(int(n.End().Offset()), len(sh.script))]
 }
 
 // call records one command.

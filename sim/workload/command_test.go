@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -45,11 +46,48 @@ func TestScriptsThatAreNotUnderstood(t *testing.T) {
 		"sleep $N", "sleep $(N)", "sleep", "sleep -1", "sleep 1ms", "exit $?", "exit 256", "exit 1 2",
 		"echo $(curl x)", "echo `curl x`", "echo ${X:?}", "echo $((1/0))", "echo a > /file", "echo a | false",
 		"echo a >&3", "echo a >&-", "echo a 3>&1",
-		"sleep 9 &", "! true", "(exit 1)", "X=1", "X=1 true", "while true; do sleep 1; done", "date -s now",
+		"sleep 9 &", "! true", "(exit 1)", "X=1", "X=1 true", "date -s now",
 		"echo 'open", "sleep 1\r\nexit 0", strings.Repeat("(", 1<<20),
 	} {
 		_, ok := workload.CommandOutcome(shellContainer(script))
 		assert.False(t, ok, "%.40q", script)
+	}
+}
+
+func TestEndlessScriptsHang(t *testing.T) {
+	for _, script := range []string{
+		"while true; do sleep 10; done", "while :; do :; done", "until false; do sleep 1; done", "while ! false; do date; done",
+		"while sleep 5; do ./ship; done", "while [ 1 ]; do sleep 1; done", "for ((;;)); do sleep 1; done",
+		`i=0; while true; do echo "$i $(date)" >> /log; i=$((i+1)); sleep $N; done; exit 1`,
+		"while true; do if [ -f /x ]; then cat /x | gzip; fi; ./a && ./b; done",
+		"set -euo pipefail; while true; do ./ship || true; sleep 1; done",
+		"tail -f /dev/null", "tail -n+1 -F $LOG", "echo up && exec tail --follow=name /log", "./setup; sleep infinity",
+		"trap 'exit 0' TERM INT; sleep infinity & wait", "(while true; do sleep 1 & wait $!; done)",
+	} {
+		got, ok := workload.CommandOutcome(shellContainer(script))
+		assert.True(t, ok && got.Hang, script)
+		assert.True(t, share.NewlyFollowed(shellContainer(script)), script)
+	}
+	assert.False(t, share.NewlyFollowed(shellContainer("sleep infinity")))
+
+	first := workload.FromCommand().Run(workload.Attempt{Spec: shellContainer("sleep 3; echo up; tail -f /dev/null")})
+	assert.Equal(t, workload.Outcome{After: 3 * time.Second, Log: []string{"up"}, Hang: true}, first)
+}
+
+func TestScriptsThatMayEndDoNotHang(t *testing.T) {
+	for _, script := range []string{
+		"while true; do sleep 1; break; done", "while true; do [ -f /done ] && exit 0; sleep 1; done",
+		"while :; do if ./ready; then break; fi; done", "while :; do ./a || kill $$; done", "while :; do $CMD; done",
+		"while :; do case $X in a) exit;; esac; done", "while :; do eval x; done", "while :; do exec ./a; done",
+		"f() { exit; }; while :; do f; done", "while :; do echo ${X:?}; done", "set -u; while :; do echo $X; done",
+		"set -e; while true; do ./ship; done", "set -o errexit; while true; do false; done", "./a && set -e; while :; do ./b; done",
+		"while false; do sleep 1; done", "until true; do sleep 1; done", "until ./ready; do sleep 1; done", `while [ "$X" ]; do :; done`,
+		"while true; do sleep 1; done &", "tail -f /log & ./work", "tail -f /log & ./work & wait $!", "tail -f /log | grep -m1 done",
+		"tail --pid=7 -f /log", "tail -n 5 /log", "timeout 5 tail -f /log", "./a && tail -f /log", "./a || sleep infinity",
+		"exit 0; tail -f /log", "trap exit USR1; while :; do sleep 1; done", "if ./a; then tail -f /log; fi",
+	} {
+		_, ok := workload.CommandOutcome(shellContainer(script))
+		assert.False(t, ok, script)
 	}
 }
 
@@ -77,6 +115,9 @@ func TestCommandOutcomeOfCommandAndArgs(t *testing.T) {
 		{"x", []string{"bash", "-cu", "echo $UNSET"}, nil, ""},
 		{"x", []string{"bash", "-o", "noexec", "-c", "exit 2"}, nil, ""},
 		{"x", []string{"bash", "-c", "-o"}, nil, ""},
+		{"x", []string{"tail", "-f", "/dev/null"}, nil, "hang"},
+		{"x", []string{"sh", "-ec", "while true; do sleep 1; done"}, nil, "hang"},
+		{"x", []string{"sh", "-ec", "while true; do ./ship; done"}, nil, ""},
 		{"x", nil, nil, ""},
 	} {
 		got, ok := workload.CommandOutcome(&pod.Container{Image: c.image, Command: c.command, Args: c.args})

@@ -71,6 +71,9 @@ func extentOf(w Workload, a Attempt) (Extent, error) {
 	case *Script:
 		return w.choice().extent(a)
 	case *fromCommand:
+		if followsProbe(a.Spec) {
+			return Extent{}, errProbes
+		}
 		if t := w.traceOf(a.Spec); t != nil {
 			return t.total().extent()
 		}

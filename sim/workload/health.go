@@ -22,6 +22,9 @@ type Health struct {
 	// Output is the output of a failed probe, shown in the kubelet's event. If it is empty, the
 	// event has a typical message for the kind of probe, such as HTTP status 503.
 	Output string
+	// FollowExec makes an exec probe take the time and give the result that its command says, if
+	// [CommandOutcome] understands the command. [FromCommand] sets it.
+	FollowExec bool
 }
 
 func (h *Health) check() error {
@@ -63,7 +66,7 @@ func (h Health) NextChange(since time.Duration) (next time.Duration, ok bool) {
 type condition struct{ health *Health }
 
 func (c condition) apply(_ Attempt, o Outcome) Outcome {
-	if o.Health == nil {
+	if o.Health == nil || *o.Health == (Health{FollowExec: true}) {
 		o.Health = c.health
 	}
 	return o

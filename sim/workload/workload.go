@@ -52,8 +52,8 @@ type Attempt struct {
 	Namespace, Job, Pod, Container string
 	// Image is the container's image, as its spec names it.
 	Image string
-	// Spec is the container's spec if the container sets command or args, and nil otherwise. A
-	// workload must not modify it.
+	// Spec is the container's spec if the container sets command or args or has an exec probe, and
+	// nil otherwise. A workload must not modify it.
 	Spec *pod.Container
 	// Index is the completion index of the pod, or -1 if it has none.
 	Index int

@@ -38,6 +38,8 @@ type prober struct {
 	// of the latest probe.
 	probedRun int32
 	response  probeResponse
+	// command is the outcome of an exec probe's command, or nil if the command has not been read.
+	command *workload.Outcome
 }
 
 type probeResponse struct {
@@ -164,7 +166,7 @@ func (p *prober) nextProbe() time.Duration {
 	}
 	at := p.tickFrom(max(p.initialDelayEnd(), from))
 	for p.state.IsSettled(c.run()) {
-		if _, r := c.respond(p.state.Kind, at); r.result != kubelet.ProbeSuccess {
+		if _, r := p.respond(at); r.result != kubelet.ProbeSuccess {
 			break
 		}
 		change, ok := c.currentHealth().NextChange(at - c.healthSince)
@@ -213,7 +215,7 @@ func (p *prober) Fire(token uint32) {
 			return
 		}
 	}
-	takes, response := c.respond(p.state.Kind, now)
+	takes, response := p.respond(now)
 	p.probedRun, p.response = c.run().Number, response
 	if takes > 0 {
 		p.loop.After(takes, p, p.token)
@@ -254,23 +256,37 @@ func (c *container) currentHealth() workload.Health {
 }
 
 // respond returns the duration and the response of a probe that starts at the given time.
-func (c *container) respond(kind kubelet.ProbeKind, at time.Duration) (takes time.Duration, r probeResponse) {
-	probe, health := kind.Of(c.spec()), c.currentHealth()
+func (p *prober) respond(at time.Duration) (takes time.Duration, r probeResponse) {
+	c, kind := p.container, p.state.Kind
+	probe, health := p.spec(), c.currentHealth()
+	var command workload.Outcome // the zero Outcome succeeds immediately
+	if health.FollowExec && isExec(probe) {
+		if p.command == nil {
+			command, _ = workload.CommandOutcome(&pod.Container{Command: probe.Exec.Command})
+			p.command = new(command)
+		}
+		command = *p.command
+	}
+	takes = max(health.Takes, command.After)
 	timeout := apitime.Seconds(int64(probe.TimeoutSeconds))
 	refused, timedOut := probeErrors(probe, timeout)
 	switch {
 	case !health.Answers(at-c.healthSince, kind == kubelet.ReadinessProbe):
-		r = probeResponse{kubelet.ProbeFailure, refused}
-	case health.Takes < timeout:
-		return health.Takes, probeResponse{result: kubelet.ProbeSuccess}
-	default:
+		takes, r = 0, probeResponse{kubelet.ProbeFailure, refused}
+	case command.Hang || takes >= timeout:
 		takes, r = timeout, probeResponse{kubelet.ProbeFailure, timedOut}
+	case command.ExitCode != 0:
+		r = probeResponse{kubelet.ProbeFailure, refused}
+	default:
+		return takes, probeResponse{result: kubelet.ProbeSuccess}
 	}
 	if health.Output != "" {
 		r.output = health.Output
 	}
 	return takes, r
 }
+
+func isExec(p *pod.Probe) bool { return p != nil && p.Exec != nil }
 
 // probeErrors returns a probe's output for an unhealthy program and for a timeout (upstream:
 // pkg/probe). The messages have no IP address, because simulated pods have none.

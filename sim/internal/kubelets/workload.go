@@ -33,7 +33,7 @@ func (c *container) prepareOutcome() {
 		Try:       c.tries,
 		Start:     c.loop().Now(),
 	}
-	if len(spec.Command)+len(spec.Args) > 0 {
+	if len(spec.Command)+len(spec.Args) > 0 || isExec(spec.StartupProbe) || isExec(spec.LivenessProbe) || isExec(spec.ReadinessProbe) {
 		c.attempt.Spec = spec
 	}
 	if owner := r.Owner(); owner != nil {
