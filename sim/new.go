@@ -161,8 +161,9 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering) {
 		Loop: &c.loop, Guard: &c.guard, Budget: &c.budget, Pods: pods, Jobs: &c.store.Jobs, Numbering: numbering, Nodes: c.nodes, Client: client, Events: source,
 		Workload: c.workload, Rules: cfg.Kubelet, Cadence: cfg.KubeletCadence, Seed: cfg.Seed, Latency: c.startLatency, Pool: c.pool,
 		Missing: &c.missing, PreemptEvery: cfg.PreemptEvery,
-		OnMount: c.results.Mounted,
-		OnStart: c.totals.ContainerStarted,
+		OnMount:   c.results.Mounted,
+		OnAssumed: c.results.Assumed,
+		OnStart:   c.totals.ContainerStarted,
 		OnExit: func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool) {
 			if wasRunning {
 				c.totals.ContainerExited(r, container, run)

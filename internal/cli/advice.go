@@ -49,10 +49,14 @@ func checkChoice(in *load.Input, name string) error {
 		_, isJob := sweep.Single(o).(*job.Job)
 		return !isJob || name != "" && o.GetObjectMeta().Name != name
 	})}
-	for _, a := range unmatched(&chosen) {
-		if _, follows := workload.CommandOutcome(a.first.Spec); !follows {
+	run, err := chosen.Prepare(load.Options{})
+	if err != nil {
+		return err
+	}
+	for _, a := range run.Assumptions {
+		if a.Kind == load.AssumedSuccess {
 			return fmt.Errorf("no advice without knowing how long %s runs and how often it fails: "+
-				"give a Workload that matches it (see jobsim learn), or use --do '95%% succeed after 10m else fail after 1m'", a.who)
+				"give a Workload that matches it (see jobsim learn), or use --do '95%% succeed after 10m else fail after 1m'", a.Subject)
 		}
 	}
 	return nil
@@ -159,8 +163,8 @@ func (in *input) checkAxes(got *load.Input, name string, axes []sweep.Axis, e *e
 
 // jobToBound applies --set and returns the Job for jobsim bounds.
 func (in *input) jobToBound(got *load.Input, name string) (*job.Job, error) {
-	work, err := in.applySettings(got, name)
-	if work != nil {
+	failure, err := in.applySettings(got, name)
+	if failure != nil {
 		err = errors.New("--set: bounds do not depend on the probability of failure; use --ends to say how a run may end")
 	}
 	if err != nil {

@@ -10,10 +10,8 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
-	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -131,18 +129,6 @@ func (as *assumptions) foresee(in *load.Input, strict bool) error {
 	return nil
 }
 
-// followsCommand reports whether a container of the input may take its run from its command.
-func followsCommand(in *load.Input) bool {
-	certain := load.Input{Objects: in.Objects, Workload: &workload.Script{}}
-	if in.Workload != nil { // a rule with a pod pattern may match only some pods
-		certain.Workload.Rules = slices.DeleteFunc(slices.Clone(in.Workload.Rules), func(r workload.ScriptRule) bool { return r.Pod != "" })
-	}
-	return slices.ContainsFunc(unmatched(&certain), func(a assumed) bool {
-		_, ok := workload.CommandOutcome(a.first.Spec)
-		return ok
-	})
-}
-
 // useCommandsForSlots makes jobsim cron run the Jobs even without a Workload if a simple command can
 // get slots skipped or replaced. That takes a Job that fails or outlasts the minute between two slots.
 func useCommandsForSlots(in *load.Input) {
@@ -193,36 +179,13 @@ func unmatched(in *load.Input) []assumed {
 	return list
 }
 
-// nameOf is the name of an object that is to be created, or what it begins with: pi-*.
-func nameOf(o jobsim.Object) string {
-	m := o.GetObjectMeta()
-	if m.Name == "" {
-		return m.GenerateName + "*"
-	}
-	return m.Name
-}
+var (
+	nameOf       = firstrun.Name
+	firstAttempt = firstrun.Attempt
+)
 
-// firstAttempt is the first run of a container of the pods that come of an object.
-func firstAttempt(o jobsim.Object) (kind string, spec *pod.Spec, a workload.Attempt) {
-	m := o.GetObjectMeta()
-	name := cmp.Or(m.Name, m.GenerateName+strings.Repeat("0", generatedLength))
-	a = workload.Attempt{
-		Namespace: cmp.Or(m.Namespace, sim.DefaultNamespace), Pod: name, Index: -1, Replica: 1, Run: 1, Try: 1,
-		Start: sim.DefaultStart, Rand: workload.NewRand(0),
-	}
-	var of *job.Spec
-	switch o := o.(type) {
-	case *pod.Pod:
-		return "pod", &o.Spec, a
-	case *job.Job:
-		kind, of, a.Job = "job", &o.Spec, name
-	case *cronjob.CronJob: // its Jobs have the minute of their slot behind its name
-		kind, of, a.Job = "cronjob", &o.Spec.JobTemplate.Spec, name+"-00000000"
-	default:
-		return "", nil, a
-	}
-	if a.Pod = a.Job + "-00000"; of.CompletionMode != nil && *of.CompletionMode == job.Indexed {
-		a.Index, a.Pod = 0, a.Job+"-0-00000"
-	}
-	return kind, &of.Template.Spec, a
+// withDefault returns the workload of the input.
+func withDefault(in *load.Input) workload.Workload {
+	run, _ := in.Prepare(load.Options{})
+	return run.Config.Workload
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +16,6 @@ import (
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kubectl"
 	"github.com/jobsim/jobsim/sim/sweep"
-	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // options are what the command line of jobsim run asks for.
@@ -26,7 +26,6 @@ type options struct {
 	start    time.Time
 	job      string
 	once     bool
-	work     workload.Workload // where --set changes it; nil: that of the files
 	show     []string
 	all      bool // whole lists
 	output   string
@@ -204,7 +203,8 @@ func (o *options) run(ctx context.Context, e *environment) error {
 	if err := (output{path: o.timeline}).spare(pictureFile, in.Files); err != nil {
 		return err
 	}
-	if o.work, err = o.applySettings(in, o.job); err != nil {
+	failure, err := o.applySettings(in, o.job)
+	if err != nil {
 		return err
 	}
 	warnOfNodes(in, e)
@@ -214,13 +214,12 @@ func (o *options) run(ctx context.Context, e *environment) error {
 	if o.once {
 		in.Objects = legible.Each(in.Objects, sweep.Single)
 	}
-	assumptions := newAssumptions(e)
-	if o.work == nil {
-		if err := assumptions.foresee(in, o.strict); err != nil {
-			return err
-		}
+	cfg := sim.Config{Seed: o.seed, Start: o.start, MaxSteps: o.maxSteps, MaxBytes: o.maxBytes, MaxTime: math.MaxInt64, RecordRuns: true}
+	run, err := o.prepare(e, in, cfg, failure...)
+	if err != nil {
+		return err
 	}
-	s, err := newSimulation(ctx, o, in, e, assumptions)
+	s, err := newSimulation(ctx, o, in, run, e)
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
-	"slices"
 	"strings"
 	"time"
 
@@ -17,19 +16,9 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/manifest"
 	"github.com/jobsim/jobsim/sim/sweep"
-	"github.com/jobsim/jobsim/sim/workload"
 )
-
-// withDefault returns the workload of the input, with workload.FromCommand for the containers that
-// no rule matches.
-func withDefault(in *load.Input) *workload.Script {
-	script := workload.Script{Else: workload.FromCommand()}
-	if in.Workload != nil {
-		script.Name, script.Rules = in.Workload.Name, in.Workload.Rules
-	}
-	return &script
-}
 
 // defineSet adds --set to a command.
 func (in *input) defineSet(cmd *cobra.Command) {
@@ -40,28 +29,29 @@ func (in *input) defineSet(cmd *cobra.Command) {
 	}}, "set", "change a field of the Job, such as backoffLimit=3 or suspend=false, or the probability of failure, as in failure=0.1; may be repeated")
 }
 
-// applySettings applies --set to the named Job of the input. It returns the changed workload, or nil
-// if the workload is unchanged.
-func (in *input) applySettings(got *load.Input, job string) (workload.Workload, error) {
+// applySettings applies --set to the named Job of the input. It returns the settings that change
+// the workload instead, which prepare applies.
+func (in *input) applySettings(got *load.Input, job string) (failure []sweep.Setting, err error) {
 	if len(in.settings) == 0 {
 		return nil, nil
 	}
-	if slices.ContainsFunc(in.settings, func(s sweep.Setting) bool { return s.Field != sweep.FailureField }) {
+	for _, s := range in.settings {
+		if s.Field == sweep.FailureField {
+			failure = append(failure, s)
+		}
+	}
+	if len(failure) < len(in.settings) {
 		if _, err := jobNamed(got, job); err != nil {
 			return nil, fmt.Errorf("--set: %w", err)
 		}
 	}
-	script := withDefault(got)
-	changed, err := sweep.Scenario{Objects: got.Objects, Config: sim.Config{Workload: script}, Job: job}.With(in.settings...)
+	changed, err := sweep.Scenario{Objects: got.Objects, Job: job}.With(in.settings...)
 	if err != nil {
 		return nil, fmt.Errorf("--set: %w", err)
 	}
 	got.Objects = changed.Objects
 	extendSum(got, fmt.Sprintf("--set %q --job %q", in.settings, job))
-	if changed.Config.Workload == workload.Workload(script) {
-		return nil, nil
-	}
-	return changed.Config.Workload, nil
+	return failure, nil
 }
 
 // jobNamed returns the Job with that name, or one Job of the CronJob with that name. If the name is
@@ -101,20 +91,18 @@ func (in *input) scenario(e *environment, job string, until time.Duration, seed 
 	if err != nil {
 		return sweep.Scenario{}, nil, err
 	}
-	work, err := in.applySettings(got, job)
+	failure, err := in.applySettings(got, job)
 	if err != nil {
 		return sweep.Scenario{}, nil, err
 	}
-	if work == nil {
-		work = withDefault(got)
-	}
-	if followsCommand(got) { // earlier releases assumed another workload for the same files
-		extendSum(got, "FromCommand")
-	}
 	warnOfCronJobs(got.Objects, e)
 	warnOfNodes(got, e)
-	s := sweep.Scenario{Objects: got.Objects, Config: got.Config(sim.Config{Workload: work, MaxTime: until, KeepRemoved: -1}), Job: job}
-	return s, got, in.try(e, got, s.Config, sweep.SeedOf(seed, 0))
+	run, err := in.prepare(e, got, sim.Config{MaxTime: until, KeepRemoved: -1}, failure...)
+	if err != nil {
+		return sweep.Scenario{}, nil, err
+	}
+	got.Sum = run.Sum
+	return sweep.Scenario{Objects: run.Objects, Config: run.Config, Job: job}, got, try(e, run, got.Origins, sweep.SeedOf(seed, 0))
 }
 
 // warnOfCronJobs says what stands for a CronJob where only the end of a Job counts.
@@ -130,17 +118,14 @@ func warnOfCronJobs(objects []jobsim.Object, e *environment) {
 const trialSteps = 200_000
 
 // try runs the input once, for its warnings.
-func (in *input) try(e *environment, got *load.Input, cfg sim.Config, seed uint64) error {
-	assumptions := newAssumptions(e)
-	if err := assumptions.foresee(got, in.strict); err != nil {
-		return err
-	}
-	cfg.MaxSteps = trialSteps
-	c, err := newCluster(got, cfg, seed, assumptions)
+func try(e *environment, run *load.Run, origins []manifest.Origin, seed uint64) error {
+	cfg := e.reporting(run)
+	cfg.Seed, cfg.MaxSteps = seed, trialSteps
+	c, err := sim.New(cfg)
 	if err != nil {
 		return err
 	}
-	if _, err := e.create(c, legible.Each(got.Objects, sweep.Single), got.Origins); err != nil {
+	if _, err := e.create(c, legible.Each(run.Objects, sweep.Single), origins); err != nil {
 		return err
 	}
 	if bound, ok := errors.AsType[*sim.BoundError](c.Run()); ok && bound.Kind == sim.StepBound {
@@ -148,18 +133,4 @@ func (in *input) try(e *environment, got *load.Input, cfg sim.Config, seed uint6
 			trialSteps, bound.At.Round(time.Second), legible.Count(c.Totals().Pods, "pod")))
 	}
 	return nil // what else is wrong the runs themselves will say
-}
-
-// newCluster is a cluster with the workload of the input.
-func newCluster(in *load.Input, cfg sim.Config, seed uint64, as *assumptions) (*sim.Cluster, error) {
-	script := in.Workload
-	if script == nil {
-		script = &workload.Script{}
-	}
-	work, err := workload.Start(script)
-	if err != nil {
-		return nil, err
-	}
-	cfg.Seed, cfg.Workload = seed, as.assuming(work)
-	return sim.New(cfg)
 }

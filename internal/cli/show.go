@@ -99,7 +99,7 @@ func (s *simulation) warnOfUnused() {
 	if s.cutShort {
 		return
 	}
-	for _, line := range s.work.Unused() {
+	for _, line := range s.cluster.Unused() {
 		switch step := strings.TrimLeft(strings.TrimPrefix(line, "rule 1"), ": "); {
 		case s.do == "":
 			s.env.warn("part of the workload was not used: " + line)

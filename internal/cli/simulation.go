@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"slices"
 	"time"
 
@@ -16,7 +15,6 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/timeline"
-	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // simulation is one run of jobsim: its options, its cluster and where it prints.
@@ -27,7 +25,6 @@ type simulation struct {
 	input   *load.Input
 	created []jobsim.Object // those of the input, with their names
 	cluster *sim.Cluster
-	work    *workload.Instance
 	cronJob *cronjob.CronJob // see hasCronJob
 	// recorder is of the picture; nil: none is asked for.
 	recorder *timeline.Recorder
@@ -44,24 +41,12 @@ type simulation struct {
 const dayOfCronJobs = 24 * time.Hour
 
 // newSimulation puts the objects into a cluster; nothing has happened yet.
-func newSimulation(ctx context.Context, o *options, in *load.Input, e *environment, as *assumptions) (*simulation, error) {
-	script := workload.Workload(&workload.Script{})
-	switch {
-	case o.work != nil:
-		script = o.work
-	case in.Workload != nil:
-		script = in.Workload
-	}
-	work, err := workload.Start(script)
+func newSimulation(ctx context.Context, o *options, in *load.Input, run *load.Run, e *environment) (*simulation, error) {
+	c, err := sim.New(e.reporting(run))
 	if err != nil {
 		return nil, err
 	}
-	cfg := sim.Config{Seed: o.seed, Start: o.start, Workload: as.assuming(work), MaxSteps: o.maxSteps, MaxBytes: o.maxBytes, MaxTime: math.MaxInt64, RecordRuns: true}
-	c, err := sim.New(in.Config(cfg))
-	if err != nil {
-		return nil, err
-	}
-	s := &simulation{options: o, ctx: ctx, env: e, input: in, cluster: c, work: work, stdout: e.stdout, screen: screenOf(e.stdout.to)}
+	s := &simulation{options: o, ctx: ctx, env: e, input: in, cluster: c, stdout: e.stdout, screen: screenOf(e.stdout.to)}
 	if s.colored() {
 		s.stdout = &painter{to: e.stdout}
 	}
@@ -70,7 +55,7 @@ func newSimulation(ctx context.Context, o *options, in *load.Input, e *environme
 		s.recorder = timeline.Record(c)
 		c.Watch(func(sim.WatchEvent) { s.drawn++ })
 	}
-	if s.created, err = e.create(c, in.Objects, in.Origins); err != nil {
+	if s.created, err = e.create(c, run.Objects, in.Origins); err != nil {
 		return nil, err
 	}
 	if o.until == 0 && slices.ContainsFunc(c.CronJobs(""), fires) {

@@ -113,19 +113,6 @@ type Loader struct {
 // errors from [sim.Cluster.Check].
 func Files(names ...string) (*Input, error) { return Loader{}.Files(names...) }
 
-// Config returns a copy of cfg in which each zero-valued field is filled in from the Workload and
-// Cluster documents that were read. The input's policies come before cfg.Policies.
-func (in *Input) Config(cfg sim.Config) sim.Config {
-	if in == nil {
-		return cfg
-	}
-	if cfg.Workload == nil && in.Workload != nil {
-		cfg.Workload = in.Workload
-	}
-	cfg.Policies = slices.Concat(in.Policies, cfg.Policies)
-	return in.Setup.Config(cfg)
-}
-
 // All returns the policies followed by the objects, for creating them in an existing cluster.
 func (in *Input) All() (all []jobsim.Object) {
 	if in == nil {
@@ -135,19 +122,6 @@ func (in *Input) All() (all []jobsim.Object) {
 		all = append(all, o)
 	}
 	return append(all, in.Objects...)
-}
-
-// Cluster creates a cluster that contains the input's objects and has not run
-// yet. Fields set in cfg override the documents; see [Input.Config].
-func (in *Input) Cluster(cfg sim.Config) (*sim.Cluster, error) {
-	if in == nil {
-		return nil, errors.New("load: Cluster: the Input is nil")
-	}
-	c, err := sim.New(in.Config(cfg))
-	if err != nil {
-		return nil, err
-	}
-	return c, c.Create(in.Objects...)
 }
 
 // Files is like the package-level [Files] function but uses l's options.

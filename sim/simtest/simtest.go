@@ -61,9 +61,10 @@ func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 }
 
 // Load returns a new cluster that contains the objects in the manifest files and has not run yet.
-// Workload documents in or next to the files decide what the containers do; see [load.Files]. Load
-// logs a warning about input that jobsim does not simulate, and fails the test if a file cannot be
-// loaded.
+// Workload documents in or next to the files decide what the containers do; see [load.Files].
+// Without a Workload, a container follows its command or is assumed to succeed, as in
+// [load.Input.Prepare]. Load logs these assumptions and any input that jobsim does not simulate. It
+// fails the test if a file cannot be loaded.
 func Load(t testing.TB, files ...string) *sim.Cluster {
 	t.Helper()
 	return LoadInto(t, sim.Config{}, files...)
@@ -79,13 +80,15 @@ func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 	for _, w := range in.Warnings {
 		t.Log("Warning:", w)
 	}
-	cfg.RecordRuns = true
-	c, err := in.Cluster(cfg)
-	if err != nil {
-		t.Fatal(err)
+	for _, text := range in.Setup.Warnings(in.Objects) {
+		t.Log("Warning:", text)
 	}
-	logOnFailure(t, func() (uint64, string) { return c.Seed(), c.Explain() })
-	return c
+	if run, err := in.Prepare(load.Options{Config: cfg, Strict: in.Workload != nil}); err == nil { // otherwise the run fails
+		for _, a := range run.Assumptions {
+			t.Log("jobsim:", a)
+		}
+	}
+	return New(t, in.Config(cfg), in.Objects...)
 }
 
 // Run runs c until every Job has finished and every pod has terminated, and returns c. It fails the

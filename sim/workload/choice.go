@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -165,7 +166,13 @@ func (c *choice) Run(a Attempt) Outcome {
 	if c.marks {
 		p.used = true
 	}
-	return p.work.Run(a)
+	o := p.work.Run(a)
+	if o.Err != nil && c.unit == byRule && c.hasElse { // Script.Else also covers the gaps within a rule
+		if _, unmatched := errors.AsType[*UnmatchedError](o.Err); unmatched {
+			return c.list[len(c.list)-1].work.Run(a)
+		}
+	}
+	return o
 }
 
 // entryOf is the part that a run comes to, that for Else included; -1: none.

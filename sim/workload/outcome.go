@@ -58,6 +58,10 @@ type Outcome struct {
 	// cluster stops with this error and ignores the other fields.
 	Err error
 
+	// Assumed marks the outcome as a guess, because nothing describes the container. The Job's
+	// explanation then says what was assumed.
+	Assumed bool
+
 	// template is set where Log has placeholders; see [Task.WithLog].
 	template bool
 }

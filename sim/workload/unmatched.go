@@ -74,8 +74,11 @@ func (e *UnmatchedError) Error() string {
 	if e.Namespace != "" {
 		pod = e.Namespace + "/" + pod
 	}
-	return fmt.Sprintf("pod %s, container %s: %s: %s", pod, e.Container, e.missing(), e.present())
+	return fmt.Sprintf("pod %s, container %s: %s", pod, e.Container, e.Reason())
 }
+
+// Reason returns the message without the pod and the container.
+func (e *UnmatchedError) Reason() string { return e.missing() + ": " + e.present() }
 
 func (e *UnmatchedError) missing() string {
 	switch {

@@ -133,6 +133,11 @@ func (w *writer) write() {
 			w.say("When the Job was deleted, it had no active pod")
 		}
 	}
+	if n := len(w.assumed); n > 0 {
+		w.say("No workload describes %s %s, so jobsim assumed that %s after %s", pick(n, "container", "containers"),
+			strings.Join(legible.Items(w.assumed, legible.MaxNames), ", "), pick(n, "it succeeds", "they succeed"), duration(w.assumedTime))
+		w.Explanation.causes = append(w.Explanation.causes, "assumed")
+	}
 	if w.Cut {
 		w.say("The list of runs is cut after %d runs or pods; the counts cover all", MaxRuns)
 	}

@@ -5,6 +5,7 @@ package explain
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -46,6 +47,16 @@ type Record struct {
 	// as suspended if the Job was suspended, and otherwise as surplus.
 	withdrawnAt        time.Time
 	suspended, surplus int
+	// assumed names the containers that were assumed to succeed after assumedTime.
+	assumed     []string
+	assumedTime time.Duration
+}
+
+// Assumed records that nothing describes a container, so that it succeeds after the given time.
+func (r *Record) Assumed(container string, after time.Duration) {
+	if !slices.Contains(r.assumed, container) {
+		r.assumed, r.assumedTime = append(r.assumed, container), after
+	}
 }
 
 // causes counts what happened to the pods that have ended.

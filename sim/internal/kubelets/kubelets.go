@@ -67,6 +67,8 @@ type Options struct {
 	// OnMount, if not nil, is called with the message of a failed mount, and with "" when such a pod
 	// has mounted all its volumes.
 	OnMount func(r *store.Pod, failure string)
+	// OnAssumed, if not nil, is called when a container of a Job gets an outcome that is a guess.
+	OnAssumed func(j *store.Job, container string, o workload.Outcome)
 	// OnPressure is called after a node's Pressure has changed.
 	OnPressure func(before, after *nodes.Node)
 }

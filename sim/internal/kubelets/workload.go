@@ -81,6 +81,9 @@ func (c *container) nextOutcome() workload.Outcome {
 	if outcome.Err != nil {
 		return c.failWorkload(outcome.Err)
 	}
+	if outcome.Assumed && c.job != nil && o.OnAssumed != nil {
+		o.OnAssumed(c.job, a.Container, outcome)
+	}
 	return outcome
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/explain"
 	"github.com/jobsim/jobsim/sim/internal/history"
 	"github.com/jobsim/jobsim/sim/internal/store"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // A record holds the history of one Job.
@@ -147,6 +148,13 @@ func (rep *Reporter) ContainerExited(r *store.Pod, container int, run *kubelet.R
 	}
 	end.Reason = cmp.Or(end.Reason, pod.ReasonError)
 	rec.live.Exited(r.UID(), container, run.Number, end, probe)
+}
+
+// Assumed records that the outcome of a container run is a guess.
+func (rep *Reporter) Assumed(j *store.Job, container string, o workload.Outcome) {
+	if rec := rep.liveRecord(j); rec != nil && o.ExitCode == 0 {
+		rec.live.Assumed(container, o.After)
+	}
 }
 
 // activePods yields the Job's non-terminated pods in the order in which the Job got them.

@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/sweep"
+)
+
+// workloadFlags completes a message that asks for a Workload.
+const workloadFlags = "with --workload FILE, or --do 'fail x3, succeed after 2s'"
+
+// prepare turns the input into a run, and prints the assumptions. The failure settings come from
+// applySettings.
+func (in *input) prepare(e *environment, got *load.Input, cfg sim.Config, failure ...sweep.Setting) (*load.Run, error) {
+	run, err := got.Prepare(load.Options{Config: cfg, Strict: in.strict})
+	if err != nil {
+		return nil, fmt.Errorf("--strict: %w; describe it %s", err, workloadFlags)
+	}
+	changed, err := sweep.Scenario{Config: run.Config}.With(failure...)
+	if err != nil {
+		return nil, fmt.Errorf("--set: %w", err)
+	}
+	run.Config = changed.Config
+	e.assume(run.Assumptions...)
+	return run, nil
+}
+
+// assume prints assumptions, with one line for all containers of a kind.
+func (e *environment) assume(list ...load.Assumption) {
+	var followed, succeed []string
+	for _, a := range list {
+		switch a.Kind {
+		case load.AssumedCommand:
+			followed = append(followed, a.Subject+": "+a.Detail)
+		case load.AssumedSuccess:
+			succeed = append(succeed, a.Subject)
+		default:
+			e.warn(a.String())
+		}
+	}
+	if len(followed) > 0 {
+		e.note("following the command of " + strings.Join(legible.Items(followed, legible.MaxNames), "; "))
+	}
+	if len(succeed) > 0 {
+		all := load.Assumption{Kind: load.AssumedSuccess, Subject: strings.Join(legible.Items(succeed, legible.MaxNames), ", ")}
+		e.warn(all.String() + " " + workloadFlags)
+	}
+}
+
+// reporting returns the configuration of a cluster that prints what else it has to assume.
+func (e *environment) reporting(run *load.Run) sim.Config {
+	return run.Reporting(func(a load.Assumption) { e.assume(a) })
+}

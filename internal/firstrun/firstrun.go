@@ -1,0 +1,53 @@
+// Package firstrun describes the first container runs of a Job, CronJob or Pod that has not been
+// created yet.
+package firstrun
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// GeneratedLength is how many characters the API server appends to generateName.
+const GeneratedLength = 5
+
+// Name returns the object's name, or a pattern such as pi-* if the name will be generated.
+func Name(o jobsim.Object) string {
+	m := o.GetObjectMeta()
+	if m.Name == "" {
+		return m.GenerateName + "*"
+	}
+	return m.Name
+}
+
+// Attempt returns the object's kind in lower case, the spec of its pods, and the first run in its
+// first pod. The caller fills in the container. The spec is nil if the object has no pods.
+func Attempt(o jobsim.Object) (kind string, spec *pod.Spec, a workload.Attempt) {
+	m := o.GetObjectMeta()
+	name := cmp.Or(m.Name, m.GenerateName+strings.Repeat("0", GeneratedLength))
+	a = workload.Attempt{
+		Namespace: cmp.Or(m.Namespace, sim.DefaultNamespace), Pod: name, Index: -1, Replica: 1, Run: 1, Try: 1,
+		Start: sim.DefaultStart, Rand: workload.NewRand(0),
+	}
+	var of *job.Spec
+	switch o := o.(type) {
+	case *pod.Pod:
+		return "pod", &o.Spec, a
+	case *job.Job:
+		kind, of, a.Job = "job", &o.Spec, name
+	case *cronjob.CronJob: // the names of its Jobs end in the minute of their slot
+		kind, of, a.Job = "cronjob", &o.Spec.JobTemplate.Spec, name+"-00000000"
+	default:
+		return "", nil, a
+	}
+	if a.Pod = a.Job + "-00000"; of.CompletionMode != nil && *of.CompletionMode == job.Indexed {
+		a.Index, a.Pod = 0, a.Job+"-0-00000"
+	}
+	return kind, &of.Template.Spec, a
+}

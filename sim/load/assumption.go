@@ -1,0 +1,136 @@
+package load
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// An Assumption is something that a result depends on and that the input does not state.
+type Assumption struct {
+	// Kind says what is assumed.
+	Kind AssumptionKind
+	// Subject names the object, as in "container main of job pi".
+	Subject string
+	// Detail completes the Kind, as in "exit 1 after 30s" for [AssumedCommand].
+	Detail string
+
+	job, container string // as in the container's first workload.Attempt
+}
+
+// AssumptionKind classifies an [Assumption].
+type AssumptionKind string
+
+// These are the kinds of assumption.
+const (
+	// AssumedCommand means that a container does what its command says. It needs no action.
+	AssumedCommand AssumptionKind = "Command"
+	// AssumedSuccess means that nothing describes a container, so it succeeds after
+	// [workload.DefaultRunTime].
+	AssumedSuccess AssumptionKind = "Success"
+)
+
+// String says what was assumed, and how to change it.
+func (a Assumption) String() string {
+	if a.Kind == AssumedCommand {
+		return "following the command of " + a.Subject + ": " + a.Detail
+	}
+	return fmt.Sprintf("assumed to succeed after %s: %s; to change that, give a Workload", workload.DefaultRunTime, a.Subject)
+}
+
+// unmatched returns an assumption for each container whose first run matches no rule.
+func unmatched(objects []jobsim.Object, rules *workload.Script) (list []Assumption) {
+	work, err := workload.Start(rules)
+	if err != nil { // sim.New reports it
+		return nil
+	}
+	for _, o := range objects {
+		kind, spec, attempt := firstrun.Attempt(o)
+		if spec == nil {
+			continue
+		}
+		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+			attempt.Container, attempt.Image, attempt.Spec = c.Name, c.Image, &c
+			wrong, ok := errors.AsType[*workload.UnmatchedError](work.Run(attempt).Err)
+			if !ok {
+				continue
+			}
+			a := Assumption{Kind: AssumedSuccess, Subject: fmt.Sprintf("container %s of %s %s", c.Name, kind, firstrun.Name(o)), job: attempt.Job, container: c.Name}
+			if len(rules.Rules) > 0 {
+				why := wrong.Reason()
+				if kind == "cronjob" {
+					why += "; its Jobs are named " + firstrun.Name(o) + "-*"
+				}
+				a.Subject += " (" + why + ")"
+			}
+			if does, ok := workload.CommandOutcome(&c); ok {
+				a.Kind, a.Detail = AssumedCommand, does.String()
+			}
+			list = append(list, a)
+		}
+	}
+	return list
+}
+
+// Reporting returns r.Config for one cluster that calls report if it has to assume more than
+// r.Assumptions lists. That happens if the rules match a container's first run but not all of its
+// runs. Each container is reported once for a Job, or for all Jobs of a CronJob.
+func (r *Run) Reporting(report func(Assumption)) sim.Config {
+	if r == nil {
+		return sim.Config{}
+	}
+	cfg := r.Config
+	work, err := workload.Start(cfg.Workload)
+	if err != nil || report == nil { // sim.New reports the error
+		return cfg
+	}
+	w := &reporting{Instance: work, report: report, reported: map[[2]string]bool{}}
+	for _, o := range r.Objects {
+		if m := o.GetObjectMeta(); m.Name == "" {
+			w.prefixes = append(w.prefixes, m.GenerateName)
+		}
+	}
+	for _, a := range r.Assumptions {
+		w.reported[w.key(a.job, a.container)] = true
+	}
+	cfg.Workload = w
+	return cfg
+}
+
+// reporting is a workload that reports the runs that are assumed.
+type reporting struct {
+	*workload.Instance
+	report   func(Assumption)
+	reported map[[2]string]bool
+	prefixes []string // the values of generateName
+}
+
+func (w *reporting) Run(a workload.Attempt) workload.Outcome {
+	o := w.Instance.Run(a)
+	if !o.Assumed {
+		return o
+	}
+	if key := w.key(a.Job, a.Container); !w.reported[key] {
+		w.reported[key] = true
+		subject := fmt.Sprintf("container %s of pod %s/%s (no rule matches its attempt %d)", a.Container, a.Namespace, legible.Line(a.Pod), a.Number())
+		w.report(Assumption{Kind: AssumedSuccess, Subject: subject})
+	}
+	return o
+}
+
+// key is the same for a container in all Jobs of a CronJob, and in all Jobs with one generateName.
+func (w *reporting) key(job, container string) [2]string {
+	for _, prefix := range w.prefixes {
+		if len(job) == len(prefix)+firstrun.GeneratedLength && strings.HasPrefix(job, prefix) {
+			return [2]string{prefix, container}
+		}
+	}
+	return [2]string{strings.TrimRight(job, "0123456789"), container}
+}

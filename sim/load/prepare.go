@@ -1,0 +1,127 @@
+package load
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// Options say how [Input.Prepare] turns an input into a run.
+type Options struct {
+	// Config overrides the documents: only its zero-valued fields are filled in from them. If
+	// Config.Workload is set, it alone decides what containers do.
+	Config sim.Config
+	// Strict requires a Workload rule for every container.
+	Strict bool
+}
+
+// Run holds all that is needed to simulate an input.
+type Run struct {
+	// Config is the cluster's configuration, including the workload.
+	Config sim.Config
+	// Objects are the objects to create, in order. They are shared with the Input.
+	Objects []jobsim.Object
+	// Assumptions lists what the input leaves open and the run fills in. Show them to the user.
+	Assumptions []Assumption
+	// Sum is like [Input.Sum], but it also differs between releases that give different results
+	// for the same files.
+	Sum string
+}
+
+// Prepare decides how the input is simulated. Every jobsim command, package simtest and the other
+// methods of Input make this decision through the same code, so they give the same results.
+//
+// A container does what the first matching Workload rule says. Without a rule it follows its
+// command, if [workload.FromCommand] understands it. Otherwise it is assumed to succeed after
+// [workload.DefaultRunTime], and the Job's explanation says so.
+//
+// With o.Strict, Prepare instead returns an error if a container has no rule. A container that
+// turns out to have none during the run stops the cluster with a [workload.UnmatchedError].
+func (in *Input) Prepare(o Options) (*Run, error) {
+	if in == nil {
+		return nil, errors.New("load: Prepare: the Input is nil")
+	}
+	r := &Run{Config: in.config(o), Objects: in.Objects, Sum: in.Sum}
+	if o.Config.Workload != nil {
+		return r, nil
+	}
+	r.Assumptions = unmatched(in.Objects, in.rules())
+	if o.Strict && len(r.Assumptions) > 0 {
+		subjects := legible.Each(r.Assumptions, func(a Assumption) string { return a.Subject })
+		return nil, fmt.Errorf("no Workload describes %s", strings.Join(legible.Items(subjects, legible.MaxNames), ", "))
+	}
+	if in.followsCommand() {
+		r.extendSum("FromCommand")
+	}
+	return r, nil
+}
+
+// Config returns the configuration that [Input.Prepare] gives for cfg. The input's policies come
+// before cfg.Policies. If the input has a Workload, every container must match one of its rules.
+func (in *Input) Config(cfg sim.Config) sim.Config {
+	if in == nil {
+		return cfg
+	}
+	return in.config(Options{Config: cfg, Strict: in.Workload != nil})
+}
+
+// Cluster creates a cluster that contains the input's objects and has not run
+// yet. Fields set in cfg override the documents; see [Input.Config].
+func (in *Input) Cluster(cfg sim.Config) (*sim.Cluster, error) {
+	if in == nil {
+		return nil, errors.New("load: Cluster: the Input is nil")
+	}
+	c, err := sim.New(in.Config(cfg))
+	if err != nil {
+		return nil, err
+	}
+	return c, c.Create(in.Objects...)
+}
+
+func (in *Input) config(o Options) sim.Config {
+	cfg := o.Config
+	switch {
+	case cfg.Workload != nil:
+	case o.Strict && in.Workload != nil:
+		cfg.Workload = in.Workload
+	case o.Strict:
+		cfg.Workload = &workload.Script{}
+	default:
+		script := in.rules()
+		if script.Else == nil {
+			script.Else = workload.FromCommand().Else(workload.Outcome{After: workload.DefaultRunTime, Assumed: true})
+		}
+		cfg.Workload = script
+	}
+	cfg.Policies = slices.Concat(in.Policies, cfg.Policies)
+	return in.Setup.Config(cfg)
+}
+
+// rules returns a copy of the input's Workload, which is empty if there is none.
+func (in *Input) rules() *workload.Script {
+	if in.Workload == nil {
+		return &workload.Script{}
+	}
+	script := *in.Workload
+	return &script
+}
+
+// followsCommand reports whether a container of the input may take its run from its command.
+func (in *Input) followsCommand() bool {
+	certain := in.rules() // a rule with a pod pattern may match only some pods
+	certain.Rules = slices.DeleteFunc(slices.Clone(certain.Rules), func(r workload.ScriptRule) bool { return r.Pod != "" })
+	return slices.ContainsFunc(unmatched(in.Objects, certain), func(a Assumption) bool { return a.Kind == AssumedCommand })
+}
+
+// extendSum marks an input whose result was corrected, so that the partial results of a sweep do
+// not merge with those from before the correction.
+func (r *Run) extendSum(correction string) {
+	r.Sum = fmt.Sprintf("%x", sha256.Sum256([]byte(r.Sum+correction)))
+}
