@@ -68,3 +68,36 @@ func TestWaitsShowCausesThatNoStatusHas(t *testing.T) {
 	require.NoError(t, c.Run())
 	assert.Equal(t, job.Complete, c.Result("default", "pi").Status)
 }
+
+// Of two declarations that both match an object, the later one decides.
+func TestLatestDeclarationDecides(t *testing.T) {
+	var refs []sim.Reference
+	for _, namespace := range []string{"", "default"} {
+		for _, name := range []string{"", "default"} {
+			refs = append(refs, sim.Reference{Kind: "ServiceAccount", Namespace: namespace, Name: name})
+		}
+	}
+	for _, earlier := range refs {
+		for _, later := range refs {
+			for _, isMissing := range []bool{false, true} {
+				c, err := sim.New(sim.Config{Missing: []sim.Reference{earlier}})
+				require.NoError(t, err)
+				require.NoError(t, c.SetMissing(earlier, !isMissing))
+				require.NoError(t, c.SetMissing(later, isMissing))
+				require.NoError(t, c.Create(job.New("j", "busybox:1")))
+				err = c.Run()
+				assert.Equal(t, isMissing, sim.IsBound(err), "%s, then %s: %v", earlier, later, err)
+				assert.Equal(t, isMissing, len(c.Pods("")) == 0, "%s, then %s", earlier, later)
+			}
+		}
+	}
+}
+
+func TestDeclarationLeavesOtherNamespaces(t *testing.T) {
+	c, err := sim.New(sim.Config{Missing: []sim.Reference{{Kind: "ServiceAccount", Name: "default"}}})
+	require.NoError(t, err)
+	require.NoError(t, c.SetMissing(sim.Reference{Kind: "ServiceAccount", Namespace: "other"}, false))
+	require.NoError(t, c.Create(job.New("j", "busybox:1")))
+	assert.ErrorAs(t, c.Run(), new(*sim.IdleError))
+	assert.Empty(t, c.Pods(""))
+}

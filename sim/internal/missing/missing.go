@@ -2,8 +2,6 @@
 // is assumed to exist. The package also holds the ServiceAccount admission plugin.
 package missing
 
-import "maps"
-
 // These are the kinds of object that can be missing.
 const (
 	ServiceAccount        = "ServiceAccount"
@@ -22,33 +20,39 @@ func (r Ref) Covers(other Ref) bool {
 
 // A Set says which objects are missing. In the zero Set, none is.
 type Set struct {
-	missing  map[Ref]bool
+	declared map[Ref]declaration
+	count    int64 // of all declarations so far
 	onCreate []func(Ref)
 }
 
-// IsEmpty reports whether no object has ever been declared missing.
-func (s *Set) IsEmpty() bool { return len(s.missing) == 0 }
-
-// Has reports whether the object is missing. The most specific entry decides.
-func (s *Set) Has(kind, namespace, name string) bool {
-	for _, r := range [...]Ref{{kind, namespace, name}, {kind, "", name}, {kind, namespace, ""}, {kind, "", ""}} {
-		if missing, ok := s.missing[r]; ok {
-			return missing
-		}
-	}
-	return false
+// A declaration is one call of [Set.Put]. Declarations are numbered from 1.
+type declaration struct {
+	number  int64
+	missing bool
 }
 
-// Put declares that the objects that r matches are missing, or that they exist. It replaces the
-// entries that r covers.
+// IsEmpty reports whether no object has ever been declared missing.
+func (s *Set) IsEmpty() bool { return s.count == 0 }
+
+// Has reports whether the object is missing. The latest declaration that matches it decides.
+func (s *Set) Has(kind, namespace, name string) bool {
+	var latest declaration
+	for _, r := range [...]Ref{{kind, namespace, name}, {kind, "", name}, {kind, namespace, ""}, {kind, "", ""}} {
+		if d := s.declared[r]; d.number > latest.number {
+			latest = d
+		}
+	}
+	return latest.missing
+}
+
+// Put declares that the objects that r matches are missing, or that they exist. For those
+// objects, it overrides all earlier declarations.
 func (s *Set) Put(r Ref, missing bool) {
-	if s.missing == nil {
-		s.missing = map[Ref]bool{}
+	if s.declared == nil {
+		s.declared = map[Ref]declaration{}
 	}
-	if r.Namespace == "" || r.Name == "" {
-		maps.DeleteFunc(s.missing, func(old Ref, _ bool) bool { return r.Covers(old) })
-	}
-	s.missing[r] = missing
+	s.count++
+	s.declared[r] = declaration{s.count, missing}
 	if !missing {
 		for _, f := range s.onCreate {
 			f(r)

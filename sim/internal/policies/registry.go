@@ -34,8 +34,8 @@ type Registry struct {
 	Loop *loop.Loop
 	// Quotas enforces the resource quotas.
 	Quotas Quotas
-	// Classes are the cluster's priority classes. A deleted class stays in the list, because
-	// existing pods keep their priority.
+	// Classes are the cluster's priority classes. A deleted class stays in the list, because an
+	// empty list would admit pods of any class.
 	Classes *priority.Classes
 
 	objects []policy.Object // in creation order; the objects are never modified

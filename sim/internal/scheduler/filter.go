@@ -27,7 +27,7 @@ func (s *Scheduler) podInfo(r *store.Pod) podInfo {
 	if !s.opts.Nodes.PodsDiffer() {
 		return podInfo{Pod: p}
 	}
-	class, _ := s.opts.Classes.Of(p) // an unknown class counts as the zero Class
+	class := s.classOf(r)
 	return podInfo{Pod: p, demand: s.opts.Nodes.Demand(p), priority: class.Value, neverPreempts: class.PreemptionPolicy == pod.PreemptNever}
 }
 
@@ -42,7 +42,7 @@ func (s *Scheduler) startAttempt(r *store.Pod) podInfo {
 func (p podInfo) signature() string {
 	spec := pod.Spec{PriorityClassName: p.Spec.PriorityClassName, NodeSelector: p.Spec.NodeSelector, Affinity: p.Spec.Affinity, Tolerations: p.Spec.Tolerations}
 	text, _ := json.Marshal(&spec) // these fields always encode
-	return fmt.Sprint(p.demand) + string(text)
+	return fmt.Sprint(p.demand, p.priority, p.neverPreempts) + string(text)
 }
 
 // filter returns the first reason why the node rejects the pod, or 0 if it accepts the pod. Every

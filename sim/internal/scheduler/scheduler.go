@@ -52,6 +52,8 @@ type Scheduler struct {
 	attempts    attempts
 	waiting     unschedulable.Pods[*store.Pod]
 	nominations []nomination
+	// classes holds each pod's priority class as it was at admission, if the pod had one.
+	classes store.Attachment[pod.Pod, priority.Class]
 	// retryPending and wakePending are set while a call of retryWaiting or requeueWoken is due.
 	retryPending, wakePending bool
 	// scheduled is the PodScheduled condition that all pods bound in the same second share.
@@ -70,7 +72,7 @@ type Scheduler struct {
 
 // New returns a Scheduler that is subscribed to the pods.
 func New(opts Options) *Scheduler {
-	s := &Scheduler{opts: opts}
+	s := &Scheduler{opts: opts, classes: store.Attach[priority.Class](opts.Pods)}
 	s.attempts.scheduler = s
 	opts.Pods.Subscribe(s.podChanged)
 	return s
@@ -78,6 +80,9 @@ func New(opts Options) *Scheduler {
 
 func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
 	r, p, registry := c.Row, c.Row.Get(), s.opts.Nodes
+	if c.Type == store.Added {
+		s.fixClass(r)
+	}
 	if s.nominatedNode(r) != nil && (c.Type == store.Deleted || p.Spec.NodeName != "") {
 		s.nominate(r, nil, 0)
 	}

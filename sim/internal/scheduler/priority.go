@@ -1,0 +1,26 @@
+package scheduler
+
+import (
+	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// fixClass records the pod's priority class, so that later changes to the classes do not affect the
+// pod (upstream: the Priority admission plugin writes the class's value into the pod).
+func (s *Scheduler) fixClass(r *store.Pod) {
+	if class, _ := s.opts.Classes.Of(r.Get()); class.Name != "" {
+		*s.classes.Of(r) = class
+	}
+}
+
+// classOf returns the pod's priority class, or the zero Class if it has none.
+func (s *Scheduler) classOf(r *store.Pod) priority.Class {
+	// A cluster without classes assumes that any named class exists. Its value may be known by now.
+	if s.classes.Get(r) == nil && r.Get().Spec.PriorityClassName != "" {
+		s.fixClass(r)
+	}
+	if class := s.classes.Get(r); class != nil {
+		return *class
+	}
+	return priority.Class{}
+}
