@@ -3,6 +3,7 @@
 package bounded
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -57,24 +58,66 @@ func IsURL(name string) bool {
 	return strings.HasPrefix(name, "http://") || strings.HasPrefix(name, "https://")
 }
 
-// Limited returns a reader that reads what r does, and fails where that has more than
-// limit bytes.
-func Limited(r io.Reader, limit int64) io.Reader {
-	return &limitedReader{io.LimitedReader{R: r, N: limit + 1}, limit}
-}
+// Limited returns a reader that reads what r does. If r has more than limit bytes, the first read
+// fails, so that no memory is spent on decoding them. A regular file is refused by its size. Any
+// other input is buffered, up to the limit, to find its size.
+func Limited(r io.Reader, limit int64) io.Reader { return &limitedReader{source: r, limit: limit} }
 
 type limitedReader struct {
-	io.LimitedReader
-	limit int64
+	source  io.Reader
+	limit   int64
+	checked io.Reader // set by the first read, unless err is
+	err     error
 }
 
 func (r *limitedReader) Read(p []byte) (int, error) {
-	if r.R == nil {
-		return 0, errors.New("there is nothing to read from")
+	if r.checked == nil && r.err == nil {
+		r.checked, r.err = checkSize(r.source, r.limit)
 	}
-	n, err := r.LimitedReader.Read(p)
-	if r.N <= 0 {
-		return 0, fmt.Errorf("request entity too large: limit is %d", r.limit)
+	if r.err != nil {
+		return 0, r.err
 	}
-	return n, err
+	return r.checked.Read(p)
+}
+
+// checkSize returns a reader for the contents of r, or an error if they exceed the limit.
+func checkSize(r io.Reader, limit int64) (io.Reader, error) {
+	if r == nil {
+		return nil, errors.New("there is nothing to read from")
+	}
+	size := unread(r)
+	if size > 0 && size <= limit {
+		return io.LimitReader(r, size), nil // a file that grows is read as it was
+	}
+	// Chunks of a fixed size need a fraction of the memory of one growing buffer.
+	const chunkSize = 64 << 10
+	var chunks []io.Reader
+	for size <= limit {
+		chunk := bytes.NewBuffer(make([]byte, 0, chunkSize))
+		n, err := io.CopyN(chunk, r, min(chunkSize-bytes.MinRead, limit+1-size)) // the buffer does not grow
+		if chunks, size = append(chunks, chunk), size+n; err == io.EOF {
+			return io.MultiReader(chunks...), nil
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return nil, fmt.Errorf("request entity too large: limit is %d", limit)
+}
+
+// unread returns the number of bytes that are left in a regular file, or 0 if r is anything else.
+func unread(r io.Reader) int64 {
+	f, ok := r.(*os.File)
+	if !ok {
+		return 0
+	}
+	info, err := f.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		return 0
+	}
+	offset, err := f.Seek(0, io.SeekCurrent) // standard input may have been read in part
+	if err != nil {
+		return 0
+	}
+	return max(0, info.Size()-offset)
 }

@@ -4,6 +4,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -35,4 +36,36 @@ func TestReadFileIsLimited(t *testing.T) {
 
 	_, err = io.ReadAll(Limited(strings.NewReader("12345"), 4))
 	assert.EqualError(t, err, "request entity too large: limit is 4")
+}
+
+func TestLargeFileIsNotRead(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "five")
+	require.NoError(t, os.WriteFile(name, []byte("12345"), 0o600))
+	f, err := Open(name)
+	require.NoError(t, err)
+	defer f.Close()
+	_, err = ReadFile(Stdin, f, 4)
+	assert.EqualError(t, err, "STDIN: request entity too large: limit is 4")
+
+	_, err = f.Read(make([]byte, 1))
+	require.NoError(t, err)
+	data, err := ReadFile(Stdin, f, 4)
+	require.NoError(t, err)
+	assert.Equal(t, "2345", string(data), "only the unread part counts")
+}
+
+func TestLargePipeCostsOnlyTheLimit(t *testing.T) {
+	const limit = 8 << 20
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	n, err := Limited(&endless{}, limit).Read(make([]byte, 1))
+	runtime.ReadMemStats(&after)
+	assert.Zero(t, n)
+	assert.ErrorContains(t, err, "too large")
+	assert.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(limit*11/10))
+
+	text := strings.Repeat("1234567", 30_000) // several chunks
+	data, err := ReadFile(Stdin, strings.NewReader(text), limit)
+	require.NoError(t, err)
+	assert.Equal(t, text, string(data))
 }
