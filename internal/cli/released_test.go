@@ -38,7 +38,11 @@ func TestReleasedCommands(t *testing.T) {
 					assertSameColumns(t, string(want), got)
 					return
 				}
-				assert.Empty(t, lostJSON("", decodeAll(t, string(want)), decodeAll(t, got)))
+				prose := proseFields
+				if words[2] == "lint" { // elsewhere, a message is Kubernetes' own
+					prose = append(slices.Clip(prose), "message")
+				}
+				assert.Empty(t, lostJSON("", decodeAll(t, string(want)), decodeAll(t, got), prose))
 			})
 		}
 	}
@@ -70,17 +74,18 @@ func decodeAll(t *testing.T, text string) []any {
 
 // proseFields are the JSON fields that hold jobsim's own sentences. They must stay, but their
 // wording may improve.
-var proseFields = []string{"why", "steps"}
+var proseFields = []string{"why", "steps", "explanation"}
 
-// lostJSON describes each value of want that got lacks or has changed.
-func lostJSON(path string, want, got any) []string {
+// lostJSON describes each value of want that got lacks or has changed. The values of the prose
+// fields may change.
+func lostJSON(path string, want, got any, prose []string) []string {
 	var lost []string
 	switch want := want.(type) {
 	case map[string]any:
 		got, _ := got.(map[string]any)
 		for key, value := range want {
-			if !slices.Contains(proseFields, key) || got[key] == nil {
-				lost = append(lost, lostJSON(path+"."+key, value, got[key])...)
+			if !slices.Contains(prose, key) || got[key] == nil {
+				lost = append(lost, lostJSON(path+"."+key, value, got[key], prose)...)
 			}
 		}
 	case []any:
@@ -89,7 +94,7 @@ func lostJSON(path string, want, got any) []string {
 			return []string{fmt.Sprintf("%s: had %d items, has %d", path, len(want), len(got))}
 		}
 		for i := range want {
-			lost = append(lost, lostJSON(fmt.Sprintf("%s[%d]", path, i), want[i], got[i])...)
+			lost = append(lost, lostJSON(fmt.Sprintf("%s[%d]", path, i), want[i], got[i], prose)...)
 		}
 	default:
 		if want != got {
@@ -104,7 +109,7 @@ func TestLostJSON(t *testing.T) {
 	got := decodeAll(t, `{"added": 1, "changed": [2], "short": [1], "why": "new"}`)
 	assert.ElementsMatch(t, []string{
 		"[0].gone: was 1, is <nil>", "[0].changed[0]: was 1, is 2", "[0].short: had 2 items, has 1", "[0].steps: was old, is <nil>",
-	}, lostJSON("", want, got))
+	}, lostJSON("", want, got, proseFields))
 }
 
 func TestReleasedStoriesPass(t *testing.T) {
@@ -116,18 +121,22 @@ func TestReleasedStoriesPass(t *testing.T) {
 
 // A shard that a release wrote merges with one that is written today.
 func TestReleasedShardMergesWithNewShard(t *testing.T) {
-	shard := filepath.Join(t.TempDir(), "shard0.json")
-	t.Chdir(filepath.Join("testdata", "released", "3e78339"))
-	status, _, stderr := invoke(append(strings.Fields("sweep -q --runs 30 --seed 7 --vary backoffLimit=1,3 flaky.yaml -o json --shard 0/2 --to"), shard)...)
-	require.Zero(t, status, stderr)
-	status, got, stderr := invoke("merge", "-o", "csv", shard, "shard1.json")
-	require.Zero(t, status, stderr)
-	want, err := os.ReadFile("sweep.csv")
-	require.NoError(t, err)
-	assertSameColumns(t, string(want), got)
+	for _, name := range releasedFiles(t, "shard1.json") {
+		t.Run(name, func(t *testing.T) {
+			shard := filepath.Join(t.TempDir(), "shard0.json")
+			t.Chdir(filepath.Dir(name))
+			status, _, stderr := invoke(append(strings.Fields("sweep -q --runs 30 --seed 7 --vary backoffLimit=1,3 flaky.yaml -o json --shard 0/2 --to"), shard)...)
+			require.Zero(t, status, stderr)
+			status, got, stderr := invoke("merge", "-o", "csv", shard, "shard1.json")
+			require.Zero(t, status, stderr)
+			want, err := os.ReadFile("sweep.csv")
+			require.NoError(t, err)
+			assertSameColumns(t, string(want), got)
+		})
+	}
 }
 
-// Each release saved the same run with -o json and with -o watch.
+// Each release saved the same run with -o json, and some also with -o watch.
 func TestReleasedRunsOpen(t *testing.T) {
 	for _, name := range releasedFiles(t, "flaky.json*") {
 		picture, err := readPicture([]string{name}, nil)

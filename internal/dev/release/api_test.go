@@ -14,7 +14,7 @@ import (
 )
 
 // lastRelease is the commit whose API must keep working.
-const lastRelease = "3e783395ff128d0eb3c40fa528ae76242df23d46"
+const lastRelease = "5e05c35a7caf59c283c909041e87a81e5e500029"
 
 // usedByKube are the internal packages that released versions of sim/kube import. A user may
 // upgrade the root module alone, so they must stay compatible too.

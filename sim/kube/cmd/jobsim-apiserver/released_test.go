@@ -1,0 +1,46 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// releasedFlags uses every flag of commit 5e05c35a. Add lines for later flags; never edit one.
+var releasedFlags = []string{
+	"--help",
+	"-h",
+	"--kubeconfig k",
+	"--kubeconfig k --do fail",
+	"--kubeconfig k --workload workload.yaml",
+	"--kubeconfig k --crds as.yaml --crds bs.yaml",
+	"--kubeconfig k --speed 0.5",
+	"-kubeconfig=k -speed=100000",
+}
+
+func TestReleasedFlagsRemain(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const crd = `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: PLURAL.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {plural: PLURAL, kind: KIND}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+`
+	for name, text := range map[string]string{
+		"workload.yaml": "apiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: fail}]\n",
+		"as.yaml":       strings.NewReplacer("PLURAL", "as", "KIND", "A").Replace(crd),
+		"bs.yaml":       strings.NewReplacer("PLURAL", "bs", "KIND", "B").Replace(crd),
+	} {
+		require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
+	}
+	for _, args := range releasedFlags {
+		status, output := runCanceled(t, strings.Fields(args)...)
+		assert.Zero(t, status, "%s: %s", args, output)
+	}
+}
