@@ -84,8 +84,10 @@ func (untyped) ConvertToVersion(o runtime.Object, target runtime.GroupVersioner)
 
 func (untyped) Default(runtime.Object) {}
 
+// New includes the fields that are never omitted, such as a CronJob's schedule. Otherwise they would
+// seem to have an owner before the first apply.
 func (untyped) New(gvk schema.GroupVersionKind) (runtime.Object, error) {
-	return WithKind(new(unstructured.Unstructured), gvk), nil
+	return As(WithKind(New(gvk), gvk), WithKind(new(unstructured.Unstructured), gvk))
 }
 
 // RestrictConfig removes the fields of an apply configuration that a request for the subresource
