@@ -90,6 +90,7 @@ func New(cfg sim.Config) (*Cluster, error) {
 	k.sim = c
 	k.known.add(scheme.Scheme)
 	k.server = apiserver.New(k.serve)
+	c.OnWarning(k.server.Warn)
 	c.Watch(k.changed)
 	return k, nil
 }
@@ -100,7 +101,8 @@ func New(cfg sim.Config) (*Cluster, error) {
 //
 // f must not retain or run the cluster. Requests for Jobs, CronJobs and Pods,
 // and all requests to the API server, fail if they are made from f or from any
-// other callback of the cluster, such as a Workload.
+// other callback of the cluster, such as a Workload. If f calls
+// [sim.Cluster.OnWarning], those warnings no longer reach the API server's clients.
 func (k *Cluster) Do(f func(*sim.Cluster) error) error {
 	if f == nil {
 		return errors.New("kube: Do: the function is nil")

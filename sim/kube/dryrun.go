@@ -8,6 +8,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 )
 
@@ -29,6 +32,7 @@ func (t *tracker) checkCreate(k *kind, s jobsim.Object, o object) (created objec
 		would, err := c.DryRunCreate(s)
 		if err == nil {
 			created = k.toClient(would[0], o)
+			t.cluster.warnOfDryRun(would[0], nil)
 		}
 		return err
 	})
@@ -47,6 +51,7 @@ func (t *tracker) checkUpdate(k *kind, o object) (updated object, err error) {
 		would, err := c.DryRunUpdate(k.gvk.Kind, o.GetNamespace(), o.GetName(), k.replace(o))
 		if err == nil {
 			updated = k.toClient(would, o)
+			t.cluster.warnOfDryRun(would, c.Object(k.gvk.Kind, o.GetNamespace(), o.GetName()))
 		}
 		return err
 	})
@@ -54,6 +59,29 @@ func (t *tracker) checkUpdate(k *kind, o object) (updated object, err error) {
 		return nil, k.apiError(o.GetName(), err)
 	}
 	return updated, nil
+}
+
+// warnOfDryRun sends the warnings for replacing old with o, which the simulator reports only for real
+// requests. old is nil if o is new.
+func (k *Cluster) warnOfDryRun(o, old jobsim.Object) {
+	var warnings []string
+	switch o := o.(type) {
+	case *job.Job:
+		if warnings = job.Warnings(o); old != nil {
+			warnings = job.UpdateWarnings(o, old.(*job.Job))
+		}
+	case *cronjob.CronJob:
+		if warnings = cronjob.Warnings(o); old != nil {
+			warnings = cronjob.UpdateWarnings(o, old.(*cronjob.CronJob))
+		}
+	case *pod.Pod:
+		if old == nil {
+			warnings = pod.Warnings(o)
+		}
+	}
+	for _, text := range warnings {
+		k.server.Warn(text)
+	}
 }
 
 // checkStatus is updateStatus for a dry run.

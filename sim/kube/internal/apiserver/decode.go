@@ -101,7 +101,9 @@ func (r *request) decode(data []byte, fieldValidation string) (objects.Object, e
 	case fieldValidation == metav1.FieldValidationStrict:
 		return nil, r.undecodable(errors.New("strict decoding error: " + strings.Join(texts, ", ")))
 	default:
-		r.warnings = append(r.warnings, texts...)
+		for _, text := range texts {
+			r.server.Warn(text)
+		}
 	}
 	if objects.IsBuiltin(o) {
 		o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // as typed clients return objects

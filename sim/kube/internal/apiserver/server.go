@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -46,15 +47,33 @@ type Store interface {
 // Server is an [http.Handler], and an [http.RoundTripper] that needs no network. It is safe for
 // concurrent use.
 type Server struct {
+	// Assumptions, if not nil, returns what the simulation assumes about a Job, CronJob or Pod whose
+	// spec a client has written. The response carries the messages as warnings. Set the field before
+	// the first request. The function is called with exclusive access to the cluster.
+	Assumptions func(jobsim.Object) []string
+
 	do func(func(Store) error) error
 
 	// These fields are accessed only within do.
 	resources []*resource
-	crdsRead  int64 // the revision of the CustomResourceDefinitions in resources
+	crdsRead  int64    // the revision of the CustomResourceDefinitions in resources
+	current   *request // the request in progress, or nil if there is none
 }
 
 // New returns a server. The function do calls its argument with exclusive access to the cluster.
 func New(do func(func(Store) error) error) *Server { return &Server{do: do} }
+
+// Warn adds a warning to the response to the request in progress, if there is one. The caller must
+// have exclusive access to the cluster.
+func (s *Server) Warn(text string) {
+	if r := s.current; r != nil && len(r.warnings) < maxWarnings && !slices.Contains(r.warnings, text) {
+		r.warnings = append(r.warnings, text)
+	}
+}
+
+// maxWarnings limits the warnings in a response, because Python's HTTP client rejects a response
+// with more than 100 headers.
+const maxWarnings = 50
 
 // request is a request for a resource.
 type request struct {
@@ -90,7 +109,8 @@ func (s *Server) respond(r *http.Request) (answer *response) {
 	err := req.readBody()
 	if err == nil {
 		err = s.do(func(store Store) (err error) {
-			req.store = store
+			req.store, s.current = store, req
+			defer func() { s.current = nil }()
 			answer, err = req.route()
 			return err
 		})

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -118,8 +119,23 @@ func (r *request) save(old, o objects.Object, dryRun []string) (*response, error
 	if err != nil {
 		return nil, err
 	}
+	if old == nil || o.GetGeneration() != old.GetGeneration() {
+		r.warnOfAssumptions(o)
+	}
 	answer.value = r.present(r.store, o)
 	return answer, nil
+}
+
+// warnOfAssumptions adds a warning for each assumption about o, if o is a Job, CronJob or Pod.
+func (r *request) warnOfAssumptions(o objects.Object) {
+	switch o.(type) {
+	case *batchv1.Job, *batchv1.CronJob, *corev1.Pod:
+		if r.server.Assumptions != nil {
+			for _, text := range r.server.Assumptions(r.store.Simulated(o)) {
+				r.server.Warn(text)
+			}
+		}
+	}
 }
 
 var (
