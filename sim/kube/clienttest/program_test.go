@@ -18,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 )
 
 // program is a running jobsim-apiserver.
@@ -84,11 +85,17 @@ func TestProgram(t *testing.T) {
 		assert.NoFileExists(t, p.kubeconfig)
 	})
 
-	t.Run("exits if the simulation stops", func(t *testing.T) {
-		p := startProgram(t, path, "--workload", "testdata/other.workload.yaml")
-		_, _ = p.try("apply -f testdata/job.yaml") // the simulation may stop during the request
-		assert.EqualError(t, p.Wait(), "exit status 1")
-		assert.Regexp(t, "the simulation has stopped: .*pi", p.stderr.String())
-		assert.NoFileExists(t, p.kubeconfig)
+	t.Run("serves a Job that no rule matches", func(t *testing.T) {
+		p := startProgram(t, path, "--workload", "testdata/other.workload.yaml", "--speed", "600")
+		var warnings strings.Builder
+		p.flags.WrapConfigFn = func(c *rest.Config) *rest.Config { // as kubectl's root command does
+			c.WarningHandler = rest.NewWarningWriter(&warnings, rest.WarningWriterOptions{})
+			return c
+		}
+		p.expect("apply -f testdata/job.yaml", "pi created")
+		assert.Contains(t, warnings.String(), "Warning: assumed to succeed after 5s: container main of job pi")
+		p.expect("wait --for=condition=Complete job/pi --timeout=1m", "condition met")
+		require.NoError(t, p.Process.Signal(syscall.SIGTERM))
+		assert.NoError(t, p.Wait())
 	})
 }

@@ -24,7 +24,6 @@ import (
 
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube"
-	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // At maxSpeed, virtual time fits in a time.Duration for about one real day.
@@ -36,10 +35,12 @@ Serves the Kubernetes API of a simulated cluster on a loopback port, until it is
 
   --kubeconfig FILE  the kubeconfig to create when the server is ready; must not exist
   --do LINE          what containers do, such as 'fail x2, succeed after 1m'
-                     (default: succeed after 5s)
   --workload FILE    a Workload document, instead of --do
   --crds PATH        a file or folder of CustomResourceDefinitions; may be repeated
   --speed N          virtual seconds per real second (default 1)
+
+A container that neither --do nor a rule describes follows its command, if that is as simple as
+'sleep 30; exit 1'. Otherwise it is assumed to succeed after 5s, and the client gets a warning.
 `
 
 // options holds the values of the flags.
@@ -69,7 +70,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if err != nil {
 		return fail(2, fmt.Errorf("%w; see jobsim-apiserver --help", err))
 	}
-	k, err := o.cluster()
+	k, err := o.cluster(stderr)
 	if err != nil {
 		return fail(2, err)
 	}
@@ -115,29 +116,6 @@ func parseFlags(args []string) (o options, err error) {
 		return o, fmt.Errorf("--speed %v: must be greater than 0 and at most %d", o.speed, maxSpeed)
 	}
 	return o, nil
-}
-
-// cluster returns a cluster that starts at the current time.
-func (o options) cluster() (k *kube.Cluster, err error) {
-	cfg := sim.Config{Start: time.Now().UTC().Truncate(time.Second)}
-	if o.do != "" {
-		if cfg.Workload, err = workload.ParseRun(o.do); err != nil {
-			return nil, fmt.Errorf("--do: %w", err)
-		}
-	}
-	if o.workload != "" {
-		data, err := os.ReadFile(o.workload)
-		if err != nil {
-			return nil, fmt.Errorf("--workload: %w", err)
-		}
-		if cfg.Workload, err = workload.Parse(o.workload, data); err != nil {
-			return nil, err
-		}
-	}
-	if k, err = kube.New(cfg); err != nil {
-		return nil, err
-	}
-	return k, k.InstallCRDs(o.crds...)
 }
 
 // wait returns nil when ctx is done, or the error that has stopped the server or the simulation.
