@@ -142,9 +142,9 @@ func (s *simulation) stuckAtHorizon() string {
 		return ""
 	}
 	if len(stuck) > 1 {
-		return "stopped after the default 24h: several Jobs are stuck; the first is " + stuck[0].Name
+		return s.stoppedAtHorizon() + "several Jobs are stuck; the first is " + stuck[0].Name
 	}
-	return "stopped after the default 24h: Job " + stuck[0].Name + " is stuck"
+	return s.stoppedAtHorizon() + "Job " + stuck[0].Name + " is stuck"
 }
 
 // refusedAtHorizon says that admission still refuses the Jobs of a CronJob, or returns "" if it does not.
@@ -157,7 +157,7 @@ func (s *simulation) refusedAtHorizon() string {
 		// A refused Job is retried at least every 1,000 seconds, so an older refusal is over.
 		isLatest := c.Status.LastScheduleTime == nil || s.cluster.Now().Sub(e.LastTimestamp) < time.Hour && e.LastTimestamp.After(*c.Status.LastScheduleTime)
 		if isLatest && len(c.Status.Active) == 0 {
-			return "stopped after the default 24h: CronJob " + c.Name + " cannot create Jobs"
+			return s.stoppedAtHorizon() + "CronJob " + c.Name + " cannot create Jobs"
 		}
 	}
 	return ""

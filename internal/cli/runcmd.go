@@ -63,7 +63,7 @@ func (o *options) defineRun(cmd *cobra.Command) {
 	*o = options{show: []string{"jobs", "pods", "result"}, output: "text", color: "auto"}
 	o.input.define(cmd)
 	flags := cmd.Flags()
-	flags.Var((*durationValue)(&o.until), "until", "stop after this much virtual time, such as 10m or 2h30m; by default, stop when every Job has finished, or after 24h if there is a CronJob")
+	flags.Var((*durationValue)(&o.until), "until", "stop after this much virtual time, such as 10m or 2h30m; by default, stop when every Job has finished, or with a CronJob after 24h (or after its first Job, if that is due later)")
 	flags.Uint64Var(&o.seed, "seed", 0, "random seed; the same seed gives the same run")
 	flags.Var((*timeValue)(&o.start), "start", "date and time at which the simulation starts")
 	o.defineSet(cmd)

@@ -57,6 +57,11 @@ func shellCommand(e *environment) *cobra.Command {
 			}
 			sh := newShell(e)
 			sh.greet()
+			if !slices.ContainsFunc(files, isStory) { // a story selects its own defaults
+				if err := sh.do(cmd.Context(), story.CurrentDefaults, io.Discard); err != nil {
+					return err
+				}
+			}
 			for _, command := range cluster.commands() {
 				if err := sh.enter(cmd.Context(), command); err != nil {
 					return err

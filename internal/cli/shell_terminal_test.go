@@ -93,7 +93,7 @@ func TestShellOnATerminal(t *testing.T) {
 	y.types("apply\r", "---- ends> ")
 	y.types("kind: Job\r", "---- ends> ")
 	y.types("\x03", "4s> ") // and the text below a command
-	y.types("save typed.story\r", "typed.story: 5 commands")
+	y.types("save typed.story\r", "typed.story: 6 commands")
 	y.waitFor("4s> ")
 	y.types("apply\rkind: Job\rstatus: {}\r\x04", `'apiVersion' is missing`) // Ctrl-D ends the text, and then the shell
 	y.waitFor("4s> ")

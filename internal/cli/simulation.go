@@ -35,10 +35,10 @@ type simulation struct {
 	cutShort bool
 	// untilAssumed: --until is not given, and the run goes as far as one with a CronJob.
 	untilAssumed bool
+	// awaitsFirstJob is set if the default day had no Job, so that the run goes on for firstJob.
+	awaitsFirstJob bool
+	firstJob       *job.Job
 }
-
-// dayOfCronJobs is how long a run with a CronJob goes on without --until.
-const dayOfCronJobs = 24 * time.Hour
 
 // newSimulation puts the objects into a cluster; nothing has happened yet.
 func newSimulation(ctx context.Context, o *options, in *load.Input, run *load.Run, e *environment) (*simulation, error) {
@@ -58,15 +58,9 @@ func newSimulation(ctx context.Context, o *options, in *load.Input, run *load.Ru
 	if s.created, err = e.create(c, run.Objects, in.Origins); err != nil {
 		return nil, err
 	}
-	if o.until == 0 && slices.ContainsFunc(c.CronJobs(""), fires) {
-		o.until, s.untilAssumed = dayOfCronJobs, true
-		e.warn("a CronJob never ends, so the run stops after 24h; set another time with --until")
-	}
+	s.assumeUntil()
 	return s, nil
 }
-
-// fires reports whether a CronJob makes Jobs, so that there is no end.
-func fires(c *cronjob.CronJob) bool { return c.Spec.Suspend == nil || !*c.Spec.Suspend }
 
 // play runs the cluster, prints what the options ask for, and returns the end of
 // the command.
@@ -145,13 +139,17 @@ func (s *simulation) runToEnd() error {
 func (s *simulation) advance(limit time.Duration, over func() bool) error {
 	ctx, stop := untilInterrupt(s.ctx)
 	defer stop()
-	end, limited := s.until, s.until > 0
-	if limit >= 0 && (!limited || s.cluster.Elapsed()+limit < end) {
-		end, limited = s.cluster.Elapsed()+limit, true
+	stopAt := s.cluster.Elapsed() + limit
+	horizon := func() (end time.Duration, limited bool) {
+		if limit >= 0 && (s.until == 0 || stopAt < s.until) {
+			return stopAt, true
+		}
+		return s.until, s.until > 0
 	}
+	end, limited := horizon()
 	progress := newRunProgress(s.env, end)
 	defer progress.clear()
-	for !over() {
+	for !over() && !s.firstJobIsOver() {
 		if !limited {
 			if _, err := s.cluster.Done(); err != nil {
 				return err
@@ -164,6 +162,10 @@ func (s *simulation) advance(limit time.Duration, over func() bool) error {
 		case s.drawn > s.maxBytes/perRevisionDrawn:
 			return errPictureTooLarge
 		case limited && (!more || at > end):
+			if end == s.until && s.postponeEnd() {
+				end, limited = horizon()
+				continue
+			}
 			return s.cluster.RunFor(max(0, end-s.cluster.Elapsed()))
 		}
 		if err := s.cluster.Step(); err != nil {

@@ -32,6 +32,7 @@ import (
 	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/text/near"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/manifest"
 	"github.com/jobsim/jobsim/sim/policy"
@@ -253,8 +254,15 @@ func (l Loader) readFile(name string) ([]byte, error) {
 
 // addDocument adds what a document of jobsim's own says.
 func (in *Input) addDocument(raw manifest.Raw, severalClusters bool) error {
-	if raw.Kind != setup.Kind {
+	if raw.Kind == workload.Kind {
 		return in.addRules(raw.File, raw.Line, raw.Data)
+	}
+	if raw.Kind != setup.Kind {
+		advice := "jobsim's own kinds are Cluster and Workload"
+		if kind := near.Word(raw.Kind, []string{setup.Kind, workload.Kind}); kind != "" {
+			advice = "did you mean " + kind + "?"
+		}
+		return fmt.Errorf("%s:%d: kind: Unsupported value: %q: %s", legible.Line(raw.File), raw.Line, legible.Line(raw.Kind), advice)
 	}
 	document, err := setup.ParseAt(raw.File, raw.Line, raw.Data)
 	if err == nil && in.Setup != nil && !severalClusters {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -336,11 +337,11 @@ func (s *session) identify(kind *readable, meta *jobsim.ObjectMeta, id identity,
 	}
 	if first, ok := s.seen[id]; ok && !s.Independent {
 		place.Field = "metadata.name"
-		return &Error{
-			Place: place, Reason: ReasonAlreadyExists,
-			Text: id.resource + " " + strconv.Quote(id.name) + " already exists",
-			Hint: "the first is at " + strings.TrimSuffix(Place{File: first.File, Line: first.Line}.String(), ": "),
+		hint := "the first is at " + strings.TrimSuffix(Place{File: first.File, Line: first.Line}.String(), ": ")
+		if filepath.Dir(first.File) != filepath.Dir(place.File) {
+			hint += "; all files share one cluster, so if the folders are separate environments, run each folder by itself"
 		}
+		return &Error{Place: place, Reason: ReasonAlreadyExists, Text: id.resource + " " + strconv.Quote(id.name) + " already exists", Hint: hint}
 	}
 	s.seen[id] = place
 	return nil

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/load"
 )
 
 // A Session runs the commands of a [Story] or an interactive shell, one at a time, against a
@@ -195,6 +196,9 @@ const maxSteps = 10_000_000
 // begin makes the cluster that the settings describe.
 func (s *Session) begin() error {
 	config := s.setting.Config
+	if s.work.fallback != nil {
+		config = (&load.Input{}).Config(config)
+	}
 	config.RecordRuns = true
 	config.Workload, config.MaxSteps, config.MaxTime = &s.work, maxSteps, math.MaxInt64
 	c, err := sim.New(config)

@@ -16,8 +16,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// work is what the containers do: what the command do has said, the latest first. One that
-// it has not named does what workload.Default does.
+// work is what the containers do: the rules of the command do and of the manifests, latest first.
 type work struct {
 	// rules are those for single objects, and the last for all containers.
 	rules []*rule
@@ -26,6 +25,8 @@ type work struct {
 	assumed []string
 	// waits has the rule of each container that could not start since the latest of them came.
 	waits map[container]*rule
+	// fallback is for the containers that no rule matches. If it is nil, they use workload.Default.
+	fallback *workload.Instance
 }
 
 // rule is one command do.
@@ -45,15 +46,22 @@ func containerOf(a workload.Attempt) container { return container{a.Namespace, a
 func (w *work) Run(a workload.Attempt) workload.Outcome {
 	for _, r := range w.rules {
 		outcome := r.Run(a)
-		if _, unmatched := errors.AsType[*workload.UnmatchedError](outcome.Err); !unmatched || r.forAll {
+		if _, unmatched := errors.AsType[*workload.UnmatchedError](outcome.Err); !unmatched || r.forAll && w.fallback == nil {
 			if outcome.PullError != "" || outcome.ConfigError != "" {
 				w.waits[containerOf(a)] = r
 			}
 			return outcome
 		}
 	}
-	w.assume(a)
-	return workload.Default().Run(a)
+	if w.fallback == nil {
+		w.assume(a)
+		return workload.Default().Run(a)
+	}
+	outcome := w.fallback.Run(a)
+	if outcome.Assumed {
+		w.assume(a)
+	}
+	return outcome
 }
 
 // slotMinute is what stands behind the name of a CronJob in those of its Jobs.
@@ -71,11 +79,22 @@ func (w *work) assume(a workload.Attempt) {
 	}
 }
 
-// Lasts reports whether a container that could not start never will, unless the command do
-// says otherwise.
+// Lasts implements [workload.Lasting]. The answer holds until the next command do. Without the new
+// defaults it knows only about containers that cannot start.
 func (w *work) Lasts(a workload.Attempt, o workload.Outcome) bool {
-	r := w.waits[containerOf(a)]
-	return r != nil && r.Lasts(a, o)
+	if r := w.waits[containerOf(a)]; r != nil || w.fallback == nil {
+		return r != nil && r.Lasts(a, o)
+	}
+	for _, r := range w.rules {
+		if r.Lasts(a, o) {
+			return true
+		}
+		_, err := workload.ExtentOf(r.Instance, a) // unlike Run, it has no side effects
+		if unmatched, ok := errors.AsType[*workload.UnmatchedError](err); !ok || unmatched.Unit != "rule" {
+			return false
+		}
+	}
+	return w.fallback.Lasts(a, o)
 }
 
 // Unused returns the entries that no run came to.

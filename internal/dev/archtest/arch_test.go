@@ -63,7 +63,7 @@ var mayImport = map[string][]string{
 	"sim/manifest":       {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/input/document", "internal/k8s/field", "internal/text/legible", "internal/text/near", "sim/policy"},
 	"sim/kubectl":        {".", "pod", "job", "cronjob", "internal/k8s/apikinds", "internal/k8s/field", "internal/k8s/jsonpath", "internal/text/legible", "internal/text/near", "internal/k8s/patch", "internal/podorder", "sim/policy"},
 	"sim/timeline":       {".", "pod", "job", "cronjob", "sim", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible", "sim/internal/saved"},
-	"sim/load":           {".", "internal/firstrun", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/k8s/apikinds", "internal/input/bounded", "internal/input/document", "internal/text/legible", "sim/policy"},
+	"sim/load":           {".", "internal/text/near", "internal/firstrun", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/k8s/apikinds", "internal/input/bounded", "internal/input/document", "internal/text/legible", "sim/policy"},
 	"sim/setup":          {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/input/document", "internal/text/legible", "internal/input/strict"},
 	"sim/simtest":        {".", "job", "sim", "sim/load", "sim/workload"},
 	"sim/bounds":         {".", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible"},

@@ -1,0 +1,100 @@
+package cli
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// This file decides when a run with a CronJob ends if --until is not given.
+
+// dayOfCronJobs is how long such a run goes on, unless its first Job is due later.
+const dayOfCronJobs = 24 * time.Hour
+
+// fires reports whether a CronJob makes Jobs, so that there is no end.
+func fires(c *cronjob.CronJob) bool { return c.Spec.Suspend == nil || !*c.Spec.Suspend }
+
+// assumeUntil sets the default end of a run that has a CronJob and no --until.
+func (s *simulation) assumeUntil() {
+	if s.until != 0 || !slices.ContainsFunc(s.cluster.CronJobs(""), fires) {
+		return
+	}
+	s.until, s.untilAssumed = dayOfCronJobs, true
+	end := "24h"
+	if due, ok := s.nextSlot(0); ok && due >= dayOfCronJobs && s.cluster.Totals().Jobs == 0 {
+		end = "its first Job, which is due in " + legible.Duration(due)
+	}
+	s.env.warn(fmt.Sprintf("a CronJob never ends, so the run stops after %s; set another time with --until", end))
+}
+
+// nextSlot returns the first time after the given one at which a CronJob is due. Both times count
+// from the start of the run.
+func (s *simulation) nextSlot(after time.Duration) (due time.Duration, ok bool) {
+	start := s.cluster.Now().Add(-s.cluster.Elapsed())
+	rules := s.input.Config(sim.Config{}).CronJobController
+	for _, c := range s.cluster.CronJobs("") {
+		slots, err := rules.Slots(c, cronjob.Interval{From: start.Add(after), To: start.Add(sim.DefaultMaxTime)})
+		if err != nil || !fires(c) {
+			continue
+		}
+		for slot := range slots {
+			if at := slot.Time.Sub(start); !ok || at < due {
+				due, ok = at, true
+			}
+			break
+		}
+	}
+	return due, ok
+}
+
+// postponeEnd is called at the default end of the run. It moves that end if the first Job is still
+// to come or has just begun, and reports whether it did.
+func (s *simulation) postponeEnd() bool {
+	hasJob := s.cluster.Totals().Jobs > 0
+	if s.awaitsFirstJob && hasJob && s.until < math.MaxInt64 {
+		s.until = math.MaxInt64 // firstJobIsOver ends the run
+		return true
+	}
+	if !s.untilAssumed || s.awaitsFirstJob || hasJob || s.refusedAtHorizon() != "" {
+		return false
+	}
+	due, ok := s.nextSlot(s.until - time.Second) // the Job of a slot is created just after its time
+	if ok {
+		s.until, s.awaitsFirstJob = due+time.Hour, true
+	}
+	return ok
+}
+
+// firstJobIsOver reports whether the run went on for its first Job, and that Job has finished or
+// is stuck.
+func (s *simulation) firstJobIsOver() bool {
+	c := s.cluster
+	if !s.awaitsFirstJob || c.Totals().Jobs == 0 {
+		return false
+	}
+	if at, more := c.Next(); more && at <= c.Elapsed() { // finish the work of this instant
+		return false
+	}
+	if s.firstJob == nil {
+		jobs := c.Jobs("")
+		if len(jobs) == 0 {
+			return true
+		}
+		s.firstJob = jobs[0]
+	}
+	j := c.Job(s.firstJob.Namespace, s.firstJob.Name)
+	return j == nil || j.Status.Finished() || c.Planned() == 0 && !c.JobGoesOn(j.Namespace, j.Name)
+}
+
+// stoppedAtHorizon begins the error of a run that reached its default end.
+func (s *simulation) stoppedAtHorizon() string {
+	if s.awaitsFirstJob {
+		return "stopped at " + legible.Duration(s.cluster.Elapsed()) + ": "
+	}
+	return "stopped after the default 24h: "
+}

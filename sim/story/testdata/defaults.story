@@ -1,0 +1,29 @@
+# With the current defaults, a container without a rule follows its command.
+
+defaults v2
+
+kubectl create job slow --image=busybox -- sleep 30
+----
+job.batch/slow created
+
+job pi
+----
+job.batch/pi created
+
+run
+----
+31s: now
+
+result
+----
+----
+Job pi completed after 6s: 1 pod succeeded.
+No workload describes container main, so jobsim assumed that it succeeds after 5s.
+
+Job slow completed after 31s: 1 pod succeeded.
+----
+----
+
+defaults v2
+----
+defaults must come before every command that uses the cluster
