@@ -65,7 +65,7 @@ func (s *simulation) whyStopped(err error) string {
 	case err == nil && s.cluster.Elapsed() < s.until && s.pilesUp():
 		const format = "stopped at %s: the Jobs of CronJob %s pile up, and the first %d are stuck (use --until to keep simulating)"
 		return fmt.Sprintf(format, at, s.cluster.CronJobs("")[0].Name, s.stuckPile())
-	case err == nil && !s.cluster.Settled() && s.untilAssumed:
+	case err == nil && s.untilAssumed:
 		return s.stuckAtHorizon()
 	case err == nil && !s.cluster.Settled():
 		return fmt.Sprintf("stopped at %s: reached the --until limit%s", at, s.stillGoing())

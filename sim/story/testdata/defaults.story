@@ -17,10 +17,10 @@ run
 result
 ----
 ----
+Job slow completed after 31s: 1 pod succeeded.
+
 Job pi completed after 6s: 1 pod succeeded.
 No workload describes container main, so jobsim assumed that it succeeds after 5s.
-
-Job slow completed after 31s: 1 pod succeeded.
 ----
 ----
 
