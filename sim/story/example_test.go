@@ -57,6 +57,8 @@ func ExampleHelp() {
 	// Output:
 	// cluster [seed=N] [at=TIME] [nodes=NAME:PODS,…] [schedule=D] [pull=D] [start=D] [crashloop=D,D] [preempt=D] [names=numbered] [release=1.2]
 	//     starts over with an empty cluster that has these settings
+	// defaults v2
+	//     makes containers without a rule follow their commands, as in jobsim run; the shell starts with it
 	// seed N
 	//     starts over with another random seed; keeps the cluster's settings and the do rules
 	// do [TYPE/NAME] [succeed|fail|exit|hang|… after D xN saying TEXT, …]
