@@ -15,37 +15,11 @@ import (
 )
 
 // cluster returns a cluster that starts at the current time.
-func (o options) cluster(stderr io.Writer) (*kube.Cluster, error) {
-	in, err := o.input()
-	if err != nil {
-		return nil, err
-	}
-	run, err := in.prepare()
-	if err != nil {
-		return nil, err
-	}
-	cfg := run.Config
-	if o.workload != "" { // rules may match a Job's first pod but not a later one, when no client waits for a response
-		cfg = run.Reporting(func(a load.Assumption) { fmt.Fprintln(stderr, "Warning:", a) })
-	}
-	k, err := kube.New(cfg)
-	if err != nil {
-		return nil, err
-	}
-	k.Handler().(*apiserver.Server).Assumptions = in.assumptions
-	return k, k.InstallCRDs(o.crds...)
-}
-
-// input is the input of the simulation, except for the objects, which clients create later.
-type input struct {
-	documents load.Input
-	config    sim.Config
-}
-
-func (o options) input() (in *input, err error) {
-	in = &input{config: sim.Config{Start: time.Now().UTC().Truncate(time.Second)}}
+func (o options) cluster(stderr io.Writer) (k *kube.Cluster, err error) {
+	var in load.Input // has no objects, because clients create them later
+	cfg := sim.Config{Start: time.Now().UTC().Truncate(time.Second)}
 	if o.do != "" {
-		if in.config.Workload, err = workload.ParseRun(o.do); err != nil {
+		if cfg.Workload, err = workload.ParseRun(o.do); err != nil {
 			return nil, fmt.Errorf("--do: %w", err)
 		}
 	}
@@ -54,24 +28,29 @@ func (o options) input() (in *input, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("--workload: %w", err)
 		}
-		if in.documents.Workload, err = workload.Parse(o.workload, data); err != nil {
+		if in.Workload, err = workload.Parse(o.workload, data); err != nil {
 			return nil, err
 		}
 	}
-	return in, nil
+	run, err := in.Prepare(load.Options{Config: cfg})
+	if err != nil {
+		return nil, err
+	}
+	if in.Workload != nil { // the rules may match a Job's first pod but not a later pod, which has no response to warn in
+		run.Config = run.Reporting(func(a load.Assumption) { fmt.Fprintln(stderr, "Warning:", a) })
+	}
+	if k, err = kube.New(run.Config); err != nil {
+		return nil, err
+	}
+	k.Handler().(*apiserver.Server).Assumptions = func(o jobsim.Object) []string { return assumptions(in, cfg, o) }
+	return k, k.InstallCRDs(o.crds...)
 }
 
-// prepare returns the run of the input with the given objects.
-func (in *input) prepare(objects ...jobsim.Object) (*load.Run, error) {
-	documents := in.documents
-	documents.Objects = objects
-	return documents.Prepare(load.Options{Config: in.config})
-}
-
-// assumptions returns the warnings about what is assumed for an object. Following a container's
-// command needs no warning.
-func (in *input) assumptions(o jobsim.Object) (warnings []string) {
-	run, err := in.prepare(o)
+// assumptions returns the warnings about what is assumed for o. Following a container's command
+// needs no warning.
+func assumptions(in load.Input, cfg sim.Config, o jobsim.Object) (warnings []string) {
+	in.Objects = []jobsim.Object{o}
+	run, err := in.Prepare(load.Options{Config: cfg})
 	if err != nil {
 		return []string{err.Error()}
 	}
