@@ -42,6 +42,10 @@ type Config struct {
 	// Nodes are the cluster's initial nodes. If the list is empty, the cluster has one node with
 	// unlimited capacity, named [DefaultNode].
 	Nodes []Node
+	// AssumePlatform makes the default node accept pods that require any operating system or
+	// architecture, such as arm64. Otherwise that node is linux/amd64. The field has no effect if
+	// Nodes is not empty, or once any node has labels.
+	AssumePlatform bool
 	// PriorityClasses are the classes that pods may use in addition to system-cluster-critical and
 	// system-node-critical. If the list is empty, pods may name any class and all pods have the
 	// same priority.
@@ -210,6 +214,7 @@ func (cfg Config) withDefaults() (Config, error) {
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, DefaultMaxBytes)
 	cfg.KeepRemoved = cmp.Or(cfg.KeepRemoved, DefaultKeepRemoved)
 	cfg.TerminatedPodGCThreshold = cmp.Or(cfg.TerminatedPodGCThreshold, DefaultTerminatedPodGCThreshold)
+	cfg.AssumePlatform = cfg.AssumePlatform && len(cfg.Nodes) == 0
 	if len(cfg.Nodes) == 0 {
 		cfg.Nodes = defaultNodes
 	}

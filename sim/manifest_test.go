@@ -66,3 +66,38 @@ func TestEachExecProbeFollowsItsOwnCommand(t *testing.T) {
 		assert.Equal(t, c.want, r.Status, "%q", c.liveness)
 	}
 }
+
+func TestRunAsNonRootRefusesUserZero(t *testing.T) {
+	yes, no, root, other := new(true), new(false), new(int64(0)), new(int64(1000))
+	for i, c := range []struct {
+		pod       pod.PodSecurityContext
+		container pod.SecurityContext
+		refused   bool
+	}{
+		{pod.PodSecurityContext{RunAsNonRoot: yes, RunAsUser: root}, pod.SecurityContext{}, true},
+		{pod.PodSecurityContext{}, pod.SecurityContext{RunAsNonRoot: yes, RunAsUser: root}, true},
+		{pod.PodSecurityContext{RunAsNonRoot: yes, RunAsUser: other}, pod.SecurityContext{RunAsUser: root}, true},
+		{pod.PodSecurityContext{RunAsNonRoot: no, RunAsUser: root}, pod.SecurityContext{RunAsNonRoot: yes}, true},
+		{pod.PodSecurityContext{RunAsNonRoot: yes, RunAsUser: root}, pod.SecurityContext{RunAsUser: other}, false},
+		{pod.PodSecurityContext{RunAsNonRoot: yes, RunAsUser: root}, pod.SecurityContext{RunAsNonRoot: no}, false},
+		{pod.PodSecurityContext{RunAsNonRoot: yes}, pod.SecurityContext{}, false},
+	} {
+		for _, isInit := range []bool{false, true} {
+			r := resultWith(t, nil, func(s *pod.Spec) {
+				s.Extra = &pod.ExtraSpec{SecurityContext: &c.pod}
+				s.Containers[0].Extra = &pod.ExtraContainer{SecurityContext: &c.container}
+				if isInit {
+					s.InitContainers = s.Containers
+					s.Containers = []pod.Container{{Name: "after", Image: "x", Extra: &pod.ExtraContainer{SecurityContext: &pod.SecurityContext{RunAsUser: other}}}}
+				}
+			})
+			if !c.refused {
+				assert.Equal(t, job.Complete, r.Status, i)
+				continue
+			}
+			assert.Empty(t, r.Runs, i)
+			assert.Contains(t, r.String(), "(CreateContainerConfigError: container's runAsUser breaks non-root policy)", i)
+			assert.Contains(t, r.String(), "waits forever", i)
+		}
+	}
+}

@@ -15,7 +15,8 @@ type Axis struct {
 	// Field names the parameter to vary. It is either [FailureField] or the path of a field in
 	// the Job's manifest, such as spec.template.spec.activeDeadlineSeconds. The prefix "spec."
 	// may be omitted. A path may end in a map key, as in template.spec.nodeSelector.pool. The
-	// names "limit" and "deadline" are short for backoffLimit and activeDeadlineSeconds.
+	// names "limit", "deadline" and "restartPolicy" are short for backoffLimit,
+	// activeDeadlineSeconds and template.spec.restartPolicy.
 	Field string `json:"field"`
 	// Values are the values to try, written as in a manifest.
 	Values []string `json:"values"`

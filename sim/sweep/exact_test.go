@@ -163,3 +163,13 @@ func TestChooseOnSpotNodes(t *testing.T) {
 	assert.False(t, c.Exact)
 	assert.InDelta(t, 10, c.Limit, 1)
 }
+
+func TestShortcutsStepAsideForRootUser(t *testing.T) {
+	j := job.New("root", "busybox")
+	j.Spec.Template.Spec.Extra = &pod.ExtraSpec{SecurityContext: &pod.PodSecurityContext{RunAsNonRoot: new(true), RunAsUser: new(int64(0))}}
+	s := sweep.Sweep{Scenario: sweep.Scenario{Objects: []jobsim.Object{j}}, Runs: 3}
+	r, err := s.Run(t.Context())
+	require.NoError(t, err)
+	assert.EqualValues(t, 3, r.Points[0].Unfinished)
+	assert.Nil(t, r.Points[0].Exact)
+}

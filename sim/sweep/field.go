@@ -58,7 +58,7 @@ func setEntry(m reflect.Value, key, path, text string) error {
 }
 
 // shortNames stand for fields of spec.
-var shortNames = map[string]string{"limit": "backoffLimit", "deadline": "activeDeadlineSeconds"}
+var shortNames = map[string]string{"limit": "backoffLimit", "deadline": "activeDeadlineSeconds", "restartPolicy": "template.spec.restartPolicy"}
 
 // fullPath is a path from the root of the Job.
 func fullPath(path string) string {

@@ -270,5 +270,6 @@ func mountHoldup(message string) string {
 }
 
 func configHoldup(c *history.Container, reason, message string) string {
+	message, _, _ = strings.Cut(message, ` (pod: "`)
 	return fmt.Sprintf("to start %s (%s)", containerName(c), trimmed(reason+": "+message))
 }

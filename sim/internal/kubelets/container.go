@@ -54,7 +54,7 @@ const (
 	starting
 	working
 	retryingConfig
-	retryingEnv    // the environment refers to a missing object
+	retryingSpec   // the environment refers to a missing object, or the user is not allowed
 	awaitingRelist // the start has failed, and the kubelet has not seen that yet
 )
 
@@ -133,9 +133,9 @@ func (c *container) advance(token uint32) bool {
 		}
 		c.worker.planPreemption()
 		return false
-	case retryingEnv:
+	case retryingSpec:
 		before := run.ConfigError
-		c.awaitEnv()
+		c.awaitSpec()
 		return run.ConfigError != before
 	case retryingConfig:
 		before := run.ConfigError
@@ -152,7 +152,7 @@ func (c *container) advance(token uint32) bool {
 // act carries out an action of the kubelet, and reports whether it had an immediate effect.
 func (c *container) act(a kubelet.Action) bool {
 	if a.Kind == kubelet.Start {
-		if !c.worker.opts().Missing.IsEmpty() && c.awaitEnv() {
+		if (!c.worker.opts().Missing.IsEmpty() || c.breaksNonRoot()) && c.awaitSpec() {
 			return true
 		}
 		c.prepareOutcome()

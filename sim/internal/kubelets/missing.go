@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
@@ -35,9 +36,9 @@ func (w *podWorker) isMissing(kind, name string) bool {
 	return w.opts().Missing.Has(kind, w.pod.Namespace(), name)
 }
 
-// envError returns the first error in building the container's environment, or "" if there is none
-// (upstream: makeEnvironmentVariables).
-func (c *container) envError() string {
+// specError returns the first error in building the container's configuration from its spec, or ""
+// if there is none (upstream: makeEnvironmentVariables, then verifyRunAsNonRoot).
+func (c *container) specError() string {
 	l, spec := lookup{worker: c.worker}, c.spec()
 	if spec.Extra != nil {
 		for _, from := range spec.Extra.EnvFrom {
@@ -57,20 +58,27 @@ func (c *container) envError() string {
 			l.get(missing.Secret, from.SecretKeyRef.Name, from.SecretKeyRef.Optional)
 		}
 	}
-	if len(l.errs) == 0 {
-		return ""
+	if len(l.errs) > 0 {
+		return l.errs[0]
 	}
-	return l.errs[0]
+	if p := c.worker.pod.Get(); c.breaksNonRoot() {
+		return fmt.Sprintf("container's runAsUser breaks non-root policy (pod: \"%s_%s(%s)\", container: %s)", p.Name, p.Namespace, p.UID, spec.Name)
+	}
+	return ""
 }
 
-// awaitEnv reports whether the container's environment cannot be built, and if so schedules a retry.
-func (c *container) awaitEnv() bool {
+func (c *container) breaksNonRoot() bool {
+	return share.BreaksNonRoot(&c.worker.pod.Get().Spec, c.spec())
+}
+
+// awaitSpec reports whether the container has a specError, and if so schedules a retry.
+func (c *container) awaitSpec() bool {
 	run := c.run()
-	if run.ConfigError = c.envError(); run.ConfigError == "" {
+	if run.ConfigError = c.specError(); run.ConfigError == "" {
 		c.activity = 0
 		return false
 	}
-	c.schedule(retryingEnv, c.worker.configRetry())
+	c.schedule(retryingSpec, c.worker.configRetry())
 	return true
 }
 

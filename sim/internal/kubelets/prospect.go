@@ -72,7 +72,7 @@ func (c *container) Prospect(e *loop.Entry) loop.Prospect {
 	case isKill:
 		return loop.Unknown
 	case c.activity == retryingConfig && c.outcomeRepeats(),
-		c.activity == retryingEnv && c.envError() == c.run().ConfigError,
+		c.activity == retryingSpec && c.specError() == c.run().ConfigError,
 		c.activity == awaitingRelist && c.loopsForever(c.run().FinishedAt),
 		c.activity == working && c.outcome.Next == nil && !c.outcome.Hang && c.loopsForever(c.loop().Start.Add(e.At)):
 		return loop.Repeat
@@ -85,7 +85,7 @@ func (c *container) Prospect(e *loop.Entry) loop.Prospect {
 func (c *container) waitsAsBefore() bool {
 	run := c.run()
 	switch {
-	case c.activity == retryingEnv:
+	case c.activity == retryingSpec:
 		return true // the container's own task has the prospect
 	case run.Image == kubelet.ImageFailed:
 		next := c.worker.opts().Rules.ImagePull.Next(run.ImagePull, run.PullFailed, run.PullFailed)

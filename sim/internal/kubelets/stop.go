@@ -81,7 +81,7 @@ func (c *container) finishStop() {
 // kubeletRestarted drops the timers of the old kubelet. Nothing follows the end of a preStop hook
 // or grace period any more, and a container that could not be created is retried immediately.
 func (c *container) kubeletRestarted() {
-	if c.activity == retryingConfig || c.activity == retryingEnv {
+	if c.activity == retryingConfig || c.activity == retryingSpec {
 		c.schedule(c.activity, 0)
 	}
 	if c.run().State != kubelet.Running {

@@ -1,9 +1,9 @@
 package nodes
 
 import (
-	"maps"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -24,6 +24,9 @@ type Spec struct {
 type Node struct {
 	Spec
 
+	// AnyPlatform is set if the node is assumed to have any operating system and architecture that
+	// a pod requires, as long as [Node.AssumesLabels] is true.
+	AnyPlatform bool
 	// Lost is set while the node is disconnected from the API server.
 	Lost bool
 	// Unreachable is set once the control plane has noticed that the node is lost. The node then
@@ -58,18 +61,8 @@ func (n *Node) PodCount() int { return n.podCount }
 // unless [Options.HasPriorities] is set. The caller must not modify the slice.
 func (n *Node) Placed() []*store.Pod { return n.placed }
 
-// hostnameLabel is a label that every node has.
-const hostnameLabel = "kubernetes.io/hostname"
-
-// labels returns all labels of the node, including the defaults (upstream: labelReconcileInfo).
-func (n *Node) labels() map[string]string {
-	all := map[string]string{"kubernetes.io/arch": "amd64", hostnameLabel: n.Name, "kubernetes.io/os": "linux"}
-	maps.Copy(all, n.Labels)
-	for _, name := range []string{"arch", "os"} {
-		all["beta.kubernetes.io/"+name] = all["kubernetes.io/"+name]
-	}
-	return all
-}
+// labels returns all labels of the node, including the defaults.
+func (n *Node) labels() map[string]string { return share.NodeLabels(n.Name, n.Labels) }
 
 func (n *Node) cacheLabels() {
 	if n.allLabels == nil {
@@ -111,31 +104,7 @@ func (n *Node) Matches(p *pod.Pod) bool {
 	}
 	n.cacheLabels()
 	if !n.labelsCount {
-		spec = n.withoutAssumedLabels(spec)
+		return share.MaySelect(spec, n.Name, n.allLabels) || n.AnyPlatform && share.OtherPlatform(spec, n.Name) != ""
 	}
 	return spec.SelectsNode(n.Name, n.allLabels)
-}
-
-// withoutAssumedLabels returns the pod's requirements for the labels that the node really has.
-func (n *Node) withoutAssumedLabels(spec *pod.Spec) *pod.Spec {
-	isAssumed := func(key string) bool { _, ok := n.allLabels[key]; return !ok }
-	labels := maps.Clone(spec.NodeSelector)
-	maps.DeleteFunc(labels, func(key, _ string) bool { return isAssumed(key) })
-	if spec.Affinity == nil || spec.Affinity.NodeAffinity == nil || spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
-		return &pod.Spec{NodeSelector: labels}
-	}
-	var terms []pod.NodeSelectorTerm
-	for _, term := range spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
-		var expressions []pod.NodeSelectorRequirement
-		for _, r := range term.MatchExpressions {
-			if isAssumed(r.Key) {
-				r = pod.NodeSelectorRequirement{Key: hostnameLabel, Operator: pod.NodeSelectorExists} // always true
-			}
-			expressions = append(expressions, r)
-		}
-		terms = append(terms, pod.NodeSelectorTerm{MatchExpressions: expressions, MatchFields: term.MatchFields})
-	}
-	return &pod.Spec{NodeSelector: labels, Affinity: &pod.Affinity{NodeAffinity: &pod.NodeAffinity{
-		RequiredDuringSchedulingIgnoredDuringExecution: &pod.NodeSelector{NodeSelectorTerms: terms},
-	}}}
 }

@@ -1,0 +1,89 @@
+package share
+
+import (
+	"cmp"
+	"maps"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+// BreaksNonRoot reports whether the container has both runAsNonRoot and runAsUser 0, so that no
+// kubelet creates it. Each field of the container overrides the same field of the pod (upstream:
+// verifyRunAsNonRoot, DetermineEffectiveSecurityContext).
+func BreaksNonRoot(s *pod.Spec, c *pod.Container) bool {
+	var nonRoot *bool
+	var user *int64
+	if c.Extra != nil && c.Extra.SecurityContext != nil {
+		nonRoot, user = c.Extra.SecurityContext.RunAsNonRoot, c.Extra.SecurityContext.RunAsUser
+	}
+	if s.Extra != nil && s.Extra.SecurityContext != nil {
+		nonRoot, user = cmp.Or(nonRoot, s.Extra.SecurityContext.RunAsNonRoot), cmp.Or(user, s.Extra.SecurityContext.RunAsUser)
+	}
+	return nonRoot != nil && *nonRoot && user != nil && *user == 0
+}
+
+// AnyBreaksNonRoot reports whether [BreaksNonRoot] holds for a container or init container of the pod.
+func AnyBreaksNonRoot(s *pod.Spec) bool {
+	for i := range len(s.InitContainers) + len(s.Containers) {
+		if BreaksNonRoot(s, s.Container(i)) {
+			return true
+		}
+	}
+	return false
+}
+
+const (
+	hostnameLabel = "kubernetes.io/hostname"
+	osLabel       = "kubernetes.io/os"
+	archLabel     = "kubernetes.io/arch"
+)
+
+// NodeLabels returns all labels of a node, given its own labels (upstream: labelReconcileInfo).
+func NodeLabels(name string, own map[string]string) map[string]string {
+	all := map[string]string{archLabel: "amd64", hostnameLabel: name, osLabel: "linux"}
+	maps.Copy(all, own)
+	all["beta."+archLabel], all["beta."+osLabel] = all[archLabel], all[osLabel]
+	return all
+}
+
+// OtherPlatform returns a platform, such as linux/arm64, that the named node without labels must
+// have to satisfy the pod. It returns "" if linux/amd64 does, or if no platform does. The candidates
+// are names that a kubelet can report, so x86_64 matches nothing, as in a real cluster.
+func OtherPlatform(s *pod.Spec, node string) string {
+	if s.NodeSelector == nil && s.Affinity == nil || MaySelect(s, node, NodeLabels(node, nil)) {
+		return ""
+	}
+	for _, os := range [...]string{"linux", "windows"} {
+		for _, arch := range [...]string{"amd64", "arm64", "arm", "ppc64le", "s390x", "riscv64", "loong64", "386"} {
+			if MaySelect(s, node, NodeLabels(node, map[string]string{osLabel: os, archLabel: arch})) {
+				return os + "/" + arch
+			}
+		}
+	}
+	return ""
+}
+
+// MaySelect is like [pod.Spec.SelectsNode], but it assumes that the node meets every requirement on
+// a key that is not in labels. The labels must include kubernetes.io/hostname.
+func MaySelect(s *pod.Spec, node string, labels map[string]string) bool {
+	isAssumed := func(key string) bool { _, ok := labels[key]; return !ok }
+	known := pod.Spec{NodeSelector: maps.Clone(s.NodeSelector)}
+	maps.DeleteFunc(known.NodeSelector, func(key, _ string) bool { return isAssumed(key) })
+	if a := s.Affinity; a != nil && a.NodeAffinity != nil && a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {
+		var terms []pod.NodeSelectorTerm
+		for _, term := range a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
+			var expressions []pod.NodeSelectorRequirement
+			for _, r := range term.MatchExpressions {
+				if isAssumed(r.Key) {
+					r = pod.NodeSelectorRequirement{Key: hostnameLabel, Operator: pod.NodeSelectorExists} // always true
+				}
+				expressions = append(expressions, r)
+			}
+			terms = append(terms, pod.NodeSelectorTerm{MatchExpressions: expressions, MatchFields: term.MatchFields})
+		}
+		known.Affinity = &pod.Affinity{NodeAffinity: &pod.NodeAffinity{
+			RequiredDuringSchedulingIgnoredDuringExecution: &pod.NodeSelector{NodeSelectorTerms: terms},
+		}}
+	}
+	return known.SelectsNode(node, labels)
+}
