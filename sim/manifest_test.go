@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -100,4 +101,78 @@ func TestRunAsNonRootRefusesUserZero(t *testing.T) {
 			assert.Contains(t, r.String(), "waits forever", i)
 		}
 	}
+}
+
+func TestAssumePlatform(t *testing.T) {
+	const arch, os = "kubernetes.io/arch", "kubernetes.io/os"
+	selects := func(labels map[string]string) func(*job.Job) {
+		return func(j *job.Job) { j.Spec.Template.Spec.NodeSelector = labels }
+	}
+	requires := func(r pod.NodeSelectorRequirement) func(*job.Job) {
+		return func(j *job.Job) {
+			j.Spec.Template.Spec.Affinity = &pod.Affinity{NodeAffinity: &pod.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &pod.NodeSelector{
+				NodeSelectorTerms: []pod.NodeSelectorTerm{{MatchExpressions: []pod.NodeSelectorRequirement{r}}},
+			}}}
+		}
+	}
+	arm, assume := selects(map[string]string{arch: "arm64", "pool": "batch"}), sim.Config{AssumePlatform: true}
+	const unschedulable = "didn't match Pod's node affinity/selector"
+	for i, c := range []struct {
+		config sim.Config
+		change func(*job.Job)
+		want   string
+	}{
+		{assume, arm, "assumed a linux/arm64 node"},
+		{assume, selects(map[string]string{"beta." + os: "windows"}), "assumed a windows/amd64 node"},
+		{assume, requires(pod.NodeSelectorRequirement{Key: arch, Operator: pod.NodeSelectorIn, Values: []string{"s390x"}}), "assumed a linux/s390x node"},
+		{assume, requires(pod.NodeSelectorRequirement{Key: arch, Operator: pod.NodeSelectorNotIn, Values: []string{"amd64"}}), "assumed a linux/arm64 node"},
+		{assume, requires(pod.NodeSelectorRequirement{Key: arch, Operator: pod.NodeSelectorDoesNotExist}), unschedulable},
+		{assume, selects(map[string]string{arch: "x86_64"}), unschedulable},
+		{sim.Config{}, arm, unschedulable},
+		{sim.Config{AssumePlatform: true, Nodes: []sim.Node{{Name: "a"}}}, arm, unschedulable},
+	} {
+		c.config.RecordRuns = true
+		cluster := newCluster(t, c.config, task("a", c.change))
+		require.NoError(t, cluster.RunFor(time.Minute))
+		r := cluster.Result("default", "a")
+		assert.Equal(t, c.want != unschedulable, r.Status == job.Complete, i)
+		assert.Contains(t, r.String(), c.want, i)
+	}
+}
+
+// The explanation must have the sentence exactly if a longer last run makes the Job fail.
+func TestExplanationNamesTheLastAllowedRun(t *testing.T) {
+	result := func(cfg sim.Config, limit, pods int32, failures int, last time.Duration) sim.Result {
+		cfg.RecordRuns, cfg.Workload = true, workload.Func(func(a workload.Attempt) workload.Outcome {
+			if a.Run <= failures {
+				return workload.Outcome{After: 3 * time.Second, ExitCode: 1}
+			}
+			return workload.Outcome{After: last}
+		})
+		c := newCluster(t, cfg, task("a", parallel(2, pods), func(j *job.Job) {
+			j.Spec.BackoffLimit, j.Spec.Template.Spec.RestartPolicy = &limit, pod.RestartOnFailure
+		}))
+		require.NoError(t, c.Run())
+		return c.Result("default", "a")
+	}
+	const sentence = "more than a second would fail"
+	said := 0
+	for limit := range int32(6) {
+		for failures := range 4 {
+			for _, pods := range []int32{1, 2} {
+				slow := result(sim.Config{}, limit, pods, failures, 2*time.Second)
+				assert.NotContains(t, slow.String(), sentence)
+				for _, last := range []time.Duration{0, time.Second} {
+					quick := result(sim.Config{}, limit, pods, failures, last)
+					says := strings.Contains(quick.String(), sentence)
+					assert.Equal(t, quick.Status == job.Complete && slow.Status == job.Failed, says, "limit %d, %d at a time:\n%s", limit, pods, quick)
+					if says {
+						said++
+					}
+				}
+			}
+		}
+	}
+	assert.Positive(t, said)
+	assert.NotContains(t, result(sim.Config{Controller: job.Controller{IgnoreBackoffLimit: true}}, 2, 1, 2, 0).String(), sentence)
 }

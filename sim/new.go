@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/cronjobcontroller"
@@ -96,14 +97,15 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	c.classes = cfg.priorityClasses()
 	c.nodes = nodes.NewRegistry(nodes.Options{Pods: objects.Pods, HasPriorities: len(c.classes) > 0})
 	for _, n := range cfg.Nodes {
-		c.nodes.Add(nodes.Spec(n), c.loop.Timestamp())
+		c.nodes.Add(nodes.Spec(n), c.loop.Timestamp()).AnyPlatform = cfg.AssumePlatform
 	}
 	c.nodes.Recompute()
 
 	c.totals = totals.New(totals.Options{Loop: &c.loop, Objects: objects, Numbering: numbering})
+	rules, isBuiltIn := cfg.Reconciler.(job.Controller)
 	c.results = results.New(results.Options{
 		Loop: &c.loop, Objects: objects, Numbering: numbering, Nodes: c.nodes, Totals: c.totals,
-		RecordRuns: cfg.RecordRuns, Why: c.whyJobController, Deletion: c.deletionInProgress,
+		RecordRuns: cfg.RecordRuns, EnforcesLimit: isBuiltIn && !rules.IgnoreBackoffLimit, Why: c.whyJobController, Deletion: c.deletionInProgress,
 	})
 
 	c.quotas = quota.New(quota.Options{Loop: &c.loop, Objects: objects})

@@ -38,6 +38,8 @@ func (e *environment) assume(list ...load.Assumption) {
 			followed = append(followed, a.Subject+": "+a.Detail)
 		case load.AssumedSuccess:
 			succeed = append(succeed, a.Subject)
+		case load.AssumedPlatform:
+			e.note(a.String())
 		default:
 			e.warn(a.String())
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -186,6 +187,9 @@ var unsupported = []struct {
 	}},
 	{"spec.template.spec.initContainers[*].startupProbe", "must not be set for a sidecar: the containers after it wait for the probe", func(s *job.Spec) bool {
 		return slices.ContainsFunc(s.Template.Spec.InitContainers, func(c pod.Container) bool { return c.IsSidecar() && c.StartupProbe != nil })
+	}},
+	{"spec.template.spec.securityContext.runAsUser", "must not be 0 in a container with runAsNonRoot: the container is never created", func(s *job.Spec) bool {
+		return share.AnyBreaksNonRoot(&s.Template.Spec)
 	}},
 	{"spec.template.spec.schedulingGates", "a pod waits until somebody removes them", func(s *job.Spec) bool { return len(s.Template.Spec.SchedulingGates) > 0 }},
 }

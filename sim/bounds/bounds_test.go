@@ -451,6 +451,9 @@ func TestUnsupported(t *testing.T) {
 			s.Template.Spec.RestartPolicy = pod.RestartOnFailure
 			s.Template.Spec.InitContainers = []pod.Container{{Name: "proxy", Image: "x", RestartPolicy: new(pod.RestartAlways)}}
 		},
+		"spec.template.spec.securityContext.runAsUser": func(s *job.Spec) {
+			s.Template.Spec.Extra = &pod.ExtraSpec{SecurityContext: &pod.PodSecurityContext{RunAsNonRoot: new(true), RunAsUser: new(int64(0))}}
+		},
 		"spec.template.spec.initContainers[*].startupProbe": func(s *job.Spec) {
 			probe := &pod.Probe{Exec: &pod.ExecAction{Command: []string{"true"}}, InitialDelaySeconds: 60}
 			s.Template.Spec.InitContainers = []pod.Container{{Name: "proxy", Image: "x", RestartPolicy: new(pod.RestartAlways), StartupProbe: probe}}

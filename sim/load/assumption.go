@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -23,6 +24,7 @@ type Assumption struct {
 	Detail string
 
 	job, container string // as in the container's first workload.Attempt
+	newlyFollowed  bool   // see share.NewlyFollowed
 }
 
 // AssumptionKind classifies an [Assumption].
@@ -35,12 +37,18 @@ const (
 	// AssumedSuccess means that nothing describes a container, so it succeeds after
 	// [workload.DefaultRunTime].
 	AssumedSuccess AssumptionKind = "Success"
+	// AssumedPlatform means that no nodes are declared, and that a node of the operating system and
+	// architecture in Detail exists. It needs no action.
+	AssumedPlatform AssumptionKind = "Platform"
 )
 
 // String says what was assumed, and how to change it.
 func (a Assumption) String() string {
-	if a.Kind == AssumedCommand {
+	switch a.Kind {
+	case AssumedCommand:
 		return "following the command of " + a.Subject + ": " + a.Detail
+	case AssumedPlatform:
+		return "assuming a " + a.Detail + " node for " + a.Subject + "; to change that, list the nodes in a Cluster document"
 	}
 	return fmt.Sprintf("assumed to succeed after %s: %s; to change that, give a Workload", workload.DefaultRunTime, a.Subject)
 }
@@ -73,6 +81,7 @@ func unmatched(objects []jobsim.Object, rules *workload.Script) (list []Assumpti
 			if does, ok := workload.CommandOutcome(&c); ok {
 				a.Kind, a.Detail = AssumedCommand, does.String()
 			}
+			a.newlyFollowed = share.NewlyFollowed(&c)
 			list = append(list, a)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -40,7 +42,8 @@ type Run struct {
 //
 // A container does what the first matching Workload rule says. Without a rule it follows its
 // command, if [workload.FromCommand] understands it. Otherwise it is assumed to succeed after
-// [workload.DefaultRunTime], and the Job's explanation says so.
+// [workload.DefaultRunTime], and the Job's explanation says so. If no nodes are declared, the
+// default node has the platform that each pod asks for; see [sim.Config.AssumePlatform].
 //
 // With o.Strict, Prepare instead returns an error if a container has no rule. A container that
 // turns out to have none during the run stops the cluster with a [workload.UnmatchedError].
@@ -49,18 +52,42 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 		return nil, errors.New("load: Prepare: the Input is nil")
 	}
 	r := &Run{Config: in.config(o), Objects: in.Objects, Sum: in.Sum}
-	if o.Config.Workload != nil {
-		return r, nil
+	if o.Config.Workload == nil {
+		r.Assumptions = unmatched(in.Objects, in.rules())
 	}
-	r.Assumptions = unmatched(in.Objects, in.rules())
 	if o.Strict && len(r.Assumptions) > 0 {
 		subjects := legible.Each(r.Assumptions, func(a Assumption) string { return a.Subject })
 		return nil, fmt.Errorf("no Workload describes %s", strings.Join(legible.Items(subjects, legible.MaxNames), ", "))
 	}
-	if in.followsCommand() {
-		r.extendSum("FromCommand")
+	if o.Config.Workload == nil {
+		list := in.mayBeUnmatched()
+		if slices.ContainsFunc(list, func(a Assumption) bool { return a.Kind == AssumedCommand }) {
+			r.extendSum("FromCommand")
+		}
+		if slices.ContainsFunc(list, func(a Assumption) bool { return a.newlyFollowed }) {
+			r.extendSum("endless commands and probes")
+		}
+	}
+	for _, object := range in.Objects {
+		r.checkPods(object)
 	}
 	return r, nil
+}
+
+// checkPods records the platform that is assumed for an object's pods, and extends the sum if earlier
+// releases gave those pods a different result.
+func (r *Run) checkPods(o jobsim.Object) {
+	kind, spec, _ := firstrun.Attempt(o)
+	if spec == nil {
+		return
+	}
+	if share.AnyBreaksNonRoot(spec) {
+		r.extendSum("runAsNonRoot")
+	}
+	if platform := share.OtherPlatform(spec, sim.DefaultNode); platform != "" && r.Config.AssumePlatform {
+		r.Assumptions = append(r.Assumptions, Assumption{Kind: AssumedPlatform, Subject: kind + " " + firstrun.Name(o), Detail: platform})
+		r.extendSum("AssumePlatform")
+	}
 }
 
 // Config returns the configuration that [Input.Prepare] gives for cfg. The input's policies come
@@ -100,6 +127,7 @@ func (in *Input) config(o Options) sim.Config {
 		}
 		cfg.Workload = script
 	}
+	cfg.AssumePlatform = cfg.AssumePlatform || len(cfg.Nodes) == 0 && !in.Setup.DeclaresNodes()
 	cfg.Policies = slices.Concat(in.Policies, cfg.Policies)
 	return in.Setup.Config(cfg)
 }
@@ -113,11 +141,11 @@ func (in *Input) rules() *workload.Script {
 	return &script
 }
 
-// followsCommand reports whether a container of the input may take its run from its command.
-func (in *Input) followsCommand() bool {
+// mayBeUnmatched returns an assumption for each container that may match no rule.
+func (in *Input) mayBeUnmatched() []Assumption {
 	certain := in.rules() // a rule with a pod pattern may match only some pods
 	certain.Rules = slices.DeleteFunc(slices.Clone(certain.Rules), func(r workload.ScriptRule) bool { return r.Pod != "" })
-	return slices.ContainsFunc(unmatched(in.Objects, certain), func(a Assumption) bool { return a.Kind == AssumedCommand })
+	return unmatched(in.Objects, certain)
 }
 
 // extendSum marks an input whose result was corrected, so that the partial results of a sweep do

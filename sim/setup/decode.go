@@ -27,6 +27,8 @@ type decoder struct {
 	toGo    []string // those that steps remove
 	aims    []aim
 	created []mention // by steps
+	// labelsNode is set if a step labels a node.
+	labelsNode bool
 }
 
 func (d *decoder) cluster(v strict.Value) *Cluster {
@@ -55,6 +57,7 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 	d.cronJobController(o, &c.config)
 	d.kubelet(o, &c.config)
 	c.steps = d.steps(o)
+	c.declaresNodes = len(d.toCome) > 0 || d.labelsNode
 	d.missing(o, c)
 	c.PreemptEvery = d.positiveDuration(o, "preemptEvery")
 	c.aims, c.created = d.aims, d.created

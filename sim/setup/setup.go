@@ -58,6 +58,8 @@ type Cluster struct {
 	config sim.Config // but for the steps
 	steps  []step
 	aims   []aim
+	// declaresNodes is set if a step adds or labels a node.
+	declaresNodes bool
 	// declared holds the entries of the list missing, and created the objects of the create steps.
 	declared, created []mention
 }
@@ -86,6 +88,11 @@ func ParseAt(name string, line int, data []byte) (*Cluster, error) {
 		return nil, fmt.Errorf("%shas no document; want one with apiVersion: %s and kind: %s", document.At(name, 0), APIVersion, Kind)
 	}
 	return found, nil
+}
+
+// DeclaresNodes reports whether the document lists nodes, or has a step that adds or labels a node.
+func (c *Cluster) DeclaresNodes() bool {
+	return c != nil && (c.declaresNodes || len(c.config.Nodes) > 0)
 }
 
 // Config returns cfg with its zero fields filled in from the document. Fields

@@ -40,6 +40,7 @@ func (d *decoder) steps(o strict.Object) []step {
 		if added := v.Node.GetText(addNode); added != "" {
 			d.toCome = append(d.toCome, added)
 		}
+		d.labelsNode = d.labelsNode || v.Node.GetText("labelNode") != ""
 		if removed := v.Node.GetText(removeNode); removed != "" {
 			d.toGo = append(d.toGo, removed)
 		}

@@ -122,6 +122,8 @@ func (w *writer) write() {
 	w.sayObstacles()
 	w.sayDecision()
 	switch w.Outcome {
+	case history.Succeeded:
+		w.sayLastRun()
 	case history.NotEnded:
 		w.sayPresent()
 	case history.Removed:
@@ -137,6 +139,10 @@ func (w *writer) write() {
 		w.say("No workload describes %s %s, so jobsim assumed that %s after %s", pick(n, "container", "containers"),
 			strings.Join(legible.Items(w.assumed, legible.MaxNames), ", "), pick(n, "it succeeds", "they succeed"), duration(w.assumedTime))
 		w.Explanation.causes = append(w.Explanation.causes, "assumed")
+	}
+	if w.platform != "" {
+		w.say("No nodes are declared, so jobsim assumed a %s node", w.platform)
+		w.Explanation.causes = append(w.Explanation.causes, w.platform)
 	}
 	if w.Cut {
 		w.say("The list of runs is cut after %d runs or pods; the counts cover all", MaxRuns)

@@ -28,6 +28,8 @@ type Record struct {
 	Cut  bool
 	// Replaced is set by the caller if the CronJob controller deleted the Job.
 	Replaced bool
+	// EnforcesLimit is set by the caller if the Job controller applies backoffLimit as Kubernetes does.
+	EnforcesLimit bool
 
 	followed map[jobsim.UID]*history.Pod // the Pods whose revisions are still observed
 	runs     int
@@ -50,6 +52,7 @@ type Record struct {
 	// assumed names the containers that were assumed to succeed after assumedTime.
 	assumed     []string
 	assumedTime time.Duration
+	platform    string // the latest Pod.Platform that was not empty
 }
 
 // Assumed records that nothing describes a container, so that it succeeds after the given time.
@@ -80,6 +83,8 @@ type Pod struct {
 	NodeShutDown bool
 	// MountFailure says why the kubelet cannot mount the pod's volumes. It is empty if it can.
 	MountFailure string
+	// Platform is the platform that the pod's node is only assumed to have, or "" if there is none.
+	Platform string
 }
 
 // Skips reports whether ObservePod would ignore a change of a pod from old to p. Past MaxRuns, that
@@ -105,6 +110,7 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p Pod, deleted bool) {
 		r.stillRefused = false
 		r.follow(p.UID)
 	}
+	r.platform = cmp.Or(p.Platform, r.platform)
 	ends := (old == nil || !r.hasEnded(old)) && (deleted || r.hasEnded(p.Pod))
 	h := r.followed[p.UID]
 	if h == nil && !ends && !startsDeletion(old, p.Pod) {

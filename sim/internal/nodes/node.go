@@ -104,7 +104,16 @@ func (n *Node) Matches(p *pod.Pod) bool {
 	}
 	n.cacheLabels()
 	if !n.labelsCount {
-		return share.MaySelect(spec, n.Name, n.allLabels) || n.AnyPlatform && share.OtherPlatform(spec, n.Name) != ""
+		return share.MaySelect(spec, n.Name, n.allLabels) || n.AssumedPlatform(p) != ""
 	}
 	return spec.SelectsNode(n.Name, n.allLabels)
+}
+
+// AssumedPlatform returns the platform, such as linux/arm64, that the node is assumed to have for
+// the pod's sake. It returns "" if there is none, or if n is nil.
+func (n *Node) AssumedPlatform(p *pod.Pod) string {
+	if n == nil || !n.AnyPlatform || n.labelsCount {
+		return ""
+	}
+	return share.OtherPlatform(&p.Spec, n.Name)
 }

@@ -53,7 +53,7 @@ func (rep *Reporter) cronJobChanged(c store.Change[cronjob.CronJob]) {
 
 func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 	if c.Type == store.Added {
-		rep.records.Set(c.Row, &record{live: &explain.Record{}, active: map[*store.Pod]struct{}{}, created: c.Row.Revision()})
+		rep.records.Set(c.Row, &record{live: &explain.Record{EnforcesLimit: rep.opts.EnforcesLimit}, active: map[*store.Pod]struct{}{}, created: c.Row.Revision()})
 	}
 	rec, j := rep.records.Get(c.Row), c.Row.Get()
 	rep.index(c.Row, c.Type == store.Deleted)
@@ -122,7 +122,7 @@ func (rep *Reporter) withContext(r *store.Pod) explain.Pod {
 	n := rep.opts.Nodes.NodeOf(r)
 	return explain.Pod{
 		Pod: r.Get(), Withdrawn: rep.opts.Deletion() == ByOwner, Drained: rep.Draining, NodeLost: n != nil && n.Lost,
-		NodeShutDown: n != nil && n.NotReady, MountFailure: rep.MountFailure(r),
+		NodeShutDown: n != nil && n.NotReady, MountFailure: rep.MountFailure(r), Platform: n.AssumedPlatform(r.Get()),
 	}
 }
 

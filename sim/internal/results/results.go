@@ -38,6 +38,8 @@ type Options struct {
 	Nodes *nodes.Registry
 	// RecordRuns corresponds to the field of sim.Config.
 	RecordRuns bool
+	// EnforcesLimit is set if the Job controller applies backoffLimit as Kubernetes does.
+	EnforcesLimit bool
 	// Why returns the Job controller's reasons for a Job.
 	Why func(*store.Job) []why.Explanation
 	// Deletion says who is responsible for the change in progress, if that is a deletion.

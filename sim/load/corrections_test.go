@@ -1,0 +1,62 @@
+package load_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/sim/load"
+)
+
+// prepareJob prepares a Job with the given fields in its pod spec, followed by more documents.
+func prepareJob(t *testing.T, spec, more string) (*load.Input, *load.Run) {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "in.yaml")
+	text := "apiVersion: batch/v1\nkind: Job\nmetadata: {name: a}\nspec: {template: {spec: {restartPolicy: Never, " + spec + "}}}\n" + more
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	in, err := load.Files(file)
+	require.NoError(t, err)
+	run, err := in.Prepare(load.Options{})
+	require.NoError(t, err)
+	return in, run
+}
+
+func TestSumChangesOnlyForCorrectedInputs(t *testing.T) {
+	const (
+		plain   = "containers: [{name: main, image: x}]"
+		arm     = "nodeSelector: {kubernetes.io/arch: arm64}, " + plain
+		probed  = `containers: [{name: main, image: x, livenessProbe: {exec: {command: ["%s"]}}}]`
+		second  = `containers: [{name: main, image: x, command: [sleep, "5"]}, {name: b, image: x, command: [%s]}]`
+		cluster = "---\napiVersion: jobsim.dev/v1alpha1\nkind: Cluster\n"
+		rule    = "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: succeed}]\n"
+	)
+	for _, c := range []struct {
+		spec, more string
+		corrected  bool
+	}{
+		{plain, "", false},
+		{fmt.Sprintf(second, "sleep, infinity"), "", false},
+		{fmt.Sprintf(second, "tail, -f, /log"), "", true},
+		{fmt.Sprintf(second, "tail, -f, /log"), rule, false},
+		{fmt.Sprintf(probed, "true"), "", false},
+		{fmt.Sprintf(probed, "false"), "", true},
+		{"securityContext: {runAsNonRoot: true, runAsUser: 1}, " + plain, "", false},
+		{"securityContext: {runAsNonRoot: true, runAsUser: 0}, " + plain, rule, true},
+		{"nodeSelector: {kubernetes.io/arch: amd64, pool: batch}, " + plain, "", false},
+		{arm, "", true},
+		{arm, cluster + "steps: [{at: 1m, cordonNode: node-1}]", true},
+		{arm, cluster + "nodes: [{name: a}]", false},
+		{arm, cluster + "steps: [{at: 1m, addNode: b}]", false},
+		{arm, cluster + "steps: [{at: 1m, labelNode: node-1, labels: {kubernetes.io/arch: arm64}}]", false},
+	} {
+		in, run := prepareJob(t, c.spec, c.more)
+		earlier := []string{in.Sum, fmt.Sprintf("%x", sha256.Sum256([]byte(in.Sum+"FromCommand")))}
+		assert.Equal(t, c.corrected, !slices.Contains(earlier, run.Sum), "%s\n%s", c.spec, c.more)
+	}
+}
