@@ -10,11 +10,12 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
-			"Cluster.Check":    (*setup.Cluster).Check,
-			"Cluster.Config":   (*setup.Cluster).Config,
-			"Cluster.Warnings": (*setup.Cluster).Warnings,
-			"Parse":            setup.Parse,
-			"ParseAt":          setup.ParseAt,
+			"Cluster.Check":         (*setup.Cluster).Check,
+			"Cluster.Config":        (*setup.Cluster).Config,
+			"Cluster.DeclaresNodes": (*setup.Cluster).DeclaresNodes,
+			"Cluster.Warnings":      (*setup.Cluster).Warnings,
+			"Parse":                 setup.Parse,
+			"ParseAt":               setup.ParseAt,
 		},
 		Handles: []string{"Cluster"},
 	}.Check(t)
