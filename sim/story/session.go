@@ -198,6 +198,7 @@ func (s *Session) begin() error {
 	config := s.setting.Config
 	if s.work.fallback != nil {
 		config = (&load.Input{}).Config(config)
+		config.AssumePlatform = config.AssumePlatform && !s.setting.declaresNodes
 	}
 	config.RecordRuns = true
 	config.Workload, config.MaxSteps, config.MaxTime = &s.work, maxSteps, math.MaxInt64

@@ -19,6 +19,8 @@ type setting struct {
 	legacy bool
 	// from is the sum of the files whose document of kind Cluster is in the Config; empty: none is.
 	from string
+	// declaresNodes is set if that document declares nodes, perhaps only in its steps.
+	declaresNodes bool
 }
 
 // newCluster begins anew with another cluster.

@@ -30,6 +30,7 @@ func (s *Session) setUp(in *load.Input) error {
 		return errors.New("a document of kind Cluster says what a cluster is like from its beginning: begin anew, with the command cluster, before this one")
 	}
 	s.setting.Config, s.setting.from = in.Setup.Config(s.setting.Config), in.Sum
+	s.setting.declaresNodes = s.setting.declaresNodes || in.Setup.DeclaresNodes()
 	var policies []jobsim.Object // applied earlier, and kept
 	for _, kind := range []string{policy.KindResourceQuota, policy.KindLimitRange, policy.KindPriorityClass, policy.KindPodDisruptionBudget} {
 		policies = append(policies, s.cluster.Objects(kind, "")...)
