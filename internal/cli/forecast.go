@@ -17,8 +17,9 @@ const forecastHelp = `Predicts what a Job in a real cluster will do next: when i
 how it ends. A FILE holds the output of kubectl get with -o yaml or -o json; - is
 standard input. jobsim does not connect to the cluster.
 
-By default, attempts go on as they have so far. Use --do or --workload for another
-case. Attempts are numbered from the start of the Job, not from the present.
+A container follows --do, a rule of --workload, its runs in the export, or its
+command, in that order. Otherwise the forecast says what it assumes. Attempts are
+numbered from the start of the Job, not from the present.
 
 Exit status: 0 on success, even if the Job will fail; 2 for bad input or flags.`
 
@@ -80,7 +81,7 @@ func (o *forecastOptions) readWorkload(e *environment) (err error) {
 		return err
 	}
 	script, err := workload.Parse(o.workload, data)
-	o.Workload = script
+	o.Workload, o.AllowUnmatched = script, true
 	return err
 }
 

@@ -2,11 +2,13 @@ package forecast
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/learn"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -32,15 +34,52 @@ func usualRuns(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) 
 	return usual, mixed
 }
 
-// asBefore returns the usual run of a container in a completion index, or else in the whole Job.
-// If no run of the container has ended, the result never ends.
-func (j *exportedJob) asBefore(container string, index int) workload.Outcome {
+// A source is where a container's runs come from. An earlier source overrides a later one.
+type source int
+
+const (
+	fromWorkload source = iota
+	fromExport
+	fromCommand
+	assumedToKeepRunning
+	assumedToSucceed
+)
+
+// withoutWorkload returns the run of a container that the workload does not describe. The usual
+// run in the completion index overrides the usual run in the whole Job.
+func (j *exportedJob) withoutWorkload(container string, index int) (workload.Outcome, source) {
 	for _, i := range []int{index, -1} {
 		if o, ok := j.usual[i][container]; ok {
-			return o
+			return o, fromExport
 		}
 	}
-	return workload.Outcome{Hang: true}
+	c := j.containers[container]
+	if o, ok := workload.CommandOutcome(&c); ok {
+		return o, fromCommand
+	}
+	if j.started[container] || c.IsSidecar() {
+		return workload.Outcome{Hang: true}, assumedToKeepRunning
+	}
+	return workload.Outcome{After: workload.DefaultRunTime}, assumedToSucceed
+}
+
+// describes reports whether the workload applies to any container of a Job.
+func (o Options) describes(j *job.Job) bool {
+	if o.Workload == nil || !o.AllowUnmatched {
+		return o.Workload != nil
+	}
+	return slices.ContainsFunc(containersOf(&j.Spec.Template.Spec), func(c pod.Container) bool {
+		_, err := workload.ExtentOf(o.Workload, workload.Attempt{Namespace: j.Namespace, Job: j.Name, Container: c.Name, Image: c.Image, Spec: &c})
+		return !isUnmatched(err)
+	})
+}
+
+func containersOf(s *pod.Spec) []pod.Container { return slices.Concat(s.InitContainers, s.Containers) }
+
+// isUnmatched reports whether err says that no rule of the workload matches a container.
+func isUnmatched(err error) bool {
+	unmatched, ok := errors.AsType[*workload.UnmatchedError](err)
+	return ok && unmatched.Unit == "rule"
 }
 
 // isBlocked reports whether a container waits for something that time alone does not fix.
@@ -58,9 +97,10 @@ func unschedulable(p *pod.Pod) string {
 
 // attempts is the workload of one simulation.
 type attempts struct {
-	jobs  []*exportedJob
-	now   time.Time
-	given *workload.Instance // nil if attempts go on as they have
+	jobs           []*exportedJob
+	now            time.Time
+	given          *workload.Instance // nil if attempts go on as they have
+	allowUnmatched bool
 }
 
 // named returns the Job with the given name, or nil if there is none.
@@ -88,12 +128,20 @@ func (w attempts) Run(a workload.Attempt) workload.Outcome {
 			}
 		}
 	}
-	if w.given == nil {
-		if isBlocked(status.State.Waiting) {
-			return workload.Outcome{ConfigError: status.State.Waiting.Reason}
+	if j.described {
+		if o := w.sample(a, j, &status); !w.allowUnmatched || !isUnmatched(o.Err) {
+			return o
 		}
-		return j.asBefore(a.Container, a.Index)
+	} else if isBlocked(status.State.Waiting) {
+		return workload.Outcome{ConfigError: status.State.Waiting.Reason}
 	}
+	o, from := j.withoutWorkload(a.Container, a.Index)
+	j.sources[a.Container] = from
+	return o
+}
+
+// sample returns a run from the given workload. status is the container's status in the export.
+func (w attempts) sample(a workload.Attempt, j *exportedJob, status *pod.ContainerStatus) workload.Outcome {
 	var elapsed time.Duration
 	if status.State.Running != nil && a.Run == int(status.RestartCount)+1 {
 		elapsed = w.now.Sub(status.State.Running.StartedAt)
@@ -113,9 +161,13 @@ func (w attempts) Run(a workload.Attempt) workload.Outcome {
 // Lasts implements [workload.Lasting], so that the cluster recognizes endless retries.
 func (w attempts) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	j := named(w.jobs, a.Namespace, a.Job)
-	if j == nil || w.given == nil {
+	if j == nil || !j.described {
 		return true
 	}
 	a.Replica += j.missing[a.Index]
-	return w.given.Lasts(a, o)
+	if w.given.Lasts(a, o) {
+		return true
+	}
+	_, err := workload.ExtentOf(w.given, a)
+	return isUnmatched(err)
 }

@@ -49,14 +49,22 @@ type exportedJob struct {
 	// usual has the result of usualRuns for each completion index, and for the whole Job at -1.
 	usual map[int]map[string]workload.Outcome
 	mixed bool
+	// described reports whether the workload has an entry for any container of the Job.
+	described bool
+	// containers holds the containers of the template and the pods by name, and started holds the
+	// names of those that have run in any pod.
+	containers map[string]pod.Container
+	started    map[string]bool
+	// sources holds, by container name, where the simulations took the container's runs from.
+	sources map[string]source
 	// random reports whether the workload has used a random number for the Job. cutAt is when the
 	// first simulation reached a limit, or zero.
 	random bool
 	cutAt  time.Time
 }
 
-// readExport reads the objects. If unblock is false, a pod without a node will not find one.
-func readExport(streams []io.Reader, unblock bool) (*export, error) {
+// readExport reads the objects.
+func readExport(streams []io.Reader, opts Options) (*export, error) {
 	objects := map[[3]string]jobsim.Object{}
 	e := &export{}
 	r := saved.Reader{Want: wanted, ForManifest: forManifest, Observe: func(v history.Revision) {
@@ -85,7 +93,6 @@ func readExport(streams []io.Reader, unblock bool) (*export, error) {
 		case *pod.Pod:
 			if ref := o.ControllerOf(); ref != nil {
 				owner := [3]string{o.Namespace, ref.Name, string(ref.UID)}
-				adaptPod(o, unblock)
 				podsOf[owner] = append(podsOf[owner], o)
 			}
 		}
@@ -97,6 +104,7 @@ func readExport(streams []io.Reader, unblock bool) (*export, error) {
 		if !j.Status.Finished() {
 			e.earliest = history.Earlier(e.earliest, j.CreationTimestamp)
 		}
+		j.described = opts.describes(j.Job)
 		j.adapt(podsOf[[3]string{j.Namespace, j.Name, string(j.UID)}])
 	}
 	return e, nil
@@ -121,9 +129,16 @@ func (j *exportedJob) adapt(pods []*pod.Pod) {
 	unpin(&j.Spec.Template.Spec)
 	j.pods, j.byName, j.missing = pods, map[string]*pod.Pod{}, map[int]int{}
 	finished, active := int(j.Status.Failed)+int(j.Status.Succeeded), int(j.Status.Active)
+	j.containers, j.started, j.sources = map[string]pod.Container{}, map[string]bool{}, map[string]source{}
+	j.addContainers(&j.Spec.Template.Spec)
 	byIndex := map[int][]*pod.Pod{}
 	for _, p := range pods {
+		adaptPod(p, j.described)
 		j.byName[p.Name] = p
+		for c := range p.Status.AllContainers() {
+			j.started[c.Name] = j.started[c.Name] || c.State.Running != nil || lastExit(c) != nil
+		}
+		j.addContainers(&p.Spec)
 		if p.HasFinalizer(job.TrackingFinalizer) {
 			active--
 		} else {
@@ -143,6 +158,14 @@ func (j *exportedJob) adapt(pods []*pod.Pod) {
 	j.usual[-1], j.mixed = usualRuns(pods)
 }
 
+func (j *exportedJob) addContainers(s *pod.Spec) {
+	for _, c := range containersOf(s) {
+		j.containers[c.Name] = c
+	}
+}
+
+// adaptPod makes a pod acceptable to a simulated cluster. Unless unblock is set, a pod without a node
+// will not find one.
 func adaptPod(p *pod.Pod, unblock bool) {
 	bound := p.Spec.NodeName != ""
 	unpin(&p.Spec)

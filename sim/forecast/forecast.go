@@ -22,8 +22,13 @@ type Options struct {
 	// forecast shows times in Now's location.
 	Now time.Time
 	// Workload says what the containers do. Attempts are numbered from the start of the Job. If
-	// Workload is nil, each container ends as most of its earlier runs did.
+	// Workload is nil, each container ends as most of its earlier runs did. A container without such
+	// a run follows its command, if [workload.FromCommand] understands it. Otherwise it keeps running
+	// if the export shows that it has started, and else succeeds after [workload.DefaultRunTime].
 	Workload workload.Workload
+	// AllowUnmatched treats a container for which Workload has no entry as if Workload were nil.
+	// Otherwise such a container is a [workload.UnmatchedError].
+	AllowUnmatched bool
 }
 
 // Forecast describes the future of the exported Jobs and CronJobs.
@@ -86,7 +91,7 @@ const maxSkew = time.Minute
 // It ignores other kinds, and pods that belong to none of the Jobs. If an object appears twice, the
 // last copy is used. Read returns an error if there is no Job or CronJob.
 func Read(o Options, exports ...io.Reader) (*Forecast, error) {
-	e, err := readExport(exports, o.Workload != nil)
+	e, err := readExport(exports, o)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +101,7 @@ func Read(o Options, exports ...io.Reader) (*Forecast, error) {
 	} else if ahead > 0 {
 		f.Now = f.Now.Add(ahead)
 	}
-	s := &simulator{export: e, now: f.Now, workload: o.Workload}
+	s := &simulator{export: e, now: f.Now, workload: o.Workload, allowUnmatched: o.AllowUnmatched}
 	f.CronJobs = make([]CronJob, len(e.cronJobs))
 	for i, c := range e.cronJobs {
 		if f.CronJobs[i], err = s.nextRun(c); err != nil {

@@ -28,14 +28,15 @@ const (
 // simulator continues an export from the present.
 type simulator struct {
 	*export
-	now      time.Time
-	workload workload.Workload // nil if attempts go on as they have
+	now            time.Time
+	workload       workload.Workload // nil if attempts go on as they have
+	allowUnmatched bool
 }
 
 // start returns a cluster whose clock has advanced to the present, and that runs for at most limit
 // from there. It has the given Jobs, and their CronJob unless owner is nil.
 func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJob, jobs ...*exportedJob) (c *sim.Cluster, err error) {
-	w := attempts{jobs: jobs, now: s.now}
+	w := attempts{jobs: jobs, now: s.now, allowUnmatched: s.allowUnmatched}
 	if s.workload != nil {
 		if w.given, err = workload.Start(s.workload); err != nil {
 			return nil, err

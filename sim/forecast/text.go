@@ -101,6 +101,8 @@ func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
 	if hasNext && certain {
 		l.add("The next attempt is due %s%s.", s.at(f.Next), j.sinceFailure(f.Next))
 	}
+	sources := j.describeSources()
+	l = append(l, sources...)
 	var premise string
 	switch o := f.Odds; {
 	case o != nil:
@@ -108,9 +110,11 @@ func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
 		premise = "In one of the simulations,"
 	case j.Status.IsTrue(job.FailureTarget) || j.Status.IsTrue(job.SuccessCriteriaMet) || f.Next.IsZero() && !f.End.IsZero() && len(pods) == 0:
 		premise = "The outcome is already decided:"
-	case s.workload != nil && anyBlocked:
+	case j.described && anyBlocked:
 		premise = "With this workload, and if the Pending pods start now,"
-	case s.workload != nil:
+	case len(sources) > 0 && !anyBlocked:
+		premise = "On that basis,"
+	case j.described:
 		premise = "With this workload,"
 	case anyBlocked:
 		premise = "If nothing changes,"
@@ -182,8 +186,10 @@ func (s *simulator) stateOf(p *pod.Pod, j *exportedJob) (text string, waiting, b
 			return fmt.Sprintf("cannot start container %s (%s): %s", c.Name, w.Reason, w.Message), false, true
 		case r != nil && !p.Spec.HasSidecar(c.Name):
 			text = "has been running since " + s.clock(r.StartedAt)
-			if o := j.asBefore(c.Name, job.CompletionIndex(p)); s.workload == nil && !o.Hang && s.now.Sub(r.StartedAt) > o.After+o.After/10+2*time.Second {
-				text += ", longer than the usual " + seconds(o.After) + ". The forecast ends this attempt now"
+			o, _ := j.withoutWorkload(c.Name, job.CompletionIndex(p))
+			usual := map[source]string{fromExport: "the usual", fromCommand: "its command's"}[j.sources[c.Name]]
+			if usual != "" && !o.Hang && s.now.Sub(r.StartedAt) > o.After+o.After/10+2*time.Second {
+				text += fmt.Sprintf(", longer than %s %s. The forecast ends this attempt now", usual, seconds(o.After))
 			}
 			return text, false, false
 		case r == nil && last != nil && last.ExitCode != 0 && p.Spec.RestartPolicy != pod.RestartNever:
@@ -193,14 +199,44 @@ func (s *simulator) stateOf(p *pod.Pod, j *exportedJob) (text string, waiting, b
 	return cmp.Or(text, "is starting"), waiting, false
 }
 
+// describeSources says where the runs of each container come from. It returns nothing if the
+// premise of the forecast says so: if all come from the workload, from the export, or keep running.
+func (j *exportedJob) describeSources() (l lines) {
+	used := map[source]bool{fromWorkload: j.described}
+	for _, c := range containersOf(&j.Spec.Template.Spec) {
+		o, _ := j.withoutWorkload(c.Name, -1)
+		from := j.sources[c.Name]
+		switch {
+		case from == fromWorkload || from == assumedToKeepRunning && c.IsSidecar():
+			continue
+		case from == fromExport:
+			l.add("Container %s goes on as in the export (usually %s).", c.Name, o)
+		case from == fromCommand:
+			l.add("Container %s follows its command (%s).", c.Name, o)
+		case from == assumedToKeepRunning:
+			l.add("Container %s is assumed to keep running, because none of its runs has ended by itself; use --do to say how it ends.", c.Name)
+		default:
+			l.add("Container %s is assumed to succeed after %s; use --do to say how it ends.", c.Name, o.After)
+		}
+		used[from] = true
+	}
+	if !used[fromWorkload] && !used[fromCommand] && !used[assumedToSucceed] && !(used[fromExport] && used[assumedToKeepRunning]) {
+		return nil
+	}
+	if j.described && len(l) > 0 {
+		l.add("The workload describes the other containers.")
+	}
+	return l
+}
+
 // assumption says how the attempts go on without a workload. It describes the first container that
 // usually fails, or else the slowest.
 func (j *exportedJob) assumption() string {
 	spec := &j.Spec.Template.Spec
 	usual := workload.Outcome{Hang: true}
 	for i, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		o := j.asBefore(c.Name, -1)
-		if usual.ExitCode == 0 && (o.ExitCode != 0 || !o.Hang && i >= len(spec.InitContainers) && o.After >= usual.After) {
+		o, from := j.withoutWorkload(c.Name, -1)
+		if from == fromExport && usual.ExitCode == 0 && (o.ExitCode != 0 || i >= len(spec.InitContainers) && o.After >= usual.After) {
 			usual = o
 		}
 	}
