@@ -240,6 +240,7 @@ func (o *cronOptions) reports(in *load.Input, c *sim.Cluster) (list []*cronRepor
 			stored := c.CronJob(cmp.Or(cj.Namespace, sim.DefaultNamespace), cj.Name)
 			r := newCronReport(stored, c.Now(), o.length, in.Workload != nil, o.output)
 			r.isNext = len(list) > 0
+			r.current = func() *cronjob.CronJob { return c.CronJob(stored.Namespace, stored.Name) }
 			list = append(list, r)
 		}
 	}

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 )
@@ -50,11 +52,16 @@ type cronReport struct {
 	// is how many ran at most.
 	Overlapping int `json:"overlapping"`
 	MostAtOnce  int `json:"mostAtOnce"`
+	// Waiting is the last slot, if it had no Job at the end of the period and could still get one.
+	Waiting *time.Time `json:"waiting,omitempty"`
 
-	of     *cronjob.CronJob
-	output string
-	screen screen
-	last   time.Time // the latest creation
+	of *cronjob.CronJob
+	// current returns the CronJob as it is now in the simulation, or nil if it was deleted.
+	current  func() *cronjob.CronJob
+	schedule cronjob.Schedule
+	output   string
+	screen   screen
+	last     time.Time // the latest creation
 	// out takes the report, if it is text: standard output, or kept until the reports before
 	// it are written.
 	out    io.Writer
@@ -87,9 +94,10 @@ func newCronReport(cj *cronjob.CronJob, from time.Time, d time.Duration, simulat
 	if cj.Spec.TimeZone != nil {
 		zone = *cj.Spec.TimeZone
 	}
+	schedule, _ := cronjob.Controller{}.Schedule(cj) // the cluster has accepted it
 	return &cronReport{
 		CronJob: cj.Namespace + "/" + cj.Name, Schedule: cj.Spec.Schedule, TimeZone: zone, Policy: cj.Spec.ConcurrencyPolicy,
-		From: from, To: from.Add(d), Simulated: simulated, of: cj, output: output,
+		From: from, To: from.Add(d), Simulated: simulated, of: cj, schedule: schedule, output: output,
 		Outcomes: map[cronjob.SlotOutcome]int{}, Results: map[sim.SlotResult]int{}, Odd: []cronLine{}, Next: []cronLine{},
 	}
 }
@@ -130,6 +138,9 @@ func (r *cronReport) add(s sim.Slot) {
 	if !s.Start.IsZero() {
 		r.measure(&s)
 	}
+	if r.isWaiting(&s) {
+		r.Waiting = new(s.Time)
+	}
 	why := remarks(&s)
 	isOdd, isNext := len(why) > 0, len(r.Next) < nextSlots
 	if isOdd {
@@ -146,6 +157,19 @@ func (r *cronReport) add(s sim.Slot) {
 	if isShown {
 		r.Odd = append(r.Odd, line)
 	}
+}
+
+// isWaiting reports whether a slot without a Job can still get one after the period. The controller
+// starts only the latest slot, and only until its starting deadline.
+func (r *cronReport) isWaiting(s *sim.Slot) bool {
+	if !r.Simulated || s.Outcome != cronjob.SlotIsForbidden && s.Outcome != cronjob.SlotFails && s.Outcome != sim.SlotIsUnseen || !r.schedule.Next(s.Time).After(r.To) {
+		return false
+	}
+	cj := r.current()
+	if cj == nil || field.ValueOr(cj.Spec.Suspend, false) || cj.Spec.Schedule != r.Schedule {
+		return false
+	}
+	return cj.Spec.StartingDeadlineSeconds == nil || r.To.Sub(s.Time).Seconds() < float64(*cj.Spec.StartingDeadlineSeconds)
 }
 
 // measure follows the gaps and overlaps of Jobs.
@@ -296,6 +320,9 @@ func (r *cronReport) summary() string {
 	case r.Simulated && r.Outcomes[cronjob.SlotRuns] > 0:
 		text += fmt.Sprintf(", and %d Jobs complete", complete)
 	}
+	if r.Waiting != nil {
+		text += ". The last slot was still waiting at the end, and may run late"
+	}
 	return fmt.Sprintf("CronJob %s %s.\n", strings.TrimPrefix(r.CronJob, sim.DefaultNamespace+"/"), text)
 }
 
@@ -363,6 +390,9 @@ func (r *cronReport) writeLine(w io.Writer, l cronLine) {
 		outcome += ", " + string(l.Result)
 	}
 	start := fmt.Sprintf("  %-27s  %-15s  ", l.Time.Format(slotTime), outcome)
+	if r.Waiting != nil && r.Waiting.Equal(l.Time) {
+		l.Why = append(slices.Clip(l.Why), "still waiting at the end")
+	}
 	indent := len(start)
 	if r.screen.width-indent < leastColumn {
 		indent = 4

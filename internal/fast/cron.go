@@ -3,6 +3,7 @@ package fast
 import (
 	"cmp"
 	"iter"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -32,9 +34,13 @@ func Slots(objects []jobsim.Object, cfg *sim.Config, d time.Duration) iter.Seq2[
 	return func(yield func(sim.Slot, bool) bool) {
 		work, _ := workload.Start(cfg.Workload) // if it is invalid, the first run gives up
 		var all []*cronJob
+		isDefault := CoversConfig(Relevant(*cfg, objects))
 		for _, o := range objects {
+			if isDefault && IsBystander(o, objects) && mostPods(o) <= sim.DefaultTerminatedPodGCThreshold/len(objects) {
+				continue
+			}
 			var c *cronJob
-			if cj, _ := o.(*cronjob.CronJob); cj != nil && CoversConfig(cfg) {
+			if cj, _ := o.(*cronjob.CronJob); cj != nil && isDefault {
 				c = newCronJob(cj, cfg, Inspect(work), d, len(objects))
 			}
 			if all = append(all, c); c == nil {
@@ -52,6 +58,18 @@ func Slots(objects []jobsim.Object, cfg *sim.Config, d time.Duration) iter.Seq2[
 			}
 		}
 	}
+}
+
+// mostPods returns how many terminated pods a Job or Pod can leave, or math.MaxInt if that is unknown.
+func mostPods(o jobsim.Object) int {
+	j, ok := o.(*job.Job)
+	if !ok {
+		return 1
+	}
+	if s := &j.Spec; s.PodFailurePolicy == nil && s.BackoffLimitPerIndex == nil {
+		return int(min(math.MaxInt32, int64(field.ValueOr(s.Completions, 0))+int64(field.ValueOr(s.Parallelism, 1))+int64(field.ValueOr(s.BackoffLimit, 6))))
+	}
+	return math.MaxInt
 }
 
 // A cronJob simulates one CronJob once. Jobs do not affect each other, so it simulates each Job to

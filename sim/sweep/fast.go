@@ -10,7 +10,7 @@ import (
 // onlyJob returns the Job of a prepared scenario that has no other object and a default cluster.
 // It returns nil for any other scenario.
 func (s *Scenario) onlyJob() *job.Job {
-	if len(s.Objects) != 1 || !fast.CoversConfig(&s.Config) {
+	if len(s.Objects) != 1 || !fast.CoversConfig(fast.Relevant(s.Config, s.Objects)) {
 		return nil
 	}
 	j, _ := s.Objects[0].(*job.Job)

@@ -1,0 +1,87 @@
+package fast
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// This file has the allow-lists of the other shortcuts: cron from the schedule alone, bounds, and the
+// trials of lint. Each function names what its list does not cover, which includes any new field.
+
+// beyond returns the fields of the struct that v points to that are set and are not in a list that is
+// separated by spaces. It returns their JSON names if they have any.
+func beyond[T any](v *T, allowed string) (found []string) {
+	if v == nil {
+		return nil
+	}
+	names := strings.Fields(allowed)
+	for f, value := range reflect.ValueOf(v).Elem().Fields() {
+		isEmpty := value.IsZero() || (value.Kind() == reflect.Slice || value.Kind() == reflect.Map) && value.Len() == 0
+		if !isEmpty && !slices.Contains(names, f.Name) {
+			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+			found = append(found, cmp.Or(strings.Trim(name, "-"), strings.ToLower(f.Name[:1])+f.Name[1:]))
+		}
+	}
+	return found
+}
+
+// documentKeys maps fields of sim.Config to their keys in a Cluster document, if the two differ.
+var documentKeys = map[string]string{"controller": "jobController", "resyncPeriod": "cronJobController", "kubeletCadence": "kubelet"}
+
+// BeyondDefault names the settings and the policies of cfg that can make the objects behave
+// differently than in the default cluster.
+func BeyondDefault(cfg sim.Config, objects []jobsim.Object) (settings, policies []string) {
+	relevant := Relevant(cfg, objects)
+	for _, name := range beyond(relevant, "Seed Start Workload MaxTime MaxSteps MaxBytes KeepRemoved EventTTL NumberedPods RecordRuns Policies") {
+		settings = append(settings, cmp.Or(documentKeys[name], name))
+	}
+	for _, p := range relevant.Policies {
+		policies = append(policies, p.APIResource().Kind+" "+p.GetObjectMeta().Name)
+	}
+	return slices.Compact(settings), policies
+}
+
+// podFields is an allow-list for a pod spec and its containers.
+type podFields struct{ spec, container string }
+
+// boundedFields are the fields that the formulas of package bounds account for, or that have no
+// effect in the default cluster. Package bounds itself refuses the values that it cannot handle.
+var boundedFields = podFields{
+	spec: `InitContainers Containers RestartPolicy TerminationGracePeriodSeconds ActiveDeadlineSeconds Hostname Tolerations
+		PriorityClassName SchedulingGates Extra Volumes ServiceAccountName DeprecatedServiceAccount AutomountServiceAccountToken
+		ImagePullSecrets SecurityContext HostNetwork HostPID HostIPC HostUsers ShareProcessNamespace DNSPolicy DNSConfig Subdomain
+		SetHostnameAsFQDN HostnameOverride HostAliases EnableServiceLinks SchedulerName Priority PreemptionPolicy RuntimeClassName
+		Overhead Resources NodeSelector NodeName Affinity OS`,
+	container: `Name Image Command Args WorkingDir Env Resources ImagePullPolicy RestartPolicy StartupProbe ReadinessProbe Lifecycle
+		Extra Ports EnvFrom VolumeMounts VolumeDevices TerminationMessagePolicy TerminationMessagePath SecurityContext
+		Stdin StdinOnce TTY ResizePolicy`,
+}
+
+// trialFields are the fields whose whole effect shows if one Job is simulated by itself.
+var trialFields = podFields{boundedFields.spec, boundedFields.container + " RestartPolicyRules LivenessProbe"}
+
+// BeyondBounds names the fields of an object's pod spec that package bounds does not account for.
+func BeyondBounds(o jobsim.Object) []string { return boundedFields.beyond(podSpecOf(o)) }
+
+// BeyondTrial names the fields of an object's pod spec whose effect may not show if one Job is
+// simulated by itself in the default cluster.
+func BeyondTrial(o jobsim.Object) []string { return trialFields.beyond(podSpecOf(o)) }
+
+func (f podFields) beyond(s *pod.Spec) []string {
+	found := slices.Concat(beyond(s, f.spec), beyond(s.Extra, f.spec), beyond(s.Affinity, "NodeAffinity"))
+	for _, c := range slices.Concat(s.InitContainers, s.Containers) {
+		found = slices.Concat(found, beyond(&c, f.container), beyond(c.Extra, f.container))
+		if slices.ContainsFunc(field.ValueOr(c.Extra, pod.ExtraContainer{}).Ports, func(p pod.ContainerPort) bool { return p.HostPort != 0 }) {
+			found = append(found, "hostPort")
+		}
+	}
+	slices.Sort(found)
+	return slices.Compact(found)
+}

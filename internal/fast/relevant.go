@@ -1,0 +1,97 @@
+package fast
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/policy"
+)
+
+// Relevant returns cfg without the policies and missing objects that cannot affect the given Jobs,
+// CronJobs and Pods. Every shortcut applies its allow-list to the result. The result is not meant to
+// be simulated: a step, which no allow-list covers, can make a dropped object matter.
+func Relevant(cfg sim.Config, objects []jobsim.Object) *sim.Config {
+	classes := map[string]bool{"": true}
+	for _, c := range cfg.PriorityClasses {
+		classes[c.Name] = true
+	}
+	for _, p := range cfg.Policies {
+		if c, _ := p.(*policy.PriorityClass); c != nil {
+			classes[c.Name] = true
+		}
+	}
+	// A priority matters only if pods compete for a node or a quota, and those count by themselves.
+	// But once any class exists, admission refuses an unknown class and a contradicting priority.
+	namespaces, mayRefuse := map[string]bool{}, false
+	for _, o := range objects {
+		if s := podSpecOf(o); s != nil {
+			namespaces[cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace)] = true
+			extra := field.ValueOr(s.Extra, pod.ExtraSpec{})
+			mayRefuse = mayRefuse || !classes[s.PriorityClassName] || extra.Priority != nil || extra.PreemptionPolicy != nil
+		}
+	}
+	isUnused := func(namespace string) bool { return !namespaces[cmp.Or(namespace, sim.DefaultNamespace)] }
+	if !mayRefuse {
+		cfg.PriorityClasses = nil
+	}
+	cfg.Quotas = slices.DeleteFunc(slices.Clone(cfg.Quotas), func(q sim.PodQuota) bool { return isUnused(q.Namespace) })
+	cfg.Missing = slices.DeleteFunc(slices.Clone(cfg.Missing), func(r sim.Reference) bool { return r.Namespace != "" && isUnused(r.Namespace) })
+	cfg.Policies = slices.DeleteFunc(slices.Clone(cfg.Policies), func(p policy.Object) bool {
+		switch p := p.(type) {
+		case *policy.PodDisruptionBudget:
+			return true // only a step evicts pods
+		case *policy.PriorityClass:
+			return !mayRefuse
+		case *policy.LimitRange:
+			return p != nil && (isUnused(p.Namespace) || !slices.ContainsFunc(p.Spec.Limits, func(l policy.Limit) bool { return l.Type != "PersistentVolumeClaim" }))
+		case *policy.ResourceQuota:
+			return p != nil && (isUnused(p.Namespace) || limitsOtherKinds(p))
+		}
+		return false
+	})
+	return &cfg
+}
+
+// limitsOtherKinds reports whether a quota limits only objects that no Job or CronJob creates.
+func limitsOtherKinds(q *policy.ResourceQuota) bool {
+	others := strings.Fields(`services services.loadbalancers services.nodeports secrets configmaps persistentvolumeclaims
+		requests.storage replicationcontrollers deployments.apps replicasets.apps statefulsets.apps`)
+	for name := range q.Spec.Hard {
+		if !slices.Contains(others, strings.TrimPrefix(name, "count/")) {
+			return false
+		}
+	}
+	return true
+}
+
+// IsBystander reports whether o is a Job or Pod that cannot affect the CronJobs among the objects,
+// in a cluster that has the default settings.
+func IsBystander(o jobsim.Object, objects []jobsim.Object) bool {
+	if _, ok := o.(*cronjob.CronJob); ok || podSpecOf(o) == nil || len(BeyondTrial(o)) > 0 || !only(o.GetObjectMeta(), coveredMeta) {
+		return false
+	}
+	return !slices.ContainsFunc(objects, func(other jobsim.Object) bool { // o may take the name of a scheduled Job
+		c, _ := other.(*cronjob.CronJob)
+		return c != nil && strings.HasPrefix(o.GetObjectMeta().Name, c.Name+"-") && strings.Trim(o.GetObjectMeta().Name[len(c.Name)+1:], "0123456789") == ""
+	})
+}
+
+// podSpecOf returns the spec of an object's pods, or nil if it has none.
+func podSpecOf(o jobsim.Object) *pod.Spec {
+	switch o := o.(type) {
+	case *pod.Pod:
+		return &o.Spec
+	case *job.Job:
+		return &o.Spec.Template.Spec
+	case *cronjob.CronJob:
+		return &o.Spec.JobTemplate.Spec.Template.Spec
+	}
+	return nil
+}
