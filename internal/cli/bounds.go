@@ -13,10 +13,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/bounds"
-	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -82,13 +84,27 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	if err := o.out.spareResults(in.Files, nil); err != nil {
 		return err
 	}
-	withoutCluster("bounds", in, e)
 	warnOfCronJobs(in.Objects, e)
 	j, err := o.jobToBound(in, o.job)
 	if err != nil {
 		return err
 	}
-	runs, err := o.extents(j, in, e)
+	var cfg sim.Config
+	if !o.needsWorkload() {
+		cfg.Workload = workload.Default() // so that no assumption is reported
+	}
+	in.Objects = []jobsim.Object{j}
+	run, err := o.prepare(e, in, cfg)
+	if err != nil {
+		return err
+	}
+	settings, policies := fast.BeyondDefault(run.Config, run.Objects)
+	e.warnOfIgnored("jobsim bounds ignores the Cluster document's %s", settings)
+	e.warnOfIgnored("jobsim bounds ignores %s", policies)
+	e.warnOfPod("jobsim bounds", j, fast.BeyondBounds(j), run.Config)
+	spec := &j.Spec.Template.Spec // bounds assume that a suitable node exists
+	spec.NodeName, spec.NodeSelector, spec.Affinity = "", nil, nil
+	runs, err := o.extents(j, run.Config.Workload)
 	if err != nil {
 		return err
 	}
@@ -120,21 +136,17 @@ func parseRunTimes(text string) (*[2]time.Duration, error) {
 	return &[2]time.Duration{shortest, longest}, nil
 }
 
-// extents are what the workload allows each container, with what the flags say in its place.
-func (o *boundsOptions) extents(j *job.Job, in *load.Input, e *environment) (runs []workload.Extent, err error) {
-	isAsked := o.runTimes == nil || o.ends == nil
-	if isAsked {
-		alone := &load.Input{Objects: []jobsim.Object{j}, Workload: in.Workload}
-		if err := newAssumptions(e).foresee(alone, o.strict); err != nil {
-			return nil, err
-		}
-	}
-	_, _, a := firstAttempt(j)
+// needsWorkload reports whether the flags leave the run times or the outcomes to the workload.
+func (o *boundsOptions) needsWorkload() bool { return o.runTimes == nil || o.ends == nil }
+
+// extents returns what the workload allows each container. The flags override the workload.
+func (o *boundsOptions) extents(j *job.Job, work workload.Workload) (runs []workload.Extent, err error) {
+	_, _, a := firstrun.Attempt(j)
 	for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
 		var r workload.Extent
-		if isAsked {
+		if o.needsWorkload() {
 			a.Container, a.Spec = c.Name, &c
-			if r, err = workload.ExtentOf(withDefault(in), a); err != nil {
+			if r, err = workload.ExtentOf(work, a); err != nil {
 				return nil, fmt.Errorf("%w; give them with --run and --ends", err)
 			}
 		}

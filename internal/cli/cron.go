@@ -19,17 +19,15 @@ import (
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/sweep"
-	"github.com/jobsim/jobsim/sim/workload"
 )
 
 const cronHelp = `Shows when the CronJobs in the files run, and which runs are skipped, late or
 overlapping. Each time that a schedule names is called a slot. The report has a
 summary, the first ten slots, and the slots at which something unusual happens.
 
-The Jobs are simulated if there is a Workload, --do, --missing, --preempt-every
-or an object such as a ResourceQuota. Otherwise the report follows from the
-schedule alone, unless a Forbid or Replace CronJob has a simple command that
-fails or sleeps for a minute or more. The CronJobs are created at --start.
+The report follows from the schedule alone if there is no Workload or --do, nothing
+in the cluster affects the Jobs, and a Job completes before the next slot.
+Otherwise the Jobs are simulated. The CronJobs are created at --start.
 If Jobs pile up because they can never finish, the report may end early.
 
 Exit status: 0 on success, 2 for invalid input or flags.`
@@ -66,38 +64,41 @@ func cronCommand(e *environment) *cobra.Command {
 	})
 }
 
-// run simulates all CronJobs together. Without a Workload, it only reads each schedule.
+// run simulates all CronJobs together, unless their schedules suffice.
 func (o *cronOptions) run(_ context.Context, e *environment) error {
 	in, err := o.read(e)
 	if err != nil {
 		return err
 	}
-	useCommandsForSlots(in)
-	if cfg := in.Config(sim.Config{}); in.Workload == nil && (len(cfg.Missing)+len(cfg.Policies) > 0 || cfg.PreemptEvery > 0) {
-		in.Workload = &workload.Script{} // the schedule alone would hide their effect
-	}
-	if in.Workload != nil {
-		warnOfNodes(in, e)
-	}
-	assumptions := newAssumptions(e)
-	if in.Workload != nil || o.strict { // without any, it follows from the schedule
-		if err := assumptions.foresee(in, o.strict); err != nil {
-			return err
-		}
-	}
-	c, err := o.cluster(in, e, assumptions)
+	cfg := sim.Config{Seed: o.seed, Start: o.start, EventTTL: time.Hour, MaxTime: o.length, MaxSteps: math.MaxInt64}
+	run, err := in.Prepare(load.Options{Config: cfg})
 	if err != nil {
 		return err
 	}
-	scenario := sweep.Scenario{Objects: in.Objects, Config: o.config(in, withDefault(in))}
-	if in.Workload != nil && !o.isFast(scenario) {
+	start := cmp.Or(run.Config.Start, sim.DefaultStart)
+	simulated := in.Workload != nil || !scheduleSuffices(sweep.Scenario{Objects: run.Objects, Config: run.Config}, cronjob.Interval{From: start, To: start.Add(o.length)})
+	if simulated || o.strict { // a report from the schedule states its own assumption
+		warnOfNodes(in, e)
+		if run, err = o.prepare(e, in, cfg); err != nil {
+			return err
+		}
+	}
+	c, err := sim.New(e.reporting(run))
+	if err != nil {
+		return err
+	}
+	if _, err = e.create(c, run.Objects, in.Origins); err != nil {
+		return err
+	}
+	scenario := sweep.Scenario{Objects: run.Objects, Config: run.Config}
+	if simulated && !o.isFast(scenario) {
 		o.stopAtPileUp(scenario, e)
 	}
-	reports := o.reports(in, c)
+	reports := o.reports(in, c, simulated)
 	switch {
 	case len(reports) == 0:
 		return errors.New("no CronJob in the files")
-	case in.Workload != nil:
+	case simulated:
 		err = o.follow(o.slots(scenario, c), reports, e)
 	default:
 		for i := range reports {
@@ -110,28 +111,6 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 		err = writeJSON(e.stdout, reports)
 	}
 	return err
-}
-
-// cluster is one that begins with the input.
-func (o *cronOptions) cluster(in *load.Input, e *environment, as *assumptions) (*sim.Cluster, error) {
-	var w workload.Workload
-	if in.Workload != nil {
-		work, err := workload.Start(in.Workload)
-		if err != nil {
-			return nil, err
-		}
-		w = as.assuming(work)
-	}
-	c, err := sim.New(o.config(in, w))
-	if err != nil {
-		return nil, err
-	}
-	_, err = e.create(c, in.Objects, in.Origins)
-	return c, err
-}
-
-func (o *cronOptions) config(in *load.Input, w workload.Workload) sim.Config {
-	return in.Config(sim.Config{Seed: o.seed, Start: o.start, Workload: w, EventTTL: time.Hour, MaxTime: o.length, MaxSteps: math.MaxInt64})
 }
 
 // isFast reports whether the fast path covers at least the first slot.
@@ -234,11 +213,11 @@ func (o *cronOptions) stopAtPileUp(s sweep.Scenario, e *environment) {
 }
 
 // reports returns an empty report for each CronJob of the input, in order.
-func (o *cronOptions) reports(in *load.Input, c *sim.Cluster) (list []*cronReport) {
+func (o *cronOptions) reports(in *load.Input, c *sim.Cluster, simulated bool) (list []*cronReport) {
 	for _, object := range in.Objects {
 		if cj, ok := object.(*cronjob.CronJob); ok {
 			stored := c.CronJob(cmp.Or(cj.Namespace, sim.DefaultNamespace), cj.Name)
-			r := newCronReport(stored, c.Now(), o.length, in.Workload != nil, o.output)
+			r := newCronReport(stored, c.Now(), o.length, simulated, o.output)
 			r.isNext = len(list) > 0
 			r.current = func() *cronjob.CronJob { return c.CronJob(stored.Namespace, stored.Name) }
 			list = append(list, r)

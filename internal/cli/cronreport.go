@@ -303,6 +303,9 @@ func (r *cronReport) end(w io.Writer) {
 			fmt.Fprintf(w, "  and %d more; -o wide lists all\n", more)
 		}
 	}
+	if r.output != "json" && !r.Simulated && r.Outcomes[cronjob.SlotRuns] > 0 && r.Policy != cronjob.AllowConcurrent {
+		fmt.Fprint(w, r.screen.fit("\nThis assumes that each Job ends before the next slot. Use --do to say how long Jobs take.\n"))
+	}
 }
 
 // summary returns the report in one sentence.

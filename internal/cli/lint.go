@@ -11,8 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/lint"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
@@ -89,16 +92,9 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	// The policies are left out because lint uses them.
-	withoutCluster("lint", &load.Input{Setup: in.Setup}, e)
-	if o.strict || in.Workload != nil { // without a workload nothing is assumed
-		if err := newAssumptions(e).foresee(in, o.strict); err != nil {
-			return err
-		}
-	}
-	var work workload.Workload
-	if in.Workload != nil {
-		work = withDefault(in)
+	work, err := o.trialWorkload(e, in)
+	if err != nil {
+		return err
 	}
 	ctx, stop := untilInterrupt(ctx)
 	findings, checked, err := o.check(ctx, in, work)
@@ -120,6 +116,31 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	return err
 }
 
+// trialWorkload returns the workload for the trial runs, or nil if the input has no Workload and so
+// there are no trials. It warns of all that lint does not cover.
+func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Workload, error) {
+	var cfg sim.Config
+	if in.Workload == nil && !o.strict {
+		cfg.Workload = workload.Default() // so that no assumption is reported
+	}
+	run, err := o.prepare(e, in, cfg)
+	if err != nil {
+		return nil, err
+	}
+	settings, policies := fast.BeyondDefault(run.Config, run.Objects)
+	e.warnOfIgnored("jobsim lint ignores the Cluster document's %s", settings)
+	if in.Workload == nil {
+		return nil, nil
+	}
+	e.warnOfIgnored("the trial runs of jobsim lint ignore %s", policies)
+	for _, object := range run.Objects {
+		if _, isPod := object.(*pod.Pod); !isPod {
+			e.warnOfPod("jobsim lint", object, fast.BeyondTrial(object), run.Config)
+		}
+	}
+	return run.Config.Workload, nil
+}
+
 // check returns the findings that are not ignored, and the number of Jobs and CronJobs.
 func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.Workload) (findings []finding, checked int, err error) {
 	findings = []finding{} // JSON has [], not null
@@ -136,7 +157,7 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 		}
 		for _, f := range found {
 			if !slices.Contains(o.ignore, string(f.Rule)) {
-				findings = append(findings, finding{f, origin.File, origin.Line, nameOf(object)})
+				findings = append(findings, finding{f, origin.File, origin.Line, firstrun.Name(object)})
 			}
 		}
 	}

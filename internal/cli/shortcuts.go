@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// scheduleSuffices reports whether the CronJobs' slots in the period follow from their schedules
+// alone. The workload must not be random, because one Job of each CronJob stands for all.
+func scheduleSuffices(s sweep.Scenario, period cronjob.Interval) bool {
+	if settings, policies := fast.BeyondDefault(s.Config, s.Objects); len(settings)+len(policies) > 0 {
+		return false
+	}
+	return !slices.ContainsFunc(s.Objects, func(o jobsim.Object) bool {
+		if cj, ok := o.(*cronjob.CronJob); ok {
+			return len(fast.BeyondTrial(cj)) > 0 || !completesInTime(cj, s.Config, period)
+		}
+		return !fast.IsBystander(o, s.Objects)
+	})
+}
+
+// completesInTime reports whether a Job of the CronJob completes before the next slot is due. With
+// Forbid or Replace, it must complete within a minute.
+func completesInTime(cj *cronjob.CronJob, cfg sim.Config, period cronjob.Interval) bool {
+	slots, err := cronjob.Controller{}.Slots(cj, period)
+	if err != nil { // the report says why
+		return true
+	}
+	var last time.Time
+	gap := time.Duration(math.MaxInt64)
+	for s := range slots {
+		if s.Outcome != cronjob.SlotRuns {
+			continue
+		}
+		if gap, last = min(gap, s.Time.Sub(last)), s.Time; gap <= time.Minute { // no later gap is shorter
+			break
+		}
+	}
+	cfg.MaxTime = max(1, min(gap-time.Second, period.To.Sub(period.From)))
+	if cmp.Or(cj.Spec.ConcurrencyPolicy, cronjob.AllowConcurrent) != cronjob.AllowConcurrent {
+		cfg.MaxTime = min(cfg.MaxTime, time.Minute)
+	}
+	c, err := sweep.Scenario{Objects: []jobsim.Object{cj}, Config: cfg}.Start(cfg.Seed)
+	return last.IsZero() || err == nil && c.RunUntil(func(c *sim.Cluster) bool { return c.Totals().Complete > 0 }) == nil
+}
+
+// warnOfIgnored warns that a shortcut ignores the named things, if there are any. The format has one
+// verb, for the names.
+func (e *environment) warnOfIgnored(format string, names []string) {
+	if len(names) > 0 {
+		e.warn(fmt.Sprintf(format, strings.Join(legible.Items(names, legible.MaxNames), ", ")) + "; jobsim run shows the effect")
+	}
+}
+
+// warnOfPod warns of the fields of an object's pod spec that a shortcut does not cover. It also warns
+// if the pod cannot start in the default cluster, whatever its containers do.
+func (e *environment) warnOfPod(shortcut string, o jobsim.Object, fields []string, cfg sim.Config) {
+	kind, spec, attempt := firstrun.Attempt(o)
+	e.warnOfIgnored(fmt.Sprintf("%s %s: %s does not account for %%s", kind, firstrun.Name(o), shortcut), fields)
+	cfg.Policies = nil
+	if settings, _ := fast.BeyondDefault(cfg, []jobsim.Object{o}); len(settings) > 0 { // they have a warning of their own
+		return
+	}
+	j := job.New("trial", "").WithBackoffLimit(0)
+	j.Namespace, j.Spec.Template.Spec = attempt.Namespace, *spec
+	j.Spec.Template.Spec.RestartPolicy, j.Spec.Template.Spec.ActiveDeadlineSeconds = pod.RestartNever, nil
+	cfg.Workload = workload.Outcome{After: time.Second}
+	c, err := sweep.Scenario{Objects: []jobsim.Object{j}, Config: cfg}.Start(0)
+	if err != nil {
+		return
+	}
+	why := ""
+	if idle, ok := errors.AsType[*sim.IdleError](c.Run()); ok && len(idle.Waits) > 0 && idle.Waits[0].Reason != "" {
+		why = idle.Waits[0].Reason + ": " + idle.Waits[0].Message
+	} else if c.Totals().Failed > 0 && spec.NodeName != "" {
+		why = "nodeName is " + spec.NodeName + ", and there is no such node"
+	}
+	if why != "" {
+		e.warn(fmt.Sprintf("%s %s: %s assumes that its pods start, but they cannot: %s", kind, firstrun.Name(o), shortcut, legible.Line(why)))
+	}
+}
