@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -30,7 +31,7 @@ func suspended(in *load.Input, name string) error {
 	for _, o := range in.Objects {
 		j, ok := sweep.Single(o).(*job.Job)
 		if ok && j.Spec.Suspend != nil && *j.Spec.Suspend && (name == "" || name == o.GetObjectMeta().Name) {
-			return fmt.Errorf("job %s has spec.suspend: true, so it creates no pods; add --set suspend=false to see it run", nameOf(o))
+			return fmt.Errorf("job %s has spec.suspend: true, so it creates no pods; add --set suspend=false to see it run", firstrun.Name(o))
 		}
 	}
 	return nil
@@ -105,7 +106,7 @@ func warnOfLastAttempt(s sweep.Scenario, axes []sweep.Axis, e *environment) {
 			if limit, ok := lastAttemptRaces(o, s.Config.Workload); ok {
 				e.warn(fmt.Sprintf("the result for %s depends on the kubelet's timing: with OnFailure and backoffLimit %d, the Job fails a second after "+
 					"the last restart, and that run can succeed within the second. A real kubelet usually reports the success too late; "+
-					"compare with and without kubelet: {cadence: true} in a Cluster document", nameOf(o), limit))
+					"compare with and without kubelet: {cadence: true} in a Cluster document", firstrun.Name(o), limit))
 				return
 			}
 		}
@@ -124,7 +125,7 @@ func lastAttemptRaces(o jobsim.Object, w workload.Workload) (limit int, races bo
 	defaulted.SetDefaults()
 	limit = int(*defaulted.Spec.BackoffLimit)
 	const samples, often = 1000, 50
-	_, spec, a := firstAttempt(o)
+	_, spec, a := firstrun.Attempt(o)
 	for _, c := range spec.Containers {
 		a.Container, a.Image, a.Spec = c.Name, c.Image, &c
 		failures, quick := 0, 0
@@ -174,8 +175,6 @@ func (in *input) jobToBound(got *load.Input, name string) (*job.Job, error) {
 	if err != nil {
 		return nil, err
 	}
-	spec := &j.Spec.Template.Spec // bounds assume that a suitable node exists
-	spec.NodeName, spec.NodeSelector, spec.Affinity = "", nil, nil
 	return j, suspended(&load.Input{Objects: got.Objects}, name)
 }
 
@@ -201,7 +200,7 @@ func warnOfNodes(in *load.Input, e *environment) {
 		meta := node.GetObjectMeta()
 		nodes = append(nodes, declaredNode{Name: meta.Name})
 		for _, o := range in.Objects {
-			kind, spec, _ := firstAttempt(o)
+			kind, spec, _ := firstrun.Attempt(o)
 			fits := func(n declaredNode) bool {
 				labels := maps.Clone(meta.Labels)
 				maps.Copy(labels, n.Labels)
@@ -209,7 +208,7 @@ func warnOfNodes(in *load.Input, e *environment) {
 				return cmp.Or(spec.NodeName, n.Name) == n.Name && spec.SelectsNode(n.Name, labels)
 			}
 			if spec != nil && len(nodes) <= mostNodesSuggested && !slices.ContainsFunc(nodes, fits) {
-				who = cmp.Or(who, kind+" "+nameOf(o))
+				who = cmp.Or(who, kind+" "+firstrun.Name(o))
 				nodes = append(nodes, nodeFor(spec, fmt.Sprintf("node-%d", len(nodes)+1)))
 			}
 		}

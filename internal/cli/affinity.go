@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -20,7 +21,7 @@ func warnOfAffinity(in *load.Input, e *environment) {
 	nodes := in.Config(sim.Config{}).Nodes
 	hasLabels := slices.ContainsFunc(nodes, func(n sim.Node) bool { return len(n.Labels) > 0 })
 	for _, o := range in.Objects {
-		kind, spec, _ := firstAttempt(o)
+		kind, spec, _ := firstrun.Attempt(o)
 		if spec == nil || spec.Affinity == nil {
 			continue
 		}
@@ -35,11 +36,11 @@ func warnOfAffinity(in *load.Input, e *environment) {
 		switch {
 		case len(nodes) == 0 && len(apart) > 0:
 			e.warn(fmt.Sprintf("%s %s has a required podAntiAffinity, and the default cluster has one node, so pods that avoid each other "+
-				"run one at a time; list your nodes in a Cluster document, as in nodes: [{name: a}, {name: b}]", kind, nameOf(o)))
+				"run one at a time; list your nodes in a Cluster document, as in nodes: [{name: a}, {name: b}]", kind, firstrun.Name(o)))
 			return
 		case len(nodes) > 1 && !hasLabels && custom >= 0:
 			e.warn(fmt.Sprintf("%s %s uses the topologyKey %s, but no node has labels, so all nodes count as one domain in podAffinity "+
-				"and each as its own in podAntiAffinity; give the nodes labels in the Cluster document", kind, nameOf(o), terms[custom].TopologyKey))
+				"and each as its own in podAntiAffinity; give the nodes labels in the Cluster document", kind, firstrun.Name(o), terms[custom].TopologyKey))
 			return
 		}
 	}

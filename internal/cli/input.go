@@ -147,16 +147,6 @@ func (e *environment) note(text string) {
 	io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // there is nowhere to report an error
 }
 
-// withoutCluster warns that a command ignores the Cluster document and the policies, if there are any.
-func withoutCluster(command string, in *load.Input, e *environment) {
-	if in.Setup != nil {
-		e.warn("jobsim " + command + " ignores the Cluster document: its results assume default cluster settings and no faults")
-	}
-	if len(in.Policies) > 0 {
-		e.warn("jobsim " + command + " ignores ResourceQuotas, LimitRanges, PriorityClasses and PodDisruptionBudgets; jobsim run shows their effect")
-	}
-}
-
 // warningLines are the warnings of manifests as they are printed.
 func warningLines(in *load.Input, how string) []string {
 	switch how {

@@ -127,16 +127,16 @@ func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Wo
 	if err != nil {
 		return nil, err
 	}
-	settings, policies := fast.BeyondDefault(run.Config, run.Objects)
+	settings, _ := fast.BeyondDefault(run.Config, run.Objects)
 	e.warnOfIgnored("jobsim lint ignores the Cluster document's %s", settings)
 	if in.Workload == nil {
 		return nil, nil
 	}
+	tried := slices.DeleteFunc(slices.Clone(run.Objects), func(o jobsim.Object) bool { return !lint.HasTrials(o) })
+	_, policies := fast.BeyondDefault(run.Config, tried)
 	e.warnOfIgnored("the trial runs of jobsim lint ignore %s", policies)
-	for _, object := range run.Objects {
-		if _, isPod := object.(*pod.Pod); !isPod {
-			e.warnOfPod("jobsim lint", object, fast.BeyondTrial(object), run.Config)
-		}
+	for _, object := range tried {
+		e.warnOfPod("jobsim lint", object, fast.BeyondTrial(object), run.Config)
 	}
 	return run.Config.Workload, nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
@@ -61,7 +62,7 @@ func jobNamed(in *load.Input, name string) (*job.Job, error) {
 	var names []string
 	for _, object := range in.Objects {
 		if j, ok := sweep.Single(object).(*job.Job); ok {
-			names = append(names, legible.Line(nameOf(object)))
+			names = append(names, legible.Line(firstrun.Name(object)))
 			if name == "" || object.GetObjectMeta().Name == name {
 				found = append(found, j)
 			}
@@ -109,7 +110,7 @@ func (in *input) scenario(e *environment, job string, until time.Duration, seed 
 func warnOfCronJobs(objects []jobsim.Object, e *environment) {
 	for _, o := range objects {
 		if c, ok := o.(*cronjob.CronJob); ok {
-			e.warn(fmt.Sprintf("cronjob %s: simulating one Job from its spec.jobTemplate; the schedule is ignored", nameOf(c)))
+			e.warn(fmt.Sprintf("cronjob %s: simulating one Job from its spec.jobTemplate; the schedule is ignored", firstrun.Name(c)))
 		}
 	}
 }

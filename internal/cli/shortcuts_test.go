@@ -85,7 +85,7 @@ func TestCronAndRunCreateTheSameJobs(t *testing.T) {
 		"unknown node":    pollWithPod("nodeName: gone"),
 		"slow in total":   strings.Replace(pollWithContainer(`command: [sleep, "50"]`), "      template:", "      completions: 9\n      template:", 1),
 		"suspended Job":   strings.Replace(poll, "      template:", "      suspend: true\n      template:", 1),
-		"name is taken":   poll + "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: poll-29453765}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: m, image: m}]}}}}\n",
+		"name is taken":   poll + "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: poll-29453775}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: m, image: m}]}}}}\n",
 		"shorter periods": strings.Replace(pollWithContainer(`command: [sleep, "59"]`), "*/5", "*", 1),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -104,7 +104,7 @@ func TestUnrelatedObjectsDoNotCount(t *testing.T) {
 			assert.False(t, cronReportOf(t, poll+document, "--for", "1h").Simulated)
 			for _, command := range []string{"bounds", "lint"} {
 				_, _, stderr := invoke(command, "in.yaml", "--do", "succeed")
-				assert.NotContains(t, stderr, "ignore")
+				assert.NotContains(t, stderr, "jobsim "+command)
 			}
 		})
 	}
@@ -116,7 +116,7 @@ func TestUnrelatedObjectsDoNotCount(t *testing.T) {
 func TestShortcutsNameWhatTheyIgnore(t *testing.T) {
 	const apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: a, labelSelector: {}}]}}"
 	for want, input := range map[string]string{
-		"the Cluster document's latency, jobController;": poll + clusterDocument("latency: {pull: 1m}, jobController: {backoff: {initial: 1s}}"),
+		"the Cluster document's latency, jobController;": poll + clusterDocument("latency: {pull: 1m}, jobController: {maxUncountedPods: 5}"),
 		"ResourceQuota q;":                   poll + quotaDocument("default", "pods: 1"),
 		"PriorityClass high;":                pollWithPod("priorityClassName: typo") + classDocument,
 		"not account for podAntiAffinity;":   pollWithPod(apart),

@@ -15,6 +15,17 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
+// HasTrials reports whether [Check] simulates the object if it is given a workload. It does so for a
+// Job or CronJob with activeDeadlineSeconds, and for a CronJob with concurrencyPolicy Forbid. The
+// trials run in the default cluster, without policies.
+func HasTrials(o jobsim.Object) bool {
+	if c, _ := o.(*cronjob.CronJob); c != nil && c.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent {
+		return true
+	}
+	j, _ := sweep.Single(o).(*job.Job)
+	return j != nil && j.Spec.ActiveDeadlineSeconds != nil
+}
+
 // run runs the Job without its deadline, at most a year each time; nil: it is not known what the
 // containers do.
 func (s *subject) run() (*sweep.Tally, error) {
