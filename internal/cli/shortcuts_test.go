@@ -117,11 +117,11 @@ func TestShortcutsNameWhatTheyIgnore(t *testing.T) {
 	const apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: a, labelSelector: {}}]}}"
 	for want, input := range map[string]string{
 		"the Cluster document's latency, jobController;": poll + clusterDocument("latency: {pull: 1m}, jobController: {maxUncountedPods: 5}"),
-		"ResourceQuota q;":                   poll + quotaDocument("default", "pods: 1"),
-		"PriorityClass high;":                pollWithPod("priorityClassName: typo") + classDocument,
-		"not account for podAntiAffinity;":   pollWithPod(apart),
-		"they cannot: nodeName is gone":      pollWithPod("nodeName: gone"),
-		"they cannot: Unschedulable: 0/1 no": pollWithPod("nodeSelector: {kubernetes.io/hostname: gone}"),
+		"ResourceQuota q;":                      poll + quotaDocument("default", "pods: 1"),
+		"PriorityClass high;":                   pollWithPod("priorityClassName: typo") + classDocument,
+		"not account for required pod affinity": pollWithPod(apart),
+		"they cannot: nodeName is gone":         pollWithPod("nodeName: gone"),
+		"they cannot: Unschedulable: 0/1 no":    pollWithPod("nodeSelector: {kubernetes.io/hostname: gone}"),
 	} {
 		t.Chdir(t.TempDir())
 		require.NoError(t, os.WriteFile("in.yaml", []byte(input), 0o600))

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 )
@@ -52,13 +51,14 @@ func BeyondDefault(cfg sim.Config, objects []jobsim.Object) (settings, policies 
 type podFields struct{ spec, container string }
 
 // boundedFields are the fields that the formulas of package bounds account for, or that have no
-// effect in the default cluster. Package bounds itself refuses the values that it cannot handle.
+// effect on a pod that can start in the default cluster. Package bounds itself refuses the values that
+// it cannot handle, and package manifest warns of the fields that the simulator ignores.
 var boundedFields = podFields{
 	spec: `InitContainers Containers RestartPolicy TerminationGracePeriodSeconds ActiveDeadlineSeconds Hostname Tolerations
 		PriorityClassName SchedulingGates Extra Volumes ServiceAccountName DeprecatedServiceAccount AutomountServiceAccountToken
 		ImagePullSecrets SecurityContext HostNetwork HostPID HostIPC HostUsers ShareProcessNamespace DNSPolicy DNSConfig Subdomain
 		SetHostnameAsFQDN HostnameOverride HostAliases EnableServiceLinks SchedulerName Priority PreemptionPolicy RuntimeClassName
-		Overhead Resources NodeSelector NodeName Affinity OS`,
+		Overhead Resources NodeSelector NodeName Affinity OS TopologySpreadConstraints ResourceClaims ReadinessGates`,
 	container: `Name Image Command Args WorkingDir Env Resources ImagePullPolicy RestartPolicy StartupProbe ReadinessProbe Lifecycle
 		Extra Ports EnvFrom VolumeMounts VolumeDevices TerminationMessagePolicy TerminationMessagePath SecurityContext
 		Stdin StdinOnce TTY ResizePolicy`,
@@ -75,12 +75,13 @@ func BeyondBounds(o jobsim.Object) []string { return boundedFields.beyond(podSpe
 func BeyondTrial(o jobsim.Object) []string { return trialFields.beyond(podSpecOf(o)) }
 
 func (f podFields) beyond(s *pod.Spec) []string {
-	found := slices.Concat(beyond(s, f.spec), beyond(s.Extra, f.spec), beyond(s.Affinity, "NodeAffinity"))
+	found := slices.Concat(beyond(s, f.spec), beyond(s.Extra, f.spec), beyond(s.Affinity, "NodeAffinity PodAffinity PodAntiAffinity"))
+	const preferred = "PreferredDuringSchedulingIgnoredDuringExecution"
+	if a := s.Affinity; a != nil && !(only(a.PodAffinity, preferred) && only(a.PodAntiAffinity, preferred)) {
+		found = append(found, "required pod affinity or anti-affinity")
+	}
 	for _, c := range slices.Concat(s.InitContainers, s.Containers) {
 		found = slices.Concat(found, beyond(&c, f.container), beyond(c.Extra, f.container))
-		if slices.ContainsFunc(field.ValueOr(c.Extra, pod.ExtraContainer{}).Ports, func(p pod.ContainerPort) bool { return p.HostPort != 0 }) {
-			found = append(found, "hostPort")
-		}
 	}
 	slices.Sort(found)
 	return slices.Compact(found)
