@@ -7,12 +7,14 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -94,18 +96,24 @@ func whyStuck(s sweep.Scenario, seed uint64, settings ...sweep.Setting) string {
 func warnOfLastAttempt(s sweep.Scenario, axes []sweep.Axis, e *environment) {
 	scenarios := []sweep.Scenario{s}
 	for _, axis := range axes {
-		if axis.Field == "backoffLimit" || axis.Field == "spec.backoffLimit" {
-			scenarios = legible.Each(axis.Values, func(value string) sweep.Scenario {
-				with, _ := s.With(sweep.Setting{Field: axis.Field, Value: value}) // the sweep reports an error
-				return with
-			})
+		name := axis.Field[strings.LastIndexByte(axis.Field, '.')+1:]
+		if !slices.Contains([]string{"backoffLimit", "limit", "restartPolicy", sweep.FailureField}, name) {
+			continue
 		}
+		var varied []sweep.Scenario
+		for _, s := range scenarios {
+			for _, value := range axis.Values {
+				with, _ := s.With(sweep.Setting{Field: axis.Field, Value: value}) // the sweep reports an error
+				varied = append(varied, with)
+			}
+		}
+		scenarios = varied
 	}
 	for _, s := range scenarios {
 		for _, o := range s.Objects {
 			if limit, ok := lastAttemptRaces(o, s.Config.Workload); ok {
-				e.warn(fmt.Sprintf("the result for %s depends on the kubelet's timing: with OnFailure and backoffLimit %d, the Job fails a second after "+
-					"the last restart, and that run can succeed within the second. A real kubelet usually reports the success too late; "+
+				e.warn(fmt.Sprintf("the result for %s depends on the kubelet's timing: with OnFailure and backoffLimit %d, some runs complete only because "+
+					"the last allowed attempt takes a second or less. A real run of more than a second would fail the Job, and a real kubelet usually reports a shorter one too late; "+
 					"compare with and without kubelet: {cadence: true} in a Cluster document", firstrun.Name(o), limit))
 				return
 			}
@@ -207,8 +215,11 @@ func warnOfNodes(in *load.Input, e *environment) {
 				labels[hostnameLabel] = n.Name
 				return cmp.Or(spec.NodeName, n.Name) == n.Name && spec.SelectsNode(n.Name, labels)
 			}
-			if spec != nil && len(nodes) <= mostNodesSuggested && !slices.ContainsFunc(nodes, fits) {
+			if spec != nil && !fitsDefaultNode(spec) {
 				who = cmp.Or(who, kind+" "+firstrun.Name(o))
+			}
+			// Once a node has labels, none is assumed, so the document must suit the other pods too.
+			if spec != nil && len(nodes) <= mostNodesSuggested && !slices.ContainsFunc(nodes, fits) {
 				nodes = append(nodes, nodeFor(spec, fmt.Sprintf("node-%d", len(nodes)+1)))
 			}
 		}
@@ -219,6 +230,13 @@ func warnOfNodes(in *load.Input, e *environment) {
 	}
 	e.warn(fmt.Sprintf("%s asks for a particular node, but no nodes are declared and the default node does not match. Add this document to the input:", who))
 	fmt.Fprintf(e.stderr, "---\napiVersion: jobsim.dev/v1alpha1\nkind: Cluster\nnodes:\n%s", list)
+}
+
+// fitsDefaultNode reports whether the pod can run on the default node, with its assumed labels and
+// platform.
+func fitsDefaultNode(spec *pod.Spec) bool {
+	const name = sim.DefaultNode
+	return cmp.Or(spec.NodeName, name) == name && (share.MaySelect(spec, name, share.NodeLabels(name, nil)) || share.OtherPlatform(spec, name) != "")
 }
 
 // mostNodesSuggested bounds the document that warnOfNodes prints.

@@ -123,18 +123,19 @@ func TestShardsOfOtherAssumptionsDoNotMerge(t *testing.T) {
 
 // The Cluster document that the warning prints makes the Job complete.
 func TestSuggestedNodesWork(t *testing.T) {
-	for _, name := range []string{"arm.yaml", "named.yaml"} {
-		name = filepath.Join("testdata", "manifests", "node-selector-default", name)
-		_, _, stderr := invoke("sweep", name, "--do=succeed", "--runs=1")
+	folder := filepath.Join("testdata", "manifests", "node-selector-default")
+	named, arm := filepath.Join(folder, "named.yaml"), filepath.Join(folder, "arm.yaml")
+	for _, args := range [][]string{{named, "--do=succeed"}, {arm, named, "--do=succeed"}} { // the node for arm is assumed only until nodes are declared
+		_, _, stderr := invoke(append([]string{"sweep", "--runs=1"}, args...)...)
 		advice, document, _ := strings.Cut(stderr, "---\n")
 		document, _, _ = strings.Cut(document, "Note: ")
 		assert.Contains(t, advice, "no nodes are declared")
-		_, _, stderr = invoke("run", name, "--do=succeed")
+		_, _, stderr = invoke(append([]string{"run"}, args...)...)
 		assert.Contains(t, stderr, document)
 
 		cluster := filepath.Join(t.TempDir(), "nodes.yaml")
 		require.NoError(t, os.WriteFile(cluster, []byte(document), 0o600))
-		status, _, stderr := invoke("run", name, cluster, "--do=succeed")
+		status, _, stderr := invoke(append([]string{"run", cluster}, args...)...)
 		assert.Zero(t, status)
 		assert.Empty(t, stderr)
 	}

@@ -74,7 +74,7 @@ var mayImport = map[string][]string{
 	"examples":           {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
 	"examples/lessons":   {},
 
-	"internal/cli":               {".", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast"},
+	"internal/cli":               {".", "internal/share", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast"},
 	"internal/clone":             {},
 	"internal/conditions":        {"pod"},
 	"internal/dev/archtest":      {},
