@@ -128,9 +128,6 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	for _, line := range warningLines(got, in.warnings) {
 		e.warn(line)
 	}
-	if in.cluster.defined {
-		warnOfAffinity(got, e)
-	}
 	return got, nil
 }
 

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/text/legible"
@@ -25,6 +26,9 @@ func (in *input) prepare(e *environment, got *load.Input, cfg sim.Config, failur
 		return nil, fmt.Errorf("--set: %w", err)
 	}
 	run.Config = changed.Config
+	if !in.cluster.defined { // lint and bounds have a warning of their own about affinities
+		run.Assumptions = slices.DeleteFunc(run.Assumptions, func(a load.Assumption) bool { return a.Kind == load.AssumedTopology })
+	}
 	e.assume(run.Assumptions...)
 	return run, nil
 }

@@ -40,6 +40,8 @@ const (
 	// AssumedPlatform means that no nodes are declared, and that a node of the operating system and
 	// architecture in Detail exists. It needs no action.
 	AssumedPlatform AssumptionKind = "Platform"
+	// AssumedTopology means that a pod affinity depends on nodes or labels that are not declared.
+	AssumedTopology AssumptionKind = "Topology"
 )
 
 // String says what was assumed, and how to change it.
@@ -47,6 +49,8 @@ func (a Assumption) String() string {
 	switch a.Kind {
 	case AssumedCommand:
 		return "following the command of " + a.Subject + ": " + a.Detail
+	case AssumedTopology:
+		return a.Subject + " " + a.Detail
 	case AssumedPlatform:
 		return "assuming a " + a.Detail + " node for " + a.Subject + "; to change that, list the nodes in a Cluster document"
 	}

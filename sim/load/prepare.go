@@ -71,6 +71,7 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 	for _, object := range in.Objects {
 		r.checkPods(object)
 	}
+	r.checkTopology()
 	return r, nil
 }
 

@@ -93,6 +93,13 @@ func (s *Session) install(file string, in *load.Input) error {
 	for _, note := range in.Notes {
 		s.warnOwn(note.String())
 	}
+	if run, err := in.Prepare(load.Options{Config: s.setting.Config}); err == nil && s.work.fallback != nil {
+		for _, a := range run.Assumptions { // containers are reported when they run, because do may follow
+			if a.Kind == load.AssumedTopology {
+				s.warnOwn(a.String())
+			}
+		}
+	}
 	if in.Workload == nil {
 		return nil
 	}

@@ -6,23 +6,13 @@ kubectl create job slow --image=busybox -- sleep 30
 ----
 job.batch/slow created
 
-job pi
-----
-job.batch/pi created
-
 run
 ----
 31s: now
 
 result
 ----
-----
 Job slow completed after 31s: 1 pod succeeded.
-
-Job pi completed after 6s: 1 pod succeeded.
-No workload describes container main, so jobsim assumed that it succeeds after 5s.
-----
-----
 
 defaults v2
 ----

@@ -1,0 +1,48 @@
+package load
+
+import (
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// builtInTopology lists the labels that every simulated node has.
+var builtInTopology = []string{"kubernetes.io/hostname", "kubernetes.io/os", "kubernetes.io/arch"}
+
+// checkTopology records an assumption for the first required pod affinity or anti-affinity whose
+// effect depends on nodes that the input does not describe.
+func (r *Run) checkTopology() {
+	nodes := r.Config.Nodes
+	hasLabels := slices.ContainsFunc(nodes, func(n sim.Node) bool { return len(n.Labels) > 0 })
+	for _, o := range r.Objects {
+		kind, spec, _ := firstrun.Attempt(o)
+		if spec == nil || spec.Affinity == nil {
+			continue
+		}
+		near := field.ValueOr(spec.Affinity.PodAffinity, pod.PodAffinity{}).RequiredDuringSchedulingIgnoredDuringExecution
+		apart := field.ValueOr(spec.Affinity.PodAntiAffinity, pod.PodAntiAffinity{}).RequiredDuringSchedulingIgnoredDuringExecution
+		j, isJob := o.(*job.Job)
+		if len(r.Objects) == 1 && isJob && field.ValueOr(j.Spec.Parallelism, 1) <= 1 { // there is no other pod to avoid
+			apart = nil
+		}
+		terms := slices.Concat(near, apart)
+		custom := slices.IndexFunc(terms, func(t pod.PodAffinityTerm) bool { return !slices.Contains(builtInTopology, t.TopologyKey) })
+		a := Assumption{Kind: AssumedTopology, Subject: kind + " " + firstrun.Name(o)}
+		switch {
+		case len(nodes) == 0 && len(apart) > 0:
+			a.Detail = "has a required podAntiAffinity, and the default cluster has one node, so pods that avoid each other " +
+				"run one at a time; list your nodes in a Cluster document, as in nodes: [{name: a}, {name: b}]"
+		case len(nodes) > 1 && !hasLabels && custom >= 0:
+			a.Detail = "uses the topologyKey " + terms[custom].TopologyKey + ", but no node has labels, so all nodes count as one domain " +
+				"in podAffinity and each as its own in podAntiAffinity; give the nodes labels in the Cluster document"
+		default:
+			continue
+		}
+		r.Assumptions = append(r.Assumptions, a)
+		return
+	}
+}
