@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/gate"
+	"github.com/jobsim/jobsim/sim/internal/admission"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/cronjobcontroller"
 	"github.com/jobsim/jobsim/sim/internal/events"
@@ -16,13 +17,10 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/nodelifecycle"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/podgc"
-	"github.com/jobsim/jobsim/sim/internal/policies"
-	"github.com/jobsim/jobsim/sim/internal/priority"
-	"github.com/jobsim/jobsim/sim/internal/quota"
+	"github.com/jobsim/jobsim/sim/internal/policyrules"
 	"github.com/jobsim/jobsim/sim/internal/results"
 	"github.com/jobsim/jobsim/sim/internal/scheduler"
 	"github.com/jobsim/jobsim/sim/internal/store"
-	"github.com/jobsim/jobsim/sim/internal/totals"
 	"github.com/jobsim/jobsim/sim/internal/ttl"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -62,9 +60,9 @@ type Cluster struct {
 	api               *apiserver.Server // nil in the zero Cluster
 	events            *events.Recorder
 	nodes             *nodes.Registry
-	classes           priority.Classes
-	quotas            *quota.Controller
-	policies          policies.Registry
+	classes           policyrules.Classes
+	quotas            *admission.Quotas
+	policies          admission.Registry
 	jobController     *jobcontroller.Controller
 	cronJobController *cronjobcontroller.Controller
 	scheduler         *scheduler.Scheduler
@@ -73,7 +71,7 @@ type Cluster struct {
 	ttlController     *ttl.Controller
 	garbageCollector  *gc.Collector
 	podGC             *podgc.Collector
-	totals            *totals.Counter
+	totals            *results.Counter
 	results           *results.Reporter
 	workload          *workload.Instance
 	pool              *kubelets.Pool // survives Reset

@@ -7,11 +7,11 @@ import (
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
-	"github.com/jobsim/jobsim/sim/internal/nils"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/policy"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -246,7 +246,7 @@ func ownCopy[T comparable](settings T) (none T) {
 }
 
 func (cfg Config) validate() error {
-	var errs errlist.List
+	var errs apiserver.Errors
 	if year := cfg.Start.Year(); year < 1 || !cfg.Start.Before(lastMoment) {
 		errs.Add(fmt.Errorf("sim.Config.Start: Invalid value: year %d: must be between 1 and 9699", year))
 	}
@@ -260,9 +260,9 @@ func (cfg Config) validate() error {
 	notNegative(&errs, "MaxSteps", cfg.MaxSteps)
 	notNegative(&errs, "MaxEvents", cfg.MaxEvents)
 	notNegative(&errs, "MaxBytes", cfg.MaxBytes)
-	checkNil := func(field string, value any) {
-		if nils.Is(value) {
-			errs.Add(fmt.Errorf("sim.Config.%s: Invalid value: a nil %T", field, value))
+	checkNil := func(name string, value any) {
+		if field.IsNil(value) {
+			errs.Add(fmt.Errorf("sim.Config.%s: Invalid value: a nil %T", name, value))
 		}
 	}
 	checkNil("Reconciler", cfg.Reconciler)
@@ -276,7 +276,7 @@ func (cfg Config) validate() error {
 		errs.Add(err)
 	}
 	errs.Add(validateNodes("sim.Config.Nodes", cfg.Nodes, nil))
-	var classErrs errlist.List
+	var classErrs apiserver.Errors
 	for _, err := range cfg.priorityClasses().Validate("sim.Config.PriorityClasses") {
 		classErrs.Add(err)
 	}
@@ -288,7 +288,7 @@ func (cfg Config) validate() error {
 }
 
 // notNegative adds an error to errs if value is negative.
-func notNegative[T ~int64](errs *errlist.List, field string, value T) {
+func notNegative[T ~int64](errs *apiserver.Errors, field string, value T) {
 	if value < 0 {
 		errs.Add(fmt.Errorf("sim.Config.%s: Invalid value: %v: must be greater than or equal to 0", field, value))
 	}

@@ -6,10 +6,9 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/admission"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/internal/loop"
-	"github.com/jobsim/jobsim/sim/internal/policies"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -61,7 +60,7 @@ func (c *Cluster) DrainNode(name string) error {
 	if err := c.Cordon(name); err != nil {
 		return err
 	}
-	var errs errlist.List
+	var errs apiserver.Errors
 	for _, r := range slices.Collect(store.PodsOn(&c.store.Pods, name)) {
 		errs.Add((&drainedPod{c, r, name}).evict())
 	}
@@ -83,7 +82,7 @@ func (d *drainedPod) evict() error {
 	c.results.Draining = true
 	defer func() { c.results.Draining = false }()
 	err := c.EvictByAPI(d.pod.Namespace(), d.pod.Name())
-	if apiserver.HasReason(err, policies.ReasonTooManyRequests) {
+	if apiserver.HasReason(err, admission.ReasonTooManyRequests) {
 		c.loop.After(evictionRetry, d, 0)
 		return nil
 	}

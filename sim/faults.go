@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -83,7 +82,7 @@ func (cfg *Config) faults() (list []apiserver.Fault) {
 }
 
 func (cfg Config) validateFaults() error {
-	var errs errlist.List
+	var errs apiserver.Errors
 	for i, f := range cfg.Faults {
 		check := func(field string, wrong bool, value any, allowed string) {
 			if wrong {

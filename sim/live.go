@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/gate"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/sim/internal/loop"
-	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // Clock is the time source for [Follow]. The clocks of benbjohnson/clock, k8s.io/utils/clock and
@@ -91,7 +91,7 @@ func claim(c *Cluster, clock Clock) error {
 	switch {
 	case c == nil:
 		return errors.New("sim: Follow: the cluster is nil")
-	case nils.Is(clock):
+	case field.IsNil(clock):
 		return errors.New("sim: Follow: the clock is nil")
 	case !c.followed.TryLock():
 		return errFollowed

@@ -8,7 +8,8 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
+	"github.com/jobsim/jobsim/sim/internal/admission"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/missing"
 )
 
@@ -74,7 +75,7 @@ func (c *Cluster) SetMissing(r Reference, isMissing bool) error {
 
 // startMissing applies Config.Missing and adds the ServiceAccount admission plugin.
 func (c *Cluster) startMissing() {
-	c.api.AddAdmission(c.missing.Admit)
+	c.api.AddAdmission(admission.ServiceAccounts(&c.missing))
 	for _, r := range c.cfg.Missing {
 		c.missing.Put(missing.Ref(r), true)
 	}
@@ -82,7 +83,7 @@ func (c *Cluster) startMissing() {
 
 // validateMissing returns the errors in Config.Missing.
 func (cfg *Config) validateMissing() error {
-	var errs errlist.List
+	var errs apiserver.Errors
 	for i, r := range cfg.Missing {
 		errs.Add(r.validate(fmt.Sprintf("sim.Config.Missing[%d].Kind", i)))
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/admission"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/cronjobcontroller"
 	"github.com/jobsim/jobsim/sim/internal/events"
@@ -19,12 +20,9 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/nodelifecycle"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/podgc"
-	"github.com/jobsim/jobsim/sim/internal/policies"
-	"github.com/jobsim/jobsim/sim/internal/quota"
 	"github.com/jobsim/jobsim/sim/internal/results"
 	"github.com/jobsim/jobsim/sim/internal/scheduler"
 	"github.com/jobsim/jobsim/sim/internal/store"
-	"github.com/jobsim/jobsim/sim/internal/totals"
 	"github.com/jobsim/jobsim/sim/internal/ttl"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -101,15 +99,15 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	}
 	c.nodes.Recompute()
 
-	c.totals = totals.New(totals.Options{Loop: &c.loop, Objects: objects, Numbering: numbering})
+	c.totals = results.NewCounter(results.CounterOptions{Loop: &c.loop, Objects: objects, Numbering: numbering})
 	rules, isBuiltIn := cfg.Reconciler.(job.Controller)
 	c.results = results.New(results.Options{
 		Loop: &c.loop, Objects: objects, Numbering: numbering, Nodes: c.nodes, Totals: c.totals,
 		RecordRuns: cfg.RecordRuns, EnforcesLimit: isBuiltIn && !rules.IgnoreBackoffLimit, Why: c.whyJobController, Deletion: c.deletionInProgress,
 	})
 
-	c.quotas = quota.New(quota.Options{Loop: &c.loop, Objects: objects})
-	c.policies = policies.Registry{Loop: &c.loop, Quotas: c.quotas, Classes: &c.classes}
+	c.quotas = admission.NewQuotas(admission.QuotaOptions{Loop: &c.loop, Objects: objects})
+	c.policies = admission.Registry{Loop: &c.loop, Quotas: c.quotas, Classes: &c.classes}
 	c.api.AddAdmission(c.policies.SetDefaults)
 	c.startMissing()
 	c.api.AddAdmission(c.policies.Admit)

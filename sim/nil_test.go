@@ -65,6 +65,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"RunJob":                           sim.RunJob,
 			"Result.String":                    sim.Result.String,
 			"Result.Waits":                     sim.Result.Waits,
+			"Cluster.Resume":                   (*sim.Cluster).Resume,
 			"Cluster.Result":                   (*sim.Cluster).Result,
 			"Cluster.Explain":                  (*sim.Cluster).Explain,
 			"Cluster.ExplainCronJob":           (*sim.Cluster).ExplainCronJob,

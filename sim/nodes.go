@@ -7,7 +7,6 @@ import (
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 )
@@ -47,7 +46,7 @@ func (n Node) Validate() []*jobsim.FieldError { return nodes.Spec(n).Validate() 
 // validateNodes returns the errors in a list of nodes that are to be added to the existing ones,
 // which may be nil. The errors refer to the list by the given path.
 func validateNodes(path string, list []Node, existing *nodes.Registry) error {
-	var errs errlist.List
+	var errs apiserver.Errors
 	seen := map[string]bool{}
 	for i, n := range list {
 		if (seen[n.Name] || existing != nil && existing.Find(n.Name) != nil) && n.Name != "" {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/policy"
 )
@@ -18,7 +18,7 @@ func isPolicy(o jobsim.Object) bool {
 
 // startPolicies creates the objects in Config.Policies.
 func (c *Cluster) startPolicies() error {
-	var errs errlist.List
+	var errs apiserver.Errors
 	for i, o := range c.cfg.Policies {
 		if _, err := c.policies.Create(o); err != nil {
 			errs.Add(fmt.Errorf("sim.Config.Policies[%d]: %w", i, err))
@@ -51,7 +51,7 @@ func (c *Cluster) changePolicies(dryRun bool, f func() error) error {
 func (c *Cluster) createWithPolicies(objects []jobsim.Object, dryRun bool) ([]jobsim.Object, error) {
 	created := make([]jobsim.Object, len(objects))
 	err := c.changePolicies(dryRun, func() error {
-		var errs errlist.List
+		var errs apiserver.Errors
 		for i, o := range objects {
 			if o, ok := o.(policy.Object); ok {
 				stored, err := c.policies.Create(o)

@@ -3,7 +3,7 @@ package sim
 import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/internal/policyrules"
 )
 
 // PriorityClass defines a scheduling priority that pods can refer to by name, like the Kubernetes
@@ -24,11 +24,13 @@ type PriorityClass struct {
 
 // Validate returns the class's validation errors in the API server's wording, or nil if the class
 // is valid. The field paths in the errors refer to the fields of [PriorityClass].
-func (class PriorityClass) Validate() []*jobsim.FieldError { return priority.Class(class).Validate() }
+func (class PriorityClass) Validate() []*jobsim.FieldError {
+	return policyrules.Class(class).Validate()
+}
 
-func (cfg *Config) priorityClasses() (classes priority.Classes) {
+func (cfg *Config) priorityClasses() (classes policyrules.Classes) {
 	for _, class := range cfg.PriorityClasses {
-		classes = append(classes, priority.Class(class))
+		classes = append(classes, policyrules.Class(class))
 	}
 	return classes
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/explain"
+	"github.com/jobsim/jobsim/sim/internal/reasonlog"
 	"github.com/jobsim/jobsim/sim/internal/results"
 	"github.com/jobsim/jobsim/sim/internal/store"
-	"github.com/jobsim/jobsim/sim/internal/why"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -230,7 +230,9 @@ func (c *Cluster) ExplainCronJob(namespace, name string) string {
 	return strings.Join(c.results.CronJob(r, c.cronJobController.Why(r), refusal), "\n")
 }
 
-func (c *Cluster) whyJobController(r *store.Job) []why.Explanation { return c.jobController.Why(r) }
+func (c *Cluster) whyJobController(r *store.Job) []reasonlog.Explanation {
+	return c.jobController.Why(r)
+}
 
 // deletionInProgress classifies the delete request that the API server is handling, if any.
 func (c *Cluster) deletionInProgress() results.Deletion {

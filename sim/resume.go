@@ -6,15 +6,13 @@ import (
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/resume"
 )
 
-func init() {
-	resume.Job = func(c any, j *job.Job, pods []*pod.Pod) error { return c.(*Cluster).resume(j, pods) }
-}
-
-// resume implements [resume.Job].
-func (c *Cluster) resume(j *job.Job, pods []*pod.Pod) error {
+// Resume imports a Job and its pods from a real cluster, as [Import] does, and infers the state that
+// such a cluster keeps only in memory: the back-off of the Job and of each container. The time that
+// a container has already run is deducted from the first step of its workload. A terminating pod is
+// deleted again, with the rest of its grace period. The cluster must have no [Config.WatchLag].
+func (c *Cluster) Resume(j *job.Job, pods []*pod.Pod) error {
 	j, err := Import(c, j)
 	if err != nil {
 		return err

@@ -5,19 +5,19 @@ import (
 	"iter"
 
 	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/sim/internal/size"
+	"github.com/jobsim/jobsim/sim/internal/memsize"
+	"github.com/jobsim/jobsim/sim/internal/reasonlog"
 	"github.com/jobsim/jobsim/sim/internal/store"
-	"github.com/jobsim/jobsim/sim/internal/why"
 )
 
 // measure returns the number of stored objects, and the estimated size of everything that the
 // cluster retains.
 func (c *Cluster) measure() (objects, bytes int64) {
-	var counter size.Counter
+	var counter memsize.Counter
 	bytes = c.events.Size()
 	for r := range withRetained(&c.store.Jobs) {
 		objects++
-		bytes += size.Object + size.JobExtra + size.Job(r.Get()) + why.Size(c.jobController.Why(r)) + why.Size(c.ttlController.Why(r))
+		bytes += memsize.Object + memsize.JobExtra + memsize.Job(r.Get()) + reasonlog.Size(c.jobController.Why(r)) + reasonlog.Size(c.ttlController.Why(r))
 	}
 	for r := range withRetained(&c.store.Pods) {
 		objects++
@@ -25,7 +25,7 @@ func (c *Cluster) measure() (objects, bytes int64) {
 	}
 	for r := range c.store.CronJobs.All("") {
 		objects++
-		bytes += size.Object + size.JobExtra + why.Size(c.cronJobController.Why(r))
+		bytes += memsize.Object + memsize.JobExtra + reasonlog.Size(c.cronJobController.Why(r))
 	}
 	return objects, bytes
 }
@@ -45,7 +45,7 @@ func withRetained[T any](t *store.Table[T]) iter.Seq[*store.Row[T]] {
 // countJobSize counts a new Job, whose template may be large, against the memory limit.
 func (c *Cluster) countJobSize(change store.Change[job.Job]) {
 	if change.Type == store.Added {
-		c.budget.Add(size.Job(change.Row.Get()))
+		c.budget.Add(memsize.Job(change.Row.Get()))
 	}
 }
 

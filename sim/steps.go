@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/random"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -57,7 +57,7 @@ func (c *Cluster) scheduleSteps() {
 
 // validatePlans returns the errors in Quotas and Steps.
 func (cfg Config) validatePlans() error {
-	var errs errlist.List
+	var errs apiserver.Errors
 	for i, q := range cfg.Quotas {
 		if q.Pods < 0 {
 			errs.Add(fmt.Errorf("sim.Config.Quotas[%d].Pods: Invalid value: %d: must be greater than or equal to 0", i, q.Pods))

@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/why"
+	"github.com/jobsim/jobsim/sim/internal/reasonlog"
 )
 
 // Explanation holds the reasons for the decision that a controller or kubelet made in one sync.
@@ -37,7 +37,7 @@ func (c *Cluster) WhyJob(namespace, name string) []Explanation {
 // are available while the cluster retains the object; see [Config.KeepRemoved].
 func (c *Cluster) Why(kind, namespace, name string) []Explanation {
 	s := &c.orZero().store
-	var found []why.Explanation
+	var found []reasonlog.Explanation
 	switch kind {
 	case job.Kind:
 		if r := s.Jobs.FindRetained(namespace, name); r != nil {

@@ -16,7 +16,6 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/internal/history"
-	"github.com/jobsim/jobsim/sim/internal/saved"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -67,7 +66,7 @@ type exportedJob struct {
 func readExport(streams []io.Reader, opts Options) (*export, error) {
 	objects := map[[3]string]jobsim.Object{}
 	e := &export{}
-	r := saved.Reader{Want: wanted, ForManifest: forManifest, Observe: func(v history.Revision) {
+	r := history.Reader{Want: wanted, ForManifest: forManifest, Observe: func(v history.Revision) {
 		m := v.Object.GetObjectMeta()
 		m.Namespace = cmp.Or(m.Namespace, sim.DefaultNamespace)
 		id := [3]string{v.Object.GetTypeMeta().Kind, m.Namespace, m.Name}

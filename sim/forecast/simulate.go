@@ -11,7 +11,6 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/internal/resume"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/timeline"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -54,7 +53,7 @@ func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJ
 		if owner == nil {
 			imported.OwnerReferences = nil
 		}
-		err = cmp.Or(err, resume.Job(c, &imported, j.pods))
+		err = cmp.Or(err, c.Resume(&imported, j.pods))
 	}
 	return c, err
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/near"
-	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // Cluster is the API that the simulated kubectl needs. *sim.Cluster implements it. Kinds are
@@ -148,7 +148,7 @@ type session struct {
 
 // Run runs one command line, without the word kubectl.
 func (c *Command) Run(args ...string) error {
-	if c == nil || nils.Is(c.Cluster) || nils.Is(c.Out) {
+	if c == nil || field.IsNil(c.Cluster) || field.IsNil(c.Out) {
 		return errors.New("kubectl.Command: Cluster and Out are required")
 	}
 	args = verbFirst(args)

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
-	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // DescribeOptions configures [Describe].
@@ -28,7 +28,7 @@ type DescribeOptions struct {
 // is nil. For a kind that has no dedicated format, it shows only the name,
 // namespace, labels, annotations and events.
 func Describe(object jobsim.Object, o DescribeOptions) string {
-	if nils.Is(object) {
+	if field.IsNil(object) {
 		return ""
 	}
 	if describe := resourceOf(object).describe; describe != nil {

@@ -10,9 +10,9 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // resource is how kubectl names, prints and treats the objects of one kind.
@@ -110,7 +110,7 @@ func (r *resource) singular() string { return r.inGroup(strings.ToLower(r.kind))
 // unknown kind, the name is derived from the object's kind and apiVersion. Reference returns ""
 // if o is nil.
 func Reference(o jobsim.Object) string {
-	if nils.Is(o) {
+	if field.IsNil(o) {
 		return ""
 	}
 	return resourceOf(o).singular() + "/" + o.GetObjectMeta().Name
@@ -230,7 +230,7 @@ func tableOf[T jobsim.Object](now time.Time, objects []T, o TableOptions) (*tabl
 		return &table{}, nil
 	}
 	for i, object := range objects {
-		if nils.Is(object) {
+		if field.IsNil(object) {
 			return nil, fmt.Errorf("a table is of objects: object %d is nil", i)
 		}
 	}

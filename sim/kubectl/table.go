@@ -12,7 +12,7 @@ import (
 	"github.com/liggitt/tabwriter"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/sim/internal/nils"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // TableOptions control how a table is printed. The zero value matches kubectl get without flags.
@@ -79,7 +79,7 @@ var genericView = view{
 // time. The objects must be of one kind. It prints nothing if there are none. Rows keep the given
 // order; kubectl itself sorts by namespace and name.
 func WriteTable[T jobsim.Object](w io.Writer, now time.Time, objects []T, o TableOptions) error {
-	if nils.Is(w) {
+	if field.IsNil(w) {
 		return errNilWriter
 	}
 	t, err := tableOf(now, objects, o)

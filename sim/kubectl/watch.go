@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/sim/internal/nils"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // A Watch prints the output of kubectl get -w for one kind: a table of the existing objects, then a
@@ -33,7 +33,7 @@ func (w *Watch) Rows(now time.Time, objects ...jobsim.Object) error {
 	switch {
 	case w == nil || w.tabs == nil:
 		return errZeroWatch
-	case nils.Is(w.w):
+	case field.IsNil(w.w):
 		return errNilWriter
 	}
 	t, err := tableOf(now, objects, w.options)

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim/internal/input/document"
-	"github.com/jobsim/jobsim/sim/internal/policycheck"
+	"github.com/jobsim/jobsim/sim/internal/policyrules"
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
@@ -23,7 +23,7 @@ func (s *session) policy(o policy.Object, n *document.Node) {
 		return
 	}
 	place := Place{File: s.file, Line: n.Line, Object: describe(n)}
-	if _, err := policycheck.Prepare(o); err != nil {
+	if _, err := policyrules.Prepare(o); err != nil {
 		s.wrong(refusal(err, place, n))
 		return
 	}

@@ -4,7 +4,6 @@ import (
 	"io"
 
 	"github.com/jobsim/jobsim/sim/internal/history"
-	"github.com/jobsim/jobsim/sim/internal/saved"
 )
 
 // Read builds a timeline from saved JSON or YAML. Each stream may contain:
@@ -27,7 +26,7 @@ import (
 // timestamp are omitted.
 func Read(streams ...io.Reader) (*Picture, error) {
 	recorder := &Recorder{}
-	r := saved.Reader{Observe: recorder.observe, Want: readable, ForManifest: "to draw a manifest, use jobsim run FILE --timeline -"}
+	r := history.Reader{Observe: recorder.observe, Want: readable, ForManifest: "to draw a manifest, use jobsim run FILE --timeline -"}
 	if err := r.Read(streams...); err != nil {
 		return nil, err
 	}

@@ -5,7 +5,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/jobsim/jobsim/sim/internal/nils"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // glyph is a character of a text picture in Unicode, and the one in ASCII.
@@ -115,7 +115,7 @@ type drawn struct {
 
 // begin returns a picture of which nothing is drawn; a nil one is empty. There must be a writer.
 func (p *Picture) begin(w io.Writer) (drawn, error) {
-	if nils.Is(w) {
+	if field.IsNil(w) {
 		return drawn{}, errors.New("timeline: there is no writer")
 	}
 	if p == nil {

@@ -9,7 +9,6 @@ import (
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -51,7 +50,7 @@ func (s *Server) create(b *batch, objects []jobsim.Object) ([]store.AnyRow, erro
 	if err != nil {
 		return nil, err
 	}
-	var errs errlist.List
+	var errs Errors
 	for _, r := range rows {
 		errs.Add(s.resourceOf(r.Kind().Name).commit(r))
 	}
@@ -61,7 +60,7 @@ func (s *Server) create(b *batch, objects []jobsim.Object) ([]store.AnyRow, erro
 // admitAll returns a new row for each object, or the errors of all objects that would be rejected.
 func (s *Server) admitAll(b *batch, objects []jobsim.Object) ([]store.AnyRow, error) {
 	rows := make([]store.AnyRow, len(objects))
-	var errs errlist.List
+	var errs Errors
 	for i, o := range objects {
 		b.last = i == len(objects)-1
 		res, err := s.resourceFor(o)

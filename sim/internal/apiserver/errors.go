@@ -6,16 +6,21 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// An Error is an error response from the API server.
-type Error interface {
-	error
-	// StatusReason returns the machine-readable cause, such as NotFound.
-	StatusReason() string
+// An Error is an error response from the API server. Users know it as sim.APIError.
+type Error struct {
+	Reason, Message string
 }
 
-// NewError returns an error response. Users inspect these errors as *sim.APIError, a type that this
-// package cannot import, so package sim sets NewError when it is initialized.
-var NewError func(reason, message string) Error
+// NewError returns an error response.
+func NewError(reason, message string) *Error { return &Error{reason, message} }
+
+func (e *Error) Error() string { return e.Message }
+
+// Is reports false: an Error matches no other error. Check Reason instead.
+func (e *Error) Is(error) bool { return false }
+
+// StatusReason returns e.Reason. The simulated kubectl prints it in "Error from server (Reason)".
+func (e *Error) StatusReason() string { return e.Reason }
 
 // These are the reasons that components distinguish. In Kubernetes, NamespaceTerminating is the
 // cause of a Forbidden error and not a reason of its own.
@@ -28,7 +33,7 @@ const (
 
 // HasReason reports whether err is an [Error] with the given reason.
 func HasReason(err error, reason string) bool {
-	e, ok := err.(Error)
+	e, ok := err.(*Error)
 	return ok && e.StatusReason() == reason
 }
 

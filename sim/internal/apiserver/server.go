@@ -15,11 +15,11 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/loop"
-	"github.com/jobsim/jobsim/sim/internal/nils"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -151,7 +151,7 @@ func (s *Server) resourceFor(o jobsim.Object) (res anyResource, err error) {
 	default:
 		return nil, fmt.Errorf("sim: %T is not simulated: want %s", o, kindNames(" or "))
 	}
-	if nils.Is(o) {
+	if field.IsNil(o) {
 		return nil, fmt.Errorf("sim: the %T is nil", o)
 	}
 	return res, nil

@@ -16,8 +16,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/events"
 	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/reasonlog"
 	"github.com/jobsim/jobsim/sim/internal/store"
-	"github.com/jobsim/jobsim/sim/internal/why"
 )
 
 // Options holds the dependencies and settings of a [Controller].
@@ -74,7 +74,7 @@ type state struct {
 	// deleted.
 	endless  bool
 	standing cronjob.SlotOutcome // see Controller.Standing
-	why      why.Log             // used only on the stored row, not on the row of a lagging view
+	why      reasonlog.Log       // used only on the stored row, not on the row of a lagging view
 }
 
 // New returns a running controller that is subscribed to opts.View.
@@ -108,7 +108,7 @@ func (c *Controller) Endless() []string {
 }
 
 // Why returns the reasons for the syncs of a stored CronJob, oldest first.
-func (c *Controller) Why(stored *store.CronJob) []why.Explanation {
+func (c *Controller) Why(stored *store.CronJob) []reasonlog.Explanation {
 	if s := c.state.Get(stored); s != nil {
 		return s.why.List()
 	}

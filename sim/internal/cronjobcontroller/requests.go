@@ -106,7 +106,7 @@ func (c *Controller) createJob(j *job.Job, knownValid bool) (*job.Job, error) {
 		created.ReadInto(&c.created)
 		return &c.created, nil
 	}
-	var refused apiserver.Error
+	var refused *apiserver.Error
 	if !errors.As(err, &refused) {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/loop"
-	"github.com/jobsim/jobsim/sim/internal/size"
+	"github.com/jobsim/jobsim/sim/internal/memsize"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -76,7 +76,7 @@ func (rec *Recorder) Busy() bool { return len(rec.backlogs) > 0 }
 func (rec *Recorder) Size() (bytes int64) {
 	for _, c := range rec.chunks {
 		if c != nil {
-			bytes += c.ownBytes + chunkSize*size.Event
+			bytes += c.ownBytes + chunkSize*memsize.Event
 		}
 	}
 	return bytes
@@ -105,7 +105,7 @@ func (rec *Recorder) nextID() ID {
 func (rec *Recorder) add(w *write) ID {
 	own := int64(0)
 	if w.note == nil {
-		w.note, own = new(w.own), int64(len(w.own.Message))+size.EventNote
+		w.note, own = new(w.own), int64(len(w.own.Message))+memsize.EventNote
 	}
 	last := len(rec.chunks) - 1
 	if last < 0 || len(rec.chunks[last].events) == chunkSize {

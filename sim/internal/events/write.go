@@ -86,7 +86,7 @@ func (rec *Recorder) send() (retry bool) {
 	if w.entry == nil && w.id == 0 {
 		rec.observe() // the next such event counts as a repeat even though this one was lost
 	}
-	_, rejected := errors.AsType[apiserver.Error](err)
+	_, rejected := errors.AsType[*apiserver.Error](err)
 	return !rejected
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -56,7 +55,7 @@ func (c *Collector) Busy() bool { return c.owners.Busy() || c.dangling.Busy() }
 // syncOwner deletes or orphans the dependents of a deleted owner. It removes the owner's finalizer
 // once no dependent blocks the deletion.
 func (c *Collector) syncOwner(owner store.AnyRow) error {
-	var errs errlist.List
+	var errs apiserver.Errors
 	m := owner.Meta()
 	if !owner.Removed() && !waitsForDependents(m) {
 		return nil // the finalizer was removed in the meantime

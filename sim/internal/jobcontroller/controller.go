@@ -17,8 +17,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/events"
 	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/reasonlog"
 	"github.com/jobsim/jobsim/sim/internal/store"
-	"github.com/jobsim/jobsim/sim/internal/why"
 )
 
 // Options holds the dependencies and settings of a [Controller].
@@ -91,7 +91,7 @@ type jobState struct {
 	// back-off to wait for.
 	blocked bool
 	// why is used only on the stored row. It survives a restart.
-	why why.Log
+	why reasonlog.Log
 }
 
 func (j *jobState) get() *job.Job { return j.row.Get() }
@@ -128,7 +128,7 @@ func (c *Controller) jobOf(r *store.Job) *jobState {
 func (c *Controller) Busy() bool { return c.unfinished > 0 || c.orphans.queue.Busy() }
 
 // Why returns the explanations of a stored Job's syncs, oldest first.
-func (c *Controller) Why(stored *store.Job) []why.Explanation {
+func (c *Controller) Why(stored *store.Job) []reasonlog.Explanation {
 	if j := c.jobs.Get(stored); j != nil {
 		return j.why.List()
 	}

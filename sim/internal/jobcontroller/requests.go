@@ -8,8 +8,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
-	"github.com/jobsim/jobsim/sim/internal/size"
+	"github.com/jobsim/jobsim/sim/internal/memsize"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -19,7 +18,7 @@ var removeFinalizer = apiserver.MetaPatch{RemoveFinalizer: job.TrackingFinalizer
 func (c *Controller) execute(j *jobState, plan job.Plan) (results job.Results) {
 	for i, d := range plan.Delete {
 		if err := c.delete(j, d); err != nil {
-			results.Delete = errlist.Set(results.Delete, len(plan.Delete), i, err)
+			results.Delete = apiserver.SetError(results.Delete, len(plan.Delete), i, err)
 		}
 	}
 	if len(plan.Create) > 0 {
@@ -31,7 +30,7 @@ func (c *Controller) execute(j *jobState, plan job.Plan) (results job.Results) {
 // claim tries to orphan and adopt all pods that the plan names (upstream: ClaimPods). It returns
 // the pods that could not be adopted because they are gone. An error cancels the rest of the plan.
 func (c *Controller) claim(j *jobState, plan job.Plan) (gone []jobsim.UID, err error) {
-	var errs errlist.List
+	var errs apiserver.Errors
 	for _, p := range plan.Orphan {
 		if r := c.findPod(p); r != nil {
 			patch := apiserver.MetaPatch{RemoveOwners: []jobsim.UID{j.get().UID}, RemoveFinalizer: job.TrackingFinalizer}
@@ -123,7 +122,7 @@ func (c *Controller) delete(j *jobState, d job.Deletion) error {
 
 func (c *Controller) create(j *jobState, creation job.Creation) error {
 	if t := &j.get().Spec.Template; creation.Index != nil {
-		if err := c.opts.Budget.Charge(size.Labels(t.Labels, t.Annotations)); err != nil {
+		if err := c.opts.Budget.Charge(memsize.Labels(t.Labels, t.Annotations)); err != nil {
 			return err
 		}
 	}
@@ -173,7 +172,7 @@ func (c *Controller) release(j *jobState, pods []*pod.Pod) ([]error, error) {
 		case err == nil && !c.opts.View.HasSeen(r.Origin().Revision()):
 			j.expected.release(p.UID)
 		case apiserver.IgnoreNotFound(err) != nil:
-			errs = errlist.Set(errs, len(pods), i, err)
+			errs = apiserver.SetError(errs, len(pods), i, err)
 		}
 	}
 	return errs, errors.Join(errs...)

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
-	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/internal/policyrules"
 )
 
 // admit decides whether the kubelet runs the pod. It is called in the pod's first sync since the
@@ -51,7 +51,7 @@ func (k *Kubelets) checkAdmission(n *nodes.Node, p *pod.Pod) *kubelet.Rejection 
 	if rejection := checkPressure(n.Pressure, p); rejection != nil {
 		return rejection
 	}
-	if n.IsOvercommitted() && !priority.IsCritical(p) {
+	if n.IsOvercommitted() && !policyrules.IsCritical(p) {
 		if rejection := k.checkCapacity(n, p); rejection != nil {
 			return rejection
 		}
@@ -73,7 +73,7 @@ func (k *Kubelets) checkAdmission(n *nodes.Node, p *pod.Pod) *kubelet.Rejection 
 // checkPressure rejects a pod on a node under pressure. Memory pressure alone affects only
 // best-effort pods (upstream: managerImpl.Admit).
 func checkPressure(pressure nodes.Pressure, p *pod.Pod) *kubelet.Rejection {
-	if pressure == (nodes.Pressure{}) || priority.IsCritical(p) {
+	if pressure == (nodes.Pressure{}) || policyrules.IsCritical(p) {
 		return nil
 	}
 	conditions := pressure.Conditions()

@@ -9,8 +9,7 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
-	"github.com/jobsim/jobsim/sim/internal/policycheck"
-	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/internal/policyrules"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -31,7 +30,7 @@ func (k *Kubelets) Evict(r *store.Pod, kind nodes.PressureKind) error {
 		return err
 	}
 	n := k.opts.Nodes.NodeOf(r)
-	if !priority.IsCritical(r.Get()) {
+	if !policyrules.IsCritical(r.Get()) {
 		w.evict(kubelet.NodePressure, "The node was low on resource: "+kind.Resource()+". ")
 	}
 	until := k.opts.Loop.Elapsed() + pressureTransition
@@ -53,7 +52,7 @@ func (k *Kubelets) EvictOverLimit(r *store.Pod) error {
 	case message == "":
 		return apiserver.BadRequest("pod " + p.Name + " has no storage limit to exceed: " +
 			"set resources.limits.ephemeral-storage in a container, or sizeLimit in an emptyDir volume on disk")
-	case priority.IsCritical(p):
+	case policyrules.IsCritical(p):
 		return apiserver.BadRequest("pod " + p.Name + " is critical, and a kubelet does not evict critical pods")
 	}
 	w, err := k.evictable(r)
@@ -67,7 +66,7 @@ func (k *Kubelets) EvictOverLimit(r *store.Pod) error {
 // the limit of an emptyDir volume. It returns "" if there is no limit (upstream:
 // podEphemeralStorageLimitEviction, emptyDirLimitEviction).
 func overLimitMessage(spec *pod.Spec) string {
-	if total, ok := policycheck.Totals(spec).Limits["ephemeral-storage"]; ok {
+	if total, ok := policyrules.Totals(spec).Limits["ephemeral-storage"]; ok {
 		return fmt.Sprintf("Pod ephemeral local storage usage exceeds the total limit of containers %s. ", total)
 	}
 	if spec.Extra == nil {

@@ -15,9 +15,9 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/events"
 	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/memsize"
 	"github.com/jobsim/jobsim/sim/internal/missing"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
-	"github.com/jobsim/jobsim/sim/internal/size"
 	"github.com/jobsim/jobsim/sim/internal/store"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -124,7 +124,7 @@ func hastensDeletion(old, p *pod.Pod) bool {
 func (k *Kubelets) Start(r *store.Pod) {
 	p := r.Get()
 	k.active++
-	k.opts.Budget.Add(size.ExtraContainers(p))
+	k.opts.Budget.Add(memsize.ExtraContainers(p))
 	w := k.opts.Pool.worker(len(p.Spec.InitContainers) + len(p.Spec.Containers))
 	w.kubelets, w.pod = k, r
 	k.workers.Set(r, w)

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/size"
+	"github.com/jobsim/jobsim/sim/internal/memsize"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -28,7 +28,7 @@ func (c *container) log(output []string) {
 		return
 	}
 	k, run := c.worker.kubelets, c.run().Number
-	k.opts.Budget.Add(size.Lines(output))
+	k.opts.Budget.Add(memsize.Lines(output))
 	n := k.privateNotes(c.worker.pod)
 	i := slices.IndexFunc(n.logs, func(l runLog) bool { return l.container == c.index && l.run == run })
 	if i < 0 {

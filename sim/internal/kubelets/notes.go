@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/sim/internal/size"
+	"github.com/jobsim/jobsim/sim/internal/memsize"
+	"github.com/jobsim/jobsim/sim/internal/reasonlog"
 	"github.com/jobsim/jobsim/sim/internal/store"
-	"github.com/jobsim/jobsim/sim/internal/why"
 )
 
 // podNotes hold a pod's explanations and logs. Most pods have one explanation and no logs. Such
@@ -21,12 +21,12 @@ type podNotes struct {
 
 type privateNotes struct {
 	logs []runLog
-	why  []why.Explanation
+	why  []reasonlog.Explanation
 }
 
 // Why returns the explanations of the kubelet's decisions about a pod, oldest first. The caller
 // must not modify them.
-func (k *Kubelets) Why(r *store.Pod) []why.Explanation {
+func (k *Kubelets) Why(r *store.Pod) []reasonlog.Explanation {
 	n := k.notes.Get(r)
 	switch {
 	case n == nil:
@@ -34,20 +34,20 @@ func (k *Kubelets) Why(r *store.Pod) []why.Explanation {
 	case n.private != nil:
 		return n.private.why
 	}
-	return []why.Explanation{{At: n.at, Reasons: *n.reasons}}
+	return []reasonlog.Explanation{{At: n.at, Reasons: *n.reasons}}
 }
 
 // NotesSize returns the estimated size in bytes of a pod's explanations and logs.
-func (k *Kubelets) NotesSize(r *store.Pod, counter *size.Counter) int64 {
+func (k *Kubelets) NotesSize(r *store.Pod, counter *memsize.Counter) int64 {
 	n := k.notes.Get(r)
 	if n == nil {
 		return 0
 	}
 	bytes := counter.SharedReasons(n.reasons)
 	if n.private != nil {
-		bytes += why.Size(n.private.why) + size.Notes
+		bytes += reasonlog.Size(n.private.why) + memsize.Notes
 		for i := range n.private.logs {
-			bytes += size.Lines(n.private.logs[i].lines)
+			bytes += memsize.Lines(n.private.logs[i].lines)
 		}
 	}
 	return bytes
@@ -75,7 +75,7 @@ func (k *Kubelets) explain(r *store.Pod, reasons []jobsim.Reason) {
 		return
 	}
 	n := k.privateNotes(r)
-	n.why = why.Append(n.why, why.Explanation{At: now, Reasons: reasons})
+	n.why = reasonlog.Append(n.why, reasonlog.Explanation{At: now, Reasons: reasons})
 }
 
 // sharedNotes returns notes with a single explanation, reusing recent notes where possible.

@@ -1,6 +1,6 @@
 package loop
 
-import "github.com/jobsim/jobsim/sim/internal/size"
+import "github.com/jobsim/jobsim/sim/internal/memsize"
 
 // A Budget limits the estimated memory that a cluster retains.
 //
@@ -55,7 +55,7 @@ func (b *Budget) Exceeded() bool {
 // Used measures and returns the retained bytes.
 func (b *Budget) Used() int64 {
 	objects, bytes := b.Measure()
-	b.measured, b.added = bytes+int64(len(b.Loop.queue.heap))*size.Task, 0
+	b.measured, b.added = bytes+int64(len(b.Loop.queue.heap))*memsize.Task, 0
 	b.next = b.Loop.steps + max(measureEvery, objects/2)
 	return b.measured
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/outage"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/internal/events"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
@@ -122,7 +121,7 @@ func (c *Controller) markPodsNotReady(n *nodes.Node) error {
 	if !n.Unreachable {
 		return nil
 	}
-	var errs errlist.List
+	var errs apiserver.Errors
 	for r := range c.opts.Nodes.PodsOn(n) {
 		ready := r.Outline().Status.Condition(pod.Ready)
 		if ready == nil || ready.Status == jobsim.ConditionFalse {

@@ -7,7 +7,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/conditions"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -44,7 +44,7 @@ func (c *Collector) syncMissingNode(name string) error {
 		return nil
 	}
 	c.applyThresholdFirst()
-	var errs errlist.List
+	var errs apiserver.Errors
 	for _, r := range slices.Collect(store.PodsOn(c.opts.View.Pods, name)) {
 		if isForceDeleted(r.Outline()) {
 			continue
@@ -77,7 +77,7 @@ func (c *Collector) syncShutDownNode(n *nodes.Node) error {
 		return nil
 	}
 	c.applyThresholdFirst()
-	var errs errlist.List
+	var errs apiserver.Errors
 	for _, r := range slices.Collect(store.PodsOn(c.opts.View.Pods, n.Name)) {
 		if p := r.Outline(); p.DeletionTimestamp != nil && !isForceDeleted(p) {
 			errs.Add(c.forceDelete(r, nil))

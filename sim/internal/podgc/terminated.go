@@ -6,7 +6,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/podorder"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -18,7 +18,7 @@ func (c *Collector) mayExceedThreshold() bool {
 
 // deleteTerminated deletes the terminated pods in excess of the threshold. A pod that its Job has
 // not counted yet is held by its finalizer (upstream: gcTerminated).
-func (c *Collector) deleteTerminated() (errs errlist.List) {
+func (c *Collector) deleteTerminated() (errs apiserver.Errors) {
 	c.thresholdApplied = c.opts.Loop.Elapsed()
 	if !c.mayExceedThreshold() {
 		return nil

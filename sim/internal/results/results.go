@@ -21,9 +21,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/reasonlog"
 	"github.com/jobsim/jobsim/sim/internal/store"
-	"github.com/jobsim/jobsim/sim/internal/totals"
-	"github.com/jobsim/jobsim/sim/internal/why"
 )
 
 // Options are the dependencies and settings of a [Reporter].
@@ -33,7 +32,7 @@ type Options struct {
 	// Objects is a view without a lag. Numbering and Totals must have subscribed to it first.
 	Objects   store.View
 	Numbering *store.Numbering
-	Totals    *totals.Counter
+	Totals    *Counter
 	// Nodes says whether a pod's node is lost.
 	Nodes *nodes.Registry
 	// RecordRuns corresponds to the field of sim.Config.
@@ -41,7 +40,7 @@ type Options struct {
 	// EnforcesLimit is set if the Job controller applies backoffLimit as Kubernetes does.
 	EnforcesLimit bool
 	// Why returns the Job controller's reasons for a Job.
-	Why func(*store.Job) []why.Explanation
+	Why func(*store.Job) []reasonlog.Explanation
 	// Deletion says who is responsible for the change in progress, if that is a deletion.
 	Deletion func() Deletion
 }
@@ -192,7 +191,7 @@ func (rep *Reporter) IsSummarized(r *store.Job) bool {
 // CronJob returns the lines of a summary of all the CronJob's Jobs, given the CronJob controller's
 // reasons. refusal returns the error of the latest Job that admission refused, if any. Runs must be
 // recorded.
-func (rep *Reporter) CronJob(r *store.CronJob, explanations []why.Explanation, refusal func() string) []string {
+func (rep *Reporter) CronJob(r *store.CronJob, explanations []reasonlog.Explanation, refusal func() string) []string {
 	summary := rep.removed[r.UID()].Clone()
 	byCreation := func(a, b *store.Job) int { return cmp.Compare(rep.records.Get(a).created, rep.records.Get(b).created) }
 	for _, j := range slices.SortedFunc(maps.Keys(rep.owned[r.UID()]), byCreation) {
@@ -206,7 +205,7 @@ func (rep *Reporter) CronJob(r *store.CronJob, explanations []why.Explanation, r
 }
 
 // flatten returns the reasons of all explanations, and reports whether some were omitted.
-func (rep *Reporter) flatten(explanations []why.Explanation) (reasons history.Reasons, partial bool) {
+func (rep *Reporter) flatten(explanations []reasonlog.Explanation) (reasons history.Reasons, partial bool) {
 	for _, e := range explanations {
 		for _, reason := range e.Reasons {
 			reasons = append(reasons, history.Reason{At: rep.opts.Loop.Start.Add(e.At), Reason: reason})

@@ -10,7 +10,6 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/errlist"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -148,7 +147,7 @@ func (s *Scheduler) preemptOn(c candidate, r *store.Pod, p podInfo) error {
 	}
 	s.nominate(r, c.node, p.priority)
 	s.waiting.Moved()
-	var errs errlist.List
+	var errs apiserver.Errors
 	for _, victim := range c.victims {
 		if victim.Get().DeletionTimestamp == nil {
 			errs.Add(apiserver.IgnoreNotFound(s.deleteVictim(victim, fmt.Sprintf("Preempted by pod %s on node %s", p.UID, c.node.Name))))

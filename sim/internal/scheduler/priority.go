@@ -1,7 +1,7 @@
 package scheduler
 
 import (
-	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/internal/policyrules"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -14,7 +14,7 @@ func (s *Scheduler) fixClass(r *store.Pod) {
 }
 
 // classOf returns the pod's priority class, or the zero Class if it has none.
-func (s *Scheduler) classOf(r *store.Pod) priority.Class {
+func (s *Scheduler) classOf(r *store.Pod) policyrules.Class {
 	// A cluster without classes assumes that any named class exists. Its value may be known by now.
 	if s.classes.Get(r) == nil && r.Get().Spec.PriorityClassName != "" {
 		s.fixClass(r)
@@ -22,5 +22,5 @@ func (s *Scheduler) classOf(r *store.Pod) priority.Class {
 	if class := s.classes.Get(r); class != nil {
 		return *class
 	}
-	return priority.Class{}
+	return policyrules.Class{}
 }

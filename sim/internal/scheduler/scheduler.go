@@ -19,7 +19,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/internal/missing"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
-	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/internal/policyrules"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -32,7 +32,7 @@ type Options struct {
 	// Nodes holds the nodes and their free capacity.
 	Nodes *nodes.Registry
 	// Classes determine the priority of pods.
-	Classes *priority.Classes
+	Classes *policyrules.Classes
 	// Missing says which PersistentVolumeClaims do not exist.
 	Missing *missing.Set
 	// Client makes the scheduler's requests.
@@ -53,7 +53,7 @@ type Scheduler struct {
 	waiting     unschedulable.Pods[*store.Pod]
 	nominations []nomination
 	// classes holds each pod's priority class as it was at admission, if the pod had one.
-	classes store.Attachment[pod.Pod, priority.Class]
+	classes store.Attachment[pod.Pod, policyrules.Class]
 	// retryPending and wakePending are set while a call of retryWaiting or requeueWoken is due.
 	retryPending, wakePending bool
 	// scheduled is the PodScheduled condition that all pods bound in the same second share.
@@ -72,7 +72,7 @@ type Scheduler struct {
 
 // New returns a Scheduler that is subscribed to the pods.
 func New(opts Options) *Scheduler {
-	s := &Scheduler{opts: opts, classes: store.Attach[priority.Class](opts.Pods)}
+	s := &Scheduler{opts: opts, classes: store.Attach[policyrules.Class](opts.Pods)}
 	s.attempts.scheduler = s
 	opts.Pods.Subscribe(s.podChanged)
 	return s

@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/reasonlog"
 	"github.com/jobsim/jobsim/sim/internal/store"
-	"github.com/jobsim/jobsim/sim/internal/why"
 )
 
 // Options are the dependencies of a [Controller].
@@ -31,12 +31,12 @@ type Controller struct {
 	// queue holds names, as upstream's does. A delayed key outlives a deleted Job, and then applies
 	// to the next Job of that name.
 	queue loop.WorkQueue[store.Key]
-	logs  store.Attachment[job.Job, why.Log] // on the stored rows
+	logs  store.Attachment[job.Job, reasonlog.Log] // on the stored rows
 }
 
 // New returns a Controller that is subscribed to the Jobs of the view.
 func New(opts Options) *Controller {
-	c := &Controller{opts: opts, logs: store.Attach[why.Log](opts.View.Jobs)}
+	c := &Controller{opts: opts, logs: store.Attach[reasonlog.Log](opts.View.Jobs)}
 	c.queue = loop.NewWorkQueue(opts.Loop, loop.DefaultRetry, c.processJob)
 	opts.View.Jobs.Subscribe(c.jobChanged)
 	return c
@@ -47,7 +47,7 @@ func New(opts Options) *Controller {
 func (c *Controller) Busy() bool { return c.queue.Busy() }
 
 // Why returns the explanations of the controller's decisions about a stored Job, oldest first.
-func (c *Controller) Why(stored *store.Job) []why.Explanation { return c.logs.Get(stored).List() }
+func (c *Controller) Why(stored *store.Job) []reasonlog.Explanation { return c.logs.Get(stored).List() }
 
 // jobChanged queues a finished Job that has a TTL (upstream: addJob, updateJob).
 func (c *Controller) jobChanged(change store.Change[job.Job]) {

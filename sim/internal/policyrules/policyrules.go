@@ -1,6 +1,6 @@
-// Package policycheck defaults and validates the objects of package policy, as the API server does.
-// It also adds up the resources of a pod, which quotas and limit ranges both check.
-package policycheck
+// Package policyrules holds the pure rules for the objects of package policy: their defaults and
+// validation, the priority of a pod, and the resources that a pod counts for.
+package policyrules
 
 import (
 	"cmp"
@@ -14,15 +14,13 @@ import (
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/nils"
-	"github.com/jobsim/jobsim/sim/internal/priority"
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
 // Prepare returns a copy of o with the API server's defaults. If the object is invalid, it returns
 // a *jobsim.InvalidError. Unlike in Kubernetes, the object needs a name: generateName is ignored.
 func Prepare(o policy.Object) (policy.Object, error) {
-	if o == nil || nils.Is(o) {
+	if o == nil || field.IsNil(o) {
 		return nil, errors.New("policy: the object is nil")
 	}
 	switch o := o.(type) {
@@ -185,7 +183,7 @@ func validateLimit(l policy.Limit, errs *problems, p field.Path) {
 func prepareClass(c *policy.PriorityClass, errs *problems) {
 	c.Namespace, c.PreemptionPolicy = "", cmp.Or(c.PreemptionPolicy, pod.PreemptLowerPriority)
 	paths := map[string]string{"Name": "metadata.name", "Value": "value", "PreemptionPolicy": "preemptionPolicy"}
-	for _, err := range (priority.Class{Name: c.Name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy, GlobalDefault: c.GlobalDefault}).Validate() {
+	for _, err := range (Class{Name: c.Name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy, GlobalDefault: c.GlobalDefault}).Validate() {
 		err.Field = paths[err.Field]
 		errs.Add(err)
 	}

@@ -1,4 +1,4 @@
-package policycheck
+package policyrules
 
 import (
 	"maps"

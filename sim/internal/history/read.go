@@ -1,5 +1,4 @@
-// Package saved reads the Jobs, CronJobs and pods that kubectl get or jobsim run has printed.
-package saved
+package history
 
 import (
 	"bufio"
@@ -16,16 +15,15 @@ import (
 	yamldoc "github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
-	"github.com/jobsim/jobsim/sim/internal/history"
-	"github.com/jobsim/jobsim/sim/internal/nils"
 )
 
 // Reader reads watch events, objects, lists and the results of runs, as JSON or YAML. It ignores
 // objects other than Jobs, CronJobs and pods.
 type Reader struct {
 	// Observe is called with each revision, in input order.
-	Observe func(history.Revision)
+	Observe func(Revision)
 	// Want and ForManifest are parts of errors. Want says what the input must be, and ForManifest
 	// says what to do with a manifest instead.
 	Want, ForManifest string
@@ -51,7 +49,7 @@ func (r *Reader) Read(streams ...io.Reader) error {
 	r.last = map[key]time.Time{}
 	names := ""
 	for _, stream := range streams {
-		if nils.Is(stream) {
+		if field.IsNil(stream) {
 			return errors.New("there is no stream")
 		}
 		r.start = time.Time{}
@@ -204,7 +202,7 @@ func (r *Reader) document(d *document) error {
 		d.addItemKinds()
 		return r.list("items", "", d.Items)
 	case d.Objects != nil:
-		r.Start, r.End = history.Earlier(r.Start, d.Start), history.Later(r.End, d.End)
+		r.Start, r.End = Earlier(r.Start, d.Start), Later(r.End, d.End)
 		return errors.Join(r.list("removed", "DELETED", d.Removed), r.list("objects", "", d.Objects))
 	}
 	object, err := d.itself()
@@ -235,7 +233,7 @@ func (r *Reader) revision(d *document) error {
 	if object == nil || d.Object.err != nil {
 		return d.Object.err
 	}
-	v := history.Revision{Deleted: d.Type == "DELETED", Object: object}
+	v := Revision{Deleted: d.Type == "DELETED", Object: object}
 	if d.At != "" {
 		at, err := seconds(string(d.At))
 		if err != nil {
@@ -243,13 +241,13 @@ func (r *Reader) revision(d *document) error {
 		}
 		if r.start.IsZero() { // the first revision of a run is the creation of an object
 			r.start = object.GetObjectMeta().CreationTimestamp.Add(-at.Truncate(time.Second))
-			r.Start = history.Earlier(r.Start, r.start)
+			r.Start = Earlier(r.Start, r.start)
 		}
 		v.At, v.Exact = r.start.Add(at), true
 	} else {
 		m := object.GetObjectMeta()
 		k := key{object.GetTypeMeta().Kind, m.Namespace, m.Name, m.UID}
-		v.At = history.Later(r.last[k], history.LatestTime(object))
+		v.At = Later(r.last[k], LatestTime(object))
 		r.last[k] = v.At
 	}
 	r.Observe(v)
@@ -272,7 +270,7 @@ var errNoKind = errors.New("kind: Required value")
 
 // decodeAs is decode for an object of a known kind. The apiVersion applies if the object has none.
 func decodeAs(kind, apiVersion string, raw []byte) (jobsim.Object, error) {
-	row := history.KindOf(kind)
+	row := KindOf(kind)
 	if row == nil {
 		return nil, nil
 	}

@@ -1,8 +1,4 @@
-// Package quota enforces ResourceQuota objects, and quotas that only limit the number of pods.
-//
-// The [Controller] owns the quotas and their usage, and provides the admission plugin that enforces
-// them. It uses the event loop and the store.
-package quota
+package admission
 
 import (
 	"cmp"
@@ -23,17 +19,18 @@ const syncPeriod = 5 * time.Minute
 
 var retryAtNextSync = loop.Every(syncPeriod)
 
-// Options are the dependencies of a [Controller].
-type Options struct {
+// QuotaOptions are the dependencies of a [Quotas].
+type QuotaOptions struct {
 	// Loop runs the periodic recalculation of usage.
 	Loop *loop.Loop
 	// Objects is the store.
 	Objects store.View
 }
 
-// A Controller tracks the usage of quotas.
-type Controller struct {
-	opts    Options
+// Quotas enforces ResourceQuota objects, and quotas that only limit the number of pods. It
+// tracks their usage.
+type Quotas struct {
+	opts    QuotaOptions
 	quotas  []quota
 	objects []object
 	// charged is set on the pods that count toward the usage of their namespace, whether or not it
@@ -51,9 +48,9 @@ type quota struct {
 	limit, used     int
 }
 
-// New returns a Controller without quotas that is subscribed to the pods.
-func New(opts Options) *Controller {
-	c := &Controller{opts: opts, charged: store.Attach[struct{}](opts.Objects.Pods)}
+// NewQuotas returns a Quotas without quotas that is subscribed to the pods.
+func NewQuotas(opts QuotaOptions) *Quotas {
+	c := &Quotas{opts: opts, charged: store.Attach[struct{}](opts.Objects.Pods)}
 	c.syncs = loop.NewWorkQueue(opts.Loop, retryAtNextSync, func(struct{}) error {
 		c.releaseExpired("")
 		return nil
@@ -64,7 +61,7 @@ func New(opts Options) *Controller {
 
 // Set creates or changes the named quota. A negative number of pods removes it. An empty namespace
 // means the default namespace.
-func (c *Controller) Set(namespace, name string, pods int) {
+func (c *Quotas) Set(namespace, name string, pods int) {
 	namespace = cmp.Or(namespace, store.DefaultNamespace)
 	if i := slices.IndexFunc(c.quotas, func(q quota) bool { return q.namespace == namespace && q.name == name }); i >= 0 {
 		if c.quotas[i].limit == pods {
@@ -82,7 +79,7 @@ func (c *Controller) Set(namespace, name string, pods int) {
 }
 
 // recount calls count for each charged pod of a namespace that is getting a quota.
-func (c *Controller) recount(namespace string, count func(*store.Pod)) {
+func (c *Quotas) recount(namespace string, count func(*store.Pod)) {
 	c.terminating = slices.DeleteFunc(c.terminating, func(r *store.Pod) bool { return r.Get().Namespace == namespace })
 	for r := range c.opts.Objects.Pods.All(namespace) {
 		if c.isCharged(r) {
@@ -94,7 +91,7 @@ func (c *Controller) recount(namespace string, count func(*store.Pod)) {
 
 // Admit is an [apiserver.Admission]. It rejects an object that would exceed a quota, with the
 // message of the ResourceQuota plugin.
-func (c *Controller) Admit(creation apiserver.Creation) error {
+func (c *Quotas) Admit(creation apiserver.Creation) error {
 	r, isPod := creation.Row.(*store.Pod)
 	for _, q := range c.quotas {
 		if used := q.used + creation.Ahead; isPod && q.namespace == r.Get().Namespace && used >= q.limit {
@@ -107,7 +104,7 @@ func (c *Controller) Admit(creation apiserver.Creation) error {
 	return c.admitByObjects(creation)
 }
 
-func (c *Controller) podChanged(change store.Change[pod.Pod]) {
+func (c *Quotas) podChanged(change store.Change[pod.Pod]) {
 	r := change.Row
 	if change.Type == store.Modified && len(c.quotas)+len(c.objects) > 0 {
 		c.trackDeletion(r, change.Old.DeletionTimestamp)
@@ -123,7 +120,7 @@ func (c *Controller) podChanged(change store.Change[pod.Pod]) {
 
 // counts reports whether a pod should count toward a quota (upstream: QuotaV1Pod). A terminating
 // pod no longer counts at the instant of its expiry, because a real controller runs slightly later.
-func (c *Controller) counts(p *pod.Pod) bool {
+func (c *Quotas) counts(p *pod.Pod) bool {
 	return !p.IsTerminal() && (p.DeletionTimestamp == nil || c.opts.Loop.Now().Before(expiry(p)))
 }
 
@@ -132,10 +129,10 @@ func expiry(p *pod.Pod) time.Time {
 	return p.DeletionTimestamp.Add(apitime.Seconds(*p.DeletionGracePeriodSeconds))
 }
 
-func (c *Controller) isCharged(r *store.Pod) bool { return c.charged.Get(r) != nil }
+func (c *Quotas) isCharged(r *store.Pod) bool { return c.charged.Get(r) != nil }
 
 // setCharged adds a pod to the usage of its namespace, or removes it.
-func (c *Controller) setCharged(r *store.Pod, charged bool) {
+func (c *Quotas) setCharged(r *store.Pod, charged bool) {
 	if c.isCharged(r) == charged {
 		return
 	}
@@ -157,7 +154,7 @@ func (c *Controller) setCharged(r *store.Pod, charged bool) {
 }
 
 // trackDeletion notes the expiry of a charged pod if its deletionTimestamp differs from old.
-func (c *Controller) trackDeletion(r *store.Pod, old *time.Time) {
+func (c *Quotas) trackDeletion(r *store.Pod, old *time.Time) {
 	at := r.Get().DeletionTimestamp
 	if !c.isCharged(r) || at == nil || old != nil && old.Equal(*at) {
 		return
@@ -172,7 +169,7 @@ func (c *Controller) trackDeletion(r *store.Pod, old *time.Time) {
 }
 
 // scheduleSync schedules the first periodic recalculation after the next expiry.
-func (c *Controller) scheduleSync() {
+func (c *Quotas) scheduleSync() {
 	if len(c.terminating) > 0 {
 		now := c.opts.Loop.Elapsed()
 		due := max(now, c.nextExpiry.Sub(c.opts.Loop.Start))
@@ -182,7 +179,7 @@ func (c *Controller) scheduleSync() {
 
 // releaseExpired stops counting the expired pods of a namespace, such as pods on a lost node. An
 // empty namespace means all namespaces.
-func (c *Controller) releaseExpired(namespace string) {
+func (c *Quotas) releaseExpired(namespace string) {
 	if len(c.terminating) == 0 || c.opts.Loop.Now().Before(c.nextExpiry) {
 		return
 	}

@@ -1,8 +1,8 @@
-// Package size estimates how many bytes the data of a cluster takes.
+// Package memsize estimates how many bytes the data of a cluster takes.
 //
 // The figures were measured on a 64-bit machine, and TestMaxBytes in package sim checks them. They
 // are constants, so that a run reaches its memory limit at the same step on every machine.
-package size
+package memsize
 
 import (
 	"slices"

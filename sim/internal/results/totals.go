@@ -1,6 +1,4 @@
-// Package totals counts the Jobs, pods and container runs of a simulated cluster, and detects a Job
-// that keeps virtual time from advancing. It uses the store, and is told of container runs.
-package totals
+package results
 
 import (
 	"time"
@@ -23,8 +21,8 @@ type Totals struct {
 	WastedTime             time.Duration
 }
 
-// Options are the dependencies of a [Counter].
-type Options struct {
+// CounterOptions are the dependencies of a [Counter].
+type CounterOptions struct {
 	// Loop provides the time.
 	Loop *loop.Loop
 	// Objects is a view without a lag. Numbering must have subscribed to it first.
@@ -32,12 +30,13 @@ type Options struct {
 	Numbering *store.Numbering
 }
 
-// A Counter keeps the totals up to date.
+// A Counter counts the Jobs, pods and container runs of a cluster, and detects a Job that keeps
+// virtual time from advancing.
 type Counter struct {
 	// Totals holds the current values.
 	Totals Totals
 
-	opts       Options
+	opts       CounterOptions
 	jobs       store.Attachment[job.Job, jobCounts]
 	activePods int
 	stalled    *store.Job // a Job that has stalled, or nil
@@ -48,8 +47,8 @@ type jobCounts struct {
 	burst    podBurst
 }
 
-// New returns a Counter that follows the store.
-func New(opts Options) *Counter {
+// NewCounter returns a Counter that follows the store.
+func NewCounter(opts CounterOptions) *Counter {
 	c := &Counter{opts: opts, jobs: store.Attach[jobCounts](opts.Objects.Jobs)}
 	opts.Objects.Jobs.Subscribe(c.jobChanged)
 	opts.Objects.Pods.Subscribe(c.podChanged)

@@ -1,13 +1,12 @@
-// Package errlist collects the errors of several operations.
-package errlist
+package apiserver
 
 import "errors"
 
-// A List holds errors. The zero List is empty.
-type List []error
+// Errors collects the errors of several requests or checks. The zero value is empty.
+type Errors []error
 
 // Add appends err unless it is nil.
-func (l *List) Add(err error) {
+func (l *Errors) Add(err error) {
 	if err != nil {
 		*l = append(*l, err)
 	}
@@ -15,16 +14,16 @@ func (l *List) Add(err error) {
 
 // Err returns nil for an empty list, the error itself if there is one, and otherwise all errors
 // joined.
-func (l List) Err() error {
+func (l Errors) Err() error {
 	if len(l) == 1 {
 		return l[0]
 	}
 	return errors.Join(l...)
 }
 
-// Set stores err as the i-th of n results and returns the results. A nil slice stands for n
+// SetError stores err as the i-th of n results and returns the results. A nil slice stands for n
 // successes.
-func Set(results []error, n, i int, err error) []error {
+func SetError(results []error, n, i int, err error) []error {
 	if results == nil {
 		results = make([]error, n)
 	}

@@ -1,13 +1,13 @@
-// Package why stores the reasons for the decisions that controllers and kubelets make about an
+// Package reasonlog stores the reasons for the decisions that controllers and kubelets make about an
 // object. It uses no other part of the cluster.
-package why
+package reasonlog
 
 import (
 	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/sim/internal/size"
+	"github.com/jobsim/jobsim/sim/internal/memsize"
 )
 
 // An Explanation holds the reasons for one decision. It has the same fields as sim.Explanation,
@@ -32,9 +32,9 @@ func Append(list []Explanation, e Explanation) []Explanation {
 
 // Size returns the estimated size of a list in bytes.
 func Size(list []Explanation) int64 {
-	bytes := int64(len(list)) * size.Explanation
+	bytes := int64(len(list)) * memsize.Explanation
 	for i := range list {
-		bytes += int64(len(list[i].Reasons)) * size.Reason
+		bytes += int64(len(list[i].Reasons)) * memsize.Reason
 	}
 	return bytes
 }

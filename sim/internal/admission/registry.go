@@ -1,8 +1,6 @@
-// Package policies stores the objects of package policy and puts them in force.
-//
-// The [Registry] provides the admission plugins for limit ranges and priority classes, and decides
-// whether a disruption budget allows an eviction. It passes resource quotas on to [Quotas].
-package policies
+// Package admission decides which objects the API server accepts. It stores the objects of package
+// policy, and enforces quotas, limit ranges, disruption budgets, priority classes and service accounts.
+package admission
 
 import (
 	"cmp"
@@ -14,29 +12,20 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
-	"github.com/jobsim/jobsim/sim/internal/policycheck"
-	"github.com/jobsim/jobsim/sim/internal/priority"
+	"github.com/jobsim/jobsim/sim/internal/policyrules"
 	"github.com/jobsim/jobsim/sim/internal/store"
 	"github.com/jobsim/jobsim/sim/policy"
 )
-
-// Quotas enforces resource quotas.
-type Quotas interface {
-	// SetObjects enforces the resource quotas in the list, and no others.
-	SetObjects([]policy.Object)
-	// Status returns the limits and usage of a quota in that list.
-	Status(*policy.ResourceQuota) policy.QuotaStatus
-}
 
 // A Registry holds the policy objects of a cluster. Its exported fields must be set before use.
 type Registry struct {
 	// Loop provides the time.
 	Loop *loop.Loop
 	// Quotas enforces the resource quotas.
-	Quotas Quotas
+	Quotas *Quotas
 	// Classes are the cluster's priority classes. A deleted class stays in the list, because an
 	// empty list would admit pods of any class.
-	Classes *priority.Classes
+	Classes *policyrules.Classes
 
 	objects []policy.Object // in creation order; the objects are never modified
 	deleted []string        // the names of the deleted priority classes
@@ -80,7 +69,7 @@ func (g *Registry) index(kind, namespace, name string) int {
 
 // copy returns a copy of a stored object, with its status.
 func (g *Registry) copy(stored policy.Object) policy.Object {
-	o, _ := policycheck.Prepare(stored) // a stored object is valid
+	o, _ := policyrules.Prepare(stored) // a stored object is valid
 	if q, ok := o.(*policy.ResourceQuota); ok {
 		q.Status = g.Quotas.Status(stored.(*policy.ResourceQuota))
 	}
@@ -107,7 +96,7 @@ func (g *Registry) Checkpoint() (undo func()) {
 
 // Create stores a copy of an object, and returns another copy.
 func (g *Registry) Create(given policy.Object) (policy.Object, error) {
-	o, err := policycheck.Prepare(given)
+	o, err := policyrules.Prepare(given)
 	if err != nil {
 		return nil, err
 	}
@@ -121,7 +110,7 @@ func (g *Registry) Create(given policy.Object) (policy.Object, error) {
 
 // Update replaces old, a result of [Registry.Get], with a copy of edited.
 func (g *Registry) Update(old, edited policy.Object) (policy.Object, error) {
-	o, err := policycheck.Prepare(edited)
+	o, err := policyrules.Prepare(edited)
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +140,7 @@ func (g *Registry) put(i int, o policy.Object) (policy.Object, error) {
 				return nil, apiserver.NewError("Forbidden", fmt.Sprintf(format, resource(o), c.Name, other.Name))
 			}
 		}
-		g.setClass(priority.Class{Name: c.Name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy, GlobalDefault: c.GlobalDefault})
+		g.setClass(policyrules.Class{Name: c.Name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy, GlobalDefault: c.GlobalDefault})
 		g.deleted = slices.DeleteFunc(g.deleted, func(name string) bool { return name == c.Name })
 	}
 	g.objects = slices.Replace(g.objects, i, min(i+1, len(g.objects)), o)
@@ -159,8 +148,8 @@ func (g *Registry) put(i int, o policy.Object) (policy.Object, error) {
 	return g.copy(o), nil
 }
 
-func (g *Registry) setClass(class priority.Class) {
-	*g.Classes = append(slices.DeleteFunc(*g.Classes, func(c priority.Class) bool { return c.Name == class.Name }), class)
+func (g *Registry) setClass(class policyrules.Class) {
+	*g.Classes = append(slices.DeleteFunc(*g.Classes, func(c policyrules.Class) bool { return c.Name == class.Name }), class)
 }
 
 // Delete removes an object.
@@ -170,7 +159,7 @@ func (g *Registry) Delete(kind, namespace, name string) error {
 		return err
 	}
 	if c, ok := o.(*policy.PriorityClass); ok {
-		g.setClass(priority.Class{Name: name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy})
+		g.setClass(policyrules.Class{Name: name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy})
 		g.deleted = append(g.deleted, name)
 	}
 	i := g.index(kind, namespace, name)

@@ -1,6 +1,4 @@
-// Package priority holds the priority classes of a simulated cluster. It uses no other part of the
-// cluster.
-package priority
+package policyrules
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package why
+package reasonlog
 
 import (
 	"strings"

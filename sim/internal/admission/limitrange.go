@@ -1,4 +1,4 @@
-package policies
+package admission
 
 import (
 	"fmt"
@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/policycheck"
+	"github.com/jobsim/jobsim/sim/internal/policyrules"
 	"github.com/jobsim/jobsim/sim/internal/store"
 	"github.com/jobsim/jobsim/sim/policy"
 )
@@ -84,7 +84,7 @@ func (g *Registry) checkLimits(c apiserver.Creation, p *pod.Pod) error {
 					found.check(l, container.Resources)
 				}
 			case policy.LimitPod:
-				found.check(l, policycheck.Totals(&p.Spec))
+				found.check(l, policyrules.Totals(&p.Spec))
 			}
 		}
 		if len(found) > 0 {

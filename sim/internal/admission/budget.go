@@ -1,4 +1,4 @@
-package policies
+package admission
 
 import (
 	"slices"

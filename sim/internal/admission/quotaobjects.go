@@ -1,4 +1,4 @@
-package quota
+package admission
 
 import (
 	"fmt"
@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/policycheck"
+	"github.com/jobsim/jobsim/sim/internal/policyrules"
 	"github.com/jobsim/jobsim/sim/internal/store"
 	"github.com/jobsim/jobsim/sim/policy"
 )
@@ -22,7 +22,7 @@ type object struct {
 }
 
 // SetObjects enforces the resource quotas in the list, and no others. It ignores quotas with scopes.
-func (c *Controller) SetObjects(list []policy.Object) {
+func (c *Quotas) SetObjects(list []policy.Object) {
 	before := c.objects
 	c.objects = nil
 	for _, o := range list {
@@ -47,7 +47,7 @@ func (c *Controller) SetObjects(list []policy.Object) {
 
 // charge adds a pod to the usage or subtracts it.
 func (q object) charge(p *pod.Pod, op func(a, b pod.Quantity) pod.Quantity) {
-	for name, amount := range usage(policycheck.Totals(&p.Spec)) {
+	for name, amount := range usage(policyrules.Totals(&p.Spec)) {
 		if _, ok := q.Spec.Hard[name]; ok {
 			q.charged[name] = op(q.charged[name], amount)
 		}
@@ -55,7 +55,7 @@ func (q object) charge(p *pod.Pod, op func(a, b pod.Quantity) pod.Quantity) {
 }
 
 // Status returns the status of a quota that was passed to SetObjects.
-func (c *Controller) Status(stored *policy.ResourceQuota) (status policy.QuotaStatus) {
+func (c *Quotas) Status(stored *policy.ResourceQuota) (status policy.QuotaStatus) {
 	for _, q := range c.objects {
 		if q.ResourceQuota == stored {
 			status = policy.QuotaStatus{Hard: maps.Clone(q.Spec.Hard), Used: pod.ResourceList{}}
@@ -68,7 +68,7 @@ func (c *Controller) Status(stored *policy.ResourceQuota) (status policy.QuotaSt
 }
 
 // used returns the usage of one resource. An object count includes finished objects.
-func (c *Controller) used(q object, name string) pod.Quantity {
+func (c *Quotas) used(q object, name string) pod.Quantity {
 	for _, t := range c.opts.Objects.Tables() {
 		if name == countOf(t.Kind()) {
 			return pod.Quantity(strconv.Itoa(len(t.List(q.Namespace))))
@@ -80,7 +80,7 @@ func (c *Controller) used(q object, name string) pod.Quantity {
 func countOf(k *store.Kind) string { return "count/" + k.Resource }
 
 // admitByObjects follows upstream's CheckRequest.
-func (c *Controller) admitByObjects(creation apiserver.Creation) error {
+func (c *Quotas) admitByObjects(creation apiserver.Creation) error {
 	namespace := creation.Row.Meta().Namespace
 	quotas := slices.DeleteFunc(slices.Clone(c.objects), func(q object) bool { return q.Namespace != namespace })
 	requested := pod.ResourceList{}
@@ -90,7 +90,7 @@ func (c *Controller) admitByObjects(creation apiserver.Creation) error {
 				return creation.Forbid(fmt.Sprintf("failed quota: %s: must specify %s", q.Name, missing))
 			}
 		}
-		requested = usage(policycheck.Totals(&r.Get().Spec))
+		requested = usage(policyrules.Totals(&r.Get().Spec))
 	}
 	requested[countOf(creation.Row.Kind())] = "1"
 	for _, q := range quotas {
@@ -124,7 +124,7 @@ func (c *Controller) admitByObjects(creation apiserver.Creation) error {
 // unspecified lists the limited amounts of cpu and memory that containers do not set (upstream:
 // podEvaluator.Constraints).
 func unspecified(s *pod.Spec, hard pod.ResourceList) string {
-	if own := policycheck.PodLevel(s); len(own.Requests)+len(own.Limits) > 0 {
+	if own := policyrules.PodLevel(s); len(own.Requests)+len(own.Limits) > 0 {
 		return ""
 	}
 	missing := map[string][]string{}

@@ -1,0 +1,9 @@
+package field
+
+import "reflect"
+
+// IsNil reports whether an interface holds nothing, or a nil pointer.
+func IsNil(v any) bool {
+	r := reflect.ValueOf(v)
+	return !r.IsValid() || r.Kind() == reflect.Pointer && r.IsNil()
+}
