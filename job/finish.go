@@ -150,7 +150,7 @@ func pastBackoffLimitOnFailure(f facts) (c Condition, why jobsim.Reason, ok bool
 	if limit == 0 {
 		text = "{0 restart|restarts} of containers in pods that have not ended: the limit of {1} allows none"
 	}
-	return f.backoffLimitExceeded(), ruleBackoffLimit.Standing(text, num(f.restarts), num(limit)), true
+	return f.backoffLimitExceeded(), ruleBackoffLimit.Standing(text, num(f.restarts), num(limit), countsRestarts), true
 }
 
 func (f facts) backoffLimitExceeded() Condition {
@@ -264,3 +264,7 @@ func (s *settleContext) recordJobFinished(end Condition) {
 	}
 	s.outcome.FinalEvents = append(s.outcome.FinalEvents, normalEvent("Completed", "Job completed")...)
 }
+
+// countsRestarts is an argument that is not printed. It marks the reason in which the backoffLimit
+// counts restarts and not failed pods.
+var countsRestarts = jobsim.NameArg(pod.RestartOnFailure)

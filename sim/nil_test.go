@@ -66,6 +66,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Result.String":                    sim.Result.String,
 			"Result.Waits":                     sim.Result.Waits,
 			"Cluster.Resume":                   (*sim.Cluster).Resume,
+			"Cluster.WaitOf":                   (*sim.Cluster).WaitOf,
 			"Cluster.Result":                   (*sim.Cluster).Result,
 			"Cluster.Explain":                  (*sim.Cluster).Explain,
 			"Cluster.ExplainCronJob":           (*sim.Cluster).ExplainCronJob,

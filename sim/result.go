@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/explain"
 	"github.com/jobsim/jobsim/sim/internal/reasonlog"
@@ -219,15 +218,8 @@ func (c *Cluster) ExplainCronJob(namespace, name string) string {
 	case !c.cfg.RecordRuns:
 		return fmt.Sprintf("The Jobs of CronJob %s were not recorded. Set Config.RecordRuns.", key)
 	}
-	refusal := func() (message string) {
-		for _, e := range c.EventsOn(cronjob.Kind, r.Namespace(), r.Name()) {
-			if e.Reason == "FailedCreate" && strings.Contains(e.Message, " is forbidden: ") {
-				_, message, _ = strings.Cut(e.Message, "Error creating job: ")
-			}
-		}
-		return message
-	}
-	return strings.Join(c.results.CronJob(r, c.cronJobController.Why(r), refusal), "\n")
+	refused, _ := c.refusedJob(r)
+	return strings.Join(c.results.CronJob(r, c.cronJobController.Why(r), refused.Message), "\n")
 }
 
 func (c *Cluster) whyJobController(r *store.Job) []reasonlog.Explanation {

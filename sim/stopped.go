@@ -8,7 +8,6 @@ import (
 
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // BoundKind identifies a limit that can stop a simulation. Except for StallBound, its value is the
@@ -161,66 +160,4 @@ func podState(p *pod.Pod, w Wait) string {
 	default:
 		return fmt.Sprintf("%s, container %s waits: %s %s", phase, w.Container, w.Reason, w.Message)
 	}
-}
-
-// Wait describes what a pod or a Job is waiting for; see [IdleError.Waits].
-type Wait struct {
-	// Pod identifies the pod, as namespace/name. It is empty if the pod could not be created.
-	Pod string
-	// Container is the name of the container that is waiting or still running. It is empty if the
-	// pod is waiting to be scheduled or for a volume.
-	Container string
-	// Reason and Message come from the status of the container or pod. An example of a Reason is
-	// ImagePullBackOff. Both are empty if the container is running. For the reasons FailedMount and
-	// FailedCreate, which no status shows, they come from the event.
-	Reason, Message string
-	// Job identifies the Job that cannot create a pod, as namespace/name. It is empty if Pod is set.
-	Job string
-}
-
-func (c *Cluster) waits() (list []Wait) {
-	for r := range c.store.Pods.All("") {
-		if len(list) == maxGoing {
-			break
-		}
-		if !r.Outline().IsTerminal() {
-			list = append(list, c.waitOf(r))
-		}
-	}
-	for r := range c.store.Jobs.All("") {
-		if err := c.results.Rejection(r); err != nil && len(list) < maxGoing {
-			list = append(list, Wait{Job: r.Namespace() + "/" + r.Name(), Reason: "FailedCreate", Message: err.Error()})
-		}
-	}
-	return list
-}
-
-// waitOf returns what a pod is waiting for: a node, a volume, the first waiting container, or else
-// a running container.
-func (c *Cluster) waitOf(r *store.Pod) Wait {
-	p := r.Get()
-	w := Wait{Pod: p.Namespace + "/" + p.Name}
-	if failure := c.results.MountFailure(r); failure != "" {
-		w.Reason, w.Message = string(WaitMount), failure
-		return w
-	}
-	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Message != "" {
-		w.Reason, w.Message = c.Reason, c.Message
-		return w
-	}
-	for c := range p.Status.AllContainers() {
-		if waiting := c.State.Waiting; waiting != nil && waiting.Reason != pod.ReasonPodInitializing {
-			w.Container, w.Reason, w.Message = c.Name, waiting.Reason, waiting.Message
-			return w
-		}
-		if c.State.Running != nil && w.Container == "" {
-			w.Container = c.Name
-		}
-	}
-	for c := range p.Status.AllContainers() { // with KubeletCadence, the status reports a crash loop late
-		if end := c.State.Terminated; end != nil && c.RestartCount > 0 && w.Container == "" {
-			w.Container, w.Reason, w.Message = c.Name, end.Reason, end.Message
-		}
-	}
-	return w
 }

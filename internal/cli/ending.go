@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
@@ -49,7 +48,7 @@ func (s *simulation) whyStopped(err error) string {
 	case errors.Is(err, errInterrupted):
 		return fmt.Sprintf("interrupted at %s of virtual time", at)
 	case idle != nil && idle.Repeats:
-		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them (use --until to keep simulating)%s%s", at, s.stillGoing(idle.Waits...), s.endlessFault(idle))
+		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them (use --until to keep simulating)%s%s", at, s.stillGoing(), s.endlessFault(idle))
 	case idle != nil:
 		return fmt.Sprintf("stopped at %s: nothing more will happen, so the run would wait forever%s", at, listed(idle.Going))
 	case bound == errPictureTooLarge:
@@ -149,14 +148,8 @@ func (s *simulation) stuckAtHorizon() string {
 
 // refusedAtHorizon says that admission still refuses the Jobs of a CronJob, or returns "" if it does not.
 func (s *simulation) refusedAtHorizon() string {
-	for e := range s.cluster.EventsWhere("", func(e *jobsim.Event) bool { return e.Reason == "FailedCreate" && e.InvolvedObject.Kind == cronjob.Kind }) {
-		c := s.cluster.CronJob(e.Namespace, e.InvolvedObject.Name)
-		if c == nil || !fires(c) || !strings.Contains(e.Message, " is forbidden: ") {
-			continue
-		}
-		// A refused Job is retried at least every 1,000 seconds, so an older refusal is over.
-		isLatest := c.Status.LastScheduleTime == nil || s.cluster.Now().Sub(e.LastTimestamp) < time.Hour && e.LastTimestamp.After(*c.Status.LastScheduleTime)
-		if isLatest && len(c.Status.Active) == 0 {
+	for _, c := range s.cluster.CronJobs("") {
+		if s.cluster.WaitOf(cronjob.Kind, c.Namespace, c.Name).Reason != "" {
 			return s.stoppedAtHorizon() + "CronJob " + c.Name + " cannot create Jobs"
 		}
 	}
@@ -178,8 +171,8 @@ func isIdle(err error) bool {
 // mostGoing is how many lines an error has of what is not finished: as many as those of package sim.
 const mostGoing = 10
 
-// stillGoing lists the Jobs that are not finished. waits adds the failed mounts, which no status shows.
-func (s *simulation) stillGoing(waits ...sim.Wait) string {
+// stillGoing lists the Jobs that are not finished, and the pods that no line about a Job explains.
+func (s *simulation) stillGoing() string {
 	var lines []string
 	for _, j := range s.cluster.Jobs("") {
 		if !j.Status.Finished() {
@@ -187,20 +180,22 @@ func (s *simulation) stillGoing(waits ...sim.Wait) string {
 		}
 	}
 	for o := range s.cluster.EachObject(pod.Kind, "") {
-		if p := o.(*pod.Pod); isWorthNaming(p) {
-			name, state := p.Namespace+"/"+p.Name, podWaits(p)
-			if i := slices.IndexFunc(waits, func(w sim.Wait) bool { return w.Pod == name && w.Reason == string(sim.WaitMount) }); i >= 0 {
-				state = waits[i].Message
-			}
-			lines = append(lines, "pod "+name+": "+state)
+		p := o.(*pod.Pod)
+		if p.IsTerminal() {
+			continue
 		}
+		w, state := s.cluster.WaitOf(pod.Kind, p.Namespace, p.Name), string(p.Status.Phase)
+		switch {
+		case w.Reason != "" && w.Container != "":
+			state = strings.TrimSuffix("container "+w.Container+" waits: "+w.Reason+": "+w.Message, ": ")
+		case w.Reason != "":
+			state = w.Message
+		case p.Status.Phase == pod.Running && p.ControllerOf() != nil:
+			continue
+		}
+		lines = append(lines, "pod "+w.Pod+": "+state)
 	}
 	return listed(legible.Items(lines, mostGoing))
-}
-
-// isWorthNaming reports whether a pod goes on in a way that no line about a Job shows.
-func isWorthNaming(p *pod.Pod) bool {
-	return !p.IsTerminal() && (p.ControllerOf() == nil || podWaits(p) != string(pod.Running))
 }
 
 // podsSoFar says how many pods the Jobs have had, if any.

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/learn"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -84,7 +84,7 @@ func isUnmatched(err error) bool {
 
 // isBlocked reports whether a container waits for something that time alone does not fix.
 func isBlocked(w *pod.ContainerStateWaiting) bool {
-	return w != nil && (strings.Contains(w.Reason, "Image") || strings.HasPrefix(w.Reason, "CreateContainer"))
+	return w != nil && diagnosis.Cause{Kind: diagnosis.KindOfWait(w.Reason, w.Message)}.Blocks()
 }
 
 // unschedulable returns the scheduler's message if it found no node for the pod, or else "".

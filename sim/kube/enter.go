@@ -2,7 +2,8 @@ package kube
 
 import (
 	"errors"
-	"strings"
+
+	"github.com/jobsim/jobsim/sim"
 )
 
 // enter locks the cluster, but for a function that it calls.
@@ -16,7 +17,7 @@ func (k *Cluster) enter() error {
 var errInside = errors.New("kube: a function that the cluster calls, such as that of At or a Workload, must not use its clients, but the cluster that it is given")
 
 // refusedCallback reports whether err is the error that a callback of the cluster gets when it uses
-// a client. A sim.Live has an error of its own, which it does not export.
+// a client.
 func (k *Cluster) refusedCallback(err error) bool {
-	return k.mistake.Load() == nil && (errors.Is(err, errInside) || strings.HasPrefix(err.Error(), "sim: Live: a function that Do, Wait or the cluster calls"))
+	return k.mistake.Load() == nil && (errors.Is(err, errInside) || errors.Is(err, sim.ErrInsideLive))
 }

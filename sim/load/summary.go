@@ -34,7 +34,7 @@ func ofOneDocument(a, b manifest.Warning) bool {
 }
 
 func isLeftOut(w manifest.Warning) bool {
-	return w.Field != "" && strings.HasSuffix(w.Text, "; left out")
+	return w.Reason == manifest.ReasonNotSimulated
 }
 
 func summaryOf(list []manifest.Warning) string {

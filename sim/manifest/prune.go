@@ -13,9 +13,10 @@ import (
 
 // fieldWarning is a warning about one field. The text continues a sentence that begins with the path.
 type fieldWarning struct {
-	line  int
-	field string
-	text  string
+	line   int
+	field  string
+	text   string
+	reason Reason
 }
 
 // pruner reduces a value that passed the strict check to the fields of a Go type. The few fields
@@ -56,7 +57,7 @@ func (p *pruner) fields(fields []document.Field, types map[string]reflect.Type, 
 			f.Value = p.prune(f.Value, t, path)
 			kept = append(kept, f)
 		case !f.Value.IsEmpty() && !slices.Contains(serverManaged, f.Name):
-			p.warnings = append(p.warnings, fieldWarning{f.Line, path, "is known to Kubernetes but not simulated; left out"})
+			p.warnings = append(p.warnings, fieldWarning{f.Line, path, "is known to Kubernetes but not simulated; left out", ReasonNotSimulated})
 		}
 	}
 	return kept
@@ -70,7 +71,7 @@ func (p *pruner) warnOfSpec(n *document.Node, path string) {
 	}
 	unsimulated(&spec, func(applies bool, at field.Path, effect string) {
 		if applies {
-			p.warnings = append(p.warnings, fieldWarning{n.LineOf(string(at)), join(path, string(at)), "is not simulated: in a real cluster, " + effect})
+			p.warnings = append(p.warnings, fieldWarning{n.LineOf(string(at)), join(path, string(at)), "is not simulated: in a real cluster, " + effect, ""})
 		}
 	})
 	slices.SortStableFunc(p.warnings, func(a, b fieldWarning) int { return a.line - b.line })

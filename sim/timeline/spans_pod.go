@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
@@ -113,7 +114,7 @@ func (s *podSpanner) starting(from, to time.Time) {
 	why := fmt.Sprintf("pod %s is on node %s and starts for %s", s.pod.Name, s.f.Spec.NodeName, s.lasting(from, to))
 	for _, c := range s.f.Containers {
 		for _, w := range c.Waits {
-			if len(c.Runs) == 0 && w.Reason != pod.ReasonContainerCreating && w.Reason != pod.ReasonPodInitializing && !history.IsPull(w.Reason) {
+			if len(c.Runs) == 0 && diagnosis.KindOfWait(w.Reason, w.Message) == diagnosis.CannotStart {
 				why = sentence(why, "container "+c.Name+" waits: "+w.Reason, w.Message)
 			}
 		}
@@ -326,10 +327,8 @@ func podOutcome(f *history.Pod) string {
 
 // waiting is the reason for which a container waits at the end, or "".
 func waiting(f *history.Pod) string {
-	for c := range f.Status.AllContainers() {
-		if w := c.State.Waiting; w != nil && w.Reason != "" && w.Reason != pod.ReasonPodInitializing {
-			return w.Reason
-		}
+	if c := diagnosis.Wait(&f.Status, ""); c.Container != "" && c.Kind != diagnosis.Restarting {
+		return c.Reason
 	}
 	return ""
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
@@ -44,9 +45,8 @@ func (s *Summary) Add(e Explanation) {
 func (s *Summary) Clone() *Summary { return &Summary{slices.Clone(s.groups)} }
 
 // Lines explains the CronJob and its Jobs. why are the reasons of its controller; partial is set if
-// some of them are missing. refusal is called only if a Job could not be created, and returns
-// the error if admission refused the Job.
-func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, refusal func() string) []string {
+// some of them are missing. refused is the error of the latest Job that admission refused, if any.
+func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, refused string) []string {
 	total, jobs := 0, map[history.Outcome]int{}
 	longest := map[bool]time.Duration{} // by whether the Job has ended
 	for _, g := range s.groups {
@@ -61,10 +61,6 @@ func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, r
 		}
 	}
 	lines := []string{sentence("CronJob %s created %s", qualified(&c.ObjectMeta), trimmed(legible.Count(total, "Job")+": "+list(counts)))}
-	refused := ""
-	if slices.ContainsFunc(why, func(r history.Reason) bool { return strings.Contains(r.Text, "could not be created") }) {
-		refused = refusal()
-	}
 	lines = append(lines, scheduleLines(&c.Spec, why, partial, total == 0 && refused == "")...)
 	if refused != "" {
 		lines = append(lines, sentence("The API server refused to create a Job: %s", trimmed(refused)))
@@ -115,7 +111,7 @@ func scheduleLines(spec *cronjob.Spec, why history.Reasons, partial, noJobs bool
 		if r.Rule().Name == "spec.concurrencyPolicy" && r.Standing {
 			forbidden++
 		}
-		missed = missed || r.Rule().Name == "spec.startingDeadlineSeconds" && strings.HasSuffix(r.Text, "missed")
+		missed = missed || diagnosis.MissedSlot(r)
 	}
 	if forbidden > 0 {
 		count := legible.Count(forbidden, "scheduled run")

@@ -12,6 +12,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
@@ -81,7 +82,7 @@ type writer struct {
 const maxLines = 10
 
 // Explain explains the Job as it is now. alive are its pods that have not ended.
-func (r *Record) Explain(now time.Time, alive iter.Seq[Pod]) Explanation {
+func (r *Record) Explain(now time.Time, alive iter.Seq[diagnosis.Pod]) Explanation {
 	w := &writer{Record: r, Explanation: Headline(&r.Job, now), now: now}
 	w.counted = causes{restarts: slices.Clone(r.restarts), holdups: slices.Clone(r.holdups)}
 	for p := range alive {
@@ -90,22 +91,16 @@ func (r *Record) Explain(now time.Time, alive iter.Seq[Pod]) Explanation {
 			h = &history.Pod{}
 			h.Observe(history.Revision{At: now, Object: p.Pod})
 		}
-		text := state(h, p)
 		switch {
 		case p.Orphaned && w.Outcome != history.Removed:
 			continue
 		case !r.hasEnded(p.Pod):
 			w.counted.countDelays(h, now)
-			w.awaitsEnd = w.awaitsEnd || r.deleted[p.UID] != ""
+			w.awaitsEnd = w.awaitsEnd || r.deleted[p.UID].Kind != ""
 		case r.decision() == nil: // it has been counted as failed, and holds nothing up
 			continue
 		}
-		if p.DeletionTimestamp != nil && p.NodeLost {
-			text = "stuck terminating until " + node + ", which is lost, comes back or is removed"
-		} else if p.DeletionTimestamp != nil {
-			text = "terminating"
-		}
-		w.states.add(text, h, 1)
+		w.states.add(worded(state, diagnosis.Present(h, p)), h, 1)
 	}
 	if w.write(); len(w.Lines) > maxLines {
 		w.Explanation, w.brief = Headline(&r.Job, now), true
@@ -207,21 +202,8 @@ func (w *writer) endedPods() tally {
 	return w.withdrawn
 }
 
-// limitReached returns the failures or restarts that the controller counted against the
-// backoffLimit, if that ended the Job.
-func (w *writer) limitReached() (failures, restarts int) {
-	for _, r := range w.Job.Why {
-		if r.Rule().Name == "spec.backoffLimit" && strings.Contains(r.Text, "restart") {
-			return 0, int(r.Args[0].Number)
-		} else if r.Rule().Name == "spec.backoffLimit" {
-			return int(r.Args[0].Number), 0
-		}
-	}
-	return 0, 0
-}
-
 func (w *writer) sayRestarts() {
-	_, restarts := w.limitReached()
+	_, restarts := diagnosis.LimitReached(&w.Job)
 	limit := int(field.ValueOr(w.Job.Spec.BackoffLimit, 0))
 	isLimit := restarts > 0 && len(w.counted.restarts) == 1 && w.counted.restarts.total() == limit
 	others := w.each(w.counted.restarts, 2, func(e *entry) {
@@ -296,7 +278,7 @@ func (w *writer) sayDecision() {
 	if c == nil {
 		return
 	}
-	failures, restarts := w.limitReached()
+	failures, restarts := diagnosis.LimitReached(&w.Job)
 	switch c.Reason {
 	case job.ReasonBackoffLimitExceeded:
 		if failures > 0 {
@@ -306,7 +288,7 @@ func (w *writer) sayDecision() {
 		w.sayDeadline(c.At)
 		w.sayStates(w.endedPods(), "At the deadline ", "was", "were")
 	case job.ReasonPodFailurePolicy:
-		if !slices.ContainsFunc(w.failures, func(e entry) bool { return failsJob(e.text) }) {
+		if !slices.ContainsFunc(w.failures, func(e entry) bool { return e.failsJob }) {
 			w.say("%s", c.Message)
 		}
 	case job.ReasonSuccessPolicy:
@@ -322,9 +304,9 @@ func (w *writer) sayDecision() {
 }
 
 func (w *writer) saySuccessPolicy(c *history.Condition) {
-	var i int
 	policy := w.Job.Spec.SuccessPolicy
-	if _, err := fmt.Sscanf(c.Message, "Matched rules at index %d", &i); err != nil || policy == nil || i < 0 || i >= len(policy.Rules) {
+	i, ok := diagnosis.SuccessPolicyRule(c.Message)
+	if !ok || policy == nil || i < 0 || i >= len(policy.Rules) {
 		return
 	}
 	var fields []string
@@ -390,7 +372,7 @@ func (w *writer) sayStates(states tally, prefix, singular, plural string) {
 	lingers := false
 	others := w.each(states, 3, func(e *entry) {
 		w.say("%s%s %s %s", prefix, e.subject(), pick(e.count, singular, plural), e)
-		lingers = lingers || strings.Contains(e.text, lingering)
+		lingers = lingers || e.cause.Kind == diagnosis.Lingering
 	})
 	if others > 0 {
 		w.say("%s %s", legible.Count(others, "more pod"), pick(others, singular+" in another state", plural+" in other states"))
@@ -402,36 +384,35 @@ func (w *writer) sayStates(states tally, prefix, singular, plural string) {
 
 // sayPresent says what an unfinished Job is waiting for.
 func (w *writer) sayPresent() {
-	spec, before := &w.Job.Spec, len(w.Lines)
-	var latest history.Reason
-	if n := len(w.Job.Why); n > 0 {
-		latest = w.Job.Why[n-1]
-	}
+	before := len(w.Lines)
 	var nextPod time.Time
 	for _, d := range w.Job.Delays(w.Pods) {
 		if d.Until.After(w.now) {
 			nextPod = history.Earlier(nextPod, d.Until)
 		}
 	}
-	switch c, manager := w.decision(), field.ValueOr(spec.ManagedBy, builtInController); {
-	case c != nil:
-		w.say("Its outcome is decided (%s: %s), but it finishes only when its pods have ended", c.Type, c.Reason)
-	case manager != builtInController:
-		w.say("It is left to the controller %s (managedBy), which has not finished it", manager)
-	case w.Job.Meta.DeletionTimestamp != nil:
+	j := diagnosis.Job{Job: &w.Job, ActivePods: w.states.total(), AwaitsEnd: w.awaitsEnd, BacksOff: !nextPod.IsZero()}
+	if w.stillRefused {
+		j.Refusal = w.refusal
+	}
+	switch c := diagnosis.Unfinished(j); c.Kind {
+	case diagnosis.Decided:
+		w.say("Its outcome is decided (%s: %s), but it finishes only when its pods have ended", c.Detail, c.Reason)
+	case diagnosis.ManagedBy:
+		w.say("It is left to the controller %s (managedBy), which has not finished it", c.Detail)
+	case diagnosis.BeingDeleted:
 		w.say("It is being deleted, and waits for the %s %s", pick(len(w.Job.Meta.Finalizers), "finalizer", "finalizers"), list(w.Job.Meta.Finalizers))
-	case field.ValueOr(spec.Suspend, false):
+	case diagnosis.Suspended:
 		w.say("It is suspended, and creates no pods until suspend is set to false")
-	case field.ValueOr(spec.Parallelism, 1) == 0:
+	case diagnosis.NoParallelism:
 		w.say("Its parallelism is 0, so it creates no pods")
-	case w.awaitsEnd:
+	case diagnosis.AwaitsPodEnd:
 		w.say("It replaces a deleted pod only when that pod has ended (podReplacementPolicy: Failed)")
-	case !nextPod.IsZero():
+	case diagnosis.BackOff:
 		w.say("The Job controller is backing off, and creates the next pod in %s", duration(nextPod.Sub(w.now)))
-	case w.stillRefused:
-	case slices.Contains([]string{"API server", "status validation"}, latest.Rule().Name):
-		w.say("The Job controller's last sync failed (%s)", latest)
-	case len(w.states) == 0:
+	case diagnosis.SyncFailed:
+		w.say("The Job controller's last sync failed (%s)", c.Message)
+	case diagnosis.AwaitsNextSync:
 		w.say("It has no active pod, and waits for the Job controller's next sync")
 	}
 	if len(w.Lines) > before && nextPod.IsZero() {
@@ -439,6 +420,3 @@ func (w *writer) sayPresent() {
 	}
 	w.sayStates(w.states, "", "is", "are")
 }
-
-// builtInController is the value of managedBy that means Kubernetes' own Job controller.
-const builtInController = "kubernetes.io/job-controller"

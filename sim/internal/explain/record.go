@@ -1,6 +1,6 @@
 // Package explain describes the outcome of a Job in a few sentences. A [Record] follows one Job and
 // its pods, and counts their failures by cause. A [Summary] groups the Jobs of a CronJob. The
-// package uses package history and no other part of the cluster.
+// package puts the causes from package diagnosis into words, and decides none itself.
 package explain
 
 import (
@@ -12,6 +12,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
@@ -35,7 +36,7 @@ type Record struct {
 	runs     int
 	// deleted says why each terminating pod was deleted. By the time the pod has ended, the drain
 	// may be over or the lost node back.
-	deleted map[jobsim.UID]string
+	deleted map[jobsim.UID]diagnosis.Cause
 	causes
 	// refusal is the API server's latest refusal to create a pod, and refusals counts them.
 	// stillRefused is set until a pod is created again.
@@ -70,23 +71,6 @@ type causes struct {
 	withdrawn tally // what pods were doing when the Job controller deleted them
 }
 
-// Pod is a revision of a pod, with the circumstances that the revision does not show.
-type Pod struct {
-	*pod.Pod
-	// Withdrawn is set if this revision is a deletion by the Job controller or the garbage
-	// collector, and Drained if it is a deletion by a drain.
-	Withdrawn, Drained bool
-	// NodeLost is set if the pod's node is cut off from the API server, and Orphaned if the Job no
-	// longer owns the pod.
-	NodeLost, Orphaned bool
-	// NodeShutDown is set if the pod's node is shutting down, or has done so.
-	NodeShutDown bool
-	// MountFailure says why the kubelet cannot mount the pod's volumes. It is empty if it can.
-	MountFailure string
-	// Platform is the platform that the pod's node is only assumed to have, or "" if there is none.
-	Platform string
-}
-
 // Skips reports whether ObservePod would ignore a change of a pod from old to p. Past MaxRuns, that
 // is true of most changes, and the caller can save the cost of making a revision.
 func (r *Record) Skips(old, p *pod.Pod, deleted bool) bool {
@@ -105,7 +89,7 @@ func (r *Record) hasEnded(p *pod.Pod) bool {
 }
 
 // ObservePod adds a revision of a pod. old is the previous revision, or nil if the pod is new to the Job.
-func (r *Record) ObservePod(now time.Time, old *pod.Pod, p Pod, deleted bool) {
+func (r *Record) ObservePod(now time.Time, old *pod.Pod, p diagnosis.Pod, deleted bool) {
 	if old == nil {
 		r.stillRefused = false
 		r.follow(p.UID)
@@ -124,24 +108,28 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p Pod, deleted bool) {
 		r.withdraw(now, h, p)
 	} else if startsDeletion(old, p.Pod) {
 		if r.deleted == nil {
-			r.deleted = map[jobsim.UID]string{}
+			r.deleted = map[jobsim.UID]diagnosis.Cause{}
 		}
-		r.deleted[p.UID] = failure(h, p)
+		r.deleted[p.UID] = diagnosis.Failure(h, p)
 	}
 	if ends {
 		r.countDelays(h, now)
 		// The controller takes the finalizer off a pod that it deletes without counting a failure.
 		counts := !h.Withdrawn && (old == nil || p.HasFinalizer(job.TrackingFinalizer))
 		if counts && p.Status.Phase != pod.Succeeded && r.decision() == nil {
-			cause := cmp.Or(r.deleted[p.UID], failure(h, p))
-			r.failures.add(cause+policyNote(&r.Job.Spec, p.Pod, cause), h, 1)
+			cause, known := r.deleted[p.UID]
+			if !known {
+				cause = diagnosis.Failure(h, p)
+			}
+			note, failsJob := policyNote(&r.Job.Spec, p.Pod, cause)
+			r.failures.add(finding{failure(cause) + note, cause, failsJob}, h, 1)
 		}
 		delete(r.deleted, p.UID)
 	}
 }
 
 // withdraw counts a pod that the Job controller or the garbage collector deletes.
-func (r *Record) withdraw(now time.Time, h *history.Pod, p Pod) {
+func (r *Record) withdraw(now time.Time, h *history.Pod, p diagnosis.Pod) {
 	h.Withdrawn = true
 	switch {
 	case r.Job.Meta.DeletionTimestamp != nil:
@@ -153,13 +141,11 @@ func (r *Record) withdraw(now time.Time, h *history.Pod, p Pod) {
 		r.surplus, r.withdrawn = r.surplus+r.withdrawn.total(), nil
 	}
 	r.withdrawnAt = now
-	r.withdrawn.add(state(h, p), h, 1)
+	r.withdrawn.add(worded(state, diagnosis.State(h, p)), h, 1)
 }
 
 // decision returns the condition that decided the Job's outcome, or nil.
-func (r *Record) decision() *history.Condition {
-	return r.Job.Condition(job.FailureTarget, job.SuccessCriteriaMet, job.Complete, job.Failed)
-}
+func (r *Record) decision() *history.Condition { return diagnosis.Decision(&r.Job) }
 
 // follow begins the history of a new pod, if there is room.
 func (r *Record) follow(uid jobsim.UID) {
@@ -224,7 +210,7 @@ func (r *Record) Mounted(now time.Time, uid jobsim.UID, failure string) {
 }
 
 // EvictionRefused records that the API server refused to evict a pod. Each pod is counted once.
-func (r *Record) EvictionRefused(p Pod, err error) {
+func (r *Record) EvictionRefused(p diagnosis.Pod, err error) {
 	if r.refusedEviction[p.UID] {
 		return
 	}
@@ -233,7 +219,7 @@ func (r *Record) EvictionRefused(p Pod, err error) {
 	}
 	r.refusedEviction[p.UID] = true
 	h := &history.Pod{Common: history.Common{Meta: p.ObjectMeta}, Spec: p.Spec}
-	r.protected.add("from "+node+" ("+trimmed(err.Error())+")", h, 1)
+	r.protected.add(finding{text: "from " + node + " (" + trimmed(err.Error()) + ")"}, h, 1)
 }
 
 // countDelays counts a pod's restarts and the holdups that are over.
@@ -244,7 +230,7 @@ func (c *causes) countDelays(h *history.Pod, now time.Time) {
 		for _, run := range container.Runs {
 			if restarted := min(run.Number, container.LatestRun()-1); run.End != nil && restarted > counted {
 				if !container.Init || run.End.ExitCode != 0 { // otherwise it only ran again after a reboot
-					c.restarts.add(ending(h, i, run), h, int(restarted-counted))
+					c.restarts.add(worded(failure, diagnosis.Exit(h, i, run)), h, int(restarted-counted))
 				}
 				counted = restarted
 			}
@@ -252,8 +238,8 @@ func (c *causes) countDelays(h *history.Pod, now time.Time) {
 	}
 	if started := h.FirstStart(); !started.IsZero() || h.Outcome() == history.Failed && !h.Withdrawn {
 		for _, share := range history.Divide(h.Phases(now), h.Created, cmp.Or(started, now)) {
-			if text := holdup(h, share.Activity); text != "" && share.Time >= time.Second {
-				e := c.holdups.add(text, h, 1)
+			if cause, ok := diagnosis.Holdup(h, share.Activity); ok && share.Time >= time.Second {
+				e := c.holdups.add(worded(holdup, cause), h, 1)
 				e.longest = max(e.longest, share.Time)
 			}
 		}

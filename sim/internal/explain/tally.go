@@ -10,14 +10,28 @@ import (
 
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // tally counts occurrences of texts, in order of first occurrence.
 type tally []entry
 
+// A finding is a cause in words.
+type finding struct {
+	text  string
+	cause diagnosis.Cause
+	// failsJob is set if a podFailurePolicy fails the Job because of the cause.
+	failsJob bool
+}
+
+// worded returns the finding for a cause, with the text that words gives.
+func worded(words func(diagnosis.Cause) string, c diagnosis.Cause) finding {
+	return finding{text: words(c), cause: c}
+}
+
 type entry struct {
-	text    string
+	finding // of the first pod
 	count   int
 	pod     string      // the first pod
 	nodes   []string    // of all pods, if the text mentions the node
@@ -27,7 +41,7 @@ type entry struct {
 
 // weight ranks entries. A failure that ended the Job comes before all others.
 func (e *entry) weight() int {
-	if failsJob(e.text) {
+	if e.failsJob {
 		return math.MaxInt
 	}
 	return e.count
@@ -36,13 +50,14 @@ func (e *entry) weight() int {
 // maxEntries limits a tally. Further texts are counted in one entry with an empty text.
 const maxEntries = 50
 
-func (t *tally) add(text string, p *history.Pod, n int) *entry {
+func (t *tally) add(f finding, p *history.Pod, n int) *entry {
+	text := f.text
 	i := slices.IndexFunc(*t, func(e entry) bool { return e.text == text })
-	if i < 0 && len(*t) >= maxEntries && text != "" && !failsJob(text) {
-		return t.add("", p, n)
+	if i < 0 && len(*t) >= maxEntries && text != "" && !f.failsJob {
+		return t.add(finding{}, p, n)
 	}
 	if i < 0 {
-		i, *t = len(*t), append(*t, entry{text: text, pod: p.Meta.Name})
+		i, *t = len(*t), append(*t, entry{finding: f, pod: p.Meta.Name})
 	}
 	e := &(*t)[i]
 	e.count += n

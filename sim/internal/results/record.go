@@ -11,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/explain"
 	"github.com/jobsim/jobsim/sim/internal/history"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -118,9 +119,9 @@ func (rep *Reporter) podChanged(c store.Change[pod.Pod]) {
 }
 
 // withContext returns a pod together with the facts that it does not show itself.
-func (rep *Reporter) withContext(r *store.Pod) explain.Pod {
+func (rep *Reporter) withContext(r *store.Pod) diagnosis.Pod {
 	n := rep.opts.Nodes.NodeOf(r)
-	return explain.Pod{
+	return diagnosis.Pod{
 		Pod: r.Get(), Withdrawn: rep.opts.Deletion() == ByOwner, Drained: rep.Draining, NodeLost: n != nil && n.Lost,
 		NodeShutDown: n != nil && n.NotReady, MountFailure: rep.MountFailure(r), Platform: n.AssumedPlatform(r.Get()),
 	}
@@ -158,8 +159,8 @@ func (rep *Reporter) Assumed(j *store.Job, container string, o workload.Outcome)
 }
 
 // activePods yields the Job's non-terminated pods in the order in which the Job got them.
-func (rep *Reporter) activePods(j *store.Job) iter.Seq[explain.Pod] {
-	return func(yield func(explain.Pod) bool) {
+func (rep *Reporter) activePods(j *store.Job) iter.Seq[diagnosis.Pod] {
+	return func(yield func(diagnosis.Pod) bool) {
 		byOrdinal := func(a, b *store.Pod) int { return cmp.Compare(a.Ordinal(), b.Ordinal()) }
 		for _, r := range slices.SortedFunc(maps.Keys(rep.records.Get(j).active), byOrdinal) {
 			p := rep.withContext(r)

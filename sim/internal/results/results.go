@@ -189,9 +189,9 @@ func (rep *Reporter) IsSummarized(r *store.Job) bool {
 }
 
 // CronJob returns the lines of a summary of all the CronJob's Jobs, given the CronJob controller's
-// reasons. refusal returns the error of the latest Job that admission refused, if any. Runs must be
+// reasons. refused is the error of the latest Job that admission refused, if any. Runs must be
 // recorded.
-func (rep *Reporter) CronJob(r *store.CronJob, explanations []reasonlog.Explanation, refusal func() string) []string {
+func (rep *Reporter) CronJob(r *store.CronJob, explanations []reasonlog.Explanation, refused string) []string {
 	summary := rep.removed[r.UID()].Clone()
 	byCreation := func(a, b *store.Job) int { return cmp.Compare(rep.records.Get(a).created, rep.records.Get(b).created) }
 	for _, j := range slices.SortedFunc(maps.Keys(rep.owned[r.UID()]), byCreation) {
@@ -201,7 +201,7 @@ func (rep *Reporter) CronJob(r *store.CronJob, explanations []reasonlog.Explanat
 		}
 	}
 	reasons, partial := rep.flatten(explanations)
-	return summary.Lines(r.Get(), reasons, partial, refusal)
+	return summary.Lines(r.Get(), reasons, partial, refused)
 }
 
 // flatten returns the reasons of all explanations, and reports whether some were omitted.

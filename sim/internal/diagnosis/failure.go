@@ -1,0 +1,113 @@
+package diagnosis
+
+import (
+	"strconv"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// Failure says why a pod failed. A cause outside the pod comes first, because the exit codes are
+// then only its consequence. Otherwise the cause is the container that failed first.
+func Failure(h *history.Pod, p Pod) Cause {
+	if c, ok := Disruption(h, p); ok {
+		return c
+	}
+	first := Cause{Kind: Unknown}
+	var firstRun history.Run
+	for i, c := range h.Containers {
+		if len(c.Runs) == 0 || c.Sidecar {
+			continue
+		}
+		if run := c.Runs[len(c.Runs)-1]; run.End != nil && run.End.ExitCode != 0 && (first.Kind == Unknown || run.Finished.Before(firstRun.Finished)) {
+			first, firstRun = Exit(h, i, run), run
+		}
+	}
+	return first
+}
+
+// Disruption returns what has ended a pod from outside its containers, or is ending it.
+func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
+	status := &p.Status
+	var target string // the reason of the DisruptionTarget condition
+	if c := status.Condition(pod.DisruptionTarget); c != nil && c.Status == jobsim.ConditionTrue {
+		target = c.Reason
+	}
+	message, rejected := rejection(status.Message)
+	switch {
+	case p.Drained:
+		c.Kind = Drained
+	case target == "EvictionByEvictionAPI":
+		c.Kind = EvictedByAPI
+	case target == "PreemptionByScheduler":
+		c.Kind = Preempted
+	case status.Reason == "Terminated" && p.NodeShutDown:
+		c.Kind = NodeShutDown
+	case status.Reason == "Terminated":
+		c.Kind = SpotPreempted
+	case target == "DeletionByTaintManager" && p.NodeLost:
+		c.Kind = NodeLostEvicted
+	case target == "DeletionByTaintManager":
+		c.Kind = NodeTainted
+	case target == "DeletionByPodGC" && status.StartTime == nil:
+		c.Kind = NodeMissing
+	case target == "DeletionByPodGC":
+		c.Kind = NodeRemoved
+	case status.Reason == "DeadlineExceeded":
+		c = pastDeadline(h)
+	case status.Reason == "Evicted" && target != "":
+		c = Cause{Kind: NodePressure, Reason: status.Reason, Message: status.Message}
+	case status.Reason == "Evicted" && !rejected:
+		c = Cause{Kind: StorageLimit, Reason: status.Reason, Message: status.Message}
+	case status.Reason != "":
+		c = Cause{Kind: Rejected, Reason: status.Reason, Message: message}
+	case p.DeletionTimestamp != nil && p.NodeLost:
+		c.Kind = NodeLostDeleted
+	case p.DeletionTimestamp != nil || !h.Removed.IsZero():
+		c.Kind = Deleted
+	}
+	return c, c.Kind != ""
+}
+
+// pastDeadline diagnoses a pod that passed its own deadline.
+func pastDeadline(h *history.Pod) Cause {
+	seconds := field.ValueOr(h.Spec.ActiveDeadlineSeconds, 0)
+	due := field.ValueOr(h.Status.StartTime, h.Created).Add(apitime.Seconds(seconds))
+	var late []Cause
+	someEnded := false
+	for _, c := range h.Containers {
+		switch n := len(c.Runs); {
+		case n == 0 || c.Init || c.Sidecar:
+		case c.Runs[n-1].End != nil && c.Runs[n-1].Finished.Before(due):
+			someEnded = true
+		default:
+			late = append(late, about(Running, &c))
+		}
+	}
+	if !someEnded {
+		late = nil
+	}
+	return Cause{Kind: PodDeadline, Detail: strconv.FormatInt(seconds, 10), Parts: late}
+}
+
+// Exit says how a run of the pod's i-th container ended.
+func Exit(h *history.Pod, i int, run history.Run) Cause {
+	c, end := about(Exited, &h.Containers[i]), run.End
+	c.ExitCode, c.Reason, c.Message = end.ExitCode, end.Reason, end.Message
+	switch command, missing := missingCommand(end.Message); {
+	case missing:
+		c.Kind, c.Detail = CommandNotFound, command
+	case end.Reason == pod.ReasonStartError:
+		c.Kind = StartError
+	case run.FailedProbe != "":
+		c.Kind, c.Detail = ProbeFailed, run.FailedProbe
+	case end.Reason == pod.ReasonOOMKilled:
+		c.Kind, c.Detail = OOMKilled, string(h.Spec.Container(i).Resources.Limits["memory"])
+	case run.Rebooted():
+		c.Kind = Rebooted
+	}
+	return c
+}

@@ -1,0 +1,133 @@
+package diagnosis
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// Job is an unfinished Job, with the circumstances that its history does not show.
+type Job struct {
+	*history.Job
+	// ActivePods counts the pods that the Job is waiting for.
+	ActivePods int
+	// AwaitsEnd is set if the replacement of a terminating pod waits for that pod to end.
+	AwaitsEnd bool
+	// BacksOff is set if the Job controller is delaying the next pod.
+	BacksOff bool
+	// Refusal is the API server's error if it refused the latest attempt to create a pod.
+	Refusal string
+}
+
+// Decision returns the condition that decided the Job's outcome, or nil if there is none.
+func Decision(j *history.Job) *history.Condition {
+	return j.Condition(job.FailureTarget, job.SuccessCriteriaMet, job.Complete, job.Failed)
+}
+
+// builtInController is the value of managedBy that means Kubernetes' own Job controller.
+const builtInController = "kubernetes.io/job-controller"
+
+// Unfinished says what a Job that has not finished is waiting for.
+func Unfinished(j Job) Cause {
+	var latest history.Reason
+	if n := len(j.Why); n > 0 {
+		latest = j.Why[n-1]
+	}
+	switch c, manager := Decision(j.Job), field.ValueOr(j.Spec.ManagedBy, builtInController); {
+	case c != nil:
+		return Cause{Kind: Decided, Detail: string(c.Type), Reason: c.Reason, Message: c.Message}
+	case manager != builtInController:
+		return Cause{Kind: ManagedBy, Detail: manager}
+	case j.Meta.DeletionTimestamp != nil:
+		return Cause{Kind: BeingDeleted}
+	case field.ValueOr(j.Spec.Suspend, false):
+		return Cause{Kind: Suspended}
+	case field.ValueOr(j.Spec.Parallelism, 1) == 0:
+		return Cause{Kind: NoParallelism}
+	case j.AwaitsEnd:
+		return Cause{Kind: AwaitsPodEnd}
+	case j.BacksOff:
+		return Cause{Kind: BackOff}
+	case j.Refusal != "":
+		return Cause{Kind: FailedCreate, Reason: "FailedCreate", Message: j.Refusal}
+	case latest.Rule().Name == "API server" || latest.Rule().Name == "status validation":
+		return Cause{Kind: SyncFailed, Message: latest.String()}
+	case j.ActivePods == 0:
+		return Cause{Kind: AwaitsNextSync}
+	}
+	return Cause{Kind: AwaitsItsPods}
+}
+
+// LimitReached returns the failures or the restarts that the Job controller counted against the
+// backoffLimit, if that ended the Job.
+func LimitReached(j *history.Job) (failures, restarts int) {
+	for _, r := range j.Why {
+		switch {
+		case r.Rule().Name != "spec.backoffLimit":
+		case r.Args[2] == jobsim.NameArg(pod.RestartOnFailure):
+			return 0, int(r.Args[0].Number)
+		default:
+			return int(r.Args[0].Number), 0
+		}
+	}
+	return 0, 0
+}
+
+// A PolicyMatch says which rule of a podFailurePolicy applies to a failed pod, and why.
+type PolicyMatch struct {
+	// Rule is the index of the rule, and Action is its action.
+	Rule   int
+	Action job.PodFailurePolicyAction
+	// Condition is the pod condition that matches, if any. Exits are the exit codes that match.
+	Condition pod.ConditionType
+	Exits     []Cause
+}
+
+// MatchPolicy applies the Job's podFailurePolicy to a failed pod. It returns false if no rule matches.
+func MatchPolicy(spec *job.Spec, p *pod.Pod) (m PolicyMatch, ok bool) {
+	j := &job.Job{Spec: *spec}
+	if m.Rule, ok = j.PodFailurePolicyRuleFor(p); !ok {
+		return m, false
+	}
+	rule := spec.PodFailurePolicy.Rules[m.Rule]
+	m.Action = rule.Action
+	for _, pattern := range rule.OnPodConditions {
+		if c := p.Status.Condition(pattern.Type); c != nil && c.Status == pattern.Status {
+			m.Condition = c.Type
+		}
+	}
+	for s := range p.Status.AllContainers() {
+		alone := &pod.Pod{Status: pod.Status{Phase: pod.Failed, ContainerStatuses: []pod.ContainerStatus{*s}}}
+		if n, ok := j.PodFailurePolicyRuleFor(alone); ok && n == m.Rule {
+			m.Exits = append(m.Exits, Cause{Kind: Exited, Container: s.Name, ExitCode: s.State.Terminated.ExitCode})
+		}
+	}
+	return m, true
+}
+
+// MissedSlot reports whether a reason of the CronJob controller says that it gave up a slot because
+// of startingDeadlineSeconds. The rule's other reason names no slot.
+func MissedSlot(r history.Reason) bool {
+	return r.Rule().Name == "spec.startingDeadlineSeconds" && r.Args[0].Name != ""
+}
+
+// RefusedJob returns the latest of a CronJob's events in which admission refused a Job, as a cause.
+// It also reports whether that refusal still keeps the CronJob from creating Jobs.
+func RefusedJob(c *cronjob.CronJob, events []jobsim.Event, now time.Time) (cause Cause, stands bool) {
+	for _, e := range events {
+		message, refused := admissionRefusal(e.Message)
+		if e.Reason != "FailedCreate" || !refused {
+			continue
+		}
+		cause = Cause{Kind: FailedCreate, Reason: e.Reason, Message: message}
+		// A refused Job is retried at least every 1,000 seconds, so an older refusal is over.
+		last := c.Status.LastScheduleTime
+		stands = stands || last == nil || now.Sub(e.LastTimestamp) < time.Hour && e.LastTimestamp.After(*last)
+	}
+	return cause, stands && len(c.Status.Active) == 0 && !field.ValueOr(c.Spec.Suspend, false)
+}

@@ -1,0 +1,61 @@
+package diagnosis
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// This file reads the messages that Kubernetes writes. No other code does.
+
+// rejection returns a pod's status message without the words that say that a kubelet did not admit
+// the pod, and whether it had them.
+func rejection(message string) (string, bool) {
+	return strings.CutPrefix(message, "Pod was rejected: ")
+}
+
+var commandNotFound = regexp.MustCompile(`exec: "(.*?)": (executable file not found|stat .*no such file)`)
+
+// missingCommand returns the command that the container runtime did not find, if that is its message.
+func missingCommand(message string) (command string, ok bool) {
+	if m := commandNotFound.FindStringSubmatch(message); m != nil {
+		return m[1], true
+	}
+	return "", false
+}
+
+// schedulerVerdict returns the scheduler's message without its remarks on preemption and claims.
+func schedulerVerdict(message string) string {
+	message, _, _ = strings.Cut(message, " preemption: ")
+	message, _, _ = strings.Cut(message, " no new claims to deallocate")
+	return strings.Replace(message, " not found. not found", " not found", 1) // the scheduler repeats this for a claim
+}
+
+// rootOfPullError returns the innermost error of the runtime's message, and whether it was wrapped.
+func rootOfPullError(message string) (root string, wrapped bool) {
+	if at := strings.LastIndex(message, ": "); at >= 0 {
+		return message[at+2:], true
+	}
+	return message, false
+}
+
+// withoutPodName removes the suffix with which the kubelet names the pod in a container's message.
+func withoutPodName(message string) string {
+	message, _, _ = strings.Cut(message, ` (pod: "`)
+	return message
+}
+
+// SuccessPolicyRule returns the index of the rule that the message of a SuccessPolicy condition names.
+func SuccessPolicyRule(message string) (i int, ok bool) {
+	_, err := fmt.Sscanf(message, "Matched rules at index %d", &i)
+	return i, err == nil
+}
+
+// admissionRefusal returns the API server's error from the message of a controller's FailedCreate
+// event, and whether admission refused the object.
+func admissionRefusal(message string) (err string, refused bool) {
+	if _, after, ok := strings.Cut(message, ": "); ok && strings.HasPrefix(message, "Error creating") {
+		message = after
+	}
+	return message, strings.Contains(message, " is forbidden: ")
+}

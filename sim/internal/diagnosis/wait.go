@@ -1,0 +1,162 @@
+package diagnosis
+
+import (
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// Wait returns what a pod's status says it is waiting for, with Kubernetes' reason and whole message:
+// a volume, a node, the first waiting container, or else a running container. mountFailure is as in [Pod].
+func Wait(status *pod.Status, mountFailure string) Cause {
+	if mountFailure != "" {
+		return mount(mountFailure)
+	}
+	if c := status.Condition(pod.Scheduled); c != nil && c.Message != "" {
+		return Cause{Kind: Unschedulable, Reason: c.Reason, Message: c.Message}
+	}
+	cause := Cause{Kind: Starting}
+	for s := range status.AllContainers() {
+		if w := s.State.Waiting; w != nil && w.Reason != pod.ReasonPodInitializing {
+			return Cause{Kind: KindOfWait(w.Reason, w.Message), Container: s.Name, Reason: w.Reason, Message: w.Message}
+		}
+		if s.State.Running != nil && cause.Container == "" {
+			cause = Cause{Kind: Running, Container: s.Name}
+		}
+	}
+	for s := range status.AllContainers() { // a real kubelet reports a crash loop late
+		if end := s.State.Terminated; end != nil && s.RestartCount > 0 && cause.Container == "" {
+			cause = Cause{Kind: Restarting, Container: s.Name, ExitCode: end.ExitCode, Reason: end.Reason, Message: end.Message}
+		}
+	}
+	return cause
+}
+
+// KindOfWait classifies the waiting state of a container as ImagePull, CrashLoop, Starting or CannotStart.
+func KindOfWait(reason, message string) Kind {
+	switch {
+	case history.IsPull(reason):
+		return ImagePull
+	case reason == pod.ReasonCrashLoopBackOff || reason == pod.ReasonRunContainerError:
+		return CrashLoop
+	case reason == "" || reason == pod.ReasonContainerCreating || reason == pod.ReasonPodInitializing:
+		return Starting
+	}
+	return CannotStart
+}
+
+// Present is like [State], but first considers whether the pod is terminating.
+func Present(h *history.Pod, p Pod) Cause {
+	switch {
+	case p.DeletionTimestamp == nil:
+		return State(h, p)
+	case p.NodeLost:
+		return Cause{Kind: TerminatingOnLostNode}
+	}
+	return Cause{Kind: Terminating}
+}
+
+// State says what a pod that has not ended is doing, apart from terminating. Unlike [Wait], it uses
+// the pod's history, and keeps only the part of a message that names the cause.
+func State(h *history.Pod, p Pod) Cause {
+	switch {
+	case p.Orphaned:
+		return Cause{Kind: Orphaned}
+	case p.NodeLost:
+		return Cause{Kind: NodeLost}
+	case p.Spec.NodeName == "":
+		return unschedulable(h)
+	case p.MountFailure != "":
+		return mount(p.MountFailure)
+	}
+	var running, exited []Cause
+	for s := range p.Status.AllContainers() {
+		i := slices.IndexFunc(h.Containers, func(c history.Container) bool { return c.Name == s.Name })
+		if i < 0 {
+			continue
+		}
+		c, end, waits := &h.Containers[i], s.State.Terminated, Starting
+		if w := s.State.Waiting; w != nil {
+			waits = KindOfWait(w.Reason, w.Message)
+		}
+		failed := end != nil && end.ExitCode != 0 && p.Spec.RestartPolicy == pod.RestartPolicyOnFailure
+		switch {
+		case waits == ImagePull:
+			return pull(h, i)
+		case len(c.Runs) > 0 && c.Runs[len(c.Runs)-1].End != nil && (failed || waits == CrashLoop):
+			loop := about(CrashLoop, c)
+			loop.Parts = []Cause{Exit(h, i, c.Runs[len(c.Runs)-1])}
+			return loop
+		case waits != Starting:
+			return cannotStart(c, s.State.Waiting.Reason, s.State.Waiting.Message)
+		case c.Sidecar && s.State.Running != nil && !field.ValueOr(s.Started, true):
+			return about(SidecarProbe, c)
+		case c.Sidecar:
+		case s.State.Running != nil:
+			running = append(running, about(Running, c))
+		case end != nil && !c.Init:
+			exited = append(exited, Exit(h, i, history.Run{End: end}))
+		}
+	}
+	switch {
+	case len(running) == 0 && len(exited) > 0:
+		return Cause{Kind: Unreported, Parts: exited}
+	case len(running) == 0:
+		return Cause{Kind: Starting}
+	case len(exited) > 0:
+		return Cause{Kind: Lingering, Parts: append(running, exited...)}
+	}
+	return Cause{Kind: Running, Parts: running}
+}
+
+// Holdup says what a pod waited for during an activity. It returns false if nothing was wrong.
+func Holdup(h *history.Pod, activity history.Activity) (Cause, bool) {
+	if activity == history.Scheduling && h.Unschedulable != "" {
+		return unschedulable(h), true
+	}
+	if activity == history.Mounting {
+		return mount(h.MountFailure), true
+	}
+	for i := range h.Containers {
+		for _, w := range h.Containers[i].Waits {
+			switch {
+			case activity == history.ImagePull && history.IsPull(w.Reason):
+				return pull(h, i), true
+			case activity == history.ConfigError && w.Reason == pod.ReasonCreateContainerConfigError:
+				return cannotStart(&h.Containers[i], w.Reason, w.Message), true
+			}
+		}
+	}
+	return Cause{}, false
+}
+
+func unschedulable(h *history.Pod) Cause {
+	return Cause{Kind: Unschedulable, Message: schedulerVerdict(h.Unschedulable)}
+}
+
+func mount(message string) Cause {
+	return Cause{Kind: FailedMount, Reason: "FailedMount", Message: message}
+}
+
+// pull diagnoses the i-th container's wait for its image from the latest pull error.
+func pull(h *history.Pod, i int) Cause {
+	c := about(ImagePull, &h.Containers[i])
+	c.Detail, c.Reason = h.Spec.Container(i).Image, pod.ReasonImagePullBackOff
+	for _, w := range h.Containers[i].Waits {
+		if root, wrapped := rootOfPullError(w.Message); history.IsPull(w.Reason) && wrapped || w.Reason == pod.ReasonErrImagePull {
+			c.Reason, c.Message = pod.ReasonImagePullBackOff, root
+		}
+		if w.Reason == pod.ReasonErrImageNeverPull || w.Reason == "InvalidImageName" {
+			c.Reason, c.Message = w.Reason, ""
+		}
+	}
+	return c
+}
+
+func cannotStart(container *history.Container, reason, message string) Cause {
+	c := about(CannotStart, container)
+	c.Reason, c.Message = reason, withoutPodName(message)
+	return c
+}

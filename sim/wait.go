@@ -1,0 +1,77 @@
+package sim
+
+import (
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// Wait describes what a pod or a Job is waiting for; see [IdleError.Waits].
+type Wait struct {
+	// Pod identifies the pod, as namespace/name. It is empty if the pod could not be created.
+	Pod string
+	// Container is the name of the container that is waiting or still running. It is empty if the
+	// pod is waiting to be scheduled or for a volume.
+	Container string
+	// Reason and Message come from the status of the container or pod. An example of a Reason is
+	// ImagePullBackOff. Both are empty if the container is running. For the reasons FailedMount and
+	// FailedCreate, which no status shows, they come from the event.
+	Reason, Message string
+	// Job identifies the Job that cannot create a pod, as namespace/name. It is empty if Pod is set.
+	Job string
+}
+
+// WaitOf returns what the named Pod is waiting for, or what keeps the named Job or CronJob from
+// creating its pods or Jobs. The Reason is empty if nothing does, or if there is no such object.
+func (c *Cluster) WaitOf(kind, namespace, name string) Wait {
+	c = c.orZero()
+	if r := c.store.Pods.Find(namespace, name); r != nil && kind == pod.Kind {
+		return c.waitOf(r)
+	}
+	if r := c.store.Jobs.Find(namespace, name); r != nil && kind == job.Kind {
+		return c.waitOfJob(r)
+	}
+	if r := c.store.CronJobs.Find(namespace, name); r != nil && kind == cronjob.Kind {
+		if cause, stands := c.refusedJob(r); stands {
+			return Wait{Reason: cause.Reason, Message: cause.Message}
+		}
+	}
+	return Wait{}
+}
+
+func (c *Cluster) waits() (list []Wait) {
+	for r := range c.store.Pods.All("") {
+		if len(list) == maxGoing {
+			break
+		}
+		if !r.Outline().IsTerminal() {
+			list = append(list, c.waitOf(r))
+		}
+	}
+	for r := range c.store.Jobs.All("") {
+		if w := c.waitOfJob(r); w.Reason != "" && len(list) < maxGoing {
+			list = append(list, w)
+		}
+	}
+	return list
+}
+
+func (c *Cluster) waitOf(r *store.Pod) Wait {
+	p := r.Get()
+	cause := diagnosis.Wait(&p.Status, c.results.MountFailure(r))
+	return Wait{Pod: p.Namespace + "/" + p.Name, Container: cause.Container, Reason: cause.Reason, Message: cause.Message}
+}
+
+func (c *Cluster) waitOfJob(r *store.Job) Wait {
+	if err := c.results.Rejection(r); err != nil {
+		return Wait{Job: r.Namespace() + "/" + r.Name(), Reason: "FailedCreate", Message: err.Error()}
+	}
+	return Wait{}
+}
+
+// refusedJob returns admission's latest refusal of a Job of the CronJob, and whether it still stands.
+func (c *Cluster) refusedJob(r *store.CronJob) (cause diagnosis.Cause, stands bool) {
+	return diagnosis.RefusedJob(r.Get(), c.EventsOn(cronjob.Kind, r.Namespace(), r.Name()), c.Now())
+}
