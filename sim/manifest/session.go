@@ -294,8 +294,9 @@ func (s *session) object(kind *readable, n *document.Node) {
 	place := Place{File: s.file, Line: n.Line, Object: describe(n)}
 	for _, l := range p.warnings {
 		s.result.Warnings = append(s.result.Warnings, Warning{
-			Place: Place{File: s.file, Line: l.line, Object: place.Object, Field: l.field},
-			Text:  l.field + " " + l.text,
+			Place:  Place{File: s.file, Line: l.line, Object: place.Object, Field: l.field},
+			Text:   l.field + " " + l.text,
+			Reason: l.reason,
 		})
 	}
 	s.warnOfInjection(object, n)

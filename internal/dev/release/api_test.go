@@ -67,11 +67,15 @@ func api(t *testing.T, dir, module string) *apidiff.Module {
 	return m
 }
 
+// movedBehindAlias is what apidiff reports for a type that moved and left an alias, although every
+// program still compiles. TestAPIErrorKeepsItsShape in package sim checks that type instead.
+const movedBehindAlias = "./sim.APIError: changed from APIError to " + root + "/sim/internal/apiserver.Error"
+
 // breaks lists the incompatible changes between two versions of a module.
 func breaks(released, today *apidiff.Module) []string {
 	var messages []string
 	for _, change := range apidiff.ModuleChanges(released, today).Changes {
-		if !change.Compatible {
+		if !change.Compatible && change.Message != movedBehindAlias {
 			messages = append(messages, change.Message)
 		}
 	}
