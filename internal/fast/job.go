@@ -216,7 +216,7 @@ func (j *Job) start(p *podState) {
 	j.gaveUp = j.gaveUp || !ok
 	j.order++
 	j.running++
-	p.since, p.at, p.order, p.fails, p.waits = j.now, j.now+end.After, j.order, end.Fails, false
+	p.since, p.at, p.order, p.fails, p.waits = j.now, j.now+end.After, j.order, end.ExitCode != 0, false
 	if end.Hangs || end.After > century {
 		p.at = never
 	}

@@ -34,8 +34,11 @@ type Inspector[Attempt, Outcome any] interface {
 type End struct {
 	// After is the duration of the run.
 	After time.Duration
-	// Fails is true if the run exits with a nonzero code. Hangs is true if it never exits.
-	Fails, Hangs bool
+	// ExitCode is the run's exit code.
+	ExitCode int32
+	// Hangs is true if the run never exits. HasSteps is true if the simulator schedules the exit
+	// after the start, which changes its position among simultaneous events.
+	Hangs, HasSteps bool
 }
 
 // Branch is one of the ways in which a workload can randomly decide a container run.
@@ -46,4 +49,13 @@ type Branch[Outcome any] struct {
 	Outcome Outcome
 	// Longest is the longest run time in the branch.
 	Longest time.Duration
+	// Spans are the independent random parts of the run time. Outcome includes the minimum of each.
+	Spans []Span
+}
+
+// A Span is a random duration. If Mean is positive, it is exponentially distributed. Otherwise it is
+// uniformly distributed between two neighboring Points, and all such pairs are equally likely.
+type Span struct {
+	Points []time.Duration
+	Mean   time.Duration
 }

@@ -50,5 +50,5 @@ func (f *fastFailing) End(a *workload.Attempt) (share.End, bool) {
 	}
 	*a.Rand = unused
 	o := f.Run(*a)
-	return share.End{After: max(0, o.After), Fails: o.ExitCode != 0, Hangs: o.Hang}, o.Err == nil && o.Next == nil && o.Term == nil && o.Health == nil
+	return share.End{After: max(0, o.After), ExitCode: o.ExitCode, Hangs: o.Hang}, o.Err == nil && o.Next == nil && o.Term == nil && o.Health == nil
 }

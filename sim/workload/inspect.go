@@ -57,13 +57,15 @@ func endOf(w Workload, a *Attempt) (share.End, bool) {
 		}
 		// The steps of a command can change the order of simultaneous events. That order does not
 		// matter if the last step takes time and succeeds.
-		return endFor(&o), last == t || o.Hang || last.sleep > 0 && o.ExitCode == 0
+		e := endFor(&o)
+		e.HasSteps = last != t
+		return e, last == t || o.Hang || last.sleep > 0 && o.ExitCode == 0
 	}
 	return share.End{}, false
 }
 
 func endFor(o *Outcome) share.End {
-	return share.End{After: max(0, o.After), Fails: o.ExitCode != 0, Hangs: o.Hang}
+	return share.End{After: max(0, o.After), ExitCode: o.ExitCode, Hangs: o.Hang}
 }
 
 // entryForAnyPod returns the entry that a run uses, or nil if there is none or if the entry may
@@ -111,6 +113,9 @@ func branchesOf(w Workload, a *Attempt) []branch {
 				e := Extent{Shortest: b.Outcome.After, Longest: b.Longest, MaySucceed: true}
 				m.widen(&e)
 				b.Outcome.After, b.Longest = e.Shortest, e.Longest
+				if !m.isFixed() {
+					b.Spans = append(b.Spans, share.Span{Points: m.points, Mean: m.mean})
+				}
 			case log, observed, answer:
 				b.Outcome = m.apply(*a, b.Outcome)
 			default:
