@@ -66,7 +66,7 @@ type exportedJob struct {
 func readExport(streams []io.Reader, opts Options) (*export, error) {
 	objects := map[[3]string]jobsim.Object{}
 	e := &export{}
-	r := history.Reader{Want: wanted, ForManifest: forManifest, Observe: func(v history.Revision) {
+	r := history.Reader{Want: wanted, Command: "kubectl get jobs,pods,events -o yaml", ForManifest: forManifest, Observe: func(v history.Revision) {
 		m := v.Object.GetObjectMeta()
 		m.Namespace = cmp.Or(m.Namespace, sim.DefaultNamespace)
 		id := [3]string{v.Object.GetTypeMeta().Kind, m.Namespace, m.Name}

@@ -131,7 +131,7 @@ func TestOdds(t *testing.T) {
 func TestBadInput(t *testing.T) {
 	for input, want := range map[string]string{
 		"":                               "empty: must be the output of kubectl get",
-		"NAME READY\nj 0/1":              "line 1: must be the output of kubectl get",
+		"NAME READY\nj 0/1":              "this is a table",
 		"kind: List\nitems: []":          "no Job or CronJob",
 		"kind: Job\nmetadata: {name: j}": "use jobsim run",
 		`{"kind": "Job", "metadata": {"name": "j"}}`:                                "Job j has no creationTimestamp",

@@ -1,16 +1,42 @@
 package learn
 
 import (
+	"bytes"
 	"cmp"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
+
+// Read parses pods from the output of kubectl get pods -o json or -o yaml. data holds one or
+// more Pod, PodList or List documents, or watch events. Objects of other kinds and unknown fields
+// are ignored. name is used in errors and may be empty.
+func Read(name string, data []byte) (pods []*pod.Pod, err error) {
+	const command = "kubectl get pods -o json"
+	r := history.Reader{Only: []string{pod.Kind}, Want: "must be the output of " + command + " or -o yaml", Command: command}
+	r.Observe = func(v history.Revision) { pods = append(pods, v.Object.(*pod.Pod)) }
+	if len(bytes.TrimSpace(data)) > 0 {
+		err = r.Read(bytes.NewReader(data))
+	}
+	if err == nil && len(pods) == 0 {
+		err = errors.New("there is no pod: want what " + command + " prints")
+	}
+	if err == nil {
+		return pods, nil
+	}
+	if name != "" {
+		err = fmt.Errorf("%s%w", document.At(name, 0), err)
+	}
+	return nil, err
+}
 
 // From builds a Model from pods. It combines snapshots of the same pod (the same namespace,
 // name and UID), because each may show different runs. It ignores nil pods and does not modify
@@ -58,31 +84,31 @@ func From(pods []*pod.Pod) *Model {
 // identity is what makes two states those of one pod.
 type identity struct{ namespace, name, uid string }
 
-// history is one pod: its states that were read, the oldest first.
-type history struct {
+// podHistory is one pod: its states that were read, the oldest first.
+type podHistory struct {
 	states []*pod.Pod
 	// replica is the number of the pod among those of its Job, or of its index, from 1; 0
 	// where pods ran side by side, so that a number means no attempt.
 	replica int
 }
 
-func (h *history) last() *pod.Pod { return h.states[len(h.states)-1] }
+func (h *podHistory) last() *pod.Pod { return h.states[len(h.states)-1] }
 
 // now is the latest time that any state shows.
-func (h *history) now() time.Time { return latest(h.last()) }
+func (h *podHistory) now() time.Time { return latest(h.last()) }
 
 // historiesOf puts the states of each pod together, and numbers the pods. They are in
 // the order of their creation.
-func historiesOf(pods []*pod.Pod) []*history {
-	byIdentity := map[identity]*history{}
-	var list []*history
+func historiesOf(pods []*pod.Pod) []*podHistory {
+	byIdentity := map[identity]*podHistory{}
+	var list []*podHistory
 	for _, p := range pods {
 		if p == nil {
 			continue
 		}
 		id := identity{p.Namespace, p.Name, string(p.UID)}
 		if byIdentity[id] == nil {
-			byIdentity[id] = &history{}
+			byIdentity[id] = &podHistory{}
 			list = append(list, byIdentity[id])
 		}
 		byIdentity[id].states = append(byIdentity[id].states, p)
@@ -92,7 +118,7 @@ func historiesOf(pods []*pod.Pod) []*history {
 			return cmp.Or(latest(a).Compare(latest(b)), cmp.Compare(a.Status.Restarts(), b.Status.Restarts()))
 		})
 	}
-	slices.SortFunc(list, func(a, b *history) int {
+	slices.SortFunc(list, func(a, b *podHistory) int {
 		p, q := a.last(), b.last()
 		return cmp.Or(p.CreationTimestamp.Compare(q.CreationTimestamp), cmp.Compare(p.Namespace, q.Namespace), cmp.Compare(p.Name, q.Name), cmp.Compare(p.UID, q.UID))
 	})
@@ -102,12 +128,12 @@ func historiesOf(pods []*pod.Pod) []*history {
 
 // number numbers the pods of each Job, or of each of its indexes, if each was created
 // after the one before it had failed.
-func number(list []*history) {
+func number(list []*podHistory) {
 	type sequence struct{ namespace, job, uid, index string }
-	sequences := map[sequence][]*history{}
+	sequences := map[sequence][]*podHistory{}
 	for _, h := range list {
 		p := h.last()
-		name, uid := owner(p)
+		name, uid := history.JobOf(p)
 		if name == "" {
 			h.replica = 1
 			continue
@@ -143,17 +169,6 @@ func latestEnd(p *pod.Pod) (end time.Time) {
 	return end
 }
 
-// owner is the Job that controls a pod; empty names: none does.
-func owner(p *pod.Pod) (name, uid string) {
-	switch o := p.ControllerOf(); {
-	case o != nil && o.Kind == job.Kind && apikinds.InGroupOf(job.APIVersion, o.APIVersion, o.Kind):
-		return o.Name, string(o.UID)
-	case o != nil:
-		return "", ""
-	}
-	return cmp.Or(p.Labels[job.NameLabel], p.Labels[job.LegacyNameLabel]), cmp.Or(p.Labels[job.ControllerUIDLabel], p.Labels[job.LegacyControllerUIDLabel])
-}
-
 // key is what a rule is for.
 type key struct {
 	namespace, job, pod, container string
@@ -163,7 +178,7 @@ type key struct {
 
 // keyOf returns the key of a pod's containers, without their names.
 func keyOf(p *pod.Pod) key {
-	name, _ := owner(p)
+	name, _ := history.JobOf(p)
 	k := key{namespace: literal(p.Namespace)}
 	switch {
 	case name != "":
@@ -181,7 +196,7 @@ func keyOf(p *pod.Pod) key {
 var literal = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace
 
 // teach gives what the pod's containers did to the learners.
-func (h *history) teach(learned map[key]*learner, k key) {
+func (h *podHistory) teach(learned map[key]*learner, k key) {
 	p := h.last()
 	for i := 0; p.Spec.Container(i) != nil; i++ {
 		c := p.Spec.Container(i)
@@ -225,7 +240,7 @@ const maxRuns = 120_000
 
 // learn takes in what one container of a pod did. restarts: it may also run again after it
 // has succeeded, so that nothing is known of a run that is not shown any more.
-func (l *learner) learn(h *history, container string, restarts bool) {
+func (l *learner) learn(h *podHistory, container string, restarts bool) {
 	shown, begun := h.runs(container)
 	if begun == 0 {
 		if why := h.waiting(container); why != "" {
@@ -256,7 +271,7 @@ func (l *learner) learn(h *history, container string, restarts bool) {
 }
 
 // runs are those that any state of the pod shows, and the number of the latest.
-func (h *history) runs(container string) (shown map[int]run, begun int) {
+func (h *podHistory) runs(container string) (shown map[int]run, begun int) {
 	shown = map[int]run{}
 	for _, p := range h.states {
 		c := cutOf(p)
@@ -275,7 +290,7 @@ func (h *history) runs(container string) (shown map[int]run, begun int) {
 }
 
 // waiting is why a container of the pod has never run.
-func (h *history) waiting(container string) string {
+func (h *podHistory) waiting(container string) string {
 	p := h.last()
 	for s := range p.Status.AllContainers() {
 		if s.Name == container && s.State.Waiting != nil {

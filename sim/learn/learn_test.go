@@ -232,12 +232,12 @@ func TestRead(t *testing.T) {
 	for input, want := range map[string]string{
 		"":                                  "in.json: there is no pod: want what kubectl get pods -o json prints",
 		`{"kind":"Job"}`:                    "in.json: there is no pod",
-		`{"kind":"PodList","items":[`:       "in.json: unexpected EOF",
-		`{"kind":"PodList","items":[3]}`:    "in.json: items[0]: json: cannot unmarshal number",
-		`{"kind":"Pod","spec":[]}`:          "in.json: Pod: json: cannot unmarshal array",
-		"kind: Pod\nmetadata: {name: 3}":    "in.json: line 1: Pod: json: cannot unmarshal number",
+		`{"kind":"PodList","items":[`:       "in.json: value 1, which begins at byte 0, is not valid JSON: unexpected EOF",
+		`{"kind":"PodList","items":[3]}`:    "items[0]: Pod: must be an object, not a number",
+		`{"kind":"Pod","spec":[]}`:          "Pod: spec: must be an object, not an array",
+		"kind: Pod\nmetadata: {name: 3}":    "in.json: line 1: Pod: metadata.name: must be a string, not a number",
 		"kind: Pod\nkind Pod":               "in.json: line",
-		"NAME   READY   STATUS\nA   1/1 Ok": "in.json: ",
+		"NAME   READY   STATUS\nA   1/1 Ok": "in.json: this is a table",
 	} {
 		_, err := learn.Read("in.json", []byte(input))
 		assert.ErrorContains(t, err, want, input)

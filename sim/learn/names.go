@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // These match the names of Jobs that run the same manifest. The first group is the common prefix.
@@ -27,7 +28,7 @@ type family struct{ namespace, prefix string }
 // familyOf returns the family of the pod's Job, and whether the name alone shows that the next Job
 // will have another suffix. The prefix is empty if the name has no suffix.
 func familyOf(p *pod.Pod) (f family, certain bool) {
-	name, _ := owner(p)
+	name, _ := history.JobOf(p)
 	generated, numbered := generatedName.FindStringSubmatch(name), numberedName.FindStringSubmatch(name)
 	switch scheduled := ofCronJob.FindStringSubmatch(name); {
 	case scheduled != nil:
@@ -45,7 +46,7 @@ func familyOf(p *pod.Pod) (f family, certain bool) {
 // families holds the Jobs of each family by name, and whether any of a Job's pods has succeeded.
 type families map[family]map[string]bool
 
-func familiesOf(histories []*history) families {
+func familiesOf(histories []*podHistory) families {
 	all := families{}
 	for _, h := range histories {
 		p := h.last()
@@ -53,7 +54,7 @@ func familiesOf(histories []*history) families {
 			if all[f] == nil {
 				all[f] = map[string]bool{}
 			}
-			name, _ := owner(p)
+			name, _ := history.JobOf(p)
 			all[f][name] = all[f][name] || p.Status.Phase == pod.Succeeded
 		}
 	}

@@ -3,10 +3,12 @@ package history
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -19,14 +21,17 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// Reader reads watch events, objects, lists and the results of runs, as JSON or YAML. It ignores
-// objects other than Jobs, CronJobs and pods.
+// Reader reads watch events, objects, lists and the results of runs, as JSON or YAML.
 type Reader struct {
 	// Observe is called with each revision, in input order.
 	Observe func(Revision)
-	// Want and ForManifest are parts of errors. Want says what the input must be, and ForManifest
-	// says what to do with a manifest instead.
-	Want, ForManifest string
+	// Only lists the kinds to read, which may include [EventKind]. If it is nil, the Reader reads
+	// Jobs, CronJobs and pods. Other objects are ignored, even if they are invalid.
+	Only []string
+	// Want, Command and ForManifest are parts of errors. Want says what the input must be, and
+	// Command is a command that prints such input. ForManifest says what to do with a manifest
+	// instead. If it is empty, a manifest is read like a saved object.
+	Want, Command, ForManifest string
 	// Start and End are set by Read to the period of a simulated run, or are zero if it is unknown.
 	Start, End time.Time
 
@@ -84,17 +89,15 @@ type document struct {
 	Removed []decoded `json:"removed"`
 	Start   time.Time `json:"start"`
 	End     time.Time `json:"end"`
-	// These fields are set if the document is a single object.
-	APIVersion string          `json:"apiVersion"`
-	Kind       string          `json:"kind"`
-	Metadata   json.RawMessage `json:"metadata"`
-	Spec       json.RawMessage `json:"spec"`
-	Status     json.RawMessage `json:"status"`
+	// APIVersion and Kind are set if the document is an object or a list.
+	APIVersion string `json:"apiVersion"`
+	Kind       string `json:"kind"`
 }
 
 // decoded is an object that is decoded in place, to avoid parsing the stream twice. object is nil
-// if its kind has no history.
+// if no Reader reads its kind.
 type decoded struct {
+	kind   string
 	object jobsim.Object
 	err    error // reported by the caller, which knows the position
 	// raw is the object if it has no kind, as the items of a PodList have none.
@@ -103,8 +106,10 @@ type decoded struct {
 
 // UnmarshalJSON implements [json.Unmarshaler].
 func (d *decoded) UnmarshalJSON(raw []byte) error {
-	if d.object, d.err = decode(raw); errors.Is(d.err, errNoKind) {
+	if d.kind, d.err = kindOf(raw); d.err == nil && d.kind == "" {
 		d.raw = bytes.Clone(raw)
+	} else if d.err == nil {
+		d.object, d.err = decodeAs(d.kind, "", raw)
 	}
 	return nil
 }
@@ -117,19 +122,10 @@ func (d *document) addItemKinds() {
 	}
 	for i := range d.Items {
 		if item := &d.Items[i]; item.raw != nil {
+			item.kind = kind
 			item.object, item.err = decodeAs(kind, d.APIVersion, item.raw)
 		}
 	}
-}
-
-// itself is the object that the document is.
-func (d *document) itself() (*decoded, error) {
-	raw, err := json.Marshal(map[string]any{"apiVersion": d.APIVersion, "kind": d.Kind, "metadata": d.Metadata, "spec": d.Spec, "status": d.Status})
-	if err != nil {
-		return nil, err
-	}
-	object := &decoded{}
-	return object, object.UnmarshalJSON(raw)
 }
 
 // read reads a stream as JSON if it begins like JSON, and as YAML otherwise.
@@ -138,6 +134,10 @@ func (r *Reader) read(stream io.Reader) error {
 	start, err := buffered.Peek(512)
 	if err != nil && err != io.EOF {
 		return err
+	}
+	if rest, marked := bytes.CutPrefix(start, []byte("\uFEFF")); marked {
+		_, _ = buffered.Discard(len(start) - len(rest)) // these bytes are buffered
+		start = rest
 	}
 	if start = bytes.TrimSpace(start); len(start) == 0 || start[0] == '{' || start[0] == '[' {
 		return r.readJSON(buffered)
@@ -148,19 +148,19 @@ func (r *Reader) read(stream io.Reader) error {
 	}
 	for value, bad := range yamldoc.Read(data) {
 		if bad != nil {
-			return fmt.Errorf("line %d: %s", bad.Line, bad.Problem())
+			return cmp.Or(r.wrongFormat(bad.Document.Head()), fmt.Errorf("line %d: %s", bad.Line, bad.Problem()))
 		}
-		if value.Node.Kind == yamldoc.Null {
+		switch n := value.Node; {
+		case n.Kind == yamldoc.Null:
 			continue
-		}
-		if !isSaved(value.Node) {
+		case n.Kind == yamldoc.List:
+			return r.instead("an array without the List around it")
+		case n.Kind != yamldoc.Object || !isSaved(n) && n.Get("kind") == nil:
+			return cmp.Or(r.wrongFormat(value.Head()), fmt.Errorf("line %d: %s", value.Line, r.Want))
+		case !isSaved(n) && r.ForManifest != "" && n.GetText("kind") != EventKind:
 			return fmt.Errorf("line %d: %s; %s", value.Line, r.Want, r.ForManifest)
 		}
-		var d document
-		if err = json.Unmarshal(value.Node.JSON(), &d); err == nil {
-			err = r.document(&d)
-		}
-		if r.values++; err != nil {
+		if err := r.document(value.Node.JSON()); err != nil {
 			return fmt.Errorf("line %d: %w", value.Line, err)
 		}
 	}
@@ -176,15 +176,16 @@ func isSaved(n *yamldoc.Node) bool {
 func (r *Reader) readJSON(stream io.Reader) error {
 	decoder := json.NewDecoder(stream)
 	for n := 1; ; n++ {
-		var d document
-		err := decoder.Decode(&d)
-		if errors.Is(err, io.EOF) {
+		var raw json.RawMessage
+		err := decoder.Decode(&raw)
+		switch {
+		case errors.Is(err, io.EOF):
 			return nil
+		case err == nil && raw[0] == '[':
+			return r.instead("a JSON array without the List around it")
+		case err == nil:
+			err = r.document(raw)
 		}
-		if err == nil {
-			err = r.document(&d)
-		}
-		r.values++
 		if _, broken := errors.AsType[*json.SyntaxError](err); broken || errors.Is(err, io.ErrUnexpectedEOF) {
 			return fmt.Errorf("value %d, which begins at byte %d, is not valid JSON: %w", n, decoder.InputOffset(), err)
 		}
@@ -194,7 +195,12 @@ func (r *Reader) readJSON(stream io.Reader) error {
 	}
 }
 
-func (r *Reader) document(d *document) error {
+func (r *Reader) document(raw []byte) error {
+	r.values++
+	d := &document{}
+	if err := json.Unmarshal(raw, d); err != nil {
+		return withoutGoTypes(err)
+	}
 	switch {
 	case d.Object != nil:
 		return r.revision(d)
@@ -205,10 +211,8 @@ func (r *Reader) document(d *document) error {
 		r.Start, r.End = Earlier(r.Start, d.Start), Later(r.End, d.End)
 		return errors.Join(r.list("removed", "DELETED", d.Removed), r.list("objects", "", d.Objects))
 	}
-	object, err := d.itself()
-	if err != nil {
-		return err
-	}
+	object := &decoded{kind: d.Kind}
+	object.object, object.err = decodeAs(d.Kind, "", raw)
 	return r.revision(&document{Object: object})
 }
 
@@ -226,15 +230,19 @@ func (r *Reader) revision(d *document) error {
 	if d.Type == "BOOKMARK" { // says how far a watch is, and has no object but its kind
 		return nil
 	}
-	if errors.Is(d.Object.err, errNoKind) {
-		return fmt.Errorf("%w: %s", errNoKind, r.Want)
-	}
-	object := d.Object.object
-	if object == nil || d.Object.err != nil {
+	kind, object := d.Object.kind, d.Object.object
+	switch {
+	case kind == "":
+		return fmt.Errorf("kind: Required value: %s", r.Want)
+	case r.Only == nil && KindOf(kind) == nil || r.Only != nil && !slices.Contains(r.Only, kind):
+		return nil
+	case object == nil:
 		return d.Object.err
 	}
 	v := Revision{Deleted: d.Type == "DELETED", Object: object}
-	if d.At != "" {
+	if e, ok := object.(*jobsim.Event); ok {
+		v.At = e.LastTimestamp
+	} else if d.At != "" {
 		at, err := seconds(string(d.At))
 		if err != nil {
 			return fmt.Errorf("at: %w", err)
@@ -254,22 +262,12 @@ func (r *Reader) revision(d *document) error {
 	return nil
 }
 
-// decode returns an object of the kinds that have a history, or nil.
-func decode(raw []byte) (jobsim.Object, error) {
-	kind, err := kindOf(raw)
-	if err != nil {
-		return nil, err
-	}
-	if kind == "" {
-		return nil, errNoKind
-	}
-	return decodeAs(kind, "", raw)
-}
-
-var errNoKind = errors.New("kind: Required value")
-
-// decodeAs is decode for an object of a known kind. The apiVersion applies if the object has none.
+// decodeAs returns an event or an object of a kind that has a history, and otherwise nil. The
+// apiVersion applies if the object has none.
 func decodeAs(kind, apiVersion string, raw []byte) (jobsim.Object, error) {
+	if kind == EventKind {
+		return decodeEvent(raw)
+	}
 	row := KindOf(kind)
 	if row == nil {
 		return nil, nil
@@ -281,7 +279,7 @@ func decodeAs(kind, apiVersion string, raw []byte) (jobsim.Object, error) {
 		return nil, nil // a custom resource of the same name, whose fields need not fit
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", kind, err)
+		return nil, fmt.Errorf("%s: %w", kind, withoutGoTypes(err))
 	}
 	return object, nil
 }

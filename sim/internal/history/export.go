@@ -1,0 +1,76 @@
+package history
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// EventKind is the kind of an event in both the core and the events.k8s.io API group.
+const EventKind = "Event"
+
+// decodeEvent returns an event of either API group in its core form, with both timestamps set. It
+// returns nil for a custom resource of the same name.
+func decodeEvent(raw []byte) (jobsim.Object, error) {
+	var e struct {
+		jobsim.Event
+		Regarding                                                    jobsim.ObjectReference
+		Note                                                         string
+		EventTime, DeprecatedFirstTimestamp, DeprecatedLastTimestamp time.Time
+		DeprecatedCount                                              int32
+		Series                                                       struct {
+			Count            int32
+			LastObservedTime time.Time
+		}
+	}
+	err := json.Unmarshal(raw, &e)
+	if !apikinds.InGroupOf("v1", e.APIVersion, EventKind) && !apikinds.InGroupOf("events.k8s.io/v1", e.APIVersion, EventKind) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", EventKind, withoutGoTypes(err))
+	}
+	e.Kind, e.InvolvedObject, e.Message = EventKind, cmp.Or(e.InvolvedObject, e.Regarding), cmp.Or(e.Message, e.Note)
+	e.Count = max(1, e.Count, e.DeprecatedCount, e.Series.Count)
+	last := cmp.Or(e.Series.LastObservedTime, e.LastTimestamp, e.DeprecatedLastTimestamp)
+	e.FirstTimestamp = cmp.Or(e.FirstTimestamp, e.DeprecatedFirstTimestamp, e.EventTime, e.CreationTimestamp, last).Truncate(time.Second)
+	e.LastTimestamp = Later(e.FirstTimestamp, last.Truncate(time.Second))
+	return &e.Event, nil
+}
+
+// JobOf returns the Job that controls a pod or, if the pod has no controller, the Job that its
+// labels name. The name is empty if there is none.
+func JobOf(p *pod.Pod) (name, uid string) {
+	switch o := p.ControllerOf(); {
+	case o != nil && o.Kind == job.Kind && apikinds.InGroupOf(job.APIVersion, o.APIVersion, o.Kind):
+		return o.Name, string(o.UID)
+	case o != nil:
+		return "", ""
+	}
+	return cmp.Or(p.Labels[job.NameLabel], p.Labels[job.LegacyNameLabel]), cmp.Or(p.Labels[job.ControllerUIDLabel], p.Labels[job.LegacyControllerUIDLabel])
+}
+
+// PodCounts counts pods as a Job's status does.
+type PodCounts struct{ Active, Succeeded, Failed int }
+
+// Missing returns how many of the pods that the Job's status counts are not among the given pods.
+func (f *Job) Missing(pods []*Pod) PodCounts {
+	n := PodCounts{int(f.Status.Active), int(f.Status.Succeeded), int(f.Status.Failed)}
+	for _, p := range pods {
+		switch {
+		case p.Meta.HasFinalizer(job.TrackingFinalizer) || p.Outcome() == NotEnded && p.Stopping.IsZero():
+			n.Active--
+		case p.Outcome() == Succeeded && n.Succeeded > 0: // a pod that succeeds while it is deleted may count as failed
+			n.Succeeded--
+		default:
+			n.Failed--
+		}
+	}
+	return PodCounts{max(0, n.Active), n.Succeeded, max(0, n.Failed)}
+}
