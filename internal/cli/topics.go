@@ -27,6 +27,8 @@ later attempts. An entry starts with an outcome:
   commandNotFound COMMAND    the container cannot start
   configMapMissing NAME      the container cannot be created
   imageCannotBePulled        the image pull fails
+  cannotStart REASON "text"  the container waits with that reason and message
+  podRejected REASON "text"  the kubelet rejects the pod; first container only
 
 Any of these may follow the outcome:
 

@@ -105,10 +105,15 @@ func (s *podSync) noteNeverPull(i int, old *pod.ContainerStatus) {
 }
 
 func (s *podSync) noteConfigError(i int, old *pod.ContainerStatus) {
-	if waitingReason(old) == pod.ReasonCreateContainerConfigError {
-		return
+	if r := s.run(i); !r.configErrorShownBy(old) {
+		s.note(noteError, i, r.ConfigError)
 	}
-	s.note(noteError, i, s.run(i).ConfigError)
+}
+
+// configErrorShownBy reports whether the status shows a ConfigError. Only its message distinguishes
+// one with the reason ContainerCreating from an ordinary start.
+func (r *Run) configErrorShownBy(old *pod.ContainerStatus) bool {
+	return waitingReason(old) == r.configReason() && (r.ConfigReason == "" || old.State.Waiting.Message != "")
 }
 
 // noteImage notes where the image comes from that a container is about to
@@ -117,7 +122,7 @@ func (s *podSync) noteConfigError(i int, old *pod.ContainerStatus) {
 func (s *podSync) noteImage(i int, old *pod.ContainerStatus) {
 	r := s.run(i)
 	switch {
-	case r.justPulled() && waitingReason(old) != pod.ReasonCreateContainerConfigError:
+	case r.justPulled() && !r.configErrorShownBy(old):
 		s.note(notePulled, i, r.pullDetail(s.now))
 	case s.container(i).ImagePullPolicy == pod.PullAlways:
 		s.note(notePulling, i, "")

@@ -1,6 +1,7 @@
 package kubelet
 
 import (
+	"cmp"
 	"math"
 	"time"
 
@@ -123,6 +124,15 @@ type Run struct {
 	// the container is due to start. After the caller clears it, the next Sync
 	// starts the container.
 	ConfigError string
+	// ConfigReason, if not empty, is shown with ConfigError in place of the
+	// reason CreateContainerConfigError. The caller leaves it set when it
+	// clears ConfigError.
+	ConfigReason string
+}
+
+// configReason returns the reason of the container's latest ConfigError.
+func (r *Run) configReason() string {
+	return cmp.Or(r.ConfigReason, pod.ReasonCreateContainerConfigError)
 }
 
 // alive reports whether the container runs or is about to.

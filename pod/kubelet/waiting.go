@@ -72,7 +72,7 @@ func (s *podSync) waiting(i int, old *pod.ContainerStatus) *pod.ContainerStateWa
 		}
 		return wait(old, pod.ReasonErrImageNeverPull, strings.Replace(messageNeverPull, "{image}", c.Image, 1))
 	case stageConfigError:
-		return wait(old, pod.ReasonCreateContainerConfigError, r.ConfigError)
+		return wait(old, r.configReason(), r.ConfigError)
 	}
 	if s.cadence != nil && r.CrashLoop.Delay > 0 && r.endShownBy(old) && old.State.Waiting == nil {
 		return s.crashLoopBackOff(i, r.CrashLoop.Delay) // which the Sync before has found

@@ -158,6 +158,9 @@ func (w attempts) sample(a workload.Attempt, j *exportedJob, status *pod.Contain
 	}
 }
 
+// MayReject reports whether the given workload may reject a pod; see [workload.Instance.MayReject].
+func (w attempts) MayReject() bool { return w.given.MayReject() }
+
 // Lasts implements [workload.Lasting], so that the cluster recognizes endless retries.
 func (w attempts) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	j := named(w.jobs, a.Namespace, a.Job)

@@ -97,6 +97,11 @@ func (w *work) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	return w.fallback.Lasts(a, o)
 }
 
+// MayReject reports whether a rule may reject a pod; see [workload.Instance.MayReject].
+func (w *work) MayReject() bool {
+	return slices.ContainsFunc(w.rules, func(r *rule) bool { return r.MayReject() })
+}
+
 // Unused returns the entries that no run came to.
 func (w *work) Unused() []string {
 	var lines []string

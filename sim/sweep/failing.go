@@ -59,6 +59,12 @@ func (f failingWorkload) Unused() []string {
 	return nil
 }
 
+// MayReject reports whether the wrapped workload may reject a pod.
+func (f failingWorkload) MayReject() bool {
+	i, _ := f.w.(*workload.Instance)
+	return i.MayReject()
+}
+
 // Lasts reports whether a container that cannot start never will.
 func (f failingWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	i, ok := f.w.(*workload.Instance)
@@ -67,7 +73,7 @@ func (f failingWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
 
 // keepsEnd reports whether a run does not end by itself, or cannot start.
 func keepsEnd(o *workload.Outcome) bool {
-	return o.Err != nil || o.Hang || o.StartError != "" || o.PullError != "" || o.ConfigError != ""
+	return o.Err != nil || o.Hang || o.StartError != "" || o.PullError != "" || o.ConfigError != "" || o.AdmissionError != ""
 }
 
 func (f failingWorkload) Run(a workload.Attempt) workload.Outcome {

@@ -7,7 +7,7 @@
 // The constructors of this package return a [Task]. There are three kinds, and they nest:
 //
 //   - Outcomes: [Succeed], [Fail], [Exit], [Hang], [OOMKilled], [CommandNotFound],
-//     [ImageCannotBePulled] and others.
+//     [ImageCannotBePulled], [CannotStart], [PodRejected] and others.
 //   - Choices: [Sequence] and [Attempts] select by attempt; [PerContainer], [PerJob] and
 //     [PerIndex] by container, Job and index; [Chance] at random. [WorkQueue] shares a fixed
 //     number of items among the runs.

@@ -11,7 +11,15 @@ import (
 // [WorkQueue], and which parts of the workload have been used. A new Instance has full queues and
 // no used parts. It is not safe for concurrent use. sim.New creates an Instance for
 // Config.Workload; call [Start] to run a workload without a cluster.
-type Instance struct{ work Workload }
+type Instance struct {
+	work Workload
+	// rejects is set if the workload contains a [PodRejected]. rejecters are its custom workloads
+	// that may contain one.
+	rejects   bool
+	rejecters []rejecter
+}
+
+type rejecter interface{ MayReject() bool }
 
 // Start returns a new Instance of w, or of [Default] if w is nil. A WorkQueue that appears in
 // several places in w remains a single queue. The error lists every invalid part of w.
@@ -24,7 +32,14 @@ func Start(w Workload) (*Instance, error) {
 	if len(b.errs) > 0 {
 		return nil, fmt.Errorf("workload: %w", errors.Join(b.errs...))
 	}
-	return &Instance{begun}, nil
+	return &Instance{begun, b.rejects, b.rejecters}, nil
+}
+
+// MayReject reports whether the workload is known to contain a [PodRejected]. The cluster then
+// makes an extra call of Run when a kubelet admits a pod. Otherwise a rejection takes effect only
+// when the pod's first container is about to start. A custom Workload can define the same method.
+func (i *Instance) MayReject() bool {
+	return i != nil && (i.rejects || slices.ContainsFunc(i.rejecters, rejecter.MayReject))
 }
 
 // Run returns the outcome of a run that is about to start. The Outcome shares no mutable data
@@ -107,6 +122,9 @@ type beginning struct {
 	queues map[*workQueue]*workQueue // nil: none
 	path   []string
 	errs   []error
+
+	rejects   bool
+	rejecters []rejecter
 }
 
 func (b *beginning) begin(w Workload) Workload {
@@ -118,6 +136,7 @@ func (b *beginning) begin(w Workload) Workload {
 		if err := w.check(); err != nil {
 			b.fail(err)
 		}
+		b.rejects = b.rejects || w.AdmissionError != ""
 		if w.Next == nil {
 			return given
 		}
@@ -139,13 +158,21 @@ func (b *beginning) begin(w Workload) Workload {
 	case Beginner:
 		begun := plain(w.Begin())
 		if _, own := begun.(Beginner); own {
-			return begun
+			return b.custom(begun)
 		}
 		return b.begin(begun)
 	default:
-		return w
+		return b.custom(w)
 	}
 	return nil
+}
+
+// custom records the optional methods of a custom workload, and returns the workload.
+func (b *beginning) custom(w Workload) Workload {
+	if r, ok := w.(rejecter); ok {
+		b.rejecters = append(b.rejecters, r)
+	}
+	return w
 }
 
 // beginParts begins each of the parts in its place.

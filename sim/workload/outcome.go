@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -46,6 +47,12 @@ type Outcome struct {
 	// a ConfigMap is missing. Nothing runs, and the workload is called again at the kubelet's
 	// next try, with a higher Attempt.Try.
 	ConfigError string
+	// WaitReason is the reason with which the container waits while ConfigError is set. If it is
+	// empty, the reason is CreateContainerConfigError.
+	WaitReason string
+	// AdmissionError, if not empty, is the message with which the kubelet rejects the pod. The pod
+	// fails with Reason, which must be set. See [PodRejected] for where it is valid.
+	AdmissionError string
 
 	// Term, if not nil, sets how the process responds to SIGTERM from this step on. By default,
 	// the process exits immediately with code 143 (128 + 15).
@@ -79,6 +86,9 @@ func (o *Outcome) check() error {
 	if err := checkExitCode(o.ExitCode); err != nil {
 		return err
 	}
+	if o.AdmissionError != "" && o.Reason == "" {
+		return errors.New("an Outcome with an AdmissionError must have a Reason")
+	}
 	if o.Term != nil {
 		if err := o.Term.check(); err != nil {
 			return err
@@ -89,7 +99,7 @@ func (o *Outcome) check() error {
 
 // isOneStep reports whether the run starts, and the outcome says all that it does.
 func (o *Outcome) isOneStep() bool {
-	return o.Next == nil && o.Err == nil && o.PullError == "" && o.ConfigError == "" && o.StartError == ""
+	return o.Next == nil && o.Err == nil && o.PullError == "" && o.ConfigError == "" && o.StartError == "" && o.AdmissionError == ""
 }
 
 // owned returns the outcome with copies of what it may share with a workload.
@@ -148,6 +158,10 @@ func (o Outcome) ending() string {
 		return "error: " + o.Err.Error()
 	case o.PullError != "":
 		return "image cannot be pulled"
+	case o.AdmissionError != "":
+		return "pod is rejected, " + o.Reason
+	case o.ConfigError != "" && o.WaitReason != "":
+		return "container cannot start, " + o.WaitReason
 	case o.ConfigError != "":
 		return "container cannot be created"
 	case o.StartError != "":

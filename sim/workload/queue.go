@@ -106,6 +106,9 @@ func (c *consumer) work(w Workload, a Attempt) Outcome {
 	if o.Err != nil {
 		return o
 	}
+	if o.AdmissionError != "" {
+		return Outcome{Err: errors.New("podRejected is not valid for an item of a work queue, because the container has already started")}
+	}
 	if why := o.StartError + o.PullError + o.ConfigError; why != "" { // too late: the process runs
 		o = Outcome{ExitCode: exitCommandNotFound, Message: why}
 	}

@@ -24,6 +24,7 @@ import (
 //	succeed                     fail                        exit CODE
 //	hang                        oomKilled                   oomKilledChild
 //	commandNotFound COMMAND     configMapMissing NAME       imageCannotBePulled
+//	cannotStart REASON "message"                            podRejected REASON "message"
 //
 // followed by any of
 //
@@ -328,6 +329,12 @@ var lineVerbs = []struct {
 
 func (p *lineParser) verb() (Task, error) {
 	name := p.next()
+	switch name {
+	case "cannotStart":
+		return p.withReason(name, `CreateContainerConfigError "image will run as root"`, CannotStart)
+	case "podRejected":
+		return p.withReason(name, `UnexpectedAdmissionError "no healthy devices"`, PodRejected)
+	}
 	for _, v := range lineVerbs {
 		if v.name != name {
 			continue
@@ -345,7 +352,16 @@ func (p *lineParser) verb() (Task, error) {
 	for i, v := range lineVerbs {
 		known[i] = strconv.Quote(v.name)
 	}
-	return Task{}, fmt.Errorf("%q: must be one of %s", name, strings.Join(known, ", "))
+	return Task{}, fmt.Errorf("%q: must be one of %s", name, strings.Join(append(known, `"cannotStart"`, `"podRejected"`), ", "))
+}
+
+// withReason reads the reason and the message that follow the verb.
+func (p *lineParser) withReason(verb, example string, outcome func(reason, message string) Task) (Task, error) {
+	reason := p.next()
+	if len(p.words) == 0 || !p.words[0].quoted || checkReason(reason, p.words[0].text) != nil {
+		return Task{}, fmt.Errorf("after %q there must be a reason and a message in quotes, as in: %[1]s %s", verb, example)
+	}
+	return outcome(reason, p.next()), nil
 }
 
 func parseExit(text string) (Task, error) {

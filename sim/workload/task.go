@@ -1,10 +1,13 @@
 package workload
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/jobsim/jobsim/internal/k8s/image"
 	"github.com/jobsim/jobsim/internal/text/legible"
@@ -84,6 +87,37 @@ func CommandNotFound(command string) Task {
 // environment refers to the named ConfigMap, which does not exist.
 func ConfigMapMissing(name string) Task {
 	return Task{Outcome{ConfigError: fmt.Sprintf("configmap %q not found", name)}}
+}
+
+// CannotStart returns a workload in which the container waits with the given reason and message,
+// and the kubelet keeps trying to start it. Use [Tries] for a problem that goes away.
+//
+//	workload.CannotStart("CreateContainerConfigError", "image will run as root")
+func CannotStart(reason, message string) Task {
+	if err := checkReason(reason, message); err != nil {
+		return invalidf("CannotStart: %w", err)
+	}
+	return Task{Outcome{WaitReason: reason, ConfigError: message}}
+}
+
+// PodRejected returns a workload in which the kubelet rejects the pod. The pod fails with the given
+// reason and message, and no container starts. The outcome is valid only for the first run of a
+// pod's first container, counting init containers. Anywhere else it stops the cluster with an error.
+//
+//	workload.PodRejected("UnexpectedAdmissionError", "no healthy devices")
+func PodRejected(reason, message string) Task {
+	if err := checkReason(reason, message); err != nil {
+		return invalidf("PodRejected: %w", err)
+	}
+	// The kubelet adds this prefix, so a message that was copied from a pod's status has it already.
+	return Task{Outcome{Reason: reason, AdmissionError: cmp.Or(strings.TrimPrefix(message, "Pod was rejected: "), message)}}
+}
+
+func checkReason(reason, message string) error {
+	if reason == "" || strings.ContainsFunc(reason, unicode.IsSpace) || strings.TrimSpace(message) == "" {
+		return errors.New("there must be a reason of one word, and a message")
+	}
+	return nil
 }
 
 // ImageCannotBePulled returns a workload in which pulling the container's image fails with

@@ -22,12 +22,29 @@ func (w *podWorker) admit() {
 		return
 	}
 	if w.rejection = k.checkAdmission(n, w.pod.Get()); w.rejection != nil {
-		k.opts.Events.Record(w.pod, jobsim.EventNote{Type: jobsim.EventWarning, Reason: w.rejection.Reason, Message: w.rejection.Message})
+		w.reject(w.rejection)
 		return
 	}
 	w.host = k.stateOf(n)
 	w.hostIndex = len(w.host.admitted)
 	w.host.admitted = append(w.host.admitted, w)
+}
+
+// reject makes the next sync fail the pod.
+func (w *podWorker) reject(r *kubelet.Rejection) {
+	w.rejection = r
+	w.leaveHost()
+	w.opts().Events.Record(w.pod, jobsim.EventNote{Type: jobsim.EventWarning, Reason: r.Reason, Message: r.Message})
+}
+
+// checkWorkload lets the workload reject a new pod before anything is mounted or pulled. Any other
+// outcome is dropped, and sampled again from the same random numbers when the container starts.
+func (w *podWorker) checkWorkload() {
+	if c := &w.containers[0]; w.rejection == nil && c.tries == 0 && c.run().Number == 0 && !w.pod.Get().IsTerminal() && w.opts().Workload.MayReject() {
+		c.prepareOutcome()
+		c.discardOutcome()
+		c.tries = 0
+	}
 }
 
 // leaveHost removes the pod from the admitted pods of its node.

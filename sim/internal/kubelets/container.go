@@ -138,14 +138,23 @@ func (c *container) advance(token uint32) bool {
 		c.awaitSpec()
 		return run.ConfigError != before
 	case retryingConfig:
-		before := run.ConfigError
+		before, reason := run.ConfigError, run.ConfigReason
 		c.discardOutcome()
 		c.prepareOutcome()
-		if run.ConfigError = c.outcome.ConfigError; run.ConfigError != "" {
-			c.schedule(retryingConfig, c.worker.configRetry())
-		}
-		return run.ConfigError != before
+		c.awaitConfig()
+		return run.ConfigError != before || run.ConfigReason != reason
 	}
+	return true
+}
+
+// awaitConfig reports whether the prepared outcome has a ConfigError, and if so schedules a retry.
+func (c *container) awaitConfig() bool {
+	run := c.run()
+	if run.ConfigError = c.outcome.ConfigError; run.ConfigError == "" {
+		return false
+	}
+	run.ConfigReason = c.outcome.WaitReason
+	c.schedule(retryingConfig, c.worker.configRetry())
 	return true
 }
 
@@ -156,9 +165,7 @@ func (c *container) act(a kubelet.Action) bool {
 			return true
 		}
 		c.prepareOutcome()
-		if c.outcome.ConfigError != "" {
-			c.run().ConfigError = c.outcome.ConfigError
-			c.schedule(retryingConfig, c.worker.configRetry())
+		if c.worker.rejection != nil || c.awaitConfig() {
 			return true
 		}
 	}
@@ -191,6 +198,9 @@ func (c *container) finishAfter(a activity, latency time.Duration, finish func()
 }
 
 func (c *container) finishPull() {
+	if c.worker.rejection != nil {
+		return
+	}
 	c.prepareOutcome()
 	run := c.run()
 	if c.outcome.PullError != "" {

@@ -82,7 +82,7 @@ func (c *container) restoreRunning(s *pod.ContainerStatus) {
 	run := c.run()
 	run.Image, run.Number = kubelet.ImagePresent, max(0, s.RestartCount)
 	c.prepareOutcome()
-	if problem := cmp.Or(c.outcome.PullError, c.outcome.ConfigError, c.outcome.StartError); problem != "" {
+	if problem := cmp.Or(c.outcome.PullError, c.outcome.ConfigError, c.outcome.StartError, c.outcome.AdmissionError); problem != "" {
 		c.discardOutcome()
 		c.outcome = c.failWorkload(fmt.Errorf("container %s of pod %s was imported as running, but its workload does not start: %s", c.attempt.Container, c.attempt.Pod, problem))
 	}

@@ -78,6 +78,7 @@ func (c *container) awaitSpec() bool {
 		c.activity = 0
 		return false
 	}
+	run.ConfigReason = ""
 	c.schedule(retryingSpec, c.worker.configRetry())
 	return true
 }

@@ -123,6 +123,7 @@ func (w *podWorker) sync() {
 	if !w.admissionDone && !w.view.offline {
 		w.admit()
 		w.restoreImported()
+		w.checkWorkload()
 		w.mountVolumes()
 	}
 	d := w.decide()
@@ -177,9 +178,12 @@ func (w *podWorker) decide() kubelet.Decision {
 		if d.StatusChanged {
 			w.view.setStatus(&d.Status, o.Pool)
 		}
-		again := false
+		again, rejection := false, w.rejection
 		for _, a := range d.Actions {
 			again = w.containers[a.Container].act(a) || again
+			if w.rejection != rejection { // the workload has just rejected the pod
+				break
+			}
 		}
 		// Counting steps makes rules that never settle run into MaxSteps.
 		if !o.Loop.AddSteps(1+int64(len(w.containers)/containersPerStep)) || !again {

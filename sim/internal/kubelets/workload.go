@@ -45,6 +45,10 @@ func (c *container) prepareOutcome() {
 		c.sameLength = 0
 	}
 	c.term, c.health = workload.Termination{ExitCode: exitTerminated}, nil
+	if c.outcome.AdmissionError != "" {
+		c.prepared, c.tries = false, 0
+		c.worker.reject(&kubelet.Rejection{Reason: c.outcome.Reason, Message: c.outcome.AdmissionError})
+	}
 }
 
 // failsAsBefore asks the workload whether this try has the same outcome as the previous one.
@@ -80,6 +84,10 @@ func (c *container) nextOutcome() workload.Outcome {
 	})
 	if outcome.Err != nil {
 		return c.failWorkload(outcome.Err)
+	}
+	if outcome.AdmissionError != "" && (c.index > 0 || a.Run > 1 || c.steps > 1) {
+		return c.failWorkload(fmt.Errorf("pod %s/%s, container %s, run %d: podRejected is valid only for the first run of the pod's first container, %s; "+
+			"limit it to that run in a Workload document, or use cannotStart", a.Namespace, a.Pod, a.Container, a.Run, c.worker.containers[0].spec().Name))
 	}
 	if outcome.Assumed && c.job != nil && o.OnAssumed != nil {
 		o.OnAssumed(c.job, a.Container, outcome)
