@@ -59,7 +59,7 @@ func TestParseRun(t *testing.T) {
 }
 
 func TestParseRunRefuses(t *testing.T) {
-	const verbs = `must be one of "succeed", "fail", "exit", "hang", "oomKilled", "oomKilledChild", "commandNotFound", "configMapMissing", "imageCannotBePulled"`
+	const verbs = `must be one of "succeed", "fail", "exit", "hang", "oomKilled", "oomKilledChild", "commandNotFound", "configMapMissing", "imageCannotBePulled", "cannotStart", "podRejected"`
 	tests := []struct{ line, want string }{
 		{"", `invalid run "": "": ` + verbs},
 		{"fial", `invalid run "fial": "fial": ` + verbs},

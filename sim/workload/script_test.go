@@ -215,7 +215,7 @@ func TestParseRefuses(t *testing.T) {
 		}},
 		{"onTerm ignored and answered", inScript("{do: hang, onTerm: {ignore: true, exitCode: 3}}"), []string{`rules[0].run.onTerm.exitCode: Forbidden: may not be given together with "ignore"`}},
 		{"errors at every depth", inScript("sequence: [fial, {chance: 2, then: {do: 'exit'}, else: {}}]"), []string{
-			`rules[0].run.sequence[0]: Invalid value: "fial": "fial": must be one of "succeed", "fail", "exit", "hang", "oomKilled", "oomKilledChild", "commandNotFound", "configMapMissing", "imageCannotBePulled"`,
+			`rules[0].run.sequence[0]: Invalid value: "fial": "fial": must be one of "succeed", "fail", "exit", "hang", "oomKilled", "oomKilledChild", "commandNotFound", "configMapMissing", "imageCannotBePulled", "cannotStart", "podRejected"`,
 			`rules[0].run.sequence[1].chance: Invalid value: 2: ` + probabilityWanted,
 			`rules[0].run.sequence[1].then.do: Invalid value: "exit": after "exit" there must be an exit code`,
 			`rules[0].run.sequence[1].else: Required value: must have one of "do", "sequence", "attempts", "tries", "containers", "indexes", "chance", "workQueue"`,

@@ -38,6 +38,8 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 	}
 	message, rejected := rejection(status.Message)
 	switch {
+	case rejected:
+		c = Cause{Kind: Rejected, Reason: status.Reason, Message: message}
 	case p.Drained:
 		c.Kind = Drained
 	case target == "EvictionByEvictionAPI":
@@ -60,7 +62,7 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 		c = pastDeadline(h)
 	case status.Reason == "Evicted" && target != "":
 		c = Cause{Kind: NodePressure, Reason: status.Reason, Message: status.Message}
-	case status.Reason == "Evicted" && !rejected:
+	case status.Reason == "Evicted":
 		c = Cause{Kind: StorageLimit, Reason: status.Reason, Message: status.Message}
 	case status.Reason != "":
 		c = Cause{Kind: Rejected, Reason: status.Reason, Message: message}
