@@ -2,8 +2,8 @@
 // It reads files and terminals, and leaves the simulation to package sim and the public
 // packages below it.
 //
-// [Run] is the only entry point. The command in examples/jobsim calls it, and documents the
-// program for its users.
+// The command in examples/jobsim calls [Run], and documents the program for its users. The page
+// in examples/playground calls [Preview].
 package cli
 
 import (
@@ -109,7 +109,7 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		status = exitUsage
 	}
 	if errors.Is(e.stdout.err, syscall.EPIPE) {
-		return 128 + int(syscall.SIGPIPE) // as shells report what the signal ends; see output.check
+		return 128 + int(sigpipe) // as shells report what the signal ends; see output.check
 	}
 	if e.stdout.err != nil {
 		fmt.Fprintln(e.stderr, "error: writing the output:", e.stdout.err)

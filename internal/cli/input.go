@@ -100,7 +100,7 @@ func (in *input) take(cmd *cobra.Command, args []string) error {
 
 // read reads the files and prints the warnings.
 func (in *input) read(e *environment) (*load.Input, error) {
-	got, err := load.Loader{Workloads: in.workloads, Namespace: in.namespace, Recursive: in.recursive, Independent: in.linting}.Files(in.files...)
+	got, err := load.Loader{Workloads: in.workloads, Namespace: in.namespace, Recursive: in.recursive, Independent: in.linting, Stdin: e.stdin}.Files(in.files...)
 	if err != nil {
 		return nil, err
 	}

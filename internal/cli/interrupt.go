@@ -7,6 +7,9 @@ import (
 	"syscall"
 )
 
+// sigpipe is syscall.SIGPIPE, which js/wasm does not declare.
+const sigpipe = syscall.Signal(13)
+
 // untilInterrupt returns a context that the first SIGINT or SIGTERM ends, and a function that
 // ends it otherwise. A second signal ends the program, and so does the first one before and after:
 // a command catches signals only while it looks at the context, and not while it reads or writes.

@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"syscall"
 )
 
 // output is where a command writes its result: standard output, or a file that is there
@@ -29,7 +28,7 @@ func (o output) check() error {
 	if o.isStdout() {
 		return nil
 	}
-	signal.Ignore(syscall.SIGPIPE)
+	signal.Ignore(sigpipe)
 	f, _, err := o.temporary()
 	if err != nil {
 		return err

@@ -191,21 +191,30 @@ func askCommand(e *environment, verb string) *cobra.Command {
 
 // run runs the input.
 func (o *options) run(ctx context.Context, e *environment) error {
+	s, err := o.begin(ctx, e)
+	if err != nil {
+		return err
+	}
+	return s.play()
+}
+
+// begin reads the input and creates its objects in a new cluster.
+func (o *options) begin(ctx context.Context, e *environment) (*simulation, error) {
 	if o.timeline != "-" {
 		if err := (output{path: o.timeline}).check(); err != nil {
-			return fmt.Errorf("--timeline: %w", err)
+			return nil, fmt.Errorf("--timeline: %w", err)
 		}
 	}
 	in, err := o.read(e)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := (output{path: o.timeline}).spare(pictureFile, in.Files); err != nil {
-		return err
+		return nil, err
 	}
 	failure, err := o.applySettings(in, o.job)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	warnOfNodes(in, e)
 	if err := suspended(in, ""); err != nil {
@@ -217,13 +226,9 @@ func (o *options) run(ctx context.Context, e *environment) error {
 	cfg := sim.Config{Seed: o.seed, Start: o.start, MaxSteps: o.maxSteps, MaxBytes: o.maxBytes, MaxTime: math.MaxInt64, RecordRuns: true}
 	run, err := o.prepare(e, in, cfg, failure...)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	s, err := newSimulation(ctx, o, in, run, e)
-	if err != nil {
-		return err
-	}
-	return s.play()
+	return newSimulation(ctx, o, in, run, e)
 }
 
 var errInterrupted = errors.New("interrupted before the end")

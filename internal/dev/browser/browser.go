@@ -1,6 +1,5 @@
-// Package browser opens the pages of sim/timeline in a real browser, headless
-// Chromium, as a reader does from disk. It is a module of its own, so that jobsim
-// does not depend on what drives the browser.
+// Package browser tests the pages of sim/timeline and examples/playground in headless Chromium.
+// It is a separate module, so that jobsim does not depend on the browser's driver.
 //
 //	cd internal/dev/browser && go test ./...
 //

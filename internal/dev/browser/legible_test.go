@@ -34,7 +34,7 @@ func screenshot(t *testing.T, tab context.Context, name string) {
 	var png []byte
 	require.NoError(t, chromedp.Run(tab, chromedp.CaptureScreenshot(&png)))
 	require.NoError(t, os.MkdirAll(dir, 0o700))
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "timeline-"+name+".png"), png, 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, name+".png"), png, 0o600))
 }
 
 // visible returns the texts of the displayed elements that match a selector.
@@ -53,7 +53,7 @@ func TestFailedIndexesStandOut(t *testing.T) {
 	r := timeline.Record(c)
 	require.NoError(t, c.Run())
 	tab, complaints := open(t, r.Picture())
-	screenshot(t, tab, "indexes")
+	screenshot(t, tab, "timeline-indexes")
 
 	assert.Equal(t, []string{"job", "index 7", "index 42", "index 99", "index 150", "index 188"}, visible(t, tab, ".lane .name")[:6])
 	assert.Len(t, visible(t, tab, ".lane .d-failed"), 6, "the Job and five indexes")
@@ -73,7 +73,7 @@ func TestForbidShowsInOneDay(t *testing.T) {
 	r := timeline.Record(c)
 	require.NoError(t, c.RunFor(24*time.Hour))
 	tab, complaints := open(t, r.Picture())
-	screenshot(t, tab, "forbid")
+	screenshot(t, tab, "timeline-forbid")
 
 	// Jobs run back to back from 30m on, so 33 start within the day. The day has 47 slots.
 	assert.Equal(t, []string{"cronjob", "late", "skipped", "33 Jobs"}, visible(t, tab, ".lane .name"))
@@ -99,7 +99,7 @@ func TestEarlierRunsAreMarked(t *testing.T) {
 	p, err := timeline.Read(bytes.NewReader(snapshot))
 	require.NoError(t, err)
 	tab, complaints := open(t, p)
-	screenshot(t, tab, "earlier-runs")
+	screenshot(t, tab, "timeline-earlier-runs")
 
 	assert.Equal(t, []string{"4 earlier runs"}, visible(t, tab, ".lane text.t-earlier-runs"))
 	assert.Contains(t, visible(t, tab, ".key li"), "earlier runs that the pod no longer shows")

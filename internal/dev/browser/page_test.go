@@ -53,8 +53,14 @@ func openFile(t *testing.T, name string, content []byte, element string) (tab co
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
 	require.NoError(t, os.WriteFile(path, content, 0o600))
+	return openURL(t, "file://"+path, element)
+}
 
+// openURL opens an address in a new browser, and waits for an element.
+func openURL(t *testing.T, url, element string) (tab context.Context, complaints func() []string) {
+	t.Helper()
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(chromium(t)), chromedp.NoSandbox,
+		chromedp.DisableGPU, chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true),
 		chromedp.WindowSize(1200, 900), chromedp.WSURLReadTimeout(2*time.Minute))
 	allocated, stop := chromedp.NewExecAllocator(t.Context(), options...)
 	t.Cleanup(stop)
@@ -77,7 +83,7 @@ func openFile(t *testing.T, name string, content []byte, element string) (tab co
 			list = append(list, e.Entry.Text)
 		}
 	})
-	require.NoError(t, chromedp.Run(tab, log.Enable(), runtime.Enable(), chromedp.Navigate("file://"+path), chromedp.WaitReady(element)))
+	require.NoError(t, chromedp.Run(tab, log.Enable(), runtime.Enable(), chromedp.Navigate(url), chromedp.WaitReady(element)))
 	return tab, func() []string {
 		mu.Lock()
 		defer mu.Unlock()
@@ -263,7 +269,7 @@ func TestThemesAndWidths(t *testing.T) {
 		assert.LessOrEqual(t, get[int64](t, tab, `document.documentElement.scrollWidth`), look.width, look.name)
 		ground := map[string]string{"light": "rgb(255, 255, 255)", "dark": "rgb(13, 17, 23)"}[look.theme]
 		assert.Equal(t, ground, get[string](t, tab, `getComputedStyle(document.body).backgroundColor`), look.name)
-		screenshot(t, tab, look.name)
+		screenshot(t, tab, "timeline-"+look.name)
 	}
 	assert.Empty(t, complaints())
 }

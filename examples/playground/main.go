@@ -1,0 +1,125 @@
+// Command playground builds a web page that runs jobsim in the browser, and serves it on loopback.
+// With -o DIR it writes the page as a static site instead. Run it in a checkout of jobsim:
+//
+//	go run ./examples/playground
+package main
+
+import (
+	"bytes"
+	"compress/gzip"
+	"embed"
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing/fstest"
+)
+
+//go:embed web
+var web embed.FS
+
+func main() {
+	log.SetFlags(0)
+	dir := flag.String("o", "", "write the site to this `directory` instead of serving it")
+	port := flag.Int("port", 8080, "port to serve on, or 0 for any free port")
+	flag.Parse()
+	if flag.NArg() > 0 {
+		log.Fatalf("unexpected argument %q; to write the site to a directory, use -o", flag.Arg(0))
+	}
+	log.Print("Compiling jobsim to WebAssembly…")
+	site, err := build()
+	if err != nil {
+		log.Fatal(err)
+	}
+	if *dir != "" {
+		if err := write(site, *dir); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
+	listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", *port))
+	if err != nil {
+		log.Fatalf("%v; choose another port with -port", err)
+	}
+	log.Printf("Open http://%s/", listener.Addr())
+	log.Fatal(http.Serve(listener, http.FileServerFS(site)))
+}
+
+// build returns the files of the site.
+func build() (fstest.MapFS, error) {
+	pages, err := web.ReadDir("web")
+	if err != nil {
+		return nil, err
+	}
+	site := fstest.MapFS{}
+	add := func(name string, data []byte, readErr error) {
+		site[name], err = &fstest.MapFile{Data: data}, errors.Join(err, readErr)
+	}
+	for _, page := range pages {
+		data, err := fs.ReadFile(web, "web/"+page.Name())
+		add(page.Name(), data, err)
+	}
+	root, rootErr := goTool("env", "GOROOT")
+	if rootErr != nil {
+		return nil, rootErr
+	}
+	loader, readErr := os.ReadFile(filepath.Join(root, "lib", "wasm", "wasm_exec.js"))
+	add("wasm_exec.js", loader, readErr)
+	program, compileErr := compile()
+	// The page decompresses this file. Some servers would decode a name that ends in .gz for it.
+	add("jobsim.wasm.gzip", program, compileErr)
+	return site, err
+}
+
+// compile returns the simulator as gzipped WebAssembly.
+func compile() ([]byte, error) {
+	dir, err := os.MkdirTemp("", "playground")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	path := filepath.Join(dir, "jobsim.wasm")
+	if _, err := goTool("build", "-ldflags=-s -w", "-o", path, "github.com/jobsim/jobsim/examples/playground/wasm"); err != nil {
+		return nil, err
+	}
+	program, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed)
+	_, err = w.Write(program)
+	err = errors.Join(err, w.Close())
+	return packed.Bytes(), err
+}
+
+// goTool runs the go command for WebAssembly and returns its output.
+func goTool(args ...string) (string, error) {
+	cmd := exec.Command("go", args...)
+	cmd.Env, cmd.Stderr = append(os.Environ(), "GOOS=js", "GOARCH=wasm"), os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("go %s: %w; the playground needs Go and a checkout of jobsim", args[0], err)
+	}
+	return strings.TrimSpace(string(out)), nil
+}
+
+// write stores the site in dir, and replaces the files of an earlier build.
+func write(site fstest.MapFS, dir string) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	for name, file := range site {
+		if err := os.WriteFile(filepath.Join(dir, name), file.Data, 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
+}

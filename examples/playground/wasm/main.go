@@ -1,0 +1,28 @@
+//go:build js && wasm
+
+// Command wasm is the simulator of the playground. It defines the JavaScript function jobsim,
+// which takes a cli.PreviewRequest and returns a cli.PreviewReport, both as JSON.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"syscall/js"
+
+	"github.com/jobsim/jobsim/internal/cli"
+)
+
+func main() {
+	js.Global().Set("jobsim", js.FuncOf(func(_ js.Value, args []js.Value) any {
+		var request cli.PreviewRequest
+		var report cli.PreviewReport
+		if err := json.Unmarshal([]byte(args[0].String()), &request); err != nil {
+			report.Error = err.Error()
+		} else {
+			report = cli.Preview(context.Background(), request)
+		}
+		text, _ := json.Marshal(report) // a report holds only strings
+		return string(text)
+	}))
+	select {}
+}

@@ -1,0 +1,104 @@
+// These are the entries of the menu. Links refer to an example by its id, so do not change an id.
+
+/**
+ * Returns the manifest of a Job.
+ * @param {string} name
+ * @param {string} restartPolicy
+ * @param {string[]} spec lines of the Job's spec
+ * @param {string[]} container further lines of the container
+ */
+const job = (name, restartPolicy, spec, container = []) => `apiVersion: batch/v1
+kind: Job
+metadata:
+  name: ${name}
+spec:
+${spec.map((line) => `  ${line}\n`).join("")}  template:
+    spec:
+      restartPolicy: ${restartPolicy}
+      containers:
+      - name: main
+        image: busybox
+${container.map((line) => `        ${line}\n`).join("")}`;
+
+/** @type {(Partial<Fields> & {id: string, title: string, hint: string})[]} */
+export const examples = [
+  {
+    id: "never",
+    title: "Never: a new pod for each retry",
+    hint: "Lower backoffLimit to 2, and the Job fails before the attempt that would succeed.",
+    manifest: job("report", "Never", ["backoffLimit: 4"]),
+    do: "fail x3 after 10s, succeed after 10s",
+  },
+  {
+    id: "onfailure",
+    title: "OnFailure: retries in the same pod",
+    hint: "Change restartPolicy to Never, and compare the number of pods and the waits.",
+    manifest: job("report", "OnFailure", ["backoffLimit: 4"]),
+    do: "fail x3 after 10s, succeed after 10s",
+  },
+  {
+    id: "crashloop",
+    title: "CrashLoopBackOff grows",
+    hint: "The wait doubles up to five minutes; let the container fail after 11m instead, and it stops growing.",
+    manifest: job("crash", "OnFailure", ["backoffLimit: 10"]),
+    do: "fail x8 after 5s, succeed after 5s",
+  },
+  {
+    id: "deadline",
+    title: "A deadline",
+    hint: "Raise activeDeadlineSeconds until the Job completes: the waits between pods count too.",
+    manifest: job("import", "Never", ["activeDeadlineSeconds: 100"]),
+    do: "fail x2 after 30s, succeed after 30s",
+  },
+  {
+    id: "completions",
+    title: "Completions and parallelism",
+    hint: "Set parallelism to 3, 4 and 6, and see which steps make the Job faster.",
+    manifest: job("render", "Never", ["completions: 6", "parallelism: 2"]),
+    do: "succeed after 1m",
+  },
+  {
+    id: "flaky",
+    title: "A flaky Job",
+    hint: "Try other seeds, then show the odds and find the backoffLimit that completes 99% of runs.",
+    manifest: job("flaky", "Never", ["completions: 5", "backoffLimit: 2"]),
+    do: "30% fail after 20s, succeed after 20s",
+    seed: "1",
+  },
+  {
+    id: "stuck",
+    title: "A stuck Job",
+    hint: "No pod fails, so backoffLimit never ends the wait: add activeDeadlineSeconds, or request 1 CPU.",
+    manifest: `${job("train", "Never", ["backoffLimit: 2"], ["resources:", "  requests: {cpu: 8}"])}---
+apiVersion: jobsim.dev/v1alpha1
+kind: Cluster
+nodes:
+- {name: small, cpu: 4}
+`,
+    do: "succeed after 1m",
+    until: "10m",
+  },
+  {
+    id: "forbid",
+    title: "A CronJob with Forbid",
+    hint: "Each Job outlasts the schedule's five minutes: change concurrencyPolicy to Allow or Replace.",
+    manifest: `apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: backup
+spec:
+  schedule: "*/5 * * * *"
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      template:
+        spec:
+          restartPolicy: Never
+          containers:
+          - name: main
+            image: busybox
+`,
+    do: "succeed after 8m",
+    until: "42m",
+  },
+];

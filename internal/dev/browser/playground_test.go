@@ -1,0 +1,305 @@
+package browser
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/network"
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// playground is the page in a browser, and the program to compare it with.
+type playground struct {
+	*testing.T
+	tab     context.Context
+	address string
+	program string
+}
+
+func goCommand(t *testing.T, args ...string) {
+	t.Helper()
+	out, err := exec.Command("go", append([]string{"-C", "../../.."}, args...)...).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+}
+
+func (p playground) do(actions ...chromedp.Action) {
+	p.Helper()
+	require.NoError(p, chromedp.Run(p.tab, actions...))
+}
+
+// wait returns when the page shows the result of its latest input.
+func (p playground) wait() {
+	p.Helper()
+	settle(p.T, p.tab)
+	p.do(chromedp.WaitReady(`#output[aria-busy="false"]`, chromedp.ByQuery))
+}
+
+// open loads a link as a new page.
+func (p playground) open(link string) {
+	p.Helper()
+	p.do(chromedp.Navigate("about:blank"), chromedp.Navigate(link))
+	p.wait()
+}
+
+// replace selects the first occurrence of old in a field, and types new over it.
+func (p playground) replace(field, old, new string) {
+	p.Helper()
+	at := strings.Index(p.value(field), old)
+	require.GreaterOrEqual(p, at, 0, old)
+	p.do(chromedp.Focus("#"+field, chromedp.ByQuery), chromedp.Evaluate(fmt.Sprintf("document.activeElement.setSelectionRange(%d, %d)", at, at+len(old)), nil))
+	press(p.T, p.tab, new)
+}
+
+func (p playground) value(id string) string {
+	return get[string](p.T, p.tab, `document.getElementById("`+id+`").value`)
+}
+
+// text returns the text of an element, or "" if the element is not visible.
+func (p playground) text(id string) string {
+	return get[string](p.T, p.tab, `(e => e.checkVisibility() ? e.textContent : "")(document.getElementById("`+id+`"))`)
+}
+
+// jobsim runs the program with the input that the page shows.
+func (p playground) jobsim(args ...string) (stdout, stderr string) {
+	p.Helper()
+	for _, flag := range []string{"do", "seed", "until"} {
+		if value := p.value(flag); value != "" {
+			args = append(args, "--"+flag, value)
+		}
+	}
+	var out, errOut strings.Builder
+	cmd := exec.Command(p.program, append(args, "-")...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(p.value("manifest")), &out, &errOut
+	require.NoError(p, cmd.Start())
+	_ = cmd.Wait() // the status is not 0 if a Job fails
+	return out.String(), errOut.String()
+}
+
+// agrees checks that the page shows the program's explanation, tables, warnings and error.
+func (p playground) agrees() {
+	p.Helper()
+	p.wait()
+	stdout, stderr := p.jobsim("run", "--show", "result", "--all")
+	_, explanation, _ := strings.Cut(stdout, ")\n\n") // after "# 1m later (seed 0)"
+	require.NotEmpty(p, explanation, stderr)
+	assert.Equal(p, strings.TrimSpace(explanation), p.text("explanation"))
+	assert.Equal(p, strings.TrimSpace(stderr), strings.TrimSpace(p.text("notes")+"\n"+p.text("error")))
+	stdout, _ = p.jobsim("run", "--show", "jobs,pods")
+	_, tables, _ := strings.Cut(stdout, "$ kubectl get jobs")
+	assert.Contains(p, p.text("tables"), "$ kubectl get jobs"+strings.TrimRight(tables, "\n"))
+	assert.Positive(p, get[int](p.T, p.tab, `document.getElementById("timeline").naturalWidth`))
+}
+
+func TestPlayground(t *testing.T) {
+	chromium(t)
+	dir, program := t.TempDir(), filepath.Join(t.TempDir(), "jobsim")
+	goCommand(t, "run", "./examples/playground", "-o", filepath.Join(dir, "site"))
+	goCommand(t, "build", "-o", program, "./examples/jobsim")
+	server := httptest.NewServer(http.FileServer(http.Dir(dir)))
+	defer server.Close()
+	address := server.URL + "/site/" // GitHub Pages also serves it below a path
+
+	tab, complaints := openURL(t, "about:blank", "body")
+	var mu sync.Mutex
+	var requests []string
+	chromedp.ListenTarget(tab, func(event any) {
+		if e, ok := event.(*network.EventRequestWillBeSent); ok {
+			mu.Lock()
+			defer mu.Unlock()
+			requests = append(requests, e.Request.URL)
+		}
+	})
+	for _, test := range []struct {
+		name string
+		run  func(playground)
+	}{
+		{"edit and share", testEditAndShare}, {"examples", testExamples}, {"assumptions", testAssumptions},
+		{"invalid input", testInvalidInput}, {"huge Job", testHugeJob}, {"odds", testOdds},
+		{"markup", testMarkup}, {"themes and widths", testThemesAndWidths},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			p := playground{t, tab, address, program}
+			start := time.Now()
+			p.open(address)
+			t.Logf("first result after %s", time.Since(start).Round(time.Millisecond))
+			test.run(p)
+		})
+	}
+	assert.Empty(t, complaints())
+	mu.Lock()
+	defer mu.Unlock()
+	assert.Contains(t, requests, address+"jobsim.wasm.gzip")
+	for _, request := range requests {
+		assert.True(t, strings.HasPrefix(request, address) || strings.HasPrefix(request, "data:"), request)
+	}
+
+	files, err := os.ReadDir(filepath.Join(dir, "site"))
+	require.NoError(t, err)
+	var size int64
+	for _, file := range files {
+		info, err := file.Info()
+		require.NoError(t, err)
+		size += info.Size()
+	}
+	t.Logf("the site has %d bytes", size)
+	assert.LessOrEqual(t, size, int64(6_500_000))
+}
+
+func testEditAndShare(p playground) {
+	p.agrees()
+	assert.Contains(p, p.text("explanation"), "Job report completed")
+	picture := `document.getElementById("timeline").src`
+	before := get[string](p.T, p.tab, picture)
+	p.replace("manifest", "backoffLimit: 4", "backoffLimit: 2 # ü & #")
+	p.replace("seed", "", "18446744073709551615")
+	p.agrees()
+	assert.Contains(p, p.text("explanation"), "Job report failed")
+	assert.NotEqual(p, before, get[string](p.T, p.tab, picture))
+
+	manifest, tables := p.value("manifest"), p.text("tables")
+	p.open(get[string](p.T, p.tab, "location.href"))
+	assert.Equal(p, manifest, p.value("manifest"))
+	assert.Equal(p, tables, p.text("tables"))
+}
+
+// testExamples goes through the menu with the keyboard, and follows the advice of each example.
+func testExamples(p playground) {
+	for i, c := range []struct{ before, field, old, new, after string }{
+		{"completed", "manifest", "Limit: 4", "Limit: 2", "failed after"},
+		{"restarted", "manifest", "OnFailure", "Never", "4 pods"},
+		{"5m", "do", "5s", "11m", "completed"},
+		{"DeadlineExceeded", "manifest", "100", "130", "completed"},
+		{"completed after 3m", "manifest", "parallelism: 2", "parallelism: 6", "completed after 1m"},
+		{"Job flaky", "manifest", "Limit: 2", "Limit: 9", "completed"},
+		{"Insufficient cpu", "manifest", "cpu: 8", "cpu: 1", "completed"},
+		{"Forbid", "manifest", "Forbid", "Replace", "Replace"},
+	} {
+		if i > 0 {
+			p.do(chromedp.Focus("#example", chromedp.ByQuery))
+			press(p.T, p.tab, kb.ArrowDown)
+		}
+		p.agrees()
+		p.Log(p.value("example"), p.text("explanation"), p.text("notes"), p.text("error")) // DEBUG
+		assert.NotEmpty(p, p.text("hint"))
+		assert.Contains(p, p.text("explanation"), c.before)
+		screenshot(p.T, p.tab, "playground-"+p.value("example"))
+		p.replace(c.field, c.old, c.new)
+		p.agrees()
+		p.Log(p.text("explanation")) // DEBUG
+		assert.Contains(p, p.text("explanation"), c.after)
+	}
+}
+
+func testAssumptions(p playground) {
+	p.replace("do", p.value("do"), kb.Backspace)
+	p.agrees()
+	assert.Contains(p, p.text("notes"), "container main of job report")
+	p.open(get[string](p.T, p.tab, "location.href"))
+	assert.Empty(p, p.value("do"), "a link keeps an emptied field")
+	p.replace("manifest", "busybox", "busybox\r        command: [sh, -c, sleep 7; exit 3]")
+	p.agrees()
+	assert.Contains(p, p.text("notes"), "following the command")
+
+	p.open(p.address + "#example=forbid&until=")
+	p.replace("manifest", "concurrencyPolicy: Forbid", "timeZone: Asia/Kolkata")
+	p.agrees()
+	assert.Contains(p, p.text("notes"), "stops after 24h")
+}
+
+func testInvalidInput(p playground) {
+	for _, c := range []struct{ old, new, line string }{
+		{"backoffLimit: 4", "backoffLimit: a: b", "6"},
+		{"backoffLimit: 4", "backofLimit: 4", "6"},
+		{"Never", "Always", "9"},
+	} {
+		p.replace("manifest", c.old, c.new)
+		p.wait()
+		_, stderr := p.jobsim("run")
+		assert.Equal(p, strings.TrimSpace(stderr), p.text("error"))
+		p.Log(stderr) // DEBUG
+		assert.Empty(p, p.text("explanation"), "an outdated result is not shown")
+		require.Contains(p, p.text("line"), "line "+c.line+":")
+		screenshot(p.T, p.tab, "playground-error")
+		p.do(chromedp.Click("#line", chromedp.ByQuery))
+		assert.Contains(p, get[string](p.T, p.tab, `(e => e.value.slice(e.selectionStart, e.selectionEnd))(document.activeElement)`), c.new)
+		p.replace("manifest", c.new, c.old)
+	}
+	p.agrees()
+	for link, want := range map[string]string{"seed=-1": "--seed", "do=explode": "--do", "until=soon": "--until", "manifest=": "error: "} {
+		p.open(p.address + "#" + link)
+		assert.Contains(p, p.text("error"), want)
+		p.Log(p.text("error")) // DEBUG
+	}
+}
+
+func testHugeJob(p playground) {
+	const huge = "completions: 10000000\r  parallelism: 100000"
+	p.replace("do", p.value("do"), "succeed after 1s")
+	p.replace("manifest", "backoffLimit: 4", huge)
+	start := time.Now()
+	p.wait()
+	p.Logf("after %s: %s", time.Since(start).Round(time.Millisecond), p.text("error"))
+	assert.Contains(p, p.text("error"), "too large for the page")
+
+	// An edit replaces a run that is still in progress.
+	p.replace("seed", "", "1")
+	p.do(chromedp.Poll(`document.getElementById("status").textContent !== ""`, nil))
+	p.replace("manifest", strings.ReplaceAll(huge, "\r", "\n"), "completions: 2")
+	p.agrees()
+}
+
+func testOdds(p playground) {
+	p.open(p.address + "#example=flaky")
+	p.do(chromedp.Focus("#until", chromedp.ByQuery))
+	press(p.T, p.tab, kb.Tab, kb.Enter)
+	p.wait()
+	stdout, _ := p.jobsim("sweep", "-q")
+	require.NotEmpty(p, stdout)
+	assert.Equal(p, strings.TrimRight(stdout, "\n"), p.text("odds"))
+	screenshot(p.T, p.tab, "playground-odds")
+	p.replace("manifest", "Limit: 2", "Limit: 3")
+	p.wait()
+	assert.Empty(p, p.text("odds"), "outdated odds are not shown")
+}
+
+// testMarkup checks that markup in a link is displayed as text.
+func testMarkup(p playground) {
+	const markup = `<b id=marked>bold</b>`
+	manifest := p.value("manifest")
+	for id, link := range map[string]url.Values{
+		"error":       {"manifest": {strings.Replace(manifest, "Never", markup, 1)}},
+		"explanation": {"manifest": {manifest + "        terminationMessagePolicy: FallbackToLogsOnError\n"}, "do": {`fail saying "` + markup + `"`}},
+	} {
+		p.open(p.address + "#" + link.Encode())
+		assert.Contains(p, p.text(id), markup)
+		assert.Zero(p, get[int](p.T, p.tab, `document.querySelectorAll("#marked").length`))
+	}
+}
+
+func testThemesAndWidths(p playground) {
+	for _, c := range []struct {
+		theme, background string
+		width, height     int64
+	}{{"light", "rgb(255, 255, 255)", 1200, 760}, {"dark", "rgb(13, 17, 23)", 390, 1600}} {
+		features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: c.theme}}
+		p.do(emulation.SetEmulatedMedia().WithFeatures(features), chromedp.EmulateViewport(c.width, c.height))
+		p.wait()
+		assert.LessOrEqual(p, get[int64](p.T, p.tab, `document.documentElement.scrollWidth`), c.width)
+		assert.Equal(p, c.background, get[string](p.T, p.tab, `getComputedStyle(document.body).backgroundColor`))
+		screenshot(p.T, p.tab, "playground-"+c.theme)
+	}
+}
