@@ -1,16 +1,20 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/manifest"
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
@@ -45,8 +49,8 @@ type PreviewReport struct {
 
 // These limits keep a preview within a few seconds and within the memory of a phone.
 const (
-	previewSteps = 100_000
-	previewBytes = 32 << 20
+	previewSteps = 50_000
+	previewBytes = 24 << 20
 )
 
 // Preview simulates a request with the code of jobsim run or jobsim sweep. It uses no files.
@@ -69,9 +73,27 @@ func Preview(ctx context.Context, r PreviewRequest) PreviewReport {
 		report.Notes += fmt.Sprintf("Warning: and %d more\n", e.warnings-legible.MaxItems)
 	}
 	if err != nil && err.Error() != "" { // a failed Job is an exit status without a message
-		report.Error = withWordError(err)
+		report.Error = withWordError(r.withLines(err))
 	}
+	report.Error, report.Notes = stdinLine.ReplaceAllString(report.Error, "${1}line $2:"), stdinLine.ReplaceAllString(report.Notes, "${1}line $2:")
 	return report
+}
+
+// stdinLine matches the place at the start of a message about standard input.
+var stdinLine = regexp.MustCompile(`(?m)^(\w+: )?(?:STDIN|-):(\d+):`)
+
+// withLines adds line numbers to validation errors. Like kubectl, jobsim omits them for standard
+// input, so withLines validates the manifest again as a named file.
+func (r PreviewRequest) withLines(err error) error {
+	if invalid, ok := errors.AsType[*jobsim.InvalidError](err); !ok || invalid.File != "" {
+		return err
+	}
+	checker, newErr := sim.New(sim.Config{})
+	if newErr != nil {
+		return err
+	}
+	_, located := manifest.Reader{Check: checker.Check}.Read(manifest.Source{Name: "STDIN", Data: []byte(r.Manifest)})
+	return cmp.Or(located, err)
 }
 
 // configure sets a command's options from the request and from further flags.
@@ -107,6 +129,9 @@ func (r PreviewRequest) run(ctx context.Context, e *environment, report *Preview
 	}
 	s.cutShort = !s.cluster.Settled() && !isIdle(stopped)
 	end := s.ending(stopped)
+	if stopped == nil && !s.untilAssumed { // the explanation says what is unfinished at --until
+		end = nil
+	}
 	if s.hasCronJob() {
 		o.show = []string{"cronjobs", "jobs", "pods"}
 	}

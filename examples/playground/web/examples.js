@@ -39,7 +39,7 @@ export const examples = [
   {
     id: "crashloop",
     title: "CrashLoopBackOff grows",
-    hint: "The wait doubles up to five minutes; let the container fail after 11m instead, and it stops growing.",
+    hint: "The wait doubles up to five minutes; let the container fail after 11m instead, and it never has to wait.",
     manifest: job("crash", "OnFailure", ["backoffLimit: 10"]),
     do: "fail x8 after 5s, succeed after 5s",
   },
@@ -62,7 +62,7 @@ export const examples = [
     title: "A flaky Job",
     hint: "Try other seeds, then show the odds and find the backoffLimit that completes 99% of runs.",
     manifest: job("flaky", "Never", ["completions: 5", "backoffLimit: 2"]),
-    do: "30% fail after 20s, succeed after 20s",
+    do: "30% fail after 20s else succeed after 20s",
     seed: "1",
   },
   {

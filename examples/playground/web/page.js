@@ -107,7 +107,7 @@ function show(report) {
   }
   timeline.hidden = !report.timeline;
   if (report.timeline) timeline.src = `data:image/svg+xml,${encodeURIComponent(report.timeline)}`;
-  showLine(Number(/^error: standard input:(\d+)/.exec(report.error ?? "")?.[1]));
+  showLine(Number(/^error: line (\d+)/.exec(report.error ?? "")?.[1]));
 }
 
 /**

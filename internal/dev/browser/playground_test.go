@@ -89,7 +89,7 @@ func (p playground) jobsim(args ...string) (stdout, stderr string) {
 	return out.String(), errOut.String()
 }
 
-// agrees checks that the page shows the program's explanation, tables, warnings and error.
+// agrees checks that the page shows the program's explanation, tables and warnings.
 func (p playground) agrees() {
 	p.Helper()
 	p.wait()
@@ -97,7 +97,9 @@ func (p playground) agrees() {
 	_, explanation, _ := strings.Cut(stdout, ")\n\n") // after "# 1m later (seed 0)"
 	require.NotEmpty(p, explanation, stderr)
 	assert.Equal(p, strings.TrimSpace(explanation), p.text("explanation"))
-	assert.Equal(p, strings.TrimSpace(stderr), strings.TrimSpace(p.text("notes")+"\n"+p.text("error")))
+	warnings, _, _ := strings.Cut(stderr, "error: stopped at") // reaching --until is no error on the page
+	assert.Equal(p, strings.TrimSpace(warnings), p.text("notes"))
+	assert.Empty(p, p.text("error"))
 	stdout, _ = p.jobsim("run", "--show", "jobs,pods")
 	_, tables, _ := strings.Cut(stdout, "$ kubectl get jobs")
 	assert.Contains(p, p.text("tables"), "$ kubectl get jobs"+strings.TrimRight(tables, "\n"))
@@ -180,11 +182,11 @@ func testEditAndShare(p playground) {
 func testExamples(p playground) {
 	for i, c := range []struct{ before, field, old, new, after string }{
 		{"completed", "manifest", "Limit: 4", "Limit: 2", "failed after"},
-		{"restarted", "manifest", "OnFailure", "Never", "4 pods"},
-		{"5m", "do", "5s", "11m", "completed"},
+		{"restarted", "manifest", "OnFailure", "Never", "3 pods failed"},
+		{"5m and 5m", "do", "5s", "11m", "completed after 1h28m6s"},
 		{"DeadlineExceeded", "manifest", "100", "130", "completed"},
 		{"completed after 3m", "manifest", "parallelism: 2", "parallelism: 6", "completed after 1m"},
-		{"Job flaky", "manifest", "Limit: 2", "Limit: 9", "completed"},
+		{"Job flaky failed", "manifest", "Limit: 2", "Limit: 9", "completed"},
 		{"Insufficient cpu", "manifest", "cpu: 8", "cpu: 1", "completed"},
 		{"Forbid", "manifest", "Forbid", "Replace", "Replace"},
 	} {
@@ -193,13 +195,11 @@ func testExamples(p playground) {
 			press(p.T, p.tab, kb.ArrowDown)
 		}
 		p.agrees()
-		p.Log(p.value("example"), p.text("explanation"), p.text("notes"), p.text("error")) // DEBUG
 		assert.NotEmpty(p, p.text("hint"))
 		assert.Contains(p, p.text("explanation"), c.before)
 		screenshot(p.T, p.tab, "playground-"+p.value("example"))
 		p.replace(c.field, c.old, c.new)
 		p.agrees()
-		p.Log(p.text("explanation")) // DEBUG
 		assert.Contains(p, p.text("explanation"), c.after)
 	}
 }
@@ -221,16 +221,14 @@ func testAssumptions(p playground) {
 }
 
 func testInvalidInput(p playground) {
-	for _, c := range []struct{ old, new, line string }{
-		{"backoffLimit: 4", "backoffLimit: a: b", "6"},
-		{"backoffLimit: 4", "backofLimit: 4", "6"},
-		{"Never", "Always", "9"},
+	for _, c := range []struct{ old, new, line, cause string }{
+		{"backoffLimit: 4", "backoffLimit: a: b", "6", "mapping values are not allowed"},
+		{"backoffLimit: 4", "backofLimit: 4", "6", "unknown field"},
+		{"Never", "Always", "9", "restartPolicy"},
 	} {
 		p.replace("manifest", c.old, c.new)
 		p.wait()
-		_, stderr := p.jobsim("run")
-		assert.Equal(p, strings.TrimSpace(stderr), p.text("error"))
-		p.Log(stderr) // DEBUG
+		assert.Regexp(p, "^error: line "+c.line+": .*"+c.cause, p.text("error"))
 		assert.Empty(p, p.text("explanation"), "an outdated result is not shown")
 		require.Contains(p, p.text("line"), "line "+c.line+":")
 		screenshot(p.T, p.tab, "playground-error")
@@ -242,7 +240,6 @@ func testInvalidInput(p playground) {
 	for link, want := range map[string]string{"seed=-1": "--seed", "do=explode": "--do", "until=soon": "--until", "manifest=": "error: "} {
 		p.open(p.address + "#" + link)
 		assert.Contains(p, p.text("error"), want)
-		p.Log(p.text("error")) // DEBUG
 	}
 }
 
@@ -280,11 +277,11 @@ func testOdds(p playground) {
 func testMarkup(p playground) {
 	const markup = `<b id=marked>bold</b>`
 	manifest := p.value("manifest")
-	for id, link := range map[string]url.Values{
-		"error":       {"manifest": {strings.Replace(manifest, "Never", markup, 1)}},
-		"explanation": {"manifest": {manifest + "        terminationMessagePolicy: FallbackToLogsOnError\n"}, "do": {`fail saying "` + markup + `"`}},
+	for id, text := range map[string]string{
+		"line":  strings.Replace(manifest, "Never", markup, 1),
+		"error": strings.Replace(manifest, "backoffLimit", markup, 1),
 	} {
-		p.open(p.address + "#" + link.Encode())
+		p.open(p.address + "#" + url.Values{"manifest": {text}, "do": {"fail"}}.Encode())
 		assert.Contains(p, p.text(id), markup)
 		assert.Zero(p, get[int](p.T, p.tab, `document.querySelectorAll("#marked").length`))
 	}
