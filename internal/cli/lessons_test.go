@@ -15,7 +15,7 @@ func TestLessonsWorkOutsideTheCheckout(t *testing.T) {
 	t.Chdir(t.TempDir())
 
 	_, stdout, _ := invoke("lessons")
-	assert.Regexp(t, `^1\. A Job .*\n(\d+\. .*\n){10}\n`, stdout)
+	assert.Regexp(t, `^1\. A Job .*\n(\d+\. .*\n){11}\n`, stdout)
 	_, stdout, _ = invoke("lessons", "2")
 	assert.Equal(t, string(second), stdout)
 
@@ -24,9 +24,9 @@ func TestLessonsWorkOutsideTheCheckout(t *testing.T) {
 	assert.Zero(t, status, errOut.String())
 	assert.Equal(t, string(second)+"\njob.batch/report\n", out.String())
 
-	for _, arg := range []string{"0", "12", "two", "--play"} {
+	for _, arg := range []string{"0", "13", "two", "--play"} {
 		status, _, stderr := invoke("lessons", arg)
 		assert.Equal(t, exitUsage, status, arg)
-		assert.Contains(t, stderr, "must be between 1 and 11", arg)
+		assert.Contains(t, stderr, "must be between 1 and 12", arg)
 	}
 }

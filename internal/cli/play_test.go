@@ -18,11 +18,11 @@ import (
 func TestLessons(t *testing.T) {
 	lessons, err := filepath.Glob("../../examples/lessons/*.story")
 	require.NoError(t, err)
-	assert.Len(t, lessons, 11)
+	assert.Len(t, lessons, 12)
 	status, stdout, stderr := invoke("play", "../../examples/lessons", "../../sim/testdata", "../../sim/story/testdata")
 	assert.Zero(t, status, stdout)
 	for line := range strings.Lines(stderr) {
-		assert.Contains(t, line, "was removed in Kubernetes") // some transcripts show old API versions
+		assert.Regexp(t, "was removed in Kubernetes|flags.story:43: kubectl run does not attach", line) // some transcripts show old API versions
 	}
 	for _, name := range lessons { // play does not compare explanations, which a lesson must show correctly
 		_, stdout, _ = invoke("play", "--print", name)

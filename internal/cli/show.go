@@ -209,6 +209,9 @@ func (s *simulation) ask(w io.Writer, args ...string) error {
 	if !s.old && kubectl.NeedsLegacy(args...) {
 		s.env.warn("get -a requires --old-kubectl; you can omit -a, because get lists finished pods by default")
 	}
+	if kubectl.Attaches(args...) {
+		s.env.warn("kubectl run does not attach to a simulated container")
+	}
 	return command.Run(args...)
 }
 

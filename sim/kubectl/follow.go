@@ -58,6 +58,13 @@ func NeedsLegacy(args ...string) bool {
 	return verb == "get" && f.changed("show-all")
 }
 
+// Attaches reports whether a kubectl command line is "run" with -i or -t. A [Command] creates the
+// pod, but does not attach to it.
+func Attaches(args ...string) bool {
+	verb, f := flagsOf(args)
+	return verb == "run" && (f.flag("stdin") || f.flag("tty"))
+}
+
 // flagsOf reads a command line; nil: it is wrong, or not simulated.
 func flagsOf(args []string) (string, *flags) {
 	name := Verb(args...)

@@ -42,6 +42,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"IsNotFound":    kubectl.IsNotFound,
 			"JobStatus":     kubectl.JobStatus,
 			"KindNamed":     kubectl.KindNamed,
+			"Attaches":      kubectl.Attaches,
 			"NeedsLegacy":   kubectl.NeedsLegacy,
 			"NewWatch":      kubectl.NewWatch,
 			"PrintsTable":   kubectl.PrintsTable,

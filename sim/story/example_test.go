@@ -56,7 +56,7 @@ func ExampleHelp() {
 	fmt.Print(story.Help())
 	// Output:
 	// cluster [seed=N] [at=TIME] [nodes=NAME:PODS,…] [schedule=D] [pull=D] [start=D] [crashloop=D,D] [preempt=D] [names=numbered] [release=1.2]
-	//     starts over with an empty cluster that has these settings
+	//     starts over with an empty cluster that has these settings; release=1.2 has an old kubectl, no backoffLimit and no back-off between pods
 	// defaults v2
 	//     makes containers without a rule follow their commands, as in jobsim run; the shell starts with it
 	// seed N

@@ -37,6 +37,9 @@ func (s *Session) kubectl(c *call) (string, error) {
 	if !s.setting.legacy && kubectl.NeedsLegacy(args...) {
 		s.warnOwn(`get -a needs an old kubectl: start with "cluster release=1.2", or omit -a, because get now lists finished pods too`)
 	}
+	if kubectl.Attaches(args...) {
+		s.warnOwn("kubectl run does not attach to a simulated container; let time pass with run, then use kubectl logs")
+	}
 	var remarks strings.Builder
 	k := &kubectl.Command{
 		Cluster: s.cluster, Legacy: s.setting.legacy,
