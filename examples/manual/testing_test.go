@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/simtest"
@@ -36,4 +38,38 @@ func TestDisruption(t *testing.T) {
 
 	r := simtest.Run(t, c).Result("default", "pi")
 	assert.Equal(t, job.ReasonBackoffLimitExceeded, r.Reason, r)
+}
+
+func TestTableOverAManifest(t *testing.T) {
+	for run, want := range map[string]job.ConditionType{
+		"fail x2, succeed": job.Complete,
+		"fail":             job.Failed,
+	} {
+		t.Run(run, func(t *testing.T) {
+			c := simtest.LoadInto(t, sim.Config{Workload: workload.MustParseRun(run)}, "../manifests/pi-never.yaml")
+			assert.Equal(t, want, simtest.Run(t, c).Result("default", "pi-never").Status)
+		})
+	}
+}
+
+func TestCronJobOverAWeek(t *testing.T) {
+	backup := cronjob.New("backup", "0 2 * * *", job.New("backup", "busybox")).WithConcurrencyPolicy(cronjob.ForbidConcurrent)
+	c := simtest.New(t, sim.Config{Workload: workload.MustParseRun("succeed after 30h")}, backup)
+	require.NoError(t, c.RunFor(7*24*time.Hour))
+	assert.EqualValues(t, 6, c.Totals().Jobs, "seven nights, but each backup delays the next")
+}
+
+func TestLostNode(t *testing.T) {
+	config := sim.Config{
+		Nodes:    []sim.Node{{Name: "a"}, {Name: "b"}},
+		Workload: workload.MustParseRun("succeed after 10m"),
+	}
+	c := simtest.New(t, config, job.New("pi", "perl:5.34"))
+	c.At(time.Minute, func(c *sim.Cluster) error { return c.LoseNode("a") })
+
+	var idle *sim.IdleError
+	require.ErrorAs(t, c.Run(), &idle)
+	assert.Equal(t, 1, c.Result("default", "pi").Succeeded)
+	require.NoError(t, c.RecoverNode("a"))
+	assert.Equal(t, job.Complete, simtest.Run(t, c).Result("default", "pi").Status)
 }

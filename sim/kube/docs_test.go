@@ -8,8 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube"
+	"github.com/jobsim/jobsim/sim/simtest"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -29,4 +31,13 @@ func TestDocs(t *testing.T) {
 
 	assert.EqualValues(t, 1, j.Status.Failed)
 	assert.EqualValues(t, 1, j.Status.Succeeded)
+}
+
+// TestTypedJob runs the code that docs/testing.md shows.
+func TestTypedJob(t *testing.T) {
+	typed := exampleJob()
+
+	r := simtest.RunJob(t, kube.FromJob(typed), workload.MustParseRun("fail x2, succeed"))
+	assert.Equal(t, job.Complete, r.Status, r)
+	assert.Equal(t, 2, r.Failed)
 }
