@@ -92,7 +92,8 @@ func (r PreviewRequest) withLines(err error) error {
 	if newErr != nil {
 		return err
 	}
-	_, located := manifest.Reader{Check: checker.Check}.Read(manifest.Source{Name: "STDIN", Data: []byte(r.Manifest)})
+	check := func(o jobsim.Object) error { return checker.Check(o) }
+	_, located := manifest.Reader{Check: check}.Read(manifest.Source{Name: "STDIN", Data: []byte(r.Manifest)})
 	return cmp.Or(located, err)
 }
 

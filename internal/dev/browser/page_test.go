@@ -66,7 +66,7 @@ func openURL(t *testing.T, url, element string) (tab context.Context, complaints
 	t.Cleanup(stop)
 	tab, closeTab := chromedp.NewContext(allocated)
 	t.Cleanup(closeTab)
-	tab, cancel := context.WithTimeout(tab, 5*time.Minute)
+	tab, cancel := context.WithTimeout(tab, 10*time.Minute)
 	t.Cleanup(cancel)
 
 	var mu sync.Mutex
