@@ -143,6 +143,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Cluster.UpdateCronJob":            (*sim.Cluster).UpdateCronJob,
 			"Cluster.UpdateNode":               (*sim.Cluster).UpdateNode,
 			"Cluster.UpdateStatus":             (*sim.Cluster).UpdateStatus,
+			"Cluster.UpdateStatusAndMetadata":  (*sim.Cluster).UpdateStatusAndMetadata,
 			"Cluster.UpdateJob":                (*sim.Cluster).UpdateJob,
 			"Cluster.Watch":                    (*sim.Cluster).Watch,
 			"Cluster.WatchEvents":              (*sim.Cluster).WatchEvents,

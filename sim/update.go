@@ -78,7 +78,16 @@ func (c *Cluster) UpdateStatus(o jobsim.Object) error {
 	if c.isZero() {
 		return errZeroCluster
 	}
-	return c.api.UpdateStatus(o)
+	return c.api.UpdateStatus(o, false)
+}
+
+// UpdateStatusAndMetadata is like [Cluster.UpdateStatus], but also replaces the labels and
+// annotations in the same revision, as the API server does in a write to the status subresource.
+func (c *Cluster) UpdateStatusAndMetadata(o jobsim.Object) error {
+	if c.isZero() {
+		return errZeroCluster
+	}
+	return c.api.UpdateStatus(o, true)
 }
 
 // SetPodCondition sets a condition in a pod's status, as an external controller would. It replaces

@@ -49,7 +49,8 @@ type Cluster struct {
 	missing  []sim.Reference
 	eventTTL time.Duration
 
-	connected atomic.Bool // whether RESTConfig or Handler has been called
+	connected    atomic.Bool // whether RESTConfig or Handler has been called
+	assumesReady atomic.Bool // whether AssumeReady has been called
 
 	running atomic.Bool           // a run is under way
 	mistake atomic.Pointer[error] // that of the caller which ends all; nil: none

@@ -32,18 +32,19 @@ func (a address) compare(b address) int {
 // collector is the garbage collector for the owner references that the simulation does not follow:
 // those from or to a stored kind. It ignores references to owners that have never existed.
 type collector struct {
-	owners     map[address][]metav1.OwnerReference
-	dependents map[types.UID]map[address]bool
-	gone       map[types.UID]bool    // stored objects that have been deleted
-	waiting    map[types.UID]address // stored objects that are being deleted in the foreground
-	todo       []func(*tracker) error
-	busy       bool // whether a write is in progress, after which todo is done
+	owners      map[address][]metav1.OwnerReference
+	dependents  map[types.UID]map[address]bool
+	gone        map[types.UID]bool    // stored objects that have been deleted
+	waiting     map[types.UID]address // stored objects that are being deleted in the foreground
+	terminating map[string]bool       // namespaces that wait for their contents to be deleted
+	todo        []func(*tracker) error
+	busy        bool // whether a write is in progress, after which todo is done
 }
 
 func newCollector() collector {
 	return collector{
 		owners: map[address][]metav1.OwnerReference{}, dependents: map[types.UID]map[address]bool{},
-		gone: map[types.UID]bool{}, waiting: map[types.UID]address{},
+		gone: map[types.UID]bool{}, waiting: map[types.UID]address{}, terminating: map[string]bool{},
 	}
 }
 
@@ -73,7 +74,8 @@ func (g *collector) observe(at address, o metav1.Object, deleted bool) {
 	switch {
 	case deleted:
 		g.releaseAll(uid, metav1.DeletePropagationBackground)
-		if stored && at.gvr != eventsResource {
+		g.finishTerminating(at.Namespace)
+		if stored && !isEvents(at.gvr) {
 			g.gone[uid] = true
 		}
 		if at.gvr == namespacesResource || at.gvr == apiserver.CRDs {
@@ -138,7 +140,7 @@ func (g *collector) finishWaiting(owner types.UID) {
 
 // collectAfter calls write and then does the collector's queued work. The tracker must be locked.
 func (t *tracker) collectAfter(write func() error) error {
-	g, plain := &t.cluster.collector, &tracker{cluster: t.cluster, locked: t.locked}
+	g, plain := &t.cluster.collector, &tracker{cluster: t.cluster, locked: t.locked, serves: t.cluster.served}
 	if g.busy {
 		return write()
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
 
 // A dry run answers as the request would, and stores nothing. A status is not checked.
@@ -94,7 +95,7 @@ func (t *tracker) checkStatus(k *kind, o object) (updated object, err error) {
 		if v := inner(o.GetResourceVersion()); v != "" && v != inner(stored.GetResourceVersion()) {
 			return apierrors.NewConflict(k.gvr.GroupResource(), o.GetName(), errors.New("the object has been modified; please apply your changes to the latest version and try again"))
 		}
-		k.setStatus(stored, o)
+		objects.CopyStatus(stored, o)
 		updated = stored
 		return nil
 	})

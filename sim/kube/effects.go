@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -34,13 +35,21 @@ func (t *tracker) takeEffect(gvr schema.GroupVersionResource, o object, deleted 
 		k := kind{gvr: gvr, gvk: gvr.GroupVersion().WithKind(name)}
 		return k.apiError(o.GetName(), t.setPolicy(k.gvk, o, deleted))
 	}
-	ref := sim.Reference{Kind: referenceKinds[gvr.Resource], Namespace: o.GetNamespace(), Name: o.GetName()}
-	if gvr.Group == "" && !t.dry && slices.ContainsFunc(t.cluster.missing, func(m sim.Reference) bool {
-		return ref == sim.Reference{Kind: m.Kind, Namespace: cmp.Or(m.Namespace, ref.Namespace), Name: cmp.Or(m.Name, ref.Name)}
-	}) {
+	if n, ok := o.(*corev1.Node); ok && !t.cluster.ownNodes {
+		return t.setNode(n, deleted)
+	}
+	if ref, missing := t.cluster.declaredMissing(gvr, o); missing && !t.dry {
 		return t.locked.SetMissing(ref, deleted)
 	}
 	return nil
+}
+
+// declaredMissing returns a reference to o, and reports whether Config.Missing names o.
+func (k *Cluster) declaredMissing(gvr schema.GroupVersionResource, o object) (sim.Reference, bool) {
+	ref := sim.Reference{Kind: referenceKinds[gvr.Resource], Namespace: o.GetNamespace(), Name: o.GetName()}
+	return ref, gvr.Group == "" && slices.ContainsFunc(k.missing, func(m sim.Reference) bool {
+		return ref == sim.Reference{Kind: m.Kind, Namespace: cmp.Or(m.Namespace, ref.Namespace), Name: cmp.Or(m.Name, ref.Name)}
+	})
 }
 
 // setPolicy creates, replaces or deletes the simulation's copy of a policy.

@@ -163,7 +163,7 @@ func TestStatusIsASubresource(t *testing.T) {
 	j.Labels["more"] = "no"
 	j, err = jobs.UpdateStatus(ctx, j, metav1.UpdateOptions{})
 	require.NoError(t, err)
-	assert.Equal(t, "yes", j.Labels["more"])
+	assert.Equal(t, "no", j.Labels["more"])
 	j, err = jobs.Patch(ctx, "pi", types.MergePatchType, []byte(`{"metadata":{"labels":{"patched":"yes"}},"status":{"succeeded":7}}`), metav1.PatchOptions{})
 	require.NoError(t, err)
 	assert.Equal(t, "yes", j.Labels["patched"])

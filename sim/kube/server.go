@@ -8,7 +8,7 @@ import (
 	"net/url"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	eventsv1 "k8s.io/api/events/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
@@ -60,14 +60,11 @@ func (k *Cluster) InstallCRDs(paths ...string) error {
 // serve locks the cluster for a request to the API server. The first request creates the
 // namespaces that every cluster has, which tests with fake clients may create themselves.
 func (k *Cluster) serve(f func(apiserver.Store) error) error {
-	return (&tracker{cluster: k}).atOnce(func(t *tracker) error {
+	return (&tracker{cluster: k, serves: true}).atOnce(func(t *tracker) error {
 		if !k.served {
 			k.served = true
-			for _, name := range []string{metav1.NamespaceDefault, corev1.NamespaceNodeLease, metav1.NamespacePublic, metav1.NamespaceSystem} {
-				ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive}}
-				if _, err := t.createStored(namespacesResource, ns); err != nil && !apierrors.IsAlreadyExists(err) {
-					return err
-				}
+			if err := t.createSystemNamespaces(); err != nil {
+				return err
 			}
 		}
 		return f(store{t})
@@ -83,6 +80,8 @@ func (s store) Simulated(o objects.Object) jobsim.Object {
 	switch o := o.(type) {
 	case *corev1.Node:
 		return s.t.cluster.nodes[table.KeyOf(o)]
+	case *eventsv1.Event:
+		return s.Simulated(coreEvent(o))
 	case *corev1.Event:
 		e := over(o, new(jobsim.Event))
 		e.FirstTimestamp = cmp.Or(e.FirstTimestamp, o.EventTime.Time)
@@ -98,10 +97,16 @@ func (s store) Simulated(o objects.Object) jobsim.Object {
 }
 
 func (s store) Table(gvr schema.GroupVersionResource) *table.Table {
+	if gvr == eventsV1Resource {
+		s.t.cluster.mirrorEventsV1()
+	}
 	return s.t.cluster.currentTable(gvr)
 }
 
 func (s store) Create(gvr schema.GroupVersionResource, o objects.Object, dryRun []string) (objects.Object, error) {
+	if err := s.t.cluster.checkNamespace(gvr, o); err != nil {
+		return nil, err
+	}
 	return s.t.asked(dryRun).createIn(gvr, o)
 }
 

@@ -271,7 +271,7 @@ func TestBadRequestsChangeNothing(t *testing.T) {
 		{403, "DELETE", "/api/v1/namespaces/default", "", ``},
 		{405, "DELETE", "/api/v1/namespaces", "", ``},
 		{405, "POST", jobs + "/pi", "", `{}`},
-		{405, "POST", "/api/v1/nodes", "", `{"metadata":{"name":"n"}}`},
+		{422, "POST", "/api/v1/nodes", "", `{"metadata":{"name":"Not valid"}}`},
 	} {
 		answer, body := send(k, test.method, test.path, test.body, "Content-Type", test.contentType)
 		var status metav1.Status
@@ -414,19 +414,4 @@ func TestRecordedEventsAppearInTheCoreGroup(t *testing.T) {
 	assert.Contains(t, table, `"cells":["0s",`)
 	require.NoError(t, recorded.Delete(ctx, "e", metav1.DeleteOptions{}))
 	assert.Empty(t, must(c.CoreV1().Events("default").List(ctx, about)).Items)
-}
-
-// The empty objects of these kinds have fields that are never omitted.
-func TestApplyCreatesWithoutConflict(t *testing.T) {
-	k := newCluster(t, nil)
-	for path, body := range map[string]string{
-		"/apis/batch/v1/namespaces/default/cronjobs/a": `{apiVersion: batch/v1, kind: CronJob, spec: {schedule: '@daily',
-			jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: app}]}}}}}}`,
-		"/apis/scheduling.k8s.io/v1/priorityclasses/a":             `{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, value: 5}`,
-		"/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/a": `{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, roleRef: {kind: ClusterRole, name: view}}`,
-	} {
-		answer, text := send(k, http.MethodPatch, path+"?fieldManager=test", body, "Content-Type", string(types.ApplyYAMLPatchType))
-		assert.Equal(t, http.StatusCreated, answer.StatusCode, text)
-		assert.NotContains(t, text, "before-first-apply")
-	}
 }

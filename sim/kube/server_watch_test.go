@@ -78,7 +78,7 @@ func TestInitialEventsAndBookmarks(t *testing.T) {
 			m := e.Object.(*corev1.ConfigMap)
 			got = append(got, fmt.Sprint(time.Since(start), " ", e.Type, " ", m.ResourceVersion, m.Annotations))
 		}
-		assert.Equal(t, []string{"0s ADDED 8map[]", "0s BOOKMARK 8map[k8s.io/initial-events-end:true]", "0s ADDED 9map[]", "1m0s BOOKMARK 9map[]"}, got)
+		assert.Equal(t, []string{"0s ADDED 8map[]", "0s BOOKMARK 8map[k8s.io/initial-events-end:true]", "0s ADDED 9map[]", "1m0s BOOKMARK 13map[]"}, got, "four ServiceAccounts appear meanwhile")
 		assert.Equal(t, 90*time.Second, time.Since(start))
 	})
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	eventsv1 "k8s.io/api/events/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -32,7 +32,7 @@ func (t *tracker) now() metav1.Time { return metav1.NewTime(t.locked.Now().Trunc
 // createStored adds an object and fills in the metadata that it lacks.
 func (t *tracker) createStored(gvr schema.GroupVersionResource, o object) (object, error) {
 	k := t.cluster
-	if gvr == nodesResource {
+	if gvr == nodesResource && !t.serves {
 		k.ownNodes = true
 	}
 	all := k.currentTable(gvr)
@@ -60,7 +60,7 @@ func (t *tracker) findStored(gvr schema.GroupVersionResource, at table.Key, verb
 	switch {
 	case o == nil:
 		return nil, apierrors.NewNotFound(gvr.GroupResource(), at.Name)
-	case gvr == nodesResource && !t.cluster.ownNodes:
+	case gvr == nodesResource && !t.cluster.ownNodes && !t.serves:
 		return nil, apierrors.NewMethodNotSupported(gvr.GroupResource(), verb)
 	}
 	return o, nil
@@ -79,7 +79,7 @@ func (t *tracker) updateStored(gvr schema.GroupVersionResource, o object, subres
 	if subresource == "status" {
 		given := o
 		o = objects.Copy(old)
-		objects.CopyField(o, given, objects.Status)
+		objects.CopyStatus(o, given)
 		o.SetManagedFields(given.GetManagedFields())
 	}
 	o.SetUID(old.GetUID())
@@ -93,7 +93,7 @@ func (t *tracker) updateStored(gvr schema.GroupVersionResource, o object, subres
 	if objects.HasGeneration(o) && !objects.Equal(o, old, objects.Metadata, objects.Status) {
 		o.SetGeneration(max(o.GetGeneration(), old.GetGeneration()+1))
 	}
-	return t.put(gvr, o, old.GetDeletionTimestamp() != nil && len(o.GetFinalizers()) == 0)
+	return t.put(gvr, o, old.GetDeletionTimestamp() != nil && !t.cluster.collector.holds(o))
 }
 
 // deleteStored removes an object, or marks it for deletion if it has finalizers.
@@ -112,7 +112,10 @@ func (t *tracker) deleteStored(gvr schema.GroupVersionResource, at table.Key, op
 	if finalizer != "" && !slices.Contains(o.GetFinalizers(), finalizer) {
 		o.SetFinalizers(append(o.GetFinalizers(), finalizer))
 	}
-	held := len(o.GetFinalizers()) > 0
+	if ns, ok := o.(*corev1.Namespace); ok && t.serves && ns.DeletionTimestamp == nil {
+		t.asked(opts.DryRun).terminateNamespace(ns)
+	}
+	held := t.cluster.collector.holds(o)
 	if held && o.GetDeletionTimestamp() == nil {
 		o.SetDeletionTimestamp(new(t.now()))
 		o.SetDeletionGracePeriodSeconds(new(int64(0)))
@@ -129,16 +132,19 @@ func (t *tracker) deleteStored(gvr schema.GroupVersionResource, at table.Key, op
 // put stores or removes an object at a new revision, and returns a copy.
 func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (object, error) {
 	k := t.cluster
+	if ns, ok := o.(*corev1.Namespace); ok && t.serves { // here, because the name may be generated
+		metav1.SetMetaDataLabel(&ns.ObjectMeta, corev1.LabelMetadataName, ns.Name)
+	}
 	if err := t.takeEffect(gvr, o, deleted); err != nil || t.dry {
 		return o, err
 	}
 	o.SetResourceVersion(strconv.FormatInt(t.nextVersion(gvr, o), 10))
-	k.table(gvr).Put(table.KeyOf(o), func() object { return o }, deleted)
-	k.collector.observe(address{gvr, table.KeyOf(o)}, o, deleted)
-	if e, ok := o.(*eventsv1.Event); ok && k.connected.Load() {
-		if _, err := t.put(eventsResource, coreEvent(e), deleted); err != nil {
-			return nil, err
-		}
+	at, stored := address{gvr, table.KeyOf(o)}, func() object { return o }
+	k.table(gvr).Put(at.Key, stored, deleted)
+	k.copyEvent(gvr, at.Key, stored, deleted)
+	k.collector.observe(at, o, deleted)
+	if t.serves {
+		t.notifyControllers(at, o, deleted)
 	}
 	return objects.Copy(o), nil
 }

@@ -26,6 +26,8 @@ type tracker struct {
 	fills   bool
 	dry     bool // nothing is stored: see dryrun.go
 	imports bool // what is created keeps its UID, its age and its status
+	// serves is true for a request to the API server, and false for a request from a fake client.
+	serves bool
 	// alwaysRevises makes an update of a stored kind create a revision even if nothing changes.
 	alwaysRevises bool
 	// locked is the cluster within atOnce; nil: each call locks it.
@@ -255,7 +257,7 @@ func (k *Cluster) rebase(at key, base object, update func() error) error {
 	return err
 }
 
-// updateStatus replaces the status and nothing else.
+// updateStatus replaces the status, the labels and the annotations.
 func (t *tracker) updateStatus(k *kind, o object) (updated object, err error) {
 	if t.dry {
 		return t.checkStatus(k, o)
@@ -270,7 +272,7 @@ func (t *tracker) updateStatus(k *kind, o object) (updated object, err error) {
 		}
 		k.setStatus(base, o)
 		base.SetManagedFields(o.GetManagedFields())
-		if err := t.cluster.rebase(at, base, func() error { return c.UpdateStatus(s) }); err != nil {
+		if err := t.cluster.rebase(at, base, func() error { return c.UpdateStatusAndMetadata(s) }); err != nil {
 			return k.apiError(at.name, err)
 		}
 		if updated, err = t.cluster.get(c, k, at.namespace, at.name); err == nil {

@@ -30,6 +30,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Selector.Matches": kubectl.Selector.Matches,
 			"Selector.String":  kubectl.Selector.String,
 
+			"Cells":         kubectl.Cells,
 			"Command.Run":   (*kubectl.Command).Run,
 			"Creates":       kubectl.Creates,
 			"Describe":      kubectl.Describe,

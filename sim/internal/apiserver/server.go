@@ -109,7 +109,7 @@ type anyResource interface {
 	preview(store.AnyRow) jobsim.Object
 	importStatus(store.AnyRow, jobsim.Object)
 	update(r store.AnyRow, edit func(jobsim.Object), dryRun bool) (jobsim.Object, error)
-	replaceStatus(store.AnyRow, jobsim.Object) error
+	replaceStatus(r store.AnyRow, from jobsim.Object, withMetadata bool) error
 	patch(*Client, store.AnyRow, MetaPatch) error
 	delete(store.AnyRow, jobsim.DeleteOptions)
 }

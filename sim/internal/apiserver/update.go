@@ -75,36 +75,47 @@ func revisionOf(o jobsim.Object) int64 {
 }
 
 // UpdateStatus replaces the status of the stored object with a copy of the status of the user's
-// object o.
-func (s *Server) UpdateStatus(o jobsim.Object) error {
+// object o. If withMetadata is true, it also replaces the labels and annotations.
+func (s *Server) UpdateStatus(o jobsim.Object, withMetadata bool) error {
 	res, err := s.resourceFor(o)
 	if err != nil {
 		return err
 	}
 	m := o.GetObjectMeta()
 	return execute(s, byName{res.table(), store.Key{Namespace: m.Namespace, Name: m.Name}, m.UID, func(r store.AnyRow) error {
-		return res.replaceStatus(r, o)
+		return res.replaceStatus(r, o, withMetadata)
 	}})
 }
 
-func (res *resource[T]) replaceStatus(r store.AnyRow, from jobsim.Object) error {
-	if err := checkRow(r, revisionOf(from)); err != nil {
+func (res *resource[T]) replaceStatus(row store.AnyRow, from jobsim.Object, withMetadata bool) error {
+	if err := checkRow(row, revisionOf(from)); err != nil {
 		return err
 	}
-	return res.setStatus(r.(*store.Row[T]), clone.Of(any(from).(*T)), res.strategy.validateStatusUpdate)
+	r, given := row.(*store.Row[T]), clone.Of(any(from).(*T))
+	o := *r.Get()
+	if withMetadata {
+		m, edited := store.AsObject(&o).GetObjectMeta(), store.AsObject(given).GetObjectMeta()
+		m.Labels, m.Annotations, m.ResourceVersion = edited.Labels, edited.Annotations, r.Version()
+		if errs := res.strategy.validateUpdate(&o, r.Get()); len(errs) > 0 {
+			return &jobsim.InvalidError{Kind: res.kind().Name, Name: r.Name(), Errs: errs}
+		}
+		m.ResourceVersion = "" // the row holds the revision
+	}
+	return res.setStatus(r, o, given, res.strategy.validateStatusUpdate)
 }
 
 // importStatus stores the status of an imported object without validation, unless it is empty.
-func (res *resource[T]) importStatus(r store.AnyRow, from jobsim.Object) {
+func (res *resource[T]) importStatus(row store.AnyRow, from jobsim.Object) {
+	r := row.(*store.Row[T])
 	var status, empty T
 	res.strategy.setStatus(&status, clone.Of(any(from).(*T)))
 	if !field.Equal(&status, &empty) {
-		_ = res.setStatus(r.(*store.Row[T]), &status, nil) // only validation can fail
+		_ = res.setStatus(r, *r.Get(), &status, nil) // only validation can fail
 	}
 }
 
-func (res *resource[T]) setStatus(r *store.Row[T], from *T, validate func(o, old *T) []*jobsim.FieldError) error {
-	o := *r.Get()
+// setStatus stores o with the status of from.
+func (res *resource[T]) setStatus(r *store.Row[T], o T, from *T, validate func(o, old *T) []*jobsim.FieldError) error {
 	res.strategy.setStatus(&o, from)
 	return res.writer.Update(r, func(stored *T) bool { return replace(stored, &o) }, validate)
 }

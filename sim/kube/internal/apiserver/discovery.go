@@ -30,7 +30,10 @@ func (r *request) discover(resources []*resource, gv schema.GroupVersion) (*resp
 		parts := strings.Split(jobsim.KubernetesVersion[1:], ".")
 		value = version.Info{Major: parts[0], Minor: parts[1], GitVersion: jobsim.KubernetesVersion}
 	case path == "api":
-		value = metav1.APIVersions{TypeMeta: metav1.TypeMeta{Kind: "APIVersions"}, Versions: []string{"v1"}}
+		value = metav1.APIVersions{
+			TypeMeta: metav1.TypeMeta{Kind: "APIVersions"}, Versions: []string{"v1"},
+			ServerAddressByClientCIDRs: []metav1.ServerAddressByClientCIDR{{ClientCIDR: "0.0.0.0/0", ServerAddress: r.Host}},
+		}
 	case path == "apis":
 		value = metav1.APIGroupList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIGroupList"}, Groups: groups(resources)}
 	case gv.Empty():
@@ -79,20 +82,19 @@ func resourceList(resources []*resource, gv schema.GroupVersion) metav1.APIResou
 		}
 		main := metav1.APIResource{
 			Name: r.storage.Resource, SingularName: r.singular, Kind: r.gvk.Kind, Namespaced: r.namespaced,
-			ShortNames: r.shortNames, Categories: r.categories, Verbs: []string{"get", "list", "watch"},
+			ShortNames: r.shortNames, Categories: r.categories, Verbs: []string{"get", "list", "watch", "create", "update", "patch", "delete"},
 		}
-		if !r.readOnly {
-			main.Verbs = append(main.Verbs, "create", "update", "patch", "delete")
-			if r.deletesCollections() {
-				main.Verbs = append(main.Verbs, "deletecollection")
-			}
+		if r.review {
+			main.Verbs = []string{"create"}
+		} else if r.deletesCollections() {
+			main.Verbs = append(main.Verbs, "deletecollection")
 		}
 		list.APIResources = append(list.APIResources, main)
 		for _, name := range r.subresources {
 			sub := metav1.APIResource{Name: main.Name + "/" + name, Kind: main.Kind, Namespaced: r.namespaced, Verbs: []string{"get"}}
 			if name == "eviction" {
 				sub.Group, sub.Version, sub.Kind, sub.Verbs = "policy", "v1", "Eviction", []string{"create"}
-			} else if name == "status" && !r.readOnly {
+			} else if name == "status" {
 				sub.Verbs = append(sub.Verbs, "patch", "update")
 			}
 			list.APIResources = append(list.APIResources, sub)

@@ -22,7 +22,7 @@ import (
 // patchTypes returns the media types of the patches that the resource accepts.
 func (r *resource) patchTypes() []string {
 	accepted := []string{string(types.JSONPatchType), string(types.MergePatchType), string(types.ApplyYAMLPatchType)}
-	if !r.custom && r.storage != CRDs {
+	if objects.IsBuiltin(objects.New(r.gvk)) {
 		accepted = append(accepted, string(types.StrategicMergePatchType))
 	}
 	return accepted

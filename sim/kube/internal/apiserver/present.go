@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 	"time"
 
@@ -94,36 +93,21 @@ func (r *request) table(s Store, m metav1.ListMeta, items []objects.Object) *met
 	return t
 }
 
-// heading matches a column heading of kubectl, which may contain single spaces.
-var heading = regexp.MustCompile(`\S+( \S+)*`)
-
-// simulatedRow returns the columns and cells that package kubectl prints for o.
+// simulatedRow returns the columns and cells that package kubectl shows for o.
 func simulatedRow(o jobsim.Object, now time.Time) (columns []metav1.TableColumnDefinition, cells []any) {
-	lines := func(wide bool) (header, row string) {
-		var b strings.Builder
-		_ = kubectl.WriteTable(&b, now, []jobsim.Object{o}, kubectl.TableOptions{Wide: wide}) // a Builder does not fail
-		header, row, _ = strings.Cut(b.String(), "\n")
-		return header, row
-	}
-	narrow, _ := lines(false)
-	header, text := lines(true)
-	row, spans := []rune(text), heading.FindAllStringIndex(header, -1)
-	for i, span := range spans {
-		c, end := metav1.TableColumnDefinition{Name: header[span[0]:span[1]], Type: "string"}, len(row)
-		if !strings.Contains("  "+narrow+"  ", "  "+c.Name+"  ") {
+	for _, cell := range kubectl.Cells(now, o) {
+		words := strings.Fields(cell.Heading)
+		for i, word := range words {
+			words[i] = word[:1] + strings.ToLower(word[1:])
+		}
+		c := metav1.TableColumnDefinition{Name: strings.Join(words, " "), Type: "string"}
+		if cell.Wide {
 			c.Priority = 1
 		}
-		if c.Name == "NAME" {
+		if c.Name == "Name" {
 			c.Format = "name"
 		}
-		c.Name = strings.ToLower(c.Name)
-		for _, word := range strings.Fields(c.Name) {
-			c.Name = strings.Replace(c.Name, word, strings.ToUpper(word[:1])+word[1:], 1)
-		}
-		if i+1 < len(spans) {
-			end = min(end, spans[i+1][0])
-		}
-		columns, cells = append(columns, c), append(cells, strings.TrimSpace(string(row[min(span[0], end):end])))
+		columns, cells = append(columns, c), append(cells, cell.Text)
 	}
 	return columns, cells
 }

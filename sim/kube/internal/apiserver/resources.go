@@ -15,12 +15,12 @@ import (
 type resource struct {
 	gvk schema.GroupVersionKind
 	// storage names the table. All versions of a custom resource share one table.
-	storage                      schema.GroupVersionResource
-	singular                     string
-	shortNames, categories       []string
-	subresources                 []string
-	namespaced, readOnly, custom bool
-	columns                      []column
+	storage                    schema.GroupVersionResource
+	singular                   string
+	shortNames, categories     []string
+	subresources               []string
+	namespaced, review, custom bool
+	columns                    []column
 }
 
 func (r *resource) has(subresource string) bool { return slices.Contains(r.subresources, subresource) }
@@ -29,19 +29,25 @@ func (r *resource) has(subresource string) bool { return slices.Contains(r.subre
 func (r *resource) deletesCollections() bool { return r.custom || r.gvk.Kind != "Namespace" }
 
 // builtinKinds lists the built-in kinds by API version. A kind is followed by its short name, its
-// subresources, and the flags "cluster" (not namespaced), "readonly" and "all" (the category).
+// subresources, and the flags "cluster" (not namespaced), "review" (answered but not stored) and "all"
+// (the category).
 var builtinKinds = [][]string{
 	{"v1",
 		"Pod po /status /log /eviction all", "Service svc /status all", "ReplicationController rc /status all",
 		"ConfigMap cm", "Secret", "ServiceAccount sa", "Event ev", "Endpoints ep", "PodTemplate", "LimitRange limits",
 		"ResourceQuota quota /status", "PersistentVolumeClaim pvc /status", "PersistentVolume pv /status cluster",
-		"Namespace ns /status cluster", "Node no /status cluster readonly"},
+		"Namespace ns /status cluster", "Node no /status cluster"},
 	{"batch/v1", "Job /status all", "CronJob cj /status all"},
 	{"apps/v1", "Deployment deploy /status all", "ReplicaSet rs /status all", "StatefulSet sts /status all", "DaemonSet ds /status all", "ControllerRevision"},
 	{"admissionregistration.k8s.io/v1",
 		"MutatingWebhookConfiguration cluster", "ValidatingWebhookConfiguration cluster",
 		"ValidatingAdmissionPolicy /status cluster", "ValidatingAdmissionPolicyBinding cluster"},
 	{"apiextensions.k8s.io/v1", "CustomResourceDefinition crd crds /status cluster"},
+	{"apiregistration.k8s.io/v1", "APIService /status cluster"},
+	{"authentication.k8s.io/v1", "SelfSubjectReview cluster review"},
+	{"authorization.k8s.io/v1",
+		"SelfSubjectAccessReview cluster review", "SelfSubjectRulesReview cluster review",
+		"SubjectAccessReview cluster review", "LocalSubjectAccessReview review"},
 	{"autoscaling/v2", "HorizontalPodAutoscaler hpa /status all"},
 	{"certificates.k8s.io/v1", "CertificateSigningRequest csr /status cluster"},
 	{"coordination.k8s.io/v1", "Lease"},
@@ -66,8 +72,8 @@ var builtins = sync.OnceValue(func() (all []*resource) {
 				switch {
 				case word == "cluster":
 					r.namespaced = false
-				case word == "readonly":
-					r.readOnly = true
+				case word == "review":
+					r.review = true
 				case word == "all":
 					r.categories = []string{word}
 				case word[0] == '/':

@@ -145,6 +145,8 @@ func (r *request) route() (*response, error) {
 	}
 	named, main := r.key.Name != "", r.subresource == ""
 	switch method := r.Method; {
+	case r.review:
+		return r.answerReview()
 	case r.subresource == "log" && method == http.MethodGet:
 		return r.log()
 	case r.subresource == "eviction" && method == http.MethodPost:
@@ -154,7 +156,7 @@ func (r *request) route() (*response, error) {
 		return r.get()
 	case method == http.MethodGet:
 		return r.list()
-	case r.readOnly || r.namespaced && r.key.Namespace == "":
+	case r.namespaced && r.key.Namespace == "":
 	case method == http.MethodPost && !named:
 		return r.create()
 	case method == http.MethodPut && named:

@@ -3,7 +3,6 @@ package apiserver
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -92,12 +91,12 @@ func (r *request) restrict(old, o objects.Object) (_ objects.Object, err error) 
 		}
 	}
 	if r.subresource == "status" {
-		objects.CopyField(old, o, objects.Status)
+		objects.CopyStatus(old, o)
 		old.SetResourceVersion(o.GetResourceVersion())
 		old.SetUID(o.GetUID())
 		return old, nil
 	}
-	if r.has("status") {
+	if _, isNode := o.(*corev1.Node); r.has("status") && (old != nil || !isNode) { // a Node is created with its status
 		objects.CopyField(o, old, objects.Status)
 	}
 	return o, nil
@@ -213,24 +212,12 @@ func (r *request) invalid(o objects.Object, errs field.ErrorList) error {
 	return apierrors.NewInvalid(r.gvk.GroupKind(), o.GetName(), errs)
 }
 
-// setDefaults sets the few defaults of stored kinds that clients depend on.
+// setDefaults sets the defaults of stored kinds.
 func (r *request) setDefaults(o objects.Object) error {
-	switch o := o.(type) {
-	case *corev1.Secret:
-		if o.Data = maps.Clone(o.Data); o.Data == nil && len(o.StringData) > 0 {
-			o.Data = map[string][]byte{}
-		}
-		for key, value := range o.StringData {
-			o.Data[key] = []byte(value)
-		}
-		o.StringData, o.Type = nil, cmp.Or(o.Type, corev1.SecretTypeOpaque)
-	case *corev1.Namespace:
-		o.Status.Phase = cmp.Or(o.Status.Phase, corev1.NamespaceActive)
-	case *unstructured.Unstructured:
-		if r.storage == CRDs {
-			return establish(o, r.now())
-		}
+	if crd, ok := o.(*unstructured.Unstructured); ok && r.storage == CRDs {
+		return establish(crd, r.now())
 	}
+	r.defaultBuiltin(o)
 	return nil
 }
 

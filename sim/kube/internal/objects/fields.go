@@ -100,6 +100,6 @@ func RestrictConfig(config *unstructured.Unstructured, subresource string) {
 	kept := WithKind(new(unstructured.Unstructured), config.GroupVersionKind())
 	kept.SetName(config.GetName())
 	kept.SetResourceVersion(config.GetResourceVersion())
-	CopyField(kept, config, Status)
+	CopyStatus(kept, config)
 	*config = *kept.(*unstructured.Unstructured)
 }

@@ -100,6 +100,16 @@ func CopyField(o, from Object, f Field) {
 	}
 }
 
+// CopyStatus copies the fields that a write to the status subresource changes: the status and, for
+// a built-in kind, the labels and annotations. Both objects must have the same Go type.
+func CopyStatus(o, from Object) {
+	CopyField(o, from, Status)
+	if IsBuiltin(o) || IsBuiltin(New(o.GetObjectKind().GroupVersionKind())) {
+		o.SetLabels(from.GetLabels())
+		o.SetAnnotations(from.GetAnnotations())
+	}
+}
+
 // Equal reports whether two objects of one Go type are the same, apart from their apiVersion and
 // kind, the times of their managed fields, and the ignored fields.
 func Equal(a, b Object, ignored ...Field) bool {

@@ -7,6 +7,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
@@ -81,22 +82,35 @@ func fieldsToSelect(o objects.Object) fields.Set {
 		set["status.nominatedNodeName"] = o.Status.NominatedNodeName
 	case *corev1.Secret:
 		set["type"] = string(o.Type)
+	case *corev1.Service:
+		set["spec.clusterIP"] = o.Spec.ClusterIP
+		set["spec.type"] = string(o.Spec.Type)
 	case *corev1.Namespace:
 		set["status.phase"] = string(o.Status.Phase)
 	case *corev1.Node:
 		set["spec.unschedulable"] = strconv.FormatBool(o.Spec.Unschedulable)
 	case *corev1.Event:
-		set["involvedObject.kind"] = o.InvolvedObject.Kind
-		set["involvedObject.namespace"] = o.InvolvedObject.Namespace
-		set["involvedObject.name"] = o.InvolvedObject.Name
-		set["involvedObject.uid"] = string(o.InvolvedObject.UID)
-		set["involvedObject.apiVersion"] = o.InvolvedObject.APIVersion
-		set["involvedObject.resourceVersion"] = o.InvolvedObject.ResourceVersion
-		set["involvedObject.fieldPath"] = o.InvolvedObject.FieldPath
+		addReference(set, "involvedObject", o.InvolvedObject)
 		set["reason"] = o.Reason
 		set["reportingComponent"] = o.ReportingController
 		set["source"] = cmp.Or(o.Source.Component, o.ReportingController)
 		set["type"] = o.Type
+	case *eventsv1.Event:
+		addReference(set, "regarding", o.Regarding)
+		set["reason"] = o.Reason
+		set["reportingController"] = o.ReportingController
+		set["type"] = o.Type
 	}
 	return set
+}
+
+// addReference adds the fields of the object that an event is about.
+func addReference(set fields.Set, path string, ref corev1.ObjectReference) {
+	set[path+".kind"] = ref.Kind
+	set[path+".namespace"] = ref.Namespace
+	set[path+".name"] = ref.Name
+	set[path+".uid"] = string(ref.UID)
+	set[path+".apiVersion"] = ref.APIVersion
+	set[path+".resourceVersion"] = ref.ResourceVersion
+	set[path+".fieldPath"] = ref.FieldPath
 }

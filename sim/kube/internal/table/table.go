@@ -97,6 +97,16 @@ func (t *Table) Get(key Key) objects.Object {
 	return nil
 }
 
+// HasNamespace reports whether the table has an object in a namespace.
+func (t *Table) HasNamespace(namespace string) bool {
+	for key := range t.rows {
+		if key.Namespace == namespace {
+			return true
+		}
+	}
+	return false
+}
+
 // Put records a change at the current revision. It calls object only if a client needs the result.
 func (t *Table) Put(key Key, object func() objects.Object, deleted bool) {
 	c := change{revision: *t.revision, old: t.rows[key], deleted: deleted}

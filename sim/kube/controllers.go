@@ -1,0 +1,53 @@
+package kube
+
+import (
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+)
+
+// notifyControllers schedules the work that follows from a change to a stored object through the
+// API server. The work is done only when time passes, so a test can create any state before that.
+func (t *tracker) notifyControllers(at address, o object, deleted bool) {
+	switch {
+	case at.gvr == namespacesResource && !deleted:
+		t.after(0, func(t *tracker) error { return t.populateNamespace(at.Name) })
+	case deleted && (at.gvr == accountsResource && at.Name == defaultAccount || at.gvr == configMapsResource && at.Name == rootCA):
+		t.after(0, func(t *tracker) error { return t.populateNamespace(at.Namespace) })
+	}
+	if deleted {
+		return
+	}
+	if t.cluster.assumesReady.Load() && hasReadiness(o) {
+		t.after(readinessDelay, func(t *tracker) error { return t.reportReady(at) })
+	}
+	// The collector does not remember deleted Jobs and pods, because there can be millions.
+	for _, ref := range o.GetOwnerReferences() {
+		k := kindNamed(ref.Kind)
+		if k == nil || k.gvk.GroupVersion().String() != ref.APIVersion || at.Namespace == "" {
+			continue
+		}
+		t.after(0, func(t *tracker) error {
+			if owner := t.cluster.table(k.gvr).Get(table.Key{Namespace: at.Namespace, Name: ref.Name}); owner != nil && owner.GetUID() == ref.UID {
+				return nil
+			}
+			return t.disown(at, ref.UID, metav1.DeletePropagationBackground)
+		})
+	}
+}
+
+// after schedules work for a controller.
+func (t *tracker) after(d time.Duration, work func(*tracker) error) {
+	k := t.cluster
+	t.locked.At(t.locked.Elapsed()+d, func(c *sim.Cluster) error {
+		t := &tracker{cluster: k, locked: c, serves: true}
+		if err := t.collectAfter(func() error { return work(t) }); !apierrors.IsNotFound(err) {
+			return err
+		}
+		return nil
+	})
+}

@@ -1,0 +1,114 @@
+package kube
+
+import (
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+)
+
+// These are the objects that controllers keep in each namespace.
+const (
+	defaultAccount = "default"
+	rootCA         = "kube-root-ca.crt"
+)
+
+var (
+	accountsResource   = corev1.SchemeGroupVersion.WithResource("serviceaccounts")
+	configMapsResource = corev1.SchemeGroupVersion.WithResource("configmaps")
+)
+
+// systemNamespaces exist in every cluster.
+var systemNamespaces = []string{metav1.NamespaceDefault, corev1.NamespaceNodeLease, metav1.NamespacePublic, metav1.NamespaceSystem}
+
+// createSystemNamespaces creates the system namespaces, unless they exist.
+func (t *tracker) createSystemNamespaces() error {
+	for _, name := range systemNamespaces {
+		ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive}}
+		if _, err := t.createStored(namespacesResource, ns); err != nil && !apierrors.IsAlreadyExists(err) {
+			return err
+		}
+	}
+	return nil
+}
+
+// populateNamespace creates the default ServiceAccount and the ConfigMap of the root certificate,
+// unless they exist or Config.Missing names them. The system namespaces get no ConfigMap, because
+// tests written for earlier releases count the ConfigMaps there.
+func (t *tracker) populateNamespace(name string) error {
+	if ns := t.cluster.table(namespacesResource).Get(table.Key{Name: name}); ns == nil || ns.GetDeletionTimestamp() != nil {
+		return nil
+	}
+	create := func(gvr schema.GroupVersionResource, o object) error {
+		if _, missing := t.cluster.declaredMissing(gvr, o); missing || t.cluster.table(gvr).Get(table.KeyOf(o)) != nil {
+			return nil
+		}
+		_, err := t.createStored(gvr, o)
+		return err
+	}
+	if err := create(accountsResource, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: defaultAccount}}); err != nil || slices.Contains(systemNamespaces, name) {
+		return err
+	}
+	return create(configMapsResource, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: rootCA}, Data: map[string]string{"ca.crt": ""}})
+}
+
+// checkNamespace returns an error if o cannot be created because its namespace is being deleted.
+func (k *Cluster) checkNamespace(gvr schema.GroupVersionResource, o object) error {
+	name := o.GetNamespace()
+	if ns := k.table(namespacesResource).Get(table.Key{Name: name}); ns == nil || ns.GetDeletionTimestamp() == nil {
+		return nil
+	}
+	err := apierrors.NewForbidden(gvr.GroupResource(), o.GetName(), fmt.Errorf("unable to create new content in namespace %s because it is being terminated", name))
+	err.ErrStatus.Details.Causes = []metav1.StatusCause{{
+		Type: corev1.NamespaceTerminatingCause, Message: fmt.Sprintf("namespace %s is being terminated", name), Field: "metadata.namespace",
+	}}
+	return err
+}
+
+// terminateNamespace marks ns as terminating, and queues the deletion of its contents.
+func (t *tracker) terminateNamespace(ns *corev1.Namespace) {
+	if ns.Status.Phase = corev1.NamespaceTerminating; t.dry {
+		return
+	}
+	g, at := &t.cluster.collector, address{namespacesResource, table.KeyOf(ns)}
+	g.terminating[ns.Name] = true
+	g.todo = append(g.todo, func(t *tracker) error { return t.deleteContents(at) })
+	g.finishTerminating(ns.Name)
+}
+
+// finishTerminating removes a terminating namespace if it has no contents and no finalizers.
+// Events do not count, because the simulation keeps recording them.
+func (g *collector) finishTerminating(name string) {
+	if !g.terminating[name] {
+		return
+	}
+	g.todo = append(g.todo, func(t *tracker) error {
+		if !g.terminating[name] {
+			return nil
+		}
+		for gvr, all := range t.cluster.tables {
+			if !isEvents(gvr) && all.HasNamespace(name) {
+				return nil
+			}
+		}
+		delete(g.terminating, name)
+		ns := t.cluster.table(namespacesResource).Get(table.Key{Name: name})
+		if ns == nil || ns.GetDeletionTimestamp() == nil || len(ns.GetFinalizers()) > 0 {
+			return nil
+		}
+		_, err := t.put(namespacesResource, objects.Copy(ns), true)
+		return err
+	})
+}
+
+// holds reports whether o must stay although it is being deleted.
+func (g *collector) holds(o object) bool {
+	_, isNamespace := o.(*corev1.Namespace)
+	return len(o.GetFinalizers()) > 0 || isNamespace && g.terminating[o.GetName()]
+}
