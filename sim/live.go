@@ -347,7 +347,9 @@ func (l *Live) drive() {
 		case <-alarm:
 			l.serve()
 		case <-l.moved:
-			go l.drain(alarm)
+			if alarm != nil {
+				go l.drain(alarm)
+			}
 		case <-l.stop:
 			return
 		}

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"errors"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -181,5 +182,24 @@ func TestLiveDoReturnsTheErrorItself(t *testing.T) {
 		})
 		assert.ErrorIs(t, err, own)
 		assert.ErrorIs(t, err, ending)
+	})
+}
+
+func TestLiveLeavesNoGoroutineAfterAWakeUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, err := sim.New(sim.Config{})
+		require.NoError(t, err)
+		live := sim.Follow(c, sim.RealClock{})
+		defer live.Stop()
+		synctest.Wait()
+		before := runtime.NumGoroutine()
+		for range 500 {
+			require.NoError(t, live.Do(func(c *sim.Cluster) error {
+				c.At(c.Elapsed()+time.Millisecond, func(*sim.Cluster) error { return nil })
+				return nil
+			}))
+			time.Sleep(time.Second)
+		}
+		assert.Less(t, runtime.NumGoroutine(), before+100) // the count includes other tests' goroutines
 	})
 }
