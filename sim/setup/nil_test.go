@@ -10,6 +10,7 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
+			"ApplyStep":             setup.ApplyStep,
 			"Cluster.Check":         (*setup.Cluster).Check,
 			"Cluster.Config":        (*setup.Cluster).Config,
 			"Cluster.DeclaresNodes": (*setup.Cluster).DeclaresNodes,

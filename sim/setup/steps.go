@@ -3,6 +3,7 @@ package setup
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -86,7 +87,7 @@ func (d *decoder) noVerb(v strict.Value) {
 		return f.Name == "at" || f.Name == "chance" || slices.Contains(with, f.Name)
 	})
 	for _, f := range unknown {
-		d.Add(jobsim.ErrorTypeForbidden, f.Line, v.Path+"."+f.Name, "", fmt.Sprintf("unknown verb %q: allowed here are %s", f.Name, strict.QuoteAll(names)))
+		d.Add(jobsim.ErrorTypeForbidden, f.Line, strings.TrimPrefix(v.Path+"."+f.Name, "."), "", fmt.Sprintf("unknown verb %q: allowed here are %s", f.Name, strict.QuoteAll(names)))
 	}
 	if len(unknown) == 0 {
 		d.Add(jobsim.ErrorTypeRequired, v.Line, v.Path, "", "a step needs one of these verbs: "+strict.QuoteAll(names))
