@@ -1,9 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
-	"os"
+	"math"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -11,46 +12,130 @@ import (
 	"github.com/jobsim/jobsim/sim/kube"
 	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/setup"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// cluster returns a cluster that starts at the current time.
-func (o options) cluster(stderr io.Writer) (k *kube.Cluster, err error) {
-	var in load.Input // has no objects, because clients create them later
-	cfg := sim.Config{Start: time.Now().UTC().Truncate(time.Second)}
+// inputs describe an empty cluster. Clients create its objects later.
+type inputs struct {
+	line  workload.Workload // from --do, or nil
+	rules *workload.Script  // from --workload, or nil
+	setup *setup.Cluster    // from --cluster, or nil
+	crds  []apiserver.CRDFiles
+	seed  uint64
+	speed float64
+}
+
+// read reads and parses all that the flags name.
+func (o options) read() (in inputs, err error) {
+	in.seed, in.speed = o.seed, o.speed
 	if o.do != "" {
-		if cfg.Workload, err = workload.ParseRun(o.do); err != nil {
-			return nil, fmt.Errorf("--do: %w", err)
+		if in.line, err = workload.ParseRun(o.do); err != nil {
+			return in, fmt.Errorf("--do: %w", err)
 		}
 	}
-	if o.workload != "" {
-		data, err := os.ReadFile(o.workload)
+	if in.rules, err = parseFile("--workload", o.workload, workload.Parse); err != nil {
+		return in, err
+	}
+	if in.setup, err = parseFile("--cluster", o.cluster, setup.Parse); err != nil {
+		return in, err
+	}
+	for _, path := range o.crds {
+		files, err := apiserver.ReadCRDs(path)
 		if err != nil {
-			return nil, fmt.Errorf("--workload: %w", err)
+			return in, fmt.Errorf("--crds: %w", err)
 		}
-		if in.Workload, err = workload.Parse(o.workload, data); err != nil {
-			return nil, err
-		}
+		in.crds = append(in.crds, files)
 	}
-	run, err := in.Prepare(load.Options{Config: cfg})
+	return in, nil
+}
+
+// parseFile parses the file that a flag names. It returns nil if path is empty.
+func parseFile[T any](flag, path string, parse func(string, []byte) (*T, error)) (*T, error) {
+	if path == "" {
+		return nil, nil
+	}
+	data, err := apiserver.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", flag, err)
+	}
+	return parse(path, data)
+}
+
+// prepare decides how the objects are simulated, as every jobsim command does.
+func (in inputs) prepare(objects ...jobsim.Object) (*load.Run, error) {
+	input := load.Input{Objects: objects, Workload: in.rules, Setup: in.setup}
+	return input.Prepare(load.Options{Config: sim.Config{
+		Workload: in.line, Seed: in.seed, RecordRuns: true, MaxTime: maxTime, MaxSteps: math.MaxInt64,
+	}})
+}
+
+// A simulation is the cluster that the program serves from one reset to the next.
+type simulation struct {
+	*driver
+	// These fields are guarded by the cluster's lock.
+	inputs inputs
+	work   replaceable
+}
+
+// newSimulation returns a simulation that starts at the current time, unless in.setup has a start.
+func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
+	s := &simulation{driver: newDriver(in.speed, stderr)}
+	cfg, err := s.use(in)
 	if err != nil {
 		return nil, err
 	}
-	if in.Workload != nil { // the rules may match a Job's first pod but not a later pod, which has no response to warn in
-		run.Config = run.Reporting(func(a load.Assumption) { fmt.Fprintln(stderr, "Warning:", a) })
+	cfg.Workload = &s.work
+	cfg.Start = cmp.Or(cfg.Start, time.Now().UTC().Truncate(time.Second))
+	cfg.EventTTL = cmp.Or(cfg.EventTTL, time.Hour)
+	for i, step := range cfg.Steps {
+		cfg.Steps[i] = s.tolerate(step)
 	}
-	if k, err = kube.New(run.Config); err != nil {
+	if s.cluster, err = kube.New(cfg); err != nil {
 		return nil, err
 	}
-	k.Handler().(*apiserver.Server).Assumptions = func(o jobsim.Object) []string { return assumptions(in, cfg, o) }
-	return k, k.InstallCRDs(o.crds...)
+	api := s.cluster.Handler().(*apiserver.Server)
+	api.Assumptions = s.assumptions
+	for _, files := range in.crds {
+		if err := api.Install(files); err != nil {
+			return nil, fmt.Errorf("--crds: %w", err)
+		}
+	}
+	return s, nil
+}
+
+// use makes the workload of in apply to the runs that start from now on. It returns the
+// configuration of a new cluster for in.
+func (s *simulation) use(in inputs) (sim.Config, error) {
+	run, err := in.prepare()
+	if err != nil {
+		return sim.Config{}, err
+	}
+	cfg := run.Config
+	if in.rules != nil { // the rules may match a Job's first pod but not a later pod, which has no response to warn in
+		cfg = run.Reporting(func(a load.Assumption) { fmt.Fprintln(s.stderr, "Warning:", a) })
+	}
+	work, err := workload.Start(cfg.Workload)
+	if err == nil {
+		s.inputs, s.work.current = in, work
+	}
+	return cfg, err
+}
+
+// replaceWorkload replaces the workload with a line or with rules. The other argument must be nil.
+func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Script) error {
+	return s.cluster.Do(func(c *sim.Cluster) error {
+		in := s.inputs
+		in.line, in.rules, s.work.replaced = line, rules, c.Now()
+		_, err := s.use(in)
+		return err
+	})
 }
 
 // assumptions returns the warnings about what is assumed for o. Following a container's command
 // needs no warning.
-func assumptions(in load.Input, cfg sim.Config, o jobsim.Object) (warnings []string) {
-	in.Objects = []jobsim.Object{o}
-	run, err := in.Prepare(load.Options{Config: cfg})
+func (s *simulation) assumptions(o jobsim.Object) (warnings []string) {
+	run, err := s.inputs.prepare(o)
 	if err != nil {
 		return []string{err.Error()}
 	}
@@ -60,4 +145,17 @@ func assumptions(in load.Input, cfg sim.Config, o jobsim.Object) (warnings []str
 		}
 	}
 	return warnings
+}
+
+// replaceable is a workload that can change while the cluster runs.
+type replaceable struct {
+	current  *workload.Instance
+	replaced time.Time // the virtual time of the latest change
+}
+
+func (w *replaceable) Run(a workload.Attempt) workload.Outcome { return w.current.Run(a) }
+
+// Lasts implements [workload.Lasting]. An outcome of an earlier workload says nothing about retries.
+func (w *replaceable) Lasts(a workload.Attempt, o workload.Outcome) bool {
+	return a.Start.After(w.replaced) && w.current.Lasts(a, o)
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -34,6 +33,14 @@ func jobManifest(spec, containers string) string {
 	return fmt.Sprintf("apiVersion: batch/v1\nkind: Job\nmetadata: {name: pi}\nspec: {%s template: {spec: {restartPolicy: Never, containers: [%s]}}}", spec, containers)
 }
 
+func workloadDocument(rules string) string {
+	return "apiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [" + rules + "]"
+}
+
+func clusterDocument(fields string) string {
+	return "apiVersion: jobsim.dev/v1alpha1\nkind: Cluster\n" + fields
+}
+
 // client is a client of the program's API server that records the warnings of its last request.
 type client struct {
 	t        *testing.T
@@ -49,10 +56,13 @@ func newClient(t *testing.T, do, rules string, stderr io.Writer) *client {
 	o := options{do: do}
 	if rules != "" {
 		o.workload = "pi.workload.yaml"
-		require.NoError(t, os.WriteFile(o.workload, []byte("apiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: ["+rules+"]"), 0o600))
+		require.NoError(t, os.WriteFile(o.workload, []byte(workloadDocument(rules)), 0o600))
 	}
-	k, err := o.cluster(stderr)
+	in, err := o.read()
 	require.NoError(t, err)
+	s, err := newSimulation(in, stderr)
+	require.NoError(t, err)
+	k := s.cluster
 	c := &client{t: t, cluster: k}
 	config := k.RESTConfig()
 	config.WarningHandlerWithContext = c
@@ -81,13 +91,14 @@ func (c *client) apply(path, manifest string) (warnings []string) {
 	return c.send(c.rest.Patch(types.ApplyYAMLPatchType).AbsPath(path).Param("fieldManager", "test"), manifest)
 }
 
-func summary(c *sim.Cluster) string {
-	r := c.Result("default", "pi")
+func summary(r sim.Result) string {
 	return fmt.Sprintf("%s after %s with %d pods", cmp.Or(r.Reason, string(r.Status)), r.Duration, r.Pods)
 }
 
 func TestServerAgreesWithPrepare(t *testing.T) {
-	for name, test := range map[string]struct{ spec, containers, do, rules, want string }{
+	const arm64 = opaque + "], nodeSelector: {kubernetes.io/arch: arm64}, tolerations: ["
+	byRoutes := serve(t)
+	for name, test := range map[string]struct{ spec, containers, do, rules, cluster, want string }{
 		"succeeds":        {containers: `{name: main, image: app, command: [sleep, "90"]}`, want: "CompletionsReached after 1m3"},
 		"fails":           {containers: broken, want: "BackoffLimitExceeded after 14m1s with 7 pods"},
 		"hangs":           {containers: `{name: main, image: app, command: [tail, -f, /dev/null]}`, want: "Running after 24h0m0s with 1 pods"},
@@ -102,30 +113,54 @@ func TestServerAgreesWithPrepare(t *testing.T) {
 			spec: "completions: 20, parallelism: 3, backoffLimit: 100,", containers: opaque,
 			rules: "{run: {chance: 0.7, then: succeed, else: fail, after: 1s..90s}}", want: "CompletionsReached",
 		},
+		"arm64":               {containers: arm64, want: "CompletionsReached"},
+		"arm64, listed nodes": {containers: arm64, cluster: "nodes: [{name: east}]", want: "Running after 24h0m0s with 1 pods"},
+		"lost node": {
+			containers: opaque, do: "succeed after 20m", want: "with 2 pods",
+			cluster: "nodes: [{name: east}, {name: west}]\nsteps: [{at: 1m, loseNode: east}, {at: 10m, recoverNode: east}]",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := newClient(t, test.do, test.rules, t.Output())
-			manifest := jobManifest(test.spec, test.containers)
-			c.create(jobsPath, manifest)
-			require.NoError(t, c.cluster.RunFor(24*time.Hour))
-			var got string
-			require.NoError(t, c.cluster.Do(func(c *sim.Cluster) error { got = summary(c); return nil }))
-			assert.Contains(t, got, test.want)
-
-			require.NoError(t, os.WriteFile("pi.yaml", []byte(manifest), 0o600))
+			t.Chdir(t.TempDir())
+			manifest, flags := jobManifest(test.spec, test.containers), []string{"--seed", "7"}
+			file := func(name, text string) string {
+				require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
+				return text
+			}
+			o, work, cluster := load.Options{Config: sim.Config{Seed: 7, RecordRuns: true}}, test.do, ""
+			if test.do != "" {
+				o.Config.Workload, flags = workload.MustParseRun(test.do), append(flags, "--do", test.do)
+			}
+			if test.rules != "" {
+				work, flags = file("pi.workload.yaml", workloadDocument(test.rules)), append(flags, "--workload", "pi.workload.yaml")
+			}
+			if test.cluster != "" {
+				cluster, flags = file("pi.cluster.yaml", clusterDocument(test.cluster)), append(flags, "--cluster", "pi.cluster.yaml")
+			}
+			file("pi.yaml", manifest)
 			in, err := load.Files("pi.yaml")
 			require.NoError(t, err)
-			var o load.Options
-			if test.do != "" {
-				o.Config.Workload = workload.MustParseRun(test.do)
-			}
 			run, err := in.Prepare(o)
 			require.NoError(t, err)
 			direct, err := sim.New(run.Config)
 			require.NoError(t, err)
 			require.NoError(t, direct.Create(run.Objects...))
 			require.NoError(t, direct.RunFor(24*time.Hour))
-			assert.Equal(t, summary(direct), got)
+			want := direct.Result("default", "pi")
+			assert.Contains(t, summary(want), test.want)
+
+			byRoutes.t = t
+			byRoutes.ok("POST /jobsim/reset?seed=7", cluster)
+			if work != "" {
+				byRoutes.ok("PUT /jobsim/workload", work)
+			}
+			for _, p := range []*program{serve(t, flags...), byRoutes} {
+				p.ok("POST "+jobsPath, manifest)
+				p.ok("POST /jobsim/advance?for=24h", "")
+				got := p.result("pi")
+				assert.Equal(t, summary(want), summary(got))
+				assert.Equal(t, want.Runs, got.Runs)
+			}
 		})
 	}
 }
@@ -161,14 +196,4 @@ func TestLaterAssumptionIsLogged(t *testing.T) {
 	assert.Empty(t, c.create(jobsPath, jobManifest("completionMode: Indexed, completions: 3,", opaque)))
 	require.NoError(t, c.cluster.Run())
 	assert.Regexp(t, "^Warning: assumed to succeed after 5s: container main of pod default/pi-1-.*\n$", stderr.String())
-}
-
-func TestWaitReportsAStoppedSimulation(t *testing.T) {
-	k := newClient(t, "", "", t.Output()).cluster
-	require.NoError(t, k.Do(func(c *sim.Cluster) error {
-		c.At(time.Second, func(*sim.Cluster) error { return errors.New("out of order") })
-		return nil
-	}))
-	defer k.Follow(scaledClock{began: time.Now(), speed: 1000})()
-	assert.Regexp(t, "the simulation has stopped: .*out of order", wait(t.Context(), k, new(server)))
 }

@@ -7,6 +7,9 @@
 // token. It creates FILE, which must not exist, when it is ready for requests. On
 // SIGINT, SIGTERM or SIGHUP it stops and removes FILE, unless FILE has changed.
 //
+// Tests control time, workloads and faults through the routes under /jobsim/, which
+// docs/clients.md in the repository describes.
+//
 // The exit status is 0 after a signal, 1 if the server or the simulation fails, and
 // 2 if the flags or the files that they name are invalid.
 package main
@@ -17,17 +20,12 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"os/signal"
+	"strconv"
 	"syscall"
-	"time"
-
-	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/kube"
 )
-
-// At maxSpeed, virtual time fits in a time.Duration for about one real day.
-const maxSpeed = 100_000
 
 const usage = `Usage: jobsim-apiserver --kubeconfig FILE [flags]
 
@@ -36,18 +34,32 @@ Serves the Kubernetes API of a simulated cluster on a loopback port, until it is
   --kubeconfig FILE  the kubeconfig to create when the server is ready; must not exist
   --do LINE          what containers do, such as 'fail x2, succeed after 1m'
   --workload FILE    a Workload document, instead of --do
+  --cluster FILE     a Cluster document, with nodes, faults and steps
+  --seed N           the seed of all random choices (default 0)
   --crds PATH        a file or folder of CustomResourceDefinitions; may be repeated
-  --speed N          virtual seconds per real second (default 1)
+  --speed N          virtual seconds per real second (default 1); 0 pauses the clock
+  --exit-with-stdin  stop when standard input closes, as when the parent process dies
 
 A container that neither --do nor a rule describes follows its command, if that is as simple as
 'sleep 30; exit 1'. Otherwise it is assumed to succeed after 5s, and the client gets a warning.
+
+These requests control the simulation. They need the kubeconfig's token.
+
+  POST /jobsim/advance?for=10m       let time pass; ?until=done waits for the Jobs
+  POST /jobsim/speed?factor=60       change the speed
+  PUT  /jobsim/workload              replace the workload with the line or document in the body
+  POST /jobsim/step                  apply the step in the body, such as {loseNode: east}
+  POST /jobsim/reset?seed=7          start again; the body may be a Cluster document
+  GET  /jobsim/result/NAMESPACE/JOB  get a Job's outcome and its explanation
 `
 
 // options holds the values of the flags.
 type options struct {
-	kubeconfig, do, workload string
-	crds                     []string
-	speed                    float64
+	kubeconfig, do, workload, cluster string
+	seed                              uint64
+	exitWithStdin                     bool
+	crds                              []string
+	speed                             float64
 }
 
 func main() {
@@ -70,12 +82,23 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if err != nil {
 		return fail(2, fmt.Errorf("%w; see jobsim-apiserver --help", err))
 	}
-	k, err := o.cluster(stderr)
+	in, err := o.read()
 	if err != nil {
 		return fail(2, err)
 	}
-	defer k.Follow(scaledClock{began: time.Now(), speed: o.speed})()
-	s, err := listen(k.Handler(), stderr)
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	if o.exitWithStdin {
+		go func() {
+			defer stop()
+			_, _ = io.Copy(io.Discard, os.Stdin) // an error also means that the input has ended
+		}()
+	}
+	api, err := newService(ctx, in, stderr)
+	if err != nil {
+		return fail(2, err)
+	}
+	s, err := listen(api, stderr)
 	if err != nil {
 		return fail(1, err)
 	}
@@ -86,10 +109,13 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	defer remove()
 	fmt.Fprintf(stdout, "Serving on %s. Try: kubectl --kubeconfig %s get jobs\n", s.url, o.kubeconfig)
-	if err := wait(ctx, k, s); err != nil {
-		return fail(1, err)
+	select {
+	case <-ctx.Done():
+		return 0
+	case err = <-s.failed:
+	case err = <-api.failed:
 	}
-	return 0
+	return fail(1, err)
 }
 
 func parseFlags(args []string) (o options, err error) {
@@ -98,7 +124,9 @@ func parseFlags(args []string) (o options, err error) {
 	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "")
 	flags.StringVar(&o.do, "do", "", "")
 	flags.StringVar(&o.workload, "workload", "", "")
-	flags.Float64Var(&o.speed, "speed", 1, "")
+	flags.StringVar(&o.cluster, "cluster", "", "")
+	flags.BoolVar(&o.exitWithStdin, "exit-with-stdin", false, "")
+	speed, seed := flags.String("speed", "1", ""), flags.String("seed", "0", "")
 	flags.Func("crds", "", func(path string) error {
 		o.crds = append(o.crds, path)
 		return nil
@@ -112,38 +140,28 @@ func parseFlags(args []string) (o options, err error) {
 		return o, errors.New("--kubeconfig is required")
 	case o.do != "" && o.workload != "":
 		return o, errors.New("--do and --workload cannot be used together")
-	case !(o.speed > 0 && o.speed <= maxSpeed):
-		return o, fmt.Errorf("--speed %v: must be greater than 0 and at most %d", o.speed, maxSpeed)
+	}
+	if o.speed, err = parseSpeed(*speed); err != nil {
+		return o, fmt.Errorf("--speed %s: %w", *speed, err)
+	}
+	if o.seed, err = parseSeed(*seed); err != nil {
+		return o, fmt.Errorf("--seed %s: %w", *seed, err)
 	}
 	return o, nil
 }
 
-// wait returns nil when ctx is done, or the error that has stopped the server or the simulation.
-func wait(ctx context.Context, k *kube.Cluster, s *server) error {
-	for check := time.Tick(250 * time.Millisecond); ; {
-		select {
-		case <-ctx.Done():
-			return nil
-		case err := <-s.failed:
-			return err
-		case <-check:
-			if err := k.Do(func(*sim.Cluster) error { return nil }); err != nil {
-				return fmt.Errorf("the simulation has stopped: %w", err)
-			}
-		}
+func parseSpeed(text string) (float64, error) {
+	speed, err := strconv.ParseFloat(text, 64)
+	if err != nil || !(speed >= 0 && speed <= maxSpeed) {
+		return 0, fmt.Errorf("must be a number that is at least 0 and at most %d", maxSpeed)
 	}
+	return speed, nil
 }
 
-// scaledClock is a [sim.Clock] that runs speed times as fast as the system clock.
-type scaledClock struct {
-	began time.Time
-	speed float64
-}
-
-func (c scaledClock) Now() time.Time {
-	return c.began.Add(time.Duration(float64(time.Since(c.began)) * c.speed))
-}
-
-func (c scaledClock) After(d time.Duration) <-chan time.Time {
-	return time.After(time.Duration(min(float64(d)/c.speed, 1<<62)))
+func parseSeed(text string) (uint64, error) {
+	seed, err := strconv.ParseUint(text, 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("must be a whole number from 0 to %d", uint64(math.MaxUint64))
+	}
+	return seed, nil
 }

@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -28,11 +26,19 @@ func runCanceled(t *testing.T, args ...string) (status int, output string) {
 func TestInvalidFlags(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("bad.yaml", []byte("kind: Workload\nrulez: []\n"), 0o600))
+	require.NoError(t, os.WriteFile("large", nil, 0o600))
+	require.NoError(t, os.Truncate("large", 33<<20))
 	for args, want := range map[string]string{
 		"":                                     "--kubeconfig is required",
 		"--kubeconfig k --port 1":              "not defined: -port",
 		"--kubeconfig k job.yaml":              `unexpected argument "job.yaml"`,
-		"--kubeconfig k --speed 0":             "--speed 0: must be greater than 0",
+		"--kubeconfig k --speed -1":            "--speed -1: must be a number that is at least 0",
+		"--kubeconfig k --seed -1":             "--seed -1: must be a whole number",
+		"--kubeconfig k --cluster none.yaml":   "--cluster: open none.yaml",
+		"--kubeconfig k --cluster bad.yaml":    "bad.yaml:2",
+		"--kubeconfig k --cluster large":       "--cluster: large: the file is too large: limit is 32 MiB",
+		"--kubeconfig k --workload large":      "--workload: large: the file is too large",
+		"--kubeconfig k --crds large":          "--crds: large: the file is too large",
 		"--kubeconfig k --speed NaN":           "--speed NaN: must be",
 		"--kubeconfig k --speed 1e9":           "at most 100000",
 		"--kubeconfig k --do explode":          "--do: ",
@@ -49,7 +55,7 @@ func TestInvalidFlags(t *testing.T) {
 	}
 	files, err := os.ReadDir(".")
 	require.NoError(t, err)
-	assert.Len(t, files, 1)
+	assert.Len(t, files, 2)
 }
 
 func TestHelp(t *testing.T) {
@@ -99,11 +105,15 @@ func contents(t *testing.T, path string) string {
 	return string(data)
 }
 
-func TestScaledClock(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := scaledClock{began: time.Now(), speed: 60}
-		<-c.After(time.Hour)
-		assert.Equal(t, time.Minute, time.Since(c.began))
-		assert.Equal(t, time.Hour, c.Now().Sub(c.began))
-	})
+func TestExitWithStdin(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stdin, parent, err := os.Pipe()
+	require.NoError(t, err)
+	defer func(old *os.File) { os.Stdin = old }(os.Stdin)
+	os.Stdin = stdin
+	p := serve(t, "--exit-with-stdin")
+	p.ok("GET "+jobsPath, "")
+	require.NoError(t, parent.Close())
+	assert.Zero(t, p.wait())
+	assert.NoFileExists(t, p.kubeconfig)
 }

@@ -19,6 +19,7 @@ var releasedFlags = []string{
 	"--kubeconfig k --crds as.yaml --crds bs.yaml",
 	"--kubeconfig k --speed 0.5",
 	"-kubeconfig=k -speed=100000",
+	"--kubeconfig k --speed 0 --seed 7 --cluster cluster.yaml",
 }
 
 func TestReleasedFlagsRemain(t *testing.T) {
@@ -34,6 +35,7 @@ spec:
 `
 	for name, text := range map[string]string{
 		"workload.yaml": "apiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: fail}]\n",
+		"cluster.yaml":  "apiVersion: jobsim.dev/v1alpha1\nkind: Cluster\n",
 		"as.yaml":       strings.NewReplacer("PLURAL", "as", "KIND", "A").Replace(crd),
 		"bs.yaml":       strings.NewReplacer("PLURAL", "bs", "KIND", "B").Replace(crd),
 	} {

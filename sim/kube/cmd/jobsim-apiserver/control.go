@@ -1,0 +1,266 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/setup"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// maxControlBody is the largest body of a request under /jobsim/, in bytes.
+const maxControlBody = 1 << 20
+
+// A service serves the Kubernetes API of the current simulation, and the routes under /jobsim/.
+type service struct {
+	flags   inputs
+	stderr  io.Writer
+	ctx     context.Context // ends all simulations
+	failed  chan error      // receives the error that must end the program
+	current atomic.Pointer[session]
+}
+
+// A session is a simulation that is being served. Its context ends at the next reset.
+type session struct {
+	*simulation
+	ctx context.Context
+	end context.CancelFunc
+}
+
+// newService starts the first simulation. Simulations run until ctx is done.
+func newService(ctx context.Context, flags inputs, stderr io.Writer) (*service, error) {
+	s := &service{flags: flags, stderr: stderr, ctx: ctx, failed: make(chan error, 1)}
+	_, err := s.start(flags)
+	return s, err
+}
+
+// start replaces the current session, and ends its requests.
+func (s *service) start(in inputs) (*session, error) {
+	simulation, err := newSimulation(in, s.stderr)
+	if err != nil {
+		return nil, err
+	}
+	next := &session{simulation: simulation}
+	next.ctx, next.end = context.WithCancel(s.ctx)
+	if old := s.current.Swap(next); old != nil {
+		old.end()
+	}
+	go func() {
+		if err := next.follow(next.ctx); err != nil {
+			select {
+			case s.failed <- err:
+			case <-next.ctx.Done():
+			}
+		}
+	}()
+	return next, nil
+}
+
+func (s *service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	current := s.current.Load()
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	defer context.AfterFunc(current.ctx, cancel)()
+	defer current.changed()
+	r = r.WithContext(ctx)
+	current.settle(ctx)
+	if !strings.HasPrefix(r.URL.Path+"/", "/jobsim/") {
+		current.cluster.Handler().ServeHTTP(w, r)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	answer, err := (&call{Request: r, service: s, session: current}).route()
+	if err != nil {
+		known, ok := errors.AsType[*apierrors.StatusError](err)
+		if !ok {
+			known = apierrors.NewBadRequest(err.Error())
+		}
+		status := known.Status()
+		status.APIVersion, status.Kind = "v1", "Status"
+		w.WriteHeader(int(status.Code))
+		answer = status
+	}
+	_ = json.NewEncoder(w).Encode(answer) // an error means that the client has gone
+}
+
+func refusal(code int32, reason metav1.StatusReason, format string, args ...any) error {
+	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: fmt.Sprintf(format, args...)}}
+}
+
+// A call is a request under /jobsim/. An error without a status means that the request is bad.
+type call struct {
+	*http.Request
+	service *service
+	session *session
+	body    []byte
+}
+
+// commands are the routes that change the simulation.
+var commands = map[string]struct {
+	method     string
+	parameters []string
+	hasBody    bool
+	do         func(*call) error
+}{
+	"advance":  {http.MethodPost, []string{"for", "until"}, false, (*call).advance},
+	"speed":    {http.MethodPost, []string{"factor"}, false, (*call).speed},
+	"workload": {http.MethodPut, nil, true, (*call).workload},
+	"step":     {http.MethodPost, nil, true, (*call).step},
+	"reset":    {http.MethodPost, []string{"seed"}, true, (*call).reset},
+}
+
+// moment is the answer to a command: the virtual time after it.
+type moment struct {
+	Time    time.Time     `json:"time"`
+	Elapsed time.Duration `json:"elapsed"`
+}
+
+// route carries out the call, and returns a moment or a sim.Result.
+func (c *call) route() (answer any, err error) {
+	path := strings.TrimPrefix(c.URL.Path, "/jobsim/")
+	if parts := strings.Split(path, "/"); len(parts) == 3 && parts[0] == "result" {
+		if err := c.accept(http.MethodGet, nil, false); err != nil {
+			return nil, err
+		}
+		return c.result(parts[1], parts[2])
+	}
+	command, ok := commands[path]
+	if !ok {
+		return nil, refusal(http.StatusNotFound, metav1.StatusReasonNotFound,
+			"there is no route %q; /jobsim/ has advance, speed, workload, step, reset and result/NAMESPACE/JOB", c.URL.Path)
+	}
+	if err := c.accept(command.method, command.parameters, command.hasBody); err != nil {
+		return nil, err
+	}
+	if err := command.do(c); err != nil {
+		return nil, err
+	}
+	return c.now()
+}
+
+// accept checks the method and the names of the query's parameters, and reads the body.
+func (c *call) accept(method string, parameters []string, hasBody bool) (err error) {
+	if c.Method != method {
+		return refusal(http.StatusMethodNotAllowed, metav1.StatusReasonMethodNotAllowed, "%s needs the method %s", c.URL.Path, method)
+	}
+	if c.Form, err = url.ParseQuery(c.URL.RawQuery); err != nil {
+		return err
+	}
+	for name, values := range c.Form {
+		if !slices.Contains(parameters, name) || len(values) > 1 {
+			return fmt.Errorf("unknown or repeated parameter %q; %s takes %q", name, c.URL.Path, parameters)
+		}
+	}
+	switch c.body, err = io.ReadAll(io.LimitReader(c.Body, maxControlBody+1)); {
+	case len(c.body) > maxControlBody:
+		return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("limit is %d", maxControlBody))
+	case len(c.body) > 0 && !hasBody:
+		return fmt.Errorf("%s takes no body; put parameters in the query", c.URL.Path)
+	}
+	return err
+}
+
+func (c *call) now() (now moment, err error) {
+	err = c.session.cluster.Do(func(c *sim.Cluster) error {
+		now = moment{c.Now(), c.Elapsed()}
+		return nil
+	})
+	return now, err
+}
+
+func (c *call) advance() error {
+	g := untilDone()
+	switch {
+	case len(c.Form) != 1 || c.Form.Has("until") && c.Form.Get("until") != "done":
+		return errors.New("advance needs either a duration, as in ?for=10m, or ?until=done")
+	case c.Form.Has("for"):
+		now, err := c.now()
+		if err != nil {
+			return err
+		}
+		d, err := time.ParseDuration(c.Form.Get("for"))
+		if err != nil || d < 0 || d > maxTime-now.Elapsed {
+			return fmt.Errorf("for=%s: must be a duration such as 90s or 48h, from 0 to %s", c.Form.Get("for"), maxTime-now.Elapsed)
+		}
+		g = func(*sim.Cluster) time.Duration { return now.Elapsed + d }
+	}
+	switch err := c.session.advance(c.Context(), g); {
+	case errors.Is(err, context.Canceled): // if the client has gone, nobody reads the answer
+		return refusal(http.StatusConflict, metav1.StatusReasonConflict, "the cluster was reset or the server is stopping")
+	case err != nil:
+		return refusal(http.StatusInternalServerError, metav1.StatusReasonInternalError, "%v", err)
+	}
+	return nil
+}
+
+func (c *call) speed() error {
+	speed, err := parseSpeed(c.Form.Get("factor"))
+	if err != nil {
+		return fmt.Errorf("factor=%s: %w", c.Form.Get("factor"), err)
+	}
+	c.session.setSpeed(c.Context(), speed)
+	return nil
+}
+
+// documentField matches a field that a Workload document must have.
+var documentField = regexp.MustCompile(`\b(apiVersion|kind|rules)"?\s*:`)
+
+func (c *call) workload() error {
+	line, err := workload.ParseRun(strings.TrimSpace(string(c.body)))
+	if err == nil {
+		return c.session.replaceWorkload(line, nil)
+	}
+	if !documentField.Match(c.body) {
+		return err
+	}
+	rules, err := workload.Parse("body", c.body)
+	if err != nil {
+		return err
+	}
+	return c.session.replaceWorkload(nil, rules)
+}
+
+func (c *call) step() error {
+	return c.session.cluster.Do(func(cluster *sim.Cluster) error { return setup.ApplyStep(cluster, "body", c.body) })
+}
+
+func (c *call) reset() (err error) {
+	in := c.service.flags
+	if c.Form.Has("seed") {
+		if in.seed, err = parseSeed(c.Form.Get("seed")); err != nil {
+			return fmt.Errorf("seed=%s: %w", c.Form.Get("seed"), err)
+		}
+	}
+	if len(c.body) > 0 {
+		if in.setup, err = setup.Parse("body", c.body); err != nil {
+			return err
+		}
+	}
+	c.session, err = c.service.start(in)
+	return err
+}
+
+func (c *call) result(namespace, name string) (r sim.Result, err error) {
+	err = c.session.cluster.Do(func(c *sim.Cluster) error {
+		if r = c.Result(namespace, name); r.Status == "" {
+			return apierrors.NewNotFound(schema.GroupResource{Group: "batch", Resource: "jobs"}, name)
+		}
+		return nil
+	})
+	return r, err
+}

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// stuckAfter is longer than the default time until the pods of a lost node are evicted.
+const stuckAfter = 10 * time.Minute
+
+// untilDone returns a goal that is reached when every Job has finished or is stuck.
+//
+// A cluster with an active CronJob always has more to do. There the goal ignores the Jobs that are
+// created later, and a Job is stuck if nothing is scheduled for it. A lost node schedules nothing
+// for a Job, so the goal first waits for stuckAfter.
+func untilDone() goal {
+	var waiting []*job.Job
+	var earliest time.Duration // when a Job beside a CronJob can first count as stuck
+	started := false
+	return func(c *sim.Cluster) time.Duration {
+		done, err := c.Done()
+		_, endless := errors.AsType[*sim.EndlessError](err)
+		if waiting = dropFinished(c, waiting); !started || len(waiting) == 0 && !endless {
+			waiting, earliest, started = dropFinished(c, c.Jobs("")), c.Elapsed()+stuckAfter, true
+		}
+		next, more := c.Next()
+		switch {
+		case len(waiting) == 0 || !more || done && !endless:
+			return c.Elapsed()
+		case !endless:
+			earliest = next + stuckAfter
+			return next
+		case c.Elapsed() < earliest:
+			return min(next, earliest)
+		case slices.ContainsFunc(waiting, func(j *job.Job) bool { return c.JobGoesOn(j.Namespace, j.Name) }):
+			return next
+		}
+		return c.Elapsed()
+	}
+}
+
+// dropFinished removes finished and deleted Jobs from the front of jobs.
+func dropFinished(c *sim.Cluster, jobs []*job.Job) []*job.Job {
+	for ; len(jobs) > 0; jobs = jobs[1:] {
+		if j := c.Job(jobs[0].Namespace, jobs[0].Name); j != nil && !j.Status.Finished() {
+			break
+		}
+	}
+	return jobs
+}

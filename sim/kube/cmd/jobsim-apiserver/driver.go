@@ -1,0 +1,199 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"time"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube"
+)
+
+const (
+	// maxTime limits virtual time. At maxSpeed it lasts for 17 real hours.
+	maxTime  = 200 * 365 * 24 * time.Hour
+	maxSpeed = 100_000
+	never    = time.Duration(math.MaxInt64)
+
+	// sliceTime is how long a goroutine runs the cluster before another gets a turn.
+	sliceTime = 20 * time.Millisecond
+	// maxDelay is how long a request waits for the work that is already due.
+	maxDelay = 200 * time.Millisecond
+	// maxLag is how much real time the cluster may be behind the clock and still make up for it.
+	maxLag = time.Second
+)
+
+// A driver advances a cluster's virtual time. Unlike a [sim.Live], it unlocks the cluster after each
+// task, so requests are served even if the cluster cannot keep up. It is safe for concurrent use.
+type driver struct {
+	cluster *kube.Cluster
+	stderr  io.Writer
+	wake    chan struct{} // tells follow that the next task or the speed may have changed
+	turn    chan struct{} // a lock for running the cluster, and for the fields below
+
+	// The clock showed the virtual time base at the real time since.
+	speed float64
+	base  time.Duration
+	since time.Time
+
+	now, next time.Duration // the cluster's time, and the time of its next task
+	warned    bool          // whether the cluster has fallen behind before
+	stepError error         // the first failure of a scheduled step that advance has not returned yet
+	failure   error         // the error that has stopped the simulation
+}
+
+// A goal returns the virtual time to run to. It is called when the tasks of an instant are done.
+type goal func(*sim.Cluster) time.Duration
+
+func newDriver(speed float64, stderr io.Writer) *driver {
+	return &driver{stderr: stderr, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), speed: speed, since: time.Now()}
+}
+
+// inTurn calls f with the lock held, unless ctx is done first.
+func (d *driver) inTurn(ctx context.Context, f func()) {
+	select {
+	case d.turn <- struct{}{}:
+		defer func() { <-d.turn }()
+		f()
+	case <-ctx.Done():
+	}
+}
+
+// changed must be called after anything that may have scheduled a task or moved the clock.
+func (d *driver) changed() {
+	select {
+	case d.wake <- struct{}{}:
+	default:
+	}
+}
+
+// clock returns the virtual time that the cluster should have.
+func (d *driver) clock() time.Duration {
+	return d.base + time.Duration(min(float64(time.Since(d.since))*d.speed, float64(maxTime-d.base+time.Second)))
+}
+
+// run runs the cluster until the real deadline, and reports whether it has reached the goal.
+func (d *driver) run(deadline time.Time, g goal) (reached bool) {
+	if d.failure != nil {
+		return false
+	}
+	d.failure = d.cluster.RunUntil(func(c *sim.Cluster) bool {
+		d.now, d.next = c.Elapsed(), never
+		if next, ok := c.Next(); ok {
+			d.next = next
+		}
+		late := time.Now().After(deadline)
+		if d.next == d.now {
+			return late
+		}
+		end := g(c)
+		if reached = end <= d.now; reached || late {
+			return true
+		}
+		if end < d.next {
+			c.At(end, func(*sim.Cluster) error { return nil }) // time passes only from task to task
+		}
+		return false
+	})
+	if d.failure != nil {
+		d.failure = fmt.Errorf("the simulation has stopped: %w", d.failure)
+		if d.speed == 0 { // otherwise the program exits with the error
+			fmt.Fprintln(d.stderr, "Warning:", d.failure)
+		}
+	}
+	return reached
+}
+
+// catchUp runs the cluster towards the clock's time. If the cluster is still far behind at the
+// deadline, catchUp sets the clock back.
+func (d *driver) catchUp(deadline time.Time) {
+	end := d.clock()
+	reached := d.run(deadline, func(*sim.Cluster) time.Duration { return end })
+	if reached || d.failure != nil || float64(end-d.now) <= float64(maxLag)*d.speed {
+		return
+	}
+	d.base, d.since = d.now, time.Now()
+	if !d.warned {
+		d.warned = true
+		fmt.Fprintf(d.stderr, "Warning: the simulation cannot keep up with speed %v, so virtual time falls behind\n", d.speed)
+	}
+}
+
+// settle gives the cluster up to maxDelay to reach the clock's time, so that a request sees the
+// effects of earlier requests.
+func (d *driver) settle(ctx context.Context) {
+	deadline := time.Now().Add(maxDelay)
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	d.inTurn(ctx, func() { d.catchUp(deadline) })
+}
+
+// follow runs each task when the clock reaches it, until ctx is done. It returns an error if the
+// simulation has failed and the clock is running, because clients would then wait in vain.
+func (d *driver) follow(ctx context.Context) (err error) {
+	for err == nil && ctx.Err() == nil {
+		sleep := never
+		d.inTurn(ctx, func() {
+			switch d.catchUp(time.Now().Add(sliceTime)); {
+			case d.failure != nil && d.speed == 0:
+			case d.failure != nil:
+				sleep, err = 0, d.failure
+			case d.next == d.now:
+				sleep = 0
+			case d.speed > 0:
+				sleep = time.Duration(min(float64(d.next-d.clock())/d.speed, float64(time.Hour)))
+			}
+		})
+		select {
+		case <-time.After(sleep):
+		case <-d.wake:
+		case <-ctx.Done():
+		}
+	}
+	return err
+}
+
+// advance runs the cluster to the goal as fast as possible, and moves the clock along. It stops
+// early if ctx is done, or if a scheduled step or the simulation fails.
+func (d *driver) advance(ctx context.Context, g goal) (err error) {
+	for reached := false; !reached && err == nil; {
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		d.inTurn(ctx, func() {
+			reached = d.run(time.Now().Add(sliceTime), func(c *sim.Cluster) time.Duration {
+				if d.stepError != nil {
+					return 0
+				}
+				return g(c)
+			})
+			if d.now > d.clock() {
+				d.base, d.since = d.now, time.Now()
+			}
+			err, d.stepError = errors.Join(d.stepError, d.failure), nil
+		})
+	}
+	return err
+}
+
+// setSpeed changes the speed from the cluster's current time on.
+func (d *driver) setSpeed(ctx context.Context, speed float64) {
+	d.inTurn(ctx, func() { d.speed, d.base, d.since = speed, d.now, time.Now() })
+}
+
+// tolerate returns a step that reports its failure instead of stopping the simulation. A step fails
+// if no client has created its object in time, which must not end the server.
+func (d *driver) tolerate(step sim.Step) sim.Step {
+	return sim.Step{At: step.At, Chance: step.Chance, Do: func(c *sim.Cluster) error {
+		if err := step.Do(c); err != nil {
+			err = fmt.Errorf("the step at %s has failed: %w", step.At, err)
+			fmt.Fprintln(d.stderr, "Warning:", err)
+			d.stepError = cmp.Or(d.stepError, err)
+		}
+		return nil
+	}}
+}
