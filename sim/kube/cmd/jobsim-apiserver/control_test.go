@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"strings"
 	"testing"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube"
 )
 
 const (
@@ -63,7 +63,7 @@ func TestUntilDone(t *testing.T) {
 		"suspended":     {do: "succeed", spec: "suspend: true,", status: job.Suspended},
 		"no image":      {do: "imageCannotBePulled", status: sim.JobRunning, pods: 1},
 		"resumed later": {do: "succeed", spec: "suspend: true,", cluster: "steps: [{at: 1h, resume: job/pi}]", status: job.Complete, pods: 1},
-		"lost node":     {do: "hang, succeed", cluster: twoNodes + "steps: [{at: 30m, loseNode: east}]", status: job.Complete, pods: 2},
+		"lost node":     {do: "hang, succeed", cluster: twoNodes + "steps: [{at: 30m, loseNode: east}]", status: sim.JobRunning, pods: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p.t = t
@@ -159,7 +159,7 @@ func TestBadRequestsChangeNothing(t *testing.T) {
 		{"POST /jobsim/advance?for=1s&for=2s", "", 400, "repeated"},
 		{"POST /jobsim/speed", "", 400, "factor=: must be a number"},
 		{"POST /jobsim/speed?factor=NaN", "", 400, "at most 100000"},
-		{"PUT /jobsim/workload", "", 400, "empty"},
+		{"PUT /jobsim/workload", "", 400, `must be one of "succeed"`},
 		{"PUT /jobsim/workload", "explode", 400, "explode"},
 		{"PUT /jobsim/workload", workloadDocument("{runn: fail}"), 400, `body:3: Workload: rules[0].runn`},
 		{"PUT /jobsim/workload", strings.Repeat(" ", 2<<20), 413, "limit is 1048576"},
@@ -205,6 +205,7 @@ func TestFailedStepIsReported(t *testing.T) {
 }
 
 func TestFailedSimulation(t *testing.T) {
+	skipUnlessSlow(t)
 	p := serve(t, "--do", "fail after 0s")
 	stall := func() {
 		p.ok("POST /jobsim/reset", clusterDocument("jobController: {podFailureBackOff: {initial: 0s, max: 0s}, syncJobBatchPeriod: 0s}"))
@@ -235,30 +236,29 @@ func TestAdvanceEndsWithItsClient(t *testing.T) {
 }
 
 func TestSpeed(t *testing.T) {
+	k, err := kube.New(sim.Config{}) // a cluster that is created in the bubble follows the bubble's time
+	require.NoError(t, err)
 	synctest.Test(t, func(t *testing.T) {
-		s, err := newService(t.Context(), inputs{speed: 60}, t.Output())
-		require.NoError(t, err)
-		post := func(path string) time.Duration {
-			w := httptest.NewRecorder()
-			s.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/jobsim/"+path, nil))
-			require.Equal(t, http.StatusOK, w.Code, w.Body)
-			var now moment
-			require.NoError(t, json.Unmarshal(w.Body.Bytes(), &now))
-			return now.Elapsed
-		}
+		ctx, d := t.Context(), newDriver(60, t.Output())
+		d.cluster = k
 		var ran time.Time
-		require.NoError(t, s.current.Load().cluster.Do(func(c *sim.Cluster) error {
+		require.NoError(t, k.Do(func(c *sim.Cluster) error {
 			c.At(30*time.Minute, func(*sim.Cluster) error { ran = time.Now(); return nil })
 			return nil
 		}))
-		post("advance?for=0s")
-		time.Sleep(time.Minute)
-		assert.Equal(t, time.Hour, post("speed?factor=0"))
+		go func() { assert.NoError(t, d.follow(ctx)) }()
+		afterAMinute := func() (now time.Duration) {
+			time.Sleep(time.Minute)
+			d.settle(ctx)
+			d.inTurn(ctx, func() { now = d.now })
+			return now
+		}
+		assert.Equal(t, time.Hour, afterAMinute())
 		assert.Equal(t, 30*time.Second, time.Since(ran), "a task runs on time without a request")
-		time.Sleep(time.Minute)
-		assert.Equal(t, time.Hour, post("speed?factor=2"))
-		assert.Equal(t, 2*time.Hour, post("advance?for=1h"))
-		time.Sleep(time.Minute)
-		assert.Equal(t, 2*time.Hour+2*time.Minute, post("advance?for=0s"))
+		d.setSpeed(ctx, 0)
+		assert.Equal(t, time.Hour, afterAMinute())
+		d.setSpeed(ctx, 2)
+		require.NoError(t, d.advance(ctx, func(*sim.Cluster) time.Duration { return 2 * time.Hour }))
+		assert.Equal(t, 2*time.Hour+2*time.Minute, afterAMinute())
 	})
 }

@@ -4,11 +4,8 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -127,36 +124,6 @@ func establish(crd *unstructured.Unstructured, now time.Time) error {
 	}, &status)
 	crd.Object["status"] = status
 	return err
-}
-
-// InstallCRDs creates or updates the CustomResourceDefinitions in a file, or in the YAML and JSON
-// files of a folder. It skips other objects.
-func (s *Server) InstallCRDs(path string) error {
-	files := []string{path}
-	if entries, err := os.ReadDir(path); err == nil {
-		files = nil
-		for _, e := range entries {
-			if !e.IsDir() && slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(e.Name())) {
-				files = append(files, filepath.Join(path, e.Name()))
-			}
-		}
-	}
-	total := 0
-	for _, file := range files {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			return err
-		}
-		n, err := s.installAll(data)
-		if err != nil {
-			return fmt.Errorf("%s: %w", file, err)
-		}
-		total += n
-	}
-	if total == 0 {
-		return fmt.Errorf("%s contains no %s", path, crdKind)
-	}
-	return nil
 }
 
 // installAll installs the CustomResourceDefinitions among the documents in data, and counts them.

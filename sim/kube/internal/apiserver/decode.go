@@ -35,7 +35,7 @@ func (r *request) readBody() (err error) {
 	if r.body, err = io.ReadAll(io.LimitReader(r.Body, maxBody+1)); len(r.body) > maxBody {
 		return errTooLarge
 	}
-	return badRequest(err)
+	return cmp.Or(badRequest(err), r.checkLimits())
 }
 
 // mediaType returns the type of the body, or an error if it is not one of the accepted types.
@@ -81,6 +81,9 @@ func (r *request) decodeBody(into runtime.Object) error {
 // decode returns the object of the request's resource in data. fieldValidation says how to treat
 // unknown and duplicate fields.
 func (r *request) decode(data []byte, fieldValidation string) (objects.Object, error) {
+	if depth, _ := measure(data, maxStoredDepth); depth > maxStoredDepth {
+		return nil, tooDeep(maxStoredDepth)
+	}
 	o := objects.New(r.gvk)
 	unknown, err := unmarshal(data, o)
 	if err != nil {

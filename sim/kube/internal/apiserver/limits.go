@@ -7,8 +7,10 @@ import (
 	"net/http"
 	"strings"
 
+	jsonpatch "github.com/evanphx/json-patch/v5"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 )
 
@@ -17,6 +19,8 @@ import (
 const (
 	// maxDepth is how deep the objects and lists of a body may nest. A CronJob reaches about 20.
 	maxDepth = 100
+	// maxStoredDepth limits the result of many patches, and leaves room for managedFields.
+	maxStoredDepth = 2 * maxDepth
 	// maxPatchItems limits the operations of a JSON patch, as kube-apiserver does, and the items of
 	// each list in any other patch.
 	maxPatchItems = 10_000
@@ -26,7 +30,8 @@ const (
 // syntax errors to the handlers.
 func (r *request) checkLimits() error {
 	data := r.body
-	switch mediaType, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); {
+	mediaType, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	switch {
 	case mediaType == runtime.ContentTypeProtobuf:
 		return nil
 	case strings.HasSuffix(mediaType, "yaml") && !json.Valid(data):
@@ -34,26 +39,41 @@ func (r *request) checkLimits() error {
 			return errTooLarge
 		}
 	}
-	depth, items := measure(data)
+	depth, items := measure(data, maxDepth)
 	if r.Method == http.MethodPatch && items > maxPatchItems {
 		return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("a patch may have %d operations, or items in one list, but this one has %d", maxPatchItems, items))
 	}
-	return checkDepth(depth)
-}
-
-func checkDepth(depth int) error {
-	if depth > maxDepth {
-		return apierrors.NewBadRequest(fmt.Sprintf("objects and lists may be nested %d deep, but these are nested deeper", maxDepth))
+	if depth > maxDepth || mediaType == string(types.JSONPatchType) && pathDepth(data) > maxDepth {
+		return tooDeep(maxDepth)
 	}
 	return nil
 }
 
+func tooDeep(limit int) error {
+	return apierrors.NewBadRequest(fmt.Sprintf("the request nests objects and lists too deep: the limit is %d levels", limit))
+}
+
+// pathDepth returns how many levels the paths of a JSON patch can add to an object. Each move or
+// copy to a deeper place can build on the ones before it.
+func pathDepth(patch []byte) int {
+	operations, _ := jsonpatch.DecodePatch(patch)
+	longest, moved := 0, 0
+	for _, op := range operations {
+		path, _ := op.Path()
+		longest = max(longest, strings.Count(path, "/"))
+		if from, err := op.From(); err == nil {
+			moved += max(0, strings.Count(path, "/")-strings.Count(from, "/"))
+		}
+	}
+	return longest + moved
+}
+
 // measure returns the depth of a JSON text and the length of its longest list. It stops as soon as
-// the depth exceeds maxDepth.
-func measure(data []byte) (depth, items int) {
+// the depth exceeds the limit.
+func measure(data []byte, limit int) (depth, items int) {
 	var open []int // the number of items so far in each open list, or 0 for an object
 	inString := false
-	for i := 0; i < len(data) && depth <= maxDepth; i++ {
+	for i := 0; i < len(data) && depth <= limit; i++ {
 		switch c, last := data[i], len(open)-1; {
 		case c == '"':
 			inString = !inString

@@ -51,13 +51,14 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// interruptWrites makes writes fail when dropped is closed, until stop is called.
+// interruptWrites makes writes fail a second after dropped is closed, until stop is called. The
+// delay lets a client that still reads see a regular end of the stream.
 func interruptWrites(control *http.ResponseController, dropped <-chan struct{}) (stop func()) {
 	finished := make(chan struct{})
 	go func() {
 		select {
 		case <-dropped:
-			_ = control.SetWriteDeadline(time.Now()) // not every ResponseWriter can
+			_ = control.SetWriteDeadline(time.Now().Add(time.Second)) // not every ResponseWriter can
 			<-finished
 		case <-finished:
 		}
