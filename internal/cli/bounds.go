@@ -98,20 +98,21 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	settings, policies := fast.BeyondDefault(run.Config, run.Objects)
-	e.warnOfIgnored("jobsim bounds ignores the Cluster document's %s", settings)
-	e.warnOfIgnored("jobsim bounds ignores %s", policies)
-	e.warnOfPod("jobsim bounds", j, fast.BeyondBounds(j), run.Config)
-	spec := &j.Spec.Template.Spec // bounds assume that a suitable node exists
+	placed := *j
+	spec := &placed.Spec.Template.Spec // bounds assume that a suitable node exists
 	spec.NodeName, spec.NodeSelector, spec.Affinity = "", nil, nil
 	runs, err := o.extents(j, run.Config.Workload)
 	if err != nil {
 		return err
 	}
-	b, err := bounds.Of(j, runs...)
+	b, err := bounds.Of(&placed, runs...)
 	if err != nil {
 		return err
 	}
+	settings, policies := fast.BeyondDefault(run.Config, run.Objects)
+	e.warnOfIgnored("jobsim bounds ignores the Cluster document's %s", settings)
+	e.warnOfIgnored("jobsim bounds ignores %s", policies)
+	e.warnOfPod("jobsim bounds", j, fast.BeyondBounds(j), run.Config)
 	return o.out.write(func(w io.Writer) error {
 		if o.format == "json" {
 			return writeJSON(w, b)
@@ -147,7 +148,7 @@ func (o *boundsOptions) extents(j *job.Job, work workload.Workload) (runs []work
 		if o.needsWorkload() {
 			a.Container, a.Spec = c.Name, &c
 			if r, err = workload.ExtentOf(work, a); err != nil {
-				return nil, fmt.Errorf("%w; give them with --run and --ends", err)
+				return nil, fmt.Errorf("cannot bound container %s: %w; set --run and --ends", c.Name, err)
 			}
 		}
 		runs = append(runs, o.instead(r))

@@ -33,6 +33,14 @@ type files struct {
 	inDirectory          map[string]bool // manifests that were found in a directory and not named
 	hasSubdirectory      bool            // a directory was left out because the search is not recursive
 	path                 func(name string) string
+	excluded             exclusions
+	failed               []failedDirectory
+}
+
+// failedDirectory is a directory that cannot be read or has no manifest.
+type failedDirectory struct {
+	name string
+	err  error
 }
 
 // path is where a file is.
@@ -46,61 +54,78 @@ func (l Loader) path(name string) string {
 // find lists the files that names stand for: first the workloads of the Loader, then
 // those that are in the directories or beside the manifests.
 func (l Loader) find(names []string) (*files, error) {
-	f := files{path: l.path, inDirectory: map[string]bool{}}
+	excluded, err := parseExclusions(l.Exclude)
+	if err != nil {
+		return nil, err
+	}
+	f := files{path: l.path, inDirectory: map[string]bool{}, excluded: excluded}
 	for _, name := range l.Workloads {
 		f.addWorkload(name)
 	}
-	var errs []error
+	var named []string
 	for _, name := range names {
 		info, err := os.Stat(f.path(name))
-		if err != nil || !info.IsDir() || name == bounded.Stdin { // reading it says what is wrong
-			f.manifests = append(f.manifests, name)
-			continue
+		switch {
+		case name != bounded.Stdin && excluded.match(name):
+		case name != bounded.Stdin && err == nil && info.IsDir():
+			f.addDirectory(name, l)
+		case name != bounded.Stdin && err == nil && l.SkipOtherFiles && info.Mode().IsRegular():
+			f.addFound(name)
+		default: // reading it says what is wrong
+			f.manifests, named = append(f.manifests, name), append(named, name)
 		}
-		errs = append(errs, f.addDirectory(name, l.Recursive))
 	}
-	for _, name := range names {
-		delete(f.inDirectory, name)
+	for _, name := range named {
+		f.inDirectory[name] = l.SkipOtherFiles
 	}
 	for _, name := range f.manifests {
 		f.addBeside(name)
 	}
 	f.dropManifests()
 	if slices.Contains(f.manifests, bounded.Stdin) && slices.Contains(f.workloads, bounded.Stdin) {
-		errs = append(errs, errors.New("standard input is named twice: as a manifest and as a workload"))
+		return nil, errors.New("standard input is named twice: as a manifest and as a workload")
 	}
-	return &f, errors.Join(errs...)
+	return &f, nil
 }
 
 // addDirectory adds the manifests and workloads of a directory, in the order of
 // their names.
-func (f *files) addDirectory(dir string, recursive bool) error {
-	before := len(f.manifests)
+func (f *files) addDirectory(dir string, l Loader) {
+	before := len(f.manifests) + len(f.failed)
 	root := f.path(dir)
-	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		below, err := filepath.Rel(root, path)
+	filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error { // the function returns no error
+		below, _ := filepath.Rel(root, path) // path is below root
 		name := filepath.Join(dir, below)
 		switch {
 		case err != nil:
-			return err
-		case d.IsDir() && path != root && !recursive:
+			f.failed = append(f.failed, failedDirectory{name, err})
+		case path == root:
+		case f.excluded.match(name) || f.excluded.match(below):
+			if d.IsDir() {
+				return fs.SkipDir
+			}
+		case !d.IsDir():
+			f.addFound(name)
+		case !l.Recursive:
 			f.hasSubdirectory = true
 			return fs.SkipDir
-		case d.IsDir() || !slices.Contains(extensions, filepath.Ext(path)):
-		case endsIn(path, workloadEndings), endsIn(path, clusterEndings):
-			f.addWorkload(name)
-		default:
-			f.manifests, f.inDirectory[name] = append(f.manifests, name), true
 		}
 		return nil
 	})
-	if err == nil && len(f.manifests) == before {
-		return fmt.Errorf("%s: no manifest in this directory: their names end in %s%s", dir, strings.Join(extensions, ", "), f.recursionHint())
+	if len(f.manifests)+len(f.failed) == before && !l.SkipOtherFiles && len(l.Exclude) == 0 {
+		err := fmt.Errorf("%s: no manifest in this directory: their names end in %s%s", dir, strings.Join(extensions, ", "), f.recursionHint())
+		f.failed = append(f.failed, failedDirectory{dir, err})
 	}
-	return err
+}
+
+// addFound adds a file that need not be a manifest, if its name has the right ending.
+func (f *files) addFound(name string) {
+	switch {
+	case endsIn(name, workloadEndings), endsIn(name, clusterEndings):
+		f.addWorkload(name)
+	case slices.Contains(extensions, filepath.Ext(name)):
+		f.manifests, f.inDirectory[name] = append(f.manifests, name), true
+	}
 }
 
 // recursionHint returns the end of an error that says how to read subdirectories, if there are any.
@@ -119,7 +144,7 @@ func (f *files) addBeside(name string) {
 	}
 	for _, ending := range slices.Concat(workloadEndings, clusterEndings) {
 		beside := strings.TrimSuffix(name, filepath.Ext(name)) + ending
-		if _, err := os.Stat(f.path(beside)); !errors.Is(err, fs.ErrNotExist) {
+		if _, err := os.Stat(f.path(beside)); !errors.Is(err, fs.ErrNotExist) && !f.excluded.match(beside) {
 			f.addWorkload(beside)
 		}
 	}

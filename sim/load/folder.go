@@ -3,6 +3,7 @@ package load
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -13,15 +14,46 @@ import (
 
 // isKustomization reports whether the file is named as kustomize expects.
 func isKustomization(name string) bool {
-	base := filepath.Base(name)
-	return base == "kustomization.yaml" || base == "kustomization.yml"
+	return slices.Contains(kustomizations, filepath.Base(name))
+}
+
+var kustomizations = []string{"kustomization.yaml", "kustomization.yml"}
+
+// kustomizationsAbove reads the kustomizations in and above the directories of the sources, if
+// l.SkipOtherFiles or l.Exclude may have separated a patch from its kustomization.
+func (l Loader) kustomizationsAbove(sources []manifest.Source) []manifest.Source {
+	if !l.SkipOtherFiles && len(l.Exclude) == 0 {
+		return nil
+	}
+	var names []string
+	seen := map[string]bool{}
+	for _, s := range sources {
+		for dir := filepath.Dir(s.Name); !seen[dir]; dir = filepath.Dir(dir) {
+			seen[dir] = true
+			for _, name := range kustomizations {
+				names = append(names, filepath.Join(dir, name))
+			}
+		}
+	}
+	return l.readAll(names, func(string, error) {}) // most do not exist
+}
+
+var jobKind = regexp.MustCompile(`(?m)^kind:\s*["']?(Cron)?Job\b|"kind":\s*"(Cron)?Job"`)
+
+// withJobs returns the skipped files that mention the kind Job or CronJob.
+func withJobs(skipped []manifest.Skip, sources []manifest.Source) []manifest.Skip {
+	hasJob := map[string]bool{}
+	for _, s := range sources {
+		hasJob[s.Name] = jobKind.Match(s.Data)
+	}
+	return slices.DeleteFunc(skipped, func(s manifest.Skip) bool { return !hasJob[s.File] })
 }
 
 // withoutKustomize removes the kustomizations that were found in directories, and the patches that
 // they name.
-func withoutKustomize(sources []manifest.Source, found *files) (kept []manifest.Source, skipped []manifest.Skip) {
+func (l Loader) withoutKustomize(sources []manifest.Source, found *files) (kept []manifest.Source, skipped []manifest.Skip) {
 	patches := map[string]bool{}
-	for _, s := range sources {
+	for _, s := range slices.Concat(sources, l.kustomizationsAbove(sources)) {
 		if isKustomization(s.Name) {
 			for _, name := range patchesOf(s.Data) {
 				patches[filepath.Join(filepath.Dir(s.Name), name)] = true
@@ -29,7 +61,7 @@ func withoutKustomize(sources []manifest.Source, found *files) (kept []manifest.
 		}
 	}
 	for _, s := range sources {
-		if found.inDirectory[s.Name] && (isKustomization(s.Name) || patches[s.Name]) {
+		if found.inDirectory[s.Name] && (isKustomization(s.Name) || patches[filepath.Clean(s.Name)]) {
 			skipped = append(skipped, manifest.Skip{File: s.Name, Reason: manifest.ReasonPatch})
 		} else {
 			kept = append(kept, s)

@@ -52,6 +52,10 @@ type Input struct {
 	// Policies holds the ResourceQuotas, LimitRanges, PriorityClasses and
 	// PodDisruptionBudgets. [Input.Config] puts them in force.
 	Policies []policy.Object
+	// PolicyPlaces is parallel to Policies, and says where each came from.
+	PolicyPlaces []manifest.Place
+	// Invalid holds the problems of the files and documents that [Loader.Lint] left out.
+	Invalid []*manifest.Error
 	// Workload holds the rules of all Workload documents in the order in which
 	// they were read. It is nil if there was no Workload document.
 	Workload *workload.Script
@@ -97,6 +101,16 @@ type Loader struct {
 	Independent, KeepExports bool
 	// AllowOnlyPolicies accepts input that has [Input.Policies] but nothing to run.
 	AllowOnlyPolicies bool
+	// Lint sets [manifest.Reader.Lint], and implies Independent. A file that is invalid or cannot
+	// be read is then reported in [Input.Invalid], and the other files are still read.
+	Lint bool
+	// Exclude lists glob patterns for files and directories to leave out, even if they are named.
+	// A pattern without a slash matches a name at any depth. A pattern with a slash matches a path
+	// from Dir or from a named directory, and ** in it matches any number of directories.
+	Exclude []string
+	// SkipOtherFiles treats named files like files found in a directory, and accepts input without
+	// any object. It warns of a skipped file only if the file mentions the kind Job or CronJob.
+	SkipOtherFiles bool
 }
 
 // Files reads the named manifest files and directories. The name "-" means
@@ -130,12 +144,26 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	if len(names) == 0 {
 		return nil, errors.New("load: Files: no file is named")
 	}
+	l.Independent = l.Independent || l.Lint
 	found, err := l.find(names)
 	if err != nil {
 		return nil, err
 	}
 	in := Input{Files: legible.Each(slices.Concat(found.manifests, found.workloads), l.path)}
 	var errs []error
+	fail := func(name string, err error) {
+		if l.Lint {
+			in.Invalid = append(in.Invalid, manifest.Locate(err, manifest.Place{File: name})...)
+		} else if err != nil {
+			errs = append(errs, err)
+		}
+	}
+	for _, dir := range found.failed {
+		fail(dir.name, dir.err)
+	}
+	if len(errs) > 0 {
+		return nil, errors.Join(errs...)
+	}
 	checker, err := sim.New(sim.Config{})
 	if err != nil {
 		return nil, err
@@ -144,9 +172,10 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		Check:    func(o jobsim.Object) error { return errors.Join(l.checkNamespace(o), checker.Check(o)) },
 		Workload: func(raw manifest.Raw) error { return in.addDocument(raw, l.Independent) },
 		Optional: found.inDirectory, Independent: l.Independent, KeepExports: l.KeepExports,
+		Lint: l.Lint, Namespace: l.Namespace,
 	}
-	sources := l.readAll(found.manifests, &errs)
-	manifests, skipped := withoutKustomize(sources, found)
+	sources := l.readAll(found.manifests, fail)
+	manifests, skipped := l.withoutKustomize(sources, found)
 	if len(manifests) > 0 {
 		result, err := reader.Read(manifests...)
 		if err != nil {
@@ -154,9 +183,10 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		} else {
 			in.Objects, in.Origins, in.Warnings, in.Notes = result.Objects, result.Origins, result.Warnings, result.Notes
 			in.Policies, skipped = result.Policies, append(skipped, result.Skipped...)
+			in.PolicyPlaces, in.Invalid = result.PolicyPlaces, append(in.Invalid, result.Invalid...)
 		}
 	}
-	scripts := l.readAll(found.workloads, &errs)
+	scripts := l.readAll(found.workloads, fail)
 	in.Sum = sum(append(sources, scripts...))
 	named := in.Setup != nil
 	for _, source := range scripts {
@@ -167,7 +197,7 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		if kind == setup.Kind && named { // which goes before one that lies beside a manifest
 			continue
 		}
-		errs = append(errs, in.addDocument(manifest.Raw{File: source.Name, Line: 1, Kind: kind, Data: source.Data}, l.Independent))
+		fail(source.Name, in.addDocument(manifest.Raw{File: source.Name, Line: 1, Kind: kind, Data: source.Data}, l.Independent))
 	}
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
@@ -178,7 +208,9 @@ func (l Loader) Files(names ...string) (*Input, error) {
 			m.Namespace = cmp.Or(m.Namespace, l.Namespace)
 		}
 	}
-	if len(in.Objects) == 0 && (len(in.Policies) == 0 || !l.AllowOnlyPolicies) {
+	if l.SkipOtherFiles {
+		skipped = withJobs(skipped, sources)
+	} else if len(in.Objects)+len(in.Invalid) == 0 && (len(in.Policies) == 0 || !l.AllowOnlyPolicies) {
 		text := strings.Join(names, ", ") + ": no Jobs, CronJobs or Pods to run" + found.recursionHint()
 		if len(skipped) > 0 {
 			text += "; " + describeSkipped(skipped)
@@ -192,7 +224,10 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	if in.Setup != nil {
 		in.Setup.Namespace = l.Namespace
 	}
-	if err := in.Setup.Check(in.Objects); err != nil && !l.Independent {
+	if l.Independent {
+		return &in, nil
+	}
+	if err := in.Setup.Check(in.Objects); err != nil {
 		return nil, err
 	}
 	return &in, nil
@@ -227,12 +262,12 @@ func sum(sources []manifest.Source) string {
 }
 
 // readAll reads the files that can be read.
-func (l Loader) readAll(names []string, errs *[]error) []manifest.Source {
+func (l Loader) readAll(names []string, fail func(name string, err error)) []manifest.Source {
 	var sources []manifest.Source
 	for _, name := range names {
 		data, err := l.readFile(name)
 		if err != nil {
-			*errs = append(*errs, err)
+			fail(name, err)
 			continue
 		}
 		sources = append(sources, manifest.Source{Name: name, Data: data})
@@ -268,7 +303,9 @@ func (in *Input) addDocument(raw manifest.Raw, severalClusters bool) error {
 	if err == nil && in.Setup != nil && !severalClusters {
 		return fmt.Errorf("%s:%d: there is a second document of kind %s: a run has one cluster", legible.Line(raw.File), raw.Line, setup.Kind)
 	}
-	in.Setup = document
+	if err == nil {
+		in.Setup = document
+	}
 	return err
 }
 

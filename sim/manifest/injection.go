@@ -1,12 +1,14 @@
 package manifest
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 )
 
 // A marker is a label or annotation that makes a real cluster change or refuse pods.
@@ -76,7 +78,7 @@ func (s *session) warnOfInjection(o jobsim.Object, n *document.Node) {
 	}
 }
 
-// A namespaceMarker is a marker that was found on a Namespace.
+// A namespaceMarker is a marker that was found on a Namespace, or on a quota in it.
 type namespaceMarker struct {
 	marker
 	namespace, value string
@@ -87,25 +89,37 @@ type namespaceMarker struct {
 func (s *session) noteNamespace(n *document.Node) {
 	meta := n.Get("metadata")
 	for _, m := range namespaceMarkers {
-		if meta != nil && meta.Get(m.in) != nil {
+		if meta != nil && meta.Get(m.in) != nil && m.hasEffect(meta.Get(m.in).GetText(m.key), &jobsim.ObjectMeta{}) {
 			warning := s.notSimulated(n, "metadata."+m.in+"["+m.key+"]", m.effect)
 			s.markers = append(s.markers, namespaceMarker{m, meta.GetText("name"), meta.Get(m.in).GetText(m.key), warning})
 		}
 	}
 }
 
-// warnOfNamespaces warns of the markers that affect some object. An object without a namespace
-// may be created in any.
+// warnOfNamespaces warns of the markers that affect some object. Unless s.Lint is set, an object
+// without a namespace may be created in any.
 func (s *session) warnOfNamespaces() {
+	pods := map[string][]*jobsim.ObjectMeta{} // by namespace
+	for _, e := range s.entries {
+		namespace := e.object.GetObjectMeta().Namespace
+		if s.Lint {
+			namespace = s.namespaceOf(e.object)
+		}
+		if meta, _ := podMeta(e.object); !s.Lint || e.origin.Kind != pod.Kind {
+			pods[namespace] = append(pods[namespace], meta)
+		}
+	}
 	for _, m := range s.markers {
-		if slices.ContainsFunc(s.entries, func(e entry) bool {
-			meta, _ := podMeta(e.object)
-			namespace := e.object.GetObjectMeta().Namespace
-			return (namespace == "" || namespace == m.namespace) && m.hasEffect(m.value, meta)
-		}) {
+		affected := func(meta *jobsim.ObjectMeta) bool { return m.hasEffect(m.value, meta) }
+		if slices.ContainsFunc(pods[m.namespace], affected) || slices.ContainsFunc(pods[""], affected) {
 			s.result.Warnings = append(s.result.Warnings, m.warning)
 		}
 	}
+}
+
+// namespaceOf returns the namespace that s.Lint assumes for an object.
+func (s *session) namespaceOf(o jobsim.Object) string {
+	return cmp.Or(o.GetObjectMeta().Namespace, s.Namespace, "default")
 }
 
 // notSimulated returns a warning that says what a field does in a real cluster.

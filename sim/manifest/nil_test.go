@@ -15,6 +15,8 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Error.Unwrap":   (*manifest.Error).Unwrap,
 			"Errors.Error":   manifest.Errors.Error,
 			"Errors.Unwrap":  manifest.Errors.Unwrap,
+			"Locate":         manifest.Locate,
+			"Origin.LineOf":  manifest.Origin.LineOf,
 			"Of":             manifest.Of[*job.Job],
 			"Place.String":   manifest.Place.String,
 			"Read":           manifest.Read,

@@ -3,6 +3,7 @@ package manifest
 import (
 	"cmp"
 	"encoding/json"
+	"path/filepath"
 	"reflect"
 	"slices"
 
@@ -24,29 +25,45 @@ func (s *session) policy(o policy.Object, n *document.Node) {
 	}
 	place := Place{File: s.file, Line: n.Line, Object: describe(n)}
 	if _, err := policyrules.Prepare(o); err != nil {
-		s.wrong(refusal(err, place, n))
+		s.wrong(s.refusal(err, place, n))
 		return
 	}
-	list := slices.DeleteFunc(s.result.Policies, func(other policy.Object) bool { return policyID(other) == policyID(o) })
-	if len(list) < len(s.result.Policies) && !s.Independent {
-		s.result.Warnings = append(s.result.Warnings, Warning{Place: place, Text: "replaces an earlier object of the same name"})
+	key := policyKey{identity: policyID(o)}
+	if s.Lint && key.namespace != "" {
+		key.namespace, key.dir = s.namespaceOf(o), filepath.Dir(s.file)
 	}
-	s.result.Policies = list
-	if isDefaultClass(o) && slices.ContainsFunc(list, isDefaultClass) {
+	if i, ok := s.policies[key]; ok {
+		s.result.Policies[i], s.result.PolicyPlaces[i] = nil, Place{}
+		if !s.Independent {
+			s.result.Warnings = append(s.result.Warnings, Warning{Place: place, Text: "replaces an earlier object of the same name"})
+		}
+	}
+	if isDefaultClass(o) && slices.ContainsFunc(s.result.Policies, isDefaultClass) {
 		if !s.Independent {
 			s.failObject(n, finding{line: n.LineOf("globalDefault"), reason: ReasonRefused, text: "globalDefault: Forbidden: only one default can exist"})
 		}
 		return
 	}
-	s.result.Policies = append(list, o)
+	s.policies[key] = len(s.result.Policies)
+	s.result.Policies, s.result.PolicyPlaces = append(s.result.Policies, o), append(s.result.PolicyPlaces, place)
 	if q, ok := o.(*policy.ResourceQuota); ok && (len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != "") {
 		path := "spec.scopes"
 		if len(q.Spec.Scopes) == 0 {
 			path = "spec.scopeSelector"
 		}
-		s.result.Warnings = append(s.result.Warnings,
-			s.notSimulated(n, path, "this quota can refuse the pods in its scope; jobsim does not enforce it"))
+		warning := s.notSimulated(n, path, "this quota can refuse the pods in its scope; jobsim does not enforce it")
+		if s.Lint {
+			s.markers = append(s.markers, namespaceMarker{namespace: key.namespace, value: path, warning: warning})
+		} else {
+			s.result.Warnings = append(s.result.Warnings, warning)
+		}
 	}
+}
+
+// policyKey is equal for two policies if the later one replaces the earlier one.
+type policyKey struct {
+	identity
+	dir string
 }
 
 func policyID(o policy.Object) identity {

@@ -1,7 +1,10 @@
 package manifest
 
 import (
+	"slices"
+
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/policy"
@@ -22,6 +25,18 @@ type Origin struct {
 	// APIVersion and Kind are the values in the manifest, before any conversion
 	// to batch/v1.
 	APIVersion, Kind string
+
+	node *document.Node // nil unless Reader.Lint is set
+}
+
+// LineOf returns the line of a field, such as spec.template.spec.containers[0].image. If the
+// manifest omits the field, LineOf returns the line of its closest parent. Lines of fields are
+// kept only with [Reader.Lint]; otherwise LineOf returns o.Line.
+func (o Origin) LineOf(field string) int {
+	if o.node == nil {
+		return o.Line
+	}
+	return o.node.LineOf(field)
 }
 
 // Result holds the objects and warnings from one call to Read.
@@ -35,6 +50,10 @@ type Result struct {
 	// Policies holds the ResourceQuotas, LimitRanges, PriorityClasses and PodDisruptionBudgets in
 	// input order. They have been validated, and are not passed to [Reader.Check].
 	Policies []policy.Object
+	// PolicyPlaces is parallel to Policies, and says where each came from.
+	PolicyPlaces []Place
+	// Invalid holds the errors that [Reader.Lint] turned into results.
+	Invalid []*Error
 	// Workloads holds jobsim's own documents (API group jobsim.dev), not yet decoded. Despite the
 	// name, it includes documents of kind Cluster as well as kind Workload.
 	Workloads []Raw
@@ -123,6 +142,16 @@ type Reader struct {
 	// KeepExports preserves the generated selector, labels and owner references
 	// of a Job that was exported from a cluster. kubectl replace needs them.
 	KeepExports bool
+	// Lint reads the sources as a repository whose Jobs and CronJobs are to be linted:
+	//
+	//   - It implies Independent, and a policy replaces only a policy from the same directory.
+	//   - An invalid document is left out and reported in [Result.Invalid].
+	//   - Origins keep the lines of their fields.
+	//   - There are no warnings about skipped kinds, or about a namespace without a Job or CronJob.
+	Lint bool
+	// Namespace is the namespace that Lint assumes for objects that have none. If it is empty, Lint
+	// assumes the default namespace.
+	Namespace string
 }
 
 // Read decodes all objects in the sources, in order. Unless r.Independent is
@@ -132,12 +161,18 @@ type Reader struct {
 // On failure, Read returns a nil Result and an [Errors] value that lists every
 // problem.
 func (r Reader) Read(sources ...Source) (*Result, error) {
-	s := session{Reader: r, seen: map[identity]Place{}}
+	r.Independent = r.Independent || r.Lint
+	s := session{Reader: r, seen: map[identity]Place{}, policies: map[policyKey]int{}}
 	for _, source := range sources {
 		s.source(source)
+		s.setAside(0)
+		if r.Lint { // each file has its own limit on errors
+			s.reported, s.gaveUp = 0, false
+		}
 	}
 	s.skipCustom()
-	if len(s.errs) == 0 && len(s.entries)+len(s.result.Policies)+len(s.result.Workloads)+len(s.skipped)+len(s.result.Skipped) == 0 {
+	s.setAside(0)
+	if !r.Lint && len(s.errs) == 0 && len(s.entries)+len(s.result.Policies)+len(s.result.Workloads)+len(s.skipped)+len(s.result.Skipped) == 0 {
 		s.nothingRead(sources)
 	}
 	if len(s.errs) > 0 {
@@ -146,6 +181,8 @@ func (r Reader) Read(sources ...Source) (*Result, error) {
 	s.warnOfNamespaces()
 	s.warnOfSkipped()
 	s.finishExports()
+	s.result.Policies = slices.DeleteFunc(s.result.Policies, func(o policy.Object) bool { return o == nil })
+	s.result.PolicyPlaces = slices.DeleteFunc(s.result.PolicyPlaces, func(p Place) bool { return p == Place{} })
 	for _, e := range s.entries {
 		s.result.Objects, s.result.Origins = append(s.result.Objects, e.object), append(s.result.Origins, e.origin)
 	}

@@ -36,9 +36,9 @@ type Extent struct {
 // ErrNoExtent is wrapped by the error of [ExtentOf] if a container's possible run times and
 // outcomes cannot be determined. For example, a [Func] can return any outcome, and a container
 // whose image cannot be pulled never runs.
-var ErrNoExtent = errors.New("what the runs may come to is not known")
+var ErrNoExtent = errors.New("the run times and outcomes are unknown")
 
-var errProbes = fmt.Errorf("%w: probes may end them", ErrNoExtent)
+var errProbes = fmt.Errorf("%w, because a probe may stop the container", ErrNoExtent)
 
 // ExtentOf returns the run times and outcomes that workload w can give one container, over all
 // completion indexes, attempts and seeds. The container is identified by a.Namespace, a.Job,
