@@ -1,11 +1,15 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -19,75 +23,119 @@ import (
 	"github.com/jobsim/jobsim/sim/lint"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
+	"github.com/jobsim/jobsim/sim/policy"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const lintHelp = `Finds Job and CronJob settings that are valid but unlikely to work as intended. Each
-manifest is checked separately.
+// invalidManifest is the rule under which the command reports input that it cannot lint.
+const invalidManifest lint.Rule = "invalid-manifest"
 
-Errors:
-  limit-unreachable   the deadline ends the Job before it reaches backoffLimit
-  deadline-too-short  the deadline expires before the work or the retries finish
-  uncounted-limit     with OnFailure, backoffLimitPerIndex does not count restarts
-  forbid-starves      with Forbid, a long Job can cause scheduled runs to be skipped
-  never-fires         the CronJob never creates a Job
+// ruleSummaries describe the rules in the help and in SARIF.
+var ruleSummaries = map[lint.Rule]string{
+	lint.LimitUnreachable: "the deadline ends the Job before it reaches backoffLimit",
+	lint.DeadlineTooShort: "the deadline expires before the work or the retries finish",
+	lint.LogsVanish:       "with OnFailure, a failed Job deletes its pod and the logs",
+	lint.UncountedLimit:   "with OnFailure, backoffLimitPerIndex does not count restarts",
+	lint.TTLTooShort:      "ttlSecondsAfterFinished is shorter than the longest back-off",
+	lint.ForbidStarves:    "with Forbid, a long Job causes scheduled runs to be skipped",
+	lint.NeverFires:       "the CronJob never creates a Job",
+	lint.EveryMinute:      `a schedule such as "* */3 * * *" fires 60 times in an hour`,
+	lint.ForbidNoDeadline: "with Forbid, a Job that hangs blocks all later ones",
+	lint.RemovedAPI:       "Kubernetes no longer serves the apiVersion",
+	lint.PodsRefused:      "a ResourceQuota or LimitRange refuses every pod",
+	lint.NeverExits:       "a container runs forever, so the Job never completes",
+	lint.RootUser:         "a container has runAsNonRoot and user 0, so it never starts",
+	lint.ProbeFails:       "the command of a startup or liveness probe always fails",
+	lint.EitherDay:        "the schedule has both a day of the month and a day of the week",
+	lint.ClockChange:      "a clock change skips or repeats a scheduled time",
+	lint.UnsupportedField: "the release in --kubernetes drops or refuses a field",
+	invalidManifest:       "a file cannot be read, or the API server would refuse an object",
+}
 
-Notes:
-  logs-vanish         with OnFailure, a failed Job deletes its pod and the logs
-  ttl-too-short       ttlSecondsAfterFinished is shorter than the longest back-off
-  every-minute        a schedule such as "* */3 * * *" fires 60 times in an hour
-  forbid-no-deadline  with Forbid, a Job that hangs blocks all later ones
-  removed-api         Kubernetes no longer serves the apiVersion
-  pods-refused        a ResourceQuota or LimitRange in the input refuses every pod
+func lintHelp() string {
+	text := `Finds Job and CronJob settings that are valid but unlikely to work as intended. An error
+means that the Job will misbehave; a note may be intended. Each manifest is checked
+separately, with the quotas of its folder or the nearest one above it.
 
-limit-unreachable and ttl-too-short apply only to Jobs with one pod at a time or with
-backoffLimitPerIndex. Container run times are considered only with a Workload or --do.
+Rules:
+`
+	for _, rule := range lint.Rules {
+		text += fmt.Sprintf("  %-19s %s\n", rule, ruleSummaries[rule])
+	}
+	return text + `
+Container run times come from a Workload, --do, or commands such as sleep 600.
 
 To silence rules, use --ignore, or annotate the object:
   jobsim.dev/lint-ignore: logs-vanish,ttl-too-short
 
 Exit status: 0 on success, 1 if an error is found (or a note, with --fail-on note), 2 for bad
-input or flags, 3 if interrupted.`
+flags or an invalid file (the other files are still checked), 3 if interrupted.`
+}
 
 // lintOptions are what the command line of jobsim lint asks for.
 type lintOptions struct {
 	input
-	ignore []string
-	output string
-	failOn string
+	ignore  []string
+	output  string
+	failOn  string
+	release int // the minor version in --kubernetes, or 0
 }
 
-// finding is a lint.Finding with the place of its object.
+// finding is a lint.Finding with the lines of its object and its field.
 type finding struct {
 	lint.Finding
-	File string `json:"file"`
-	Line int    `json:"line"`
-	name string // unlike Name, it shows generateName
+	File      string `json:"file"`
+	Line      int    `json:"line"`
+	FieldLine int    `json:"fieldLine"`
+	name      string // unlike Name, it shows generateName
 }
 
 // define adds the flags to those of a command.
 func (o *lintOptions) define(cmd *cobra.Command) {
-	*o = lintOptions{input: input{linting: true}, output: "text", failOn: string(lint.Error)}
+	*o = lintOptions{input: input{loader: load.Loader{Lint: true}}, output: "text", failOn: string(lint.Error)}
 	o.input.define(cmd)
+	flags := cmd.Flags()
 	rules := legible.Each(lint.Rules, func(r lint.Rule) string { return string(r) })
-	cmd.Flags().Var(funcValue{"LIST", func(s string) error {
+	flags.Var(funcValue{"LIST", func(s string) error {
 		words := strings.Split(s, ",")
 		o.ignore = append(o.ignore, words...)
 		return among(rules, words...)
 	}}, "ignore", "comma-separated rules to skip; may be repeated")
-	cmd.Flags().Var(choiceValue{&o.failOn, []string{string(lint.Error), string(lint.Note)}}, "fail-on", "the lowest severity that gives exit status 1")
-	cmd.Flags().VarP(choiceValue{&o.output, []string{"text", "json"}}, "output", "o", "the output format")
+	flags.Var(funcValue{"GLOB", func(s string) error {
+		o.loader.Exclude = append(o.loader.Exclude, s)
+		return nil
+	}}, "exclude", "files or folders to leave out, such as 'charts/**' or '*.tmpl.yaml'; may be repeated")
+	flags.BoolVar(&o.loader.SkipOtherFiles, "skip-other-files", false, "skip named files that are not manifests, and succeed if there is no Job")
+	flags.Var(funcValue{"RELEASE", o.setRelease}, "kubernetes", "report the fields that this release, such as 1.30, drops or refuses")
+	flags.Var(choiceValue{&o.failOn, []string{string(lint.Error), string(lint.Note)}}, "fail-on", "the lowest severity that gives exit status 1")
+	flags.VarP(choiceValue{&o.output, []string{"text", "json", "sarif", "github"}}, "output", "o", "the output format")
+}
+
+// releasePattern matches a version as clusters report it, such as v1.30.2-gke.1.
+var releasePattern = regexp.MustCompile(`^v?1\.([2-9]\d)(\+|\.x|\.\d+([-+].+)?)?$`)
+
+func (o *lintOptions) setRelease(text string) (err error) {
+	m := releasePattern.FindStringSubmatch(text)
+	if m == nil {
+		return errors.New(`must be a release from 1.20 on, such as 1.30 or v1.30.2; in YAML, write "1.30" in quotes`)
+	}
+	o.release, err = strconv.Atoi(m[1])
+	return err
 }
 
 // lintCommand is jobsim lint.
 func lintCommand(e *environment) *cobra.Command {
 	return reading(e, &lintOptions{}, &cobra.Command{
-		Use: "lint [FILE...] [flags]", Short: "Finds settings that contradict each other", Long: lintHelp,
+		Use: "lint [FILE...] [flags]", Short: "Finds settings that contradict each other", Long: lintHelp(),
+		Example: "  jobsim lint -R . --exclude charts --kubernetes 1.30 -o github",
 	})
 }
 
-// run looks at the files.
+// run lints the files.
 func (o *lintOptions) run(ctx context.Context, e *environment) error {
+	if o.output == "github" {
+		e.stderr = withoutWorkflowCommands{e.stderr}
+	}
 	in, err := o.read(e)
 	if err != nil {
 		return err
@@ -105,19 +153,43 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	case err != nil:
 		return err
 	}
-	if o.output == "json" {
+	// The details of invalid input go to standard error, unless they are already in the same log.
+	invalid := errors.Join(legible.Each(in.Invalid, func(e *manifest.Error) error { return e })...)
+	switch {
+	case o.output == "json":
 		err = writeJSON(e.stdout, findings)
-	} else {
+	case o.output == "sarif":
+		err = writeJSON(e.stdout, sarifOf(findings))
+	case o.output == "github":
+		_, err = io.WriteString(e.stdout, annotations(findings))
+		invalid = invalidSummary(in.Invalid)
+	case checked > 0 || invalid == nil:
 		_, err = io.WriteString(e.stdout, lintReport(findings, checked, screenOf(e.stdout.to)))
+		invalid = invalidSummary(in.Invalid)
 	}
-	if err == nil && slices.ContainsFunc(findings, func(f finding) bool { return f.Severity == lint.Error || string(f.Severity) == o.failOn }) {
+	if err = cmp.Or(err, invalid); err == nil && slices.ContainsFunc(findings, func(f finding) bool { return f.Severity == lint.Error || string(f.Severity) == o.failOn }) {
 		return exit(exitFailed)
 	}
 	return err
 }
 
-// trialWorkload returns the workload for the trial runs, or nil if the input has no Workload and so
-// there are no trials. It warns of all that lint does not cover.
+// invalidSummary returns an error that names the invalid files, or nil if there are none.
+func invalidSummary(invalid []*manifest.Error) error {
+	if len(invalid) == 0 {
+		return nil
+	}
+	files := slices.Compact(legible.Each(invalid, func(e *manifest.Error) string { return placeName(e.File, 0) }))
+	return fmt.Errorf("invalid input in %s: %s; to leave a file out, use --exclude",
+		legible.Count(len(files), "file"), strings.Join(legible.Items(files, legible.MaxNames), ", "))
+}
+
+// placeName returns FILE:LINE, or FILE if the line is 0.
+func placeName(file string, line int) string {
+	return strings.TrimSuffix(manifest.Place{File: file, Line: line}.String(), ": ")
+}
+
+// trialWorkload returns the workload for the trial runs, or nil if the input has no Workload.
+// It warns of all that lint does not cover.
 func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Workload, error) {
 	var cfg sim.Config
 	if in.Workload == nil && !o.strict {
@@ -144,6 +216,13 @@ func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Wo
 // check returns the findings that are not ignored, and the number of Jobs and CronJobs.
 func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.Workload) (findings []finding, checked int, err error) {
 	findings = []finding{} // JSON has [], not null
+	for _, e := range in.Invalid {
+		kind, name, _ := strings.Cut(e.Object, " ")
+		message := (&manifest.Error{Text: e.Text, Hint: e.Hint}).Error()
+		f := lint.Finding{Rule: invalidManifest, Severity: lint.Error, Kind: kind, Name: name, Field: e.Field, Message: message}
+		findings = append(findings, finding{f, e.File, e.Line, e.Line, name})
+	}
+	checker, scopes := lint.Checker{Workload: work, Kubernetes: o.release}, policyScopes(in)
 	for i, object := range in.Objects {
 		origin := in.Origins[i]
 		if origin.Kind == pod.Kind {
@@ -151,45 +230,54 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 		}
 		checked++
 		*object.GetTypeMeta() = jobsim.TypeMeta{APIVersion: origin.APIVersion, Kind: origin.Kind}
-		found, err := lint.Check(ctx, (&load.Input{Policies: in.Policies, Objects: []jobsim.Object{object}}).All(), work)
+		policies := nearestPolicies(scopes, scopeOf(object, origin.File))
+		found, err := checker.Check(ctx, append(slices.Clip(policies.objects), object))
 		if err != nil {
 			return nil, 0, fmt.Errorf("%s%w", origin.Place, err)
 		}
 		for _, f := range found {
+			if f.Rule == lint.PodsRefused {
+				f.Message += "; see " + strings.Join(legible.Items(slices.Compact(slices.Clone(policies.files)), legible.MaxNames), ", ")
+			}
 			if !slices.Contains(o.ignore, string(f.Rule)) {
-				findings = append(findings, finding{f, origin.File, origin.Line, firstrun.Name(object)})
+				findings = append(findings, finding{f, origin.File, origin.Line, origin.LineOf(f.Field), firstrun.Name(object)})
 			}
 		}
 	}
 	return findings, checked, nil
 }
 
-// lintReport returns the counts, then the errors, then the notes. Without findings, it
-// is empty unless it goes to a terminal.
-func lintReport(findings []finding, checked int, s screen) string {
-	if len(findings) == 0 && s.terminal {
-		return fmt.Sprintf("No findings in %s.\n", legible.Count(checked, "manifest"))
-	}
-	if len(findings) == 0 {
-		return ""
-	}
-	var body strings.Builder
-	var counts []string
-	for _, severity := range []lint.Severity{lint.Error, lint.Note} {
-		count := 0
-		for _, f := range findings {
-			if f.Severity != severity {
-				continue
-			}
-			count++
-			place := manifest.Place{File: f.File, Line: f.Line}
-			heading := fmt.Sprintf("%s%s: %s %s/%s: %s", place, severity, strings.ToLower(f.Kind), f.Namespace, f.name, f.Rule)
-			body.WriteString("\n" + s.wrap(heading+"\n", "  "))
-			body.WriteString(s.wrap(fmt.Sprintf("  %s: %s\n  %s\n", f.Field, f.Message, f.Arithmetic), "    "))
+// A scope is a namespace in a folder and the folders below it.
+type scope struct{ folder, namespace string }
+
+func scopeOf(o jobsim.Object, file string) scope {
+	folder, _ := filepath.Abs(filepath.Dir(file)) // without a working directory, all files share a folder
+	return scope{folder, cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace)}
+}
+
+// scopedPolicies are the quotas and limit ranges of one scope, and the file of each.
+type scopedPolicies struct {
+	objects []jobsim.Object
+	files   []string
+}
+
+func policyScopes(in *load.Input) map[scope]scopedPolicies {
+	scopes := map[scope]scopedPolicies{}
+	for i, o := range in.Policies {
+		switch o.(type) {
+		case *policy.ResourceQuota, *policy.LimitRange:
+			file := in.PolicyPlaces[i].File
+			s := scopeOf(o, file)
+			scopes[s] = scopedPolicies{append(scopes[s].objects, o), append(scopes[s].files, placeName(file, 0))}
 		}
-		counts = append(counts, legible.Count(count, string(severity)))
 	}
-	summary := fmt.Sprintf("%s in %s.\n", strings.Join(counts, " and "), legible.Count(checked, "manifest"))
-	advice := fmt.Sprintf("\nTo silence a rule, use --ignore RULE or the annotation %s: RULE.\n", lint.IgnoreAnnotation)
-	return s.wrap(summary, "") + body.String() + s.wrap(advice, "")
+	return scopes
+}
+
+// nearestPolicies returns the policies of s, or else those of the nearest folder above it that has any.
+func nearestPolicies(scopes map[scope]scopedPolicies, s scope) scopedPolicies {
+	for scopes[s].objects == nil && s.folder != filepath.Dir(s.folder) {
+		s.folder = filepath.Dir(s.folder)
+	}
+	return scopes[s]
 }

@@ -18,7 +18,7 @@ func TestLint(t *testing.T) {
 	assert.Equal(t, exitFailed, status, stderr)
 	assert.Equal(t, `1 error and 0 notes in 1 manifest.
 
-in.yaml:2: error: job default/pi: limit-unreachable
+in.yaml:6: error: job default/pi: limit-unreachable
   spec.backoffLimit: a backoffLimit of 6 is never reached: activeDeadlineSeconds ends the Job first; a limit above 2 makes no difference
   the waits before the limit are 10s + 20s + 40s + … + 5m20s = 10m30s, and the deadline is 1m0s
 

@@ -10,15 +10,18 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// resourcePolicies returns the ResourceQuotas and LimitRanges among the objects.
-func resourcePolicies(objects []jobsim.Object) (list []policy.Object) {
+// resourcePolicies returns the ResourceQuotas and LimitRanges among the objects, by namespace.
+func resourcePolicies(objects []jobsim.Object) map[string][]policy.Object {
+	policies := map[string][]policy.Object{}
 	for _, o := range objects {
 		switch o.(type) {
 		case *policy.ResourceQuota, *policy.LimitRange:
-			list = append(list, o.(policy.Object))
+			if m := o.GetObjectMeta(); m != nil {
+				policies[namespaceOf(m)] = append(policies[namespaceOf(m)], o.(policy.Object))
+			}
 		}
 	}
-	return list
+	return policies
 }
 
 // podsRefused finds a Job whose first pod is refused even if the namespace is otherwise empty.
@@ -32,7 +35,7 @@ func (s *subject) podsRefused() (*Finding, error) {
 	}
 	j := s.withoutDeadline()
 	j.Spec.Parallelism = new(int32(1))
-	found := &Finding{Field: s.prefix + "spec.template", Message: "a ResourceQuota or LimitRange in the input keeps the Job from getting any pod"}
+	found := &Finding{Field: s.prefix + "spec.template", Message: "a ResourceQuota or LimitRange keeps the Job from getting any pod"}
 	err = c.Create(j)
 	if refusal, ok := errors.AsType[*sim.APIError](err); ok {
 		found.Arithmetic = refusal.Message

@@ -32,7 +32,7 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 		found.Arithmetic = fmt.Sprintf("of %d trial runs without a deadline %d completed, %d of them after more than %s", Trials, t.Complete, late, deadline)
 		return found, nil
 	}
-	if s.limitUnreachable() != nil {
+	if s.work == nil || !s.setsLimit() || s.limitUnreachable() != nil {
 		return nil, nil
 	}
 	failing, err := bounds.TimeToLimit(s.job, s.work)

@@ -6,8 +6,9 @@
 //	findings, err := lint.Check(ctx, objects, work)
 //
 // Most rules need only the manifest. Checks that depend on how long containers
-// run simulate the Job [Trials] times, and their findings say so. These checks
-// are skipped if the workload is nil.
+// run simulate the Job [Trials] times, and their findings say so. If the workload
+// is nil, these checks run only for containers whose commands give their run
+// times, such as sleep 600.
 //
 // Back-off delays are computed only if they are predictable: for Jobs that run
 // one pod at a time or that set backoffLimitPerIndex. [LimitUnreachable] and
@@ -49,7 +50,7 @@ type Rule string
 const (
 	// LimitUnreachable reports a backoffLimit or backoffLimitPerIndex that can
 	// never be reached, because the back-off delays alone exceed
-	// activeDeadlineSeconds.
+	// activeDeadlineSeconds. The default limit is not reported.
 	LimitUnreachable Rule = "limit-unreachable"
 	// DeadlineTooShort reports an activeDeadlineSeconds that expires before most
 	// successful runs would finish, or before the Job can use all its retries.
@@ -67,12 +68,14 @@ const (
 	// back-off delay. A client that polls the Job once per back-off delay may find it deleted
 	// before seeing its result.
 	TTLTooShort Rule = "ttl-too-short"
-	// ForbidStarves reports a CronJob with concurrencyPolicy Forbid whose Jobs
-	// can run longer than the interval between scheduled times, which causes
-	// runs to be skipped.
+	// ForbidStarves reports a CronJob with concurrencyPolicy Forbid whose Jobs hang, or
+	// succeed only after the next scheduled time, which causes runs to be skipped. It is a note
+	// if only the retries of a few Jobs take that long.
 	ForbidStarves Rule = "forbid-starves"
 	// NeverFires reports a CronJob that never creates a Job, because of its
-	// schedule or its startingDeadlineSeconds.
+	// schedule or its startingDeadlineSeconds. A date that does not exist is only a
+	// note, because it is the idiom for a CronJob that is started by hand. A
+	// suspended CronJob is not reported.
 	NeverFires Rule = "never-fires"
 	// EveryMinute reports a schedule such as "* */3 * * *", which runs every
 	// minute of the selected hours instead of once in each.
@@ -83,12 +86,28 @@ const (
 	// RemovedAPI reports an apiVersion that Kubernetes no longer serves. Package manifest
 	// converts such objects to batch/v1 as it reads them, which hides the problem. To get this
 	// finding, copy the original APIVersion and Kind from the object's manifest.Origin back into
-	// the object before calling [Check].
+	// the object before calling [Check]. It is an error if [Checker.Kubernetes] lacks the version.
 	RemovedAPI Rule = "removed-api"
 	// PodsRefused reports a Job that can never get a pod, because a ResourceQuota or LimitRange
 	// among the objects refuses it. It is a note because those objects may be meant for another
 	// variant of the Job.
 	PodsRefused Rule = "pods-refused"
+	// NeverExits reports a container that runs forever and is not a native sidecar, so that the
+	// Job never completes. It is a note if the container may be meant to be stopped from outside.
+	NeverExits Rule = "never-exits"
+	// RootUser reports a container with runAsNonRoot and user 0, which no kubelet starts.
+	RootUser Rule = "root-user"
+	// ProbeFails reports a startup or liveness probe whose command always fails. It is a note if
+	// the Job may complete nevertheless.
+	ProbeFails Rule = "probe-fails"
+	// EitherDay reports a schedule that restricts both the day of the month and the day of the
+	// week. Such a schedule fires on days that match either field.
+	EitherDay Rule = "either-day"
+	// ClockChange reports a scheduled time that a clock change in the CronJob's time zone skips or
+	// repeats.
+	ClockChange Rule = "clock-change"
+	// UnsupportedField reports each field that the release in [Checker.Kubernetes] drops or refuses.
+	UnsupportedField Rule = "unsupported-field"
 )
 
 // Severity says how serious a finding is.
@@ -103,7 +122,10 @@ const (
 )
 
 // Rules lists all lint rules, in the order in which [Check] reports them.
-var Rules = []Rule{LimitUnreachable, DeadlineTooShort, LogsVanish, UncountedLimit, TTLTooShort, ForbidStarves, NeverFires, EveryMinute, ForbidNoDeadline, RemovedAPI, PodsRefused}
+var Rules = []Rule{
+	LimitUnreachable, DeadlineTooShort, LogsVanish, UncountedLimit, TTLTooShort, ForbidStarves, NeverFires, EveryMinute, ForbidNoDeadline, RemovedAPI, PodsRefused,
+	NeverExits, RootUser, ProbeFails, EitherDay, ClockChange, UnsupportedField,
+}
 
 // Finding describes one problem that a rule found in a Job or CronJob.
 type Finding struct {
@@ -119,9 +141,7 @@ type Finding struct {
 	Message string `json:"message"`
 	// Arithmetic is the calculation or evidence that supports Message.
 	Arithmetic string `json:"arithmetic"`
-	// Severity says how serious the finding is. It is [Note] for the rules LogsVanish,
-	// TTLTooShort, EveryMinute, ForbidNoDeadline, RemovedAPI and PodsRefused, and [Error] for the
-	// other rules.
+	// Severity says how serious the finding is. For some rules it depends on the evidence.
 	Severity Severity `json:"severity"`
 }
 
@@ -129,23 +149,40 @@ type Finding struct {
 // LimitRanges for [PodsRefused], and ignores other kinds. The findings are
 // ordered by object, and then as in [Rules].
 //
-// The workload work supplies container run times. If it is nil, Check skips the checks that
-// depend on run times. Those checks simulate the Job, and Check returns an error if a simulation
-// cannot be run or ctx is canceled during one.
+// The workload work supplies container run times. If it is nil, Check knows only the run times
+// that commands give. Check returns an error if a simulation cannot be run or ctx is canceled.
 func Check(ctx context.Context, objects []jobsim.Object, work workload.Workload) ([]Finding, error) {
+	return Checker{Workload: work}.Check(ctx, objects)
+}
+
+// A Checker lints objects with more options than [Check] has. The zero value is ready to use.
+type Checker struct {
+	// Workload supplies container run times. It may be nil.
+	Workload workload.Workload
+	// Kubernetes is the minor version of the target cluster, such as 30 for Kubernetes 1.30. If
+	// it is 0, all fields are accepted.
+	Kubernetes int
+}
+
+// Check is like the package-level [Check] function but uses c's options.
+func (c Checker) Check(ctx context.Context, objects []jobsim.Object) ([]Finding, error) {
 	if ctx == nil {
 		ctx = context.Background()
 	}
 	var findings []Finding
 	policies := resourcePolicies(objects)
 	for _, o := range objects {
-		s := subject{ctx: ctx, work: work, policies: policies}
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		s := subject{ctx: ctx, work: c.Workload, release: c.Kubernetes}
 		switch o := o.(type) {
 		case *job.Job:
 			if o == nil {
 				continue
 			}
 			s.kind, s.meta, s.job = "Job", o.ObjectMeta, clone.Of(o)
+			s.writtenSpec = &o.Spec
 		case *cronjob.CronJob:
 			if o == nil {
 				continue
@@ -153,11 +190,11 @@ func Check(ctx context.Context, objects []jobsim.Object, work workload.Workload)
 			s.kind, s.meta, s.cronJob = "CronJob", o.ObjectMeta, clone.Of(o)
 			s.cronJob.SetDefaults()
 			s.job = sweep.Single(s.cronJob).(*job.Job)
-			s.prefix = "spec.jobTemplate."
+			s.prefix, s.writtenSpec = "spec.jobTemplate.", &o.Spec.JobTemplate.Spec
 		default:
 			continue
 		}
-		s.written = *o.GetTypeMeta()
+		s.written, s.policies = *o.GetTypeMeta(), policies[namespaceOf(&s.meta)]
 		s.job.SetDefaults()
 		found, err := s.check()
 		if err != nil {
@@ -168,67 +205,102 @@ func Check(ctx context.Context, objects []jobsim.Object, work workload.Workload)
 	return findings, nil
 }
 
-// subject is an object that is looked at.
+func namespaceOf(m *jobsim.ObjectMeta) string { return cmp.Or(m.Namespace, sim.DefaultNamespace) }
+
+// subject is the Job or CronJob that is being checked.
 type subject struct {
-	ctx      context.Context
-	work     workload.Workload
-	policies []policy.Object
-	kind     string
-	written  jobsim.TypeMeta
-	meta     jobsim.ObjectMeta
-	prefix   string           // of the fields of the Job
-	cronJob  *cronjob.CronJob // nil: it is a Job
-	job      *job.Job         // for a CronJob, the Job from its template
-	trials   *sweep.Tally     // once they have been run
+	ctx         context.Context
+	work        workload.Workload
+	release     int             // see Checker.Kubernetes
+	policies    []policy.Object // in the object's namespace
+	kind        string
+	written     jobsim.TypeMeta
+	writtenSpec *job.Spec // without defaults
+	meta        jobsim.ObjectMeta
+	prefix      string           // of the Job's fields
+	cronJob     *cronjob.CronJob // nil for a Job
+	job         *job.Job         // for a CronJob, the Job from its template
+	trials      *sweep.Tally     // nil until they have run
 }
 
-// check looks for each rule that is not ignored.
+// check applies each rule that is not ignored.
 func (s *subject) check() ([]Finding, error) {
 	ignored := strings.FieldsFunc(s.meta.Annotations[IgnoreAnnotation], func(r rune) bool { return r == ',' || r == ' ' })
 	var findings []Finding
-	for _, look := range looks {
-		if slices.Contains(ignored, string(look.rule)) || look.ofJobs && s.job.ManagedByExternalController() {
+	for _, c := range checks {
+		if slices.Contains(ignored, string(c.rule)) || c.needsBuiltIn && s.job.ManagedByExternalController() {
 			continue
 		}
-		found, err := look.find(s)
+		if c.rule == ForbidNoDeadline && slices.ContainsFunc(findings, func(f Finding) bool { return f.Rule == ForbidStarves }) {
+			continue // that finding already asks for a deadline
+		}
+		found, err := c.find(s)
 		if err != nil {
 			return nil, err
 		}
-		if found == nil {
-			continue
+		for _, f := range found {
+			f.Rule, f.Kind, f.Name, f.Namespace = c.rule, s.kind, s.meta.Name, namespaceOf(&s.meta)
+			f.Severity = cmp.Or(f.Severity, c.severity)
+			findings = append(findings, f)
 		}
-		if look.rule == ForbidNoDeadline && slices.ContainsFunc(findings, func(f Finding) bool { return f.Rule == ForbidStarves }) {
-			continue // that finding already asks for a deadline
-		}
-		found.Rule, found.Kind, found.Name, found.Namespace = look.rule, s.kind, s.meta.Name, cmp.Or(s.meta.Namespace, sim.DefaultNamespace)
-		found.Severity = look.severity
-		findings = append(findings, *found)
 	}
 	return findings, nil
 }
 
-// looks are the rules and how each is looked for; a nil Finding is none. Those of Jobs are
-// about what the built-in Job controller does, so that a Job of another one has none of them.
-var looks = []struct {
+// A finder returns the findings of one rule.
+type finder func(*subject) ([]Finding, error)
+
+// checks lists the rules with their default severities.
+var checks = []struct {
 	rule     Rule
 	severity Severity
-	ofJobs   bool
-	find     func(*subject) (*Finding, error)
+	// needsBuiltIn is set if the rule holds only for Jobs that the built-in controller manages.
+	needsBuiltIn bool
+	find         finder
 }{
-	{LimitUnreachable, Error, true, pure((*subject).limitUnreachable)},
-	{DeadlineTooShort, Error, true, (*subject).deadlineTooShort},
-	{LogsVanish, Note, true, pure((*subject).logsVanish)},
-	{UncountedLimit, Error, true, pure((*subject).uncountedLimit)},
-	{TTLTooShort, Note, true, pure((*subject).ttlTooShort)},
-	{ForbidStarves, Error, true, (*subject).forbidStarves},
-	{NeverFires, Error, false, pure((*subject).neverFires)},
-	{EveryMinute, Note, false, pure((*subject).everyMinute)},
-	{ForbidNoDeadline, Note, true, pure((*subject).forbidNoDeadline)},
-	{RemovedAPI, Note, false, pure((*subject).removedAPI)},
-	{PodsRefused, Note, true, (*subject).podsRefused},
+	{LimitUnreachable, Error, true, one((*subject).limitUnreachable)},
+	{DeadlineTooShort, Error, true, simulated((*subject).deadlineTooShort)},
+	{LogsVanish, Note, true, one((*subject).logsVanish)},
+	{UncountedLimit, Error, true, one((*subject).uncountedLimit)},
+	{TTLTooShort, Note, true, one((*subject).ttlTooShort)},
+	{ForbidStarves, Error, true, simulated((*subject).forbidStarves)},
+	{NeverFires, Error, false, one((*subject).neverFires)},
+	{EveryMinute, Note, false, one((*subject).everyMinute)},
+	{ForbidNoDeadline, Note, true, one((*subject).forbidNoDeadline)},
+	{RemovedAPI, Note, false, one((*subject).removedAPI)},
+	{PodsRefused, Note, true, simulated((*subject).podsRefused)},
+	{NeverExits, Error, true, perContainer((*subject).neverExits)},
+	{RootUser, Error, false, one((*subject).rootUser)},
+	{ProbeFails, Error, true, perContainer((*subject).probeFails)},
+	{EitherDay, Note, false, one((*subject).eitherDay)},
+	{ClockChange, Note, false, one((*subject).clockChange)},
+	{UnsupportedField, Error, false, (*subject).unsupportedFields},
 }
 
-// pure makes a look of one that cannot go wrong.
-func pure(find func(*subject) *Finding) func(*subject) (*Finding, error) {
-	return func(s *subject) (*Finding, error) { return find(s), nil }
+// simulated adapts a function that returns at most one finding, or an error.
+func simulated(find func(*subject) (*Finding, error)) finder {
+	return func(s *subject) ([]Finding, error) {
+		f, err := find(s)
+		if f == nil {
+			return nil, err
+		}
+		return []Finding{*f}, err
+	}
+}
+
+// one adapts a function that returns at most one finding.
+func one(find func(*subject) *Finding) finder {
+	return simulated(func(s *subject) (*Finding, error) { return find(s), nil })
+}
+
+// perContainer adapts a function that returns at most one finding for a container.
+func perContainer(find func(*subject, container) *Finding) finder {
+	return func(s *subject) (list []Finding, _ error) {
+		for _, c := range s.containers() {
+			if f := find(s, c); f != nil {
+				list = append(list, *f)
+			}
+		}
+		return list, nil
+	}
 }

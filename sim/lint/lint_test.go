@@ -147,7 +147,7 @@ func TestCheck(t *testing.T) {
 		{"every minute on purpose", scheduled("* * * * *", func(*cronjob.CronJob) {}), nil, nil},
 		{"every minute of office hours", scheduled("* 9-17 * * 1-5", func(*cronjob.CronJob) {}), nil, nil},
 		{"a removed version", scheduled("0 2 * * *", func(c *cronjob.CronJob) { c.APIVersion, c.Kind = "batch/v1beta1", "CronJob" }), nil, []lint.Rule{lint.RemovedAPI}},
-		{"the waits last longer than five minutes", scheduled("*/5 * * * *", forbid), nil, []lint.Rule{lint.ForbidStarves}},
+		{"default retries are normal, although their waits exceed five minutes", scheduled("*/5 * * * *", forbid), nil, []lint.Rule{lint.ForbidNoDeadline}},
 		{"unless there is a deadline", scheduled("*/5 * * * *", func(c *cronjob.CronJob) {
 			forbid(c)
 			c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds, c.Spec.JobTemplate.Spec.BackoffLimit = new(int64(240)), new(int32(4))
@@ -325,7 +325,7 @@ func TestArithmeticOfWaits(t *testing.T) {
 
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
-		Functions: map[string]any{"Check": lint.Check, "HasTrials": lint.HasTrials},
+		Functions: map[string]any{"Check": lint.Check, "Checker.Check": lint.Checker.Check, "HasTrials": lint.HasTrials},
 		Given:     []any{(*job.Job)(nil), (*cronjob.CronJob)(nil), &job.Job{}, &cronjob.CronJob{}},
 	}.Check(t)
 }

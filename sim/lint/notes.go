@@ -2,10 +2,14 @@ package lint
 
 import (
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/sim"
 )
 
 // everyMinute finds a schedule that restricts the hour but not the minute. It accepts a plain range
@@ -49,9 +53,91 @@ func (s *subject) removedAPI() *Finding {
 	if release == "" {
 		return nil
 	}
+	severity := Note
+	if minor, _ := strconv.Atoi(strings.TrimPrefix(release, "1.")); s.release >= minor {
+		severity = Error
+	}
 	return &Finding{
+		Severity:   severity,
 		Field:      "apiVersion",
 		Message:    fmt.Sprintf("a current cluster refuses this manifest; write a %s of batch/v1", s.kind),
 		Arithmetic: fmt.Sprintf("%s %s was removed in Kubernetes %s", s.written.APIVersion, s.written.Kind, release),
 	}
+}
+
+// eitherDay finds a schedule that restricts both of its day fields.
+func (s *subject) eitherDay() *Finding {
+	fields := s.scheduleFields()
+	if len(fields) != 5 || isWildcard(fields[2]) || isWildcard(fields[4]) {
+		return nil
+	}
+	return &Finding{
+		Field:      "spec.schedule",
+		Message:    "the schedule fires on days that match the day of the month or the day of the week, not only on days that match both",
+		Arithmetic: fmt.Sprintf("the day of the month is %s and the day of the week is %s; set one to * and check it in the container", fields[2], fields[4]),
+	}
+}
+
+// scheduleFields returns the fields of the schedule, or nil for a Job.
+func (s *subject) scheduleFields() []string {
+	if s.cronJob == nil {
+		return nil
+	}
+	return strings.Fields(s.cronJob.Spec.Schedule)
+}
+
+// isWildcard reports whether the cron library treats a field as unrestricted.
+func isWildcard(field string) bool {
+	return slices.ContainsFunc(strings.Split(field, ","), func(part string) bool {
+		part = strings.TrimSuffix(part, "/1")
+		return part == "*" || part == "?"
+	})
+}
+
+// clockChange finds a scheduled time that is skipped or repeated in the first simulated year. It
+// accepts a schedule for every hour, which keeps its rhythm when the clocks change.
+func (s *subject) clockChange() *Finding {
+	fields := s.scheduleFields()
+	if len(fields) == 0 || fields[0] == "@hourly" || len(fields) == 5 && (isWildcard(fields[1]) || fields[1] == "0-23") {
+		return nil
+	}
+	schedule, err := cronjob.Controller{}.Schedule(s.cronJob)
+	if err != nil {
+		return nil
+	}
+	var effects []string
+	for at := sim.DefaultStart.In(schedule.Location()); ; {
+		if _, at = at.ZoneBounds(); at.IsZero() || at.After(sim.DefaultStart.AddDate(1, 0, 0)) {
+			break
+		}
+		if effect := s.effectOfChange(at); effect != "" {
+			effects = append(effects, effect)
+		}
+	}
+	if effects == nil {
+		return nil
+	}
+	return &Finding{
+		Field:      "spec.schedule",
+		Message:    fmt.Sprintf("a clock change in %s skips or repeats a run; choose another hour, or timeZone: Etc/UTC", schedule.Location()),
+		Arithmetic: strings.Join(effects, ", and "),
+	}
+}
+
+// effectOfChange describes the first scheduled time that the clock change at t skips or repeats.
+func (s *subject) effectOfChange(t time.Time) string {
+	slots, err := cronjob.Controller{}.Slots(s.cronJob, cronjob.Interval{From: t.Add(-3 * time.Hour), To: t.Add(3 * time.Hour)})
+	if err != nil {
+		return ""
+	}
+	const layout = "15:04 on 2006-01-02"
+	for slot := range slots {
+		if slot.Outcome == cronjob.SlotIsLeftOut {
+			return slot.Time.Format(layout) + " is skipped"
+		}
+		if slot.Repeated {
+			return slot.Time.Format(layout) + " occurs twice"
+		}
+	}
+	return ""
 }

@@ -1,18 +1,20 @@
 package lint
 
 import (
-	"errors"
 	"fmt"
-	"math"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // HasTrials reports whether [Check] simulates the object if it is given a workload. It does so for a
@@ -26,21 +28,44 @@ func HasTrials(o jobsim.Object) bool {
 	return j != nil && j.Spec.ActiveDeadlineSeconds != nil
 }
 
-// run runs the Job without its deadline, at most a year each time; nil: it is not known what the
-// containers do.
+// run simulates the Job without its deadline, for at most a year each time. It returns nil if it is
+// unknown what the containers do, or if they cannot start.
 func (s *subject) run() (*sweep.Tally, error) {
-	if s.work == nil || s.trials != nil {
+	if s.trials != nil || s.work == nil && !s.commandsSucceed() || share.AnyBreaksNonRoot(&s.job.Spec.Template.Spec) {
 		return s.trials, nil
 	}
 	j := s.withoutDeadline()
 	j.Spec.Selector, j.Spec.ManualSelector = nil, nil
-	cfg := sim.Config{Workload: s.work, MaxTime: 365 * 24 * time.Hour, KeepRemoved: -1}
+	cfg := sim.Config{Workload: s.workload(), MaxTime: 365 * 24 * time.Hour, KeepRemoved: -1}
 	r, err := sweep.Sweep{Scenario: sweep.Scenario{Objects: []jobsim.Object{j}, Config: cfg}, Runs: Trials, Worst: Trials}.Run(s.ctx)
 	if err != nil {
 		return nil, err
 	}
 	s.trials = &r.Points[0].Tally
 	return s.trials, nil
+}
+
+// workload returns the given workload, or else one that follows the containers' commands.
+func (s *subject) workload() workload.Workload {
+	if s.work == nil {
+		return workload.FromCommand()
+	}
+	return s.work
+}
+
+// maxUnaskedPods is the size of the largest Job that is simulated without a given workload.
+const maxUnaskedPods = 100
+
+// commandsSucceed reports whether the Job is small, and its commands alone show that it completes.
+func (s *subject) commandsSucceed() bool {
+	spec := &s.job.Spec
+	if n := field.ValueOr(spec.Parallelism, 1); n == 0 || max(n, field.ValueOr(spec.Completions, 1)) > maxUnaskedPods {
+		return false
+	}
+	return !slices.ContainsFunc(s.containers(), func(c container) bool {
+		o, ok := workload.CommandOutcome(c.Container)
+		return !ok || o.Hang || o.ExitCode != 0 || c.HasProbes() || c.RestartPolicy != nil
+	})
 }
 
 // withoutDeadline is the Job without what may end or stop it before its pods do.
@@ -57,37 +82,41 @@ func (s *subject) forbidStarves() (*Finding, error) {
 	if s.cronJob == nil || s.cronJob.Spec.ConcurrencyPolicy != cronjob.ForbidConcurrent {
 		return nil, nil
 	}
+	t, err := s.run()
+	if t == nil {
+		return nil, err
+	}
 	gap, ok := s.shortestGap()
-	if !ok {
+	if d := s.job.Spec.ActiveDeadlineSeconds; !ok || d != nil && apitime.Seconds(*d) <= gap {
 		return nil, nil
 	}
 	found := &Finding{Field: "spec.concurrencyPolicy"}
-	t, err := s.run()
-	if err != nil {
-		return nil, err
-	}
-	deadline := time.Duration(math.MaxInt64)
-	if d := s.job.Spec.ActiveDeadlineSeconds; d != nil {
-		deadline = apitime.Seconds(*d)
-	}
-	if t != nil && t.Unfinished > 0 && deadline > gap {
+	if t.Unfinished > 0 && s.work != nil {
 		found.Message = "a Job may hang, and Forbid then skips all later runs; set an activeDeadlineSeconds that is shorter than the schedule's interval"
 		found.Arithmetic = fmt.Sprintf("%d of %d trial runs without a deadline did not end, and scheduled runs are %s apart", t.Unfinished, Trials, gap)
 		return found, nil
 	}
-	if t != nil && min(time.Duration(t.Duration.Max()), deadline) > gap {
-		found.Message = "a Job may outlast the schedule's interval, and Forbid skips the runs in that time"
-		found.Arithmetic = fmt.Sprintf("in %d trial runs the Job took from %s to %s, and scheduled runs are %s apart", Trials,
-			min(time.Duration(t.Duration.Min()), deadline), min(time.Duration(t.Duration.Max()), deadline), gap)
-		return found, nil
+	late, onlyRetried := int64(0), true
+	for _, r := range t.Worst { // all of them
+		if r.End == sweep.EndComplete && r.Took > gap {
+			late++
+			onlyRetried = onlyRetried && (r.Totals.Restarts > 0 || int64(r.Totals.Pods) > s.podsNeeded())
+		}
 	}
-	total, shown := sum(waits(s.job))
-	if total <= gap || deadline <= gap {
+	if late == 0 {
 		return nil, nil
 	}
-	found.Message = "a failing Job outlasts the schedule's interval, and Forbid skips the runs in that time; set activeDeadlineSeconds to limit this"
-	found.Arithmetic = fmt.Sprintf("the waits between its attempts are %s, and scheduled runs are %s apart", shown, gap)
+	if onlyRetried && late <= t.Complete/2 {
+		found.Severity = Note
+	}
+	found.Message = "a successful Job may outlast the schedule's interval, and Forbid delays or skips the runs in that time"
+	found.Arithmetic = fmt.Sprintf("of %d trial runs without a deadline %d completed, %d of them after more than the %s between scheduled runs", Trials, t.Complete, late, gap)
 	return found, nil
+}
+
+// podsNeeded returns how many pods the Job creates if none fails.
+func (s *subject) podsNeeded() int64 {
+	return int64(field.ValueOr(s.job.Spec.Completions, field.ValueOr(s.job.Spec.Parallelism, 1)))
 }
 
 // slotsSeen is how many slots are looked at for the shortest gap between two.
@@ -120,10 +149,18 @@ func (s *subject) shortestGap() (gap time.Duration, ok bool) {
 // neverFires finds a schedule without a slot, and a deadline for starting that is over
 // when the controller looks.
 func (s *subject) neverFires() *Finding {
-	if s.cronJob == nil {
+	if s.cronJob == nil || field.ValueOr(s.cronJob.Spec.Suspend, false) {
 		return nil
 	}
 	spec := &s.cronJob.Spec
+	if schedule, err := (cronjob.Controller{}).Schedule(s.cronJob); err == nil && schedule.Never() {
+		return &Finding{
+			Severity:   Note,
+			Field:      "spec.schedule",
+			Message:    "the schedule never fires; if this CronJob is only started by hand, suspend: true says so",
+			Arithmetic: fmt.Sprintf("no date matches %q", spec.Schedule),
+		}
+	}
 	if d := spec.StartingDeadlineSeconds; d != nil && *d == 0 {
 		return &Finding{
 			Field:      "spec.startingDeadlineSeconds",
@@ -131,18 +168,7 @@ func (s *subject) neverFires() *Finding {
 			Arithmetic: "the controller checks 100ms after the scheduled time, but the deadline is 0s",
 		}
 	}
-	if f := longInterval(s.cronJob); f != nil {
-		return f
-	}
-	_, err := cronjob.Controller{}.Slots(s.cronJob, cronjob.Interval{From: sim.DefaultStart, To: sim.DefaultStart.AddDate(8, 0, 0)})
-	if !errors.Is(err, cronjob.ErrNoSlots) {
-		return nil
-	}
-	return &Finding{
-		Field:      "spec.schedule",
-		Message:    "no Job is ever created: the schedule never fires",
-		Arithmetic: fmt.Sprintf("no date has what %q asks for", spec.Schedule),
-	}
+	return longInterval(s.cronJob)
 }
 
 // longInterval finds an interval that is longer than the deadline: it counts from the

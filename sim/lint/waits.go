@@ -103,12 +103,17 @@ func sum(list []time.Duration) (time.Duration, string) {
 	return total, strings.Join(texts, " + ") + " = " + total.String()
 }
 
+// setsLimit reports whether the manifest sets a backoff limit. A default contradicts nothing.
+func (s *subject) setsLimit() bool {
+	return s.writtenSpec.BackoffLimit != nil || s.writtenSpec.BackoffLimitPerIndex != nil
+}
+
 // limitUnreachable finds a deadline that passes before the last of the allowed attempts
 // can begin. Times are stored in whole seconds, so that a wait may be up to a second
 // shorter than it should.
 func (s *subject) limitUnreachable() *Finding {
 	spec := &s.job.Spec
-	if spec.ActiveDeadlineSeconds == nil {
+	if spec.ActiveDeadlineSeconds == nil || !s.setsLimit() {
 		return nil
 	}
 	list, note := shortestWaits(s.job)

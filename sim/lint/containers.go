@@ -1,0 +1,141 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// container is a container of the subject's pods.
+type container struct {
+	*pod.Container
+	path   string
+	isInit bool
+}
+
+func (c container) isSidecar() bool { return c.isInit && c.IsSidecar() }
+
+// containers returns the init containers and then the regular containers.
+func (s *subject) containers() (list []container) {
+	spec := &s.job.Spec.Template.Spec
+	for i := range spec.InitContainers {
+		list = append(list, container{&spec.InitContainers[i], fmt.Sprintf("%sspec.template.spec.initContainers[%d]", s.prefix, i), true})
+	}
+	for i := range spec.Containers {
+		list = append(list, container{&spec.Containers[i], fmt.Sprintf("%sspec.template.spec.containers[%d]", s.prefix, i), false})
+	}
+	return list
+}
+
+// extent returns what the runs of a container may do if no probe stops them. The extent is zero if
+// that is unknown.
+func (s *subject) extent(c container) workload.Extent {
+	if _, ok := workload.CommandOutcome(c.Container); !ok && s.work == nil {
+		return workload.Extent{}
+	}
+	unprobed := *c.Container
+	unprobed.StartupProbe, unprobed.LivenessProbe, unprobed.ReadinessProbe = nil, nil, nil
+	_, _, a := firstrun.Attempt(s.job)
+	a.Container, a.Image, a.Spec = c.Name, c.Image, &unprobed
+	e, _ := workload.ExtentOf(s.workload(), a)
+	return e
+}
+
+// hangs reports whether no run of the container ends by itself.
+func (s *subject) hangs(c container) bool {
+	e := s.extent(c)
+	return e.MayHang && !e.MaySucceed && !e.MayFail
+}
+
+// neverExits finds a container that keeps its pod from succeeding.
+func (s *subject) neverExits(c container) *Finding {
+	if c.isSidecar() || !s.hangs(c) {
+		return nil
+	}
+	found := &Finding{Field: c.path, Arithmetic: "the workload says that it hangs"}
+	byCommand, _ := workload.CommandOutcome(c.Container)
+	if byCommand.Hang {
+		found.Field, found.Arithmetic = c.path+".command", "its command runs forever"
+		if len(c.Command) == 0 {
+			found.Field = c.path + ".args"
+		}
+	}
+	spec := &s.job.Spec.Template.Spec
+	switch {
+	case c.isInit:
+		found.Message = fmt.Sprintf("init container %s never exits, so the containers after it never start; to make it a native sidecar, set restartPolicy: Always on it", c.Name)
+		return found
+	case slices.ContainsFunc(s.containers(), func(other container) bool { return !other.isInit && !s.hangs(other) }):
+		found.Message = fmt.Sprintf("container %s never exits, so the Job never completes; make it a native sidecar: move it to initContainers and set restartPolicy: Always on it", c.Name)
+		if e := field.ValueOr(spec.Extra, pod.ExtraSpec{}); e.HostPID || field.ValueOr(e.ShareProcessNamespace, false) {
+			found.Severity, found.Arithmetic = Note, found.Arithmetic+", unless another container stops it through the shared process namespace"
+		}
+	case byCommand.Hang:
+		found.Severity = Note
+		found.Message = fmt.Sprintf("container %s never exits, so the Job never completes; it runs until it is deleted or a deadline fails it", c.Name)
+	default: // the user asked what happens if the whole Job hangs
+		return nil
+	}
+	return found
+}
+
+// rootUser finds the first container that must not run as root and has user 0.
+func (s *subject) rootUser() *Finding {
+	for _, c := range s.containers() {
+		if !share.BreaksNonRoot(&s.job.Spec.Template.Spec, c.Container) {
+			continue
+		}
+		path := s.prefix + "spec.template.spec"
+		if c.Extra != nil && c.Extra.SecurityContext != nil && c.Extra.SecurityContext.RunAsUser != nil {
+			path = c.path
+		}
+		return &Finding{
+			Field:      path + ".securityContext.runAsUser",
+			Message:    fmt.Sprintf("container %s never starts, so the Job never completes; choose another user, or set runAsNonRoot: false on the container", c.Name),
+			Arithmetic: "runAsNonRoot is true and runAsUser is 0, so the kubelet reports CreateContainerConfigError",
+		}
+	}
+	return nil
+}
+
+// probeFails finds a probe that stops every run of a container that lasts long enough.
+func (s *subject) probeFails(c container) *Finding {
+	name, p := "startupProbe", c.StartupProbe
+	if !alwaysFails(p) {
+		name, p = "livenessProbe", c.LivenessProbe
+	}
+	if !alwaysFails(p) {
+		return nil
+	}
+	failures, period := int64(cmp.Or(p.FailureThreshold, 3)), int64(cmp.Or(p.PeriodSeconds, 10))
+	grace := field.ValueOr(cmp.Or(p.TerminationGracePeriodSeconds, s.job.Spec.Template.Spec.TerminationGracePeriodSeconds), 30)
+	stopped := int64(p.InitialDelaySeconds) + failures*period
+	found := &Finding{
+		Field:      c.path + "." + name,
+		Message:    fmt.Sprintf("the probe's command always fails, so the kubelet stops each run of container %s that lasts %s", c.Name, apitime.Seconds(stopped)),
+		Arithmetic: fmt.Sprintf("initialDelaySeconds %d + failureThreshold %d × periodSeconds %d = %ds", p.InitialDelaySeconds, failures, period, stopped),
+	}
+	switch {
+	case c.isSidecar() && p == c.StartupProbe:
+		found.Message = fmt.Sprintf("the probe's command always fails, so the containers after sidecar %s never start", c.Name)
+		found.Arithmetic = "the kubelet starts them only after the probe succeeds"
+	case c.isSidecar() || s.extent(c).Shortest-apitime.Seconds(grace) <= apitime.Seconds(stopped):
+		found.Severity = Note
+	}
+	return found
+}
+
+func alwaysFails(p *pod.Probe) bool {
+	if p == nil || p.Exec == nil {
+		return false
+	}
+	o, _ := workload.CommandOutcome(&pod.Container{Command: p.Exec.Command})
+	return o.ExitCode != 0
+}
