@@ -30,9 +30,9 @@ type input struct {
 	cluster   clusterFlags
 	// settings are the values of --set, in the commands that call defineSet.
 	settings []sweep.Setting
-	// linting reads each document by itself. It drops the warnings about Pods, which lint does not
-	// check, and about removed API versions, for which lint has a rule.
-	linting bool
+	// loader holds the options that only lint sets. Lint also drops the warnings about Pods, which it
+	// does not check, and about removed API versions, for which it has a rule.
+	loader load.Loader
 }
 
 // maxSaved is the most that a file with what was saved of a run may hold, in bytes. The
@@ -100,7 +100,9 @@ func (in *input) take(cmd *cobra.Command, args []string) error {
 
 // read reads the files and prints the warnings.
 func (in *input) read(e *environment) (*load.Input, error) {
-	got, err := load.Loader{Workloads: in.workloads, Namespace: in.namespace, Recursive: in.recursive, Independent: in.linting, Stdin: e.stdin}.Files(in.files...)
+	l := in.loader
+	l.Workloads, l.Namespace, l.Recursive, l.Stdin = in.workloads, in.namespace, in.recursive, e.stdin
+	got, err := l.Files(in.files...)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +118,7 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	for _, text := range got.Setup.Warnings(got.Objects) {
 		e.warn(text)
 	}
-	if in.linting {
+	if l.Lint {
 		got.Notes = nil
 		got.Warnings = slices.DeleteFunc(got.Warnings, func(w manifest.Warning) bool {
 			return w.Reason == manifest.ReasonRemovedAPI || strings.HasPrefix(w.Object, "Pod ")

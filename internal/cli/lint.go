@@ -153,7 +153,7 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	case err != nil:
 		return err
 	}
-	// The details of invalid input go to standard error, unless they are already in the same log.
+	// The details of invalid input go to standard error, unless the reader has just seen them.
 	invalid := errors.Join(legible.Each(in.Invalid, func(e *manifest.Error) error { return e })...)
 	switch {
 	case o.output == "json":
@@ -164,8 +164,11 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 		_, err = io.WriteString(e.stdout, annotations(findings))
 		invalid = invalidSummary(in.Invalid)
 	case checked > 0 || invalid == nil:
-		_, err = io.WriteString(e.stdout, lintReport(findings, checked, screenOf(e.stdout.to)))
-		invalid = invalidSummary(in.Invalid)
+		s := screenOf(e.stdout.to)
+		_, err = io.WriteString(e.stdout, lintReport(findings, checked, s))
+		if s.terminal {
+			invalid = invalidSummary(in.Invalid)
+		}
 	}
 	if err = cmp.Or(err, invalid); err == nil && slices.ContainsFunc(findings, func(f finding) bool { return f.Severity == lint.Error || string(f.Severity) == o.failOn }) {
 		return exit(exitFailed)

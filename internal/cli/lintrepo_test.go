@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"runtime"
 	"strings"
 	"testing"
@@ -198,6 +199,27 @@ var oddFiles = map[string]string{
 	"##[error].yaml":  "values: 1",
 }
 
+// fillSARIFDefaults sets the optional properties that the library would otherwise encode as null or ""
+// when it validates a report that it has decoded.
+func fillSARIFDefaults(v reflect.Value) {
+	switch v.Kind() {
+	case reflect.Pointer:
+		fillSARIFDefaults(v.Elem())
+	case reflect.Slice:
+		v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, 0), v))
+		for _, item := range v.Seq2() {
+			fillSARIFDefaults(item)
+		}
+	case reflect.Struct:
+		for f, value := range v.Fields() {
+			if f.Name == "Language" && value.Kind() == reflect.String && value.IsZero() {
+				value.SetString("en-US")
+			}
+			fillSARIFDefaults(value)
+		}
+	}
+}
+
 func TestLintSARIF(t *testing.T) {
 	inRepository(t, oddFiles)
 	dir, err := os.Getwd()
@@ -208,6 +230,7 @@ func TestLintSARIF(t *testing.T) {
 		decoder := json.NewDecoder(strings.NewReader(stdout))
 		decoder.DisallowUnknownFields()
 		require.NoError(t, decoder.Decode(&report))
+		fillSARIFDefaults(reflect.ValueOf(&report))
 		require.NoError(t, report.Validate())
 		return report.Runs[0].Results
 	}
