@@ -231,6 +231,7 @@ func TestLintSARIF(t *testing.T) {
 		decoder.DisallowUnknownFields()
 		require.NoError(t, decoder.Decode(&report))
 		fillSARIFDefaults(reflect.ValueOf(&report))
+		report.Runs[0].NewlineSequences = []string{"\n"}
 		require.NoError(t, report.Validate())
 		return report.Runs[0].Results
 	}
