@@ -46,6 +46,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"ParseSchedule":               cronjob.ParseSchedule,
 			"Rules":                       cronjob.Rules,
 			"Schedule.Location":           cronjob.Schedule.Location,
+			"Schedule.EitherDay":          cronjob.Schedule.EitherDay,
 			"Schedule.Never":              cronjob.Schedule.Never,
 			"Schedule.Next":               cronjob.Schedule.Next,
 			"Schedule.String":             cronjob.Schedule.String,

@@ -128,6 +128,12 @@ func (s Schedule) Location() *time.Location {
 	return s.zone.Location
 }
 
+// EitherDay reports whether the schedule restricts both the day of the month and the day of the
+// week. It then fires on every day that matches either field.
+func (s Schedule) EitherDay() bool {
+	return s.fields != nil && (s.fields.Dom|s.fields.Dow)&starBit == 0
+}
+
 // Never reports whether the schedule can never fire. Examples are "0 0 31 2 *",
 // whose date does not exist, and "* * , * *", whose list of days is empty. The
 // API server accepts such a schedule, and the controller records an

@@ -135,7 +135,8 @@ func (c *Cluster) startWorkloadControllers(imports *store.Imports) {
 	c.jobController = jobcontroller.New(jobcontroller.Options{
 		Loop: &c.loop, Budget: &c.budget, View: c.view(ComponentJobController), Imports: imports, Client: client, Events: source,
 		Rules: c.jobReconciler(), Settings: cfg.Controller, SkipConsistencyCheck: cfg.inconsistent,
-		OnRejected: c.results.PodRejected, PreemptsForever: func(j *store.Job) bool { return c.kubelets.PreemptsForever(j) },
+		OnRejected: c.results.PodRejected, OnReleaseFailed: c.results.ReleaseFailed,
+		PreemptsForever: func(j *store.Job) bool { return c.kubelets.PreemptsForever(j) },
 	})
 
 	client, source = c.connect(ComponentCronJobController, events.Plain)

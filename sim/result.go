@@ -116,6 +116,8 @@ const (
 	WaitImagePull WaitCause = "ImagePullBackOff"
 	// WaitConfig means that the run waited because a ConfigMap or Secret was missing.
 	WaitConfig WaitCause = "CreateContainerConfigError"
+	// WaitCannotStart means that the container could not start for another reason.
+	WaitCannotStart WaitCause = "CannotStart"
 	// WaitMount means that the run waited because a volume of the pod could not be mounted.
 	WaitMount WaitCause = "FailedMount"
 	// WaitStart means that the run waited the normal time to pull the image and start the

@@ -32,6 +32,9 @@ type Slot struct {
 	// Overlaps is the number of the CronJob's other Jobs that were still unfinished when the Job
 	// for this scheduled time was created.
 	Overlaps int
+	// DueByEdit reports whether an edit of the schedule added this time after it had passed. The
+	// controller starts such a Job at its next sync.
+	DueByEdit bool
 }
 
 // These are the outcomes of a CronJob's scheduled times for which the controller made no decision.
@@ -107,7 +110,7 @@ func (c *Cluster) AllSlots(d time.Duration) iter.Seq2[Slot, error] {
 func (c *Cluster) slotsOf(d time.Duration, cronJobs func() ([]*store.CronJob, error)) iter.Seq2[Slot, error] {
 	return func(yield func(Slot, error) bool) {
 		err := c.followSlots(d, cronJobs, func(s slots.Slot) bool {
-			return yield(Slot{s.Slot, s.Namespace, s.CronJob, s.Job, SlotResult(s.Result), s.End, s.Overlaps}, nil)
+			return yield(Slot{s.Slot, s.Namespace, s.CronJob, s.Job, SlotResult(s.Result), s.End, s.Overlaps, s.DueByEdit}, nil)
 		})
 		if err != nil {
 			yield(Slot{}, err)

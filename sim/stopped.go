@@ -62,8 +62,8 @@ type IdleError struct {
 	// Repeats reports whether the cluster would keep retrying forever with the same result, for
 	// example by pulling a missing image. If it is false, no scheduled tasks are left at all.
 	Repeats bool
-	// Waits describes what each non-terminated pod is waiting for, and then each Job whose pods the
-	// API server refuses to create. It has at most ten entries.
+	// Waits describes what each pod that has not terminated or cannot be released is waiting for, and
+	// then each Job whose pods the API server refuses to create. It has at most ten entries.
 	Waits []Wait
 	// Going describes what was still active when the simulation stopped: the CronJobs, unfinished
 	// Jobs and non-terminated pods, one per line. After ten lines, a final line counts the rest.
@@ -138,7 +138,7 @@ func (c *Cluster) going() []string {
 		}
 	}
 	for r := range c.store.Pods.All("") {
-		if !r.Outline().IsTerminal() {
+		if c.isWaiting(r) {
 			p := r.Get()
 			add("pod %s/%s: %s", p.Namespace, p.Name, podState(p, c.waitOf(r)))
 		}

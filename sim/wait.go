@@ -17,7 +17,8 @@ type Wait struct {
 	Container string
 	// Reason and Message come from the status of the container or pod. An example of a Reason is
 	// ImagePullBackOff. Both are empty if the container is running. For the reasons FailedMount and
-	// FailedCreate, which no status shows, they come from the event.
+	// FailedCreate, which no status shows, they come from the event. The reason FailedRemoveFinalizer
+	// means that the Job controller cannot remove its finalizer from the pod.
 	Reason, Message string
 	// Job identifies the Job that cannot create a pod, as namespace/name. It is empty if Pod is set.
 	Job string
@@ -46,7 +47,7 @@ func (c *Cluster) waits() (list []Wait) {
 		if len(list) == maxGoing {
 			break
 		}
-		if !r.Outline().IsTerminal() {
+		if c.isWaiting(r) {
 			list = append(list, c.waitOf(r))
 		}
 	}
@@ -58,9 +59,19 @@ func (c *Cluster) waits() (list []Wait) {
 	return list
 }
 
+// isWaiting reports whether a pod has not terminated, or keeps a finalizer that cannot be removed.
+func (c *Cluster) isWaiting(r *store.Pod) bool {
+	_, held := c.results.Held(r)
+	return held || !r.Outline().IsTerminal()
+}
+
 func (c *Cluster) waitOf(r *store.Pod) Wait {
 	p := r.Get()
 	cause := diagnosis.Wait(&p.Status, c.results.MountFailure(r))
+	if held, ok := c.results.Held(r); ok {
+		cause = held
+		cause.Message = "the finalizer " + held.Detail + " cannot be removed: " + held.Message
+	}
 	return Wait{Pod: p.Namespace + "/" + p.Name, Container: cause.Container, Reason: cause.Reason, Message: cause.Message}
 }
 

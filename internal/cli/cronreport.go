@@ -245,6 +245,9 @@ func remarks(s *sim.Slot) (list []string) {
 	if isLate(s) {
 		list = append(list, "the Job started "+legible.Duration(s.Start.Sub(s.Time))+" late")
 	}
+	if s.DueByEdit {
+		list = append(list, "an edit of the schedule made this past slot due; how late it starts depends on the controller's next sync")
+	}
 	if s.Overlaps > 0 {
 		list = append(list, othersRan(s.Overlaps))
 	}
@@ -324,7 +327,7 @@ func (r *cronReport) summary() string {
 		text += fmt.Sprintf(", and %d Jobs complete", complete)
 	}
 	if r.Waiting != nil {
-		text += ". The last slot was still waiting at the end, and may run late"
+		text += ". The last slot was still waiting at the end"
 	}
 	return fmt.Sprintf("CronJob %s %s.\n", strings.TrimPrefix(r.CronJob, sim.DefaultNamespace+"/"), text)
 }
@@ -335,8 +338,12 @@ func (r *cronReport) heading() string {
 	if r.Simulated {
 		source = "simulated"
 	}
-	return fmt.Sprintf("Schedule:  %q in %s, concurrencyPolicy %s\nPeriod:    %s to %s, %s\n",
-		r.Schedule, r.TimeZone, r.Policy, r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), source)
+	days := ""
+	if fields := strings.Fields(r.Schedule); r.schedule.EitherDay() {
+		days = fmt.Sprintf("Days:      day of month %s or day of week %s; a day needs to match only one of them\n", fields[len(fields)-3], fields[len(fields)-1])
+	}
+	return fmt.Sprintf("Schedule:  %q in %s, concurrencyPolicy %s\n%sPeriod:    %s to %s, %s\n",
+		r.Schedule, r.TimeZone, r.Policy, days, r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), source)
 }
 
 // counts returns a line each for the slots, the Jobs, the gaps and the overlaps.

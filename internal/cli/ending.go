@@ -181,11 +181,13 @@ func (s *simulation) stillGoing() string {
 	}
 	for o := range s.cluster.EachObject(pod.Kind, "") {
 		p := o.(*pod.Pod)
-		if p.IsTerminal() {
+		if p.IsTerminal() && !p.HasFinalizer(job.TrackingFinalizer) {
 			continue
 		}
 		w, state := s.cluster.WaitOf(pod.Kind, p.Namespace, p.Name), string(p.Status.Phase)
 		switch {
+		case p.IsTerminal() && (w.Reason == "" || w.Container != ""): // it is about to be released
+			continue
 		case w.Reason != "" && w.Container != "":
 			state = strings.TrimSuffix("container "+w.Container+" waits: "+w.Reason+": "+w.Message, ": ")
 		case w.Reason != "":

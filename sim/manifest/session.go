@@ -178,13 +178,20 @@ func (s *session) value(v document.Value) {
 		s.noteNamespace(v.Node)
 	}
 	kind := readableOf(what)
+	template := ""
+	if kind == nil && !apikinds.Has(what.apiVersion, what.kind) && !isMistyped(what) {
+		template = templateHint(v.Node)
+	}
+	if template != "" {
+		s.result.Warnings = append(s.result.Warnings, Warning{Place: Place{File: s.file, Line: v.Line, Object: describe(v.Node)}, Text: template})
+	}
 	if kind == nil && (apikinds.Has(what.apiVersion, what.kind) || s.Optional[s.file] && !isMistyped(what)) {
 		s.skipped = append(s.skipped, Place{File: s.file, Line: v.Line, Object: describe(v.Node)})
 		return
 	}
 	if kind == nil {
 		unknown := &Error{
-			Place: Place{File: s.file, Line: v.Node.Line, Object: describe(v.Node)}, Reason: ReasonUnknownKind, Hint: hintForKind(what),
+			Place: Place{File: s.file, Line: v.Node.Line, Object: describe(v.Node)}, Reason: ReasonUnknownKind, Hint: cmp.Or(template, hintForKind(what)),
 			Text: fmt.Sprintf("no matches for kind %q in version %q", what.kind, what.apiVersion),
 		}
 		if isMistyped(what) {

@@ -175,6 +175,8 @@ func (b *builder) podGroup(pods []*history.Pod) Group {
 
 func (b *builder) jobGroup(j *history.Job, pods []*history.Pod) Group {
 	g := Group{Kind: job.Kind, Name: b.name(&j.Meta), Own: b.jobLane(j)}
+	g.Own.Marks = append(g.Own.Marks, b.disruptionMarks(j, pods)...)
+	sortMarks(g.Own.Marks)
 	delays := b.delays(j, pods)
 	switch {
 	case j.Indexed():

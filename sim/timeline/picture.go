@@ -197,6 +197,9 @@ const (
 	MarkEdit MarkKind = "edit"
 	// MarkRemoved marks the removal of an object from the API server.
 	MarkRemoved MarkKind = "removed"
+	// MarkDisruption marks the loss of a node under a Job's pods, and the eviction or
+	// preemption of such a pod.
+	MarkDisruption MarkKind = "disruption"
 	// MarkNow marks the present in the timeline of a forecast.
 	MarkNow MarkKind = "now"
 )

@@ -19,6 +19,8 @@ type Recorder struct {
 	// objects are in the order in which they were first seen. byKey indexes them.
 	objects []history.Object
 	byKey   map[key]history.Object
+	// disruptions holds an entry for each pod that was disrupted.
+	disruptions map[*history.Pod]disruption
 }
 
 // Record returns a Recorder that watches c from now on. Call it before running
@@ -52,6 +54,9 @@ func (r *Recorder) observe(v history.Revision) {
 		return
 	}
 	f.Observe(v)
+	if h, ok := f.(*history.Pod); ok {
+		r.noteDisruption(h, v)
+	}
 	if f.Outcome() != history.NotEnded {
 		r.explain(f.Base())
 	}

@@ -40,7 +40,7 @@ func (b *builder) jobSummary(j *history.Job, pods []*history.Pod, delays []Span,
 	} else if !j.Removed.IsZero() {
 		end = "removed after " + length(j.Removed.Sub(j.Created))
 	}
-	parts := []string{end, tally(pods)}
+	parts := []string{end, tally(pods) + countedAsFailed(j, pods)}
 	if failed := failedIndexes(j); failed != "" {
 		parts = append(parts, "failed indexes: "+cut(failed, 80, "..."))
 	}

@@ -106,7 +106,9 @@ const (
 	FailedCreate   Kind = "FailedCreate"
 	SyncFailed     Kind = "SyncFailed"
 	AwaitsNextSync Kind = "AwaitsNextSync"
-	AwaitsItsPods  Kind = "AwaitsItsPods"
+	// Finalizer means that the Job controller cannot remove the finalizer in Detail from a pod.
+	Finalizer     Kind = "Finalizer"
+	AwaitsItsPods Kind = "AwaitsItsPods"
 )
 
 // Blocks reports whether the cause keeps a pod from starting, and time alone may not fix it.
@@ -115,6 +117,15 @@ func (c Cause) Blocks() bool {
 	case Unschedulable:
 		return c.Reason != "" || c.Message != ""
 	case FailedMount, ImagePull, CannotStart, FailedCreate:
+		return true
+	}
+	return false
+}
+
+// IsDisruption reports whether something outside the pod and its Job ended the pod.
+func (c Cause) IsDisruption() bool {
+	switch c.Kind {
+	case Drained, EvictedByAPI, Preempted, SpotPreempted, NodeShutDown, NodeLostEvicted, NodeLostDeleted, NodeTainted, NodeRemoved, NodePressure, StorageLimit, Deleted:
 		return true
 	}
 	return false

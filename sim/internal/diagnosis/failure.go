@@ -31,10 +31,13 @@ func Failure(h *history.Pod, p Pod) Cause {
 
 // Disruption returns what has ended a pod from outside its containers, or is ending it.
 func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
-	status := &p.Status
+	status := p.Status
 	var target string // the reason of the DisruptionTarget condition
 	if c := status.Condition(pod.DisruptionTarget); c != nil && c.Status == jobsim.ConditionTrue {
 		target = c.Reason
+		if target == "TerminationByKubelet" && status.Reason == "" { // the pod exited 0, so its status has no reason
+			status.Reason, status.Message = reasonOfTermination(c.Message), c.Message
+		}
 	}
 	message, rejected := rejection(status.Message)
 	switch {

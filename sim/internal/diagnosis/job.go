@@ -22,6 +22,8 @@ type Job struct {
 	BacksOff bool
 	// Refusal is the API server's error if it refused the latest attempt to create a pod.
 	Refusal string
+	// Held is the result of [HeldBy] if a pod of the Job keeps its tracking finalizer.
+	Held Cause
 }
 
 // Decision returns the condition that decided the Job's outcome, or nil if there is none.
@@ -39,6 +41,8 @@ func Unfinished(j Job) Cause {
 		latest = j.Why[n-1]
 	}
 	switch c, manager := Decision(j.Job), field.ValueOr(j.Spec.ManagedBy, builtInController); {
+	case j.Held.Kind != "":
+		return j.Held
 	case c != nil:
 		return Cause{Kind: Decided, Detail: string(c.Type), Reason: c.Reason, Message: c.Message}
 	case manager != builtInController:
@@ -61,6 +65,38 @@ func Unfinished(j Job) Cause {
 		return Cause{Kind: AwaitsNextSync}
 	}
 	return Cause{Kind: AwaitsItsPods}
+}
+
+// HeldBy returns the cause for a pod whose tracking finalizer could not be removed.
+func HeldBy(err error) Cause {
+	return Cause{Kind: Finalizer, Reason: "FailedRemoveFinalizer", Detail: job.TrackingFinalizer, Message: err.Error()}
+}
+
+// KueueLabel names the queue of a Job that Kueue manages. Kueue suspends such a Job until it has
+// quota for it, and may suspend it again.
+const KueueLabel = "kueue.x-k8s.io/queue-name"
+
+// An Overlap is a time in which a terminating pod and its replacement both ran.
+type Overlap struct {
+	Old *history.Pod
+	// From is when the replacement started. Until is zero if the end of the old pod is not known.
+	From, Until time.Time
+}
+
+// Overlaps returns the overlaps among the Job's pods, which must be in order of creation.
+func Overlaps(j *history.Job, pods []*history.Pod) (list []Overlap) {
+	for _, r := range j.Replacements(pods) {
+		from, until := r.Pod.FirstStart(), r.Old.LatestFinishOfAll()
+		if from.IsZero() || r.Old.FirstStart().IsZero() || r.Old.Stopping.IsZero() {
+			continue
+		}
+		if over := r.Old.Over(); until.After(from) {
+			list = append(list, Overlap{r.Old, from, history.Earlier(until, r.Pod.LatestFinishOfAll())})
+		} else if until.IsZero() && (over.IsZero() || over.After(from)) {
+			list = append(list, Overlap{r.Old, from, until})
+		}
+	}
+	return list
 }
 
 // LimitReached returns the failures or the restarts that the Job controller counted against the

@@ -59,3 +59,12 @@ func admissionRefusal(message string) (err string, refused bool) {
 	}
 	return message, strings.Contains(message, " is forbidden: ")
 }
+
+// reasonOfTermination returns the status reason that goes with the message of a kubelet's
+// DisruptionTarget condition.
+func reasonOfTermination(message string) string {
+	if strings.Contains(message, "node shutdown") {
+		return "Terminated"
+	}
+	return "Evicted"
+}

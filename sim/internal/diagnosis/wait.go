@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/history"
@@ -19,7 +20,7 @@ func Wait(status *pod.Status, mountFailure string) Cause {
 	}
 	cause := Cause{Kind: Starting}
 	for s := range status.AllContainers() {
-		if w := s.State.Waiting; w != nil && w.Reason != pod.ReasonPodInitializing {
+		if w := s.State.Waiting; w != nil && (w.Reason != pod.ReasonPodInitializing || w.Message != "") {
 			return Cause{Kind: KindOfWait(w.Reason, w.Message), Container: s.Name, Reason: w.Reason, Message: w.Message}
 		}
 		if s.State.Running != nil && cause.Container == "" {
@@ -41,10 +42,10 @@ func KindOfWait(reason, message string) Kind {
 		return ImagePull
 	case reason == pod.ReasonCrashLoopBackOff || reason == pod.ReasonRunContainerError:
 		return CrashLoop
-	case reason == "" || reason == pod.ReasonContainerCreating || reason == pod.ReasonPodInitializing:
-		return Starting
+	case history.CannotStart(reason, message):
+		return CannotStart
 	}
-	return CannotStart
+	return Starting
 }
 
 // Present is like [State], but first considers whether the pod is terminating.
@@ -124,7 +125,8 @@ func Holdup(h *history.Pod, activity history.Activity) (Cause, bool) {
 			switch {
 			case activity == history.ImagePull && history.IsPull(w.Reason):
 				return pull(h, i), true
-			case activity == history.ConfigError && w.Reason == pod.ReasonCreateContainerConfigError:
+			case activity == history.ConfigError && w.Reason == pod.ReasonCreateContainerConfigError,
+				activity == history.Blocked && w.Reason != pod.ReasonCreateContainerConfigError && history.CannotStart(w.Reason, w.Message):
 				return cannotStart(&h.Containers[i], w.Reason, w.Message), true
 			}
 		}
@@ -159,4 +161,11 @@ func cannotStart(container *history.Container, reason, message string) Cause {
 	c := about(CannotStart, container)
 	c.Reason, c.Message = reason, withoutPodName(message)
 	return c
+}
+
+// ShowsLostNode reports whether the node lifecycle controller has marked the pod as not ready. It
+// changes only that condition, so the containers still seem ready.
+func ShowsLostNode(p *pod.Pod) bool {
+	ready, containers := p.Status.Condition(pod.Ready), p.Status.Condition(pod.ContainersReady)
+	return ready != nil && containers != nil && ready.Status == jobsim.ConditionFalse && containers.Status == jobsim.ConditionTrue && ready.Reason != "ReadinessGatesNotReady"
 }

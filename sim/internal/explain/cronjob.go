@@ -15,7 +15,13 @@ import (
 )
 
 // Summary groups the Jobs of a CronJob that went the same way. The zero Summary is empty.
-type Summary struct{ groups []group }
+type Summary struct {
+	// Edit is kept up to date by the caller. DueByEdit counts the Jobs whose slots it made due.
+	Edit      diagnosis.ScheduleEdit
+	DueByEdit int
+
+	groups []group
+}
 
 type group struct {
 	key         string
@@ -42,7 +48,7 @@ func (s *Summary) Add(e Explanation) {
 }
 
 // Clone returns a copy to which Jobs can be added independently.
-func (s *Summary) Clone() *Summary { return &Summary{slices.Clone(s.groups)} }
+func (s *Summary) Clone() *Summary { return &Summary{s.Edit, s.DueByEdit, slices.Clone(s.groups)} }
 
 // Lines explains the CronJob and its Jobs. why are the reasons of its controller; partial is set if
 // some of them are missing. refused is the error of the latest Job that admission refused, if any.
@@ -62,6 +68,12 @@ func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, r
 	}
 	lines := []string{sentence("CronJob %s created %s", qualified(&c.ObjectMeta), trimmed(legible.Count(total, "Job")+": "+list(counts)))}
 	lines = append(lines, scheduleLines(&c.Spec, why, partial, total == 0 && refused == "")...)
+	if schedule, err := (cronjob.Controller{}).Schedule(c); err == nil && schedule.EitherDay() {
+		lines = append(lines, "Its schedule restricts both the day of the month and the day of the week, so it fires on every day that matches either.")
+	}
+	if s.DueByEdit > 0 {
+		lines = append(lines, sentence("An edit of the schedule made %s in the past due. How late such a Job starts depends on the controller's next sync", pick(s.DueByEdit, "a time", legible.Count(s.DueByEdit, "time"))))
+	}
 	if refused != "" {
 		lines = append(lines, sentence("The API server refused to create a Job: %s", trimmed(refused)))
 	}

@@ -74,6 +74,8 @@ type writer struct {
 	states  tally
 	// awaitsEnd is set if the replacement of a terminating pod waits for that pod to end.
 	awaitsEnd bool
+	// said lists the kinds of the causes that a sentence has named.
+	said []diagnosis.Kind
 	// brief leaves out details, for a Job that would need more than maxLines.
 	brief bool
 }
@@ -84,7 +86,7 @@ const maxLines = 10
 // Explain explains the Job as it is now. alive are its pods that have not ended.
 func (r *Record) Explain(now time.Time, alive iter.Seq[diagnosis.Pod]) Explanation {
 	w := &writer{Record: r, Explanation: Headline(&r.Job, now), now: now}
-	w.counted = causes{restarts: slices.Clone(r.restarts), holdups: slices.Clone(r.holdups)}
+	w.counted = causes{failures: r.allFailures(), restarts: slices.Clone(r.restarts), holdups: slices.Clone(r.holdups)}
 	for p := range alive {
 		h := r.followed[p.UID]
 		if h == nil {
@@ -103,7 +105,7 @@ func (r *Record) Explain(now time.Time, alive iter.Seq[diagnosis.Pod]) Explanati
 		w.states.add(worded(state, diagnosis.Present(h, p)), h, 1)
 	}
 	if w.write(); len(w.Lines) > maxLines {
-		w.Explanation, w.brief = Headline(&r.Job, now), true
+		w.Explanation, w.brief, w.said = Headline(&r.Job, now), true, nil
 		w.write()
 	}
 	return w.Explanation
@@ -113,7 +115,9 @@ func (r *Record) Explain(now time.Time, alive iter.Seq[diagnosis.Pod]) Explanati
 func (w *writer) write() {
 	w.sayRestarts()
 	w.sayFailures()
+	w.saySurvivors()
 	w.sayWaits()
+	w.sayOverlap()
 	w.sayObstacles()
 	w.sayDecision()
 	switch w.Outcome {
@@ -129,6 +133,13 @@ func (w *writer) write() {
 		if len(w.states) == 0 {
 			w.say("When the Job was deleted, it had no active pod")
 		}
+	}
+	w.sayOtherDisruptions()
+	if w.Held.Kind != "" && w.Outcome != history.NotEnded {
+		w.Lines = append(w.Lines, Held(w.Held, w.HeldPods))
+	}
+	if w.Job.Meta.Labels[diagnosis.KueueLabel] != "" {
+		w.say("Kueue decides when this Job starts (label %s), and is not simulated", diagnosis.KueueLabel)
 	}
 	if n := len(w.assumed); n > 0 {
 		w.say("No workload describes %s %s, so jobsim assumed that %s after %s", pick(n, "container", "containers"),
@@ -150,13 +161,26 @@ func (w *writer) say(format string, args ...any) {
 
 // each calls say for the n most important entries of a tally, and returns the count of the others.
 func (w *writer) each(t tally, n int, say func(e *entry)) (others int) {
+	return w.eachDetail(t, n, func(e *entry) {
+		say(e)
+		w.Explanation.causes = append(w.Explanation.causes, e.text)
+	})
+}
+
+// eachDetail is like each, but the entries do not split the Jobs of a CronJob into groups. Stored
+// stories record those groups.
+func (w *writer) eachDetail(t tally, n int, say func(e *entry)) (others int) {
 	if w.brief {
 		n = max(1, n-1)
 	}
 	top, others := t.top(n)
 	for i := range top {
 		say(&top[i])
-		w.Explanation.causes = append(w.Explanation.causes, top[i].text)
+		kind := top[i].cause.Kind
+		if kind == diagnosis.TerminatingOnLostNode {
+			kind = diagnosis.NodeLost
+		}
+		w.said = append(w.said, kind)
 	}
 	return others
 }
@@ -230,7 +254,7 @@ var plural = strings.NewReplacer("the pod was", "they were", "the pod exceeded i
 	"terminated the pod", "terminated them", "its own storage", "their own storage")
 
 func (w *writer) sayFailures() {
-	others := w.each(w.failures, 3, func(e *entry) {
+	others := w.each(w.counted.failures, 3, func(e *entry) {
 		w.say("%s failed: %s", e.subject(), pick(e.count, e.String(), plural.Replace(e.String())))
 	})
 	if others > 0 {
@@ -288,7 +312,7 @@ func (w *writer) sayDecision() {
 		w.sayDeadline(c.At)
 		w.sayStates(w.endedPods(), "At the deadline ", "was", "were")
 	case job.ReasonPodFailurePolicy:
-		if !slices.ContainsFunc(w.failures, func(e entry) bool { return e.failsJob }) {
+		if !slices.ContainsFunc(w.counted.failures, func(e entry) bool { return e.failsJob }) {
 			w.say("%s", c.Message)
 		}
 	case job.ReasonSuccessPolicy:
@@ -325,6 +349,7 @@ var activities = map[history.Activity]string{
 	history.CrashLoop:   "in CrashLoopBackOff",
 	history.ImagePull:   "waiting for an image",
 	history.ConfigError: "in CreateContainerConfigError",
+	history.Blocked:     "waiting for a container that cannot start",
 	history.Mounting:    "waiting for a volume",
 	history.Starting:    "starting containers",
 	history.Scheduling:  "waiting for a node",
@@ -391,11 +416,13 @@ func (w *writer) sayPresent() {
 			nextPod = history.Earlier(nextPod, d.Until)
 		}
 	}
-	j := diagnosis.Job{Job: &w.Job, ActivePods: w.states.total(), AwaitsEnd: w.awaitsEnd, BacksOff: !nextPod.IsZero()}
+	j := diagnosis.Job{Job: &w.Job, ActivePods: w.states.total(), AwaitsEnd: w.awaitsEnd, BacksOff: !nextPod.IsZero(), Held: w.Held}
 	if w.stillRefused {
 		j.Refusal = w.refusal
 	}
 	switch c := diagnosis.Unfinished(j); c.Kind {
+	case diagnosis.Finalizer:
+		w.Lines = append(w.Lines, Held(c, w.HeldPods))
 	case diagnosis.Decided:
 		w.say("Its outcome is decided (%s: %s), but it finishes only when its pods have ended", c.Detail, c.Reason)
 	case diagnosis.ManagedBy:

@@ -32,12 +32,23 @@ type Record struct {
 	// EnforcesLimit is set by the caller if the Job controller applies backoffLimit as Kubernetes does.
 	EnforcesLimit bool
 
+	// Held is set by the caller if the tracking finalizer of HeldPods pods cannot be removed.
+	Held     diagnosis.Cause
+	HeldPods int
+
 	followed map[jobsim.UID]*history.Pod // the Pods whose revisions are still observed
 	runs     int
 	// deleted says why each terminating pod was deleted. By the time the pod has ended, the drain
 	// may be over or the lost node back.
 	deleted map[jobsim.UID]diagnosis.Cause
 	causes
+	// terminating holds the pods that are not in failures yet, and terminations numbers them.
+	terminating  map[jobsim.UID]terminatingPod
+	terminations int
+	// survivors counts the pods that succeeded although they were disrupted. touched lists the
+	// kinds of disruption that reached any pod.
+	survivors tally
+	touched   []diagnosis.Kind
 	// refusal is the API server's latest refusal to create a pod, and refusals counts them.
 	// stillRefused is set until a pod is created again.
 	refusal      string
@@ -74,7 +85,8 @@ type causes struct {
 // Skips reports whether ObservePod would ignore a change of a pod from old to p. Past MaxRuns, that
 // is true of most changes, and the caller can save the cost of making a revision.
 func (r *Record) Skips(old, p *pod.Pod, deleted bool) bool {
-	return old != nil && r.followed[p.UID] == nil && (r.hasEnded(old) || !deleted && !r.hasEnded(p) && !startsDeletion(old, p))
+	_, unsettled := r.terminating[p.UID]
+	return old != nil && r.followed[p.UID] == nil && !unsettled && (r.hasEnded(old) || !deleted && !r.hasEnded(p) && !startsDeletion(old, p))
 }
 
 // startsDeletion reports whether the change from old to p deletes a pod that has not ended.
@@ -95,6 +107,10 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p diagnosis.Pod, delete
 		r.follow(p.UID)
 	}
 	r.platform = cmp.Or(p.Platform, r.platform)
+	r.settle(p.Pod, deleted)
+	if p.NodeLost && !p.IsTerminal() {
+		r.Touched(diagnosis.NodeLost)
+	}
 	ends := (old == nil || !r.hasEnded(old)) && (deleted || r.hasEnded(p.Pod))
 	h := r.followed[p.UID]
 	if h == nil && !ends && !startsDeletion(old, p.Pod) {
@@ -111,18 +127,14 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p diagnosis.Pod, delete
 			r.deleted = map[jobsim.UID]diagnosis.Cause{}
 		}
 		r.deleted[p.UID] = diagnosis.Failure(h, p)
+		r.Touched(r.deleted[p.UID].Kind)
 	}
 	if ends {
 		r.countDelays(h, now)
 		// The controller takes the finalizer off a pod that it deletes without counting a failure.
 		counts := !h.Withdrawn && (old == nil || p.HasFinalizer(job.TrackingFinalizer))
-		if counts && p.Status.Phase != pod.Succeeded && r.decision() == nil {
-			cause, known := r.deleted[p.UID]
-			if !known {
-				cause = diagnosis.Failure(h, p)
-			}
-			note, failsJob := policyNote(&r.Job.Spec, p.Pod, cause)
-			r.failures.add(finding{failure(cause) + note, cause, failsJob}, h, 1)
+		if counts && r.decision() == nil {
+			r.countEnd(h, p, deleted)
 		}
 		delete(r.deleted, p.UID)
 	}
@@ -185,6 +197,9 @@ func runsOf(h *history.Pod) (n int) {
 
 // Exited records the end of a run of a pod's i-th container; see [history.Container.Exited].
 func (r *Record) Exited(uid jobsim.UID, i int, number int32, end pod.ContainerStateTerminated, failedProbe string) {
+	if (&history.Run{End: &end}).Rebooted() {
+		r.Touched(diagnosis.Rebooted)
+	}
 	if h := r.followed[uid]; h != nil {
 		before := runsOf(h)
 		h.Containers[i].Exited(number, new(end), failedProbe)

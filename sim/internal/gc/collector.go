@@ -35,13 +35,19 @@ type Collector struct {
 	dangling loop.WorkQueue[store.AnyRow]
 	// byOwner has an entry for each UID that some object refers to.
 	byOwner map[jobsim.UID]*dependents
+	// blocked holds the objects whose latest sync failed only in requests that will always fail.
+	// mayRecover is set if another request of the current sync has failed.
+	blocked    map[store.AnyRow]struct{}
+	mayRecover bool
 }
 
 // New returns a Collector that is subscribed to all tables of the view.
 func New(opts Options) *Collector {
 	c := &Collector{opts: opts}
-	c.owners = loop.NewWorkQueue(opts.Loop, loop.DefaultRetry, c.syncOwner)
-	c.dangling = loop.NewWorkQueue(opts.Loop, loop.DefaultRetry, c.syncDependent)
+	c.owners = loop.NewWorkQueue(opts.Loop, loop.DefaultRetry, func(r store.AnyRow) error { return c.synced(r, c.syncOwner(r)) })
+	c.dangling = loop.NewWorkQueue(opts.Loop, loop.DefaultRetry, func(r store.AnyRow) error { return c.synced(r, c.syncDependent(r)) })
+	c.owners.FailsAgain = c.isBlocked
+	c.dangling.FailsAgain = c.owners.FailsAgain
 	changed := c.objectChanged
 	for _, t := range opts.View.Tables() {
 		t.SubscribeAny(changed)
@@ -51,6 +57,32 @@ func New(opts Options) *Collector {
 
 // Busy reports whether the collector has work that a run must wait for.
 func (c *Collector) Busy() bool { return c.owners.Busy() || c.dangling.Busy() }
+
+// synced records whether the sync of an object that ended with err will fail again, and returns err.
+func (c *Collector) synced(r store.AnyRow, err error) error {
+	delete(c.blocked, r)
+	if err != nil && !c.mayRecover {
+		if c.blocked == nil {
+			c.blocked = map[store.AnyRow]struct{}{}
+		}
+		c.blocked[r] = struct{}{}
+	}
+	c.mayRecover = false
+	return err
+}
+
+func (c *Collector) isBlocked(r store.AnyRow) bool {
+	_, blocked := c.blocked[r]
+	return blocked
+}
+
+// result returns the error of a request, except for NotFound, and records whether a retry may help.
+func (c *Collector) result(verb apiserver.Verb, kind *store.Kind, err error) error {
+	if err = apiserver.IgnoreNotFound(err); err != nil && !c.opts.Client.AlwaysFails(verb, kind) {
+		c.mayRecover = true
+	}
+	return err
+}
 
 // syncOwner deletes or orphans the dependents of a deleted owner. It removes the owner's finalizer
 // once no dependent blocks the deletion.
@@ -124,7 +156,7 @@ func (c *Collector) syncDependent(r store.AnyRow) error {
 func (c *Collector) get(kind string, key store.Key, uid jobsim.UID) (store.AnyRow, error) {
 	r, err := c.opts.Client.Get(kind, key)
 	if err != nil || r.Meta().UID != uid {
-		return nil, apiserver.IgnoreNotFound(err)
+		return nil, c.result(apiserver.VerbGet, c.opts.View.Table(kind).Kind(), err)
 	}
 	return r, nil
 }
@@ -153,7 +185,7 @@ func (c *Collector) delete(latest store.AnyRow, ownerWaits bool) error {
 			return err
 		}
 	}
-	return apiserver.IgnoreNotFound(c.opts.Client.Delete(latest, jobsim.DeleteOptions{PropagationPolicy: policy}))
+	return c.result(apiserver.VerbDelete, latest.Kind(), c.opts.Client.Delete(latest, jobsim.DeleteOptions{PropagationPolicy: policy}))
 }
 
 // policyFor returns the policy for deleting a dependent. That is Foreground if an owner waits for
@@ -181,5 +213,5 @@ func (c *Collector) removeFinalizer(owner store.AnyRow, finalizer string) error 
 
 // patch changes the metadata of an object that may be gone.
 func (c *Collector) patch(r store.AnyRow, p apiserver.MetaPatch) error {
-	return apiserver.IgnoreNotFound(c.opts.Client.Patch(r, p))
+	return c.result(apiserver.VerbPatch, r.Kind(), c.opts.Client.Patch(r, p))
 }

@@ -19,6 +19,7 @@ const (
 	CrashLoop   Activity = pod.ReasonCrashLoopBackOff
 	ImagePull   Activity = pod.ReasonImagePullBackOff
 	ConfigError Activity = pod.ReasonCreateContainerConfigError
+	Blocked     Activity = "CannotStart" // any other reason why a container cannot start
 	Mounting    Activity = "FailedMount"
 	Starting    Activity = pod.ReasonContainerCreating
 	Ending      Activity = "Ending" // the containers have ended, but the pod's phase does not show it yet
@@ -74,6 +75,8 @@ func (f *Pod) Phases(now time.Time) []Phase {
 				phases = append(phases, Phase{ImagePull, w.From, until})
 			} else if w.Reason == pod.ReasonCreateContainerConfigError {
 				phases = append(phases, Phase{ConfigError, w.From, until})
+			} else if CannotStart(w.Reason, w.Message) {
+				phases = append(phases, Phase{Blocked, w.From, until})
 			}
 		}
 	}
@@ -86,7 +89,7 @@ func (r *Run) Rebooted() bool {
 }
 
 // precedence decides between phases that overlap: the first activity counts.
-var precedence = []Activity{Running, Mounting, ImagePull, ConfigError, CrashLoop, Starting, Scheduling, BackOff, Ending, NoPod}
+var precedence = []Activity{Running, Mounting, ImagePull, ConfigError, Blocked, CrashLoop, Starting, Scheduling, BackOff, Ending, NoPod}
 
 // Share is the time spent on one activity.
 type Share struct {
@@ -128,15 +131,22 @@ func (f *Job) failedAt(p *Pod) time.Time {
 		at = p.Over()
 	}
 	policy := f.Spec.PodReplacementPolicy
-	if (policy == nil || *policy != job.ReplaceFailed) && (p.Ended.IsZero() || p.Stopping.Before(p.Ended)) {
+	if (policy == nil || *policy != job.ReplaceFailed) && (p.Ended.IsZero() || p.Stopping.Before(p.Ended) && p.Outcome() != Succeeded || f.CountedAsFailed(p)) {
 		at = Earlier(at, p.Stopping)
 	}
 	return at
 }
 
+// CountedAsFailed reports whether the Job counted a pod as failed while it was terminating. The pod
+// may still have succeeded afterwards.
+func (f *Job) CountedAsFailed(p *Pod) bool {
+	over := f.Over()
+	return !p.Released.IsZero() && (over.IsZero() || p.Released.Before(over) || f.Outcome() != Removed && p.Released.Equal(over))
+}
+
 // Replacement is a pod that was created in place of a failed one.
 type Replacement struct {
-	Pod *Pod // the new pod
+	Pod, Old *Pod // the new pod and the failed one
 	// Since is when the earlier pod failed.
 	Since time.Time
 	// BackOffs are the controller's delays between Since and the creation of Pod.
@@ -148,11 +158,12 @@ type Replacement struct {
 func (f *Job) Replacements(pods []*Pod) []Replacement {
 	var list []Replacement
 	delays := f.Delays(pods)
-	failures := map[string][]time.Time{} // by index, in order
+	failures := map[string][]Replacement{} // by index, in order; Pod is not set yet
 	for _, p := range pods {
 		open := failures[p.Index()]
-		if len(open) > 0 && !open[0].After(p.Created) {
-			r := Replacement{Pod: p, Since: open[0]}
+		if len(open) > 0 && !open[0].Since.After(p.Created) {
+			r := open[0]
+			r.Pod = p
 			var all []Phase
 			for _, d := range delays {
 				if phase := (Phase{BackOff, d.From, d.Until}); phase.within(r.Since, p.Created) > 0 {
@@ -167,8 +178,8 @@ func (f *Job) Replacements(pods []*Pod) []Replacement {
 			list, open = append(list, r), open[1:]
 		}
 		if at := f.failedAt(p); !at.IsZero() && !p.Withdrawn {
-			i, _ := slices.BinarySearchFunc(open, at, time.Time.Compare)
-			open = slices.Insert(open, i, at)
+			i, _ := slices.BinarySearchFunc(open, at, func(r Replacement, t time.Time) int { return r.Since.Compare(t) })
+			open = slices.Insert(open, i, Replacement{Old: p, Since: at})
 		}
 		failures[p.Index()] = open
 	}

@@ -31,6 +31,8 @@ type Pod struct {
 	// Stopping is when the pod's deletion was requested, and Grace is its grace period.
 	Stopping time.Time
 	Grace    time.Duration
+	// Released is when the tracking finalizer was removed, if the pod was terminating and had not ended.
+	Released time.Time
 	// Containers are in the order of the spec, init containers first.
 	Containers []Container
 	// Withdrawn is set by the caller if the Job controller or the garbage collector deleted the pod
@@ -82,6 +84,9 @@ func (f *Pod) Observe(v Revision) {
 		for i := range p.Spec.Containers {
 			f.Containers = append(f.Containers, Container{Name: p.Spec.Containers[i].Name})
 		}
+	}
+	if p.DeletionTimestamp != nil && !p.IsTerminal() && f.Meta.HasFinalizer(job.TrackingFinalizer) && !p.HasFinalizer(job.TrackingFinalizer) {
+		f.Released = v.At
 	}
 	f.Common.Observe(v)
 	f.Spec, f.Status = p.Spec, p.Status
@@ -271,6 +276,18 @@ func IsPull(reason string) bool {
 		return true
 	}
 	return false
+}
+
+// CannotStart reports whether a waiting state says that something other than the image or a
+// back-off keeps a container from starting. The kubelet's ordinary waits have no message.
+func CannotStart(reason, message string) bool {
+	switch reason {
+	case pod.ReasonCrashLoopBackOff, pod.ReasonRunContainerError:
+		return false
+	case "", pod.ReasonContainerCreating, pod.ReasonPodInitializing:
+		return message != ""
+	}
+	return !IsPull(reason)
 }
 
 // WaitsAfter reports whether the container is in CrashLoopBackOff after the run.

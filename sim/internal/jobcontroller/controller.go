@@ -43,6 +43,9 @@ type Options struct {
 	SkipConsistencyCheck bool
 	// OnRejected is called with the stored Job when creating a pod fails. It must not be nil.
 	OnRejected func(stored *store.Job, err error)
+	// OnReleaseFailed is called with the stored pod when removing its tracking finalizer fails. It
+	// must not be nil.
+	OnReleaseFailed func(stored *store.Pod, err error)
 	// PreemptsForever reports whether every pod of the stored Job is expected to be preempted. It
 	// must not be nil.
 	PreemptsForever func(stored *store.Job) bool
@@ -107,6 +110,7 @@ func New(opts Options) *Controller {
 	c.queue = loop.NewWorkQueue(opts.Loop, retry, c.sync)
 	c.queue.FailsAgain, c.queue.Futile = c.failsAgain, c.replacesInVain
 	c.orphans = newOrphans(loop.NewWorkQueue(opts.Loop, retry, c.syncOrphan))
+	c.orphans.queue.FailsAgain = c.releaseFailsAgain
 	c.unowned = newUnowned()
 	opts.View.Jobs.Subscribe(c.jobChanged)
 	opts.View.Pods.Subscribe(c.podChanged)

@@ -89,6 +89,12 @@ func (c *Controller) syncOrphan(key orphanKey) error {
 	return nil
 }
 
+// releaseFailsAgain reports whether every retry of a key of the orphan queue will fail.
+func (c *Controller) releaseFailsAgain(key orphanKey) bool {
+	r := c.opts.View.Pods.Find(key.namespace, key.pod)
+	return r != nil && isTracked(r) && !c.willBeCounted(r) && c.opts.Client.AlwaysFails(apiserver.VerbPatch, store.PodKind)
+}
+
 // releaseMatching releases the pods that a selector matches, and retries failures by pod name
 // (upstream: syncOrphanPodsBySelector).
 func (c *Controller) releaseMatching(key orphanKey) {

@@ -83,6 +83,9 @@ func (c *Controller) adopt(j *jobState, p *pod.Pod) error {
 func (c *Controller) patch(r *store.Pod, patch apiserver.MetaPatch) error {
 	meta, revision, err := c.opts.Client.PatchPod(r, patch)
 	if err != nil {
+		if patch.RemoveFinalizer != "" && !apiserver.IsNotFound(err) {
+			c.opts.OnReleaseFailed(r.Origin(), err)
+		}
 		return err
 	}
 	if ref := meta.ControllerOf(); ref != nil {

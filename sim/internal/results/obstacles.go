@@ -3,6 +3,8 @@ package results
 import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -67,4 +69,41 @@ func (rep *Reporter) EvictionRefused(r *store.Pod, err error) {
 	if rec := rep.liveRecord(r.Owner()); rec != nil {
 		rec.live.EvictionRefused(rep.withContext(r), err)
 	}
+}
+
+// A heldPod is a pod whose tracking finalizer the Job controller failed to remove.
+type heldPod struct {
+	row *store.Pod
+	job jobsim.UID
+	err error
+}
+
+// ReleaseFailed records that the tracking finalizer of a stored pod could not be removed.
+func (rep *Reporter) ReleaseFailed(r *store.Pod, err error) {
+	held := heldPod{r, rep.held[r.UID()].job, err}
+	if ref := r.Meta().ControllerOf(); ref != nil {
+		held.job = ref.UID
+	}
+	rep.held.set(rep.opts.Objects.Pods, r, held)
+}
+
+// Held reports whether the pod still has a tracking finalizer that could not be removed, and why.
+func (rep *Reporter) Held(r *store.Pod) (diagnosis.Cause, bool) {
+	if held, ok := rep.held[r.UID()]; ok && r.Outline().HasFinalizer(job.TrackingFinalizer) {
+		return diagnosis.HeldBy(held.err), true
+	}
+	return diagnosis.Cause{}, false
+}
+
+// heldPods counts the Job's pods that are held, and returns the cause for the one that changed first.
+func (rep *Reporter) heldPods(j *store.Job) (first diagnosis.Cause, pods int) {
+	var revision int64
+	for _, held := range rep.held {
+		if cause, ok := rep.Held(held.row); ok && held.job == j.UID() {
+			if pods++; pods == 1 || held.row.Revision() < revision {
+				first, revision = cause, held.row.Revision()
+			}
+		}
+	}
+	return first, pods
 }

@@ -47,6 +47,8 @@ func (rep *Reporter) cronJobChanged(c store.Change[cronjob.CronJob]) {
 	switch c.Type {
 	case store.Added:
 		rep.removed[c.Row.UID()] = &explain.Summary{}
+	case store.Modified:
+		rep.removed[c.Row.UID()].Edit.Observe(rep.opts.Loop.Now(), cronjob.Controller{}, c.Old, c.Row.Get())
 	case store.Deleted:
 		delete(rep.removed, c.Row.UID())
 	}
@@ -58,6 +60,11 @@ func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 	}
 	rec, j := rep.records.Get(c.Row), c.Row.Get()
 	rep.index(c.Row, c.Type == store.Deleted)
+	if summary := rep.removed[rec.owner]; summary != nil && c.Type == store.Added {
+		if slot, ok := cronjob.SlotOf(j.ObjectMeta); ok && summary.Edit.MadeDue(slot) {
+			summary.DueByEdit++
+		}
+	}
 	rec.live.Job.Observe(history.Revision{At: rep.opts.Loop.Now(), Exact: true, Deleted: c.Type == store.Deleted, Object: j})
 	if c.Type == store.Added && rep.opts.Numbering.Pods(c.Row) > 0 { // its pods were imported before it
 		for p := range rep.opts.Objects.Pods.All(j.Namespace) {
@@ -131,7 +138,11 @@ func (rep *Reporter) withContext(r *store.Pod) diagnosis.Pod {
 // nothing in the cluster learns of them.
 func (rep *Reporter) ContainerExited(r *store.Pod, container int, run *kubelet.Run) {
 	rec, n := rep.liveRecord(r.Owner()), rep.opts.Nodes.NodeOf(r)
-	if rec == nil || n == nil || n.Lost {
+	if rec == nil || n == nil {
+		return
+	}
+	if n.Lost {
+		rec.live.Touched(diagnosis.NodeLost)
 		return
 	}
 	end := pod.ContainerStateTerminated{ExitCode: run.ExitCode, Reason: run.Reason, Message: run.Message, StartedAt: run.StartedAt, FinishedAt: run.FinishedAt}

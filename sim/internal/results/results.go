@@ -17,6 +17,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/explain"
 	"github.com/jobsim/jobsim/sim/internal/history"
 	"github.com/jobsim/jobsim/sim/internal/loop"
@@ -69,6 +70,7 @@ type Reporter struct {
 
 	rejections    sparse[job.Job, rejection]
 	mountFailures sparse[pod.Pod, string]
+	held          sparse[pod.Pod, heldPod]
 }
 
 // New returns a Reporter.
@@ -108,7 +110,11 @@ type Run struct {
 // Job returns the result of a Job so far. The caller must not modify its slices.
 func (rep *Reporter) Job(r *store.Job) Result {
 	if rec := rep.records.Get(r); rec != nil && rec.live == nil {
-		return rec.final
+		final := rec.final
+		if cause, pods := rep.heldPods(r); pods > 0 {
+			final.Explanation = append(slices.Clip(final.Explanation), explain.Held(cause, pods))
+		}
+		return final
 	}
 	result, _ := rep.compute(r)
 	return result
@@ -130,6 +136,10 @@ func (rep *Reporter) compute(r *store.Job) (Result, explain.Explanation) {
 		e.Lines = append(e.Lines, "Container runs were not recorded. Set Config.RecordRuns to get the runs and the causes.")
 	} else {
 		rec.live.Job.Why, _ = rep.flatten(rep.opts.Why(r))
+		rec.live.Held, rec.live.HeldPods = diagnosis.Cause{}, 0
+		if !r.Removed() { // Job adds the sentence, because the pods may outlast the final result
+			rec.live.Held, rec.live.HeldPods = rep.heldPods(r)
+		}
 		e = rec.live.Explain(l.Now(), rep.activePods(r))
 		result.Runs, result.RunsRecorded, result.RunsCut = rep.runsOf(rec.live), true, rec.live.Cut
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -34,6 +35,7 @@ type follower struct {
 	due       int
 	latestDue time.Time
 	outcomes  outcomes
+	edit      diagnosis.ScheduleEdit
 
 	// jobs lists the slots with a Job that have not been yielded, in order.
 	jobs []*jobSlot

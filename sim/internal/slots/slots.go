@@ -26,6 +26,8 @@ type Slot struct {
 	End    time.Time
 	// Overlaps is the number of the CronJob's other unfinished Jobs when the Job was created.
 	Overlaps int
+	// DueByEdit is set if an edit of the schedule added the slot after its time.
+	DueByEdit bool
 }
 
 // A Result describes how a slot's Job ended. It has the same values as sim.SlotResult.

@@ -74,6 +74,7 @@ func (f *follower) cronJobChanged(c store.Change[cronjob.CronJob]) {
 		f.outcomes.override(now, cronjob.SlotIsDeleted)
 		return
 	}
+	f.edit.Observe(now, f.opts.Settings, c.Old, c.Row.Get())
 	switch s, err := f.opts.Settings.Schedule(c.Row.Get()); {
 	case err != nil || !s.Equal(f.schedule):
 		f.outcomes.override(now, outcomeScheduleEdited)
@@ -112,7 +113,7 @@ func (f *follower) jobCreated(j *job.Job) {
 	}
 	s := f.slotAt(t.In(f.schedule.Location()))
 	s.Outcome, s.Start, s.Job, s.Result = cronjob.SlotRuns, f.localNow(), j.Name, resultUnfinished
-	s.Overlaps = len(f.running)
+	s.Overlaps, s.DueByEdit = len(f.running), f.edit.MadeDue(t)
 	if f.deletedAt == f.opts.Loop.Elapsed() {
 		for _, d := range f.deleted {
 			d.Result = resultReplaced

@@ -1,0 +1,167 @@
+package explain
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// This file reports the disruptions that touched a Job, whether or not they made a pod fail.
+
+// A terminatingPod counts as failed, unless it succeeds before the Job controller has seen it.
+type terminatingPod struct {
+	finding
+	pod   *history.Pod
+	order int
+}
+
+// countEnd counts a pod that the Job no longer waits for.
+func (r *Record) countEnd(h *history.Pod, p diagnosis.Pod, removed bool) {
+	cause, known := r.deleted[p.UID]
+	if !known {
+		cause = diagnosis.Failure(h, p)
+	}
+	r.Touched(cause.Kind)
+	if p.Status.Phase == pod.Succeeded {
+		if cause.IsDisruption() {
+			r.countSuccess(h, cause)
+		}
+		return
+	}
+	note, failsJob := policyNote(&r.Job.Spec, p.Pod, cause)
+	f := finding{failure(cause) + note, cause, failsJob}
+	if p.IsTerminal() || removed {
+		r.failures.add(f, h, 1)
+		return
+	}
+	if r.terminating == nil {
+		r.terminating = map[jobsim.UID]terminatingPod{}
+	}
+	r.terminations++
+	r.terminating[p.UID] = terminatingPod{f, h, r.terminations}
+}
+
+// settle counts a terminating pod once it has ended, or the Job controller has counted it.
+func (r *Record) settle(p *pod.Pod, removed bool) {
+	t, ok := r.terminating[p.UID]
+	if !ok || !removed && !p.IsTerminal() && p.HasFinalizer(job.TrackingFinalizer) {
+		return
+	}
+	delete(r.terminating, p.UID)
+	uncounted := r.Job.Status.UncountedTerminatedPods
+	if p.Status.Phase == pod.Succeeded && p.HasFinalizer(job.TrackingFinalizer) && (uncounted == nil || !slices.Contains(uncounted.Failed, p.UID)) {
+		r.countSuccess(t.pod, t.cause)
+	} else {
+		r.failures.add(t.finding, t.pod, 1)
+	}
+}
+
+// countSuccess counts a pod that succeeded although it was disrupted.
+func (r *Record) countSuccess(h *history.Pod, cause diagnosis.Cause) {
+	e := r.survivors.add(worded(failure, cause), h, 1)
+	if started := h.FirstStart(); !started.IsZero() {
+		e.longest = max(e.longest, cmp.Or(h.Stopping, h.Ended).Sub(started))
+	}
+}
+
+// allFailures returns the failures, including the terminating pods.
+func (r *Record) allFailures() tally {
+	all := slices.Clone(r.failures)
+	for _, t := range slices.SortedFunc(maps.Values(r.terminating), func(a, b terminatingPod) int { return a.order - b.order }) {
+		all.add(t.finding, t.pod, 1)
+	}
+	return all
+}
+
+// Touched records a disruption that reached one of the Job's pods.
+func (r *Record) Touched(kind diagnosis.Kind) {
+	if disruptionNames[kind] != "" && !slices.Contains(r.touched, kind) && r.decision() == nil {
+		r.touched = append(r.touched, kind)
+	}
+}
+
+// disruptionNames complete "Its pods were also disrupted by ...".
+var disruptionNames = map[diagnosis.Kind]string{
+	diagnosis.Drained:         "a drained node",
+	diagnosis.EvictedByAPI:    "an eviction through the Eviction API",
+	diagnosis.Preempted:       "the scheduler's preemption",
+	diagnosis.SpotPreempted:   "a preemption, as on a spot node",
+	diagnosis.NodeShutDown:    "a node that shut down",
+	diagnosis.NodeLost:        lostNode,
+	diagnosis.NodeLostEvicted: lostNode,
+	diagnosis.NodeLostDeleted: lostNode,
+	diagnosis.NodeTainted:     "a NoExecute taint",
+	diagnosis.NodeRemoved:     "a node that was removed",
+	diagnosis.NodePressure:    "the kubelet's eviction",
+	diagnosis.StorageLimit:    "an eviction for their own storage limit",
+	diagnosis.Rejected:        "the kubelet's rejection",
+	diagnosis.Deleted:         "a deletion",
+	diagnosis.Rebooted:        "a reboot of a node",
+}
+
+const lostNode = "a node that was lost (unreachable)"
+
+// saySurvivors names the pods that succeeded although they were disrupted.
+func (w *writer) saySurvivors() {
+	w.eachDetail(w.survivors, 1, func(e *entry) {
+		text := pick(e.count, e.String(), plural.Replace(e.String()))
+		if e.cause.Kind == diagnosis.NodeLostEvicted || e.cause.Kind == diagnosis.NodeLostDeleted {
+			w.say("%s counted as succeeded when the node came back, although %s", e.subject(), text)
+			return
+		}
+		w.say("%s counted as succeeded, although %s after %s%s. %s exited 0 after SIGTERM, so the work may be unfinished",
+			e.subject(), text, pick(e.count, "", "up to "), duration(e.longest), pick(e.count, "It", "They"))
+	})
+}
+
+// sayOverlap says if a replacement ran while the pod that it replaced was still terminating.
+func (w *writer) sayOverlap() {
+	overlaps := diagnosis.Overlaps(&w.Job, w.Pods)
+	if len(overlaps) == 0 || w.brief {
+		return
+	}
+	o, more := overlaps[0], ""
+	if n := len(overlaps) - 1; n > 0 {
+		more = ", and so did " + legible.Count(n, "more pair")
+	}
+	since := func(t time.Time) string { return duration(t.Sub(w.Job.Created)) }
+	const remedy = "podReplacementPolicy: Failed prevents that"
+	if o.Until.IsZero() {
+		w.say("The replacement of pod %s started at %s, when that pod had not been seen to end; %s", o.Old.Meta.Name, since(o.From), remedy)
+		return
+	}
+	w.say("Pod %s and its replacement both ran from %s to %s%s; %s", o.Old.Meta.Name, since(o.From), since(o.Until), more, remedy)
+}
+
+// sayOtherDisruptions names the kinds of disruption that no earlier sentence has named.
+func (w *writer) sayOtherDisruptions() {
+	var names []string
+	for _, kind := range w.touched {
+		name := disruptionNames[kind]
+		if !slices.Contains(names, name) && !slices.ContainsFunc(w.said, func(said diagnosis.Kind) bool { return disruptionNames[said] == name }) {
+			names = append(names, name)
+		}
+	}
+	if len(names) > 0 {
+		w.say("Its pods were %sdisrupted by %s", pick(len(w.Lines), "", "also "), list(names))
+	}
+}
+
+// Failure says why a pod on the named node failed or was disrupted.
+func Failure(c diagnosis.Cause, nodeName string) string {
+	e := entry{finding: worded(failure, c), nodes: []string{nodeName}}
+	return e.String()
+}
+
+// Held returns the sentence for pods whose tracking finalizer cannot be removed.
+func Held(c diagnosis.Cause, pods int) string {
+	return sentence("The Job controller cannot remove the finalizer %s from %s: %s", c.Detail, pick(pods, "its pod", legible.Count(pods, "pod")), trimmed(c.Message))
+}

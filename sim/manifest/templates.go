@@ -1,0 +1,48 @@
+package manifest
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/text/legible"
+)
+
+// templateHint says how to run the Job template in a custom resource such as a JobSet. It returns ""
+// if the resource has none.
+func templateHint(n *document.Node) string {
+	path := findJobSpec(n.Get("spec"), "spec")
+	if path == "" {
+		return ""
+	}
+	return "it contains a Job template, but its controller is not simulated; to run one such Job, copy " + legible.Line(path) + " into the spec of a Job"
+}
+
+// findJobSpec returns the path of the first Job spec in n, whose own path is given, or "" if there
+// is none. A Job spec has a pod template, and either a field or a name that only a Job's spec has.
+func findJobSpec(n *document.Node, path string) string {
+	if n == nil {
+		return ""
+	}
+	if template := n.Get("template"); template != nil && template.Get("spec") != nil && template.Get("spec").Get("containers") != nil {
+		for _, ending := range []string{"emplate.spec", ".jobSpec", ".jobTargetRef"} {
+			if strings.HasSuffix(path, ending) {
+				return path
+			}
+		}
+		if path != "spec" && (n.Get("backoffLimit") != nil || n.Get("completions") != nil) {
+			return path
+		}
+	}
+	for i, item := range n.Items {
+		if found := findJobSpec(item, fmt.Sprintf("%s[%d]", path, i)); found != "" {
+			return found
+		}
+	}
+	for _, f := range n.Fields {
+		if found := findJobSpec(f.Value, path+"."+f.Name); found != "" {
+			return found
+		}
+	}
+	return ""
+}

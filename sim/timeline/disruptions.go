@@ -1,0 +1,79 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/internal/explain"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// A disruption is what a pod's revisions show of a lost node or an eviction.
+type disruption struct {
+	lostAt time.Time // when the pod's node was first seen to be lost
+	at     time.Time // when the cause was first seen
+	cause  diagnosis.Cause
+}
+
+// noteDisruption keeps the first signs of a disruption. Later revisions may no longer show them.
+func (r *Recorder) noteDisruption(h *history.Pod, v history.Revision) {
+	p, d := v.Object.(*pod.Pod), r.disruptions[h]
+	lost := diagnosis.ShowsLostNode(p)
+	if !d.at.IsZero() || !lost && p.Status.Condition(pod.DisruptionTarget) == nil {
+		return
+	}
+	if lost && d.lostAt.IsZero() && !p.IsTerminal() {
+		d.lostAt = p.Status.Condition(pod.Ready).LastTransitionTime
+	}
+	if c, ok := diagnosis.Disruption(h, diagnosis.Pod{Pod: p, NodeLost: lost}); ok && c.IsDisruption() {
+		d.at, d.cause = cmp.Or(h.Stopping, v.At), c
+	}
+	if r.disruptions == nil {
+		r.disruptions = map[*history.Pod]disruption{}
+	}
+	r.disruptions[h] = d
+}
+
+// disruptionMarks returns a mark for each loss of a node under the Job's pods, and for each pod that
+// was disrupted.
+func (b *builder) disruptionMarks(j *history.Job, pods []*history.Pod) (marks []Mark) {
+	losses := map[Mark]bool{}
+	for _, p := range pods {
+		d := b.recorder.disruptions[p]
+		loss := Mark{Kind: MarkDisruption, At: b.on(d.lostAt), Label: "node lost", Why: "node " + p.Spec.NodeName + " is found to be unreachable"}
+		if !d.lostAt.IsZero() && !losses[loss] {
+			losses[loss], marks = true, append(marks, loss)
+		}
+		c, at := d.cause, d.at
+		if at.IsZero() {
+			continue
+		}
+		text := explain.Failure(c, p.Spec.NodeName)
+		if c.Kind == diagnosis.SpotPreempted { // a pod does not show whether its whole node went down
+			text = cmp.Or(p.Status.Message, text)
+		}
+		why := fmt.Sprintf("pod %s: %s", p.Meta.Name, text)
+		if j.CountedAsFailed(p) {
+			why += "; it counted as failed"
+		}
+		marks = append(marks, Mark{Kind: MarkDisruption, At: b.on(at), Label: "disrupted", Pod: b.name(&p.Meta), Why: why})
+	}
+	return marks
+}
+
+// countedAsFailed completes a Job's summary if pods that count as failed did not end that way.
+func countedAsFailed(j *history.Job, pods []*history.Pod) string {
+	n := 0
+	for _, p := range pods {
+		if j.CountedAsFailed(p) && p.Outcome() != history.Failed {
+			n++
+		}
+	}
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%d counted as failed while terminating)", n)
+}
