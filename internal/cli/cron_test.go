@@ -73,7 +73,7 @@ Period:    2026-01-01T00:00:00Z to 2026-01-05T00:00:00Z, simulated
   Sat 2026-01-03 02:30:00 EST  Run, Unfinished  the Job started 1h0m1s late; the Job had not ended
   Sun 2026-01-04 02:30:00 EST  Forbidden        the previous Job was running; still waiting at the end
 
-CronJob nightly runs at 2 of 4 scheduled times, and 1 Job completes. The last slot was still waiting at the end, and may run late.
+CronJob nightly runs at 2 of 4 scheduled times, and 1 Job completes. The last slot was still waiting at the end.
 Slots:     2 Run, 2 Forbidden
 Jobs:      1 Complete, 1 Unfinished
 Late:      1 Job started more than 1s late

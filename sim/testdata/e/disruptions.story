@@ -121,6 +121,7 @@ result
 ----
 Job lost has not finished after 1h2m: 2 pods succeeded.
 2 pods failed: their node (a, b) was lost (unreachable), so they were evicted.
+The replacement of pod lost-00001 started at 6m51s, when that pod had not been seen to end; podReplacementPolicy: Failed prevents that.
 Its outcome is decided (SuccessCriteriaMet: CompletionsReached), but it finishes only when its pods have ended.
 2 pods are stuck terminating until their node (a, b), which is lost, comes back or is removed.
 
