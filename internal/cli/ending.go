@@ -77,7 +77,7 @@ func (s *simulation) endlessFault(idle *sim.IdleError) string {
 	i := slices.IndexFunc(s.input.Config(sim.Config{}).Faults, func(f sim.Fault) bool {
 		return f.Until == 0 && f.Last == 0 && (f.Chance == 0 || f.Chance == 1)
 	})
-	if i < 0 || slices.ContainsFunc(idle.Waits, func(w sim.Wait) bool { return w.Reason != "" }) {
+	if i < 0 || slices.ContainsFunc(idle.Waits, func(w sim.Wait) bool { return w.Reason != "" && w.Reason != "FailedRemoveFinalizer" }) {
 		return ""
 	}
 	return fmt.Sprintf("\nfaults[%d] of the Cluster document never ends; limit it with until or last", i)
