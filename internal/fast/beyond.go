@@ -76,8 +76,7 @@ func BeyondTrial(o jobsim.Object) []string { return trialFields.beyond(podSpecOf
 
 func (f podFields) beyond(s *pod.Spec) []string {
 	found := slices.Concat(beyond(s, f.spec), beyond(s.Extra, f.spec), beyond(s.Affinity, "NodeAffinity PodAffinity PodAntiAffinity"))
-	const preferred = "PreferredDuringSchedulingIgnoredDuringExecution"
-	if a := s.Affinity; a != nil && !(only(a.PodAffinity, preferred) && only(a.PodAntiAffinity, preferred)) {
+	if requiresPodAffinity(s) {
 		found = append(found, "required pod affinity or anti-affinity")
 	}
 	for _, c := range slices.Concat(s.InitContainers, s.Containers) {
@@ -85,4 +84,9 @@ func (f podFields) beyond(s *pod.Spec) []string {
 	}
 	slices.Sort(found)
 	return slices.Compact(found)
+}
+
+func requiresPodAffinity(s *pod.Spec) bool {
+	const preferred = "PreferredDuringSchedulingIgnoredDuringExecution"
+	return s.Affinity != nil && !(only(s.Affinity.PodAffinity, preferred) && only(s.Affinity.PodAntiAffinity, preferred))
 }

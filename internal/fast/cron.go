@@ -34,9 +34,9 @@ func Slots(objects []jobsim.Object, cfg *sim.Config, d time.Duration) iter.Seq2[
 	return func(yield func(sim.Slot, bool) bool) {
 		work, _ := workload.Start(cfg.Workload) // if it is invalid, the first run gives up
 		var all []*cronJob
-		isDefault := CoversConfig(Relevant(*cfg, objects))
+		isDefault := len(UncoveredSettings(Relevant(*cfg, objects))) == 0
 		for _, o := range objects {
-			if isDefault && IsBystander(o, objects) && mostPods(o) <= sim.DefaultTerminatedPodGCThreshold/len(objects) {
+			if isDefault && cfg.PreemptEvery == 0 && IsBystander(o, objects) && mostPods(o) <= sim.DefaultTerminatedPodGCThreshold/len(objects) {
 				continue
 			}
 			var c *cronJob
@@ -107,7 +107,7 @@ type trigger struct {
 }
 
 // newCronJob returns a simulator for the first d of a valid CronJob, or nil if the CronJob is not
-// covered. The cluster has cronJobs CronJobs in all, and cfg must satisfy [CoversConfig].
+// covered. The cluster has cronJobs CronJobs in all, and cfg must have no [UncoveredSettings].
 func newCronJob(cj *cronjob.CronJob, cfg *sim.Config, work Workload, d time.Duration, cronJobs int) *cronJob {
 	cj = clone.Of(cj)
 	cj.SetDefaults()
@@ -125,9 +125,11 @@ func newCronJob(cj *cronjob.CronJob, cfg *sim.Config, work Workload, d time.Dura
 	cj.Namespace, cj.CreationTimestamp = cmp.Or(cj.Namespace, sim.DefaultNamespace), c.start
 	j := cj.NewJob(c.start, nil)
 	j.OwnerReferences = nil
-	if c.job = NewJob(SpecOf(j), work); c.job == nil {
+	spec, _ := SpecOf(j, cfg)
+	if spec == nil {
 		return nil
 	}
+	c.job = NewJob(spec, work)
 	c.job.keepUpdate = c.mayTrigger
 	source := random.New(cfg.Seed).Name("resync period").Number(0).Source()
 	c.resync = minResyncPeriod + time.Duration(source.Uint64()%uint64(minResyncPeriod))
@@ -257,7 +259,7 @@ func (c *cronJob) create(now time.Duration) bool {
 	c.mostPods = max(c.mostPods, int(j.result.Totals.Pods))
 	if t := &j.result.Totals; t.Complete+t.Failed == 0 {
 		s.Result = sim.SlotUnfinished
-		c.endless, c.endlessPods = c.endless+1, c.endlessPods+j.succeeded+j.failed
+		c.endless, c.endlessPods = c.endless+1, c.endlessPods+j.terminated
 	} else {
 		if s.Result, s.End = sim.SlotCompleted, c.timeOf(t.Finished); t.Failed > 0 {
 			s.Result = sim.SlotFailed

@@ -1,11 +1,13 @@
 package fast
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +16,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -24,16 +27,52 @@ var scale = flag.Int("scale", 1, "factor for the number of random inputs")
 
 func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
-// harmless is a pod spec with fields that the allow-lists accept because they have no effect.
+// harmless is a pod spec with the fields that the allow-lists accept because they have no effect.
 const harmless = `{
-	"serviceAccountName": "worker", "imagePullSecrets": [{"name": "registry"}], "tolerations": [{"operator": "Exists"}],
-	"securityContext": {"runAsNonRoot": true},
+	"serviceAccountName": "worker", "serviceAccount": "worker", "automountServiceAccountToken": false, "imagePullSecrets": [{"name": "registry"}],
+	"tolerations": [{"operator": "Exists"}], "securityContext": {"runAsNonRoot": true}, "priorityClassName": "system-node-critical",
+	"hostname": "a", "subdomain": "b", "setHostnameAsFQDN": true, "hostAliases": [{"ip": "10.0.0.1", "hostnames": ["c"]}],
+	"hostNetwork": true, "hostPID": true, "hostIPC": true, "hostUsers": true, "shareProcessNamespace": false, "enableServiceLinks": false,
+	"dnsPolicy": "Default", "dnsConfig": {"searches": ["example.com"]}, "schedulerName": "volcano", "runtimeClassName": "gvisor",
+	"priority": 5, "preemptionPolicy": "Never", "overhead": {"cpu": "1"}, "resources": {"limits": {"cpu": "100"}}, "os": {"name": "linux"},
+	"resourceClaims": [{"name": "gpu", "resourceClaimName": "gpu"}],
+	"topologySpreadConstraints": [{"maxSkew": 1, "topologyKey": "zone", "whenUnsatisfiable": "DoNotSchedule"}],
+	"nodeSelector": {"pool": "batch", "kubernetes.io/os": "linux"},
+	"affinity": {
+		"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [{"matchExpressions": [{"key": "gpu", "operator": "Exists"}]}]}},
+		"podAntiAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 1, "podAffinityTerm": {"topologyKey": "zone", "labelSelector": {}}}]}
+	},
 	"volumes": [{"name": "a", "secret": {"secretName": "a"}}, {"name": "b", "persistentVolumeClaim": {"claimName": "b"}}],
 	"containers": [{
 		"name": "main", "image": "busybox:1", "env": [{"name": "A", "value": "a"}], "envFrom": [{"configMapRef": {"name": "c"}}],
-		"volumeMounts": [{"name": "a", "mountPath": "/a"}], "resources": {"limits": {"cpu": "64", "example.com/gpu": "8"}}
+		"volumeMounts": [{"name": "a", "mountPath": "/a"}], "volumeDevices": [{"name": "b", "devicePath": "/dev/b"}],
+		"resources": {"limits": {"cpu": "64", "example.com/gpu": "8"}}, "resizePolicy": [{"resourceName": "cpu", "restartPolicy": "NotRequired"}],
+		"ports": [{"containerPort": 80, "hostPort": 80}], "stdin": true, "stdinOnce": true, "tty": true, "workingDir": "/a"
 	}]
 }`
+
+// randomPolicy returns a podFailurePolicy that is valid for the Job.
+func randomPolicy(r *rand.Rand, s *job.Spec) *job.PodFailurePolicy {
+	policy, p := new(job.PodFailurePolicy), &s.Template.Spec
+	for range 1 + r.IntN(3) {
+		rule := job.PodFailurePolicyRule{Action: oneOf(r, job.ActionIgnore, job.ActionIgnore, job.ActionCount, job.ActionFailJob)}
+		if s.BackoffLimitPerIndex != nil && r.IntN(4) == 0 {
+			rule.Action = job.ActionFailIndex
+		}
+		if r.IntN(3) == 0 {
+			rule.OnPodConditions = []job.PodFailurePolicyOnPodCondition{{
+				Type: oneOf(r, pod.DisruptionTarget, pod.DisruptionTarget, "ConfigIssue"), Status: oneOf(r, "", "", jobsim.ConditionFalse),
+			}}
+		} else {
+			rule.OnExitCodes = &job.PodFailurePolicyOnExitCodes{
+				ContainerName: oneOf(r, nil, &p.Container(r.IntN(len(p.InitContainers)+1)).Name),
+				Operator:      oneOf(r, job.ExitCodesIn, job.ExitCodesNotIn), Values: oneOf(r, []int32{1}, []int32{42, 143}, []int32{137}),
+			}
+		}
+		policy.Rules = append(policy.Rules, rule)
+	}
+	return policy
+}
 
 // randomJob returns a covered Job and a workload. Many run times are whole seconds, so that events
 // coincide.
@@ -52,19 +91,25 @@ func randomJob(r *rand.Rand, longest int) (*job.Job, workload.Workload) {
 		if r.IntN(2) == 0 {
 			s.BackoffLimitPerIndex, s.MaxFailedIndexes = new(r.Int32N(3)), oneOf(r, nil, new(r.Int32N(*s.Completions)))
 		}
-	} else if *s.Parallelism == 1 {
-		s.Completions = oneOf(r, nil, s.Completions)
+	} else {
+		s.Completions = oneOf(r, nil, s.Completions, s.Completions)
+	}
+	for i := range oneOf(r, 0, 0, 1, 2, 3) {
+		p.InitContainers = append(p.InitContainers, pod.Container{Name: fmt.Sprint("init", i), Image: oneOf(r, "busybox", "init:1")})
+	}
+	if p.RestartPolicy == pod.RestartNever && r.IntN(2) == 0 {
+		s.PodFailurePolicy = randomPolicy(r, s)
 	}
 	s.ActiveDeadlineSeconds = oneOf(r, nil, nil, new(1+r.Int64N(oneOf[int64](r, 3, 200, 200))))
 	s.TTLSecondsAfterFinished = oneOf(r, nil, nil, new(int32(0)), new(r.Int32N(200)))
 	s.PodReplacementPolicy = oneOf(r, nil, new(job.ReplaceFailed))
-	p.TerminationGracePeriodSeconds = oneOf(r, nil, new(int64(1)))
+	p.TerminationGracePeriodSeconds = oneOf(r, nil, nil, nil, new(int64(1)), new(int64(1)), new(int64(0)))
 	p.Containers[0].ImagePullPolicy = oneOf(r, "Always", "IfNotPresent")
 	line := func(end string) string {
 		d := 1 + r.IntN(longest)
 		return fmt.Sprintf(oneOf(r, "%s after %ds", "%s after %ds", "%s after 100ms..%ds", "%s after exponential %ds", "%s after %d00ms", "%[1]s after 1s", "%[1]s", "%[1]s after 1s..11m"), end, d)
 	}
-	text := fmt.Sprintf("%d%% %s else %s", r.IntN(70), line(oneOf(r, "fail", "fail", "oomKilled")), line("succeed"))
+	text := fmt.Sprintf("%d%% %s else %s", r.IntN(70), line(oneOf(r, "fail", "exit 42", "oomKilled")), line("succeed"))
 	w, err := workload.ParseRun(oneOf(r, text, text, text, line("fail")+", "+text))
 	if err != nil {
 		panic(err)
@@ -73,7 +118,9 @@ func randomJob(r *rand.Rand, longest int) (*job.Job, workload.Workload) {
 	case 0:
 		return j, workload.Chance(0.1, workload.Hang(), w)
 	case 1:
-		p.Containers[0].Command = []string{"sh", "-c", oneOf(r, "echo a; sleep 1; echo b; sleep 2", "sleep 1; exit 3", "true")}
+		for i := range len(p.InitContainers) + 1 {
+			p.Container(i).Command = []string{"sh", "-c", oneOf(r, "echo a; sleep 1; echo b; sleep 2", "sleep 1; exit 3", "sleep 1", "true")}
+		}
 		return j, workload.FromCommand()
 	}
 	return j, w
@@ -85,59 +132,108 @@ func begin(t *testing.T, w workload.Workload) Inspector {
 	return Inspect(work)
 }
 
-// compareJobs runs n random Jobs in both simulators, and returns the differences and the number of
-// Jobs that were compared. plant may change the fast simulator.
-func compareJobs(t *testing.T, n int, plant func(*Job)) (differences []string, compared int) {
-	c := new(sim.Cluster)
+func specOf(t *testing.T, j *job.Job, cfg *sim.Config) *Spec {
+	require.Empty(t, UncoveredSettings(cfg))
+	spec, fields := SpecOf(j, cfg)
+	require.Empty(t, fields)
+	return spec
+}
+
+// randomConfig returns a covered configuration.
+func randomConfig(r *rand.Rand, seed uint64, w workload.Workload) sim.Config {
+	return sim.Config{Seed: seed, Workload: w, PreemptEvery: oneOf(r, 0, 0, 0, 10*time.Second, 5*time.Minute)}
+}
+
+// simulate returns the totals of package sim. The run time includes the containers that still run.
+func simulate(t *testing.T, c *sim.Cluster, j *job.Job, cfg sim.Config) sim.Totals {
+	until := cmp.Or(cfg.MaxTime, sim.DefaultMaxTime)
+	cfg.MaxTime = until + 1
+	require.NoError(t, c.Reset(cfg))
+	require.NoError(t, c.Create(j))
+	require.NoError(t, c.RunFor(until))
+	totals := c.Totals()
+	for _, p := range c.Pods("") { // stopping the containers adds their time
+		if !p.IsTerminal() {
+			require.NoError(t, c.DeletePod(p.Namespace, p.Name, new(int64(1))))
+		}
+	}
+	require.NoError(t, c.RunFor(0))
+	totals.RunTime = c.Totals().RunTime
+	return totals
+}
+
+// compareJobs runs n random Jobs in both simulators. It returns the differences, and how many runs
+// gave up for each reason. plant may change the fast simulator.
+func compareJobs(t *testing.T, n int, large bool, plant func(*Job)) (differences []string, gaveUp map[string]int) {
+	c, gaveUp := new(sim.Cluster), map[string]int{}
 	for seed := range uint64(n) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		j, w := randomJob(r, 12)
-		maxTime := oneOf(r, 0, 0, 0, time.Minute)
-		model := NewJob(SpecOf(j), begin(t, w))
-		require.NotNil(t, model)
+		cfg := randomConfig(r, seed, w)
+		cfg.MaxTime = oneOf(r, 0, 0, 24*time.Hour, time.Minute, time.Duration(1+r.IntN(20))*time.Second)
+		if cfg.MaxTime == 0 && j.Spec.PodFailurePolicy != nil { // it may ignore failures forever
+			cfg.MaxTime = 6 * time.Hour
+		}
+		if r.IntN(4) == 0 {
+			j.Name, j.GenerateName, j.Namespace = "", oneOf(r, "a-", strings.Repeat("a", 60)), oneOf(r, "", "other")
+			j.Spec.CompletionMode, j.Spec.BackoffLimitPerIndex, j.Spec.MaxFailedIndexes, j.Spec.PodFailurePolicy = nil, nil, nil, nil
+		}
+		if p := &j.Spec.Template.Spec; r.IntN(8) == 0 {
+			cfg.AssumePlatform, p.NodeSelector = true, map[string]string{"kubernetes.io/arch": "arm64"}
+		}
+		if s := &j.Spec; r.IntN(8) == 0 {
+			s.Template.Labels = map[string]string{"app": "a"}
+			s.ManualSelector, s.Selector = new(true), &jobsim.LabelSelector{MatchLabels: s.Template.Labels}
+		}
+		if large {
+			enlarge(r, j, &cfg)
+		}
+		model := NewJob(specOf(t, j, &cfg), begin(t, cfg.Workload))
 		plant(model)
-		got, ok := model.Run(seed, maxTime)
-		if !ok {
-			continue
-		}
-		compared++
-		require.NoError(t, c.Reset(sim.Config{Seed: seed, Workload: w, MaxTime: maxTime}))
-		require.NoError(t, c.Create(j))
-		if err := c.Run(); !sim.IsBound(err) {
-			require.NoError(t, err)
-		}
-		if got.Totals != c.Totals() {
-			differences = append(differences, fmt.Sprintf("seed %d: %+v, %v:\n got %+v\nwant %+v", seed, model.spec, w, got.Totals, c.Totals()))
+		got, reason := model.Run(seed, cfg.MaxTime)
+		if reason != "" {
+			gaveUp[reason]++
+		} else if want := simulate(t, c, j, cfg); got.Totals != want {
+			text, _ := json.Marshal(j.Spec.PodFailurePolicy)
+			spec := model.spec
+			spec.Containers, spec.First = nil, workload.Attempt{}
+			differences = append(differences, fmt.Sprintf("seed %d: %+v, %d containers, %s, %v:\n got %+v\nwant %+v", seed, spec, len(model.spec.Containers), text, cfg.Workload, got.Totals, want))
 		}
 	}
-	return differences, compared
+	return differences, gaveUp
 }
 
-func TestJobsMatchTheSimulator(t *testing.T) {
-	n := 2000 * *scale
-	differences, compared := compareJobs(t, n, func(*Job) {})
-	t.Logf("%d of %d Jobs compared, %d differ", compared, n, len(differences))
+// enlarge gives a Job more pods than one sync creates or counts, and often makes them end at once.
+func enlarge(r *rand.Rand, j *job.Job, cfg *sim.Config) {
+	s := &j.Spec
+	s.Parallelism, s.BackoffLimit = new(oneOf[int32](r, 250, 500, 501, 1000, 1200)), new(oneOf[int32](r, 0, 100, 5000))
+	if s.Completions != nil {
+		s.Completions = new(oneOf(r, *s.Parallelism, 1500))
+	}
+	if cfg.MaxTime = min(cmp.Or(cfg.MaxTime, time.Hour), 10*time.Minute); r.IntN(2) == 0 {
+		cfg.Workload = workload.After(3*time.Second, workload.Chance(oneOf[workload.Probability](r, 0, 0.01, 0.3, 0.9), workload.Fail(), workload.Succeed()))
+	}
+}
+
+// checkComparison fails if the simulators differ, or if runs give up for an unlisted reason or too often.
+func checkComparison(t *testing.T, n int, large bool) {
+	differences, gaveUp := compareJobs(t, n, large, func(*Job) {})
+	t.Logf("of %d Jobs, %d differ and these gave up: %v", n, len(differences), gaveUp)
 	assert.Empty(t, differences[:min(3, len(differences))])
-	assert.Greater(t, compared, n*3/4)
+	mostPercent := map[string]int{unknownOrder: 10, noGrace: 8}
+	if large {
+		mostPercent = map[string]int{unknownOrder: 20, noGrace: 25, tooManyPods: 5, tooLong: 5}
+	}
+	for reason, runs := range gaveUp {
+		assert.LessOrEqual(t, runs, n*mostPercent[reason]/100, reason)
+	}
 }
 
-// All pods of the largest covered Jobs end at once.
-func TestLargeBatches(t *testing.T) {
-	for seed := range uint64(6) {
-		j, w := job.New("large", "busybox"), workload.After(3*time.Second, workload.Chance(0.3, workload.Fail(), workload.Succeed()))
-		s := &j.Spec
-		s.Template.Spec.RestartPolicy, s.Completions, s.Parallelism, s.BackoffLimit = pod.RestartNever, new(int32(600)), new(int32(batchSize-1)), new(int32(100*seed))
-		if seed%2 == 1 {
-			s.CompletionMode, s.BackoffLimitPerIndex, s.Parallelism = new(job.Indexed), new(int32(9)), new(int32(batchSize/2-1))
-		}
-		got, ok := NewJob(SpecOf(j), begin(t, w)).Run(seed, 0)
-		require.True(t, ok)
-		c, err := sim.New(sim.Config{Seed: seed, Workload: w})
-		require.NoError(t, err)
-		require.NoError(t, c.Create(j))
-		require.NoError(t, c.Run())
-		assert.Equal(t, c.Totals(), got.Totals, "seed %d", seed)
-	}
+func TestJobsMatchTheSimulator(t *testing.T) { checkComparison(t, 2000**scale, false) }
+
+func TestLargeJobsMatchTheSimulator(t *testing.T) {
+	slow.Test(t)
+	checkComparison(t, 60**scale, true)
 }
 
 func TestComparisonFindsWrongRules(t *testing.T) {
@@ -145,21 +241,22 @@ func TestComparisonFindsWrongRules(t *testing.T) {
 		"the back-off is a second too long": func(j *Job) { j.podBackOff.Initial += time.Second },
 		"one more failure is allowed":       func(j *Job) { j.spec.Limit++ },
 	} {
-		differences, _ := compareJobs(t, 100, plant)
+		differences, _ := compareJobs(t, 100, false, plant)
 		assert.NotEmpty(t, differences, name)
 	}
 }
 
 func TestNeededIsTheSmallestLimit(t *testing.T) {
 	for seed := range uint64(2000) {
-		j, w := randomJob(rand.New(rand.NewPCG(seed, 2)), 12)
-		spec := SpecOf(j)
+		r := rand.New(rand.NewPCG(seed, 2))
+		j, w := randomJob(r, 12)
+		spec := specOf(t, j, new(randomConfig(r, seed, w)))
 		limit := &spec.Limit
 		if spec.HasPerIndex && !spec.OnFailure {
 			limit = &spec.PerIndex
 		}
-		run := func(n int) (Result, bool) { *limit = n; return NewJob(spec, begin(t, w)).Run(seed, 0) }
-		if free, ok := run(100); ok && free.Totals.Complete == 1 {
+		run := func(n int) (Result, string) { *limit = n; return NewJob(spec, begin(t, w)).Run(seed, 24*time.Hour) }
+		if free, gaveUp := run(100); gaveUp == "" && free.Totals.Complete == 1 {
 			enough, _ := run(free.Needed)
 			require.Equal(t, free, enough, "seed %d", seed)
 			if free.Needed > 0 {
@@ -205,7 +302,8 @@ func TestCronJobsMatchTheSimulator(t *testing.T) {
 		}}
 		// In New York, the clocks change ten minutes after the last two times.
 		start := oneOf(r, time.Time{}, sim.DefaultStart.Add(7*time.Second), time.Date(2026, 3, 8, 6, 50, 0, 0, time.UTC), time.Date(2026, 11, 1, 5, 50, 0, 0, time.UTC))
-		if compareSlots(t, cj, sim.Config{Seed: seed, Start: start, Workload: w}, time.Duration(r.IntN(30))*time.Minute+oneOf(r, 0, 0, 20*time.Second)) {
+		cfg := randomConfig(r, seed, w)
+		if cfg.Start = start; compareSlots(t, cj, cfg, time.Duration(r.IntN(30))*time.Minute+oneOf(r, 0, 0, 20*time.Second)) {
 			whole++
 		}
 	}
@@ -226,28 +324,40 @@ func TestResyncStartsAJobEarly(t *testing.T) {
 }
 
 func TestOtherInputIsNotCovered(t *testing.T) {
-	for _, cfg := range []sim.Config{{KubeletCadence: true}, {PreemptEvery: time.Hour}, {Nodes: []sim.Node{{Name: "a"}}}, {MaxSteps: 10}} {
-		assert.False(t, CoversConfig(&cfg), "%+v", cfg)
+	for name, cfg := range map[string]sim.Config{
+		"kubelet": {KubeletCadence: true}, "preemptEvery": {PreemptEvery: time.Millisecond}, "nodes": {Nodes: []sim.Node{{Name: "a"}}}, "maxSteps": {MaxSteps: 10},
+	} {
+		assert.Equal(t, []string{name}, UncoveredSettings(&cfg))
 	}
-	assert.True(t, CoversConfig(&sim.Config{Seed: 1, Nodes: []sim.Node{}}))
-	for i, change := range []func(*job.Spec){
-		func(s *job.Spec) { s.Suspend = new(true) },
-		func(s *job.Spec) { s.Parallelism = new(int32(2)) }, // a work queue
-		func(s *job.Spec) { s.PodFailurePolicy = &job.PodFailurePolicy{} },
-		func(s *job.Spec) { s.Template.Spec.Affinity = &pod.Affinity{} },
-		func(s *job.Spec) { s.Template.Spec.InitContainers = s.Template.Spec.Containers },
-		func(s *job.Spec) { s.Template.Spec.Containers[0].LivenessProbe = &pod.Probe{} },
+	assert.Empty(t, UncoveredSettings(&sim.Config{Seed: 1, Nodes: []sim.Node{}}))
+	for path, change := range map[string]func(*job.Spec){
+		"spec.suspend":       func(s *job.Spec) { s.Suspend = new(true) },
+		"spec.successPolicy": func(s *job.Spec) { s.SuccessPolicy = &job.SuccessPolicy{} },
+		"spec.podFailurePolicy.rules[0].onPodConditions": func(s *job.Spec) {
+			s.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{{OnPodConditions: []job.PodFailurePolicyOnPodCondition{{Type: pod.Ready}}}}}
+		},
+		"spec.template.spec.nodeSelector": func(s *job.Spec) { s.Template.Spec.NodeSelector = map[string]string{"kubernetes.io/arch": "arm64"} },
+		"spec.template.spec.affinity": func(s *job.Spec) {
+			s.Template.Spec.Affinity = &pod.Affinity{PodAntiAffinity: &pod.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []pod.PodAffinityTerm{{}}}}
+		},
+		"spec.template.spec.initContainers[0].restartPolicy": func(s *job.Spec) {
+			s.Template.Spec.InitContainers = []pod.Container{{Name: "sidecar", RestartPolicy: new(pod.RestartAlways)}}
+		},
+		"spec.template.spec.containers[1]":               func(s *job.Spec) { s.Template.Spec.Containers = append(s.Template.Spec.Containers, pod.Container{}) },
+		"spec.template.spec.containers[0].livenessProbe": func(s *job.Spec) { s.Template.Spec.Containers[0].LivenessProbe = &pod.Probe{} },
 	} {
 		j := job.New("other", "busybox")
 		change(&j.Spec)
-		assert.Nil(t, SpecOf(j), "change %d", i)
+		spec, fields := SpecOf(j, new(sim.Config))
+		assert.Nil(t, spec, path)
+		assert.Equal(t, []string{path}, fields)
 	}
 	for _, w := range []workload.Workload{
 		workload.IgnoreTerm(workload.Succeed()), workload.ImageCannotBePulled(), workload.WorkQueue(1, workload.Succeed()),
 		workload.Func(workload.Succeed().Run),
 		&workload.Script{Rules: []workload.ScriptRule{{Pod: "other-*", Run: workload.Fail()}}, Else: workload.Succeed()},
 	} {
-		_, ok := NewJob(SpecOf(job.New("other", "busybox")), begin(t, w)).Run(0, 0)
-		assert.False(t, ok, "%v", w)
+		_, gaveUp := NewJob(specOf(t, job.New("other", "busybox"), new(sim.Config)), begin(t, w)).Run(0, 0)
+		assert.Equal(t, otherWorkload, gaveUp, "%v", w)
 	}
 }

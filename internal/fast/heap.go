@@ -4,19 +4,19 @@ import "time"
 
 // podState is a pod that has not ended.
 type podState struct {
-	// at is the time of the pod's next event, and order is its position among the events at that time.
-	at    time.Duration
-	order int
+	event // the pod's next event
 	// since is when the current run started or, if the container waits, when the latest run ended.
 	since time.Duration
 	// restarted is the time of the latest restart, and delay is the back-off before the next.
-	restarted, delay    time.Duration
-	index, replica, run int32
-	fails               bool // the current run will fail
-	waits               bool // the container is in its crash loop back-off
+	restarted, delay      time.Duration
+	created, preemptAt    time.Duration
+	index, replica        int32
+	failures              int32 // the earlier pods of the index that count toward its limit
+	container, run        int32
+	restarts, exitCode    int32 // of all containers, and of the current run
+	waits                 bool  // the container is in its crash loop back-off
+	preempted, isHopeless bool  // the next event is a preemption, which the run had no real chance to escape
 }
-
-func (p *podState) before(q *podState) bool { return p.at < q.at || p.at == q.at && p.order < q.order }
 
 // podHeap is a binary heap with the pod of the next event first. It does not use container/heap,
 // which would allocate for each pod.
@@ -25,7 +25,7 @@ type podHeap []podState
 func (h *podHeap) add(p podState) {
 	pods := append(*h, p)
 	i := len(pods) - 1
-	for ; i > 0 && p.before(&pods[(i-1)/2]); i = (i - 1) / 2 {
+	for ; i > 0 && p.before(pods[(i-1)/2].event); i = (i - 1) / 2 {
 		pods[i] = pods[(i-1)/2]
 	}
 	pods[i], *h = p, pods
@@ -43,10 +43,10 @@ func (h *podHeap) removeFirst() {
 func (h podHeap) sinkFirst() {
 	p, i := h[0], 0
 	for child := 1; child < len(h); child = 2*i + 1 {
-		if child+1 < len(h) && h[child+1].before(&h[child]) {
+		if child+1 < len(h) && h[child+1].before(h[child].event) {
 			child++
 		}
-		if !h[child].before(&p) {
+		if !h[child].before(p.event) {
 			break
 		}
 		h[i], i = h[child], child

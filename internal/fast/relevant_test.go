@@ -39,5 +39,5 @@ func TestUnrelatedObjectsLeaveSlotsCovered(t *testing.T) {
 	assert.Equal(t, want, got)
 
 	cfg.Policies[2].GetObjectMeta().Namespace = ""
-	assert.False(t, CoversConfig(Relevant(cfg, objects)))
+	assert.Equal(t, []string{"policies"}, UncoveredSettings(Relevant(cfg, objects)))
 }

@@ -1,30 +1,58 @@
 package sweep
 
 import (
+	"cmp"
+	"strings"
+	"time"
+
 	"github.com/jobsim/jobsim/internal/fast"
 	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// onlyJob returns the Job of a prepared scenario that has no other object and a default cluster.
-// It returns nil for any other scenario.
-func (s *Scenario) onlyJob() *job.Job {
-	if len(s.Objects) != 1 || !fast.CoversConfig(fast.Relevant(s.Config, s.Objects)) {
-		return nil
+// onlyJob returns the Job of a prepared scenario that has no other object, and whose cluster is the
+// default one except for preemption. For any other scenario it returns nil and the cause.
+func (s *Scenario) onlyJob() (*job.Job, string) {
+	if settings := fast.UncoveredSettings(fast.Relevant(s.Config, s.Objects)); len(settings) > 0 {
+		return nil, "the cluster's " + strings.Join(settings, ", ")
 	}
-	j, _ := s.Objects[0].(*job.Job)
-	return j
+	if len(s.Objects) == 1 {
+		if j, ok := s.Objects[0].(*job.Job); ok {
+			return j, ""
+		}
+	}
+	return nil, "several Jobs or pods in one run"
 }
 
-// fastJob returns a new fast simulator for a prepared and valid scenario, or nil if the scenario
-// needs the full simulator.
-func (s *Scenario) fastJob() *fast.Job {
-	j := s.onlyJob()
+// A fastPath runs a scenario on the fast simulator, if that covers the scenario.
+type fastPath struct {
+	job     *fast.Job // nil if the scenario is not covered
+	cause   string    // why job is nil
+	maxTime time.Duration
+}
+
+// fastPath returns a new fastPath for a prepared and valid scenario.
+func (s *Scenario) fastPath() *fastPath {
+	j, cause := s.onlyJob()
 	if j == nil {
-		return nil
+		return &fastPath{cause: cause}
 	}
-	return fast.NewJob(fast.SpecOf(j), fastWorkload(s.Config.Workload))
+	spec, fields := fast.SpecOf(j, &s.Config)
+	if spec == nil {
+		return &fastPath{cause: strings.Join(legible.Items(fields, legible.MaxNames), ", ")}
+	}
+	return &fastPath{job: fast.NewJob(spec, fastWorkload(s.Config.Workload)), maxTime: cmp.Or(s.Config.MaxTime, sim.DefaultMaxTime)}
+}
+
+// run returns the result for a seed, or the cause for which the run needs the full simulator.
+func (p *fastPath) run(seed uint64) (r fast.Result, cause string) {
+	if p.job == nil {
+		return r, p.cause
+	}
+	return p.job.Run(seed, p.maxTime)
 }
 
 // fastWorkload starts w for the fast simulator. If w is invalid, every run gives up.

@@ -1,0 +1,222 @@
+package fast
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+)
+
+// endPod counts a pod that has succeeded or failed, as the next sync will.
+func (j *Job) endPod(p *podState) {
+	j.terminated++
+	j.restarts -= int(p.restarts)
+	e := endedPod{at: p.since.Truncate(time.Second), index: p.index, replica: p.replica, failures: p.failures, failed: p.exitCode != 0, counts: true}
+	if !e.failed {
+		j.succeeded++
+		j.ended = append(j.ended, e)
+		return
+	}
+	if j.inInit(p) { // the controller then takes the time since which the pod has not been ready
+		e.at = p.created.Truncate(time.Second)
+	}
+	action := j.spec.Action(int(p.container), p.exitCode, p.preempted)
+	j.failsByPolicy = j.failsByPolicy || action == job.ActionFailJob
+	if e.counts = action != job.ActionIgnore; e.counts {
+		j.failed++
+		e.failures++
+	}
+	needed := j.failed
+	if j.spec.HasPerIndex && !j.spec.OnFailure {
+		needed = int(e.failures)
+	}
+	j.result.Needed = max(j.result.Needed, needed)
+	if action == job.ActionFailIndex || int(e.failures) > j.spec.PerIndex {
+		j.failedIndexes++
+	} else if j.spec.Indexed {
+		i, _ := slices.BinarySearchFunc(j.retries, e, byIndex)
+		if j.retries = slices.Insert(j.retries, i, e); j.spec.HasPerIndex {
+			return // the pod keeps its finalizer until it is replaced
+		}
+	}
+	j.ended = append(j.ended, e)
+}
+
+func byIndex(a, b endedPod) int {
+	return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(a.replica, b.replica))
+}
+
+// sync is one sync of the Job controller. It reports whether the Job's end is decided.
+func (j *Job) sync(until time.Duration) bool {
+	if j.restarts > 0 {
+		j.result.Needed = max(j.result.Needed, j.restarts+1)
+	}
+	if failure, ends := j.end(); ends {
+		j.finish(failure, until)
+		return true
+	}
+	record, ready, releases := j.observe(), j.running, len(j.ended) > 0
+	counted := j.release()
+	j.syncAt(min(j.replacePods(record), j.deadline))
+	if counted > 0 || j.active != len(j.pods) || j.ready != ready {
+		j.active, j.ready, j.record = len(j.pods), ready, record // the record is kept only with a status
+		j.statusUpdated()
+	} else if releases {
+		j.syncAt(j.now + syncDelay)
+	}
+	if j.wake.at == never { // the work queue forgets an idle Job
+		j.superseded = j.superseded[:0]
+	}
+	return false
+}
+
+func (j *Job) statusUpdated() {
+	j.syncAt(j.now + syncDelay)
+	if j.keepUpdate != nil && j.keepUpdate(j.now) {
+		j.updates = append(j.updates, j.now)
+	}
+}
+
+// observe returns the failure record with the ended pods. A success clears the recorded failures,
+// and the failures up to its second.
+func (j *Job) observe() failureRecord {
+	record, lastSuccess := j.record, time.Duration(-1)
+	for i := range j.ended {
+		if e := &j.ended[i]; !e.failed {
+			record.inRow, lastSuccess = 0, max(lastSuccess, e.at)
+		}
+	}
+	var last time.Duration
+	for i := range j.ended {
+		if e := &j.ended[i]; e.failed && e.at > lastSuccess {
+			last = max(last, e.at)
+			record = failureRecord{record.inRow + 1, last}
+		}
+	}
+	return record
+}
+
+// release removes the finalizers of the ended pods until it has counted batchSize pods, and returns
+// that count. The next sync observes the remaining pods again.
+func (j *Job) release() (counted int) {
+	if len(j.ended) >= batchSize {
+		slices.SortFunc(j.ended, byIndex)
+	}
+	n := 0
+	for ; n < len(j.ended) && counted < batchSize; n++ {
+		if j.ended[n].counts {
+			counted++
+		}
+	}
+	j.ended = j.ended[:copy(j.ended, j.ended[n:])]
+	for i := range j.ended {
+		if e := &j.ended[i]; j.spec.Indexed && !e.failed {
+			e.counts = false // status.completedIndexes already has it
+		}
+	}
+	return counted
+}
+
+// end reports whether the Job ends in this sync, and the reason if it fails.
+func (j *Job) end() (failure string, ends bool) {
+	switch {
+	case j.failsByPolicy:
+		return job.ReasonPodFailurePolicy, true
+	case j.failed > j.spec.Limit, j.restarts >= max(1, j.spec.Limit):
+		return job.ReasonBackoffLimitExceeded, true
+	case j.now >= j.deadline:
+		return job.ReasonDeadlineExceeded, true
+	case j.failedIndexes > j.spec.MaxFailedIndexes:
+		failure, ends = job.ReasonMaxFailedIndexesExceeded, true
+	case j.failedIndexes > 0 && j.failedIndexes+j.succeeded == j.spec.Completions:
+		failure, ends = job.ReasonFailedIndexes, true
+	default:
+		ends = j.succeeded == j.spec.Completions || j.spec.IsQueue && j.succeeded > 0 && len(j.pods) == 0
+	}
+	if ends {
+		j.syncAt(j.deadline)
+	}
+	return failure, ends
+}
+
+// finish ends the Job. It takes further syncs if it has to delete pods or to count many.
+func (j *Job) finish(failure string, until time.Duration) {
+	deletes := len(j.pods) > 0
+	j.giveUpIf(deletes && field.ValueOr(j.spec.job.Spec.Template.Spec.TerminationGracePeriodSeconds, 1) < 1, noGrace)
+	if j.spec.HasPerIndex {
+		j.ended = append(j.ended, j.retries...)
+	}
+	for i := range j.pods {
+		p := &j.pods[i]
+		if p.exitCode = ExitTerminated; !p.waits {
+			j.stop(p)
+		}
+		j.ended = append(j.ended, endedPod{index: p.index, replica: p.replica, failed: true, counts: true})
+	}
+	j.statusUpdated()
+	for first := true; j.release() == batchSize || first && deletes; first = false {
+		if first && deletes && len(j.ended) > 0 {
+			j.applyPolicyToStopped()
+		}
+		j.now, j.wake.at = j.wake.at, never
+		j.statusUpdated()
+	}
+	j.pods = j.pods[:0]
+	switch t := &j.result.Totals; {
+	case j.now > until:
+	case failure == "":
+		t.Complete, t.Finished = 1, j.now
+	default:
+		t.Failed, t.Finished, t.FirstFailure = 1, j.now, failure
+	}
+}
+
+// applyPolicyToStopped matches the podFailurePolicy against the deleted pods that are not counted
+// yet, which now have an exit code.
+func (j *Job) applyPolicyToStopped() {
+	for i := range j.pods {
+		p := &j.pods[i]
+		if at, ok := slices.BinarySearchFunc(j.ended, endedPod{index: p.index, replica: p.replica}, byIndex); ok {
+			j.ended[at].counts = j.spec.Action(int(p.container), ExitTerminated, false) != job.ActionIgnore
+		}
+	}
+}
+
+// replacePods creates the missing pods, as far as the back-off allows. It returns the time of the
+// sync that a back-off asks for, or never.
+func (j *Job) replacePods(record failureRecord) time.Duration {
+	missing := min(batchSize, min(j.spec.Parallelism, j.spec.Completions-j.succeeded)-len(j.pods))
+	if missing <= 0 || j.spec.IsQueue && j.succeeded > 0 {
+		return never
+	}
+	if record.inRow > 0 && !j.spec.HasPerIndex {
+		if at := record.last + j.podBackOff.After(record.inRow); at > j.now {
+			return max(at, j.now+syncDelay)
+		}
+	}
+	next, waiting := never, j.retries[:0]
+	for _, r := range j.retries {
+		missing--
+		switch at := r.at + j.podBackOff.After(int(r.replica)); {
+		case missing < 0:
+			waiting = append(waiting, r)
+		case j.spec.HasPerIndex && at > j.now:
+			waiting, next = append(waiting, r), min(next, at)
+		default:
+			if j.create(r.index, r.replica+1, r.failures); j.spec.HasPerIndex {
+				j.ended = append(j.ended, r)
+			}
+		}
+	}
+	j.retries = waiting
+	for ; missing > 0 && (!j.spec.Indexed || j.created < j.spec.Completions); missing-- {
+		if j.created++; j.spec.Indexed {
+			j.create(int32(j.created-1), 1, 0)
+		} else {
+			j.create(-1, int32(j.created), 0)
+		}
+	}
+	return max(next, j.now+syncDelay)
+}

@@ -1,0 +1,117 @@
+package fast
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// create creates a pod and starts its first container.
+func (j *Job) create(index, replica, failures int32) {
+	j.syncAt(j.now + syncDelay)
+	j.result.Totals.Pods++
+	p := podState{index: index, replica: replica, failures: failures, created: j.now, preemptAt: never}
+	if j.spec.PreemptEvery > 0 {
+		rand := workload.Rand(j.preemptionID.Number(int64(index)).Number(int64(replica)).Source())
+		p.preemptAt = j.now + min(rand.Exponential(j.spec.PreemptEvery), never-j.now)
+	}
+	j.start(&p)
+	j.pods.add(p)
+}
+
+// step handles the next event of a pod: a preemption, the exit of a container, or the end of a
+// crash loop back-off.
+func (j *Job) step() {
+	p := &j.pods[0]
+	atSync := j.syncIsDue || j.wake.at == j.now
+	if p.preempted {
+		if p.exitCode = ExitTerminated; p.isHopeless {
+			j.hopeless++
+			j.giveUpIf(j.hopeless >= maxHopeless, tooLong)
+		}
+	}
+	if !p.waits {
+		j.stop(p)
+	}
+	switch {
+	case p.preempted, p.exitCode == 0 && !j.inInit(p), p.exitCode != 0 && !j.spec.OnFailure:
+		j.endPod(p)
+		j.pods.removeFirst()
+		return
+	case p.exitCode == 0:
+		p.container, p.run = p.container+1, 0
+		j.start(p)
+	default:
+		j.restart(p)
+	}
+	// Whether a simultaneous sync sees the end of an instant run depends on details of package sim. So
+	// does the order of a sync and an init container's exit, once a run has had several steps.
+	j.giveUpIf(atSync && (p.at == j.now || j.hadSteps && len(j.spec.Containers) > 1), unknownOrder)
+	j.pods.sinkFirst()
+}
+
+func (j *Job) inInit(p *podState) bool { return int(p.container) < len(j.spec.Containers)-1 }
+
+// restart starts a failed container again, or begins its crash loop back-off.
+func (j *Job) restart(p *podState) {
+	var crashLoop backoff.CrashLoop
+	entry := backoff.Entry{Delay: p.delay, Updated: sim.DefaultStart.Add(p.restarted)}
+	if p.run == 1 {
+		entry = backoff.Entry{}
+	}
+	finished, now := sim.DefaultStart.Add(p.since), sim.DefaultStart.Add(j.now)
+	if wait := crashLoop.Wait(entry, finished, now); wait > 0 {
+		p.waits = true
+		j.schedule(p, j.now+wait)
+		return
+	}
+	p.delay, p.restarted = crashLoop.Next(entry, finished, now).Delay, j.now
+	p.restarts++
+	j.restarts++
+	j.result.Totals.Restarts++
+	j.giveUpIf(j.result.Totals.Restarts > maxRestarts, tooLong)
+	j.start(p)
+}
+
+// start starts the next run of a pod's current container.
+func (j *Job) start(p *podState) {
+	p.run++
+	a := &j.attempt
+	j.spec.SetContainer(a, int(p.container))
+	a.Index, a.Replica, a.Run = int(p.index), int(p.replica), int(p.run)
+	const try, step = 1, 1
+	j.rand = workload.Rand(j.id.Number(int64(p.index)).Number(int64(p.replica)).Name(a.Container).Number(int64(p.run)).Number(try).Number(step).Source())
+	end, ok := j.work.End(a)
+	j.giveUpIf(!ok, otherWorkload)
+	j.hadSteps = j.hadSteps || end.HasSteps
+	if !j.inInit(p) {
+		j.running++
+	}
+	p.since, p.exitCode, p.waits = j.now, end.ExitCode, false
+	if end.Hangs || end.After > century {
+		j.schedule(p, never)
+	} else {
+		j.schedule(p, j.now+end.After)
+	}
+}
+
+// schedule sets a pod's next event to the given time, or to its preemption if that is sooner.
+func (j *Job) schedule(p *podState, at time.Duration) {
+	j.order++
+	p.event, p.preempted = event{min(at, p.preemptAt), j.order}, p.preemptAt < at
+	p.isHopeless = p.preempted && (p.waits || at == never || (at-p.preemptAt)/hopelessMeans >= j.spec.PreemptEvery)
+}
+
+// stop ends the current run of a pod's container with p.exitCode.
+func (j *Job) stop(p *podState) {
+	if !j.inInit(p) {
+		j.running--
+	}
+	j.result.Totals.RunTime += j.now - p.since
+	if p.exitCode != 0 {
+		j.result.Totals.WastedTime += j.now - p.since
+	}
+	p.since = j.now
+}

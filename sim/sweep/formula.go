@@ -1,0 +1,346 @@
+package sweep
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+const (
+	// maxTerms bounds the work for one formula to some tens of milliseconds.
+	maxTerms = 20_000_000
+	// negligible is a probability that is too small to affect a result.
+	negligible = 1e-20
+)
+
+// formula computes the odds of a Job whose container runs fail independently, and whose outcome does
+// not depend on when they end. Products are converted so that no processor fuses them with a sum.
+type formula struct {
+	*fast.Spec
+	work fast.Inspector
+	// rate overrides the workload's probability of failure if it is not nil.
+	rate      *workload.Probability
+	hasPolicy bool
+	// mostIgnored is the highest probability so far that the podFailurePolicy ignores a pod.
+	mostIgnored float64
+	// terms counts the work. It is above maxTerms if the formula has no result.
+	terms int
+}
+
+// attemptOdds holds the probabilities that an attempt succeeds, that it fails and counts toward the
+// limits, and that it fails and is ignored. In the remaining cases the Job cannot complete.
+type attemptOdds struct{ succeeds, counts, ignored float64 }
+
+func (s *Scenario) byFormula(j *job.Job) (float64, bool) {
+	f, w := formula{hasPolicy: j.Spec.PodFailurePolicy != nil}, s.Config.Workload
+	if failing, ok := w.(failingWorkload); ok {
+		f.rate, w = &failing.p, failing.w
+	}
+	work, err := workload.Start(w)
+	if err != nil {
+		return 0, false
+	}
+	f.work = fast.Inspect(work)
+	plain, podTime := s.inSequence(j, w)
+	if f.Spec, _ = fast.SpecOf(plain, &s.Config); f.Spec == nil || f.IsQueue || f.rate != nil && f.PreemptEvery > 0 {
+		return 0, false
+	}
+	f.First.Job = sampleName(j)
+	var last workload.Extent
+	mayFail := f.rate != nil
+	for i := range f.Containers {
+		a := f.First
+		f.SetContainer(&a, i)
+		if last, err = workload.ExtentOf(w, a); err != nil || last.MayHang {
+			return 0, false
+		}
+		podTime, mayFail = podTime+last.Longest.Seconds(), mayFail || last.MayFail
+	}
+	var p float64
+	switch f.OnFailure = f.OnFailure && mayFail; {
+	case f.OnFailure && (f.Parallelism > 1 || last.Shortest <= time.Second || f.PreemptEvery > 0):
+		// The limit counts the restarts of all pods that are active during a sync. A longer back-off
+		// makes a preemption more likely.
+		return 0, false
+	case f.OnFailure:
+		p = f.fewRestart()
+	case f.HasPerIndex && int64(f.Limit) >= int64(f.Completions)*int64(f.PerIndex):
+		p = 1
+		for i := 0; i < f.Completions && f.terms <= maxTerms; i++ {
+			p *= sum(f.podsOf(i, f.PerIndex))
+		}
+	default:
+		p = f.fewFail()
+	}
+	limit := min(cmp.Or(s.Config.MaxTime, sim.DefaultMaxTime), cmp.Or(f.Deadline, math.MaxInt64))
+	return p, f.terms <= maxTerms && f.longest(podTime) < limit.Seconds()
+}
+
+// inSequence returns a Job with the same odds as j whose containers run one after the other, without
+// sidecars and probes, or j itself if that could change the odds. It also returns the most seconds
+// that the omitted parts add to a pod.
+func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, seconds float64) {
+	if j.Spec.Template.Spec.RestartPolicy != pod.RestartNever || j.Spec.PodFailurePolicy != nil || s.Config.PreemptEvery > 0 {
+		return j, 0
+	}
+	plain = clone.Of(j)
+	spec := &plain.Spec.Template.Spec
+	var all []pod.Container
+	for i, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		if c.HasProbes() && share.NewlyFollowed(&c) { // a probe may fail
+			return j, 0
+		}
+		if i >= len(spec.InitContainers) || !c.IsSidecar() {
+			c.StartupProbe, c.ReadinessProbe, c.LivenessProbe = nil, nil, nil
+			all = append(all, c)
+			continue
+		}
+		a := workload.Attempt{Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Job: sampleName(j), Container: c.Name, Image: c.Image, Spec: &c}
+		if !alwaysRuns(w, a, &plain.Spec) || c.ImagePullPolicy == pod.PullNever || share.BreaksNonRoot(spec, &c) {
+			return j, 0
+		}
+		probe := field.ValueOr(c.StartupProbe, pod.Probe{})
+		seconds += float64(probe.InitialDelaySeconds) + 2*float64(probe.PeriodSeconds) + float64(field.ValueOr(spec.TerminationGracePeriodSeconds, 30)) + 2
+	}
+	spec.InitContainers, spec.Containers = all[:len(all)-1], all[len(all)-1:]
+	return plain, seconds
+}
+
+// alwaysRuns reports whether a sidecar starts in every pod, passes its probes and never exits.
+func alwaysRuns(w workload.Workload, a workload.Attempt, spec *job.Spec) bool {
+	if a.Index, a.Replica, a.Run, a.Try = -1, 1, 1, 1; field.ValueOr(spec.CompletionMode, "") == job.Indexed {
+		a.Index = 0
+	}
+	work, _ := workload.Start(w) // the caller has checked it
+	e, err := workload.ExtentOf(w, a)
+	return err == nil && !e.MaySucceed && !e.MayFail && !e.IsWidened && fast.Inspect(work).Branches(a) != nil
+}
+
+// sampleName returns the Job's name, or a name that its generateName can give.
+func sampleName(j *job.Job) string { return cmp.Or(j.Name, j.GenerateName+"00000") }
+
+// longest returns a number of seconds that the Job does not exceed, except with a negligible
+// probability, if one run of each container takes at most podTime seconds in all.
+func (f *formula) longest(podTime float64) float64 {
+	attempt := podTime + (backoff.PodFailure().Max + 2*time.Second).Seconds()
+	rounds := float64(f.Completions/min(f.Parallelism, maxCreations) + 2)
+	switch {
+	case f.OnFailure:
+		return rounds * (float64(f.Limit) + 2) * attempt
+	case f.HasPerIndex:
+		tries := float64(min(f.PerIndex, f.Limit)) + 1
+		return rounds * (tries + f.ignoredAmong(tries)) * attempt
+	case f.Parallelism == 1:
+		return (rounds + float64(f.Limit) + f.ignoredAmong(float64(f.Completions+f.Limit))) * attempt
+	}
+	// A failure can hold up all pods, and adds a pod.
+	return (rounds + 2*(float64(f.Limit)+f.ignoredAmong(float64(f.Completions+f.Limit)))) * attempt
+}
+
+// maxCreations is the most pods that one sync of a Job creates.
+const maxCreations = 500
+
+// ignoredAmong returns how many pods may be ignored until n other pods have ended. More than that
+// have a negligible probability, by a Chernoff bound.
+func (f *formula) ignoredAmong(n float64) float64 {
+	root := math.Sqrt(f.mostIgnored)
+	if root >= 1 {
+		return math.Inf(1)
+	}
+	return math.Ceil((float64(n*math.Log1p(root)) - math.Log(negligible)) / -math.Log(root))
+}
+
+// attemptAt returns the first run in the nth pod, counted from 1, of the ith index. For a NonIndexed
+// Job it is the nth pod after the first i pods.
+func (f *formula) attemptAt(i, n int) workload.Attempt {
+	a := f.First
+	if a.Replica = n; f.Indexed {
+		a.Index = i
+	} else {
+		a.Replica += i
+	}
+	return a
+}
+
+// runOdds returns the odds of a run of the cth container.
+func (f *formula) runOdds(a workload.Attempt, c int) (odds attemptOdds) {
+	f.SetContainer(&a, c)
+	branches := f.work.Branches(a)
+	if f.terms += 100 * len(branches); branches == nil {
+		f.terms = maxTerms + 1
+	}
+	fail := func(p float64, exitCode int32, preempted bool) {
+		switch f.Action(c, exitCode, preempted) {
+		case job.ActionCount:
+			odds.counts += p
+		case job.ActionIgnore:
+			odds.ignored += p
+		}
+	}
+	if f.rate != nil {
+		if f.HasExitCodeRules() { // the exit codes may come from other attempts
+			f.terms = maxTerms + 1
+		}
+		return attemptOdds{succeeds: 1 - float64(*f.rate), counts: float64(*f.rate)}
+	}
+	for i := range branches {
+		b := &branches[i]
+		ends := b.Chance
+		if f.PreemptEvery > 0 {
+			if b.Outcome.Term != nil { // a preempted run may then succeed
+				f.terms = maxTerms + 1
+			}
+			ends = float64(ends * survival(b, f.PreemptEvery))
+			fail(b.Chance-ends, fast.ExitTerminated, true)
+		}
+		if b.Outcome.ExitCode == 0 {
+			odds.succeeds += ends
+		} else {
+			fail(ends, b.Outcome.ExitCode, false)
+		}
+	}
+	return odds
+}
+
+// survival returns the probability that a run ends before it is preempted. The time until then is
+// exponentially distributed, so each part of the run time contributes a factor.
+func survival(b *share.Branch[workload.Outcome], every time.Duration) float64 {
+	means := func(d time.Duration) float64 { return float64(d) / float64(every) }
+	p := math.Exp(-means(b.Outcome.After))
+	for _, span := range b.Spans {
+		if span.Mean > 0 {
+			p /= 1 + means(span.Mean)
+			continue
+		}
+		var total float64
+		for i, to := range span.Points[1:] {
+			piece := math.Exp(-means(span.Points[i] - span.Points[0]))
+			if width := means(to - span.Points[i]); width > 0 {
+				piece *= -math.Expm1(-width) / width
+			}
+			total += float64(piece)
+		}
+		p *= total / float64(len(span.Points)-1)
+	}
+	return p
+}
+
+// podOdds returns the odds of the pod that attemptAt describes, if its containers do not restart.
+func (f *formula) podOdds(i, n int) attemptOdds {
+	odds := attemptOdds{succeeds: 1}
+	for c := 0; c < len(f.Containers) && odds.succeeds > 0; c++ {
+		run, reached := f.runOdds(f.attemptAt(i, n), c), odds.succeeds
+		odds = attemptOdds{reached * run.succeeds, odds.counts + float64(reached*run.counts), odds.ignored + float64(reached*run.ignored)}
+	}
+	f.mostIgnored = max(f.mostIgnored, odds.ignored)
+	return odds
+}
+
+// firstSuccess returns, for each k up to limit, the probability that a series of attempts has its
+// first success after exactly k failures that count. It omits values that are too small to matter.
+func (f *formula) firstSuccess(limit int, attempt func(n int) attemptOdds) (odds []float64) {
+	failed := []float64{1} // the probability of each number of failures so far, without a success
+	for n := 1; sum(failed) > negligible && f.terms <= maxTerms; n++ {
+		a := attempt(n)
+		f.terms += len(failed)
+		if len(odds) < len(failed) {
+			odds = append(odds, 0)
+		}
+		for k, p := range failed {
+			odds[k] += float64(p * a.succeeds)
+		}
+		if len(failed) <= limit {
+			failed = append(failed, 0)
+		}
+		f.convolve(failed, []float64{a.ignored, a.counts})
+	}
+	return odds
+}
+
+// podsOf is firstSuccess for the pods of the ith index.
+func (f *formula) podsOf(i, limit int) []float64 {
+	return f.firstSuccess(limit, func(n int) attemptOdds { return f.podOdds(i, n) })
+}
+
+// convolve adds an independent count to the distribution total, and drops what exceeds its length.
+func (f *formula) convolve(total, adds []float64) {
+	f.terms += len(total) * len(adds)
+	for n := len(total) - 1; n >= 0; n-- {
+		var p float64
+		for k, add := range adds[:min(len(adds), n+1)] {
+			p += float64(total[n-k] * add)
+		}
+		total[n] = p
+	}
+}
+
+// fewRestart returns the probability that the containers of no pod restart as often as the limit.
+func (f *formula) fewRestart() float64 {
+	p, most := 1.0, max(1, f.Limit)-1
+	for i := 0; i < f.Completions && f.terms <= maxTerms; i++ {
+		total := []float64{1}
+		for c := range f.Containers {
+			adds := f.firstSuccess(most, func(n int) attemptOdds {
+				a := f.attemptAt(i, 1)
+				a.Run = n
+				return f.runOdds(a, c)
+			})
+			total = append(total, make([]float64, min(len(adds), most+1-len(total)))...)
+			f.convolve(total, adds)
+		}
+		p *= sum(total)
+	}
+	return p
+}
+
+// fewFail returns the probability that every completion is reached with at most backoffLimit
+// failed pods in all.
+func (f *formula) fewFail() float64 {
+	// Without a policy, a NonIndexed Job completes if that holds for its first
+	// completions+backoffLimit pods, which is a binomial tail if all pods have the same odds.
+	byPod, parts := !f.Indexed && !f.hasPolicy, int64(f.Completions)
+	if byPod {
+		parts += int64(f.Limit)
+	}
+	if float64(parts)*(float64(f.Limit)+1) > maxTerms {
+		f.terms = maxTerms + 1
+		return 0
+	}
+	total := make([]float64, f.Limit+1) // the probability of each number of failures so far
+	total[0] = 1
+	for i := 0; i < int(parts) && f.terms <= maxTerms; i++ {
+		if byPod {
+			odds := f.podOdds(i, 1)
+			f.convolve(total, []float64{odds.succeeds, odds.counts})
+		} else {
+			f.convolve(total, f.podsOf(i, min(f.Limit, f.PerIndex)))
+		}
+	}
+	if !byPod && !f.Indexed && f.Completions > 1 { // the completions act like indexes if all pods have the same odds
+		first, pods := f.podOdds(0, 1), float64(f.Completions+f.Limit)
+		for i := 1; float64(i) < pods+f.ignoredAmong(pods) && f.terms <= maxTerms; i++ {
+			if f.podOdds(i, 1) != first {
+				f.terms = maxTerms + 1
+			}
+		}
+	}
+	return sum(total)
+}
+
+func sum(values []float64) (total float64) {
+	for _, v := range values {
+		total += v
+	}
+	return total
+}
