@@ -129,7 +129,7 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	o.chooser.Sweep.Scenario, o.chooser.Sweep.Input, o.chooser.Sweep.Worst = scenario, in.Sum, -1
 	o.chooser.Sweep.FullSimulator = o.engine == engineFull
 	if !o.quiet {
-		o.chooser.Sweep.Progress = newProgress(e, "trying a limit: ").report
+		followSweep(&o.chooser.Sweep, e, "trying a limit: ")
 	}
 	ctx, stop := untilInterrupt(ctx)
 	choice, err := o.chooser.Choose(ctx)

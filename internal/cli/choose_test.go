@@ -104,15 +104,15 @@ func TestChooseAgainstAHang(t *testing.T) {
 func TestChooseRefusals(t *testing.T) {
 	inDirectory(t, flakyGood)
 	for args, want := range map[string]string{
-		"choose in.yaml":                                            "--want: Required value",
-		"choose in.yaml --want 1":                                   "must be above 0 and below 1",
-		"choose in.yaml --want 1.5":                                 `Invalid value: "1.5": must be from 0 to 1`,
-		"choose in.yaml --want 0.9 --runs 0":                        "must be 1 or more",
-		"choose in.yaml --want 0.9 --max-limit 0":                   "must be 1 or more",
-		"choose in.yaml --want 0.999 --runs 100 --preempt-every 1h": "it takes at least 3836",
-		"choose --want 0.9":                                         "no FILE given",
-		"choose --want 0.9 in.yaml -o csv":                          `-o, --output: Unsupported value: "csv"`,
-		"choose --want 0.9 in.yaml --job other":                     "there is no Job other",
+		"choose in.yaml":                          "--want: Required value",
+		"choose in.yaml --want 1":                 "must be above 0 and below 1",
+		"choose in.yaml --want 1.5":               `Invalid value: "1.5": must be from 0 to 1`,
+		"choose in.yaml --want 0.9 --runs 0":      "must be 1 or more",
+		"choose in.yaml --want 0.9 --max-limit 0": "must be 1 or more",
+		"choose in.yaml --want 0.999 --runs 100 --set template.spec.activeDeadlineSeconds=60": "it takes at least 3836",
+		"choose --want 0.9":                     "no FILE given",
+		"choose --want 0.9 in.yaml -o csv":      `-o, --output: Unsupported value: "csv"`,
+		"choose --want 0.9 in.yaml --job other": "there is no Job other",
 	} {
 		status, stdout, stderr := invoke(strings.Fields(args)...)
 		assert.Equal(t, exitUsage, status, args)

@@ -133,7 +133,7 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	o.sweep.FullSimulator = o.engine == engineFull
 	warnOfLastAttempt(scenario, o.sweep.Axes, e)
 	if !o.quiet {
-		o.sweep.Progress = newProgress(e, "").report
+		followSweep(&o.sweep, e, "")
 	}
 	ctx, stop := untilInterrupt(ctx)
 	result, err := o.sweep.Run(ctx)

@@ -25,8 +25,7 @@ const (
 	maxHopeless, hopelessMeans = 1000, 14
 )
 
-// These are the reasons for which a run gives up. Each completes the sentence "The full simulator is
-// needed for".
+// These are the reasons for which a run gives up. Each can follow the words "because of".
 const (
 	otherWorkload = "what the workload does"
 	tooManyPods   = "a Job with more than 12,500 pods"

@@ -53,9 +53,11 @@ type Branch[Outcome any] struct {
 	Spans []Span
 }
 
-// A Span is a random duration. If Mean is positive, it is exponentially distributed. Otherwise it is
-// uniformly distributed between two neighboring Points, and all such pairs are equally likely.
+// A Span is a random duration.
 type Span struct {
+	// Points are ascending durations. The span is uniformly distributed between two neighbors, and
+	// all such pairs are equally likely.
 	Points []time.Duration
-	Mean   time.Duration
+	// Mean is positive if the span is exponentially distributed instead.
+	Mean time.Duration
 }

@@ -12,7 +12,6 @@ import (
 	"strconv"
 
 	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -210,8 +209,7 @@ func (s Scenario) observedRuns() (least int) {
 			continue
 		}
 		for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
-			a := workload.Attempt{Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Job: sampleName(j), Container: c.Name, Spec: &c}
-			if e, err := workload.ExtentOf(s.Config.Workload, a); err == nil && e.ObservedRuns > 0 {
+			if e, err := extentOf(s.Config.Workload, j, &c); err == nil && e.ObservedRuns > 0 {
 				least = min(cmp.Or(least, math.MaxInt), e.ObservedRuns)
 			}
 		}
@@ -298,10 +296,10 @@ func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
 	if err != nil || s.Sweep.FullSimulator {
 		return 0, false
 	}
-	model, needs, failed := scenario.fastJob(), map[int32]int64{}, int64(0)
+	model, needs, failed := scenario.fastPath(), map[int32]int64{}, int64(0)
 	for number := range s.Sweep.Runs {
-		r, ok := model.Run(SeedOf(s.Sweep.Seed, number), scenario.Config.MaxTime)
-		if failed += r.Totals.Failed; !ok || ctx.Err() != nil || float64(failed) > (1-s.Want)*float64(s.Sweep.Runs) {
+		r, cause := model.run(SeedOf(s.Sweep.Seed, number))
+		if failed += 1 - r.Totals.Complete; cause != "" || ctx.Err() != nil || float64(failed) > (1-s.Want)*float64(s.Sweep.Runs) {
 			return 0, false
 		}
 		needs[int32(r.Needed)] += r.Totals.Complete

@@ -2,11 +2,14 @@ package sweep
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/bounds"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -56,22 +59,34 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 // worstCase returns a deadline that stops no run of a scenario with exact odds, and the margin for
 // that deadline. It returns false if package bounds knows no latest end.
 func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
-	j := s.onlyJob()
-	spec := plainSpec(j)
-	spec.First.Job = sampleName(j)
-	extent, err := workload.ExtentOf(s.Config.Workload, spec.First)
-	if err != nil {
+	j, _ := s.onlyJob()
+	j = clone.Of(j)
+	spec, template := &j.Spec, &j.Spec.Template.Spec
+	template.NodeSelector, template.Affinity = nil, nil // the default node matches them
+	onFailure, preempts := template.RestartPolicy == pod.RestartOnFailure, s.Config.PreemptEvery > 0
+	if preempts && (onFailure || spec.PodFailurePolicy != nil) {
 		return 0, 0, false
 	}
-	b, err := bounds.Of(j, extent)
+	var runs []workload.Extent
+	for _, c := range slices.Concat(template.InitContainers, template.Containers) {
+		extent, err := extentOf(s.Config.Workload, j, &c)
+		if err != nil {
+			return 0, 0, false
+		}
+		if preempts { // a preemption acts like a failure at any time
+			extent.MayFail, extent.Shortest = true, 0
+		}
+		runs = append(runs, extent)
+	}
+	b, err := bounds.Of(j, runs...)
 	if err != nil || b.Latest.IsEndless || b.Pods.IsEndless {
 		return 0, 0, false
 	}
 	var restarts int64
-	if spec.OnFailure {
-		restarts = int64(spec.Completions) * int64(max(1, spec.Limit))
+	if onFailure {
+		restarts = int64(field.ValueOr(spec.Completions, *spec.Parallelism)) * int64(max(1, *spec.BackoffLimit))
 	}
-	return deadlineFor(int64(b.Latest.At)), kubeletMargin(&j.Spec, b.Pods.Most, restarts), true
+	return deadlineFor(int64(b.Latest.At)), kubeletMargin(spec, b.Pods.Most, restarts), true
 }
 
 const (

@@ -2,6 +2,7 @@ package sweep_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"math"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -48,29 +50,100 @@ const (
 	indexed   = "completionMode=Indexed completions=2 parallelism=2 "
 )
 
-// A successPolicy or podFailurePolicy that has no effect makes the sweep enumerate the outcomes with
-// the full simulator, which must agree with the formula.
+// A deadline that is too short for the formula, but that no run reaches, makes the sweep enumerate the
+// outcomes with the full simulator. The two must agree.
 func TestFormulaMatchesEnumeration(t *testing.T) {
 	for _, settings := range []string{
-		"backoffLimit=0", "backoffLimit=10", "backoffLimit=2 completions=3 parallelism=2", indexed + "backoffLimit=3",
+		"backoffLimit=0", "backoffLimit=5", "backoffLimit=2 completions=3 parallelism=2", indexed + "backoffLimit=3",
 		indexed + "backoffLimitPerIndex=2", indexed + "backoffLimitPerIndex=2 backoffLimit=3", indexed + "backoffLimitPerIndex=1 maxFailedIndexes=0",
 		onFailure + indexed + "parallelism=1 backoffLimit=3", onFailure + indexed + "parallelism=1 backoffLimit=0",
 	} {
-		for _, run := range []string{coin, "20% succeed after 2s else fail after 2s, " + coin} {
+		for i, run := range []string{coin, "20% succeed after 2s else fail after 2s, " + coin, "60% succeed after 2s else exit 42"} {
 			s := scenarioOf(t, settings, run)
+			if i == 2 && !strings.HasPrefix(settings, onFailure) {
+				withRule(job.ActionFailJob, 42)(&s)
+			}
 			formula := pointOf(t, sweep.Sweep{Scenario: s, Runs: 1}).Exact
 			require.NotNil(t, formula, settings)
-			if spec := &s.Objects[0].(*job.Job).Spec; strings.HasPrefix(settings, onFailure) {
-				spec.SuccessPolicy = &job.SuccessPolicy{Rules: []job.SuccessPolicyRule{{SucceededCount: spec.Completions}}}
-			} else {
-				spec.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{{
-					Action: job.ActionFailJob, OnExitCodes: &job.PodFailurePolicyOnExitCodes{Operator: "In", Values: []int32{42}},
-				}}}
-			}
+			s.Objects[0].(*job.Job).Spec.ActiveDeadlineSeconds = new(int64(1200))
 			enumerated := pointOf(t, sweep.Sweep{Scenario: s, Runs: 1}).Exact
 			require.NotNil(t, enumerated, settings)
 			assert.InDelta(t, *enumerated, *formula, 1e-11, "%s: %s", settings, run)
 		}
+	}
+}
+
+func specOf(s *sweep.Scenario) *job.Spec { return &s.Objects[0].(*job.Job).Spec }
+
+// withRule adds a rule for an exit code to the podFailurePolicy, or for disruptions if the code is 0.
+func withRule(action job.PodFailurePolicyAction, code int32) func(*sweep.Scenario) {
+	rule := job.PodFailurePolicyRule{Action: action, OnExitCodes: &job.PodFailurePolicyOnExitCodes{Operator: "In", Values: []int32{code}}}
+	if code == 0 {
+		rule.OnExitCodes, rule.OnPodConditions = nil, []job.PodFailurePolicyOnPodCondition{{Type: pod.DisruptionTarget}}
+	}
+	return func(s *sweep.Scenario) {
+		spec := specOf(s)
+		spec.PodFailurePolicy = cmp.Or(spec.PodFailurePolicy, new(job.PodFailurePolicy))
+		spec.PodFailurePolicy.Rules = append(spec.PodFailurePolicy.Rules, rule)
+	}
+}
+
+func withInit(s *sweep.Scenario) {
+	specOf(s).Template.Spec.InitContainers = []pod.Container{{Name: "init", Image: "busybox"}}
+}
+
+func onSpot(s *sweep.Scenario) { s.Config.PreemptEvery = 15 * time.Second }
+
+// withCompanions adds a second container and a sidecar, both with probes.
+func withCompanions(s *sweep.Scenario) {
+	p, probe := &specOf(s).Template.Spec, &pod.Probe{Exec: &pod.ExecAction{Command: []string{"check"}}, InitialDelaySeconds: 3}
+	p.InitContainers = append(p.InitContainers, pod.Container{Name: "proxy", Image: "proxy", RestartPolicy: new(pod.RestartAlways), StartupProbe: probe})
+	p.Containers = append(p.Containers, pod.Container{Name: "second", Image: "busybox", LivenessProbe: probe})
+	s.Config.Workload = &workload.Script{Rules: []workload.ScriptRule{{Container: "proxy", Run: workload.Hang()}}, Else: s.Config.Workload}
+}
+
+func TestFormulaMatchesSamplesOfRealJobs(t *testing.T) {
+	slow.Test(t)
+	type changes []func(*sweep.Scenario)
+	threeWays := workload.Chance(0.2, workload.MustParseRun("exit 42 after 3s"), workload.MustParseRun(spread))
+	withExit42 := func(s *sweep.Scenario) { s.Config.Workload = threeWays }
+	for i, c := range []struct {
+		settings, run string
+		changes       changes
+	}{
+		{"backoffLimit=1", "succeed after 10s", changes{onSpot}},
+		{"backoffLimit=1", "succeed after 0s..5s..60s", changes{onSpot}},
+		{"backoffLimit=1", "succeed after exponential 20s", changes{onSpot}},
+		{"backoffLimit=9 completions=3 parallelism=2", spread, changes{onSpot, withInit}},
+		{onFailure + indexed + "backoffLimit=1", "succeed after 10s", changes{onSpot}},
+		{onFailure + "backoffLimit=3 completions=2", spread, changes{withInit}},
+		{"backoffLimit=1", "fail after 5s, " + spread, changes{onSpot, withRule(job.ActionIgnore, 0)}},
+		{"backoffLimit=2 completions=3 parallelism=2", spread, changes{onSpot, withRule(job.ActionIgnore, 143)}},
+		{"backoffLimit=3 completions=2", spread, changes{withExit42, onSpot, withRule(job.ActionIgnore, 0), withRule(job.ActionFailJob, 42)}},
+		{indexed + "backoffLimitPerIndex=1", spread, changes{withExit42, withRule(job.ActionIgnore, 42), withInit}},
+		{indexed + "backoffLimitPerIndex=2 backoffLimit=3", spread, changes{withExit42, withRule(job.ActionFailIndex, 42)}},
+		{"backoffLimit=1", spread, changes{withCompanions}},
+	} {
+		const runs = 10_000
+		s := scenarioOf(t, c.settings, c.run)
+		for _, change := range c.changes {
+			change(&s)
+		}
+		p := pointOf(t, sweep.Sweep{Scenario: s, Runs: runs})
+		require.NotNil(t, p.Exact, "case %d", i)
+		assert.InDelta(t, *p.Exact, p.Odds.P, 4*math.Sqrt(0.25/runs), "case %d", i)
+	}
+}
+
+func TestFallbackNamesTheCause(t *testing.T) {
+	for want, s := range map[string]sweep.Scenario{
+		"":                      scenarioOf(t, "template.spec.nodeSelector.pool=a", spread),
+		"the cluster's latency": sampled(scenarioOf(t, "", spread)),
+		"spec.template.spec.activeDeadlineSeconds": scenarioOf(t, "template.spec.activeDeadlineSeconds=4", spread),
+	} {
+		var got string
+		pointOf(t, sweep.Sweep{Scenario: s, Runs: 3, Fallback: func(cause string) { got = cause }})
+		assert.Equal(t, want, got)
 	}
 }
 
@@ -90,10 +163,14 @@ func TestExactMatchesSamples(t *testing.T) {
 }
 
 func TestNoExactOddsIfTimingMatters(t *testing.T) {
-	cut, preempted := scenarioOf(t, "", spread), scenarioOf(t, "", coin)
+	cut, preempted := scenarioOf(t, "", spread), scenarioOf(t, onFailure, coin)
+	ignored, uneven := scenarioOf(t, "", "succeed after 72h"), scenarioOf(t, "completions=2", "fail after 1s..2s, "+spread)
+	ignored.Config.MaxTime, ignored.Config.PreemptEvery = 365*24*time.Hour, 12*time.Hour // a year may be too short
+	withRule(job.ActionIgnore, 0)(&ignored)
+	withRule(job.ActionIgnore, 1)(&uneven)
 	cut.Config.MaxTime, preempted.Config.PreemptEvery = time.Minute, time.Minute
 	for i, s := range []sweep.Scenario{
-		cut, preempted,
+		cut, preempted, ignored, uneven,
 		scenarioOf(t, "activeDeadlineSeconds=20", spread),
 		scenarioOf(t, "template.spec.activeDeadlineSeconds=4", spread),
 		scenarioOf(t, onFailure+indexed, spread),
@@ -105,7 +182,10 @@ func TestNoExactOddsIfTimingMatters(t *testing.T) {
 }
 
 func TestBothEnginesGiveTheSameResult(t *testing.T) {
+	cut := scenarioOf(t, indexed, spread)
+	cut.Config.MaxTime = 40 * time.Second
 	for _, s := range []sweep.Scenario{
+		cut,
 		scenarioOf(t, indexed+"failure=0.3", spread),
 		scenarioOf(t, onFailure+indexed, "60% succeed after 0s..3s else fail"),
 		scenarioOf(t, "completions=2", "90% succeed after 1s else hang"),
@@ -161,8 +241,9 @@ func TestChooseOnSpotNodes(t *testing.T) {
 	s.Config.PreemptEvery = 4 * time.Hour
 	c, err := sweep.Chooser{Sweep: sweep.Sweep{Scenario: s, Runs: 400}, Want: 0.9}.Choose(t.Context())
 	require.NoError(t, err)
-	assert.False(t, c.Exact)
-	assert.InDelta(t, 10, c.Limit, 1)
+	assert.True(t, c.Exact)
+	assert.EqualValues(t, 9, c.Limit)
+	assert.InDelta(t, 1-math.Pow(1-math.Exp(-1.5), 10), *c.Trials[1].Exact, 1e-12)
 }
 
 func TestShortcutsStepAsideForRootUser(t *testing.T) {

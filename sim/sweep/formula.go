@@ -60,9 +60,7 @@ func (s *Scenario) byFormula(j *job.Job) (float64, bool) {
 	var last workload.Extent
 	mayFail := f.rate != nil
 	for i := range f.Containers {
-		a := f.First
-		f.SetContainer(&a, i)
-		if last, err = workload.ExtentOf(w, a); err != nil || last.MayHang {
+		if last, err = extentOf(w, j, &f.Containers[i]); err != nil || last.MayHang {
 			return 0, false
 		}
 		podTime, mayFail = podTime+last.Longest.Seconds(), mayFail || last.MayFail
@@ -98,7 +96,8 @@ func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, 
 	spec := &plain.Spec.Template.Spec
 	var all []pod.Container
 	for i, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		if c.HasProbes() && share.NewlyFollowed(&c) { // a probe may fail
+		e, err := extentOf(w, j, &c) // it fails if a probe may
+		if err != nil {
 			return j, 0
 		}
 		if i >= len(spec.InitContainers) || !c.IsSidecar() {
@@ -106,9 +105,8 @@ func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, 
 			all = append(all, c)
 			continue
 		}
-		a := workload.Attempt{Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Job: sampleName(j), Container: c.Name, Image: c.Image, Spec: &c}
-		if !alwaysRuns(w, a, &plain.Spec) || c.ImagePullPolicy == pod.PullNever || share.BreaksNonRoot(spec, &c) {
-			return j, 0
+		if e.MaySucceed || e.MayFail || c.ImagePullPolicy == pod.PullNever || share.BreaksNonRoot(spec, &c) {
+			return j, 0 // the next container may never start
 		}
 		probe := field.ValueOr(c.StartupProbe, pod.Probe{})
 		seconds += float64(probe.InitialDelaySeconds) + 2*float64(probe.PeriodSeconds) + float64(field.ValueOr(spec.TerminationGracePeriodSeconds, 30)) + 2
@@ -117,14 +115,9 @@ func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, 
 	return plain, seconds
 }
 
-// alwaysRuns reports whether a sidecar starts in every pod, passes its probes and never exits.
-func alwaysRuns(w workload.Workload, a workload.Attempt, spec *job.Spec) bool {
-	if a.Index, a.Replica, a.Run, a.Try = -1, 1, 1, 1; field.ValueOr(spec.CompletionMode, "") == job.Indexed {
-		a.Index = 0
-	}
-	work, _ := workload.Start(w) // the caller has checked it
-	e, err := workload.ExtentOf(w, a)
-	return err == nil && !e.MaySucceed && !e.MayFail && !e.IsWidened && fast.Inspect(work).Branches(a) != nil
+// extentOf returns the extent of one of the Job's containers.
+func extentOf(w workload.Workload, j *job.Job, c *pod.Container) (workload.Extent, error) {
+	return workload.ExtentOf(w, workload.Attempt{Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Job: sampleName(j), Container: c.Name, Image: c.Image, Spec: c})
 }
 
 // sampleName returns the Job's name, or a name that its generateName can give.

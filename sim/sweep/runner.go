@@ -9,7 +9,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/jobsim/jobsim/internal/fast"
 	"github.com/jobsim/jobsim/sim"
 )
 
@@ -113,7 +112,7 @@ func (r *runner) take() (block, bool) {
 
 // work takes blocks until there are none.
 func (r *runner) work(ctx context.Context) error {
-	w := workplace{cluster: new(sim.Cluster), runs: make([]Ran, 0, r.size), fast: map[int]*fast.Job{}}
+	w := workplace{cluster: new(sim.Cluster), runs: make([]Ran, 0, r.size), fast: map[int]*fastPath{}}
 	for {
 		b, ok := r.take()
 		if !ok {
@@ -130,17 +129,24 @@ func (r *runner) work(ctx context.Context) error {
 type workplace struct {
 	cluster *sim.Cluster
 	runs    []Ran
-	fast    map[int]*fast.Job // by point; nil if the point needs the cluster
+	fast    map[int]*fastPath // by point
 }
 
-// fastJob returns the worker's fast simulator for a point, or nil if there is none.
-func (r *runner) fastJob(point int, w *workplace) *fast.Job {
-	j, ok := w.fast[point]
-	if !ok && !r.sweep.FullSimulator {
-		j = r.points[point].scenario.fastJob()
-		w.fast[point] = j
+// fastPath returns the worker's fastPath for a point.
+func (r *runner) fastPath(point int, w *workplace) *fastPath {
+	if w.fast[point] == nil {
+		w.fast[point] = r.points[point].scenario.fastPath()
 	}
-	return j
+	return w.fast[point]
+}
+
+// fallBack reports that a run needs the full simulator.
+func (r *runner) fallBack(cause string) {
+	if r.sweep.Fallback != nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.sweep.Fallback(cause)
+	}
 }
 
 // serve does the runs of a block. The error is that of ctx.
@@ -152,12 +158,16 @@ func (r *runner) serve(ctx context.Context, b block, w *workplace) error {
 		return ctx.Err()
 	}
 	var err error
-	scenario, model := &r.points[b.point].scenario, r.fastJob(b.point, w)
+	scenario, model := &r.points[b.point].scenario, r.fastPath(b.point, w)
 	for number := b.first; number < b.end && err == nil && ctx.Err() == nil; number++ {
 		seed := SeedOf(r.sweep.Seed, number)
-		if result, ok := model.Run(seed, scenario.Config.MaxTime); ok {
-			runs = append(runs, newRan(number, seed, result.Totals, result.Totals.Finished))
-			continue
+		if !r.sweep.FullSimulator {
+			result, cause := model.run(seed)
+			if cause == "" {
+				runs = append(runs, newRan(number, seed, result.Totals, model.maxTime))
+				continue
+			}
+			r.fallBack(cause)
 		}
 		var ran Ran
 		if ran, err = runOne(w.cluster, *scenario, number, seed, pause); err == nil {

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -50,6 +51,10 @@ type Sweep struct {
 	// the total number that this call to [Sweep.Run] performs. Calls come from several
 	// goroutines, but never concurrently.
 	Progress func(done, all int64)
+	// Fallback, if not nil, is called before each simulation that cannot take the faster path, unless
+	// FullSimulator is set. The cause is a phrase for people, such as the path of a field. Calls of
+	// Fallback and Progress are never concurrent.
+	Fallback func(cause string)
 }
 
 // DefaultWorst is how many runs [Tally.Worst] lists if [Sweep.Worst] is 0.
@@ -139,7 +144,11 @@ func runOne(c *sim.Cluster, s Scenario, number int64, seed uint64, pause func() 
 	if err != nil && !sim.IsBound(err) {
 		return Ran{}, err
 	}
-	return newRan(number, seed, c.Totals(), c.Elapsed()), nil
+	elapsed := cmp.Or(s.Config.MaxTime, sim.DefaultMaxTime)
+	if bound, ok := errors.AsType[*sim.BoundError](err); ok && bound.Kind != sim.TimeBound {
+		elapsed = c.Elapsed()
+	}
+	return newRan(number, seed, c.Totals(), elapsed), nil
 }
 
 func newRan(number int64, seed uint64, t sim.Totals, elapsed time.Duration) Ran {

@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/sim/sweep"
+)
+
+// followSweep makes a sweep show its progress, and say why it is slow.
+func followSweep(s *sweep.Sweep, e *environment, title string) {
+	p, f := newProgress(e, title), &fallbacks{}
+	s.Fallback = f.add
+	s.Progress = func(done, all int64) {
+		if note := f.note(done, all, time.Since(p.began)); note != "" {
+			e.note(note)
+		}
+		p.report(done, all)
+	}
+}
+
+// fallbacks counts the runs of a sweep that need the full simulator.
+type fallbacks struct {
+	runs  int64
+	cause string // of the latest such run
+	noted bool
+}
+
+func (f *fallbacks) add(cause string) { f.runs, f.cause = f.runs+1, cause }
+
+// note returns a message, once, as soon as it is clear that the full simulator makes the sweep take
+// more than a few seconds. Otherwise it returns "".
+func (f *fallbacks) note(done, all int64, took time.Duration) string {
+	const (
+		enoughToEstimate = 200 * time.Millisecond
+		long             = 3 * time.Second
+		mostlyFast       = 50 // if fewer than one run in so many falls back, the others take most of the time
+	)
+	expected := took.Seconds() * float64(all) / float64(max(1, done))
+	if f.noted || f.runs == 0 || f.runs < done/mostlyFast || took < enoughToEstimate || expected < long.Seconds() {
+		return ""
+	}
+	f.noted = true
+	return "these runs need the full simulator, which is much slower, because of " + f.cause
+}
