@@ -14,7 +14,7 @@ import (
 
 const lessonsHelp = `Lists the short lessons on Jobs and CronJobs, or prints the lesson with that
 number. With --play, runs the lesson and then opens a shell on its cluster, so
-that you can try your own commands.`
+that you can try your own commands. In a terminal, it waits for Enter between steps.`
 
 // lessonsCommand is jobsim lessons.
 func lessonsCommand(e *environment) *cobra.Command {
@@ -49,10 +49,32 @@ func lessonsCommand(e *environment) *cobra.Command {
 		if err := sh.continueFrom(cmd.Context(), all[n-1]); err != nil {
 			return err
 		}
+		sh.present()
 		sh.greet()
 		return sh.loop(cmd.Context())
 	}
 	return cmd
+}
+
+// present prints the story. In a terminal it waits for Enter after each command that has output,
+// until the user presses Ctrl-C or Ctrl-D.
+func (sh *shell) present() {
+	const erasePreviousLine = "\x1b[A\x1b[2K"
+	printed, steps := 0, sh.story.Steps
+	for i := 0; i < len(steps)-1 && sh.input.interactive(); i++ {
+		if steps[i].Output == "" {
+			continue
+		}
+		text := (&story.Story{Steps: steps[:i+1]}).String() + "\n"
+		fmt.Fprint(sh.env.stdout, text[printed:])
+		printed = len(text)
+		if _, err := sh.input.read("(Enter to continue) "); err != nil {
+			fmt.Fprintln(sh.env.stdout)
+			break
+		}
+		fmt.Fprint(sh.env.stdout, erasePreviousLine)
+	}
+	fmt.Fprintln(sh.env.stdout, sh.story.String()[printed:])
 }
 
 // readLessons parses the embedded lessons, in order.

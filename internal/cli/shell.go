@@ -19,6 +19,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/story"
+	"github.com/jobsim/jobsim/sim/timeline"
 )
 
 const shellHelp = `Opens a simulated cluster in which time passes only when a command lets it.
@@ -29,6 +30,7 @@ const shellHelp = `Opens a simulated cluster in which time passes only when a co
   get pods               use kubectl, with or without the word kubectl
   at 40s delete job pi   plan a command for later
   why                    explain the controllers' decisions
+  timeline               draw what has happened so far
   save pi.story          save the session for 'jobsim play'
 
 Type help for all commands, or help run for one. Pasted commands may have a
@@ -109,6 +111,8 @@ type shell struct {
 	unreadable bool
 	// hinted is set once the hint that a new Job has no pods has been shown.
 	hinted bool
+	// recorder holds the history of the current cluster. It is nil if that history is too long to draw.
+	recorder *timeline.Recorder
 }
 
 func newShell(e *environment) *shell {
@@ -116,6 +120,7 @@ func newShell(e *environment) *shell {
 	if screenOf(e.stdout.to).hasColors() {
 		sh.out = &painter{to: e.stdout}
 	}
+	sh.session.Begun = sh.record
 	sh.input = newLineReader(e, &sh.session)
 	return sh
 }
@@ -275,6 +280,9 @@ func (sh *shell) do(ctx context.Context, command string, out io.Writer) error {
 		fmt.Fprintln(sh.env.stderr, "Hint: a new Job has no pods until time passes. Try: run 1s")
 		sh.hinted = true
 	}
+	if len(words) > 0 && words[0] == "cluster" && slices.Contains(words, "release=1.2") {
+		sh.env.note("release 1.2 ignores backoffLimit and replaces failed pods without back-off")
+	}
 	sh.failed = answer.Refused != nil
 	sh.refused = sh.refused || sh.failed
 	if assumed := sh.session.Assumed(); len(assumed) > sh.warned {
@@ -297,17 +305,19 @@ func (sh *shell) hasNewJob() bool {
 
 // shellVerbs are the commands of the shell itself.
 var shellVerbs = map[string]func(*shell, string) error{
-	"exit": func(*shell, string) error { return errQuit },
-	"quit": func(*shell, string) error { return errQuit },
-	"echo": (*shell).echo,
-	"help": (*shell).help,
-	"save": (*shell).save,
+	"exit":     func(*shell, string) error { return errQuit },
+	"quit":     func(*shell, string) error { return errQuit },
+	"echo":     (*shell).echo,
+	"help":     (*shell).help,
+	"save":     (*shell).save,
+	"timeline": (*shell).timeline,
 }
 
 // ownHelp are the lines of help about the commands of the shell itself.
 var ownHelp = []struct{ name, text string }{
 	{"help", "help [COMMAND]\n    explains one command, or lists all commands\n"},
 	{"save", "save [--force] FILE.story\n    saves the session for jobsim play; --force overwrites an existing file\n"},
+	{"timeline", "timeline [FILE.html|FILE.svg|FILE.txt]\n    draws what has happened so far, as text or into a file\n"},
 	{"echo", "echo TEXT\n    prints the text; after pods=$(kubectl get pods -o name), try: echo $pods\n"},
 	{"exit", "exit\n    ends the shell\n"},
 }
@@ -408,10 +418,14 @@ func (sh *shell) open(ctx context.Context, name string) error {
 	if sh.saved, err = filepath.Abs(name); err != nil {
 		return err
 	}
-	return sh.continueFrom(ctx, s)
+	if err := sh.continueFrom(ctx, s); err != nil {
+		return err
+	}
+	fmt.Fprintln(sh.env.stdout, sh.story)
+	return nil
 }
 
-// continueFrom plays and prints a story. Later commands are appended to it.
+// continueFrom plays a story. Later commands are appended to it.
 func (sh *shell) continueFrom(ctx context.Context, s *story.Story) error {
 	result, err := s.Play(ctx, &sh.session)
 	if err != nil {
@@ -421,6 +435,5 @@ func (sh *shell) continueFrom(ctx context.Context, s *story.Story) error {
 		sh.env.warn(text)
 	}
 	sh.story = result.Story
-	fmt.Fprintln(sh.env.stdout, sh.story)
 	return nil
 }

@@ -121,3 +121,28 @@ func TestShellOnATerminal(t *testing.T) {
 	status, stdout, _ := invoke("play", "typed.story")
 	assert.Zero(t, status, stdout)
 }
+
+func TestLessonWaitsForEnter(t *testing.T) {
+	master, terminal, err := pty.Open()
+	if err != nil {
+		t.Skip("there is no pseudo-terminal here:", err)
+	}
+	defer master.Close()
+	defer terminal.Close()
+	require.NoError(t, pty.Setsize(terminal, &pty.Winsize{Rows: 50, Cols: 120}))
+	y := newTypist(t, master)
+	ended := make(chan int)
+	go func() { ended <- Run(t.Context(), []string{"lessons", "3", "--play"}, terminal, terminal, terminal) }()
+
+	y.waitFor("job.batch/report created")
+	y.waitFor("(Enter to continue) ")
+	assert.Empty(t, y.text)
+	y.types("\r", "2s: now")
+	y.waitFor("(Enter to continue) ")
+	y.types("\x03", "expect job/report") // Ctrl-C shows the rest
+	y.waitFor("13s> ")
+	y.types("timeline\r", "Job report")
+	y.waitFor("13s> ")
+	y.types("exit\r", "")
+	assert.Zero(t, <-ended)
+}

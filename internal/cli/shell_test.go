@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
 // shellWith runs jobsim shell on lines of a pipe.
@@ -195,4 +197,44 @@ func TestSaveOverAFile(t *testing.T) {
 	text, err := os.ReadFile("other.story")
 	require.NoError(t, err)
 	assert.Equal(t, []string{"defaults v2\n", "job e\n"}, strings.SplitAfter(string(text), "\n")[:2])
+}
+
+func TestShellTimeline(t *testing.T) {
+	inDirectory(t, good)
+	status, stdout, stderr := shellWith("job old\nrun 1s\nseed 1\ndo fail x2, succeed\njob pi\nrun\ntimeline\ntimeline pi.svg\n")
+	require.Zero(t, status, stderr)
+	assert.Contains(t, stdout, "10s + 20s")
+	assert.NotContains(t, stdout, "Job old", "seed starts a new cluster")
+	assert.Contains(t, contentOf(t, "pi.svg"), "Timeline. Job pi")
+
+	require.NoError(t, os.WriteFile("notes.txt", []byte("mine"), 0o600))
+	for lines, want := range map[string]string{
+		"timeline\n":                   "nothing has happened yet",
+		"job pi\ntimeline pi.png\n":    "FILE.html",
+		"job pi\ntimeline notes.txt\n": "the file exists",
+	} {
+		status, _, stderr := shellWith(lines)
+		assert.Equal(t, exitUsage, status, lines)
+		assert.Contains(t, stderr, want)
+	}
+}
+
+func TestShellNamesWhatItLeavesOut(t *testing.T) {
+	_, _, stderr := shellWith("cluster release=1.2\n")
+	assert.Contains(t, stderr, "ignores backoffLimit and replaces failed pods without back-off")
+	for flag, warns := range map[string]bool{"-i": true, "-it": true, "--stdin=false": false, "-- -i": false} {
+		_, stdout, _ := shellWith("kubectl run x --image=busybox " + flag + "\n")
+		assert.Contains(t, stdout, "pod/x created")
+		assert.Equal(t, warns, strings.Contains(stdout, "does not attach"), flag)
+	}
+	inDirectory(t, good)
+	_, _, stderr = invoke("run", "in.yaml", "--", "kubectl", "run", "x", "-i", "--image=busybox")
+	assert.Contains(t, stderr, "does not attach")
+}
+
+func TestShellTimelineIsBounded(t *testing.T) {
+	slow.Test(t)
+	_, stdout, stderr := shellWith("do succeed\njob pi completions=30000 parallelism=500\nrun\nget jobs\ntimeline\n")
+	assert.Contains(t, stdout, "30000/30000")
+	assert.Contains(t, stderr, "at most 100000 changes")
 }
