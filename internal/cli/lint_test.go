@@ -47,7 +47,7 @@ func TestLintRefusals(t *testing.T) {
 		"lint":                         "no FILE given",
 		"lint in.yaml --ignore nosuch": `--ignore: Unsupported value: "nosuch"`,
 		"lint in.yaml -o xml":          `-o, --output: Unsupported value: "xml"`,
-		"lint none.yaml":               "none.yaml",
+		"lint none.yaml":               "error: none.yaml: no such file",
 	} {
 		status, stdout, stderr := invoke(strings.Fields(args)...)
 		assert.Equal(t, exitUsage, status, args)

@@ -153,6 +153,9 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	var errs []error
 	fail := func(name string, err error) {
 		if l.Lint {
+			if unreadable, ok := errors.AsType[*os.PathError](err); ok {
+				err = unreadable.Err // the place names the file
+			}
 			in.Invalid = append(in.Invalid, manifest.Locate(err, manifest.Place{File: name})...)
 		} else if err != nil {
 			errs = append(errs, err)
