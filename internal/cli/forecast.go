@@ -13,9 +13,10 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const forecastHelp = `Predicts what a Job in a real cluster will do next: when it retries, and when and
-how it ends. A FILE holds the output of kubectl get with -o yaml or -o json; - is
-standard input. jobsim does not connect to the cluster.
+const forecastHelp = `Explains why a Job in a real cluster failed or is stuck, and predicts when it
+retries and how it ends. A FILE holds Jobs, pods and events as kubectl get prints
+them with -o yaml or -o json; - is standard input. jobsim does not connect to the
+cluster.
 
 A container follows --do, a rule of --workload, its runs in the export, or its
 command, in that order. Otherwise the forecast says what it assumes. Attempts are
@@ -34,8 +35,8 @@ type forecastOptions struct {
 func forecastCommand(e *environment) *cobra.Command {
 	o := &forecastOptions{output: "text"}
 	cmd := &cobra.Command{
-		Use: "forecast FILE... [flags]", Short: "Predicts what a running Job will do next", Long: forecastHelp,
-		Example: `  kubectl get jobs,pods -o yaml | jobsim forecast - --now now
+		Use: "forecast FILE... [flags]", Aliases: []string{"diagnose"}, Short: "Explains a real Job and predicts what it does next (also: diagnose)", Long: forecastHelp,
+		Example: `  kubectl get jobs,pods,events -o yaml | jobsim diagnose - --now now
   jobsim forecast export.yaml --do '30% fail after 20s'`,
 	}
 	flags := cmd.Flags()

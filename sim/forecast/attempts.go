@@ -1,15 +1,15 @@
 package forecast
 
 import (
-	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/learn"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -19,6 +19,9 @@ import (
 func usualRuns(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) {
 	usual = map[string]workload.Outcome{}
 	for _, r := range learn.From(pods).Rules {
+		if r.IsSidecar { // the kubelet stops a sidecar, so its exit says nothing about the Job
+			continue
+		}
 		mixed = mixed || 0 < r.Failures && r.Failures < r.Runs
 		most := 0
 		for _, stretch := range r.Stretches {
@@ -82,25 +85,36 @@ func isUnmatched(err error) bool {
 	return ok && unmatched.Unit == "rule"
 }
 
-// isBlocked reports whether a container waits for something that time alone does not fix.
-func isBlocked(w *pod.ContainerStateWaiting) bool {
-	return w != nil && diagnosis.Cause{Kind: diagnosis.KindOfWait(w.Reason, w.Message)}.Blocks()
-}
-
-// unschedulable returns the scheduler's message if it found no node for the pod, or else "".
-func unschedulable(p *pod.Pod) string {
-	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Status == jobsim.ConditionFalse && p.Spec.NodeName == "" {
-		return cmp.Or(c.Message, c.Reason, "no reason given")
-	}
-	return ""
-}
-
 // attempts is the workload of one simulation.
 type attempts struct {
 	jobs           []*exportedJob
 	now            time.Time
 	given          *workload.Instance // nil if attempts go on as they have
 	allowUnmatched bool
+	// fruitless counts the attempts since a Job last got closer to its end. Once they are too many,
+	// cutAt is set and all further runs hang, which ends the simulation.
+	fruitless int
+	cutAt     time.Time
+	// progress holds the successes and failed indexes of each Job.
+	progress map[string]string
+}
+
+// A simulation stops after maxFruitless attempts without progress, plus fruitlessPerPod for each
+// pod that the Job runs in parallel.
+const maxFruitless, fruitlessPerPod = 1000, 10
+
+// observe counts new pods as fruitless attempts, until a Job makes progress. Run counts the restarts.
+func (w *attempts) observe(e sim.WatchEvent) {
+	switch o := e.Object.(type) {
+	case *job.Job:
+		if n := fmt.Sprint(o.Status.Succeeded, " ", field.ValueOr(o.Status.FailedIndexes, "")); n != w.progress[o.Name] {
+			w.progress[o.Name], w.fruitless = n, 0
+		}
+	case *pod.Pod:
+		if e.Type == sim.Added {
+			w.fruitless++
+		}
+	}
 }
 
 // named returns the Job with the given name, or nil if there is none.
@@ -115,9 +129,18 @@ func named(jobs []*exportedJob, namespace, name string) *exportedJob {
 const maxSamples = 1000
 
 // Run implements [workload.Workload].
-func (w attempts) Run(a workload.Attempt) workload.Outcome {
+func (w *attempts) Run(a workload.Attempt) workload.Outcome {
 	j := named(w.jobs, a.Namespace, a.Job)
 	if j == nil { // a CronJob's next Job
+		return workload.Outcome{Hang: true}
+	}
+	if a.Run > 1 && a.Try == 1 {
+		w.fruitless++
+	}
+	if w.cutAt.IsZero() && w.fruitless > maxFruitless+fruitlessPerPod*int(*j.Spec.Parallelism) {
+		w.cutAt = a.Start
+	}
+	if !w.cutAt.IsZero() {
 		return workload.Outcome{Hang: true}
 	}
 	var status pod.ContainerStatus // as exported; empty in a new pod
@@ -128,24 +151,31 @@ func (w attempts) Run(a workload.Attempt) workload.Outcome {
 			}
 		}
 	}
-	if j.described {
-		if o := w.sample(a, j, &status); !w.allowUnmatched || !isUnmatched(o.Err) {
-			return o
-		}
-	} else if isBlocked(status.State.Waiting) {
-		return workload.Outcome{ConfigError: status.State.Waiting.Reason}
+	// A new pod meets the obstacle that the exported pods have met.
+	if j.blocked[a.Pod] && status.State.Running == nil || j.byName[a.Pod] == nil && j.obstacle.Kind != "" && !j.ifFixed {
+		return workload.Outcome{ConfigError: "blocked in the export"}
 	}
-	o, from := j.withoutWorkload(a.Container, a.Index)
-	j.sources[a.Container] = from
-	return o
-}
-
-// sample returns a run from the given workload. status is the container's status in the export.
-func (w attempts) sample(a workload.Attempt, j *exportedJob, status *pod.ContainerStatus) workload.Outcome {
 	var elapsed time.Duration
 	if status.State.Running != nil && a.Run == int(status.RestartCount)+1 {
 		elapsed = w.now.Sub(status.State.Running.StartedAt)
 	}
+	var o workload.Outcome
+	from := fromWorkload
+	if j.described {
+		o = w.sample(a, j, elapsed)
+	}
+	if !j.described || w.allowUnmatched && isUnmatched(o.Err) {
+		o, from = j.withoutWorkload(a.Container, a.Index)
+		j.sources[a.Container] = from
+	}
+	if !o.Hang && o.Next == nil && elapsed > o.After+o.After/10+2*time.Second && j.overran[a.Pod] == "" {
+		j.overran[a.Pod] = map[source]string{fromWorkload: "the workload's ", fromExport: "the usual ", fromCommand: "its command's "}[from] + seconds(o.After)
+	}
+	return o
+}
+
+// sample returns a run from the given workload, for a container that has already run for elapsed.
+func (w *attempts) sample(a workload.Attempt, j *exportedJob, elapsed time.Duration) workload.Outcome {
 	a.Replica += j.missing[a.Index]
 	for n := 1; ; n++ {
 		before := *a.Rand
@@ -162,7 +192,7 @@ func (w attempts) sample(a workload.Attempt, j *exportedJob, status *pod.Contain
 func (w attempts) MayReject() bool { return w.given.MayReject() }
 
 // Lasts implements [workload.Lasting], so that the cluster recognizes endless retries.
-func (w attempts) Lasts(a workload.Attempt, o workload.Outcome) bool {
+func (w *attempts) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	j := named(w.jobs, a.Namespace, a.Job)
 	if j == nil || !j.described {
 		return true

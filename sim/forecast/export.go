@@ -15,27 +15,34 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/history"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // These are parts of errors.
 const (
-	wanted      = "must be the output of kubectl get jobs,pods -o yaml or -o json"
+	wanted      = "must be the output of kubectl get jobs,pods,events -o yaml or -o json"
+	command     = "kubectl get jobs,pods,events -o yaml"
 	forManifest = "to simulate a manifest, use jobsim run"
 )
 
 // export holds the input objects in creation order, adapted to a simulated cluster.
 type export struct {
 	earliest time.Time // when the oldest unfinished Job was created, or zero
-	latest   time.Time
-	jobs     []*exportedJob
-	cronJobs []*cronjob.CronJob
+	// latest is the latest time in the objects, and latestEvent the latest time in the events.
+	latest, latestEvent time.Time
+	jobs                []*exportedJob
+	cronJobs            []*cronjob.CronJob
+	// unowned holds the pods whose Job is not in the input, by the namespace and name of that Job.
+	unowned map[[2]string][]*pod.Pod
+	events  diagnosis.Events
 }
 
 // exportedJob is a Job with its pods, in creation order.
 type exportedJob struct {
 	*job.Job
+	seen   *diagnosis.Snapshot
 	pods   []*pod.Pod
 	byName map[string]*pod.Pod
 	// replacedAt is when the CronJob deletes the Job if it is still running, or zero.
@@ -43,8 +50,13 @@ type exportedJob struct {
 	// missing is the number of finished pods that are not in the input, by completion index. Index
 	// -1 has the total, and the other indexes are known only with a backoffLimitPerIndex.
 	missing map[int]int
-	// absent is the number of active pods that are not in the input.
-	absent int
+	// obstacle is what holds the Job up. If ifFixed is set, the simulations assume that it is gone.
+	obstacle diagnosis.Finding
+	ifFixed  bool
+	// blocked holds the names of the pods that the simulations keep from starting.
+	blocked map[string]bool
+	// overran says, by pod name, which run time a running container has already exceeded.
+	overran map[string]string
 	// usual has the result of usualRuns for each completion index, and for the whole Job at -1.
 	usual map[int]map[string]workload.Outcome
 	mixed bool
@@ -65,10 +77,16 @@ type exportedJob struct {
 // readExport reads the objects.
 func readExport(streams []io.Reader, opts Options) (*export, error) {
 	objects := map[[3]string]jobsim.Object{}
-	e := &export{}
-	r := history.Reader{Want: wanted, Command: "kubectl get jobs,pods,events -o yaml", ForManifest: forManifest, Observe: func(v history.Revision) {
+	e := &export{unowned: map[[2]string][]*pod.Pod{}, events: diagnosis.Events{}}
+	kinds := []string{cronjob.Kind, job.Kind, pod.Kind, history.EventKind}
+	r := history.Reader{Want: wanted, Command: command, Only: kinds, ForManifest: forManifest, Observe: func(v history.Revision) {
 		m := v.Object.GetObjectMeta()
 		m.Namespace = cmp.Or(m.Namespace, sim.DefaultNamespace)
+		if event, ok := v.Object.(*jobsim.Event); ok {
+			e.events.Add(event)
+			e.latestEvent = history.Later(e.latestEvent, v.At)
+			return
+		}
 		id := [3]string{v.Object.GetTypeMeta().Kind, m.Namespace, m.Name}
 		objects[id], e.latest = v.Object, history.Later(e.latest, v.At)
 		if v.Deleted {
@@ -90,21 +108,23 @@ func readExport(streams []io.Reader, opts Options) (*export, error) {
 			unpin(&o.Spec.JobTemplate.Spec.Template.Spec)
 			e.cronJobs = append(e.cronJobs, o)
 		case *pod.Pod:
-			if ref := o.ControllerOf(); ref != nil {
-				owner := [3]string{o.Namespace, ref.Name, string(ref.UID)}
+			name, uid := history.JobOf(o)
+			if owner := [2]string{o.Namespace, name}; name != "" && objects[[3]string{job.Kind, o.Namespace, name}] == nil {
+				e.unowned[owner] = append(e.unowned[owner], o)
+			} else if owner := [3]string{o.Namespace, name, uid}; o.ControllerOf() != nil {
 				podsOf[owner] = append(podsOf[owner], o)
 			}
 		}
 	}
-	if len(e.jobs)+len(e.cronJobs) == 0 {
-		return nil, errors.New("the input has no Job or CronJob: it " + wanted)
+	if len(e.jobs)+len(e.cronJobs)+len(e.unowned) == 0 {
+		return nil, errors.New("the input has no Job or CronJob, and no pod of a Job: it " + wanted)
 	}
 	for _, j := range e.jobs {
 		if !j.Status.Finished() {
 			e.earliest = history.Earlier(e.earliest, j.CreationTimestamp)
 		}
 		j.described = opts.describes(j.Job)
-		j.adapt(podsOf[[3]string{j.Namespace, j.Name, string(j.UID)}])
+		j.adapt(podsOf[[3]string{j.Namespace, j.Name, string(j.UID)}], e.events)
 	}
 	return e, nil
 }
@@ -120,36 +140,36 @@ func byCreation(a, b jobsim.Object) int {
 }
 
 // adapt makes the Job acceptable to a simulated cluster, and fills in j.
-func (j *exportedJob) adapt(pods []*pod.Pod) {
+func (j *exportedJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 	j.SetDefaults()
+	j.seen = diagnosis.NewSnapshot(j.Job, pods, events)
+	j.obstacle, j.blocked, j.overran = j.seen.Obstacle(), map[string]bool{}, map[string]string{}
+	// The Job's own pods may hold the quota or the capacity that it waits for, so that wait is not endless.
+	ownPods := j.seen.Missing.Active > 0 || slices.ContainsFunc(j.seen.Pods, func(p diagnosis.SavedPod) bool { return p.State.Kind != "" && !p.State.Blocks() })
+	j.ifFixed = j.obstacle.Kind != "" && (j.described || ownPods && (j.obstacle.Kind == diagnosis.FailedCreate || j.obstacle.Kind == diagnosis.Unschedulable))
 	// The selector was generated by the real API server, whose version may use other labels.
 	j.Spec.ManualSelector = new(j.Spec.Selector != nil)
 	j.Spec.TTLSecondsAfterFinished = nil
 	unpin(&j.Spec.Template.Spec)
 	j.pods, j.byName, j.missing = pods, map[string]*pod.Pod{}, map[int]int{}
-	finished, active := int(j.Status.Failed)+int(j.Status.Succeeded), int(j.Status.Active)
 	j.containers, j.started, j.sources = map[string]pod.Container{}, map[string]bool{}, map[string]source{}
 	j.addContainers(&j.Spec.Template.Spec)
 	byIndex := map[int][]*pod.Pod{}
-	for _, p := range pods {
-		adaptPod(p, j.described)
+	for n, p := range pods {
+		j.blocked[p.Name] = j.seen.Pods[n].State.Blocks() && !j.ifFixed
+		adaptPod(p, j.blocked[p.Name])
 		j.byName[p.Name] = p
 		for c := range p.Status.AllContainers() {
 			j.started[c.Name] = j.started[c.Name] || c.State.Running != nil || lastExit(c) != nil
 		}
 		j.addContainers(&p.Spec)
-		if p.HasFinalizer(job.TrackingFinalizer) {
-			active--
-		} else {
-			finished--
-		}
 		if i := job.CompletionIndex(p); i >= 0 {
 			failures, _ := strconv.Atoi(p.Annotations[job.IndexFailureCountAnnotation]) // 0 if there is none
 			j.missing[i] = max(j.missing[i], failures-len(byIndex[i]))
 			byIndex[i] = append(byIndex[i], p)
 		}
 	}
-	j.missing[-1], j.absent = max(0, finished), max(0, active)
+	j.missing[-1] = j.seen.Missing.Failed + j.seen.Missing.Succeeded
 	j.usual = map[int]map[string]workload.Outcome{}
 	for i, pods := range byIndex {
 		j.usual[i], _ = usualRuns(pods)
@@ -163,14 +183,14 @@ func (j *exportedJob) addContainers(s *pod.Spec) {
 	}
 }
 
-// adaptPod makes a pod acceptable to a simulated cluster. Unless unblock is set, a pod without a node
-// will not find one.
-func adaptPod(p *pod.Pod, unblock bool) {
+// adaptPod makes a pod acceptable to a simulated cluster. A blocked pod without a node will not
+// find one.
+func adaptPod(p *pod.Pod, blocked bool) {
 	bound := p.Spec.NodeName != ""
 	unpin(&p.Spec)
 	if bound {
 		p.Spec.NodeName = sim.DefaultNode
-	} else if !unblock && unschedulable(p) != "" {
+	} else if blocked {
 		p.Spec.NodeSelector = map[string]string{"kubernetes.io/hostname": "none"}
 	}
 	if p.Spec.Extra != nil {
@@ -181,5 +201,10 @@ func adaptPod(p *pod.Pod, unblock bool) {
 	}
 }
 
-// unpin removes the constraints that refer to the nodes of the real cluster.
-func unpin(s *pod.Spec) { s.NodeName, s.NodeSelector, s.Affinity = "", nil, nil }
+// unpin removes the constraints that only the nodes and controllers of the real cluster can satisfy.
+func unpin(s *pod.Spec) {
+	s.NodeName, s.NodeSelector, s.Affinity, s.SchedulingGates = "", nil, nil, nil
+	if s.Extra != nil {
+		s.Extra.TopologySpreadConstraints = nil
+	}
+}

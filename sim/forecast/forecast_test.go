@@ -55,11 +55,11 @@ func TestText(t *testing.T) {
 		"mixed":         {object: never.WithCompletions(9), does: "fail after 5s, succeed after 5s", seconds: 35, want: []string{"succeeds after about 5s, as only some have"}},
 		"decided":       {object: never.WithActiveDeadlineSeconds(120), does: fails, seconds: 105, want: []string{"already decided: the Job fails at 00:02:00"}},
 		"no attempt":    {object: never, does: "hang", seconds: 60, want: []string{"No attempt in the input has ended", "keep running, the Job never ends."}},
-		"image":         {object: never, does: "imageCannotBePulled", seconds: 60, want: []string{"(ImagePullBackOff)", "If nothing changes, the Job never ends."}},
-		"image fixed":   {object: never, does: "imageCannotBePulled", seconds: 60, do: "succeed", want: []string{"completes at 00:01:01", "if the Pending pods start now"}},
-		"unschedulable": {object: unschedulable, does: "succeed", seconds: 60, want: []string{"Pending without a node: 0/1 nodes", "fails at 00:10:01 (in 9m1s): DeadlineExceeded"}},
+		"image":         {object: never, does: "imageCannotBePulled", seconds: 60, want: []string{"could not be pulled (ImagePullBackOff: ", "If nothing changes, the Job never ends."}},
+		"image fixed":   {object: never, does: "imageCannotBePulled", seconds: 60, do: "succeed", want: []string{"completes at 00:01:01", "if that is fixed now"}},
+		"unschedulable": {object: unschedulable, does: "succeed", seconds: 60, want: []string{"Pending for 1m, and is waiting for a node (0/1 nodes", "fails at 00:10:01 (in 9m1s): DeadlineExceeded"}},
 		"suspended":     {object: never.WithSuspend(true), does: fails, seconds: 60, want: []string{"The Job is suspended."}},
-		"finished":      {object: never, does: "succeed", seconds: 60, want: []string{"already finished: Complete (CompletionsReached) at 2026-01-01T00:00:01Z", "nothing left to forecast"}},
+		"finished":      {object: never, does: "succeed", seconds: 60, want: []string{"Job j completed after 1s: 1 pod succeeded.", "It finished at 2026-01-01T00:00:01Z"}},
 		"no limit":      {object: never.WithBackoffLimit(1 << 30), does: fails, seconds: 25, want: []string{"where the simulation stops"}},
 		"deleted pod": {object: never, does: fails, seconds: 105, omit: "j-00001", do: "fail x3, succeed after 1s", want: []string{
 			"counts 1 finished pod that the input does not have", "next attempt is due at 00:02:10", "completes at 00:02:11",
@@ -103,7 +103,7 @@ func TestTerminatingPod(t *testing.T) {
 	f, err := forecast.Read(forecast.Options{Now: c.Now(), Workload: w}, export(t, objectsOf(c)))
 	require.NoError(t, err)
 	require.NoError(t, c.Run())
-	assert.Contains(t, f.String(), "Pod j-00001 is being deleted")
+	assert.Contains(t, f.String(), "Pod j-00001 is terminating")
 	assert.Equal(t, 1, f.Jobs[0].NewPods)
 	assert.WithinDuration(t, c.Start().Add(c.Result("", "j").Duration), f.Jobs[0].End, 2*time.Second)
 }
@@ -147,7 +147,7 @@ func TestOldExport(t *testing.T) {
 	c := clusterAfter(t, job.New("j", "busybox:1").WithRestartPolicy(pod.RestartNever), "fail after 20s", 105*time.Second)
 	f, err := forecast.Read(forecast.Options{Now: c.Now().Add(time.Hour)}, export(t, objectsOf(c)))
 	require.NoError(t, err)
-	assert.Contains(t, f.String(), "after the last failure. That is overdue")
+	assert.Contains(t, f.String(), "lacked a pod for 1h0m15s. That is overdue")
 }
 
 // Containers on Windows have exit codes above 255.

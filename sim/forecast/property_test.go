@@ -7,7 +7,9 @@ import (
 	"io"
 	"math/rand/v2"
 	"os"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -108,5 +110,90 @@ func TestForecastMatchesTheRestOfTheRun(t *testing.T) {
 			}), about)
 			assert.WithinDuration(t, c.Now(), next, 2*time.Second, about)
 		}
+	}
+}
+
+// troubledRun starts a random Job whose pods fail in several ways, and which may lack an object, a
+// quota, an image or a node.
+func troubledRun(t *testing.T, r *rand.Rand) *sim.Cluster {
+	j, base := randomJob(r)
+	spec := &j.Spec.Template.Spec
+	failure := workload.MustParseRun([]string{"exit 1", "exit 42", "oomKilled"}[r.IntN(3)])
+	config := sim.Config{NumberedPods: true, RecordRuns: true, Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
+		o := base.Run(a)
+		if end := failure.Run(a); o.ExitCode != 0 {
+			o.ExitCode, o.Reason = end.ExitCode, end.Reason
+		}
+		return o
+	})}
+	switch r.IntN(12) {
+	case 0:
+		spec.Extra, config.Missing = &pod.ExtraSpec{ServiceAccountName: "absent"}, []sim.Reference{{Kind: "ServiceAccount", Name: "absent"}}
+	case 1:
+		spec.Extra = &pod.ExtraSpec{}
+		require.NoError(t, json.Unmarshal([]byte(`[{"name": "v", "secret": {"secretName": "absent"}}]`), &spec.Extra.Volumes))
+		require.NoError(t, json.Unmarshal([]byte(`{"name": "j", "image": "busybox:1", "volumeMounts": [{"name": "v", "mountPath": "/v"}]}`), &spec.Containers[0]))
+		config.Missing = []sim.Reference{{Kind: "Secret"}}
+	case 2:
+		require.NoError(t, json.Unmarshal([]byte(`{"name": "j", "image": "busybox:1", "envFrom": [{"configMapRef": {"name": "absent"}}]}`), &spec.Containers[0]))
+		config.Missing = []sim.Reference{{Kind: "ConfigMap"}}
+	case 3, 4:
+		config.Quotas = []sim.PodQuota{{Name: "q", Pods: r.IntN(3)}}
+	case 5:
+		config.Workload = workload.MustParseRun("imageCannotBePulled")
+	case 6:
+		spec.NodeSelector = map[string]string{"kubernetes.io/hostname": "other"}
+	}
+	c, err := sim.New(config)
+	require.NoError(t, err)
+	require.NoError(t, c.Create(j))
+	return c
+}
+
+// causePhrase finds the words that name a cause, without the counts, times and pod names around them.
+var causePhrase = regexp.MustCompile(`(?i)(init )?container \w+ (exited with code \d+|ran out of memory)|exceeded (its|their) own activeDeadlineSeconds|` +
+	`waiting (for a node|for image|to start|in ContainerCreating for a volume) [^\n]*|exceeded quota|serviceaccount "\w+" not found`)
+
+func causesIn(text string) []string {
+	return causePhrase.FindAllString(strings.ToLower(strings.ReplaceAll(text, "their own", "its own")), -1)
+}
+
+// TestCauseMatchesTheSimulation cuts random runs, also after their end, and gives the forecast no workload.
+func TestCauseMatchesTheSimulation(t *testing.T) {
+	cases, kinds := uint64(500), map[string]int{}
+	if os.Getenv("JOBSIM_SLOW") != "" {
+		cases = 10_000
+	}
+	for seed := range cases {
+		r := rand.New(rand.NewPCG(seed, 1))
+		c := troubledRun(t, r)
+		require.NoError(t, c.RunFor(time.Duration(r.Int64N(int64(time.Minute<<r.IntN(8))))))
+		objects := objectsOf(c)
+		for _, e := range c.Events("") {
+			objects = append(objects, &e)
+		}
+		f, err := forecast.Read(forecast.Options{Now: c.Now()}, export(t, objects))
+		require.NoError(t, err, "seed %d", seed)
+		result, got, cause := c.Result("", "j"), f.Jobs[0], causeIn(f)
+		about := fmt.Sprintf("seed %d at %s:\n%s\n\n%s", seed, c.Elapsed(), f, result)
+		kinds[cause.Kind]++
+
+		simulated, exported := causesIn(result.String()), causesIn(f.String())
+		complete := result.Pods == len(c.Objects(pod.Kind, ""))
+		if len(result.Explanation) < 9 && !strings.Contains(result.String(), "reason") && !strings.Contains(result.String(), " cause") { // otherwise it is abridged
+			assert.Subset(t, simulated, exported, about)
+		}
+		if complete && result.Restarts == 0 && !strings.Contains(result.String(), "refused to create a pod") && len(simulated) > 0 {
+			assert.Contains(t, exported, simulated[0], about)
+			assert.NotEmpty(t, cause.Kind, about)
+		}
+		if got.Finished {
+			assert.Equal(t, result.Explanation[0], got.Explanation[0], about)
+		} else if slices.Contains([]string{"FailedCreate", "FailedMount", "CannotStart", "ImagePull", "Unschedulable"}, cause.Kind) && !got.IfFixed {
+			assert.NotEqual(t, job.Complete, got.Status, about)
+		}
+	}
+	for _, kind := range []string{"Exited", "OOMKilled", "PodDeadline", "FailedCreate", "FailedMount", "CannotStart", "ImagePull", "Unschedulable"} {
+		assert.Positive(t, kinds[kind], kind)
 	}
 }

@@ -34,16 +34,16 @@ type simulator struct {
 
 // start returns a cluster whose clock has advanced to the present, and that runs for at most limit
 // from there. It has the given Jobs, and their CronJob unless owner is nil.
-func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJob, jobs ...*exportedJob) (c *sim.Cluster, err error) {
-	w := attempts{jobs: jobs, now: s.now, allowUnmatched: s.allowUnmatched}
+func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJob, jobs ...*exportedJob) (c *sim.Cluster, w *attempts, err error) {
+	w = &attempts{jobs: jobs, now: s.now, allowUnmatched: s.allowUnmatched, progress: map[string]string{}}
 	if s.workload != nil {
 		if w.given, err = workload.Start(s.workload); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	start := cmp.Or(s.earliest, s.now).UTC() // a timeline begins at the start of its cluster
 	if c, err = sim.New(sim.Config{Seed: seed, Workload: w, Start: start, MaxTime: s.now.Sub(start) + limit}); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if err = c.RunFor(s.now.Sub(start)); err == nil && owner != nil {
 		_, err = sim.Import(c, owner)
@@ -54,8 +54,12 @@ func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJ
 			imported.OwnerReferences = nil
 		}
 		err = cmp.Or(err, c.Resume(&imported, j.pods))
+		if j.seen.Refusal.Kind != "" && !j.ifFixed && owner == nil {
+			err = cmp.Or(err, c.SetPodQuota(j.Namespace, "refusal", 0))
+		}
 	}
-	return c, err
+	c.Watch(w.observe)
+	return c, w, err
 }
 
 // forecast makes the forecast for a Job, and adds the Job to the picture unless it has finished.
@@ -85,7 +89,7 @@ func (s *simulator) forecast(j *exportedJob, picture *timeline.Picture) (Job, er
 
 // run simulates a Job until nothing more happens. It adds the Job to the picture, unless that is nil.
 func (s *simulator) run(j *exportedJob, seed uint64, picture *timeline.Picture) (Job, error) {
-	c, err := s.start(seed, max(1, cmp.Or(j.replacedAt, s.now.Add(horizon)).Sub(s.now)), nil, j)
+	c, w, err := s.start(seed, max(1, cmp.Or(j.replacedAt, s.now.Add(horizon)).Sub(s.now)), nil, j)
 	if err != nil {
 		return Job{}, err
 	}
@@ -113,7 +117,10 @@ func (s *simulator) run(j *exportedJob, seed uint64, picture *timeline.Picture) 
 		return f, err
 	}
 	f.setOutcome(c.Job(j.Namespace, j.Name))
-	if f.End.IsZero() && !j.replacedAt.IsZero() {
+	if !w.cutAt.IsZero() {
+		f.Status, f.Reason, f.End = sim.JobRunning, "", time.Time{}
+		j.cutAt = cmp.Or(j.cutAt, w.cutAt)
+	} else if f.End.IsZero() && !j.replacedAt.IsZero() {
 		f.Status, f.End = sim.JobDeleted, j.replacedAt
 	} else if _, cut := errors.AsType[*sim.BoundError](err); cut && picture != nil {
 		j.cutAt = c.Now()
@@ -150,7 +157,7 @@ func (s *simulator) nextRun(cj *cronjob.CronJob) (CronJob, error) {
 		f.Scheduled = schedule.Next(s.now).UTC()
 	}
 	jobs := slices.DeleteFunc(slices.Clone(s.jobs), func(j *exportedJob) bool { return j.Status.Finished() || !j.belongsTo(cj) })
-	c, err := s.start(0, max(0, f.Scheduled.Sub(s.now))+horizon, cj, jobs...)
+	c, _, err := s.start(0, max(0, f.Scheduled.Sub(s.now))+horizon, cj, jobs...)
 	if err == nil && !f.Scheduled.IsZero() {
 		c.Watch(func(e sim.WatchEvent) {
 			if j, ok := e.Object.(*job.Job); ok && e.Type == sim.Added {

@@ -13,39 +13,50 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/internal/explain"
+	"github.com/jobsim/jobsim/sim/internal/history"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const (
-	// maxListed is how many pods or finished Jobs the text lists.
-	maxListed = 4
-	// overdue is longer than any default back-off.
-	overdue = 11 * time.Minute
-)
+// maxListed is how many pods or completed Jobs the text lists.
+const maxListed = 4
 
 // String returns the forecast as text, with a paragraph for each Job and CronJob.
 func (f *Forecast) String() string {
 	if f == nil {
 		return ""
 	}
-	var paragraphs, finished []string
+	var paragraphs, failed, completed []string
 	for _, j := range f.Jobs {
-		if j.Finished {
-			finished = slices.Concat(j.Explanation, finished)
-		} else {
-			paragraphs = append(paragraphs, strings.Join(j.Explanation, "\n"))
+		switch text := strings.Join(j.Explanation, "\n"); {
+		case !j.Finished:
+			paragraphs = append(paragraphs, text)
+		case j.Status == job.Complete:
+			completed = append(completed, text)
+		default:
+			failed = append(failed, text)
 		}
+	}
+	for _, j := range f.MissingJobs {
+		paragraphs = append(paragraphs, strings.Join(j.Explanation, "\n"))
 	}
 	for _, c := range f.CronJobs {
 		paragraphs = append(paragraphs, strings.Join(c.Explanation, "\n"))
 	}
-	last := "The forecast is as of " + f.Now.Format(time.RFC3339) + "."
-	if len(paragraphs) == 0 {
-		last = "There is nothing left to forecast."
-	} else if f.NowInferred {
-		last += " That is the latest time in the input; for the current time, use --now now."
+	var last []string
+	if len(paragraphs) > 0 {
+		last = []string{"The forecast is as of " + f.Now.Format(time.RFC3339) + "."}
+		if f.NowInferred {
+			last[0] += " That is the latest time in the input; for the current time, use --now now."
+		}
 	}
-	return strings.Join(append(paragraphs, strings.Join(append(legible.Items(finished, maxListed), last), "\n")), "\n\n")
+	slices.Reverse(failed)
+	slices.Reverse(completed)
+	if more := len(completed) - maxListed; more > 0 {
+		completed = append(completed[:maxListed], legible.Count(more, "earlier Job")+" completed too.")
+	}
+	return strings.Join(slices.Concat(paragraphs, failed, completed, last), "\n\n")
 }
 
 // lines collects an explanation.
@@ -75,57 +86,142 @@ func name(namespace, name string) string {
 	return strings.TrimPrefix(namespace+"/"+name, sim.DefaultNamespace+"/")
 }
 
-// describe explains a Job's present and future.
+// describe explains a Job's past, present and future, and sets its cause.
 func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
-	if f.Finished {
-		l.add("Job %s has already finished: %s at %s.", name(j.Namespace, j.Name), strings.TrimSuffix(fmt.Sprintf("%s (%s)", f.Status, f.Reason), " ()"), f.End.In(s.now.Location()).Format(time.RFC3339))
+	past, cause := explain.Snapshot(j.seen, s.now)
+	if f.Cause = causeOf(cause); f.Finished {
+		if f.End.IsZero() {
+			l.add("Job %s has finished at an unknown time: %s.", name(j.Namespace, j.Name), strings.TrimSuffix(fmt.Sprintf("%s (%s)", f.Status, f.Reason), " ()"))
+			l = append(l, past[1:]...)
+		} else {
+			l = append(past, "It finished at "+f.End.In(s.now.Location()).Format(time.RFC3339)+".")
+		}
+		if n := j.seen.Missing.Failed; n > 0 {
+			l.add("Note: The status counts %s that the input does not have, so the cause may be missing here. %s", legible.Count(n, "failed pod"), whereToLook(j.seen))
+		}
 		return l
 	}
 	l.add("Job %s %s.", name(j.Namespace, j.Name), j.progress(s.now))
-	var pods lines
-	certain, anyBlocked := true, false // the next attempt is certain if no container can end before it
-	for _, p := range j.pods {
-		if !p.IsTerminal() {
-			text, waiting, blocked := s.stateOf(p, j)
-			certain, anyBlocked = certain && waiting, anyBlocked || blocked
-			pods.add("Pod %s %s.", p.Name, strings.TrimRight(text, ":. "))
-		}
-	}
-	l = append(l, legible.Items(pods, maxListed)...)
-	if f.Status == job.Suspended {
+	pods, certain := s.describePods(j.seen, j.overran)
+	l = slices.Concat(l, past, pods)
+	switch diagnosis.Unfinished(diagnosis.Job{Job: &j.seen.Job}).Kind {
+	case diagnosis.Suspended:
 		l.add("The Job is suspended. It creates no pods until spec.suspend is set to false.")
 		return l
+	case diagnosis.NoParallelism:
+		l.add("Its parallelism is 0, so it creates no pods.")
 	}
+	overdue, blocked := j.seen.Overdue(s.now), j.obstacle.Kind != ""
+	l = append(l, s.describeOverdue(overdue, j.seen)...)
+	f.IfFixed = j.ifFixed || overdue.Kind != ""
 
-	hasNext := !f.Next.IsZero() && (len(j.pods) > 0 || j.absent+j.missing[-1] == 0)
+	hasNext := !f.Next.IsZero() && (len(j.pods) > 0 || j.seen.Missing == history.PodCounts{}) && !blocked && overdue.Kind == ""
 	if hasNext && certain {
 		l.add("The next attempt is due %s%s.", s.at(f.Next), j.sinceFailure(f.Next))
 	}
-	sources := j.describeSources()
+	decided := diagnosis.Decision(&j.seen.Job) != nil || f.Next.IsZero() && !f.End.IsZero() && len(pods) == 0 && !blocked
+	var sources lines
+	if !decided && (!blocked || j.ifFixed) {
+		sources = j.describeSources()
+	}
 	l = append(l, sources...)
 	var premise string
 	switch o := f.Odds; {
-	case o != nil:
-		l.add("With this workload, the Job completes with a probability of %.1f%% (95%% interval: %.1f%% to %.1f%%).", 100*o.P, 100*o.Low, 100*o.High)
-		premise = "In one of the simulations,"
-	case j.Status.IsTrue(job.FailureTarget) || j.Status.IsTrue(job.SuccessCriteriaMet) || f.Next.IsZero() && !f.End.IsZero() && len(pods) == 0:
+	case decided:
 		premise = "The outcome is already decided:"
-	case j.described && anyBlocked:
-		premise = "With this workload, and if the Pending pods start now,"
-	case len(sources) > 0 && !anyBlocked:
-		premise = "On that basis,"
-	case j.described:
-		premise = "With this workload,"
-	case anyBlocked:
+	case o != nil:
+		l.add("%s the Job completes with a probability of %.1f%% (95%% interval: %.1f%% to %.1f%%).", j.ifRemoved(f, "With this workload,"), 100*o.P, 100*o.Low, 100*o.High)
+		premise = "In one of the simulations,"
+	case blocked && !j.ifFixed:
 		premise = "If nothing changes,"
+	case len(sources) > 0:
+		premise = j.ifRemoved(f, "On that basis,")
+	case j.described:
+		premise = j.ifRemoved(f, "With this workload,")
 	default:
-		premise = j.assumption()
+		premise = j.ifRemoved(f, j.assumption())
 	}
 	l.add("%s the Job %s.", premise, s.ending(f, j))
 	if hasNext && !certain {
 		l.add("In that case, the next attempt is due %s.", s.at(f.Next))
 	}
 	return append(l, s.notes(j)...)
+}
+
+// ifRemoved adds to a premise that the Job is no longer held up, if the forecast assumes that.
+func (j *exportedJob) ifRemoved(f *Job, premise string) string {
+	switch {
+	case !f.IfFixed:
+		return premise
+	case j.obstacle.Kind == diagnosis.Gated:
+		return premise + " and if the gate is removed now,"
+	case j.obstacle.Kind == "":
+		return premise + " and if the wait ends now,"
+	}
+	return premise + " and if that is fixed now,"
+}
+
+// describeMissing explains the pods of a Job that is not in the input.
+func (s *simulator) describeMissing(namespace, jobName string, seen *diagnosis.Snapshot) MissingJob {
+	var l lines
+	succeeded := 0
+	for _, p := range seen.Pods {
+		if p.Status.Phase == pod.Succeeded {
+			succeeded++
+		}
+	}
+	l.add("Job %s is not in the input, so its limits and outcome are unknown. The input has %s of it; %d succeeded.", name(namespace, jobName), legible.Count(len(seen.Pods), "pod"), succeeded)
+	past, cause := explain.Snapshot(seen, s.now)
+	pods, _ := s.describePods(seen, nil)
+	l = slices.Concat(l, past, pods, s.describeOverdue(seen.Overdue(s.now), seen))
+	l.add("Note: If the Job still exists, export it too: %s.", command)
+	return MissingJob{namespace, jobName, causeOf(cause), l}
+}
+
+// describePods says what the pods that have not ended are doing, the blocked ones first. It also
+// reports whether the next attempt is certain, because no container can end before it.
+func (s *simulator) describePods(seen *diagnosis.Snapshot, overran map[string]string) (_ lines, certain bool) {
+	var blocked, others lines
+	certain = true
+	for _, p := range seen.Pods {
+		kind := p.State.Kind
+		certain = certain && (kind == "" || kind == diagnosis.Terminating || kind == diagnosis.CrashLoop && p.RunningSince.IsZero())
+		switch {
+		case kind == diagnosis.Running && overran[p.Name] != "":
+			others.add("Pod %s has been running since %s (%s), longer than %s. The forecast ends this attempt now.", p.Name, s.clock(p.RunningSince), seconds(s.now.Sub(p.RunningSince)), overran[p.Name])
+		case kind == diagnosis.Running:
+			others.add("Pod %s has been running since %s.", p.Name, s.clock(p.RunningSince))
+		case p.State.Blocks():
+			blocked = append(blocked, explain.Waiting(p, s.now))
+		case kind != "":
+			others = append(others, explain.Waiting(p, s.now))
+		}
+	}
+	return legible.Items(append(blocked, others...), maxListed), certain
+}
+
+// describeOverdue points out a wait that is unusually long, if there is one.
+func (s *simulator) describeOverdue(wait diagnosis.Finding, seen *diagnosis.Snapshot) (l lines) {
+	if wait.Kind == "" {
+		return nil
+	}
+	what, advice := "Pod "+wait.Pod+" has waited unusually long", "Its events give no reason."
+	if wait.Pod == "" {
+		what = "The Job has lacked a pod for " + seconds(s.now.Sub(wait.Since)) + ". That is overdue"
+	}
+	if !seen.HasEvents {
+		advice = "Events may say why; export them with " + command + "."
+	}
+	l.add("%s, unless the export is old. %s", what, advice)
+	return l
+}
+
+// whereToLook says how to find out about the failed pods that are not in the input.
+func whereToLook(seen *diagnosis.Snapshot) string {
+	if seen.HasEvents {
+		return "Such pods were deleted or not exported."
+	}
+	return "Unless they were deleted, " + command + " exports them; events are usually kept for an hour."
 }
 
 // progress says how much of its limits the Job has used.
@@ -156,12 +252,8 @@ func (j *exportedJob) sinceFailure(attempt time.Time) string {
 		return ""
 	}
 	for c := range j.pods[len(j.pods)-1].Status.AllContainers() {
-		if t := lastExit(c); t != nil && t.ExitCode != 0 {
-			wait, remark := attempt.Sub(t.FinishedAt), ""
-			if wait > overdue {
-				remark = ". That is overdue: the export is old, or something such as a quota blocks the attempt"
-			}
-			return ", " + seconds(wait) + " after the last failure" + remark
+		if t := lastExit(c); t != nil && t.ExitCode != 0 && !j.Spec.Template.Spec.HasSidecar(c.Name) {
+			return ", " + seconds(attempt.Sub(t.FinishedAt)) + " after the last failure"
 		}
 	}
 	return ""
@@ -169,34 +261,6 @@ func (j *exportedJob) sinceFailure(attempt time.Time) string {
 
 func lastExit(c *pod.ContainerStatus) *pod.ContainerStateTerminated {
 	return cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
-}
-
-// stateOf says what a pod that has not terminated is doing. A waiting pod waits for a restart or
-// for its own deletion. A blocked pod lacks a node, an image or its configuration.
-func (s *simulator) stateOf(p *pod.Pod, j *exportedJob) (text string, waiting, blocked bool) {
-	if p.DeletionTimestamp != nil {
-		return "is being deleted", true, false
-	}
-	if why := unschedulable(p); why != "" {
-		return "is Pending without a node: " + why, false, true
-	}
-	for c := range p.Status.AllContainers() {
-		switch w, r, last := c.State.Waiting, c.State.Running, lastExit(c); {
-		case isBlocked(w):
-			return fmt.Sprintf("cannot start container %s (%s): %s", c.Name, w.Reason, w.Message), false, true
-		case r != nil && !p.Spec.HasSidecar(c.Name):
-			text = "has been running since " + s.clock(r.StartedAt)
-			o, _ := j.withoutWorkload(c.Name, job.CompletionIndex(p))
-			usual := map[source]string{fromExport: "the usual", fromCommand: "its command's"}[j.sources[c.Name]]
-			if usual != "" && !o.Hang && s.now.Sub(r.StartedAt) > o.After+o.After/10+2*time.Second {
-				text += fmt.Sprintf(", longer than %s %s. The forecast ends this attempt now", usual, seconds(o.After))
-			}
-			return text, false, false
-		case r == nil && last != nil && last.ExitCode != 0 && p.Spec.RestartPolicy != pod.RestartNever:
-			waiting, text = true, "is waiting to restart container "+c.Name
-		}
-	}
-	return cmp.Or(text, "is starting"), waiting, false
 }
 
 // describeSources says where the runs of each container come from. It returns nothing if the
@@ -269,7 +333,7 @@ func (s *simulator) ending(f *Job, j *exportedJob) string {
 	case f.Status == sim.JobDeleted:
 		return "is replaced by the next Job of its CronJob " + when
 	case !j.cutAt.IsZero():
-		return "is still running " + s.at(j.cutAt) + ", where the simulation stops"
+		return "is still running " + s.at(j.cutAt) + ", after " + legible.Count(f.NewPods+f.NewRestarts, "more attempt") + ", where the simulation stops"
 	}
 	return "never ends"
 }
@@ -279,11 +343,17 @@ func (s *simulator) notes(j *exportedJob) (l lines) {
 	if n := j.missing[-1]; n > 0 {
 		l.add("Note: The status counts %s that the input does not have, so the current back-off may be wrong.", legible.Count(n, "finished pod"))
 	}
-	if j.absent > 0 {
-		l.add("Note: The status counts %s that the input does not have, so the forecast starts new pods instead.", legible.Count(j.absent, "active pod"))
+	if n := j.seen.Missing.Active; n > 0 {
+		l.add("Note: The status counts %s that the input does not have, so the forecast starts new pods instead.", legible.Count(n, "active pod"))
 	}
 	if len(l) > 0 && len(j.pods) == 0 {
-		l.add("Note: To export the pods too, use kubectl get jobs,pods.")
+		l.add("Note: To export the pods too, use %s.", command)
+	}
+	if d := j.Spec.ActiveDeadlineSeconds; d != nil && j.Status.StartTime != nil && !j.cutAt.IsZero() {
+		l.add("Note: Its activeDeadlineSeconds of %d still applies.", *d)
+	}
+	if slices.ContainsFunc(j.seen.Pods, func(p diagnosis.SavedPod) bool { return p.NodeLost }) {
+		l.add("Note: The forecast assumes that the lost node comes back now.")
 	}
 	if j.ManagedByExternalController() {
 		l.add("Note: The Job is managed by %s, which jobsim does not simulate.", *j.Spec.ManagedBy)

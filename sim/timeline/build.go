@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/history"
@@ -170,6 +171,15 @@ func (b *builder) podGroup(pods []*history.Pod) Group {
 	g := Group{Kind: pod.Kind, Name: "Pods without a Job", Lanes: b.podLanes(pods)}
 	g.Own.Rows = 1
 	g.Summary = tally(pods)
+	var jobs []string
+	for _, p := range pods {
+		if name, _ := history.JobOf(&pod.Pod{ObjectMeta: p.Meta}); name != "" && b.recorder.cluster == nil && p.Meta.ControllerOf() != nil {
+			jobs = append(jobs, "Job "+name)
+		}
+	}
+	if slices.Sort(jobs); len(jobs) > 0 {
+		g.Summary += "; not in the input: " + strings.Join(legible.Items(slices.Compact(jobs), legible.MaxNames), ", ")
+	}
 	return g
 }
 

@@ -41,6 +41,9 @@ func (b *builder) jobSummary(j *history.Job, pods []*history.Pod, delays []Span,
 		end = "removed after " + length(j.Removed.Sub(j.Created))
 	}
 	parts := []string{end, tally(pods) + countedAsFailed(j, pods)}
+	if missing := missingPods(j.Missing(pods)); missing != "" && b.recorder.cluster == nil {
+		parts = append(parts[:1+min(1, len(pods))], missing) // without "0 pods"
+	}
 	if failed := failedIndexes(j); failed != "" {
 		parts = append(parts, "failed indexes: "+cut(failed, 80, "..."))
 	}
@@ -59,6 +62,23 @@ func (b *builder) jobSummary(j *history.Job, pods []*history.Pod, delays []Span,
 		crashLoop = "at least " + crashLoop
 	}
 	return sentence(append(parts, waits(delays, "back-off"), crashLoop)...)
+}
+
+// missingPods describes the pods that only a Job's status shows. It returns "" if there are none.
+func missingPods(n history.PodCounts) string {
+	var counts []string
+	for i, count := range []int{n.Failed, n.Succeeded, n.Active} {
+		if count > 0 {
+			counts = append(counts, legible.Count(count, []string{"failed", "succeeded", "active"}[i]+" pod"))
+		}
+	}
+	switch n.Failed + n.Succeeded + n.Active {
+	case 0:
+		return ""
+	case 1:
+		return counts[0] + ", which is not in the input"
+	}
+	return strings.Join(counts, " and ") + ", which are not in the input"
 }
 
 // fewWaits is how many waits are named each for itself.

@@ -78,7 +78,9 @@ const (
 const (
 	Unschedulable Kind = "Unschedulable" // Message is empty if the scheduler has not tried yet
 	FailedMount   Kind = "FailedMount"
-	ImagePull     Kind = "ImagePull" // Detail is the image
+	Gated         Kind = "SchedulingGated" // Detail is the first gate
+	FailedSandbox Kind = "FailedSandbox"   // the kubelet cannot set up the sandbox, network or devices
+	ImagePull     Kind = "ImagePull"       // Detail is the image
 	CannotStart   Kind = "CannotStart"
 	Starting      Kind = "Starting"
 	SidecarProbe  Kind = "SidecarProbe"
@@ -116,7 +118,7 @@ func (c Cause) Blocks() bool {
 	switch c.Kind {
 	case Unschedulable:
 		return c.Reason != "" || c.Message != ""
-	case FailedMount, ImagePull, CannotStart, FailedCreate:
+	case Gated, FailedMount, FailedSandbox, ImagePull, CannotStart, FailedCreate:
 		return true
 	}
 	return false

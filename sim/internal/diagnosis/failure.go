@@ -63,7 +63,7 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 		c.Kind = NodeRemoved
 	case status.Reason == "DeadlineExceeded":
 		c = pastDeadline(h)
-	case status.Reason == "Evicted" && target != "":
+	case status.Reason == "Evicted" && (target != "" || blamesNode(status.Message)):
 		c = Cause{Kind: NodePressure, Reason: status.Reason, Message: status.Message}
 	case status.Reason == "Evicted":
 		c = Cause{Kind: StorageLimit, Reason: status.Reason, Message: status.Message}

@@ -6,13 +6,17 @@ import (
 	"strings"
 )
 
-// This file reads the messages that Kubernetes writes. No other code does.
+// This file and events.go read the messages that Kubernetes writes. No other code does.
 
 // rejection returns a pod's status message without the words that say that a kubelet did not admit
 // the pod, and whether it had them.
 func rejection(message string) (string, bool) {
 	return strings.CutPrefix(message, "Pod was rejected: ")
 }
+
+// blamesNode reports whether the message of an evicted pod names pressure on the node. Before
+// Kubernetes 1.26, such a pod got no DisruptionTarget condition.
+func blamesNode(message string) bool { return strings.Contains(strings.ToLower(message), "the node ") }
 
 var commandNotFound = regexp.MustCompile(`exec: "(.*?)": (executable file not found|stat .*no such file)`)
 

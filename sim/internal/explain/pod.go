@@ -104,6 +104,10 @@ func holdup(c diagnosis.Cause) string {
 		return "for a node (" + trimmed(c.Message) + ")"
 	case diagnosis.FailedMount:
 		return "in ContainerCreating for a volume (" + quoted(c) + ")"
+	case diagnosis.Gated:
+		return "for the removal of scheduling gate " + c.Detail
+	case diagnosis.FailedSandbox:
+		return "in ContainerCreating for its sandbox (" + quoted(c) + ")"
 	case diagnosis.ImagePull:
 		return fmt.Sprintf("for image %s, which could not be pulled (%s)", c.Detail, quoted(c))
 	case diagnosis.CannotStart:

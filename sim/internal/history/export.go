@@ -62,9 +62,17 @@ type PodCounts struct{ Active, Succeeded, Failed int }
 // Missing returns how many of the pods that the Job's status counts are not among the given pods.
 func (f *Job) Missing(pods []*Pod) PodCounts {
 	n := PodCounts{int(f.Status.Active), int(f.Status.Succeeded), int(f.Status.Failed)}
+	var ended []*Pod
 	for _, p := range pods {
+		if p.Outcome() == NotEnded && p.Stopping.IsZero() {
+			n.Active--
+		} else {
+			ended = append(ended, p)
+		}
+	}
+	for _, p := range ended {
 		switch {
-		case p.Meta.HasFinalizer(job.TrackingFinalizer) || p.Outcome() == NotEnded && p.Stopping.IsZero():
+		case n.Active > 0 && p.Meta.HasFinalizer(job.TrackingFinalizer): // the status is older than the pod's end
 			n.Active--
 		case p.Outcome() == Succeeded && n.Succeeded > 0: // a pod that succeeds while it is deleted may count as failed
 			n.Succeeded--

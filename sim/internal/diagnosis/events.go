@@ -1,0 +1,128 @@
+package diagnosis
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// Events holds exported events by the kind, namespace and name of their object.
+type Events map[[3]string][]*jobsim.Event
+
+// Add adds an event.
+func (all Events) Add(e *jobsim.Event) {
+	o := &e.InvolvedObject
+	key := [3]string{o.Kind, cmp.Or(o.Namespace, e.Namespace), o.Name}
+	e.Message = strings.TrimPrefix(e.Message, "(combined from similar events): ")
+	all[key] = append(all[key], e)
+}
+
+// on returns the events of an object in the order of their last occurrence. It leaves out the events
+// of an earlier object of the same name.
+func (all Events) on(kind string, m *jobsim.ObjectMeta) []*jobsim.Event {
+	list := slices.DeleteFunc(slices.Clone(all[[3]string{kind, m.Namespace, m.Name}]), func(e *jobsim.Event) bool {
+		if uid := e.InvolvedObject.UID; uid != "" && m.UID != "" {
+			return uid != m.UID
+		}
+		return e.LastTimestamp.Before(m.CreationTimestamp)
+	})
+	slices.SortStableFunc(list, func(a, b *jobsim.Event) int { return a.LastTimestamp.Compare(b.LastTimestamp) })
+	return list
+}
+
+// A stage is a part of a pod's start. An event of a later stage shows that the earlier stages are over.
+type stage int
+
+const (
+	otherStage stage = iota
+	scheduling
+	mounting
+	sandbox
+	pulling
+	starting
+)
+
+// stageOf returns the stage that a pod's event belongs to, and the kind of problem that it reports, if any.
+func stageOf(e *jobsim.Event) (stage, Kind) {
+	switch e.Reason {
+	case "FailedScheduling":
+		return scheduling, Unschedulable
+	case "Scheduled", "SuccessfulAttachVolume":
+		return mounting, ""
+	case "FailedMount", "FailedAttachVolume", "FailedMapVolume":
+		return mounting, FailedMount
+	case "FailedCreatePodSandBox", "NetworkNotReady", "FailedCreatePodContainer", "FailedPrepareDynamicResources":
+		return sandbox, FailedSandbox
+	case "Pulling":
+		return pulling, ""
+	case "Pulled", "Created", "Started":
+		return starting, ""
+	case pod.ReasonErrImageNeverPull, "InspectFailed":
+		return starting, ImagePull
+	case "BackOff":
+		if e.Type == jobsim.EventWarning { // the back-off between pulls is Normal
+			return starting, CrashLoop
+		}
+	case "Failed":
+		if strings.HasPrefix(e.Message, "Failed to pull image") {
+			return starting, ImagePull
+		} else if !history.IsPull(strings.TrimPrefix(e.Message, "Error: ")) {
+			return starting, CannotStart
+		}
+	}
+	return otherStage, ""
+}
+
+// lastProblem returns the problem that a pod's events end with. Its Kind is empty if the pod got past
+// all of its problems.
+func lastProblem(events []*jobsim.Event) (c Cause) {
+	var last *jobsim.Event
+	reached := scheduling
+	for _, e := range events {
+		stage, kind := stageOf(e)
+		switch {
+		case stage < reached:
+		case stage == reached && c.Kind != "" && kind == "" && (e.Reason == "Scheduled" || e.LastTimestamp.Equal(last.LastTimestamp)):
+		case c.Kind == FailedMount && kind == FailedMount && strings.HasPrefix(e.Message, "Unable to attach or mount"): // only a summary
+		default:
+			c, last, reached = Cause{Kind: kind, Reason: e.Reason, Message: e.Message}, e, stage
+		}
+	}
+	return c
+}
+
+var failedProbe = regexp.MustCompile(`ontainer (\S+) failed (liveness|startup) probe`)
+
+// addEvent adds to a pod's history what only its events show.
+func addEvent(h *history.Pod, e *jobsim.Event) {
+	_, kind := stageOf(e)
+	if kind == Unschedulable {
+		h.Unschedulable = cmp.Or(h.Unschedulable, e.Message)
+	}
+	probe := failedProbe.FindStringSubmatch(e.Message)
+	for i := range h.Containers {
+		c := &h.Containers[i]
+		if kind == ImagePull && len(c.Waits) > 0 && history.IsPull(c.Waits[0].Reason) && strings.Contains(e.Message, `pull image "`+h.Spec.Container(i).Image+`"`) {
+			c.Waits = append(c.Waits, history.Wait{After: c.LatestRun(), From: c.Waits[0].From, Reason: pod.ReasonErrImagePull, Message: e.Message})
+		}
+		if probe == nil || probe[1] != c.Name {
+			continue
+		}
+		for n, run := range c.Runs { // a repeated event has only the times of its first and last occurrence
+			spans := e.LastTimestamp.After(run.Started) && !e.FirstTimestamp.After(run.Finished)
+			if spans && run.End != nil && run.End.Reason != pod.ReasonOOMKilled && (!e.LastTimestamp.After(run.Finished) || run.End.ExitCode > 128) {
+				c.Runs[n].FailedProbe = probe[2]
+			}
+		}
+	}
+}
+
+// createdPod returns the name of the pod whose creation a Job's event reports.
+func createdPod(e *jobsim.Event) (name string, ok bool) {
+	return strings.CutPrefix(e.Message, "Created pod: ")
+}

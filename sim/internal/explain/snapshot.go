@@ -1,0 +1,106 @@
+package explain
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// Snapshot explains an exported Job as a [Record] explains a simulated one, and returns the most
+// important cause. For a Job that has not finished it leaves out the headline and the states of the
+// pods; see [Waiting].
+func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagnosis.Finding) {
+	r := recordOf(s, now)
+	w := &writer{Record: r, Explanation: Headline(&r.Job, now), now: now, counted: r.causes}
+	finished := w.Outcome != history.NotEnded
+	if !finished {
+		w.Lines = nil
+	}
+	w.sayRestarts()
+	w.sayFailures()
+	w.saySurvivors()
+	if finished {
+		w.sayWaits()
+		w.sayObstacles()
+	}
+	if c := s.Refusal; c.Kind != "" && r.decision() != nil {
+		w.say("For the last %s, the API server refused to create its pods: %s", duration(r.decision().At.Sub(c.Since)), trimmed(c.Message))
+	} else if c.Kind != "" {
+		w.say("For %s, the API server has refused to create its pods: %s", duration(now.Sub(c.Since).Truncate(time.Second)), trimmed(c.Message))
+	}
+	var gone diagnosis.Finding
+	if n := len(s.Gone); n > 0 && s.Missing.Failed > 0 {
+		gone = s.Gone[n-1]
+		w.say("Pod %s is not in the input, but its events end with %s", gone.Pod, quoted(gone.Cause))
+	}
+	limit := field.ValueOr(r.Job.Spec.BackoffLimit, 0)
+	if failures, byRestarts := s.LimitReached(); byRestarts {
+		w.say("Restarts of its containers used up its backoffLimit of %d. With restartPolicy: OnFailure, the Job controller then deletes the pods with their logs", limit)
+	} else if failures > 0 {
+		w.say("With %s, the Job exceeded its backoffLimit of %d", legible.Count(failures, "failed pod"), limit)
+	}
+	if failed := field.ValueOr(r.Job.Status.FailedIndexes, ""); r.decision() != nil {
+		w.sayDecision()
+	} else if failed != "" && r.Job.Spec.SuccessPolicy == nil {
+		w.say("%s failed for good, so the Job cannot complete", indexes(failed))
+	} else if failed != "" {
+		w.say("%s failed for good, so only its successPolicy can complete the Job", indexes(failed))
+	}
+	if s.LacksRuns() && len(r.restarts) > 0 {
+		w.say("A pod shows only the last runs of a container; earlier runs are assumed to have ended in the same way")
+	}
+	return w.Lines, *cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), r.withdrawn.first(), &gone)
+}
+
+// recordOf returns the Record of an exported Job.
+func recordOf(s *diagnosis.Snapshot, now time.Time) *Record {
+	// Times that depend on all runs would be wrong if some are missing.
+	r := &Record{Job: s.Job, Cut: s.Missing != history.PodCounts{} || s.LacksRuns() || len(s.Pods) > MaxRuns}
+	for _, p := range s.Pods {
+		h := p.History
+		r.Pods = append(r.Pods, h)
+		r.countDelays(h, now)
+		switch {
+		case p.Withdrawn && r.decision() != nil && !p.IsTerminal():
+			r.withdrawnAt = h.Stopping
+			r.withdrawn.add(worded(state, diagnosis.State(h, p.Pod)), h, 1)
+		case !p.Withdrawn && (p.Status.Phase == pod.Failed || p.IsTerminal() && p.DeletionTimestamp == nil):
+			r.countEnd(h, p.Pod, false)
+		}
+	}
+	return r
+}
+
+// first returns the most important entry, or nil if there is none.
+func (t tally) first() *diagnosis.Finding {
+	if top, _ := t.top(1); len(top) > 0 {
+		return &diagnosis.Finding{Cause: top[0].cause, Pod: top[0].pod}
+	}
+	return nil
+}
+
+// present returns nil if nothing was found.
+func present(f diagnosis.Finding) *diagnosis.Finding {
+	if f.Kind == "" {
+		return nil
+	}
+	return &f
+}
+
+// Waiting says what an exported pod that has not ended is doing.
+func Waiting(p diagnosis.SavedPod, now time.Time) string {
+	verb := "is"
+	if d := now.Sub(p.State.Since).Truncate(time.Second); !p.State.Since.IsZero() && d > 0 && p.DeletionTimestamp == nil {
+		verb = "has been Pending for " + duration(d) + ", and is"
+	}
+	var w writer
+	w.states.add(worded(state, p.State.Cause), p.History, 1)
+	w.sayStates(w.states, "", verb, "")
+	return strings.Join(w.Lines, " ")
+}
