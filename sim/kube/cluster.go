@@ -41,6 +41,7 @@ type Cluster struct {
 	identified                  int64 // the number of UIDs given to stored objects
 	collector                   collector
 	served                      bool // whether the API server has had a request
+	polling                     polling
 	mirrors
 
 	// These fields need no lock.
@@ -54,6 +55,8 @@ type Cluster struct {
 
 	running atomic.Bool           // a run is under way
 	mistake atomic.Pointer[error] // that of the caller which ends all; nil: none
+	aborted chan struct{}         // closed by abort
+	refused atomic.Int64          // the requests in a bubble that have failed with mistake
 
 	bubble  bool
 	began   time.Time     // what the clock of the bubble showed at the start
@@ -76,7 +79,7 @@ func New(cfg sim.Config) (*Cluster, error) {
 	k := &Cluster{
 		bases: map[key]object{}, tables: map[schema.GroupVersionResource]*table.Table{}, collector: newCollector(),
 		simRevision: emptyRevision, storedRevision: emptyRevision, missing: slices.Clone(cfg.Missing), eventTTL: cfg.EventTTL,
-		bubble: inBubble(), touched: make(chan struct{}, 1),
+		bubble: inBubble(), touched: make(chan struct{}, 1), aborted: make(chan struct{}),
 	}
 	if k.bubble {
 		k.began = time.Now()
@@ -203,10 +206,7 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	k.table(kind.gvr).Put(tableKey(m), func() object { return kind.toClient(e.Object, base) }, deleted)
 	idle := len(k.collector.todo) == 0 && !k.collector.busy
 	if k.collector.observeSimulated(address{kind.gvr, tableKey(m)}, m, deleted); idle && len(k.collector.todo) > 0 {
-		// A watch must not change the cluster.
-		k.sim.At(k.sim.Elapsed(), func(c *sim.Cluster) error {
-			return (&tracker{cluster: k, locked: c}).collectAfter(func() error { return nil })
-		})
+		k.collectLater() // a watch must not change the cluster
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
@@ -78,7 +78,7 @@ func (g *collector) observe(at address, o metav1.Object, deleted bool) {
 		if stored && !isEvents(at.gvr) {
 			g.gone[uid] = true
 		}
-		if at.gvr == namespacesResource || at.gvr == apiserver.CRDs {
+		if at.gvr == namespacesResource {
 			g.todo = append(g.todo, func(t *tracker) error { return t.deleteContents(at) })
 		}
 	case finalizing(metav1.FinalizerOrphanDependents):
@@ -138,8 +138,32 @@ func (g *collector) finishWaiting(owner types.UID) {
 	})
 }
 
-// collectAfter calls write and then does the collector's queued work. The tracker must be locked.
+// collectAfter calls write and then does the collector's queued work. If the controllers are held, it
+// leaves that work until time passes. The tracker must be locked.
 func (t *tracker) collectAfter(write func() error) error {
+	k := t.cluster
+	if !k.server.HoldControllers || k.collector.busy {
+		return t.collectNow(write)
+	}
+	idle := len(k.collector.todo) == 0
+	k.collector.busy = true
+	defer func() {
+		if k.collector.busy = false; idle && len(k.collector.todo) > 0 {
+			k.collectLater()
+		}
+	}()
+	return write()
+}
+
+// collectLater makes the collector's queued work a task of the simulation.
+func (k *Cluster) collectLater() {
+	k.sim.At(k.sim.Elapsed(), func(c *sim.Cluster) error {
+		return (&tracker{cluster: k, locked: c}).collectNow(func() error { return nil })
+	})
+}
+
+// collectNow is like collectAfter, but never leaves work for later.
+func (t *tracker) collectNow(write func() error) error {
 	g, plain := &t.cluster.collector, &tracker{cluster: t.cluster, locked: t.locked, serves: t.cluster.served}
 	if g.busy {
 		return write()

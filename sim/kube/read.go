@@ -41,6 +41,7 @@ func (k *Cluster) currentTable(gvr schema.GroupVersionResource) *table.Table {
 
 func (t *tracker) Get(gvr schema.GroupVersionResource, ns, name string, _ ...metav1.GetOptions) (found runtime.Object, err error) {
 	err = t.about(gvr, func(*tracker) error {
+		t.cluster.describe("GET", gvr, table.Key{Namespace: ns, Name: name})
 		o := t.cluster.currentTable(gvr).Get(table.Key{Namespace: ns, Name: name})
 		if o == nil {
 			return apierrors.NewNotFound(gvr.GroupResource(), name)
@@ -81,6 +82,7 @@ func (t *tracker) List(gvr schema.GroupVersionResource, gvk schema.GroupVersionK
 	}
 	var rows []*table.Row
 	if err := t.about(gvr, func(*tracker) error {
+		t.cluster.describe("GET", gvr, table.Key{Namespace: ns})
 		all := t.cluster.currentTable(gvr)
 		rows = all.List(selector)
 		m.SetResourceVersion(strconv.FormatInt(all.Revision(), 10))

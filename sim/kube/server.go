@@ -96,6 +96,22 @@ func (s store) Simulated(o objects.Object) jobsim.Object {
 	return nil
 }
 
+func (s store) Defaulted(o objects.Object) objects.Object {
+	k := kindOfObject(o)
+	if k == nil {
+		return o
+	}
+	simulated := k.toSim(o)
+	simulated.(interface{ SetDefaults() }).SetDefaults()
+	defaulted := k.toClient(simulated, o)
+	defaulted.SetResourceVersion(o.GetResourceVersion())
+	return defaulted
+}
+
+func (s store) Describe(verb string, gvr schema.GroupVersionResource, at table.Key) {
+	s.t.cluster.describe(verb, gvr, at)
+}
+
 func (s store) Table(gvr schema.GroupVersionResource) *table.Table {
 	if gvr == eventsV1Resource {
 		s.t.cluster.mirrorEventsV1()

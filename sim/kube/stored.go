@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
@@ -26,8 +27,14 @@ func newUID(seed string) types.UID {
 	return types.UID(uuid.NewSHA1(uuid.NameSpaceURL, []byte(seed)).String())
 }
 
-// now returns the cluster's time in whole seconds.
-func (t *tracker) now() metav1.Time { return metav1.NewTime(t.locked.Now().Truncate(time.Second)) }
+// now returns the time for a timestamp, in whole seconds.
+func (t *tracker) now() metav1.Time {
+	now := t.locked.Now()
+	if t.cluster.server.RealTimestamps && time.Now().After(now) {
+		now = time.Now().UTC()
+	}
+	return metav1.NewTime(now.Truncate(time.Second))
+}
 
 // createStored adds an object and fills in the metadata that it lacks.
 func (t *tracker) createStored(gvr schema.GroupVersionResource, o object) (object, error) {
@@ -143,6 +150,11 @@ func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (
 	k.table(gvr).Put(at.Key, stored, deleted)
 	k.copyEvent(gvr, at.Key, stored, deleted)
 	k.collector.observe(at, o, deleted)
+	if deleted && gvr == apiserver.CRDs { // the API server does this itself, without a controller
+		if err := t.deleteContents(at); err != nil {
+			return nil, err
+		}
+	}
 	if t.serves {
 		t.notifyControllers(at, o, deleted)
 	}

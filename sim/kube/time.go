@@ -40,6 +40,12 @@ func inBubble() (in bool) {
 // up to one day, only if [Cluster.RESTConfig] or [Cluster.Handler] has been
 // called.
 //
+// A client that polls without sleeping keeps a bubble busy, so that time cannot
+// advance. After 1,000 requests in a row that change nothing, or 1,000 writes to
+// one object, the cluster does the work that is due at the current time. After
+// 30,000, the run and all later calls return an error that names the busiest
+// request. The same applies during [Cluster.Follow].
+//
 // Outside a bubble, Run does not wait for other goroutines, so their reactions
 // take effect at an unpredictable later virtual time. If an operator runs
 // concurrently with the test, use a bubble or [Cluster.Follow].
@@ -164,10 +170,20 @@ func (k *Cluster) step(wasDue bool) error {
 
 var errFollowed = errors.New("kube: a clock drives the cluster: let it, or stop it before a run")
 
-// wait lets the goroutines of the bubble react.
+// wait lets the goroutines of the bubble react. It returns early if the cluster gives up on a client
+// that never pauses.
 func (k *Cluster) wait() {
-	if k.bubble {
+	if !k.bubble || k.mistake.Load() != nil {
+		return
+	}
+	idle := make(chan struct{})
+	go func() {
 		synctest.Wait()
+		close(idle)
+	}()
+	select {
+	case <-idle:
+	case <-k.aborted:
 	}
 }
 
@@ -203,6 +219,8 @@ func (k *Cluster) sleepUntil(at time.Duration) bool {
 	case <-timer.C:
 		return true
 	case <-k.touched:
+		return false
+	case <-k.aborted:
 		return false
 	}
 }

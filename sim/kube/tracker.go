@@ -39,7 +39,7 @@ func (t *tracker) do(f func(*sim.Cluster) error) error {
 	if t.locked != nil {
 		return f(t.locked)
 	}
-	return t.cluster.do(f)
+	return t.cluster.request(f)
 }
 
 // write is do for a change by a client.

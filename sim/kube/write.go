@@ -37,10 +37,13 @@ func (t *tracker) updateIn(gvr schema.GroupVersionResource, o object, subresourc
 }
 
 func (t *tracker) deleteIn(gvr schema.GroupVersionResource, at table.Key, opts metav1.DeleteOptions) error {
-	if k := kindOf(gvr); k != nil {
-		return t.delete(k, at.Namespace, at.Name, opts, false)
-	}
-	return t.writeStored(gvr, func(t *tracker) error { return t.deleteStored(gvr, at, opts) })
+	return t.about(gvr, func(t *tracker) error {
+		t.cluster.describe("DELETE", gvr, at)
+		if k := kindOf(gvr); k != nil {
+			return t.delete(k, at.Namespace, at.Name, opts, false)
+		}
+		return t.writeStored(gvr, func(t *tracker) error { return t.deleteStored(gvr, at, opts) })
+	})
 }
 
 // accept returns a copy of an object from a fake client, in the namespace of the request.
@@ -72,6 +75,7 @@ func (t *tracker) save(w fakeWrite, given runtime.Object, isNew bool) (saved obj
 		return nil, err
 	}
 	err = t.about(w.gvr, func(t *tracker) error {
+		t.cluster.describe(map[bool]string{true: "POST", false: "PUT"}[isNew], w.gvr, table.KeyOf(o))
 		old := t.cluster.table(w.gvr).Get(table.KeyOf(o))
 		if kindOf(w.gvr) == nil || old != nil && len(old.GetManagedFields()) > 0 {
 			if m, unknown := t.manager(w, o); unknown == nil {
@@ -118,6 +122,7 @@ func (t *tracker) apply(w fakeWrite, given runtime.Object, force bool) (applied 
 		objects.RestrictConfig(config, w.subresource)
 	}
 	err = t.about(w.gvr, func(t *tracker) error {
+		t.cluster.describe("PATCH", w.gvr, at)
 		old := t.cluster.currentTable(w.gvr).Get(at)
 		if old == nil && w.subresource != "" {
 			return apierrors.NewNotFound(w.gvr.GroupResource(), at.Name)

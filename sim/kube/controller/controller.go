@@ -177,16 +177,16 @@ type observed struct {
 
 // run serves the loops, to whose queues the handlers add.
 func (c Controller) run(ctx context.Context, all []observed, loops ...*loop) error {
-	var synced []cache.DoneChecker
+	var synced []cache.ResourceEventHandlerRegistration
 	for _, o := range all {
 		added, err := o.informer.AddEventHandler(o.handler)
 		if err != nil {
 			return err
 		}
 		defer func() { _ = o.informer.RemoveEventHandler(added) }()
-		synced = append(synced, added.HasSyncedChecker())
+		synced = append(synced, added)
 	}
-	if !cache.WaitFor(ctx, "", synced...) {
+	if !waitForSync(ctx, synced) {
 		for _, l := range loops {
 			l.queue.ShutDown()
 		}

@@ -78,8 +78,12 @@ func latest(before, now version) version {
 }
 
 // isIn reports whether a cache has got to the version. What cannot be compared is taken for
-// there, as upstream (EnsureReady).
+// there, as upstream (EnsureReady). Before client-go v0.36 a cache does not report its version.
 func (v version) isIn(s cache.Store) bool {
-	behind, err := resourceversion.CompareResourceVersion(string(v), s.LastStoreSyncResourceVersion())
+	versioned, ok := s.(interface{ LastStoreSyncResourceVersion() string })
+	if !ok {
+		return true
+	}
+	behind, err := resourceversion.CompareResourceVersion(string(v), versioned.LastStoreSyncResourceVersion())
 	return err != nil || behind <= 0
 }

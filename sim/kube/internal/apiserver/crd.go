@@ -3,6 +3,7 @@ package apiserver
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
@@ -45,9 +46,19 @@ type crdSpec struct {
 			Status *struct{} `json:"status"`
 		} `json:"subresources"`
 		Columns []column `json:"additionalPrinterColumns"`
+		Schema  struct {
+			OpenAPIV3Schema json.RawMessage `json:"openAPIV3Schema"`
+		} `json:"schema"`
+		SelectableFields []struct {
+			JSONPath string `json:"jsonPath"`
+		} `json:"selectableFields"`
 	} `json:"versions"`
+	Conversion struct {
+		Strategy string `json:"strategy"`
+	} `json:"conversion"`
 
-	storage schema.GroupVersionResource
+	storage    schema.GroupVersionResource
+	definition *definition
 }
 
 // parseCRD returns the spec of a valid CustomResourceDefinition.
@@ -83,7 +94,7 @@ func parseCRD(o objects.Object) (*crdSpec, error) {
 	default:
 		// Existing objects stay in the table of the first storage version.
 		spec.storage.Version = append(crd.Status.StoredVersions, spec.storage.Version)[0]
-		return spec, nil
+		return spec, spec.parseSchemas()
 	}
 	return nil, apierrors.NewInvalid(schema.GroupKind{Group: CRDs.Group, Kind: crdKind}, o.GetName(), field.ErrorList{invalid})
 }
@@ -94,7 +105,10 @@ func (c *crdSpec) resources() (served []*resource) {
 		r := &resource{
 			gvk: schema.GroupVersionKind{Group: c.Group, Version: v.Name, Kind: c.Names.Kind}, storage: c.storage,
 			singular: cmp.Or(c.Names.Singular, strings.ToLower(c.Names.Kind)), shortNames: c.Names.ShortNames, categories: c.Names.Categories,
-			namespaced: c.Scope == "Namespaced", custom: true, columns: v.Columns,
+			namespaced: c.Scope == "Namespaced", custom: true, columns: v.Columns, definition: c.definition,
+		}
+		for _, f := range v.SelectableFields {
+			r.selectable = append(r.selectable, strings.TrimPrefix(f.JSONPath, "."))
 		}
 		if v.Subresources.Status != nil {
 			r.subresources = []string{"status"}

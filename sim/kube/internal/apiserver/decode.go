@@ -96,7 +96,7 @@ func (r *request) decode(data []byte, fieldValidation string) (objects.Object, e
 		return nil, err
 	}
 	var texts []string
-	for _, e := range unknown {
+	for _, e := range append(unknown, r.normalize(o)...) {
 		texts = append(texts, e.Error())
 	}
 	switch {
@@ -116,8 +116,8 @@ func (r *request) decode(data []byte, fieldValidation string) (objects.Object, e
 	return o, r.checkKey(o)
 }
 
-// unmarshal decodes data into o, and returns the unknown and duplicate fields. An unstructured
-// object has no schema, except for its metadata.
+// unmarshal decodes data into o, and returns the unknown and duplicate fields. In an
+// unstructured object it finds unknown fields only in the metadata.
 func unmarshal(data []byte, o objects.Object) (unknown []error, err error) {
 	u, ok := o.(*unstructured.Unstructured)
 	if !ok {

@@ -21,6 +21,9 @@ type resource struct {
 	subresources               []string
 	namespaced, review, custom bool
 	columns                    []column
+	// These fields are set only for a custom resource.
+	definition *definition
+	selectable []string // the paths that field selectors may name
 }
 
 func (r *resource) has(subresource string) bool { return slices.Contains(r.subresources, subresource) }
@@ -92,11 +95,16 @@ var builtins = sync.OnceValue(func() (all []*resource) {
 func (s *Server) catalog(store Store) []*resource {
 	if crds := store.Table(CRDs); s.resources == nil || s.crdsRead != crds.Changed() {
 		s.resources, s.crdsRead = slices.Clone(builtins()), crds.Changed()
+		parsed := map[*table.Row][]*resource{}
 		for _, row := range crds.List(table.Selector{}) {
-			if crd, err := parseCRD(row.Object()); err == nil { // fake clients can store invalid ones
-				s.resources = append(s.resources, crd.resources()...)
+			if served, known := s.parsed[row]; known {
+				parsed[row] = served
+			} else if crd, err := parseCRD(row.Object()); err == nil { // fake clients can store invalid ones
+				parsed[row] = crd.resources()
 			}
+			s.resources = append(s.resources, parsed[row]...)
 		}
+		s.parsed = parsed
 	}
 	return s.resources
 }

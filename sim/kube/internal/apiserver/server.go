@@ -24,6 +24,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/webhook"
 )
 
 // Store is exclusive access to a cluster.
@@ -32,6 +33,10 @@ type Store interface {
 	Sim() *sim.Cluster
 	// Simulated converts o to the simulator's type. It returns nil if there is no such type.
 	Simulated(o objects.Object) jobsim.Object
+	// Defaulted returns o with its defaults if it is a Job, CronJob or Pod, and otherwise o itself.
+	Defaulted(o objects.Object) objects.Object
+	// Describe names the request in progress, for the error about a client that never pauses.
+	Describe(verb string, gvr schema.GroupVersionResource, at table.Key)
 	// Table returns the objects of a resource, for reading.
 	Table(schema.GroupVersionResource) *table.Table
 	// Create stores a new object and returns the result.
@@ -51,17 +56,28 @@ type Server struct {
 	// spec a client has written. The response carries the messages as warnings. Set the field before
 	// the first request. The function is called with exclusive access to the cluster.
 	Assumptions func(jobsim.Object) []string
+	// CompileRules, if not nil, compiles the CEL rules in an openAPIV3Schema. If it is nil, the rules
+	// are skipped with a warning. Set the field before the first request.
+	CompileRules func(openAPIV3Schema []byte) (Rules, error)
+	// HoldControllers asks the store to collect garbage only while time passes, and RealTimestamps asks
+	// it not to date stored objects before the real time. Set the fields before the first request.
+	HoldControllers, RealTimestamps bool
 
 	do func(func(Store) error) error
 
 	// These fields are accessed only within do.
 	resources []*resource
-	crdsRead  int64    // the revision of the CustomResourceDefinitions in resources
-	current   *request // the request in progress, or nil if there is none
+	crdsRead  int64                      // the revision of the CustomResourceDefinitions in resources
+	current   *request                   // the request in progress, or nil if there is none
+	parsed    map[*table.Row][]*resource // the resources of each CustomResourceDefinition
+	hooks     []webhook.Hook
+	hooksRead int64           // the revision of the webhook configurations in hooks
+	generated int64           // the number of names that were generated for validating webhooks
+	warned    map[string]bool // the warnings that are sent only once
 }
 
 // New returns a server. The function do calls its argument with exclusive access to the cluster.
-func New(do func(func(Store) error) error) *Server { return &Server{do: do} }
+func New(do func(func(Store) error) error) *Server { return &Server{do: do, warned: map[string]bool{}} }
 
 // Warn adds a warning to the response to the request in progress, if there is one. The caller must
 // have exclusive access to the cluster.
@@ -86,6 +102,8 @@ type request struct {
 	query       url.Values
 	body        []byte
 	warnings    []string
+	verdicts    map[verdictKey]verdict // nil if the request does not pass through webhooks
+	suffix      string                 // the generated part of the object's name, if the server has chosen it
 }
 
 // response is the answer to a request. It has either a value, which is sent as JSON, or a stream.
@@ -105,15 +123,19 @@ type response struct {
 
 // respond carries out a request.
 func (s *Server) respond(r *http.Request) (answer *response) {
-	req := &request{Request: r, server: s, query: r.URL.Query()}
+	req := &request{Request: r, server: s, query: r.URL.Query(), verdicts: map[verdictKey]verdict{}}
 	err := req.readBody()
-	if err == nil {
+	for again := err == nil; again; {
 		err = s.do(func(store Store) (err error) {
 			req.store, s.current = store, req
 			defer func() { s.current = nil }()
 			answer, err = req.route()
 			return err
 		})
+		var pending *pendingVerdict
+		if again = errors.As(err, &pending); again {
+			pending.call()
+		}
 	}
 	if err != nil {
 		if answer != nil && answer.stop != nil {
@@ -143,6 +165,7 @@ func (r *request) route() (*response, error) {
 	if !inScope || len(rest) > 5 || r.subresource != "" && !r.has(r.subresource) {
 		return nil, errNoPath
 	}
+	r.store.Describe(r.Method, r.storage, r.key)
 	named, main := r.key.Name != "", r.subresource == ""
 	switch method := r.Method; {
 	case r.review:

@@ -67,7 +67,7 @@ func (r *request) bodyObject(fieldValidation string) (objects.Object, error) {
 // manager returns the owner of the fields that the request writes.
 func (r *request) manager() objects.Manager {
 	program, _, _ := strings.Cut(r.UserAgent(), "/")
-	return objects.Manager{Name: cmp.Or(r.query.Get("fieldManager"), program[:min(len(program), 128)]), Kind: r.gvk, Subresource: r.subresource}
+	return objects.Manager{Name: cmp.Or(r.query.Get("fieldManager"), program[:min(len(program), 128)]), Kind: r.gvk, Subresource: r.subresource, Types: r.mergeTypes()}
 }
 
 // replace is like save, but first records which fields the client has changed.
@@ -104,25 +104,37 @@ func (r *request) restrict(old, o objects.Object) (_ objects.Object, err error) 
 
 // save admits and stores o, which replaces old. old is nil if o is new.
 func (r *request) save(old, o objects.Object, dryRun []string) (*response, error) {
-	if err := cmp.Or(r.admit(old, o), r.setDefaults(o), r.invalid(o, validateImmutable(old, o))); err != nil {
+	o, err := r.callMutating(old, o, dryRun)
+	if err != nil {
+		return nil, err
+	}
+	r.normalize(o) // restrict may have removed a status that has a default
+	if err := cmp.Or(r.admit(old, o), r.setDefaults(o), r.invalid(o, validateImmutable(old, o)), r.validateCustom(old, o)); err != nil {
+		return nil, err
+	}
+	if err := r.callValidating(old, o, dryRun); err != nil {
+		return nil, err
+	}
+	if o, err = r.write(old, o, dryRun); err != nil {
 		return nil, err
 	}
 	answer := &response{code: http.StatusOK}
-	var err error
 	if old == nil {
 		answer.code = http.StatusCreated
-		o, err = r.store.Create(r.storage, o, dryRun)
-	} else {
-		o, err = r.store.Update(r.storage, o, r.subresource, dryRun)
-	}
-	if err != nil {
-		return nil, err
 	}
 	if old == nil || o.GetGeneration() != old.GetGeneration() {
 		r.warnOfAssumptions(o)
 	}
 	answer.value = r.present(r.store, o)
 	return answer, nil
+}
+
+// write creates o if old is nil, and otherwise updates it.
+func (r *request) write(old, o objects.Object, dryRun []string) (objects.Object, error) {
+	if old == nil {
+		return r.store.Create(r.storage, o, dryRun)
+	}
+	return r.store.Update(r.storage, o, r.subresource, dryRun)
 }
 
 // warnOfAssumptions adds a warning for each assumption about o, if o is a Job, CronJob or Pod.
@@ -237,6 +249,9 @@ func (r *request) delete() (*response, error) {
 	if r.storage.GroupResource() == corev1.Resource("namespaces") && slices.Contains([]string{metav1.NamespaceDefault, metav1.NamespaceSystem, metav1.NamespacePublic}, r.key.Name) {
 		return nil, apierrors.NewForbidden(r.storage.GroupResource(), r.key.Name, errors.New("this namespace may not be deleted"))
 	}
+	if err := r.callAll(old, nil, opts); err != nil {
+		return nil, err
+	}
 	if err := r.store.Delete(r.storage, r.key, opts); err != nil {
 		return nil, err
 	}
@@ -254,6 +269,11 @@ func (r *request) deleteCollection() (*response, error) {
 		return nil, err
 	}
 	deleted := objectsOf(r.rows().List(selector))
+	for _, o := range deleted {
+		if err := r.callAll(o, nil, opts); err != nil {
+			return nil, err
+		}
+	}
 	for _, o := range deleted {
 		if err := r.store.Delete(r.storage, table.KeyOf(o), opts); err != nil && !apierrors.IsNotFound(err) {
 			return nil, err
@@ -274,6 +294,9 @@ func (r *request) evict() (*response, error) {
 	opts := cmp.Or(eviction.DeleteOptions, new(metav1.DeleteOptions))
 	opts.DryRun = slices.Concat(opts.DryRun, create.DryRun)
 	if err := invalidOptions("DeleteOptions", validation.ValidateDeleteOptions(opts)); err != nil {
+		return nil, err
+	}
+	if err := r.callAll(nil, &eviction, *opts); err != nil {
 		return nil, err
 	}
 	success := metav1.Status{TypeMeta: statusType, Status: metav1.StatusSuccess, Code: http.StatusCreated}

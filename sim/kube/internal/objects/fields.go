@@ -19,6 +19,8 @@ type Manager struct {
 	Kind schema.GroupVersionKind
 	// Subresource is "status" or empty.
 	Subresource string
+	// Types, if not nil, are the types of a custom resource.
+	Types managedfields.TypeConverter
 }
 
 // Track updates the managedFields of o, which replaces old. old is nil if o is new.
@@ -55,7 +57,9 @@ var builtinTypes = sync.OnceValue(func() managedfields.TypeConverter {
 // prepare returns a field manager, and unstructured copies of old and o.
 func (m Manager) prepare(old, o Object) (fields *managedfields.FieldManager, live, changed Object, err error) {
 	types, empty := managedfields.NewDeducedTypeConverter(), New(m.Kind)
-	if IsBuiltin(empty) {
+	if m.Types != nil {
+		types = m.Types
+	} else if IsBuiltin(empty) {
 		if _, err := builtinTypes().ObjectToTyped(WithKind(empty, m.Kind)); err == nil { // some, such as reviews, have no schema
 			types = builtinTypes()
 		}

@@ -2,16 +2,20 @@ package table
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
@@ -22,11 +26,13 @@ type Selector struct {
 	Namespace string
 	byLabel   labels.Selector
 	byField   fields.Selector
+	custom    []string // the selectable fields of a custom resource
 }
 
-// NewSelector parses the selectors in opts for objects of the same type as example.
-func NewSelector(example objects.Object, namespace string, opts metav1.ListOptions) (s Selector, err error) {
-	s.Namespace = namespace
+// NewSelector parses the selectors in opts for objects of the same type as example. custom holds
+// the paths of a custom resource's selectable fields, such as "spec.owner".
+func NewSelector(example objects.Object, namespace string, opts metav1.ListOptions, custom ...string) (s Selector, err error) {
+	s.Namespace, s.custom = namespace, custom
 	if opts.LabelSelector == "" && opts.FieldSelector == "" {
 		return s, nil
 	}
@@ -36,7 +42,7 @@ func NewSelector(example objects.Object, namespace string, opts metav1.ListOptio
 	if s.byField, err = fields.ParseSelector(opts.FieldSelector); err != nil {
 		return s, apierrors.NewBadRequest(err.Error())
 	}
-	known := fieldsToSelect(example)
+	known := s.fieldsOf(example)
 	for _, r := range s.byField.Requirements() {
 		if !known.Has(r.Field) {
 			return s, apierrors.NewBadRequest("field label not supported: " + r.Field)
@@ -50,7 +56,7 @@ func (s Selector) matches(row *Row) bool {
 		return false
 	}
 	return s.byLabel == nil ||
-		s.byLabel.Matches(labels.Set(row.Object().GetLabels())) && (s.byField.Empty() || s.byField.Matches(fieldsToSelect(row.Object())))
+		s.byLabel.Matches(labels.Set(row.Object().GetLabels())) && (s.byField.Empty() || s.byField.Matches(s.fieldsOf(row.Object())))
 }
 
 // sorted returns the rows that match, ordered by key.
@@ -62,6 +68,22 @@ func (s Selector) sorted(rows map[Key]*Row) (selected []*Row) {
 	}
 	slices.SortFunc(selected, func(a, b *Row) int { return Compare(a.Key, b.Key) })
 	return selected
+}
+
+// fieldsOf returns the fields of o that the selector may name. A missing field is empty.
+func (s Selector) fieldsOf(o objects.Object) fields.Set {
+	set := fieldsToSelect(o)
+	if len(s.custom) == 0 {
+		return set
+	}
+	content, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(o) // after an error, the fields are empty
+	for _, path := range s.custom {
+		set[path] = ""
+		if value, _, _ := unstructured.NestedFieldNoCopy(content, strings.Split(path, ".")...); value != nil {
+			set[path] = fmt.Sprint(value)
+		}
+	}
+	return set
 }
 
 // fieldsToSelect returns the fields of an object that field selectors may name

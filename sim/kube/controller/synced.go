@@ -1,0 +1,28 @@
+package controller
+
+import (
+	"context"
+	"reflect"
+	"time"
+
+	"k8s.io/client-go/tools/cache"
+)
+
+// waitForSync waits until the handlers have seen all existing objects. It returns false if ctx is
+// done first. Unlike cache.WaitForCacheSync, it does not delay the controller's start by a polling
+// period, which would show in virtual time.
+func waitForSync(ctx context.Context, handlers []cache.ResourceEventHandlerRegistration) bool {
+	for _, h := range handlers {
+		// The method exists from client-go v0.36 on, and so does the type of its result.
+		if checker := reflect.ValueOf(h).MethodByName("HasSyncedChecker"); checker.IsValid() {
+			select {
+			case <-checker.Call(nil)[0].Interface().(interface{ Done() <-chan struct{} }).Done():
+			case <-ctx.Done():
+			}
+		}
+		for delay := time.Nanosecond; !h.HasSynced() && ctx.Err() == nil; delay = min(10*delay, 100*time.Millisecond) {
+			time.Sleep(delay)
+		}
+	}
+	return ctx.Err() == nil
+}

@@ -1,0 +1,237 @@
+package apiserver
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	admissionv1 "k8s.io/api/admission/v1"
+	registrationv1 "k8s.io/api/admissionregistration/v1"
+	authenticationv1 "k8s.io/api/authentication/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/rand"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/webhook"
+)
+
+// Webhooks are called without the cluster's lock, because they may use the API themselves. A handler
+// that needs their verdict returns a *pendingVerdict before it has changed anything. The server then
+// calls the webhooks and runs the handler again. A verdict counts only while the object is unchanged.
+
+// maxReviews is the number of times that a request is reviewed if the object keeps changing.
+const maxReviews = 10
+
+// verdictKey identifies one phase of the admission of one object.
+type verdictKey struct {
+	mutating bool
+	object   table.Key
+}
+
+// verdict is the answer of the webhooks in one phase.
+type verdict struct {
+	webhook.Result
+	version string // the resourceVersion of the object that was replaced or deleted
+	reviews int
+}
+
+// pendingVerdict is the error of a handler that needs webhooks to be called.
+type pendingVerdict struct {
+	call func()
+}
+
+func (*pendingVerdict) Error() string { return "the request awaits admission webhooks" }
+
+// review is a question to the webhooks of one phase.
+type review struct {
+	admissionv1.AdmissionRequest
+	mutating bool
+	hooks    []webhook.Hook // the hooks whose rules and namespace selector match
+}
+
+// webhooks returns the configured webhooks in the order in which they are called.
+func (s *Server) webhooks(store Store) []webhook.Hook {
+	mutating := store.Table(registrationv1.SchemeGroupVersion.WithResource("mutatingwebhookconfigurations"))
+	validating := store.Table(registrationv1.SchemeGroupVersion.WithResource("validatingwebhookconfigurations"))
+	if changed := max(mutating.Changed(), validating.Changed()); changed != s.hooksRead {
+		s.hooks, s.hooksRead = nil, changed
+		for _, t := range []*table.Table{mutating, validating} {
+			for _, row := range t.List(table.Selector{}) {
+				var c registrationv1.MutatingWebhookConfiguration
+				_ = objects.Convert(row.Object(), &c) // only a fake client can store an object that does not convert
+				for _, w := range c.Webhooks {
+					s.hooks = append(s.hooks, webhook.Hook{MutatingWebhook: w, Mutating: t == mutating})
+				}
+			}
+		}
+	}
+	return s.hooks
+}
+
+// newReview returns the review of an operation on o, without the objects. options is a value such as
+// *metav1.CreateOptions.
+func (r *request) newReview(mutating bool, operation admissionv1.Operation, o objects.Object, options runtime.Object, dryRun []string) *review {
+	v, all := &review{mutating: mutating}, r.server.webhooks(r.store)
+	if len(all) == 0 || r.verdicts == nil || r.gvk.Group == registrationv1.GroupName {
+		return v
+	}
+	v.AdmissionRequest = admissionv1.AdmissionRequest{
+		Kind: metav1.GroupVersionKind(r.gvk), Resource: metav1.GroupVersionResource(r.gvk.GroupVersion().WithResource(r.storage.Resource)),
+		SubResource: r.subresource, RequestSubResource: r.subresource, Name: o.GetName(), Namespace: r.key.Namespace,
+		Operation: operation, UserInfo: r.user(), DryRun: new(len(dryRun) > 0), Options: runtime.RawExtension{Object: options},
+	}
+	if r.subresource == "eviction" {
+		v.Kind = metav1.GroupVersionKind{Group: "policy", Version: "v1", Kind: "Eviction"}
+	}
+	v.RequestKind, v.RequestResource = new(v.Kind), new(v.Resource)
+	var namespace labels.Set
+	if _, isNamespace := o.(*corev1.Namespace); isNamespace {
+		v.Namespace, namespace = o.GetName(), labels.Merge(o.GetLabels(), labels.Set{corev1.LabelMetadataName: o.GetName()})
+	} else if r.namespaced {
+		namespace = labels.Set{corev1.LabelMetadataName: v.Namespace}
+		if ns := r.store.Table(corev1.SchemeGroupVersion.WithResource("namespaces")).Get(table.Key{Name: v.Namespace}); ns != nil {
+			namespace = labels.Merge(ns.GetLabels(), namespace)
+		}
+	}
+	var versions []string
+	for _, other := range r.server.resources {
+		if other.storage == r.storage {
+			versions = append(versions, other.gvk.Version)
+		}
+	}
+	for _, h := range all {
+		h, matches := h.Match(&v.AdmissionRequest, versions, namespace)
+		if !matches || h.Mutating != mutating {
+			continue
+		}
+		if reason := h.Unsupported(); reason != "" {
+			r.warnOnce(fmt.Sprintf("admission webhook %q is skipped, so it neither changes nor refuses objects: %s", h.Name, reason))
+		} else {
+			v.hooks = append(v.hooks, h)
+		}
+	}
+	return v
+}
+
+// user returns the user that the client impersonates, or else the administrator that envtest creates.
+func (r *request) user() authenticationv1.UserInfo {
+	user := authenticationv1.UserInfo{Username: "admin", Groups: []string{"system:masters"}}
+	if name := r.Header.Get(authenticationv1.ImpersonateUserHeader); name != "" {
+		user = authenticationv1.UserInfo{Username: name, Groups: slices.Clone(r.Header.Values(authenticationv1.ImpersonateGroupHeader))}
+	}
+	user.Groups = append(user.Groups, "system:authenticated")
+	return user
+}
+
+// ask returns the JSON form of o as the webhooks have left it, or the error with which they refuse
+// it. old is nil if o is new, and o is nil if old is being deleted.
+func (r *request) ask(v *review, old, o objects.Object) (_ []byte, err error) {
+	key, version := verdictKey{v.mutating, table.KeyOf(cmp.Or(old, o))}, ""
+	if old != nil {
+		version = old.GetResourceVersion()
+	}
+	last, asked := r.verdicts[key]
+	switch {
+	case asked && last.version == version:
+		for _, text := range last.Warnings {
+			r.server.Warn(text)
+		}
+		return last.Object, last.Err
+	case last.reviews == maxReviews:
+		return nil, apierrors.NewConflict(r.storage.GroupResource(), key.object.Name, errModified)
+	}
+	for raw, o := range map[*[]byte]objects.Object{&v.Object.Raw: o, &v.OldObject.Raw: old} {
+		if o != nil {
+			if *raw, err = encode(objects.WithKind(o, schema.GroupVersionKind(v.Kind))); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return nil, &pendingVerdict{func() {
+		r.verdicts[key] = verdict{webhook.Admit(r.Context(), v.hooks, v.AdmissionRequest), version, last.reviews + 1}
+	}}
+}
+
+// reviewWrite returns the review of a request that replaces old with o. old is nil if o is new.
+func (r *request) reviewWrite(mutating bool, old, o objects.Object, dryRun []string) *review {
+	manager := r.query.Get("fieldManager")
+	if old == nil {
+		return r.newReview(mutating, admissionv1.Create, o, &metav1.CreateOptions{TypeMeta: metaType("CreateOptions"), DryRun: dryRun, FieldManager: manager}, dryRun)
+	}
+	return r.newReview(mutating, admissionv1.Update, o, &metav1.UpdateOptions{TypeMeta: metaType("UpdateOptions"), DryRun: dryRun, FieldManager: manager}, dryRun)
+}
+
+// callMutating returns o with the changes of the mutating webhooks, which see it with its defaults.
+func (r *request) callMutating(old, o objects.Object, dryRun []string) (objects.Object, error) {
+	v := r.reviewWrite(true, old, o, dryRun)
+	if len(v.hooks) == 0 {
+		return o, nil
+	}
+	o = r.store.Defaulted(o)
+	if _, isService := o.(*corev1.Service); !isService { // its defaults include an address, which is allocated later
+		r.defaultBuiltin(o)
+	}
+	data, err := r.ask(v, old, o)
+	if err != nil {
+		return nil, err
+	}
+	mutated, err := r.decode(data, metav1.FieldValidationIgnore)
+	if err != nil {
+		return nil, apierrors.NewInternalError(fmt.Errorf("a mutating admission webhook returned an invalid object: %w", err))
+	}
+	if mutated, err = r.restrict(old, mutated); err == nil {
+		mutated.SetManagedFields(o.GetManagedFields())
+	}
+	return mutated, err
+}
+
+// callValidating returns an error if a validating webhook refuses o. The webhooks see o as it would be
+// stored, so callValidating generates the name of o if it has none.
+func (r *request) callValidating(old, o objects.Object, dryRun []string) error {
+	v := r.reviewWrite(false, old, o, dryRun)
+	if len(v.hooks) == 0 {
+		return nil
+	}
+	if prefix := o.GetGenerateName(); o.GetName() == "" && prefix != "" {
+		if r.suffix == "" {
+			r.server.generated++
+			r.suffix = rand.SafeEncodeString(fmt.Sprintf("%05x", r.server.generated*648_391%(1<<20))) // an odd factor repeats no suffix
+		}
+		o.SetName(prefix[:min(len(prefix), 58)] + r.suffix)
+		v.Name = o.GetName()
+	}
+	stored, err := r.write(old, objects.Copy(o), []string{metav1.DryRunAll})
+	if apierrors.IsAlreadyExists(err) { // Kubernetes finds that out after admission
+		stored, err = r.store.Defaulted(o), nil
+	}
+	if err == nil {
+		_, err = r.ask(v, old, stored)
+	}
+	return err
+}
+
+// callAll returns an error if a webhook refuses an operation that stores no object: the deletion of
+// old, or the creation of the eviction o.
+func (r *request) callAll(old, o objects.Object, opts metav1.DeleteOptions) error {
+	opts.TypeMeta = metaType("DeleteOptions")
+	for _, mutating := range []bool{true, false} {
+		var v *review
+		if old == nil {
+			v = r.reviewWrite(mutating, nil, o, opts.DryRun)
+		} else {
+			v = r.newReview(mutating, admissionv1.Delete, old, &opts, opts.DryRun)
+		}
+		if len(v.hooks) > 0 {
+			if _, err := r.ask(v, old, o); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

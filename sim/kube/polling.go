@@ -1,0 +1,114 @@
+package kube
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube/internal/table"
+)
+
+// A client that polls without sleeping keeps a synctest bubble busy. Time then cannot advance, and a
+// run never gets its turn. The code in this file does the due work on the client's goroutine, and
+// ends the run if that does not satisfy the client.
+
+const (
+	// pollsBeforeWork is the number of fruitless requests after which the due work is done.
+	pollsBeforeWork = 1_000
+	// pollsBeforeError is the number of fruitless requests after which the cluster gives up.
+	pollsBeforeError = 30_000
+)
+
+// call describes a client's request.
+type call struct {
+	verb, resource string
+	table.Key
+}
+
+func (c call) String() string {
+	return strings.TrimSpace(cmp.Or(c.verb, "request for") + " " + c.resource + " " + strings.Trim(c.Key.String(), "/"))
+}
+
+// polling counts the requests that clients have made at the current virtual time.
+type polling struct {
+	at        time.Duration
+	revision  int64        // the sum of the cluster's revisions after the latest request
+	unchanged int          // the requests since the cluster last changed
+	counts    map[call]int // the requests of each kind
+	changes   map[call]int // the requests of each kind that changed the cluster
+	current   call         // the request in progress
+}
+
+// describe names the request in progress, unless it already has a name. The cluster must be locked.
+func (k *Cluster) describe(verb string, gvr schema.GroupVersionResource, at table.Key) {
+	if k.polling.current.verb == "" {
+		k.polling.current = call{verb, gvr.Resource, at}
+	}
+}
+
+// request is like do for a client's request.
+func (k *Cluster) request(f func(*sim.Cluster) error) error {
+	if !k.bubble {
+		return k.do(f)
+	}
+	if k.mistake.Load() != nil && k.refused.Add(1) > pollsBeforeWork {
+		time.Sleep(time.Second) // the client ignores the error, so let the test go on
+	}
+	return k.do(func(c *sim.Cluster) error {
+		k.polling.current = call{}
+		err := f(c)
+		if k.running.Load() || k.driver() != nil {
+			return cmp.Or(k.countPoll(), err)
+		}
+		k.polling = polling{}
+		return err
+	})
+}
+
+// countPoll counts the request that has just been served. Requests are fruitless if they change
+// nothing, or if they write one object again and again.
+func (k *Cluster) countPoll() error {
+	p := &k.polling
+	if now := k.sim.Elapsed(); p.counts == nil || p.at != now {
+		*p = polling{at: now, revision: p.revision, current: p.current, counts: map[call]int{}, changes: map[call]int{}}
+	}
+	p.counts[p.current]++
+	p.unchanged++
+	fruitless := p.unchanged
+	if revision := k.simRevision + k.storedRevision; revision != p.revision {
+		p.revision, p.unchanged, fruitless = revision, 0, 0
+		if p.current.Name != "" {
+			p.changes[p.current]++
+			fruitless = p.changes[p.current]
+		}
+	}
+	switch {
+	case fruitless >= pollsBeforeError:
+		busiest := slices.MaxFunc(slices.Collect(maps.Keys(p.counts)), func(a, b call) int {
+			return cmp.Or(cmp.Compare(p.counts[a], p.counts[b]), cmp.Compare(a.String(), b.String()))
+		})
+		return k.abort(fmt.Errorf("kube: virtual time cannot advance beyond %s, because a client makes requests without a pause; the busiest is %q (%d times): "+
+			"make the client sleep between requests, wait on a watch, or requeue after a delay", p.at, busiest, p.counts[busiest]))
+	case fruitless > 0 && fruitless%pollsBeforeWork == 0 && k.driver() == nil: // a Live does the due work after each request
+		defer k.touch()
+		defer k.mu.Calls()()
+		if err := k.sim.RunFor(0); err != nil {
+			return k.abort(err)
+		}
+	}
+	return nil
+}
+
+// abort makes the current run, and every later call to the cluster or its clients, return err.
+func (k *Cluster) abort(err error) error {
+	if k.mistake.CompareAndSwap(nil, &err) {
+		close(k.aborted)
+	}
+	return err
+}

@@ -1,0 +1,62 @@
+// Package simenv runs a controller-runtime envtest suite on a simulated cluster instead of
+// kube-apiserver and etcd. Add one call before the environment starts:
+//
+//	k, err := simenv.Attach(testEnv, sim.Config{Workload: workload.MustParseRun("fail x2, succeed after 1m")})
+//	cfg, err := testEnv.Start()
+//
+// The environment installs its CustomResourceDefinitions and webhooks as usual. As in envtest, no
+// controller acts, so tests can write the status of Jobs and pods by hand. To run the Jobs, let
+// virtual time pass:
+//
+//	err = k.RunFor(10 * time.Minute)
+//
+// All controllers then act on all objects, including the objects that earlier tests have left.
+//
+// Unlike package kube, this package checks the CEL rules of custom resources. It imports
+// k8s.io/apiextensions-apiserver to do so.
+package simenv
+
+import (
+	"errors"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube"
+	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/kube/internal/celrules"
+)
+
+// Attach creates a cluster and makes env use it, by setting env.Config and env.UseExistingCluster.
+// Call it before env.Start. The cluster needs no cleanup.
+//
+// No controller acts, not even the garbage collector, except during [kube.Cluster.Run], RunFor,
+// RunUntil or Follow, or while time passes in a testing/synctest bubble.
+//
+// If cfg.Start is zero, the cluster's clock starts at the present. The clock stands still between
+// runs, so the creation and deletion timestamps of kinds other than Job, CronJob and Pod then show
+// the real time if that is later.
+//
+// The API server is in memory. env.AddUser, env.ControlPlane and the kubeconfig in env.KubeConfig
+// therefore do not work.
+func Attach(env *envtest.Environment, cfg sim.Config) (*kube.Cluster, error) {
+	switch {
+	case env == nil:
+		return nil, errors.New("simenv: Attach: the environment is nil")
+	case len(env.KubeConfig) > 0:
+		return nil, errors.New("simenv: Attach: the environment already has a KubeConfig: call Attach before Start, on a new Environment")
+	}
+	present := cfg.Start.IsZero()
+	if present {
+		cfg.Start = time.Now().UTC().Truncate(time.Second)
+	}
+	k, err := kube.New(cfg)
+	if err != nil {
+		return nil, err
+	}
+	server := k.Handler().(*apiserver.Server)
+	server.CompileRules, server.HoldControllers, server.RealTimestamps = celrules.Compile, true, present
+	env.Config, env.UseExistingCluster = k.RESTConfig(), new(true)
+	return k, nil
+}
