@@ -28,12 +28,15 @@ type (
 )
 
 // hookAt returns a webhook for all operations on a resource, which the handler serves on loopback.
+// Its URL has two slashes before the path, as the URLs of envtest do.
 func hookAt(t *testing.T, resource string, handler http.HandlerFunc) regv1.MutatingWebhook {
-	s := httptest.NewTLSServer(handler)
+	mux := http.NewServeMux()
+	mux.Handle("/hook", handler)
+	s := httptest.NewTLSServer(mux)
 	t.Cleanup(s.Close)
 	return regv1.MutatingWebhook{
 		Name: "hook.example.com", SideEffects: new(regv1.SideEffectClassNone), AdmissionReviewVersions: []string{"v1"},
-		ClientConfig: regv1.WebhookClientConfig{URL: &s.URL, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw})},
+		ClientConfig: regv1.WebhookClientConfig{URL: new(s.URL + "//hook"), CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw})},
 		Rules: []regv1.RuleWithOperations{{Operations: []regv1.OperationType{"*"},
 			Rule: regv1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"v1"}, Resources: []string{resource}}}},
 	}

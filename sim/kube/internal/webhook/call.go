@@ -12,6 +12,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"path"
 	"slices"
 	"syscall"
 	"time"
@@ -179,6 +180,7 @@ func (h Hook) post(ctx context.Context, review, answer *admissionv1.AdmissionRev
 	if err != nil {
 		return err
 	}
+	r.URL.Path = path.Join("/", r.URL.Path) // envtest writes two slashes, which Kubernetes also removes
 	r.Header.Set("Content-Type", "application/json")
 	response, err := transport.RoundTrip(r)
 	if err != nil {
