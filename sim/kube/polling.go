@@ -32,7 +32,10 @@ type call struct {
 }
 
 func (c call) String() string {
-	return strings.TrimSpace(cmp.Or(c.verb, "request for") + " " + c.resource + " " + strings.Trim(c.Key.String(), "/"))
+	if c.verb == "" {
+		return "a request for discovery, a log or a watch"
+	}
+	return strings.TrimSpace(c.verb + " " + c.resource + " " + strings.Trim(c.Key.String(), "/"))
 }
 
 // polling counts the requests that clients have made at the current virtual time.
