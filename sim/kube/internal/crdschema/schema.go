@@ -72,7 +72,7 @@ func (s *Schema) complete(node *spec.Schema) error {
 		metadata.Type = []string{"object"}
 		metadata.AddExtension(preserveUnknown, true)
 		if node == &s.root {
-			metadata.Type = nil // the server checks it when it decodes the object
+			metadata.Type = nil                                              // the server checks it when it decodes the object
 			_ = json.Unmarshal([]byte(metadataFields), &metadata.Properties) // the constant is valid
 		}
 		node.SetProperty("metadata", metadata)
