@@ -15,9 +15,9 @@ import (
 func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 	switch {
 	case at.gvr == namespacesResource && !deleted:
-		t.after(0, func(t *tracker) error { return t.populateNamespace(at.Name) })
+		t.populateLater(at.Name)
 	case deleted && (at.gvr == accountsResource && at.Name == defaultAccount || at.gvr == configMapsResource && at.Name == rootCA):
-		t.after(0, func(t *tracker) error { return t.populateNamespace(at.Namespace) })
+		t.populateLater(at.Namespace)
 	}
 	if deleted {
 		return

@@ -3,6 +3,7 @@ package kube
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -36,6 +37,16 @@ func (t *tracker) createSystemNamespaces() error {
 		}
 	}
 	return nil
+}
+
+// populateLater schedules populateNamespace. The delay lets a client create the objects first while
+// the clock is paused. System namespaces have none, so that running an empty cluster takes no time.
+func (t *tracker) populateLater(name string) {
+	delay := time.Millisecond
+	if slices.Contains(systemNamespaces, name) {
+		delay = 0
+	}
+	t.after(delay, func(t *tracker) error { return t.populateNamespace(name) })
 }
 
 // populateNamespace creates the default ServiceAccount and the ConfigMap of the root certificate,

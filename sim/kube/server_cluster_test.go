@@ -162,6 +162,7 @@ func TestNamespaceGetsItsObjects(t *testing.T) {
 	ns := must(c.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "a-"}}, metav1.CreateOptions{}))
 	assert.Equal(t, ns.Name, ns.Labels[corev1.LabelMetadataName])
 	accounts, maps := c.CoreV1().ServiceAccounts(ns.Name), c.CoreV1().ConfigMaps(ns.Name)
+	require.NoError(t, k.RunFor(0))
 	assert.Empty(t, must(maps.List(ctx, metav1.ListOptions{})).Items, "no time has passed")
 	own := must(accounts.Create(ctx, &corev1.ServiceAccount{ObjectMeta: metaNamed("default")}, metav1.CreateOptions{}))
 	require.NoError(t, k.RunFor(time.Second))

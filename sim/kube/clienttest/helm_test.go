@@ -1,6 +1,9 @@
 package clienttest
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -9,9 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"helm.sh/helm/v4/pkg/action"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
+	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 	helmkube "helm.sh/helm/v4/pkg/kube"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/jobsim/jobsim/sim"
@@ -61,4 +66,48 @@ func TestHelmWaitsForAHookJob(t *testing.T) {
 		require.NoError(t, err)
 		assert.False(t, installed())
 	})
+}
+
+// installDemo installs the chart of helm create, with the files in testdata/demo added. It uses
+// the settings of helm install --create-namespace --wait.
+func installDemo(t *testing.T, flags *genericclioptions.ConfigFlags, name string, wait helmkube.WaitStrategy, values map[string]any) error {
+	t.Helper()
+	dir, err := chartutil.Create("demo", t.TempDir())
+	require.NoError(t, err)
+	require.NoError(t, os.CopyFS(filepath.Join(dir, "templates"), os.DirFS("testdata/demo")))
+	chart, err := loader.Load(dir)
+	require.NoError(t, err)
+	flags.Namespace = &name
+	helm := action.NewConfiguration()
+	require.NoError(t, helm.Init(flags, name, "secret"))
+	i := action.NewInstall(helm)
+	i.ReleaseName, i.Namespace, i.CreateNamespace, i.ServerSideApply = name, name, true, true
+	i.WaitStrategy, i.Timeout = wait, time.Minute
+	_, err = i.RunWithContext(t.Context(), chart, values)
+	return err
+}
+
+func TestHelmWaitsForReadiness(t *testing.T) {
+	values := map[string]any{"stateful": true, "service": map[string]any{"type": "LoadBalancer"}}
+	for _, wait := range []helmkube.WaitStrategy{helmkube.StatusWatcherStrategy, helmkube.LegacyStrategy} { // Helm 4 and Helm 3
+		for _, ready := range []bool{true, false} {
+			t.Run(fmt.Sprint(wait, " ready=", ready), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					k := newCluster(t, "fail, succeed")
+					if ready {
+						k.AssumeReady()
+					}
+					defer k.Follow(sim.RealClock{})()
+					flags := configFlags(t, k)
+					if err := installDemo(t, flags, "shop", wait, values); !ready {
+						require.ErrorContains(t, err, "deadline exceeded")
+					} else {
+						require.NoError(t, err)
+						kubectl{t, flags}.expect("get events", `Completed +job/migrate`)
+						kubectl{t, flags}.expect("get pods -l app.kubernetes.io/name", "^No resources found")
+					}
+				})
+			})
+		}
+	}
 }

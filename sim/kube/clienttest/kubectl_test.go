@@ -17,6 +17,7 @@ import (
 	"k8s.io/kubectl/pkg/cmd/apply"
 	"k8s.io/kubectl/pkg/cmd/delete"
 	"k8s.io/kubectl/pkg/cmd/describe"
+	"k8s.io/kubectl/pkg/cmd/drain"
 	"k8s.io/kubectl/pkg/cmd/get"
 	"k8s.io/kubectl/pkg/cmd/logs"
 	cmdutil "k8s.io/kubectl/pkg/cmd/util"
@@ -40,7 +41,7 @@ func (k kubectl) try(line string) (output string, err error) {
 	f, streams := cmdutil.NewFactory(k.flags), genericiooptions.IOStreams{Out: &out, ErrOut: &out}
 	root := &cobra.Command{Use: "kubectl"}
 	root.AddCommand(apply.NewCmdApply("kubectl", f, streams), get.NewCmdGet("kubectl", f, streams), describe.NewCmdDescribe("kubectl", f, streams),
-		logs.NewCmdLogs(f, streams), wait.NewCmdWait(f, streams), delete.NewCmdDelete(f, streams))
+		logs.NewCmdLogs(f, streams), wait.NewCmdWait(f, streams), delete.NewCmdDelete(f, streams), drain.NewCmdDrain(f, streams), drain.NewCmdUncordon(f, streams))
 	root.SetArgs(strings.Fields(line))
 	cmdutil.BehaviorOnFatal(func(message string, _ int) { panic(fatal(message)) })
 	defer func() {
@@ -85,6 +86,22 @@ func TestKubectlFollowsAJob(t *testing.T) {
 		kubectl.expect("describe nodes", `Name: +`+sim.DefaultNode)
 		kubectl.expect("delete -f testdata/job.yaml --cascade=foreground", `^job.batch "pi" deleted`)
 		kubectl.expect("get all", "^No resources found")
+	})
+}
+
+func TestKubectlDrainsANode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := newCluster(t, "hang")
+		defer k.Follow(sim.RealClock{})()
+		kubectl := kubectl{t, configFlags(t, k)}
+		kubectl.expect("apply -f testdata/job.yaml")
+		time.Sleep(time.Minute)
+		kubectl.expect("drain node-1", "pod/pi-00001 evicted")
+		time.Sleep(time.Minute)
+		kubectl.expect("get pods", `pi-00002 +0/1 +Pending`)
+		kubectl.expect("uncordon node-1")
+		time.Sleep(time.Minute)
+		kubectl.expect("get pods", `pi-00002 +1/1 +Running`)
 	})
 }
 

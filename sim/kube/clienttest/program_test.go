@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	helmkube "helm.sh/helm/v4/pkg/kube"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -83,6 +84,16 @@ func TestProgram(t *testing.T) {
 		assert.NoError(t, p.Wait())
 		assert.Empty(t, p.stderr.String())
 		assert.NoFileExists(t, p.kubeconfig)
+	})
+
+	// At this speed the hook Job, whose TTL is zero, finishes before Helm starts to watch it.
+	t.Run("installs the chart of helm create", func(t *testing.T) {
+		p := startProgram(t, path, "--do", "succeed", "--speed", "1000")
+		for _, name := range []string{"a", "b", "c"} {
+			require.NoError(t, installDemo(t, p.flags, name, helmkube.StatusWatcherStrategy, nil))
+		}
+		p.expect("get deployment c-demo -o jsonpath={.status.readyReplicas}", "^1$")
+		p.expect("wait --for=delete job/migrate --timeout=1m")
 	})
 
 	t.Run("serves a Job that no rule matches", func(t *testing.T) {

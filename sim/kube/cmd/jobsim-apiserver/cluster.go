@@ -91,9 +91,11 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	for i, step := range cfg.Steps {
 		cfg.Steps[i] = s.tolerate(step)
 	}
+	delayTTL(&cfg, in.speed)
 	if s.cluster, err = kube.New(cfg); err != nil {
 		return nil, err
 	}
+	s.cluster.AssumeReady()
 	api := s.cluster.Handler().(*apiserver.Server)
 	api.Assumptions = s.assumptions
 	for _, files := range in.crds {
