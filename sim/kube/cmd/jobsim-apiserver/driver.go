@@ -19,6 +19,8 @@ const (
 	maxSpeed = 100_000
 	never    = time.Duration(math.MaxInt64)
 
+	// lockTime is how long the cluster runs before it is unlocked for requests.
+	lockTime = time.Millisecond
 	// sliceTime is how long a goroutine runs the cluster before another gets a turn.
 	sliceTime = 20 * time.Millisecond
 	// maxDelay is how long a request waits for the work that is already due.
@@ -27,8 +29,8 @@ const (
 	maxLag = time.Second
 )
 
-// A driver advances a cluster's virtual time. Unlike a [sim.Live], it unlocks the cluster after each
-// task, so requests are served even if the cluster cannot keep up. It is safe for concurrent use.
+// A driver advances a cluster's virtual time. Unlike a [sim.Live], it unlocks the cluster between
+// tasks, so requests are served even if the cluster cannot keep up. It is safe for concurrent use.
 type driver struct {
 	cluster *kube.Cluster
 	stderr  io.Writer
@@ -77,35 +79,46 @@ func (d *driver) clock() time.Duration {
 }
 
 // run runs the cluster until the real deadline, and reports whether it has reached the goal.
+//
+// It steps the cluster inside Do, because RunUntil locks it twice for each task, which doubles the
+// cost. That is safe because nothing else runs this cluster, and no clock or bubble drives it.
 func (d *driver) run(deadline time.Time, g goal) (reached bool) {
-	if d.failure != nil {
-		return false
-	}
-	d.failure = d.cluster.RunUntil(func(c *sim.Cluster) bool {
-		d.now, d.next = c.Elapsed(), never
-		if next, ok := c.Next(); ok {
-			d.next = next
+	for late := false; !reached && !late && d.failure == nil; late = time.Now().After(deadline) {
+		err := d.cluster.Do(func(c *sim.Cluster) (err error) {
+			for began := time.Now(); !reached && err == nil && time.Since(began) < lockTime; {
+				reached, err = step(c, g)
+			}
+			d.now, d.next = c.Elapsed(), nextTask(c)
+			return err
+		})
+		if err != nil {
+			d.failure = fmt.Errorf("the simulation has stopped: %w", err)
 		}
-		late := time.Now().After(deadline)
-		if d.next == d.now {
-			return late
-		}
-		end := g(c)
-		if reached = end <= d.now; reached || late {
-			return true
-		}
-		if end < d.next {
-			c.At(end, func(*sim.Cluster) error { return nil }) // time passes only from task to task
-		}
-		return false
-	})
-	if d.failure != nil {
-		d.failure = fmt.Errorf("the simulation has stopped: %w", d.failure)
-		if d.speed == 0 { // otherwise the program exits with the error
+		if err != nil && d.speed == 0 { // otherwise the program exits with the error
 			fmt.Fprintln(d.stderr, "Warning:", d.failure)
 		}
 	}
 	return reached
+}
+
+// step runs the next task, or lets time pass if the goal comes before that task.
+func step(c *sim.Cluster, g goal) (reached bool, err error) {
+	if now, next := c.Elapsed(), nextTask(c); next > now {
+		switch end := g(c); {
+		case end <= now:
+			return true, nil
+		case end < next:
+			return false, c.RunFor(end - now)
+		}
+	}
+	return false, c.Step()
+}
+
+func nextTask(c *sim.Cluster) time.Duration {
+	if next, ok := c.Next(); ok {
+		return next
+	}
+	return never
 }
 
 // catchUp runs the cluster towards the clock's time. If the cluster is still far behind at the

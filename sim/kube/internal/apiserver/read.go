@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/internalversion"
 	"k8s.io/apimachinery/pkg/apis/meta/internalversion/validation"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apimachinery/pkg/watch"
@@ -95,7 +96,27 @@ func (r *request) list() (*response, error) {
 		data, _ := json.Marshal(at) // cannot fail
 		list.Continue, list.RemainingItemCount = base64.RawURLEncoding.EncodeToString(data), &left
 	}
-	return &response{value: r.presentList(r.store, list, objectsOf(rows))}, nil
+	return &response{value: deferred(func() (runtime.Object, error) { return r.buildList(list, objectsOf(rows)) })}, nil
+}
+
+// buildList is like presentList, but must be called without the lock, which a long list would hold
+// for seconds. A table needs the store, so it takes the lock for a few rows at a time.
+func (r *request) buildList(m metav1.ListMeta, items []objects.Object) (runtime.Object, error) {
+	if r.view() != asTable {
+		return r.presentList(nil, m, items), nil
+	}
+	all := r.table(nil, m, nil)
+	for some := range slices.Chunk(items, 100) {
+		err := r.server.do(func(s Store) error {
+			part := r.table(s, m, some)
+			all.ColumnDefinitions, all.Rows = part.ColumnDefinitions, append(all.Rows, part.Rows...)
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
 }
 
 func objectsOf(rows []*table.Row) (all []objects.Object) {

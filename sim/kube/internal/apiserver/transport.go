@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 )
 
@@ -83,12 +84,18 @@ func (a *response) open(ctx context.Context) io.ReadCloser {
 	if a.stop != nil {
 		context.AfterFunc(b.ctx, a.stop) // a client may cancel its request and never close the body
 	}
-	if a.next == nil {
+	if build, ok := a.value.(deferred); ok {
+		a.value, b.err = build()
+	}
+	if a.next == nil && b.err == nil {
 		b.unread, b.err = encode(a.value)
 		b.err = cmp.Or(b.err, io.EOF)
 	}
 	return b
 }
+
+// deferred is the value of a response that is computed after the cluster has been unlocked.
+type deferred func() (runtime.Object, error)
 
 // body reads a response. Close may be called during a Read.
 type body struct {
