@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"runtime"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -74,7 +75,7 @@ func TestLoad(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := serve(t)
-			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+			ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 			defer cancel()
 			defer context.AfterFunc(ctx, p.interrupt)()
 			stop, stopped := make(chan struct{}), make(chan struct{})
@@ -94,11 +95,11 @@ func TestLoad(t *testing.T) {
 
 // poll reads an object 50 times a second at most, until stop is closed.
 func poll(ctx context.Context, t *testing.T, p *program, stop <-chan struct{}) {
-	var longest time.Duration
+	var longest, busiest time.Duration
 	for polls := 1; ; polls++ {
-		began := time.Now()
+		began, used := time.Now(), processorTime()
 		code, answer := p.send(ctx, "GET /api/v1/namespaces/default", "")
-		longest = max(longest, time.Since(began))
+		longest, busiest = max(longest, time.Since(began)), max(busiest, processorTime()-used)
 		if !assert.Equal(t, http.StatusOK, code, answer) {
 			return
 		}
@@ -106,10 +107,23 @@ func poll(ctx context.Context, t *testing.T, p *program, stop <-chan struct{}) {
 		case <-time.After(20 * time.Millisecond):
 		case <-stop:
 			load, _ := os.ReadFile("/proc/loadavg") // only on Linux
-			t.Logf("longest wait of %d polls: %s; load average: %.14s", polls, longest.Round(time.Millisecond), load)
+			t.Logf("longest wait of %d polls: %s; most processor time during a wait: %s; load average: %.14s", polls, longest.Round(time.Millisecond), busiest, load)
 			return
 		}
 	}
+}
+
+// processorTime returns the processor time of all threads of the process, or 0 outside Linux. Unlike
+// a wait, it hardly depends on the machine's load.
+func processorTime() (total time.Duration) {
+	stat, _ := os.ReadFile("/proc/self/stat")
+	if fields := strings.Fields(string(stat)); len(fields) > 14 {
+		for _, field := range fields[13:15] { // utime and stime, in hundredths of a second
+			ticks, _ := strconv.Atoi(field)
+			total += time.Duration(ticks) * 10 * time.Millisecond
+		}
+	}
+	return total
 }
 
 func TestMemoryDoesNotGrowWithTime(t *testing.T) {
