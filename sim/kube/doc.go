@@ -32,18 +32,22 @@
 //
 // # Other kinds
 //
-// Objects of other kinds are stored, but no controller acts on them. They get a
+// Objects of other kinds are stored, and few controllers act on them. They get a
 // UID, a creationTimestamp, a generation and resourceVersions. Finalizers delay
 // their deletion, and an update that changes nothing creates no revision.
 // Garbage collection follows owner references between all kinds, except to
 // owners that have never existed. See [Cluster.InstallCRDs] for custom kinds.
 //
 // ResourceQuotas, LimitRanges, PriorityClasses and PodDisruptionBudgets take
-// effect, but their status is not filled in. The simulated Nodes can be read.
-// Pods assume that their Secrets and ConfigMaps exist. To make them missing
-// until a client creates them, set Missing in [sim.Config]:
+// effect, but their status is not filled in. Pods assume that their Secrets and
+// ConfigMaps exist. To make them missing until a client creates them, set
+// Missing in [sim.Config]:
 //
 //	Missing: []sim.Reference{{Kind: "Secret"}, {Kind: "ConfigMap"}}
+//
+// Through the API server, changes to Nodes take effect, a deleted namespace
+// waits for its contents, and a new namespace gets its default ServiceAccount
+// once time passes. See also [Cluster.AssumeReady].
 //
 // For these kinds the fake clients are more lenient than the API server, so that
 // a test can set up any state. They do not validate metadata. Create and the
@@ -93,8 +97,7 @@
 //   - Custom resources are not validated, defaulted or pruned by their schema.
 //     Server-side apply replaces their lists as a whole.
 //   - A namespace need not exist before objects are created in it.
-//   - The API server copies events from events.k8s.io to the core group, but not
-//     the reverse.
+//   - Conditions that a client writes to a Node are stored, but have no effect.
 //   - Watches may report late that a Node has changed or an event has expired.
 //   - Fields that jobsim's types do not have are neither defaulted nor
 //     validated. They are immutable in a Job's template and a pod's spec.
