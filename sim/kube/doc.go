@@ -16,9 +16,9 @@
 //	err = k.Run()
 //	j, _ := c.BatchV1().Jobs("default").Get(ctx, "pi", metav1.GetOptions{}) // Complete after two retries
 //
-// If your test already has an API server without controllers, such as
-// envtest's, use package sim/kube/controller to run its Jobs and a [Kubelet] to
-// run its pods.
+// To switch an envtest suite to jobsim, use package sim/kube/simenv. To keep a
+// real API server that has no controllers, use package sim/kube/controller to
+// run its Jobs and a [Kubelet] to run its pods.
 //
 // # What is simulated
 //
@@ -92,10 +92,13 @@
 //
 // # Limitations
 //
-//   - The API server has no authorization, webhooks, exec, attach or
+//   - The API server has no authorization, exec, attach or
 //     port-forward, and no subresources other than status, log and eviction.
-//   - Custom resources are not validated, defaulted or pruned by their schema.
-//     Server-side apply replaces their lists as a whole.
+//   - The API server prunes, defaults and validates custom resources when they
+//     are written, but checks their CEL rules only with package simenv. The fake
+//     clients ignore schemas and webhooks.
+//   - The API server calls only admission webhooks with a URL on loopback and
+//     without matchConditions, and never for the simulated controllers' requests.
 //   - A namespace need not exist before objects are created in it.
 //   - Conditions that a client writes to a Node are stored, but have no effect.
 //   - Watches may report late that a Node has changed or an event has expired.

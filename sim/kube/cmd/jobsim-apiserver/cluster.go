@@ -11,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube"
 	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/kube/internal/celrules"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/setup"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -97,7 +98,7 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	}
 	s.cluster.AssumeReady()
 	api := s.cluster.Handler().(*apiserver.Server)
-	api.Assumptions = s.assumptions
+	api.Assumptions, api.CompileRules = s.assumptions, celrules.Compile
 	for _, files := range in.crds {
 		if err := api.Install(files); err != nil {
 			return nil, fmt.Errorf("--crds: %w", err)
