@@ -115,6 +115,26 @@ func TestApplyMergesByListType(t *testing.T) {
 	assert.True(t, apierrors.IsConflict(apply(c, widget(t, "w", "{atomic: [b]}"), "b")))
 }
 
+func TestSelectableFields(t *testing.T) {
+	_, c, _ := attach(t, crd)
+	list := new(unstructured.UnstructuredList)
+	list.SetAPIVersion("example.com/v1")
+	list.SetKind("WidgetList")
+	watcher, err := c.Watch(ctx, list, client.MatchingFields{"spec.owner": "b"})
+	require.NoError(t, err)
+	defer watcher.Stop()
+	for _, w := range []*unstructured.Unstructured{widget(t, "a", "{owner: a}"), widget(t, "none", "{}"), widget(t, "b", "{owner: b}")} {
+		require.NoError(t, c.Create(ctx, w))
+	}
+	assert.Equal(t, "b", (<-watcher.ResultChan()).Object.(client.Object).GetName())
+	for owner, name := range map[string]string{"a": "a", "": "none"} {
+		require.NoError(t, c.List(ctx, list, client.MatchingFields{"spec.owner": owner}))
+		require.Len(t, list.Items, 1)
+		assert.Equal(t, name, list.Items[0].GetName())
+	}
+	assert.ErrorContains(t, c.List(ctx, list, client.MatchingFields{"spec.size": "3"}), "field label not supported")
+}
+
 func TestUnusableSchemasAreRefused(t *testing.T) {
 	_, c, _ := attach(t)
 	for schema, want := range map[string]string{

@@ -132,6 +132,11 @@ func TestAPI(t *testing.T) {
 		require.NoError(t, unstructured.SetNestedField(w.Object, "b", "spec", "owner"))
 		assert.True(t, apierrors.IsInvalid(c.Update(ctx, w)))
 	})
+	run("CRDSelectableFields", func(t *testing.T) {
+		list := new(unstructured.UnstructuredList)
+		list.SetGroupVersionKind(widget(t, "w", "{}").GroupVersionKind().GroupVersion().WithKind("WidgetList"))
+		assert.NoError(t, c.List(ctx, list, client.MatchingFields{"spec.owner": "a"}))
+	})
 	run("CRDApplyMergesMapLists", func(t *testing.T) {
 		var w *unstructured.Unstructured
 		for _, who := range []string{"a", "b"} {

@@ -42,7 +42,7 @@ func (r *request) selection() (opts metav1.ListOptions, s table.Selector, err er
 	if err := invalidOptions("ListOptions", validation.ValidateListOptions(&checked, true)); err != nil {
 		return opts, s, err
 	}
-	s, err = table.NewSelector(objects.New(r.gvk), r.key.Namespace, opts)
+	s, err = table.NewSelector(objects.New(r.gvk), r.key.Namespace, opts, r.selectable...)
 	return opts, s, err
 }
 
