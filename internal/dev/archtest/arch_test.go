@@ -155,7 +155,7 @@ type source struct {
 }
 
 // otherModules lists the nested modules that these tests do not check.
-var otherModules = []string{"internal/conformance", "internal/dev/tools", "internal/dev/browser", "sim/kube", "examples/operator", "examples/controller"}
+var otherModules = []string{"internal/conformance", "internal/e2e", "internal/dev/tools", "internal/dev/browser", "sim/kube", "examples/operator", "examples/controller"}
 
 // sources parses the Go files of the repository, except for otherModules.
 func sources(t *testing.T) []source {

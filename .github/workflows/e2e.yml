@@ -1,0 +1,22 @@
+name: Kubernetes e2e
+
+on:
+  schedule:
+    - cron: "17 4 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  e2e:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+          cache-dependency-path: internal/e2e/go.sum
+      - run: go -C internal/e2e vet
+      - run: go -C internal/e2e test -v -timeout 30m
