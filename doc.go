@@ -17,7 +17,7 @@
 //     more control, create a cluster with sim.New and a workload, add a Job
 //     with Create, advance time with Run, RunFor or RunUntil, and read the
 //     Jobs, Pods and Events.
-//   - To test an operator, use package kube or fakeclient.
+//   - To test an operator, use package simenv, kube or fakeclient.
 //   - To use the Job controller's logic in your own scheduler, see package job.
 //
 // # Packages
@@ -30,6 +30,8 @@
 //     controllers, scheduler, nodes and kubelets.
 //   - [github.com/jobsim/jobsim/sim/workload] describes what containers do,
 //     such as how long they run and when they fail.
+//   - [github.com/jobsim/jobsim/sim/policy] has the ResourceQuotas, LimitRanges,
+//     PriorityClasses and PodDisruptionBudgets that a cluster enforces.
 //
 // To read input files:
 //
@@ -48,8 +50,9 @@
 //     reports the odds of each outcome.
 //   - [github.com/jobsim/jobsim/sim/bounds] computes the earliest and latest
 //     time at which a Job can finish.
-//   - [github.com/jobsim/jobsim/sim/lint] finds settings that contradict each
-//     other.
+//   - [github.com/jobsim/jobsim/sim/lint] finds Jobs that will misbehave.
+//   - [github.com/jobsim/jobsim/sim/forecast] explains a Job from a real cluster
+//     and predicts what it will do next.
 //
 // To show a run:
 //
@@ -62,10 +65,12 @@
 // To work with Kubernetes clients, use the separate module sim/kube. The root
 // module does not depend on k8s.io.
 //
-//   - [github.com/jobsim/jobsim/sim/kube] backs client-go's fake clientset with
-//     a simulated cluster.
-//   - [github.com/jobsim/jobsim/sim/kube/fakeclient] does the same for
-//     controller-runtime's fake client.
+//   - [github.com/jobsim/jobsim/sim/kube] serves a simulated cluster through an
+//     in-memory API server or client-go's fake clientset.
+//   - [github.com/jobsim/jobsim/sim/kube/simenv] runs an envtest suite on that
+//     API server.
+//   - [github.com/jobsim/jobsim/sim/kube/fakeclient] backs controller-runtime's
+//     fake client with a simulated cluster.
 //   - [github.com/jobsim/jobsim/sim/kube/controller] runs Job and CronJob
 //     controllers against a real API server, such as envtest's.
 //
