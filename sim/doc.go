@@ -38,6 +38,12 @@
 // [Cluster.Slots] to see what happens at each scheduled time. To run a cluster in step with a real
 // or mock clock, use [Follow].
 //
+// # Evicting a pod
+//
+// Use [Cluster.EvictByAPI] for an eviction such as kubectl drain makes, or [Cluster.Evict] to give
+// that eviction its own options. Use [Cluster.EvictPod] if the node runs out of memory or disk, and
+// [Cluster.EvictPodOverLimit] if the pod exceeds its own storage limit.
+//
 // # Guarantees
 //
 // A simulation is deterministic. The same Config and the same calls produce the same revisions

@@ -13,8 +13,14 @@
 //	return c.Run()
 //
 // Objects are validated as they are loaded, and the errors of all files are
-// returned together. In tests, package [github.com/jobsim/jobsim/sim/simtest]
-// does these steps in one line.
+// returned together.
+//
+// # Which function to use
+//
+//   - In a test, simtest.Load reads the files and creates the cluster in one line.
+//   - In a program, call [Files], or [Loader.Files] to set options such as a namespace. Then call
+//     [Input.Cluster], or [Input.Prepare] if you also want the list of assumptions.
+//   - To parse manifests that are already in memory, without Workloads, use package manifest.
 package load
 
 import (

@@ -1,4 +1,4 @@
-name: Kubernetes e2e
+name: Scheduled checks
 
 on:
   schedule:
@@ -20,3 +20,13 @@ jobs:
           cache-dependency-path: internal/e2e/go.sum
       - run: go -C internal/e2e vet
       - run: go -C internal/e2e test -v -timeout 30m
+  slow:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+          cache-dependency-path: "**/*.sum"
+      - run: .ci/scheduled
