@@ -28,7 +28,7 @@ func filler(seed int64) *randfill.Filler {
 			*q = *resource.NewQuantity(c.Int63n(1000), resource.DecimalSI)
 		},
 		func(i *intstr.IntOrString, c randfill.Continue) { *i = intstr.FromInt32(int32(c.Int31n(1000))) },
-		func(f *metav1.FieldsV1, _ randfill.Continue) { f.SetRawBytes([]byte(`{}`)) },
+		func(f *metav1.FieldsV1, _ randfill.Continue) { _ = f.UnmarshalJSON([]byte(`{}`)) },
 	)
 }
 
