@@ -185,9 +185,6 @@ var unsupported = []struct {
 		}
 		return slices.ContainsFunc(s.Template.Spec.InitContainers, isOdd)
 	}},
-	{"spec.template.spec.initContainers[*].startupProbe", "must not be set for a sidecar: the containers after it wait for the probe", func(s *job.Spec) bool {
-		return slices.ContainsFunc(s.Template.Spec.InitContainers, func(c pod.Container) bool { return c.IsSidecar() && c.StartupProbe != nil })
-	}},
 	{"spec.template.spec.securityContext.runAsUser", "must not be 0 in a container with runAsNonRoot: the container is never created", func(s *job.Spec) bool {
 		return share.AnyBreaksNonRoot(&s.Template.Spec)
 	}},

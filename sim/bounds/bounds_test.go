@@ -1,6 +1,7 @@
 package bounds_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -133,13 +134,14 @@ func drawPod(t *rapid.T, j *job.Job) {
 	if isOneOf(4, "two containers") {
 		s.Template.Spec.Containers = append(s.Template.Spec.Containers, pod.Container{Name: "other", Image: "x"})
 	}
-	if isOneOf(4, "init container") {
-		c := pod.Container{Name: "init", Image: "x"}
+	for i := 0; i < 3 && isOneOf(3, "init container"); i++ {
+		c := pod.Container{Name: fmt.Sprint("init", i), Image: "x"}
 		if isNever && rapid.Bool().Draw(t, "is a sidecar") {
 			c.RestartPolicy = new(pod.RestartAlways)
 			c.LivenessProbe, c.ReadinessProbe = drawProbe(t, "liveness of the sidecar"), drawProbe(t, "readiness of the sidecar")
+			c.StartupProbe = cmp.Or(drawProbe(t, "startup of the sidecar"), drawProbe(t, "or"), drawProbe(t, "or"))
 		}
-		s.Template.Spec.InitContainers = []pod.Container{c}
+		s.Template.Spec.InitContainers = append(s.Template.Spec.InitContainers, c)
 	}
 	for i := range s.Template.Spec.Containers {
 		c := &s.Template.Spec.Containers[i]
@@ -176,6 +178,9 @@ func TestEveryRunIsWithinTheBounds(t *testing.T) {
 		works := map[string]workload.Workload{}
 		for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
 			works[c.Name] = drawWork(t)
+			if c.IsSidecar() && c.StartupProbe != nil { // it must outlast its probe
+				works[c.Name] = workload.After(51*second, works[c.Name])
+			}
 			r, err := workload.ExtentOf(works[c.Name], workload.Attempt{})
 			require.NoError(t, err)
 			r.IsWidened = false // so that what is exact for the ranges is checked, too
@@ -488,4 +493,15 @@ func TestNothingPanicsOnNil(t *testing.T) {
 		Handles: []string{"UnsupportedError"},
 		Given:   []any{(*job.Job)(nil), &job.Job{}},
 	}.Check(t)
+}
+
+func TestSidecarWithStartupProbe(t *testing.T) {
+	j := job.New("backup", "postgres")
+	probe := &pod.Probe{Exec: &pod.ExecAction{Command: []string{"true"}}, InitialDelaySeconds: 12, PeriodSeconds: 5}
+	j.Spec.Template.Spec.RestartPolicy = pod.RestartNever
+	j.Spec.Template.Spec.InitContainers = []pod.Container{{Name: "proxy", Image: "x", RestartPolicy: new(pod.RestartAlways), StartupProbe: probe}}
+	b, err := bounds.Of(j, workload.Extent{MayHang: true}, workload.Extent{Shortest: 10 * second, Longest: 20 * second, MaySucceed: true})
+	require.NoError(t, err)
+	assert.Equal(t, 25*second, b.Earliest.At)
+	assert.Equal(t, 36*second, b.Latest.At)
 }

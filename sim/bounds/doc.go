@@ -41,6 +41,6 @@
 //
 // The bounds hold for the simulator's default cluster, which has unlimited capacity, no latency
 // and no disruptions. Rules of a podFailurePolicy that match pod conditions therefore never
-// apply. A Job that waits for an outside action, such as a suspended Job, or for the
-// startupProbe of a sidecar, gives an [UnsupportedError].
+// apply. Every probe is assumed to succeed. A Job that waits for an outside action, such as a
+// suspended Job, gives an [UnsupportedError].
 package bounds

@@ -23,6 +23,8 @@ type container struct {
 	hook time.Duration
 	// isProbed says that a probe decides when it is ready, which may be at any time until its end.
 	isProbed bool
+	// leastWait and mostWait bound how long the next container waits for a sidecar's startup probe.
+	leastWait, mostWait time.Duration
 }
 
 // pods are what the pods of a Job may come to, whose containers run once each.
@@ -64,6 +66,13 @@ func newPods(spec *pod.Spec, runs []workload.Extent) (*pods, error) {
 		c := spec.Container(i)
 		p.containers[i].hook = apitime.Seconds(c.PreStopSeconds())
 		p.containers[i].isProbed = c.StartupProbe != nil || c.ReadinessProbe != nil
+		if own := &p.containers[i]; own.isSidecar && c.StartupProbe != nil {
+			own.leastWait, own.mostWait = startupWait(c.StartupProbe, i == 0)
+			if (r.MaySucceed || r.MayFail) && r.Shortest <= own.mostWait {
+				return nil, &UnsupportedError{"spec.template.spec.initContainers[*].startupProbe", fmt.Sprintf(
+					"the sidecar %s may exit within %s, before its probe succeeds; let it run longer or hang", c.Name, own.mostWait)}
+			}
+		}
 	}
 	grace := int64(pod.DefaultTerminationGracePeriodSeconds)
 	if g := spec.TerminationGracePeriodSeconds; g != nil {
@@ -74,6 +83,17 @@ func newPods(spec *pod.Spec, runs []workload.Extent) (*pods, error) {
 		p.cut(apitime.Seconds(*d), spec.RestartPolicy == pod.RestartOnFailure)
 	}
 	return p, nil
+}
+
+// startupWait bounds the time from a container's start until its startup probe first runs. The
+// probe's period counts from the start of the pod, and its initial delay from a whole second.
+func startupWait(probe *pod.Probe, isFirst bool) (least, most time.Duration) {
+	delay, period := int64(probe.InitialDelaySeconds), int64(max(1, probe.PeriodSeconds))
+	if isFirst { // it starts with the pod
+		wait := apitime.Seconds(ceil(max(1, delay), period) * period)
+		return wait, wait
+	}
+	return apitime.Seconds(max(0, delay-1)), apitime.Seconds(delay + period)
 }
 
 // add adds up the times of the init containers, and takes the longest of the others. Sidecars are
@@ -88,6 +108,7 @@ func (p *pods) add(grace time.Duration) {
 		}
 		switch {
 		case c.isSidecar:
+			p.shortest, p.longest = plus(p.shortest, c.leastWait), plus(p.longest, c.mostWait)
 			sidecars = plus(sidecars, stop) // they stop one after the other, and each has 2 s at least
 			continue
 		case c.isInit:
