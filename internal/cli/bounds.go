@@ -109,6 +109,11 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
+	for _, c := range j.Spec.Template.Spec.InitContainers {
+		if c.IsSidecar() && c.StartupProbe != nil {
+			e.note("the bounds assume that probes succeed, so the sidecar " + c.Name + " passes its first startup probe")
+		}
+	}
 	settings, policies := fast.BeyondDefault(run.Config, run.Objects)
 	e.warnOfIgnored("jobsim bounds ignores the Cluster document's %s", settings)
 	e.warnOfIgnored("jobsim bounds ignores %s", policies)

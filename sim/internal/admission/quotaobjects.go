@@ -71,7 +71,7 @@ func (c *Quotas) Status(stored *policy.ResourceQuota) (status policy.QuotaStatus
 func (c *Quotas) used(q object, name string) pod.Quantity {
 	for _, t := range c.opts.Objects.Tables() {
 		if name == countOf(t.Kind()) {
-			return pod.Quantity(strconv.Itoa(len(t.List(q.Namespace))))
+			return pod.Quantity(strconv.Itoa(t.Count(q.Namespace)))
 		}
 	}
 	return pod.Quantity(q.charged[name].String())

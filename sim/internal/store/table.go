@@ -12,6 +12,7 @@ type Table[T any] struct {
 	// revision points to the store's counter. It is nil in a replica.
 	revision *int64
 	rows     map[string]*Row[T]
+	counts   map[string]int // of the rows, by namespace
 	// order lists the rows in creation order. It includes as many removed rows as stale says.
 	order []*Row[T]
 	stale int
@@ -62,6 +63,9 @@ func (t *Table[T]) Kind() *Kind { return t.kind }
 
 // Len returns the number of objects.
 func (t *Table[T]) Len() int { return len(t.rows) }
+
+// Count returns the number of objects in a namespace.
+func (t *Table[T]) Count(namespace string) int { return t.counts[namespace] }
 
 // Subscribe arranges for f to be called for every change. Subscribers are called in the order in
 // which they subscribed. They may schedule tasks, but must not change an object.
@@ -127,9 +131,10 @@ func (t *Table[T]) notify(typ ChangeType, r *Row[T], old *T) {
 
 func (t *Table[T]) add(r *Row[T]) {
 	if t.rows == nil {
-		t.rows = map[string]*Row[T]{}
+		t.rows, t.counts = map[string]*Row[T]{}, map[string]int{}
 	}
 	t.rows[r.Key().String()] = r
+	t.counts[r.Namespace()]++
 	if len(t.order) == cap(t.order) { // append would grow a long list by only a quarter
 		t.order = slices.Grow(t.order, max(8, len(t.order)))
 	}
@@ -140,6 +145,7 @@ func (t *Table[T]) add(r *Row[T]) {
 // remove takes the row out of the table. t.before must hold the old object.
 func (t *Table[T]) remove(r *Row[T]) {
 	delete(t.rows, r.Key().String())
+	t.counts[r.Namespace()]--
 	r.removed = true
 	t.stale++
 	if t.stale > 64 && t.stale > len(t.order)/8 {

@@ -22,6 +22,7 @@ type AnyTable interface {
 	Kind() *Kind
 	FindAny(namespace, name string) AnyRow
 	List(namespace string) []AnyRow
+	Count(namespace string) int
 	SubscribeAny(func(AnyChange))
 }
 
