@@ -84,7 +84,13 @@ func (e *environment) warnOfPod(shortcut string, o jobsim.Object, fields []strin
 	j := job.New("trial", "").WithBackoffLimit(0)
 	j.Namespace, j.Spec.Template.Spec = attempt.Namespace, *spec
 	j.Spec.Template.Spec.RestartPolicy, j.Spec.Template.Spec.ActiveDeadlineSeconds = pod.RestartNever, nil
-	cfg.Workload = workload.Outcome{After: time.Second}
+	script := &workload.Script{Else: workload.Outcome{After: time.Second}}
+	for _, c := range spec.InitContainers {
+		if c.IsSidecar() { // if it exits before its startup probe runs, it restarts forever
+			script.Rules = append(script.Rules, workload.ScriptRule{Container: c.Name, Run: workload.Hang()})
+		}
+	}
+	cfg.Workload = script
 	c, err := sweep.Scenario{Objects: []jobsim.Object{j}, Config: cfg}.Start(0)
 	if err != nil {
 		return
