@@ -1,6 +1,9 @@
 package sim
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 // Totals holds cumulative statistics for a cluster. They include Jobs and pods that have since been
 // deleted.
@@ -21,11 +24,11 @@ type Totals struct {
 	// the sum of restartCount over all pods.
 	Restarts int64
 	// RunTime is the total duration of all container runs that have ended. Two containers that run
-	// in parallel for one second count as two seconds.
+	// in parallel for one second count as two seconds. It does not grow beyond the largest Duration.
 	RunTime time.Duration
 	// WastedTime is the part of RunTime spent in runs that ended with a nonzero exit code, whether
 	// they failed by themselves or were stopped. Sidecars are excluded, because they are stopped
-	// whenever their pod ends.
+	// whenever their pod ends. So is the work that a run has saved in a [workload.Checkpoint].
 	WastedTime time.Duration
 }
 
@@ -34,5 +37,24 @@ func (c *Cluster) Totals() Totals {
 	if c.isZero() {
 		return Totals{}
 	}
-	return Totals(c.totals.Totals)
+	t := Totals(c.totals.Totals)
+	t.RunTime = addUpToMax(t.RunTime, c.kubelets.KilledTime)
+	t.WastedTime -= c.kubelets.SavedTime
+	return t
 }
+
+// RunTimeUntil returns [Totals.RunTime] plus the time of the running containers, as if they all
+// stopped at the given virtual time, measured from the start of the cluster.
+func (c *Cluster) RunTimeUntil(at time.Duration) time.Duration {
+	if c.isZero() {
+		return 0
+	}
+	total := c.Totals().RunTime
+	for start := range c.kubelets.RunningSince {
+		total = addUpToMax(total, max(0, c.cfg.Start.Add(at).Sub(start)))
+	}
+	return total
+}
+
+// addUpToMax adds two durations that are not negative, and does not overflow.
+func addUpToMax(a, b time.Duration) time.Duration { return a + min(b, math.MaxInt64-a) }

@@ -159,7 +159,7 @@ func (in *input) checkAxes(got *load.Input, name string, axes []sweep.Axis, e *e
 		if slices.ContainsFunc(in.settings, func(s sweep.Setting) bool { return s.Field == axis.Field }) {
 			return fmt.Errorf("--set and --vary both change %s: remove one of them", axis.Field)
 		}
-		if _, err := jobNamed(got, name); err != nil && axis.Field != sweep.FailureField {
+		if _, err := jobNamed(got, name); err != nil && !changesWorkload(axis.Field) {
 			return err
 		}
 		resumes = resumes || axis.Field == "suspend" || axis.Field == "spec.suspend"
@@ -172,8 +172,10 @@ func (in *input) checkAxes(got *load.Input, name string, axes []sweep.Axis, e *e
 
 // jobToBound applies --set and returns the Job for jobsim bounds.
 func (in *input) jobToBound(got *load.Input, name string) (*job.Job, error) {
-	failure, err := in.applySettings(got, name)
-	if failure != nil {
+	settings, err := in.applySettings(got, name)
+	if len(settings) > 0 && settings[0].Field == sweep.CheckpointField {
+		err = errors.New("--set: bounds cannot allow for checkpoints; use sweep")
+	} else if len(settings) > 0 {
 		err = errors.New("--set: bounds do not depend on the probability of failure; use --ends to say how a run may end")
 	}
 	if err != nil {

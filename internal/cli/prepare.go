@@ -14,14 +14,14 @@ import (
 // workloadFlags completes a message that asks for a Workload.
 const workloadFlags = "with --workload FILE, or --do 'fail x3, succeed after 2s'"
 
-// prepare turns the input into a run, and prints the assumptions. The failure settings come from
+// prepare turns the input into a run, and prints the assumptions. The settings come from
 // applySettings.
-func (in *input) prepare(e *environment, got *load.Input, cfg sim.Config, failure ...sweep.Setting) (*load.Run, error) {
+func (in *input) prepare(e *environment, got *load.Input, cfg sim.Config, settings ...sweep.Setting) (*load.Run, error) {
 	run, err := got.Prepare(load.Options{Config: cfg, Strict: in.strict})
 	if err != nil {
 		return nil, fmt.Errorf("--strict: %w; describe it %s", err, workloadFlags)
 	}
-	changed, err := sweep.Scenario{Config: run.Config}.With(failure...)
+	changed, err := sweep.Scenario{Config: run.Config}.With(settings...)
 	if err != nil {
 		return nil, fmt.Errorf("--set: %w", err)
 	}

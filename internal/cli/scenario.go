@@ -32,27 +32,35 @@ func (in *input) defineSet(cmd *cobra.Command) {
 
 // applySettings applies --set to the named Job of the input. It returns the settings that change
 // the workload instead, which prepare applies.
-func (in *input) applySettings(got *load.Input, job string) (failure []sweep.Setting, err error) {
+func (in *input) applySettings(got *load.Input, job string) (ofWorkload []sweep.Setting, err error) {
 	if len(in.settings) == 0 {
 		return nil, nil
 	}
+	var ofJob []sweep.Setting
 	for _, s := range in.settings {
-		if s.Field == sweep.FailureField {
-			failure = append(failure, s)
+		if changesWorkload(s.Field) {
+			ofWorkload = append(ofWorkload, s)
+		} else {
+			ofJob = append(ofJob, s)
 		}
 	}
-	if len(failure) < len(in.settings) {
+	if len(ofJob) > 0 {
 		if _, err := jobNamed(got, job); err != nil {
 			return nil, fmt.Errorf("--set: %w", err)
 		}
 	}
-	changed, err := sweep.Scenario{Objects: got.Objects, Job: job}.With(in.settings...)
+	changed, err := sweep.Scenario{Objects: got.Objects, Job: job}.With(ofJob...)
 	if err != nil {
 		return nil, fmt.Errorf("--set: %w", err)
 	}
 	got.Objects = changed.Objects
 	extendSum(got, fmt.Sprintf("--set %q --job %q", in.settings, job))
-	return failure, nil
+	return ofWorkload, nil
+}
+
+// changesWorkload reports whether a field of --set or --vary belongs to the workload and not to the Job.
+func changesWorkload(field string) bool {
+	return field == sweep.FailureField || field == sweep.CheckpointField
 }
 
 // jobNamed returns the Job with that name, or one Job of the CronJob with that name. If the name is
@@ -92,13 +100,13 @@ func (in *input) scenario(e *environment, job string, until time.Duration, seed 
 	if err != nil {
 		return sweep.Scenario{}, nil, err
 	}
-	failure, err := in.applySettings(got, job)
+	settings, err := in.applySettings(got, job)
 	if err != nil {
 		return sweep.Scenario{}, nil, err
 	}
 	warnOfCronJobs(got.Objects, e)
 	warnOfNodes(got, e)
-	run, err := in.prepare(e, got, sim.Config{MaxTime: until, KeepRemoved: -1}, failure...)
+	run, err := in.prepare(e, got, sim.Config{MaxTime: until, KeepRemoved: -1}, settings...)
 	if err != nil {
 		return sweep.Scenario{}, nil, err
 	}

@@ -12,7 +12,7 @@ import (
 // Axis is a parameter that a [Sweep] varies, with the values to try. The parameter is either a
 // field of the Job or the probability that a container fails.
 type Axis struct {
-	// Field names the parameter to vary. It is either [FailureField] or the path of a field in
+	// Field names the parameter to vary. It is [FailureField], [CheckpointField] or the path of a field in
 	// the Job's manifest, such as spec.template.spec.activeDeadlineSeconds. The prefix "spec."
 	// may be omitted. A path may end in a map key, as in template.spec.nodeSelector.pool. The
 	// names "limit", "deadline" and "restartPolicy" are short for backoffLimit,

@@ -29,7 +29,8 @@ var colours = []string{"#1b6ca8", "#c8553d", "#4f772d", "#7b2d8b", "#b08900", "#
 // WriteSVG writes SVG charts of the probability of completion and of the Job's duration. The
 // x-axis is the first varied parameter, r.Axes[0]. If there is a second parameter, each of its
 // values gets its own curve. The probability is drawn with its 95% confidence interval. The
-// median duration is a solid line, and the 99th percentile is a dashed line.
+// median duration is a solid line, and the 99th percentile is a dashed line. A
+// percentile that falls among unfinished runs has no point.
 func (r *Result) WriteSVG(w io.Writer) error {
 	if r == nil || w == nil {
 		return errNil
@@ -104,7 +105,11 @@ func (c *chart) at(series, i int) *Point { return &c.result.Points[i*c.series()+
 func (c *chart) longest() int64 {
 	longest := int64(1)
 	for i := range c.result.Points {
-		longest = max(longest, c.result.Points[i].Duration.Quantile(99, 100))
+		for _, percent := range []int64{50, 99} {
+			if d, known := c.result.Points[i].Percentile(percent); known {
+				longest = max(longest, int64(d))
+			}
+		}
 	}
 	return longest
 }
@@ -185,9 +190,11 @@ func (c *chart) curves(series int, full int64) {
 			return pixel(across(c.x[i])) + " " + pixel(height(top, part))
 		}
 		low, high, odds = append(low, place(oddsTop, o.Low)), append(high, place(oddsTop, o.High)), append(odds, place(oddsTop, o.P))
-		if p.Duration.Count() > 0 {
-			median = append(median, place(timeTop, float64(p.Duration.Quantile(50, 100))/float64(full)))
-			slow = append(slow, place(timeTop, float64(p.Duration.Quantile(99, 100))/float64(full)))
+		if d, known := p.Percentile(50); known {
+			median = append(median, place(timeTop, float64(d)/float64(full)))
+		}
+		if d, known := p.Percentile(99); known {
+			slow = append(slow, place(timeTop, float64(d)/float64(full)))
 		}
 	}
 	for i := len(high) - 1; i >= 0; i-- {

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -9,6 +10,31 @@ import (
 // FailureField is a special field name for an [Axis] or a [Setting]. Instead of a field of the
 // Job, it sets the probability that a run of a container fails. See [Failing].
 const FailureField = "failure"
+
+// CheckpointField is a special field name like [FailureField]. It sets the interval of the
+// workload's checkpoints, where 0 means none. See [workload.WithCheckpointInterval].
+const CheckpointField = "checkpoint"
+
+// withCheckpoint returns w with the interval that the text gives.
+func withCheckpoint(text string, w workload.Workload) (workload.Workload, error) {
+	if f, ok := w.(failingWorkload); ok {
+		inner, err := withCheckpoint(text, f.w)
+		return failingWorkload{f.p, inner}, err
+	}
+	every, err := time.ParseDuration(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: Invalid value: %q: must be a time such as 30m, or 0 for no checkpoints", CheckpointField, text)
+	}
+	if w, err = workload.WithCheckpointInterval(every, w); err != nil {
+		return nil, fmt.Errorf("%s: %w", CheckpointField, err)
+	}
+	return w, nil
+}
+
+// workloadFields holds the fields that change the workload instead of the Job.
+var workloadFields = map[string]func(value string, w workload.Workload) (workload.Workload, error){
+	FailureField: failing, CheckpointField: withCheckpoint,
+}
 
 // failing is Failing for a probability in text.
 func failing(text string, w workload.Workload) (workload.Workload, error) {

@@ -73,7 +73,11 @@ func (h *Histogram) Quantile(num, den int64) int64 {
 	if n == 0 || num < 0 || den <= 0 || num > den || n > math.MaxInt64/den {
 		return 0
 	}
-	rank := max(1, (n*num+den-1)/den)
+	return h.atRank(max(1, (n*num+den-1)/den))
+}
+
+// atRank returns the value at a position, counted from 1 in ascending order. h must not be empty.
+func (h *Histogram) atRank(rank int64) int64 {
 	value := h.max
 	var seen int64
 	for lowest, count := range h.buckets.ForEachBucket {

@@ -73,7 +73,8 @@ func (s *Sweep) result(points []point, tallies []Tally) *Result {
 		Shards: s.Shards, Have: []int64{s.Shard}, Worst: s.Worst,
 	}
 	for i, p := range points {
-		r.Points = append(r.Points, Point{Settings: p.settings, Odds: tallies[i].Odds(), Exact: p.scenario.exact(), Tally: tallies[i]})
+		r.Points = append(r.Points, Point{Settings: p.settings, Exact: p.scenario.exact(), Tally: tallies[i]})
+		r.Points[i].derive()
 	}
 	return r
 }
@@ -160,7 +161,7 @@ func (r *Result) check() error {
 		if err := p.check(want, r.Interrupted); err != nil {
 			return fmt.Errorf("points[%d]: %w", i, err)
 		}
-		p.Odds = p.Tally.Odds()
+		p.derive()
 	}
 	return nil
 }
@@ -184,6 +185,8 @@ func (t *Tally) check(want int64, interrupted bool) error {
 	case t.Complete < 0 || t.Unfinished < 0 || sum != t.Runs || t.Runs > want || t.Runs < want && !interrupted:
 		return fmt.Errorf("%d runs: %d complete, %d failed, %d unfinished, and %d are wanted: the numbers do not agree",
 			t.Runs, t.Complete, ended-t.Complete, t.Unfinished, want)
+	case t.UnfinishedAfter < 0 || t.RunMillis != nil && *t.RunMillis < 0:
+		return errors.New("unfinishedAfter and runMillis must be 0 or more")
 	case t.Duration.Count() != ended || t.CompleteDuration.Count() != t.Complete || t.Pods.Count() != t.Runs ||
 		t.Restarts.Count() != t.Runs || t.Wasted.Count() != t.Runs:
 		return errors.New("the count of a histogram differs from the number of runs")
@@ -229,7 +232,7 @@ func Merge(results ...*Result) (*Result, error) {
 		sum.Shards, sum.Have = 1, []int64{0}
 	}
 	for i := range sum.Points {
-		sum.Points[i].Odds = sum.Points[i].Tally.Odds()
+		sum.Points[i].derive()
 	}
 	return sum, nil
 }

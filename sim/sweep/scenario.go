@@ -86,8 +86,8 @@ func (s Scenario) startOn(c *sim.Cluster, seed uint64) error {
 func (s Scenario) With(settings ...Setting) (Scenario, error) {
 	var target *form
 	for _, setting := range settings {
-		if setting.Field == FailureField {
-			work, err := failing(setting.Value, s.Config.Workload)
+		if change := workloadFields[setting.Field]; change != nil {
+			work, err := change(setting.Value, s.Config.Workload)
 			if err != nil {
 				return s, err
 			}

@@ -39,17 +39,23 @@ func (r *Result) WriteTableWidth(w io.Writer, width int) error {
 	}
 	keep := len(head)
 	head = append(head, "DURATION P50", "P90", "P99", "MAX", "PODS P50", "P99", "RESTARTS P50", "P99", "WASTED P50", "P99")
+	hasHours := slices.ContainsFunc(r.Points, func(p Point) bool { return p.ContainerHours != nil })
+	if hasHours {
+		head = append(head, "CONTAINER-HOURS")
+	}
 	rows := [][]string{append(head, reasons...)}
 	for i := range r.Points {
 		p := &r.Points[i]
-		d := &p.Duration
 		row := append(p.values(), p.share(), p.interval("-"))
 		if hasExact {
 			row = append(row, legible.Probability(p.Exact))
 		}
-		row = append(row, lasting(d, 50), lasting(d, 90), lasting(d, 99), longest(d))
+		row = append(row, p.PercentileText(50), p.PercentileText(90), p.PercentileText(99), p.PercentileText(100))
 		row = append(row, counted(&p.Pods, 50), counted(&p.Pods, 99), counted(&p.Restarts, 50), counted(&p.Restarts, 99))
 		row = append(row, lasting(&p.Wasted, 50), lasting(&p.Wasted, 99))
+		if hasHours {
+			row = append(row, hours(p.ContainerHours))
+		}
 		for _, reason := range reasons {
 			row = append(row, strconv.FormatInt(p.ended(reason), 10))
 		}
@@ -183,16 +189,36 @@ func (p *Point) values() []string {
 	return legible.Each(p.Settings, func(s Setting) string { return legible.Escape(s.Value, "") })
 }
 
+// PercentileText formats [Tally.Percentile] for a report: "2h30m", ">4h", or "-" if nothing is known.
+func (t *Tally) PercentileText(percent int64) string {
+	switch d, known := t.Percentile(percent); {
+	case known:
+		return legible.Duration(d)
+	case d > 0:
+		return ">" + legible.Duration(d)
+	}
+	return "-"
+}
+
 // lasting is a percentile of times.
-func lasting(h *Histogram, percentile int64) string { return shown(h, h.Quantile(percentile, 100)) }
-
-func longest(h *Histogram) string { return shown(h, h.Max()) }
-
-func shown(h *Histogram, nanoseconds int64) string {
+func lasting(h *Histogram, percentile int64) string {
 	if h.Count() == 0 {
 		return "-"
 	}
-	return legible.Duration(time.Duration(nanoseconds))
+	return legible.Duration(time.Duration(h.Quantile(percentile, 100)))
+}
+
+// hours formats container-hours with one decimal, or with three digits if they are below 10.
+func hours(h *float64) string {
+	switch {
+	case h == nil:
+		return "-"
+	case *h < 0.0001:
+		return strconv.FormatFloat(*h, 'f', -1, 64)
+	case *h < 10:
+		return strconv.FormatFloat(*h, 'g', 3, 64)
+	}
+	return strconv.FormatFloat(*h, 'f', 1, 64)
 }
 
 func counted(h *Histogram, percentile int64) string {
@@ -218,7 +244,7 @@ func (r *Result) WriteCSV(w io.Writer) error {
 			head = append(head, name+"_"+q)
 		}
 	}
-	if err := out.Write(legible.Each(append(head, "exact"), csvCell)); err != nil {
+	if err := out.Write(legible.Each(append(head, "exact", "container_hours"), csvCell)); err != nil {
 		return err
 	}
 	for i := range r.Points {
@@ -268,8 +294,12 @@ func (p *Point) record(reasons []string) []string {
 			}
 		}
 	}
-	if p.Exact == nil {
-		return append(line, "")
+	for _, optional := range []*float64{p.Exact, p.ContainerHours} {
+		if optional == nil {
+			line = append(line, "")
+		} else {
+			line = append(line, strconv.FormatFloat(*optional, 'f', -1, 64))
+		}
 	}
-	return append(line, strconv.FormatFloat(*p.Exact, 'f', -1, 64))
+	return line
 }

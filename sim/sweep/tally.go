@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -27,10 +28,11 @@ type Ran struct {
 	// the first Job that failed, such as BackoffLimitExceeded.
 	End string `json:"end"`
 	// Took is the virtual time until the last Job finished, or until an unfinished run was
-	// stopped.
+	// stopped. A run that got stuck counts as stopped at Config.MaxTime.
 	Took time.Duration `json:"took"`
 	// Totals holds the cluster's statistics at the end of the simulation, such as the numbers of
-	// pods and restarts.
+	// pods and restarts. If the run is unfinished, RunTime includes the running containers up to Took,
+	// and is the largest Duration if that time is unknown.
 	Totals sim.Totals `json:"-"`
 }
 
@@ -45,6 +47,8 @@ type Tally struct {
 	Failed map[string]int64 `json:"failed"`
 	// Unfinished counts the runs that were stopped before all Jobs finished.
 	Unfinished int64 `json:"unfinished"`
+	// UnfinishedAfter is the shortest [Ran.Took] of those runs, or 0 if it is unknown.
+	UnfinishedAfter time.Duration `json:"unfinishedAfter,omitempty"`
 	// Duration holds the durations of the runs that completed or failed, in nanoseconds.
 	// CompleteDuration holds only the durations of the runs that completed.
 	Duration         Histogram `json:"duration"`
@@ -55,6 +59,11 @@ type Tally struct {
 	// Wasted holds, for each simulation, the total time of the container runs that ended with a
 	// nonzero exit code, in nanoseconds; see [sim.Totals.WastedTime].
 	Wasted Histogram `json:"wasted"`
+	// RunMillis is the total run time of all containers in all simulations, in milliseconds.
+	// ContainerHours is its mean per simulation, in hours. Both are nil if the time of a simulation
+	// is unknown, as in a shard from an earlier release.
+	RunMillis      *int64   `json:"runMillis,omitempty"`
+	ContainerHours *float64 `json:"containerHours,omitempty"`
 	// Worst lists the worst runs: unfinished runs first, then failed runs, then completed runs,
 	// and within each group the longest first.
 	Worst []Ran `json:"worst"`
@@ -69,8 +78,54 @@ func (t *Tally) Odds() Odds {
 	return NewOdds(t.Complete, t.Runs)
 }
 
+// Percentile returns the duration that the given percentage of all runs does not exceed. Unlike
+// [Tally.Duration], it counts the unfinished runs, as the longest ones. If the percentile falls
+// among them, it returns UnfinishedAfter and false.
+func (t *Tally) Percentile(percent int64) (d time.Duration, known bool) {
+	if t == nil {
+		return 0, false
+	}
+	rank := max(1, (t.Runs*percent+99)/100)
+	if rank > t.Duration.Count() {
+		return t.UnfinishedAfter, false
+	}
+	return time.Duration(t.Duration.atRank(rank)), true
+}
+
+// addRunTime adds the run time of further runs, which is nil if it is unknown. The caller counts
+// those runs afterwards.
+func (t *Tally) addRunTime(millis *int64) {
+	switch {
+	case millis != nil && t.Runs == 0:
+		t.RunMillis = new(*millis)
+	case millis != nil && t.RunMillis != nil && *millis <= math.MaxInt64-*t.RunMillis:
+		*t.RunMillis += *millis
+	default:
+		t.RunMillis = nil
+	}
+}
+
+// addUnfinished counts runs that were stopped after the given time, which is 0 if it is unknown.
+func (t *Tally) addUnfinished(runs int64, after time.Duration) {
+	t.Unfinished += runs
+	t.UnfinishedAfter = min(cmp.Or(t.UnfinishedAfter, after), cmp.Or(after, t.UnfinishedAfter))
+}
+
+// derive sets the fields that follow from the point's counts.
+func (p *Point) derive() {
+	p.Odds, p.ContainerHours = p.Tally.Odds(), nil
+	if p.RunMillis != nil && p.Runs > 0 {
+		p.ContainerHours = new(round(float64(*p.RunMillis) / float64(p.Runs) / float64(time.Hour.Milliseconds())))
+	}
+}
+
 // add counts a run, and keeps it if it is among the worst.
 func (t *Tally) add(r Ran, keep int) {
+	if d := r.Totals.RunTime; d < 0 || d == math.MaxInt64 {
+		t.addRunTime(nil)
+	} else {
+		t.addRunTime(new(d.Round(time.Millisecond).Milliseconds()))
+	}
 	t.Runs++
 	switch r.End {
 	case EndComplete:
@@ -78,7 +133,7 @@ func (t *Tally) add(r Ran, keep int) {
 		t.CompleteDuration.Add(int64(r.Took))
 		t.Duration.Add(int64(r.Took))
 	case EndUnfinished:
-		t.Unfinished++
+		t.addUnfinished(1, r.Took)
 	default:
 		if t.Failed == nil {
 			t.Failed = map[string]int64{}
@@ -124,9 +179,12 @@ func badness(end string) int {
 
 // merge adds other runs of the same scenario.
 func (t *Tally) merge(other *Tally, keep int) {
+	if other.Runs > 0 {
+		t.addRunTime(other.RunMillis)
+	}
 	t.Runs += other.Runs
 	t.Complete += other.Complete
-	t.Unfinished += other.Unfinished
+	t.addUnfinished(other.Unfinished, other.UnfinishedAfter)
 	for reason, n := range other.Failed {
 		if t.Failed == nil {
 			t.Failed = map[string]int64{}

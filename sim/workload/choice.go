@@ -162,6 +162,9 @@ func (c *choice) Run(a Attempt) Outcome {
 	if i < 0 {
 		return Outcome{Err: c.unmatched(a)}
 	}
+	if err := c.renumber(&a); err != nil {
+		return Outcome{Err: err}
+	}
 	p := &c.list[i]
 	if c.marks {
 		p.used = true
@@ -205,6 +208,9 @@ func (c *choice) parts() []part { return c.list }
 func (c *choice) begun(parts []part) Workload {
 	out := *c
 	out.list, out.marks = parts, true
+	if o, ok := c.picker.(*outage); ok {
+		out.picker = o.begun()
+	}
 	return &out
 }
 
@@ -213,8 +219,8 @@ func (c *choice) String() string {
 	return strings.Join(legible.Each(c.list, func(p part) string { return p.label + ": " + describe(p.work) }), "; ")
 }
 
-// picker decides which entry of a choice a run comes to; -1: none of them. It
-// has no state.
+// picker decides which entry of a choice a run comes to; -1: none of them. To
+// pick changes no state.
 type picker interface {
 	pick(Attempt) int
 	// stays returns the entry, and whether it is certain that all later attempts come to it

@@ -9,10 +9,10 @@
 //   - Outcomes: [Succeed], [Fail], [Exit], [Hang], [OOMKilled], [CommandNotFound],
 //     [ImageCannotBePulled], [CannotStart], [PodRejected] and others.
 //   - Choices: [Sequence] and [Attempts] select by attempt; [PerContainer], [PerJob] and
-//     [PerIndex] by container, Job and index; [Chance] at random. [WorkQueue] shares a fixed
-//     number of items among the runs.
+//     [PerIndex] by container, Job and index; [Chance] at random; [Until] by time.
+//     [WorkQueue] shares a fixed number of items among the runs.
 //   - Wrappers: [After] and its variants add a run time. [OnTerm] and [IgnoreTerm] set the
-//     response to SIGTERM, and [OnProbe] the response to probes.
+//     response to SIGTERM, and [OnProbe] the response to probes. [Checkpoint] lets a run resume.
 //
 // [Task.WithLog] adds log lines to a task. [Task.Else] sets what a choice does if none of its
 // entries matches.

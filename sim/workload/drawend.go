@@ -62,7 +62,7 @@ func (c *choice) narrowedCoin(p Probability, a Attempt, fails bool) (Workload, P
 
 // narrowedEntry is the entry that the attempt comes to, or another of the same container.
 func (c *choice) narrowedEntry(a Attempt, fails bool) (only Workload, share Probability) {
-	if i := c.entryOf(a); i >= 0 {
+	if i := c.entryOf(a); i >= 0 && c.renumber(&a) == nil {
 		only, share = narrowed(c.list[i].work, a, fails)
 	}
 	if c.unit == byContainer || c.unit == byJob || c.unit == byRule {

@@ -89,7 +89,7 @@ func (o Outcome) extent() (Extent, error) {
 	if o.Health != nil {
 		return Extent{}, errProbes
 	}
-	if !o.isOneStep() {
+	if !o.isOneStep() || o.Checkpoint > 0 {
 		return Extent{}, fmt.Errorf("%w: %s", ErrNoExtent, o)
 	}
 	d := max(0, o.After)

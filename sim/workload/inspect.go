@@ -8,16 +8,23 @@ import (
 
 func init() {
 	share.Inspect = func(instance any) any {
-		if i := instance.(*Instance); i != nil {
-			return &inspector{i.work}
+		i := instance.(*Instance)
+		if i == nil || i.needsHistory {
+			return &inspector{needsHistory: i != nil}
 		}
-		return &inspector{}
+		return &inspector{work: i.work}
 	}
 }
 
 // inspector implements [share.Inspector]. It names the kinds of workload that have no state and call
 // no function of the user's, and gives up on all others.
-type inspector struct{ work Workload }
+type inspector struct {
+	work         Workload // nil if no run can be described
+	needsHistory bool
+}
+
+// NeedsHistory reports whether the workload has a checkpoint or an outage.
+func (i *inspector) NeedsHistory() bool { return i.needsHistory }
 
 type branch = share.Branch[Outcome]
 

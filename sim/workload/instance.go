@@ -17,6 +17,9 @@ type Instance struct {
 	// that may contain one.
 	rejects   bool
 	rejecters []rejecter
+	// needsHistory is set if a run may depend on the times of earlier runs, through a [Checkpoint] or
+	// an [Until].
+	needsHistory bool
 }
 
 type rejecter interface{ MayReject() bool }
@@ -28,11 +31,11 @@ func Start(w Workload) (*Instance, error) {
 		w = Default()
 	}
 	var b beginning
-	begun := b.begin(w)
+	b.work = b.begin(w)
 	if len(b.errs) > 0 {
 		return nil, fmt.Errorf("workload: %w", errors.Join(b.errs...))
 	}
-	return &Instance{begun, b.rejects, b.rejecters}, nil
+	return new(b.Instance), nil
 }
 
 // MayReject reports whether the workload is known to contain a [PodRejected]. The cluster then
@@ -122,9 +125,9 @@ type beginning struct {
 	queues map[*workQueue]*workQueue // nil: none
 	path   []string
 	errs   []error
-
-	rejects   bool
-	rejecters []rejecter
+	// varies is set within a part whose run time is not fixed.
+	varies bool
+	Instance
 }
 
 func (b *beginning) begin(w Workload) Workload {
@@ -136,6 +139,10 @@ func (b *beginning) begin(w Workload) Workload {
 		if err := w.check(); err != nil {
 			b.fail(err)
 		}
+		if w.Checkpoint > 0 && b.varies {
+			b.fail(errCheckpointTime)
+		}
+		b.needsHistory = b.needsHistory || w.Checkpoint > 0
 		b.rejects = b.rejects || w.AdmissionError != ""
 		if w.Next == nil {
 			return given
@@ -146,12 +153,19 @@ func (b *beginning) begin(w Workload) Workload {
 		return b.begin(w.work)
 	case *workQueue:
 		return b.beginQueue(w)
+	case *modified:
+		s, isSpan := w.modifier.(span)
+		return &modified{w.modifier, b.beginInside(w.work, isSpan && !s.isFixed())}
 	case *Script:
 		c := w.choice() // a new one, which needs no copy
 		b.beginParts(c.list)
 		c.marks = true
 		return c
 	case composite:
+		if c, ok := w.(*choice); ok {
+			_, isOutage := c.picker.(*outage)
+			b.needsHistory = b.needsHistory || isOutage
+		}
 		parts := slices.Clone(w.parts())
 		b.beginParts(parts)
 		return w.begun(parts)
@@ -165,6 +179,15 @@ func (b *beginning) begin(w Workload) Workload {
 		return b.custom(w)
 	}
 	return nil
+}
+
+// beginInside begins a workload inside a wrapper, which may make its run time vary.
+func (b *beginning) beginInside(w Workload, varies bool) Workload {
+	outer := b.varies
+	b.varies = outer || varies
+	begun := b.begin(w)
+	b.varies = outer
+	return begun
 }
 
 // custom records the optional methods of a custom workload, and returns the workload.
@@ -198,7 +221,7 @@ func (b *beginning) beginQueue(q *workQueue) Workload {
 	}
 	begun := &workQueue{items: q.items, state: &queueState{}}
 	b.queues[q] = begun
-	begun.item = b.begin(q.item)
+	begun.item = b.beginInside(q.item, true)
 	return begun
 }
 

@@ -44,7 +44,7 @@ func lasts(w Workload, a Attempt, o Outcome, counts unit) bool {
 		if stays && i < 0 && w.hasElse {
 			i = len(w.list) - 1
 		}
-		return stays && i >= 0 && lasts(w.list[i].work, a, o, counts)
+		return stays && i >= 0 && w.renumber(&a) == nil && lasts(w.list[i].work, a, o, counts)
 	case Lasting:
 		return w.Lasts(a, o)
 	}

@@ -113,7 +113,7 @@ func sampleOf(w Workload, runs float64) (sample, bool) {
 	case Outcome:
 		p := piece{runs, w.After, w.After, w}
 		p.end.After = 0
-		return sample{p}, w.isOneStep() && !w.Hang
+		return sample{p}, w.isOneStep() && !w.Hang && w.Checkpoint == 0
 	case *modified:
 		s, isSpan := w.modifier.(span)
 		o, isOutcome := w.work.(Outcome)

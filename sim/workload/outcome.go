@@ -19,6 +19,9 @@ type Outcome struct {
 	// After is the duration of the container run, or of this step if the run has several
 	// steps. A negative value counts as 0.
 	After time.Duration
+	// Checkpoint, if positive, is the interval at which the run saves its work; see [Checkpoint]. The
+	// cluster shortens After by the work that earlier attempts have saved. Next must be nil.
+	Checkpoint time.Duration
 	// Log holds the lines that the run writes once After has passed. The cluster copies it.
 	Log []string
 	// Hang means that the run never ends by itself.
@@ -86,6 +89,9 @@ func (o *Outcome) check() error {
 	if err := checkExitCode(o.ExitCode); err != nil {
 		return err
 	}
+	if o.Checkpoint > 0 && o.Next != nil {
+		return errCheckpointTime
+	}
 	if o.AdmissionError != "" && o.Reason == "" {
 		return errors.New("an Outcome with an AdmissionError must have a Reason")
 	}
@@ -145,6 +151,9 @@ func (o Outcome) String() string {
 	text := o.ending()
 	if o.After > 0 {
 		text += " after " + o.After.String()
+	}
+	if o.Checkpoint > 0 {
+		text += " checkpoint " + o.Checkpoint.String()
 	}
 	if o.Next != nil && !o.Hang {
 		text += ", then " + describe(o.Next)

@@ -57,13 +57,23 @@ const maxProbabilityDigits = 18
 // ParseProbability parses a decimal, a percentage or a fraction. "0.4", "40%" and "2/5" all
 // give exactly the same value. A decimal may have an exponent, as in "1e-05".
 func ParseProbability(text string) (Probability, error) {
-	num, den, ok := parseFraction(text)
-	if !ok || num > den {
-		return 0, fmt.Errorf("invalid probability %q: %s", text, probabilityWanted)
+	share, err := parseShare(text)
+	if err != nil {
+		return 0, err
 	}
-	nearest, _ := big.NewRat(int64(num), int64(den)).Float64()
+	nearest, _ := share.Float64()
 	return Probability(nearest), nil
 }
+
+// parseShare is like ParseProbability, but does not round.
+func parseShare(text string) (*big.Rat, error) {
+	num, den, ok := parseFraction(text)
+	if !ok || num > den {
+		return nil, fmt.Errorf("invalid probability %q: %s", text, probabilityWanted)
+	}
+	return big.NewRat(int64(num), int64(den)), nil
+}
+
 func parseFraction(text string) (num, den uint64, ok bool) {
 	if above, below, isRatio := strings.Cut(text, "/"); isRatio {
 		num, okNum := parseDigits(above)

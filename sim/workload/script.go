@@ -57,9 +57,12 @@ const (
 //	after: 1s..3s                                 AfterUniform(time.Second, 3*time.Second, …)
 //	after: 1s..2s..9s                             AfterQuantiles([]time.Duration{time.Second, 2*time.Second, 9*time.Second}, …)
 //	after: exponential 10s                        AfterExponential(10*time.Second, …)
+//	checkpoint: 1h                                Checkpoint(time.Hour, …)
 //	onTerm: {after: 3s, exitCode: 0, log: bye}    OnTerm(Termination{After: 3*time.Second, Log: []string{"bye"}}, …)
 //	onTerm: {ignore: true}                        IgnoreTerm(…)
 //	onProbe: {answersAfter: 40s}                  OnProbe(Health{AnswersAfter: 40*time.Second}, …)
+//
+// The first entry of a sequence may have until: 3m, which makes the sequence an [Until].
 //
 // An onProbe has the fields of [Health]: answersAfter, readyAfter, unhealthyAfter, takes
 // and output.

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"errors"
 	"math"
 	"path"
 	"strconv"
@@ -10,7 +11,6 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/strict"
-	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // scriptDecoder reads one document.
@@ -89,16 +89,19 @@ func (d scriptDecoder) requiredRun(o strict.Object, field string) Task {
 	return d.run(v)
 }
 
-func (d scriptDecoder) run(v strict.Value) Task {
+func (d scriptDecoder) run(v strict.Value) Task { return d.entry(v, nil) }
+
+// entry decodes a run. If until is not nil, the run may have an "until", which is stored there.
+func (d scriptDecoder) entry(v strict.Value, until *time.Duration) Task {
 	if v.Kind == document.Text {
-		return d.line(v)
+		return d.line(v, until)
 	}
 	var fields, names []string
 	for _, form := range runForms() {
 		names = append(names, form.field)
 		fields = append(append(fields, form.field), form.with...)
 	}
-	o := d.Object(v, append(fields, "after", "observedRuns", "onTerm", "onProbe")...)
+	o := d.Object(v, append(fields, "after", "observedRuns", "onTerm", "onProbe", "checkpoint", "until")...)
 	if !o.IsMapping() {
 		return Task{}
 	}
@@ -106,7 +109,39 @@ func (d scriptDecoder) run(v strict.Value) Task {
 	if !ok {
 		return Task{}
 	}
-	return d.onProbe(o, d.onTerm(o, d.observedRuns(o, d.after(o, form.decode(d, o)))))
+	if length := d.interval(o, "until"); until != nil {
+		*until = length
+	} else if length > 0 {
+		d.Forbidden(o.Get("until"), `may only be given for the first entry of a "sequence", and another entry must follow`)
+	}
+	return d.onProbe(o, d.onTerm(o, d.observedRuns(o, d.checkpoint(o, d.after(o, form.decode(d, o))))))
+}
+
+// checkpoint adds the checkpoints to t, if the mapping has an interval for them.
+func (d scriptDecoder) checkpoint(o strict.Object, t Task) Task {
+	every := d.interval(o, "checkpoint")
+	if every == 0 {
+		return t
+	}
+	t = Checkpoint(every, t)
+	one, isOutcome := t.work.(Outcome)
+	if _, err := Start(t); errors.Is(err, errCheckpointTime) || isOutcome && one.After == 0 {
+		d.Invalid(o.Get("checkpoint"), errCheckpointTime.Error())
+	}
+	return t
+}
+
+// interval reads a time of more than 0. It returns 0 if the field is not given or invalid.
+func (d scriptDecoder) interval(o strict.Object, field string) time.Duration {
+	v := o.Get(field)
+	if !v.Given() {
+		return 0
+	}
+	length, _ := parseTime(strict.ScalarText(v.Node))
+	if length <= 0 {
+		d.Invalid(v, intervalWanted)
+	}
+	return max(0, length)
 }
 
 // observedRuns records the size of the sample, if it is given, with t.
@@ -120,7 +155,7 @@ func (d scriptDecoder) observedRuns(o strict.Object, t Task) Task {
 		return t
 	}
 	if _, ok := sampleOf(t, float64(n)); !ok {
-		d.Forbidden(v, `may only be given for "do" and "chance" with outcomes that exit after a fixed time or after quantiles`)
+		d.Forbidden(v, `may only be given for "do" and "chance" with outcomes that exit after a fixed time or after quantiles, without a checkpoint`)
 	}
 	return modify(t, observed(n))
 }
@@ -153,7 +188,7 @@ func (d scriptDecoder) formOf(o strict.Object, names []string) (found runForm, o
 	return found, true
 }
 
-func (d scriptDecoder) line(v strict.Value) Task {
+func (d scriptDecoder) line(v strict.Value, until *time.Duration) Task {
 	if v.Kind != document.Text {
 		d.WrongType(v, "must be a text")
 		return invalidf("noted")
@@ -161,7 +196,7 @@ func (d scriptDecoder) line(v strict.Value) Task {
 	if *d.words > maxWords {
 		return invalidf("noted")
 	}
-	t, err := parseRun(v.Value, d.words)
+	t, err := parseRun(v.Value, d.words, until)
 	if err != nil {
 		d.Invalid(v, err.Error())
 		return invalidf("noted")
@@ -171,7 +206,7 @@ func (d scriptDecoder) line(v strict.Value) Task {
 
 // do is a line whose outcome may be refined.
 func (d scriptDecoder) do(o strict.Object) Task {
-	t := d.line(o.Get("do"))
+	t := d.line(o.Get("do"), nil)
 	outcome, isOutcome := t.work.(Outcome)
 	_, noted := t.work.(invalid)
 	for _, field := range []string{"log", "reason", "message"} {
@@ -194,8 +229,23 @@ func (d scriptDecoder) do(o strict.Object) Task {
 }
 
 func (d scriptDecoder) sequence(o strict.Object) Task {
-	entries := legible.Each(d.List(o, "sequence"), func(v strict.Value) Workload { return d.run(v) })
-	return Sequence(entries...)
+	var until time.Duration
+	list := d.List(o, "sequence")
+	entries := make([]Workload, len(list))
+	for i, v := range list {
+		if i == 0 && len(list) > 1 {
+			entries[i] = d.entry(v, &until)
+		} else {
+			entries[i] = d.run(v)
+		}
+	}
+	switch {
+	case until == 0:
+		return Sequence(entries...)
+	case len(entries) == 2:
+		return Until(until, entries[0], entries[1])
+	}
+	return Until(until, entries[0], Sequence(entries[1:]...))
 }
 
 func (d scriptDecoder) attempts(o strict.Object) Task { return Attempts(d.ranges(o, "attempts")...) }

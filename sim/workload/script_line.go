@@ -1,8 +1,11 @@
 package workload
 
 import (
+	"errors"
 	"fmt"
+	"math/big"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -34,14 +37,17 @@ import (
 //	after exponential 10s       exponentially distributed with that mean
 //	saying "text"               a log line; may be repeated
 //	x3                          the step applies to three attempts
+//	checkpoint 1h               a later attempt resumes the work; see Checkpoint
+//	until 3m                    the first step applies for that long; see Until
 //
 // "P STEP else STEP" takes the first step with probability P, sampled for each run. A count
-// such as x3 goes at the end and repeats the whole choice.
+// such as x3 goes at the end and repeats the whole choice; so does until. In a chain such as
+// "2% oomKilled else 1% exit 42 else succeed", each probability is a share of all runs.
 //
 // A final "succeed" may be omitted: "fail x3" means "fail x3, succeed", and "10% fail"
 // means "10% fail else succeed". The count x1 has no effect, so "fail x1" always fails.
 func ParseRun(line string) (Task, error) {
-	t, err := parseRun(line, new(int))
+	t, err := parseRun(line, new(int), nil)
 	if err != nil {
 		return Task{}, fmt.Errorf("invalid run %q: %w", legible.Short(line, legible.MaxText), err)
 	}
@@ -58,8 +64,9 @@ func MustParseRun(line string) Task {
 	return t
 }
 
-// parseRun adds the words of the line to those that were read so far.
-func parseRun(line string, read *int) (Task, error) {
+// parseRun adds the words of the line to those that were read so far. If until is not nil, the
+// line is the first entry of a sequence, and parseRun stores the "until" of a single step there.
+func parseRun(line string, read *int, until *time.Duration) (Task, error) {
 	words, err := splitLine(line)
 	if err != nil {
 		return Task{}, err
@@ -68,7 +75,7 @@ func parseRun(line string, read *int) (Task, error) {
 		return Task{}, errTooManyWords
 	}
 	p := lineParser{words: words}
-	return p.line()
+	return p.line(until)
 }
 
 // word is a piece of a line: a bare word, a comma, or a text in quotes.
@@ -120,6 +127,8 @@ type lineParser struct {
 	words []word
 	// count is how often the step that is being read holds; 0: not said.
 	count int
+	// until is the time that the step being read gives with "until", or 0 if it has none.
+	until time.Duration
 }
 
 // take removes the next word if it is that bare one.
@@ -147,9 +156,12 @@ type step struct {
 	count int
 	// succeeds reports whether the step is a plain success.
 	succeeds bool
+	until    time.Duration
 }
 
-func (p *lineParser) line() (Task, error) {
+var errUntil = errors.New(`only the first entry may have "until", and another must follow, as in "fail until 3m, succeed"`)
+
+func (p *lineParser) line(until *time.Duration) (Task, error) {
 	var steps []step
 	for {
 		s, err := p.step()
@@ -158,6 +170,9 @@ func (p *lineParser) line() (Task, error) {
 		}
 		steps = append(steps, s)
 		if len(p.words) == 0 {
+			if until != nil && len(steps) == 1 {
+				*until, steps[0].until = s.until, 0
+			}
 			return joinSteps(steps)
 		}
 		if !p.take(",") {
@@ -170,6 +185,13 @@ func (p *lineParser) line() (Task, error) {
 const maxAttempt = 1_000_000_000
 
 func joinSteps(steps []step) (Task, error) {
+	if last := steps[len(steps)-1]; last.until > 0 || slices.ContainsFunc(steps[1:], func(s step) bool { return s.until > 0 }) {
+		return Task{}, errUntil
+	}
+	if first := steps[0]; first.until > 0 {
+		after, err := joinSteps(steps[1:])
+		return Until(first.until, first.work, after), err
+	}
 	if last := steps[len(steps)-1]; last.count > 1 {
 		if last.succeeds {
 			return Task{}, fmt.Errorf(`"x%d": add a step for the later attempts, as in "succeed x%[1]d, fail", or remove the count`, last.count)
@@ -199,10 +221,13 @@ func joinSteps(steps []step) (Task, error) {
 }
 
 func (p *lineParser) step() (step, error) {
-	p.count = 0
+	p.count, p.until = 0, 0
 	succeeds := p.isSuccess()
-	w, err := p.coin()
-	return step{w, max(1, p.count), succeeds}, err
+	w, err := p.coin(big.NewRat(1, 1), 0)
+	if err == nil && p.count > 0 && p.until > 0 {
+		err = fmt.Errorf(`"x%d": an entry with "until" applies to every attempt in that time; remove the count`, p.count)
+	}
+	return step{w, max(1, p.count), succeeds, p.until}, err
 }
 
 // isSuccess reports whether the next outcome is "succeed" or "exit 0".
@@ -230,33 +255,52 @@ func (p *lineParser) readCount() error {
 	return nil
 }
 
-// coin reads an outcome, or two of them with a probability.
-func (p *lineParser) coin() (Task, error) {
+// maxChain limits the probabilities of one step.
+const maxChain = 100
+
+// coin reads an outcome, or a chain of them with probabilities. Each probability is a share of all
+// runs; left is the share that the earlier links leave, and depth is their number.
+func (p *lineParser) coin(left *big.Rat, depth int) (Task, error) {
 	if len(p.words) == 0 || p.words[0].quoted || !strings.ContainsRune("0123456789", rune(p.words[0].text[0])) {
 		return p.outcome()
 	}
-	probability, err := ParseProbability(p.next())
-	if err != nil {
+	text := p.next()
+	share, err := parseShare(text)
+	switch {
+	case err != nil:
 		return Task{}, err
+	case share.Cmp(left) > 0:
+		return Task{}, fmt.Errorf("%q: the probabilities add up to more than 100%%; each is a share of all runs", text)
+	case depth == maxChain:
+		return Task{}, fmt.Errorf("%q: a step must have at most %d probabilities", text, maxChain)
 	}
+	var probability float64
+	if share.Sign() > 0 {
+		probability, _ = new(big.Rat).Quo(share, left).Float64()
+	}
+	left = new(big.Rat).Sub(left, share)
 	succeeds := p.isSuccess()
 	then, err := p.outcome()
 	if err != nil {
 		return Task{}, err
 	}
 	switch hasElse := p.take("else"); {
+	case !hasElse && depth > 0 && left.Sign() == 0:
+		return then, nil
 	case !hasElse && succeeds:
 		return Task{}, fmt.Errorf(`add "else" and a step for the other runs, as in "90%% succeed else fail"`)
 	case !hasElse:
-		return Chance(probability, then, Succeed()), nil
+		return Chance(Probability(probability), then, Succeed()), nil
 	case p.count > 0:
 		return Task{}, fmt.Errorf(`"x%d": must come after the "else" step`, p.count)
+	case p.until > 0:
+		return Task{}, errors.New(`"until": must come after the "else" step`)
 	}
-	otherwise, err := p.outcome()
+	otherwise, err := p.coin(left, depth+1)
 	if err != nil {
 		return Task{}, err
 	}
-	return Chance(probability, then, otherwise), nil
+	return Chance(Probability(probability), then, otherwise), nil
 }
 
 func (p *lineParser) outcome() (Task, error) {
@@ -266,6 +310,7 @@ func (p *lineParser) outcome() (Task, error) {
 	}
 	var times []span
 	var log []string
+	var every time.Duration
 	for {
 		switch {
 		case p.take("after"):
@@ -279,17 +324,40 @@ func (p *lineParser) outcome() (Task, error) {
 				return Task{}, fmt.Errorf(`after "saying" there must be a text in quotes`)
 			}
 			log = append(log, p.next())
+		case p.take("checkpoint"):
+			if err := p.interval("checkpoint", &every); err != nil {
+				return Task{}, err
+			}
+		case p.take("until"):
+			if err := p.interval("until", &p.until); err != nil {
+				return Task{}, err
+			}
 		case p.isCount():
 			if err := p.readCount(); err != nil {
 				return Task{}, err
 			}
 		default:
-			return finish(t, log, times)
+			return finish(t, log, times, every)
 		}
 	}
 }
 
-func finish(t Task, log []string, times []span) (Task, error) {
+// intervalWanted names what a checkpoint and an until accept.
+const intervalWanted = `must be a single time of more than 0 ("30m")`
+
+// interval reads the time that follows a keyword into d, which is 0 unless the keyword is repeated.
+func (p *lineParser) interval(keyword string, d *time.Duration) error {
+	if *d > 0 {
+		return fmt.Errorf("%q: must be given only once", keyword)
+	}
+	text := p.next()
+	if *d, _ = parseTime(text); *d <= 0 {
+		return fmt.Errorf("%s %q: %s", keyword, text, intervalWanted)
+	}
+	return nil
+}
+
+func finish(t Task, log []string, times []span, checkpoint time.Duration) (Task, error) {
 	if len(log) > 0 {
 		if _, ok := t.work.(Outcome); !ok {
 			return Task{}, fmt.Errorf("%s: must not say anything, as nothing runs", t)
@@ -299,7 +367,13 @@ func finish(t Task, log []string, times []span) (Task, error) {
 	for _, s := range times {
 		t = modify(t, s)
 	}
-	return t, nil
+	if checkpoint == 0 {
+		return t, nil
+	}
+	if o, ok := t.work.(Outcome); !ok || o.After == 0 {
+		return Task{}, errCheckpointTime
+	}
+	return Checkpoint(checkpoint, t), nil
 }
 
 func (p *lineParser) span() (span, error) {

@@ -139,8 +139,8 @@ func (imageNotFound) String() string { return "imageCannotBePulled" }
 // any log that t sets. The lines are copied. A run with several steps, such as a run of a
 // [WorkQueue], writes the lines in its first step.
 //
-// The placeholders {job}, {pod}, {container}, {index}, {replica}, {run}, {attempt} (see
-// [Attempt.Number]) and {item} are replaced with the values of the Attempt. Other braces are
+// The placeholders {job}, {pod}, {container}, {index}, {replica}, {run}, {attempt} (Replica +
+// Run − 1) and {item} are replaced with the values of the Attempt. Other braces are
 // left unchanged.
 func (t Task) WithLog(lines ...string) Task {
 	return modify(t, newLog(lines))
@@ -204,7 +204,7 @@ var placeholders = []struct {
 	{"{index}", func(a Attempt) string { return strconv.Itoa(a.Index) }},
 	{"{replica}", func(a Attempt) string { return strconv.Itoa(a.Replica) }},
 	{"{run}", func(a Attempt) string { return strconv.Itoa(a.Run) }},
-	{"{attempt}", func(a Attempt) string { return strconv.Itoa(a.Number()) }},
+	{"{attempt}", func(a Attempt) string { return strconv.Itoa(a.Replica + a.Run - 1) }},
 	{"{item}", func(a Attempt) string { return strconv.Itoa(a.Item) }},
 }
 

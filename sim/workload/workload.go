@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -70,6 +71,8 @@ type Attempt struct {
 	Item int
 	// Start is when the run starts, in virtual time.
 	Start time.Time
+	// Created is the creationTimestamp of the pod's Job, or of the pod if it has no Job.
+	Created time.Time
 	// Elapsed is the time since the container run started. It is 0 for the first step of a run,
 	// and is set when the cluster calls [Outcome.Next] for a later step.
 	Elapsed time.Duration
@@ -79,12 +82,15 @@ type Attempt struct {
 	// fields Namespace, Job, Container, Index, Replica, Run and Try. For a pod without a Job, the
 	// stream also depends on Pod.
 	Rand *Rand
+
+	// number, if not 0, overrides the result of Number.
+	number int
 }
 
 // Number returns the attempt number, a.Replica + a.Run − 1. It starts at 1 and increases with
 // each retry, whether the retry is a replacement pod (restartPolicy Never) or a container restart
-// (OnFailure).
-func (a Attempt) Number() int { return a.Replica + a.Run - 1 }
+// (OnFailure). After the outage of an [Until], it starts at 1 again.
+func (a Attempt) Number() int { return cmp.Or(a.number, a.Replica+a.Run-1) }
 
 // Beginner is an optional interface for a custom Workload that has state. Each cluster gets its
 // own copy, in the initial state. If the copy has a method Unused() []string, [Instance.Unused]

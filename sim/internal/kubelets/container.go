@@ -34,6 +34,8 @@ type container struct {
 	tries      int // attempts to start the next run
 	steps      int // calls of the workload in this run
 
+	progress *progress // of the latest run with checkpoints, or nil
+
 	term     workload.Termination
 	stopWith stopResult
 	// grace is the grace period that begins after the preStop hook, or 0 if SIGTERM has been sent.
@@ -224,6 +226,9 @@ func (c *container) finishStart() {
 	}
 	run.State, run.StartedAt = kubelet.Running, c.loop().Now()
 	c.attempt.Start = run.StartedAt
+	if c.outcome.Checkpoint > 0 {
+		c.resume()
+	}
 	c.beginStep()
 }
 
@@ -265,6 +270,11 @@ func (c *container) exit(code int32, reason, message string) {
 	}
 	run.ExitCode, run.Reason, run.Message = code, reason, message
 	o.Budget.Add(int64(len(message)))
+	if wasRunning && c.outcome.Checkpoint > 0 {
+		if saved := c.progress.end(o.Loop.Elapsed()); code != 0 && !c.spec().IsSidecar() {
+			c.worker.kubelets.SavedTime += saved
+		}
+	}
 	if wasRunning || run.StartFailed {
 		o.OnExit(c.worker.pod, c.index, run, wasRunning)
 	}

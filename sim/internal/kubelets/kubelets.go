@@ -82,21 +82,42 @@ type Kubelets struct {
 	// imported holds the imported pods whose containers have not been restored yet.
 	imported map[*store.Pod]bool
 	active   int // stored pods that have a worker
-	// streaks has a value for each Job that has lost a pod to preemption.
-	streaks store.Attachment[job.Job, streak]
+	// jobs has a value for each Job that has lost a pod to preemption or has checkpoints.
+	jobs store.Attachment[job.Job, jobState]
+	// SavedTime is the time that failed runs have saved in checkpoints, except for sidecars.
+	// KilledTime is the length of the runs that ended without a call of OnExit.
+	SavedTime, KilledTime time.Duration
 	// afterRestore, if not nil, is called for each container that was restored from its status.
 	afterRestore func(*container, *pod.ContainerStatus)
 }
 
+type jobState struct {
+	streak   streak
+	progress map[progressKey]*progress // of the latest runs
+}
+
 // New returns kubelets that follow the changes of opts.Pods.
 func New(opts Options) *Kubelets {
-	k := &Kubelets{opts: opts, workers: store.Attach[podWorker](opts.Pods), notes: store.Attach[podNotes](opts.Pods), streaks: store.Attach[streak](opts.Jobs)}
+	k := &Kubelets{opts: opts, workers: store.Attach[podWorker](opts.Pods), notes: store.Attach[podNotes](opts.Pods), jobs: store.Attach[jobState](opts.Jobs)}
 	opts.Pods.Subscribe(k.podChanged)
 	return k
 }
 
 // Busy reports whether a kubelet is still working on a stored pod.
 func (k *Kubelets) Busy() bool { return k.active > 0 }
+
+// RunningSince yields the start time of each running container of a stored pod.
+func (k *Kubelets) RunningSince(yield func(time.Time) bool) {
+	for r := range k.opts.Pods.All("") {
+		if w := k.workers.Get(r); w != nil {
+			for i := range w.runs {
+				if run := &w.runs[i]; run.State == kubelet.Running && !yield(run.StartedAt) {
+					return
+				}
+			}
+		}
+	}
+}
 
 // HasWorker reports whether a kubelet is still working on the pod.
 func (k *Kubelets) HasWorker(r *store.Pod) bool { return k.workers.Get(r) != nil }

@@ -93,16 +93,22 @@ func (p *preemption) Fire(uint32) {
 	if k, owner := w.kubelets, w.pod.Owner(); owner != nil && !w.couldFinish() {
 		s := k.streakOf(owner)
 		s.preemptions++
-		*k.streaks.Of(owner) = s
+		k.jobs.Of(owner).streak = s
 	}
 	w.shutDown(DefaultShutdownGrace)
 }
 
-// couldFinish reports whether a container has a real chance to finish its step before a preemption.
+// couldFinish reports whether a container has a real chance to finish its step, or to save a
+// checkpoint, before a preemption.
 func (w *podWorker) couldFinish() bool {
 	o := w.opts()
 	for i := range w.containers {
-		if c := &w.containers[i]; c.activity == working && !c.outcome.Hang && (c.activityEnd-o.Loop.Elapsed())/hopelessMeans < o.PreemptEvery {
+		c := &w.containers[i]
+		left := c.activityEnd - o.Loop.Elapsed()
+		if c.outcome.Checkpoint > 0 {
+			left = min(left, c.outcome.Checkpoint)
+		}
+		if c.activity == working && !c.outcome.Hang && left/hopelessMeans < o.PreemptEvery {
 			return true
 		}
 	}
@@ -130,8 +136,8 @@ func (k *Kubelets) PreemptsForever(j *store.Job) bool {
 func (k *Kubelets) streakOf(j *store.Job) streak {
 	status := &j.Get().Status
 	counted := status.Succeeded + status.Failed
-	if s := k.streaks.Get(j); s != nil && s.counted == counted {
-		return *s
+	if s := k.jobs.Get(j); s != nil && s.streak.counted == counted {
+		return s.streak
 	}
 	return streak{counted: counted}
 }

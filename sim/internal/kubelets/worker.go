@@ -64,6 +64,8 @@ func (w *podWorker) kill() {
 	for i := range w.containers {
 		if w.runs[i].State == kubelet.Running {
 			w.containers[i].interrupt()
+			w.containers[i].progress.end(w.opts().Loop.Elapsed())
+			w.kubelets.KilledTime += w.opts().Loop.Now().Sub(w.runs[i].StartedAt)
 		}
 	}
 	w.release()
@@ -135,6 +137,7 @@ func (w *podWorker) sync() {
 	if d.IsOver {
 		w.stopProbers()
 	}
+	w.dropCheckpoints(&d.Status)
 	w.updateProbers()
 	if !d.IsStopping && !d.IsOver {
 		w.planPreemption()

@@ -32,12 +32,13 @@ func (c *container) prepareOutcome() {
 		Run:       int(c.run().Number) + 1,
 		Try:       c.tries,
 		Start:     c.loop().Now(),
+		Created:   r.Get().CreationTimestamp,
 	}
 	if len(spec.Command)+len(spec.Args) > 0 || isExec(spec.StartupProbe) || isExec(spec.LivenessProbe) || isExec(spec.ReadinessProbe) {
 		c.attempt.Spec = spec
 	}
 	if owner := r.Owner(); owner != nil {
-		c.attempt.Job, c.job = owner.Get().Name, owner
+		c.attempt.Job, c.attempt.Created, c.job = owner.Get().Name, owner.Get().CreationTimestamp, owner
 	}
 	before := c.outcome.After
 	c.outcome, c.sameLength = c.nextOutcome(), min(c.sameLength+1, surelyConstant)
@@ -82,6 +83,11 @@ func (c *container) nextOutcome() workload.Outcome {
 			outcome = o.Workload.Continue(c.outcome, *a)
 		}
 	})
+	if outcome.Checkpoint > 0 && c.steps > 1 {
+		outcome.Err = fmt.Errorf("pod %s/%s, container %s: a run with several steps cannot have a checkpoint", a.Namespace, a.Pod, a.Container)
+	} else if outcome.Checkpoint > 0 {
+		outcome.Err = checkCheckpoint(c.job, a.Index)
+	}
 	if outcome.Err != nil {
 		return c.failWorkload(outcome.Err)
 	}

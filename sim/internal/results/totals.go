@@ -1,6 +1,7 @@
 package results
 
 import (
+	"math"
 	"time"
 
 	"github.com/jobsim/jobsim/job"
@@ -108,7 +109,7 @@ func (c *Counter) ContainerStarted(r *store.Pod, run *kubelet.Run) {
 // ContainerExited counts the end of a run whose process had started.
 func (c *Counter) ContainerExited(r *store.Pod, container int, run *kubelet.Run) {
 	d := run.FinishedAt.Sub(run.StartedAt)
-	c.Totals.RunTime += d
+	c.Totals.RunTime += min(d, math.MaxInt64-c.Totals.RunTime)
 	if run.ExitCode != 0 && !r.Get().Spec.Container(container).IsSidecar() {
 		c.Totals.WastedTime += d
 	}

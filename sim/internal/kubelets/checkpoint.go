@@ -1,0 +1,78 @@
+package kubelets
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// progress is the work of one container run that saves checkpoints.
+type progress struct {
+	resumed  time.Duration // the work that earlier runs have saved
+	interval time.Duration
+	// The run works from start until stop, in virtual time. Stop is the end of the work, the end of
+	// the run or the start of a run that takes over, whichever comes first.
+	start, stop time.Duration
+}
+
+// A progressKey identifies the runs of a Job that share checkpoints.
+type progressKey struct {
+	index     int
+	container string
+}
+
+// end stops the run's work, and returns how much of it the run has saved. p may be nil.
+func (p *progress) end(now time.Duration) time.Duration {
+	if p == nil {
+		return 0
+	}
+	p.stop = min(p.stop, now)
+	return (p.stop - p.start).Truncate(p.interval)
+}
+
+// checkCheckpoint returns an error if pods of the Job, which may be nil, could share a checkpoint at
+// the same time.
+func checkCheckpoint(j *store.Job, index int) error {
+	if j == nil || index >= 0 {
+		return nil
+	}
+	spec := &j.Get().Spec
+	if n := field.ValueOr(spec.Parallelism, 1); min(n, field.ValueOr(spec.Completions, n)) > 1 {
+		return fmt.Errorf("job %s/%s: a checkpoint needs an Indexed Job or one pod at a time; set completionMode: %s or parallelism: 1", j.Namespace(), j.Name(), job.Indexed)
+	}
+	return nil
+}
+
+// resume shortens a run that has just started by the work that earlier runs have saved.
+func (c *container) resume() {
+	before, now := c.progress, c.loop().Elapsed()
+	c.progress = new(progress)
+	if c.job != nil {
+		s, key := c.worker.kubelets.jobs.Of(c.job), progressKey{c.attempt.Index, c.attempt.Container}
+		if s.progress == nil {
+			s.progress = map[progressKey]*progress{}
+		}
+		before, s.progress[key] = s.progress[key], c.progress
+	}
+	var saved time.Duration
+	if before != nil {
+		saved = before.resumed + before.end(now)
+	}
+	c.outcome.After = max(0, max(0, c.outcome.After)-saved)
+	*c.progress = progress{saved, c.outcome.Checkpoint, now, now + min(c.outcome.After, math.MaxInt64-now)}
+}
+
+// dropCheckpoints makes the Job's next completion start from the beginning, if the pod has succeeded.
+func (w *podWorker) dropCheckpoints(status *pod.Status) {
+	for i := range w.containers {
+		if c := &w.containers[i]; c.progress != nil && c.job != nil && status.Phase == pod.Succeeded && w.pod.Get().DeletionTimestamp == nil {
+			delete(w.kubelets.jobs.Of(c.job).progress, progressKey{c.attempt.Index, c.attempt.Container})
+			c.progress = nil
+		}
+	}
+}

@@ -1,0 +1,77 @@
+package workload
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Checkpoint returns a workload like w whose runs save their work at the given interval. A later
+// attempt of the same container resumes from the last checkpoint of its Job, or of its index in an
+// Indexed Job. The run time of w is then the length of the whole work.
+//
+//	workload.Checkpoint(time.Hour, workload.After(72*time.Hour, workload.Succeed()))
+//
+// The run times of w must be fixed. The Job must be Indexed or run one pod at a time; otherwise the
+// cluster stops with an error. A custom workload sets [Outcome.Checkpoint] instead.
+func Checkpoint(every time.Duration, w Workload) Task {
+	if every <= 0 {
+		return invalidf("Checkpoint: %v must be more than 0", every)
+	}
+	return Task{rewrite(w, func(leaf Workload) Workload {
+		switch leaf := leaf.(type) {
+		case Outcome:
+			leaf.Checkpoint = every
+			return leaf
+		case imageNotFound, invalid:
+			return leaf
+		}
+		return invalid{errCheckpointTime}
+	})}
+}
+
+var errCheckpointTime = errors.New(`a checkpoint needs a fixed run time, as in "succeed after 72h checkpoint 1h"`)
+
+// WithCheckpointInterval returns w with a new interval for each of its checkpoints. An interval of 0
+// removes them. It returns an error if w has no [Checkpoint].
+func WithCheckpointInterval(every time.Duration, w Workload) (Task, error) {
+	if every < 0 {
+		return Task{}, fmt.Errorf("%v must be 0 or more", every)
+	}
+	found := false
+	w = rewrite(w, func(leaf Workload) Workload {
+		if o, ok := leaf.(Outcome); ok && o.Checkpoint > 0 {
+			o.Checkpoint, found = every, true
+			return o
+		}
+		return leaf
+	})
+	if !found {
+		return Task{}, errors.New(`the workload has no checkpoint to change; add one, as in "succeed after 72h checkpoint 1h"`)
+	}
+	return Task{w}, nil
+}
+
+// rewrite returns a copy of w in which f has replaced each part that is not a choice or a wrapper.
+func rewrite(w Workload, f func(Workload) Workload) Workload {
+	switch w := plain(w).(type) {
+	case *Script:
+		return rewrite(w.choice(), f)
+	case *Instance:
+		return rewrite(w.work, f)
+	case *modified:
+		return &modified{w.modifier, rewrite(w.work, f)}
+	case *choice:
+		c := *w
+		c.list = slices.Clone(c.list)
+		for i := range c.list {
+			c.list[i].work = rewrite(c.list[i].work, f)
+		}
+		return &c
+	case *fromCommand:
+		return f(&fromCommand{otherwise: rewrite(w.otherwise, f)})
+	default:
+		return f(w)
+	}
+}

@@ -1,0 +1,111 @@
+package workload
+
+import (
+	"errors"
+	"slices"
+	"time"
+)
+
+// Until returns a workload for an outage. Every attempt that starts less than d after the creation
+// of its Job behaves like during. Later attempts behave like after, for which [Attempt.Number]
+// starts again at 1. For a pod without a Job, d counts from the pod's creation.
+//
+//	workload.Until(3*time.Minute, workload.Fail(), workload.Succeed())
+func Until(d time.Duration, during, after Workload) Task {
+	if d <= 0 {
+		return invalidf("Until: %v must be more than 0", d)
+	}
+	return Task{&choice{picker: &outage{length: d, numbered: mayUseNumber(after)}, list: []part{
+		{label: "until " + d.String(), work: plain(during)},
+		{label: "from " + d.String(), work: plain(after)},
+	}}}
+}
+
+// An outage picks entry 0 while it lasts and entry 1 afterwards.
+type outage struct {
+	length time.Duration
+	// numbered is set if entry 1 may depend on the attempt number. Only then does an Instance fill
+	// numbers, which holds the number of each attempt since the outage, and latest, which holds the
+	// highest number of each series. Both are nil outside an Instance.
+	numbered bool
+	numbers  map[attemptKey]int
+	latest   map[series]int
+}
+
+// A series identifies the attempts that are counted together.
+type series struct {
+	namespace, job, pod, container string
+	created                        int64
+	index                          int
+}
+
+type attemptKey struct {
+	series
+	replica, run int
+}
+
+func (o *outage) pick(a Attempt) int {
+	if a.Created.IsZero() || a.Start.Sub(a.Created) < o.length {
+		return 0
+	}
+	return 1
+}
+
+func (o *outage) stays(a Attempt, _ unit) (int, bool) { return o.pick(a), o.pick(a) == 1 }
+
+// begun returns the outage for one cluster.
+func (o *outage) begun() *outage {
+	if !o.numbered {
+		return o
+	}
+	return &outage{o.length, true, map[attemptKey]int{}, map[series]int{}}
+}
+
+var errOutageNotStarted = errors.New("workload.Until counts attempts, so it must be run through workload.Start")
+
+// renumber gives an attempt after the outage its number. An attempt keeps its number, however often
+// the workload is called for it.
+func (o *outage) renumber(a *Attempt) error {
+	if !o.numbered || o.pick(*a) == 0 {
+		return nil
+	}
+	if o.numbers == nil {
+		return errOutageNotStarted
+	}
+	key := attemptKey{series{a.Namespace, a.Job, "", a.Container, a.Created.Unix(), a.Index}, a.Replica, a.Run}
+	if a.Job == "" {
+		key.pod = a.Pod
+	}
+	if o.numbers[key] == 0 {
+		o.latest[key.series]++
+		o.numbers[key] = o.latest[key.series]
+	}
+	a.number = o.numbers[key]
+	return nil
+}
+
+// renumber changes the attempt to the one that the choice's entries get.
+func (c *choice) renumber(a *Attempt) error {
+	if o, ok := c.picker.(*outage); ok {
+		return o.renumber(a)
+	}
+	return nil
+}
+
+// mayUseNumber reports whether the outcomes of w may depend on [Attempt.Number].
+func mayUseNumber(w Workload) bool {
+	switch w := plain(w).(type) {
+	case Outcome:
+		return w.Next != nil
+	case imageNotFound:
+		return false
+	case *choice:
+		if _, ok := w.picker.(bySequence); ok || w.unit == byAttempt {
+			return true
+		}
+		return slices.ContainsFunc(w.list, func(p part) bool { return mayUseNumber(p.work) })
+	case *modified:
+		return mayUseNumber(w.work)
+	}
+	return true
+}
