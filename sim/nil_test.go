@@ -125,6 +125,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Cluster.Revisions":                (*sim.Cluster).Revisions,
 			"Cluster.Run":                      (*sim.Cluster).Run,
 			"Cluster.RunFor":                   (*sim.Cluster).RunFor,
+			"Cluster.RunTimeUntil":             (*sim.Cluster).RunTimeUntil,
 			"Cluster.RunUntil":                 (*sim.Cluster).RunUntil,
 			"Cluster.Seed":                     (*sim.Cluster).Seed,
 			"Cluster.SetNodePods":              (*sim.Cluster).SetNodePods,

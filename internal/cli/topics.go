@@ -38,8 +38,20 @@ Any of these may follow the outcome:
   after exponential 10s      exponentially distributed with that mean
   saying "text"              a log line
   x3                         the entry applies to three attempts
+  until 3m                   the first entry applies to all attempts that start
+                             within 3m of the Job's creation
+  checkpoint 1h              a later attempt resumes from the last checkpoint;
+                             needs a fixed run time, and an Indexed Job or one
+                             pod at a time
+
+  --do 'fail after 5s until 3m, succeed after 40s'
+  --do 'succeed after 72h checkpoint 1h'
 
 "P ENTRY else ENTRY" takes the first entry with probability P: 40%, 0.4 or 2/5.
+In a chain, each probability is a share of all runs:
+
+  --do '2% oomKilled else 1% exit 42 else succeed'
+
 A final "succeed" may be omitted. It then takes no time:
 
   --do 'fail x3'             the same as: fail x3, succeed

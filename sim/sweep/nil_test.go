@@ -40,6 +40,8 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Single":                  sweep.Single,
 			"Setting.String":          sweep.Setting.String,
 			"Sweep.Run":               sweep.Sweep.Run,
+			"Tally.Percentile":        (*sweep.Tally).Percentile,
+			"Tally.PercentileText":    (*sweep.Tally).PercentileText,
 			"Tally.Odds":              (*sweep.Tally).Odds,
 		},
 		Handles: []string{"Histogram", "Result", "Tally"},

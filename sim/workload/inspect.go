@@ -8,18 +8,17 @@ import (
 
 func init() {
 	share.Inspect = func(instance any) any {
-		i := instance.(*Instance)
-		if i == nil || i.needsHistory {
-			return &inspector{needsHistory: i != nil}
+		if i := instance.(*Instance); i != nil {
+			return &inspector{i.work, i.needsHistory}
 		}
-		return &inspector{work: i.work}
+		return &inspector{}
 	}
 }
 
 // inspector implements [share.Inspector]. It names the kinds of workload that have no state and call
 // no function of the user's, and gives up on all others.
 type inspector struct {
-	work         Workload // nil if no run can be described
+	work         Workload
 	needsHistory bool
 }
 
@@ -28,8 +27,20 @@ func (i *inspector) NeedsHistory() bool { return i.needsHistory }
 
 type branch = share.Branch[Outcome]
 
-func (i *inspector) End(a *Attempt) (share.End, bool) { return endOf(i.work, a) }
-func (i *inspector) Branches(a Attempt) []branch      { return branchesOf(i.work, &a) }
+func (i *inspector) End(a *Attempt) (share.End, bool) {
+	if i.needsHistory {
+		return share.End{}, false
+	}
+	return endOf(i.work, a)
+}
+
+// Branches describes a checkpoint or an outage only for an attempt in a cluster, which sets Created.
+func (i *inspector) Branches(a Attempt) []branch {
+	if i.needsHistory && a.Created.IsZero() {
+		return nil
+	}
+	return branchesOf(i.work, &a)
+}
 
 func endOf(w Workload, a *Attempt) (share.End, bool) {
 	switch w := w.(type) {
@@ -95,6 +106,9 @@ func (c *choice) entryForAnyPod(a *Attempt) Workload {
 func branchesOf(w Workload, a *Attempt) []branch {
 	switch w := w.(type) {
 	case *choice:
+		if o, ok := w.picker.(*outage); ok && o.numbered {
+			return nil
+		}
 		coin, ok := w.picker.(byChance)
 		if !ok {
 			return branchesOf(w.entryForAnyPod(a), a)

@@ -1,0 +1,105 @@
+package sim_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// runLine runs a Job with a one-line workload. edit may be nil.
+func runLine(t *testing.T, cfg sim.Config, line string, edit func(*job.Spec)) (sim.Totals, error) {
+	t.Helper()
+	cfg.Workload = workload.MustParseRun(line)
+	c, err := sim.New(cfg)
+	require.NoError(t, err)
+	j := job.New("pi", "perl:5.34")
+	if edit != nil {
+		edit(&j.Spec)
+	}
+	require.NoError(t, c.Create(j))
+	err = c.Run()
+	return c.Totals(), err
+}
+
+func restartsInPlace(s *job.Spec) { s.Template.Spec.RestartPolicy = pod.RestartOnFailure }
+
+func twoIndexes(s *job.Spec) {
+	s.CompletionMode, s.Completions, s.Parallelism = new(job.Indexed), new(int32(2)), new(int32(2))
+}
+
+func TestCheckpoints(t *testing.T) {
+	const line = "fail after 150m checkpoint 1h, succeed after 5h checkpoint 1h"
+	for _, c := range []struct {
+		why         string
+		edit        func(*job.Spec)
+		run, wasted time.Duration
+	}{
+		{"a replacement pod resumes", nil, 330 * time.Minute, 30 * time.Minute},
+		{"a restart resumes", restartsInPlace, 330 * time.Minute, 30 * time.Minute},
+		{"each index has its own checkpoints", twoIndexes, 11 * time.Hour, time.Hour},
+		{"the next completion starts from the beginning", func(s *job.Spec) { s.Completions = new(int32(2)) }, 630 * time.Minute, 30 * time.Minute},
+	} {
+		totals, err := runLine(t, sim.Config{}, line, c.edit)
+		require.NoError(t, err, c.why)
+		assert.Equal(t, c.run, totals.RunTime, c.why)
+		assert.Equal(t, c.wasted, totals.WastedTime, c.why)
+	}
+
+	_, err := runLine(t, sim.Config{}, line, func(s *job.Spec) { s.Parallelism = new(int32(2)) })
+	assert.ErrorContains(t, err, "a checkpoint needs an Indexed Job or one pod at a time")
+}
+
+// Without checkpoints, this Job would count as preempted forever.
+func TestCheckpointsOutlastPreemptions(t *testing.T) {
+	totals, err := runLine(t, sim.Config{PreemptEvery: time.Hour}, "succeed after 1500h checkpoint 10m", func(s *job.Spec) {
+		s.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{{
+			Action: job.ActionIgnore, OnPodConditions: []job.PodFailurePolicyOnPodCondition{{Type: pod.DisruptionTarget}},
+		}}}
+	})
+	require.NoError(t, err)
+	assert.Greater(t, totals.Pods, int64(1200))
+	assert.Equal(t, 1500*time.Hour, totals.RunTime-totals.WastedTime)
+}
+
+func TestCheckpointsSurviveAForcedDeletion(t *testing.T) {
+	c, err := sim.New(sim.Config{Workload: workload.MustParseRun("succeed after 5h checkpoint 1h")})
+	require.NoError(t, err)
+	j := job.New("pi", "perl:5.34")
+	require.NoError(t, c.Create(j))
+	require.NoError(t, c.RunFor(150*time.Minute))
+	require.NoError(t, c.DeletePod("default", c.Pods("default")[0].Name, new(int64(0))))
+	require.NoError(t, c.Run())
+	assert.Equal(t, 330*time.Minute, c.Totals().RunTime)
+}
+
+func TestOutage(t *testing.T) {
+	for _, c := range []struct {
+		line     string
+		edit     func(*job.Spec)
+		attempts int64
+	}{
+		{"fail after 5s until 3m, succeed after 40s", nil, 6},
+		{"fail after 5s until 15s, succeed", nil, 2}, // the second attempt starts at 15s
+		{"fail after 5s until 20s, fail x2", nil, 5},
+		{"fail after 5s until 8s, fail after 2s, succeed after 2s", restartsInPlace, 4},
+		{"fail after 5s until 1s, fail, succeed", twoIndexes, 6},
+		{"imageCannotBePulled until 2h, succeed", nil, 1},
+		{`cannotStart ContainerCreating "Multi-Attach error" until 2h, fail, succeed`, nil, 2},
+		{`podRejected OutOfgpu "no devices" until 20s, fail, succeed`, nil, 4},
+	} {
+		totals, err := runLine(t, sim.Config{}, c.line, c.edit)
+		require.NoError(t, err, c.line)
+		assert.Equal(t, int64(1), totals.Complete, c.line)
+		assert.Equal(t, c.attempts, totals.Pods+totals.Restarts, c.line)
+	}
+
+	_, err := runLine(t, sim.Config{}, "fail until 1m, imageCannotBePulled", func(s *job.Spec) { s.Template.Spec.Containers[0].ImagePullPolicy = pod.PullAlways })
+	assert.ErrorAs(t, err, new(*sim.IdleError))
+}
