@@ -26,7 +26,7 @@ const chooseHelp = `Finds the smallest backoffLimit with which a Job completes w
 given by --want. It also suggests an activeDeadlineSeconds that is long enough
 for every simulated run that completed, plus a margin for a real kubelet's
 slower timing. If those runs are too few to confirm --want with that deadline,
-choose takes the worst case from jobsim bounds, or says what the runs confirm.
+choose takes the worst case from jobsim bounds, or leaves the deadline out.
 
 The limit and the deadline in the manifest are ignored. For a Job that sets
 backoffLimitPerIndex and restartPolicy: Never, choose varies that limit instead.
@@ -195,17 +195,29 @@ func policyAdvice(c *sweep.Choice, s screen) string {
 	if c == nil || !c.Reached {
 		return ""
 	}
+	noDeadline := ""
+	if !c.DeadlineReaches {
+		noDeadline = ", with no deadline"
+	}
 	return s.fit(fmt.Sprintf(`
-Each preemption counts as a failure. If a podFailurePolicy ignores preemptions, these fields are enough:
+Each preemption counts as a failure. If a podFailurePolicy ignores preemptions, these fields are enough%s:
 
-  %s: %d
-  activeDeadlineSeconds: %d
+%s
   podFailurePolicy:
     rules:
     - action: Ignore
       onPodConditions:
       - type: DisruptionTarget
-`, c.Field, c.Limit, c.Deadline))
+`, noDeadline, chosenFields(c)))
+}
+
+// chosenFields returns the lines to paste into a manifest. Together they reach the wanted probability.
+func chosenFields(c *sweep.Choice) string {
+	fields := fmt.Sprintf("  %s: %d", c.Field, c.Limit)
+	if c.DeadlineReaches {
+		fields += fmt.Sprintf("\n  activeDeadlineSeconds: %d", c.Deadline)
+	}
+	return fields
 }
 
 // choiceReport returns the answer, the limits that were tried, and the caveats. cause is the result
@@ -222,16 +234,19 @@ func choiceReport(c *sweep.Choice, latency sim.Latency, cause string, s screen) 
 	var notes []string
 	if c.Reached {
 		chosen := &c.Trials[slices.IndexFunc(c.Trials, func(t sweep.Trial) bool { return t.Limit == c.Limit })]
-		answer = fmt.Sprintf("With %s: %d, the Job completes at least %s of the time.", c.Field, c.Limit, want)
 		odds := chosen.Odds.Low
 		if chosen.Exact != nil {
-			if odds = *chosen.Exact; odds*(1-c.Cost.High) < c.Want {
-				answer = fmt.Sprintf("With %s: %d and no deadline, the Job completes at least %s of the time.\nWith the deadline below, the sample confirms only %s; more --runs may confirm more.",
-					c.Field, c.Limit, want, legible.AtLeast(odds*(1-c.Cost.High), decimals))
-			}
+			odds = *chosen.Exact
 		}
-		answer += fmt.Sprintf("\nSet these fields in %s:\n\n  %s: %d\n  activeDeadlineSeconds: %d", c.Path, c.Field, c.Limit, c.Deadline)
-		notes = []string{deadlineNote(c, chosen.Complete, odds, decimals, latency)}
+		if c.DeadlineReaches {
+			answer = fmt.Sprintf("With %s: %d, the Job completes at least %s of the time.\nSet these fields in %s:", c.Field, c.Limit, want, c.Path)
+			notes = []string{deadlineNote(c, chosen.Complete, odds, decimals, latency)}
+		} else {
+			answer = fmt.Sprintf("With %s: %d and no deadline, the Job completes at least %s of the time.\nSet this field in %s, and remove any deadline:", c.Field, c.Limit, want, c.Path)
+			notes = []string{fmt.Sprintf("No deadline is known to reach %s. With one that covers every sampled run, the sample confirms only %s; more --runs may confirm more.",
+				want, legible.AtLeast(odds*(1-c.Cost.High), decimals))}
+		}
+		answer += "\n\n" + chosenFields(c)
 	} else {
 		result := legible.Share(last.Complete, last.Runs, decimals) + " of the runs completed"
 		if last.Exact != nil {
@@ -286,14 +301,7 @@ func trialTable(c *sweep.Choice, decimals, width int) string {
 		if c.Exact {
 			row = []string{fmt.Sprint(t.Limit), legible.Probability(t.Exact), reached, fmt.Sprint(t.Runs)}
 		}
-		for _, d := range []int64{t.Duration.Quantile(50, 100), t.Duration.Quantile(99, 100), t.Duration.Max()} {
-			if t.Duration.Count() == 0 {
-				row = append(row, "-")
-			} else {
-				row = append(row, legible.Duration(time.Duration(d)))
-			}
-		}
-		rows = append(rows, row)
+		rows = append(rows, append(row, t.PercentileText(50), t.PercentileText(99), t.PercentileText(100)))
 	}
 	return legible.Table(rows, width, 3)
 }

@@ -24,8 +24,9 @@ seeds. For a CronJob, each run is one of its Jobs.
 
 The table shows the share of runs that completed, its 95% confidence interval,
 the exact probability if it can be computed, and percentiles of the duration.
--o wide adds all columns that do not fit: pods, restarts, wasted container time
-and the reasons for failure.
+-o wide adds all columns that do not fit: pods, restarts, wasted container time,
+container-hours (the mean total run time of the containers) and the reasons for
+failure. A percentile such as >4h falls among runs that had not ended by --until.
 
 --vary repeats the sweep for each value of a field of the Job. Give it twice to
 try every combination of two fields:
@@ -34,6 +35,7 @@ try every combination of two fields:
   activeDeadlineSeconds=60..600/60      with a step; "deadline" for short
   template.spec.nodeSelector.pool=a,b   a list, here for a key of a map
   failure=0.1,0.2                       the probability that a container fails
+  checkpoint=0,30m,4h                   the interval of the Workload's checkpoints
 
 "failure" changes only how often containers fail. Exit codes and run times still
 come from the Workload. If the Workload has no failure for a container, the

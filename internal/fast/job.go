@@ -144,7 +144,7 @@ func (j *Job) Run(seed uint64, maxTime time.Duration) (r Result, gaveUp string) 
 	j.giveUpIf(until > century && t.Complete+t.Failed == 0, tooLong)
 	for i := range j.pods {
 		if p := &j.pods[i]; !p.waits {
-			t.RunTime += until - p.since
+			t.RunTime += min(until-p.since, math.MaxInt64-t.RunTime)
 		}
 	}
 	return j.result, j.gaveUp

@@ -1,6 +1,7 @@
 package fast
 
 import (
+	"math"
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
@@ -109,7 +110,7 @@ func (j *Job) stop(p *podState) {
 	if !j.inInit(p) {
 		j.running--
 	}
-	j.result.Totals.RunTime += j.now - p.since
+	j.result.Totals.RunTime += min(j.now-p.since, math.MaxInt64-j.result.Totals.RunTime)
 	if p.exitCode != 0 {
 		j.result.Totals.WastedTime += j.now - p.since
 	}

@@ -75,9 +75,11 @@ type Choice struct {
 	Path string `json:"path"`
 	// Deadline is an activeDeadlineSeconds that is long enough for every simulated run that
 	// completed, plus Margin. If the odds are exact but the runs are too few to confirm Want with
-	// that deadline, Deadline is the worst case from package sim/bounds, unless that is more than
-	// twice as long.
+	// that deadline, Deadline is the worst case from package sim/bounds, if there is one.
 	Deadline int64 `json:"deadline"`
+	// DeadlineReaches reports whether the Job is known to reach Want with both Limit and Deadline. If
+	// it is false, set no deadline.
+	DeadlineReaches bool `json:"deadlineReaches"`
 	// Margin is the number of seconds in Deadline and ShorterDeadline that allow for the slower
 	// timing of a real kubelet. It is 0 if the runs had that timing; see [sim.Config.KubeletCadence].
 	Margin int64 `json:"margin"`

@@ -45,10 +45,10 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 		}
 	}
 	// The sample may be too small to show that the deadline leaves the odds above Want. The worst case
-	// needs no sample, but a far longer deadline would hardly stop a Job that hangs.
-	if found.Exact != nil && *found.Exact*(1-c.Cost.High) < c.Want {
-		if deadline, margin, ok := scenario.worstCase(); ok && deadline+margin <= 2*(c.Deadline+c.Margin) {
-			c.Deadline, c.Margin, c.Cost = max(c.Deadline, deadline), margin, Odds{}
+	// needs no sample.
+	if c.DeadlineReaches = found.Exact == nil || *found.Exact*(1-c.Cost.High) >= c.Want; !c.DeadlineReaches {
+		if deadline, margin, ok := scenario.worstCase(); ok {
+			c.Deadline, c.Margin, c.Cost, c.DeadlineReaches = max(c.Deadline, deadline), margin, Odds{}, true
 		}
 	}
 	c.Deadline += c.Margin

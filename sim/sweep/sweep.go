@@ -140,15 +140,46 @@ func runOne(c *sim.Cluster, s Scenario, number int64, seed uint64, pause func() 
 	if err := s.startOn(c, seed); err != nil {
 		return Ran{}, err
 	}
-	err := runToEnd(c, pause)
+	err := runSteps(c, c.Done, pause)
 	if err != nil && !sim.IsBound(err) {
 		return Ran{}, err
 	}
-	elapsed := cmp.Or(s.Config.MaxTime, sim.DefaultMaxTime)
-	if bound, ok := errors.AsType[*sim.BoundError](err); ok && bound.Kind != sim.TimeBound {
-		elapsed = c.Elapsed()
+	until := cmp.Or(s.Config.MaxTime, sim.DefaultMaxTime)
+	ran := newRan(number, seed, c.Totals(), until)
+	if ran.End != EndUnfinished {
+		return ran, nil
 	}
-	return newRan(number, seed, c.Totals(), elapsed), nil
+	if stoppedEarly(err) {
+		ran.Took, ran.Totals.RunTime = c.Elapsed(), unknownRunTime
+		return ran, nil
+	}
+	// A stuck run stops early, but its restarts and preemptions would go on using time.
+	if idle, ok := errors.AsType[*sim.IdleError](err); ok && idle.Repeats && (ran.Totals.Restarts > 0 || s.Config.PreemptEvery > 0) {
+		if until-c.Elapsed() > maxRepeatTime {
+			ran.Totals.RunTime = unknownRunTime
+			return ran, nil
+		}
+		if err = runSteps(c, func() (bool, error) { return false, nil }, pause); !sim.IsBound(err) {
+			return Ran{}, err
+		}
+	}
+	if ran.Totals.RunTime = c.RunTimeUntil(until); stoppedEarly(err) {
+		ran.Totals.RunTime = unknownRunTime
+	}
+	return ran, nil
+}
+
+const (
+	// maxRepeatTime is for how long the retries of a stuck run are simulated to get their run time.
+	maxRepeatTime = 7 * 24 * time.Hour
+	// unknownRunTime is also the value at which sim.Totals.RunTime stops growing.
+	unknownRunTime = math.MaxInt64
+)
+
+// stoppedEarly reports whether a run has reached a limit other than its time.
+func stoppedEarly(err error) bool {
+	bound, ok := errors.AsType[*sim.BoundError](err)
+	return ok && bound.Kind != sim.TimeBound
 }
 
 func newRan(number int64, seed uint64, t sim.Totals, elapsed time.Duration) Ran {
@@ -159,10 +190,10 @@ func newRan(number int64, seed uint64, t sim.Totals, elapsed time.Duration) Ran 
 // stepsToPause is how many steps lie between two pauses of a run: some ten milliseconds.
 const stepsToPause = 4096
 
-// runToEnd does what Cluster.Run does, with pauses, of which an error ends the run.
-func runToEnd(c *sim.Cluster, pause func() error) error {
+// runSteps runs the cluster until done says so, or until a step or a pause returns an error.
+func runSteps(c *sim.Cluster, done func() (bool, error), pause func() error) error {
 	for steps := 1; ; steps++ {
-		if done, err := c.Done(); done || err != nil {
+		if done, err := done(); done || err != nil {
 			return err
 		}
 		if err := c.Step(); err != nil {

@@ -121,7 +121,7 @@ func (p *Point) derive() {
 
 // add counts a run, and keeps it if it is among the worst.
 func (t *Tally) add(r Ran, keep int) {
-	if d := r.Totals.RunTime; d < 0 || d == math.MaxInt64 {
+	if d := r.Totals.RunTime; d == unknownRunTime {
 		t.addRunTime(nil)
 	} else {
 		t.addRunTime(new(d.Round(time.Millisecond).Milliseconds()))

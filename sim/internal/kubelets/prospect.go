@@ -117,7 +117,7 @@ func (c *container) loopsForever(finished time.Time) bool {
 // makesNoProgress reports whether no later run of a restarting container will advance its pod.
 func (c *container) makesNoProgress() bool {
 	p, spec := c.worker.pod.Get(), c.spec()
-	if spec.IsSidecar() && c.blocksNext() {
+	if c.index < len(p.Spec.InitContainers) && spec.IsSidecar() && c.blocksNext() {
 		return c.outcomeRepeats() && (spec.StartupProbe == nil || c.neverStartsUp())
 	}
 	return p.Spec.RestartPolicyOf(spec) == pod.RestartAlways && len(spec.RestartPolicyRules) == 0 || c.outcomeRepeats()
