@@ -40,6 +40,9 @@ func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJ
 		if w.given, err = workload.Start(s.workload); err != nil {
 			return nil, nil, err
 		}
+		if w.given.NeedsHistory() {
+			return nil, errors.New(`a forecast cannot use "checkpoint" or "until", because an export does not show all earlier attempts; describe the remaining attempts without them`)
+		}
 	}
 	start := cmp.Or(s.earliest, s.now).UTC() // a timeline begins at the start of its cluster
 	if c, err = sim.New(sim.Config{Seed: seed, Workload: w, Start: start, MaxTime: s.now.Sub(start) + limit}); err != nil {

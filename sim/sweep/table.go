@@ -195,7 +195,7 @@ func (t *Tally) PercentileText(percent int64) string {
 	case known:
 		return legible.Duration(d)
 	case d > 0:
-		return ">" + legible.Duration(d)
+		return ">" + shortTime(d)
 	}
 	return "-"
 }

@@ -2,11 +2,14 @@ package timeline
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
@@ -44,6 +47,7 @@ func (b *builder) jobSummary(j *history.Job, pods []*history.Pod, delays []Span,
 	if missing := missingPods(j.Missing(pods)); missing != "" && b.recorder.cluster == nil {
 		parts = append(parts[:1+min(1, len(pods))], missing) // without "0 pods"
 	}
+	parts = append(parts, startProblem(pods))
 	if failed := failedIndexes(j); failed != "" {
 		parts = append(parts, "failed indexes: "+cut(failed, 80, "..."))
 	}
@@ -79,6 +83,21 @@ func missingPods(n history.PodCounts) string {
 		return counts[0] + ", which is not in the input"
 	}
 	return strings.Join(counts, " and ") + ", which are not in the input"
+}
+
+// startProblem quotes the reason and message of the latest pod that the kubelet rejected or could not
+// start, or returns "" if there is none.
+func startProblem(pods []*history.Pod) string {
+	for _, h := range slices.Backward(pods) {
+		c, _ := diagnosis.Disruption(h, diagnosis.Pod{Pod: &pod.Pod{Status: h.Status}})
+		if c.Kind != diagnosis.Rejected {
+			c, _ = diagnosis.Holdup(h, history.ConfigError)
+		}
+		if c.Message != "" {
+			return c.Reason + ": " + cut(c.Message, 200, "...")
+		}
+	}
+	return ""
 }
 
 // fewWaits is how many waits are named each for itself.

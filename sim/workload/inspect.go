@@ -22,9 +22,6 @@ type inspector struct {
 	needsHistory bool
 }
 
-// NeedsHistory reports whether the workload has a checkpoint or an outage.
-func (i *inspector) NeedsHistory() bool { return i.needsHistory }
-
 type branch = share.Branch[Outcome]
 
 func (i *inspector) End(a *Attempt) (share.End, bool) {

@@ -17,8 +17,7 @@ type Instance struct {
 	// that may contain one.
 	rejects   bool
 	rejecters []rejecter
-	// needsHistory is set if a run may depend on the times of earlier runs, through a [Checkpoint] or
-	// an [Until].
+
 	needsHistory bool
 }
 
@@ -37,6 +36,10 @@ func Start(w Workload) (*Instance, error) {
 	}
 	return new(b.Instance), nil
 }
+
+// NeedsHistory reports whether a run may depend on the times of earlier runs, because the workload
+// contains a [Checkpoint] or an [Until].
+func (i *Instance) NeedsHistory() bool { return i != nil && i.needsHistory }
 
 // MayReject reports whether the workload is known to contain a [PodRejected]. The cluster then
 // makes an extra call of Run when a kubelet admits a pod. Otherwise a rejection takes effect only

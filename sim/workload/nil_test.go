@@ -26,6 +26,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Checkpoint":             workload.Checkpoint,
 			"Until":                  workload.Until,
 			"WithCheckpointInterval": workload.WithCheckpointInterval,
+			"Instance.NeedsHistory":  (*workload.Instance).NeedsHistory,
 			"Cautious":               workload.Cautious,
 			"Chance":                 workload.Chance,
 			"CommandNotFound":        workload.CommandNotFound,

@@ -35,12 +35,16 @@ func schedulerVerdict(message string) string {
 	return strings.Replace(message, " not found. not found", " not found", 1) // the scheduler repeats this for a claim
 }
 
-// rootOfPullError returns the innermost error of the runtime's message, and whether it was wrapped.
-func rootOfPullError(message string) (root string, wrapped bool) {
+// rootOfPullError returns the innermost error of the runtime's message, or "" if the message only
+// announces a back-off.
+func rootOfPullError(message string) string {
 	if at := strings.LastIndex(message, ": "); at >= 0 {
-		return message[at+2:], true
+		return message[at+2:]
 	}
-	return message, false
+	if strings.HasPrefix(message, "Back-off pulling image") {
+		return ""
+	}
+	return message
 }
 
 // withoutPodName removes the suffix with which the kubelet names the pod in a container's message.

@@ -147,11 +147,13 @@ func pull(h *history.Pod, i int) Cause {
 	c := about(ImagePull, &h.Containers[i])
 	c.Detail, c.Reason = h.Spec.Container(i).Image, pod.ReasonImagePullBackOff
 	for _, w := range h.Containers[i].Waits {
-		if root, wrapped := rootOfPullError(w.Message); history.IsPull(w.Reason) && wrapped || w.Reason == pod.ReasonErrImagePull {
+		if root := rootOfPullError(w.Message); history.IsPull(w.Reason) && root != "" {
 			c.Reason, c.Message = pod.ReasonImagePullBackOff, root
 		}
-		if w.Reason == pod.ReasonErrImageNeverPull || w.Reason == "InvalidImageName" {
+		if w.Reason == pod.ReasonErrImageNeverPull {
 			c.Reason, c.Message = w.Reason, ""
+		} else if w.Reason == "InvalidImageName" {
+			c.Reason = w.Reason
 		}
 	}
 	return c
