@@ -13,6 +13,14 @@ const (
 	noDevices   = `podRejected UnexpectedAdmissionError "no healthy devices"`
 )
 
+// assertQuotedTwice checks that both the explanation and the timeline have the text.
+func assertQuotedTwice(t *testing.T, out, text string) {
+	t.Helper()
+	explanation, timeline, _ := strings.Cut(strings.Join(strings.Fields(out), " "), "# Timeline")
+	assert.Contains(t, explanation, text)
+	assert.Contains(t, timeline, text)
+}
+
 func TestCannotStartIsStuck(t *testing.T) {
 	for line, want := range map[string]string{
 		runsAsRoot:  "CreateContainerConfigError: image will run as root",
@@ -20,11 +28,12 @@ func TestCannotStartIsStuck(t *testing.T) {
 		`cannotStart CreateContainerError "name is reserved"`: "CreateContainerError: name is reserved",
 	} {
 		manifest := jobWith("", "securityContext: {runAsNonRoot: true},", "")
-		status, _, stderr := onFile(t, manifest, "run", "--do", line)
+		status, out, stderr := onFile(t, manifest, "run", "--do", line, "--timeline", "-")
+		assertQuotedTwice(t, out, want)
 		assert.Equal(t, 3, status, line)
 		assert.Contains(t, stderr, "container main waits: "+want)
 
-		_, out, stderr := onFile(t, manifest, "sweep", "--do", line, "--set", "failure=0", "--runs", "3")
+		_, out, stderr = onFile(t, manifest, "sweep", "--do", line, "--set", "failure=0", "--runs", "3")
 		assert.Contains(t, out+stderr, "stuck: "+want)
 	}
 }
@@ -37,7 +46,8 @@ func TestPodRejectedFailsEveryPod(t *testing.T) {
 		strings.Replace(jobWith("", "", ""), "containers: [", "containers: [{name: first, image: app}, ", 1) + slowPulls,
 	} {
 		for _, flags := range [][]string{nil, {"--set", "failure=0"}} {
-			status, out, stderr := onFile(t, manifest, append([]string{"run", "--do", noDevices}, flags...)...)
+			status, out, stderr := onFile(t, manifest, append([]string{"run", "--do", noDevices, "--timeline", "-"}, flags...)...)
+			assertQuotedTwice(t, out, "UnexpectedAdmissionError: no healthy devices")
 			assert.Equal(t, 1, status, stderr)
 			assert.Contains(t, out, "failed after 10m31s: BackoffLimitExceeded")
 			assert.Contains(t, out, "7 pods failed: the kubelet of node-1 rejected them (UnexpectedAdmissionError: no healthy devices)")

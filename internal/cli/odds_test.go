@@ -136,8 +136,8 @@ func TestChooseAllowsForItsOwnDeadline(t *testing.T) {
 	assert.NotContains(t, out, "shorter")
 
 	_, out, _ = onFile(t, oddsJob, "choose", "--want", "0.999999", "--do", "80% succeed after exponential 1h else fail")
-	assert.Contains(t, out, "With backoffLimit: 8 and no deadline, the Job completes at least 99.9999% of the time.\n"+
-		"With the deadline below, the sample confirms only 99.96")
+	assert.Contains(t, out, "With backoffLimit: 8, the Job completes at least 99.9999% of the time.\nSet these")
+	assert.Contains(t, out, "The deadline covers the longest possible run")
 }
 
 func TestChooseSaysWhyNoLimitIsEnough(t *testing.T) {

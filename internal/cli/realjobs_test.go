@@ -94,7 +94,7 @@ func TestMergeOmitsContainerHoursThatAShardLacks(t *testing.T) {
 func TestPercentilesCountUnfinishedRuns(t *testing.T) {
 	_, out, _ := onFile(t, oddsJob, "sweep", "--do", "succeed after 1h..11h", "--until", "4h", "--runs", "300")
 	assert.Regexp(t, `DURATION P50.*\n.* >4h +>4h +>4h`, out)
-	assert.Contains(t, out, "Unfinished after 4h:")
+	assert.Contains(t, out, "Unfinished after 4h0m0s:")
 
 	p := sweepPoints(t, oddsJob, "--do", "succeed after 1h..11h", "--until", "8h", "--runs", "1000")[0]
 	median, known := p.Percentile(50)

@@ -62,3 +62,11 @@ func TestUnmatchedContainerIsAnErrorByDefault(t *testing.T) {
 	_, err := forecast.Read(forecast.Options{Workload: &workload.Script{}}, export(t, objectsOf(c)))
 	assert.ErrorAs(t, err, new(*workload.UnmatchedError))
 }
+
+func TestWorkloadThatNeedsHistoryIsRefused(t *testing.T) {
+	c := clusterAfter(t, job.New("j", "busybox:1"), "hang", time.Minute)
+	for _, line := range []string{"succeed after 2h checkpoint 1h", "fail until 3m, succeed"} {
+		_, err := forecast.Read(forecast.Options{Now: c.Now(), Workload: workload.MustParseRun(line)}, export(t, objectsOf(c)))
+		assert.ErrorContains(t, err, `cannot use "checkpoint" or "until"`)
+	}
+}
