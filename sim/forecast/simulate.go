@@ -41,7 +41,7 @@ func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJ
 			return nil, nil, err
 		}
 		if w.given.NeedsHistory() {
-			return nil, errors.New(`a forecast cannot use "checkpoint" or "until", because an export does not show all earlier attempts; describe the remaining attempts without them`)
+			return nil, nil, errors.New(`a forecast cannot use "checkpoint" or "until", because an export does not show all earlier attempts; describe the remaining attempts without them`)
 		}
 	}
 	start := cmp.Or(s.earliest, s.now).UTC() // a timeline begins at the start of its cluster
