@@ -90,10 +90,13 @@ func missingPods(n history.PodCounts) string {
 func startProblem(pods []*history.Pod) string {
 	for _, h := range slices.Backward(pods) {
 		c, _ := diagnosis.Disruption(h, diagnosis.Pod{Pod: &pod.Pod{Status: h.Status}})
-		if c.Kind != diagnosis.Rejected {
-			c, _ = diagnosis.Holdup(h, history.ConfigError)
+		found := c.Kind == diagnosis.Rejected
+		for _, activity := range []history.Activity{history.ConfigError, history.Blocked} {
+			if !found {
+				c, found = diagnosis.Holdup(h, activity)
+			}
 		}
-		if c.Message != "" {
+		if found && c.Message != "" {
 			return c.Reason + ": " + cut(c.Message, 200, "...")
 		}
 	}
