@@ -71,3 +71,9 @@ func TestASkippedResourceWithAJobTemplateIsNamed(t *testing.T) {
 	assert.Contains(t, stderr, "ScaledJob s: it contains a Job template, but its controller is not simulated; to run one such Job, copy spec.jobTargetRef")
 	assert.Equal(t, 1, strings.Count(stderr, "Job template"))
 }
+
+func TestFieldSelectorsReadThePodSpec(t *testing.T) {
+	manifest := strings.Replace(good, "restartPolicy: Never", "restartPolicy: Never\n      serviceAccountName: runner\n      hostNetwork: true", 1)
+	_, stdout, _ := program(t, []string{"--", "get", "pods", "-o", "name", "--field-selector", "spec.serviceAccountName=runner,spec.hostNetwork=true"}, manifest)
+	assert.Contains(t, stdout, "pod/pi-")
+}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/text/near"
 )
 
@@ -242,11 +243,7 @@ func didYouMean(word string) string {
 }
 
 // simulatedVerbs lists the commands.
-func simulatedVerbs() string {
-	list := Verbs()
-	last := len(list) - 1
-	return strings.Join(list[:last], ", ") + " and " + list[last]
-}
+func simulatedVerbs() string { return legible.List(Verbs()) }
 
 func (c *Command) session(f *flags) *session {
 	s := &session{

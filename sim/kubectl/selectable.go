@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -51,9 +52,9 @@ var selectableOfPods = &selectable{
 		"spec.nodeName":            func(o jobsim.Object) string { return o.(*pod.Pod).Spec.NodeName },
 		"spec.host":                func(o jobsim.Object) string { return o.(*pod.Pod).Spec.NodeName },
 		"spec.restartPolicy":       func(o jobsim.Object) string { return string(o.(*pod.Pod).Spec.RestartPolicy) },
-		"spec.schedulerName":       always("default-scheduler"),
-		"spec.serviceAccountName":  always("default"),
-		"spec.hostNetwork":         always("false"),
+		"spec.schedulerName":       ofExtra(func(e pod.ExtraSpec) string { return cmp.Or(e.SchedulerName, "default-scheduler") }),
+		"spec.serviceAccountName":  ofExtra(func(e pod.ExtraSpec) string { return cmp.Or(e.ServiceAccountName, "default") }),
+		"spec.hostNetwork":         ofExtra(func(e pod.ExtraSpec) string { return strconv.FormatBool(e.HostNetwork) }),
 		"status.phase":             func(o jobsim.Object) string { return string(o.(*pod.Pod).Status.Phase) },
 		"status.podIP":             func(o jobsim.Object) string { return o.(*pod.Pod).Status.PodIP },
 		"status.podIPs":            always(""),
@@ -99,4 +100,9 @@ func withMeta(fields map[string]fieldValue) map[string]fieldValue {
 		fields[name] = f
 	}
 	return fields
+}
+
+// ofExtra returns the value of a field in a pod's Spec.Extra.
+func ofExtra(value func(pod.ExtraSpec) string) fieldValue {
+	return func(o jobsim.Object) string { return value(field.ValueOr(o.(*pod.Pod).Spec.Extra, pod.ExtraSpec{})) }
 }

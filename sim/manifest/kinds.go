@@ -9,6 +9,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -117,8 +118,7 @@ func whatIsRead(table []readable) string {
 	for _, kind := range kinds {
 		texts = append(texts, kind+" ("+strings.Join(versions[kind], ", ")+")")
 	}
-	last := len(texts) - 1
-	return "jobsim simulates " + strings.Join(texts[:last], ", ") + " and " + texts[last]
+	return "jobsim simulates " + legible.List(texts)
 }
 
 // hintForKind helps with a kind that is not read.

@@ -137,16 +137,7 @@ func roundStep(longest time.Duration) time.Duration {
 }
 
 // shortTime is a time without the units that are 0: 5m, 1h30m.
-func shortTime(d time.Duration) string {
-	text := d.String()
-	if strings.HasSuffix(text, "m0s") {
-		text = strings.TrimSuffix(text, "0s")
-	}
-	if strings.HasSuffix(text, "h0m") {
-		text = strings.TrimSuffix(text, "0m")
-	}
-	return text
-}
+func shortTime(d time.Duration) string { return legible.TrimZeros(d.String()) }
 
 // text writes escaped text with its anchor at a place.
 func (c *chart) text(x, y float64, anchor, text string) {

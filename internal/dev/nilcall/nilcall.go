@@ -16,13 +16,13 @@ import (
 
 // Package is the package under test, whose files are in the working directory.
 type Package struct {
-	// Functions are its exported functions and methods, by name: job.Validate
-	// under "Validate" and, as a method expression, (*job.Job).SetDefaults under
-	// "Job.SetDefaults". A generic one is there with types of the caller's choice.
+	// Functions holds its exported functions by name. A generic function is instantiated with any
+	// suitable types. An entry such as "Job.Validate" overrides the method that Types would give.
 	Functions map[string]any
-	// Handles are the types whose methods are called with a nil receiver too. A
-	// method of another type needs its receiver, as is usual in Go, but takes a
-	// zero one.
+	// Types holds a nil pointer to each exported type that has methods. Check finds the methods.
+	Types []any
+	// Handles names the types whose methods must also accept a nil receiver. The methods of other
+	// types only need to accept a zero value.
 	Handles []string
 	// Given are values for parameters whose type is an interface, tried beside
 	// nil: a parameter gets all that it can be assigned.
@@ -36,12 +36,11 @@ type Package struct {
 func (p Package) Check(t *testing.T) {
 	t.Helper()
 	for _, name := range exported(t) {
-		if _, ok := p.Functions[name]; !ok {
-			t.Errorf("%s is exported and not called with nil", name)
+		v := p.find(name)
+		if !v.IsValid() {
+			t.Errorf("%s is exported and not called with nil: add it to Functions, or its type to Types", name)
+			continue
 		}
-	}
-	for name, f := range p.Functions {
-		v := reflect.ValueOf(f)
 		receiver, _, isMethod := strings.Cut(name, ".")
 		for _, args := range combinations(v.Type(), p.Given) {
 			if isMethod && isNil(args[0]) && !slices.Contains(p.Handles, receiver) {
@@ -52,6 +51,26 @@ func (p Package) Check(t *testing.T) {
 			}
 		}
 	}
+}
+
+// find returns the named function or method expression, or the zero Value if it is not listed.
+func (p Package) find(name string) reflect.Value {
+	if f, ok := p.Functions[name]; ok {
+		return reflect.ValueOf(f)
+	}
+	receiver, method, _ := strings.Cut(name, ".")
+	for _, v := range p.Types {
+		pointer := reflect.TypeOf(v)
+		if pointer.Elem().Name() != receiver {
+			continue
+		}
+		for _, of := range []reflect.Type{pointer.Elem(), pointer} { // a value receiver first
+			if m, ok := of.MethodByName(method); ok {
+				return m.Func
+			}
+		}
+	}
+	return reflect.Value{}
 }
 
 func isNil(v reflect.Value) bool { return v.Kind() == reflect.Pointer && v.IsNil() }

@@ -95,3 +95,23 @@ func Each[T, S any](list []T, show func(T) S) []S {
 	}
 	return shown
 }
+
+// List joins items as in "a, b and c".
+func List(items []string) string {
+	last := len(items) - 1
+	if last < 1 {
+		return strings.Join(items, "")
+	}
+	return strings.Join(items[:last], ", ") + " and " + items[last]
+}
+
+// TrimZeros removes the zero units from the end of a formatted duration: "5m0s" becomes "5m".
+func TrimZeros(duration string) string {
+	if strings.HasSuffix(duration, "m0s") {
+		duration = strings.TrimSuffix(duration, "0s")
+	}
+	if strings.HasSuffix(duration, "h0m") {
+		duration = strings.TrimSuffix(duration, "0m")
+	}
+	return duration
+}

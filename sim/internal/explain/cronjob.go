@@ -66,7 +66,7 @@ func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, r
 			counts = append(counts, fmt.Sprintf("%d %s", jobs[o], verb(o, jobs[o])))
 		}
 	}
-	lines := []string{sentence("CronJob %s created %s", qualified(&c.ObjectMeta), trimmed(legible.Count(total, "Job")+": "+list(counts)))}
+	lines := []string{sentence("CronJob %s created %s", qualified(&c.ObjectMeta), trimmed(legible.Count(total, "Job")+": "+legible.List(counts)))}
 	lines = append(lines, scheduleLines(&c.Spec, why, partial, total == 0 && refused == "")...)
 	if schedule, err := (cronjob.Controller{}).Schedule(c); err == nil && schedule.EitherDay() {
 		lines = append(lines, "Its schedule restricts both the day of the month and the day of the week, so it fires on every day that matches either.")

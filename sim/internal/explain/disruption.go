@@ -151,7 +151,7 @@ func (w *writer) sayOtherDisruptions() {
 		}
 	}
 	if len(names) > 0 {
-		w.say("Its pods were %sdisrupted by %s", pick(len(w.Lines), "", "also "), list(names))
+		w.say("Its pods were %sdisrupted by %s", pick(len(w.Lines), "", "also "), legible.List(names))
 	}
 }
 

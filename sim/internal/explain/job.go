@@ -385,7 +385,7 @@ func (w *writer) sayDeadline(reached time.Time) {
 		w.say("%s. The whole time was spent %s", text, activities[shares[0].Activity])
 	default:
 		spent := legible.Each(shares, func(s history.Share) string { return activities[s.Activity] + " (" + duration(s.Time) + ")" })
-		w.say("%s. The time was spent %s", text, list(spent))
+		w.say("%s. The time was spent %s", text, legible.List(spent))
 	}
 	if w.Job.Spec.Completions != nil && succeeded >= completions {
 		w.say("Its pods succeeded, but the Job controller saw that only after the deadline")
@@ -428,7 +428,7 @@ func (w *writer) sayPresent() {
 	case diagnosis.ManagedBy:
 		w.say("It is left to the controller %s (managedBy), which has not finished it", c.Detail)
 	case diagnosis.BeingDeleted:
-		w.say("It is being deleted, and waits for the %s %s", pick(len(w.Job.Meta.Finalizers), "finalizer", "finalizers"), list(w.Job.Meta.Finalizers))
+		w.say("It is being deleted, and waits for the %s %s", pick(len(w.Job.Meta.Finalizers), "finalizer", "finalizers"), legible.List(w.Job.Meta.Finalizers))
 	case diagnosis.Suspended:
 		w.say("It is suspended, and creates no pods until suspend is set to false")
 	case diagnosis.NoParallelism:

@@ -42,7 +42,7 @@ func failure(c diagnosis.Cause) string {
 	case diagnosis.PodDeadline:
 		text := "the pod exceeded its own activeDeadlineSeconds of " + c.Detail
 		if len(c.Parts) > 0 {
-			text += ", because " + list(legible.Each(c.Parts, containerName)) + " kept running after the others had ended"
+			text += ", because " + legible.List(legible.Each(c.Parts, containerName)) + " kept running after the others had ended"
 		}
 		return text
 	case diagnosis.NodePressure:
@@ -84,12 +84,12 @@ func state(c diagnosis.Cause) string {
 	case diagnosis.CrashLoop:
 		return "in CrashLoopBackOff: " + failure(c.Parts[0])
 	case diagnosis.Unreported:
-		return "not reported as ended yet, after " + list(legible.Each(c.Parts, failure))
+		return "not reported as ended yet, after " + legible.List(legible.Each(c.Parts, failure))
 	case diagnosis.Running:
-		return "still running " + list(legible.Each(c.Parts, containerName))
+		return "still running " + legible.List(legible.Each(c.Parts, containerName))
 	case diagnosis.Lingering:
 		n := slices.IndexFunc(c.Parts, func(part diagnosis.Cause) bool { return part.Kind != diagnosis.Running })
-		return "still running " + list(legible.Each(c.Parts[:n], containerName)) + ", although " + list(legible.Each(c.Parts[n:], failure))
+		return "still running " + legible.List(legible.Each(c.Parts[:n], containerName)) + ", although " + legible.List(legible.Each(c.Parts[n:], failure))
 	}
 	return fixedWords[c.Kind]
 }

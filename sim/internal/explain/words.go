@@ -14,25 +14,8 @@ import (
 // maxListed is how many items a sentence lists.
 const maxListed = 8
 
-// list joins items as in "a, b and c".
-func list(items []string) string {
-	if len(items) < 2 {
-		return strings.Join(items, "")
-	}
-	return strings.Join(items[:len(items)-1], ", ") + " and " + items[len(items)-1]
-}
-
 // duration formats a time without the zeros at its end: "5m", not "5m0s".
-func duration(d time.Duration) string {
-	text := legible.Duration(d)
-	if strings.HasSuffix(text, "m0s") {
-		text = strings.TrimSuffix(text, "0s")
-	}
-	if strings.HasSuffix(text, "h0m") {
-		text = strings.TrimSuffix(text, "0m")
-	}
-	return text
-}
+func duration(d time.Duration) string { return legible.TrimZeros(legible.Duration(d)) }
 
 // durations returns "10s and 20s before the restarts". It gives only the range of many or equal waits.
 func durations(waits []time.Duration, what string) string {
@@ -40,7 +23,7 @@ func durations(waits []time.Duration, what string) string {
 	if n > maxListed || n > 1 && slices.Min(waits) == slices.Max(waits) {
 		return fmt.Sprintf("%s before each of the %d %ss", span(slices.Min(waits), slices.Max(waits)), n, what)
 	}
-	return list(legible.Each(waits, duration)) + " before the " + pick(n, what, what+"s")
+	return legible.List(legible.Each(waits, duration)) + " before the " + pick(n, what, what+"s")
 }
 
 // span returns "5s", or "5s to 1m".
@@ -74,7 +57,7 @@ func indexes(text string) string {
 		more, _ := job.ParseIndexes(rest) // the API server has validated it
 		ranges[len(ranges)-1] = fmt.Sprintf("%d more", more.Count())
 	}
-	return "indexes " + list(ranges)
+	return "indexes " + legible.List(ranges)
 }
 
 // sentence formats a sentence. It starts with a capital and is safe to print on a terminal.
