@@ -63,10 +63,32 @@ func TestAFinalizerThatStaysIsStuckAfterTheJobIsDeleted(t *testing.T) {
 	}
 }
 
+func TestAFinalizerThatStaysOutlastsTheDeadline(t *testing.T) {
+	input := strings.Replace(causeInput(t, "finalizer-denied"), "\nspec:\n", "\nspec:\n  activeDeadlineSeconds: 300\n", 1)
+	for _, do := range []string{"succeed", "fail", "hang"} {
+		_, _, stderr := program(t, []string{"--do", do, "--max-steps", "10000"}, input)
+		assert.Contains(t, stderr, "would repeat forever", do)
+	}
+}
+
+func TestAFinalizerThatStayedForAWhileIsNamed(t *testing.T) {
+	status, stdout, _ := program(t, nil, strings.Replace(causeInput(t, "finalizer-denied"), "faults: [{", "faults: [{until: 20m, ", 1))
+	assert.Zero(t, status)
+	assert.Contains(t, stdout, "failed to remove the finalizer")
+}
+
+func TestTheTimelineSaysWhichFailuresDoNotCount(t *testing.T) {
+	const steps = "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, steps: [{at: 2s, suspend: job/pi}, {at: 9s, resume: job/pi}]}"
+	_, stdout, _ := program(t, []string{"--timeline", "-"}, good+steps)
+	assert.Contains(t, stdout, "1 succeeded, 1 failed (1 failure not counted)")
+}
+
 func TestASkippedResourceWithAJobTemplateIsNamed(t *testing.T) {
 	const scaledJob = `{apiVersion: keda.sh/v1alpha1, kind: ScaledJob, metadata: {name: s}, spec: {jobTargetRef: {template: {spec: {containers: [{name: c}]}}}}}`
 	const rollout = `{apiVersion: argoproj.io/v1alpha1, kind: Rollout, metadata: {name: r}, spec: {template: {spec: {containers: [{name: c}]}}}}`
-	status, _, stderr := program(t, nil, good+"---\n"+scaledJob+"\n---\n"+rollout)
+	const wrapper = `{apiVersion: workload.codeflare.dev/v1beta2, kind: AppWrapper, metadata: {name: w}, spec: {components: [{template:
+  {apiVersion: apps/v1, kind: Deployment, spec: {template: {spec: {containers: [{name: c}]}}}}}]}}`
+	status, _, stderr := program(t, nil, good+"---\n"+scaledJob+"\n---\n"+rollout+"\n---\n"+wrapper)
 	assert.Zero(t, status)
 	assert.Contains(t, stderr, "ScaledJob s: it contains a Job template, but its controller is not simulated; to run one such Job, copy spec.jobTargetRef")
 	assert.Equal(t, 1, strings.Count(stderr, "Job template"))

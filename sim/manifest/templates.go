@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
@@ -23,6 +24,9 @@ func templateHint(n *document.Node) string {
 func findJobSpec(n *document.Node, path string) string {
 	if n == nil {
 		return ""
+	}
+	if kind := n.GetText("kind"); n.GetText("apiVersion") != "" && apikinds.Has(n.GetText("apiVersion"), kind) && kind != "Job" && kind != "CronJob" {
+		return "" // an embedded object such as a Deployment
 	}
 	if template := n.Get("template"); template != nil && template.Get("spec") != nil && template.Get("spec").Get("containers") != nil {
 		for _, ending := range []string{"emplate.spec", ".jobSpec", ".jobTargetRef"} {

@@ -3,8 +3,10 @@ package timeline
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/explain"
@@ -53,7 +55,7 @@ func (b *builder) disruptionMarks(j *history.Job, pods []*history.Pod) (marks []
 		}
 		text := explain.Failure(c, p.Spec.NodeName)
 		if c.Kind == diagnosis.SpotPreempted { // a pod does not show whether its whole node went down
-			text = cmp.Or(p.Status.Message, text)
+			text = cmp.Or(c.Message, text)
 		}
 		why := fmt.Sprintf("pod %s: %s", p.Meta.Name, text)
 		if j.CountedAsFailed(p) {
@@ -64,16 +66,25 @@ func (b *builder) disruptionMarks(j *history.Job, pods []*history.Pod) (marks []
 	return marks
 }
 
-// countedAsFailed completes a Job's summary if pods that count as failed did not end that way.
+// countedAsFailed completes a Job's summary if the Job does not count its pods as they ended.
 func countedAsFailed(j *history.Job, pods []*history.Pod) string {
-	n := 0
+	var failed, terminating int
 	for _, p := range pods {
-		if j.CountedAsFailed(p) && p.Outcome() != history.Failed {
-			n++
+		if p.Outcome() == history.Failed {
+			failed++
+		} else if j.CountedAsFailed(p) {
+			terminating++
 		}
 	}
-	if n == 0 {
+	var notes []string
+	if terminating > 0 {
+		notes = append(notes, fmt.Sprintf("%d counted as failed while terminating", terminating))
+	}
+	if ignored := failed + terminating - int(j.Status.Failed); ignored > 0 && j.Status.Finished() {
+		notes = append(notes, legible.Count(ignored, "failure")+" not counted")
+	}
+	if len(notes) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (%d counted as failed while terminating)", n)
+	return " (" + strings.Join(notes, ", ") + ")"
 }

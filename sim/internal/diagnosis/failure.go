@@ -52,7 +52,7 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 	case status.Reason == "Terminated" && p.NodeShutDown:
 		c.Kind = NodeShutDown
 	case status.Reason == "Terminated":
-		c.Kind = SpotPreempted
+		c.Kind, c.Message = SpotPreempted, status.Message
 	case target == "DeletionByTaintManager" && p.NodeLost:
 		c.Kind = NodeLostEvicted
 	case target == "DeletionByTaintManager":

@@ -161,6 +161,19 @@ func Failure(c diagnosis.Cause, nodeName string) string {
 	return e.String()
 }
 
+// ReleaseFailed records that the tracking finalizer of a pod could not be removed.
+func (r *Record) ReleaseFailed(now time.Time, c diagnosis.Cause) {
+	r.release, r.releaseFailedFrom, r.releaseFailedUntil = c, cmp.Or(r.releaseFailedFrom, now), now
+}
+
+// sayReleaseFailures says if finalizers could not be removed for long enough to delay the Job.
+func (w *writer) sayReleaseFailures() {
+	if d := w.releaseFailedUntil.Sub(w.releaseFailedFrom); d >= 10*time.Second && w.Held.Kind == "" && !w.brief && w.Outcome != history.Removed {
+		w.say("Between %s and %s, the Job controller failed to remove the finalizer %s from a pod: %s", duration(w.releaseFailedFrom.Sub(w.Job.Created)),
+			duration(w.releaseFailedUntil.Sub(w.Job.Created)), w.release.Detail, trimmed(w.release.Message))
+	}
+}
+
 // Held returns the sentence for pods whose tracking finalizer cannot be removed.
 func Held(c diagnosis.Cause, pods int) string {
 	return sentence("The Job controller cannot remove the finalizer %s from %s: %s", c.Detail, pick(pods, "its pod", legible.Count(pods, "pod")), trimmed(c.Message))

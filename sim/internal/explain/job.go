@@ -119,6 +119,7 @@ func (w *writer) write() {
 	w.sayWaits()
 	w.sayOverlap()
 	w.sayObstacles()
+	w.sayReleaseFailures()
 	w.sayDecision()
 	switch w.Outcome {
 	case history.Succeeded:

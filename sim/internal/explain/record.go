@@ -45,6 +45,9 @@ type Record struct {
 	// terminating holds the pods that are not in failures yet, and terminations numbers them.
 	terminating  map[jobsim.UID]terminatingPod
 	terminations int
+	// release is the latest failure to remove a tracking finalizer, within the period of all such failures.
+	release                               diagnosis.Cause
+	releaseFailedFrom, releaseFailedUntil time.Time
 	// survivors counts the pods that succeeded although they were disrupted. touched lists the
 	// kinds of disruption that reached any pod.
 	survivors tally

@@ -171,9 +171,10 @@ func (c *Controller) replacesInVain(key store.Key, delay time.Duration) bool {
 	return r != nil && delay > c.opts.Settings.SyncDelay() && !hasDeadline(r.Get()) && c.opts.PreemptsForever(r.Origin())
 }
 
-// hasDeadline reports whether the Job's deadline is running. It counts from the stored start time.
+// hasDeadline reports whether the Job's deadline is running. It counts from the stored start time,
+// and no longer matters once the outcome is decided.
 func hasDeadline(j *job.Job) bool {
-	return j.Spec.ActiveDeadlineSeconds != nil && j.Status.StartTime != nil
+	return j.Spec.ActiveDeadlineSeconds != nil && j.Status.StartTime != nil && !j.Status.IsTrue(job.FailureTarget) && !j.Status.IsTrue(job.SuccessCriteriaMet)
 }
 
 // jobChanged updates a Job's state and queues the Job (upstream: addJob, updateJob, deleteJob).

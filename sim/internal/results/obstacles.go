@@ -85,6 +85,9 @@ func (rep *Reporter) ReleaseFailed(r *store.Pod, err error) {
 		held.job = ref.UID
 	}
 	rep.held.set(rep.opts.Objects.Pods, r, held)
+	if rec := rep.liveRecord(r.Owner()); rec != nil {
+		rec.live.ReleaseFailed(rep.opts.Loop.Now(), diagnosis.HeldBy(err))
+	}
 }
 
 // Held reports whether the pod still has a tracking finalizer that could not be removed, and why.
