@@ -219,6 +219,9 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	}
 	if l.SkipOtherFiles {
 		skipped = withJobs(skipped, sources)
+		if len(in.Objects) == 0 && found.hasSubdirectory {
+			in.Warnings = append(in.Warnings, manifest.Warning{Text: "no Jobs, CronJobs or Pods were found" + found.recursionHint()})
+		}
 	} else if len(in.Objects)+len(in.Invalid) == 0 && (len(in.Policies) == 0 || !l.AllowOnlyPolicies) {
 		text := strings.Join(names, ", ") + ": no Jobs, CronJobs or Pods to run" + found.recursionHint()
 		if len(skipped) > 0 {

@@ -32,4 +32,8 @@ func TestSameJobInTwoFoldersSuggestsSeparateRuns(t *testing.T) {
 	}
 	_, err := load.Loader{Dir: dir, Recursive: true}.Files(".")
 	assert.ErrorContains(t, err, "run each folder by itself")
+
+	in, err := load.Loader{Dir: dir, SkipOtherFiles: true}.Files(".")
+	require.NoError(t, err)
+	assert.Equal(t, []string{"no Jobs, CronJobs or Pods were found; -R also reads subdirectories"}, in.Summary())
 }
