@@ -84,15 +84,16 @@ func (c Creation) SetIndex(j *Job, p *pod.Pod) {
 	}
 }
 
-// maxGeneratedNameLength is how much of a generateName the API server keeps
-// (upstream: names.MaxGeneratedNameLength). With an index it is cut so that the
-// API server does not cut the index off (upstream: podGenerateNameWithIndex).
+// maxGeneratedNameLength is how many characters of a generateName the API server keeps (upstream:
+// names.MaxGeneratedNameLength). The Job's name is shortened so that the completion index survives
+// that limit (upstream: podGenerateNameWithIndex).
 const maxGeneratedNameLength = 63 - 5
 
-// indexTexts are what a pod has of its index.
+// indexTexts holds the strings of a pod that contain its completion index.
 type indexTexts struct{ index, hostname, generateName string }
 
-// indexTexts makes one text that has them all: JOB-INDEX-.
+// indexTexts returns the strings for a completion index. To save allocations, they are all
+// substrings of "JOB-INDEX-".
 func (j *Job) indexTexts(index int) indexTexts {
 	var room [maxGeneratedNameLength + 5]byte
 	text := string(append(strconv.AppendInt(append(append(room[:0], j.Name...), '-'), int64(index), 10), '-'))
@@ -104,8 +105,8 @@ func (j *Job) indexTexts(index int) indexTexts {
 	return texts
 }
 
-// withEnv returns the containers with the variable in each that has none of its
-// name.
+// withEnv returns the containers with env added to each container that does not define that
+// variable.
 func withEnv(containers []pod.Container, env pod.EnvVar) []pod.Container {
 	lacks := func(c pod.Container) bool {
 		return !slices.ContainsFunc(c.Env, func(v pod.EnvVar) bool { return v.Name == env.Name })

@@ -7,9 +7,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// getPodsForJob sorts out which of the observed pods are the Job's (upstream:
-// PodControllerRefManager.ClaimPods). In the usual case all are, and the
-// observed slice is used as it is.
+// getPodsForJob selects the observed pods that belong to the Job (upstream:
+// PodControllerRefManager.ClaimPods). Usually all of them do, and it then reuses the observed
+// slice.
 func (s *planContext) getPodsForJob() {
 	s.pods = s.observed.Pods
 	var last *pod.Pod
@@ -30,8 +30,8 @@ func (s *planContext) getPodsForJob() {
 	}
 }
 
-// alike reports whether both pods share their labels and owners, as those do
-// that come from one template: if the Job owns one, it owns both.
+// alike reports whether two pods share the same labels map and owner slice, as pods from one
+// template do. If the Job owns one such pod, it owns both.
 func alike(p, q *pod.Pod) bool {
 	return len(p.OwnerReferences) > 0 && len(p.OwnerReferences) == len(q.OwnerReferences) &&
 		&p.OwnerReferences[0] == &q.OwnerReferences[0] &&
@@ -48,8 +48,8 @@ func (s *planContext) owns(p *pod.Pod) bool {
 	return ref != nil && ref.UID == s.job.UID && selector.Matches(p.Labels)
 }
 
-// claim reports whether the pod is the Job's or becomes so, and orders what
-// that takes. A Job that is being deleted changes nothing any more.
+// claim reports whether the Job owns or adopts the pod, and adds any adoption or orphaning to the
+// plan. A Job that is being deleted does neither.
 func (s *planContext) claim(p *pod.Pod) bool {
 	if p == nil {
 		return false
@@ -62,7 +62,7 @@ func (s *planContext) claim(p *pod.Pod) bool {
 	}
 	ref := p.ControllerOf()
 	switch {
-	case s.job.Spec.Selector == nil: // not prepared: the pod is another Job's, and none is adopted
+	case s.job.Spec.Selector == nil: // an unprepared Job adopts no pods
 	case ref != nil && ref.UID == s.job.UID:
 		s.plan.Orphan = append(s.plan.Orphan, p)
 		s.because(ruleSelector.Reason("the labels of pod {0} no longer match: the Job lets go of it", jobsim.NameArg(p.Name)))

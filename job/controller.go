@@ -34,7 +34,7 @@ type Controller struct {
 	// status. If it is 0, the limit is 500. It must not be negative.
 	MaxUncountedPods int
 
-	// The next two are for the caller, who decides when a sync takes place.
+	// The caller uses the next two fields to decide when to sync.
 
 	// SyncJobBatchPeriod is the delay between a change to a pod or the Job's
 	// status and the next sync, so that one sync handles many changes. A sync
@@ -73,7 +73,7 @@ type Controller struct {
 	Retry backoff.Exponential `json:"-"`
 }
 
-// The values of a Controller's fields that are not set.
+// These are the defaults for the unset fields of a Controller.
 const (
 	defaultMaxPodCreateDeletePerSync = 500
 	defaultMaxUncountedPods          = 500

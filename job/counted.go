@@ -104,7 +104,7 @@ func (c Controller) PlanSummarized(o Observation, rest *PodSummary) (p Plan, ok 
 	return s.plan, true
 }
 
-// choosesActivePods reports whether the calls may be about some of the active pods.
+// choosesActivePods reports whether the plan may have to choose among the individual active pods.
 func (s *planContext) choosesActivePods() bool {
 	wanted, _ := s.wantedPods()
 	return s.plan.Findings.FinishedCondition != nil || s.job.DeletionTimestamp != nil || s.job.suspended() ||

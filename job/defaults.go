@@ -9,8 +9,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// defaultBackoffLimit is the number of failures that a Job forgives where its
-// spec does not say.
+// defaultBackoffLimit is the backoffLimit of a Job that does not set one.
 const defaultBackoffLimit = 6
 
 // SetDefaults sets unset fields to their defaults, as the API server does
@@ -47,7 +46,8 @@ func (s *Spec) setDefaults() {
 	s.SetTemplateDefaults()
 }
 
-// specDefaults are the values of fields that most Jobs leave out, in one piece of memory.
+// specDefaults holds the default values of the fields that most Jobs omit, so that one allocation
+// serves them all.
 type specDefaults struct {
 	parallelism, backoffLimit int32
 	completionMode            CompletionMode
@@ -55,7 +55,8 @@ type specDefaults struct {
 	suspend, manualSelector   bool
 }
 
-// defaultBackoffLimit leaves it to the indexes where each has a limit.
+// defaultBackoffLimit returns the default backoffLimit. There is effectively no limit if
+// backoffLimitPerIndex is set.
 func (s *Spec) defaultBackoffLimit() int32 {
 	if s.BackoffLimitPerIndex != nil {
 		return math.MaxInt32
@@ -63,8 +64,8 @@ func (s *Spec) defaultBackoffLimit() int32 {
 	return defaultBackoffLimit
 }
 
-// defaultPodReplacementPolicy is to wait until a pod has failed where a
-// podFailurePolicy wants to see how it failed.
+// defaultPodReplacementPolicy returns the default podReplacementPolicy. It is Failed if the Job has
+// a podFailurePolicy, because that policy needs to see how a pod ended.
 func (s *Spec) defaultPodReplacementPolicy() PodReplacementPolicy {
 	if s.PodFailurePolicy != nil {
 		return ReplaceFailed
@@ -112,8 +113,8 @@ func (j *Job) PrepareForCreate() {
 	j.Generation = 1
 }
 
-// generateSelector follows upstream's generateSelector in
-// pkg/registry/batch/job/strategy.go. To do it twice changes nothing.
+// generateSelector adds the selector and its template labels (upstream: generateSelector in
+// pkg/registry/batch/job/strategy.go). It is idempotent.
 func (j *Job) generateSelector() {
 	s, name, uid := &j.Spec, j.Name, string(j.UID)
 	if s.ManualSelector != nil && *s.ManualSelector {
@@ -128,7 +129,7 @@ func (j *Job) generateSelector() {
 	setLabel(&s.Selector.MatchLabels, ControllerUIDLabel, uid)
 }
 
-// setLabel adds a label unless there is one of that name.
+// setLabel adds a label unless the key is already present.
 func setLabel(labels *map[string]string, name, value string) {
 	if *labels == nil {
 		*labels = map[string]string{}

@@ -7,20 +7,20 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// policyMatch is what a podFailurePolicy says of a pod. The zero policyMatch is
-// that no rule matches: the failure counts.
+// policyMatch is the result of applying a podFailurePolicy to a pod. The zero value means that no
+// rule matches, so the failure counts.
 type policyMatch struct {
 	action PodFailurePolicyAction
-	// rule is the position of the rule that matches, from 0.
+	// rule is the index of the matching rule.
 	rule int
-	// container is the one whose exit code matches, else condition the type of
-	// the condition that does.
+	// container is the container whose exit code matches. If it is nil, condition is the type of
+	// the matching pod condition.
 	container *pod.ContainerStatus
 	condition pod.ConditionType
 }
 
-// matchPodFailurePolicy finds the first rule that matches the pod. One with an
-// action that the API does not have matches nothing.
+// matchPodFailurePolicy returns the first rule that matches the pod. A rule with an unknown action
+// never matches.
 func (j *Job) matchPodFailurePolicy(p *pod.Pod) policyMatch {
 	if j.Spec.PodFailurePolicy == nil {
 		return policyMatch{}
@@ -52,8 +52,8 @@ func (j *Job) PodFailurePolicyRuleFor(p *pod.Pod) (index int, ok bool) {
 	return m.rule, m.action != ""
 }
 
-// matchOnExitCodes returns the container whose exit code the rule asks for; nil:
-// there is none. The init containers come last.
+// matchOnExitCodes returns the first container whose exit code matches the rule, or nil if there is
+// none. It checks the init containers last.
 func matchOnExitCodes(status *pod.Status, rule *PodFailurePolicyOnExitCodes) *pod.ContainerStatus {
 	for _, list := range [][]pod.ContainerStatus{status.ContainerStatuses, status.InitContainerStatuses} {
 		for i := range list {
@@ -66,8 +66,8 @@ func matchOnExitCodes(status *pod.Status, rule *PodFailurePolicyOnExitCodes) *po
 	return nil
 }
 
-// matches reports whether a container has ended with one of the exit codes. One
-// that has succeeded never matches, nor does one that has not ended.
+// matches reports whether a container's exit code meets the requirement. A container that succeeded
+// or has not ended never matches.
 func (c *PodFailurePolicyOnExitCodes) matches(end *pod.ContainerStateTerminated) bool {
 	if end == nil || end.ExitCode == 0 {
 		return false
@@ -81,8 +81,8 @@ func (c *PodFailurePolicyOnExitCodes) matches(end *pod.ContainerStateTerminated)
 	return false
 }
 
-// matchOnPodConditions returns the type of the pod's first condition that is
-// like one of the patterns.
+// matchOnPodConditions returns the type of the pod's first condition that matches any of the
+// patterns.
 func matchOnPodConditions(status *pod.Status, patterns []PodFailurePolicyOnPodCondition) (pod.ConditionType, bool) {
 	for i := range status.Conditions {
 		c := &status.Conditions[i]
@@ -95,7 +95,7 @@ func matchOnPodConditions(status *pod.Status, patterns []PodFailurePolicyOnPodCo
 	return "", false
 }
 
-// message says why a pod fails the whole Job.
+// message returns the message of the Job condition for a pod that matches a FailJob rule.
 func (m policyMatch) message(p *pod.Pod) string {
 	if m.container != nil {
 		return fmt.Sprintf("Container %s for pod %s/%s failed with exit code %d matching %s rule at index %d",
@@ -105,9 +105,9 @@ func (m policyMatch) message(p *pod.Pod) string {
 		p.Namespace, p.Name, m.condition, m.action, m.rule)
 }
 
-// getFailJobMessage says which pod fails the whole Job, and by which rule; empty:
-// none does. A pod that was counted before may do so too, once a condition is set
-// on it.
+// getFailJobMessage returns a message that names a pod and the FailJob rule that it matches, or ""
+// if no pod matches one. A pod that was already counted can still match, if it gets a condition
+// later.
 func (s *planContext) getFailJobMessage() string {
 	if !s.job.mayFailByPolicy() {
 		return ""
@@ -123,7 +123,7 @@ func (s *planContext) getFailJobMessage() string {
 	return ""
 }
 
-// mayFailByPolicy reports whether a rule of the podFailurePolicy ends the Job.
+// mayFailByPolicy reports whether the podFailurePolicy has a FailJob rule.
 func (j *Job) mayFailByPolicy() bool {
 	policy := j.Spec.PodFailurePolicy
 	return policy != nil && slices.ContainsFunc(policy.Rules, func(r PodFailurePolicyRule) bool { return r.Action == ActionFailJob })

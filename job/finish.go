@@ -10,26 +10,26 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// facts are what decides whether a Job ends.
+// facts holds the values that decide whether a Job ends.
 type facts struct {
 	job                *Job
 	now, startTime     time.Time
-	failed             int32 // pods, once all that finished are counted
-	restarts           int64 // of containers in pods that have not ended
+	failed             int32 // failed pods, including those not counted yet
+	restarts           int64 // container restarts in pods that have not ended
 	ignoreBackoffLimit bool
-	failJobMessage     string   // of the podFailurePolicy; empty: it does not end the Job
-	completed          Indexes  // of an Indexed Job
-	failedIndexes      *Indexes // nil: without backoffLimitPerIndex
+	failJobMessage     string   // empty unless the podFailurePolicy fails the Job
+	completed          Indexes  // only for an Indexed Job
+	failedIndexes      *Indexes // nil unless backoffLimitPerIndex is set
 }
 
-// check returns the condition that ends the Job, and why; ok: it ends.
+// A check tests one way in which a Job can end. If it applies, it returns the condition, the reason
+// and true.
 type check func(facts) (c Condition, why jobsim.Reason, ok bool)
 
-// The ways in which a Job ends, in the order of upstream's syncJob: the first
-// that holds decides. What an earlier sync announced stands; then come the
-// failures, and the successes last, so that a pod that fails in the same sync
-// as the last success counts. Completions are looked at after the calls: see
-// evaluateAfterPods.
+// These checks are in the order of upstream's syncJob, and the first one that applies decides. A
+// condition from an earlier sync comes first. Failures come before successes, so a pod that fails
+// in the same sync as the last success still counts. evaluateAfterPods checks the completions after
+// the API calls.
 var (
 	// checksBeforePods precede the creation and deletion of pods.
 	checksBeforePods = []check{
@@ -40,9 +40,8 @@ var (
 		pastBackoffLimitOnFailure,
 		pastActiveDeadline,
 	}
-	// checksOfIndexes come next, and hold in an Indexed Job only. Where it comes to
-	// them a later sync is asked for at the deadline, even if one of them ends the
-	// Job.
+	// checksOfIndexes run next, and apply only to an Indexed Job. A sync at the deadline is
+	// requested before they run, even if one of them then ends the Job.
 	checksOfIndexes = []check{
 		exceedsMaxFailedIndexes,
 		hasFailedIndexes,
@@ -50,8 +49,8 @@ var (
 	}
 )
 
-// evaluateBeforePods ends the Job by the first check that holds; where none does
-// and it has a deadline, the next sync comes no later than that.
+// evaluateBeforePods ends the Job if one of the checks applies. Otherwise, if the Job has a
+// deadline, it requests a sync at that time.
 func (s *planContext) evaluateBeforePods() {
 	f := s.facts()
 	end, why := firstOf(checksBeforePods, f)
@@ -64,14 +63,13 @@ func (s *planContext) evaluateBeforePods() {
 		}
 	}
 	s.plan.Findings.FinishedCondition = end
-	if why != (jobsim.Reason{}) { // what an earlier sync announced needs none
+	if why != (jobsim.Reason{}) { // a condition from an earlier sync has no reason
 		s.because(why)
 	}
 }
 
-// evaluateAfterPods ends the Job if enough pods have succeeded, or in a work queue
-// one, and none is active after the calls. Otherwise it may have been suspended or
-// resumed.
+// evaluateAfterPods completes the Job if enough pods have succeeded and none is active after the
+// API calls. A work queue needs one success. Otherwise it updates the Suspended condition.
 func (s *settleContext) evaluateAfterPods() {
 	succeeded, wanted := s.plan.Findings.Succeeded, s.job.Spec.Completions
 	if succeeded < field.ValueOr(wanted, 1) || s.active > 0 {
@@ -89,12 +87,12 @@ func (s *settleContext) evaluateAfterPods() {
 	s.because(ruleCompletions.Standing("{0 success|successes} of {1} wanted, and no pod is active", num(succeeded), num(*wanted)))
 }
 
-// firstOf returns the condition of the first check that holds, and why; nil: none
+// firstOf returns the condition and the reason of the first check that applies, or nil if none
 // does.
 func firstOf(checks []check, f facts) (end *Condition, why jobsim.Reason) {
 	for _, holds := range checks {
 		if c, why, ok := holds(f); ok {
-			found := c // apart, so that only a Job that ends costs memory
+			found := c // a copy, so that c escapes to the heap only if the Job ends
 			return &found, why
 		}
 	}
@@ -110,7 +108,8 @@ func (s *planContext) facts() facts {
 	}
 }
 
-// announced is a condition that an earlier sync has set: it needs no reason.
+// announced returns a check for a condition that an earlier sync has set. That check gives no
+// reason.
 func announced(t ConditionType) check {
 	return func(f facts) (c Condition, why jobsim.Reason, ok bool) {
 		if ok = f.job.Status.IsTrue(t); ok {
@@ -120,7 +119,7 @@ func announced(t ConditionType) check {
 	}
 }
 
-// podFailurePolicy is spec.podFailurePolicy with a pod that fails the whole Job.
+// podFailurePolicy checks whether a pod matches a FailJob rule of spec.podFailurePolicy.
 func podFailurePolicy(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	if f.failJobMessage == "" {
 		return
@@ -129,7 +128,7 @@ func podFailurePolicy(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	return f.failure(ReasonPodFailurePolicy, f.failJobMessage), why, true
 }
 
-// exceedsBackoffLimit is spec.backoffLimit for pods that failed.
+// exceedsBackoffLimit checks the number of failed pods against spec.backoffLimit.
 func exceedsBackoffLimit(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	limit := f.job.backoffLimit()
 	if f.ignoreBackoffLimit || f.failed <= limit {
@@ -139,8 +138,8 @@ func exceedsBackoffLimit(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	return f.backoffLimitExceeded(), why, true
 }
 
-// pastBackoffLimitOnFailure is spec.backoffLimit for containers that restart
-// in their pods. A limit of 0 allows no restart, as does a limit of 1.
+// pastBackoffLimitOnFailure checks the number of container restarts against spec.backoffLimit. The
+// first restart ends the Job if the limit is 0 or 1.
 func pastBackoffLimitOnFailure(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	limit := f.job.backoffLimit()
 	if f.ignoreBackoffLimit || !f.job.restartsOnFailure() || f.restarts < max(1, int64(limit)) {
@@ -157,7 +156,8 @@ func (f facts) backoffLimitExceeded() Condition {
 	return f.failure(ReasonBackoffLimitExceeded, "Job has reached the specified backoff limit")
 }
 
-// pastActiveDeadline is spec.activeDeadlineSeconds. A suspended Job has none.
+// pastActiveDeadline checks spec.activeDeadlineSeconds, which does not apply while the Job is
+// suspended.
 func pastActiveDeadline(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	left, limited := timeToDeadline(f)
 	if !limited || left > 0 {
@@ -172,8 +172,8 @@ func pastActiveDeadline(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	return f.failure(ReasonDeadlineExceeded, "Job was active longer than specified deadline"), why, true
 }
 
-// timeToDeadline is how long the Job may still be active; ok: it has a
-// deadline.
+// timeToDeadline returns how much longer the Job may be active. It returns false if no deadline
+// applies.
 func timeToDeadline(f facts) (left time.Duration, ok bool) {
 	seconds := f.job.Spec.ActiveDeadlineSeconds
 	if seconds == nil || f.job.suspended() {
@@ -183,13 +183,13 @@ func timeToDeadline(f facts) (left time.Duration, ok bool) {
 	switch left = allowed - active; {
 	case active >= allowed:
 		return 0, true
-	case left < 0: // a start far in the future
+	case left < 0: // overflow, caused by a start time far in the future
 		return math.MaxInt64, true
 	}
 	return left, true
 }
 
-// exceedsMaxFailedIndexes is spec.maxFailedIndexes.
+// exceedsMaxFailedIndexes checks the number of failed indexes against spec.maxFailedIndexes.
 func exceedsMaxFailedIndexes(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	limit := f.job.Spec.MaxFailedIndexes
 	if f.failedIndexes == nil || limit == nil || f.failedIndexes.Count() <= int(*limit) {
@@ -199,8 +199,8 @@ func exceedsMaxFailedIndexes(f facts) (c Condition, why jobsim.Reason, ok bool) 
 	return f.failure(ReasonMaxFailedIndexesExceeded, "Job has exceeded the specified maximal number of failed indexes"), why, true
 }
 
-// hasFailedIndexes is the end of a Job with backoffLimitPerIndex of which all
-// indexes have ended, and some have failed.
+// hasFailedIndexes checks whether all indexes of a Job with backoffLimitPerIndex have ended and at
+// least one has failed.
 func hasFailedIndexes(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	if f.failedIndexes == nil {
 		return
@@ -213,8 +213,7 @@ func hasFailedIndexes(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	return f.failure(ReasonFailedIndexes, "Job has failed indexes"), why, true
 }
 
-// failure is the condition that announces a failure (upstream:
-// newFailureCondition).
+// failure returns a FailureTarget condition (upstream: newFailureCondition).
 func (f facts) failure(reason, message string) Condition {
 	return newCondition(FailureTarget, jobsim.ConditionTrue, reason, message, f.now)
 }
@@ -225,8 +224,8 @@ func (j *Job) restartsOnFailure() bool {
 	return j.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure
 }
 
-// enactJobFinished turns the announced condition into Complete or Failed,
-// unless pods are still terminating.
+// enactJobFinished follows FailureTarget or SuccessCriteriaMet with Failed or Complete, unless pods
+// are still terminating.
 func (s *settleContext) enactJobFinished() {
 	announced := s.finishedCondition
 	if announced == nil {
@@ -250,7 +249,7 @@ func (s *settleContext) enactJobFinished() {
 	s.recordJobFinished(end)
 }
 
-// recordJobFinished reports the end of the Job.
+// recordJobFinished adds the events for the end of the Job to the outcome.
 func (s *settleContext) recordJobFinished(end Condition) {
 	if end.Type == Failed {
 		s.outcome.FinalEvents = []jobsim.EventNote{{Type: jobsim.EventWarning, Reason: end.Reason, Message: end.Message}}

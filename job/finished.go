@@ -61,7 +61,7 @@ func (j *Job) IsHistory(p *pod.Pod) bool {
 	return p.Status.Phase == pod.Succeeded || !j.mayFailByPolicy() || j.matchPodFailurePolicy(p).action != ActionFailJob
 }
 
-// countPods counts the pods as they are before the calls.
+// countPods counts the pods before the sync makes any API call.
 func (s *planContext) countPods() {
 	found, counts := &s.plan.Findings, s.rest
 	for _, p := range s.pods {
@@ -76,8 +76,8 @@ func (s *planContext) countPods() {
 	}
 }
 
-// findFinishedPods classifies the pods that finished, and brings the counters and
-// the record of failures up to date with them.
+// findFinishedPods classifies the finished pods, and uses them to update the counters and the
+// back-off record.
 func (s *planContext) findFinishedPods() {
 	found, status := &s.plan.Findings, &s.job.Status
 	found.Uncounted = s.cleanUncountedPods()
@@ -87,7 +87,7 @@ func (s *planContext) findFinishedPods() {
 		found.Succeeded += int32(len(u.Succeeded))
 		found.Failed += int32(len(u.Failed))
 	}
-	times := make([]time.Time, len(found.Finished)) // of successes from the front, of failures from the back
+	times := make([]time.Time, len(found.Finished)) // successes fill it from the front, failures from the back
 	succeeded, failed := 0, len(times)
 	for i := range found.Finished {
 		switch f := &found.Finished[i]; {
@@ -107,8 +107,8 @@ func (s *planContext) findFinishedPods() {
 	found.Backoff = s.observed.Backoff.Observe(times[:succeeded], times[failed:])
 }
 
-// releaseAllPods makes all pods with the finalizer candidates for its removal:
-// the Job ends or may end, or is being deleted.
+// releaseAllPods makes every pod with the tracking finalizer a candidate for its removal. It is
+// used if the Job ends, may end or is being deleted.
 func (s *planContext) releaseAllPods() {
 	finished := s.trackedPods(true)
 	for i := range finished {
@@ -119,9 +119,8 @@ func (s *planContext) releaseAllPods() {
 	s.plan.Findings.Finished = finished
 }
 
-// trackedPods classifies the pods that carry the TrackingFinalizer, in the
-// caller's order, and in an Indexed Job in that of the indexes; those that are
-// active only if asked for.
+// trackedPods classifies the pods that have the tracking finalizer. It includes active pods only if
+// activeToo is set. The pods are in the caller's order, or by index in an Indexed Job.
 func (s *planContext) trackedPods(activeToo bool) []FinishedPod {
 	wanted := func(p *pod.Pod) bool { return (activeToo || !p.IsActive()) && s.hasTrackingFinalizer(p) }
 	n := 0
@@ -146,8 +145,8 @@ func (s *planContext) trackedPods(activeToo bool) []FinishedPod {
 	return tracked
 }
 
-// finishedPod classifies the i-th of s.pods, which the status lists as uncounted
-// under a result, or not.
+// finishedPod classifies s.pods[i]. The argument listed is the result under which the status lists
+// the pod as uncounted, or "" if it does not list the pod.
 func (s *planContext) finishedPod(i int, listed pod.Phase) FinishedPod {
 	p := s.pods[i]
 	f := FinishedPod{Pod: p, Index: unknownCompletionIndex, Result: s.job.result(p)}
@@ -162,7 +161,7 @@ func (s *planContext) finishedPod(i int, listed pod.Phase) FinishedPod {
 		return f
 	}
 	f.New = f.Result != "" && f.Result != listed
-	// What is listed as failed stays so, and an index succeeds once.
+	// A pod that is listed as failed stays failed, and an index succeeds only once.
 	if listed != as && listed != pod.Failed && !(as == pod.Succeeded && s.completedBefore.Contains(f.Index)) {
 		f.Counts = as
 	}
@@ -178,14 +177,14 @@ func (s *planContext) hasTrackingFinalizer(p *pod.Pod) bool {
 	return s.carriesFinalizer(p)
 }
 
-// carriesFinalizer is hasTrackingFinalizer without regard to an earlier sync that
-// has removed it from the stored pod.
+// carriesFinalizer is like hasTrackingFinalizer, but ignores removals by an earlier sync that the
+// observed pod does not show yet.
 func (s *planContext) carriesFinalizer(p *pod.Pod) bool {
 	return p.HasFinalizer(TrackingFinalizer) || len(s.plan.Adopt) > 0 && p.ControllerOf() == nil
 }
 
-// result is as what the pod counts (upstream: isPodFailed). One that is being
-// deleted has failed, unless the Job waits for such pods to end.
+// result returns whether the pod counts as succeeded or failed (upstream: isPodFailed). A
+// terminating pod counts as failed, unless the Job waits for such pods to end.
 func (j *Job) result(p *pod.Pod) pod.Phase {
 	switch {
 	case p.IsTerminal():
@@ -196,14 +195,14 @@ func (j *Job) result(p *pod.Pod) pod.Phase {
 	return ""
 }
 
-// onlyReplaceFailedPods reports whether a pod that is being deleted holds its
-// place until it has ended.
+// onlyReplaceFailedPods reports whether the Job replaces a terminating pod only after that pod has
+// ended.
 func (j *Job) onlyReplaceFailedPods() bool {
 	return j.Spec.PodReplacementPolicy != nil && *j.Spec.PodReplacementPolicy == ReplaceFailed
 }
 
-// cleanUncountedPods returns the uncounted pods of the status that still carry
-// their finalizer; the others have been let go of, and can be counted.
+// cleanUncountedPods returns the status's uncounted pods that still have the tracking finalizer.
+// The other pods can now be added to the counters.
 func (s *planContext) cleanUncountedPods() UncountedTerminatedPods {
 	old := s.job.Status.UncountedTerminatedPods
 	if old.count() == 0 {
@@ -216,8 +215,7 @@ func (s *planContext) cleanUncountedPods() UncountedTerminatedPods {
 	return UncountedTerminatedPods{Succeeded: keep(old.Succeeded, held), Failed: keep(old.Failed, held)}
 }
 
-// keep returns the UIDs that are true in held, in a slice of its own (upstream:
-// filterInUncountedUIDs).
+// keep returns a new slice with the UIDs that are true in held (upstream: filterInUncountedUIDs).
 func keep(uids []jobsim.UID, held map[jobsim.UID]bool) []jobsim.UID {
 	var kept []jobsim.UID
 	for _, uid := range uids {
@@ -228,8 +226,8 @@ func keep(uids []jobsim.UID, held map[jobsim.UID]bool) []jobsim.UID {
 	return kept
 }
 
-// uncountedAs is as what a status lists each of its uncounted pods; nil: it lists
-// none, as is mostly so.
+// uncountedAs maps each uncounted pod to the result under which it is listed. It returns nil in the
+// usual case that there are none.
 func uncountedAs(u *UncountedTerminatedPods) map[jobsim.UID]pod.Phase {
 	if u.count() == 0 {
 		return nil
@@ -244,9 +242,9 @@ func uncountedAs(u *UncountedTerminatedPods) map[jobsim.UID]pod.Phase {
 	return listed
 }
 
-// getFinishedTime is when a pod ended, as the controller sees it: the latest
-// end of its containers and sidecars if all have ended; else when it became
-// unready; else when its deletion was asked for; else when it was created.
+// getFinishedTime returns the time at which the controller takes a pod to have ended. That is the
+// first available of: the latest exit of its containers and sidecars, the time it became unready,
+// the time its deletion was requested, and its creation time.
 func getFinishedTime(p *pod.Pod) time.Time {
 	if t, ok := lastTermination(p); ok {
 		return t
@@ -260,10 +258,9 @@ func getFinishedTime(p *pod.Pod) time.Time {
 	return p.DeletionTimestamp.Add(-apitime.Seconds(field.ValueOr(p.DeletionGracePeriodSeconds, 0)))
 }
 
-// lastTermination is the latest end of the pod's containers and sidecars. What
-// counts as none is what upstream's latestFinishTime makes of it: a container
-// that has not ended hides the other containers, but not the sidecars; a
-// sidecar that has not ended hides all.
+// lastTermination returns the latest exit time of the pod's containers and sidecars (upstream:
+// latestFinishTime). If a regular container has not ended, only the sidecars count. If a sidecar
+// has not ended, it returns false.
 func lastTermination(p *pod.Pod) (last time.Time, ok bool) {
 	for i := range p.Status.ContainerStatuses {
 		if !ended(&p.Status.ContainerStatuses[i], &last) {
@@ -280,7 +277,7 @@ func lastTermination(p *pod.Pod) (last time.Time, ok bool) {
 	return last, !last.IsZero()
 }
 
-// ended reports whether the container has ended, and moves last up to its end.
+// ended reports whether the container has ended. If it ended after *last, it updates *last.
 func ended(status *pod.ContainerStatus, last *time.Time) bool {
 	end := status.State.Terminated
 	if end == nil || end.FinishedAt.IsZero() {

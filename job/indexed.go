@@ -31,19 +31,18 @@ const unknownCompletionIndex = -1
 
 func (j *Job) isIndexed() bool { return j.Spec.isIndexed() }
 
-// completions is the number of indexes of an Indexed Job.
+// completions returns the number of indexes of an Indexed Job.
 func (j *Job) completions() int { return int(field.ValueOr(j.Spec.Completions, 0)) }
 
-// isValidIndex reports whether a pod with the index takes part in the Job. That
-// of a NonIndexed Job always does.
+// isValidIndex reports whether a pod with this completion index counts toward the Job. It is always
+// true for a NonIndexed Job.
 func (j *Job) isValidIndex(index int) bool {
 	return !j.isIndexed() || index != unknownCompletionIndex && index < j.completions()
 }
 
-// findIndexes brings the lists of indexes up to date with the pods that have
-// finished since (upstream: calculateSucceededIndexes, calculateFailedIndexes).
-// Unlike pods, indexes are not counted twice, so those count too whose pod is
-// already to be let go of.
+// findIndexes adds the newly finished pods to the completed and failed indexes (upstream:
+// calculateSucceededIndexes, calculateFailedIndexes). Adding an index twice is harmless, so it
+// includes pods whose finalizer is already due to be removed.
 func (s *planContext) findIndexes() {
 	if !s.job.isIndexed() {
 		return
@@ -81,8 +80,8 @@ func (s *planContext) findIndexes() {
 	}
 }
 
-// readIndexes notes the indexes of an Indexed Job: those that its status lists,
-// and those of its pods, so that the annotations are read once in a sync.
+// readIndexes parses an Indexed Job's completed indexes and the index of each pod, so that a sync
+// reads each annotation only once.
 func (s *planContext) readIndexes() {
 	if !s.job.isIndexed() {
 		return
@@ -95,7 +94,7 @@ func (s *planContext) readIndexes() {
 	s.activeIndexes = s.activeIndexes.Union(s.indexesOfPods((*pod.Pod).IsActive))
 }
 
-// indexesOfPods are the indexes of some of the pods (upstream: getIndexes).
+// indexesOfPods returns the indexes of the pods for which wanted is true (upstream: getIndexes).
 func (s *planContext) indexesOfPods(wanted func(*pod.Pod) bool) Indexes {
 	list := make([]int, 0, len(s.pods))
 	for i, p := range s.pods {
@@ -106,8 +105,8 @@ func (s *planContext) indexesOfPods(wanted func(*pod.Pod) bool) Indexes {
 	return indexesOf(list)
 }
 
-// firstPendingIndexes are the lowest n indexes that have neither ended nor a pod.
-// A pod that is being deleted keeps its index where it keeps its place.
+// firstPendingIndexes returns the lowest n indexes that have not ended and have no pod. With
+// podReplacementPolicy Failed, a terminating pod still occupies its index.
 func (s *planContext) firstPendingIndexes(n int32) []int {
 	found := &s.plan.Findings
 	taken := found.CompletedIndexes.Union(s.activeIndexes)
@@ -128,7 +127,7 @@ type indexedPod struct {
 
 func (p indexedPod) compare(index int) int { return cmp.Compare(p.index, index) }
 
-// indexedPods are the active pods in the order of their indexes.
+// indexedPods returns the active pods, sorted by index.
 func (s *planContext) indexedPods() []indexedPod {
 	list := make([]indexedPod, 0, s.plan.Findings.Active)
 	for i, p := range s.pods {
@@ -140,18 +139,16 @@ func (s *planContext) indexedPods() []indexedPod {
 	return list
 }
 
-// eachActiveHasItsIndex reports whether every active pod has an index of the Job
-// that no other active pod has, as is mostly so.
+// eachActiveHasItsIndex reports whether the active pods all have valid and distinct indexes, which
+// is the usual case.
 func (s *planContext) eachActiveHasItsIndex() bool {
 	return s.activeIndexes.Count() == int(s.plan.Findings.Active) && s.activeIndexes.end() <= s.job.completions()
 }
 
-// duplicatedIndexPods parts the active pods into those to be deleted whatever
-// their number, because they have no index of the Job or because another pod has
-// the same one, and those that are left. The order of the former counts where
-// [Controller.MaxPodCreateDeletePerSync] leaves some of them for later: by index, but those
-// beyond the completions come before those of the last index within (upstream:
-// appendDuplicatedIndexPodsForRemoval).
+// duplicatedIndexPods splits the active pods into those that must be deleted, because their index
+// is invalid or a duplicate, and the rest (upstream: appendDuplicatedIndexPodsForRemoval). The
+// order of remove matters if [Controller.MaxPodCreateDeletePerSync] postpones some deletions. It is
+// by index, except that indexes beyond the completions come before the highest valid index.
 func (s *planContext) duplicatedIndexPods() (remove, left []*pod.Pod) {
 	list := s.indexedPods()
 	n, _ := slices.BinarySearchFunc(list, s.job.completions(), indexedPod.compare)
@@ -179,7 +176,7 @@ func appendPods(pods []*pod.Pod, list []indexedPod) []*pod.Pod {
 	return pods
 }
 
-// indexedCreations are the creations of pods of these indexes.
+// indexedCreations returns a Creation for each of the indexes.
 func (s *planContext) indexedCreations(indexes []int) []Creation {
 	creations := make([]Creation, len(indexes))
 	for i := range creations {
@@ -213,8 +210,8 @@ func (s *settleContext) setIndexes() {
 	}
 }
 
-// explainFailedIndexes says which index has failed for good, or how many, by a
-// rule. The list is in order.
+// explainFailedIndexes adds a reason for the indexes that the rule has newly failed. The list
+// failed must be sorted.
 func (s *planContext) explainFailedIndexes(rule *jobsim.Rule, before Indexes, failed []int) {
 	var fresh []int
 	for i, index := range failed {
@@ -229,7 +226,7 @@ func (s *planContext) explainFailedIndexes(rule *jobsim.Rule, before Indexes, fa
 	s.because(rule.Reason(text, num(len(fresh)), num(fresh[0]), num(field.ValueOr(s.job.Spec.BackoffLimitPerIndex, 0))))
 }
 
-// failedIndexesTexts are the reasons for one index that has failed, and for
+// failedIndexesTexts holds two message templates for each rule: for one failed index, and for
 // several.
 var failedIndexesTexts = map[*jobsim.Rule][2]string{
 	rulePodFailurePolicy: {

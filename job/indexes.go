@@ -15,11 +15,11 @@ import (
 // The zero value is the empty set. An Indexes is immutable and safe for
 // concurrent use.
 type Indexes struct {
-	// runs are in order, and between two of them at least one index is missing.
+	// runs holds sorted ranges, with a gap of at least one index between neighbors.
 	runs []indexRange
 }
 
-// indexRange is a run of indexes, both ends included.
+// indexRange is a range of indexes, including both ends.
 type indexRange struct{ first, last int }
 
 // ParseIndexes parses a comma-separated list of indexes and ranges in
@@ -117,9 +117,8 @@ func nonIncreasing(previous, current int) error {
 	return fmt.Errorf("non-increasing order, previous: %d, current: %d", previous, current)
 }
 
-// storedIndexes reads the list of a status: what lies beyond completions is
-// dropped, as after a Job was made smaller, and what cannot be read is left out
-// (upstream: parseIndexesFromString).
+// storedIndexes parses a list of indexes from a Job's status (upstream: parseIndexesFromString). It
+// skips invalid entries, and indexes beyond completions, which remain after a Job is scaled down.
 func storedIndexes(text string, completions int) Indexes {
 	x, ok := parsePlain(text, completions)
 	if ok {
@@ -145,8 +144,8 @@ func storedIndexes(text string, completions int) Indexes {
 	return x
 }
 
-// append adds a run that does not begin before those that are there. It is for
-// an Indexes that is being made.
+// append adds a range that starts no earlier than the existing ranges. It modifies x, so use it
+// only while building a set.
 func (x *Indexes) append(run indexRange) {
 	n := len(x.runs)
 	if n == 0 || run.first > x.runs[n-1].last+1 {
@@ -190,8 +189,7 @@ func (x *Indexes) remove(index int) {
 	x.runs = slices.Replace(x.runs, i, i+1, rest...)
 }
 
-// indexesOf is the set of indexes that are listed in any order. The list is
-// sorted in place.
+// indexesOf returns the set of the listed indexes. It sorts the list in place.
 func indexesOf(list []int) Indexes {
 	slices.Sort(list)
 	var x Indexes
@@ -250,7 +248,7 @@ func (x Indexes) Count() int {
 	return n
 }
 
-// end is the number after the largest index; 0: the set is empty.
+// end returns the largest index plus one, or 0 if the set is empty.
 func (x Indexes) end() int {
 	if len(x.runs) == 0 {
 		return 0
@@ -258,7 +256,7 @@ func (x Indexes) end() int {
 	return x.runs[len(x.runs)-1].last + 1
 }
 
-// countCommon is how many indexes are in both sets.
+// countCommon returns the number of indexes that are in both sets.
 func (x Indexes) countCommon(y Indexes) int {
 	n, i, j := 0, 0, 0
 	for i < len(x.runs) && j < len(y.runs) {
@@ -274,8 +272,8 @@ func (x Indexes) countCommon(y Indexes) int {
 	return n
 }
 
-// missing lists the lowest indexes below completions that are not in the set, n
-// at most.
+// missing returns the lowest n indexes below completions that are not in the set, or fewer if there
+// are not enough.
 func (x Indexes) missing(n, completions int) []int {
 	list := make([]int, 0, min(n, completions))
 	next := 0

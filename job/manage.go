@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// deleteActivePods deletes what still runs once the Job ends. The pods keep
-// their finalizer: in a Job that fails they count as failed.
+// deleteActivePods plans the deletion of all active pods when the Job ends. The pods keep their
+// finalizer, so in a failed Job they count as failed.
 func (s *planContext) deleteActivePods() {
 	found := &s.plan.Findings
 	if found.Active == 0 {
@@ -62,7 +62,7 @@ func (s *planContext) manageJob() {
 	s.plan.Create = creations
 }
 
-// creations are those of n pods, or fewer where no more indexes can have one.
+// creations returns n pod creations, or fewer if not enough indexes are ready for a pod.
 func (s *planContext) creations(n int32) []Creation {
 	if !s.job.isIndexed() {
 		return make([]Creation, n)
@@ -74,7 +74,7 @@ func (s *planContext) creations(n int32) []Creation {
 		case wait.left > 0 && len(now) == 0:
 			s.waitFor(wait)
 		case wait.left > 0:
-			s.because(wait.why) // the new pods bring the next sync
+			s.because(wait.why) // the new pods trigger the next sync
 		}
 		indexes = now
 	}
@@ -91,7 +91,7 @@ func (s *planContext) explainSurplus(wanted int32, rule *jobsim.Rule, n int) {
 	s.because(ruleIndexed.Reason("deleting {0 pod that has|pods that have} no index of the Job, or one that another pod has", num(n)))
 }
 
-// suspend deletes the active pods, and has none created (KEP-2232).
+// suspend plans the deletion of the active pods of a suspended Job (KEP-2232).
 func (s *planContext) suspend() {
 	active := s.plan.Findings.Active
 	if active == 0 {
@@ -102,7 +102,7 @@ func (s *planContext) suspend() {
 	s.delete(s.activePodsForRemoval(active), true)
 }
 
-// explainNoMore says why a Job that could have more active pods wants no more.
+// explainNoMore adds the reason why a Job below its parallelism creates no more pods.
 func (s *planContext) explainNoMore(wanted int32, rule *jobsim.Rule) {
 	active := s.plan.Findings.Active
 	switch {
@@ -113,8 +113,8 @@ func (s *planContext) explainNoMore(wanted int32, rule *jobsim.Rule) {
 	}
 }
 
-// heldPlaces is how many of the missing pods are not to be created before
-// terminating ones have ended (KEP-3939).
+// heldPlaces returns how many of the missing pods must wait until terminating pods have ended
+// (KEP-3939).
 func (s *planContext) heldPlaces(missing int32) int32 {
 	if !s.job.onlyReplaceFailedPods() {
 		return 0
@@ -122,9 +122,9 @@ func (s *planContext) heldPlaces(missing int32) int32 {
 	return max(0, min(missing, s.plan.Findings.Terminating))
 }
 
-// wantedPods is how many pods are to be active, and the rule that says so: as
-// many as may run at once, but no more than successes are missing. A work queue
-// that has had its first success lets the others finish and starts no more.
+// wantedPods returns how many pods should be active, and the rule that decides it. That is the
+// parallelism, capped by the remaining completions. After its first success, a work queue lets its
+// active pods finish and starts no more.
 func (s *planContext) wantedPods() (int32, *jobsim.Rule) {
 	found, spec := &s.plan.Findings, &s.job.Spec
 	parallelism := s.job.parallelism()
@@ -137,17 +137,17 @@ func (s *planContext) wantedPods() (int32, *jobsim.Rule) {
 	return parallelism, ruleParallelism
 }
 
-// parallelism is the most pods that may be active at once.
+// parallelism returns the maximum number of active pods.
 func (j *Job) parallelism() int32 { return max(0, field.ValueOr(j.Spec.Parallelism, 1)) }
 
-// delay is a time for which no pod is created, and why. The zero delay is none.
+// delay is a wait before the next pod creation, with its reason. The zero value means no wait.
 type delay struct {
 	left time.Duration
 	why  jobsim.Reason
 }
 
-// podFailureBackOff is what is left of the delay after the last failure of the
-// Job. With backoffLimitPerIndex each index has its own, see indexesToAddNow.
+// podFailureBackOff returns the rest of the back-off after the Job's last failure. With
+// backoffLimitPerIndex each index has its own back-off instead; see indexesToAddNow.
 func (s *planContext) podFailureBackOff() delay {
 	record := s.plan.Findings.Backoff
 	left := s.remaining(record)
@@ -157,13 +157,13 @@ func (s *planContext) podFailureBackOff() delay {
 	return s.delay(left, record, "{0 failure|failures} since the latest success: the next pod is created {1s} after the last one")
 }
 
-// remaining is how long after the failures of a record no pod is created yet.
+// remaining returns how much of the back-off for the recorded failures is left.
 func (s *planContext) remaining(r backoff.Record) time.Duration {
 	return s.controller.podFailureBackOff().Remaining(r, s.observed.Now)
 }
 
-// delay is one of which so much is left. The text has the number of failures, the
-// whole delay, and what else it needs.
+// delay returns a delay with the given time left. The arguments of the message template are the
+// number of failures, the full back-off, and then more.
 func (s *planContext) delay(left time.Duration, r backoff.Record, text string, more ...jobsim.Arg) delay {
 	whole := s.controller.podFailureBackOff().After(int(r.Failures))
 	why := rulePodFailureBackOff.Standing(text, append([]jobsim.Arg{num(r.Failures), num(whole)}, more...)...)
@@ -171,14 +171,13 @@ func (s *planContext) delay(left time.Duration, r backoff.Record, text string, m
 	return delay{left, why}
 }
 
-// waitFor has the next sync come when a delay has passed.
+// waitFor requests a sync at the end of the delay, and adds the delay's reason.
 func (s *planContext) waitFor(d delay) {
 	s.requeue(max(d.left, s.controller.SyncDelay()))
 	s.because(d.why)
 }
 
-// requeue asks for another sync after d; the earliest of several counts, as
-// in a delaying work queue.
+// requeue requests another sync after d. The earliest request wins, as in a delaying work queue.
 func (s *planContext) requeue(d time.Duration) {
 	if after := &s.plan.Findings.RequeueAfter; *after == 0 || d < *after {
 		*after = d
@@ -193,8 +192,7 @@ func (s *planContext) delete(pods []*pod.Pod, uncounted bool) {
 	}
 }
 
-// activePods are the pods that have not ended and are not being deleted, in
-// the caller's order.
+// activePods returns the pods that have not ended and are not being deleted, in the caller's order.
 func (s *planContext) activePods() []*pod.Pod {
 	active := make([]*pod.Pod, 0, s.plan.Findings.Active)
 	for _, p := range s.pods {
@@ -205,9 +203,8 @@ func (s *planContext) activePods() []*pod.Pod {
 	return active
 }
 
-// activePodsForRemoval are the n active pods that lose least by being deleted. In
-// an Indexed Job those come first, and may be more, that have no index or the
-// same one as another pod.
+// activePodsForRemoval returns the n active pods whose deletion loses the least work. In an Indexed
+// Job, all pods with an invalid or duplicate index come first, even if there are more than n.
 func (s *planContext) activePodsForRemoval(n int32) []*pod.Pod {
 	if s.job.isIndexed() {
 		return s.indexedPodsForRemoval(int(n))
@@ -220,9 +217,9 @@ func (s *planContext) activePodsForRemoval(n int32) []*pod.Pod {
 	return active[:n]
 }
 
-// indexedPodsForRemoval sorts pods as upstream's package sort does, which for up
-// to twelve is stable: here, where the order of the indexes is the one before,
-// the choice is not free.
+// indexedPodsForRemoval is activePodsForRemoval for an Indexed Job. It uses the same algorithm as
+// upstream's sort, which is stable for up to twelve pods, so ties stay in index order as they do in
+// Kubernetes.
 func (s *planContext) indexedPodsForRemoval(n int) []*pod.Pod {
 	if n == 0 && s.eachActiveHasItsIndex() {
 		return nil

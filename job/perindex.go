@@ -11,9 +11,8 @@ import (
 
 func (j *Job) hasBackoffLimitPerIndex() bool { return j.Spec.BackoffLimitPerIndex != nil }
 
-// failsIndex reports whether a pod that has failed ends its index: a rule of the
-// podFailurePolicy says so, or it counts and is one more than the index may have
-// (upstream: isIndexFailed).
+// failsIndex reports whether a failed pod fails its index, either through a FailIndex rule or by
+// exceeding backoffLimitPerIndex (upstream: isIndexFailed).
 func (s *planContext) failsIndex(p *pod.Pod) (byRule, byLimit bool) {
 	action := s.job.matchPodFailurePolicy(p).action
 	if action == ActionFailIndex {
@@ -22,9 +21,8 @@ func (s *planContext) failsIndex(p *pod.Pod) (byRule, byLimit bool) {
 	return false, action != ActionIgnore && failureCount(p, IndexFailureCountAnnotation) >= *s.job.Spec.BackoffLimitPerIndex
 }
 
-// failureCount is the number in one of the annotations for the failures of an
-// index before the pod; 0 where it cannot be read (upstream:
-// getIndexFailureCount).
+// failureCount parses an annotation that counts the earlier failures of the pod's index. It returns
+// 0 if the annotation is missing or invalid (upstream: getIndexFailureCount).
 func failureCount(p *pod.Pod, annotation string) int32 {
 	text, ok := p.Annotations[annotation]
 	if !ok {
@@ -37,16 +35,15 @@ func failureCount(p *pod.Pod, annotation string) int32 {
 	return int32(n)
 }
 
-// absoluteFailureCount is the failures of the index before the pod, those too
-// that are ignored. It wraps around as upstream's does
-// (getIndexAbsoluteFailureCount).
+// absoluteFailureCount returns the number of earlier failures of the pod's index, including ignored
+// failures. The sum overflows as it does upstream (getIndexAbsoluteFailureCount).
 func absoluteFailureCount(p *pod.Pod) int32 {
 	return failureCount(p, IndexFailureCountAnnotation) + failureCount(p, IndexIgnoredFailureCountAnnotation)
 }
 
-// delayDeletions finds the last failed pod of each index that is to have another
-// one. It keeps its finalizer until that is there, which gets the numbers of
-// failures from it (upstream: getPodsWithDelayedDeletionPerIndex).
+// delayDeletions finds the latest failed pod of each index that will be retried. That pod keeps its
+// finalizer until its replacement exists, because the replacement inherits its failure counts
+// (upstream: getPodsWithDelayedDeletionPerIndex).
 func (s *planContext) delayDeletions() {
 	if !s.job.isIndexed() || !s.job.hasBackoffLimitPerIndex() {
 		return
@@ -70,14 +67,13 @@ func (s *planContext) delayDeletions() {
 	}
 }
 
-// followsFailure reports whether a failed pod of an index takes the place of
-// another as the last one.
+// followsFailure reports whether p is a later failure of its index than the pod before.
 func followsFailure(p, before *pod.Pod) bool {
 	return absoluteFailureCount(before) <= absoluteFailureCount(p) && !getFinishedTime(p).Before(getFinishedTime(before))
 }
 
-// setFailureCounts notes on new pods how often their index has failed before
-// (upstream: getNewIndexFailureCounts).
+// setFailureCounts sets, in each creation, how often its index has already failed (upstream:
+// getNewIndexFailureCounts).
 func (s *planContext) setFailureCounts(creations []Creation) {
 	counts := make([]int32, 2*len(creations))
 	for i := range creations {
@@ -98,8 +94,8 @@ func (s *planContext) setFailureCounts(creations []Creation) {
 	}
 }
 
-// indexesToAddNow are those of the indexes whose delay has passed, and what is left of the
-// shortest of the others (upstream: getPodCreationInfoForIndependentIndexes).
+// indexesToAddNow returns the indexes whose back-off has passed, and the shortest remaining
+// back-off of the others (upstream: getPodCreationInfoForIndependentIndexes).
 func (s *planContext) indexesToAddNow(indexes []int) (now []int, wait delay) {
 	var soonest *FinishedPod
 	least := time.Duration(math.MaxInt64)
@@ -122,7 +118,7 @@ func (s *planContext) indexesToAddNow(indexes []int) (now []int, wait delay) {
 	return now, s.delay(least, indexRecord(soonest.Pod), "index {2} has had {0 failure|failures}: its next pod is created {1s} after the last one", num(soonest.Index))
 }
 
-// indexRecord is the record of failures of the index of a pod that has failed.
+// indexRecord returns the back-off record for the index of a failed pod.
 func indexRecord(p *pod.Pod) backoff.Record {
 	return backoff.Record{Failures: absoluteFailureCount(p) + 1, LastFailure: getFinishedTime(p)}
 }

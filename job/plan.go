@@ -7,22 +7,22 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// planContext is the work in progress of Plan (upstream: syncJobCtx up to the
-// results of manageJob).
+// planContext holds the intermediate state of Plan (upstream: syncJobCtx up to the results of
+// manageJob).
 type planContext struct {
 	controller Controller
 	observed   Observation
 	job        *Job
-	pods       []*pod.Pod // the Job's own, adopted ones included
+	pods       []*pod.Pod // the Job's pods, including adopted pods
 	rest       PodCounts  // active pods that are not in pods
-	restarts   int64      // of the containers of pods that have not ended
+	restarts   int64      // container restarts in pods that have not ended
 	plan       Plan
-	// indexes are the completion indexes of pods, by position, activeIndexes those of
-	// the active ones (rest included), and completedBefore those that the status lists;
-	// only of an Indexed Job.
+	// These fields are set only for an Indexed Job. indexes[i] is the completion index of pods[i].
+	// activeIndexes holds the indexes of all active pods, including rest. completedBefore holds the
+	// indexes that the status lists as completed.
 	indexes                        []int
 	activeIndexes, completedBefore Indexes
-	// lastFailures are the Delayed pods of Findings.Finished, by their index.
+	// lastFailures maps a completion index to its pod in Findings.Finished that has Delayed set.
 	lastFailures map[int]*FinishedPod
 }
 
@@ -40,7 +40,7 @@ func (c Controller) Plan(o Observation) Plan {
 	return s.plan
 }
 
-// lookAtPods finds out what has become of the pods, and whether the Job ends by it.
+// lookAtPods classifies the Job's pods, and decides whether their results end the Job.
 func (s *planContext) lookAtPods() {
 	s.getPodsForJob()
 	s.readIndexes()
@@ -51,7 +51,7 @@ func (s *planContext) lookAtPods() {
 	s.evaluateBeforePods()
 }
 
-// changePods decides which pods are created, deleted and let go of.
+// changePods decides which pods to create and delete, and which finalizers to remove.
 func (s *planContext) changePods() {
 	found := &s.plan.Findings
 	if found.FinishedCondition != nil || s.job.DeletionTimestamp != nil {
@@ -68,15 +68,16 @@ func (s *planContext) changePods() {
 		found.Managed = true
 		s.manageJob()
 		if n := len(s.plan.Delete); n > 0 && n == int(found.Active) {
-			// Once all active pods are deleted the Job may be complete. Upstream then removes their finalizers again,
-			// since it goes by the pods as they were before the calls (canRemoveFinalizer).
+			// Once all active pods are deleted, the Job may be complete. Upstream then removes
+			// their finalizers a second time, because it uses the pods from before the API calls
+			// (canRemoveFinalizer).
 			s.releaseAllPods()
 		}
 	}
 }
 
-// startTime is when the Job became active: exact, where status.startTime has
-// whole seconds; zero: it is suspended.
+// startTime returns status.startTime, or the current time if that is not set yet. The current time
+// is not rounded to seconds. It returns zero for a suspended Job that has not started.
 func (o *Observation) startTime() time.Time {
 	switch {
 	case o.Job.Status.StartTime != nil:
@@ -87,10 +88,10 @@ func (o *Observation) startTime() time.Time {
 	return o.Now
 }
 
-// ignores reports whether the Job is over, or another controller's.
+// ignores reports whether the Job has finished or is managed by another controller.
 func ignores(j *Job) bool { return isOver(j) || j.ManagedByExternalController() }
 
-// whyIgnored are the reasons to ignore a Job; a Job that is over needs none.
+// whyIgnored returns the reasons for ignoring a Job, or nil if the Job has finished.
 func whyIgnored(j *Job) []jobsim.Reason {
 	if isOver(j) {
 		return nil
