@@ -7,11 +7,10 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// compareForRemoval orders active pods so that those which lose least by being
-// deleted come first (upstream: ActivePods): not on a node before on one,
-// pending before running, not ready before ready, ready for a shorter time,
-// more restarts of a container, more restarts of a sidecar, younger. Where
-// upstream leaves the order open, the caller's order stands.
+// compareForRemoval orders active pods for deletion, so that the pods with the least progress come
+// first (upstream: ActivePods). The criteria, in order, are: unscheduled, pending, not ready, ready
+// for a shorter time, more container restarts, more sidecar restarts, and created later. Ties keep
+// the caller's order.
 func compareForRemoval(a, b *pod.Pod) int {
 	return cmp.Or(
 		podorder.FalseFirst(a.Spec.NodeName != "", b.Spec.NodeName != ""),
@@ -23,5 +22,5 @@ func compareForRemoval(a, b *pod.Pod) int {
 	)
 }
 
-// phaseRank is the order of the phases of active pods.
+// phaseRank orders active pods by phase. Pods with a lower rank are deleted first.
 var phaseRank = map[pod.Phase]int{pod.Pending: 0, pod.Unknown: 1, pod.Running: 2}

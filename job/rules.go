@@ -11,14 +11,14 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// Where the rules come from.
+// These are the upstream documents and functions that the rules cite as their Source.
 const (
 	docs    = "https://kubernetes.io/docs/concepts/workloads/controllers/job/"
 	keps    = "https://git.k8s.io/enhancements/keps/sig-apps/"
 	syncJob = "syncJob in pkg/controller/job/job_controller.go"
 )
 
-// The rules that a Reason of this package may have.
+// These are the rules that a Reason from this package can cite.
 var (
 	ruleParallelism = &jobsim.Rule{
 		Name: "spec.parallelism", Source: docs + "#controlling-parallelism",
@@ -133,7 +133,7 @@ func StatusRefused(err error) jobsim.Reason {
 	if errors.As(err, &invalid) && invalid != nil {
 		text = strings.Join(legible.Each(invalid.Errs, func(e *jobsim.FieldError) string { return e.Error() }), "; ")
 	}
-	if strings.Contains(text, "status.startTime: Required") { // suspending a Job clears it
+	if strings.Contains(text, "status.startTime: Required") { // suspending a Job clears status.startTime
 		text += "; that a suspended Job cannot finish is a known fault of Kubernetes"
 	}
 	return ruleStatusValidation.Standing("the status is refused, and tried again later: {0}", jobsim.NameArg(text))
@@ -146,7 +146,7 @@ func (s *planContext) because(r jobsim.Reason) {
 	s.plan.Findings.Why = append(s.plan.Findings.Why, r)
 }
 
-// because adds a reason to the Outcome, after those of the Plan.
+// because appends a reason to the Outcome, after the Plan's reasons.
 func (s *settleContext) because(r jobsim.Reason) {
 	s.outcome.Why = append(slices.Clip(s.outcome.Why), r)
 }

@@ -2,21 +2,21 @@ package job
 
 import "github.com/jobsim/jobsim/internal/k8s/field"
 
-// settleContext is the work in progress of Settle (upstream: syncJobCtx from the
-// results of manageJob on).
+// settleContext holds the state of one call to Settle (upstream: syncJobCtx, after manageJob has
+// returned).
 type settleContext struct {
 	controller Controller
 	observed   Observation
 	job        *Job
 	plan       Plan
-	// active, ready and terminating count the pods after the calls.
+	// active, ready and terminating are the pod counts after the Plan's API calls.
 	active, ready, terminating int32
 	finishedCondition          *Condition
-	// status becomes the Job's: a copy of the stored one whose slices and
-	// pointers are replaced, never changed in place.
+	// status is the Job's new status. It starts as a shallow copy of the stored status, so its
+	// slices and pointers must be replaced, never modified in place.
 	status     Status
 	needsFlush bool
-	room       []flushed // for the next status
+	room       []flushed // preallocated storage for the statuses that flush returns
 	outcome    Outcome
 }
 
@@ -42,15 +42,15 @@ func (c Controller) Settle(o Observation, p Plan, r Results) Outcome {
 	}
 	s.setPodCounts()
 	s.trackJobStatusAndRemoveFinalizers(r.Release)
-	if s.outcome.Status == nil { // the record is kept together with a status
+	if s.outcome.Status == nil { // the back-off record changes only together with a status update
 		s.outcome.Backoff = o.Backoff
 	}
 	return s.outcome
 }
 
-// applyResults brings the counts of pods up to date with the calls. A Job
-// whose active pods could not all be deleted, or whose pods are not all seen,
-// does not end in this sync.
+// applyResults updates the pod counts from the results of the Plan's API calls. The Job does not
+// finish in this sync if a pod deletion failed, or if the cache does not yet show earlier creations
+// and deletions.
 func (s *settleContext) applyResults(r Results) {
 	found := &s.plan.Findings
 	s.active, s.ready, s.terminating = found.Active, found.Ready, found.Terminating
@@ -85,9 +85,9 @@ func (s *settleContext) applyCreations(errs []error) (failed int) {
 	return failed
 }
 
-// applyDeletions follows upstream's deleteJobPods and deleteActivePods, which
-// count a pod as not ready any more even if its deletion fails, until the next
-// sync.
+// applyDeletions updates the pod counts from the results of the pod deletions, and returns how many
+// failed. As in upstream's deleteJobPods and deleteActivePods, a pod counts as not ready until the
+// next sync even if its deletion fails.
 func (s *settleContext) applyDeletions(errs []error) (failed int) {
 	for i, d := range s.plan.Delete {
 		err := field.ResultAt(errs, i)

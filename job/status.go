@@ -7,7 +7,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
-// setPodCounts has the numbers of active, ready and terminating pods stored if one has
+// setPodCounts requests a status update if the number of active, ready or terminating pods has
 // changed.
 func (s *settleContext) setPodCounts() {
 	if s.status.Active != s.active {
@@ -18,17 +18,17 @@ func (s *settleContext) setPodCounts() {
 	s.setPodCount(s.status.Terminating, s.terminating)
 }
 
-// setPodCount has a number stored if it is another one than before. It gets into the status
-// with flush.
+// setPodCount requests a status update if the count n differs from the stored count. The flush
+// method writes the new count to the status.
 func (s *settleContext) setPodCount(before *int32, n int32) {
 	if before == nil || *before != n {
 		s.needsFlush = true
 	}
 }
 
-// setSuspended keeps the Suspended condition as the spec has it. A suspended
-// Job has no start time, and one that is resumed starts anew: its deadline is
-// on the time that it is active without a break.
+// setSuspended updates the Suspended condition to match spec.suspend. Suspending a Job clears its
+// start time and resuming it sets a new start time, so activeDeadlineSeconds measures only
+// uninterrupted activity.
 func (s *settleContext) setSuspended() {
 	if s.job.suspended() {
 		if s.setCondition(s.condition(Suspended, jobsim.ConditionTrue, "JobSuspended", "Job suspended")) {
@@ -43,14 +43,14 @@ func (s *settleContext) setSuspended() {
 	}
 }
 
-// start sets the start time to now. It changes the status only together with
-// a count or a condition, so it needs no flush of its own.
+// start sets status.startTime to now. It does not request a status update, because a pod count or a
+// condition always changes at the same time.
 func (s *settleContext) start() {
 	now := apitime.Whole(s.observed.Now)
 	s.status.StartTime = &now
 }
 
-// condition is a new condition of now (upstream: newCondition).
+// condition returns a new condition stamped with the current time (upstream: newCondition).
 func (s *settleContext) condition(t ConditionType, status jobsim.ConditionStatus, reason, message string) Condition {
 	return newCondition(t, status, reason, message, s.observed.Now)
 }
@@ -63,9 +63,9 @@ func newCondition(t ConditionType, status jobsim.ConditionStatus, reason, messag
 	}
 }
 
-// setCondition puts the condition into the status, and reports whether that
-// changed anything. A condition that is False is not added where there was
-// none (upstream: ensureJobConditionStatus).
+// setCondition adds or replaces a condition in the status, and reports whether the status changed.
+// A False condition is only stored if a condition of its type already exists (upstream:
+// ensureJobConditionStatus).
 func (s *settleContext) setCondition(c Condition) bool {
 	old := s.status.Condition(c.Type)
 	if old == nil && c.Status == jobsim.ConditionFalse {

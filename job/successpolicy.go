@@ -6,8 +6,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// successPolicy is spec.successPolicy: a rule of it is met (upstream:
-// matchSuccessPolicy).
+// successPolicy returns the SuccessCriteriaMet condition if a rule of spec.successPolicy is met
+// (upstream: matchSuccessPolicy).
 func successPolicy(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	policy := f.job.Spec.SuccessPolicy
 	if policy == nil || f.completed.Count() == 0 {
@@ -24,8 +24,9 @@ func successPolicy(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	return
 }
 
-// isMet reports whether enough indexes have succeeded: all that the rule names,
-// or so many of them, or so many of all.
+// isMet reports whether the completed indexes satisfy the rule. Either all of succeededIndexes or
+// at least succeededCount of them must have succeeded. If succeededIndexes is unset, any index
+// counts toward succeededCount.
 func (r *SuccessPolicyRule) isMet(completed Indexes, completions int) bool {
 	if r.SucceededIndexes == nil {
 		return r.SucceededCount != nil && completed.Count() >= int(*r.SucceededCount)

@@ -8,9 +8,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// trackJobStatusAndRemoveFinalizers makes at most two statuses with the release
-// of pods in between: the first lists the pods that are about to be let go of,
-// the second counts them, and ends the Job if nothing is left to wait for.
+// trackJobStatusAndRemoveFinalizers produces up to two status updates, with the removal of pod
+// finalizers in between. The first update lists the finished pods in uncountedTerminatedPods. The
+// second moves them to the counters, and finishes the Job if there is nothing left to wait for.
 func (s *settleContext) trackJobStatusAndRemoveFinalizers(released []error) {
 	uncounted := s.plan.Findings.Uncounted
 	if old := s.job.Status.UncountedTerminatedPods; old != nil {
@@ -31,7 +31,7 @@ func (s *settleContext) trackJobStatusAndRemoveFinalizers(released []error) {
 	}
 }
 
-// count moves so many pods to the counters of the status.
+// count adds the given numbers of pods to status.succeeded and status.failed.
 func (s *settleContext) count(succeeded, failed int) {
 	if succeeded+failed == 0 {
 		return
@@ -41,9 +41,9 @@ func (s *settleContext) count(succeeded, failed int) {
 	s.needsFlush = true
 }
 
-// listUncountedPods lists the pods that finished and releases them, up to a
-// limit: then the rest waits for the next sync, so that one large Job does not
-// hold up the others.
+// listUncountedPods adds finished pods to u and schedules the removal of their finalizers. It stops
+// at MaxUncountedPods and leaves the remaining pods for the next sync, so that one large Job does
+// not delay other Jobs.
 func (s *settleContext) listUncountedPods(u *UncountedTerminatedPods) (reachedMaxUncountedPods bool) {
 	u.Succeeded, u.Failed = slices.Clip(u.Succeeded), slices.Clip(u.Failed)
 	limit := positiveOr(s.controller.MaxUncountedPods, defaultMaxUncountedPods) - u.count()
@@ -65,7 +65,7 @@ func (s *settleContext) listUncountedPods(u *UncountedTerminatedPods) (reachedMa
 			u.Failed = append(u.Failed, f.Pod.UID)
 		default:
 			t.succeeded, t.latest = t.succeeded+1, f.Pod
-			if !s.job.isIndexed() { // the index is enough not to count it twice
+			if !s.job.isIndexed() { // in an Indexed Job, completedIndexes already prevents double counting
 				u.Succeeded = append(u.Succeeded, f.Pod.UID)
 			}
 		}
@@ -79,19 +79,19 @@ func (s *settleContext) listUncountedPods(u *UncountedTerminatedPods) (reachedMa
 	return reachedMaxUncountedPods
 }
 
-// tally is what a sync counts.
+// tally holds the numbers of finished pods that one sync has counted.
 type tally struct {
 	succeeded, failed, ignored int
-	latest                     *pod.Pod // that counts; nil: none does
+	latest                     *pod.Pod // the last pod counted as succeeded or failed, or nil if there is none
 }
 
-// fails reports whether the Job is to fail: then all pods that have not succeeded
-// have failed.
+// fails reports whether the Job is about to fail. In that case, every pod that has not succeeded
+// counts as failed.
 func (s *settleContext) fails() bool {
 	return s.finishedCondition != nil && s.finishedCondition.Type == FailureTarget
 }
 
-// canRemoveFinalizer reports whether a pod may be let go of.
+// canRemoveFinalizer reports whether the pod's tracking finalizer may be removed in this sync.
 func (s *settleContext) canRemoveFinalizer(f *FinishedPod) bool {
 	return f.Result != "" && !f.Delayed || s.finishedCondition != nil || s.job.DeletionTimestamp != nil
 }
@@ -119,8 +119,8 @@ func (s *settleContext) explainCounting(t tally, u *UncountedTerminatedPods) {
 	}
 }
 
-// announce puts FailureTarget or SuccessCriteriaMet into the status before any
-// pod is released, so that the decision stands whatever follows.
+// announce adds the FailureTarget or SuccessCriteriaMet condition to the status. This happens
+// before any pod finalizer is removed, so that the Job's outcome cannot change afterwards.
 func (s *settleContext) announce() {
 	if c := s.finishedCondition; c != nil && !s.status.IsTrue(c.Type) {
 		s.status.Conditions = append(slices.Clip(s.status.Conditions), *c)
@@ -128,13 +128,13 @@ func (s *settleContext) announce() {
 	}
 }
 
-// countReleasedPods moves the pods that are released from u to the counters, and
-// reports whether all were (upstream: flushUncountedAndRemoveFinalizers).
+// countReleasedPods moves the pods whose finalizers were removed from u to the status counters. It
+// reports whether every removal succeeded (upstream: flushUncountedAndRemoveFinalizers).
 func (s *settleContext) countReleasedPods(u *UncountedTerminatedPods, errs []error) (all bool) {
 	listed := *u
 	*u = UncountedTerminatedPods{}
 	all = !slices.ContainsFunc(errs, func(err error) bool { return err != nil })
-	if !all || s.plan.Findings.Uncounted.count() > 0 { // else all that are listed are released
+	if !all || s.plan.Findings.Uncounted.count() > 0 { // otherwise no listed pod still has its finalizer
 		held := make(map[jobsim.UID]bool, listed.count())
 		for _, uid := range slices.Concat(listed.Succeeded, listed.Failed) {
 			held[uid] = true
@@ -152,18 +152,19 @@ func (s *settleContext) countReleasedPods(u *UncountedTerminatedPods, errs []err
 	return all
 }
 
-// flushed is a status that is to be stored, in one piece with what it points to, since
-// most Jobs have many.
+// flushed holds a status together with the values that its pointer fields refer to. This saves
+// allocations, because most Jobs have many status updates.
 type flushed struct {
 	status             Status
 	uncounted          UncountedTerminatedPods
 	ready, terminating int32
 }
 
-// flush is the status as it stands, with the numbers of pods and u as its uncounted pods.
+// flush returns a snapshot of the status to store, with the current pod counts and with u as
+// uncountedTerminatedPods.
 func (s *settleContext) flush(u UncountedTerminatedPods) *Status {
 	s.needsFlush = false
-	if len(s.room) == 0 { // pods that are released make a second status likely
+	if len(s.room) == 0 { // removing finalizers usually causes a second status update
 		s.room = make([]flushed, 1+min(1, len(s.outcome.Release)))
 	}
 	f := &s.room[0]

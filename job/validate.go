@@ -30,8 +30,8 @@ func Validate(j *Job) []*jobsim.FieldError {
 	})
 }
 
-// validateGeneratedSelector checks that the selector and the labels are those
-// that generateSelector makes, unless the selector is the user's own.
+// validateGeneratedSelector checks that the selector and the template's labels match the values
+// from generateSelector. It does nothing if manualSelector is true.
 func validateGeneratedSelector(errs *field.Errors, p field.Path, j *Job) {
 	s := &j.Spec
 	if s.Selector == nil || s.ManualSelector != nil && *s.ManualSelector {
@@ -67,8 +67,8 @@ func validateHasLabel(errs *field.Errors, p field.Path, labels map[string]string
 	}
 }
 
-// validateSelector checks that there is a selector and that it picks the pods
-// of the template.
+// validateSelector checks that the selector is set and valid, and that it matches the template's
+// labels.
 func validateSelector(errs *field.Errors, p field.Path, s *Spec, allowInvalidValues bool) {
 	if s.Selector == nil {
 		errs.Required(p.Child("selector"), "")
@@ -80,8 +80,8 @@ func validateSelector(errs *field.Errors, p field.Path, s *Spec, allowInvalidVal
 	}
 }
 
-// validateNameAllowsCompletions checks that each index can have its pod, whose hostname is
-// the name of the Job and the index. The last is the longest.
+// validateNameAllowsCompletions checks that every pod of an Indexed Job gets a valid hostname,
+// which has the form JOB-INDEX. It checks only the last index, which has the longest hostname.
 func validateNameAllowsCompletions(errs *field.Errors, j *Job) {
 	s := &j.Spec
 	if !s.isIndexed() || s.Completions == nil || *s.Completions <= 0 {
@@ -114,12 +114,11 @@ func ValidateTemplateSpec(s, old *Spec) []*jobsim.FieldError {
 	return errs.List()
 }
 
-// validateJobSpec checks the spec of a Job; old is the one that it replaces, nil
-// on a creation. What the API server took before a rule became stricter, it
-// takes again.
+// validateJobSpec validates a Job's spec. old is the previous spec in an update, and nil in a
+// create. An update may keep values that the API server accepted before a rule became stricter.
 func validateJobSpec(errs *field.Errors, p field.Path, s, old *Spec) {
-	// The API server has one option for all selectors (upstream:
-	// validationOptionsForJob).
+	// A single option relaxes validation for both the Job's selector and the affinity selectors
+	// (upstream: validationOptionsForJob).
 	allowInvalidValues := old != nil && (field.HasInvalidValue(old.Selector) || field.HasInvalidSelector(old.Template.Spec.Affinity))
 	validateTemplateSpec(errs, p, s, old, allowInvalidValues)
 	validateSelector(errs, p, s, allowInvalidValues)
@@ -135,8 +134,8 @@ func validateTemplateSpec(errs *field.Errors, p field.Path, s, old *Spec, allowI
 	validateTemplate(errs, p.Child("template"), s, old, allowInvalidValues)
 }
 
-// validateTemplate checks the template as that of any controller, and then
-// that its restartPolicy is one that a Job can work with.
+// validateTemplate applies the general pod template validation, and then checks that restartPolicy
+// is allowed for a Job.
 func validateTemplate(errs *field.Errors, p field.Path, s, old *Spec, allowInvalidValues bool) {
 	var oldTemplate *pod.Template
 	if old != nil {

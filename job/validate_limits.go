@@ -6,13 +6,12 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// The largest numbers that an Indexed Job may have. They keep the lists of
-// indexes in its status short.
+// These are the limits for an Indexed Job. They keep the index lists in its status short.
 const (
 	maxIndexedParallelism = 100_000
 	maxIndexedFailures    = 100_000
-	// Above highCompletions a Job with backoffLimitPerIndex may have only so
-	// much parallelism and so many failed indexes (KEP-3850).
+	// If a Job with backoffLimitPerIndex has more than highCompletions completions, lower limits
+	// apply to parallelism and maxFailedIndexes (KEP-3850).
 	highCompletions               = 100_000
 	maxParallelismWhenHigh        = 10_000
 	maxFailedIndexesWhenHigh      = 10_000
@@ -42,7 +41,7 @@ func validateNumbers(errs *field.Errors, p field.Path, s *Spec) {
 	}
 }
 
-// number is one that may not be given: 0 is as good.
+// number returns the value of an optional field, or 0 if it is unset.
 func number(n *int32) int64 { return int64(field.ValueOr(n, 0)) }
 
 func validateManagedBy(errs *field.Errors, p field.Path, managedBy *string) {
@@ -99,8 +98,8 @@ func validateHighCompletions(errs *field.Errors, p field.Path, s *Spec) {
 	atMost(errs, p.Child("maxFailedIndexes"), s.MaxFailedIndexes, maxFailedIndexesWhenHigh, when)
 }
 
-// atMost checks that a number that was given does not exceed the limit that
-// holds in some circumstances.
+// atMost adds an error if value is set and exceeds limit. The string when says when the limit
+// applies, and is appended to the message.
 func atMost(errs *field.Errors, p field.Path, value *int32, limit int32, when string) {
 	if value != nil && *value > limit {
 		errs.Invalid(p, *value, fmt.Sprintf("must be less than or equal to %d%s", limit, when))

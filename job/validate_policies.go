@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// The longest lists that a podFailurePolicy and a successPolicy may have.
+// These are the maximum lengths of the lists in podFailurePolicy and successPolicy.
 const (
 	maxPodFailurePolicyRules  = 20
 	maxOnExitCodesValues      = 255
@@ -18,8 +18,8 @@ const (
 	maxSucceededIndexesLength = 64 * 1024
 )
 
-// The values that a field of a policy may have, in the order in which the API
-// server names them.
+// These are the allowed values of the policy fields, in the order of the API server's error
+// messages.
 var (
 	podFailurePolicyActions = []PodFailurePolicyAction{ActionCount, ActionFailIndex, ActionFailJob, ActionIgnore}
 	exitCodesOperators      = []ExitCodesOperator{ExitCodesIn, ExitCodesNotIn}
@@ -56,7 +56,7 @@ func validatePodFailurePolicyRule(errs *field.Errors, p field.Path, r *PodFailur
 	}
 }
 
-// oneOf checks a field of a policy that must be given.
+// oneOf checks that a required policy field is set to one of the allowed values.
 func oneOf[T ~string](errs *field.Errors, p field.Path, value T, values []T) {
 	field.OneOf(errs, p, value, values, fmt.Sprintf("valid values: %q", values))
 }
@@ -145,9 +145,9 @@ func validateSuccessPolicy(errs *field.Errors, p field.Path, s *Spec) {
 	}
 }
 
-// validateSuccessPolicyRule checks one rule. Without completions, which is an
-// error of its own, there is nothing to hold the indexes against: the API
-// server panics there, and answers with an internal error.
+// validateSuccessPolicyRule validates one rule of a success policy. If completions is nil, which is
+// reported elsewhere, it skips the checks that need completions. The real API server panics in that
+// case and returns an internal error.
 func validateSuccessPolicyRule(errs *field.Errors, p field.Path, r *SuccessPolicyRule, completions *int32) {
 	if r.SucceededCount == nil && r.SucceededIndexes == nil {
 		errs.Required(p, "at least one of succeededCount or succeededIndexes must be specified")
@@ -168,7 +168,8 @@ func validateSuccessPolicyRule(errs *field.Errors, p field.Path, r *SuccessPolic
 	}
 }
 
-// validateSucceededIndexes returns how many indexes are named.
+// validateSucceededIndexes validates a rule's succeededIndexes and returns the number of indexes
+// that it lists.
 func validateSucceededIndexes(errs *field.Errors, p field.Path, indexes *string, completions int32) int32 {
 	if indexes == nil {
 		return 0

@@ -9,10 +9,10 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// The API server shows a refused template as the JSON of its internal type:
-// all fields in their order, with their Go names, also those that have no
-// value. The types below have that form; the volumes, mounts and other values
-// inside Extra are shown with the fields of jobsim's types.
+// When the API server rejects a template, the error shows the JSON of its internal type: every
+// field, including empty fields, in declaration order and under its Go name. The types below
+// reproduce that format. Volumes, mounts and other values inside Extra are shown with the fields of
+// jobsim's types.
 
 type shownTemplate struct {
 	jobsim.ObjectMeta

@@ -37,7 +37,8 @@ func ValidateStatusUpdate(j, old *Job) []*jobsim.FieldError {
 
 const statusField = field.Path("status")
 
-// statusParts is a set of parts of a status.
+// statusParts is a bit set of Job status fields and conditions. It records which of them an update
+// changes.
 type statusParts uint
 
 const (
@@ -45,7 +46,7 @@ const (
 	partFailed
 	partFailureTarget
 	partSuccessCriteria
-	partFinished // whether one of Complete and Failed is True
+	partFinished // whether either Complete or Failed is True
 	partCompletedIndexes
 	partFailedIndexes
 	partActive
@@ -57,7 +58,7 @@ const (
 	always
 )
 
-// changesOf is the set of the parts that an update changes (upstream:
+// changesOf returns the parts of the status that differ between old and j (upstream:
 // getStatusValidationOptions).
 func changesOf(j, old *Job) statusParts {
 	s, o := &j.Status, &old.Status
@@ -101,7 +102,7 @@ func validateCounts(errs *field.Errors, s *Status) {
 	}
 }
 
-// validateUncounted checks that each pod to be counted is listed once.
+// validateUncounted checks that no pod UID appears twice in uncountedTerminatedPods.
 func validateUncounted(errs *field.Errors, u *UncountedTerminatedPods) {
 	if u == nil || len(u.Succeeded)+len(u.Failed) == 0 {
 		return
@@ -124,14 +125,16 @@ func validateUIDs(errs *field.Errors, list string, uids []jobsim.UID, seen map[j
 	}
 }
 
-// statusRule is a rule about a status, whatever was before.
+// statusRule is a validation rule for the new status alone. See transitionRule for rules that
+// compare it with the old status.
 type statusRule struct {
-	// when are the parts of which an update must change one for the rule to count.
+	// The rule applies only if the update changes one of the parts in when.
 	when  statusParts
 	field string
-	// value is what the error shows; nil: the field is required.
+	// value returns the invalid value to show in the error. If value is nil, the error says that
+	// the field is required.
 	value func(*Status) any
-	// broken returns what is wrong, or "".
+	// broken returns the error detail if the Job violates the rule, and "" otherwise.
 	broken func(*Job) string
 }
 
@@ -148,7 +151,7 @@ func (r *statusRule) apply(errs *field.Errors, j *Job, since statusParts) {
 	}
 }
 
-// statusRules are in upstream's order (validateJobStatus).
+// statusRules lists the status validation rules in the order of upstream's validateJobStatus.
 var statusRules = []statusRule{
 	{partComplete | partFailed, "conditions", omitted, both(Complete, Failed, "cannot set Complete=True and Failed=true conditions")},
 	{partComplete | partFailureTarget, "conditions", omitted,
@@ -199,13 +202,14 @@ var statusRules = []statusRule{
 	}},
 }
 
-// What the errors show.
+// These functions return the invalid value to show in a status validation error.
 func omitted(*Status) any            { return field.Omitted }
 func completionTime(s *Status) any   { return s.CompletionTime }
 func completedIndexes(s *Status) any { return s.CompletedIndexes }
 func failedIndexes(s *Status) any    { return *s.FailedIndexes }
 
-// says makes a rule of a condition and of what to say where it holds.
+// says returns a check that fails with the message detail if holds returns true for the Job's
+// status.
 func says(detail string, holds func(*Status) bool) func(*Job) string {
 	return func(j *Job) string {
 		if holds(&j.Status) {
@@ -215,12 +219,12 @@ func says(detail string, holds func(*Status) bool) func(*Job) string {
 	}
 }
 
-// both is a rule against two conditions at once.
+// both returns a check that fails if conditions a and b are both True.
 func both(a, b ConditionType, detail string) func(*Job) string {
 	return says(detail, func(s *Status) bool { return s.IsTrue(a) && s.IsTrue(b) })
 }
 
-// without is a rule against a condition without another.
+// without returns a check that fails if condition a is True and condition b is not.
 func without(a, b ConditionType, detail string) func(*Job) string {
 	return says(detail, func(s *Status) bool { return s.IsTrue(a) && !s.IsTrue(b) })
 }
@@ -254,8 +258,8 @@ func unreadable(name, indexes string, completions int32) string {
 	return ""
 }
 
-// overlappingIndexes is why an index may not be both completed and failed: the
-// first that is. Runs that cannot be read are left out; there is an error about them.
+// overlappingIndexes returns an error message for the first index that is both completed and
+// failed, or "" if there is none. It skips malformed ranges, which another rule reports.
 func overlappingIndexes(j *Job) string {
 	if j.Spec.Completions == nil || field.ValueOr(j.Status.FailedIndexes, "") == "" {
 		return ""
@@ -302,7 +306,7 @@ func showUncounted(s *Status) any {
 	return struct{ Succeeded, Failed []jobsim.UID }(*s.UncountedTerminatedPods)
 }
 
-// transitionRule is a rule about what may become of a status.
+// transitionRule is a validation rule that restricts how an update may change the status.
 type transitionRule struct {
 	when   statusParts
 	field  string
@@ -317,7 +321,8 @@ func (r *transitionRule) apply(errs *field.Errors, j, old *Job, since statusPart
 	}
 }
 
-// transitionRules are in upstream's order (ValidateJobStatusUpdate).
+// transitionRules lists the rules for status changes in the order of upstream's
+// ValidateJobStatusUpdate.
 var transitionRules = []transitionRule{
 	{partFailed, "conditions", omitted, disables(Failed), "cannot disable the terminal Failed=True condition"},
 	{partComplete, "conditions", omitted, disables(Complete), "cannot disable the terminal Complete=True condition"},
@@ -338,15 +343,15 @@ func disables(t ConditionType) func(j, old *Job) bool {
 	return func(j, old *Job) bool { return old.Status.IsTrue(t) && !j.Status.IsTrue(t) }
 }
 
-// decreasesSucceeded: an Indexed Job that is made smaller together with its
-// parallelism forgets the indexes beyond its completions.
+// decreasesSucceeded reports whether the update illegally lowers status.succeeded. An elastic
+// Indexed Job may lower it, because scaling down drops the indexes beyond the new completions.
 func decreasesSucceeded(j, old *Job) bool {
 	elastic := j.Spec.isIndexed() && field.SamePointer(j.Spec.Completions, j.Spec.Parallelism)
 	return !elastic && j.Status.Succeeded < old.Status.Succeeded
 }
 
-// movesStart: a Job that is resumed starts anew, and one that is suspended has no
-// start.
+// movesStart reports whether a change to status.startTime is forbidden. Once set, the start time
+// may change only if the Job is suspended or is being resumed.
 func movesStart(j, old *Job) bool {
 	suspended := j.Status.Condition(Suspended)
 	resuming := old.Status.IsTrue(Suspended) && suspended != nil && suspended.Status == jobsim.ConditionFalse

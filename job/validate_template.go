@@ -7,10 +7,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// validateTemplateUpdate checks that an update leaves the template as it was
-// (upstream: validatePodTemplateUpdate). Where mutable is set, what says where the
-// pods run may change, their labels and annotations, and the resources of their
-// containers (KEP-2926 and KEP-5440).
+// validateTemplateUpdate checks that an update does not change the pod template (upstream:
+// validatePodTemplateUpdate). If mutable is true, the scheduling directives, labels, annotations
+// and container resources may change (KEP-2926 and KEP-5440).
 func validateTemplateUpdate(errs *field.Errors, p field.Path, t, old *pod.Template, mutable bool) {
 	switch {
 	case mutable && !field.Equal(t.Spec, withMutableOf(old.Spec, &t.Spec)):
@@ -20,7 +19,7 @@ func validateTemplateUpdate(errs *field.Errors, p field.Path, t, old *pod.Templa
 	}
 }
 
-// withMutableOf is the spec with all that may change of another one.
+// withMutableOf returns s with the fields that may change in a suspended Job copied from other.
 func withMutableOf(s pod.Spec, other *pod.Spec) pod.Spec {
 	s.NodeSelector, s.Tolerations, s.SchedulingGates = other.NodeSelector, other.Tolerations, other.SchedulingGates
 	s.Affinity = withNodesOf(s.Affinity, other.Affinity)
@@ -29,8 +28,8 @@ func withMutableOf(s pod.Spec, other *pod.Spec) pod.Spec {
 	return s
 }
 
-// withNodesOf is the affinity with the node affinity of another one. That an
-// affinity is there at all may change where it is about nodes only.
+// withNodesOf returns a copy of a with the node affinity of other. The result equals other if an
+// update only adds or removes an affinity that holds nothing but node affinity.
 func withNodesOf(a, other *pod.Affinity) *pod.Affinity {
 	if a == nil && other == nil {
 		return nil
@@ -49,9 +48,9 @@ func withNodesOf(a, other *pod.Affinity) *pod.Affinity {
 	return &changed
 }
 
-// withResourcesOf are the containers with the resources of others, where these
-// have the same name at the same place and are as many (upstream:
-// validatePodResourceUpdatesOnly).
+// withResourcesOf returns containers with the resources copied from others. It copies only between
+// containers with the same name and position, and only if both lists have the same length
+// (upstream: validatePodResourceUpdatesOnly).
 func withResourcesOf(containers, others []pod.Container) []pod.Container {
 	if len(containers) != len(others) {
 		return containers

@@ -41,8 +41,8 @@ func validateSpecUpdate(errs *field.Errors, p field.Path, s *Spec, oldJob *Job) 
 	}
 }
 
-// validateCompletionsUpdate checks that completions stay. Those of an Indexed
-// Job may change together with its parallelism, to the same number (KEP-3715).
+// validateCompletionsUpdate checks that an update does not change completions. An Indexed Job may
+// change completions if the new value equals parallelism (KEP-3715).
 func validateCompletionsUpdate(errs *field.Errors, p field.Path, s, old *Spec) {
 	at := p.Child("completions")
 	if !s.isIndexed() {
@@ -55,9 +55,9 @@ func validateCompletionsUpdate(errs *field.Errors, p field.Path, s, old *Spec) {
 	errs.Invalid(at, *s.Completions, "can only be modified in tandem with "+string(p.Child("parallelism")))
 }
 
-// hasMutableTemplate reports whether the template of the stored Job may be
-// changed in part: the Job is suspended, and so before its first start or
-// after its controller has seen it, and no pod of it is active (KEP-5440).
+// hasMutableTemplate reports whether parts of the stored Job's pod template may be updated
+// (KEP-5440). The Job must be suspended and have no active pods. It must also either have no start
+// time or have the Suspended condition.
 func hasMutableTemplate(j *Job) bool {
 	if j.Spec.Suspend == nil || !*j.Spec.Suspend || j.Status.Active != 0 {
 		return false

@@ -7,7 +7,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// From these numbers on the status of an Indexed Job may become too large
+// Above these limits, the API server warns that the status of an Indexed Job may become too large
 // (upstream: pkg/api/job/warnings.go).
 const (
 	completionsSoftLimit                        = 100_000

@@ -5,7 +5,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// with returns a deep copy of j whose spec has been passed to change.
+// with returns a deep copy of j, after applying change to the copy's spec.
 func (j *Job) with(change func(*Spec)) *Job {
 	j = clone.Of(j)
 	change(&j.Spec)
