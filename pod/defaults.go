@@ -44,9 +44,8 @@ func (p *Pod) SetDefaults() {
 	}
 }
 
-// withLimitsRequested gives each resource that has a limit and no request its limit
-// as its request. The containers may be shared with a template: if one changes, the
-// list is replaced.
+// withLimitsRequested defaults each missing resource request to that resource's limit. The slice
+// may be shared with a template, so it returns a copy if a container changes.
 func withLimitsRequested(containers []Container) []Container {
 	lacks := func(c Container) bool { return c.Resources.lacksRequest() }
 	if !slices.ContainsFunc(containers, lacks) {
@@ -96,8 +95,9 @@ func (c *Container) setDefaults() {
 	}
 }
 
-// withDefaults follows upstream's SetDefaults_Probe and SetDefaults_HTTPGetAction. The
-// probe may be shared with another object: if it changes, it is replaced.
+// withDefaults returns the probe with defaults applied (upstream: SetDefaults_Probe and
+// SetDefaults_HTTPGetAction). The probe may be shared with another object, so it returns a copy if
+// anything changes.
 func (p *Probe) withDefaults() *Probe {
 	next := *p
 	for _, f := range [...]struct {
@@ -144,8 +144,9 @@ func (p *Pod) PrepareForCreate() {
 	p.applySpreadLabelKeys()
 }
 
-// applySpreadLabelKeys follows upstream's mutateTopologySpreadConstraints. Extra may be shared with
-// a template, so it is replaced if it changes.
+// applySpreadLabelKeys merges the matchLabelKeys of each topology spread constraint into its label
+// selector (upstream: mutateTopologySpreadConstraints). Extra may be shared with a template, so it
+// is copied first.
 func (p *Pod) applySpreadLabelKeys() {
 	hasKeys := func(c TopologySpreadConstraint) bool { return len(c.MatchLabelKeys) > 0 && c.LabelSelector != nil }
 	if !slices.ContainsFunc(p.Spec.extra().TopologySpreadConstraints, hasKeys) {
@@ -159,8 +160,9 @@ func (p *Pod) applySpreadLabelKeys() {
 	}
 }
 
-// applyLabelKeys follows upstream's mutatePodAffinity. The affinity may be shared
-// with a template: if it changes, it is replaced.
+// applyLabelKeys merges the matchLabelKeys and mismatchLabelKeys of each pod affinity term into its
+// label selector (upstream: mutatePodAffinity). The affinity may be shared with a template, so it
+// is copied first.
 func (p *Pod) applyLabelKeys() {
 	if a := p.Spec.Affinity; a == nil || !a.hasLabelKeys() {
 		return
@@ -183,7 +185,8 @@ func (a *Affinity) hasLabelKeys() bool {
 	return false
 }
 
-// addLabelKeys relates each of the keys that the pod has as a label to its value.
+// addLabelKeys adds a requirement to the selector for each key that is present in labels. The
+// requirement compares the key with the label's value, using operator.
 func addLabelKeys(s *jobsim.LabelSelector, keys []string, operator jobsim.LabelSelectorOperator, labels map[string]string) {
 	for _, key := range keys {
 		if value, ok := labels[key]; ok {

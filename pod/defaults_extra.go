@@ -26,7 +26,8 @@ func filled[T any](p *T, fill func(*T, *filler)) *T {
 	return p
 }
 
-// set gives a field a value.
+// set records that a default is missing if *to differs from value. In the writing pass, it also
+// stores value.
 func set[T comparable](f *filler, to *T, value T) {
 	if *to == value {
 		return
@@ -38,14 +39,14 @@ func set[T comparable](f *filler, to *T, value T) {
 
 func (f *filler) text(to *string, value string) { set(f, to, cmp.Or(*to, value)) }
 
-// pointer gives a value to a field that is nil.
+// pointer defaults a nil pointer field to value.
 func pointer[T any](f *filler, to **T, value T) {
 	if *to == nil {
 		set(f, to, new(value))
 	}
 }
 
-// resources rounds the quantities of a list.
+// resources rounds each quantity in list up to a multiple of 0.001.
 func (f *filler) resources(list ResourceList) {
 	for name, q := range list {
 		if set(f, &q, q.roundUp()); f.writes {
@@ -54,7 +55,8 @@ func (f *filler) resources(list ResourceList) {
 	}
 }
 
-// fill follows upstream's SetDefaults_PodSpec, except for the fields with a "default" tag.
+// fill applies the defaults of upstream's SetDefaults_PodSpec, except for the fields with a
+// "default" tag.
 func (e *ExtraSpec) fill(f *filler) {
 	f.text(&e.ServiceAccountName, e.DeprecatedServiceAccount)
 	set(f, &e.DeprecatedServiceAccount, e.ServiceAccountName)

@@ -261,7 +261,7 @@ func unmarshalWithExtra[P, E any](data []byte, plain *P, extra **E) error {
 	return err
 }
 
-// These values stand in for a nil Extra. They are never written to.
+// These empty values are read in place of a nil Extra field. They are never modified.
 var (
 	noExtraSpec      ExtraSpec
 	noExtraContainer ExtraContainer

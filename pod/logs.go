@@ -37,8 +37,8 @@ func (p *Pod) LogRun(container string, previous bool) (int32, error) {
 	return 0, fmt.Errorf("container %q in pod %q is waiting to start: %s", container, p.Name, waitingForLog(waiting.Reason))
 }
 
-// waitingForLog is why a container waits, in the kubelet's words for a log that
-// does not exist yet.
+// waitingForLog converts a container's waiting reason to the phrase that the kubelet uses when the
+// container has no log yet.
 func waitingForLog(reason string) string {
 	switch reason {
 	case ReasonErrImagePull:

@@ -77,7 +77,7 @@ func (q Quantity) Cmp(other Quantity) int { return q.amount().nano.Cmp(other.amo
 // "1" and "1000m". Object comparisons use it to ignore differences in notation.
 func (q Quantity) IsSame(text string) bool { return q.Cmp(Quantity(text)) == 0 }
 
-// amount is the quantity as a number.
+// amount parses the quantity. An invalid quantity counts as 0.
 func (q Quantity) amount() amount {
 	a, err := parseAmount(q.String())
 	if err != nil {
@@ -86,8 +86,7 @@ func (q Quantity) amount() amount {
 	return a
 }
 
-// roundUp makes thousandths its smallest part, away from zero, and writes it as
-// ParseQuantity does.
+// roundUp rounds q away from zero to a multiple of 0.001, and formats it as ParseQuantity does.
 func (q Quantity) roundUp() Quantity {
 	a, err := parseAmount(q.String())
 	if err != nil {
@@ -102,15 +101,15 @@ func (q Quantity) roundUp() Quantity {
 	return a.quantity()
 }
 
-// isInteger reports whether the quantity has no fraction, smaller parts than
-// thousandths rounded away from zero (upstream compares Quantity.MilliValue).
+// isInteger reports whether q is an integer after it is rounded away from zero to a multiple of
+// 0.001 (upstream compares Quantity.MilliValue).
 func (q Quantity) isInteger() bool {
 	milli := roundAway(q.amount().nano, nanosInMilli)
 	return milli.Rem(milli, nanosInOne).Sign() == 0
 }
 
-// isMultipleOf reports whether the quantity, in whole units of which a part counts
-// as one, is a multiple of a size (upstream compares Quantity.Value).
+// isMultipleOf reports whether q is a multiple of size, after both are rounded away from zero to
+// integers (upstream compares Quantity.Value).
 func (q Quantity) isMultipleOf(size Quantity) bool {
 	units := func(q Quantity) *big.Int {
 		n := roundAway(q.amount().nano, nanosInOne)
@@ -122,41 +121,43 @@ func (q Quantity) isMultipleOf(size Quantity) bool {
 // isNegative reports whether the quantity is below 0.
 func (q Quantity) isNegative() bool { return q.amount().nano.Sign() < 0 }
 
-// amount is a quantity as a number.
+// amount is a parsed Quantity: its numeric value and its format.
 type amount struct {
-	nano   *big.Int // in billionths: smaller ones do not exist
+	nano   *big.Int // the value in billionths, which is the finest precision of a quantity
 	format quantityFormat
-	// isCanonical is whether the text is kept as it was given.
+	// isCanonical is true if the original string is kept rather than reformatted.
 	isCanonical bool
 }
 
-// quantityFormat is how an amount is written.
+// quantityFormat is the notation in which a quantity is formatted.
 type quantityFormat int
 
 const (
-	decimalSI       quantityFormat = iota // 12k
-	decimalExponent                       // 12e3
-	binarySI                              // 12Ki
+	decimalSI       quantityFormat = iota // for example, 12k
+	decimalExponent                       // for example, 12e3
+	binarySI                              // for example, 12Ki
 )
 
 var (
 	ten          = big.NewInt(10)
 	nanosInOne   = big.NewInt(1e9)
 	nanosInMilli = big.NewInt(1e6)
-	// maxBinary is the most that a binary suffix can say (upstream: maxAllowed).
+	// maxBinary is the largest value of a quantity with a binary suffix (upstream: maxAllowed).
 	maxBinary = new(big.Int).Mul(big.NewInt(math.MaxInt64), nanosInOne)
 )
 
-// The suffixes and the powers for which they stand.
+// These maps give the power of 10 for each decimal suffix and the power of 2 for each binary
+// suffix.
 var (
 	decimalSuffixes = map[string]int{"n": -9, "u": -6, "m": -3, "": 0, "k": 3, "M": 6, "G": 9, "T": 12, "P": 15, "E": 18}
 	binarySuffixes  = map[string]int{"Ki": 10, "Mi": 20, "Gi": 30, "Ti": 40, "Pi": 50, "Ei": 60}
 )
 
-// maxExponent bounds the work of a number such as 1e1000.
+// maxExponent limits the exponent of a quantity such as 1e1000, to bound the cost of arithmetic on
+// it.
 const maxExponent = 1000
 
-// parseAmount has the steps of upstream's ParseQuantity.
+// parseAmount parses a quantity string, with the same steps as upstream's ParseQuantity.
 func parseAmount(text string) (amount, error) {
 	n, err := splitQuantity(text)
 	if err != nil {
@@ -187,16 +188,17 @@ func parseAmount(text string) (amount, error) {
 	return a, nil
 }
 
-// number is the text of a quantity in its parts.
+// number is a quantity string split into its sign, whole part, fraction and suffix.
 type number struct {
 	isNegative              bool
 	whole, fraction, suffix string
-	// hasDigits is false for a suffix alone, which mostly counts as 0 of it.
+	// hasDigits is false if the string has no digits, as in "Mi". Such a quantity usually parses as
+	// 0.
 	hasDigits bool
 }
 
-// splitQuantity takes a quantity apart (upstream: parseQuantityString). The whole
-// part has no zeros in front but is "0" where it would be empty.
+// splitQuantity splits a quantity string into its parts (upstream: parseQuantityString). It strips
+// leading zeros from the whole part, and uses "0" if nothing remains.
 func splitQuantity(text string) (number, error) {
 	if text == "" {
 		return number{}, errQuantityFormat
@@ -227,7 +229,7 @@ func splitQuantity(text string) (number, error) {
 	return n, nil
 }
 
-// span splits a text after the bytes that are in a set.
+// span splits text into its longest prefix of characters from set, and the remainder.
 func span(text, set string) (in, rest string) {
 	n := len(text) - len(strings.TrimLeft(text, set))
 	return text[:n], text[n:]
@@ -253,12 +255,12 @@ func parseSuffix(suffix string) (exponent int, format quantityFormat, err error)
 	return n, decimalExponent, nil
 }
 
-// maxDigits is how many digits surely fit into an int64 (upstream:
+// maxDigits is the number of decimal digits that always fit in an int64 (upstream:
 // maxInt64Factors).
 const maxDigits = 18
 
-// isSmall reports whether a number surely fits into an int64: upstream reads it in
-// another way then.
+// isSmall reports whether the number is certain to fit in an int64. Upstream parses such numbers on
+// a separate fast path.
 func (n number) isSmall(exponent int, format quantityFormat) bool {
 	if format == binarySI {
 		precision := 15 - len(n.whole) - int(float32(exponent)*3/10) - 1
@@ -267,8 +269,8 @@ func (n number) isSmall(exponent int, format quantityFormat) bool {
 	return len(n.whole+n.fraction) <= maxDigits && exponent-len(n.fraction) >= -9
 }
 
-// isKept reports whether upstream keeps the text of a number because it counts as
-// canonical, even if it is not quite: "+1", "1.500", "1025Ki".
+// isKept reports whether upstream treats the original string as canonical and keeps it. That
+// includes some strings that are not strictly canonical, such as "+1", "1.500" and "1025Ki".
 func (n number) isKept(digits *big.Int, exponent int, format quantityFormat) bool {
 	if format == binarySI {
 		return n.isSmall(exponent, format) && exponent%10 == 0 && digits.Int64()&7 != 0
@@ -278,7 +280,7 @@ func (n number) isKept(digits *big.Int, exponent int, format quantityFormat) boo
 		(exponent-len(n.fraction))%3 == 0 && !strings.HasSuffix(shifted, "000") && shifted[0] != '0'
 }
 
-// atNano is digits * 10^scale in billionths, of which a part counts as one.
+// atNano returns digits * 10^scale in billionths, rounded away from zero.
 func atNano(digits *big.Int, scale int) *big.Int {
 	power := scale + 9
 	if power >= 0 {
@@ -291,7 +293,7 @@ func atNano(digits *big.Int, scale int) *big.Int {
 
 func pow10(n int) *big.Int { return new(big.Int).Exp(ten, big.NewInt(int64(n)), nil) }
 
-// roundAway is n as a multiple of unit, rounded away from zero.
+// roundAway rounds n away from zero to a multiple of unit.
 func roundAway(n, unit *big.Int) *big.Int {
 	quotient, rest := new(big.Int).QuoRem(n, unit, new(big.Int))
 	if rest.Sign() != 0 {
@@ -300,9 +302,9 @@ func roundAway(n, unit *big.Int) *big.Int {
 	return quotient.Mul(quotient, unit)
 }
 
-// quantity writes the amount (upstream: CanonicalizeBytes): with the largest suffix
-// that leaves no fraction. One that a binary suffix cannot say is written with a
-// decimal one.
+// quantity formats the amount with the largest suffix that leaves no fraction (upstream:
+// CanonicalizeBytes). It falls back to a decimal suffix if a binary suffix cannot represent the
+// amount.
 func (a amount) quantity() Quantity {
 	if a.nano.Sign() == 0 {
 		return "0"
@@ -327,7 +329,8 @@ func (a amount) quantity() Quantity {
 	return Quantity(digits.String() + suffixOf(decimalSuffixes, exponent))
 }
 
-// removeFactors divides n by a factor as often as that leaves no rest.
+// removeFactors divides n by factor for as long as there is no remainder. It returns the quotient
+// and the number of divisions.
 func removeFactors(n, factor *big.Int) (*big.Int, int) {
 	n = new(big.Int).Set(n)
 	times := 0
@@ -340,7 +343,7 @@ func removeFactors(n, factor *big.Int) (*big.Int, int) {
 	}
 }
 
-// suffixOf is the suffix of a power; empty where there is none, as upstream has it.
+// suffixOf returns the suffix for a power. Like upstream, it returns "" if there is none.
 func suffixOf(suffixes map[string]int, power int) string {
 	for suffix, n := range suffixes {
 		if n == power {

@@ -37,14 +37,14 @@ func (s *Spec) Requests() ResourceList {
 	return total
 }
 
-// add adds the quantities of another list.
+// add adds each quantity in other to the same resource in l.
 func (l ResourceList) add(other ResourceList) {
 	for name, q := range other {
 		l[name] = l[name].plus(q)
 	}
 }
 
-// raise makes each quantity at least that of another list.
+// raise sets each resource in l to the larger of its quantities in l and other.
 func (l ResourceList) raise(other ResourceList) {
 	for name, q := range other {
 		if had, ok := l[name]; !ok || q.Cmp(had) > 0 {
@@ -53,7 +53,7 @@ func (l ResourceList) raise(other ResourceList) {
 	}
 }
 
-// plus is the sum of two quantities, written as the first one that is not zero.
+// plus returns the sum of two quantities, in the format of the first nonzero operand.
 func (q Quantity) plus(other Quantity) Quantity {
 	if q == "" {
 		return other

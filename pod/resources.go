@@ -31,16 +31,16 @@ type ResourceClaim struct {
 // memory, ephemeral-storage, hugepages-2Mi and example.com/dongle.
 type ResourceList map[string]Quantity
 
-// The resources that a container mostly asks for.
+// These are the names of the most common container resources.
 const (
 	resourceCPU              = "cpu"
 	resourceMemory           = "memory"
 	resourceEphemeralStorage = "ephemeral-storage"
 )
 
-// roundUp makes thousandths the smallest part of each quantity, and writes each as the
-// API server does (upstream: SetDefaults_ResourceList). The list may be shared with
-// another object: it is replaced by what is returned, and stays as it is.
+// roundUp returns the list with each quantity rounded up to a multiple of 0.001 and formatted as
+// the API server formats it (upstream: SetDefaults_ResourceList). It never modifies l, which may be
+// shared with another object.
 func (l ResourceList) roundUp() ResourceList {
 	rounded, isCopied := l, false
 	for name, q := range l {
@@ -66,14 +66,14 @@ func (r *ResourceRequirements) lacksRequest() bool {
 	return false
 }
 
-// isNativeResource reports whether the resource is one of Kubernetes' own
-// (upstream: helper.IsNativeResource).
+// isNativeResource reports whether Kubernetes itself defines the resource (upstream:
+// helper.IsNativeResource).
 func isNativeResource(name string) bool {
 	return !strings.Contains(name, "/") || strings.Contains(name, "kubernetes.io/")
 }
 
-// isExtendedResource reports whether the resource is one that a node may have
-// beside those of Kubernetes (upstream: helper.IsExtendedResourceName).
+// isExtendedResource reports whether name is a valid extended resource, such as nvidia.com/gpu
+// (upstream: helper.IsExtendedResourceName).
 func isExtendedResource(name string) bool {
 	const quotaPrefix = "requests."
 	return !isNativeResource(name) && !strings.HasPrefix(name, quotaPrefix) && len(field.IsQualifiedName(quotaPrefix+name)) == 0
@@ -81,11 +81,12 @@ func isExtendedResource(name string) bool {
 
 const hugePagesPrefix = "hugepages-"
 
-// isHugePages has the name of upstream's helper.IsHugePageResourceName.
+// isHugePages reports whether name is a huge page resource (upstream:
+// helper.IsHugePageResourceName).
 func isHugePages(name string) bool { return strings.HasPrefix(name, hugePagesPrefix) }
 
-// isWholePages reports whether a quantity of huge pages is a number of pages of
-// the size in their name (upstream: helper.IsHugePageResourceValueDivisible).
+// isWholePages reports whether q is a multiple of the page size in a resource name such as
+// hugepages-2Mi (upstream: helper.IsHugePageResourceValueDivisible).
 func isWholePages(name string, q Quantity) bool {
 	size, err := ParseQuantity(strings.TrimPrefix(name, hugePagesPrefix))
 	if err != nil || size.amount().nano.Sign() <= 0 || !size.isInteger() {

@@ -34,7 +34,7 @@ func (t *NodeSelectorTerm) selects(name string, labels map[string]string) bool {
 		!slices.ContainsFunc(t.MatchExpressions, isWrong(labels)) && !slices.ContainsFunc(t.MatchFields, isWrong(fields))
 }
 
-// holds follows upstream's labels.Requirement.Matches.
+// holds reports whether the labels satisfy the requirement (upstream: labels.Requirement.Matches).
 func (r *NodeSelectorRequirement) holds(labels map[string]string) bool {
 	value, ok := labels[r.Key]
 	switch r.Operator {
@@ -52,7 +52,8 @@ func (r *NodeSelectorRequirement) holds(labels map[string]string) bool {
 	return false
 }
 
-// compares relates a label to the one value, both as numbers.
+// compares evaluates the Gt or Lt operator on the label value and the requirement's only value. It
+// returns false unless both are integers.
 func (r *NodeSelectorRequirement) compares(label string) bool {
 	has, err := strconv.ParseInt(label, 10, 64)
 	if err != nil {

@@ -85,7 +85,7 @@ type Port struct {
 	// Number is the port number. It is used only if Name is empty.
 	Number int32
 	Name   string
-	// isText: it was given as a text, which may be empty.
+	// isText is true if the port was given as a JSON string, even an empty string.
 	isText bool
 }
 

@@ -250,8 +250,8 @@ type PodAffinityTerm struct {
 	MismatchLabelKeys []string `json:"mismatchLabelKeys,omitempty"`
 }
 
-// podTerms are the terms of an affinity at p that pick pods, with their paths: those
-// that are to be near first, and of each the required ones first.
+// podTerms yields each pod affinity and anti-affinity term with its field path under p. Affinity
+// terms come before anti-affinity terms, and within each group required terms come first.
 func (a *Affinity) podTerms(p field.Path) iter.Seq2[*PodAffinityTerm, field.Path] {
 	return func(yield func(*PodAffinityTerm, field.Path) bool) {
 		each := func(p field.Path, l PodAffinity) bool {

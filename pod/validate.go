@@ -107,8 +107,8 @@ func validateSpec(errs *field.Errors, p field.Path, s *Spec, allow allowances) {
 
 var restartPolicies = []RestartPolicy{RestartAlways, RestartOnFailure, RestartNever}
 
-// validateImages refuses blanks around an image: in a template they are allowed, as
-// they were before that rule.
+// validateImages rejects image names with leading or trailing whitespace. The rule applies only to
+// pods: templates may still contain such names, for backward compatibility.
 func validateImages(errs *field.Errors, p field.Path, containers []Container) {
 	for i := range containers {
 		if image := containers[i].Image; image != strings.TrimSpace(image) {

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// The annotations of a pod whose values the API server looks at.
+// These are the pod annotations whose values the API server validates.
 const (
 	mirrorAnnotation       = "kubernetes.io/config.mirror"
 	deletionCostAnnotation = "controller.kubernetes.io/pod-deletion-cost"
@@ -18,9 +18,8 @@ const (
 	appArmorPrefix         = "container.apparmor.security.beta.kubernetes.io/"
 )
 
-// validateAnnotations checks the annotations that mean something on a pod, as
-// ValidatePodSpecificAnnotations does; those that stand for tolerations, an
-// alpha of 2016, are not among them.
+// validateAnnotations validates the annotations that have a special meaning on a pod (upstream:
+// ValidatePodSpecificAnnotations). It omits the tolerations annotation, an alpha feature from 2016.
 func validateAnnotations(errs *field.Errors, p field.Path, annotations map[string]string, s *Spec, allowInvalidCost bool) {
 	if value, ok := annotations[mirrorAnnotation]; ok && s.NodeName == "" {
 		errs.Invalid(p.Key(mirrorAnnotation), value, "must set spec.nodeName if mirror pod annotation is set")
@@ -44,9 +43,8 @@ func validateAnnotations(errs *field.Errors, p field.Path, annotations map[strin
 	}
 }
 
-// hasValidDeletionCost reports whether the deletion cost, if there is one, is
-// a number of 32 bits that starts with neither a plus sign nor a needless
-// zero; after a minus sign upstream does not look.
+// hasValidDeletionCost reports whether the deletion cost annotation is absent or a 32-bit integer
+// with no plus sign or leading zero. Like upstream, it allows leading zeros after a minus sign.
 func hasValidDeletionCost(annotations map[string]string) bool {
 	cost, ok := annotations[deletionCostAnnotation]
 	if !ok {

@@ -2,10 +2,11 @@ package pod
 
 import "github.com/jobsim/jobsim/internal/k8s/field"
 
-// pullPolicy is a type of its own because that decides how a value is quoted.
+// pullPolicy is an image pull policy. It is a named type because validation errors quote named
+// types differently from plain strings.
 type pullPolicy string
 
-// pullPolicies are in the order in which the API server names them.
+// pullPolicies lists the image pull policies in the order of the API server's error message.
 var pullPolicies = []pullPolicy{PullAlways, PullIfNotPresent, PullNever}
 
 func validateContainers(errs *field.Errors, p field.Path, s *Spec, volumes volumesByName, allow allowances) {
@@ -29,8 +30,8 @@ func validateContainers(errs *field.Errors, p field.Path, s *Spec, volumes volum
 	validateHostPorts(errs, p, containers)
 }
 
-// validateInitContainers checks the init containers, whose names must differ
-// from those of the other containers too.
+// validateInitContainers validates the init containers. Their names must be unique among both init
+// containers and regular containers.
 func validateInitContainers(errs *field.Errors, p field.Path, s *Spec, volumes volumesByName, allow allowances) {
 	seen := names{}
 	for i := range s.Containers {
@@ -64,7 +65,8 @@ func validateInitContainers(errs *field.Errors, p field.Path, s *Spec, volumes v
 	}
 }
 
-// validateContainer follows upstream's validateContainerCommon.
+// validateContainer validates the fields common to init containers and regular containers
+// (upstream: validateContainerCommon).
 func validateContainer(errs *field.Errors, p field.Path, c *Container, s *Spec, volumes volumesByName, allow allowances) {
 	e := c.extra()
 	requireFormat(errs, p.Child("name"), c.Name, field.IsDNS1123Label)

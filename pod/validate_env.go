@@ -8,8 +8,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// validateEnvSource checks where the value of a variable comes from (upstream:
-// validateEnvVarValueFrom, with the gate EnvFiles).
+// validateEnvSource validates the valueFrom field of an environment variable (upstream:
+// validateEnvVarValueFrom, with the EnvFiles feature gate on).
 func validateEnvSource(errs *field.Errors, p field.Path, v *EnvVar) {
 	s := v.ValueFrom
 	if s == nil {
@@ -167,7 +167,7 @@ var (
 	}
 )
 
-// splitKey takes metadata.labels['KEY'] apart (upstream:
+// splitKey splits a field path such as metadata.labels['KEY'] into the path and the key (upstream:
 // SplitMaybeSubscriptedPath).
 func splitKey(fieldPath string) (path, key string, ok bool) {
 	rest, ok := strings.CutSuffix(fieldPath, "']")

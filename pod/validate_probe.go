@@ -8,18 +8,19 @@ import (
 
 const schemeHTTP = "HTTP"
 
-// scheme is a type of its own because that decides how a value is quoted.
+// scheme is the URI scheme of an HTTP probe. It is a named type because validation errors quote
+// named types differently from plain strings.
 type scheme string
 
 var schemes = []scheme{schemeHTTP, "HTTPS"}
 
-// fieldProbe is a probe with the name of its field.
+// fieldProbe pairs a probe with its field name in the container, such as "livenessProbe".
 type fieldProbe struct {
 	field string
 	*Probe
 }
 
-// probes are those of the container in the order in which the API server looks at them.
+// probes returns the container's probes in the order in which the API server validates them.
 func (c *Container) probes() [3]fieldProbe {
 	return [...]fieldProbe{{"livenessProbe", c.LivenessProbe}, {"readinessProbe", c.ReadinessProbe}, {"startupProbe", c.StartupProbe}}
 }
@@ -118,7 +119,8 @@ func validatePort(errs *field.Errors, p field.Path, port Port) {
 	}
 }
 
-// isPortName returns what is wrong with the name of a port (upstream: IsValidPortName).
+// isPortName returns the validation messages for a port name, or nil if it is valid (upstream:
+// IsValidPortName).
 func isPortName(name string) []string {
 	const letters, others = "abcdefghijklmnopqrstuvwxyz", "0123456789-"
 	var msgs []string

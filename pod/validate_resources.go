@@ -9,13 +9,14 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// resourceName is a type of its own because that decides how a value is quoted.
+// resourceName is the name of a resource. It is a named type because validation errors quote named
+// types differently from plain strings.
 type resourceName string
 
-// The resources without a domain that the API server knows, and those of them
-// that a container may ask for (upstream: helper.IsStandardResourceName,
-// IsStandardContainerResourceName). Huge pages are among both, and requests for
-// them among the first.
+// standardResources lists the resource names without a domain that the API server knows, and
+// containerResources lists the subset that a container may request (upstream:
+// helper.IsStandardResourceName, IsStandardContainerResourceName). In addition, hugepages-* names
+// count as part of both lists, and requests.hugepages-* names as part of standardResources.
 var (
 	standardResources = []string{
 		resourceCPU, resourceMemory, resourceEphemeralStorage,
@@ -25,18 +26,17 @@ var (
 		"persistentvolumeclaims", "storage", "requests.storage", "services.nodeports", "services.loadbalancers",
 	}
 	containerResources = []string{resourceCPU, resourceMemory, resourceEphemeralStorage}
-	// countedResources have no fractions, as have extended ones (upstream:
-	// helper.IsIntegerResourceName).
+	// countedResources lists the standard resources whose quantities must be integers. The same
+	// rule applies to extended resources (upstream: helper.IsIntegerResourceName).
 	countedResources = []string{
 		"pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "configmaps",
 		"persistentvolumeclaims", "services.nodeports", "services.loadbalancers",
 	}
 )
 
-// validateResources follows upstream's validateResourceRequirements. Huge pages
-// need not be whole ones where allowPartialPages is set: an object from before
-// that rule can still be updated. The errors come in the order of the names of the
-// resources.
+// validateResources validates requests and limits, in order of resource name (upstream:
+// validateResourceRequirements). If allowPartialPages is true, a huge page quantity need not be a
+// multiple of the page size, so that objects that predate that rule can still be updated.
 func validateResources(errs *field.Errors, p field.Path, r *ResourceRequirements, allowPartialPages bool) {
 	if len(r.Limits)+len(r.Requests) == 0 {
 		return
@@ -60,7 +60,7 @@ func validateResources(errs *field.Errors, p field.Path, r *ResourceRequirements
 	}
 }
 
-// has reports whether a resource of that sort is limited or requested.
+// has reports whether isOfSort returns true for the name of any limited or requested resource.
 func (r *ResourceRequirements) has(isOfSort func(name string) bool) bool {
 	for _, list := range []ResourceList{r.Limits, r.Requests} {
 		for name := range list {
@@ -72,9 +72,9 @@ func (r *ResourceRequirements) has(isOfSort func(name string) bool) bool {
 	return false
 }
 
-// validateQuantityOf checks the name of a resource and its quantity (upstream:
-// ValidateContainerResourceName, ValidateResourceQuantityValue). A text that is no
-// quantity comes from Go only: no manifest with one can be read.
+// validateQuantityOf validates a resource's name and quantity (upstream:
+// ValidateContainerResourceName, ValidateResourceQuantityValue). A malformed quantity can only come
+// from Go code, because a manifest that contains it fails to decode.
 func validateQuantityOf(errs *field.Errors, p field.Path, name string, q Quantity) {
 	validateResourceName(errs, p, resourceName(name))
 	if _, err := ParseQuantity(q.String()); err != nil {
@@ -129,8 +129,8 @@ func validatePages(errs *field.Errors, p field.Path, name string, q Quantity, al
 	}
 }
 
-// hasPartialPages reports whether a container of the template asks for huge pages
-// that are no whole ones (upstream: usesIndivisibleHugePagesValues).
+// hasPartialPages reports whether a container in the template has a huge page quantity that is not
+// a multiple of the page size (upstream: usesIndivisibleHugePagesValues).
 func hasPartialPages(t *Template) bool {
 	for c := range t.Spec.containers(field.Unwritten) {
 		for _, list := range []ResourceList{c.Resources.Limits, c.Resources.Requests} {

@@ -6,22 +6,22 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// The longest lists that the restart rules of a container may have.
+// These are the maximum lengths of the lists in a container's restartPolicyRules.
 const (
 	maxRestartPolicyRules = 20
 	maxExitCodesValues    = 255
 )
 
-// The values that a field of a restart policy may have, in the order in which the
-// API server names them.
+// These are the allowed values of the restart policy fields, in the order of the API server's error
+// messages.
 var (
 	containerRestartPolicies = []RestartPolicy{RestartAlways, RestartNever, RestartOnFailure}
 	restartRuleActions       = []ContainerRestartRuleAction{ActionRestart, ActionRestartAllContainers}
 	exitCodesOperators       = []ExitCodesOperator{ExitCodesIn, ExitCodesNotIn}
 )
 
-// validateContainerRestartPolicy checks the restart policy of one container, which it may
-// have since 1.35 (KEP-5307), and its rules.
+// validateContainerRestartPolicy validates a container's restartPolicy and restartPolicyRules,
+// which are allowed since Kubernetes 1.35 (KEP-5307).
 func validateContainerRestartPolicy(errs *field.Errors, p field.Path, c *Container) {
 	if c.RestartPolicy == nil {
 		requirePolicyForRules(errs, p, c)
@@ -37,8 +37,8 @@ func validateContainerRestartPolicy(errs *field.Errors, p field.Path, c *Contain
 	}
 }
 
-// validateInitRestartPolicy does the same for an init container. The API server does not
-// look at the rules of one that lacks the policy.
+// validateInitRestartPolicy validates an init container's restartPolicy and restartPolicyRules.
+// Like the API server, it does not validate the individual rules if restartPolicy is unset.
 func validateInitRestartPolicy(errs *field.Errors, p field.Path, c *Container) {
 	if c.RestartPolicy == nil {
 		requirePolicyForRules(errs, p, c)
@@ -66,7 +66,8 @@ func validateRestartRule(errs *field.Errors, p field.Path, r *ContainerRestartRu
 	}
 }
 
-// supported refuses a value that is none of these. One that is not given is none, too.
+// supported adds an "Unsupported value" error unless values contains value. An empty value is not
+// exempt.
 func supported[T ~string](errs *field.Errors, p field.Path, value T, values []T) {
 	if !slices.Contains(values, value) {
 		field.NotSupported(errs, p, value, values)

@@ -9,18 +9,18 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// allowances are what the API server takes on an update because it took it before
-// the rule became stricter (upstream: PodValidationOptions).
+// allowances records which invalid values an update may keep, because the API server accepted them
+// before a rule became stricter (upstream: PodValidationOptions).
 type allowances struct {
-	invalidCost         bool // the annotation of the deletion cost
-	partialPages        bool // huge pages that are no whole ones
-	selectorValues      bool // values of a label selector that no label has
-	nodeAffinityValues  bool // the same in the required node affinity
-	comparingToleration bool // the operators Lt and Gt
+	invalidCost         bool // an invalid pod deletion cost annotation
+	partialPages        bool // huge page quantities that are not a multiple of the page size
+	selectorValues      bool // invalid label values in a label selector
+	nodeAffinityValues  bool // invalid label values in the required node affinity
+	comparingToleration bool // tolerations with the operator Lt or Gt
 }
 
-// allowancesOf are those of a template in the place of another one; nil: none
-// (upstream: GetValidationOptionsFromPodTemplate).
+// allowancesOf returns the validation exemptions for an update of the template old. There are no
+// exemptions if old is nil (upstream: GetValidationOptionsFromPodTemplate).
 func allowancesOf(old *Template) allowances {
 	if old == nil {
 		return allowances{}
@@ -49,7 +49,7 @@ func validateAffinity(errs *field.Errors, p field.Path, a *Affinity, allow allow
 	}
 }
 
-// The fields of all three kinds of affinity.
+// Node affinity, pod affinity and pod anti-affinity all have fields with these names.
 const (
 	requiredField  = "requiredDuringSchedulingIgnoredDuringExecution"
 	preferredField = "preferredDuringSchedulingIgnoredDuringExecution"
@@ -179,10 +179,10 @@ func validateLabelKeys(errs *field.Errors, p field.Path, keys []string, s *jobsi
 	}
 }
 
-// validateKeysOfSelector checks that no key of matchLabelKeys is in the selector
-// twice: once by itself, and once as the expression that the API server made of
-// it. The path is that of upstream's ValidateMatchLabelKeysAndMismatchLabelKeys,
-// which has the index behind the term.
+// validateKeysOfSelector checks that no key of matchLabelKeys appears twice in the label selector:
+// once from the user, and once in the expression that the API server merged in. As in upstream's
+// ValidateMatchLabelKeysAndMismatchLabelKeys, the error's path has the key's index directly after
+// the term.
 func validateKeysOfSelector(errs *field.Errors, p field.Path, t *PodAffinityTerm) {
 	if t.LabelSelector == nil {
 		return
@@ -219,7 +219,7 @@ func validateSchedulingGates(errs *field.Errors, p field.Path, gates []Schedulin
 	}
 }
 
-// The values that the API server names.
+// These are the supported values that the API server lists in errors about tolerations.
 var (
 	tolerationOperators    = []TolerationOperator{TolerationEqual, TolerationExists}
 	allTolerationOperators = []TolerationOperator{TolerationEqual, TolerationExists, tolerationLt, tolerationGt}
@@ -272,8 +272,8 @@ func validateTolerationOperator(errs *field.Errors, p field.Path, t *Toleration,
 	}
 }
 
-// isDecimalInteger returns what keeps a text from being an integer without zeros
-// in front (upstream: content.IsDecimalInteger).
+// isDecimalInteger returns validation messages unless text is a decimal integer without leading
+// zeros (upstream: content.IsDecimalInteger).
 func isDecimalInteger(text string) []string {
 	digits := strings.TrimPrefix(text, "-")
 	switch {
@@ -291,8 +291,8 @@ func (t Toleration) isComparing() bool {
 	return t.Operator == tolerationLt || t.Operator == tolerationGt
 }
 
-// hasInvalidNodeValue has the rule of upstream's
-// hasInvalidLabelValueInRequiredNodeAffinity.
+// hasInvalidNodeValue reports whether the required node affinity contains an invalid label value
+// (upstream: hasInvalidLabelValueInRequiredNodeAffinity).
 func (a *Affinity) hasInvalidNodeValue() bool {
 	if a == nil || a.NodeAffinity == nil || a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
 		return false

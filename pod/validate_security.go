@@ -118,7 +118,8 @@ func validateAppArmorProfile(errs *field.Errors, p field.Path, s *SecurityProfil
 	}
 }
 
-// validateUserNamespace checks what a pod with hostUsers: false cannot use (upstream: validateHostUsers).
+// validateUserNamespace rejects the fields that a pod must not set if hostUsers is false (upstream:
+// validateHostUsers).
 func validateUserNamespace(errs *field.Errors, p field.Path, s *Spec) {
 	e := s.extra()
 	if field.ValueOr(e.HostUsers, true) {

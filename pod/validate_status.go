@@ -28,8 +28,8 @@ func ValidateStatusUpdate(p, old *Pod) []*jobsim.FieldError {
 	})
 }
 
-// builtIn are the types of conditions that need no look: the API server leaves out
-// three of them, and the others are in order.
+// builtIn lists the condition types whose names need no validation. The API server skips three of
+// them, and the other names are known to be valid.
 var builtIn = []ConditionType{Scheduled, Ready, Initialized, ContainersReady, ReadyToStartContainers, DisruptionTarget}
 
 // validateConditions follows upstream's validatePodConditions.
@@ -51,8 +51,8 @@ func validateObservedGeneration(errs *field.Errors, p field.Path, n int64) {
 	}
 }
 
-// validateStates refuses that a container runs again which is not to be restarted
-// (upstream: ValidateContainerStateTransition,
+// validateStates rejects a status update in which a terminated container leaves that state although
+// it must not be restarted (upstream: ValidateContainerStateTransition,
 // ValidateInitContainerStateTransition).
 func validateStates(errs *field.Errors, p field.Path, s *Spec, containers []Container, statuses, old []ContainerStatus) {
 	if s.AllContainersCouldRestart() {
@@ -63,7 +63,7 @@ func validateStates(errs *field.Errors, p field.Path, s *Spec, containers []Cont
 		if end == nil {
 			continue
 		}
-		k := i // a kubelet keeps the order
+		k := i // try the same position first, because the kubelet keeps statuses in order
 		if k >= len(statuses) || statuses[k].Name != old[i].Name {
 			k = slices.IndexFunc(statuses, func(c ContainerStatus) bool { return c.Name == old[i].Name })
 		}

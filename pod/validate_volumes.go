@@ -32,7 +32,8 @@ func validateVolumes(errs *field.Errors, p field.Path, volumes []Volume) volumes
 	return valid
 }
 
-// misnamedSources are the names that the API server gives some sources when it reports a second one.
+// misnamedSources maps volume source names to the different spellings that the API server uses in
+// the error "may not specify more than 1 volume type".
 var misnamedSources = map[string]string{"persistentDisk": "gcePersistentDisk", "cephfs": "cephFS", "downwardAPI": "downwarAPI"}
 
 // validateVolumeSource checks that v has exactly one source, and validates that source. The
@@ -40,7 +41,8 @@ var misnamedSources = map[string]string{"persistentDisk": "gcePersistentDisk", "
 func validateVolumeSource(errs *field.Errors, p field.Path, v *Volume) {
 	var at field.Path
 	found := false
-	// first reports whether the named source is the first one that is set. If so, at is its path.
+	// first reports whether the named volume source is set and no earlier source was. If so, it
+	// sets at to the source's path.
 	first := func(name string, isSet bool) bool {
 		switch {
 		case !isSet:
@@ -150,7 +152,8 @@ func validateMode(errs *field.Errors, p field.Path, mode *int32) {
 	}
 }
 
-// validateItems validates the items of the source at p, and calls use, unless nil, with each path.
+// validateItems validates the items of the volume source at p. If use is not nil, it is called with
+// each item's file path.
 func validateItems(errs *field.Errors, p field.Path, items []KeyToPath, use func(path string)) {
 	for i, item := range items {
 		at := p.Child("items").Index(i)

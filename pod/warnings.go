@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// deprecatedNodeLabels are labels of nodes that a nodeSelector should not name any
-// more (upstream: pkg/api/node).
+// deprecatedNodeLabels maps each deprecated node label to the warning for selectors that use it
+// (upstream: pkg/api/node).
 var deprecatedNodeLabels = map[string]string{
 	"beta.kubernetes.io/arch":                       `deprecated since v1.14; use "kubernetes.io/arch" instead`,
 	"beta.kubernetes.io/os":                         `deprecated since v1.14; use "kubernetes.io/os" instead`,
@@ -23,15 +23,15 @@ var deprecatedNodeLabels = map[string]string{
 	"node-role.kubernetes.io/master":                `use "node-role.kubernetes.io/control-plane" instead`,
 }
 
-// deprecatedAnnotations are annotations of pods that mean nothing any more, in the
-// order of the warnings.
+// deprecatedAnnotations lists the pod annotations that no longer have any effect, in the order of
+// their warnings.
 var deprecatedAnnotations = []struct{ key, message string }{
 	{"scheduler.alpha.kubernetes.io/critical-pod", `non-functional in v1.16+; use the "priorityClassName" field instead`},
 	{"security.alpha.kubernetes.io/sysctls", `non-functional in v1.11+; use the "sysctls" field instead`},
 	{"security.alpha.kubernetes.io/unsafe-sysctls", `non-functional in v1.11+; use the "sysctls" field instead`},
 }
 
-// The words for annotations that a field has taken the place of.
+// These are the warnings for annotations that were replaced by a field.
 const (
 	seccompMessage  = `non-functional in v1.27+; use the "seccompProfile" field instead`
 	appArmorMessage = `deprecated since v1.30; use the "appArmorProfile" field instead`
@@ -70,7 +70,8 @@ func TemplateWarnings(path string, t *Template) []string {
 	return warningsForPodSpecAndMeta(field.Path(path), t, true)
 }
 
-// warningsForPodSpecAndMeta has the name and the order of upstream's.
+// warningsForPodSpecAndMeta returns the API server's warnings for a pod or template, in the same
+// order as the upstream function of this name.
 func warningsForPodSpecAndMeta(p field.Path, t *Template, isTemplate bool) []string {
 	var warnings []string
 	spec, annotations := p.Child("spec"), t.Annotations
@@ -108,8 +109,8 @@ func warningsForPodSpecAndMeta(p field.Path, t *Template, isTemplate bool) []str
 	return warnings
 }
 
-// nodeAffinityWarnings are those of deprecated labels of nodes, and of values that
-// no label can have where they do not lead to a refusal.
+// nodeAffinityWarnings returns warnings for deprecated node labels, and for invalid label values in
+// preferred terms, which validation does not reject.
 func nodeAffinityWarnings(p field.Path, a *NodeAffinity) []string {
 	var warnings []string
 	if s := a.RequiredDuringSchedulingIgnoredDuringExecution; s != nil {
@@ -143,7 +144,8 @@ func nodeTermWarnings(p field.Path, t *NodeSelectorTerm, checkValues bool) []str
 	return warnings
 }
 
-// resourceWarnings are those of parts of a byte.
+// resourceWarnings returns warnings for memory and ephemeral storage quantities that are not a
+// whole number of bytes.
 func resourceWarnings(p field.Path, r *ResourceRequirements) []string {
 	var warnings []string
 	for _, name := range []string{resourceMemory, resourceEphemeralStorage} {
@@ -159,8 +161,8 @@ func resourceWarnings(p field.Path, r *ResourceRequirements) []string {
 	return warnings
 }
 
-// annotationWarning is the warning of an annotation of the object at p, if it has
-// that.
+// annotationWarning returns a warning with the given message if the object at p has the annotation
+// key.
 func annotationWarning(p field.Path, annotations map[string]string, key, message string) []string {
 	if _, ok := annotations[key]; !ok {
 		return nil
@@ -168,8 +170,8 @@ func annotationWarning(p field.Path, annotations map[string]string, key, message
 	return []string{fmt.Sprintf("%s: %s", p.Child("metadata").Child("annotations").Key(key), message)}
 }
 
-// envWarnings are those of variables that hide an earlier one of their name,
-// without using it.
+// envWarnings returns a warning for each environment variable that overrides an earlier variable of
+// the same name, unless its value extends the earlier value.
 func envWarnings(container field.Path, env []EnvVar) []string {
 	var warnings []string
 	known := make(map[string]bool, len(env))
@@ -185,8 +187,8 @@ func envWarnings(container field.Path, env []EnvVar) []string {
 	return warnings
 }
 
-// containers are the containers of a pod spec at p with their paths, init
-// containers first (upstream: VisitContainersWithPath).
+// containers yields each container of the spec with its field path under p, starting with the init
+// containers (upstream: VisitContainersWithPath).
 func (s *Spec) containers(p field.Path) iter.Seq2[*Container, field.Path] {
 	return func(yield func(*Container, field.Path) bool) {
 		for i := range s.InitContainers {
