@@ -37,7 +37,7 @@ type Controller struct {
 	APIBackOff *backoff.Exponential
 }
 
-// The values of a Controller's fields that are not set.
+// defaultNextScheduleDelta is used if Controller.NextScheduleDelta is not set.
 const defaultNextScheduleDelta = 100 * time.Millisecond
 
 var defaultAPIBackOff = backoff.Exponential{Initial: 5 * time.Millisecond, Max: 1000 * time.Second}
@@ -57,7 +57,8 @@ func (c Controller) nextScheduleDelta() time.Duration {
 	return max(0, field.ValueOr(c.NextScheduleDelta, defaultNextScheduleDelta))
 }
 
-// zone is that of the process; UTC, where TimeZone is not a zone.
+// zone returns the local time zone of the controller process, or UTC if TimeZone is not a valid
+// zone name.
 func (c Controller) zone() *zones.Zone {
 	z, err := zones.Load(c.TimeZone)
 	if err != nil {
@@ -66,7 +67,8 @@ func (c Controller) zone() *zones.Zone {
 	return z
 }
 
-// zoneOf is the zone that a spec.timeZone names. Local is that of the process.
+// zoneOf returns the time zone for a value of spec.timeZone. "Local" means the time zone of the
+// controller process.
 func (c Controller) zoneOf(name string) (*zones.Zone, error) {
 	if name == "Local" {
 		return c.zone(), nil
@@ -107,6 +109,6 @@ func (c Controller) Schedule(cj *CronJob) (Schedule, error) {
 	return parseSchedule(text, c.zone())
 }
 
-// hasZone reports whether a schedule contains TZ anywhere, which is what
-// Kubernetes looks for.
+// hasZone reports whether a schedule specifies a time zone. Like Kubernetes, it only checks for the
+// substring "TZ".
 func hasZone(schedule string) bool { return strings.Contains(schedule, "TZ") }

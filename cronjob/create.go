@@ -18,8 +18,8 @@ func (c *CronJob) JobName(slot time.Time) string {
 	return c.Name + "-" + strconv.FormatInt(minuteOf(slot), 10)
 }
 
-// minuteOf is the part of a slot that is in the name of its Job (upstream:
-// getTimeHashInMinutes).
+// minuteOf returns a scheduled time in Unix minutes, which is the suffix of its Job's name
+// (upstream: getTimeHashInMinutes).
 func minuteOf(slot time.Time) int64 { return slot.Unix() / 60 }
 
 // ControllerReference returns the owner reference that marks c as a Job's
@@ -61,7 +61,7 @@ func SlotOf(j jobsim.ObjectMeta) (time.Time, bool) {
 	return slot, err == nil
 }
 
-// referenceTo is the entry of a Job in status.active (upstream: getRef).
+// referenceTo returns the status.active entry for a Job (upstream: getRef).
 func referenceTo(j *job.Job) jobsim.ObjectReference {
 	return jobsim.ObjectReference{
 		Kind: job.Kind, APIVersion: job.APIVersion, Namespace: j.Namespace, Name: j.Name, UID: j.UID, ResourceVersion: j.ResourceVersion,

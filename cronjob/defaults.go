@@ -6,7 +6,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// How many finished Jobs are kept where the spec does not say.
+// These are the numbers of finished Jobs to keep if the spec sets no history limits.
 const (
 	defaultSuccessfulJobsHistoryLimit = 3
 	defaultFailedJobsHistoryLimit     = 1

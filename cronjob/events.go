@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// The events of a CronJob, with the words of cronjob_controllerv2.go and
-// utils.go.
+// This file builds the events of a CronJob. The messages match upstream's cronjob_controllerv2.go
+// and utils.go.
 
 func normal(reason, message string) jobsim.EventNote {
 	return jobsim.EventNote{Type: jobsim.EventNormal, Reason: reason, Message: message}

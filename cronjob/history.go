@@ -8,17 +8,17 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// surplusJobs are the finished Jobs beyond the history limits: first those that
-// succeeded, then those that failed, each in the order of their start (upstream:
-// cleanupFinishedJobs, removeOldestJobs).
+// surplusJobs returns the finished Jobs that exceed the history limits. Successful Jobs come before
+// failed Jobs, and each group is sorted by start time (upstream: cleanupFinishedJobs,
+// removeOldestJobs).
 func (s *syncContext) surplusJobs() []*job.Job {
 	spec := &s.cronJob.Spec
 	surplus := s.oldestJobs(job.Complete, spec.SuccessfulJobsHistoryLimit, "successfulJobsHistoryLimit")
 	return append(surplus, s.oldestJobs(job.Failed, spec.FailedJobsHistoryLimit, "failedJobsHistoryLimit")...)
 }
 
-// oldestJobs are those that ended with a condition, beyond a limit; nil: there is
-// none.
+// oldestJobs returns the oldest Jobs with the terminal condition end that exceed the history limit.
+// A nil limit keeps all Jobs.
 func (s *syncContext) oldestJobs(end job.ConditionType, limit *int32, field string) []*job.Job {
 	if limit == nil {
 		return nil
@@ -56,7 +56,7 @@ func (s *syncContext) isFinishedChild(j *job.Job, end job.ConditionType) bool {
 	return finished && as == end
 }
 
-// byJobStartTime puts Jobs without a start time last.
+// byJobStartTime orders Jobs by start time and then by name. Jobs without a start time come last.
 func byJobStartTime(a, b *job.Job) int {
 	x, y := a.Status.StartTime, b.Status.StartTime
 	switch {
@@ -70,7 +70,8 @@ func byJobStartTime(a, b *job.Job) int {
 	return cmp.Or(x.Compare(*y), cmp.Compare(a.Name, b.Name))
 }
 
-// cleanupFinishedJobs follows the deletions of surplus Jobs.
+// cleanupFinishedJobs updates the status and records events from the results of deleting the
+// surplus Jobs.
 func (s *syncContext) cleanupFinishedJobs(surplus []*job.Job, errs []error) {
 	for i, j := range surplus {
 		if err := field.ResultAt(errs, i); err != nil {

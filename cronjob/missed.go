@@ -8,8 +8,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
-// missedSchedules is how many slots passed without a Job: none, a few, or more
-// than maxMissed (upstream: missedSchedulesType).
+// missedSchedules classifies the number of scheduled times that passed without a Job: none, a few,
+// or more than maxMissed (upstream: missedSchedulesType).
 type missedSchedules int
 
 const (
@@ -18,18 +18,17 @@ const (
 	manyMissed
 )
 
-// maxMissed is how many slots may be missed without a warning.
+// maxMissed is the number of scheduled times that a CronJob may miss without a warning event.
 const maxMissed = 100
 
-// errNoTimeBetween is what the controller says of a schedule that never fires.
+// errNoTimeBetween is upstream's error for a schedule that never fires.
 var errNoTimeBetween = errors.New("time difference between two schedules is less than 1 second")
 
-// due is the part of a CronJob that decides which slots are due.
+// due holds the fields of a CronJob that determine which scheduled times are due.
 type due struct {
 	schedule Schedule
-	// earliest is the time after which slots count.
-	earliest time.Time
-	// startingDeadlineSeconds is that of the spec.
+	// Only scheduled times after earliest are considered.
+	earliest                time.Time
 	startingDeadlineSeconds *int64
 }
 
@@ -37,19 +36,18 @@ func dueOf(c *CronJob, s Schedule) due {
 	return due{schedule: s, earliest: c.earliestTime(), startingDeadlineSeconds: c.Spec.StartingDeadlineSeconds}
 }
 
-// recent is the latest slot that has come.
+// recent is the result of mostRecentScheduleTime.
 type recent struct {
-	earliest time.Time // the time after which slots counted
-	slot     time.Time // zero: there is none
-	next     time.Time // the slot after it, or the first one; zero: it was not looked for
+	earliest time.Time // only scheduled times after this time were considered
+	slot     time.Time // the latest scheduled time that is due, or zero if there is none
+	next     time.Time // the first upcoming scheduled time, or zero if it was not computed
 	missed   missedSchedules
 }
 
-// mostRecentScheduleTime returns the latest slot that has come at now, as
-// upstream's function of that name does: of the slots in between it only
-// estimates the number, from the distance of the first two, and starts from
-// there. Where slots are not evenly spaced, the estimate may be beyond now, and
-// then none is found.
+// mostRecentScheduleTime returns the latest scheduled time that is not after now. Like the upstream
+// function of the same name, it estimates the number of missed times from the gap between the first
+// two, and starts the search near that estimate. If the schedule is unevenly spaced, the search may
+// start after now and find nothing.
 func (d due) mostRecentScheduleTime(now time.Time, withDeadline bool) (recent, error) {
 	r := recent{earliest: d.earliest}
 	if withDeadline && d.startingDeadlineSeconds != nil {
@@ -68,9 +66,10 @@ func (d due) mostRecentScheduleTime(now time.Time, withDeadline bool) (recent, e
 		r.slot, r.next = t1, t2
 		return r, nil
 	}
-	// Where the schedule has no slot within five years, t1 is zero. Upstream then
-	// finds no time between t1 and t2 either; but for a 29 February of which the
-	// next is eight years away, as in 2097, it finds one and does not return.
+	// t1 is zero if the schedule does not fire within five years. Upstream then usually computes a
+	// gap of zero and returns this error too. The exception is a schedule for 29 February when leap
+	// years are eight years apart, as seen from 2097: upstream computes a positive gap and never
+	// returns.
 	between := int64(t2.Sub(t1).Round(time.Second).Seconds())
 	if t1.IsZero() || between < 1 {
 		return r, errNoTimeBetween
@@ -87,9 +86,9 @@ func (d due) mostRecentScheduleTime(now time.Time, withDeadline bool) (recent, e
 	return r, nil
 }
 
-// startOfSearch is one distance between two slots before the latest one, if all
-// are between seconds apart. More than 292 years, which no Duration holds, are
-// not counted from t1.
+// startOfSearch returns the estimated second-latest scheduled time, assuming that the schedule
+// fires at a fixed interval of between seconds. If now is more than 292 years after t1, which
+// overflows a Duration, it counts back from now instead.
 func startOfSearch(t1, now time.Time, missed, between int64) time.Time {
 	if now.Sub(t1) == math.MaxInt64 {
 		return now.Add(-2 * apitime.Seconds(between))
@@ -97,9 +96,9 @@ func startOfSearch(t1, now time.Time, missed, between int64) time.Time {
 	return t1.Add(apitime.Seconds((missed - 1 - 1) * between))
 }
 
-// lastUntil returns the last slot after t and not after now; zero: there is
-// none. False: the library stands still at a slot, see [Schedule.Next], and
-// upstream does not return.
+// lastUntil returns the last scheduled time in (t, now], or zero if there is none. ok is false if
+// the cron library gets stuck at one time (see [Schedule.Next]). Upstream loops forever in that
+// case.
 func (s Schedule) lastUntil(now, t time.Time) (last time.Time, ok bool) {
 	for {
 		slot := s.next(t)
@@ -113,9 +112,8 @@ func (s Schedule) lastUntil(now, t time.Time) (last time.Time, ok bool) {
 	}
 }
 
-// nextScheduleTimeDuration returns how long after now the controller is to look
-// at the CronJob again: delta after the slot that follows the latest one. It is
-// negative where the schedule has no further slot.
+// nextScheduleTimeDuration returns the delay until the CronJob's next sync, which is delta after
+// the next scheduled time. The result is negative if the schedule never fires again.
 func (d due) nextScheduleTimeDuration(now time.Time, delta time.Duration) time.Duration {
 	r, err := d.mostRecentScheduleTime(now, false)
 	next := r.next

@@ -30,7 +30,7 @@ func New(name, schedule string, j *job.Job) *CronJob {
 	return c
 }
 
-// with returns a deep copy of c whose spec has been passed to change.
+// with returns a deep copy of c, after applying change to the copy's spec.
 func (c *CronJob) with(change func(*Spec)) *CronJob {
 	c = clone.Of(c)
 	change(&c.Spec)

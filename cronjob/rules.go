@@ -7,13 +7,13 @@ import (
 	"github.com/jobsim/jobsim/internal/clone"
 )
 
-// Where the rules come from.
+// These are the upstream documents and functions that the rules cite as their Source.
 const (
 	docs        = "https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/"
 	syncCronJob = "syncCronJob in pkg/controller/cronjob/cronjob_controllerv2.go"
 )
 
-// The rules that a Reason of this package may have.
+// These are the rules that a Reason from this package can cite.
 var (
 	ruleSchedule = &jobsim.Rule{
 		Name: "spec.schedule", Source: docs + "#schedule-syntax",
@@ -74,5 +74,5 @@ func num[N ~int | ~int32 | ~int64](n N) jobsim.Arg { return jobsim.NumberArg(n) 
 
 func name(text string) jobsim.Arg { return jobsim.NameArg(text) }
 
-// when is a time as an Arg.
+// when formats a time as an argument for a Reason's message.
 func when(t time.Time) jobsim.Arg { return jobsim.NameArg(t.Format(time.RFC3339)) }

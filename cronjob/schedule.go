@@ -15,7 +15,8 @@ import (
 type Schedule struct {
 	text string
 	zone *zones.Zone
-	// fields are the five fields; nil: the schedule is an interval, every.
+	// fields holds the five cron fields. It is nil for an "@every" schedule, whose interval is in
+	// every.
 	fields *cron.SpecSchedule
 	every  time.Duration
 	never  bool
@@ -49,8 +50,8 @@ func ParseSchedule(text, timeZone string) (Schedule, error) {
 	return parseSchedule(text, zone)
 }
 
-// inUTC before a schedule makes the library read it without a look at the
-// machine's time zones.
+// inUTC is a schedule prefix that stops the cron library from reading the host's time zone
+// database.
 const inUTC = "TZ=UTC "
 
 func parseSchedule(text string, zone *zones.Zone) (Schedule, error) {
@@ -67,8 +68,8 @@ func parseSchedule(text string, zone *zones.Zone) (Schedule, error) {
 	return newSchedule(text, inUTC+fields, zone)
 }
 
-// newSchedule is the schedule of a text, which the library reads in the form of
-// toParse.
+// newSchedule parses toParse with the cron library and returns a Schedule in the given zone. text
+// is the schedule as the user wrote it.
 func newSchedule(text, toParse string, zone *zones.Zone) (Schedule, error) {
 	parsed, err := parseStandard(toParse)
 	if err != nil {
@@ -85,8 +86,9 @@ func newSchedule(text, toParse string, zone *zones.Zone) (Schedule, error) {
 	return s, nil
 }
 
-// cutZone splits a schedule with a zone of its own at its first space. Where
-// there is none, the library panics.
+// cutZone splits a schedule with a TZ= or CRON_TZ= prefix into the zone name and the rest, at the
+// first space. found is false if there is no prefix or no space. The cron library panics on a
+// prefix without a space.
 func cutZone(text string) (name, fields string, found bool) {
 	for _, prefix := range []string{"TZ=", "CRON_TZ="} {
 		if rest, ok := strings.CutPrefix(text, prefix); ok {
@@ -96,7 +98,8 @@ func cutZone(text string) (name, fields string, found bool) {
 	return "", "", false
 }
 
-// maxSchedule is the size of the largest object that etcd stores by default.
+// maxSchedule limits the length of a schedule, in bytes. It is etcd's default limit on the size of
+// an object.
 const maxSchedule = 3 << 19
 
 func parseStandard(text string) (s cron.Schedule, err error) {
@@ -182,7 +185,8 @@ func (s Schedule) Next(t time.Time) time.Time {
 	return slot
 }
 
-// next is Next as the library has it: the slot may be t itself, or before it.
+// next returns the cron library's raw answer for the next scheduled time after t. Unlike the result
+// of Next, it may be equal to or before t.
 func (s Schedule) next(t time.Time) time.Time {
 	switch {
 	case s.Never():
@@ -202,11 +206,11 @@ func (s Schedule) next(t time.Time) time.Time {
 	return s.fields.Next(t)
 }
 
-// searchYears is how far the library looks.
+// searchYears is how many years ahead the cron library searches for a scheduled time.
 const searchYears = 5
 
-// nextAcross returns the next slot after t, which is before a day that was left
-// out at gap: it walks up to there by itself.
+// nextAcross returns the next scheduled time after t in a zone that skips a whole calendar day at
+// the later time gap. It searches up to gap itself, and uses the cron library only from there on.
 func (s Schedule) nextAcross(t, gap time.Time) time.Time {
 	minute := t.Truncate(time.Minute).Add(time.Minute)
 	for minute.Before(gap) {
@@ -222,14 +226,14 @@ func (s Schedule) nextAcross(t, gap time.Time) time.Time {
 	return s.fields.Next(gap.Add(-time.Second))
 }
 
-// matches reports whether the minute that begins at t, in the location of the
-// schedule, is a slot by its fields.
+// matches reports whether the minute that starts at t matches the cron fields. t must be in the
+// schedule's location.
 func (s Schedule) matches(t time.Time) bool {
 	return has(s.fields.Minute, t.Minute()) && has(s.fields.Hour, t.Hour()) && s.matchesDay(t)
 }
 
-// starBit marks a field of a cron.SpecSchedule that contains a star: it is not
-// restricted.
+// starBit is set in a cron.SpecSchedule field that was written as "*" and is therefore
+// unrestricted.
 const starBit = 1 << 63
 
 func (s Schedule) matchesDay(t time.Time) bool {
@@ -250,7 +254,7 @@ func (s Schedule) matchesDayOf(month, day, weekday int) bool {
 
 func has(set uint64, n int) bool { return set&(1<<n) != 0 }
 
-// neverMatches reports whether no moment matches the fields.
+// neverMatches reports whether the cron fields can never match, as with 30 February.
 func neverMatches(f *cron.SpecSchedule) bool {
 	if f.Minute&^starBit == 0 || f.Hour&^starBit == 0 || f.Month&^starBit == 0 {
 		return true
@@ -262,12 +266,12 @@ func neverMatches(f *cron.SpecSchedule) bool {
 	return !(dom || dow)
 }
 
-// mostDays are the days of the months, from 1, in a leap year.
+// mostDays holds the number of days in each month of a leap year. January has index 1.
 var mostDays = [...]int{1: 31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31}
 
 func hasDayOfMonth(f *cron.SpecSchedule) bool {
 	for month := 1; month < len(mostDays); month++ {
-		days := uint64(1)<<(mostDays[month]+1) - 2 // bits 1 to the last day
+		days := uint64(1)<<(mostDays[month]+1) - 2 // one bit for each day of the month, starting at bit 1
 		if has(f.Month, month) && f.Dom&days != 0 {
 			return true
 		}

@@ -9,7 +9,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// replaceJobs reports whether all Jobs that make room are deleted.
+// replaceJobs handles the results of deleting active Jobs under concurrencyPolicy Replace. It
+// reports whether every deletion succeeded.
 func (s *syncContext) replaceJobs(errs []error) bool {
 	for i, j := range s.plan.Replace {
 		err := field.ResultAt(errs, i)
@@ -39,7 +40,7 @@ func (s *syncContext) fail(text string, args ...string) {
 	s.settledBecause(ruleAPI.Reason(text, named...))
 }
 
-// createJob follows the creation of the slot's Job.
+// createJob updates the status and records events from the result of creating the scheduled Job.
 func (s *syncContext) createJob(r Results) {
 	created := r.Created
 	if created == nil {
@@ -66,10 +67,10 @@ func (s *syncContext) createJob(r Results) {
 	s.updateStatus = true
 }
 
-// takeOver reports whether a Job that has the name of the slot's Job is put
-// into status.active: it is the CronJob's, and an earlier sync could not store
-// that. A Job of another is left alone, and then upstream does not look at the
-// CronJob before something changes, or its informers resync.
+// takeOver handles a creation that failed because the Job already exists, and reports whether to
+// add that Job to status.active. It does so if the CronJob owns the Job and an earlier sync failed
+// to record it. A Job with another owner is left alone, and upstream then does not sync the CronJob
+// until something changes or its informers resync.
 func (s *syncContext) takeOver(existing *job.Job) bool {
 	s.outcome.SlotDecision.Outcome = SlotNameIsTaken
 	switch {

@@ -6,7 +6,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
-// findShift finds the next clock change after t.
+// findShift stores the next clock change after t in shiftAt and shiftBy.
 func (w *slotWalk) findShift(t time.Time) {
 	w.shiftAt, w.shiftBy = time.Time{}, 0
 	if w.schedule.fields != nil {
@@ -14,8 +14,8 @@ func (w *slotWalk) findShift(t time.Time) {
 	}
 }
 
-// approach goes up to the next slot: past the clock changes, and past what the
-// library passes over after one.
+// approach advances to just before the given scheduled time. On the way, it emits the times that
+// are skipped by a clock change or that the cron library misses after a clock change.
 func (w *slotWalk) approach(slot time.Time) {
 	w.nearShift = false
 	for !w.shiftAt.IsZero() && !w.shiftAt.After(slot) && !w.stopped {
@@ -58,8 +58,8 @@ func (w *slotWalk) unsettle(from time.Time, stretch zones.Stretch) {
 	}
 }
 
-// emitPassedOver emits what the library passes over before the next slot. It
-// can be on the day on which a clock change is settled.
+// emitPassedOver emits the scheduled times before slot that the cron library misses because of a
+// clock change. Such times can occur up to one day after the end of w.unsettled.
 func (w *slotWalk) emitPassedOver(slot time.Time) {
 	m := w.unsettled.From
 	if w.at.After(m) {
@@ -76,7 +76,7 @@ func (w *slotWalk) emitPassedOver(slot time.Time) {
 	}
 }
 
-// ceilMinute is the first moment not before t that begins a minute.
+// ceilMinute rounds t up to a whole minute.
 func ceilMinute(t time.Time) time.Time {
 	if cut := t.Truncate(time.Minute); !cut.Equal(t) {
 		return cut.Add(time.Minute)
@@ -84,8 +84,8 @@ func ceilMinute(t time.Time) time.Time {
 	return t
 }
 
-// minds reports whether a clock change matters: where every hour is wanted, one
-// by whole hours does not.
+// minds reports whether a clock change of the given size affects the schedule. A change by whole
+// hours does not affect a schedule that fires in every hour.
 func (s Schedule) minds(by time.Duration) bool {
 	const everyHour = 1<<24 - 1
 	return by != 0 && (s.fields != nil && s.fields.Hour&everyHour != everyHour || by%time.Hour != 0)

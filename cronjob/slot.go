@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
-// planSlot decides whether a Job is created, and for which slot.
+// planSlot decides whether this sync creates a Job, and for which scheduled time.
 func (s *syncContext) planSlot() {
 	location, ok := s.mayStart()
 	if !ok {
@@ -41,7 +41,7 @@ func (s *syncContext) planSlot() {
 		s.decide(slot, SlotIsForbidden)
 	default:
 		s.planJob(slot, location)
-		d.earliest = slot // it is status.lastScheduleTime when the next look is planned
+		d.earliest = slot // compute the next sync as if status.lastScheduleTime were already updated
 		s.plan.Findings.RequeueAfter = s.nextLook(d)
 		return
 	}
@@ -55,8 +55,8 @@ func (s *syncContext) nextLook(d due) time.Duration {
 	return max(1, d.nextScheduleTimeDuration(s.observed.Now, s.controller.nextScheduleDelta()))
 }
 
-// mayStart reports whether Jobs are created at all, and the location of
-// spec.timeZone.
+// mayStart returns the location for spec.timeZone and reports whether the CronJob may create Jobs.
+// It may not if it is being deleted, is suspended, or has an unknown time zone.
 func (s *syncContext) mayStart() (*time.Location, bool) {
 	if s.cronJob.DeletionTimestamp != nil {
 		s.because(ruleDeletion.Standing("the CronJob is being deleted: no Job is created"))
@@ -83,7 +83,7 @@ func (s *syncContext) mayStart() (*time.Location, bool) {
 	return location, true
 }
 
-// schedule is the schedule, parsed; false: it cannot be.
+// schedule returns the CronJob's parsed schedule, or false if it cannot be parsed.
 func (s *syncContext) schedule() (Schedule, bool) {
 	text := s.cronJob.Spec.Schedule
 	events := &s.plan.Findings.Events
@@ -103,8 +103,8 @@ func (s *syncContext) schedule() (Schedule, bool) {
 	return schedule, true
 }
 
-// nextScheduleTime is the slot that is due, zero: none; false: the schedule
-// never fires.
+// nextScheduleTime returns the scheduled time that is due, or zero if no time is due. It returns
+// false if the controller considers the schedule invalid, for example because it never fires.
 func (s *syncContext) nextScheduleTime(d due) (time.Time, bool) {
 	events := &s.plan.Findings.Events
 	r, err := d.mostRecentScheduleTime(s.observed.Now, true)
@@ -113,7 +113,7 @@ func (s *syncContext) nextScheduleTime(d due) (time.Time, bool) {
 		s.decideAll(SlotIsInvalid)
 		if d.schedule.Never() {
 			s.because(ruleSchedule.Standing("the schedule has no slot within five years: no Job is created"))
-		} else { // see Schedule.Next
+		} else { // the cron library is stuck at a clock change; see Schedule.Next
 			s.because(ruleSchedule.Standing("since a clock change the schedule comes to the same slot again and again: it counts as invalid, and no Job is created until it is edited"))
 		}
 		return time.Time{}, false
@@ -129,8 +129,9 @@ func (s *syncContext) nextScheduleTime(d due) (time.Time, bool) {
 	return r.slot, true
 }
 
-// explainNone says why no slot is due where one has come without a Job: it is too
-// late for it or, with an interval, the time from which it counts moves on.
+// explainNone adds a reason if startingDeadlineSeconds is why no Job is due. Either the deadline of
+// the latest scheduled time has passed, or the deadline keeps moving the start of an "@every"
+// interval forward.
 func (s *syncContext) explainNone(d due) {
 	deadline := s.cronJob.Spec.StartingDeadlineSeconds
 	if deadline == nil {
@@ -151,18 +152,20 @@ func (s *syncContext) explainDeadline(slot time.Time) {
 		when(slot), num(*s.cronJob.Spec.StartingDeadlineSeconds)))
 }
 
-// isTooLate reports whether the deadline of the slot has passed.
+// isTooLate reports whether startingDeadlineSeconds has expired for the scheduled time.
 func (s *syncContext) isTooLate(slot time.Time) bool {
 	deadline := s.cronJob.Spec.StartingDeadlineSeconds
 	return deadline != nil && slot.Add(apitime.Seconds(*deadline)).Before(s.observed.Now)
 }
 
-// isLatest reports whether the slot is the latest that got its Job.
+// isLatest reports whether the scheduled time equals status.lastScheduleTime, which means that it
+// already has a Job.
 func (s *syncContext) isLatest(slot time.Time) bool {
 	return s.status.LastScheduleTime != nil && s.status.LastScheduleTime.Equal(slot)
 }
 
-// isNameActive reports whether a Job with the name of the slot's is active.
+// isNameActive reports whether status.active already lists a Job with the name for this scheduled
+// time.
 func (s *syncContext) isNameActive(slot time.Time) bool {
 	return slices.ContainsFunc(s.status.Active, func(ref jobsim.ObjectReference) bool {
 		return ref.Name == s.cronJob.JobName(slot) && ref.Namespace == s.cronJob.Namespace

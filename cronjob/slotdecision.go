@@ -18,10 +18,11 @@ type SlotDecision struct {
 	Outcome SlotOutcome
 }
 
-// decide is the decision on the slot that is due.
+// decide records in the Plan what happens to the scheduled time that is due.
 func (s *syncContext) decide(slot time.Time, outcome SlotOutcome) {
 	s.plan.Findings.SlotDecision = SlotDecision{Slot: slot, Outcome: outcome}
 }
 
-// decideAll is the decision where the controller does not look for slots.
+// decideAll records an outcome that applies to every scheduled time, as when the CronJob is
+// suspended.
 func (s *syncContext) decideAll(outcome SlotOutcome) { s.decide(time.Time{}, outcome) }

@@ -145,8 +145,8 @@ func (c Controller) Slots(cj *CronJob, during Interval, outages ...Interval) (it
 	}, nil
 }
 
-// slotWalk goes from slot to slot. In due, earliest is the latest slot with a
-// Job.
+// slotWalk iterates over the scheduled times of a CronJob for Controller.Slots. The embedded
+// due.earliest tracks the latest time that got a Job.
 type slotWalk struct {
 	due
 	to        time.Time
@@ -154,27 +154,28 @@ type slotWalk struct {
 	delta     time.Duration
 	suspended bool
 	yield     func(Slot) bool
-	stopped   bool // by yield
+	stopped   bool // yield has returned false
 
-	// created is the latest slot with a Job of its own; zero: there is none.
+	// created is the latest scheduled time for which a new Job was created, or zero if there is
+	// none.
 	created time.Time
-	at      time.Time // the latest slot that was passed
-	pending bool      // a slot after earliest has been passed
-	// stands: the library stands still at a slot after earliest, see Schedule.Next:
-	// to the controller the schedule is invalid, and it is not to look again. That
-	// can only be near a clock change.
+	at      time.Time // the latest scheduled time visited
+	pending bool      // whether a time after earliest was visited and got no Job
+	// stands is true if the cron library is stuck at a scheduled time after earliest (see
+	// Schedule.Next). The controller then considers the schedule invalid and does not requeue the
+	// CronJob. This happens only near a clock change.
 	stands bool
-	// shiftAt is the next clock change, zero: there is none, and shiftBy by how
-	// much the clocks are put forward.
+	// shiftAt is the time of the next clock change, or zero if there is none. shiftBy is how far
+	// the clocks then move forward.
 	shiftAt time.Time
 	shiftBy time.Duration
-	// repeated is the time after the latest clock change in which the clocks
-	// show again what they have shown.
+	// repeated is the period after the latest clock change in which local times occur for the
+	// second time.
 	repeated Interval
-	// unsettled is when the library may pass over slots, because of the latest
-	// clock change.
+	// unsettled is the period in which the cron library may miss scheduled times because of the
+	// latest clock change.
 	unsettled Interval
-	// nearShift is whether a clock change may have to do with the next slot.
+	// nearShift is true if a clock change may affect the next scheduled time.
 	nearShift bool
 }
 
@@ -197,8 +198,8 @@ func (w *slotWalk) startAt(cj *CronJob, from time.Time) {
 	}
 }
 
-// lastOfInterval is the last moment not after t that is a whole number of
-// intervals from base; base, where that is later.
+// lastOfInterval returns the latest time not after t that is a whole number of intervals after
+// base. It returns base if base is after t.
 func lastOfInterval(base, t time.Time, every time.Duration) time.Time {
 	base = base.Truncate(time.Second)
 	if !t.After(base) {
@@ -228,7 +229,7 @@ func (w *slotWalk) emit(s Slot) {
 	}
 }
 
-// pass goes past the next slot.
+// pass decides the outcome of the next scheduled time, emits it, and advances past it.
 func (w *slotWalk) pass(slot time.Time) {
 	s := w.newSlot(slot)
 	look := w.lookAt(slot)
@@ -253,7 +254,8 @@ func (w *slotWalk) pass(slot time.Time) {
 	w.emit(s)
 }
 
-// newSlot is the slot that was approached, without its outcome.
+// newSlot returns the Slot for a scheduled time, without its Outcome. Call approach for that time
+// first.
 func (w *slotWalk) newSlot(slot time.Time) Slot {
 	return Slot{
 		Time: slot, Repeated: w.repeated.contains(slot),
@@ -261,8 +263,9 @@ func (w *slotWalk) newSlot(slot time.Time) Slot {
 	}
 }
 
-// lookAt is when the controller looks at the CronJob for a slot: a little after
-// it or, where it is down then or has just come up, when it comes up.
+// lookAt returns when the controller syncs the CronJob for a scheduled time. That is normally delta
+// after the scheduled time. If an outage covers that moment or ends within the delay, it is the end
+// of the outage.
 func (w *slotWalk) lookAt(slot time.Time) time.Time {
 	look := slot.Add(w.delta)
 	for _, o := range w.outages {
@@ -281,9 +284,10 @@ func (w *slotWalk) lookAt(slot time.Time) time.Time {
 	return look
 }
 
-// isPunctual reports whether it is plain what becomes of a slot: the controller
-// looks at its usual time, at which no other slot can have come. Near a clock
-// change the library's answer depends on where it starts, which a deadline moves.
+// isPunctual reports whether a scheduled time can be decided on its own: the controller syncs at
+// the usual time, and no other scheduled time can be due. It returns false near a clock change if
+// there is a starting deadline. The deadline moves the start of the search, which can change the
+// cron library's answer.
 func (w *slotWalk) isPunctual(slot, look time.Time) bool {
 	if w.nearShift && w.startingDeadlineSeconds != nil {
 		return false
@@ -291,15 +295,15 @@ func (w *slotWalk) isPunctual(slot, look time.Time) bool {
 	return w.schedule.fields != nil && w.delta < time.Minute && look.Equal(slot.Add(w.delta)) && (!w.pending || !w.isBeforeDeadline())
 }
 
-// isBeforeDeadline reports whether a slot is in time when the controller looks
-// at its usual time.
+// isBeforeDeadline reports whether a sync at the usual delay after a scheduled time is within
+// startingDeadlineSeconds.
 func (w *slotWalk) isBeforeDeadline() bool {
 	seconds := w.startingDeadlineSeconds
 	return seconds == nil || apitime.Seconds(*seconds) > w.delta
 }
 
-// catchUp goes past all slots that have come when the controller looks, of which
-// first is the first.
+// catchUp emits all the scheduled times, starting with first, that are due when the controller
+// syncs at the time look. At most one of them gets a Job.
 func (w *slotWalk) catchUp(first Slot, look time.Time) {
 	r, err := w.mostRecentScheduleTime(look, true)
 	latest := r.slot
@@ -341,19 +345,21 @@ func (w *slotWalk) catchUp(first Slot, look time.Time) {
 	}
 }
 
-// sharesName reports whether the Job of a slot would have the name of the latest
-// one.
+// sharesName reports whether the Job for a scheduled time would have the same name as the most
+// recently created Job.
 func (w *slotWalk) sharesName(slot time.Time) bool {
 	return !w.created.IsZero() && minuteOf(slot) == minuteOf(w.created)
 }
 
-// misses is upstream's last look at the deadline.
+// misses reports whether a sync at the time look is past the starting deadline of slot. It mirrors
+// upstream's final deadline check.
 func (w *slotWalk) misses(slot, look time.Time) bool {
 	seconds := w.startingDeadlineSeconds
 	return seconds != nil && slot.Add(apitime.Seconds(*seconds)).Before(look)
 }
 
-// missedBecause says why a slot has no Job while latest, if it is not zero, has.
+// missedBecause returns the reason why slot gets no Job in a sync at the time look. latest is the
+// scheduled time that does get a Job, or zero if there is none.
 func (w *slotWalk) missedBecause(slot, latest, look time.Time) SlotOutcome {
 	if w.startingDeadlineSeconds != nil && (latest.IsZero() || w.misses(slot, look)) {
 		return SlotMissesDeadline

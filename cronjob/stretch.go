@@ -5,19 +5,19 @@ import (
 	"time"
 )
 
-// nextInStretch returns the next slot after t if no clock change lies in
-// between, or before t and is not settled: from t the library goes back to the
-// start of the hour, the day or the month, and it may take a midnight that comes
-// twice for the later one. Where none does, the fields can be
-// looked up by whole days, without package time, which makes it fast; the result
-// is the library's.
+// nextInStretch is a fast path that finds the next scheduled time after t by integer arithmetic on
+// whole days, with the same result as the cron library. It returns false if a clock change lies
+// before the result or shortly before t. An earlier change matters because the library rewinds from
+// t to the start of the hour, day or month, and may pick the later occurrence of a repeated
+// midnight.
 func (s Schedule) nextInStretch(t time.Time) (time.Time, bool) {
 	unix := t.Unix()
 	stretch, ok := s.zone.Stretch(unix)
 	if !ok || stretch.Offset%60 != 0 || unix < stretch.Settled {
 		return time.Time{}, false
 	}
-	// The first minute that begins after t; there are none below 0 since 1970.
+	// Start at the first whole minute after t, in local minutes since 1970. The value is never
+	// negative.
 	minute := (unix+stretch.Offset)/60 + 1
 	until := (stretch.Doubtful + stretch.Offset) / 60
 	day, from := minute/minutesOfDay, int(minute%minutesOfDay)
@@ -35,8 +35,8 @@ func (s Schedule) nextInStretch(t time.Time) (time.Time, bool) {
 
 const minutesOfDay = 24 * 60
 
-// minuteOfDay returns the first minute of the day, from the one given on, that
-// the fields of the hour and the minute want.
+// minuteOfDay returns the first minute of the day, at or after from, that matches the hour and
+// minute fields. It returns false if there is none.
 func (s Schedule) minuteOfDay(from int) (int, bool) {
 	hour, minute := from/60, from%60
 	if has(s.fields.Hour, hour) {
@@ -48,22 +48,22 @@ func (s Schedule) minuteOfDay(from int) (int, bool) {
 	return h*60 + nextOf(s.fields.Minute, 0), h < 24
 }
 
-// nextOf is the least member of a set that is not below n; 64: there is none.
+// nextOf returns the smallest member of a bit set that is at least n, or 64 if there is none.
 func nextOf(set uint64, n int) int { return bits.TrailingZeros64((set &^ starBit) >> n << n) }
 
-// matchesDate reports whether the fields want the day, in days since 1970.
+// matchesDate reports whether a date, given in days since 1970, matches the day and month fields.
 func (s Schedule) matchesDate(days int64) bool {
 	month, day := monthAndDay(days)
 	return s.matchesDayOf(month, day, int((days+4)%7)) // 1 January 1970 was a Thursday
 }
 
-// monthAndDay is the date of a day, in days since 1970, which is not negative.
-// Years are counted from March, so that a leap day is the last of its year.
+// monthAndDay converts a non-negative number of days since 1970 to a month and a day. The
+// calculation starts each year in March, so that a leap day is the last day of its year.
 func monthAndDay(days int64) (month, day int) {
 	const daysOf400Years, fromMarch0 = 146097, 719468
 	d := int((days + fromMarch0) % daysOf400Years)
 	year := (d - d/1460 + d/36524 - d/146096) / 365
 	d -= 365*year + year/4 - year/100
-	m := (5*d + 2) / 153 // from March
+	m := (5*d + 2) / 153 // months since March
 	return (m+2)%12 + 1, d - (153*m+2)/5 + 1
 }

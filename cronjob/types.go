@@ -106,11 +106,11 @@ type Status struct {
 	LastSuccessfulTime *time.Time `json:"lastSuccessfulTime,omitempty"`
 }
 
-// isSuspended reports whether the spec asks for no more Jobs.
+// isSuspended reports whether spec.suspend is true.
 func (c *CronJob) isSuspended() bool { return c.Spec.Suspend != nil && *c.Spec.Suspend }
 
-// earliestTime is the time after which slots count: that of the latest Job's
-// slot or, before there was one, that of the CronJob's creation.
+// earliestTime returns the time after which scheduled times are considered: status.lastScheduleTime
+// or, if that is unset, the CronJob's creation time.
 func (c *CronJob) earliestTime() time.Time {
 	if c.Status.LastScheduleTime != nil {
 		return *c.Status.LastScheduleTime

@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// maxNameLen leaves room in the names of the Jobs, of at most 63 bytes, for a
-// dash and the minute of the slot.
+// maxNameLen is the maximum length of a CronJob's name. A Job's name has at most 63 bytes,
+// including the dash and the timestamp that the controller appends.
 const maxNameLen = 63 - 11
 
 // Validate validates a new CronJob and returns its errors, or nil if the
@@ -58,8 +58,9 @@ func ValidateUpdate(c, old *CronJob) []*jobsim.FieldError {
 	return errs.List()
 }
 
-// validateHasSchedule is a declarative rule: it comes last, unless the schedule
-// was empty before, of which only the older rule in validateSpec takes note.
+// validateHasSchedule requires a schedule. Upstream this is a declarative rule, so its error comes
+// last. If an update keeps an empty schedule, the handwritten rule in validateSpec reports the
+// error earlier instead.
 func validateHasSchedule(errs *field.Errors, p field.Path, s *Spec) {
 	if s.Schedule == "" {
 		errs.Required(p.Child("schedule"), "")
@@ -87,8 +88,9 @@ func validateSpec(errs *field.Errors, p field.Path, s, old *Spec) {
 	errs.Nonnegative(p.Child("failedJobsHistoryLimit"), int64(field.ValueOr(s.FailedJobsHistoryLimit, 0)))
 }
 
-// validateSchedule checks the schedule without spec.timeZone, as upstream's
-// validateScheduleFormat does. TZ may stay where it was before it was refused.
+// validateSchedule validates the schedule, parsing it without spec.timeZone (upstream:
+// validateScheduleFormat). allowZone permits TZ or CRON_TZ in the schedule, for CronJobs that
+// already used it before it was forbidden.
 func validateSchedule(errs *field.Errors, p field.Path, s *Spec, allowZone bool) {
 	if _, err := ParseSchedule(s.Schedule, ""); err != nil {
 		errs.Invalid(p, s.Schedule, err.Error())
@@ -102,7 +104,7 @@ func validateSchedule(errs *field.Errors, p field.Path, s *Spec, allowZone bool)
 	}
 }
 
-// zonePart is the form of each part of a zone's name; see
+// zonePart matches one slash-separated component of a time zone name. See
 // https://data.iana.org/time-zones/theory.html#naming.
 var zonePart = regexp.MustCompile(`^[A-Za-z\.\-_0-9+]{1,14}$`)
 
@@ -120,7 +122,7 @@ func validateTimeZone(errs *field.Errors, p field.Path, zone string) {
 	if strings.EqualFold(zone, "Local") {
 		errs.Invalid(p, &zone, "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones")
 	}
-	if _, err := zones.Load(zone); err != nil && zone != "Local" { // Local is known everywhere
+	if _, err := zones.Load(zone); err != nil && zone != "Local" { // "Local" is a valid zone on every host
 		errs.Invalid(p, &zone, err.Error())
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// jobSpecPath is where the Jobs' spec is.
+// jobSpecPath is the field path of the Job spec within a CronJob.
 const jobSpecPath = "spec.jobTemplate.spec"
 
 // Warnings returns the warnings that the API server sends when c is created. c
