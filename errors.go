@@ -58,7 +58,7 @@ type FieldError struct {
 	Line int
 }
 
-// fieldErrorWords holds, for each type, the words that follow the field.
+// fieldErrorWords maps each error type to the phrase that follows the field path in the message.
 var fieldErrorWords = map[FieldErrorType]string{
 	ErrorTypeRequired:     "Required value",
 	ErrorTypeInvalid:      "Invalid value",
@@ -76,8 +76,8 @@ var fieldErrorWords = map[FieldErrorType]string{
 // server's format.
 func (e *FieldError) Error() string { return e.text(e.Field, e.BadValue, e.Detail) }
 
-// legible is Error for a list that people read: it stays in its line, and of a very long
-// value the middle is left out.
+// legible is like Error, but formats the error for display in a list: it keeps to one line and
+// elides the middle of a very long value.
 func (e *FieldError) legible() string {
 	most := legible.MaxText
 	if strings.HasPrefix(e.BadValue, "{") {
@@ -136,7 +136,8 @@ func (e *InvalidError) Error() string {
 	return b.String()
 }
 
-// texts are the errors to show, and how many more there are.
+// texts formats the errors with text. If there are too many, it ends the list with a count of the
+// omitted errors.
 func (e *InvalidError) texts(text func(*FieldError) string) []string {
 	shown := make([]string, len(e.Errs))
 	for i, err := range e.Errs[:min(len(e.Errs), legible.MaxItems)] {

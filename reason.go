@@ -26,7 +26,7 @@ type Rule struct {
 // the [Rule] that applied and the values involved. The message is not formatted
 // until [Reason.String] is called, so a Reason is cheap to create.
 type Reason struct {
-	rule *Rule // see Rule; not the caller's to change
+	rule *Rule // unexported so that callers cannot modify the shared rule; see Rule
 	// Text is the message template, and Args holds its arguments. In Text,
 	// "{0}" prints Args[0] as a number or name, and "{0s}" prints it as a
 	// duration. "{0 pod|pods}" prints a number with the singular or plural
@@ -111,14 +111,15 @@ func (r Reason) String() string {
 		case closed && ok:
 			b.WriteString(shown)
 			text = after
-		default: // a brace that is no placeholder
+		default: // this brace does not start a placeholder
 			b.WriteByte('{')
 			text = rest
 		}
 	}
 }
 
-// fill returns what stands for a placeholder, which comes without its braces.
+// fill returns the replacement for a placeholder, which is passed without its braces. ok is false
+// if the placeholder is invalid.
 func (r Reason) fill(placeholder string) (text string, ok bool) {
 	if placeholder == "" || placeholder[0] < '0' || int(placeholder[0]-'0') >= len(r.Args) {
 		return "", false

@@ -85,7 +85,7 @@ func (s *LabelSelector) String() string {
 	if s == nil || len(s.MatchLabels)+len(s.MatchExpressions) == 0 {
 		return "<none>"
 	}
-	if len(s.MatchLabels) == 1 && len(s.MatchExpressions) == 0 { // as of most Jobs
+	if len(s.MatchLabels) == 1 && len(s.MatchExpressions) == 0 { // fast path: most Jobs select on a single label
 		for k, v := range s.MatchLabels {
 			return k + "=" + v
 		}

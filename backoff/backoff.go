@@ -51,8 +51,8 @@ func (e Exponential) After(n int) time.Duration {
 	if limit <= 0 {
 		limit = 1<<63 - 1
 	}
-	// Only the doubling is capped: as in upstream's
-	// getRemainingTimeForFailuresCount, a first delay above Max stands.
+	// Max caps only the doubling. As in upstream's getRemainingTimeForFailuresCount, an initial
+	// delay above Max is returned unchanged.
 	d := e.Initial
 	for i := 1; i < n; i++ {
 		if d >= limit-d {

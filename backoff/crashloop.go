@@ -19,7 +19,7 @@ type CrashLoop struct {
 	Max time.Duration
 }
 
-// The kubelet's defaults.
+// These are the kubelet's default CrashLoopBackOff delays.
 const (
 	defaultCrashLoopInitial = 10 * time.Second
 	defaultCrashLoopMax     = 5 * time.Minute
@@ -57,8 +57,8 @@ func (c CrashLoop) Delays() Exponential {
 // also resets after 10 minutes, which is twice its maximum delay.
 const CrashLoopReset = 10 * time.Minute
 
-// forgotten reports whether a run that ended at finished came so long after
-// the last update that the past no longer counts.
+// forgotten reports whether the container finished so long after the entry's last update that its
+// back-off is reset.
 func (e Entry) forgotten(finished time.Time) bool {
 	return finished.Sub(e.Updated) > CrashLoopReset
 }
