@@ -7,12 +7,12 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// changeFormats are the formats in which a command prints objects that it has changed.
+// changeFormats lists the -o formats that are allowed for commands that modify objects.
 var changeFormats = slices.DeleteFunc(slices.Sorted(slices.Values(outputFormats)), func(format string) bool {
 	return format == "wide" || strings.HasPrefix(format, "custom-columns")
 })
 
-// beginChange reads the flags of a command that changes objects.
+// beginChange parses and validates --dry-run and -o for a command that modifies objects.
 func (s *session) beginChange() error {
 	if err := s.readDryRun(); err != nil {
 		return err
@@ -24,8 +24,8 @@ func (s *session) beginChange() error {
 	return err
 }
 
-// place puts an object that kubectl has made into the namespace. In a dry run it has none but what
-// -n says, so that it serves as a manifest.
+// place sets the namespace of an object that kubectl has generated. In a client-side dry run it
+// does so only if -n is given, so that the output can serve as a manifest.
 func (s *session) place(o jobsim.Object) {
 	s.generates = s.dry == onClient
 	if s.dry != onClient || s.changed("namespace") {
@@ -33,8 +33,8 @@ func (s *session) place(o jobsim.Object) {
 	}
 }
 
-// done says what was done with an object, or with -o name which it is. Whole objects are kept for
-// printWhole.
+// done prints the result of an operation, such as "job.batch/pi created", or only the object's name
+// for -o name. For other output formats, it saves the object for printWhole.
 func (s *session) done(o jobsim.Object, what string) error {
 	switch s.text("output", "") {
 	case "":
@@ -46,8 +46,8 @@ func (s *session) done(o jobsim.Object, what string) error {
 	return nil
 }
 
-// printWhole prints the objects that were changed, where -o asks for whole ones: several as one list,
-// or one after the other.
+// printWhole prints the objects that done has saved, in the -o format. If asList is true and there
+// are several objects, it prints them as one List.
 func (s *session) printWhole(asList bool) error {
 	output := s.text("output", "")
 	if asList && len(s.whole) > 1 {

@@ -49,19 +49,20 @@ type Cluster interface {
 	Update(kind, namespace, name string, edit func(jobsim.Object)) error
 }
 
-// finder is a Cluster that finds one object among many without listing them all, as
-// sim.Cluster does.
+// finder is an optional interface of a Cluster for looking up objects and events without listing
+// them all. sim.Cluster implements it.
 type finder interface {
-	// Object returns the object of a name, or nil.
+	// Object returns the named object, or nil if there is none.
 	Object(kind, namespace, name string) jobsim.Object
-	// EventsWhere returns the events of a namespace that are wanted. The function need not see their
-	// names, messages and times, nor the UIDs of their objects.
+	// EventsWhere yields the events in a namespace for which wanted returns true. wanted may
+	// receive partial events that have no name, message, timestamps or involved object UID.
 	EventsWhere(namespace string, wanted func(*jobsim.Event) bool) iter.Seq[jobsim.Event]
 }
 
-// lister is a Cluster that has its objects copied one at a time, as sim.Cluster does.
+// lister is an optional interface of a Cluster for iterating over objects without copying them all
+// at once. sim.Cluster implements it.
 type lister interface {
-	// EachObject is Objects, one after the other.
+	// EachObject is like Cluster.Objects, but yields the objects one at a time.
 	EachObject(kind, namespace string) iter.Seq[jobsim.Object]
 }
 
@@ -119,7 +120,7 @@ func Run(c Cluster, w io.Writer, args ...string) error {
 	return (&Command{Cluster: c, Out: w}).Run(args...)
 }
 
-// known are the flags that are simulated.
+// known returns the command's simulated flags, including --namespace.
 func (v verb) known() []flag { return append([]flag{namespaceFlag}, v.flags...) }
 
 // otherVerbs are the commands of kubectl that are not simulated.
@@ -127,7 +128,7 @@ var otherVerbs = strings.Fields(`alpha api-resources api-versions attach auth au
 	certificate cluster-info completion config cordon cp debug diff drain edit exec explain expose kuberc
 	kustomize options plugin port-forward proxy rollout set taint top uncordon`)
 
-// session is one command line while it runs.
+// session holds the state of one kubectl invocation.
 type session struct {
 	*flags
 	cluster     Cluster
@@ -138,12 +139,13 @@ type session struct {
 	namespace   string
 	legacy      bool
 	kinds       kinds
-	// dry is what --dry-run asks for, and dryRunner carries it out where that is the server.
+	// dry is the --dry-run mode. dryRunner handles the requests if that mode is "server".
 	dry       dryRun
 	dryRunner dryRunner
-	// generates is set where kubectl makes a manifest itself, and the API server adds nothing to it.
+	// generates is true if kubectl generates a manifest in a client-side dry run, so that the API
+	// server adds no fields to it.
 	generates bool
-	// whole are the objects that were changed, to be printed by -o.
+	// whole holds the modified objects that printWhole will print in the -o format.
 	whole []jobsim.Object
 }
 
@@ -181,9 +183,10 @@ func (c *Command) Run(args ...string) error {
 	return verb.run(c.session(parsed))
 }
 
-// verbFirst moves the flags before a command behind it: kubectl -n team get pods. As cobra reads
-// them, such a flag takes the next word unless its value stands behind "=" or its letter
-// (upstream: stripFlags). Where there are only flags they stay.
+// verbFirst moves the command name in front of any flags that precede it, as in "kubectl -n team
+// get pods". As in cobra, such a flag consumes the next argument unless its value is attached, as
+// in --namespace=team or -nteam (upstream: stripFlags). If there is no command name, it returns
+// args unchanged.
 func verbFirst(args []string) []string {
 	for i := 0; i < len(args); i++ {
 		switch arg := args[i]; {
@@ -228,7 +231,8 @@ func IsCommand(name string) bool {
 	return simulated || slices.Contains(otherVerbs, name)
 }
 
-// didYouMean names the commands that a mistyped word may mean, as kubectl does.
+// didYouMean returns kubectl's "Did you mean this?" suggestions for a mistyped command, or "" if
+// there are none.
 func didYouMean(word string) string {
 	text := ""
 	for _, name := range slices.Sorted(slices.Values(slices.Concat(Verbs(), otherVerbs))) {

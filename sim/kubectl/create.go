@@ -13,11 +13,11 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// instantiateAnnotation marks a Job that was made by hand from a CronJob.
+// instantiateAnnotation marks a Job that was created manually from a CronJob.
 const instantiateAnnotation = "cronjob.kubernetes.io/instantiate"
 
-// created are the objects that kubectl create makes of its arguments, by their words there
-// (upstream: the aliases of the subcommands).
+// created maps each subcommand of kubectl create, including upstream's aliases, to its kind,
+// constructor and flags.
 var created = map[string]struct {
 	kind  string
 	make  func(*session, string, []string) (jobsim.Object, error)
@@ -46,8 +46,7 @@ func narrowCreate(all verb, args []string) (string, verb) {
 	return "create " + sub.kind, verb{all.run, append([]flag{outputFlag, dryRunFlag, imageFlag}, sub.flags...), elsewhere}
 }
 
-// create is kubectl create -f, kubectl create job, of an image or from a CronJob, and kubectl
-// create cronjob.
+// create implements "kubectl create -f", "kubectl create job" and "kubectl create cronjob".
 func (s *session) create() error {
 	if err := s.beginChange(); err != nil {
 		return err
@@ -80,7 +79,7 @@ func (s *session) create() error {
 	return errors.Join(s.done(made, "created"), s.printWhole(false))
 }
 
-// newJob is the Job of kubectl create job.
+// newJob builds the Job for "kubectl create job", from either --image or --from.
 func (s *session) newJob(name string, command []string) (jobsim.Object, error) {
 	image, from := s.text("image", ""), s.text("from", "")
 	switch {
@@ -94,7 +93,7 @@ func (s *session) newJob(name string, command []string) (jobsim.Object, error) {
 	return job.New(name, image, command...), nil
 }
 
-// newCronJob is the CronJob of kubectl create cronjob.
+// newCronJob builds the CronJob for "kubectl create cronjob".
 func (s *session) newCronJob(name string, command []string) (jobsim.Object, error) {
 	var missing []string
 	for _, flag := range []string{"image", "schedule"} {
@@ -117,8 +116,8 @@ func (s *session) newCronJob(name string, command []string) (jobsim.Object, erro
 	}, nil
 }
 
-// nameAndCommand are what stands before and behind the dashes (upstream:
-// NameFromCommandArgs).
+// nameAndCommand returns the object name, which precedes "--", and the container command, which
+// follows it (upstream: NameFromCommandArgs).
 func (s *session) nameAndCommand(kind string) (string, []string, error) {
 	before := len(s.args) - 1
 	if s.dash > 0 {
@@ -130,8 +129,8 @@ func (s *session) nameAndCommand(kind string) (string, []string, error) {
 	return s.args[1], s.args[2:], nil
 }
 
-// jobFrom is the Job of a CronJob that is made by hand. Upstream the reference
-// does not block the deletion of the CronJob.
+// jobFrom builds the Job for "kubectl create job --from=cronjob/NAME". As upstream, its owner
+// reference does not set blockOwnerDeletion.
 func (s *session) jobFrom(name, from string) (jobsim.Object, error) {
 	sel := &selection{}
 	names, err := sel.arguments(s.kinds, []string{from})

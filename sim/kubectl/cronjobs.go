@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// cronJobs is the row of the kind CronJob.
+// cronJobs defines how kubectl handles CronJobs.
 var cronJobs = &resource{
 	kind: cronjob.Kind, apiVersion: cronjob.APIVersion, plural: "cronjobs", aliases: []string{"cj"}, inAll: true,
 	is: func(o jobsim.Object) bool { _, ok := o.(*cronjob.CronJob); return ok },
@@ -39,7 +39,7 @@ func cronJobCells(now time.Time, o jobsim.Object) []string {
 	}
 }
 
-// boolText is a bool that may not be given (upstream: printBoolPtr).
+// boolText formats an optional bool as True, False or <unset> (upstream: printBoolPtr).
 func boolText(b *bool) string {
 	switch {
 	case b == nil:
@@ -50,7 +50,8 @@ func boolText(b *bool) string {
 	return "False"
 }
 
-// describeCronJob is the page of a CronJob (kubectl: CronJobDescriber).
+// describeCronJob returns the output of "kubectl describe" for a CronJob (kubectl:
+// CronJobDescriber).
 func describeCronJob(object jobsim.Object, o DescribeOptions) string {
 	c := object.(*cronjob.CronJob)
 	w := newDescribeWriter()
@@ -88,7 +89,7 @@ func (w *describeWriter) jobTemplate(t *cronjob.JobTemplate) {
 	w.podTemplate(&t.Spec.Template)
 }
 
-// orUnset is a field that may not be given.
+// orUnset formats *p with text, or returns "<unset>" if p is nil.
 func orUnset[T any](p *T, text func(T) string) string {
 	if p == nil {
 		return "<unset>"
@@ -100,7 +101,7 @@ func decimal(n int32) string { return strconv.Itoa(int(n)) }
 
 func seconds(n int64) string { return strconv.FormatInt(n, 10) + "s" }
 
-// activeText names the active Jobs of a CronJob.
+// activeText returns the comma-separated names of a CronJob's active Jobs, or "<none>".
 func activeText(active []jobsim.ObjectReference) string {
 	if len(active) == 0 {
 		return "<none>"

@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// delete is kubectl delete.
+// delete implements "kubectl delete".
 func (s *session) delete() error {
 	if err := s.readDryRun(); err != nil {
 		return err
@@ -58,7 +58,7 @@ func (s *session) awaitDeletion(objects []jobsim.Object) error {
 	return nil
 }
 
-// deleteFiles deletes the objects that manifests name.
+// deleteFiles implements "kubectl delete -f".
 func (s *session) deleteFiles(d *deletion) error {
 	list, err := s.selectedManifests()
 	if err != nil {
@@ -90,17 +90,18 @@ func (s *session) deleteFiles(d *deletion) error {
 	return s.awaitDeletion(deleted)
 }
 
-// deletion is how objects are to be deleted.
+// deletion holds the options of a delete command.
 type deletion struct {
 	propagation jobsim.DeletionPropagation
-	// grace is in seconds; negative: each object's own grace period.
+	// grace is the grace period in seconds. If it is negative, each object's own grace period
+	// applies.
 	grace    int64
 	force    bool
 	nameOnly bool
 }
 
-// deletion reads the flags, in the order in which kubectl complains of them;
-// the rest is for check, once it is known what to delete.
+// deletion parses the delete flags, and reports errors in the same order as kubectl. The check
+// method does the remaining validation after the objects have been selected.
 func (s *session) deletion() (*deletion, error) {
 	d := &deletion{grace: s.number("grace-period", -1), force: s.flag("force")}
 	if err := d.cascade(s, s.text("cascade", "background")); err != nil {
@@ -113,15 +114,14 @@ func (s *session) deletion() (*deletion, error) {
 	return d, nil
 }
 
-// propagations are the values of --cascade with the propagation policies that
-// they mean.
+// propagations maps each value of --cascade to its propagation policy.
 var propagations = map[string]jobsim.DeletionPropagation{
 	"background": jobsim.PropagateBackground,
 	"foreground": jobsim.PropagateForeground,
 	"orphan":     jobsim.PropagateOrphan,
 }
 
-// cascade reads --cascade, of which true and false are the deprecated form.
+// cascade parses --cascade. It accepts the deprecated values true and false with a warning.
 func (d *deletion) cascade(s *session, text string) error {
 	if propagation, ok := propagations[text]; ok {
 		d.propagation = propagation
@@ -139,8 +139,8 @@ func (d *deletion) cascade(s *session, text string) error {
 	return say(s.errOut, "warning: --cascade=%s is deprecated (boolean value) and can be replaced with --cascade=%s.", text, instead)
 }
 
-// period is the grace period to ask for, in seconds. Without --force, 0 becomes
-// 1, so that no data is lost by a slip.
+// period returns the grace period to request, in seconds. Without --force, 0 becomes 1 to prevent
+// accidental data loss.
 func (d *deletion) period(now bool) int64 {
 	switch {
 	case now, d.grace == 0 && !d.force:
@@ -185,8 +185,8 @@ func (s *session) deleteObject(o jobsim.Object, d *deletion) error {
 	return say(s.out, "%s %q %s from %s namespace%s", r.singular(), m.Name, d.word(), m.Namespace, afterwards[s.dry])
 }
 
-// options is the deletion in the form of the API. kubectl sends the same for
-// every kind.
+// options returns the DeleteOptions for the API request. kubectl sends the same options for every
+// kind.
 func (d *deletion) options() jobsim.DeleteOptions {
 	o := jobsim.DeleteOptions{PropagationPolicy: d.propagation}
 	if d.grace >= 0 {

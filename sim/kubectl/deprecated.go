@@ -105,7 +105,7 @@ func canonicalSelector(text string) string {
 	for p := (selectorParser{words: selectorWords.FindAllString(text, -1)}); p.peek() != ""; p.next() {
 		words := p.words
 		var s selector
-		_ = p.term(&s) // the selector has been parsed before
+		_ = p.term(&s) // cannot fail: the selector is known to be valid
 		words = words[:len(words)-len(p.words)]
 		t := term{words[0], strings.Join(words, "")}
 		switch {

@@ -7,7 +7,7 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// describe is kubectl describe.
+// describe implements "kubectl describe".
 func (s *session) describe() error {
 	if s.isEmpty() {
 		return errorf("You must specify the type of resource to describe. Use \"kubectl api-resources\" for a complete list of supported resources.")
@@ -39,7 +39,8 @@ func (s *session) describe() error {
 	return errors.Join(missing...)
 }
 
-// describePrefix describes what begins with a name that is not there.
+// describePrefix handles a name that matches no object exactly, by describing every object whose
+// name has that prefix. It returns the error missing if there are none.
 func (s *session) describePrefix(sel *selection, missing error) error {
 	if strings.Contains(s.args[0], "/") {
 		return missing
@@ -79,8 +80,8 @@ func (s *session) described(o jobsim.Object, showEvents bool) (string, error) {
 	return Describe(o, options), nil
 }
 
-// eventsOf finds the events on an object by name, namespace and UID, and for
-// most kinds by kind too.
+// eventsOf returns the events about an object. It matches them by name, namespace and UID, and also
+// by kind unless the resource sets anyInvolvedKind.
 func (s *session) eventsOf(o jobsim.Object) []*jobsim.Event {
 	r, m := s.kinds.of(o), o.GetObjectMeta()
 	var found []*jobsim.Event

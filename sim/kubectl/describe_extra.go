@@ -15,7 +15,8 @@ func extraOf(s *pod.Spec) pod.ExtraSpec { return field.ValueOr(s.Extra, pod.Extr
 
 func isTrue(b *bool) bool { return field.ValueOr(b, false) }
 
-// ports writes one number of each port.
+// ports writes one line that lists a container's ports. The function number selects the container
+// port or the host port.
 func (w *describeWriter) ports(title string, ports []pod.ContainerPort, number func(pod.ContainerPort) int32) {
 	texts := make([]string, len(ports))
 	for i, p := range ports {
@@ -45,8 +46,8 @@ func (w *describeWriter) envFrom(sources []pod.EnvFromSource) {
 	}
 }
 
-// envSource writes a variable that takes its value from elsewhere. Unlike kubectl, it does not
-// compute the value of a resourceFieldRef.
+// envSource writes an environment variable that uses valueFrom. Unlike kubectl, it does not compute
+// the value of a resourceFieldRef.
 func (w *describeWriter) envSource(e *pod.EnvVar, fieldOf func(string) string) {
 	switch s := e.ValueFrom; {
 	case s.FieldRef != nil:
@@ -93,7 +94,8 @@ func (w *describeWriter) volumes(indent string, volumes []pod.Volume) {
 	}
 }
 
-// volumeSource writes the common sources as kubectl does, and refers to -o yaml for the others.
+// volumeSource describes the common volume types as kubectl does. For other types, it prints a hint
+// to use -o yaml.
 func (w *describeWriter) volumeSource(v *pod.Volume) {
 	row := func(title string, value any) { w.line(2, "%s:\t%v", title, value) }
 	switch {

@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// describeJob is the page of a Job (kubectl: JobDescriber).
+// describeJob returns the output of "kubectl describe" for a Job (kubectl: JobDescriber).
 func describeJob(object jobsim.Object, o DescribeOptions) string {
 	j := object.(*job.Job)
 	w := newDescribeWriter()
@@ -26,8 +26,8 @@ func describeJob(object jobsim.Object, o DescribeOptions) string {
 	return w.String()
 }
 
-// selectorText writes a selector as describe does: unlike a table, it shows an
-// empty one as nothing.
+// selectorText formats a label selector for "kubectl describe". Unlike in tables, an empty selector
+// is shown as an empty string.
 func selectorText(s *jobsim.LabelSelector) string {
 	if s == nil || len(s.MatchLabels)+len(s.MatchExpressions) == 0 {
 		return ""
@@ -72,8 +72,8 @@ func (w *describeWriter) jobPods(j *job.Job, legacy bool) {
 	}
 }
 
-// maxIndexes is where describe starts to look for a comma at which to cut a
-// list of indexes, in bytes.
+// maxIndexes limits the length of a list of completion indexes in "kubectl describe". The list is
+// cut at the first comma after this many bytes.
 const maxIndexes = 50
 
 func indexesText(indexes string) string {
@@ -104,5 +104,6 @@ func (w *describeWriter) podTemplate(t *pod.Template) {
 	w.tolerations(indent, t.Spec.Tolerations)
 }
 
-// unknownField is any field of the pods of a template.
+// unknownField resolves every fieldRef to "". It is used for pod templates, where there is no pod
+// to read the field from.
 func unknownField(string) string { return "" }

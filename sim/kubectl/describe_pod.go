@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// describePod is the page of a Pod (kubectl: PodDescriber).
+// describePod returns the output of "kubectl describe" for a Pod (kubectl: PodDescriber).
 func describePod(object jobsim.Object, o DescribeOptions) string {
 	p := object.(*pod.Pod)
 	w := newDescribeWriter()
@@ -48,9 +48,9 @@ func (w *describeWriter) podNode(p *pod.Pod) {
 	}
 }
 
-// podStatus writes the phase. A pod that is being deleted "lasts" since its
-// deletion timestamp, which is still to come while its grace period runs:
-// kubectl then prints <invalid>.
+// podStatus writes the pod's status, reason and message. For a terminating pod it writes the time
+// since deletionTimestamp. That timestamp is in the future during the grace period, and kubectl
+// then prints <invalid>.
 func (w *describeWriter) podStatus(p *pod.Pod, o DescribeOptions) {
 	if p.IsTerminating() {
 		w.line(0, "Status:\tTerminating (lasts %s)", since(o.Now, *p.DeletionTimestamp))
@@ -84,7 +84,7 @@ func (w *describeWriter) podConditions(p *pod.Pod) {
 	}
 }
 
-// qosClass is that of the spec where the status has none.
+// qosClass returns status.qosClass, or computes the class from the spec if the status has none.
 func qosClass(p *pod.Pod) string {
 	if p.Status.QOSClass == "" {
 		return p.Spec.QOSClass()
@@ -92,9 +92,9 @@ func qosClass(p *pod.Pod) string {
 	return p.Status.QOSClass
 }
 
-// containers writes a section of containers. fieldOf is the field of the pod
-// that a variable refers to. In a template all is one level deeper, and there are
-// no statuses and no fields.
+// containers writes a section that describes containers. fieldOf resolves the fieldRef of an
+// environment variable. For a pod template, the section is indented one more level and has no
+// statuses or field values.
 func (w *describeWriter) containers(indent, title string, containers []pod.Container, statuses []pod.ContainerStatus, fieldOf func(string) string) {
 	if len(containers) == 0 {
 		w.line(0, "%s%s: <none>", indent, title)
@@ -106,7 +106,7 @@ func (w *describeWriter) containers(indent, title string, containers []pod.Conta
 	}
 }
 
-// containerStatus returns the last status of that name, or nil.
+// containerStatus returns the last status with the given container name, or nil if there is none.
 func containerStatus(statuses []pod.ContainerStatus, name string) *pod.ContainerStatus {
 	for i := len(statuses) - 1; i >= 0; i-- {
 		if statuses[i].Name == name {
@@ -146,7 +146,8 @@ func (w *describeWriter) container(indent string, c *pod.Container, s *pod.Conta
 	w.mounts(extra.VolumeMounts)
 }
 
-// words writes the words of a command, each line of a word by itself.
+// words writes a container's command or arguments, one element per line. An element that contains
+// newlines spans several lines.
 func (w *describeWriter) words(title string, words []string) {
 	if len(words) == 0 {
 		return
@@ -181,9 +182,9 @@ func (w *describeWriter) environment(env []pod.EnvVar, fieldOf func(string) stri
 	}
 }
 
-// podField finds the fields of a pod that kubectl can look up for a variable:
-// its name and its namespace, and none of the others (kubectl: EnvValueRetriever,
-// whose scheme converts no other paths of a Pod).
+// podField returns a function that resolves the fieldRef of an environment variable in p. Only
+// metadata.name and metadata.namespace have values (kubectl: EnvValueRetriever, whose scheme
+// converts no other paths of a Pod).
 func podField(p *pod.Pod) func(string) string {
 	return func(fieldPath string) string {
 		switch fieldPath {

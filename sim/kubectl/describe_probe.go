@@ -9,7 +9,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// probe writes how a container is probed (kubectl: DescribeProbe).
+// probe writes one line that describes a container's probe, unless p is nil (kubectl:
+// DescribeProbe).
 func (w *describeWriter) probe(title string, p *pod.Probe) {
 	if p == nil {
 		return

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// resources writes how much of each resource a container asks for or may use.
+// resources writes a container's resource requests or limits, sorted by name.
 func (w *describeWriter) resources(title string, list pod.ResourceList) {
 	if len(list) == 0 {
 		return
@@ -20,9 +20,9 @@ func (w *describeWriter) resources(title string, list pod.ResourceList) {
 	}
 }
 
-// tolerations writes the tolerations of a pod or a template, by their keys
-// (kubectl: printTolerationsMultilineWithIndent). Those of one key keep their
-// order, which kubectl may lose where there are more than twelve.
+// tolerations writes the tolerations of a pod or template, sorted by key (kubectl:
+// printTolerationsMultilineWithIndent). The sort is stable, whereas kubectl may reorder equal keys
+// if there are more than twelve tolerations.
 func (w *describeWriter) tolerations(indent string, tolerations []pod.Toleration) {
 	title := indent + "Tolerations:"
 	if len(tolerations) == 0 {

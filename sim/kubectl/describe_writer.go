@@ -44,8 +44,8 @@ func Describe(object jobsim.Object, o DescribeOptions) string {
 	return w.String()
 }
 
-// describeWriter writes the lines of kubectl describe: a title, a tab and a
-// value, indented by two spaces a level, with the values of a section aligned.
+// describeWriter builds the output of "kubectl describe". Each line has a title, a tab and a value,
+// and is indented by two spaces per level. The values within a section are aligned.
 type describeWriter struct {
 	text strings.Builder
 	tabs *tabwriter.Writer
@@ -57,28 +57,28 @@ func newDescribeWriter() *describeWriter {
 	return w
 }
 
-// line writes one line at a level. Neither write of the two can fail: below is
-// a strings.Builder.
+// line writes one line at the given indentation level. The write cannot fail, because the
+// underlying writer is a strings.Builder.
 func (w *describeWriter) line(level int, format string, args ...any) {
 	text := strings.Repeat("  ", level) + fmt.Sprintf(format, args...) + "\n"
 	_, _ = w.tabs.Write([]byte(terminalEscaper.Replace(text)))
 }
 
-// given writes a line about a field that may be left out, if it is not.
+// given writes a line for an optional field, unless value is nil.
 func given[T any](w *describeWriter, format string, value *T) {
 	if value != nil {
 		w.line(0, format, *value)
 	}
 }
 
-// some writes a line about a text, unless that is empty.
+// some writes a line that contains text, unless text is empty.
 func (w *describeWriter) some(level int, format, text string) {
 	if text != "" {
 		w.line(level, format, text)
 	}
 }
 
-// flush ends a section: what follows is aligned by itself.
+// flush ends a section. Later lines are aligned independently of earlier lines.
 func (w *describeWriter) flush() { _ = w.tabs.Flush() }
 
 func (w *describeWriter) String() string {
@@ -86,7 +86,7 @@ func (w *describeWriter) String() string {
 	return w.text.String()
 }
 
-// list writes a title with one value a line, or <none>.
+// list writes a title followed by one value per line, or by <none> if there are no values.
 func (w *describeWriter) list(indent, title string, values []string) {
 	if len(values) == 0 {
 		w.line(0, "%s%s:\t<none>", indent, title)
@@ -98,22 +98,21 @@ func (w *describeWriter) list(indent, title string, values []string) {
 	}
 }
 
-// labels writes labels, or the terms of a node selector, in order.
+// labels writes labels or a node selector as key=value lines, sorted by key.
 func (w *describeWriter) labels(indent, title string, labels map[string]string) {
 	values := legible.Each(sortedKeys(labels), func(key string) string { return key + "=" + labels[key] })
 	w.list(indent, title, values)
 }
 
-// lastAppliedAnnotation is what kubectl apply keeps for itself; describe does
-// not show it.
+// lastAppliedAnnotation is the annotation in which "kubectl apply" stores the last applied
+// manifest. "kubectl describe" hides it.
 const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration"
 
-// maxAnnotation is how long a line with an annotation may be, in bytes, before
-// its value moves to lines of its own and is cut.
+// maxAnnotation is the maximum length of an annotation line, in bytes. A longer value is moved
+// below its key and truncated.
 const maxAnnotation = 140
 
-// annotations writes annotations in order; a long value, or one of several
-// lines, stands below its key.
+// annotations writes annotations, sorted by key. A long or multi-line value goes below its key.
 func (w *describeWriter) annotations(indent, title string, annotations map[string]string) {
 	var values []string
 	for _, key := range sortedKeys(annotations) {
@@ -145,11 +144,11 @@ func (w *describeWriter) controlledBy(m *jobsim.ObjectMeta) {
 	}
 }
 
-// stamp writes a moment as describe does. kubectl uses the zone of the machine
-// that it runs on; here that is always UTC.
+// stamp formats a time for "kubectl describe". It always uses UTC, whereas kubectl uses the local
+// time zone.
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC1123Z) }
 
-// events writes the last section, unless it is hidden.
+// events writes the Events section, unless o.HideEvents is set.
 func (w *describeWriter) events(o DescribeOptions) {
 	if o.HideEvents {
 		return

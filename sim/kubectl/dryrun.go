@@ -7,29 +7,32 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// dryRun is what --dry-run asks for.
+// dryRun is a value of the --dry-run flag.
 type dryRun string
 
 const (
 	notDry dryRun = "none"
-	// onClient: nothing is sent to the API server.
+	// onClient means that nothing is sent to the API server.
 	onClient dryRun = "client"
-	// onServer: the API server does all but store the result.
+	// onServer means that the API server processes the request but does not store the result.
 	onServer dryRun = "server"
 )
 
-// afterwards is what kubectl adds to what it did.
+// afterwards holds the suffix that kubectl appends to messages such as "created" in each dry-run
+// mode.
 var afterwards = map[dryRun]string{onClient: " (dry run)", onServer: " (server dry run)"}
 
-// dryRunner is a Cluster that can say what would be stored, as sim.Cluster does.
+// dryRunner is an optional interface of a Cluster that supports server-side dry runs. sim.Cluster
+// implements it.
 type dryRunner interface {
-	// DryRunCreate is CreateAll without its effect.
+	// DryRunCreate is like Cluster.CreateAll, but stores nothing.
 	DryRunCreate(...jobsim.Object) ([]jobsim.Object, error)
-	// DryRunUpdate is Update without its effect; it returns the object.
+	// DryRunUpdate is like Cluster.Update, but returns the updated object without storing it.
 	DryRunUpdate(kind, namespace, name string, edit func(jobsim.Object)) (jobsim.Object, error)
 }
 
-// readDryRun reads --dry-run, of which the form without a value and true and false are deprecated.
+// readDryRun parses --dry-run. It accepts the deprecated forms, which are true, false and no value,
+// with a warning.
 func (s *session) readDryRun() error {
 	text := s.text("dry-run", string(notDry))
 	s.dry = dryRun(text)
@@ -59,7 +62,8 @@ func (s *session) findDryRunner() error {
 	return nil
 }
 
-// createOne asks for the creation of an object, and returns it as it is then, or would be.
+// createOne creates an object and returns the stored version. In a dry run, it returns the object
+// without storing it.
 func (s *session) createOne(o jobsim.Object) (jobsim.Object, error) {
 	create := s.cluster.CreateAll
 	switch s.dry {
@@ -75,8 +79,8 @@ func (s *session) createOne(o jobsim.Object) (jobsim.Object, error) {
 	return created[0], nil
 }
 
-// updateOne asks for the change of an object to edited, which edit makes of it, and returns it as
-// it is then, or would be.
+// updateOne applies edit to the stored object and returns the new version. edited is the result of
+// the same edit on the client. In a dry run, nothing is stored.
 func (s *session) updateOne(edited jobsim.Object, edit func(jobsim.Object)) (jobsim.Object, error) {
 	r, m := s.kinds.of(edited), edited.GetObjectMeta()
 	switch s.dry {
@@ -91,5 +95,5 @@ func (s *session) updateOne(edited jobsim.Object, edit func(jobsim.Object)) (job
 	if o, err := s.find(r, m.Namespace, m.Name); err == nil {
 		return o, nil
 	}
-	return edited, nil // the change was the last: a finalizer is gone
+	return edited, nil // the update removed the last finalizer, so the object is gone
 }

@@ -7,18 +7,18 @@ import (
 	"time"
 )
 
-// The units beyond hours. A year is always 365 days, and a day 24 hours.
+// These are the duration units above an hour. A day is always 24 hours and a year always 365 days.
 const (
 	day  = 24 * time.Hour
 	year = 365 * day
 )
 
-// scale is how durations below a limit are written: in units and, unless rest is 0, what is left
-// of one in smaller ones.
+// scale is the format for durations shorter than below. A duration is printed in multiples of unit,
+// followed by the remainder in multiples of rest unless rest is 0.
 type scale struct{ below, unit, rest time.Duration }
 
-// humanScales are those of apimachinery's duration.HumanDuration, and shortScales those of kubectl
-// 1.2, with one unit. Each begins where the one before ends.
+// humanScales reproduces apimachinery's duration.HumanDuration. shortScales reproduces kubectl 1.2,
+// which printed a single unit. Both lists are sorted by upper limit.
 var (
 	humanScales = []scale{
 		{2 * time.Minute, time.Second, 0}, {10 * time.Minute, time.Minute, time.Second}, {3 * time.Hour, time.Minute, 0},
@@ -37,7 +37,7 @@ var unitNames = map[time.Duration]string{time.Second: "s", time.Minute: "m", tim
 // otherwise "<invalid>".
 func HumanDuration(d time.Duration) string { return inScale(d, humanScales) }
 
-// inScale writes d as its scale has it. A rest of nothing is left out.
+// inScale formats d with the first scale that covers it. A remainder of zero is omitted.
 func inScale(d time.Duration, scales []scale) string {
 	if d <= -2*time.Second {
 		return "<invalid>"
@@ -51,7 +51,7 @@ func inScale(d time.Duration, scales []scale) string {
 	return text + fmt.Sprint(int64(d%s.unit/s.rest), unitNames[s.rest])
 }
 
-// since writes how long ago t was, or "<unknown>" for a time that is not set.
+// since formats the time from t to now, or returns "<unknown>" if t is zero.
 func since(now, t time.Time) string {
 	if t.IsZero() {
 		return "<unknown>"

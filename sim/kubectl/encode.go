@@ -12,8 +12,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// encode writes one object, or a List of them, as JSON or YAML with the fields in
-// alphabetical order, as kubectl does, which prints them from maps.
+// encode marshals an object or a List as JSON or YAML. Fields are in alphabetical order, because
+// kubectl prints objects from maps.
 func encode(document any, output string) ([]byte, error) {
 	if output == "yaml" {
 		return yaml.Marshal(document)
@@ -22,14 +22,15 @@ func encode(document any, output string) ([]byte, error) {
 	return append(text, '\n'), err
 }
 
-// listForms are what goes before, between and after the items of a List that encode writes.
+// listForms holds, for each output format, the strings that go before, between and after the items
+// of a List.
 var listForms = map[string]struct{ head, between, tail string }{
 	"json": {"{\n    \"apiVersion\": \"v1\",\n    \"items\": [\n        ", ",\n        ", "\n    ],\n    \"kind\": \"List\",\n    \"metadata\": {\n        \"resourceVersion\": \"\"\n    }\n}\n"},
 	"yaml": {"apiVersion: v1\nitems:\n", "", "kind: List\nmetadata:\n  resourceVersion: \"\"\n"},
 }
 
-// writeList writes a List as encode does, one item after the other: as a map an object takes
-// fifty times its text.
+// writeList writes a List in the same format as encode, but one item at a time. This saves memory,
+// because an object's map is about fifty times the size of its encoding.
 func writeList(w io.Writer, objects []jobsim.Object, output string) error {
 	form := listForms[output]
 	before := form.head
@@ -40,7 +41,7 @@ func writeList(w io.Writer, objects []jobsim.Object, output string) error {
 		}
 		var text []byte
 		if output == "yaml" {
-			text, err = yaml.Marshal([]any{item}) // a list, since long lines are broken by their column
+			text, err = yaml.Marshal([]any{item}) // marshal as a list item, because indentation affects where long lines wrap
 		} else {
 			text, err = json.MarshalIndent(item, "        ", "    ")
 		}
@@ -56,7 +57,8 @@ func writeList(w io.Writer, objects []jobsim.Object, output string) error {
 	return err
 }
 
-// documentOf is one object, or a List of them, as the map that its JSON is.
+// documentOf converts objects to a generic JSON value: the only object if single is true, and a
+// List otherwise.
 func documentOf(objects []jobsim.Object, single bool) (any, error) {
 	items := make([]any, len(objects))
 	for i, o := range objects {
@@ -77,7 +79,7 @@ func documentOf(objects []jobsim.Object, single bool) (any, error) {
 	}, nil
 }
 
-// fieldsOf returns the object as the map that its JSON is.
+// fieldsOf converts an object to a generic JSON map, including apiVersion and kind.
 func fieldsOf(o jobsim.Object) (map[string]any, error) {
 	r := resourceOf(o)
 	failed := func(err error) error {
@@ -97,8 +99,9 @@ func fieldsOf(o jobsim.Object) (map[string]any, error) {
 	return fields, nil
 }
 
-// addEmptyFields adds to a manifest that kubectl makes itself the fields that it prints although
-// they are empty, since their Go types are structs (upstream: the tags in k8s.io/api).
+// addEmptyFields adds empty fields such as "status: {}" to a manifest that kubectl generates. The
+// real kubectl prints them because omitempty has no effect on struct fields (upstream: the tags in
+// k8s.io/api).
 func addEmptyFields(manifest map[string]any) {
 	add := func(fields map[string]any, name string) {
 		if fields != nil && fields[name] == nil {

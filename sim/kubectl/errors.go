@@ -21,7 +21,7 @@ type Error struct {
 	// Misuse reports whether the command line is invalid regardless of the cluster's state: it has
 	// an unknown command, flag or resource type, or conflicting flags.
 	Misuse bool
-	// bare is set where the message is printed without a word before it.
+	// bare is true if the message is printed without a prefix such as "error: ".
 	bare bool
 }
 
@@ -45,14 +45,16 @@ func IsNotFound(err error) bool {
 	return errors.As(err, &e) && e.Reason == "NotFound"
 }
 
-// errorf is the refusal of a command line that is wrong; %w in the format is kept as Err.
+// errorf returns an Error for invalid usage of a command. An error wrapped with %w is stored in
+// Err.
 func errorf(format string, args ...any) *Error {
 	err := failedf(format, args...)
 	err.Misuse = true
 	return err
 }
 
-// failedf is an error of kubectl itself about what it found in the cluster.
+// failedf returns an Error for a client-side failure that is caused by the state of the cluster
+// rather than by invalid usage.
 func failedf(format string, args ...any) *Error {
 	err := fmt.Errorf(format, args...)
 	return &Error{Message: err.Error(), Err: errors.Unwrap(err)}
@@ -68,8 +70,8 @@ func notFound(r *resource, name string) *Error {
 	return &Error{Reason: "NotFound", Message: fmt.Sprintf("%s %q not found", r.qualified(), name)}
 }
 
-// refused makes an Error of what the Cluster answered, with the API server's
-// reason where the answer has one.
+// refused converts an error from the Cluster to an Error, including the API server's status reason
+// if err has one.
 func refused(err error) *Error {
 	if own, ok := errors.AsType[*Error](err); ok {
 		again := *own
@@ -86,8 +88,9 @@ func refused(err error) *Error {
 	return e
 }
 
-// answered is the API server's own message, which kubectl create puts behind its words
-// (upstream: NewInvalid in k8s.io/apimachinery). For files kubectl prints a list of its own.
+// answered returns the API server's message for err, which "kubectl create job" and "kubectl create
+// cronjob" append to their own prefix (upstream: NewInvalid in k8s.io/apimachinery). With -f,
+// kubectl formats validation errors as a list instead.
 func answered(o jobsim.Object, err error) string {
 	invalid, ok := errors.AsType[*jobsim.InvalidError](err)
 	if !ok {
@@ -103,7 +106,8 @@ func answered(o jobsim.Object, err error) string {
 	return fmt.Sprintf("%s.%s %q is invalid: %s", invalid.Kind, group, invalid.Name, together(texts))
 }
 
-// together lists what is wrong as the API server does (upstream: Aggregate in k8s.io/apimachinery).
+// together joins error messages as the API server does: "[a, b]" if there are several (upstream:
+// Aggregate in k8s.io/apimachinery).
 func together(texts []string) string {
 	if len(texts) == 1 {
 		return texts[0]
@@ -111,7 +115,8 @@ func together(texts []string) string {
 	return "[" + strings.Join(texts, ", ") + "]"
 }
 
-// whenDoing is refused for an object of a file (upstream: AddSourceToErr).
+// whenDoing converts a Cluster error about an object from a file to an Error that names the
+// operation and the file (upstream: AddSourceToErr).
 func whenDoing(what, file string, err error) *Error {
 	e := refused(err)
 	if !e.bare {

@@ -12,8 +12,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// events is the row of the kind Event. The API server lists events by name,
-// which is by object and then by first occurrence.
+// events defines how kubectl handles Events. The API server lists events by name, which sorts them
+// by involved object and then by first occurrence.
 var events = &resource{
 	kind: "Event", apiVersion: "v1", plural: "events", aliases: []string{"ev"},
 	notSimulated: []string{"describing", "deleting"}, selectable: selectableOfEvents,
@@ -24,8 +24,8 @@ var events = &resource{
 	},
 }
 
-// eventsWhere returns the events of a namespace that are wanted, in the order of the API server. What the
-// function may look at is said at finder.
+// eventsWhere returns the events in a namespace for which wanted returns true, in the API server's
+// list order. wanted may receive partial events; see finder.
 func eventsWhere(c Cluster, namespace string, wanted func(*jobsim.Event) bool) (list []*jobsim.Event) {
 	for o := range eachEvent(c, namespace, wanted) {
 		list = append(list, o.(*jobsim.Event))
@@ -33,7 +33,8 @@ func eventsWhere(c Cluster, namespace string, wanted func(*jobsim.Event) bool) (
 	return byKey(list)
 }
 
-// eachEvent are the same events, one after the other and in the order in which the cluster has them.
+// eachEvent yields the events in a namespace for which wanted returns true, in the cluster's own
+// order.
 func eachEvent(c Cluster, namespace string, wanted func(*jobsim.Event) bool) iter.Seq[jobsim.Object] {
 	return func(yield func(jobsim.Object) bool) {
 		if f, finds := c.(finder); finds {
@@ -48,7 +49,8 @@ func eachEvent(c Cluster, namespace string, wanted func(*jobsim.Event) bool) ite
 	}
 }
 
-// mayPick reports whether the selector may pick an event, by what a finder shows of it.
+// mayPick reports whether the selector might match an event. It ignores terms on the event's name
+// and the involved object's UID, which the partial events from a finder lack.
 func (s fieldSelector) mayPick(e *jobsim.Event) bool {
 	return !slices.ContainsFunc(s, func(t fieldTerm) bool {
 		return t.field != "metadata.name" && t.field != "involvedObject.uid" && !fieldSelector{t}.matches(events, e)
@@ -84,9 +86,8 @@ func eventSource(e *jobsim.Event) string {
 	return component + ", " + host
 }
 
-// eventList is the table of the command kubectl events, which unlike get events
-// is in the order of the last occurrence and folds the count into the first
-// column.
+// eventList builds the table for "kubectl events". Unlike "kubectl get events", it sorts by last
+// occurrence and shows the count in the first column.
 func eventList(now time.Time, list []*jobsim.Event, o TableOptions) *table {
 	t := &table{uncut: true, columns: columnsOf("LAST SEEN,TYPE,REASON,OBJECT,MESSAGE")}
 	for _, e := range byLastTimestamp(list) {
@@ -99,7 +100,7 @@ func eventList(now time.Time, list []*jobsim.Event, o TableOptions) *table {
 	return t
 }
 
-// eventInterval is when an event was last seen: "5s", or "5s (x4 over 2m)".
+// eventInterval formats when an event was last seen, as in "5s" or "5s (x4 over 2m)".
 func eventInterval(now time.Time, e *jobsim.Event) string {
 	first := since(now, e.FirstTimestamp)
 	if e.Count > 1 {
@@ -108,8 +109,8 @@ func eventInterval(now time.Time, e *jobsim.Event) string {
 	return first
 }
 
-// byLastTimestamp returns the events in the order of their last occurrence;
-// those of the same second stay in the order in which they are listed.
+// byLastTimestamp returns the events sorted by last occurrence. Events from the same second keep
+// the API server's list order.
 func byLastTimestamp(list []*jobsim.Event) []*jobsim.Event {
 	listed := byKey(list)
 	slices.SortStableFunc(listed, func(a, b *jobsim.Event) int { return a.LastTimestamp.Compare(b.LastTimestamp) })

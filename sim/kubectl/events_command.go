@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// events is kubectl events: like get events, in the order of time.
+// events implements "kubectl events", which lists events in chronological order.
 func (s *session) events() error {
 	object, err := s.eventObject()
 	if err != nil {
@@ -28,7 +28,7 @@ func (s *session) events() error {
 	if s.flag("watch") {
 		tabs := newTabber(s.out, o)
 		return s.watchEvents(isAsked, func(now time.Time, list ...*jobsim.Event) error {
-			for i := range list { // each is aligned with those before it only
+			for i := range list { // as in a watch, align each row only with the rows above it
 				if _, err := eventList(now, list[i:i+1], o).write(tabs, o); err != nil {
 					return err
 				}
@@ -52,7 +52,7 @@ func (t *target) isOf(ref *jobsim.ObjectReference) bool {
 	return ref.Kind == t.resource.kind && ref.APIVersion == t.resource.apiVersion && ref.Name == t.name
 }
 
-// eventObject reads --for.
+// eventObject parses --for and returns the object whose events to show.
 func (s *session) eventObject() (target, error) {
 	text := s.text("for", "")
 	if text == "" {
@@ -69,7 +69,7 @@ func (s *session) eventObject() (target, error) {
 	return target{resource: r, name: name}, err
 }
 
-// eventTypes reads --types, in lower case.
+// eventTypes parses --types and returns the event types in lower case.
 func (s *session) eventTypes() ([]string, error) {
 	var types []string
 	for _, t := range s.list("types") {
@@ -82,15 +82,15 @@ func (s *session) eventTypes() ([]string, error) {
 	return types, nil
 }
 
-// eventWriter prints events as they look at a moment.
+// eventWriter prints events, with their ages measured at now.
 type eventWriter func(now time.Time, list ...*jobsim.Event) error
 
-// watchEvents prints the events that are there and then those that come, also the ones that
-// come again, each as it looks at that moment. Events are no revisions of objects, so they are
-// looked for whenever time has passed.
+// watchEvents prints the existing events, and then each new or repeated event as of the time when
+// it occurred. The cluster does not report events as object changes, so watchEvents polls for them
+// whenever time has advanced.
 func (s *session) watchEvents(isAsked func(*jobsim.Event) bool, write eventWriter) error {
 	type key struct{ namespace, name string }
-	counts := map[key]int32{} // how often each event has come
+	counts := map[key]int32{} // the last count seen for each event
 	look := func() (news []*jobsim.Event) {
 		for o := range eachEvent(s.cluster, s.listedNamespace(), isAsked) {
 			e := o.(*jobsim.Event)

@@ -8,8 +8,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// fieldSelector picks objects by some of their fields, as --field-selector does. All terms
-// must hold; one without terms picks everything.
+// fieldSelector is a parsed --field-selector. An object matches if it satisfies every term, so an
+// empty selector matches everything.
 type fieldSelector []fieldTerm
 
 type fieldTerm struct {
@@ -18,8 +18,8 @@ type fieldTerm struct {
 	isNot bool
 }
 
-// parseFieldSelector reads terms with commas between, each of a=b, a==b or a!=b. The errors have
-// the words of apimachinery's fields.ParseSelector.
+// parseFieldSelector parses comma-separated terms of the form a=b, a==b or a!=b. Its error messages
+// match apimachinery's fields.ParseSelector.
 func parseFieldSelector(text string) (fieldSelector, error) {
 	var s fieldSelector
 	for _, term := range slices.Sorted(strings.SplitSeq(text, ",")) {
@@ -42,7 +42,8 @@ func parseFieldSelector(text string) (fieldSelector, error) {
 	return s, nil
 }
 
-// check refuses fields by which the API server does not select that kind.
+// check returns an error if the selector uses a field that the API server does not support for the
+// resource.
 func (s fieldSelector) check(r *resource) error {
 	of := r.selectableBy()
 	for _, t := range s {
@@ -53,13 +54,14 @@ func (s fieldSelector) check(r *resource) error {
 	return nil
 }
 
-// matches reports whether an object of the kind is picked. The selector was checked for it.
+// matches reports whether an object of resource r satisfies the selector. The selector must have
+// passed check for r.
 func (s fieldSelector) matches(r *resource, o jobsim.Object) bool {
 	of := r.selectableBy()
 	return !slices.ContainsFunc(s, func(t fieldTerm) bool { return (of.fields[t.field](o) == t.value) == t.isNot })
 }
 
-// selectableBy are the fields by which the API server selects the kind.
+// selectableBy returns the fields that a field selector may use for this resource.
 func (r *resource) selectableBy() *selectable {
 	if r.selectable == nil {
 		return selectableOfAny

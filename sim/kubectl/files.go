@@ -14,19 +14,21 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/patch"
 )
 
-// manifest is an object of what -f names, and the name that the file has there.
+// manifest is an object read through -f, together with the file name to show in messages.
 type manifest struct {
 	object jobsim.Object
 	from   string
 }
 
-// fromStdin is the name of standard input.
+// fromStdin is the file name that messages use for standard input.
 const fromStdin = "STDIN"
 
-// errNoName is the refusal of an object with generateName where one is to be found again.
+// errNoName is returned if a command must look up an object whose manifest has no name, for example
+// because it uses generateName.
 var errNoName = errorf("resource name may not be empty")
 
-// manifests reads what -f names. A namespace is given to the objects that have none.
+// manifests reads the objects from the -f files. Objects without a namespace get the command's
+// namespace.
 func (s *session) manifests() ([]manifest, error) {
 	if s.readFiles == nil {
 		return nil, errorf("-f is not simulated here: there are no files")
@@ -58,7 +60,8 @@ func (s *session) manifests() ([]manifest, error) {
 	return list, nil
 }
 
-// eachInFiles does something with every object that -f names, whatever becomes of the others.
+// eachInFiles calls do for every object in the -f files. It continues after an error, and returns
+// all errors joined.
 func (s *session) eachInFiles(do func(o jobsim.Object, from string) error) error {
 	list, err := s.manifests()
 	if err != nil {
@@ -71,12 +74,12 @@ func (s *session) eachInFiles(do func(o jobsim.Object, from string) error) error
 	return errors.Join(errs...)
 }
 
-// createFiles is kubectl create -f.
+// createFiles implements "kubectl create -f".
 func (s *session) createFiles() error {
 	return errors.Join(s.eachInFiles(s.createObject), s.printWhole(false))
 }
 
-// createObject creates an object that was read from a file, and says so.
+// createObject creates an object that was read from a file, and prints the result.
 func (s *session) createObject(o jobsim.Object, from string) error {
 	created, err := s.createOne(o)
 	if err != nil {
@@ -85,7 +88,7 @@ func (s *session) createObject(o jobsim.Object, from string) error {
 	return s.done(created, "created")
 }
 
-// apply is kubectl apply, as it is without --server-side.
+// apply implements client-side "kubectl apply".
 func (s *session) apply() error {
 	switch {
 	case len(s.args) > 0:
@@ -99,8 +102,8 @@ func (s *session) apply() error {
 	return errors.Join(s.eachInFiles(s.applyObject), s.printWhole(true))
 }
 
-// applyObject creates an object, or changes the one that is there by what is different
-// between the manifest that was applied last, this one, and the object.
+// applyObject creates the object if it does not exist. Otherwise it does a three-way merge of the
+// last applied manifest, the new manifest and the stored object.
 func (s *session) applyObject(o jobsim.Object, from string) error {
 	m := o.GetObjectMeta()
 	if m.Name == "" {
@@ -127,7 +130,7 @@ func (s *session) applyObject(o jobsim.Object, from string) error {
 
 const warningNoLastApplied = "Warning: resource %s/%s is missing the %s annotation which is required by kubectl apply. kubectl apply should only be used on resources created declaratively by either kubectl create --save-config or kubectl apply. The missing annotation will be patched automatically."
 
-// applyTo changes an object that is there.
+// applyTo applies a manifest to the existing object current.
 func (s *session) applyTo(current jobsim.Object, manifest map[string]any, from string) error {
 	var original map[string]any
 	m := current.GetObjectMeta()
@@ -156,8 +159,8 @@ func (s *session) applyTo(current jobsim.Object, manifest map[string]any, from s
 	return s.done(after, "unchanged")
 }
 
-// change changes the fields of the stored object. It returns the object as it is then, and whether
-// the fields are others.
+// change updates a stored object by passing its JSON fields through the function to. It returns the
+// updated object and reports whether any field changed.
 func (s *session) change(o jobsim.Object, to func(fields map[string]any) (map[string]any, error)) (after jobsim.Object, changed bool, err error) {
 	fields, err := fieldsOf(o)
 	if err != nil {
@@ -194,8 +197,8 @@ func (s *session) change(o jobsim.Object, to func(fields map[string]any) (map[st
 	return after, !bytes.Equal(before, edited), err
 }
 
-// manifestOf returns the fields of an object as a manifest has them: without the status and
-// what is empty.
+// manifestOf returns an object's JSON fields as they would appear in a manifest, without the status
+// and without empty values.
 func manifestOf(o jobsim.Object) (map[string]any, error) {
 	fields, err := fieldsOf(o)
 	if err != nil {

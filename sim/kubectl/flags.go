@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// flagKind is what a flag takes.
+// flagKind is the type of a flag's value.
 type flagKind uint8
 
 const (
@@ -20,25 +20,24 @@ const (
 	intFlag
 	int32Flag
 	durationFlag
-	// listFlag takes values with commas between, and adds to those before.
+	// A listFlag takes comma-separated values. Repeating the flag appends more values.
 	listFlag
 )
 
-// flag is one flag that a command understands.
+// flag defines a command-line flag.
 type flag struct {
 	name, short string
 	kind        flagKind
-	// alone is the value of the flag when it stands without one; empty: true
-	// for a boolFlag, and for the others an error.
+	// alone is the value to use if the flag is given without a value. If alone is empty, a boolFlag
+	// defaults to true and other flags require a value.
 	alone string
 }
 
-// flags are the flags and arguments of one command line.
+// flags holds the parsed flags and positional arguments of a command line.
 type flags struct {
 	args   []string
 	values map[string][]string
-	// dash is how many arguments stand before --; 0: there is none, or nothing
-	// before it.
+	// dash is the number of positional arguments before "--", or 0 if there is no "--".
 	dash int
 }
 
@@ -53,13 +52,14 @@ func (f *flags) text(name, unset string) string {
 	return unset
 }
 
-// flag reports whether a boolFlag is set. Its value was checked by parseFlags.
+// flag reports whether the named boolFlag is true. parseFlags has already validated the value.
 func (f *flags) flag(name string) bool {
 	set, err := strconv.ParseBool(f.text(name, "false"))
 	return err == nil && set
 }
 
-// number returns an intFlag or an int32Flag. Its value was checked by parseFlags.
+// number returns the value of an intFlag or int32Flag, or unset if the flag was not given.
+// parseFlags has already validated the value.
 func (f *flags) number(name string, unset int64) int64 {
 	n, err := strconv.ParseInt(f.text(name, ""), 0, 64)
 	if err != nil {
@@ -68,7 +68,8 @@ func (f *flags) number(name string, unset int64) int64 {
 	return n
 }
 
-// duration returns a durationFlag. Its value was checked by parseFlags.
+// duration returns the value of a durationFlag, or unset if the flag was not given. parseFlags has
+// already validated the value.
 func (f *flags) duration(name string, unset time.Duration) time.Duration {
 	d, err := time.ParseDuration(f.text(name, ""))
 	if err != nil {
@@ -77,15 +78,15 @@ func (f *flags) duration(name string, unset time.Duration) time.Duration {
 	return d
 }
 
-// parseFlags reads a command line with spf13/pflag, as kubectl does: flags and arguments
-// in any order, and -- before what is no flag. The flags elsewhere are those of the real
-// kubectl that jobsim does not simulate.
+// parseFlags parses a command line with spf13/pflag, as kubectl does. Flags and arguments may be
+// mixed, and "--" ends the flags. elsewhere lists the names of the real kubectl's flags that jobsim
+// does not simulate.
 func parseFlags(known []flag, elsewhere string, args []string) (*flags, error) {
 	out := &flags{values: map[string][]string{}}
 	set := flagSet(known, out)
 	for _, name := range strings.Fields(elsewhere) {
 		short := shorthands[name]
-		if set.ShorthandLookup(short) != nil { // -f of logs is another flag
+		if set.ShorthandLookup(short) != nil { // the letter is taken by a simulated flag, such as -f in logs
 			short = ""
 		}
 		set.VarPF(notSimulated(name), name, short, "").NoOptDefVal = "true"
@@ -100,7 +101,7 @@ func parseFlags(known []flag, elsewhere string, args []string) (*flags, error) {
 	return out, nil
 }
 
-// flagSet returns the flags as pflag has them; their values go into out.
+// flagSet returns a pflag.FlagSet for the known flags, which stores the parsed values in out.
 func flagSet(known []flag, out *flags) *pflag.FlagSet {
 	set := pflag.NewFlagSet("kubectl", pflag.ContinueOnError)
 	set.SetOutput(io.Discard)
@@ -120,7 +121,7 @@ func Flags(verb string) *pflag.FlagSet {
 	return flagSet(verbs[verb].flags, &flags{values: map[string][]string{}})
 }
 
-// flagNames lists flags as they are typed.
+// flagNames formats a list of flags for a message, as in "--output (-o), --watch (-w)".
 func flagNames(list []flag) string {
 	var names []string
 	for _, f := range list {
@@ -139,7 +140,7 @@ func (f *flag) standsAlone() string {
 	return f.alone
 }
 
-// flagValue adds to the values of a flag what stands on the command line.
+// flagValue is a pflag.Value that appends the flag's command-line argument to its values in out.
 type flagValue struct {
 	flag *flag
 	out  *flags
@@ -147,12 +148,12 @@ type flagValue struct {
 
 func (v *flagValue) String() string { return "" }
 
-// Type is what pflag calls the sort of the value.
+// Type implements pflag.Value.
 func (v *flagValue) Type() string {
 	return [...]string{boolFlag: "bool", stringFlag: "string", intFlag: "int", int32Flag: "int32", durationFlag: "duration", listFlag: "strings"}[v.flag.kind]
 }
 
-// Set checks one value.
+// Set validates a value and appends it to the flag's values.
 func (v *flagValue) Set(value string) error {
 	var err error
 	switch v.flag.kind {
@@ -176,18 +177,20 @@ func (v *flagValue) Set(value string) error {
 	return nil
 }
 
-// notSimulated is a flag of kubectl that jobsim does not simulate, by its name.
+// notSimulated is the pflag.Value for a kubectl flag that jobsim does not simulate. The string is
+// the flag's name.
 type notSimulated string
 
 func (n notSimulated) String() string { return "" }
 
-// Type is what pflag calls the sort of the value.
+// Type implements pflag.Value.
 func (n notSimulated) Type() string { return "string" }
 
-// Set refuses any value.
+// Set always returns errNotSimulated.
 func (n notSimulated) Set(string) error { return errNotSimulated(n) }
 
-// errNotSimulated is the refusal of a flag that jobsim does not simulate, by its name.
+// errNotSimulated is the error for using a flag that jobsim does not simulate. The string is the
+// flag's name.
 type errNotSimulated string
 
 func (e errNotSimulated) Error() string {

@@ -1,6 +1,6 @@
 package kubectl
 
-// The flags that several commands have.
+// These flags are shared by several commands.
 var (
 	namespaceFlag     = flag{name: "namespace", short: "n", kind: stringFlag}
 	selectorFlag      = flag{name: "selector", short: "l", kind: stringFlag}
@@ -20,37 +20,38 @@ var (
 	restartFlag       = flag{name: "restart", kind: stringFlag}
 )
 
-// dryRunAlone is the value of --dry-run without one, as in kubectl.
+// dryRunAlone is the value that --dry-run gets if it is given without a value, as in kubectl.
 const dryRunAlone = "unchanged"
 
-// shorthands are the letters of the flags that are not simulated. A letter means the same in
-// all commands that have the flag.
+// shorthands maps unsimulated flags to their one-letter forms. A flag has the same letter in every
+// command.
 var shorthands = map[string]string{
 	"interactive": "i", "kustomize": "k", "output": "o", "server": "s", "v": "v",
 }
 
-// insteadOf says what there is in the place of a flag that is not simulated.
+// insteadOf holds a hint for some unsimulated flags, such as an alternative to use.
 var insteadOf = map[string]string{
 	"kustomize": "kubectl kustomize prints the manifest, which -f reads",
 	"v":         "there are no requests to log",
 }
 
-// flagsElsewhere are those that all commands have but --namespace (upstream:
-// genericclioptions.ConfigFlags.AddFlags, and NewKubectlCommand).
+// flagsElsewhere lists kubectl's global flags that are not simulated, which is all of them except
+// --namespace (upstream: genericclioptions.ConfigFlags.AddFlags, and NewKubectlCommand).
 const flagsElsewhere = `as as-group as-uid as-user-extra cache-dir certificate-authority client-certificate client-key
 	cluster context disable-compression insecure-skip-tls-verify kubeconfig kuberc log-flush-frequency
 	match-server-version password profile profile-output request-timeout server tls-server-name token
 	user username v vmodule warnings-as-errors`
 
-// verb is a command: what it does, the flags that it understands, and those that it has in kubectl
-// and that are not simulated. These would be a surprise as "unknown flag".
+// verb defines a kubectl command: its implementation and its simulated flags. elsewhere lists the
+// command's other flags in the real kubectl, so that they are reported as not simulated rather than
+// as unknown.
 type verb struct {
 	run       func(*session) error
 	flags     []flag
 	elsewhere string
 }
 
-// verbs are the commands.
+// verbs maps the name of each simulated command to its definition.
 var verbs = map[string]verb{
 	"apply": {(*session).apply, []flag{
 		outputFlag, filenameFlag, recursiveFlag, dryRunFlag, {name: "wait"},
@@ -126,7 +127,8 @@ var verbs = map[string]verb{
 	}, `allow-missing-template-keys local output template show-managed-fields`},
 }
 
-// markFlags are those of label and annotate.
+// markFlags and markFlagsElsewhere are the simulated and unsimulated flags of "kubectl label" and
+// "kubectl annotate".
 var markFlags, markFlagsElsewhere = []flag{
 	selectorFlag, fieldSelectorFlag, allNamespacesFlag, outputFlag, filenameFlag, recursiveFlag, dryRunFlag,
 	{name: "overwrite"}, {name: "all"},

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// forEver is no limit for Command.Follow.
+// forEver is the duration to pass to Command.Follow for no time limit.
 const forEver time.Duration = -1
 
 // TakesTime reports whether a kubectl command line needs virtual time to pass: it watches objects,
@@ -65,7 +65,8 @@ func Attaches(args ...string) bool {
 	return verb == "run" && (f.flag("stdin") || f.flag("tty"))
 }
 
-// flagsOf reads a command line; nil: it is wrong, or not simulated.
+// flagsOf parses a command line and returns the command's name and flags. The flags are nil if the
+// command line is invalid or not simulated.
 func flagsOf(args []string) (string, *flags) {
 	name := Verb(args...)
 	verb, ok := verbs[name]
@@ -79,7 +80,8 @@ func flagsOf(args []string) (string, *flags) {
 	return name, parsed
 }
 
-// watch is kubectl get -w: the table, and a row for each revision that comes.
+// watch implements "kubectl get --watch". It prints the current table, and then a row for each
+// change to an object.
 func (s *session) watch(sel *selection, output string) error {
 	groups, missing := s.groups(sel)
 	switch {
@@ -87,7 +89,7 @@ func (s *session) watch(sel *selection, output string) error {
 		return missing[0]
 	case len(groups) != 1:
 		err := errorf("you may only specify a single resource type")
-		err.Misuse = len(groups) > 0 // otherwise what is named is not there
+		err.Misuse = len(groups) > 0 // with no groups, the usage is valid but the named objects do not exist
 		return err
 	case output != "" && output != "wide":
 		return errorf("the output format %q is not simulated with --watch", output)
@@ -114,7 +116,7 @@ func (s *session) watch(sel *selection, output string) error {
 	if s.follow == nil || err != nil {
 		return err
 	}
-	picked := map[jobsim.UID]jobsim.Object{} // as they were last
+	picked := map[jobsim.UID]jobsim.Object{} // the latest version of each selected object
 	for _, o := range objects {
 		picked[o.GetObjectMeta().UID] = o
 	}
@@ -128,7 +130,7 @@ func (s *session) watch(sel *selection, output string) error {
 		case s.isSelected(sel, changed):
 			picked[id] = changed
 			err = table.Rows(s.cluster.Now(), changed)
-		case before != nil: // it comes once more as it was, since to the watch it is deleted
+		case before != nil: // no longer selected: a watch reports that as a deletion, with the previous version
 			delete(picked, id)
 			err = table.Rows(s.cluster.Now(), before)
 		}
@@ -140,7 +142,8 @@ func (s *session) watch(sel *selection, output string) error {
 	return followed
 }
 
-// isSelected reports whether a selection of one resource has an object of it.
+// isSelected reports whether the selection includes o. The selection must cover a single resource,
+// and o must belong to that resource.
 func (s *session) isSelected(sel *selection, o jobsim.Object) bool {
 	m := o.GetObjectMeta()
 	if len(sel.named) > 0 {
@@ -150,8 +153,8 @@ func (s *session) isSelected(sel *selection, o jobsim.Object) bool {
 	return (namespace == "" || m.Namespace == namespace) && sel.picks(s.kinds.of(o), o)
 }
 
-// followLogs prints what a container writes until its run has ended. While the container is
-// not running, it asks again each second, and says why, until the command may take no more time.
+// followLogs streams a container's log until the container exits. While the log is unavailable, it
+// prints the reason and retries every second, until --pod-running-timeout expires.
 func (s *session) followLogs(source logSource, r logRequest) error {
 	if s.follow == nil {
 		return s.logsOf(source, r)
@@ -182,7 +185,7 @@ func (s *session) followLogs(source logSource, r logRequest) error {
 	}
 }
 
-// followLog prints what is written from now on.
+// followLog prints the container's new log lines until it exits.
 func (s *session) followLog(source logSource, r logRequest) error {
 	o, err := s.find(pods, source.pod.Namespace, source.pod.Name)
 	if err != nil || hasEnded(o.(*pod.Pod), source.container) {
@@ -211,7 +214,8 @@ func (s *session) followLog(source logSource, r logRequest) error {
 	return followed
 }
 
-// hasEnded reports whether the newest run of a container is over.
+// hasEnded reports whether the named container is not running. If the container has no status, it
+// reports whether the pod has terminated.
 func hasEnded(p *pod.Pod, container string) bool {
 	for c := range p.Status.AllContainers() {
 		if c.Name == container {

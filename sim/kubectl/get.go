@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// get is kubectl get.
+// get implements "kubectl get".
 func (s *session) get() error {
 	if s.isEmpty() {
 		if err := say(s.errOut, "You must specify the type of resource to get. Use \"kubectl api-resources\" for a complete list of supported resources.\n"); err != nil {
@@ -36,15 +36,15 @@ func (s *session) get() error {
 	return s.getObjects(sel, output)
 }
 
-// outputFormats are those of kubectl, in its order.
+// outputFormats lists all of kubectl's -o formats, in kubectl's order.
 var outputFormats = []string{
 	"json", "yaml", "kyaml", "name", "go-template", "go-template-file", "template",
 	"templatefile", "jsonpath", "jsonpath-as-json", "jsonpath-file",
 	"custom-columns", "custom-columns-file", "wide",
 }
 
-// withoutTemplate is what kubectl says of a format that lacks its template, for those that are
-// simulated.
+// withoutTemplate maps each simulated output format that needs a template to kubectl's error
+// message for a missing template.
 var withoutTemplate = map[string]string{
 	"jsonpath":       "template format specified but no template given",
 	"go-template":    "template format specified but no template given",
@@ -52,8 +52,8 @@ var withoutTemplate = map[string]string{
 	"custom-columns": "custom-columns format specified but no custom columns given",
 }
 
-// output returns the output format: wide, json, yaml, name, jsonpath=TEMPLATE, go-template=TEMPLATE,
-// custom-columns=COLUMNS or nothing.
+// output validates -o and returns the format: "", wide, json, yaml, name, jsonpath=TEMPLATE,
+// go-template=TEMPLATE or custom-columns=COLUMNS.
 func (s *session) output() (string, error) {
 	output := s.text("output", "")
 	if s.changed("template") {
@@ -83,14 +83,15 @@ func (s *session) output() (string, error) {
 		output, strings.Join(slices.Sorted(slices.Values(outputFormats)), ","))
 }
 
-// group is what kubectl prints as one table: objects of one resource.
+// group is a set of objects of one resource, which kubectl prints as one table.
 type group struct {
 	resource *resource
-	named    []jobsim.Object // those that are asked for by name
+	named    []jobsim.Object // the objects that were requested by name
 }
 
-// groups splits a selection into tables: one for each resource, be it empty,
-// or one for each run of names of the same resource.
+// groups splits a selection into tables. Each listed resource gets a table, even if it has no
+// objects. Objects requested by name share a table if they are consecutive and of the same
+// resource.
 func (s *session) groups(sel *selection) (groups []group, missing []error) {
 	for _, r := range sel.resources {
 		groups = append(groups, group{resource: r})
@@ -110,7 +111,7 @@ func (s *session) groups(sel *selection) (groups []group, missing []error) {
 	return groups, missing
 }
 
-// objects returns those of a group.
+// objects returns the objects in a group.
 func (s *session) objects(g group, sel *selection) []jobsim.Object {
 	if len(sel.named) > 0 {
 		return g.named
@@ -118,8 +119,8 @@ func (s *session) objects(g group, sel *selection) []jobsim.Object {
 	return s.listed(g.resource, sel)
 }
 
-// table is what get prints of a group. A list may be long: unless whole objects are to be sorted,
-// each is dropped when its row is made.
+// table builds the table that "kubectl get" prints for a group. To save memory on long lists, it
+// discards each object after building its row, unless --sort-by needs the objects.
 func (s *session) table(g group, sel *selection, o TableOptions) (*table, error) {
 	o.WithNamespace = o.WithNamespace && !g.resource.inNoNamespace
 	if len(sel.named) == 0 && s.text("sort-by", "") == "" {
@@ -177,7 +178,7 @@ func (s *session) getTables(sel *selection) error {
 	return errors.Join(missing...)
 }
 
-// nothingFound prints that there are no objects, which is no error.
+// nothingFound prints "No resources found" to standard error. An empty result is not an error.
 func (s *session) nothingFound() error {
 	if s.flag("all-namespaces") {
 		return say(s.errOut, "No resources found")
@@ -185,8 +186,8 @@ func (s *session) nothingFound() error {
 	return say(s.errOut, "No resources found in %s namespace.", legible.Line(s.namespace))
 }
 
-// getObjects prints whole objects. One that is asked for by name is printed by
-// itself; all else is a List.
+// getObjects prints the selected objects in a format other than a table. A single object requested
+// by name is printed on its own, and any other selection as a List.
 func (s *session) getObjects(sel *selection, output string) error {
 	objects, missing := s.resolved(sel)
 	single := sel.isSingle()

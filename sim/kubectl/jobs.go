@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// jobs is the row of the kind Job.
+// jobs defines how kubectl handles Jobs.
 var jobs = &resource{
 	kind: job.Kind, apiVersion: job.APIVersion, plural: "jobs", inAll: true,
 	is: func(o jobsim.Object) bool { _, ok := o.(*job.Job); return ok },
@@ -33,8 +33,8 @@ func jobCells(now time.Time, o jobsim.Object) []string {
 	}
 }
 
-// jobWords are the conditions that have a word in the STATUS column, the
-// stronger first. A deletion comes after the two that end a Job.
+// jobWords lists the non-terminal conditions that the STATUS column can show, in order of
+// precedence. Complete, Failed and Terminating take precedence over all of them.
 var jobWords = []job.ConditionType{
 	job.Suspended, job.FailureTarget, job.SuccessCriteriaMet,
 }
@@ -61,8 +61,8 @@ func JobStatus(j *job.Job) string {
 	return "Running"
 }
 
-// completionsCell is the successes of those wanted; a work queue wants one, of
-// any of its pods.
+// completionsCell formats the COMPLETIONS column as succeeded/desired. A work queue Job needs only
+// one success, from any of its pods.
 func completionsCell(j *job.Job) string {
 	switch parallelism := j.Spec.Parallelism; {
 	case j.Spec.Completions != nil:
@@ -73,8 +73,8 @@ func completionsCell(j *job.Job) string {
 	return fmt.Sprintf("%d/1", j.Status.Succeeded)
 }
 
-// durationCell is the time from the start to the completion. A Job without a
-// completion time, be it that it runs or that it failed, is measured to now.
+// durationCell formats the DURATION column: the time from the Job's start to its completion. A
+// running or failed Job has no completion time, so it is measured until now.
 func durationCell(now time.Time, j *job.Job) string {
 	switch {
 	case j.Status.StartTime == nil:

@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// writeJSONPath is -o jsonpath.
+// writeJSONPath prints objects for -o jsonpath.
 func writeJSONPath(w io.Writer, objects []jobsim.Object, text string, single bool) error {
 	template, err := jsonpath.Parse(text)
 	if err != nil {
@@ -33,8 +33,8 @@ func writeJSONPath(w io.Writer, objects []jobsim.Object, text string, single boo
 
 var relaxedPathRegexp = regexp.MustCompile(`^\{\.?([^{}]+)\}$|^\.?([^{}]+)$`)
 
-// relaxedPath reads a path that may lack the dot or the braces around it, and returns it also as
-// kubectl completes it.
+// relaxedPath parses a JSONPath whose leading dot and enclosing braces are optional. It also
+// returns the path in the full form "{.a.b}", as kubectl normalizes it.
 func relaxedPath(text string) (path jsonpath.Path, spec string, err error) {
 	match := relaxedPathRegexp.FindStringSubmatch(text)
 	if match == nil {
@@ -47,7 +47,7 @@ func relaxedPath(text string) (path jsonpath.Path, spec string, err error) {
 	return path, "{" + spec + "}", nil
 }
 
-// writeCustomColumns is -o custom-columns.
+// writeCustomColumns prints objects for -o custom-columns.
 func (s *session) writeCustomColumns(objects []jobsim.Object, text string) error {
 	var headers []string
 	var paths []jsonpath.Path

@@ -11,15 +11,15 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// marks are labels or annotations, as kubectl label and kubectl annotate change them.
+// marks holds the behavior that differs between "kubectl label" and "kubectl annotate".
 type marks struct {
-	name string // of one
+	name string // "label" or "annotation"
 	of   func(*jobsim.ObjectMeta) *map[string]string
-	// value returns what is wrong with a value.
+	// value returns the validation messages for a label or annotation value.
 	value func(string) []string
-	// taken is what kubectl says of marks that have other values.
+	// taken returns kubectl's error for keys that already have different values.
 	taken func([]string) error
-	// done returns what was done.
+	// done returns the result to print, such as "labeled".
 	done func(added, removed bool) string
 }
 
@@ -51,7 +51,8 @@ var annotations = marks{
 func (s *session) label() error    { return s.mark(&labels) }
 func (s *session) annotate() error { return s.mark(&annotations) }
 
-// mark is kubectl label and annotate: TYPE NAME KEY=VALUE KEY-.
+// mark implements "kubectl label" and "kubectl annotate". Their arguments have the form TYPE NAME
+// KEY=VALUE KEY-.
 func (s *session) mark(k *marks) error {
 	if err := s.beginChange(); err != nil {
 		return err
@@ -69,7 +70,8 @@ func (s *session) mark(k *marks) error {
 	return s.eachSelected(func(o jobsim.Object) error { return s.markObject(k, o, set, remove) })
 }
 
-// markArguments takes KEY=VALUE and KEY- from the arguments.
+// markArguments removes the KEY=VALUE and KEY- arguments from s.args, and returns the keys to set
+// and to remove.
 func (s *session) markArguments(k *marks) (set map[string]string, remove []string, err error) {
 	first := slices.IndexFunc(s.args, func(arg string) bool { return strings.Contains(arg, "=") || strings.HasSuffix(arg, "-") })
 	if first < 0 {

@@ -10,9 +10,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// The tables of kubectl 1.2 (2016; pkg/kubectl/resource_printer.go of that
-// time). Pods that have ended are hidden unless -a is given. Jobs never are:
-// a finished Job stays in kubectl get jobs, with its SUCCESSFUL count.
+// This file reproduces the tables of kubectl 1.2 from 2016 (upstream:
+// pkg/kubectl/resource_printer.go in that release). Terminated pods are hidden unless -a is given.
+// Finished Jobs are never hidden: they stay in "kubectl get jobs" with their SUCCESSFUL count.
 
 var legacyPods = view{
 	prefix:  "po",
@@ -27,8 +27,8 @@ var legacyJobs = view{
 	cells:   legacyJobCells,
 }
 
-// legacyPodCells leaves init containers out, and shows every pod that is being
-// deleted as Terminating.
+// legacyPodCells returns a pod's table row in the format of kubectl 1.2. It ignores init
+// containers, and shows every pod that is being deleted as Terminating.
 func legacyPodCells(now time.Time, o jobsim.Object) []string {
 	p := o.(*pod.Pod)
 	s := podSummary{status: string(p.Status.Phase), total: len(p.Spec.Containers)}

@@ -11,18 +11,19 @@ import (
 // logLine is a line that a container wrote.
 type logLine struct {
 	text string
-	at   time.Time // zero: it is not asked for
+	at   time.Time // when the line was written, or zero if the request does not need times
 }
 
-// logTimer is a Cluster that can say when the lines of Logs were written, as sim.Cluster does.
+// logTimer is an optional interface of a Cluster that reports when each log line was written.
+// sim.Cluster implements it.
 type logTimer interface {
 	LogTimes(namespace, pod, container string, previous bool) ([]time.Time, error)
 }
 
-// logTime is how a node writes the time of a line.
+// logTime is the layout of the timestamps that a node adds to log lines.
 const logTime = "2006-01-02T15:04:05.000000000Z07:00"
 
-// readSince reads --since and --since-time.
+// readSince parses --timestamps, --since and --since-time into r.
 func (s *session) readSince(r *logRequest) error {
 	r.timestamps = s.flag("timestamps")
 	since := s.duration("since", 0)
@@ -43,7 +44,8 @@ func (s *session) readSince(r *logRequest) error {
 	return nil
 }
 
-// logLines returns what a run of a container has written, with the times if the request needs them.
+// logLines returns the log of a container's current or previous run, with timestamps if the request
+// needs them.
 func (s *session) logLines(source logSource, r logRequest) ([]logLine, error) {
 	p := source.pod
 	texts, err := s.cluster.Logs(p.Namespace, p.Name, source.container, r.previous)
@@ -71,7 +73,7 @@ func (s *session) logLines(source logSource, r logRequest) ([]logLine, error) {
 	return lines, nil
 }
 
-// printLog prints lines, but those before --since.
+// printLog prints log lines, skipping the lines that were written before r.since.
 func (s *session) printLog(source logSource, r logRequest, lines []logLine) error {
 	var b strings.Builder
 	for _, line := range slices.DeleteFunc(lines, func(l logLine) bool { return l.at.Before(r.since) }) {

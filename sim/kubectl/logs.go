@@ -13,29 +13,29 @@ import (
 
 const logsUsage = "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or TYPE/NAME is a required argument for the logs command\nSee 'kubectl logs -h' for help and examples"
 
-// selectorTail is how many lines a container shows when a selector picks the
-// pods and --tail is not given.
+// selectorTail is the default of --tail if the pods are chosen by a label selector.
 const selectorTail = 10
 
 // defaultLogRequests is the default of --max-log-requests.
 const defaultLogRequests = 5
 
-// logRequest is what kubectl logs asks of one pod after the other.
+// logRequest holds the options of "kubectl logs" that apply to each pod.
 type logRequest struct {
 	container     string
 	allContainers bool
 	previous      bool
 	prefix        bool
-	// tail is the number of lines from the end; negative: all.
+	// tail is the number of lines to print from the end of the log. If it is negative, all lines
+	// are printed.
 	tail int64
-	// timestamps puts the time before each line, and since leaves out what was written before; zero:
-	// nothing is.
+	// timestamps prefixes each line with its time. If since is not zero, lines written before since
+	// are omitted.
 	timestamps bool
 	since      time.Time
 }
 
-// logs is kubectl logs. It finds what it is asked about before it looks
-// closely at the flags, as kubectl does.
+// logs implements "kubectl logs". Like kubectl, it looks up the objects before it validates most
+// flags.
 func (s *session) logs() error {
 	if err := s.checkLogArguments(); err != nil {
 		return err
@@ -118,9 +118,9 @@ type logSource struct {
 	container string
 }
 
-// logSources finds the containers whose logs to print: of each pod one, or all
-// of them in the order of the spec. Remarks are printed here, before the first
-// line of a log.
+// logSources returns the containers whose logs to print: one per pod, or with --all-containers
+// every container in spec order. It prints any notices about the choice, so they appear before the
+// first log line.
 func (s *session) logSources(objects []jobsim.Object, r logRequest) ([]logSource, error) {
 	var sources []logSource
 	var list []*pod.Pod
@@ -147,12 +147,12 @@ func (s *session) logSources(objects []jobsim.Object, r logRequest) ([]logSource
 	return sources, nil
 }
 
-// defaultContainerAnnotation names the container that kubectl means where
-// none is named.
+// defaultContainerAnnotation names the container that kubectl uses if the command specifies none.
 const defaultContainerAnnotation = "kubectl.kubernetes.io/default-container"
 
-// logContainer returns the container that is meant: the one that is named, the
-// one of the annotation, or the first, which kubectl remarks on.
+// logContainer returns the container whose log to print. That is the container given by name, or
+// else by the default-container annotation, or else the pod's first container. In the last case
+// kubectl prints a notice.
 func (s *session) logContainer(p *pod.Pod, name string) (string, error) {
 	all := slices.Concat(p.Spec.Containers, p.Spec.InitContainers)
 	has := func(name string) bool {
@@ -190,8 +190,8 @@ func containerNames(p *pod.Pod) string {
 	return strings.Join(names, ", ")
 }
 
-// logsOf prints the lines of one container. A pod without a node has none: the
-// API server answers with nothing.
+// logsOf prints the log of one container. It prints nothing for an unscheduled pod, because the API
+// server returns an empty response.
 func (s *session) logsOf(source logSource, r logRequest) error {
 	if source.pod.Spec.NodeName == "" {
 		return nil

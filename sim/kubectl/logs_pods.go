@@ -12,8 +12,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// logObjects returns what is asked about: the pods of a selector, or one pod or
-// Job by name.
+// logObjects returns the objects that "kubectl logs" refers to: the pods that match the selector,
+// or one named pod or Job.
 func (s *session) logObjects() ([]jobsim.Object, error) {
 	if len(s.args) == 0 {
 		return s.selectedPods()
@@ -58,9 +58,8 @@ func (s *session) podsForLogs(o jobsim.Object) ([]*pod.Pod, error) {
 	return []*pod.Pod{p}, err
 }
 
-// podOfJob returns the pod of a Job that kubectl logs picks: one that runs
-// rather than one that does not, then the one with more restarts, then the
-// older one.
+// podOfJob returns the pod that "kubectl logs" picks for a Job. It prefers running pods, then pods
+// with more restarts, then older pods.
 func podOfJob(s *session, o jobsim.Object) (*pod.Pod, error) {
 	j := o.(*job.Job)
 	list := s.podsMatching(j)
@@ -99,9 +98,9 @@ func (s *session) podsMatching(j *job.Job) []*pod.Pod {
 	return list
 }
 
-// compareForLogs orders pods as kubectl does to pick the one whose logs to show
-// (podutils.ByLogging). But for the restarts it is the order in which a Job's controller deletes
-// them, from its end.
+// compareForLogs orders pods so that the pod whose logs kubectl shows comes first (upstream:
+// podutils.ByLogging). Except for the restart counts, this is the reverse of the order in which the
+// Job controller deletes pods.
 func compareForLogs(a, b *pod.Pod) int {
 	return cmp.Or(
 		podorder.FalseFirst(b.Spec.NodeName != "", a.Spec.NodeName != ""),
@@ -113,6 +112,6 @@ func compareForLogs(a, b *pod.Pod) int {
 	)
 }
 
-// logRank is where a phase stands in that order; the phases of a pod that has
-// ended stand first, beside Running.
+// logRank orders pod phases for compareForLogs. Running, Succeeded and Failed have rank 0 and come
+// first.
 var logRank = map[pod.Phase]int{pod.Unknown: 1, pod.Pending: 2}

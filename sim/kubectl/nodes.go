@@ -7,7 +7,7 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// nodes is the row of the kind Node.
+// nodes defines how kubectl handles Nodes.
 var nodes = &resource{
 	kind: "Node", apiVersion: "v1", plural: "nodes", aliases: []string{"no"}, inNoNamespace: true,
 	notSimulated: []string{"describing", "deleting", "watching"}, selectable: selectableOfNodes,
@@ -17,8 +17,8 @@ var nodes = &resource{
 	},
 }
 
-// nodeFields are those of a node of which kubectl knows. It is read as it is in JSON, so that a
-// cluster may have a type of its own for it.
+// nodeFields holds the Node fields that kubectl displays. They are decoded from the object's JSON,
+// so that a Cluster can use its own Go type for Nodes.
 type nodeFields struct {
 	Spec   struct{ Unschedulable bool }
 	Status struct {
@@ -29,12 +29,12 @@ type nodeFields struct {
 
 func nodeOf(o jobsim.Object) (n nodeFields) {
 	if text, err := json.Marshal(o); err == nil {
-		_ = json.Unmarshal(text, &n) // what cannot be read is empty
+		_ = json.Unmarshal(text, &n) // fields that fail to decode stay empty
 	}
 	return n
 }
 
-// nodeCells is the row of a node (upstream: printNode).
+// nodeCells returns the table row for a Node (upstream: printNode).
 func nodeCells(now time.Time, o jobsim.Object) []string {
 	n, status := nodeOf(o), "Unknown"
 	for _, c := range n.Status.Conditions {

@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/patch"
 )
 
-// patch is kubectl patch, with each of its types.
+// patch implements "kubectl patch" for strategic merge, JSON merge and JSON patches.
 func (s *session) patch() error {
 	text := s.text("patch", "")
 	if text == "" {
@@ -54,8 +54,8 @@ func (s *session) patch() error {
 	})
 }
 
-// refusedPatch is what kubectl says of a patch that the API server does not carry out: the
-// answer to one that does not fit the object does not say why.
+// refusedPatch returns kubectl's error for a patch that the API server rejects. If the patch does
+// not apply to the object, the server's message does not say why.
 func refusedPatch(err *patch.Error) *Error {
 	switch err.Reason {
 	case "":

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// pods is the row of the kind Pod.
+// pods defines how kubectl handles Pods.
 var pods = &resource{
 	kind: "Pod", apiVersion: "v1", plural: "pods", aliases: []string{"po"}, inAll: true,
 	is: func(o jobsim.Object) bool { _, ok := o.(*pod.Pod); return ok },

@@ -16,19 +16,19 @@ func PodStatus(p *pod.Pod) string {
 	return summarize(p).status
 }
 
-// podSummary is a pod in the few words of its row. The rules are those of the
-// API server's printPod (pkg/printers/internalversion).
+// podSummary holds the READY, STATUS and RESTARTS values of a pod's table row. They are computed as
+// in the API server's printPod (pkg/printers/internalversion).
 type podSummary struct {
 	status       string
 	ready, total int
 	restarts
 }
 
-// restarts are how often containers were restarted.
+// restarts accumulates the restart counts of containers.
 type restarts struct {
 	count int64
-	// last is when the run before the latest restart ended; zero where no
-	// status has it.
+	// last is when a container terminated before the most recent restart, or zero if no container
+	// status records that.
 	last time.Time
 }
 
@@ -50,7 +50,7 @@ func summarize(p *pod.Pod) podSummary {
 	return s
 }
 
-// phaseWord is the status as long as no container changes it.
+// phaseWord returns the pod-level value of the STATUS column. Container states may override it.
 func phaseWord(p *pod.Pod) string {
 	word := string(p.Status.Phase)
 	if p.Status.Reason != "" {
@@ -65,10 +65,10 @@ func phaseWord(p *pod.Pod) string {
 	return word
 }
 
-// addInit reads the init containers up to the first that holds the pod back,
-// and reports whether there is one. Those after it do not count, not even
-// their restarts. The restarts of the sidecars among them are returned too:
-// once the pod is initialized, only those still count.
+// addInit adds the init containers to the summary, stopping at the first one that blocks the pod's
+// start, and reports whether there is such a container. Later init containers are ignored,
+// including their restarts. It also returns the restarts of the sidecars alone, because other init
+// containers' restarts no longer count once the pod is initialized.
 func (s *podSummary) addInit(p *pod.Pod, sidecars map[string]bool) (ofSidecars restarts, initializing bool) {
 	for i := range p.Status.InitContainerStatuses {
 		c := &p.Status.InitContainerStatuses[i]
@@ -91,8 +91,8 @@ func (s *podSummary) addInit(p *pod.Pod, sidecars map[string]bool) (ofSidecars r
 	return ofSidecars, false
 }
 
-// initWord is how far the init containers have come: number i of total is
-// running.
+// initWord returns the STATUS column, such as "Init:1/3", for a pod that is waiting for init
+// container i of total.
 func initWord(c *pod.ContainerStatus, i, total int) string {
 	waiting := c.State.Waiting
 	switch {
@@ -104,8 +104,8 @@ func initWord(c *pod.ContainerStatus, i, total int) string {
 	return fmt.Sprintf("Init:%d/%d", i, total)
 }
 
-// addContainers reads the containers from the last to the first, so that the
-// status of the first one wins.
+// addContainers adds the regular containers to the summary. It visits them in reverse, so that the
+// first container's state takes precedence in the STATUS column.
 func (s *podSummary) addContainers(p *pod.Pod) {
 	running, failure := false, ""
 	for i := len(p.Status.ContainerStatuses) - 1; i >= 0; i-- {
@@ -129,8 +129,8 @@ func (s *podSummary) addContainers(p *pod.Pod) {
 	}
 }
 
-// completedWord replaces Completed, the status of one container, where the
-// other containers run or have failed.
+// completedWord returns the STATUS column for a pod whose deciding container is Completed. Other
+// containers that are running or have failed override that value.
 func completedWord(ready bool, failure string, running bool) string {
 	switch {
 	case ready:
@@ -163,8 +163,8 @@ func (r *restarts) add(c *pod.ContainerStatus) {
 	}
 }
 
-// terminatedWord is the reason of the end of a run, or failing that its signal
-// or exit code.
+// terminatedWord returns the STATUS column for a terminated container: its reason or, if there is
+// none, its signal or exit code.
 func terminatedWord(t *pod.ContainerStateTerminated) string {
 	switch {
 	case t.Reason != "":

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// policyKinds are the rows of the kinds in package policy.
+// policyKinds defines how kubectl handles the kinds in package policy.
 var policyKinds = kinds{
 	policyRow(policy.KindResourceQuota, "quota", view{columns: columnsOf("NAME,REQUEST,LIMIT,AGE"), cells: quotaCells}),
 	policyRow(policy.KindLimitRange, "limits", view{}),

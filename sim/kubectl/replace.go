@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// replace is kubectl replace -f: the whole object is that of the manifest then. With --force it is
-// deleted and created anew, which is how a Job runs again.
+// replace implements "kubectl replace -f", which overwrites the whole object with the manifest.
+// With --force, it deletes and recreates the object, which is a way to rerun a Job.
 func (s *session) replace() error {
 	if err := s.beginChange(); err != nil {
 		return err
@@ -39,10 +39,10 @@ func (s *session) replace() error {
 	return errors.Join(append(errs, s.printWhole(false))...)
 }
 
-// replaceTimeout is how long kubectl waits for the end of what it has deleted.
+// replaceTimeout is how long "kubectl replace --force" waits for deleted objects to disappear.
 const replaceTimeout = 5 * time.Minute
 
-// clearTheWay deletes the objects of manifests, and lets time pass until they are gone.
+// clearTheWay deletes the objects that the manifests name, and advances time until they are gone.
 func (s *session) clearTheWay(list []manifest) error {
 	there := func() (found []jobsim.Object) {
 		for _, m := range list {
@@ -85,7 +85,7 @@ func (s *session) replaceObject(o jobsim.Object, from string) error {
 	after, err := s.updateOne(o, func(stored jobsim.Object) {
 		was := *stored.GetObjectMeta()
 		reflect.ValueOf(stored).Elem().Set(reflect.ValueOf(o).Elem())
-		m := stored.GetObjectMeta() // what the API server keeps if it is empty
+		m := stored.GetObjectMeta() // restore the metadata that the API server keeps when a manifest omits it
 		m.UID, m.CreationTimestamp, m.ResourceVersion, m.Generation = was.UID, was.CreationTimestamp, was.ResourceVersion, was.Generation
 	})
 	if err != nil {

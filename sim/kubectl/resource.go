@@ -15,54 +15,54 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// resource is how kubectl names, prints and treats the objects of one kind.
-// Only the first group of fields is needed; a kind without the others has a
-// table of NAME and AGE and the generic page of describe.
+// resource defines how kubectl names, prints and handles the objects of one kind. Only kind,
+// apiVersion and plural are required. By default, a kind gets a table with NAME and AGE and the
+// generic describe output.
 //
-// A function of a row may assert the Go type for which is reports true. It must
-// not look into the table itself: Go would refuse the initialization cycle.
+// The function fields may assume that an object has the Go type that the field "is" accepts. They
+// must not refer to the resources variable, because that would be an initialization cycle.
 type resource struct {
-	// kind and apiVersion are the type of one object, and plural is the word in
-	// a command line.
+	// kind and apiVersion identify the object type. plural is the resource name on the command
+	// line, such as "jobs".
 	kind, apiVersion, plural string
 
-	// aliases are further words that mean the same, such as po. The forms with
-	// the API group follow from the fields above.
+	// aliases lists short names, such as "po". Group-qualified names are derived from the fields
+	// above and need no entry.
 	aliases []string
 	// inAll makes the kind part of "get all".
 	inAll bool
-	// inNoNamespace: the objects belong to the whole cluster.
+	// inNoNamespace is true if the resource is cluster-scoped.
 	inNoNamespace bool
-	// notSimulated are the verbs that are refused, as "deleting".
+	// notSimulated lists the operations that are rejected for this resource, such as "deleting".
 	notSimulated []string
 
-	// is reports whether an object has the Go type that the functions below
-	// expect. A row with any of them needs it.
+	// is reports whether an object has the Go type that the functions below expect. It is required
+	// if any of them is set.
 	is func(jobsim.Object) bool
-	// selectable are the fields for --field-selector; nil: name and namespace.
+	// selectable holds the fields that --field-selector supports. If it is nil, only name and
+	// namespace are supported.
 	selectable *selectable
-	// view is the table of get, and legacy the one of kubectl 1.2; nil: view.
+	// view is the table format of "kubectl get". legacy is the format of kubectl 1.2, or nil if it
+	// is the same as view.
 	view   view
 	legacy *view
-	// describe returns the page of describe; nil: the generic one.
+	// describe returns the output of "kubectl describe". If it is nil, the generic output is used.
 	describe func(jobsim.Object, DescribeOptions) string
-	// anyInvolvedKind lets describe show the events on the object's name and
-	// UID whatever kind they give. kubectl's PodDescriber searches so.
+	// anyInvolvedKind makes "kubectl describe" match events by the object's name and UID without
+	// comparing the kind, as kubectl's PodDescriber does.
 	anyInvolvedKind bool
-	// logs returns the pod whose logs are shown for the object; nil: the kind
-	// has none.
+	// logs returns the pod whose logs are shown for the object. It is nil if the kind has no logs.
 	logs func(*session, jobsim.Object) (*pod.Pod, error)
 }
 
-// kinds are the kinds that kubectl knows, one row each.
+// kinds is a list of resource definitions, one for each kind that kubectl knows.
 type kinds []*resource
 
-// resources are the kinds of which kubectl knows more than their names, in the
-// order in which it prints them for "get all". All other kinds of a cluster
-// need no row: see kinds.with.
+// resources lists the kinds that have their own tables or other special handling, in the order of
+// "kubectl get all". A cluster's other kinds need no entry here; see kinds.with.
 var resources = kinds{pods, cronJobs, jobs, events, nodes}
 
-// with returns the table with a row added for each further kind of a cluster.
+// with returns a copy of k with a generic resource added for each kind in list that k lacks.
 func (k kinds) with(list []jobsim.APIResource) kinds {
 	all := slices.Clone(k)
 	for _, r := range list {
@@ -91,8 +91,8 @@ func ResourceTypes(cluster ...jobsim.APIResource) []string {
 	return legible.Each(resources.with(cluster), func(r *resource) string { return r.plural })
 }
 
-// inGroup returns a word with the API group behind it: "jobs.batch". The core
-// group has no name.
+// inGroup appends the resource's API group to word, as in "jobs.batch". It appends nothing for the
+// core group.
 func (r *resource) inGroup(word string) string {
 	if group, _, found := strings.Cut(r.apiVersion, "/"); found {
 		return word + "." + group
@@ -100,10 +100,11 @@ func (r *resource) inGroup(word string) string {
 	return word
 }
 
-// qualified is the plural with its group, as the API server's errors have it.
+// qualified returns the plural name with its API group, such as "jobs.batch", as used in API server
+// errors.
 func (r *resource) qualified() string { return r.inGroup(r.plural) }
 
-// singular is the word for one object with its group, as in "job.batch/pi".
+// singular returns the singular name with its API group, such as "job.batch".
 func (r *resource) singular() string { return r.inGroup(strings.ToLower(r.kind)) }
 
 // Reference returns the name that kubectl prints for an object, such as "job.batch/pi". For an
@@ -116,8 +117,7 @@ func Reference(o jobsim.Object) string {
 	return resourceOf(o).singular() + "/" + o.GetObjectMeta().Name
 }
 
-// isNamed reports whether a word of the command line, in lower case, means the
-// kind.
+// isNamed reports whether a lower-case command-line argument refers to this resource.
 func (r *resource) isNamed(word string) bool {
 	group, version, grouped := strings.Cut(r.apiVersion, "/")
 	for _, name := range []string{r.plural, strings.ToLower(r.kind)} {
@@ -128,7 +128,7 @@ func (r *resource) isNamed(word string) bool {
 	return slices.Contains(r.aliases, word)
 }
 
-// each are the objects of a namespace, one after the other and in any order.
+// each yields the resource's objects in a namespace, in no particular order.
 func (r *resource) each(c Cluster, namespace string) iter.Seq[jobsim.Object] {
 	if l, ok := c.(lister); ok {
 		return l.EachObject(r.kind, namespace)
@@ -136,7 +136,8 @@ func (r *resource) each(c Cluster, namespace string) iter.Seq[jobsim.Object] {
 	return slices.Values(c.Objects(r.kind, namespace))
 }
 
-// table is what get prints of the objects, which must be of this kind. It keeps none of them.
+// table builds the "kubectl get" table for objects, which must be of this kind. It does not retain
+// the objects.
 func (r *resource) table(now time.Time, objects iter.Seq[jobsim.Object], o TableOptions) *table {
 	v := &r.view
 	if o.Legacy && r.legacy != nil {
@@ -155,7 +156,8 @@ func (r *resource) table(now time.Time, objects iter.Seq[jobsim.Object], o Table
 	return t
 }
 
-// refuses returns the error for a verb that is not simulated for the kind.
+// refuses returns an error if the operation, such as "deleting", is not simulated for this
+// resource.
 func (r *resource) refuses(verb string) error {
 	if slices.Contains(r.notSimulated, verb) {
 		return errorf("%s %s is not simulated", verb, r.plural)
@@ -163,7 +165,7 @@ func (r *resource) refuses(verb string) error {
 	return nil
 }
 
-// named returns the row that a word of the command line means.
+// named returns the resource that a command-line argument refers to.
 func (k kinds) named(word string) (*resource, error) {
 	for _, r := range slices.Concat(k, policyKinds) {
 		if r.isNamed(strings.ToLower(word)) {
@@ -171,7 +173,7 @@ func (k kinds) named(word string) (*resource, error) {
 		}
 	}
 	known, ok := apikinds.Named(strings.ToLower(word))
-	if known.Kind == "Namespace" { // every cluster has some
+	if known.Kind == "Namespace" { // an empty list would be wrong, because every cluster has namespaces
 		return nil, errorf("namespaces are not simulated as objects: -n takes any name, and -A shows all")
 	}
 	if ok {
@@ -180,9 +182,8 @@ func (k kinds) named(word string) (*resource, error) {
 	return nil, errorf("the server doesn't have a resource type %q", word)
 }
 
-// of returns the row of an object: the one for its Go type, or for its kind
-// where that row does not depend on the Go type. An object of another kind gets
-// a row that has a name only.
+// of returns the resource definition for an object. It matches by Go type, or by kind if the
+// definition accepts any Go type. For an unknown kind, it returns a generic definition.
 func (k kinds) of(o jobsim.Object) *resource {
 	m := o.GetTypeMeta()
 	for _, r := range k {
@@ -196,11 +197,11 @@ func (k kinds) of(o jobsim.Object) *resource {
 	return &resource{kind: m.Kind, apiVersion: m.APIVersion, plural: strings.ToLower(m.Kind) + "s"}
 }
 
-// resourceOf is the row of an object where there is no cluster to ask.
+// resourceOf returns the resource definition for an object, without consulting a cluster.
 func resourceOf(o jobsim.Object) *resource { return resources.of(o) }
 
-// allNamed reads "jobs,pods", each resource once; "all" are those that kubectl
-// counts among all.
+// allNamed parses a comma-separated list of resources, such as "jobs,pods", and drops duplicates.
+// "all" expands to the resources of "kubectl get all".
 func (k kinds) allNamed(words string) ([]*resource, error) {
 	var list []*resource
 	for _, word := range strings.Split(words, ",") {
@@ -223,8 +224,8 @@ func (k kinds) allNamed(words string) ([]*resource, error) {
 	return list, nil
 }
 
-// tableOf returns the table of objects that must all be of one kind; of none,
-// an empty table.
+// tableOf returns the table for objects, which must all be of the same kind. The table is empty if
+// there are no objects.
 func tableOf[T jobsim.Object](now time.Time, objects []T, o TableOptions) (*table, error) {
 	if len(objects) == 0 {
 		return &table{}, nil

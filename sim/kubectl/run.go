@@ -13,8 +13,8 @@ import (
 // restartPolicies are the values of --restart.
 var restartPolicies = []string{"Always", "OnFailure", "Never"}
 
-// run is kubectl run, which creates a Pod. With Legacy, --restart=OnFailure creates a Job, as it
-// did up to release 1.17. The flag -i attaches nothing.
+// run implements "kubectl run", which creates a Pod. With Legacy, --restart=OnFailure creates a
+// Job, as it did up to kubectl 1.17. The -i flag does not attach to the container.
 func (s *session) run() error {
 	if len(s.args) == 0 {
 		return errorf("NAME is required for run\nSee 'kubectl run -h' for help and examples")
@@ -67,7 +67,7 @@ func (s *session) run() error {
 	return errors.Join(s.done(made, "created"), s.printWhole(false))
 }
 
-// runLabels are those of --labels, or run=NAME.
+// runLabels returns the labels from --labels, or run=NAME if that flag is not given.
 func (s *session) runLabels() (map[string]string, error) {
 	if !s.changed("labels") {
 		return map[string]string{"run": s.args[0]}, nil

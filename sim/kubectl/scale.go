@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// scale is kubectl scale. It does not work for Jobs, which have no
-// scale subresource (kubernetes/kubernetes#78445); in kubectl 1.2 it set the parallelism.
+// scale implements "kubectl scale". It fails for Jobs, which have no scale subresource
+// (kubernetes/kubernetes#78445). In kubectl 1.2 it set a Job's parallelism.
 func (s *session) scale() error {
 	replicas := s.number("replicas", -1)
 	switch {

@@ -10,25 +10,25 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// fieldValue returns a field of an object as text.
+// fieldValue returns the value of one field of an object as a string.
 type fieldValue func(jobsim.Object) string
 
-// selectable are the fields of a kind that a field selector may name, and what the API server
-// says of others.
+// selectable holds the fields that a field selector may use for one kind, and the API server's
+// error message for any other field.
 type selectable struct {
 	fields  map[string]fieldValue
-	unknown string // with a place for the field
+	unknown string // a format string that takes the field's name
 }
 
-// metaFields are those of every kind that belongs to a namespace (upstream:
+// metaFields holds the selectable fields that all namespaced kinds have (upstream:
 // ObjectMetaFieldsSet).
 var metaFields = map[string]fieldValue{
 	"metadata.name":      func(o jobsim.Object) string { return o.GetObjectMeta().Name },
 	"metadata.namespace": func(o jobsim.Object) string { return o.GetObjectMeta().Namespace },
 }
 
-// selectableOfAny is for the kinds that have no others (upstream:
-// DefaultMetaV1FieldSelectorConversion).
+// selectableOfAny is the default for kinds that can only be selected by name and namespace
+// (upstream: DefaultMetaV1FieldSelectorConversion).
 var selectableOfAny = &selectable{
 	fields:  metaFields,
 	unknown: `%q is not a known field selector: only "metadata.name", "metadata.namespace"`,
@@ -36,7 +36,8 @@ var selectableOfAny = &selectable{
 
 const unknownCoreField = "field label not supported: %s"
 
-// selectableOfJobs is as in pkg/apis/batch/v1/conversion.go and pkg/registry/batch/job.
+// selectableOfJobs holds the selectable fields of a Job (upstream: pkg/apis/batch/v1/conversion.go
+// and pkg/registry/batch/job).
 var selectableOfJobs = &selectable{
 	unknown: "field label %q not supported for Job",
 	fields: withMeta(map[string]fieldValue{
@@ -44,8 +45,8 @@ var selectableOfJobs = &selectable{
 	}),
 }
 
-// selectableOfPods is as in pkg/apis/core/v1/conversion.go and pkg/registry/core/pod. What is
-// not simulated has the value that it has in a new cluster.
+// selectableOfPods holds the selectable fields of a Pod (upstream: pkg/apis/core/v1/conversion.go
+// and pkg/registry/core/pod). Fields that are not simulated always have their default value.
 var selectableOfPods = &selectable{
 	unknown: unknownCoreField,
 	fields: withMeta(map[string]fieldValue{
@@ -62,7 +63,8 @@ var selectableOfPods = &selectable{
 	}),
 }
 
-// selectableOfEvents is as in pkg/apis/core/v1/conversion.go and pkg/registry/core/event.
+// selectableOfEvents holds the selectable fields of an Event (upstream:
+// pkg/apis/core/v1/conversion.go and pkg/registry/core/event).
 var selectableOfEvents = &selectable{
 	unknown: unknownCoreField,
 	fields: withMeta(map[string]fieldValue{
@@ -80,7 +82,8 @@ var selectableOfEvents = &selectable{
 	}),
 }
 
-// selectableOfNodes is as in pkg/apis/core/v1/conversion.go and pkg/registry/core/node.
+// selectableOfNodes holds the selectable fields of a Node (upstream: pkg/apis/core/v1/conversion.go
+// and pkg/registry/core/node).
 var selectableOfNodes = &selectable{
 	unknown: unknownCoreField,
 	fields: map[string]fieldValue{

@@ -10,35 +10,36 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// selection is what a command line is about: all objects of some resources
-// that a selector picks, or objects by name.
+// selection describes the objects that a command acts on: either named objects, or all objects of
+// some resources that match the selectors.
 type selection struct {
 	resources []*resource
 	selector  selector
 	fields    fieldSelector
 	named     []target
-	// stream is set where the names stood in standard input. They are a list then, however
-	// few there are.
+	// stream is true if the objects came from standard input. They are then printed as a List, even
+	// if there is only one.
 	stream bool
 }
 
-// isSingle reports whether one object is asked for, and not a list.
+// isSingle reports whether the command requests a single object rather than a list.
 func (sel *selection) isSingle() bool { return len(sel.named) == 1 && !sel.stream }
 
-// isEmpty reports whether the command line says nothing about objects.
+// isEmpty reports whether the command line has neither arguments nor -f.
 func (s *session) isEmpty() bool { return len(s.args) == 0 && !s.changed("filename") }
 
-// target is one object by name.
+// target identifies one object by resource and name.
 type target struct {
 	resource *resource
 	name     string
-	// namespace is that of an object in a file; empty: the one that the command looks in.
+	// namespace is the namespace from the object's manifest. If it is empty, the command's
+	// namespace applies.
 	namespace string
 }
 
-// selection reads the arguments of get, describe and delete, as cli-runtime's
-// resource.Builder does. Where everything is false, a resource without a name
-// needs a selector or --all.
+// selection parses the resource arguments of commands such as get, describe and delete, as
+// cli-runtime's resource.Builder does. If everything is false, a resource without a name needs a
+// selector or --all.
 func (s *session) selection(everything bool) (*selection, error) {
 	if s.changed("filename") {
 		return s.inFiles()
@@ -72,12 +73,12 @@ func (s *session) selection(everything bool) (*selection, error) {
 	return sel, nil
 }
 
-// selects reports whether the command line picks objects by their labels or fields.
+// selects reports whether the command line has a label selector or a field selector.
 func (s *session) selects() bool {
 	return s.text("selector", "") != "" || s.text("field-selector", "") != ""
 }
 
-// inFiles selects the objects that manifests name.
+// inFiles returns a selection of the objects in the -f files.
 func (s *session) inFiles() (*selection, error) {
 	list, err := s.selectedManifests()
 	if err != nil {
@@ -94,7 +95,8 @@ func (s *session) inFiles() (*selection, error) {
 	return sel, nil
 }
 
-// selectedManifests reads the objects of -f that match -l (upstream: Builder.visitByPaths).
+// selectedManifests returns the objects in the -f files that match the label selector (upstream:
+// Builder.visitByPaths).
 func (s *session) selectedManifests() ([]manifest, error) {
 	switch {
 	case len(s.args) > 0 && strings.Contains(s.args[0], "/"):
@@ -110,8 +112,8 @@ func (s *session) selectedManifests() ([]manifest, error) {
 	return slices.DeleteFunc(list, func(m manifest) bool { return !labels.matches(m.object.GetObjectMeta().Labels) }), err
 }
 
-// arguments reads TYPE[,TYPE…] [NAME…], of which it returns the names, or
-// TYPE/NAME….
+// arguments parses "TYPE[,TYPE…] [NAME…]" or "TYPE/NAME…" into sel. For the first form, it returns
+// the names.
 func (sel *selection) arguments(k kinds, args []string) (names []string, err error) {
 	args = everyPair(args)
 	slashes := 0
@@ -163,8 +165,8 @@ func (sel *selection) pairs(k kinds, args []string) error {
 	return nil
 }
 
-// bySelector parses the selectors. In a cluster the API server does so, once for
-// each resource, and kubectl wraps its errors.
+// bySelector parses the label and field selectors into sel. In a real cluster the API server parses
+// them, so an error is reported once per resource, in kubectl's wrapping.
 func (s *session) bySelector(sel *selection, names []string) (*selection, error) {
 	if err := sel.refuseNames(names); err != nil {
 		return nil, err
@@ -203,12 +205,13 @@ func (sel *selection) refuseNames(names []string) error {
 	return nil
 }
 
-// listed returns the objects of one resource that are picked.
+// listed returns the objects of one resource that match the selectors, in the API server's list
+// order.
 func (s *session) listed(r *resource, sel *selection) []jobsim.Object {
 	return byKey(slices.Collect(s.eachListed(r, sel)))
 }
 
-// eachListed are the same objects, one after the other and in any order.
+// eachListed yields the objects of one resource that match the selectors, in no particular order.
 func (s *session) eachListed(r *resource, sel *selection) iter.Seq[jobsim.Object] {
 	return func(yield func(jobsim.Object) bool) {
 		objects := r.each(s.cluster, s.listedNamespace())
@@ -223,12 +226,13 @@ func (s *session) eachListed(r *resource, sel *selection) iter.Seq[jobsim.Object
 	}
 }
 
-// picks reports whether the selectors pick an object of a resource.
+// picks reports whether an object of resource r matches both the label selector and the field
+// selector.
 func (sel *selection) picks(r *resource, o jobsim.Object) bool {
 	return sel.selector.matches(o.GetObjectMeta().Labels) && sel.fields.matches(r, o)
 }
 
-// listedNamespace is the namespace to list; empty: all.
+// listedNamespace returns the namespace to list, or "" for all namespaces.
 func (s *session) listedNamespace() string {
 	if s.flag("all-namespaces") {
 		return ""
@@ -236,15 +240,15 @@ func (s *session) listedNamespace() string {
 	return s.namespace
 }
 
-// namespaceOf is where an object is looked for.
+// namespaceOf returns the namespace in which to look up t.
 func (s *session) namespaceOf(t target) string { return cmp.Or(t.namespace, s.namespace) }
 
-// named returns one object by its name.
+// named returns the stored object that t identifies.
 func (s *session) named(t target) (jobsim.Object, error) {
 	return s.find(t.resource, s.namespaceOf(t), t.name)
 }
 
-// stored returns the object that is there of the kind, namespace and name of another.
+// stored returns the stored object with the same kind, namespace and name as o.
 func (s *session) stored(o jobsim.Object) (jobsim.Object, error) {
 	m := o.GetObjectMeta()
 	return s.find(s.kinds.of(o), m.Namespace, m.Name)
@@ -266,8 +270,8 @@ func (s *session) find(r *resource, namespace, name string) (jobsim.Object, erro
 	return nil, notFound(r, name)
 }
 
-// eachSelected does something with every object that the command line selects, whatever becomes
-// of the others, and prints what -o asks for.
+// eachSelected calls do for every selected object, continuing after errors. It then prints the
+// modified objects in the -o format.
 func (s *session) eachSelected(do func(jobsim.Object) error) error {
 	sel, err := s.selection(false)
 	if err != nil {
@@ -280,8 +284,8 @@ func (s *session) eachSelected(do func(jobsim.Object) error) error {
 	return errors.Join(append(errs, s.printWhole(false))...)
 }
 
-// resolved returns the objects of a selection and, for names that are not
-// there, errors.
+// resolved returns the objects in a selection, and an error for each named object that does not
+// exist.
 func (s *session) resolved(sel *selection) (objects []jobsim.Object, missing []error) {
 	for _, r := range sel.resources {
 		objects = append(objects, s.listed(r, sel)...)

@@ -13,18 +13,19 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// selector picks objects by their labels, as the flag -l does. All of it must hold; the zero
-// selector picks everything.
+// selector is a parsed label selector from the -l flag. An object must satisfy every requirement,
+// so the zero selector matches everything.
 type selector struct {
 	jobsim.LabelSelector
-	// comparisons are those that a LabelSelector does not have.
+	// comparisons holds the > and < requirements, which a LabelSelector cannot express.
 	comparisons []comparison
 }
 
-// comparison is a>1 or a<1. A label that is no integer is not picked.
+// comparison is a requirement such as a>1 or a<1. It does not match a label whose value is not an
+// integer.
 type comparison struct {
 	key string
-	// order is that of the label and the bound, as from cmp.Compare.
+	// order is the required result of cmp.Compare(label, bound): 1 for > and -1 for <.
 	order int
 	bound int64
 }
@@ -34,15 +35,15 @@ func (c comparison) holds(labels map[string]string) bool {
 	return err == nil && cmp.Compare(label, c.bound) == c.order
 }
 
-// matches reports whether an object with these labels is picked.
+// matches reports whether the labels satisfy the selector.
 func (s *selector) matches(labels map[string]string) bool {
 	return s.LabelSelector.Matches(labels) &&
 		!slices.ContainsFunc(s.comparisons, func(c comparison) bool { return !c.holds(labels) })
 }
 
-// parseSelector reads a label selector: terms with commas between, each of
-// a=b, a==b, a!=b, a in (b,c), a notin (b,c), a, !a, a>1 or a<1. The errors
-// have the words of apimachinery's labels.Parse.
+// parseSelector parses a label selector. Its comma-separated terms have the forms a=b, a==b, a!=b,
+// a in (b,c), a notin (b,c), a, !a, a>1 and a<1. Its error messages match apimachinery's
+// labels.Parse.
 func parseSelector(text string) (s selector, err error) {
 	p := selectorParser{words: selectorWords.FindAllString(text, -1)}
 	for p.peek() != "" {
@@ -65,13 +66,14 @@ func parseSelector(text string) (s selector, err error) {
 
 func found(word, expected string) error { return fmt.Errorf("found '%s'%s", word, expected) }
 
-// selectorWords are the operators of a selector, and the keys and values between them.
+// selectorWords matches the tokens of a label selector: operators, punctuation, keys and values.
 var selectorWords = regexp.MustCompile(`==|!=|[=!(),><]|[^ \t\r\n=!(),><]+`)
 
-// isLabelWord reports whether a word can be a key or a value.
+// isLabelWord reports whether a selector token can be a key or a value, rather than a symbol.
 func isLabelWord(word string) bool { return word != "" && !strings.Contains("=!(),><", word[:1]) }
 
-// selectorParser reads a selector from left to right. Behind the last word there are empty ones.
+// selectorParser consumes the tokens of a label selector from left to right. After the last token,
+// it returns empty strings.
 type selectorParser struct{ words []string }
 
 func (p *selectorParser) peek() string {
@@ -87,14 +89,14 @@ func (p *selectorParser) next() string {
 	return word
 }
 
-// selectorOperators are the words and symbols between a key and its values.
+// selectorOperators maps each operator token of a label selector to its operator.
 var selectorOperators = map[string]jobsim.LabelSelectorOperator{
 	"in": jobsim.SelectorIn, "=": jobsim.SelectorIn, "==": jobsim.SelectorIn,
 	"notin": jobsim.SelectorNotIn, "!=": jobsim.SelectorNotIn,
 	">": "Gt", "<": "Lt",
 }
 
-// term reads one requirement and adds it to a selector.
+// term parses one requirement and adds it to s.
 func (p *selectorParser) term(s *selector) error {
 	r := jobsim.LabelSelectorRequirement{Operator: jobsim.SelectorExists}
 	if p.peek() == "!" {
@@ -104,7 +106,7 @@ func (p *selectorParser) term(s *selector) error {
 	if r.Key = p.next(); !isLabelWord(r.Key) {
 		return found(r.Key, ", expected: identifier")
 	}
-	if wrongs := field.IsQualifiedName(r.Key); len(wrongs) > 0 { // a selector has no field path, which kubectl shows so
+	if wrongs := field.IsQualifiedName(r.Key); len(wrongs) > 0 { // kubectl prints "<nil>" because a selector has no field path
 		return fmt.Errorf("<nil>: Invalid value: %q: %s", r.Key, strings.Join(wrongs, "; "))
 	}
 	if r.Operator == jobsim.SelectorDoesNotExist || p.peek() == "" || p.peek() == "," {
@@ -137,7 +139,8 @@ func (p *selectorParser) term(s *selector) error {
 	return nil
 }
 
-// value takes the one value of an exact match; none is the empty value.
+// value parses the single value after an operator such as = or !=. A missing value counts as the
+// empty string.
 func (p *selectorParser) value() ([]string, error) {
 	if p.peek() == "" || p.peek() == "," {
 		return []string{""}, nil
@@ -149,7 +152,8 @@ func (p *selectorParser) value() ([]string, error) {
 	return []string{value}, nil
 }
 
-// values takes a set: "(a,b)". A gap between two commas, or nothing at all, is the empty value.
+// values parses a set such as "(a,b)". A missing element, as in "(a,,b)" or "()", counts as the
+// empty string.
 func (p *selectorParser) values() ([]string, error) {
 	if word := p.next(); word != "(" {
 		return nil, found(word, " expected: '('")
@@ -172,7 +176,7 @@ func (p *selectorParser) values() ([]string, error) {
 	}
 }
 
-// checkLabelValues refuses values that no label can have, or that cannot be compared.
+// checkLabelValues rejects invalid label values, and values of > and < that are not integers.
 func checkLabelValues(r *jobsim.LabelSelectorRequirement) error {
 	var wrongs []string
 	for i, value := range r.Values {

@@ -9,11 +9,10 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// sort orders objects by the field that --sort-by names. Objects with equal
-// values keep their order. Objects without the field come first, in reverse
-// order: so kubectl's comparison leaves them. A path that no object has is an
-// error; kubectl itself drops that error where it prints a table, and prints no
-// rows.
+// sort orders objects by the --sort-by field. Objects with equal values keep their order. Objects
+// without the field come first, in reverse order, which is a side effect of kubectl's comparison.
+// It is an error if no object has the field. When printing a table, the real kubectl drops that
+// error and prints no rows.
 func (s *session) sort(objects []jobsim.Object) error {
 	text := s.text("sort-by", "")
 	if text == "" || len(objects) < 2 {
@@ -42,7 +41,7 @@ func (s *session) sort(objects []jobsim.Object) error {
 		if !ok {
 			return failedf("Field %s is an unsortable type", spec)
 		}
-		amount, _ := pod.ParseQuantity(key) // empty: it is none
+		amount, _ := pod.ParseQuantity(key) // empty if the key is not a quantity
 		with = append(with, keyed{o, key, amount})
 	}
 	if len(with) == 0 {
@@ -57,14 +56,16 @@ func (s *session) sort(objects []jobsim.Object) error {
 	return nil
 }
 
-// keyed is an object with the text by which it is sorted, and that as a quantity; empty: it is none.
+// keyed is an object with its sort key. amount is the key parsed as a quantity, or empty if the key
+// is not a quantity.
 type keyed struct {
 	object jobsim.Object
 	key    string
 	amount pod.Quantity
 }
 
-// sortKey is a text or a number as text; false: objects cannot be sorted by the value.
+// sortKey converts a JSON string or number to a sort key. It returns false for other types, which
+// cannot be sorted.
 func sortKey(value any) (string, bool) {
 	if n, ok := value.(json.Number); ok {
 		return n.String(), true
@@ -73,8 +74,8 @@ func sortKey(value any) (string, bool) {
 	return text, ok
 }
 
-// compare takes texts that are both quantities, as numbers are, by their amount, and others byte by
-// byte. Times are texts that sort well.
+// compare compares two sort keys numerically if both are numbers or quantities, and bytewise
+// otherwise. Timestamps sort correctly as strings.
 func (k keyed) compare(other keyed) int {
 	if k.amount != "" && other.amount != "" {
 		return k.amount.Cmp(other.amount)

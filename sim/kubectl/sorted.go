@@ -19,9 +19,8 @@ func sortedKeys(m map[string]string) []string {
 	return slices.Sorted(maps.Keys(m))
 }
 
-// byKey returns the objects in the order in which the API server lists them:
-// that of their keys in etcd, namespace/name. Objects of one key keep their
-// order.
+// byKey returns the objects in the API server's list order, which is by their etcd key,
+// namespace/name. The sort is stable.
 func byKey[T jobsim.Object](objects []T) []T {
 	type keyed struct {
 		key    string

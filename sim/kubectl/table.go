@@ -37,14 +37,14 @@ type TableOptions struct {
 	ShowAll bool
 }
 
-// column is one column of a table.
 type column struct {
 	header string
-	// wide columns are shown with -o wide only.
+	// wide is true if the column is shown only with -o wide.
 	wide bool
 }
 
-// columnsOf are the columns with these headers, with commas between. The wide ones have a plus.
+// columnsOf parses a comma-separated list of column headers. A leading "+" marks a column that is
+// shown only with -o wide.
 func columnsOf(headers string) (list []column) {
 	for header := range strings.SplitSeq(headers, ",") {
 		header, wide := strings.CutPrefix(header, "+")
@@ -53,20 +53,21 @@ func columnsOf(headers string) (list []column) {
 	return list
 }
 
-// view is how get shows the objects of a kind: a row each, a cell for each
-// column.
+// view defines the "kubectl get" table for a kind: its columns, and a function that returns an
+// object's cells.
 type view struct {
 	columns []column
 	cells   func(now time.Time, o jobsim.Object) []string
-	// prefix is what WithKind puts before a name; empty: the kind's singular.
+	// prefix is the kind that WithKind prints before each name. If it is empty, the resource's
+	// singular name is used.
 	prefix string
-	// hidden reports whether an object has no row unless ShowAll is set; nil:
-	// all have one.
+	// hidden reports whether an object is left out of the table unless ShowAll is set. If hidden is
+	// nil, every object is shown.
 	hidden func(o jobsim.Object) bool
 }
 
-// genericView is the table that the API server makes for a kind without one of
-// its own (upstream: rest.NewDefaultTableConvertor).
+// genericView is the API server's default table for kinds that define no columns (upstream:
+// rest.NewDefaultTableConvertor).
 var genericView = view{
 	columns: columnsOf("NAME,AGE"),
 	cells: func(now time.Time, o jobsim.Object) []string {
@@ -92,31 +93,33 @@ func WriteTable[T jobsim.Object](w io.Writer, now time.Time, objects []T, o Tabl
 
 var errNilWriter = errors.New("kubectl: the writer is nil")
 
-// row is one object in a table. It holds nothing else of the object: there may be a million.
+// row is the table row for one object. It does not retain the object, because a table may have a
+// million rows.
 type row struct {
 	namespace, name string
 	line            []string // a cell for each column that is shown
 }
 
-// table is what the API server answers to kubectl get.
+// table is the tabular output of "kubectl get" for one resource.
 type table struct {
 	// kind is the prefix for WithKind: "pod", "job.batch".
 	kind    string
 	columns []column
 	rows    []row
-	// bare prints the headers even above no rows, as kubectl 1.2 did where it
-	// hid all that there was.
+	// If bare is true, the headers are printed even without rows, as kubectl 1.2 did when it hid
+	// every object.
 	bare bool
-	// uncut leaves line breaks in cells: kubectl events does, get does not.
+	// If uncut is true, cells keep their line breaks. "kubectl events" keeps them, and "kubectl
+	// get" does not.
 	uncut bool
 }
 
-// add adds a row for an object with these cells, one for each column of the table.
+// add appends a row for an object. cells must have one entry for each column of the table.
 func (t *table) add(m *jobsim.ObjectMeta, cells []string, o TableOptions) {
 	t.rows = append(t.rows, row{m.Namespace, m.Name, slices.Clone(t.line(m, cells, o))})
 }
 
-// sortByKey brings the rows into the order of byKey.
+// sortByKey sorts the rows by namespace/name, like byKey.
 func (t *table) sortByKey() {
 	slices.SortStableFunc(t.rows, func(a, b row) int {
 		if a.namespace == b.namespace {
@@ -128,8 +131,8 @@ func (t *table) sortByKey() {
 
 func (t *table) isEmpty() bool { return len(t.rows) == 0 && !t.bare }
 
-// lines returns the table as text cells, headers first. A table without rows
-// has no lines at all, unless it is bare.
+// lines returns the cells of the table, line by line, starting with the headers. It returns nil if
+// the table has no rows, unless t.bare is set.
 func (t *table) lines(o TableOptions) [][]string {
 	if t.isEmpty() {
 		return nil
@@ -156,10 +159,9 @@ func (t *table) lines(o TableOptions) [][]string {
 	return lines
 }
 
-// paddingOf is what makes the cells of the first line, but for the last, as wide as
-// the longest of their column: in bytes, and before anything is cut or escaped, so
-// that a column may be wider than what it shows (upstream: printTable of
-// cli-runtime since 1.37).
+// paddingOf returns the spaces that pad each cell of the first line, except the last cell, to the
+// width of its column. Widths are measured in bytes before truncation and escaping, so a column may
+// be wider than its printed content (upstream: printTable of cli-runtime since 1.37).
 func paddingOf(lines [][]string) []string {
 	padding := make([]string, len(lines[0])-1)
 	for column := range padding {
@@ -215,7 +217,8 @@ func (t *table) line(m *jobsim.ObjectMeta, cells []string, o TableOptions) []str
 	return line
 }
 
-// labelCell is the value of one label; kubectl 1.2 said so where there is none.
+// labelCell returns the value of a label for a --label-columns cell. A missing label is blank, or
+// "<none>" in the format of kubectl 1.2.
 func labelCell(labels map[string]string, key string, legacy bool) string {
 	value, ok := labels[key]
 	if !ok && legacy {
@@ -224,8 +227,8 @@ func labelCell(labels map[string]string, key string, legacy bool) string {
 	return value
 }
 
-// formatLabels writes labels as a=b,c=d in the order of the whole terms, as
-// apimachinery's labels.FormatLabels does.
+// formatLabels formats labels as "a=b,c=d". Like apimachinery's labels.FormatLabels, it sorts the
+// whole key=value strings rather than the keys.
 func formatLabels(labels map[string]string) string {
 	if len(labels) == 0 {
 		return "<none>"
@@ -237,12 +240,12 @@ func formatLabels(labels map[string]string) string {
 	return strings.Join(sorted(terms), ",")
 }
 
-// terminalEscaper makes text from a cluster harmless on a terminal, as
-// cli-runtime's printers.WriteEscaped does.
+// terminalEscaper escapes terminal control characters in strings from the cluster, as cli-runtime's
+// printers.WriteEscaped does.
 var terminalEscaper = strings.NewReplacer("\x1b", "^[", "\r", "\\r")
 
-// cell makes a text fit for one cell: it ends at the first line break, unless
-// the table is uncut.
+// cell escapes a string for a table cell. It truncates the string at the first line break, unless
+// t.uncut is set.
 func (t *table) cell(text string) string {
 	if i := strings.IndexAny(text, "\f\n\r"); i >= 0 && !t.uncut {
 		return terminalEscaper.Replace(text[:i]) + "..."
@@ -254,7 +257,7 @@ func (t *table) cell(text string) string {
 // column has been, so that the lines of a watch stay aligned with those above.
 type tabber struct {
 	*tabwriter.Writer
-	text bytes.Buffer // what it writes, so that whole lines go on
+	text bytes.Buffer // buffers the tabwriter's output, so that only whole lines are passed on
 	to   io.Writer
 }
 
@@ -268,10 +271,10 @@ func newTabber(w io.Writer, o TableOptions) *tabber {
 	return t
 }
 
-// write writes lines of cells.
+// write aligns and prints the given lines of cells.
 func (t *tabber) write(lines [][]string) error {
 	for _, line := range lines {
-		fmt.Fprintln(t.Writer, strings.Join(line, "\t")) // a buffer takes everything
+		fmt.Fprintln(t.Writer, strings.Join(line, "\t")) // writing to a buffer cannot fail
 	}
 	_ = t.Flush()
 	_, err := t.text.WriteTo(t.to)

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// templateFunctions are those that kubectl adds to those of text/template.
+// templateFunctions holds the extra functions that kubectl makes available in -o go-template.
 var templateFunctions = template.FuncMap{
 	"exists": func(item any, keys ...string) bool {
 		for _, key := range keys {
@@ -28,7 +28,8 @@ var templateFunctions = template.FuncMap{
 	},
 }
 
-// writeTemplate writes what a template of text/template makes of one object, or of a List.
+// writeTemplate prints objects for -o go-template. It executes the template on the only object if
+// single is true, and on a List otherwise.
 func writeTemplate(w io.Writer, objects []jobsim.Object, text string, single bool) error {
 	t, err := template.New("output").Funcs(templateFunctions).Parse(text)
 	if err != nil {
@@ -42,7 +43,7 @@ func writeTemplate(w io.Writer, objects []jobsim.Object, text string, single boo
 	if err != nil {
 		return err
 	}
-	var plain any // where numbers are float64, as for the templates of kubectl
+	var plain any // decode again so that numbers are float64, as in kubectl's templates
 	if err := json.Unmarshal(raw, &plain); err != nil {
 		return err
 	}

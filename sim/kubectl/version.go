@@ -2,10 +2,11 @@ package kubectl
 
 import "github.com/jobsim/jobsim"
 
-// kustomizeVersion is that of the kustomize in kubectl (upstream: its go.mod).
+// kustomizeVersion is the version of Kustomize that is built into kubectl (upstream: kubectl's
+// go.mod).
 const kustomizeVersion = "v5.8.1"
 
-// version is kubectl version: that of the Kubernetes which is simulated.
+// version implements "kubectl version". It prints the simulated Kubernetes version.
 func (s *session) version() error {
 	if len(s.args) > 0 && !s.flag("client") {
 		return errorf("extra arguments: %v", s.args)

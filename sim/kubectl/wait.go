@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// waitsByDefault is how long kubectl wait waits, and waitsAtMost is what a negative
-// --timeout means.
+// waitsByDefault is the default timeout of "kubectl wait". waitsAtMost is the timeout if --timeout
+// is negative.
 const (
 	waitsByDefault = 30 * time.Second
 	waitsAtMost    = 168 * time.Hour
@@ -30,11 +30,12 @@ type waiter struct {
 	timeout time.Duration
 	// expired is set once time has run out. kubectl then fails the remaining objects without a check.
 	expired bool
-	// stopped is set once the simulation has refused to go on, which ends the command.
+	// stopped is set once the simulation has failed to advance, which ends the command.
 	stopped bool
 }
 
-// wait is kubectl wait. If time cannot pass, it checks each condition once.
+// wait implements "kubectl wait". If the session cannot advance time, it checks each condition
+// once.
 func (s *session) wait() error {
 	conditions, err := waitConditions(s.list("for"))
 	if err != nil {
@@ -67,7 +68,7 @@ func (s *session) wait() error {
 	return aggregate(errs)
 }
 
-// waitsFor reports whether one of the --for flags is that keyword.
+// waitsFor reports whether a --for flag equals keyword, ignoring case.
 func (s *session) waitsFor(keyword string) bool {
 	return slices.ContainsFunc(s.list("for"), func(text string) bool { return strings.EqualFold(text, keyword) })
 }
@@ -98,7 +99,7 @@ func (w *waiter) untilCreated(sel *selection) error {
 	return w.gaveUp("")
 }
 
-// untilAll waits for one condition after the other, and prints a line for each.
+// untilAll waits for o to meet each condition in turn, and prints "condition met" after each.
 func (w *waiter) untilAll(o jobsim.Object, conditions []condition) error {
 	for _, c := range conditions {
 		if err := w.until(o, c); err != nil {
@@ -157,9 +158,9 @@ func (w *waiter) gaveUp(on string) error {
 	return failedf("timed out waiting for the condition%s", on)
 }
 
-// passUntil lets time pass until over reports true, or until the end. Because over may be costly,
-// it is called again only after a change to a relevant object. Events are not reported as changes,
-// so every object is relevant to a caller that waits for an event.
+// passUntil advances time until over returns true or the time end is reached. Because over may be
+// costly, it is called again only after a change to a relevant object. Events are not reported as
+// changes, so a caller that waits for an event must treat every object as relevant.
 func (s *session) passUntil(end time.Time, relevant func(jobsim.Object) bool, over func() bool) error {
 	if s.follow == nil || over() {
 		return nil
@@ -167,7 +168,7 @@ func (s *session) passUntil(end time.Time, relevant func(jobsim.Object) bool, ov
 	return s.follow(max(0, end.Sub(s.cluster.Now())), func(o jobsim.Object) bool { return relevant(o) && over() })
 }
 
-// passNow lets everything happen that is due at this moment.
+// passNow runs everything that is due at the current time, without advancing the clock.
 func (s *session) passNow() error {
 	if s.follow == nil {
 		return nil
@@ -206,7 +207,7 @@ func waitConditions(texts []string) ([]condition, error) {
 	return list, nil
 }
 
-// hasCondition reports whether the condition of that type, in any case, has the status.
+// hasCondition reports whether o has a condition with the given type and status, ignoring case.
 func hasCondition(o jobsim.Object, name, status string) bool {
 	if j, ok := o.(*job.Job); ok { // a Job changes with each of its pods, too often to encode every revision
 		return slices.ContainsFunc(j.Status.Conditions, func(c job.Condition) bool {
