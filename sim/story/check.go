@@ -37,8 +37,9 @@ func (s *Story) Check(dir string) error {
 	return errors.Join(errs...)
 }
 
-// foresee returns the mistake in a step that parses, if it has one. The cluster of the session is
-// not as it will be, since no time passes, but that does not matter for a mistake.
+// foresee runs a step without letting time pass, and returns any manifest or kubectl usage error
+// that the story does not expect. The cluster's state differs from a real run, but such errors do
+// not depend on that state.
 func (s *Session) foresee(step *Step) error {
 	command := withoutWithin(step.Command)
 	v, _, err := lookUp(strings.SplitN(command, "\n", 2)[0])

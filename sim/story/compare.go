@@ -26,8 +26,8 @@ var (
 	fieldAdvice  = regexp.MustCompile(`(: (?:Workload|Cluster)\b[^:\n]*: (?:\S+: )?(?:Invalid value|Required value|Duplicate value|Forbidden)).*`)
 )
 
-// policyLine matches what kubectl prints about an object of package policy. Stories written when
-// such objects were skipped lack these lines.
+// policyLine matches kubectl's output for a ResourceQuota, LimitRange, PriorityClass or
+// PodDisruptionBudget. Stories written when jobsim skipped these kinds lack such lines.
 var policyLine = regexp.MustCompile(`(?m)^ *(resourcequota|limitrange|priorityclass\.scheduling\.k8s\.io|poddisruptionbudget\.policy)(/\S+ (created|configured|unchanged|replaced)| "\S+" (force )?deleted).*\n`)
 
 // compared returns the part of a command's output that must match between a story and a run.
@@ -47,7 +47,8 @@ var (
 	outcome = regexp.MustCompile(`^(?:CronJob \S+ created .*|(?:Job \S+|\d+ Jobs) (?:completed|failed|\w+ deleted unfinished|\w+ not finished) after .*?\.(?: |$))`)
 	// stopTime matches the start of the error of a run that stopped early.
 	stopTime = regexp.MustCompile(`^(?:error: )?stopped (?:at|after) \d[\d.hmsµn]*`)
-	// plannedCommand matches the line above the indented output of a command that at planned.
+	// plannedCommand matches the header line above the indented output of a command scheduled with
+	// "at".
 	plannedCommand = regexp.MustCompile(`^\d[\d.hmsµn]*: (.*)`)
 )
 
@@ -57,8 +58,8 @@ func (s Step) matches(a Answer) bool {
 	return essence(a.recorded()) == essence(s.Output)
 }
 
-// withoutExplanations returns a command's output with only the outcome sentences of each result.
-// If the command failed, it also cuts the error of a stopped run after its time.
+// withoutExplanations strips the output of "result" down to the sentences that state outcomes. If
+// the command failed, it also truncates a "stopped at TIME" error after the time.
 func withoutExplanations(command, output string, failed bool) string {
 	var b strings.Builder
 	explains := isResult(command)
@@ -68,7 +69,7 @@ func withoutExplanations(command, output string, failed bool) string {
 		switch planned := plannedCommand.FindStringSubmatch(line); {
 		case explains && outcome.MatchString(line):
 			b.WriteString(strings.TrimSpace(outcome.FindString(line)) + "\n")
-		case explains && b.Len() > 0: // a first line that is no outcome is an error, and stays
+		case explains && b.Len() > 0: // drop explanations, but keep a first line that is an error message
 		case failed && stopTime.MatchString(line):
 			return b.String() + stopTime.FindString(line) + "\n"
 		case planned != nil:
@@ -82,7 +83,7 @@ func withoutExplanations(command, output string, failed bool) string {
 	return b.String()
 }
 
-// isResult reports whether a command is result, also after within.
+// isResult reports whether the command is "result", ignoring any "within DURATION" prefixes.
 func isResult(command string) bool {
 	words := strings.Fields(command)
 	for len(words) > 2 && words[0] == "within" {

@@ -15,20 +15,21 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// fact is what can be expected of an object: a text or a number.
+// fact is a property of an object that "expect" can check, such as its status or pod count.
 type fact struct {
 	name string
-	// text, number and length return it; one of them is set.
+	// text, number and length return the value as a string, integer or duration. Exactly one is
+	// set.
 	text   func(*Session, reference) string
 	number func(*Session, reference) int
 	length func(*Session, reference) time.Duration
-	// ofJob: only Jobs have it, and not pods.
+	// ofJob is true if the property applies to Jobs but not to pods.
 	ofJob bool
-	// usual are the words that a text mostly is, by kind.
+	// usual lists the common values of a string property, by kind, for "did you mean" hints.
 	usual map[string]string
 }
 
-// facts are all that expect knows.
+// facts lists the properties that "expect" supports.
 var facts = []fact{
 	{name: "status", text: (*Session).statusWord, usual: map[string]string{
 		job.Kind: "Complete Failed FailureTarget Running SuccessCriteriaMet Suspended Terminating",
@@ -48,8 +49,8 @@ var facts = []fact{
 	{name: "failed", number: func(s *Session, r reference) int { return int(s.job(r).Status.Failed) }, ofJob: true},
 }
 
-// operators say which orders of what is and what is expected are right. Those of two
-// characters come first.
+// operators maps each comparison operator to the results of cmp.Compare(actual, expected) that
+// satisfy it. Two-character operators come first, so that "<=" is not parsed as "<".
 var operators = []struct {
 	text   string
 	orders []int
@@ -63,10 +64,10 @@ type expectation struct {
 	*fact
 	orders []int
 	value  string
-	number int64 // of a number or a length
+	number int64 // the parsed value, for an integer or a duration
 }
 
-// expect is the command expect. Without an object it is about every Job.
+// expect implements the "expect" command. If no object is named, it checks every Job.
 func (s *Session) expect(c *call) (string, error) {
 	var of []reference
 	if len(c.args) > 0 && !strings.ContainsAny(c.args[0], "<>=") {
@@ -127,7 +128,7 @@ func factNames() string {
 	return strings.Join(legible.Each(facts, func(f fact) string { return f.name }), ", ")
 }
 
-// parseValue reads what is expected.
+// parseValue parses the expected value according to the type of the property.
 func (e *expectation) parseValue() error {
 	var err error
 	switch {

@@ -8,7 +8,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// What expect compares. The object exists when they are called, or has expired.
+// This file computes the properties that "expect" checks. Callers pass an object that exists, or a
+// Job that was deleted by its TTL.
 
 func (s *Session) job(r reference) *job.Job {
 	if j := s.cluster.Job(r.namespace, r.name); j != nil {
@@ -17,7 +18,7 @@ func (s *Session) job(r reference) *job.Job {
 	return s.expired(r)
 }
 
-// expired returns a Job that its time to live has removed; nil: there is none of that name.
+// expired returns the named Job if ttlSecondsAfterFinished deleted it, or nil otherwise.
 func (s *Session) expired(r reference) *job.Job {
 	for _, j := range s.cluster.ExpiredJobs(r.namespace) {
 		if r.kind == job.Kind && j.Name == r.name {
@@ -27,7 +28,7 @@ func (s *Session) expired(r reference) *job.Job {
 	return nil
 }
 
-// everyJob returns the Jobs, and those without a CronJob that their time to live has removed.
+// everyJob returns all existing Jobs, plus the standalone Jobs that were deleted by their TTL.
 func (s *Session) everyJob() (list []reference) {
 	for _, j := range s.cluster.Jobs("") {
 		list = append(list, reference{job.Kind, j.Namespace, j.Name})
@@ -40,7 +41,7 @@ func (s *Session) everyJob() (list []reference) {
 	return list
 }
 
-// statusWord is the STATUS column of kubectl get.
+// statusWord returns the STATUS column that kubectl get shows for the object.
 func (s *Session) statusWord(r reference) string {
 	if r.kind == pod.Kind {
 		return kubectl.PodStatus(s.cluster.Pod(r.namespace, r.name))
@@ -48,8 +49,8 @@ func (s *Session) statusWord(r reference) string {
 	return kubectl.JobStatus(s.job(r))
 }
 
-// reason is why a Job is Complete or Failed, or why a pod failed, such as Evicted; empty
-// where there is none.
+// reason returns the reason of a Job's Complete or Failed condition, or a pod's status reason, such
+// as Evicted. It returns "" if there is none.
 func (s *Session) reason(r reference) string {
 	if r.kind == pod.Kind {
 		return s.cluster.Pod(r.namespace, r.name).Status.Reason
@@ -60,7 +61,8 @@ func (s *Session) reason(r reference) string {
 	return ""
 }
 
-// duration is from the start time of a Job to its end, or to now.
+// duration returns the time from a Job's start until it finished, or until now if it has not
+// finished.
 func (s *Session) duration(r reference) time.Duration {
 	j := s.job(r)
 	if j.Status.StartTime == nil {
@@ -74,7 +76,8 @@ func (s *Session) duration(r reference) time.Duration {
 
 func (s *Session) podCount(r reference) podCount { return *s.tally.jobs[s.job(r).UID] }
 
-// restarts is how often containers were restarted, those of removed pods included.
+// restarts returns the number of container restarts of a pod or Job. A Job's count includes its
+// deleted pods.
 func (s *Session) restarts(r reference) int {
 	if r.kind == pod.Kind {
 		return int(s.cluster.Pod(r.namespace, r.name).Status.Restarts())

@@ -13,7 +13,8 @@ import (
 	"github.com/jobsim/jobsim/sim/load"
 )
 
-// apply is kubectl apply, or with a manifest below it kubectl apply -f -.
+// apply implements the "apply" command. Without arguments, it applies the manifest in the command's
+// text block.
 func (s *Session) apply(c *call) (string, error) {
 	if len(c.args) == 0 {
 		c.args = []string{"-f", "-"}
@@ -22,7 +23,7 @@ func (s *Session) apply(c *call) (string, error) {
 	return s.kubectl(c)
 }
 
-// kubectl is the command kubectl.
+// kubectl runs a kubectl command and passes its output through any pipeline filters.
 func (s *Session) kubectl(c *call) (string, error) {
 	args, filters, err := pipe(c.args)
 	if err != nil {
@@ -56,7 +57,8 @@ func (s *Session) kubectl(c *call) (string, error) {
 			return in.All(), nil
 		},
 	}
-	// A command planned with at runs inside a step of the cluster, so delete cannot wait there.
+	// A command scheduled with "at" runs inside a simulation step, so a scheduled kubectl delete
+	// cannot wait for the deletion.
 	if !s.foresees && (!s.inPlanned || kubectl.Verb(args...) != "delete") {
 		k.Follow = func(limit time.Duration, over func(jobsim.Object) bool) error {
 			err := s.follow(limit, over, kubectl.FollowsLog(args...))
@@ -65,7 +67,7 @@ func (s *Session) kubectl(c *call) (string, error) {
 	}
 	text, refused, err := s.print(func(b *strings.Builder) error {
 		if k.Out = b; filters != nil {
-			k.ErrOut = &remarks // which a pipe does not take
+			k.ErrOut = &remarks // as in a shell, standard error bypasses the pipe
 		}
 		err := k.Run(args...)
 		if errors.Is(err, errBegunAnew) {
@@ -82,12 +84,13 @@ func (s *Session) kubectl(c *call) (string, error) {
 	return text, refused
 }
 
-// manifestError is why a manifest was not read: it is not there, or wrong.
+// manifestError reports that a manifest is missing or invalid.
 type manifestError struct{ error }
 
 func (e *manifestError) Unwrap() error { return e.error }
 
-// install notes the warnings about a manifest of which objects are made, and its workload.
+// install prepares the session for creating a manifest's objects. It applies the manifest's Cluster
+// document, reports its warnings and adds its workload rules.
 func (s *Session) install(file string, in *load.Input) error {
 	if err := s.setUp(in); err != nil {
 		return err
@@ -97,7 +100,7 @@ func (s *Session) install(file string, in *load.Input) error {
 		s.warnOwn(note.String())
 	}
 	if run, err := in.Prepare(load.Options{Config: s.setting.Config}); err == nil && s.work.fallback != nil {
-		for _, a := range run.Assumptions { // containers are reported when they run, because do may follow
+		for _, a := range run.Assumptions { // assumptions about containers are reported later, because a "do" command may follow
 			if a.Kind == load.AssumedTopology {
 				s.warnOwn(a.String())
 			}
@@ -109,11 +112,12 @@ func (s *Session) install(file string, in *load.Input) error {
 	return s.work.addOf(file, in)
 }
 
-// longestLog is how long a log is followed beside a CronJob, which has no end.
+// longestLog limits how long kubectl logs -f runs if a CronJob keeps the simulation going forever.
 const longestLog = 24 * time.Hour
 
-// follow lets time pass for a command of kubectl; see kubectl.Command. ends: a CronJob does not keep
-// what is followed from its end.
+// follow advances time for a kubectl command that waits, until over returns true; see
+// kubectl.Command. If ends is true, the awaited event can happen while a CronJob is active, so
+// follow waits up to longestLog before it reports an endless run.
 func (s *Session) follow(limit time.Duration, over func(jobsim.Object) bool, ends bool) error {
 	is := false
 	stop := s.cluster.Watch(func(e sim.WatchEvent) { is = is || over(e.Object) })
@@ -139,7 +143,8 @@ func (s *Session) follow(limit time.Duration, over func(jobsim.Object) bool, end
 	return err
 }
 
-// kubectlTakesText reports whether kubectl reads standard input, which is the text below.
+// kubectlTakesText reports whether the arguments make kubectl read standard input, which a story
+// supplies as a text block.
 func kubectlTakesText(args []string) bool {
 	i := slices.IndexFunc(args, func(arg string) bool { return arg == "-f" || arg == "--filename" })
 	return i >= 0 && i+1 < len(args) && args[i+1] == "-" ||

@@ -14,7 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// why is the command why: of an object, or of each CronJob and Job.
+// why implements the "why" command. It prints the decisions made about the named object, or about
+// every CronJob and Job.
 func (s *Session) why(c *call) (string, error) {
 	from := c.duration("from", 0)
 	var of []reference
@@ -48,7 +49,7 @@ func (s *Session) why(c *call) (string, error) {
 	return b.String(), nil
 }
 
-// pods is the command pods.
+// pods implements the "pods" command, which lists pods with their creation time and status.
 func (s *Session) pods(c *call) (string, error) {
 	wide := c.has("wide")
 	list := s.cluster.Pods("")
@@ -70,7 +71,7 @@ func (s *Session) pods(c *call) (string, error) {
 	return b.String(), nil
 }
 
-// status is the command status.
+// status implements the "status" command, which prints an object's status as YAML.
 func (s *Session) status(c *call) (string, error) {
 	r := s.object(c)
 	if err := c.end(); err != nil {
@@ -83,7 +84,7 @@ func (s *Session) status(c *call) (string, error) {
 	return toYAML(fields["status"]), nil
 }
 
-// fields returns an object as it is in YAML.
+// fields returns an object as a generic map, keyed by its YAML field names.
 func (s *Session) fields(r reference) (map[string]any, error) {
 	text, err := yaml.Marshal(s.get(r))
 	if err != nil {
@@ -101,7 +102,7 @@ func toYAML(value any) string {
 	return string(text)
 }
 
-// show is the command show.
+// show implements the "show" command, which prints selected fields of an object.
 func (s *Session) show(c *call) (string, error) {
 	r := s.object(c)
 	paths := c.args
@@ -134,7 +135,8 @@ func (s *Session) show(c *call) (string, error) {
 	return b.String(), nil
 }
 
-// waiting is the command waiting: state.waiting of each container that has one.
+// waiting implements the "waiting" command, which prints the reason and message of each waiting
+// container.
 func (s *Session) waiting(c *call) (string, error) {
 	list := s.cluster.Pods("")
 	if len(c.args) > 0 {
@@ -155,7 +157,8 @@ func (s *Session) waiting(c *call) (string, error) {
 	return b.String(), nil
 }
 
-// containers is the command containers.
+// containers implements the "containers" command, which prints the state of each container of a
+// pod.
 func (s *Session) containers(c *call) (string, error) {
 	r := s.object(c, pod.Kind)
 	if err := c.end(); err != nil {
@@ -176,7 +179,7 @@ func (s *Session) containers(c *call) (string, error) {
 	return b.String(), nil
 }
 
-// unused is the command unused.
+// unused implements the "unused" command, which lists the workload entries that no container used.
 func (s *Session) unused(c *call) (string, error) {
 	if err := c.end(); err != nil {
 		return "", err

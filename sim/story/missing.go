@@ -10,19 +10,20 @@ import (
 	"github.com/jobsim/jobsim/sim/setup"
 )
 
-// createVerb is the command that creates a missing object. Any other create is kubectl's.
+// createVerb creates an object that was declared with the "missing" command. All other "create"
+// commands go to kubectl.
 var createVerb = &verb{name: "create", args: "TYPE/NAME…", what: "creates objects that were declared missing; any other create command is kubectl's",
 	do: func(s *Session, c *call) (string, error) { return s.setMissing(c, false) }}
 
-// createsMissing reports whether the arguments of create begin with a type that can be missing,
-// and a slash.
+// createsMissing reports whether the arguments of "create" start with TYPE/, for a type that can be
+// declared missing, such as secret.
 func createsMissing(args string) bool {
 	kind, _, hasSlash := strings.Cut(strings.TrimSpace(args), "/")
 	_, err := sim.ParseReference(kind + "/name")
 	return hasSlash && err == nil
 }
 
-// declareMissing is the command missing.
+// declareMissing implements the "missing" command.
 func (s *Session) declareMissing(c *call) (string, error) { return s.setMissing(c, true) }
 
 func (s *Session) setMissing(c *call, isMissing bool) (string, error) {
@@ -52,7 +53,7 @@ func (s *Session) setMissing(c *call, isMissing bool) (string, error) {
 	case s.hasBegun() && isMissing:
 		s.warnOfUnused(nil, refs, nil)
 	case s.hasBegun():
-	case isMissing: // as a setting, it survives the new cluster that a Cluster document starts
+	case isMissing: // stored as a setting, so it survives when a Cluster document replaces the cluster
 		s.setting.Missing = slices.Concat(s.setting.Missing, refs)
 	default:
 		s.setting.Missing = slices.DeleteFunc(slices.Clone(s.setting.Missing), func(r sim.Reference) bool { return slices.Contains(refs, r) })
@@ -60,8 +61,8 @@ func (s *Session) setMissing(c *call, isMissing bool) (string, error) {
 	return b.String(), nil
 }
 
-// warnOfUnused warns of the references that neither the cluster's objects nor the new ones use.
-// The document may be nil.
+// warnOfUnused warns about objects that are declared missing but that no existing or new object
+// refers to. document may be nil.
 func (s *Session) warnOfUnused(document *setup.Cluster, refs []sim.Reference, objects []jobsim.Object) {
 	check := *cmp.Or(document, &setup.Cluster{})
 	if check.Missing = refs; len(refs) > 0 {

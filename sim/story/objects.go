@@ -23,7 +23,7 @@ func (s *Session) create(b *strings.Builder, objects ...jobsim.Object) error {
 	return nil
 }
 
-// edit is the command edit, which merges as kubectl patch does.
+// edit implements the "edit" command, which merges YAML into an object as kubectl patch does.
 func (s *Session) edit(c *call) (string, error) {
 	r := s.object(c)
 	if strings.TrimSpace(c.text) == "" {
@@ -39,7 +39,7 @@ func (s *Session) edit(c *call) (string, error) {
 	return kubectl.Reference(s.get(r)) + " edited\n", nil
 }
 
-// deleteThroughAPI is the command delete-through-api.
+// deleteThroughAPI implements the "delete-through-api" command.
 func (s *Session) deleteThroughAPI(c *call) (string, error) {
 	policy, _ := c.option("policy")
 	r := s.object(c)
@@ -49,7 +49,7 @@ func (s *Session) deleteThroughAPI(c *call) (string, error) {
 	return "", s.cluster.Delete(r.kind, r.namespace, r.name, jobsim.DeleteOptions{PropagationPolicy: jobsim.DeletionPropagation(policy)})
 }
 
-// evict is the command evict.
+// evict implements the "evict" command, which evicts a pod or all unfinished pods of a Job.
 func (s *Session) evict(c *call) (string, error) {
 	evict := func(namespace, name string) error { return s.cluster.EvictPod(namespace, name, sim.Memory) }
 	if c.has("ownlimit") {
@@ -78,7 +78,7 @@ func (s *Session) evict(c *call) (string, error) {
 	return b.String(), nil
 }
 
-// setCondition is the command condition.
+// setCondition implements the "condition" command, which sets a pod condition.
 func (s *Session) setCondition(c *call) (string, error) {
 	r := s.object(c, pod.Kind)
 	name, status, given := strings.Cut(c.word("the type of the condition"), "=")

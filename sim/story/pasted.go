@@ -10,7 +10,7 @@ import "strings"
 //
 // [Parse] and [Session.Do] do not apply these rules.
 func Pasted(text string) (command, comment string, more bool) {
-	if len(text) > maxLine { // Session.Do reports it
+	if len(text) > maxLine { // Session.Do reports the overlong line
 		return strings.ReplaceAll(text, "\n", " "), "", false
 	}
 	if text = strings.TrimLeft(text, " \t"); text == "$" || strings.HasPrefix(text, "$ ") {

@@ -66,7 +66,7 @@ func parseFilter(args []string) (filter, error) {
 	return nil, errFilter
 }
 
-// countLines is wc -l, which counts line feeds.
+// countLines implements wc -l by counting line feeds.
 func countLines(lines []outputLine) []outputLine {
 	n, offset := 0, 0
 	for _, line := range lines {
@@ -94,7 +94,7 @@ func parseHeadOrTail(flags *pflag.FlagSet, args []string) (filter, error) {
 		switch {
 		case flags.Name() == "head":
 			return lines[:min(n, len(lines))]
-		case strings.HasPrefix(*count, "+"): // from that line on
+		case strings.HasPrefix(*count, "+"): // +N starts at line N
 			return lines[min(max(n-1, 0), len(lines)):]
 		}
 		return lines[max(len(lines)-n, 0):]
@@ -141,7 +141,7 @@ func parseGrep(flags *pflag.FlagSet, args []string) (filter, error) {
 // grep keeps the matching lines and their context. With context, "--" separates the groups.
 func grep(matches func(outputLine) bool, before, after int) filter {
 	return func(lines []outputLine) (kept []outputLine) {
-		next := 0 // the first line after those kept
+		next := 0 // index of the line after the last kept line
 		for i, line := range lines {
 			if !matches(line) {
 				continue

@@ -51,11 +51,10 @@ func (f Failure) String() string {
 	return fmt.Sprintf("%s:%d: %s\n%s", legible.Line(f.Story), f.Step.Line, line, indented(text))
 }
 
-// difference returns the lines that are different, behind a minus as they were expected and
-// behind a plus as they came, with some lines around them.
+// difference returns a unified diff of the expected and the actual output, without headers.
 func difference(want, got string) string {
 	var b strings.Builder
-	header := 3 // lines
+	header := 3 // number of header lines to skip
 	for line := range strings.Lines(string(diff.Diff("story", []byte(want), "played", []byte(got)))) {
 		switch header--; {
 		case header >= 0:
@@ -116,14 +115,14 @@ func (s *Story) Play(ctx context.Context, session *Session) (*Result, error) {
 	return r, errors.Join(errs...)
 }
 
-// interruptedError is that of the context which ended a story.
+// interruptedError wraps the error of the context that canceled a story.
 type interruptedError struct{ by error }
 
 func (interruptedError) Error() string   { return "interrupted before the end" }
 func (e interruptedError) Unwrap() error { return e.by }
 
-// mistaken returns why a command was refused, if that is a manifest which is not there or is wrong,
-// or the way in which a command of kubectl is written; nil: it is something else.
+// mistaken returns the underlying error if a command failed because of a missing or invalid
+// manifest, or incorrect kubectl usage. It returns nil for any other failure.
 func mistaken(refused error) error {
 	if wrong, ok := errors.AsType[*manifestError](refused); ok {
 		return wrong.error

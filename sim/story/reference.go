@@ -16,12 +16,12 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// reference is an object as a command names it: job/pi, or job/NAMESPACE/pi.
+// reference identifies an object that a command names, as in job/pi or job/NAMESPACE/pi.
 type reference struct{ kind, namespace, name string }
 
 func (r reference) String() string { return strings.ToLower(r.kind) + "/" + r.name }
 
-// kind is the kind of the cluster's objects that a word means; empty: there is none.
+// kind returns the kind for a resource name such as "jobs", or "" if the cluster has no such kind.
 func (s *Session) kind(word string) string {
 	if kind := kubectl.KindNamed(word, s.cluster.APIResources()...); slices.Contains(s.kinds(), kind) {
 		return kind
@@ -29,15 +29,15 @@ func (s *Session) kind(word string) string {
 	return ""
 }
 
-// kinds are those of the cluster's objects, but for events, in the order of the alphabet.
+// kinds returns the kinds that the cluster supports, except Event, in alphabetical order.
 func (s *Session) kinds() []string {
 	kinds := slices.DeleteFunc(s.cluster.Kinds(), func(kind string) bool { return kind == sim.KindEvent })
 	slices.Sort(kinds)
 	return kinds
 }
 
-// object takes an argument that names an object which exists, of one of these kinds, or of
-// any if there are none.
+// object consumes a TYPE/NAME argument and resolves it to an existing object. If kinds is not
+// empty, the object must have one of those kinds.
 func (s *Session) object(c *call, kinds ...string) reference {
 	word := c.word("TYPE/NAME")
 	if word == "" {
@@ -71,8 +71,8 @@ func (s *Session) object(c *call, kinds ...string) reference {
 	return found
 }
 
-// find completes a reference: the object is in the default namespace, or else in the only
-// one that has it. The name of a pod may be a number, which counts the pods from 1.
+// find resolves a reference. Without a namespace, it tries the default namespace and then the only
+// namespace that has such an object. A numeric pod name N selects the Nth pod, counting from 1.
 func (s *Session) find(r reference) (reference, error) {
 	if n, err := strconv.Atoi(r.name); err == nil && r.kind == pod.Kind {
 		pods := s.cluster.Pods(r.namespace)
@@ -103,7 +103,7 @@ func (s *Session) find(r reference) (reference, error) {
 	return r, nil
 }
 
-// get returns the object; nil if it is gone.
+// get returns the object, or nil if it no longer exists.
 func (s *Session) get(r reference) jobsim.Object {
 	return s.cluster.Object(r.kind, r.namespace, r.name)
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// result is the command result. It explains one Job or CronJob, or all of them.
+// result implements the "result" command. It explains the outcome of one Job or CronJob, or of all
+// of them.
 func (s *Session) result(c *call) (string, error) {
 	var of reference
 	if len(c.args) > 0 {

@@ -28,30 +28,31 @@ type Session struct {
 	Passing func(c *sim.Cluster, steps int64)
 
 	readsBeside bool // see ReadsBeside
-	// foresees: what kubectl would refuse is looked for, and no time passes. See Story.Check.
+	// foresees is true during Story.Check, which runs commands only to find errors and does not
+	// advance time.
 	foresees bool
 
-	ctx      context.Context // of the command that is carried out
+	ctx      context.Context // context of the current command
 	setting  setting
 	work     work
-	cluster  *sim.Cluster // nil: nothing has happened since the last setting
+	cluster  *sim.Cluster // nil until a command needs it; reset when settings change
 	tally    *tally
 	warnings []string // from the API server; not printed yet
 	own      []string // jobsim's own warnings about the current command
-	events   int      // printed so far, or passed over
-	planned  []done   // by the command at, and not printed yet
-	// printing is what the command prints that lets time pass, as far as it has come; nil:
-	// there is none.
+	events   int      // number of events already printed or skipped
+	planned  []done   // output of "at" commands that is not printed yet
+	// printing holds the output so far of the command that is advancing time, or is nil if there is
+	// no such command.
 	printing *strings.Builder
-	// inPlanned is set while a command planned with at runs.
+	// inPlanned is true while a command scheduled with "at" runs.
 	inPlanned bool
-	later     int // commands of at that are still to come
-	// end is when the command within stops what it carries out, as time since the start;
-	// negative: there is no such end.
+	later     int // number of "at" commands that have not run yet
+	// end is the deadline set by "within", measured from the start of the simulation. It is
+	// negative if there is no deadline.
 	end         time.Duration
 	interrupted bool
-	// repeat is what lets the time pass again that an interrupted command has taken; empty: the
-	// command itself.
+	// repeat is the command that a saved story uses to replay the time that an interrupted command
+	// took. If it is empty, the story uses the interrupted command itself.
 	repeat string
 }
 
@@ -140,7 +141,7 @@ func (s *Session) Do(ctx context.Context, command string) (Answer, error) {
 
 var errNil = errors.New("story: the Session and the Context are required")
 
-// withoutWithin returns the command that within carries out, and others as they are.
+// withoutWithin strips a leading "within DURATION" from a command, if present.
 func withoutWithin(command string) string {
 	if fields := strings.SplitN(command, " ", 3); fields[0] == "within" && len(fields) == 3 {
 		return fields[2]
@@ -148,10 +149,10 @@ func withoutWithin(command string) string {
 	return command
 }
 
-// errChecked is what carrying out a call returns that is only checked, if it is well written.
+// errChecked is returned by a command that runs in check-only mode and has valid syntax.
 var errChecked = errors.New("story: only checked")
 
-// mistake returns what is wrong with the way in which a command is written. It does nothing.
+// mistake checks the syntax of a command without running it.
 func (s *Session) mistake(command string) error {
 	c, err := parseCall(command)
 	if err != nil {
@@ -162,8 +163,8 @@ func (s *Session) mistake(command string) error {
 	return err
 }
 
-// carryOut carries out a call and returns all that it prints: warnings, what it says, and
-// why it was refused.
+// carryOut runs a command and returns everything it prints: warnings, output and any error message.
+// A usage error is returned as err, and a failure of a valid command as refused.
 func (s *Session) carryOut(c *call) (text string, refused, err error) {
 	if s.cluster == nil && !c.verb.before {
 		if err := s.begin(); err != nil {
@@ -185,15 +186,15 @@ func (s *Session) carryOut(c *call) (text string, refused, err error) {
 	return text, refused, nil
 }
 
-// printedError is a refusal whose words are printed already.
+// printedError wraps an error whose message is already in the command's output.
 type printedError struct{ error }
 
 func (e *printedError) Unwrap() error { return e.error }
 
-// maxSteps is how many steps a cluster takes at most, which is some minutes.
+// maxSteps limits the simulation steps of a cluster. Reaching it takes a few minutes of real time.
 const maxSteps = 10_000_000
 
-// begin makes the cluster that the settings describe.
+// begin creates a cluster from the session's settings.
 func (s *Session) begin() error {
 	config := s.setting.Config
 	if s.work.fallback != nil {

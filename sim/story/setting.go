@@ -12,18 +12,20 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// setting is what the clusters of a session are like.
+// setting is the configuration from which a session creates its clusters.
 type setting struct {
 	sim.Config
-	// legacy is set for release 1.2, whose kubectl is of that time too.
+	// legacy is true for release 1.2, and selects the kubectl behavior of that release.
 	legacy bool
-	// from is the sum of the files whose document of kind Cluster is in the Config; empty: none is.
+	// from is the checksum of the input whose Cluster document was applied to Config, or "" if none
+	// was.
 	from string
-	// declaresNodes is set if that document declares nodes, perhaps only in its steps.
+	// declaresNodes is true if the Cluster document declares nodes, even if only in its steps.
 	declaresNodes bool
 }
 
-// newCluster begins anew with another cluster.
+// newCluster implements the "cluster" command, which starts over with an empty cluster and new
+// settings.
 func (s *Session) newCluster(c *call) (string, error) {
 	var to setting
 	if text, ok := c.option("seed"); ok {
@@ -34,7 +36,7 @@ func (s *Session) newCluster(c *call) (string, error) {
 		switch {
 		case err != nil:
 			c.fail("at: Invalid value: %q: must be a time such as 2026-01-31T18:30:00Z", text)
-		case at.IsZero(): // which would mean that none is given
+		case at.IsZero(): // the zero time would be treated as unset
 			c.fail("at: Invalid value: %q: must be later than 0001-01-01T00:00:00Z", text)
 		}
 		to.Start = at
@@ -69,7 +71,7 @@ func (s *Session) newCluster(c *call) (string, error) {
 // whatever its command says, as stories from earlier releases expect.
 const CurrentDefaults = "defaults v2"
 
-// selectDefaults is the command defaults.
+// selectDefaults implements the "defaults" command.
 func (s *Session) selectDefaults(c *call) (string, error) {
 	if version := c.word("v2"); version != "v2" && version != "" {
 		c.fail("Unsupported value: %q: supported values: v2", version)
@@ -85,7 +87,8 @@ func (s *Session) selectDefaults(c *call) (string, error) {
 	return "", err
 }
 
-// newSeed begins anew with the same settings and other dice.
+// newSeed implements the "seed" command, which starts over with the same settings and a new random
+// seed.
 func (s *Session) newSeed(c *call) (string, error) {
 	seed := c.seed(c.word("a number"))
 	if err := c.end(); err != nil {
@@ -95,7 +98,7 @@ func (s *Session) newSeed(c *call) (string, error) {
 	return "", s.work.restart()
 }
 
-// crashLoop reads how the kubelet's back-off begins, and the most that it comes to.
+// crashLoop parses the option crashloop=INITIAL,MAX, which sets the kubelet's restart back-off.
 func (c *call) crashLoop() backoff.CrashLoop {
 	text, ok := c.option("crashloop")
 	if !ok {
@@ -109,7 +112,7 @@ func (c *call) crashLoop() backoff.CrashLoop {
 	return backoff.CrashLoop{Initial: c.length("crashloop", first), Max: c.length("crashloop", most)}
 }
 
-// nodes reads NAME:PODS,NAME:PODS; without a number a node has room for any pod.
+// nodes parses the option nodes=NAME:PODS,NAME:PODS. A node without :PODS has unlimited capacity.
 func (c *call) nodes() []sim.Node {
 	text, ok := c.option("nodes")
 	if !ok {

@@ -13,12 +13,12 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// errBegunAnew says that a manifest came with a document of kind Cluster, and that the command
-// is to be carried out in the new cluster.
+// errBegunAnew signals that a manifest's Cluster document replaced the cluster, so the command must
+// be retried in the new cluster.
 var errBegunAnew = errors.New("story: there is a new cluster")
 
-// setUp begins anew with the cluster that a manifest comes with. It refuses to where something
-// has happened already.
+// setUp replaces the cluster if the input has a Cluster document. It fails if the current cluster
+// is already in use.
 func (s *Session) setUp(in *load.Input) error {
 	if in.Setup == nil || s.setting.from == in.Sum {
 		if len(in.Objects) > 0 { // an input with only policies has no pods yet
@@ -31,7 +31,7 @@ func (s *Session) setUp(in *load.Input) error {
 	}
 	s.setting.Config, s.setting.from = in.Setup.Config(s.setting.Config), in.Sum
 	s.setting.declaresNodes = s.setting.declaresNodes || in.Setup.DeclaresNodes()
-	var policies []jobsim.Object // applied earlier, and kept
+	var policies []jobsim.Object // carried over to the new cluster
 	for _, kind := range []string{policy.KindResourceQuota, policy.KindLimitRange, policy.KindPriorityClass, policy.KindPodDisruptionBudget} {
 		policies = append(policies, s.cluster.Objects(kind, "")...)
 	}
@@ -46,7 +46,8 @@ func (s *Session) setUp(in *load.Input) error {
 	return errBegunAnew
 }
 
-// hasBegun reports whether time has passed in the cluster, or something is in it or planned.
+// hasBegun reports whether the cluster is in use: time has passed, an "at" command is pending, or a
+// Job, CronJob or pod exists.
 func (s *Session) hasBegun() bool {
 	return s.cluster.Elapsed() > 0 || s.later > 0 || len(s.objects()) > 0
 }

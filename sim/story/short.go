@@ -12,11 +12,11 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// image is that of the containers of a Job that is made of a few words.
+// image is the container image used by the "job" and "cronjob" commands.
 const image = "busybox:1.36"
 
-// jobWords are what may stand behind the name of a Job, each with the field that it sets. A
-// word that takes a value stands before "=".
+// jobWords maps each option of the "job" command to a function that sets the corresponding spec
+// field. The key of an option that takes a value ends in "=".
 var jobWords = map[string]func(c *call, s *job.Spec, value string){
 	"never":        func(_ *call, s *job.Spec, _ string) { s.Template.Spec.RestartPolicy = pod.RestartNever },
 	"onfailure":    func(_ *call, s *job.Spec, _ string) { s.Template.Spec.RestartPolicy = pod.RestartOnFailure },
@@ -30,7 +30,8 @@ var jobWords = map[string]func(c *call, s *job.Spec, value string){
 	"ttl=":         func(c *call, s *job.Spec, v string) { s.TTLSecondsAfterFinished = c.seconds32("ttl", v) },
 }
 
-// cronJobWords are those of a CronJob; the others are of its Jobs.
+// cronJobWords holds the options specific to the "cronjob" command. Its other options are in
+// jobWords and apply to the Job template.
 var cronJobWords = map[string]func(c *call, s *cronjob.Spec, value string){
 	"forbid":    func(_ *call, s *cronjob.Spec, _ string) { s.ConcurrencyPolicy = cronjob.ForbidConcurrent },
 	"replace":   func(_ *call, s *cronjob.Spec, _ string) { s.ConcurrencyPolicy = cronjob.ReplaceConcurrent },
@@ -40,11 +41,11 @@ var cronJobWords = map[string]func(c *call, s *cronjob.Spec, value string){
 	},
 }
 
-// setWords takes away the words that a table has, and sets what they say.
+// setWords consumes the arguments that appear in the words table and applies them to spec.
 func setWords[S any](c *call, words map[string]func(*call, *S, string), spec *S) {
 	c.args = slices.DeleteFunc(slices.Clone(c.args), func(word string) bool {
 		key, value := word, ""
-		if name, text, ok := strings.Cut(word, "="); ok { // which is a part of the key
+		if name, text, ok := strings.Cut(word, "="); ok { // the table's key includes the "="
 			key, value = name+"=", text
 		}
 		set := words[key]
@@ -57,7 +58,7 @@ func setWords[S any](c *call, words map[string]func(*call, *S, string), spec *S)
 
 func (c *call) int32(what, text string) *int32 { return new(int32(c.number(what, text))) }
 
-// seconds reads a length of time as whole seconds.
+// seconds parses a duration, which must be a whole number of seconds.
 func (c *call) seconds(what, text string) int64 {
 	d := c.length(what, text)
 	if d%time.Second != 0 {
@@ -66,7 +67,7 @@ func (c *call) seconds(what, text string) int64 {
 	return int64(d / time.Second)
 }
 
-// seconds32 does the same for a field of 32 bits.
+// seconds32 is like seconds, but for an int32 field.
 func (c *call) seconds32(what, text string) *int32 {
 	n := c.seconds(what, text)
 	if n > math.MaxInt32 {
@@ -75,7 +76,7 @@ func (c *call) seconds32(what, text string) *int32 {
 	return new(int32(n))
 }
 
-// jobSpec makes a Job's spec of the words that are left.
+// jobSpec builds a Job spec from the remaining arguments.
 func (c *call) jobSpec(name string) job.Spec {
 	spec := job.New(name, image).Spec
 	spec.Template.Spec.Containers[0].Name = "main"
@@ -83,7 +84,7 @@ func (c *call) jobSpec(name string) job.Spec {
 	return spec
 }
 
-// createJob is the command job.
+// createJob implements the "job" command.
 func (s *Session) createJob(c *call) (string, error) {
 	name := c.word("NAME")
 	j := job.New(name, image)
@@ -91,7 +92,7 @@ func (s *Session) createJob(c *call) (string, error) {
 	return s.createShort(c, j)
 }
 
-// createCronJob is the command cronjob.
+// createCronJob implements the "cronjob" command.
 func (s *Session) createCronJob(c *call) (string, error) {
 	o := &cronjob.CronJob{
 		TypeMeta:   jobsim.TypeMeta{APIVersion: cronjob.APIVersion, Kind: cronjob.Kind},

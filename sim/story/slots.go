@@ -11,8 +11,8 @@ import (
 
 const slotLayout = "Mon 2006-01-02 15:04:05 MST"
 
-// slots is the command slots: a line for each, with when it comes, what becomes of it and,
-// if there is a Job, when it is created and how it ends.
+// slots implements the "slots" command. For each scheduled run of a CronJob, it prints the
+// scheduled time and the outcome, including when the Job was created and how it ended.
 func (s *Session) slots(c *call) (string, error) {
 	odd := c.has("odd")
 	length := c.duration("for", -1)

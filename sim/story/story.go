@@ -35,11 +35,11 @@ type Step struct {
 	Shown bool
 	// Output is the command's expected output. It is empty or ends in a newline.
 	Output string
-	// wrong is what Parse has found.
+	// wrong holds the syntax errors that Parse found.
 	wrong error
 }
 
-// mark divides a command, or the text below it, from what it prints.
+// mark is the separator line between a command (with its text block) and its expected output.
 const mark = "----"
 
 // Error is a mistake at one line of a [Story], such as an unknown command.
@@ -58,7 +58,7 @@ func (e *Error) Error() string { return fmt.Sprintf("%s:%d: %v", legible.Line(e.
 // Unwrap returns Err.
 func (e *Error) Unwrap() error { return e.Err }
 
-// errTooMany ends a list of a hundred mistakes.
+// errTooMany is appended when parsing stops after a hundred errors.
 var errTooMany = errors.New("too many errors: the rest is not read")
 
 // maxCommands is how many commands a story may have.
@@ -95,10 +95,10 @@ func Parse(name string, text []byte) (*Story, error) {
 	}
 }
 
-// byteOrderMark begins a text that some editors have saved.
+// byteOrderMark is the prefix that some editors add to UTF-8 files.
 const byteOrderMark = "\ufeff"
 
-// returns are at the end of a line, as on Windows.
+// returns matches carriage returns at the end of a line, as in Windows line endings.
 var returns = regexp.MustCompile(`(?m)\r+$`)
 
 func withoutReturns(text string) string { return returns.ReplaceAllString(text, "") }
@@ -112,11 +112,12 @@ func withLineFeeds(text string) string {
 	return withoutReturns(text)
 }
 
-// reader goes through the lines of a story. Each has its line feed; the last may be empty.
+// reader iterates over the lines of a story. Each line includes its line feed. The last line may be
+// empty.
 type reader struct {
 	lines []string
 	at    int
-	// checker is for looking at the commands. Nothing happens in it.
+	// checker is a session that only checks the syntax of commands and never runs them.
 	checker Session
 }
 
@@ -126,7 +127,7 @@ func (r *reader) atEnd() bool {
 
 func (r *reader) line() string { return strings.TrimSuffix(r.lines[r.at], "\n") }
 
-// take returns the lines before one that ends them.
+// take consumes and returns the lines before the first line for which ends returns true.
 func (r *reader) take(ends func(line string) bool) string {
 	first := r.at
 	for !r.atEnd() && !ends(r.line()) {
@@ -135,7 +136,8 @@ func (r *reader) take(ends func(line string) bool) string {
 	return strings.Join(r.lines[first:r.at], "")
 }
 
-// mark goes on behind a mark, or a longer one, and returns it; empty: there is none.
+// mark consumes and returns a separator line of four or more dashes. It returns "" if the next line
+// is not a separator.
 func (r *reader) mark() string {
 	if r.atEnd() || !isMark(r.line()) {
 		return ""
@@ -157,7 +159,7 @@ func isCommand(line string) bool {
 
 func isEmpty(line string) bool { return strings.TrimSpace(line) == "" }
 
-// step reads a command and what it prints.
+// step parses a command and its expected output.
 func (r *reader) step(step *Step) error {
 	step.Command = r.line()
 	r.at++
@@ -181,8 +183,9 @@ func (r *reader) step(step *Step) error {
 	return err
 }
 
-// output reads what a command prints, below a mark: up to an empty line, or, if a second mark
-// follows, up to two others. Below a longer mark it goes up to the same again.
+// output parses the expected output after the separator line begin. Normally the output ends at an
+// empty line. Output opened by two separators ends at two separators, and output opened by a longer
+// separator ends at an identical line.
 func (r *reader) output(begin string) (string, error) {
 	end := []string{begin}
 	if begin == mark {
@@ -206,7 +209,7 @@ func (r *reader) output(begin string) (string, error) {
 	return text, nil
 }
 
-// areNext reports whether these are the next lines.
+// areNext reports whether the unread input starts with the given lines.
 func (r *reader) areNext(lines []string) bool {
 	for i, line := range lines {
 		if r.at+i >= len(r.lines) || strings.TrimSuffix(r.lines[r.at+i], "\n") != line {
@@ -227,7 +230,7 @@ func (r *reader) skipEmpty() {
 func (s *Story) Add(prose string, a Answer) {
 	s.Steps = append(s.Steps, Step{
 		Prose: prose, Command: a.Command, Output: a.recorded(),
-		Shown: a.recorded() != "" || strings.Contains(a.Command, "\n"), // a text below ends with the mark
+		Shown: a.recorded() != "" || strings.Contains(a.Command, "\n"), // a text block needs a separator to end it
 	})
 }
 
@@ -261,9 +264,10 @@ func hasEmptyLine(text string) bool {
 	return false
 }
 
-// marksAround returns what stands before an output and behind it, so that it is read back as it is.
+// marksAround returns the separator lines to write before and after an output, so that it parses
+// back unchanged.
 func marksAround(output string) (begin, end string) {
-	longer := "" // than all lines that look like marks
+	longer := "" // a separator longer than any line of dashes in the output
 	for line := range strings.Lines(output) {
 		if line = strings.TrimSuffix(line, "\n"); isMark(line) && len(line) >= len(longer) {
 			longer = line + "-"

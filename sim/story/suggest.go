@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// verbNames are all words that may begin a command.
+// verbNames returns the sorted names of all story and kubectl commands.
 func verbNames() []string {
 	names := kubectl.Verbs()
 	for _, v := range verbs {
@@ -25,7 +25,7 @@ func verbNames() []string {
 	return names
 }
 
-// didYouMean is a hint for a command that does not exist; empty: no word is near.
+// didYouMean returns a hint for an unknown command, or "" if no command has a similar name.
 func didYouMean(name string) string {
 	if word := near.Word(name, verbNames()); word != "" {
 		return "; did you mean " + word + "?"
@@ -33,8 +33,8 @@ func didYouMean(name string) string {
 	return ""
 }
 
-// argument is a word in the usage of a verb that is typed as it is, or what stands before a
-// value.
+// argument matches the literal part of a word in a usage string: a keyword such as "events", or a
+// prefix such as "limit=".
 var argument = regexp.MustCompile(`^([a-z]+(?:[<=]+|$))[A-Z]*$`)
 
 // Complete returns the possible completions of the last word of a command line: commands, their
@@ -65,7 +65,7 @@ func (s *Session) Complete(line string) []string {
 	return slices.DeleteFunc(candidates, func(word string) bool { return !strings.HasPrefix(word, fields[last]) })
 }
 
-// arguments are the words that may stand behind those before.
+// arguments returns the completions for the next argument, given the preceding words.
 func (s *Session) arguments(before []string) []string {
 	v, _, err := lookUp(before[0])
 	if err != nil {
@@ -86,8 +86,8 @@ func (s *Session) arguments(before []string) []string {
 	return list
 }
 
-// kubectlArguments are the words that may stand behind a part of a command of kubectl: behind a
-// type the names of its objects, and else types and TYPE/NAME.
+// kubectlArguments returns the completions for a partial kubectl command. After a resource type,
+// these are object names. Otherwise they are resource types and TYPE/NAME references.
 func (s *Session) kubectlArguments(before []string) []string {
 	if before[0] == kubectlVerb.name {
 		if before = before[1:]; len(before) == 0 {
@@ -107,12 +107,12 @@ func (s *Session) kubectlArguments(before []string) []string {
 	return append(list, s.references()...)
 }
 
-// names are those of the objects of a kind.
+// names returns the names of all objects of a kind.
 func (s *Session) names(kind string) []string {
 	return legible.Each(s.cluster.Objects(kind, ""), func(o jobsim.Object) string { return o.GetObjectMeta().Name })
 }
 
-// references are the objects as TYPE/NAME.
+// references returns all objects in the form TYPE/NAME.
 func (s *Session) references() []string {
 	var list []string
 	for _, kind := range s.kinds() {
@@ -123,7 +123,7 @@ func (s *Session) references() []string {
 	return list
 }
 
-// filesLike are the files whose names begin so.
+// filesLike returns the file names that start with the given prefix.
 func (s *Session) filesLike(begin string) []string {
 	found, err := filepath.Glob(filepath.Join(s.Dir, begin) + "*")
 	if err != nil {

@@ -7,18 +7,20 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// tally counts what can no longer be seen at the end, because it was removed.
+// tally keeps running counts of Jobs, pods and events, including objects that have since been
+// deleted.
 type tally struct {
 	// unfinished are the Jobs that are neither Complete nor Failed.
 	unfinished map[jobsim.UID]bool
-	// jobs has the pods that each Job ever had; those of CronJobs as long as there is the Job.
+	// jobs holds the pod counts of each Job. The entry of a Job with a controller, such as a
+	// CronJob, is dropped when the Job is deleted.
 	jobs map[jobsim.UID]*podCount
 	// events is the number of events that the cluster has stored, including expired ones.
 	events int
 }
 
-// podCount is how many pods a Job ever created, and how often containers of those were
-// restarted that are removed.
+// podCount holds the number of pods that a Job has created, and the container restarts of its
+// deleted pods.
 type podCount struct{ pods, restarts int }
 
 func newTally(c *sim.Cluster) *tally {

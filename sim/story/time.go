@@ -16,24 +16,25 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// span is how far a command lets time pass: until over reports true, or for so long.
+// span tells a command when to stop advancing time: when over returns true, or when limit has
+// passed.
 type span struct {
 	over func(*Session) (bool, error)
-	// limit is the longest that it may take; negative: there is none.
+	// limit is the maximum duration, or negative for no limit.
 	limit time.Duration
 }
 
-// The spans that have a name.
+// These are the predefined stop conditions.
 var (
-	// settled is until every Job is finished and every pod has ended.
+	// settled stops when all Jobs and pods have finished.
 	settled = span{func(s *Session) (bool, error) {
 		done, err := s.cluster.Done()
-		if err != nil && s.end >= 0 { // what has no end goes on until then
+		if err != nil && s.end >= 0 { // an endless run continues until the "within" deadline
 			return false, nil
 		}
 		return done, err
 	}, -1}
-	// idle is until nothing is left to happen.
+	// idle stops when the simulation has no pending events.
 	idle = span{func(s *Session) (bool, error) {
 		if _, more := s.cluster.Next(); !more {
 			return true, nil
@@ -43,15 +44,15 @@ var (
 	}, -1}
 )
 
-// dayOfCronJobs is how long a command waits beside a CronJob until it looks whether a Job that
-// it waits for still goes on.
+// dayOfCronJobs is how often "until done" checks for stuck Jobs while a CronJob keeps the
+// simulation running.
 const dayOfCronJobs = 24 * time.Hour
 
-// allDone is until every Job is finished. A CronJob has no end, and need not: where nothing else
-// keeps the cluster from coming to an end, the command gives up once none of the Jobs goes on
-// that were there at first. It looks once a day.
+// allDone returns a span that stops when every Job has finished. If only CronJobs keep the
+// simulation running, it checks once per simulated day whether a Job that existed when this began
+// can still make progress, and fails if none can.
 func allDone() span {
-	since := time.Duration(-1) // when the CronJob was first without an end; negative: it is not
+	since := time.Duration(-1) // since when only CronJobs have kept the run going, or negative
 	var look time.Duration
 	return span{func(s *Session) (bool, error) {
 		if len(s.tally.unfinished) == 0 {
@@ -75,7 +76,7 @@ func allDone() span {
 	}, -1}
 }
 
-// goesOn reports whether a Job does that was there at that time.
+// goesOn reports whether any Job created at or before the given time can still make progress.
 func (s *Session) goesOn(since time.Duration) bool {
 	then := s.cluster.Start().Add(since)
 	return slices.ContainsFunc(s.cluster.Jobs(""), func(j *job.Job) bool {
@@ -83,7 +84,7 @@ func (s *Session) goesOn(since time.Duration) bool {
 	})
 }
 
-// unfinished is the error that names the Jobs which are not finished after so long.
+// unfinished returns an error that lists the Jobs still unfinished after the given duration.
 func (s *Session) unfinished(after time.Duration) error {
 	var lines []string
 	for _, j := range s.cluster.Jobs("") {
@@ -96,16 +97,16 @@ func (s *Session) unfinished(after time.Duration) error {
 		hours, strings.Join(legible.Items(lines, legible.MaxNames), ", "), 2*hours)
 }
 
-// lasting is a length of time.
+// lasting returns a span that stops after d.
 func lasting(d time.Duration) span {
 	return span{func(*Session) (bool, error) { return false, nil }, d}
 }
 
-// lookEvery is how many steps go by between two looks whether to stop.
+// lookEvery is the number of simulation steps between checks for cancellation.
 const lookEvery = 64
 
-// advance lets time pass. An interrupt ends it as if the time were over, after all that is
-// due at that moment.
+// advance runs the simulation until the span ends. If it is interrupted, it first finishes the
+// events due at the current instant.
 func (s *Session) advance(far span) error {
 	end := s.end
 	if far.limit >= 0 {
@@ -139,8 +140,9 @@ func (s *Session) advance(far span) error {
 // stepsAfterInterrupt is how many more steps an interrupted command may take.
 const stepsAfterInterrupt = 50_000
 
-// interrupt ends a command that lets time pass. It first serves what is due at this instant, so
-// that a saved story can repeat the command exactly. If that takes too long it gives up.
+// interrupt stops a command that advances time. It first processes the events due at the current
+// instant, so that a saved story can replay the command exactly. It gives up after
+// stepsAfterInterrupt steps.
 func (s *Session) interrupt() error {
 	s.interrupted = true
 	for range stepsAfterInterrupt {
@@ -154,7 +156,7 @@ func (s *Session) interrupt() error {
 	return fmt.Errorf("interrupted at %s with more still due at this instant; a saved story will not stop at the same point", s.cluster.Elapsed())
 }
 
-// within is the command within.
+// within implements the "within" command, which runs another command with a time limit.
 func (s *Session) within(c *call) (string, error) {
 	limit := c.length("", c.word("DURATION"))
 	inner := s.inner(c, false)
@@ -177,7 +179,7 @@ func (s *Session) within(c *call) (string, error) {
 	return text, refused
 }
 
-// letRun is the command run.
+// letRun implements the "run" command.
 func (s *Session) letRun(c *call) (string, error) {
 	if strings.Contains(c.line, "--image") {
 		return "", &usageError{verb: c.verb, err: fmt.Errorf("it lets time pass here; for a pod: kubectl run %s", c.line)}
@@ -193,7 +195,7 @@ func (s *Session) letRun(c *call) (string, error) {
 	return s.pass(far, events)
 }
 
-// until is the command until.
+// until implements the "until" command.
 func (s *Session) until(c *call) (string, error) {
 	events := c.has("events")
 	far := c.span(c.word("done or idle"))
@@ -203,7 +205,7 @@ func (s *Session) until(c *call) (string, error) {
 	return s.pass(far, events)
 }
 
-// span is what stands behind until.
+// span returns the stop condition for the argument of "until": done or idle.
 func (c *call) span(what string) span {
 	switch what {
 	case "done":
@@ -217,8 +219,8 @@ func (c *call) span(what string) span {
 	return span{}
 }
 
-// pass lets time pass and returns what the command prints: what the command at had
-// planned, the events if they are asked for, and the time.
+// pass advances time and returns the text to print: the output of "at" commands, the events if
+// requested, and the current time.
 func (s *Session) pass(far span, events bool) (string, error) {
 	err := s.advance(far)
 	text, refused := s.happened(events)
@@ -226,8 +228,8 @@ func (s *Session) pass(far span, events bool) (string, error) {
 	return text + end, err
 }
 
-// passed returns the last line of a command that has let time pass: how late it is, or why it
-// was stopped.
+// passed returns the last output line of a command that advanced time, which shows the current
+// time. If the run stopped early, it returns an error that says why.
 func (s *Session) passed(err, refused error) (string, error) {
 	if err != nil {
 		return "", whyStopped(err, "run 1h")
@@ -235,8 +237,8 @@ func (s *Session) passed(err, refused error) (string, error) {
 	return fmt.Sprintf("%s: now\n", s.cluster.Elapsed()), refused
 }
 
-// whyStopped says why time did not go on, in the words of the language. bounded is a command that
-// says how far to go.
+// whyStopped rewords a simulation error for the author of a story. bounded is an example command
+// with a time limit, to suggest if the run is endless.
 func whyStopped(err error, bounded string) error {
 	if err == nil {
 		return nil
@@ -247,10 +249,11 @@ func whyStopped(err error, bounded string) error {
 	return plain(err)
 }
 
-// plain is an error of package sim without its name.
+// plain strips the "sim: " prefix from an error.
 func plain(err error) error { return errors.New(strings.TrimPrefix(err.Error(), "sim: ")) }
 
-// watch is the command watch: kubectl get -w while time passes.
+// watch implements the "watch" command, which advances time and prints changes as kubectl get -w
+// does.
 func (s *Session) watch(c *call) (string, error) {
 	word := c.word("pods or jobs")
 	kind := map[string]string{"pods": pod.Kind, "jobs": job.Kind}[word]
@@ -273,7 +276,7 @@ func (s *Session) watch(c *call) (string, error) {
 		}
 		defer s.cluster.Watch(func(e sim.WatchEvent) {
 			if e.Object.GetTypeMeta().Kind == kind {
-				_ = table.Rows(s.cluster.Now(), e.Object) // a strings.Builder takes all
+				_ = table.Rows(s.cluster.Now(), e.Object) // writing to a strings.Builder cannot fail
 			}
 		})()
 		return s.advance(far)
@@ -282,16 +285,16 @@ func (s *Session) watch(c *call) (string, error) {
 	return text + end, err
 }
 
-// done is what a planned command printed.
+// done is the result of a command that was scheduled with "at".
 type done struct {
 	text    string
 	refused error
-	events  int // that there were before it
-	printed int // bytes, by the command that lets time pass, before it
+	events  int // number of events before the command ran
+	printed int // length of Session.printing when the command ran
 }
 
-// reported returns the refusal to report for d and the planned commands before it. That is the
-// first one, except that a mistake in the story overrides other refusals.
+// reported chooses between d's error and the error of an earlier scheduled command. The earlier
+// error wins, unless only d's error is a mistake in the story (see mistaken).
 func (d done) reported(earlier error) error {
 	if d.refused != nil && (earlier == nil || mistaken(earlier) == nil && mistaken(d.refused) != nil) {
 		return &printedError{d.refused}
@@ -299,8 +302,8 @@ func (d done) reported(earlier error) error {
 	return earlier
 }
 
-// inner takes the command that stands behind a time. One that is carried out later, or not at
-// all, is checked now.
+// inner consumes and parses the command nested in "at TIME" or "within DURATION". If that command
+// will run later, or is only being checked, inner checks its syntax now.
 func (s *Session) inner(c *call, later bool) *call {
 	if len(c.args) == 0 {
 		c.miss("COMMAND")
@@ -319,11 +322,12 @@ func (s *Session) inner(c *call, later bool) *call {
 	return inner
 }
 
-// maxDepth is how often at and within may stand before a command. Each of them reads the rest.
+// maxDepth limits the nesting of "at" and "within", because each level parses the rest of the line
+// again.
 const maxDepth = 8
 
-// depth is how often they stand at the beginning of a line, each with its time. It divides the line
-// as lookUp and inner do.
+// depth returns the number of "at TIME" and "within DURATION" prefixes of a line. It splits the
+// line the same way as lookUp and inner.
 func depth(line string) (n int) {
 	for ; ; n++ {
 		name, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -334,7 +338,7 @@ func depth(line string) (n int) {
 	}
 }
 
-// plan is the command at.
+// plan implements the "at" command, which schedules another command.
 func (s *Session) plan(c *call) (string, error) {
 	at := c.length("", c.word("TIME"))
 	planned := s.inner(c, true)
@@ -372,11 +376,11 @@ func indented(text string) string {
 	return "  " + strings.ReplaceAll(strings.TrimSuffix(text, "\n"), "\n", "\n  ") + "\n"
 }
 
-// print calls act, which lets time pass and writes output as it goes. It returns that output after
-// the filters, interleaved with the output of planned commands, and the first refusal of such a command.
+// print calls act, which advances time and writes output. It returns the filtered output,
+// interleaved with the output of any "at" commands that ran, and the first error of those commands.
 func (s *Session) print(act func(*strings.Builder) error, filters []filter) (text string, refused, err error) {
 	var b, all strings.Builder
-	outer, before := s.printing, s.planned // where this command is itself a planned one
+	outer, before := s.printing, s.planned // saved in case this command was itself scheduled with "at"
 	s.printing, s.planned = &b, nil
 	err = act(&b)
 	within := s.planned
@@ -395,13 +399,12 @@ func (s *Session) print(act func(*strings.Builder) error, filters []filter) (tex
 	return all.String(), refused, err
 }
 
-// happened returns what has happened since it was last called: what planned commands have
-// printed, and the events if they are asked for; and why the first of the commands was
-// refused that were.
+// happened returns the output of the "at" commands that ran since the last call, interleaved with
+// the new events if withEvents is true. It also returns the first error of those commands.
 func (s *Session) happened(withEvents bool) (text string, refused error) {
 	var b strings.Builder
 	planned := s.planned
-	writePlanned := func(events int) { // the commands that ran before more events existed
+	writePlanned := func(events int) { // writes the commands that ran when at most this many events existed
 		for ; len(planned) > 0 && planned[0].events <= events; planned = planned[1:] {
 			b.WriteString(planned[0].text)
 			refused = planned[0].reported(refused)

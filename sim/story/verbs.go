@@ -9,20 +9,21 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// verb is one command of the language.
+// verb describes one command of the story language.
 type verb struct {
 	name string
-	// args are its arguments as help shows them; what says what it does.
+	// args is the argument syntax, and what is the description. Both appear in the help text.
 	args, what string
-	// takesText reports whether a text stands below the command; nil: never.
+	// takesText reports whether a text block follows the command. It is nil if the command never
+	// takes a block.
 	takesText func(args []string) bool
-	// before is set where the command needs no cluster, so that settings may follow.
+	// before is true if the command does not need a cluster, so more settings can follow it.
 	before bool
-	// notLater is why the command at does not take it; empty: it does.
+	// notLater says why the command cannot be scheduled with "at", or is "" if it can.
 	notLater string
-	// looksBack: it can be about a Job that its time to live has removed.
+	// looksBack is true if the command accepts a Job that was deleted by its TTL.
 	looksBack bool
-	// foreseen: Story.Check carries it out.
+	// foreseen is true if Story.Check runs the command.
 	foreseen bool
 	do       func(*Session, *call) (string, error)
 }
@@ -31,7 +32,7 @@ func (v *verb) usage() string { return strings.TrimSpace(v.name + " " + v.args) 
 
 func (v *verb) help() string { return fmt.Sprintf("%s\n    %s\n", v.usage(), v.what) }
 
-// typed is the command as it was typed, with what stood behind the verb.
+// typed reconstructs the command line from the verb and its arguments.
 func (v *verb) typed(line string) string {
 	if v == kubectlVerb {
 		return line
@@ -45,7 +46,7 @@ func withoutArgs(args []string) bool { return len(args) == 0 }
 
 func applyTakesText(args []string) bool { return withoutArgs(args) || kubectlTakesText(args) }
 
-// ofInner is for the command that stands behind a time.
+// ofInner reports whether the command nested in "at" or "within" takes a text block.
 func ofInner(args []string) bool {
 	if len(args) < 2 {
 		return false
@@ -54,14 +55,14 @@ func ofInner(args []string) bool {
 	return err == nil && takes
 }
 
-// verbs are all commands, in the order of help.
+// verbs lists all commands in the order of the help text.
 var verbs []*verb
 
-// kubectlVerb is the one of them that carries out the commands of kubectl.
+// kubectlVerb is the verb that runs all kubectl commands.
 var kubectlVerb = &verb{name: "kubectl", args: "ARGS… [| grep [-A N] TEXT] [| head -N] [| tail -N] [| wc -l]",
 	what: "runs a kubectl command; the word kubectl is optional, except before run", takesText: kubectlTakesText, foreseen: true, do: (*Session).kubectl}
 
-func init() { // a literal would refer to itself: at carries out other commands
+func init() { // avoids an initialization cycle, because "at" looks up other commands
 	verbs = []*verb{
 		{name: "cluster", args: "[seed=N] [at=TIME] [nodes=NAME:PODS,…] [schedule=D] [pull=D] [start=D] [crashloop=D,D] [preempt=D] [names=numbered] [release=1.2]",
 			what: "starts over with an empty cluster that has these settings; release=1.2 has an old kubectl, no backoffLimit and no back-off between pods", before: true, notLater: "begins anew", foreseen: true, do: (*Session).newCluster},
@@ -109,8 +110,8 @@ func init() { // a literal would refer to itself: at carries out other commands
 	}
 }
 
-// lookUp finds the verb of a line, and what stands behind it. A verb of kubectl is the
-// command kubectl with the whole line behind it.
+// lookUp returns the verb of a command line and the rest of the line. For a kubectl subcommand such
+// as get, it returns kubectlVerb and the whole line.
 func lookUp(line string) (*verb, string, error) {
 	line = strings.TrimSpace(line)
 	name, rest, _ := strings.Cut(line, " ")
@@ -125,7 +126,7 @@ func lookUp(line string) (*verb, string, error) {
 	return nil, "", fmt.Errorf("unknown command %s%s", legible.Line(strconv.Quote(name)), didYouMean(name))
 }
 
-// parseCall reads a command.
+// parseCall splits a command into its verb, arguments and text block.
 func parseCall(command string) (*call, error) {
 	line, text, _ := strings.Cut(command, "\n")
 	v, rest, err := lookUp(line)

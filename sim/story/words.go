@@ -9,12 +9,13 @@ import (
 	"time"
 )
 
-// maxLine is how long a command may be without the text below it: as long as an argument in Linux.
+// maxLine is the maximum length of a command line, excluding its text block. It equals Linux's
+// limit for one argument.
 const maxLine = 128 << 10
 
-// words splits a line as a shell does: at spaces outside of quotes, single or double. A
-// backslash keeps the character behind it; in double quotes only another one or a double
-// quote, and in single quotes none. A | outside of quotes is a word.
+// words splits a line into arguments as a shell does, at unquoted spaces. Outside quotes, a
+// backslash escapes any character. In double quotes it escapes only a backslash or a double quote,
+// and in single quotes it is literal. An unquoted | is a separate argument.
 func words(line string) ([]string, error) {
 	if len(line) > maxLine {
 		return nil, fmt.Errorf("the line is too long: limit is %d bytes", maxLine)
@@ -63,21 +64,21 @@ func words(line string) ([]string, error) {
 	return list, nil
 }
 
-// call is a command while it is carried out. Its methods take arguments away and
-// remember what is wrong with them; end returns that, and what is left over.
+// call is one invocation of a command. Its methods consume arguments and collect errors. The end
+// method returns those errors and rejects unconsumed arguments.
 type call struct {
 	verb *verb
-	// line is what stands behind the verb as it was written, args the same as words.
+	// line is the raw text after the verb. args holds the unconsumed arguments from that text.
 	line string
 	args []string
-	// text stands below the line.
+	// text is the text block below the command line.
 	text  string
 	wrong []error
-	// withUsage is that of the usageError.
+	// withUsage is true if the error message should include the command's usage.
 	withUsage bool
-	// refused is why the cluster, as it is, does not allow the command.
+	// refused is the error if the command is valid but the cluster's state does not allow it.
 	refused error
-	// onlyCheck: the arguments are read, and nothing is done. See errChecked.
+	// onlyCheck is true if the command should parse its arguments but not run. See errChecked.
 	onlyCheck bool
 }
 
@@ -91,7 +92,8 @@ func (c *call) miss(what string) {
 	c.withUsage = true
 }
 
-// word takes the next argument. what names it where there is none.
+// word consumes the next argument. If there is none, it records an error that names the missing
+// argument.
 func (c *call) word(what string) string {
 	if len(c.args) == 0 {
 		c.miss(what)
@@ -102,7 +104,7 @@ func (c *call) word(what string) string {
 	return word
 }
 
-// has takes away a word that may be there.
+// has reports whether word is among the arguments, and consumes it if so.
 func (c *call) has(word string) bool {
 	for i, arg := range c.args {
 		if arg == word {
@@ -113,7 +115,7 @@ func (c *call) has(word string) bool {
 	return false
 }
 
-// option takes away KEY=VALUE.
+// option consumes a KEY=VALUE argument, if present, and returns its value.
 func (c *call) option(key string) (value string, given bool) {
 	for i, arg := range c.args {
 		if value, ok := strings.CutPrefix(arg, key+"="); ok {
@@ -124,7 +126,8 @@ func (c *call) option(key string) (value string, given bool) {
 	return "", false
 }
 
-// duration takes away KEY=DURATION; unset is what it is without.
+// duration consumes a KEY=DURATION argument and returns its value, or unset if the argument is
+// absent.
 func (c *call) duration(key string, unset time.Duration) time.Duration {
 	text, ok := c.option(key)
 	if !ok {
@@ -133,7 +136,8 @@ func (c *call) duration(key string, unset time.Duration) time.Duration {
 	return c.length(key, text)
 }
 
-// label is what stands before an error about an argument; a positional one has no name.
+// label returns the "NAME: " prefix for an error about an argument, or "" for a positional
+// argument.
 func label(what string) string {
 	if what == "" {
 		return ""
@@ -141,7 +145,7 @@ func label(what string) string {
 	return what + ": "
 }
 
-// length reads a length of time.
+// length parses a duration.
 func (c *call) length(what, text string) time.Duration {
 	d, err := parseLength(text)
 	if err != nil {
@@ -158,7 +162,7 @@ func parseLength(text string) (time.Duration, error) {
 	return d, nil
 }
 
-// number reads a whole number, which may be as large as those of the API.
+// number parses a non-negative integer that fits the API's int32 fields.
 func (c *call) number(what, text string) int {
 	n, err := strconv.ParseInt(text, 10, 32)
 	switch {
@@ -174,7 +178,6 @@ func (c *call) tooLarge(what, text string) {
 	c.fail("%sInvalid value: %q: must be less than or equal to %d", label(what), text, math.MaxInt32)
 }
 
-// seed reads a seed.
 func (c *call) seed(text string) uint64 {
 	seed, err := strconv.ParseUint(text, 10, 64)
 	if err != nil && text != "" {
@@ -183,18 +186,19 @@ func (c *call) seed(text string) uint64 {
 	return seed
 }
 
-// valueError is a value that is wrong, in the words that Kubernetes has for that.
+// valueError reports an invalid value in the format of a Kubernetes validation error.
 type valueError struct{ how, value, allowed string }
 
 func (e *valueError) Error() string {
 	return fmt.Sprintf("%s value: %q: %s", e.how, e.value, e.allowed)
 }
 
-// usageError says that a command is not written as it must be. Nothing was done.
+// usageError reports incorrect command syntax. The command had no effect.
 type usageError struct {
 	verb *verb
 	err  error
-	// withUsage is set where the usage helps: something is missing or too much.
+	// withUsage is true if the message should include the usage, because an argument is missing or
+	// unexpected.
 	withUsage bool
 }
 
@@ -207,7 +211,8 @@ func (e *usageError) Error() string {
 }
 func (e *usageError) Unwrap() error { return e.err }
 
-// end returns what is wrong with the arguments, or else why the command is refused.
+// end finishes argument parsing. It returns a usageError for invalid or leftover arguments,
+// errChecked in check-only mode, and c.refused otherwise.
 func (c *call) end() error {
 	if len(c.args) > 0 {
 		c.fail("%q is not understood", strings.Join(c.args, " "))

@@ -16,25 +16,26 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// work is what the containers do: the rules of the command do and of the manifests, latest first.
+// work is the session's workload. It decides how containers behave, using the rules from "do"
+// commands and manifests.
 type work struct {
-	// rules are those for single objects, and the last for all containers.
+	// rules is ordered newest first. A rule for all containers, if there is one, comes last.
 	rules []*rule
-	// assumed are the containers that have run and that none of them is for; see
-	// Session.Assumed.
+	// assumed lists the containers that ran without a matching rule; see Session.Assumed.
 	assumed []string
-	// waits has the rule of each container that could not start since the latest of them came.
+	// waits maps each container that failed to start to the rule that caused the failure. Adding a
+	// rule clears it.
 	waits map[container]*rule
 	// fallback is for the containers that no rule matches. If it is nil, they use workload.Default.
 	fallback *workload.Instance
 }
 
-// rule is one command do.
+// rule is the workload from one "do" command or one manifest.
 type rule struct {
 	source workload.Workload
 	*workload.Instance
 	forAll bool
-	// file is the manifest that has the rule; empty: the command do said it.
+	// file is the manifest that the rule came from, or "" for a "do" command.
 	file string
 }
 
@@ -42,7 +43,7 @@ type container struct{ namespace, pod, name string }
 
 func containerOf(a workload.Attempt) container { return container{a.Namespace, a.Pod, a.Container} }
 
-// Run returns what a run comes to: the latest rule that matches says so.
+// Run returns the outcome of a container run, as decided by the newest matching rule.
 func (w *work) Run(a workload.Attempt) workload.Outcome {
 	for _, r := range w.rules {
 		outcome := r.Run(a)
@@ -64,10 +65,11 @@ func (w *work) Run(a workload.Attempt) workload.Outcome {
 	return outcome
 }
 
-// slotMinute is what stands behind the name of a CronJob in those of its Jobs.
+// slotMinute matches the timestamp suffix that a CronJob adds to the names of its Jobs.
 var slotMinute = regexp.MustCompile(`-\d{8,}$`)
 
-// assume notes a container that is assumed to succeed: once for all Jobs of a CronJob.
+// assume records that a container ran without a matching rule. All Jobs of a CronJob share one
+// entry.
 func (w *work) assume(a workload.Attempt) {
 	of := "pod " + a.Pod
 	if a.Job != "" {
@@ -79,8 +81,8 @@ func (w *work) assume(a workload.Attempt) {
 	}
 }
 
-// Lasts implements [workload.Lasting]. The answer holds until the next command do. Without the new
-// defaults it knows only about containers that cannot start.
+// Lasts implements [workload.Lasting]. The answer is valid until the next "do" command. Without
+// "defaults v2", it can be true only for containers that cannot start.
 func (w *work) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	if r := w.waits[containerOf(a)]; r != nil || w.fallback == nil {
 		return r != nil && r.Lasts(a, o)
@@ -102,7 +104,7 @@ func (w *work) MayReject() bool {
 	return slices.ContainsFunc(w.rules, func(r *rule) bool { return r.MayReject() })
 }
 
-// Unused returns the entries that no run came to.
+// Unused returns the workload entries that no container run used.
 func (w *work) Unused() []string {
 	var lines []string
 	for _, r := range w.rules {
@@ -111,7 +113,8 @@ func (w *work) Unused() []string {
 	return lines
 }
 
-// add puts a rule before the others, or in the place of all.
+// add inserts a rule with the highest priority. A rule for all containers replaces all existing
+// rules.
 func (w *work) add(source workload.Workload, begun *workload.Instance, forAll bool) {
 	if forAll {
 		w.rules = nil
@@ -120,11 +123,11 @@ func (w *work) add(source workload.Workload, begun *workload.Instance, forAll bo
 	w.rules = slices.Insert(w.rules, 0, &rule{source: source, Instance: begun, forAll: forAll})
 }
 
-// addOf puts the workload in a file, and beside it, before the other rules, and in the place
-// of the one that the file had before.
+// addOf adds the workload that was loaded with a manifest as the highest-priority rule. It replaces
+// any earlier rule from the same file.
 func (w *work) addOf(file string, in *load.Input) error {
 	if file == "-" {
-		file = in.Sum // each text below a command is a file of its own
+		file = in.Sum // each distinct text block counts as a separate file
 	}
 	begun, err := workload.Start(in.Workload)
 	if err != nil {
@@ -136,7 +139,7 @@ func (w *work) addOf(file string, in *load.Input) error {
 	return nil
 }
 
-// restart makes each rule as if no container had run.
+// restart resets each rule to its initial state, as if no container had run.
 func (w *work) restart() error {
 	for _, r := range w.rules {
 		begun, err := workload.Start(r.source)
@@ -148,7 +151,7 @@ func (w *work) restart() error {
 	return nil
 }
 
-// setWork is the command do.
+// setWork implements the "do" command.
 func (s *Session) setWork(c *call) (string, error) {
 	var begun *workload.Instance
 	source, forAll, err := readWork(c)
@@ -156,7 +159,7 @@ func (s *Session) setWork(c *call) (string, error) {
 		begun, err = workload.Start(source)
 	}
 	if err != nil {
-		_, what, found := strings.Cut(err.Error(), fmt.Sprintf("invalid run %q: ", c.line)) // the line is known
+		_, what, found := strings.Cut(err.Error(), fmt.Sprintf("invalid run %q: ", c.line)) // the error need not quote the command line
 		if found {
 			err = errors.New(what)
 		}
@@ -169,7 +172,7 @@ func (s *Session) setWork(c *call) (string, error) {
 	return "", nil
 }
 
-// readWork reads the line or the document.
+// readWork parses the workload of a "do" command, from its text block or else from its arguments.
 func readWork(c *call) (source workload.Workload, forAll bool, err error) {
 	if c.text != "" {
 		script, err := workload.Parse("workload", []byte(c.text))
@@ -185,7 +188,7 @@ func readWork(c *call) (source workload.Workload, forAll bool, err error) {
 	switch kubectl.KindNamed(kind) {
 	case job.Kind:
 		rule.Job = name
-	case cronjob.Kind: // its Jobs have the minute of their slot behind its name
+	case cronjob.Kind: // a CronJob's Jobs are named NAME-TIMESTAMP
 		rule.Job = name + "-*"
 	case pod.Kind:
 		rule.Pod = name

@@ -6,7 +6,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// setQuota is the command quota.
+// setQuota implements the "quota" command.
 func (s *Session) setQuota(c *call) (string, error) {
 	name := c.word("NAME")
 	pods := c.amount("pods")
@@ -16,7 +16,7 @@ func (s *Session) setQuota(c *call) (string, error) {
 	return "", s.cluster.SetPodQuota(sim.DefaultNamespace, name, pods)
 }
 
-// amount takes KEY=N, which must be there.
+// amount consumes a required KEY=N argument and returns N.
 func (c *call) amount(key string) int {
 	text, ok := c.option(key)
 	if !ok {
@@ -26,7 +26,7 @@ func (c *call) amount(key string) int {
 	return c.number(key, text)
 }
 
-// nodeChanges are what the command node does.
+// nodeChanges maps the subcommands of "node" to Cluster methods.
 var nodeChanges = map[string]func(*sim.Cluster, string) error{
 	"lose": (*sim.Cluster).LoseNode, "recover": (*sim.Cluster).RecoverNode,
 	"cordon": (*sim.Cluster).Cordon, "uncordon": (*sim.Cluster).Uncordon,
@@ -34,7 +34,7 @@ var nodeChanges = map[string]func(*sim.Cluster, string) error{
 	"restart-kubelet": (*sim.Cluster).RestartKubelet, "remove": (*sim.Cluster).RemoveNode, "out-of-service": (*sim.Cluster).MarkOutOfService,
 }
 
-// changeNode is the command node.
+// changeNode implements the "node" command.
 func (s *Session) changeNode(c *call) (string, error) {
 	const all = "add, lose, recover, cordon, uncordon, drain, shutdown, reboot, restart-kubelet, remove, out-of-service"
 	what := c.word("one of " + all)
@@ -59,7 +59,7 @@ func (s *Session) changeNode(c *call) (string, error) {
 	return "", change(s.cluster, name)
 }
 
-// controllerChanges are what the command controller does.
+// controllerChanges maps the arguments of the "controller" command to Cluster methods.
 var controllerChanges = map[string]func(*sim.Cluster) error{
 	"restart job":     (*sim.Cluster).RestartJobController,
 	"restart cronjob": (*sim.Cluster).RestartCronJobController,
@@ -67,7 +67,7 @@ var controllerChanges = map[string]func(*sim.Cluster) error{
 	"start cronjob":   (*sim.Cluster).StartCronJobController,
 }
 
-// changeController is the command controller.
+// changeController implements the "controller" command.
 func (s *Session) changeController(c *call) (string, error) {
 	what := c.word("restart, stop or start") + " " + c.word("job or cronjob")
 	change := controllerChanges[what]
