@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// schema is the type against which an object of the kind is checked: that of
-// the Kubernetes API or, where the kind has none, the one of its Go type.
+// schema returns the type that objects of this kind are validated against. It comes from the
+// Kubernetes API tables, or is derived from the Go type if the kind is not in the tables.
 func (r *readable) schema() *knownType {
 	if r.known != "" {
 		return known()[r.known]
@@ -20,14 +20,14 @@ func (r *readable) schema() *knownType {
 	return d.typeOf(r.simulated)
 }
 
-// deriver makes a knownType of a Go type by its json tags. A struct that stands
-// for one of the Kubernetes API, such as ObjectMeta or a pod template, has that
-// one's fields: a field that the Go type lacks is left out with a warning. The
-// entries are the types seen so far, so that a type may contain itself.
+// deriver builds a knownType from a Go type's json tags. A struct that mirrors a Kubernetes API
+// type, such as ObjectMeta or a pod template, gets that API type's fields, so a field that the Go
+// type lacks is dropped with a warning. The map caches the types seen so far, which allows
+// recursive types.
 type deriver map[reflect.Type]*knownType
 
-// shapesOfKinds are the shapes of Go's kinds. Of the others, such as a float,
-// only decoding says whether a value fits.
+// shapesOfKinds maps each reflect.Kind to its JSON shape. Values of unlisted kinds, such as floats,
+// are checked only when they are decoded.
 var shapesOfKinds = map[reflect.Kind]shape{
 	reflect.Struct: isObject, reflect.Slice: isList, reflect.Map: isMap,
 	reflect.String: isString, reflect.Bool: isBool,
@@ -54,7 +54,8 @@ func (d deriver) typeOf(t reflect.Type) *knownType {
 	return k
 }
 
-// addFields adds the fields of a struct, inlined ones with their path in Go.
+// addFields adds the fields of struct t to k. A field of an embedded struct gets that struct's name
+// in its goPath.
 func (d deriver) addFields(k *knownType, t reflect.Type, path string) {
 	for f := range t.Fields() {
 		name, inlined := field.NameInJSON(f)
@@ -82,8 +83,8 @@ func shapeOfType(t reflect.Type) shape {
 	return isAny
 }
 
-// counterparts are the types of the Kubernetes API that the structs of packages
-// job and pod stand for, as the kinds with a known type have them.
+// counterparts maps the structs of packages job and pod to the Kubernetes API types that they
+// mirror. It finds them by walking the kinds that are in the API tables.
 var counterparts = sync.OnceValue(func() map[reflect.Type]*knownType {
 	found := map[reflect.Type]*knownType{}
 	for i := range readables {
@@ -94,8 +95,8 @@ var counterparts = sync.OnceValue(func() map[reflect.Type]*knownType {
 	return found
 })
 
-// addCounterparts walks a Go type beside a known one. Of several counterparts
-// of a struct the first counts.
+// addCounterparts walks a Go type and an API type in parallel, and records the API type of each
+// struct. If a struct mirrors several API types, the first wins.
 func addCounterparts(found map[reflect.Type]*knownType, t reflect.Type, k *knownType) {
 	t = field.PointedTo(t)
 	switch {

@@ -19,9 +19,9 @@ func (s *session) exported(n *document.Node) bool {
 	return !s.KeepExports && meta != nil && meta.GetText("uid") != ""
 }
 
-// renew removes what ties an exported Job to its cluster: the generated selector and labels, which
-// the API server would refuse, and the owners, whose absence would get the Job deleted. It reports
-// whether the object is such a Job.
+// renew prepares a Job exported from a cluster to run as a new Job. It removes the generated
+// selector and labels, which the API server would reject, and the owner references, because a Job
+// with missing owners is garbage collected. It reports whether the object is a Job with a selector.
 func renew(object jobsim.Object) bool {
 	j, ok := object.(*job.Job)
 	if !ok || j.Spec.Selector == nil {
@@ -49,8 +49,8 @@ func hasGeneratedSelector(object jobsim.Object) bool {
 	return labels[job.ControllerUIDLabel] != "" || labels[job.LegacyControllerUIDLabel] != ""
 }
 
-// finishExports drops the exported pods that belong to a controller if an exported Job is among the
-// objects, and adds one note for all exported Jobs.
+// finishExports does nothing unless the input has exported Jobs. It then drops the exported pods
+// that have a controller, and adds a single note about all exported Jobs.
 func (s *session) finishExports() {
 	var jobs []Place
 	for _, e := range s.entries {

@@ -64,7 +64,8 @@ func podMeta(o jobsim.Object) (*jobsim.ObjectMeta, string) {
 	return o.GetObjectMeta(), "metadata"
 }
 
-// warnOfInjection warns of the markers on the pods of an object.
+// warnOfInjection warns about labels and annotations that would make a real cluster change or
+// reject the object's pods.
 func (s *session) warnOfInjection(o jobsim.Object, n *document.Node) {
 	meta, path := podMeta(o)
 	for _, m := range podMarkers {
@@ -78,14 +79,15 @@ func (s *session) warnOfInjection(o jobsim.Object, n *document.Node) {
 	}
 }
 
-// A namespaceMarker is a marker that was found on a Namespace, or on a quota in it.
+// A namespaceMarker is a marker (a label or annotation that affects pods) found on a Namespace, or
+// on a quota in it.
 type namespaceMarker struct {
 	marker
 	namespace, value string
 	warning          Warning
 }
 
-// noteNamespace records the markers of a Namespace.
+// noteNamespace records the labels and annotations of a Namespace that affect its pods.
 func (s *session) noteNamespace(n *document.Node) {
 	meta := n.Get("metadata")
 	for _, m := range namespaceMarkers {
@@ -96,8 +98,8 @@ func (s *session) noteNamespace(n *document.Node) {
 	}
 }
 
-// warnOfNamespaces warns of the markers that affect some object. Unless s.Lint is set, an object
-// without a namespace may be created in any.
+// warnOfNamespaces warns about each Namespace marker that affects some object. Unless s.Lint is
+// set, an object without a namespace is assumed to be affected by every Namespace.
 func (s *session) warnOfNamespaces() {
 	pods := map[string][]*jobsim.ObjectMeta{} // by namespace
 	for _, e := range s.entries {

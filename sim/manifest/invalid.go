@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// setAside moves the errors so far to the result if s.Lint is set. An error without a place of its
-// own gets the given line of the current file.
+// setAside moves the pending errors to Result.Invalid if s.Lint is set. An error without a position
+// gets the given line of the current file.
 func (s *session) setAside(line int) {
 	if !s.Lint {
 		return
@@ -35,7 +35,8 @@ func Locate(err error, at Place) (list []*Error) {
 			continue
 		}
 		for i, e := range invalid.Errs {
-			// The API server checks restartPolicy twice, and only its last answer is right for a Job.
+			// The API server validates restartPolicy twice. Only the second error lists the values
+			// that a Job allows.
 			if e.Type == jobsim.ErrorTypeNotSupported && slices.ContainsFunc(invalid.Errs[i+1:], func(later *jobsim.FieldError) bool {
 				return later.Type == e.Type && later.Field == e.Field
 			}) {

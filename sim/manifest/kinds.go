@@ -14,30 +14,30 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// groupVersionKind is the kind of an object, as the object gives it.
+// groupVersionKind holds an object's apiVersion and kind as written in the manifest.
 type groupVersionKind struct{ apiVersion, kind string }
 
-// readable is a kind that becomes an object.
+// readable describes an apiVersion and kind that this package can decode.
 type readable struct {
 	apiVersion, kind string
-	// resource is what the API server calls the kind in "already exists". Two
-	// objects of one resource, namespace and name are the same object.
+	// resource is the API server's name for the kind in "already exists" errors. Objects with the
+	// same resource, namespace and name are the same object.
 	resource string
 	form
 }
 
-// form is what the objects of a kind become.
+// form describes how to validate and decode the objects of a kind.
 type form struct {
-	// known is the type in the tables of the Kubernetes API; empty: the kind is
-	// not of that API, and has the fields of the Go type.
+	// known is the name of the type in the Kubernetes API tables. If it is empty, the kind is not
+	// in that API, and the Go type defines its fields.
 	known string
-	// simulated is the Go type whose fields are kept.
+	// simulated is the Go type to decode into. Fields that it lacks are dropped.
 	simulated reflect.Type
-	// decode makes the object from JSON that has been checked and reduced.
+	// decode builds the object from JSON that has been validated and pruned.
 	decode func([]byte) (jobsim.Object, error)
 }
 
-// readables are the kinds that are read. A new one is a new row.
+// readables lists the supported kinds. To support another kind, add a row.
 var readables = []readable{
 	{job.APIVersion, job.Kind, "jobs.batch", as[job.Job]("v1.Job")},
 	{"extensions/v1beta1", job.Kind, "jobs.batch", form{"v1beta1.Job", reflect.TypeFor[oldJob](), decodeOldJob}},
@@ -48,7 +48,7 @@ var readables = []readable{
 	{"batch/v2alpha1", "ScheduledJob", "cronjobs.batch", oldCronJob("v2alpha1.ScheduledJob")},
 }
 
-// as is the form of a known type that becomes a T.
+// as returns a form that validates against the named API type and decodes into a T.
 func as[T any, P interface {
 	*T
 	jobsim.Object
@@ -56,8 +56,8 @@ func as[T any, P interface {
 	return form{known, reflect.TypeFor[T](), decode[T, P]}
 }
 
-// oldCronJob is the form of an older version of the CronJob, which becomes one of batch/v1. What
-// the version did not have, the tables do not know; it gets the default of batch/v1.
+// oldCronJob returns a form that decodes an older CronJob version into batch/v1. Fields added after
+// that version are rejected as unknown, and get their batch/v1 defaults.
 func oldCronJob(known string) form {
 	f := as[cronjob.CronJob](known)
 	read := f.decode
@@ -69,7 +69,7 @@ func oldCronJob(known string) form {
 	return f
 }
 
-// own is the form of a kind that is not of the Kubernetes API and becomes a T.
+// own returns a form that decodes into a T, for a kind outside the Kubernetes API.
 func own[T any, P interface {
 	*T
 	jobsim.Object
@@ -77,7 +77,7 @@ func own[T any, P interface {
 	return as[T, P]("")
 }
 
-// readableOf returns the row of a kind; nil: it is not read.
+// readableOf returns the entry of readables for a kind, or nil if the kind is not supported.
 func readableOf(what groupVersionKind) *readable {
 	for i := range readables {
 		if r := &readables[i]; what == (groupVersionKind{r.apiVersion, r.kind}) {
@@ -87,7 +87,7 @@ func readableOf(what groupVersionKind) *readable {
 	return nil
 }
 
-// lists are the kinds whose items are read, with their types in the tables.
+// lists maps each supported list kind to its type name in the API tables.
 var lists = map[groupVersionKind]string{
 	{"v1", "List"}:                    "v1.List",
 	{"v1", "PodList"}:                 "v1.PodList",
@@ -103,8 +103,8 @@ var lists = map[groupVersionKind]string{
 // ownGroup is the API group of documents that are not Kubernetes objects.
 const ownGroup = "jobsim.dev/"
 
-// whatIsRead ends the refusal of every other kind: it lists the kinds that are
-// read, each with its versions, in the order of the table.
+// whatIsRead returns the hint for an unsupported kind. It lists the supported kinds and their
+// versions, in table order.
 func whatIsRead(table []readable) string {
 	var kinds, texts []string
 	versions := map[string][]string{}
@@ -121,7 +121,7 @@ func whatIsRead(table []readable) string {
 	return "jobsim simulates " + legible.List(texts)
 }
 
-// hintForKind helps with a kind that is not read.
+// hintForKind returns advice for an unsupported kind.
 func hintForKind(k groupVersionKind) string {
 	if k.kind == "Kustomization" && strings.HasPrefix(k.apiVersion, "kustomize.config.k8s.io/") {
 		return "render it first: kubectl kustomize DIR | jobsim run -f -"
@@ -135,7 +135,7 @@ func hintForKind(k groupVersionKind) string {
 	return read
 }
 
-// decode makes an object of type T.
+// decode unmarshals JSON into a new T.
 func decode[T any, P interface {
 	*T
 	jobsim.Object
@@ -145,9 +145,8 @@ func decode[T any, P interface {
 	return object, err
 }
 
-// serverManaged are the fields of an object's metadata that the API server
-// sets itself, whatever they were when the object came in: see BeforeCreate in
-// k8s.io/apiserver's registry/rest.
+// serverManaged lists the metadata fields that the API server overwrites on creation. See
+// BeforeCreate in k8s.io/apiserver's registry/rest.
 var serverManaged = []string{
 	"creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp", "generation",
 	"managedFields", "resourceVersion", "selfLink", "uid",
@@ -165,8 +164,8 @@ func withoutServerManaged(n *document.Node) *document.Node {
 	return n
 }
 
-// withKind returns the object with apiVersion and kind, which the items of a
-// JobList or a PodList may leave out: then they are what the list holds.
+// withKind fills in the given apiVersion and kind if the object has neither. The items of a JobList
+// or PodList may omit them.
 func withKind(n *document.Node, what groupVersionKind) *document.Node {
 	if n.Kind != document.Object || n.Get("apiVersion") != nil || n.Get("kind") != nil {
 		return n
@@ -179,8 +178,8 @@ func withKind(n *document.Node, what groupVersionKind) *document.Node {
 	return &out
 }
 
-// describe names an object in messages by what it has of kind, namespace and
-// name: "Job flaky".
+// describe returns an object's name for messages, such as "Job flaky". It uses whichever of kind,
+// namespace and name are set.
 func describe(n *document.Node) string {
 	kind, meta := n.GetText("kind"), n.Get("metadata")
 	if meta == nil || kind == "" {

@@ -16,8 +16,8 @@ type oldJob struct {
 	Spec              oldJobSpec `json:"spec"`
 }
 
-// oldJobSpec is its spec. AutoSelector is the inverse of batch/v1's
-// manualSelector; both mean false when they are not given.
+// oldJobSpec is the spec of an extensions/v1beta1 Job. AutoSelector is the inverse of batch/v1's
+// manualSelector. Both default to false.
 type oldJobSpec struct {
 	Parallelism           *int32                `json:"parallelism"`
 	Completions           *int32                `json:"completions"`
@@ -37,10 +37,9 @@ func decodeOldJob(data []byte) (jobsim.Object, error) {
 	return old.convert(), nil
 }
 
-// setDefaults does what extensions/v1beta1 SetDefaults_Job of Kubernetes 1.2
-// did with the labels of the template: they become the selector, unless one is
-// to be generated or is given, and the Job's own labels if it has none. The
-// other defaults are those of batch/v1 and are left to it.
+// setDefaults follows SetDefaults_Job of extensions/v1beta1 in Kubernetes 1.2. The template's
+// labels become the selector, unless a selector is given or autoSelector is true. They also become
+// the Job's labels if it has none. All other defaults match batch/v1 and are applied later.
 func (j *oldJob) setDefaults() {
 	labels := j.Spec.Template.Labels
 	if labels == nil {
@@ -54,14 +53,14 @@ func (j *oldJob) setDefaults() {
 	}
 }
 
-// manualSelector reports whether the selector is the user's own. Not given,
-// autoSelector means that it is.
+// manualSelector reports whether the user manages the selector, which is the case unless
+// autoSelector is true.
 func (j *oldJob) manualSelector() bool {
 	return j.Spec.AutoSelector == nil || !*j.Spec.AutoSelector
 }
 
-// convert is Convert_v1beta1_JobSpec_To_batch_JobSpec: manualSelector is true
-// or, rather than false, not given.
+// convert returns the equivalent batch/v1 Job (upstream: Convert_v1beta1_JobSpec_To_batch_JobSpec).
+// It sets manualSelector to true or leaves it nil, but never sets it to false.
 func (j *oldJob) convert() *job.Job {
 	converted := &job.Job{
 		TypeMeta:   jobsim.TypeMeta{APIVersion: "batch/v1", Kind: "Job"},

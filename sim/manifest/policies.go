@@ -12,7 +12,8 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// policy reads a document into o, an empty object of the document's kind.
+// policy decodes a policy document, such as a ResourceQuota, into the empty object o and adds it to
+// the result.
 func (s *session) policy(o policy.Object, n *document.Node) {
 	if findings := check(known()["v1."+o.APIResource().Kind], n); len(findings) > 0 {
 		s.failObject(n, findings...)
@@ -60,7 +61,8 @@ func (s *session) policy(o policy.Object, n *document.Node) {
 	}
 }
 
-// policyKey is equal for two policies if the later one replaces the earlier one.
+// policyKey identifies a policy object. A later policy replaces an earlier policy with the same
+// key.
 type policyKey struct {
 	identity
 	dir string

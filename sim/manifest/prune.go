@@ -19,8 +19,8 @@ type fieldWarning struct {
 	reason Reason
 }
 
-// pruner reduces a value that passed the strict check to the fields of a Go type. The few fields
-// that the types lack are server-managed metadata, or need a feature gate that is off by default.
+// pruner drops the fields that a Go type lacks from a validated value. Those few fields are
+// server-managed metadata, or need a feature gate that is off by default.
 type pruner struct {
 	warnings []fieldWarning
 }

@@ -20,13 +20,13 @@ var (
 	policiesTable string
 )
 
-// shape is what the values of a type look like.
+// shape is the category of JSON value that a type accepts, such as object, list or string.
 type shape uint8
 
 const (
-	isObject shape = iota // with the fields of knownType.fields
-	isList                // of knownType.elem
-	isMap                 // from strings to knownType.elem
+	isObject shape = iota // fields are in knownType.fields
+	isList                // elements have type knownType.elem
+	isMap                 // keys are strings, and values have type knownType.elem
 	isString
 	isBool
 	isInt32
@@ -37,7 +37,7 @@ const (
 	isAny
 )
 
-// shapes are the words for shapes that need nothing else.
+// shapes maps the primitive type names in the API tables to their shapes.
 var shapes = map[string]shape{
 	"string": isString, "bool": isBool, "int32": isInt32, "int64": isInt64,
 	"intOrString": isIntOrString, "quantity": isQuantity, "time": isTime, "any": isAny,
@@ -45,16 +45,16 @@ var shapes = map[string]shape{
 
 // knownType is a type of the Kubernetes API.
 type knownType struct {
-	// name is how Go spells it, v1.PodSpec or []string: the API server's
-	// messages do so too.
+	// name is the Go name of the type, such as v1.PodSpec or []string, as it appears in the API
+	// server's messages.
 	name   string
 	shape  shape
 	elem   *knownType
 	fields map[string]knownField
 }
 
-// knownField is a field of an object. Its goPath differs from its name where
-// Go embeds the struct that has it: "ProbeHandler.httpGet".
+// knownField is a field of an API type. goPath is the field's name, prefixed with the embedded
+// struct that declares it, if any: "ProbeHandler.httpGet".
 type knownField struct {
 	goPath string
 	typ    *knownType
@@ -63,14 +63,13 @@ type knownField struct {
 // knownTypes holds all types of the tables by name.
 type knownTypes map[string]*knownType
 
-// known returns the tables, read when they are first wanted.
+// known returns the Kubernetes API types. It parses the tables on first use.
 var known = sync.OnceValue(func() knownTypes {
 	return readTables(kubernetesTable, oldGroupTable, oldCronJobsTable, policiesTable)
 })
 
-// readTables reads tables whose types may name each other. The tables are part
-// of the program: a type without a line is a mistake in it, so readTables
-// panics.
+// readTables parses API tables, whose types may refer to each other. It panics if a type is used
+// but not defined, because the tables are embedded and that would be a bug.
 func readTables(tables ...string) knownTypes {
 	types := knownTypes{}
 	for name, kind := range shapes {
@@ -93,7 +92,7 @@ func readTables(tables ...string) knownTypes {
 	return types
 }
 
-// define gives a type what its line says: "= KIND", or its fields.
+// define fills in a type from its table line, which is either "= TYPE" or a list of fields.
 func (k knownTypes) define(t *knownType, words []string) {
 	if len(words) == 2 && words[0] == "=" {
 		under := k.expression(words[1])
@@ -127,7 +126,8 @@ func (k knownTypes) expression(s string) *knownType {
 	return k.named(s)
 }
 
-// named returns the type of that name, which may have its line further down.
+// named returns the type with the given name. It creates a placeholder if the type's definition has
+// not been read yet.
 func (k knownTypes) named(name string) *knownType {
 	t, ok := k[name]
 	if !ok {

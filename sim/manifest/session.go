@@ -16,7 +16,7 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// session is what has been read so far of the sources of one Read.
+// session holds the state of one Read call.
 type session struct {
 	Reader
 	file     string
@@ -24,14 +24,14 @@ type session struct {
 	entries  []entry
 	result   Result
 	errs     Errors
-	reported int // lines that errs have
+	reported int // number of error lines in errs
 	gaveUp   bool
 	seen     map[identity]Place
 	// policies holds indexes into result.Policies. A replaced policy leaves nil in that list.
 	policies map[policyKey]int
-	// custom are the objects of unknown kinds, such as custom resources.
+	// custom holds the errors for objects of unknown kinds, such as custom resources.
 	custom []*Error
-	// skipped are the objects of kinds that Kubernetes has and jobsim does not.
+	// skipped holds the positions of the objects whose kind jobsim does not simulate.
 	skipped []Place
 	markers []namespaceMarker
 }
@@ -41,11 +41,12 @@ type entry struct {
 	object jobsim.Object
 	origin Origin
 	id     identity
-	// exported says that the object had a UID, and renewed that it is a Job that runs as a new one.
+	// exported is true if the object had a UID. renewed is true if it is an exported Job that was
+	// reset to run as a new Job.
 	exported, renewed bool
 }
 
-// identity is unique among the objects of one Read.
+// identity is the key used to detect duplicate objects within one Read call.
 type identity struct{ resource, namespace, name string }
 
 // fail notes an error about the file, or a line of it.
@@ -53,7 +54,7 @@ func (s *session) fail(line int, reason Reason, text, hint string) {
 	s.wrong(&Error{Place: Place{File: s.file, Line: line}, Reason: reason, Text: text, Hint: hint})
 }
 
-// wrong adds an error, which may be a list of them.
+// wrong records an error. Each field error in an InvalidError counts toward the error limit.
 func (s *session) wrong(err error) {
 	s.errs = append(s.errs, err)
 	s.reported++
@@ -62,13 +63,14 @@ func (s *session) wrong(err error) {
 	}
 }
 
-// nothingRead adds the error of kubectl apply for sources without an object.
+// nothingRead records the error that kubectl apply prints if the input has no objects.
 func (s *session) nothingRead(sources []Source) {
 	s.file = strings.Join(legible.Each(sources, func(s Source) string { return s.Name }), ", ")
 	s.fail(0, ReasonNoObjects, "no objects passed to apply", whatIsRead(readables))
 }
 
-// skippedNamed is how many skipped objects a warning names. For more, it names only their kinds.
+// skippedNamed is the most skipped objects that a warning lists by name. If there are more, it
+// lists only their kinds.
 const skippedNamed = 6
 
 // warnOfSkipped adds one warning for all objects that were skipped.
@@ -100,11 +102,11 @@ func (s *session) warnOfSkipped() {
 	})
 }
 
-// enoughErrors is after how many errors in all reading stops.
+// enoughErrors is the total number of errors after which reading stops.
 const enoughErrors = legible.MaxItems
 
-// source reads a file. It stops where there are very many errors: a file in
-// which everything is wrong is probably no manifest.
+// source reads one file. It stops after enoughErrors errors, because such a file is probably not a
+// manifest.
 func (s *session) source(source Source) {
 	s.file = source.Name
 	for value, err := range document.Read(source.Data) {
@@ -127,8 +129,8 @@ func (s *session) source(source Source) {
 	}
 }
 
-// document reads a document. It warns of duplicate keys if they can matter: in an object that is
-// read, or if a second kind hides the first.
+// document reads one YAML or JSON document. It warns about duplicate keys only if the object is
+// kept, or if a second "kind" key hides the first.
 func (s *session) document(v document.Value) {
 	duplicates, before := v.Node.DropDuplicates(), len(s.entries)
 	s.value(v)
@@ -144,7 +146,8 @@ func (s *session) document(v document.Value) {
 	}
 }
 
-// goesOn reports whether there are few enough errors to go on, and says so once if not.
+// goesOn reports whether the error count is still below the limit. When the limit is first reached,
+// it records a "too many errors" error.
 func (s *session) goesOn() bool {
 	if s.reported >= enoughErrors && !s.gaveUp {
 		s.gaveUp = true
@@ -204,8 +207,8 @@ func (s *session) value(v document.Value) {
 	s.object(kind, v.Node)
 }
 
-// isMistyped reports whether a kind that is not read was probably meant to be: it is in the batch
-// group, or it has the name of a kind that is read but is not a custom resource.
+// isMistyped reports whether an unsupported kind is probably a typo. That is the case if it is in
+// the batch group, or if it has the name of a supported kind and is not a custom resource.
 func isMistyped(what groupVersionKind) bool {
 	group, _, _ := strings.Cut(what.apiVersion, "/")
 	isCustom := strings.Contains(group, ".") && group != "batch.k8s.io"
@@ -235,8 +238,9 @@ func (s *session) ownDocument(raw Raw) {
 	}
 }
 
-// whatIs returns apiVersion and kind of an object, or notes why it cannot. Unlike kubectl, it does
-// not quote the object: a file that is not a manifest may hold secrets.
+// whatIs returns an object's apiVersion and kind, or records an error if they are missing or
+// invalid. Unlike kubectl, it does not quote the object, because a file that is not a manifest may
+// hold secrets.
 func (s *session) whatIs(n *document.Node) (groupVersionKind, bool) {
 	const start = "couldn't get version/kind; json parse error: json: cannot unmarshal "
 	const hint = "a manifest is an object with apiVersion, kind and metadata"
@@ -264,7 +268,7 @@ func (s *session) whatIs(n *document.Node) (groupVersionKind, bool) {
 	return what, false
 }
 
-// list reads the items of a list, and checks what is around them.
+// list validates a list object's own fields and reads each of its items.
 func (s *session) list(what groupVersionKind, t *knownType, n *document.Node) {
 	around, items := n, n.Get("items")
 	if items != nil && items.Kind == document.List {
@@ -280,7 +284,7 @@ func (s *session) list(what groupVersionKind, t *knownType, n *document.Node) {
 		if !s.goesOn() {
 			return
 		}
-		items.Items[i] = nil // the object takes its place in memory
+		items.Items[i] = nil // free the node once it is decoded
 		if kind := strings.TrimSuffix(what.kind, "List"); kind != "" {
 			item = withKind(item, groupVersionKind{what.apiVersion, kind})
 		}
@@ -288,7 +292,7 @@ func (s *session) list(what groupVersionKind, t *knownType, n *document.Node) {
 	}
 }
 
-// object reads an object of a kind.
+// object validates, prunes and decodes an object of a supported kind.
 func (s *session) object(kind *readable, n *document.Node) {
 	if findings := check(kind.schema(), n); len(findings) > 0 {
 		s.failObject(n, findings...)
@@ -313,7 +317,7 @@ func (s *session) object(kind *readable, n *document.Node) {
 	s.accept(kind, object, place, n)
 }
 
-// accept adds an object to the result, if there is nothing against it.
+// accept checks a decoded object's name, runs s.Check, and adds the object to s.entries.
 func (s *session) accept(kind *readable, object jobsim.Object, place Place, n *document.Node) {
 	e := entry{object: object, origin: Origin{Place: place, APIVersion: kind.apiVersion, Kind: kind.kind}, exported: s.exported(n)}
 	if s.Lint {
@@ -341,8 +345,8 @@ func (s *session) accept(kind *readable, object jobsim.Object, place Place, n *d
 	s.entries = append(s.entries, e)
 }
 
-// identify returns an error where an object has no name or that of another. An
-// object with generateName gets a name of its own when it is created.
+// identify returns an error if an object has no name or duplicates an earlier object's name. An
+// object with generateName passes, because it gets a unique name when it is created.
 func (s *session) identify(kind *readable, meta *jobsim.ObjectMeta, id identity, place Place) error {
 	if meta.Name == "" {
 		if meta.GenerateName != "" {
@@ -364,7 +368,7 @@ func (s *session) identify(kind *readable, meta *jobsim.ObjectMeta, id identity,
 	return nil
 }
 
-// each returns the errors that were joined.
+// each flattens joined errors into a list.
 func each(err error) []error {
 	if err == nil {
 		return nil
@@ -380,10 +384,10 @@ func each(err error) []error {
 	return errs
 }
 
-// refusal adds the place of the object to what a check answered, and of its fields.
+// refusal adds the file and line numbers to a validation error.
 func (s *session) refusal(err error, place Place, n *document.Node) error {
 	if invalid, ok := errors.AsType[*jobsim.InvalidError](err); ok {
-		if invalid.File == "" && (place.File != "-" || s.Lint) { // kubectl names none there
+		if invalid.File == "" && (place.File != "-" || s.Lint) { // kubectl prints no file name for standard input
 			invalid.File = place.File
 			for _, e := range invalid.Errs {
 				e.Line = n.LineOf(e.Field)
@@ -398,7 +402,7 @@ func (s *session) refusal(err error, place Place, n *document.Node) error {
 	return &Error{Place: place, Reason: ReasonRefused, Text: err.Error(), Err: err}
 }
 
-// failObject notes what is wrong with an object, by line.
+// failObject records the problems found in an object, sorted by line.
 func (s *session) failObject(n *document.Node, findings ...finding) {
 	name := describe(n)
 	slices.SortStableFunc(findings, func(a, b finding) int { return a.line - b.line })

@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// finding is one thing that is wrong with a value.
+// finding is one validation error in a value.
 type finding struct {
 	line   int
 	field  string
@@ -17,19 +17,19 @@ type finding struct {
 	hint   string
 }
 
-// spot is the way from an object to a value inside it.
+// spot is the location of a value within an object.
 type spot struct {
 	path string // with indexes: spec.template.spec.containers[0].name
-	// goPath and goType are what the API server's messages show: the path
-	// without indexes, and the innermost struct on it.
+	// goPath is the path without indexes, and goType is the innermost struct on it. The API
+	// server's messages show both.
 	goPath, goType string
-	// typ is the innermost object, up is where that stands. Guessing at what
-	// was meant looks there.
+	// typ is the type of the innermost enclosing object, and up is that object's location. They are
+	// used for "did you mean" hints.
 	typ *knownType
 	up  *spot
 }
 
-// child returns the spot of a field of an object that stands at s.
+// child returns the location of the named field of the object at s, which has type t.
 func (s *spot) child(t *knownType, name string) spot {
 	goPath := name
 	if f, ok := t.fields[name]; ok {
@@ -39,14 +39,14 @@ func (s *spot) child(t *knownType, name string) spot {
 	return spot{path: join(s.path, name), goPath: join(s.goPath, goPath), goType: goType, typ: t, up: s}
 }
 
-// key returns the spot of a value of a map.
+// key returns the location of a map value.
 func (s *spot) key(name string) spot {
 	c := *s
 	c.path = join(s.path, name)
 	return c
 }
 
-// item returns the spot of an element of a list.
+// item returns the location of a list element.
 func (s *spot) item(i int) spot {
 	c := *s
 	c.path += "[" + strconv.Itoa(i) + "]"
@@ -60,8 +60,7 @@ func join(path, name string) string {
 	return path + "." + name
 }
 
-// maxErrors is how many errors are reported of one object; apimachinery stops
-// at as many.
+// maxErrors is the most errors reported for one object. apimachinery has the same limit.
 const maxErrors = legible.MaxItems
 
 // checker compares a value with its type in the Kubernetes API, as the API
@@ -72,7 +71,7 @@ type checker struct {
 	untold   int // findings beyond maxErrors
 }
 
-// check returns what is wrong with an object of that type.
+// check validates n against type t and returns the errors.
 func check(t *knownType, n *document.Node) []finding {
 	c := &checker{}
 	c.value(t, n, &spot{})
@@ -91,7 +90,8 @@ func (c *checker) add(f finding) {
 	c.findings = append(c.findings, f)
 }
 
-// value checks a value. Null fits everywhere: it is a field not given.
+// value validates a value against type t. Null is valid for every type, and means that the field is
+// unset.
 func (c *checker) value(t *knownType, n *document.Node, at *spot) {
 	if n.Kind == document.Null {
 		return
@@ -137,7 +137,7 @@ func (c *checker) fields(t *knownType, n *document.Node, at *spot) {
 // unknown reports a field that the object does not have.
 func (c *checker) unknown(t *knownType, f document.Field, at *spot) {
 	if len(c.findings) == maxErrors {
-		c.untold++ // without the search for what may have been meant
+		c.untold++ // skip the search for a hint
 		return
 	}
 	here := spot{path: at.path, typ: t, up: at}
@@ -145,7 +145,7 @@ func (c *checker) unknown(t *knownType, f document.Field, at *spot) {
 	c.add(finding{f.Line, path, ReasonUnknownField, "strict decoding error: unknown field " + strconv.Quote(path), suggest(&here, f.Name)})
 }
 
-// mismatch reports a value of a wrong kind in the words of encoding/json.
+// mismatch reports a value of the wrong type, with the message that encoding/json uses.
 func (c *checker) mismatch(typeName string, n *document.Node, at *spot) {
 	c.wrong(n.Kind.String(), typeName, n, at)
 }

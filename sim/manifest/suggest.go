@@ -9,9 +9,8 @@ import (
 	"github.com/jobsim/jobsim/internal/text/near"
 )
 
-// suggest returns a hint for a field that does not exist: the field of a
-// similar name, or the one of that name in an object around this one or within
-// it.
+// suggest returns a hint for an unknown field. It looks for a field with a similar name, and then
+// for the same name in an enclosing or nested object.
 func suggest(at *spot, name string) string {
 	if near := nearest(at.typ, name); near != "" {
 		return "did you mean " + near + "?"
@@ -37,8 +36,8 @@ func suggest(at *spot, name string) string {
 	return ""
 }
 
-// suggestValue adds to the refusal of a value the one that is meant, if it is one of
-// those that are supported in another case: never for Never.
+// suggestValue adds a "did you mean" hint to an "Unsupported value" error if a supported value
+// differs only in case, such as Never for never.
 func suggestValue(e *jobsim.FieldError) {
 	values, ok := strings.CutPrefix(e.Detail, "supported values: ")
 	if !ok || e.Type != jobsim.ErrorTypeNotSupported {

@@ -19,8 +19,9 @@ func templateHint(n *document.Node) string {
 	return "it contains a Job template, but its controller is not simulated; to run one such Job, copy " + legible.Line(path) + " into the spec of a Job"
 }
 
-// findJobSpec returns the path of the first Job spec in n, whose own path is given, or "" if there
-// is none. A Job spec has a pod template, and either a field or a name that only a Job's spec has.
+// findJobSpec returns the path of the first Job spec in n, or "" if there is none. path is the path
+// of n. It recognizes a Job spec by a pod template together with a Job-only field or a typical
+// parent key.
 func findJobSpec(n *document.Node, path string) string {
 	if n == nil {
 		return ""

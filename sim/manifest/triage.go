@@ -37,7 +37,8 @@ var (
 	patchName = regexp.MustCompile(`(^|[^a-z])patch(es)?([^a-z/][^/]*)?$|(^|/)patch(es)?/[^/]*$`)
 )
 
-// progress is the state of a session before a document, to which the session can return.
+// progress is a checkpoint of a session, taken before each document so that undo can roll back to
+// it.
 type progress struct{ errs, reported, entries, warnings int }
 
 func (s *session) progress() progress {
@@ -87,7 +88,8 @@ func (s *session) triage(doc document.Value, p progress) {
 	}
 }
 
-// foreign returns why a document with errors is not for jobsim, or "" if it is.
+// foreign returns the reason to skip an invalid document, or "" if the document is meant for jobsim
+// and its errors should be reported.
 func (s *session) foreign(doc document.Value) Reason {
 	kind := ""
 	if doc.Node != nil {
@@ -106,8 +108,8 @@ func (s *session) foreign(doc document.Value) Reason {
 	return ""
 }
 
-// templateLine returns ReasonTemplate or ReasonPlaceholder and the line of the evidence if the
-// errors arise because the document has not been rendered. Otherwise it returns "".
+// templateLine detects errors caused by an unrendered template. It returns ReasonTemplate or
+// ReasonPlaceholder and the offending line, or "" if the errors have another cause.
 func templateLine(doc document.Value, errs []error) (Reason, int) {
 	if doc.Node == nil {
 		for _, action := range []*regexp.Regexp{helmAction, bareAction} {
@@ -130,7 +132,7 @@ func templateLine(doc document.Value, errs []error) (Reason, int) {
 	return "", 0
 }
 
-// errorLines returns the lines whose values the errors are about.
+// errorLines returns the line numbers of the validation, type and syntax errors in errs.
 func errorLines(errs []error) (lines []int) {
 	for _, err := range errs {
 		if invalid, ok := errors.AsType[*jobsim.InvalidError](err); ok {

@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// scalar checks a value that is not taken apart any further.
+// scalar validates a value of a primitive type.
 func (c *checker) scalar(t *knownType, n *document.Node, at *spot) {
 	switch t.shape {
 	case isString:
@@ -39,8 +39,8 @@ func (c *checker) want(k document.Kind, t *knownType, n *document.Node, at *spot
 	}
 }
 
-// integer checks a whole number that fits that many bits. Here, and only here,
-// the message of encoding/json shows the number.
+// integer checks that n is an integer that fits in the given number of bits. This is the only case
+// in which encoding/json's message includes the value.
 func (c *checker) integer(typeName string, bits int, n *document.Node, at *spot) {
 	if n.Kind != document.Number {
 		c.mismatch(typeName, n, at)
@@ -69,11 +69,11 @@ func (c *checker) quantity(n *document.Node, at *spot) {
 	}
 }
 
-// quantityProblem returns what is wrong with a quantity, or nothing.
+// quantityProblem returns the reason why n is not a valid quantity, or "" if it is valid.
 func quantityProblem(n *document.Node) string {
 	text := strings.TrimSpace(n.Value)
 	if n.Kind == document.List || n.Kind == document.Object {
-		text = "" // neither is one
+		text = "" // a list or an object is never a quantity
 	}
 	if _, err := pod.ParseQuantity(text); err != nil {
 		return err.Error()
@@ -81,9 +81,9 @@ func quantityProblem(n *document.Node) string {
 	return ""
 }
 
-// hintForMismatch returns a hint for three common mistakes: a number or a
-// boolean without quotes where a string is wanted (the value of an environment
-// variable), one in quotes where none is, and a number out of range.
+// hintForMismatch returns a hint for three common mistakes: an unquoted number or boolean in a
+// string field (such as an environment variable's value), a quoted value in a number or boolean
+// field, and a number out of range.
 func hintForMismatch(typeName string, n *document.Node, path string) string {
 	t, ok := known()[typeName]
 	switch {
