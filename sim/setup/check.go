@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// aim is a target as the document names it.
+// aim is the target of a step, with its position in the document.
 type aim struct {
 	target
 	line int
@@ -47,7 +47,8 @@ func (c *Cluster) Check(objects []jobsim.Object) error {
 	return &jobsim.InvalidError{File: c.file, Kind: Kind, Name: c.Name, Errs: wrong}
 }
 
-// mayComeOf reports whether the target is an object, or has a name such as those that come of it.
+// mayComeOf reports whether the target is o itself or, judging by its name prefix, could be an
+// object generated from o.
 func (t target) mayComeOf(o jobsim.Object, namespace string) bool {
 	m := o.GetObjectMeta()
 	if cmp.Or(m.Namespace, sim.DefaultNamespace) != t.in(namespace) {

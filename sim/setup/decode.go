@@ -16,17 +16,17 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// decoder reads one document. Its methods are named after the part of the document that they
-// read; they note what is wrong and go on.
+// decoder reads one Cluster document. Each method is named after the part that it reads. Methods
+// record errors and continue.
 type decoder struct {
 	*strict.Decoder
 	file    string
-	before  int      // lines of the file that come before the document
-	nodes   []string // those so far
-	toCome  []string // those that steps add
-	toGo    []string // those that steps remove
+	before  int      // number of lines in the file before the document
+	nodes   []string // node names declared so far
+	toCome  []string // names of the nodes that steps add
+	toGo    []string // names of the nodes that steps remove
 	aims    []aim
-	created []mention // by steps
+	created []mention // objects that steps create
 	// labelsNode is set if a step labels a node.
 	labelsNode bool
 }
@@ -64,7 +64,7 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 	return c
 }
 
-// optionalList is List for a field that need not be there.
+// optionalList is like List, but returns nil if the field is absent.
 func (d *decoder) optionalList(o strict.Object, field string) []strict.Value {
 	if !o.Get(field).Given() {
 		return nil
@@ -72,7 +72,7 @@ func (d *decoder) optionalList(o strict.Object, field string) []strict.Value {
 	return d.List(o, field)
 }
 
-// section takes a field as a mapping. One that is not there is an empty mapping.
+// section reads a field as a mapping. An absent field is treated as an empty mapping.
 func (d *decoder) section(o strict.Object, field string, allowed ...string) strict.Object {
 	v := o.Get(field)
 	if !v.Given() {
@@ -88,7 +88,7 @@ func valueOf[T any](p *T) (value T) {
 	return value
 }
 
-// name takes a field as a text that must be there.
+// name reads a required string field.
 func (d *decoder) name(o strict.Object, field string) string {
 	if o.IsMapping() && d.isMissing(o, field) {
 		d.Required(o, field, "must be a name")
@@ -106,7 +106,8 @@ func (d *decoder) number(o strict.Object, field string, needed bool) int {
 	return int(d.Integer(o, field, needed && o.IsMapping(), math.MaxInt32))
 }
 
-// positiveNumber and positiveDuration take a field of which sim.Config reads 0 as not given.
+// positiveNumber reads an integer field and rejects 0, which sim.Config would treat as unset.
+// positiveDuration does the same for durations.
 func (d *decoder) positiveNumber(o strict.Object, field string) int {
 	if isZero(o.Get(field)) {
 		d.Invalid(o.Get(field), "must be greater than 0")
@@ -131,7 +132,8 @@ func isZero(v strict.Value) bool {
 	return err == nil && n == 0
 }
 
-// podGCThreshold reads 0 as the flag --terminated-pod-gc-threshold does: all pods are kept.
+// podGCThreshold reads terminatedPodGCThreshold. As with the flag --terminated-pod-gc-threshold, 0
+// keeps all pods.
 func (d *decoder) podGCThreshold(o strict.Object) int {
 	const field = "terminatedPodGCThreshold"
 	n := d.number(o, field, false)
@@ -174,7 +176,7 @@ func (d *decoder) priorityClasses(o strict.Object) []sim.PriorityClass {
 	return classes
 }
 
-// watchLag reads how stale the caches of components are.
+// watchLag reads how far each component's cache lags behind the API server.
 func (d *decoder) watchLag(o strict.Object) map[sim.Component]time.Duration {
 	lags := map[sim.Component]time.Duration{}
 	s := d.section(o, "watchLag", watching...)
@@ -225,14 +227,14 @@ func (d *decoder) kubelet(o strict.Object, c *sim.Config) {
 	c.KubeletCadence = d.Boolean(s, "cadence")
 }
 
-// exponential reads a wait that doubles; nil where there is none.
+// exponential reads an exponential back-off, or returns nil if the field is absent.
 func (d *decoder) exponential(o strict.Object, field string) *backoff.Exponential {
 	if !o.Get(field).Given() {
 		return nil
 	}
 	wait := d.Object(o.Get(field), "initial", "max")
 	initial := d.RequiredDuration(wait, "initial")
-	if initial == 0 { // no wait at all, whatever the most is
+	if initial == 0 { // disables the back-off, regardless of max
 		return &backoff.Exponential{Max: valueOf(d.Duration(wait, "max"))}
 	}
 	return &backoff.Exponential{Initial: initial, Max: d.positiveDuration(wait, "max")}

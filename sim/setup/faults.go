@@ -14,7 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Whose calls may fail, and which; and who watches.
+// These list the values that a document may use: components whose API calls can fail, components
+// that can have a watch lag or crash, and the verbs and kinds of the calls.
 var (
 	components = textsOf(sim.ComponentJobController, sim.ComponentCronJobController, sim.ComponentScheduler, sim.ComponentKubelet,
 		sim.ComponentGarbageCollector, sim.ComponentPodGC, sim.ComponentNodeController, sim.ComponentTaintEviction, sim.ComponentTTLAfterFinished)
@@ -54,7 +55,8 @@ func (d *decoder) faults(o strict.Object) []sim.Fault {
 	return faults
 }
 
-// chance takes the field chance as a probability above 0; 0 where there is none.
+// chance reads the "chance" field as a probability greater than 0. It returns 0 if the field is
+// absent.
 func (d *decoder) chance(o strict.Object) workload.Probability {
 	v := o.Get("chance")
 	if !v.Given() {
@@ -71,7 +73,8 @@ func (d *decoder) chance(o strict.Object) workload.Probability {
 	return p
 }
 
-// crash checks what a crash needs, and what needs a crash.
+// crash checks that a crash fault names a component that can crash, and that only a crash fault
+// sets "down".
 func (d *decoder) crash(o strict.Object, f *sim.Fault) {
 	crashes := f.Failure == sim.Crash || f.Failure == sim.LateCrash
 	if crashes && !slices.Contains(crashing, string(f.Component)) {

@@ -15,7 +15,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/missing"
 )
 
-// A mention is a reference in the document, with its file and line as the prefix of a message.
+// A mention is a reference to an object in the document. place is its "file:line" prefix for
+// messages.
 type mention struct {
 	sim.Reference
 	place string
@@ -36,7 +37,7 @@ func (d *decoder) missing(o strict.Object, c *Cluster) {
 	}
 }
 
-// create reads the step that brings a missing object.
+// create reads a step that creates an object that was declared missing.
 func (d *decoder) create(o strict.Object, field string) action {
 	if !o.Get(field).Given() {
 		d.Required(o, field, "must be TYPE/NAME, such as secret/db")

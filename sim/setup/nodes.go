@@ -13,7 +13,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// The fields of a node that say how much there is for pods, and all of them but the name.
+// capacityFields are the fields that set a node's capacity. nodeFields are all fields of a node
+// except its name.
 var (
 	capacityFields = []string{"pods", "cpu", "memory", "resources"}
 	nodeFields     = append([]string{"labels", "taints", "unschedulable"}, capacityFields...)
@@ -30,7 +31,7 @@ func (d *decoder) nodeList(o strict.Object) []sim.Node {
 	return nodes
 }
 
-// room reads how many pods a node takes: any number, if that is left out.
+// room reads a node's pod capacity. It returns 0, meaning unlimited, if the field is absent.
 func (d *decoder) room(o strict.Object) int {
 	n := d.number(o, "pods", false)
 	if given := o.Get("pods"); isZero(given) {
@@ -39,7 +40,7 @@ func (d *decoder) room(o strict.Object) int {
 	return n
 }
 
-// node reads a node whose name stands in a field.
+// node reads a node. The name parameter is the field that holds the node's name.
 func (d *decoder) node(o strict.Object, name string) sim.Node {
 	n := sim.Node{
 		Name: d.name(o, name), Pods: d.room(o), Allocatable: d.resources(o),
@@ -70,13 +71,13 @@ func with[M ~map[string]V, V any](m M, key string, value V) M {
 	return m
 }
 
-// checkNode notes what the API server would refuse of a node.
+// checkNode records the validation errors that the API server would return for the node.
 func (d *decoder) checkNode(o strict.Object, n sim.Node) {
 	n.Name = "checked"
 	for _, wrong := range n.Validate() {
 		part, rest, _ := strings.Cut(wrong.Field, "[")
 		v := o.Get(strings.ToLower(part))
-		if part == "Allocatable" { // a resource may have a field of its own
+		if part == "Allocatable" { // cpu and memory can be set outside "resources"
 			v, rest = o.Get(strings.TrimSuffix(rest, "]")), ""
 		}
 		if !v.Given() {
@@ -111,7 +112,7 @@ func (d *decoder) resources(o strict.Object) pod.ResourceList {
 	return list
 }
 
-// labels reads labels; nil: the one of that key is to be taken off.
+// labels reads the "labels" mapping. A nil value means that the label should be removed.
 func (d *decoder) labels(o strict.Object) map[string]*string {
 	v := o.Get("labels")
 	if !v.Given() {
@@ -131,7 +132,7 @@ func (d *decoder) labels(o strict.Object) map[string]*string {
 	return labels
 }
 
-// taints reads taints as kubectl taint has them.
+// taints reads a list of taints in the syntax of kubectl taint.
 func (d *decoder) taints(o strict.Object) []pod.Taint {
 	var taints []pod.Taint
 	for _, text := range d.Lines(o, "taints") {
@@ -150,7 +151,7 @@ func (d *decoder) addNode(o strict.Object, field string) action {
 	return func(c *sim.Cluster, _ string) error { return c.AddNode(n) }
 }
 
-// update is an action that changes what a node is like.
+// update returns an action that edits the named node.
 func update(name string, edit func(*sim.Node)) action {
 	return func(c *sim.Cluster, _ string) error { return c.UpdateNode(name, edit) }
 }
@@ -192,7 +193,8 @@ func (d *decoder) labelNode(o strict.Object, field string) action {
 	})
 }
 
-// taintNode gives a node taints, each in the place of the one of its key and effect.
+// taintNode reads a step that adds taints to a node. Each taint replaces any existing taint with
+// the same key and effect.
 func (d *decoder) taintNode(o strict.Object, field string) action {
 	name, taints := d.knownNode(o, field), d.taints(o)
 	if !o.Get("taints").Given() {
@@ -206,7 +208,7 @@ func (d *decoder) taintNode(o strict.Object, field string) action {
 	})
 }
 
-// untaintNode takes taints off a node, each by its key, or by key:effect.
+// untaintNode reads a step that removes taints from a node, by key or by key:effect.
 func (d *decoder) untaintNode(o strict.Object, field string) action {
 	name, taints := d.knownNode(o, field), d.Lines(o, "taints")
 	if len(taints) == 0 {

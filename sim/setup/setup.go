@@ -55,12 +55,13 @@ type Cluster struct {
 	PreemptEvery time.Duration
 
 	file   string
-	config sim.Config // but for the steps
+	config sim.Config // everything except the steps
 	steps  []step
 	aims   []aim
 	// declaresNodes is set if a step adds or labels a node.
 	declaresNodes bool
-	// declared holds the entries of the list missing, and created the objects of the create steps.
+	// declared holds the entries of the "missing" list. created holds the objects of the "create"
+	// steps.
 	declared, created []mention
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// step is one entry of steps.
+// step is one entry of the document's "steps" list.
 type step struct {
 	at     time.Duration
 	chance workload.Probability
@@ -21,10 +21,10 @@ type step struct {
 	do     action
 }
 
-// action is what a step does. The namespace is that of an object that names none.
+// action performs a step. namespace is the default for targets that do not specify a namespace.
 type action func(c *sim.Cluster, namespace string) error
 
-// in is the step for a cluster.
+// in converts s to a sim.Step that uses the given default namespace.
 func (s step) in(namespace string) sim.Step {
 	return sim.Step{At: s.at, Chance: s.chance, Do: func(c *sim.Cluster) error {
 		if err := s.do(c, namespace); err != nil {
@@ -37,7 +37,7 @@ func (s step) in(namespace string) sim.Step {
 func (d *decoder) steps(o strict.Object) []step {
 	var steps []step
 	list := d.optionalList(o, "steps")
-	for _, v := range list { // a node may be named before the step that adds it, and added again after it was removed
+	for _, v := range list { // a step may refer to a node that a later step adds, or re-add a removed node
 		if added := v.Node.GetText(addNode); added != "" {
 			d.toCome = append(d.toCome, added)
 		}
@@ -67,7 +67,8 @@ func (d *decoder) step(v strict.Value) (step, bool) {
 	}, true
 }
 
-// verbOf finds the verb of a step: the first field that is one.
+// verbOf returns the verb of a step, which is the first field whose name is in verbs. It returns
+// nil if there is none.
 func verbOf(v strict.Value) *verb {
 	for _, f := range v.Fields {
 		if i := slices.IndexFunc(verbs, func(verb verb) bool { return verb.name == f.Name }); i >= 0 {
@@ -77,7 +78,7 @@ func verbOf(v strict.Value) *verb {
 	return nil
 }
 
-// noVerb notes what a step has in the place of a verb.
+// noVerb records the errors for a step without a known verb.
 func (d *decoder) noVerb(v strict.Value) {
 	var names, with []string
 	for _, verb := range verbs {

@@ -18,18 +18,18 @@ import (
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 
-// target is the object to which a step happens.
+// target is the object that a step acts on.
 type target struct{ kind, namespace, name string }
 
-// in is the namespace of the object, if that of objects which name none is this.
+// in returns the target's namespace. It falls back to the given namespace, and then to "default".
 func (t target) in(namespace string) string {
 	return cmp.Or(t.namespace, namespace, sim.DefaultNamespace)
 }
 
-// kindOf is the kind that a word before the slash means, as kubectl has them.
+// kindOf maps the TYPE in kubectl's TYPE/NAME syntax to a kind.
 var kindOf = map[string]string{"job": job.Kind, "cronjob": cronjob.Kind, "pod": pod.Kind}
 
-// target takes a field as TYPE/NAME, with one of the kinds.
+// target reads a TYPE/NAME field, whose type must be one of kinds.
 func (d *decoder) target(o strict.Object, verb string, kinds ...string) target {
 	wanted := "must be " + strings.Join(legible.Each(kinds, func(kind string) string { return strings.ToLower(kind) + "/NAME" }), " or ")
 	v := o.Get(verb)
@@ -47,7 +47,8 @@ func (d *decoder) target(o strict.Object, verb string, kinds ...string) target {
 	return t
 }
 
-// eachPod is an action on a pod, or on each pod of a Job that is on a node and has not ended.
+// eachPod returns an action that calls do for the target pod, or for each scheduled, unfinished pod
+// of the target Job.
 func (t target) eachPod(do func(c *sim.Cluster, namespace, name string) error) action {
 	return func(c *sim.Cluster, namespace string) error {
 		namespace = t.in(namespace)
@@ -64,7 +65,8 @@ func (t target) eachPod(do func(c *sim.Cluster, namespace, name string) error) a
 	}
 }
 
-// knownNode takes a field as the name of a node that the document has, or adds.
+// knownNode reads a node name, and checks that the document declares that node or adds it in a
+// step.
 func (d *decoder) knownNode(o strict.Object, field string) string {
 	name := d.name(o, field)
 	known := slices.Clone(d.nodes)
@@ -80,7 +82,8 @@ func (d *decoder) knownNode(o strict.Object, field string) string {
 	return name
 }
 
-// checkFields notes what of a patch is no field of its kind, or does not fit one.
+// checkFields records an error for each field of a patch that is unknown for the kind or has the
+// wrong type.
 func (d *decoder) checkFields(kind string, with strict.Value) {
 	versions := map[string]string{job.Kind: job.APIVersion, cronjob.Kind: cronjob.APIVersion, pod.Kind: pod.APIVersion}
 	if versions[kind] == "" {

@@ -18,20 +18,20 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// verb is something that may happen in a step.
+// verb describes one type of step, such as suspend or drainNode.
 type verb struct {
-	// name is the field that has it: what it happens to stands there.
+	// name is the field that selects the verb. The field's value is the step's target.
 	name string
-	// with are the fields that may go with it.
+	// with lists the other fields that the step may have.
 	with []string
-	// read returns what it does. The field is that of the name.
+	// read parses the step and returns its action. field is the verb's name.
 	read func(d *decoder, o strict.Object, field string) action
 }
 
-// The verbs that the readers of nodes know.
+// These verb names are also used to collect node names before the steps are read.
 const addNode, removeNode = "addNode", "removeNode"
 
-// verbs are all of them; docs/cluster.md has a row for each.
+// verbs lists all step types. docs/cluster.md has a row for each.
 var verbs = []verb{
 	{"suspend", []string{"namespace"}, merge(`{"spec":{"suspend":true}}`, job.Kind, cronjob.Kind)},
 	{"resume", []string{"namespace"}, merge(`{"spec":{"suspend":false}}`, job.Kind, cronjob.Kind)},
@@ -67,7 +67,7 @@ var verbs = []verb{
 	{"startController", nil, onController(controllers{sim.ComponentCronJobController: (*sim.Cluster).StartCronJobController})},
 }
 
-// patched is a change of an object by kubectl patch, which merges.
+// patched returns an action that runs kubectl patch on the target.
 func patched(t target, fields string) action {
 	return func(c *sim.Cluster, namespace string) error {
 		k := &kubectl.Command{Cluster: c, Out: io.Discard, Namespace: t.in(namespace)}
@@ -75,7 +75,7 @@ func patched(t target, fields string) action {
 	}
 }
 
-// merge is a verb that always changes the same fields.
+// merge returns the read function for a verb that applies a fixed patch.
 func merge(fields string, kinds ...string) func(*decoder, strict.Object, string) action {
 	return func(d *decoder, o strict.Object, field string) action {
 		return patched(d.target(o, field, kinds...), fields)
@@ -114,7 +114,7 @@ func (d *decoder) patch(o strict.Object, field string) action {
 func (d *decoder) delete(o strict.Object, field string) action {
 	t := d.target(o, field, job.Kind, cronjob.Kind, pod.Kind)
 	policy := d.Choice(o, "propagationPolicy", string(jobsim.PropagateBackground), string(jobsim.PropagateForeground), string(jobsim.PropagateOrphan))
-	options := jobsim.DeleteOptions{PropagationPolicy: cmp.Or(jobsim.DeletionPropagation(policy), jobsim.PropagateBackground)} // as kubectl delete
+	options := jobsim.DeleteOptions{PropagationPolicy: cmp.Or(jobsim.DeletionPropagation(policy), jobsim.PropagateBackground)} // kubectl delete's default
 	if o.Get("gracePeriodSeconds").Given() {
 		grace := d.Integer(o, "gracePeriodSeconds", false, math.MaxInt32)
 		options.GracePeriodSeconds = &grace
@@ -124,8 +124,9 @@ func (d *decoder) delete(o strict.Object, field string) action {
 	}
 }
 
-// evict reads an eviction through the API. With a resource, the kubelet evicts the pod instead,
-// because the node runs out of the resource or because the pod exceeds its own limit.
+// evict reads an eviction step, which uses the Eviction API by default. If "resource" or "ownLimit"
+// is set, the kubelet evicts the pod instead, for node pressure or for exceeding the pod's own
+// limit.
 func (d *decoder) evict(o strict.Object, field string) action {
 	t := d.target(o, field, job.Kind, pod.Kind)
 	resource := sim.Resource(d.Choice(o, "resource", string(sim.Memory), string(sim.EphemeralStorage), string(sim.PIDs)))
@@ -143,7 +144,8 @@ func (d *decoder) evict(o strict.Object, field string) action {
 	return t.eachPod(func(c *sim.Cluster, namespace, name string) error { return c.EvictPod(namespace, name, resource) })
 }
 
-// evictByAPI evicts a pod. A disruption budget's refusal is an outcome, and not an error in the step.
+// evictByAPI evicts a pod through the Eviction API. If a PodDisruptionBudget blocks the eviction,
+// the step still succeeds.
 func evictByAPI(c *sim.Cluster, namespace, name string) error {
 	err := c.EvictByAPI(namespace, name)
 	if response, ok := errors.AsType[*sim.APIError](err); ok && response.Reason == "TooManyRequests" {
@@ -164,7 +166,7 @@ func (d *decoder) setCondition(o strict.Object, field string) action {
 	})
 }
 
-// onNode is a verb that has a node and nothing else.
+// onNode returns the read function for a verb whose only argument is a node name.
 func onNode(change func(*sim.Cluster, string) error) func(*decoder, strict.Object, string) action {
 	return func(d *decoder, o strict.Object, field string) action {
 		name := d.knownNode(o, field)
@@ -188,7 +190,7 @@ func (d *decoder) quota(o strict.Object, field string, pods int) action {
 	return func(c *sim.Cluster, namespace string) error { return c.SetPodQuota(t.in(namespace), t.name, pods) }
 }
 
-// controllers are those that a verb is for, with what it does to each.
+// controllers maps each controller that a verb supports to the function that applies the verb.
 type controllers map[sim.Component]func(*sim.Cluster) error
 
 func onController(changes controllers) func(*decoder, strict.Object, string) action {
