@@ -117,7 +117,8 @@ func (r *Run) Reporting(report func(Assumption)) sim.Config {
 	return cfg
 }
 
-// reporting is a workload that reports the runs that are assumed.
+// reporting wraps a workload and reports the container runs whose outcome was assumed because no
+// rule matched.
 type reporting struct {
 	*workload.Instance
 	report   func(Assumption)
@@ -138,7 +139,8 @@ func (w *reporting) Run(a workload.Attempt) workload.Outcome {
 	return o
 }
 
-// key is the same for a container in all Jobs of a CronJob, and in all Jobs with one generateName.
+// key returns the key that deduplicates reports about a container. All Jobs of a CronJob share a
+// key, and so do all Jobs with the same generateName.
 func (w *reporting) key(job, container string) [2]string {
 	for _, prefix := range w.prefixes {
 		if len(job) == len(prefix)+firstrun.GeneratedLength && strings.HasPrefix(job, prefix) {

@@ -12,10 +12,10 @@ import (
 	"github.com/jobsim/jobsim/internal/input/bounded"
 )
 
-// extensions are how the names of manifests end, as kubectl has them.
+// extensions lists the file extensions of manifests, as in kubectl.
 var extensions = []string{".json", ".yaml", ".yml"}
 
-// How the names of files end that hold workload documents only, or a document of kind Cluster.
+// These are the file name suffixes of Workload files and Cluster files.
 var (
 	workloadEndings = []string{".workload.yaml", ".workload.yml"}
 	clusterEndings  = []string{".cluster.yaml", ".cluster.yml"}
@@ -26,10 +26,10 @@ func endsIn(name string, endings []string) bool {
 	return slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(name, ending) })
 }
 
-// files are the files to read, each once.
+// files collects the names of the files to read, without duplicates.
 type files struct {
 	manifests, workloads []string
-	seen                 []os.FileInfo   // of the workloads
+	seen                 []os.FileInfo   // workload files added so far, to detect duplicates
 	inDirectory          map[string]bool // manifests that were found in a directory and not named
 	hasSubdirectory      bool            // a directory was left out because the search is not recursive
 	path                 func(name string) string
@@ -43,7 +43,7 @@ type failedDirectory struct {
 	err  error
 }
 
-// path is where a file is.
+// path resolves a relative file name against l.Dir.
 func (l Loader) path(name string) string {
 	if filepath.IsAbs(name) || name == bounded.Stdin || bounded.IsURL(name) {
 		return name
@@ -51,8 +51,8 @@ func (l Loader) path(name string) string {
 	return filepath.Join(l.Dir, name)
 }
 
-// find lists the files that names stand for: first the workloads of the Loader, then
-// those that are in the directories or beside the manifests.
+// find expands file and directory names into the files to read. The Loader's own workload files
+// come before the workload files found in directories or next to manifests.
 func (l Loader) find(names []string) (*files, error) {
 	excluded, err := parseExclusions(l.Exclude)
 	if err != nil {
@@ -71,7 +71,7 @@ func (l Loader) find(names []string) (*files, error) {
 			f.addDirectory(name, l)
 		case name != bounded.Stdin && err == nil && l.SkipOtherFiles && info.Mode().IsRegular():
 			f.addFound(name)
-		default: // reading it says what is wrong
+		default: // any error is reported when the file is read
 			f.manifests, named = append(f.manifests, name), append(named, name)
 		}
 	}
@@ -93,7 +93,7 @@ func (l Loader) find(names []string) (*files, error) {
 func (f *files) addDirectory(dir string, l Loader) {
 	before := len(f.manifests) + len(f.failed)
 	root := f.path(dir)
-	filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error { // the function returns no error
+	filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error { // the callback records errors and does not return them
 		below, _ := filepath.Rel(root, path) // path is below root
 		name := filepath.Join(dir, below)
 		switch {
@@ -118,7 +118,8 @@ func (f *files) addDirectory(dir string, l Loader) {
 	}
 }
 
-// addFound adds a file that need not be a manifest, if its name has the right ending.
+// addFound adds a discovered file as a workload or as a possible manifest, depending on its suffix.
+// It ignores files with other suffixes.
 func (f *files) addFound(name string) {
 	switch {
 	case endsIn(name, workloadEndings), endsIn(name, clusterEndings):
@@ -128,7 +129,8 @@ func (f *files) addFound(name string) {
 	}
 }
 
-// recursionHint returns the end of an error that says how to read subdirectories, if there are any.
+// recursionHint returns an error suffix that suggests -R if a subdirectory was skipped, or ""
+// otherwise.
 func (f *files) recursionHint() string {
 	if f.hasSubdirectory {
 		return "; -R also reads subdirectories"
@@ -136,8 +138,8 @@ func (f *files) recursionHint() string {
 	return ""
 }
 
-// addBeside adds the documents that lie beside a manifest: flaky.workload.yaml and
-// flaky.cluster.yaml beside flaky.yaml.
+// addBeside adds a manifest's companion files if they exist: flaky.workload.yaml and
+// flaky.cluster.yaml for flaky.yaml.
 func (f *files) addBeside(name string) {
 	if name == bounded.Stdin {
 		return
@@ -150,8 +152,8 @@ func (f *files) addBeside(name string) {
 	}
 }
 
-// dropManifests takes those from the workloads that are read as manifests, under whatever name:
-// manifests may hold workload documents, too.
+// dropManifests removes the workload files that are also read as manifests, even under another
+// name. Their Workload documents would otherwise be read twice.
 func (f *files) dropManifests() {
 	var manifests []os.FileInfo
 	for _, name := range f.manifests {
@@ -165,8 +167,7 @@ func (f *files) dropManifests() {
 	})
 }
 
-// addWorkload adds a file with workload documents, unless it is there, also under
-// another name.
+// addWorkload adds a workload file, unless the same file was already added under any name.
 func (f *files) addWorkload(name string) {
 	if info, err := os.Stat(f.path(name)); err == nil && name != bounded.Stdin {
 		if slices.ContainsFunc(f.seen, func(other os.FileInfo) bool { return os.SameFile(info, other) }) {

@@ -12,7 +12,8 @@ import (
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 
-// isKustomization reports whether the file is named as kustomize expects.
+// isKustomization reports whether the file has a name that kustomize reads, such as
+// kustomization.yaml.
 func isKustomization(name string) bool {
 	return slices.Contains(kustomizations, filepath.Base(name))
 }
@@ -87,7 +88,7 @@ func patchesOf(kustomization []byte) (names []string) {
 	return names
 }
 
-// filesNamed is how many skipped files a message names.
+// filesNamed is the most skipped files that a message lists by name.
 const filesNamed = 4
 
 // describeSkipped returns one message for all skipped files, with the commands that turn them into

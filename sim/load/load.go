@@ -160,7 +160,7 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	fail := func(name string, err error) {
 		if l.Lint {
 			if unreadable, ok := errors.AsType[*os.PathError](err); ok {
-				err = unreadable.Err // the place names the file
+				err = unreadable.Err // the error's position already names the file
 			}
 			in.Invalid = append(in.Invalid, manifest.Locate(err, manifest.Place{File: name})...)
 		} else if err != nil {
@@ -203,7 +203,7 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		if endsIn(source.Name, clusterEndings) {
 			kind = setup.Kind
 		}
-		if kind == setup.Kind && named { // which goes before one that lies beside a manifest
+		if kind == setup.Kind && named { // a Cluster document in a manifest overrides a companion file
 			continue
 		}
 		fail(source.Name, in.addDocument(manifest.Raw{File: source.Name, Line: 1, Kind: kind, Data: source.Data}, l.Independent))
@@ -255,7 +255,7 @@ func (in *Input) warnOfRemovedAPIs() {
 	}
 }
 
-// checkNamespace refuses an object of another namespace than that of the Loader.
+// checkNamespace returns an error if the object's namespace conflicts with l.Namespace.
 func (l Loader) checkNamespace(o jobsim.Object) error {
 	if is := o.GetObjectMeta().Namespace; l.Namespace != "" && is != "" && is != l.Namespace {
 		return fmt.Errorf("the namespace from the provided object %q does not match the namespace %q", is, l.Namespace)
@@ -263,8 +263,8 @@ func (l Loader) checkNamespace(o jobsim.Object) error {
 	return nil
 }
 
-// sum is the sum of what was read. The length of each file goes before it, so that a
-// line which moves from one to another makes a difference.
+// sum returns the SHA-256 checksum of the sources. Each file is prefixed with its length, so moving
+// a line between files changes the checksum.
 func sum(sources []manifest.Source) string {
 	h := sha256.New()
 	for _, s := range sources {
@@ -273,7 +273,7 @@ func sum(sources []manifest.Source) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// readAll reads the files that can be read.
+// readAll reads the named files, and calls fail for each file that cannot be read.
 func (l Loader) readAll(names []string, fail func(name string, err error)) []manifest.Source {
 	var sources []manifest.Source
 	for _, name := range names {
@@ -299,7 +299,7 @@ func (l Loader) readFile(name string) ([]byte, error) {
 	return data, err
 }
 
-// addDocument adds what a document of jobsim's own says.
+// addDocument parses a Workload or Cluster document and adds it to the input.
 func (in *Input) addDocument(raw manifest.Raw, severalClusters bool) error {
 	if raw.Kind == workload.Kind {
 		return in.addRules(raw.File, raw.Line, raw.Data)
@@ -321,8 +321,8 @@ func (in *Input) addDocument(raw manifest.Raw, severalClusters bool) error {
 	return err
 }
 
-// addRules appends the rules of a workload document that begins at that line
-// of the file.
+// addRules appends the rules of a Workload document that starts at the given line of the named
+// file.
 func (in *Input) addRules(name string, line int, data []byte) error {
 	script, err := workload.ParseAt(name, line, data)
 	if err != nil {

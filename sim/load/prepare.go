@@ -75,8 +75,8 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 	return r, nil
 }
 
-// checkPods records the platform that is assumed for an object's pods, and extends the sum if earlier
-// releases gave those pods a different result.
+// checkPods records the platform assumed for an object's pods. It also changes the input's checksum
+// if earlier jobsim releases simulated those pods differently.
 func (r *Run) checkPods(o jobsim.Object) {
 	kind, spec, _ := firstrun.Attempt(o)
 	if spec == nil {
@@ -149,8 +149,8 @@ func (in *Input) mayBeUnmatched() []Assumption {
 	return unmatched(in.Objects, certain)
 }
 
-// extendSum marks an input whose result was corrected, so that the partial results of a sweep do
-// not merge with those from before the correction.
+// extendSum mixes the name of a behavior fix into the input's checksum, so that partial sweep
+// results from before and after the fix cannot be merged.
 func (r *Run) extendSum(correction string) {
 	r.Sum = fmt.Sprintf("%x", sha256.Sum256([]byte(r.Sum+correction)))
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 
-// fieldsNamed is how many fields a line of a summary names.
+// fieldsNamed is the most fields that one summary line lists by name.
 const fieldsNamed = 3
 
 // Summary formats in.Warnings as lines of text. It combines the warnings about

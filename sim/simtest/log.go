@@ -17,8 +17,8 @@ var (
 	latest = map[string][]*report{} // by the name of a running test
 )
 
-// logOnFailure logs a report at the end of the test, if the test has failed. Of more than maxLogged
-// reports, it keeps the last ones before the failure.
+// logOnFailure logs a report at the end of the test if the test has failed. It keeps only the last
+// maxLogged reports before the failure.
 func logOnFailure(t testing.TB, r report) {
 	t.Helper()
 	mu.Lock()
