@@ -66,7 +66,7 @@ func Limited(r io.Reader, limit int64) io.Reader { return &limitedReader{source:
 type limitedReader struct {
 	source  io.Reader
 	limit   int64
-	checked io.Reader // set by the first read, unless err is
+	checked io.Reader // set by the first read, unless that read fails
 	err     error
 }
 
@@ -87,14 +87,14 @@ func checkSize(r io.Reader, limit int64) (io.Reader, error) {
 	}
 	size := unread(r)
 	if size > 0 && size <= limit {
-		return io.LimitReader(r, size), nil // a file that grows is read as it was
+		return io.LimitReader(r, size), nil // ignore data that is appended later
 	}
 	// Chunks of a fixed size need a fraction of the memory of one growing buffer.
 	const chunkSize = 64 << 10
 	var chunks []io.Reader
 	for size <= limit {
 		chunk := bytes.NewBuffer(make([]byte, 0, chunkSize))
-		n, err := io.CopyN(chunk, r, min(chunkSize-bytes.MinRead, limit+1-size)) // the buffer does not grow
+		n, err := io.CopyN(chunk, r, min(chunkSize-bytes.MinRead, limit+1-size)) // leave MinRead spare, so the buffer does not grow
 		if chunks, size = append(chunks, chunk), size+n; err == io.EOF {
 			return io.MultiReader(chunks...), nil
 		}

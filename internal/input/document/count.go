@@ -2,12 +2,11 @@ package document
 
 import "bytes"
 
-// countValues returns how many values, keys included, the parser would make of a YAML
-// document, or a few more. Text counts once, whatever it holds, and a comment too, since the
-// parser keeps it. Of a broken document at least what comes before the mistake is counted.
-//
-// It finds the tokens as go.yaml.in/yaml/v3 does. In forms that are hardly ever written it may find fewer, but
-// never less than a quarter: FuzzCountValues compares the two.
+// countValues estimates how many nodes, including keys, the YAML parser would allocate for a
+// document. It may overcount slightly. Each scalar counts once, and so does each comment, because
+// the parser keeps comments. In an invalid document, it counts at least the nodes before the error.
+// It tokenizes as go.yaml.in/yaml/v3 does. For rare syntax it may undercount, but it returns at
+// least a quarter of the true count; FuzzCountValues checks this.
 func countValues(data []byte) int {
 	if hasRareBreaks(data) {
 		return countSigns(data)
@@ -19,8 +18,8 @@ func countValues(data []byte) int {
 	return c.values
 }
 
-// countSigns returns an upper limit: before each value but the first stands one of these signs,
-// and a colon or a question mark may begin a mapping, too.
+// countSigns returns an upper bound on the node count by counting separators. Every value except
+// the first follows a separator. ":" and "?" count twice, because they can also start a mapping.
 func countSigns(data []byte) int {
 	values := 1
 	for _, sign := range []string{"\n", "\r", "\u0085", "\u2028", "\u2029", ",", "[", "{", "-", "#", ":", ":", "?", "?"} {
@@ -29,8 +28,8 @@ func countSigns(data []byte) int {
 	return values
 }
 
-// hasRareBreaks reports whether a text has ends of lines that only YAML knows, or marks that
-// it skips.
+// hasRareBreaks reports whether data contains a byte order mark, or a YAML line break other than LF
+// and CRLF.
 func hasRareBreaks(data []byte) bool {
 	for _, rare := range []string{"\u0085", "\u2028", "\u2029", "\ufeff"} {
 		if bytes.Contains(data, []byte(rare)) {
@@ -40,36 +39,38 @@ func hasRareBreaks(data []byte) bool {
 	return bytes.Count(data, []byte("\r")) != bytes.Count(data, []byte("\r\n"))
 }
 
-// counter goes through a document, token by token.
+// counter scans a YAML document token by token and counts its nodes.
 type counter struct {
 	data      []byte
 	at        int
 	lineStart int
-	flow      []bracket // those that are open
+	flow      []bracket // stack of open flow collections
 	values    int
-	// indent is the column of the innermost block list or mapping. Text that belongs to it
-	// is further to the right.
+	// indent is the column of the innermost block list or mapping. Its content is indented further.
 	indent int
-	// isDue is set after a sign that a value follows, which then has been counted.
+	// isDue is true after an indicator such as "-" or ":". The value that follows has already been
+	// counted.
 	isDue bool
-	// keyStart is where the latest value begins, which may prove to be a key. keyWasDue is
-	// set where it was counted as the value that was due, which is the mapping then.
+	// keyStart is the offset of the latest value, which may turn out to be a key. keyWasDue is true
+	// if an indicator had already counted that value. If it is a key, that count belongs to the
+	// mapping that it starts.
 	keyStart  int
 	keyWasDue bool
-	// hasProperty is set after an anchor or a tag, where a key begins.
+	// hasProperty is true after an anchor or a tag, which may be the start of a key.
 	hasProperty bool
 }
 
-// bracket is a list or a mapping in brackets or braces.
+// bracket is an open flow collection: a list in [] or a mapping in {}.
 type bracket struct {
 	open byte
-	// hasValue is set in braces after a colon: the key in {a} has a value too, null.
+	// hasValue is true once the current entry has a colon. A key without a colon, as in {a}, has an
+	// implicit null value.
 	hasValue bool
 }
 
 func (c *counter) column() int { return c.at - c.lineStart }
 
-// peek returns a byte that follows, and a line end after the last one.
+// peek returns the byte at the given distance ahead, or '\n' past the end of the input.
 func (c *counter) peek(ahead int) byte {
 	if c.at+ahead < len(c.data) {
 		return c.data[c.at+ahead]
@@ -79,7 +80,7 @@ func (c *counter) peek(ahead int) byte {
 
 func isBlank(b byte) bool { return b == ' ' || b == '\t' || b == '\r' || b == '\n' }
 
-// skipBlanks goes to the next token, and reports whether there is one.
+// skipBlanks advances to the next token, and reports whether there is one.
 func (c *counter) skipBlanks() bool {
 	for ; c.at < len(c.data); c.at++ {
 		switch b := c.data[c.at]; {
@@ -104,7 +105,8 @@ func (c *counter) toLineEnd() {
 	c.at = len(c.data)
 }
 
-// in reports whether the innermost thing that is open is this bracket; 0 is none.
+// in reports whether the innermost flow collection starts with the given bracket. Pass 0 to test
+// for being outside any flow collection.
 func (c *counter) in(open byte) bool {
 	return c.innermost().open == open
 }
@@ -141,7 +143,7 @@ func (c *counter) token() {
 	case b == '-' && isSign:
 		c.indent = c.column()
 		c.due()
-	case b == '?' && (isSign || !c.in(0)): // a mapping, its key, and perhaps no value
+	case b == '?' && (isSign || !c.in(0)): // an explicit key: count the mapping, the key and a possibly implicit value
 		if c.values++; !c.isDue {
 			c.values++
 		}
@@ -163,14 +165,14 @@ func (c *counter) token() {
 	}
 }
 
-// due counts the value that a sign announces.
+// due consumes an indicator such as "-" or ":", and counts the value that must follow it.
 func (c *counter) due() {
 	c.values++
 	c.isDue, c.hasProperty = true, false
 	c.at++
 }
 
-// value counts a value, unless a sign before it did.
+// value counts a value, unless the preceding indicator already counted it.
 func (c *counter) value() {
 	if !c.hasProperty || c.keyStart < c.lineStart {
 		c.keyStart = c.at
@@ -181,9 +183,10 @@ func (c *counter) value() {
 	c.isDue, c.hasProperty = false, false
 }
 
-// colon counts the key before it, where what was counted is the mapping that begins with it.
+// colon handles a ":". If the preceding key starts a new mapping, it counts an extra node for that
+// mapping.
 func (c *counter) colon() {
-	if c.hasProperty { // of a key that is null
+	if c.hasProperty { // an anchor or tag on a null key
 		c.value()
 	}
 	if c.in('[') || c.in(0) && c.keyWasDue {
@@ -198,9 +201,10 @@ func (c *counter) colon() {
 	c.due()
 }
 
-// entryEnds counts the null of a key without a value.
+// entryEnds finishes an entry of a flow collection. It counts the implicit null of a key without a
+// value.
 func (c *counter) entryEnds() {
-	if c.hasProperty { // of a value that is null
+	if c.hasProperty { // an anchor or tag on a null value
 		c.value()
 	}
 	if c.in('{') && !c.innermost().hasValue {
@@ -214,7 +218,7 @@ func (c *counter) property() {
 		c.keyStart = c.at
 	}
 	c.hasProperty = true
-	if c.data[c.at] == '&' { // its name has fewer characters than other text
+	if c.data[c.at] == '&' { // an anchor name allows fewer characters than a tag
 		for c.at++; isNameByte(c.peek(0)); c.at++ {
 		}
 		return
@@ -241,7 +245,7 @@ func (c *counter) quoted(quote byte) {
 	}
 }
 
-// plain goes to the end of a text without quotes, which may have several lines.
+// plain skips an unquoted scalar, which may span several lines.
 func (c *counter) plain() {
 	for {
 		for ; !isBlank(c.peek(0)); c.at++ {
@@ -261,8 +265,8 @@ func (c *counter) plain() {
 	}
 }
 
-// blockText goes to the end of a text after | or >: to the first line that is not further
-// to the right than what the text belongs to, or than its first line.
+// blockText skips a block scalar (| or >). The scalar ends at the first line that is indented less
+// than its first line, or no further than its parent.
 func (c *counter) blockText() {
 	header := c.at
 	c.toLineEnd()
@@ -272,7 +276,7 @@ func (c *counter) blockText() {
 			least = max(c.indent, 0) + int(b-'0')
 		}
 	}
-	for c.at < len(c.data) { // at the end of a line
+	for c.at < len(c.data) { // c.at is at the end of a line
 		start := c.at + 1
 		text := start
 		for text < len(c.data) && c.data[text] == ' ' {

@@ -24,7 +24,8 @@ func (n *Node) DropDuplicates() []Duplicate {
 	return d.found
 }
 
-// deduplicator walks a tree. The elements of path are ".name" and "[index]".
+// deduplicator walks a document and removes duplicate keys. The elements of path have the form
+// ".name" or "[index]".
 type deduplicator struct {
 	path  []string
 	found []Duplicate

@@ -27,7 +27,7 @@ func parseJSON(doc stretch) ([]Value, *SyntaxError) {
 		start := int(stream.InputOffset()) - len(raw)
 		line += bytes.Count(doc.data[counted:start], []byte("\n"))
 		counted = start
-		left++ // for the document itself
+		left++ // the root value does not count toward the limit
 		value, bad := jsonTree(raw, line, &left)
 		if bad != nil {
 			return nil, bad
@@ -39,7 +39,7 @@ func parseJSON(doc stretch) ([]Value, *SyntaxError) {
 	}
 }
 
-// jsonSyntaxError finds the line of an error of the decoder.
+// jsonSyntaxError converts a JSON decoder error into a SyntaxError with a line number.
 func jsonSyntaxError(doc stretch, err error) *SyntaxError {
 	offset := int64(len(doc.data))
 	problem := err.Error()
@@ -51,11 +51,11 @@ func jsonSyntaxError(doc stretch, err error) *SyntaxError {
 	return &SyntaxError{Line: doc.line + bytes.Count(doc.data[:offset], []byte("\n")), Err: err, problem: problem}
 }
 
-// jsonReader walks over the tokens of one value that is known to be sound.
+// jsonReader iterates over the tokens of one syntactically valid JSON value.
 type jsonReader struct {
 	dec  *json.Decoder
 	data []byte
-	seen int // how far lines have been counted
+	seen int // offset up to which lines have been counted
 	line int
 	left *int // how many more values the document may hold
 }
@@ -106,7 +106,8 @@ func (r *jsonReader) value(depth int) (*Node, error) {
 	return n, err
 }
 
-// children reads what follows an opening bracket or brace, up to its end.
+// children reads the elements of an array or the fields of an object, including the closing
+// delimiter.
 func (r *jsonReader) children(n *Node, open json.Delim, depth int) error {
 	n.Kind = List
 	if open == '{' {
@@ -137,8 +138,8 @@ func (r *jsonReader) children(n *Node, open json.Delim, depth int) error {
 	return err
 }
 
-// canonicalNumber writes a number as kubectl sends it on: what fits an int64
-// as that, everything else as the nearest float64. So 6.0 is the integer 6.
+// canonicalNumber formats a number as kubectl sends it to the API server: as an int64 if it fits,
+// and otherwise as the nearest float64. For example, 6.0 becomes 6.
 func canonicalNumber(s string) (string, error) {
 	if i, err := strconv.ParseInt(s, 10, 64); err == nil {
 		return strconv.FormatInt(i, 10), nil
@@ -150,7 +151,7 @@ func canonicalNumber(s string) (string, error) {
 	return floatNumber(f)
 }
 
-// floatNumber writes a float as JSON does, which has no word for infinity.
+// floatNumber formats f as JSON. It fails for infinity and NaN.
 func floatNumber(f float64) (string, error) {
 	b, err := json.Marshal(f)
 	return string(b), err

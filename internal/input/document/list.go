@@ -6,15 +6,14 @@ import (
 	"unicode"
 )
 
-// partSize is how many bytes of a List in YAML are read at a time.
+// partSize is the size in bytes of the chunks in which a large YAML List is parsed.
 const partSize = 64 << 10
 
-// parseList reads a List in YAML, such as thousands of pods as kubectl prints them, in parts of
-// about that size, since the parser's tree takes thirty times the text. It returns nil where the
-// document is shorter than two parts, is no List, is wrong, or has aliases from part to part.
-//
-// The parts are found by the beginnings of lines. One that begins so within a text in quotes
-// or in brackets leaves a part that the parser refuses, since its end is missing.
+// parseList parses a large YAML List, such as kubectl's output for thousands of pods, in chunks of
+// about size bytes, because the parser's tree is thirty times larger than the text. It returns nil
+// if the document is shorter than two chunks, is not a List, is invalid, or has aliases across
+// chunks. Chunk boundaries are chosen by how lines start. A wrong boundary inside a quoted string
+// or a flow collection is safe, because the parser rejects the unterminated chunk.
 func parseList(doc stretch, size int) *Node {
 	head, items, tail := cutItems(doc, size)
 	if len(items) == 0 || bytes.Contains(head.data, []byte("<<")) || bytes.Contains(tail.data, []byte("<<")) {
@@ -51,16 +50,16 @@ func parseList(doc stretch, size int) *Node {
 	return root
 }
 
-// itemsLine is the line after which the items begin, with the end of the line before it.
+// itemsLine matches a top-level "items:" line, including the preceding line feed.
 var itemsLine = regexp.MustCompile(`\nitems:\r?\n`)
 
-// hasOtherBreaks reports whether a line ends, for YAML, with something else than LF or CRLF.
+// hasOtherBreaks reports whether data contains a YAML line break other than LF and CRLF.
 func hasOtherBreaks(data []byte) bool {
 	return bytes.Count(data, []byte("\r")) > bytes.Count(data, []byte("\r\n")) || bytes.ContainsAny(data, "\u0085\u2028\u2029")
 }
 
-// cutItems cuts a document in what goes before the items, the items in parts of that size and
-// a little more, and the rest.
+// cutItems splits a List document into the text before the items, chunks of items of about partSize
+// bytes, and the text after the items.
 func cutItems(doc stretch, partSize int) (head stretch, items []stretch, tail stretch) {
 	field := itemsLine.FindIndex(doc.data)
 	if field == nil || len(doc.data) < 2*partSize || hasOtherBreaks(doc.data) {

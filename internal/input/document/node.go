@@ -21,7 +21,7 @@ const (
 	Object
 )
 
-// words are the kinds as encoding/json names them when a value does not fit.
+// words holds the name that encoding/json uses for each kind in type mismatch errors.
 var words = [...]string{Null: "null", Boolean: "bool", Number: "number", Text: "string", List: "array", Object: "object"}
 
 // String returns the kind as encoding/json names it: "bool", "array".
@@ -76,7 +76,7 @@ func (n *Node) LineOf(path string) int {
 		if key, after, ok := strings.Cut(rest, "]"); ok && name == "" && rest[0] == '[' {
 			name, rest = key[1:], after
 		}
-		if path = strings.TrimPrefix(rest, "."); name == "" { // it is no path
+		if path = strings.TrimPrefix(rest, "."); name == "" { // malformed path
 			return line
 		}
 		var next *Node
@@ -181,7 +181,7 @@ func writeString(b *bytes.Buffer, s string) {
 	}
 	enc := json.NewEncoder(b)
 	enc.SetEscapeHTML(false)
-	_ = enc.Encode(s) // a string always encodes, and a Buffer takes it
+	_ = enc.Encode(s) // encoding a string into a Buffer cannot fail
 	b.Truncate(b.Len() - 1)
 }
 

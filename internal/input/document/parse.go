@@ -39,10 +39,10 @@ type SyntaxError struct {
 	// Document is the text that could not be read, without a Node. It is zero
 	// if the error is about a separator or the whole file.
 	Document Value
-	// problem is Problem, where that is not Err.
+	// problem is the result of the Problem method, if that differs from Err's message.
 	problem string
-	// isJSON is set where the text as such was JSON, so that there is no point
-	// in trying whether it is YAML.
+	// isJSON is true if the input was syntactically valid JSON, so retrying it as YAML is
+	// pointless.
 	isJSON bool
 }
 
@@ -112,10 +112,9 @@ func At(file string, line int) string {
 	return file
 }
 
-// parse reads the values of a stretch: one of YAML, any number of JSON. As in
-// apimachinery's YAMLOrJSONDecoder, what begins with a brace is tried as JSON
-// and then as YAML, whose flow style looks much the same. Where it is neither,
-// the first key decides which of the two was meant: JSON has it in quotes.
+// parse parses one YAML document or a stream of JSON values. Like apimachinery's YAMLOrJSONDecoder,
+// it tries input that starts with "{" as JSON first, and then as flow-style YAML. If both fail, it
+// returns the JSON error if the first key is quoted, and the YAML error otherwise.
 func parse(s stretch) ([]Value, *SyntaxError) {
 	inside, braced := bytes.CutPrefix(bytes.TrimLeftFunc(s.data, unicode.IsSpace), []byte("{"))
 	if !braced {

@@ -12,21 +12,20 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// scalar is what a YAML scalar means: its value as JSON has it, and the tag
-// that YAML gives it.
+// scalar is a resolved YAML scalar: its JSON value and its YAML tag.
 type scalar struct {
 	kind       Kind
 	value, tag string
 }
 
-// asString is the scalar whose value is its text.
+// asString returns a string scalar with the value s.
 func asString(s string) scalar { return scalar{Text, s, "!!str"} }
 
-// quoted are the styles in which a scalar without a tag is a string.
+// quoted is the set of YAML styles in which an untagged scalar is always a string.
 const quoted = yaml.SingleQuotedStyle | yaml.DoubleQuotedStyle | yaml.LiteralStyle | yaml.FoldedStyle
 
-// resolveScalar returns what a scalar means. A tag such as !!str decides where
-// there is one; a quoted scalar is a string; for the rest see resolvePlain.
+// resolveScalar determines the type and value of a scalar. An explicit tag such as !!str takes
+// precedence. Otherwise a quoted scalar is a string, and resolvePlain handles the rest.
 func resolveScalar(y *yaml.Node) (scalar, error) {
 	if y.Style&yaml.TaggedStyle == 0 {
 		if y.Style&quoted != 0 {
@@ -44,7 +43,7 @@ func resolveScalar(y *yaml.Node) (scalar, error) {
 	case "!!bool", "!!int", "!!float", "!!null":
 		return resolveTagged(y.Tag, y.Value)
 	}
-	return asString(y.Value), nil // !!str, times, and the tags of applications
+	return asString(y.Value), nil // !!str, timestamps and application-specific tags
 }
 
 // resolveTagged reads a scalar whose tag names its type.
@@ -57,7 +56,7 @@ func resolveTagged(tag, s string) (scalar, error) {
 	return v, err
 }
 
-// plainWords are the words to which YAML 1.1 gives a meaning.
+// plainWords maps the YAML 1.1 spellings of null, true and false to their values.
 var plainWords = func() map[string]scalar {
 	words := map[string]scalar{}
 	add := func(v scalar, written ...string) {
@@ -71,7 +70,7 @@ var plainWords = func() map[string]scalar {
 	return words
 }()
 
-// notFinite are the numbers that JSON cannot write.
+// notFinite maps the YAML spellings of NaN and infinity, which JSON cannot represent.
 var notFinite = map[string]float64{
 	".nan": math.NaN(), ".NaN": math.NaN(), ".NAN": math.NaN(),
 	".inf": math.Inf(1), ".Inf": math.Inf(1), ".INF": math.Inf(1),
@@ -79,15 +78,14 @@ var notFinite = map[string]float64{
 	"-.inf": math.Inf(-1), "-.Inf": math.Inf(-1), "-.INF": math.Inf(-1),
 }
 
-// floatPattern is what YAML takes for a float that begins with a digit or a
-// sign; Go's parser takes more.
+// floatPattern matches YAML's syntax for a float that starts with a digit or a sign. It is stricter
+// than strconv.ParseFloat.
 var floatPattern = regexp.MustCompile(`^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$`)
 
-// resolvePlain returns what an unquoted scalar means to go.yaml.in/yaml/v2, which
-// Kubernetes uses: the words of YAML 1.1 are booleans and null; integers may be
-// written in base 2, 8 (also as 010), 10 and 16 and with underscores; a point
-// or an exponent makes a float; all else is a string, times included. What is
-// out of the range of a float64 is a string too.
+// resolvePlain resolves an unquoted scalar as go.yaml.in/yaml/v2 does, which Kubernetes uses.
+// Booleans and null follow YAML 1.1. Integers may be in base 2, 8 (also as 010), 10 or 16, and may
+// contain underscores. A number with a point or an exponent is a float. Everything else is a
+// string, including timestamps and numbers outside the float64 range.
 func resolvePlain(s string) (scalar, error) {
 	if v, ok := plainWords[s]; ok {
 		return v, nil
@@ -107,7 +105,7 @@ func resolvePlain(s string) (scalar, error) {
 		return scalar{Number, strconv.FormatInt(i, 10), "!!int"}, nil
 	}
 	if u, err := strconv.ParseUint(digits, 0, 64); err == nil {
-		value, err := floatNumber(float64(u)) // as kubectl sends what an int64 does not hold
+		value, err := floatNumber(float64(u)) // kubectl sends integers beyond int64 as floats
 		return scalar{Number, value, "!!int"}, err
 	}
 	if floatPattern.MatchString(digits) {

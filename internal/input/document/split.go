@@ -10,16 +10,17 @@ import (
 // stretch is a part of a file that holds one YAML document, or one or more JSON
 // objects.
 type stretch struct {
-	line   int // of the first byte, from 1
-	offset int // of the first byte in the file, from 0
+	line   int // line number of the first byte, starting at 1
+	offset int // offset of the first byte in the file
 	data   []byte
-	// aliases is how many more values may come from aliases in the file; nil: the document is alone.
+	// aliases points to the file's remaining budget of values expanded from aliases. It is nil if
+	// the document is parsed on its own.
 	aliases *int
 }
 
-// separator begins a YAML document, terminator may end one. Kubernetes looks
-// for the separator at the beginning of a line before it parses anything, so a
-// broken document does not hide the next one; the same happens here.
+// separator starts a YAML document, and terminator optionally ends it. Like Kubernetes, this
+// package splits the file at separator lines before parsing, so an invalid document does not hide
+// the next document.
 var (
 	separator  = []byte("---")
 	terminator = []byte("...")
@@ -28,9 +29,9 @@ var (
 // errSeparator does not quote the line, because the file may hold secrets.
 var errSeparator = errors.New("invalid Yaml document separator: only a comment may follow ---")
 
-// split cuts a file into its documents, empty ones included, and returns the
-// separators with more than a comment behind them as errors, in the words of
-// apimachinery's YAMLReader. It stops where there are more than maxDocuments.
+// split splits a file into documents, including empty documents. It returns an error, worded as in
+// apimachinery's YAMLReader, for each separator followed by anything but a comment. It stops once
+// it exceeds maxDocuments.
 func split(data []byte) (all []stretch, bad []*SyntaxError) {
 	start, startLine := 0, 1
 	cut := func(end, next, nextLine int) {
@@ -58,8 +59,8 @@ func split(data []byte) (all []stretch, bad []*SyntaxError) {
 	return all, bad
 }
 
-// plainText returns the file as UTF-8 without a byte order mark. As in kubectl
-// a mark decides: Windows PowerShell writes UTF-16 when output is redirected.
+// plainText converts a file to UTF-8 without a byte order mark. As in kubectl, the mark selects the
+// encoding. This matters because Windows PowerShell writes redirected output as UTF-16.
 func plainText(data []byte) []byte {
 	switch {
 	case bytes.HasPrefix(data, []byte("\xef\xbb\xbf")):
@@ -72,7 +73,7 @@ func plainText(data []byte) []byte {
 	return data
 }
 
-// fromUTF16 decodes UTF-16; what is not valid becomes U+FFFD.
+// fromUTF16 converts UTF-16 to UTF-8, replacing invalid input with U+FFFD.
 func fromUTF16(data []byte, order binary.ByteOrder) []byte {
 	units := make([]uint16, 0, len(data)/2+1)
 	for ; len(data) >= 2; data = data[2:] {

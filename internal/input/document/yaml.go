@@ -12,13 +12,11 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// parseYAML reads one YAML document; an empty one has no value.
-//
-// The parser is asked only for the tree. What a scalar means is decided here,
-// by the rules of the YAML 1.1 reader that Kubernetes uses (see scalar.go):
-// with it, "yes" is a boolean, which in YAML 1.2 it is not.
+// parseYAML parses one YAML document. An empty document yields no values. The YAML library only
+// builds the tree. Scalars are resolved in scalar.go, by the YAML 1.1 rules that Kubernetes uses,
+// so "yes" is a boolean, unlike in YAML 1.2.
 func parseYAML(doc stretch) ([]Value, *SyntaxError) {
-	values := 0 // beyond those that are free
+	values := 0 // number of values in excess of freeValues
 	if len(doc.data) > freeValues {
 		values = countValues(doc.data) - freeValues
 	}
@@ -38,9 +36,8 @@ func parseYAML(doc stretch) ([]Value, *SyntaxError) {
 	return []Value{{Line: doc.line, Data: doc.data, Node: value}}, nil
 }
 
-// unmarshalYAML is yaml.Unmarshal with two differences. What follows the
-// document is not ignored but an error. And where the parser panics ("please
-// report"), which it does for some broken input, there is an error too.
+// unmarshalYAML is like yaml.Unmarshal, with two differences. Content after the document is an
+// error. A parser panic, which some invalid input causes, is returned as an error too.
 func unmarshalYAML(data []byte, root *yaml.Node) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -63,11 +60,11 @@ func unmarshalYAML(data []byte, root *yaml.Node) (err error) {
 	return nil
 }
 
-// errTrailing is in the words of the parser.
+// errTrailing reports content after the end of a document, with the YAML parser's own message.
 var errTrailing = errors.New("yaml: did not find expected <document start>")
 
-// yamlSyntaxError moves the line that a message of the parser names, which
-// counts from the beginning of the document, to its place in the file.
+// yamlSyntaxError converts a parser error into a SyntaxError. It changes the line number from
+// document-relative to file-relative.
 func yamlSyntaxError(doc stretch, err error) *SyntaxError {
 	if name, ok := strings.CutPrefix(err.Error(), "yaml: unknown anchor '"); ok {
 		// The name may be an unquoted password, so report its line instead.
@@ -91,8 +88,8 @@ func yamlSyntaxError(doc stretch, err error) *SyntaxError {
 	return located
 }
 
-// countsFromZero are the messages whose line is one too small: the scanner
-// counts lines from one, the parser behind it from zero.
+// countsFromZero lists the messages whose line number is too small by one. They come from the YAML
+// library's parser, which counts lines from zero, while its scanner counts from one.
 var countsFromZero = map[string]bool{
 	"did not find expected <document start>": true,
 	"did not find expected '-' indicator":    true,
@@ -102,23 +99,23 @@ var countsFromZero = map[string]bool{
 	"did not find expected node content":     true,
 }
 
-// conversionError puts an error into the words of sigs.k8s.io/yaml.
+// conversionError wraps an error with the prefix that sigs.k8s.io/yaml uses.
 func conversionError(line int, err error) *SyntaxError {
 	return &SyntaxError{Line: line, Err: fmt.Errorf("error converting YAML to JSON: %w", err), problem: err.Error()}
 }
 
-// yamlReader turns the parser's tree into nodes: aliases become copies of what
-// they stand for, merge keys the fields that they bring.
+// yamlReader converts the YAML parser's tree into Nodes, expanding aliases and merge keys.
 type yamlReader struct {
 	offset  int                 // lines of the file before the document
-	line    int                 // of the value that is being read
+	line    int                 // line of the value being read
 	open    map[*yaml.Node]bool // anchors whose alias is being followed
 	aliased int                 // values read from aliases so far
 	left    *int                // see stretch.aliases
-	kept    int                 // how many anchors the value stands in: an alias may need it again
+	kept    int                 // number of enclosing anchors; an alias may need their nodes again
 }
 
-// read reads a document, or a part of one that is so deep in it; nil is an empty one.
+// read parses a document, or a fragment nested at the given depth. It returns nil for an empty
+// document.
 func (r *yamlReader) read(doc stretch, depth int) (*Node, *SyntaxError) {
 	var root yaml.Node
 	if err := unmarshalYAML(doc.data, &root); err != nil {
@@ -162,7 +159,8 @@ func (r *yamlReader) value(y *yaml.Node, depth int) (*Node, error) {
 	return &Node{Kind: v.kind, Line: r.line, Value: v.value, Written: y.Value}, err
 }
 
-// repeat counts values and a text that come from an alias. The error says that they are too many.
+// repeat counts values and a string that were expanded from an alias, and returns an error if they
+// exceed the alias limits.
 func (r *yamlReader) repeat(values int, text string) error {
 	values += len(text) / aliasedText
 	if r.aliased += values; r.aliased > maxAliased {
@@ -176,8 +174,8 @@ func (r *yamlReader) repeat(values int, text string) error {
 	return nil
 }
 
-// follow hands the target of an alias to read, unless that is being read
-// already: an anchor may stand inside itself.
+// follow calls read with the target of an alias. It returns an error if the alias is inside its own
+// anchor.
 func follow[T any](r *yamlReader, alias *yaml.Node, read func(*yaml.Node) (T, error)) (T, error) {
 	if r.open[alias.Alias] {
 		var none T
@@ -235,7 +233,8 @@ func (r *yamlReader) mapping(y *yaml.Node, depth int) (*Node, error) {
 	return n, nil
 }
 
-// free drops what has been read of the parser's tree, which is the larger of the two.
+// free releases the converted children of y, because the parser's tree uses more memory than the
+// Nodes. It keeps children inside an anchor.
 func (r *yamlReader) free(y *yaml.Node, read ...int) {
 	for _, i := range read {
 		if r.kept == 0 {
@@ -244,8 +243,8 @@ func (r *yamlReader) free(y *yaml.Node, read ...int) {
 	}
 }
 
-// addMerged adds the fields that a merge brought and that are not there: a
-// field written out wins, and an earlier merge wins over a later one.
+// addMerged adds the fields from merge keys ("<<") that n does not have yet. An explicit field
+// overrides a merged field, and an earlier merge overrides a later merge.
 func (n *Node) addMerged(merged []Field) {
 	have := make(map[string]bool, len(n.Fields))
 	for i := range n.Fields {
@@ -259,15 +258,15 @@ func (n *Node) addMerged(merged []Field) {
 	}
 }
 
-// isMerge reports whether a key is "<<", unquoted: the fields of the mapping,
-// or of the list of mappings, that is its value belong to this mapping.
+// isMerge reports whether key is the unquoted merge key "<<", which includes the fields of other
+// mappings in the current mapping.
 func isMerge(key *yaml.Node) bool {
 	return key.Kind == yaml.ScalarNode && key.Tag == "!!merge" && key.Value == "<<"
 }
 
 var errMerge = errors.New("yaml: map merge requires map or sequence of maps as the value")
 
-// merge returns the fields that the value of a merge key brings.
+// merge returns the fields that a merge key ("<<") with value y contributes.
 func (r *yamlReader) merge(y *yaml.Node, depth int) ([]Field, error) {
 	switch y.Kind {
 	case yaml.AliasNode:
@@ -298,7 +297,7 @@ func (r *yamlReader) merge(y *yaml.Node, depth int) ([]Field, error) {
 	return n.Fields, nil
 }
 
-// keyName returns the key of a mapping as JSON has it.
+// keyName converts a YAML mapping key to a JSON object key.
 func keyName(key *yaml.Node) (string, error) {
 	if key.Kind == yaml.AliasNode {
 		key = key.Alias

@@ -14,7 +14,7 @@ import (
 
 // Decoder reads the tree of one document and collects what is wrong with it.
 type Decoder struct {
-	// before is how many lines of the file come before the text that was read.
+	// before is the number of lines in the file before the document.
 	before int
 	errs   []*jobsim.FieldError
 }
@@ -33,7 +33,7 @@ func (v Value) Given() bool { return v.Node != nil }
 // Object is a mapping in the document.
 type Object struct {
 	Value
-	// fields are nil where something else was found, which then has been noted.
+	// fields is nil if the value is not a mapping. In that case an error has already been recorded.
 	fields map[string]*document.Node
 }
 
@@ -102,7 +102,7 @@ func (d *Decoder) Entries(v Value, f func(key string, v Value)) {
 func (d *Decoder) List(o Object, field string) []Value {
 	v := o.Get(field)
 	switch {
-	case !o.IsMapping(): // noted where the mapping was expected
+	case !o.IsMapping(): // already reported when the mapping was read
 		return nil
 	case v.Given() && v.Kind != document.List:
 		d.WrongType(v, "must be a list")
@@ -229,7 +229,7 @@ func (d *Decoder) Invalid(v Value, detail string) {
 // WrongType notes a value of a wrong type, such as a list for a text.
 func (d *Decoder) WrongType(v Value, detail string) {
 	shown := show(v.Node)
-	if v.Path == "" { // the whole of some other file, which may hold secrets
+	if v.Path == "" { // do not quote a whole file, which may hold secrets
 		shown = strconv.Quote(v.Kind.String())
 	}
 	d.Add(jobsim.ErrorTypeTypeInvalid, v.Line, v.Path, shown, detail)
@@ -249,7 +249,7 @@ func ScalarText(n *document.Node) string {
 	return ""
 }
 
-// show returns a value as it would stand in JSON, shortened.
+// show formats a value as JSON for an error message, truncated to 100 characters.
 func show(n *document.Node) string {
 	const longest = 100
 	text := string(n.JSON())

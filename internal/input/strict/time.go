@@ -6,7 +6,7 @@ import (
 	"github.com/jobsim/jobsim/internal/input/document"
 )
 
-// durationWanted names what a length of time may be.
+// durationWanted is the error detail for an invalid duration.
 const durationWanted = "must be a length of time such as 90s, 10m or 2h30m"
 
 // Duration takes a field as a length of time; nil where there is none.
