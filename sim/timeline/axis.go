@@ -4,7 +4,7 @@ import "time"
 
 const day = 24 * time.Hour
 
-// steps are the distances that ticks of an axis may have.
+// steps lists the allowed intervals between axis ticks, in increasing order.
 var steps = []time.Duration{
 	time.Millisecond, 2 * time.Millisecond, 5 * time.Millisecond, 10 * time.Millisecond, 20 * time.Millisecond,
 	50 * time.Millisecond, 100 * time.Millisecond, 200 * time.Millisecond, 500 * time.Millisecond,
@@ -14,8 +14,8 @@ var steps = []time.Duration{
 	day, 2 * day, 7 * day, 14 * day, 28 * day, 91 * day, 182 * day, 364 * day,
 }
 
-// ticks are the places with a time on an axis of that length: at most so many, with
-// the same distance.
+// ticks returns evenly spaced tick positions for an axis from 0 to end. The parameter most limits
+// their number.
 func ticks(end time.Duration, most int) []time.Duration {
 	step := steps[len(steps)-1]
 	for _, s := range steps {

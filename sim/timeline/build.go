@@ -24,23 +24,24 @@ func (r *Recorder) Picture() *Picture {
 		b.end = r.cluster.Now()
 	}
 	for _, f := range r.objects {
-		r.explain(f.Base()) // what is still there has more reasons now
+		r.explain(f.Base()) // objects that still exist may have gained reasons
 	}
 	b.measure()
 	return b.picture()
 }
 
-// builder makes one picture.
+// builder builds one Picture from a Recorder's histories.
 type builder struct {
 	recorder   *Recorder
 	start, end time.Time
-	// namespaces is whether names need their namespace.
+	// namespaces is true if the objects are in several namespaces, so names must include the
+	// namespace.
 	namespaces bool
-	// severalNodes is whether pods were on more than one node.
+	// severalNodes is true if pods ran on more than one node.
 	severalNodes bool
 }
 
-// measure finds where the axis begins and ends.
+// measure sets the start and end of the time axis.
 func (b *builder) measure() {
 	b.end = history.Later(b.end, b.recorder.latest)
 	first := time.Time{}
@@ -55,12 +56,12 @@ func (b *builder) measure() {
 	}
 }
 
-// on is the place of a moment on the axis.
+// on returns the offset of t from the start of the time axis.
 func (b *builder) on(t time.Time) time.Duration {
 	return max(0, t.Sub(b.start))
 }
 
-// name is the name of an object in the picture.
+// name returns an object's display name, with its namespace if needed.
 func (b *builder) name(m *jobsim.ObjectMeta) string {
 	if b.namespaces {
 		return m.Namespace + "/" + m.Name
@@ -68,12 +69,12 @@ func (b *builder) name(m *jobsim.ObjectMeta) string {
 	return m.Name
 }
 
-// family is a group while it is being made: its owner and all that it owns.
+// family holds the objects of one Group: a CronJob or Job, and everything that it owns.
 type family struct {
 	created time.Time
 	cron    *history.CronJob
 	jobs    []*history.Job
-	pods    map[*history.Job][]*history.Pod // under nil: those without a Job
+	pods    map[*history.Job][]*history.Pod // the nil key holds the pods without a Job
 }
 
 func (b *builder) picture() *Picture {
@@ -97,10 +98,10 @@ func (b *builder) picture() *Picture {
 	return p
 }
 
-// mostGroups is how many Jobs have a group each.
+// mostGroups is the most standalone Jobs that are drawn as separate groups.
 const mostGroups = 20
 
-// jobsOf is one family of all the Jobs without a CronJob.
+// jobsOf merges all Jobs without a CronJob into one family.
 func jobsOf(families []*family) *family {
 	all := &family{pods: map[*history.Job][]*history.Pod{}}
 	for _, f := range families {
@@ -112,7 +113,7 @@ func jobsOf(families []*family) *family {
 	return all
 }
 
-// jobsGroup shows many Jobs with a lane each.
+// jobsGroup returns a single group with one lane per Job, for pictures with many Jobs.
 func (b *builder) jobsGroup(f *family) Group {
 	return Group{Kind: pod.Kind, Name: "Jobs", Own: Lane{Rows: 1}, Lanes: b.lanesOfJobs(f), Summary: jobTally(f.jobs)}
 }
@@ -128,8 +129,8 @@ func (b *builder) nodes() []string {
 	return slices.Compact(nodes)
 }
 
-// families puts Jobs to their CronJobs and pods to their Jobs. A Job whose CronJob
-// was not seen stands for itself.
+// families assigns each Job to its CronJob and each pod to its Job. A Job whose CronJob was not
+// seen forms its own family.
 func (b *builder) families() []*family {
 	var list []*family
 	ofCron, ofJob := map[*history.CronJob]*family{}, map[*history.Job]*family{}
@@ -220,7 +221,7 @@ func (b *builder) orEnd(t time.Time) time.Time {
 	return t
 }
 
-// sentence joins what is known to one text.
+// sentence joins the non-empty parts with semicolons.
 func sentence(parts ...string) string {
 	parts = slices.DeleteFunc(parts, func(s string) bool { return s == "" })
 	return strings.Join(parts, "; ")

@@ -8,33 +8,34 @@ import (
 	"time"
 )
 
-// counts are pods by what they do, over the axis in parts of equal length.
+// counts summarizes a large group as pod counts by state, in equal time buckets.
 type counts struct {
 	series []series
 	pods   int
 }
 
-// series is one line of counts.
+// series is one row of the pod count chart, such as running or failed.
 type series struct {
 	name string
 	kind Kind
-	// part is how long a part of the axis is; the last may be shorter.
+	// part is the duration of one time bucket. The last bucket may be shorter.
 	part time.Duration
-	// of is for each part of the axis, in thousandths of the most, how many there were: on
-	// average, of the containers that run and of what waits, and in all, of the pods that
-	// end. It is 0 only where there was none.
+	// of holds each bucket's value, in thousandths of the series' maximum. The value is an average
+	// for running and waiting series, and a total for finished pods. It is 0 only if the bucket is
+	// empty.
 	of []int
-	// note is the most at any moment with the average, or how many ended in all.
+	// note is the caption of the series: the peak and the average, or the total number of finished
+	// pods.
 	note string
 }
 
 func (c *series) words() string { return c.name + ": " + c.note }
 
-// full is the height of a series at its most.
+// full is the value that represents the maximum of a series.
 const full = 1000
 
-// countPods counts what is in lanes, in at most so many parts of the axis. Their length is one
-// of the steps of an axis, so that what comes at regular times is counted evenly.
+// countPods counts the pods of the lanes in a limited number of time buckets. The bucket length is
+// a round tick interval, so that periodic activity is counted evenly.
 func countPods(lanes []Lane, end time.Duration, most int) *counts {
 	end = max(end, 1)
 	part := partOf(end, most)
@@ -73,7 +74,8 @@ func countPods(lanes []Lane, end time.Duration, most int) *counts {
 	return c
 }
 
-// partOf is the shortest step of which an axis has at most so many.
+// partOf returns the shortest tick interval that divides the axis into no more than the given
+// number of buckets.
 func partOf(end time.Duration, most int) time.Duration {
 	for _, s := range steps {
 		if (end-1)/s < time.Duration(max(1, most)) {
@@ -83,12 +85,12 @@ func partOf(end time.Duration, most int) time.Duration {
 	return end/time.Duration(max(1, most)) + 1
 }
 
-// partAt is the place of the part in which a moment is.
+// partAt returns the index of the time bucket that contains t.
 func partAt(t, part time.Duration, parts int) int {
 	return int(min(max(0, t/part), time.Duration(parts-1)))
 }
 
-// endings is the series of pods that end.
+// endings builds a series from the number of pods that finished in each time bucket.
 func endings(name string, kind Kind, ended []int) series {
 	s := series{name: name, kind: kind, of: make([]int, len(ended))}
 	most, sum := slices.Max(ended), 0
@@ -100,9 +102,9 @@ func endings(name string, kind Kind, ended []int) series {
 	return s
 }
 
-// lasting counts what lasts.
+// lasting accumulates time intervals, to compute their average and peak concurrency.
 type lasting struct {
-	// times is how long there was something in each part of the axis, in all.
+	// times holds the total duration of the intervals within each time bucket.
 	times   []time.Duration
 	part    time.Duration
 	changes []change
@@ -112,7 +114,7 @@ func newLasting(part time.Duration, parts int) *lasting {
 	return &lasting{times: make([]time.Duration, parts), part: part}
 }
 
-// add counts something from one moment to another.
+// add records one time interval.
 func (l *lasting) add(from, to time.Duration) {
 	l.changes = append(l.changes, change{from, 1}, change{to, -1})
 	for i := partAt(from, l.part, len(l.times)); i < len(l.times) && from < to; i++ {
@@ -134,7 +136,7 @@ func (l *lasting) series(name string, kind Kind, end time.Duration) series {
 	return s
 }
 
-// share is a part of a whole in thousandths; one that is not 0 is at least 1.
+// share returns part/whole in thousandths. A non-zero part yields at least 1.
 func share(part, whole time.Duration) time.Duration {
 	if part == 0 {
 		return 0
@@ -142,7 +144,7 @@ func share(part, whole time.Duration) time.Duration {
 	return min(full, max(1, scale(part, full, whole)))
 }
 
-// average shows how many there were at a time: "0.02", "1.5", "312".
+// average formats the average concurrency, sum/end, as in "0.02", "1.5" or "312".
 func average(sum, end time.Duration) string {
 	switch n := float64(sum) / float64(end); {
 	case n >= 10:
@@ -155,14 +157,14 @@ func average(sum, end time.Duration) string {
 	return "below 0.01"
 }
 
-// change is one more or one less from a moment on.
+// change records that a count goes up or down by one at a given time.
 type change struct {
 	at time.Duration
 	by int
 }
 
-// mostAtOnce is how many there are at the same time at most. What ends at a moment is
-// gone before what begins then is there.
+// mostAtOnce returns the peak concurrency. An interval that ends at the instant another starts does
+// not overlap it.
 func mostAtOnce(changes []change) int {
 	slices.SortFunc(changes, func(x, y change) int { return cmp.Or(cmp.Compare(x.at, y.at), cmp.Compare(x.by, y.by)) })
 	now, most := 0, 0

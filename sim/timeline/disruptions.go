@@ -13,14 +13,15 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// A disruption is what a pod's revisions show of a lost node or an eviction.
+// A disruption records the evidence of a lost node or an eviction in a pod's revisions.
 type disruption struct {
 	lostAt time.Time // when the pod's node was first seen to be lost
 	at     time.Time // when the cause was first seen
 	cause  diagnosis.Cause
 }
 
-// noteDisruption keeps the first signs of a disruption. Later revisions may no longer show them.
+// noteDisruption records the first evidence that a pod was disrupted, because later revisions may
+// no longer show it.
 func (r *Recorder) noteDisruption(h *history.Pod, v history.Revision) {
 	p, d := v.Object.(*pod.Pod), r.disruptions[h]
 	lost := diagnosis.ShowsLostNode(p)
@@ -39,8 +40,8 @@ func (r *Recorder) noteDisruption(h *history.Pod, v history.Revision) {
 	r.disruptions[h] = d
 }
 
-// disruptionMarks returns a mark for each loss of a node under the Job's pods, and for each pod that
-// was disrupted.
+// disruptionMarks returns a mark for each lost node that ran the Job's pods, and for each disrupted
+// pod.
 func (b *builder) disruptionMarks(j *history.Job, pods []*history.Pod) (marks []Mark) {
 	losses := map[Mark]bool{}
 	for _, p := range pods {

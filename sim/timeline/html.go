@@ -16,8 +16,8 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// The parts of the page. The script adds to the page what a reader does: without it,
-// everything is there and has its sentence as a label.
+// These are the embedded parts of the HTML page. The script only adds interaction. Without it, the
+// page still shows every element, with its explanation as a label.
 var (
 	//go:embed page.tmpl
 	pageTemplate string
@@ -29,7 +29,7 @@ var (
 	pageParsed = template.Must(template.New("page").Parse(pageTemplate))
 )
 
-// htmlLimits are those of a group in HTML.
+// htmlLimits bounds the detail shown for one group in HTML.
 var htmlLimits = limits{lanes: 60, rows: 60, spans: 1500, odd: 20, buckets: 240, marks: 300}
 
 // WriteHTML writes the picture as a self-contained, interactive HTML page. The
@@ -51,7 +51,7 @@ func (p *Picture) WriteHTML(w io.Writer) error {
 	return err
 }
 
-// htmlPage is what the template shows.
+// htmlPage is the data for the page template.
 type htmlPage struct {
 	Title, Policy string
 	Style         template.CSS
@@ -65,7 +65,7 @@ type htmlPage struct {
 	Steps string
 }
 
-// legendEntry is one sign and what it means.
+// legendEntry is a symbol in the legend, with its description.
 type legendEntry struct {
 	// Sign is that of a mark, and Class a kind of span; without them it is a node, whose
 	// sign is in Words.
@@ -89,7 +89,7 @@ type htmlGroup struct {
 	Pods [][5]string
 }
 
-// htmlTick is a time of the axis.
+// htmlTick is a labeled tick on the time axis.
 type htmlTick struct{ X, Label string }
 
 type htmlLine struct{ X, Class string }
@@ -167,16 +167,17 @@ func newPage(d drawn) *htmlPage {
 	return page
 }
 
-// sum is what the policy allows a script or a style by.
+// sum returns the SHA-256 hash that allows an inline script or style in the Content Security
+// Policy.
 func sum(text string) string {
 	s := sha256.Sum256([]byte(text))
 	return base64.StdEncoding.EncodeToString(s[:])
 }
 
-// pageBuilder makes what the template shows of one picture.
+// pageBuilder converts a picture into data for the page template.
 type pageBuilder struct{ drawn }
 
-// percent is a part of the chart.
+// percent formats a fraction of the chart's width as a CSS percentage.
 func percent(f float64) string {
 	return strings.TrimSuffix(strings.TrimRight(strconv.FormatFloat(f*100, 'f', 3, 64), "0"), ".") + "%"
 }
@@ -215,10 +216,11 @@ func (b *pageBuilder) group(g *Group) htmlGroup {
 	return h
 }
 
-// fewTicks is how many times there is room for where the chart is as wide as usual.
+// fewTicks is the number of axis labels that fit at the default chart width.
 const fewTicks = 8
 
-// ticks are those of the axis without the script, which draws as many as there is room for.
+// ticks returns the axis ticks shown without JavaScript. The script redraws them to fit the actual
+// width.
 func (b *pageBuilder) ticks() []htmlTick {
 	return legible.Each(ticks(b.picture.End, fewTicks), func(t time.Duration) htmlTick { return htmlTick{percent(b.at(t)), length(t)} })
 }
@@ -231,7 +233,7 @@ func milliseconds(d time.Duration) string {
 	return strconv.FormatFloat(float64(d)/float64(time.Millisecond), 'f', -1, 64)
 }
 
-// pods are all pods of a group, for the search.
+// pods returns the name, start, end, result and node of each pod in a group, for the page's search.
 func (b *pageBuilder) pods(g *Group) [][5]string {
 	var list [][5]string
 	for i := range g.Lanes {
@@ -269,8 +271,8 @@ func (b *pageBuilder) lane(l *Lane) htmlLane {
 	return h
 }
 
-// shownTail is how many characters of the end of a name are always shown: as many as
-// a CronJob adds to the name of a Job.
+// shownTail is the number of trailing characters of a name that are always visible. It covers the
+// suffix that a CronJob adds to a Job's name.
 const shownTail = 9
 
 func nameParts(name string) (head, tail string) {
@@ -279,8 +281,8 @@ func nameParts(name string) (head, tail string) {
 	return string(r[:n]), string(r[n:])
 }
 
-// usual is how many pixels wide a chart is at least without the script (page.css): a narrow
-// window scrolls then. The script fits all to the window.
+// usual is the minimum chart width in pixels without JavaScript (see page.css). A narrower window
+// scrolls. With JavaScript, the chart fits the window.
 const usual = 700
 
 func (b *pageBuilder) bar(l *Lane, s *Span) htmlBar {
@@ -309,7 +311,7 @@ func (b *pageBuilder) bar(l *Lane, s *Span) htmlBar {
 	return bar
 }
 
-// free is up to where nothing follows a span in its row.
+// free returns where the empty space after a span ends, as a fraction of the chart's width.
 func (b *pageBuilder) free(l *Lane, s *Span) float64 {
 	free := 1.0
 	for i := range l.Spans {
@@ -325,8 +327,8 @@ func (b *pageBuilder) free(l *Lane, s *Span) float64 {
 	return free
 }
 
-// laneMarks are all marks of a lane: those that are drawn where the chart is as wide as usual,
-// and those for which they stand there.
+// laneMarks returns all marks of a lane for the page. Marks that are merged into another mark at
+// the default width are flagged as Under.
 func (b *pageBuilder) laneMarks(l *Lane) []htmlMark {
 	drawn, places := l.laid(b.picture.End, usual)
 	list := make([]htmlMark, len(l.Marks))
@@ -338,7 +340,8 @@ func (b *pageBuilder) laneMarks(l *Lane) []htmlMark {
 		if len(l.Pods) > 1 {
 			list[i].Pod = plain(m.Pod)
 		}
-		// What is drawn is in the same order, and has the moment of the first for which it stands.
+		// The drawn marks keep the order of l.Marks, and each has the time of the first mark merged
+		// into it.
 		if len(drawn) > 0 && drawn[0].Kind == m.Kind && drawn[0].At == m.At {
 			list[i].Under, list[i].Number, list[i].Shift = false, drawn[0].number(), px(places[0]-float64(b.at(m.At)*usual))
 			drawn, places = drawn[1:], places[1:]

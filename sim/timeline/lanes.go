@@ -39,14 +39,14 @@ func (b *builder) podLanes(pods []*history.Pod) []Lane {
 	return lanes
 }
 
-// indexPrefix begins the name of the lane of an index.
+// indexPrefix is the prefix of a completion index's lane name.
 const indexPrefix = "index "
 
 // failedIndexes returns status.failedIndexes, or "" if it is not set.
 func failedIndexes(j *history.Job) string { return *cmp.Or(j.Status.FailedIndexes, new(string)) }
 
-// indexLanes makes a lane for each index that has had a pod, with the delays of the
-// index where each has its own. Pods without an index come last.
+// indexLanes returns a lane for each completion index that had a pod. If back-off is per index,
+// each lane includes its delays. Pods without an index come last.
 func (b *builder) indexLanes(j *history.Job, pods []*history.Pod, delays []Span) []Lane {
 	byIndex := map[string][]*history.Pod{}
 	var indexes []string
@@ -89,7 +89,8 @@ func (b *builder) indexLanes(j *history.Job, pods []*history.Pod, delays []Span)
 	return lanes
 }
 
-// withoutPod clears what delays have in their Pod field.
+// withoutPod clears the Pod and Row fields of back-off spans. The delays method uses Pod to hold
+// the completion index.
 func withoutPod(spans []Span) []Span {
 	for i := range spans {
 		spans[i].Pod = ""
@@ -98,7 +99,7 @@ func withoutPod(spans []Span) []Span {
 	return spans
 }
 
-// noIndex is behind all indexes.
+// noIndex sorts after every valid completion index.
 const noIndex = int64(1) << 62
 
 func indexNumber(text string) int64 {
@@ -109,10 +110,10 @@ func indexNumber(text string) int64 {
 	return n
 }
 
-// addPods adds pods to a lane. Those that overlap in time get rows of their own. The
-// spans that a lane may have already are delays, which are over when a pod is created.
+// addPods adds pods to a lane, using separate rows for pods that overlap in time. Any spans already
+// in the lane are back-off delays, which end when a pod is created.
 func (b *builder) addPods(lane *Lane, pods []*history.Pod) {
-	var free []time.Duration // since when each row is free
+	var free []time.Duration // the time at which each row becomes free
 	for _, f := range pods {
 		p := Pod{Name: b.name(&f.Meta), Node: f.Spec.NodeName, Rows: rowsOf(f), Result: Result(f.Outcome())}
 		p.From, p.To = b.on(f.Created), b.on(b.orEnd(history.Later(f.Over(), f.LatestFinish())))
@@ -128,14 +129,14 @@ func (b *builder) addPods(lane *Lane, pods []*history.Pod) {
 	lane.Rows = max(lane.Rows, 1, len(free))
 }
 
-// mostJoined is how many sentences a joined mark has.
+// mostJoined is the most explanations that a combined mark lists.
 const mostJoined = 3
 
-// joined makes one mark of those of a kind at one moment, as of a Job and its pods that
-// are removed together. It takes them in the order of time.
+// joined combines marks that have the same kind and time, such as the removal of a Job and its
+// pods. The marks must be sorted by time.
 func joined(marks []Mark) []Mark {
 	var list []Mark
-	var counts []int // how many marks each of list stands for
+	var counts []int // number of marks combined into each element of list
 	for _, m := range marks {
 		i := len(list) - 1
 		for i >= 0 && list[i].At == m.At && list[i].Kind != m.Kind {
@@ -158,7 +159,7 @@ func joined(marks []Mark) []Mark {
 	return list
 }
 
-// place finds the first rows that are free for a pod, and takes them.
+// place reserves the first rows that are free for a pod, and returns the index of the top row.
 func place(free *[]time.Duration, p Pod) int {
 	for row := 0; ; row++ {
 		for len(*free) < row+p.Rows {
@@ -175,7 +176,7 @@ func place(free *[]time.Duration, p Pod) int {
 	}
 }
 
-// layRows gives spans that overlap rows of their own.
+// layRows assigns overlapping spans to separate rows.
 func (l *Lane) layRows() {
 	var free []time.Duration
 	for i := range l.Spans {

@@ -12,33 +12,34 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// limits say how much of a group is shown one by one.
+// limits bounds the detail shown for a group. Anything beyond the limits is aggregated.
 type limits struct {
-	// lanes is how many lanes are shown each for itself.
+	// lanes is the most lanes that are shown individually.
 	lanes int
-	// rows is the most lines into which the pods of a Job are packed, and spans the most bars in
-	// packed lines.
+	// rows is the most lines that a Job's pods may be packed into. spans is the most bars in those
+	// lines.
 	rows, spans int
-	// odd is how many lanes are shown beside the counts.
+	// odd is the number of failed or slow lanes that are still shown when pods are aggregated into
+	// counts.
 	odd int
-	// buckets is how many parts the axis has at most in which pods are counted.
+	// buckets is the most time buckets used for pod counts.
 	buckets int
-	// marks is how many marks of the Job or CronJob itself are shown each for itself.
+	// marks is the most marks that are shown individually for the Job or CronJob itself.
 	marks int
 }
 
-// view is how a group is shown.
+// view is the layout chosen for a group.
 type view struct {
-	// lanes are shown each for itself.
+	// lanes holds the lanes to draw.
 	lanes []Lane
-	// counts stand for all lanes; nil: they are all shown.
+	// counts summarizes all lanes of the group. It is nil if every lane is drawn.
 	counts *counts
-	// note says what is not shown one by one; empty: nothing.
+	// note tells the reader what was aggregated, or is "" if nothing was.
 	note string
 }
 
-// layout decides how a group is shown: a lane each; packed, so that pods that
-// do not overlap share a lane; or as counts, with the odd ones beside them.
+// layout chooses how to show a group. It draws every lane, or packs pods that do not overlap into
+// shared lanes, or shows pod counts plus a few failed or slow lanes.
 func layout(g *Group, end time.Duration, l limits) view {
 	if len(g.Lanes) > l.lanes || g.Kind == cronjob.Kind && len(g.Lanes) > fewJobs {
 		if v, ok := packed(g, end, l); ok {
@@ -52,8 +53,8 @@ func layout(g *Group, end time.Duration, l limits) view {
 	return view{lanes: odd, counts: countPods(g.Lanes, end, l.buckets), note: fmt.Sprintf("%s are counted, and %d that failed or took longest are shown as well", legible.Count(len(g.Lanes), "lane"), len(odd))}
 }
 
-// share returns the limits of each of so many groups of one picture, so that many
-// groups do not make it larger than a few.
+// share returns the per-group limits for a picture with the given number of groups, so that the
+// picture's total size stays bounded.
 func (l limits) share(groups int) limits {
 	if groups > 1 {
 		l.spans, l.marks = max(100, 2*l.spans/groups), max(30, 2*l.marks/groups)
@@ -64,12 +65,11 @@ func (l limits) share(groups int) limits {
 	return l
 }
 
-// crowded is how many spans or marks a lane may have before those that are too close
-// to be distinguished become one.
+// crowded is the number of spans or marks in a lane above which close neighbors are merged.
 const crowded = 200
 
-// condensed returns lanes that have not many more spans in all than given: those that lie
-// in the same small part of the picture and the same row stand as one.
+// condensed reduces the lanes to roughly the given total number of spans, by merging spans in the
+// same row and time bucket.
 func condensed(lanes []Lane, end time.Duration, most int) []Lane {
 	rows, crowd := 0, spansOf(lanes) > most
 	for i := range lanes {
@@ -79,7 +79,8 @@ func condensed(lanes []Lane, end time.Duration, most int) []Lane {
 	if !crowd {
 		return lanes
 	}
-	// A part holds one heap, and between heaps there may be a span that is in two parts.
+	// Each bucket yields up to two spans per row: one merged span, and one that crosses into the
+	// next bucket.
 	parts := max(10, min(crowded, most/max(1, 2*rows)))
 	lanes = slices.Clone(lanes)
 	for i := range lanes {
@@ -88,8 +89,8 @@ func condensed(lanes []Lane, end time.Duration, most int) []Lane {
 	return lanes
 }
 
-// ownLanes returns the lanes of the Job or CronJob itself. Late Jobs and skipped slots get a lane
-// each, so that they do not crowd the other slots.
+// ownLanes returns the lanes of the Job or CronJob itself. Late Jobs and skipped scheduled runs get
+// separate lanes, so that they do not crowd the other runs.
 func (g *Group) ownLanes() []Lane {
 	if g.Kind == pod.Kind {
 		return nil
@@ -132,8 +133,8 @@ func (g *Group) topLanes(end time.Duration, l limits) []Lane {
 	})
 }
 
-// condensed returns the lane itself if it has not more spans and marks than the picture
-// has parts, and else one with a heap in each part.
+// condensed returns a copy of the lane. If it has more spans or more marks than parts, the number
+// of time buckets, they are merged by bucket.
 func (l *Lane) condensed(end time.Duration, parts int) Lane {
 	lane := *l
 	if len(lane.Spans) > parts {
@@ -147,7 +148,7 @@ func (l *Lane) condensed(end time.Duration, parts int) Lane {
 
 func condensedSpans(spans []Span, end time.Duration, parts int) []Span {
 	var list []Span
-	latest := map[int]int{} // by row: the place of its latest heap in list
+	latest := map[int]int{} // maps a row to the index in list of its latest heap
 	heaps := map[int]*heap{}
 	for _, s := range spans {
 		i, ok := latest[s.Row]
@@ -159,7 +160,7 @@ func condensedSpans(spans []Span, end time.Duration, parts int) []Span {
 		}
 		latest[s.Row] = len(list)
 		bucket := from
-		if from != to { // it is wide enough to stand for itself
+		if from != to { // a span that crosses buckets is wide enough to draw separately
 			bucket = -1
 		}
 		heaps[len(list)] = &heap{bucket: bucket}
@@ -169,7 +170,7 @@ func condensedSpans(spans []Span, end time.Duration, parts int) []Span {
 	return list
 }
 
-// heap is a number of spans that stand as one.
+// heap is a set of adjacent spans that are drawn as one span.
 type heap struct {
 	bucket, spans, runs, failures int
 	span                          Span
@@ -187,7 +188,7 @@ func (h *heap) add(s *Span) {
 		h.span = *s
 		return
 	}
-	// What matters most gives the heap its kind: a failure, then a run.
+	// The merged span takes the most important kind: a failed run, then any other run.
 	if s.Kind == RunFailed || isRun(s.Kind) && !isRun(h.span.Kind) {
 		h.span.Kind = s.Kind
 	}
@@ -200,8 +201,8 @@ func (h *heap) add(s *Span) {
 	h.span.Why = fmt.Sprintf("from %s to %s: %s; they are too close to be shown one by one", length(h.span.From), length(h.span.To), what)
 }
 
-// lines are the marks of the lane of a Job or CronJob that concern all lanes: its end and
-// deadline, its slots, and the present.
+// lines returns the marks that are drawn as vertical lines across all lanes: a Job's end and
+// deadline, a CronJob's scheduled times, and the current time.
 func (l *Lane) lines() []Mark {
 	return slices.DeleteFunc(slices.Clone(l.Marks), func(m Mark) bool {
 		switch m.Kind {
@@ -212,8 +213,8 @@ func (l *Lane) lines() []Mark {
 	})
 }
 
-// busy is whether there are too many marks on a chart of a width for the lines of slots: as
-// many as would cover each other if it were half as wide.
+// busy reports whether the lane has too many marks to draw a vertical line for each scheduled time.
+// That is the case if the marks would overlap at half the given width.
 func (l *Lane) busy(end time.Duration, width float64) bool {
 	_, shift := l.places(l.Marks, end, width/2)
 	return shift > l.mostShift()
@@ -227,7 +228,7 @@ func spansOf(lanes []Lane) int {
 	return n
 }
 
-// from and to are where what the lane shows begins and ends.
+// from returns the earliest start time of the lane's spans and pods.
 func (l *Lane) from() time.Duration {
 	from := time.Duration(1<<63 - 1)
 	for _, s := range l.Spans {
@@ -247,8 +248,8 @@ func (l *Lane) to() time.Duration {
 	return to
 }
 
-// oddOnes are the lanes that a reader looks for: those that have not succeeded, then
-// those that took longest; in their own order.
+// oddOnes selects the most interesting lanes: first the unsuccessful lanes, then the longest. It
+// returns them in their original order.
 func oddOnes(lanes []Lane, most int) []Lane {
 	order := make([]int, len(lanes))
 	for i := range order {
@@ -274,12 +275,12 @@ func oddOnes(lanes []Lane, most int) []Lane {
 	return odd
 }
 
-// edge is where a bucket begins.
+// edge returns the start time of bucket i, out of n equal buckets.
 func edge(i int, end time.Duration, n int) time.Duration {
 	return scale(time.Duration(i), end, time.Duration(n))
 }
 
-// bucketOf is the bucket in which a moment is.
+// bucketOf returns the index of the bucket that contains t, out of n equal buckets.
 func bucketOf(t, end time.Duration, n int) int {
 	i := int(scale(t, time.Duration(n), max(1, end)))
 	for i > 0 && edge(i, end, n) > t {
@@ -291,7 +292,8 @@ func bucketOf(t, end time.Duration, n int) int {
 	return min(max(i, 0), n-1)
 }
 
-// scale is t × by / of without overflow, for numbers from 0.
+// scale returns t*by/of without intermediate overflow. It returns 0 unless all arguments are
+// positive.
 func scale(t, by, of time.Duration) time.Duration {
 	if t <= 0 || by <= 0 || of <= 0 {
 		return 0

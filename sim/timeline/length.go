@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// units are those of a length of time, the longest first.
+// units lists the units for formatting durations, longest first.
 var units = []struct {
 	name string
 	of   time.Duration
 }{{"d", 24 * time.Hour}, {"h", time.Hour}, {"m", time.Minute}, {"s", time.Second}}
 
-// length shows a length of time without zeros: "40s", "2m", "1h30m", "2d", "1.5s". Like the
-// reports, it rounds to whole seconds from 100s on.
+// length formats a duration without zero components: "40s", "2m", "1h30m", "2d", "1.5s". Like the
+// reports, it rounds durations of 100s or more to whole seconds.
 func length(d time.Duration) string {
 	if d < 0 {
 		return "-" + length(-d)

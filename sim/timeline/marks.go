@@ -7,11 +7,10 @@ import (
 	"time"
 )
 
-// gutter is how many pixels behind the end of the axis the chart goes on: the marks of
-// the last moment stand there.
+// gutter is the space in pixels after the end of the axis, for marks at the very end.
 const gutter = 34
 
-// why is the sentence of a mark, which may stand for several.
+// why returns a mark's explanation. For a merged mark, it adds the count and the time range.
 func (m *Mark) why() string {
 	if m.More == 0 {
 		return m.Why
@@ -19,7 +18,7 @@ func (m *Mark) why() string {
 	return fmt.Sprintf("%d times from %s to %s; the first: %s", m.More+1, length(m.At), length(m.Last), m.Why)
 }
 
-// number is what is written beside the sign of a mark; empty: it stands for itself.
+// number returns the count shown next to a merged mark, or "" for a single mark.
 func (m *Mark) number() string {
 	if m.More == 0 {
 		return ""
@@ -27,7 +26,7 @@ func (m *Mark) number() string {
 	return strconv.Itoa(m.More + 1)
 }
 
-// half is how many pixels the sign of a mark takes on each side of its place.
+// half returns half the width of a mark's symbol, in pixels.
 func (m *Mark) half() float64 {
 	if signOfMark(m.Kind).disc {
 		return 8
@@ -35,7 +34,7 @@ func (m *Mark) half() float64 {
 	return 6.5
 }
 
-// breadth is how many pixels behind its place a mark takes, with its number.
+// breadth returns how many pixels a mark and its count extend to the right of the mark's center.
 func (m *Mark) breadth() float64 {
 	if m.More == 0 {
 		return m.half()
@@ -43,8 +42,8 @@ func (m *Mark) breadth() float64 {
 	return m.half() + 4 + 7*float64(len(m.number()))
 }
 
-// merged makes one mark of those of a kind in the same part of the axis; parts are so
-// long, 0: no marks are merged. Marks are in the order of time.
+// merged merges marks of the same kind that fall in the same time bucket. part is the bucket
+// length, and 0 disables merging. The marks must be sorted by time.
 func merged(marks []Mark, part time.Duration) []Mark {
 	if part == 0 {
 		return marks
@@ -66,7 +65,8 @@ func merged(marks []Mark, part time.Duration) []Mark {
 	return list
 }
 
-// fewMarks returns at most so many marks, of the shortest parts of the axis that do.
+// fewMarks merges marks, using the shortest time buckets that bring their number within the given
+// limit.
 func fewMarks(marks []Mark, most int) []Mark {
 	few := marks
 	for _, step := range steps {
@@ -78,11 +78,10 @@ func fewMarks(marks []Mark, most int) []Mark {
 	return few
 }
 
-// laid returns the marks of a lane as they are drawn on a chart of a width, and where. A mark
-// is drawn at its moment, or, where it would cover one of another kind, just behind that;
-// marks of a kind that would cover each other are one with a number. The parts of the axis
-// in which they are counted are the shortest that leave room for that. The script
-// of the page does the same.
+// laid returns the marks to draw for a lane at the given chart width, and their x positions. A mark
+// that would cover a mark of another kind is shifted to the right. Overlapping marks of the same
+// kind are merged and shown with a count, using the shortest time buckets that make them fit. The
+// HTML page's script uses the same algorithm.
 func (l *Lane) laid(end time.Duration, width float64) (marks []Mark, places []float64) {
 	for _, step := range append([]time.Duration{0}, steps...) {
 		marks = merged(l.Marks, step)
@@ -94,8 +93,8 @@ func (l *Lane) laid(end time.Duration, width float64) (marks []Mark, places []fl
 	return marks, places
 }
 
-// mostShift is how far from its moment a mark may be drawn: as far as the signs of the other
-// kinds of the lane take.
+// mostShift returns how many pixels a mark may be shifted from its true position: enough to fit one
+// symbol of each other kind in the lane.
 func (l *Lane) mostShift() float64 {
 	var kinds []MarkKind
 	for i := range l.Marks {
@@ -106,8 +105,8 @@ func (l *Lane) mostShift() float64 {
 	return float64(2 + 16*max(0, len(kinds)-1))
 }
 
-// places are where marks are drawn so that none covers another, and how far from its
-// moment one is at most.
+// places returns non-overlapping x positions for the marks, and the largest shift to the right that
+// this required.
 func (l *Lane) places(marks []Mark, end time.Duration, width float64) (places []float64, shift float64) {
 	places = make([]float64, len(marks))
 	free := -width
@@ -126,12 +125,12 @@ func (l *Lane) places(marks []Mark, end time.Duration, width float64) (places []
 	return places, shift
 }
 
-// behind is how many pixels behind its moment a mark is drawn: some, where it would hide
-// what a pod did just before.
+// behind returns how many pixels to shift a mark to the right, so that it does not hide a pod's
+// span that has just ended.
 func (l *Lane) behind(m *Mark, end time.Duration) int {
 	for i := range l.Spans {
 		switch s := &l.Spans[i]; s.Kind {
-		case Delay, Suspended, Terminating: // are those of a Job
+		case Delay, Suspended, Terminating: // these spans belong to the Job, not to a pod
 		default:
 			if s.From < m.At && s.To <= m.At && m.At-s.To <= end/100 {
 				return 11

@@ -5,15 +5,15 @@ import (
 	"strings"
 )
 
-// tags are the signs of nodes, "@A", by the names of the nodes: names are often too long for a
-// bar. A legend explains those that were written.
+// tags assigns short tags such as "@A" to nodes, because node names are often too long for a bar.
+// The legend explains the tags that were used.
 type tags struct {
 	nodes []string
-	// used is which of them were written.
+	// used holds the indexes of the nodes whose tags were drawn.
 	used map[int]bool
 }
 
-// newTags returns the signs of a picture's nodes; where there is only one, it has none.
+// newTags returns the tags for a picture's nodes. A picture with a single node has no tags.
 func newTags(p *Picture) tags {
 	if len(p.Nodes) < 2 {
 		return tags{}
@@ -21,7 +21,7 @@ func newTags(p *Picture) tags {
 	return tags{p.Nodes, map[int]bool{}}
 }
 
-// of is the sign of a node; empty: it has none.
+// of returns a node's tag and marks it as used. It returns "" if the node has no tag.
 func (t *tags) of(node string) string {
 	i := slices.Index(t.nodes, node)
 	if i < 0 || node == "" {
@@ -31,7 +31,7 @@ func (t *tags) of(node string) string {
 	return tag(i)
 }
 
-// tag is the sign of the node at a place: @A to @Z, then @AA and so on.
+// tag returns the tag of the i-th node: @A to @Z, then @AA and so on.
 func tag(i int) string {
 	letters := ""
 	for ; i >= 0; i = i/26 - 1 {
@@ -40,7 +40,7 @@ func tag(i int) string {
 	return "@" + letters
 }
 
-// legend are the nodes whose signs were written.
+// legend returns a legend entry for each node whose tag was drawn.
 func (t *tags) legend() []string {
 	var list []string
 	for i, node := range t.nodes {
@@ -51,10 +51,10 @@ func (t *tags) legend() []string {
 	return list
 }
 
-// mostNodes is how many nodes a note names.
+// mostNodes is the most nodes that a lane's note lists.
 const mostNodes = 3
 
-// note says on which nodes the pods of a lane were, and what it came to.
+// note returns the text shown next to a lane: the tags of its pods' nodes, followed by its outcome.
 func (t *tags) note(l *Lane) string {
 	var on []string
 	for i := range l.Pods {
@@ -71,8 +71,8 @@ func (t *tags) note(l *Lane) string {
 	return strings.TrimSpace(strings.Join(on, " ") + " " + l.Note)
 }
 
-// labels are what may be written on a span, or beside it, the best first: a run has the sign of
-// its node.
+// labels returns the candidate labels for a span, best first. The best label of a container run
+// includes its node's tag.
 func (t *tags) labels(l *Lane, s *Span) []string {
 	label := plain(s.Label)
 	if !isRun(s.Kind) || label == "" {

@@ -16,7 +16,7 @@ const (
 	mostPacked = 40
 	// mostPackedJobs is the same limit for the Jobs of a CronJob, whose bars need no labels.
 	mostPackedJobs = 150
-	// fewJobs is the most Jobs of a CronJob that keep a lane each.
+	// fewJobs is the most Jobs of a CronJob that are shown in separate lanes without packing.
 	fewJobs = 5
 )
 
@@ -121,7 +121,8 @@ func (l *Lane) failedForGood() bool {
 	return slices.ContainsFunc(l.Marks, func(m Mark) bool { return m.Kind == MarkFailed })
 }
 
-// pack sorts lanes into lines, in each of which they are at least gap apart.
+// pack distributes lanes over shared lines, so that the lanes in each line are at least gap apart
+// in time.
 func pack(lanes []Lane, gap time.Duration) (lines [][]Lane) {
 	lanes = slices.Clone(lanes)
 	slices.SortStableFunc(lanes, func(x, y Lane) int { return cmp.Compare(x.from(), y.from()) })

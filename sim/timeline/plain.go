@@ -7,13 +7,12 @@ import (
 	"unicode/utf8"
 )
 
-// longest is how many characters of a name or a sentence are shown.
+// longest is the maximum number of characters shown of a name or an explanation.
 const longest = 1000
 
-// plain makes a text fit to be shown: a character that is not printed (control and
-// format characters, such as those that change the direction of writing) becomes an
-// escape, as does a byte that is no UTF-8. Line ends become spaces. The end of a very
-// long text is left out.
+// plain makes a string safe to display. It escapes invalid UTF-8 and unprintable characters, such
+// as control and text-direction characters. It replaces line breaks and tabs with spaces, and
+// truncates very long strings.
 func plain(text string) string {
 	if isPlain(text) {
 		return text
@@ -39,7 +38,7 @@ func plain(text string) string {
 	return b.String()
 }
 
-// isPlain is whether there is nothing to be done.
+// isPlain reports whether text is short, printable ASCII, which needs no escaping.
 func isPlain(text string) bool {
 	if len(text) > longest {
 		return false
@@ -52,7 +51,7 @@ func isPlain(text string) bool {
 	return true
 }
 
-// cut shortens a text to n characters, with a mark at the end of it.
+// cut truncates text to n characters, ending with mark if anything was removed.
 func cut(text string, n int, mark string) string {
 	if utf8.RuneCountInString(text) <= n {
 		return text
@@ -61,8 +60,8 @@ func cut(text string, n int, mark string) string {
 	return string(r[:max(0, n-utf8.RuneCountInString(mark))]) + mark
 }
 
-// cutMiddle shortens a name to n characters, with a mark in its middle: names of one Job's
-// pods, and of one CronJob's Jobs, differ at their end.
+// cutMiddle shortens a name to n characters by replacing its middle with mark. It keeps the end,
+// because generated pod and Job names differ only there.
 func cutMiddle(name string, n int, mark string) string {
 	r := []rune(name)
 	if len(r) <= n {
@@ -72,13 +71,13 @@ func cutMiddle(name string, n int, mark string) string {
 	return string(r[:left/2]) + mark + string(r[len(r)-(left-left/2):])
 }
 
-// wrap breaks a text into lines of at most first, and then rest, characters. A word
-// that is longer than a line is broken, too.
+// wrap breaks text into lines. first is the maximum length of the first line, and rest applies to
+// the other lines. Words longer than a line are split.
 func wrap(text string, first, rest int) []string {
 	return wrapBy(text, max(8, first), max(8, rest), utf8.RuneCountInString)
 }
 
-// wrapBy is wrap for lines whose length is given, and measured, in another unit.
+// wrapBy is like wrap, but uses measure to compute the length of a line.
 func wrapBy(text string, first, rest int, measure func(string) int) []string {
 	var lines []string
 	line, room := "", first

@@ -34,5 +34,5 @@ func Read(streams ...io.Reader) (*Picture, error) {
 	return recorder.Picture(), nil
 }
 
-// readable says what Read reads, for errors.
+// readable is the error detail that lists the input formats that Read accepts.
 const readable = "must be what jobsim run -o watch or -o json has written, or kubectl get jobs,pods -o json or -o yaml, or one kind with --watch --output-watch-events"

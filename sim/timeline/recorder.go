@@ -15,7 +15,7 @@ type Recorder struct {
 	cluster *sim.Cluster
 	start   time.Time // if zero, the picture starts at the earliest known time
 	latest  time.Time
-	since   time.Time // from when every revision is known; zero for a snapshot
+	since   time.Time // all revisions after this time are known; zero for a snapshot
 	// objects are in the order in which they were first seen. byKey indexes them.
 	objects []history.Object
 	byKey   map[key]history.Object
@@ -108,8 +108,8 @@ func keyOf(o jobsim.Object) key {
 	return key{o.GetTypeMeta().Kind, m.UID, m.Namespace, m.Name}
 }
 
-// inOrder returns the objects of one kind in the order of their creation: kubectl get sorts by
-// name.
+// inOrder returns the objects of one kind sorted by creation time. The input order is not enough,
+// because kubectl get sorts by name.
 func inOrder[F history.Object](r *Recorder) []F {
 	var list []F
 	for _, o := range r.objects {

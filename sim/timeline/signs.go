@@ -8,25 +8,27 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// glyph is a character of a text picture in Unicode, and the one in ASCII.
+// glyph is a symbol for text output: a Unicode character and its ASCII fallback.
 type glyph [2]rune
 
-// spanSign is how spans of a kind are drawn, and what every legend calls them.
+// spanSign defines how one kind of span is drawn, and its description in the legend.
 type spanSign struct {
 	kind  Kind
 	words string
-	// fill is the character of a span in text, and end that of the last cell of a run.
+	// fill is the character that fills the span in text output. end is the last character of a
+	// container run.
 	fill, end glyph
-	// sign is the same for images: a path around the point 0,0; empty: it has none.
+	// sign is the SVG path of the symbol that ends the span, centered on 0,0, or "" if there is
+	// none.
 	sign        string
 	light, dark paint
-	// pattern distinguishes the kinds in black and white too: a path in a square of eight, drawn in
-	// the colour of the lines.
+	// pattern is an SVG path for an 8x8 fill tile, drawn in the line color. It keeps the kinds
+	// distinguishable without color.
 	pattern string
 }
 
-// spanSigns are those of all kinds, in the order of a legend. The contrast of text with fill, and of
-// line with the page, is held by a test.
+// spanSigns lists the style of each kind of span, in legend order. A test checks the contrast of
+// text against fill, and of line against the page.
 var spanSigns = []spanSign{
 	{RunSucceeded, "a run that exits with 0", glyph{'█', '#'}, glyph{'✓', '+'}, "M-4 0L-1 3L4 -4",
 		paint{"#1a7f37", "#116329", "#ffffff"}, paint{"#3fb950", "#56d364", "#03130a"}, ""},
@@ -58,13 +60,14 @@ var spanSigns = []spanSign{
 		paint{"#ffdfb6", "#953800", "#471700"}, paint{"#4d2600", "#ffa657", "#ffdfb6"}, "M0 4L4 0M4 8L8 4M0 0h1"},
 }
 
-// markSign is the same for marks. Those without words are in no legend.
+// markSign defines how one kind of mark is drawn. A kind with empty words is left out of the
+// legend.
 type markSign struct {
 	kind  MarkKind
 	words string
 	glyph glyph
-	// path is what it looks like, around the point 0,0; disc: it is drawn on one, as what a reader
-	// looks for first.
+	// path is the SVG path of the symbol, centered on 0,0. If disc is true, the symbol is drawn on
+	// a filled circle to make it stand out.
 	path        string
 	disc        bool
 	light, dark string
@@ -83,7 +86,7 @@ var markSigns = []markSign{
 	{MarkNow, "the present", glyph{'┊', '|'}, "M0 -8V8M-4 -8L0 -3L4 -8", false, "#0550ae", "#79c0ff"},
 }
 
-// signOfSpan and signOfMark return the sign of a kind; empty: there is no such kind.
+// signOfSpan returns the style of a kind of span, or the zero value for an unknown kind.
 func signOfSpan(kind Kind) (sign spanSign) {
 	if i := slices.IndexFunc(spanSigns, func(s spanSign) bool { return s.kind == kind }); i >= 0 {
 		sign = spanSigns[i]
@@ -98,15 +101,16 @@ func signOfMark(kind MarkKind) (sign markSign) {
 	return sign
 }
 
-// The other characters: those of counts, from none to the most, the tick of an axis, and what
-// stands where a text is cut.
+// These are the other characters of text output: the bar levels for pod counts from zero to the
+// maximum, the axis tick, and the ellipsis.
 var (
 	levels   = [2][]rune{[]rune(" ▁▂▃▄▅▆▇█"), []rune(" 123456789")}
 	tick     = glyph{'│', '|'}
 	ellipsis = [2]string{"…", ".."}
 )
 
-// drawn is a picture with what a writer has drawn of it so far, for the legend.
+// drawn tracks which span kinds, mark kinds and node tags a writer has used, so that the legend
+// lists only those.
 type drawn struct {
 	picture *Picture
 	kinds   map[Kind]bool
@@ -114,7 +118,8 @@ type drawn struct {
 	tags    tags
 }
 
-// begin returns a picture of which nothing is drawn; a nil one is empty. There must be a writer.
+// begin returns the initial drawing state for p. It treats a nil p as an empty picture, and returns
+// an error if w is nil.
 func (p *Picture) begin(w io.Writer) (drawn, error) {
 	if field.IsNil(w) {
 		return drawn{}, errors.New("timeline: there is no writer")
@@ -125,15 +130,15 @@ func (p *Picture) begin(w io.Writer) (drawn, error) {
 	return drawn{p, map[Kind]bool{}, map[MarkKind]bool{}, newTags(p)}, nil
 }
 
-// nothing is what stands in a picture without a group.
+// nothing is the message shown for an empty picture.
 const nothing = "There is nothing to show: no Job, CronJob or Pod was seen."
 
-// spanLegend are the kinds of spans that were drawn, runs first.
+// spanLegend returns the styles of the span kinds that were drawn, container runs first.
 func (d *drawn) spanLegend() []spanSign {
 	return slices.DeleteFunc(slices.Clone(spanSigns), func(s spanSign) bool { return !d.kinds[s.kind] })
 }
 
-// markLegend are the kinds of marks that were drawn and need an explanation.
+// markLegend returns the styles of the mark kinds that were drawn and have a legend entry.
 func (d *drawn) markLegend() []markSign {
 	return slices.DeleteFunc(slices.Clone(markSigns), func(s markSign) bool { return !d.marks[s.kind] || s.words == "" })
 }

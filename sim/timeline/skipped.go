@@ -9,11 +9,11 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// mostSkipped is the most skipped slots that are marked for one CronJob.
+// mostSkipped limits how many skipped scheduled runs are marked for one CronJob.
 const mostSkipped = 100_000
 
-// skippedMarks returns a mark for each slot that came while the CronJob was watched and got no
-// Job. A snapshot has none, because the history limits may have deleted the Job of any slot.
+// skippedMarks returns a mark for each scheduled time that got no Job while the CronJob was being
+// watched. A snapshot yields no marks, because the history limits may have deleted any run's Job.
 func (b *builder) skippedMarks(f *family, late []Span) []Mark {
 	var refusals []Mark
 	for _, r := range f.cron.Why {
@@ -33,7 +33,7 @@ func (b *builder) skippedMarks(f *family, late []Span) []Mark {
 			continue
 		}
 		slots, ok := slotsWithoutJob(schedule, from, to, f.jobs, mostSkipped-len(marks))
-		if !ok { // rely on the controller's reasons, except those about a slot that got its Job later
+		if !ok { // fall back to the controller's reasons, except for runs that started late
 			return slices.DeleteFunc(refusals, func(m Mark) bool {
 				i := sort.Search(len(late), func(i int) bool { return late[i].To > m.At })
 				return i < len(late) && late[i].From <= m.At
@@ -57,8 +57,9 @@ func (b *builder) skipped(at time.Time, why string) Mark {
 	return Mark{Kind: MarkSkipped, At: b.on(at), Label: "no Job", Why: why}
 }
 
-// slotsWithoutJob returns at most limit slots between from and to for which there is no Job. It
-// returns false if a Job does not fit the schedule, as when the controller has its own time zone.
+// slotsWithoutJob returns up to limit scheduled times between from and to that have no Job. It
+// returns false if a Job does not match the schedule, for example because the controller uses
+// another time zone.
 func slotsWithoutJob(schedule cronjob.Schedule, from, to time.Time, jobs []*history.Job, limit int) (slots []time.Time, ok bool) {
 	unmatched := map[int64]bool{}
 	for _, j := range jobs {
@@ -79,7 +80,7 @@ func slotsWithoutJob(schedule cronjob.Schedule, from, to time.Time, jobs []*hist
 	return slots, len(unmatched) == 0
 }
 
-// isSlotRefusal reports whether a rule can leave a slot without a Job.
+// isSlotRefusal reports whether the named rule can make a CronJob skip a scheduled run.
 func isSlotRefusal(rule string) bool {
 	switch rule {
 	case "spec.concurrencyPolicy", "spec.startingDeadlineSeconds", "spec.suspend":

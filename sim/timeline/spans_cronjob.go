@@ -12,12 +12,12 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// lateAfter is how long after its slot a Job must be created to count as late. It allows for
-// timestamps in whole seconds and for the controller's latency.
+// lateAfter is how long after its scheduled time a Job must be created to count as late. It allows
+// for timestamps in whole seconds and for the controller's latency.
 const lateAfter = 2 * time.Second
 
-// cronJobLane returns the lane of a CronJob itself: its slots with and without a Job, and the
-// waits of the Jobs that were late.
+// cronJobLane returns the lane of the CronJob itself. It marks each scheduled time, with or without
+// a Job, and shows the delay of each late Job.
 func (b *builder) cronJobLane(f *family) Lane {
 	lane := Lane{Name: "cronjob", Rows: 1}
 	for _, j := range f.jobs {
@@ -42,7 +42,7 @@ func (b *builder) cronJobLane(f *family) Lane {
 	return lane
 }
 
-// jobTally counts Jobs by what became of them.
+// jobTally returns a summary of how many Jobs had each outcome.
 func jobTally(jobs []*history.Job) string {
 	if len(jobs) == 0 {
 		return "no Job"
@@ -50,7 +50,8 @@ func jobTally(jobs []*history.Job) string {
 	return legible.Count(len(jobs), "Job") + ": " + results(jobs, "complete")
 }
 
-// results says how many objects ended in which way; succeeded is the word for the good one.
+// results formats the number of objects with each outcome. succeeded is the word to use for
+// success.
 func results[F history.Object](list []F, succeeded string) string {
 	counts := map[Result]int{}
 	for _, f := range list {

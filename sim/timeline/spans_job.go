@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// jobLane is what happens to a Job itself, but for the delays of its controller.
+// jobLane returns the lane of the Job itself, without its back-off delays.
 func (b *builder) jobLane(j *history.Job) Lane {
 	lane := Lane{Name: "job", Rows: 1, Result: Result(j.Outcome()), Note: jobOutcome(j)}
 	for i := range j.Conditions {
@@ -47,8 +47,8 @@ func (b *builder) jobLane(j *history.Job) Lane {
 	return lane
 }
 
-// announces is whether a condition only says a moment earlier, or at the same time,
-// what the end of the Job says: the end then stands for both.
+// announces reports whether c is a FailureTarget or SuccessCriteriaMet condition with the same time
+// as the Job's final condition. Such a condition needs no separate mark.
 func announces(f *history.Job, c *history.Condition) bool {
 	end := f.Condition(job.Complete, job.Failed)
 	return end != nil && end.Type != c.Type && (c.Type == job.FailureTarget || c.Type == job.SuccessCriteriaMet) && end.At.Equal(c.At)
@@ -62,8 +62,8 @@ func (b *builder) span(kind Kind, from, to time.Time, label, why string) Span {
 
 var conditionMarks = map[job.ConditionType]MarkKind{job.Complete: MarkComplete, job.Failed: MarkFailed}
 
-// conditionMark says that a condition became True, and why: its own words, and the
-// reasons of that sync.
+// conditionMark returns the mark for a Job condition that became True. Its explanation has the
+// condition's reason and message, and the controller's reasons from that sync.
 func (b *builder) conditionMark(j *history.Job, c *history.Condition) Mark {
 	kind, ok := conditionMarks[c.Type]
 	if !ok {
@@ -80,7 +80,8 @@ func (b *builder) conditionMark(j *history.Job, c *history.Condition) Mark {
 	return Mark{Kind: kind, At: b.on(c.At), Label: string(c.Type), Why: sentence(parts...)}
 }
 
-// deadline is the mark of the Job's activeDeadlineSeconds, if the picture goes so far.
+// deadline returns the mark for the Job's activeDeadlineSeconds. It returns false if there is no
+// deadline, or if the Job or the picture ends before it.
 func (b *builder) deadline(j *history.Job) (Mark, bool) {
 	if j.Spec.ActiveDeadlineSeconds == nil || j.Status.StartTime == nil {
 		return Mark{}, false

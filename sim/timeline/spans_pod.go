@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// podSpans are what a pod did and waited for.
+// podSpans returns the spans of a pod: its container runs and its waits.
 func (b *builder) podSpans(f *history.Pod, p Pod) []Span {
 	s := &podSpanner{builder: b, f: f, pod: p}
 	s.beforeStart()
@@ -32,7 +32,7 @@ type podSpanner struct {
 	f     *history.Pod
 	pod   Pod
 	spans []Span
-	row   int // of the container whose spans are being made
+	row   int // row of the current container
 }
 
 // rowOf returns the row of a pod's i-th container. Init containers share the first row with the
@@ -63,8 +63,8 @@ func rowsOf(f *history.Pod) int {
 	return rows
 }
 
-// add adds a span; a zero to means that it was not over at the end. Waits that took
-// no time are left out, runs are not.
+// add appends a span. A zero "to" means that the span was still open when the picture ended. It
+// drops zero-length waits, but keeps zero-length runs.
 func (s *podSpanner) add(kind Kind, from, to time.Time, row int, label, why string) {
 	span := Span{Kind: kind, From: s.on(from), To: s.on(s.orEnd(to)), Open: to.IsZero(), Label: label, Why: why, Pod: s.pod.Name, Row: s.pod.Row + row}
 	if !span.Open && span.To <= span.From && !isRun(kind) {
@@ -82,8 +82,8 @@ func isRun(k Kind) bool {
 	return false
 }
 
-// beforeStart is the time without a node, and the time on it without a container
-// that runs.
+// beforeStart adds the spans before the first container runs: waiting for a node, starting, and
+// failing to pull an image.
 func (s *podSpanner) beforeStart() {
 	f := s.f
 	started, over := f.FirstStart(), f.Over()
@@ -122,7 +122,7 @@ func (s *podSpanner) starting(from, to time.Time) {
 	s.add(Starting, from, to, 0, s.lasting(from, to), why)
 }
 
-// container is the runs of a container and the waits between and after them.
+// container adds the spans for a container's runs and its restart back-offs.
 func (s *podSpanner) container(c *history.Container) {
 	for i := range c.Runs {
 		r := &c.Runs[i]
@@ -144,8 +144,8 @@ func (s *podSpanner) container(c *history.Container) {
 	}
 }
 
-// lost returns how many runs are missing just before the i-th known run of a container. While every
-// revision is known, only a run that took no time can be missing, and it does not count.
+// lost returns how many runs are missing just before the i-th known run of a container. It returns
+// 0 if all revisions from that time are known, because only zero-length runs can be missing then.
 func (s *podSpanner) lost(c *history.Container, i int) int {
 	if i >= len(c.Runs) || !s.recorder.since.IsZero() && c.Runs[i].Started.After(s.recorder.since) {
 		return 0
@@ -156,7 +156,7 @@ func (s *podSpanner) lost(c *history.Container, i int) int {
 	return int(c.Runs[i].Number-c.Runs[i-1].Number) - 1
 }
 
-// knowsFirstStart reports whether no lost run precedes the earliest known run of the pod.
+// knowsFirstStart reports whether the pod's earliest known container run is really its first run.
 func (s *podSpanner) knowsFirstStart() bool {
 	return !slices.ContainsFunc(s.f.Containers, func(c history.Container) bool {
 		return s.lost(&c, 0) > 0 && c.Runs[0].Started.Equal(s.f.FirstStart())
@@ -170,7 +170,7 @@ func (s *podSpanner) earlierRuns(c *history.Container, i int) {
 		return
 	}
 	from := history.Later(s.f.Created, s.f.Bound)
-	for k := range s.f.Containers { // the span begins after whatever is known to come before it
+	for k := range s.f.Containers { // start the span after all known earlier activity
 		other := &s.f.Containers[k]
 		for _, r := range other.Runs {
 			if (other == c || other.Init) && r.Started.Before(to) {
@@ -186,7 +186,7 @@ func (s *podSpanner) earlierRuns(c *history.Container, i int) {
 		"pod %s, container %s: %s that the pod no longer shows; their times and exit codes are unknown", s.where(), c.Name, label))
 }
 
-// where is the name of the pod, and its node if there are several.
+// where returns the pod's name, plus its node if the picture has several nodes.
 func (s *podSpanner) where() string {
 	if s.severalNodes && s.pod.Node != "" {
 		return s.pod.Name + " on node " + s.pod.Node
@@ -216,7 +216,7 @@ func (s *podSpanner) run(c *history.Container, r *history.Run) {
 	s.add(kind, r.Started, r.Finished, s.row, exit(r.End), sentence(append([]string{ended, strings.TrimSpace(r.End.Message)}, s.f.Why.At(r.Finished, pod.ReasonCrashLoopBackOff)...)...))
 }
 
-// exit is how a run ended, in two or three words: "exit 137 OOMKilled".
+// exit describes how a container run ended, as in "exit 137 OOMKilled".
 func exit(t *pod.ContainerStateTerminated) string {
 	switch t.Reason {
 	case "", pod.ReasonError, pod.ReasonCompleted:
@@ -225,7 +225,8 @@ func exit(t *pod.ContainerStateTerminated) string {
 	return fmt.Sprintf("exit %d %s", t.ExitCode, t.Reason)
 }
 
-// crashLoop is the wait after a run. The first restart comes at once.
+// crashLoop adds the span for the restart back-off after a run. The first restart is immediate, so
+// it has no span.
 func (s *podSpanner) crashLoop(c *history.Container, r *history.Run, until time.Time) {
 	length := s.lasting(r.Finished, until)
 	why := fmt.Sprintf("container %s waits %s after run %d had ended with exit code %d", c.Name, length, r.Number, r.End.ExitCode)
@@ -240,8 +241,9 @@ func (s *podSpanner) crashLoop(c *history.Container, r *history.Run, until time.
 	s.add(CrashLoop, r.Finished, until, s.row, length, sentence(append([]string{why}, rule...)...))
 }
 
-// whyWaits is what the kubelet has said of the wait after a run, which the status may show only later;
-// nil: nothing. Such a reason names the container first and the run third.
+// whyWaits returns the kubelet's explanation of the back-off after a run, or nil if there is none.
+// The pod's status may show the back-off only later. In such a reason, the first argument is the
+// container and the third is the run number.
 func (s *podSpanner) whyWaits(c *history.Container, r *history.Run) []string {
 	for _, reason := range s.f.Why {
 		if reason.Args[0] == jobsim.NameArg(c.Name) && reason.Args[2] == jobsim.NumberArg(r.Number) && reason.Rule().Name == pod.ReasonCrashLoopBackOff {
@@ -251,7 +253,7 @@ func (s *podSpanner) whyWaits(c *history.Container, r *history.Run) []string {
 	return nil
 }
 
-// grace is the time from the request to delete the pod to its end.
+// grace adds the span from the pod's deletion request until the pod ends.
 func (s *podSpanner) grace() {
 	f := s.f
 	if f.Stopping.IsZero() || !f.Ended.IsZero() && !f.Stopping.Before(f.Ended) {
@@ -268,7 +270,7 @@ func (s *podSpanner) grace() {
 	s.add(Grace, f.Stopping, over, 0, "", why)
 }
 
-// podMarks are the deadline of a pod and its removal.
+// podMarks returns the marks for a pod's deadline and its removal.
 func (b *builder) podMarks(f *history.Pod) []Mark {
 	var marks []Mark
 	if d := f.Spec.ActiveDeadlineSeconds; d != nil && f.Status.StartTime != nil {
@@ -287,7 +289,7 @@ func (b *builder) podMarks(f *history.Pod) []Mark {
 	return marks
 }
 
-// podOutcome is what the pod came to, in a few words.
+// podOutcome returns a short description of the pod's outcome, such as "failed, exit 1".
 func podOutcome(f *history.Pod) string {
 	var runs int
 	var last *history.Run
@@ -325,7 +327,8 @@ func podOutcome(f *history.Pod) string {
 	return text
 }
 
-// waiting is the reason for which a container waits at the end, or "".
+// waiting returns the reason why a container is waiting in the pod's last known status, or "" if
+// none is. It ignores restart back-offs.
 func waiting(f *history.Pod) string {
 	if c := diagnosis.Wait(&f.Status, ""); c.Container != "" && c.Kind != diagnosis.Restarting {
 		return c.Reason
@@ -333,5 +336,5 @@ func waiting(f *history.Pod) string {
 	return ""
 }
 
-// lasting is the time between two moments, or up to the end of the picture.
+// lasting formats the duration between two times. A zero "to" means the end of the picture.
 func (b *builder) lasting(from, to time.Time) string { return length(max(0, b.orEnd(to).Sub(from))) }

@@ -5,18 +5,17 @@ import (
 	"strings"
 )
 
-// paint is how something is drawn in one theme: its surface, its lines and what is
-// written on it, as #rrggbb.
+// paint holds an element's fill, line and text colors in one theme, as #rrggbb.
 type paint struct{ fill, line, text string }
 
-// page is what stands around the spans, in both themes: fill is the page, text what is
-// written on it.
+// page holds the background (fill) and foreground colors of the light and dark themes.
 var page = [2]paint{{"#ffffff", "#57606a", "#1f2328"}, {"#0d1117", "#9198a1", "#e6edf3"}}
 
-// grid are the lines of the axis, in both themes.
+// grid holds the grid line colors of the light and dark themes.
 var grid = [2]string{"#d8dee4", "#30363d"}
 
-// css is the style sheet of a theme: 0 light, 1 dark. Each rule begins with a prefix.
+// css returns the style sheet for a theme (0 for light, 1 for dark), with prefix before each
+// selector.
 func css(theme int, prefix string) string {
 	var b strings.Builder
 	rule := func(selector, body string) { fmt.Fprintf(&b, "%s%s{%s}\n", prefix, selector, body) }
@@ -55,7 +54,7 @@ func css(theme int, prefix string) string {
 	return b.String()
 }
 
-// patterns are the surfaces of the kinds, for the defs of an SVG.
+// patterns returns the fill pattern of each kind of span, for an SVG's defs element.
 func patterns() string {
 	var b strings.Builder
 	for _, s := range spanSigns {
@@ -68,7 +67,8 @@ func patterns() string {
 	return b.String()
 }
 
-// opacity keeps the pattern of what is written on quieter than that of a run.
+// opacity returns the opacity of a span's fill pattern. Spans other than container runs get a
+// fainter pattern, so that their labels stay readable.
 func opacity(k Kind) string {
 	if isRun(k) {
 		return "1"
@@ -76,7 +76,7 @@ func opacity(k Kind) string {
 	return "0.3"
 }
 
-// signOf is the sign of a mark, around the point 0,0; a kind that there is not has none.
+// signOf returns the SVG for a mark's symbol, centered on 0,0, or "" for an unknown kind.
 func signOf(kind MarkKind) string {
 	switch m := signOfMark(kind); {
 	case m.disc:
@@ -87,10 +87,11 @@ func signOf(kind MarkKind) string {
 	return ""
 }
 
-// resultMarks are the marks whose signs and colours results have.
+// resultMarks maps a result to the kind of mark whose symbol and color it uses.
 var resultMarks = map[Result]MarkKind{Succeeded: MarkComplete, Failed: MarkFailed}
 
-// resultClass is the class, with a space in front, of what says how something ended.
+// resultClass returns the CSS class for a result, with a leading space, or "" if the result has no
+// class.
 func resultClass(r Result) string {
 	if _, ok := resultMarks[r]; ok {
 		return " r-" + string(r)

@@ -13,7 +13,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// jobOutcome is what the Job came to, in a few words.
+// jobOutcome returns a short description of the Job's outcome, such as "Failed:
+// BackoffLimitExceeded".
 func jobOutcome(f *history.Job) string {
 	if c := f.Condition(job.Complete, job.Failed); c != nil {
 		if c.Type == job.Failed && c.Reason != "" {
@@ -32,7 +33,7 @@ func jobOutcome(f *history.Job) string {
 	return "running"
 }
 
-// jobSummary is how the Job went, in a line.
+// jobSummary returns a one-line summary of the Job's outcome, pods and back-off time.
 func (b *builder) jobSummary(j *history.Job, pods []*history.Pod, delays []Span, lanes []Lane) string {
 	end := "has not ended by " + length(b.end.Sub(b.start))
 	if c := j.Condition(job.Complete, job.Failed); c != nil {
@@ -45,7 +46,7 @@ func (b *builder) jobSummary(j *history.Job, pods []*history.Pod, delays []Span,
 	}
 	parts := []string{end, tally(pods) + countedAsFailed(j, pods)}
 	if missing := missingPods(j.Missing(pods)); missing != "" && b.recorder.cluster == nil {
-		parts = append(parts[:1+min(1, len(pods))], missing) // without "0 pods"
+		parts = append(parts[:1+min(1, len(pods))], missing) // omit "0 pods"
 	}
 	parts = append(parts, startProblem(pods))
 	if failed := failedIndexes(j); failed != "" {
@@ -106,8 +107,8 @@ func startProblem(pods []*history.Pod) string {
 // fewWaits is how many waits are named each for itself.
 const fewWaits = 8
 
-// waits says how long waits were in all, and each of them where they are few; empty:
-// there were none.
+// waits describes the total duration of the spans, and lists each duration if there are only a few.
+// It returns "" if the total is zero.
 func waits(spans []Span, what string) string {
 	text := length(total(spans)) + " of " + what
 	switch n := len(spans); {
@@ -121,7 +122,8 @@ func waits(spans []Span, what string) string {
 	return text + " (" + strings.Join(legible.Each(spans, func(s Span) string { return length(s.To - s.From) }), " + ") + ")"
 }
 
-// tally counts pods by their result, and runs where they are more.
+// tally describes how many pods had each result. It adds the number of container runs if there were
+// more runs than pods.
 func tally(pods []*history.Pod) string {
 	runs := 0
 	for _, p := range pods {

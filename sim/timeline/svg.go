@@ -22,17 +22,17 @@ type SVGOptions struct {
 // LeastPixels is the minimum width of an SVG image, in pixels.
 const LeastPixels = 480
 
-// The measures of an SVG, in pixels.
+// These are the dimensions of the SVG layout, in pixels.
 const (
 	margin    = 16
 	rowHeight = 22
 	barHeight = 16
-	charWidth = 6.7 // of a character of a name, which are all as wide
+	charWidth = 6.7 // width of one character in the monospace font for names
 	seriesTop = 40
 	noteGap   = gutter + 8 // between the chart and the notes
 )
 
-// svgLimits are those of a group in an SVG.
+// svgLimits bounds the detail shown for one group in an SVG.
 var svgLimits = limits{lanes: 60, rows: 60, spans: 1500, odd: 20, buckets: 240, marks: 300}
 
 // WriteSVG writes the picture as an SVG image that adapts to the viewer's light
@@ -62,18 +62,18 @@ func (p *Picture) WriteSVG(w io.Writer, o SVGOptions) error {
 	return err
 }
 
-// svgWriter writes one picture.
+// svgWriter renders one picture as SVG.
 type svgWriter struct {
 	drawn
 	out   strings.Builder
 	width float64
-	// y is how far the image goes down so far.
+	// y is the current vertical position, which grows as content is added.
 	y float64
-	// left and right are where the chart of a group begins and ends.
+	// left and right are the x coordinates of the edges of the current group's chart.
 	left, right float64
 }
 
-// title is what the whole picture is called.
+// title returns the picture's title, built from the summaries of the first three groups.
 func (p *Picture) title() string {
 	var parts []string
 	for i := range p.Groups {
@@ -104,7 +104,7 @@ func (s *svgWriter) head(p *Picture, width, height float64) {
 	fmt.Fprintf(&s.out, `<rect class="page" x="0.5" y="0.5" width="%s" height="%s" rx="10"/>`+"\n", px(width-1), px(height-1))
 }
 
-// px shows a length with at most one decimal.
+// px formats a pixel value with at most one decimal place.
 func px(f float64) string {
 	return strings.TrimSuffix(strconv.FormatFloat(f, 'f', 1, 64), ".0")
 }
@@ -139,7 +139,7 @@ func (s *svgWriter) group(g *Group) {
 	s.y += margin
 }
 
-// heading is the name of a group, with how it ended, and below it how it went.
+// heading draws a group's name with its result symbol, and its summary below.
 func (s *svgWriter) heading(g *Group) {
 	s.y += 18
 	x := float64(margin)
@@ -153,13 +153,13 @@ func (s *svgWriter) heading(g *Group) {
 	s.y += 30
 }
 
-// sign draws the sign of a mark around a point.
+// sign draws a mark's symbol centered on (x, y).
 func (s *svgWriter) sign(kind MarkKind, x, y float64) {
 	fmt.Fprintf(&s.out, `<g transform="translate(%s %s)">%s</g>`+"\n", px(x), px(y), signOf(kind))
 }
 
-// columns sets where the chart begins and ends: names and notes get what they need,
-// up to a quarter of the width each.
+// columns sets the chart's left and right edges. The name and note columns are sized to their
+// content, up to a quarter of the width each.
 func (s *svgWriter) columns(lanes []Lane, c *counts) {
 	names, notes := 6, 40
 	if c != nil {
@@ -176,13 +176,14 @@ func (s *svgWriter) columns(lanes []Lane, c *counts) {
 	s.right = s.width - margin - min(s.width/4, float64(notes)+noteGap)
 }
 
-// x is the place of a moment.
+// x returns the x coordinate of time t.
 func (s *svgWriter) x(t time.Duration) float64 {
-	// The conversion keeps a processor from rounding once instead of twice.
+	// The float64 conversion prevents a fused multiply-add, so that all architectures round the
+	// same way.
 	return s.left + float64(fraction(t, s.picture.End)*(s.right-s.left))
 }
 
-// fraction is where a moment is between the begin, 0, and the end, 1.
+// fraction returns t/end, clamped to the range from 0 to 1.
 func fraction(t, end time.Duration) float64 {
 	if end <= 0 {
 		return 0
@@ -198,7 +199,7 @@ func (s *svgWriter) axis(top, bottom float64) {
 	}
 }
 
-// lines draws what concerns all lanes.
+// lines draws the vertical lines that cross all lanes, such as the Job's deadline.
 func (s *svgWriter) lines(own *Lane, top, bottom float64) {
 	busy := own.busy(s.picture.End, s.right-s.left)
 	for _, m := range own.lines() {
@@ -209,7 +210,7 @@ func (s *svgWriter) lines(own *Lane, top, bottom float64) {
 	}
 }
 
-// counts draws each series as an area.
+// counts draws each pod count series as an area chart.
 func (s *svgWriter) counts(c *counts) {
 	for i := range c.series {
 		series := &c.series[i]
@@ -237,7 +238,8 @@ func (s *svgWriter) area(c *series, base float64) string {
 	return b.String()
 }
 
-// barOf is the height of a bar for n thousandths of the most; one that is not 0 is seen.
+// barOf returns the bar height for n thousandths of the maximum. A non-zero n gets at least one
+// pixel.
 func barOf(n int, height float64) float64 {
 	if n == 0 {
 		return 0
@@ -245,10 +247,10 @@ func barOf(n int, height float64) float64 {
 	return max(1, float64(n)*height/full)
 }
 
-// mostInSVG is how many marks of a Job are listed below its lanes.
+// mostInSVG is the most marks of a Job or CronJob that an SVG lists below the chart.
 const mostInSVG = 8
 
-// happened lists the marks of a Job or CronJob, each with its sentence.
+// happened lists the marks of a Job or CronJob below the chart, with their times and explanations.
 func (s *svgWriter) happened(own *Lane) {
 	for i := range own.Marks {
 		s.y += 18

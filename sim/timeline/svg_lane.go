@@ -34,14 +34,14 @@ func (s *svgWriter) lane(l *Lane) {
 	s.y += rowHeight * float64(max(1, l.Rows))
 }
 
-// span draws one span with its label: on it if there is room, else behind it if
-// nothing follows there.
+// span draws a span. Its label goes inside the bar if it fits, and otherwise to the right of the
+// bar if that space is free.
 func (s *svgWriter) span(l *Lane, span *Span) {
 	s.kinds[span.Kind] = true
 	x, y := s.x(span.From), s.y+rowHeight*float64(span.Row)+(rowHeight-barHeight)/2
 	width := max(3, s.x(span.To)-x)
 	height := float64(barHeight)
-	if span.Kind == Grace { // below the run that it ends
+	if span.Kind == Grace { // a thin bar under the terminating container's run
 		y, height = y+barHeight-4, 5
 	}
 	fmt.Fprintf(&s.out, `<g><title>%s</title><rect fill="url(#p-%s)" class="l-%[2]s" x="%s" y="%s" width="%s" height="%s" rx="3"/>`, escape(span.Why), escape(string(span.Kind)), px(x), px(y), px(width), px(height))
@@ -73,12 +73,13 @@ func (s *svgWriter) label(l *Lane, span *Span, x, y, width float64) {
 			return
 		}
 	}
-	if len(labels) > 1 && needs(labels[1]) <= width { // the node without the sign of the end
+	if len(labels) > 1 && needs(labels[1]) <= width { // prefer the node tag to the end symbol
 		s.text(x+width/2, y+12, "on mid t-"+string(span.Kind), labels[1])
 	}
 }
 
-// isFree reports whether nothing is drawn in the row of a span behind it.
+// isFree reports whether the given horizontal range in the span's row is empty, so that a label
+// fits there.
 func (s *svgWriter) isFree(l *Lane, span *Span, from, width float64) bool {
 	if from+width > s.right+6 {
 		return false

@@ -7,14 +7,14 @@ import (
 	"unicode/utf8"
 )
 
-// escape makes a text fit for XML, in an attribute too.
+// escape escapes text for XML content or attribute values.
 func escape(text string) string {
 	var b strings.Builder
-	_ = xml.EscapeText(&b, []byte(plain(text))) // a Builder takes everything
+	_ = xml.EscapeText(&b, []byte(plain(text))) // writing to a strings.Builder cannot fail
 	return b.String()
 }
 
-// text writes a line of text, whose base line is at y.
+// text draws one line of text with its baseline at y.
 func (s *svgWriter) text(x, y float64, class, text string) {
 	if class != "" {
 		class = ` class="` + escape(class) + `"`
@@ -22,7 +22,7 @@ func (s *svgWriter) text(x, y float64, class, text string) {
 	fmt.Fprintf(&s.out, `<text x="%s" y="%s"%s>%s</text>`+"\n", px(x), px(y), class, escape(text))
 }
 
-// wrapped writes a text of a size in as many lines as it needs.
+// wrapped draws text in the given font size, wrapped to the width of the image.
 func (s *svgWriter) wrapped(x float64, class, text string, size int) {
 	room := int(s.width - margin - x)
 	for i, line := range wrapBy(plain(text), room, room, func(text string) int { return breadth(text, size) }) {
@@ -33,15 +33,15 @@ func (s *svgWriter) wrapped(x float64, class, text string, size int) {
 	}
 }
 
-// The sizes of text in pixels; that of a heading, which is bold, is a tenth more than
-// that of its font.
+// These are font sizes in pixels, for estimating text widths. headSize is 10% above the actual
+// size, because headings are bold.
 const (
 	textSize = 12
 	headSize = 19
 )
 
-// breadth is how many pixels a text of a size takes at most: an image does not know its
-// font, and this is for DejaVu Sans, the widest of those that it asks for.
+// breadth estimates the maximum width of text in pixels at the given font size. The viewer's font
+// is unknown, so it assumes DejaVu Sans, the widest font that the SVG requests.
 func breadth(text string, size int) int {
 	hundredths := 0
 	for _, r := range text {
@@ -61,7 +61,7 @@ func breadth(text string, size int) int {
 	return (hundredths*size + 99) / 100
 }
 
-// fit shortens a text with a function until it takes no more than so many pixels.
+// fit calls shorten until text fits in the given number of pixels.
 func fit(text string, room float64, shorten func(text string, n int, mark string) string) string {
 	short := text
 	for n := utf8.RuneCountInString(text) - 1; n > 3 && float64(breadth(short, textSize)) > room; n-- {
@@ -70,7 +70,7 @@ func fit(text string, room float64, shorten func(text string, n int, mark string
 	return short
 }
 
-// legend shows what was drawn, and what it means.
+// legend draws a legend of the symbols used in the picture.
 func (s *svgWriter) legend() {
 	x := float64(margin)
 	place := func(words string) float64 {

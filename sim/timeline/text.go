@@ -54,23 +54,23 @@ func (p *Picture) WriteText(w io.Writer, o TextOptions) error {
 	return err
 }
 
-// textWriter writes one picture.
+// textWriter renders one picture as terminal text.
 type textWriter struct {
 	drawn
 	out   strings.Builder
 	width int
-	// set is 0 for Unicode, and 1 where only ASCII is written.
+	// set selects the character set: 0 for Unicode, or 1 for ASCII.
 	set int
 	// names, chart and notes are the widths of the columns of a group.
 	names, chart, notes int
-	// now is the group's mark of the present, or nil if it has none.
+	// now is the group's mark for the current time, or nil if it has none.
 	now *Mark
 }
 
-// textLimits are those of a group in text.
+// textLimits bounds the detail shown for one group in text output.
 var textLimits = limits{lanes: 50, spans: 1_000_000, odd: 10, marks: crowded}
 
-// line writes a line; what ASCII does not have is escaped where only that is wanted.
+// line writes a line without trailing spaces. In ASCII mode, it replaces other characters with "?".
 func (t *textWriter) line(text string) {
 	text = strings.TrimRight(text, " ")
 	if t.set == 1 {
@@ -84,7 +84,7 @@ func (t *textWriter) line(text string) {
 	t.out.WriteString(text + "\n")
 }
 
-// wrapped writes a text in as many lines as it needs, with a hanging indent.
+// wrapped writes text wrapped to the output width, with a hanging indent.
 func (t *textWriter) wrapped(first, indent, text string) {
 	for i, line := range wrap(text, t.width-utf8.RuneCountInString(first), t.width-utf8.RuneCountInString(indent)) {
 		if i == 0 {
@@ -126,8 +126,8 @@ func (t *textWriter) group(g *Group) {
 	t.happened(&g.Own)
 }
 
-// columns sets the widths of the columns: names and notes get what they need, but
-// leave half of the width to the chart.
+// columns sets the column widths. The name and note columns are sized to their content, but leave
+// about half of the width for the chart.
 func (t *textWriter) columns(lanes []Lane, c *counts) {
 	t.names, t.notes = 3, 4
 	if c != nil {
@@ -145,10 +145,10 @@ func (t *textWriter) columns(lanes []Lane, c *counts) {
 	t.chart = t.width - t.names - t.notes - 4
 }
 
-// cell is the column of the chart in which a moment is.
+// cell returns the chart column that contains the given time.
 func (t *textWriter) cell(at time.Duration) int { return bucketOf(at, t.picture.End, t.chart) }
 
-// axis writes the times, and below them the ticks.
+// axis writes the time labels, and the tick marks below them.
 func (t *textWriter) axis() {
 	times, marks := blank(t.chart+8), blank(t.chart)
 	free := 0
@@ -180,7 +180,7 @@ func (t *textWriter) lane(l *Lane) {
 			}
 		}
 	}
-	for _, isEnd := range []bool{true, false} { // the end of a Job has its own place
+	for _, isEnd := range []bool{true, false} { // draw the Job's end first, so that other marks cannot displace it
 		for i := range l.Marks {
 			if m := &l.Marks[i]; (m.Kind == MarkComplete || m.Kind == MarkFailed) == isEnd {
 				t.mark(rows[0], m)
@@ -197,8 +197,8 @@ func (t *textWriter) lane(l *Lane) {
 	}
 }
 
-// mark draws a mark. The end of a run, or another mark, stays visible: then the mark
-// is drawn beside it, if there is room.
+// mark draws a mark. If its cell already holds another mark or the end of a run, it uses a free
+// adjacent cell, if there is one.
 func (t *textWriter) mark(row []rune, m *Mark) {
 	sign := signOfMark(m.Kind)
 	if sign.kind == "" {
@@ -207,7 +207,7 @@ func (t *textWriter) mark(row []rune, m *Mark) {
 	at := t.cell(m.At)
 	for _, i := range []int{at, at + 1, at - 1} {
 		if i < at && m.Kind == MarkRemoved {
-			return // what is removed has ended before
+			return // a removal must not appear before the end of the run
 		}
 		if i >= 0 && i < len(row) && !t.isSign(row[i]) {
 			row[i] = sign.glyph[t.set]
@@ -245,8 +245,8 @@ func (t *textWriter) span(row []rune, s *Span) {
 	}
 }
 
-// counts writes a line for each series: a character shows the part of the axis in which its
-// middle is.
+// counts writes one line per pod count series. Each character shows the value of the time bucket at
+// its center.
 func (t *textWriter) counts(c *counts) {
 	for _, s := range c.series {
 		row := blank(t.chart)
@@ -258,7 +258,7 @@ func (t *textWriter) counts(c *counts) {
 	}
 }
 
-// level is the character for n thousandths of the most; one that is not 0 is never blank.
+// level returns the bar character for n thousandths of the maximum. A non-zero n is never blank.
 func (t *textWriter) level(n int) rune {
 	if n == 0 {
 		return levels[t.set][0]
@@ -266,10 +266,10 @@ func (t *textWriter) level(n int) rune {
 	return levels[t.set][max(1, n*(len(levels[t.set])-1)/full)]
 }
 
-// mostHappened is how many marks of a Job or CronJob are listed.
+// mostHappened is the most marks of a Job or CronJob that text output lists below the chart.
 const mostHappened = 20
 
-// happened lists the marks of a Job or CronJob, each with its sentence.
+// happened lists the marks of a Job or CronJob below the chart, with their times and explanations.
 func (t *textWriter) happened(own *Lane) {
 	for i := range own.Marks {
 		if i == mostHappened {
@@ -281,7 +281,7 @@ func (t *textWriter) happened(own *Lane) {
 	}
 }
 
-// legend says what was drawn.
+// legend writes a legend of the symbols used in the picture.
 func (t *textWriter) legend() {
 	var parts []string
 	for _, s := range t.spanLegend() {
