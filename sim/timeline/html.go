@@ -59,33 +59,33 @@ type htmlPage struct {
 	Patterns      template.HTML
 	Legend        []legendEntry
 	Groups        []htmlGroup
-	// End is the length of the axis, and Steps the distances that its times may have,
-	// in milliseconds.
+	// End is the length of the axis, and Steps lists the allowed tick intervals. Both are in
+	// milliseconds.
 	End   string
 	Steps string
 }
 
 // legendEntry is a symbol in the legend, with its description.
 type legendEntry struct {
-	// Sign is that of a mark, and Class a kind of span; without them it is a node, whose
-	// sign is in Words.
+	// Sign is set for a mark, and Class for a kind of span. If neither is set, the entry explains a
+	// node tag.
 	Sign         template.HTML
 	Class, Words string
 }
 
 type htmlGroup struct {
 	Title, Summary, Note string
-	// Sign says how it ended; empty: it has not.
+	// Sign is the symbol of the result, or is empty if there is no result yet.
 	Sign  template.HTML
 	Ticks []htmlTick
 	Lines []htmlLine
-	// Busy is whether there are too many slots for their lines.
+	// Busy is true if there are too many scheduled times to draw a vertical line for each.
 	Busy     bool
 	Lanes    []htmlLane
 	Happened []htmlMark
 	More     int
-	// Pods are those that are only counted, for the search: name, begin, end, result
-	// and node.
+	// Pods lists the pods that are shown only as counts, so that the search can find them. Each
+	// entry has the name, start, end, result and node.
 	Pods [][5]string
 }
 
@@ -96,49 +96,49 @@ type htmlLine struct{ X, Class string }
 
 type htmlLane struct {
 	Name, Note, Label, Pods string
-	// Head and Tail are the name in two parts: where it is too long, the head is cut.
+	// Head and Tail are the two parts of the name. If the name is too long, only Head is truncated.
 	Head, Tail string
-	// Result is the class of the note.
+	// Result is the CSS class of the note.
 	Result string
 	Height int
 	Bars   []htmlBar
 	Marks  []htmlMark
-	// Area is the path of counts in a square of 1000 by 100; empty: there is none.
+	// Area is the SVG path of a pod count series in a 1000x100 box, or "" for an ordinary lane.
 	Area, AreaClass string
 }
 
 type htmlBar struct {
-	// Pod is what it is about, for the search; empty: the whole lane.
+	// Pod names the bar's pod, for the search. It is "" if the bar applies to the whole lane.
 	Pod                  string
 	Class, Why, X, Width string
 	Y, Height, Bottom    int
-	// Thin is whether the bar may be too narrow to be seen: then it has a line as well.
+	// Thin is true if the bar may be too narrow to see, so it also gets a line.
 	Thin bool
-	// Label is what is written on the bar, or, where it does not fit, behind it; Short is
-	// written where there is no room for it.
+	// Label is drawn on the bar, or after the bar if it does not fit. Short is used if there is no
+	// space for Label.
 	Label, Short, LabelClass string
 	LabelY                   int
-	// Middle is where the label of a wait is on its bar.
+	// Middle is the position of a waiting span's label on its bar.
 	Middle string
-	// Long and Free are how much of the chart the bar takes, and how much is free
-	// behind it; EndX is where it ends.
+	// Long is the bar's width and Free is the empty space after it, both relative to the chart.
+	// EndX is the position of the bar's end.
 	Long, Free, EndX string
 }
 
 type htmlMark struct {
 	Why, At string
 	Sign    template.HTML
-	// Pod is as that of a bar.
+	// Pod has the same meaning as htmlBar.Pod.
 	Pod string
-	// X is its moment, and Shift how many pixels behind that it is drawn where the chart is as
-	// wide as usual.
+	// X is the position of the mark's time. Shift is how many pixels to the right it is drawn at
+	// the default chart width.
 	X, Shift string
-	// Data are what the script needs to draw it on a chart of another width: in milliseconds
-	// when it is, and when the latest is for which it stands; how many pixels its sign takes on each
-	// side, and how many it is drawn behind its moment; for how many others it stands; its kind.
+	// Data lets the script lay out the mark at other chart widths. It holds the times of the first
+	// and last merged mark in milliseconds, the symbol's half-width and right shift in pixels, the
+	// number of other marks merged into it, and its kind.
 	Data string
-	// Number is written beside it, NumberX from its place, and Under is whether another mark
-	// stands for it.
+	// Number is the count shown next to a merged mark, at offset NumberX. Under is true if this
+	// mark is merged into another mark.
 	Number, NumberX string
 	Under           bool
 }

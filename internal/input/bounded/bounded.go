@@ -1,5 +1,4 @@
-// Package bounded reads what a user names: a file or standard input, and of either no more than
-// a limit.
+// Package bounded reads user-supplied files and standard input, up to a size limit.
 package bounded
 
 import (
@@ -17,11 +16,11 @@ import (
 // Stdin is the name that stands for standard input.
 const Stdin = "-"
 
-// MaxBytes is the most that a manifest, a workload or a story may hold.
+// MaxBytes is the maximum size of a manifest, workload or story file.
 const MaxBytes = document.MaxBytes
 
-// ReadFile reads a file to its end; the name Stdin is stdin. More than limit bytes are an
-// error, and no more are read: a device or a pipe may have no end.
+// ReadFile reads a whole file, or standard input if the name is Stdin. It returns an error as soon
+// as the input exceeds limit bytes, because a device or a pipe may never end.
 func ReadFile(name string, stdin io.Reader, limit int64) ([]byte, error) {
 	from := stdin
 	if name == Stdin {
@@ -41,7 +40,7 @@ func ReadFile(name string, stdin io.Reader, limit int64) ([]byte, error) {
 	return data, nil
 }
 
-// Open opens a file for reading. What kubectl would read from the network is refused as such.
+// Open opens a file for reading. It rejects URLs, which kubectl would download.
 func Open(name string) (*os.File, error) {
 	if IsURL(name) {
 		return nil, fmt.Errorf("%s: jobsim reads no URLs: save it to a file, or give it to standard input, as in: curl -L URL | jobsim run -f -", legible.Line(name))
@@ -53,13 +52,13 @@ func Open(name string) (*os.File, error) {
 	return f, err
 }
 
-// IsURL reports whether kubectl takes a name for a URL (upstream: Builder.FilenameParam).
+// IsURL reports whether kubectl would treat the name as a URL (upstream: Builder.FilenameParam).
 func IsURL(name string) bool {
 	return strings.HasPrefix(name, "http://") || strings.HasPrefix(name, "https://")
 }
 
-// Limited returns a reader that reads what r does. If r has more than limit bytes, the first read
-// fails, so that no memory is spent on decoding them. A regular file is refused by its size. Any
+// Limited wraps r in a reader with a size limit. If r has more than limit bytes, the first read
+// fails, so that no memory is spent on decoding them. A regular file is rejected by its size. Any
 // other input is buffered, up to the limit, to find its size.
 func Limited(r io.Reader, limit int64) io.Reader { return &limitedReader{source: r, limit: limit} }
 

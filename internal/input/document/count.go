@@ -5,6 +5,7 @@ import "bytes"
 // countValues estimates how many nodes, including keys, the YAML parser would allocate for a
 // document. It may overcount slightly. Each scalar counts once, and so does each comment, because
 // the parser keeps comments. In an invalid document, it counts at least the nodes before the error.
+//
 // It tokenizes as go.yaml.in/yaml/v3 does. For rare syntax it may undercount, but it returns at
 // least a quarter of the true count; FuzzCountValues checks this.
 func countValues(data []byte) int {

@@ -8,7 +8,7 @@ import (
 // These limits bound the time and memory that a malicious file can use. They are far above the
 // needs of real manifests.
 const (
-	// MaxBytes is the most that one file may hold.
+	// MaxBytes is the maximum size of a file.
 	MaxBytes = 32 << 20
 	// maxDepth is how deep lists and objects may nest. A Job reaches about 15;
 	// Kubernetes itself stops at 10,000.

@@ -12,8 +12,10 @@ const partSize = 64 << 10
 // parseList parses a large YAML List, such as kubectl's output for thousands of pods, in chunks of
 // about size bytes, because the parser's tree is thirty times larger than the text. It returns nil
 // if the document is shorter than two chunks, is not a List, is invalid, or has aliases across
-// chunks. Chunk boundaries are chosen by how lines start. A wrong boundary inside a quoted string
-// or a flow collection is safe, because the parser rejects the unterminated chunk.
+// chunks.
+//
+// Chunk boundaries are chosen by how lines start. A wrong boundary inside a quoted string or a flow
+// collection is safe, because the parser rejects the unterminated chunk.
 func parseList(doc stretch, size int) *Node {
 	head, items, tail := cutItems(doc, size)
 	if len(items) == 0 || bytes.Contains(head.data, []byte("<<")) || bytes.Contains(tail.data, []byte("<<")) {

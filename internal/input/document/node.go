@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Kind is what a value is on the wire.
+// Kind is the JSON type of a value.
 type Kind uint8
 
 // The kinds of values.
@@ -27,34 +27,32 @@ var words = [...]string{Null: "null", Boolean: "bool", Number: "number", Text: "
 // String returns the kind as encoding/json names it: "bool", "array".
 func (k Kind) String() string { return words[k] }
 
-// Node is a value as it was written, and where. YAML and JSON both become
-// nodes, so that everything after parsing exists once. Unlike a Go map, an
-// object keeps its order and its duplicates.
+// Node is a parsed value with its source line. YAML and JSON both parse into Nodes, so later stages
+// need only one implementation. Unlike a Go map, an object keeps its field order and duplicate
+// keys.
 type Node struct {
-	// Kind is what the value is on the wire.
+	// Kind is the JSON type of the value.
 	Kind Kind
-	// Line is where the value begins, from 1, in the file.
+	// Line is the line of the file on which the value starts, counting from 1.
 	Line int
-	// Value is a text, or a number or boolean as JSON writes it; Written is how
-	// the file has it: 010 for 8, yes for true. Null, a List and an Object have
-	// none.
+	// Value is a string's content, or the JSON form of a number or boolean. Written is the original
+	// spelling, such as 010 for 8 or yes for true. Both are empty for Null, List and Object.
 	Value, Written string
 	// Items are the values of a List.
 	Items []*Node
-	// Fields are those of an Object, in the order in which they were written.
+	// Fields holds the fields of an Object, in source order.
 	Fields []Field
 }
 
-// Field is one key of an object with its value. Its line is that of the key.
+// Field is a key and its value in an object.
 type Field struct {
-	// Name is the key as JSON has it, Line where it stands, from 1, and Value
-	// what follows it.
+	// Name is the key converted to a JSON string. Line is the key's line number, starting at 1.
 	Name  string
 	Line  int
 	Value *Node
 }
 
-// Get returns the first value of that name, or nil.
+// Get returns the value of the first field with the given name, or nil if there is none.
 func (n *Node) Get(name string) *Node {
 	for i := range n.Fields {
 		if n.Fields[i].Name == name {
@@ -64,8 +62,8 @@ func (n *Node) Get(name string) *Node {
 	return nil
 }
 
-// LineOf returns the line of the field that a path leads to, such as
-// spec.containers[0].image, or, where the file does not have it, that of what it would be in.
+// LineOf returns the line of the field at a path such as spec.containers[0].image. If the field is
+// absent, it returns the line of its closest existing ancestor.
 func (n *Node) LineOf(path string) int {
 	line := n.Line
 	for path != "" {
@@ -97,7 +95,7 @@ func (n *Node) LineOf(path string) int {
 	return line
 }
 
-// GetText returns the text of that name, or "" where there is none.
+// GetText returns the string value of the named field, or "" if there is none.
 func (n *Node) GetText(name string) string {
 	if v := n.Get(name); v != nil && v.Kind == Text {
 		return v.Value
@@ -105,7 +103,7 @@ func (n *Node) GetText(name string) string {
 	return ""
 }
 
-// Without returns the object less the fields of these names.
+// Without returns a copy of the object without the named fields.
 func (n *Node) Without(names ...string) *Node {
 	out := *n
 	out.Fields = nil
@@ -117,7 +115,7 @@ func (n *Node) Without(names ...string) *Node {
 	return &out
 }
 
-// IsEmpty reports whether the value asks for nothing: null, "", [] or {}.
+// IsEmpty reports whether the value is null, "", [] or {}.
 func (n *Node) IsEmpty() bool {
 	switch n.Kind {
 	case Null:

@@ -17,24 +17,24 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// Value is one value of a file, with the bytes that it was written in. A YAML
-// document is one value; of JSON, a document may hold several.
+// Value is a top-level value of a file, with its source text. A YAML document has one value, and a
+// JSON document may have several.
 type Value struct {
-	// Line is that of the first byte of Data, from 1, in the file.
+	// Line is the line of the file on which Data starts, counting from 1.
 	Line int
 	// Data is the text as it was written, in UTF-8.
 	Data []byte
-	// Node is what it means. Its Kind may be Null, for an empty document with
-	// nothing but a separator or "null" in it.
+	// Node is the parsed value. Its Kind is Null if the document contains only a separator or
+	// "null".
 	Node *Node
 }
 
-// SyntaxError is text that is neither YAML nor JSON, or that goes beyond a
-// bound on size, depth or aliases.
+// SyntaxError reports input that is neither YAML nor JSON, or that exceeds a limit on size, depth
+// or aliases.
 type SyntaxError struct {
-	// Line counts from 1, in the file; 0 where the file as a whole is meant.
+	// Line is the line in the file, starting at 1, or 0 if the error is about the whole file.
 	Line int
-	// Err is the error, in the words of Kubernetes' readers.
+	// Err is the error, worded as Kubernetes' decoders word it.
 	Err error
 	// Document is the text that could not be read, without a Node. It is zero
 	// if the error is about a separator or the whole file.
@@ -46,8 +46,8 @@ type SyntaxError struct {
 	isJSON bool
 }
 
-// Problem is Err for a message that gives the line itself: without the line or
-// the offset that Err names, and without the words of the conversion from YAML to JSON.
+// Problem returns Err's message without its line number, offset and "error converting YAML to JSON"
+// prefix, for callers that print the position themselves.
 func (e *SyntaxError) Problem() string {
 	if e.problem != "" {
 		return e.problem
@@ -55,9 +55,9 @@ func (e *SyntaxError) Problem() string {
 	return e.Err.Error()
 }
 
-// Read yields the values of a file in order, each with a nil error. Where a
-// document cannot be read it yields a zero Value and why, and goes on with the
-// next document; separators that are not well formed come first.
+// Read yields the values of a file in order. For a document that cannot be parsed, it yields a zero
+// Value and the error, and continues with the next document. Errors about malformed separators come
+// first.
 func Read(data []byte) iter.Seq2[Value, *SyntaxError] {
 	return func(yield func(Value, *SyntaxError) bool) {
 		if len(data) > MaxBytes {

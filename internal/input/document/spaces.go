@@ -28,8 +28,8 @@ func (v Value) SpaceHint() string {
 	return fmt.Sprintf("line %d has %s (%U): replace each with an ordinary space", v.LineAt(m[2]), name, r)
 }
 
-// Head returns as much of v.Data as is worth searching for the cause of an error. Regular
-// expressions would take seconds for the largest file.
+// Head returns the prefix of v.Data to search for the cause of an error. Running regular
+// expressions over the largest allowed file would take seconds.
 func (v Value) Head() []byte { return v.Data[:min(len(v.Data), 64<<10)] }
 
 // LineAt returns the line, in the file, of a byte offset in v.Data.

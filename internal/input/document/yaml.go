@@ -12,9 +12,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// parseYAML parses one YAML document. An empty document yields no values. The YAML library only
-// builds the tree. Scalars are resolved in scalar.go, by the YAML 1.1 rules that Kubernetes uses,
-// so "yes" is a boolean, unlike in YAML 1.2.
+// parseYAML parses one YAML document. An empty document yields no values.
+//
+// The YAML library only builds the tree. Scalars are resolved in scalar.go, by the YAML 1.1 rules
+// that Kubernetes uses, so "yes" is a boolean, unlike in YAML 1.2.
 func parseYAML(doc stretch) ([]Value, *SyntaxError) {
 	values := 0 // number of values in excess of freeValues
 	if len(doc.data) > freeValues {

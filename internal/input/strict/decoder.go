@@ -12,22 +12,22 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// Decoder reads the tree of one document and collects what is wrong with it.
+// Decoder reads typed values from a parsed document and collects the errors.
 type Decoder struct {
 	// before is the number of lines in the file before the document.
 	before int
 	errs   []*jobsim.FieldError
 }
 
-// Value is a part of the document, and its path. The Node is nil where there is
-// none; null counts as none, as in Kubernetes.
+// Value is a node of the document with its field path. Node is nil if the value is absent. As in
+// Kubernetes, null counts as absent.
 type Value struct {
-	// Path leads to the value: rules[0].run.
+	// Path is the field path of the value, such as rules[0].run.
 	Path string
 	*document.Node
 }
 
-// Given reports whether the document has the value.
+// Given reports whether the value is present in the document.
 func (v Value) Given() bool { return v.Node != nil }
 
 // Object is a mapping in the document.
@@ -37,7 +37,7 @@ type Object struct {
 	fields map[string]*document.Node
 }
 
-// IsMapping reports whether there is the mapping that was expected.
+// IsMapping reports whether the value is present and is a mapping.
 func (o Object) IsMapping() bool { return o.fields != nil }
 
 func (o Object) at(field string) string {
@@ -47,7 +47,7 @@ func (o Object) at(field string) string {
 	return o.Path + "." + field
 }
 
-// Get returns the value of a field; its Node is nil where the mapping does not have it.
+// Get returns the value of a field. The value's Node is nil if the field is absent.
 func (o Object) Get(field string) Value {
 	n := o.fields[field]
 	if n != nil && n.Kind == document.Null {
@@ -56,7 +56,7 @@ func (o Object) Get(field string) Value {
 	return Value{o.at(field), n}
 }
 
-// Object takes v as a mapping with no other fields than these.
+// Object reads v as a mapping, and records an error for each field that is not allowed.
 func (d *Decoder) Object(v Value, allowed ...string) Object {
 	if v.Kind != document.Object {
 		d.WrongType(v, "must be a mapping with the fields "+QuoteAll(allowed))
@@ -87,7 +87,7 @@ func (d *Decoder) distinct(v Value) []document.Field {
 	return fields
 }
 
-// Entries calls f for each field of a mapping whose fields are names.
+// Entries calls f for each entry of a mapping with arbitrary keys.
 func (d *Decoder) Entries(v Value, f func(key string, v Value)) {
 	if v.Kind != document.Object {
 		d.WrongType(v, "must be a mapping")
@@ -98,7 +98,7 @@ func (d *Decoder) Entries(v Value, f func(key string, v Value)) {
 	}
 }
 
-// List takes a field as a list with at least one entry.
+// List reads a field that must be a non-empty list.
 func (d *Decoder) List(o Object, field string) []Value {
 	v := o.Get(field)
 	switch {
@@ -122,7 +122,7 @@ func items(v Value) []Value {
 	return all
 }
 
-// Lines takes a field as text: one string, or a list of them.
+// Lines reads a field that is either one string or a list of strings.
 func (d *Decoder) Lines(o Object, name string) []string {
 	v := o.Get(name)
 	if !v.Given() {
@@ -134,7 +134,7 @@ func (d *Decoder) Lines(o Object, name string) []string {
 	return legible.Each(items(v), d.Text)
 }
 
-// Text takes a value as a text.
+// Text reads a value that must be a string.
 func (d *Decoder) Text(v Value) string {
 	if v.Kind != document.Text {
 		d.WrongType(v, "must be a text")
@@ -143,7 +143,7 @@ func (d *Decoder) Text(v Value) string {
 	return v.Value
 }
 
-// OptionalText takes a field as a text; "" where there is none.
+// OptionalText reads a string field, or returns "" if it is absent.
 func (d *Decoder) OptionalText(o Object, field string) string {
 	if v := o.Get(field); v.Given() {
 		return d.Text(v)
@@ -151,7 +151,7 @@ func (d *Decoder) OptionalText(o Object, field string) string {
 	return ""
 }
 
-// Constant takes a field that has only one right value.
+// Constant checks a field that has only one valid value.
 func (d *Decoder) Constant(o Object, field, want string) {
 	if !o.IsMapping() {
 		return
@@ -165,7 +165,8 @@ func (d *Decoder) Constant(o Object, field, want string) {
 	}
 }
 
-// Choice takes a field as one of some words; "" where there is none.
+// Choice reads a field that must be one of the allowed strings. It returns "" if the field is
+// absent.
 func (d *Decoder) Choice(o Object, field string, allowed ...string) string {
 	v := o.Get(field)
 	if !v.Given() {
@@ -181,7 +182,7 @@ func (d *Decoder) unsupported(v Value, allowed ...string) {
 	d.Add(jobsim.ErrorTypeNotSupported, v.Line, v.Path, show(v.Node), "supported values: "+QuoteAll(allowed))
 }
 
-// Boolean takes a field as true or false, which it is where there is none.
+// Boolean reads a boolean field, or returns false if it is absent.
 func (d *Decoder) Boolean(o Object, field string) bool {
 	v := o.Get(field)
 	if !v.Given() {
@@ -193,7 +194,8 @@ func (d *Decoder) Boolean(o Object, field string) bool {
 	return v.Value == "true"
 }
 
-// Integer takes a field as a whole number from 0 to the largest; 0 where there is none.
+// Integer reads a non-negative integer field with an upper limit. It returns 0 if the field is
+// absent.
 func (d *Decoder) Integer(o Object, field string, needed bool, largest int64) int64 {
 	wanted := fmt.Sprintf("must be a whole number from 0 to %d", largest)
 	v := o.Get(field)
@@ -211,22 +213,22 @@ func (d *Decoder) Integer(o Object, field string, needed bool, largest int64) in
 	return n
 }
 
-// Required notes a field that is missing; the mapping's line is the nearest.
+// Required records an error for a missing field, at the line of the enclosing mapping.
 func (d *Decoder) Required(o Object, field, detail string) {
 	d.Add(jobsim.ErrorTypeRequired, o.Line, o.at(field), "", detail)
 }
 
-// Forbidden notes a value that must not be there.
+// Forbidden records an error for a value that must not be set.
 func (d *Decoder) Forbidden(v Value, detail string) {
 	d.Add(jobsim.ErrorTypeForbidden, v.Line, v.Path, "", detail)
 }
 
-// Invalid notes a value that is not allowed; detail says what is.
+// Invalid records an error for an invalid value. detail describes the valid values.
 func (d *Decoder) Invalid(v Value, detail string) {
 	d.Add(jobsim.ErrorTypeInvalid, v.Line, v.Path, show(v.Node), detail)
 }
 
-// WrongType notes a value of a wrong type, such as a list for a text.
+// WrongType records an error for a value of the wrong type, such as a list in place of a string.
 func (d *Decoder) WrongType(v Value, detail string) {
 	shown := show(v.Node)
 	if v.Path == "" { // do not quote a whole file, which may hold secrets
@@ -235,13 +237,14 @@ func (d *Decoder) WrongType(v Value, detail string) {
 	d.Add(jobsim.ErrorTypeTypeInvalid, v.Line, v.Path, shown, detail)
 }
 
-// Add notes what is wrong on a line of the text that was read. What is shown is the value.
+// Add records a field error at a line of the document. shown is the offending value as the message
+// should print it.
 func (d *Decoder) Add(t jobsim.FieldErrorType, line int, path, shown, detail string) {
 	path = cmp.Or(path, "<root>")
 	d.errs = append(d.errs, &jobsim.FieldError{Type: t, Field: path, BadValue: shown, Detail: detail, Line: d.before + line})
 }
 
-// ScalarText returns the text of a string or a number, "" of anything else.
+// ScalarText returns the text of a string or a number, or "" for any other value.
 func ScalarText(n *document.Node) string {
 	if n.Kind == document.Text || n.Kind == document.Number {
 		return n.Value
@@ -263,7 +266,7 @@ func show(n *document.Node) string {
 	return string(shown[:longest]) + "…"
 }
 
-// QuoteAll lists names in quotes.
+// QuoteAll formats names as a list of quoted strings.
 func QuoteAll(names []string) string {
 	return strings.Join(legible.Each(names, func(name string) string { return strconv.Quote(name) }), ", ")
 }

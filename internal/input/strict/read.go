@@ -1,5 +1,5 @@
-// Package strict reads the documents of the API group jobsim.dev. Nothing unknown is ignored,
-// and all that is wrong comes back at once, each with file, line, path and what is allowed.
+// Package strict decodes documents of the API group jobsim.dev. It rejects unknown fields, and
+// reports all errors at once, each with its file, line, path and the allowed values.
 package strict
 
 import (
@@ -12,8 +12,8 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// Read calls decode with each document of a text that begins at that line of the file, and
-// returns all that is wrong. The kind is for the errors, and so is the name that decode returns.
+// Read calls decode for each document in the input, which starts at the given line of the file, and
+// returns all errors. The kind, and the name that decode returns, are used in error messages.
 func Read(file string, line int, data []byte, kind string, decode func(*Decoder, Value) (name string)) error {
 	var errs []error
 	for value, bad := range document.Read(data) {

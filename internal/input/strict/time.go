@@ -9,7 +9,7 @@ import (
 // durationWanted is the error detail for an invalid duration.
 const durationWanted = "must be a length of time such as 90s, 10m or 2h30m"
 
-// Duration takes a field as a length of time; nil where there is none.
+// Duration reads a duration field, or returns nil if it is absent.
 func (d *Decoder) Duration(o Object, field string) *time.Duration {
 	v := o.Get(field)
 	if !v.Given() {
@@ -23,7 +23,7 @@ func (d *Decoder) Duration(o Object, field string) *time.Duration {
 	return &length
 }
 
-// RequiredDuration is Duration for a field that must be there.
+// RequiredDuration is like Duration, but records an error if the field is absent.
 func (d *Decoder) RequiredDuration(o Object, field string) time.Duration {
 	length := d.Duration(o, field)
 	switch {
@@ -35,7 +35,7 @@ func (d *Decoder) RequiredDuration(o Object, field string) time.Duration {
 	return 0
 }
 
-// Time takes a field as a moment; zero where there is none.
+// Time reads a timestamp field, or returns the zero time if it is absent.
 func (d *Decoder) Time(o Object, field string) time.Time {
 	v := o.Get(field)
 	if !v.Given() {
