@@ -43,13 +43,13 @@ func TestResultsAreEqualIfSettleMakesTheSameOfThem(t *testing.T) {
 		why  string
 	}{
 		{job.Results{}, job.Results{Create: []error{nil, nil}}, true, "no failure"},
-		{job.Results{Create: []error{quota}}, job.Results{Create: []error{errors.New("quota"), nil}}, true, "the same text"},
-		{job.Results{Create: []error{quota}}, job.Results{Create: []error{nil, quota}}, false, "another call"},
-		{job.Results{Create: []error{quota}}, job.Results{Delete: []error{quota}}, false, "another list"},
-		{job.Results{Create: []error{job.ErrNotTried}}, job.Results{Create: []error{errors.New(job.ErrNotTried.Error())}}, false, "tried and not tried"},
-		{job.Results{Delete: []error{job.ErrFinalizer}}, job.Results{Delete: []error{errors.New(job.ErrFinalizer.Error())}}, false, "the finalizer and the deletion"},
-		{job.Results{Delete: []error{job.ErrPodGone}}, job.Results{Delete: []error{errors.New(job.ErrPodGone.Error())}}, false, "gone and refused"},
-		{job.Results{Release: []error{quota}}, job.Results{}, false, "a release"},
+		{job.Results{Create: []error{quota}}, job.Results{Create: []error{errors.New("quota"), nil}}, true, "two errors with the same message"},
+		{job.Results{Create: []error{quota}}, job.Results{Create: []error{nil, quota}}, false, "the same error for different creations"},
+		{job.Results{Create: []error{quota}}, job.Results{Delete: []error{quota}}, false, "the same error for a creation and for a deletion"},
+		{job.Results{Create: []error{job.ErrNotTried}}, job.Results{Create: []error{errors.New(job.ErrNotTried.Error())}}, false, "ErrNotTried and a plain error with the same message"},
+		{job.Results{Delete: []error{job.ErrFinalizer}}, job.Results{Delete: []error{errors.New(job.ErrFinalizer.Error())}}, false, "ErrFinalizer and a plain error with the same message"},
+		{job.Results{Delete: []error{job.ErrPodGone}}, job.Results{Delete: []error{errors.New(job.ErrPodGone.Error())}}, false, "ErrPodGone and a plain error with the same message"},
+		{job.Results{Release: []error{quota}}, job.Results{}, false, "a failed release and no failure"},
 	} {
 		assert.Equal(t, c.want, c.a.Equal(c.b), c.why)
 		assert.Equal(t, c.want, c.b.Equal(c.a), c.why)

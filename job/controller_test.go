@@ -17,12 +17,12 @@ func TestControllerValidate(t *testing.T) {
 		why  string
 	}{
 		{job.Controller{}, "", "all defaults"},
-		{job.WithoutLimitAndDelay(), "", "no wait is allowed"},
-		{job.Controller{MaxPodCreateDeletePerSync: -1}, "MaxPodCreateDeletePerSync: Invalid value: -1: must be greater than or equal to 0", "a number below 0"},
-		{job.Controller{MaxUncountedPods: -7}, "MaxUncountedPods: Invalid value: -7: must be greater than or equal to 0", "another"},
-		{job.Controller{SyncJobBatchPeriod: new(-time.Second)}, "SyncJobBatchPeriod: Invalid value: -1000000000: must be greater than or equal to 0", "a duration below 0"},
-		{job.Controller{PodFailureBackOff: &backoff.Exponential{Initial: -1}}, "PodFailureBackOff.Initial: Invalid value: -1: must be greater than or equal to 0", "one inside"},
-		{job.Controller{APIBackOff: &backoff.Exponential{Max: -1}}, "APIBackOff.Max: Invalid value: -1: must be greater than or equal to 0", "the other"},
+		{job.WithoutLimitAndDelay(), "", "WithoutLimitAndDelay is valid"},
+		{job.Controller{MaxPodCreateDeletePerSync: -1}, "MaxPodCreateDeletePerSync: Invalid value: -1: must be greater than or equal to 0", "a negative MaxPodCreateDeletePerSync"},
+		{job.Controller{MaxUncountedPods: -7}, "MaxUncountedPods: Invalid value: -7: must be greater than or equal to 0", "a negative MaxUncountedPods"},
+		{job.Controller{SyncJobBatchPeriod: new(-time.Second)}, "SyncJobBatchPeriod: Invalid value: -1000000000: must be greater than or equal to 0", "a negative SyncJobBatchPeriod"},
+		{job.Controller{PodFailureBackOff: &backoff.Exponential{Initial: -1}}, "PodFailureBackOff.Initial: Invalid value: -1: must be greater than or equal to 0", "a negative PodFailureBackOff.Initial"},
+		{job.Controller{APIBackOff: &backoff.Exponential{Max: -1}}, "APIBackOff.Max: Invalid value: -1: must be greater than or equal to 0", "a negative APIBackOff.Max"},
 	} {
 		text := ""
 		for _, err := range test.c.Validate() {

@@ -23,8 +23,8 @@ func TestPlanCounted(t *testing.T) {
 	}{
 		{"nothing to do", nil, nil, true},
 		{"pods have ended", nil, []string{"succeeded@5", "failed@7", "terminating"}, true},
-		{"one more is seen", nil, []string{"running"}, false}, // a surplus
-		{"fewer are wanted", func(j *job.Job) { j.Spec.Parallelism = new(int32(3)) }, nil, false},
+		{"one more running pod is observed", nil, []string{"running"}, false}, // a surplus
+		{"parallelism is lowered", func(j *job.Job) { j.Spec.Parallelism = new(int32(3)) }, nil, false},
 		{"suspended", func(j *job.Job) { j.Spec.Suspend = new(true) }, nil, false},
 		{"past the backoffLimit", func(j *job.Job) { j.Spec.BackoffLimit = new(int32(0)) }, []string{"failed@5"}, false},
 		{"containers restart too often", func(j *job.Job) {
@@ -35,8 +35,8 @@ func TestPlanCounted(t *testing.T) {
 		}, nil, true},
 		{"being deleted", func(j *job.Job) { j.DeletionTimestamp = new(at(1)) }, nil, false},
 		{"indexed", func(j *job.Job) { j.Spec.CompletionMode = new(job.Indexed) }, nil, false},
-		{"pods are to be counted yet", func(j *job.Job) { j.Status.UncountedTerminatedPods.Failed = []jobsim.UID{"pod-1"} }, nil, false},
-		{"over", func(j *job.Job) {
+		{"the status lists uncounted pods", func(j *job.Job) { j.Status.UncountedTerminatedPods.Failed = []jobsim.UID{"pod-1"} }, nil, false},
+		{"the Job is complete", func(j *job.Job) {
 			j.Status.Conditions = []job.Condition{{Type: job.Complete, Status: jobsim.ConditionTrue}}
 		}, nil, true},
 	} {

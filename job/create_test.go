@@ -23,9 +23,9 @@ func TestSlowStart(t *testing.T) {
 		{0, nil, nil, "nothing to create"},
 		{9, nil, nil, "all succeed"},
 		{7, []int{0}, []error{no, left, left, left, left, left, left}, "the first batch is one pod"},
-		{7, []int{1}, []error{nil, no, nil, left, left, left, left}, "the second is two, and is tried to its end"},
-		{7, []int{5}, []error{nil, nil, nil, nil, nil, no, nil}, "the third is four"},
-		{5, []int{4}, []error{nil, nil, nil, nil, no}, "the last may be smaller"},
+		{7, []int{1}, []error{nil, no, nil, left, left, left, left}, "the second batch is two pods, and both are tried"},
+		{7, []int{5}, []error{nil, nil, nil, nil, nil, no, nil}, "the third batch is four pods"},
+		{5, []int{4}, []error{nil, nil, nil, nil, no}, "the last batch may be smaller"},
 	} {
 		i := -1
 		got := job.SlowStart(make([]job.Creation, test.n), func(job.Creation) error {
@@ -65,7 +65,7 @@ func TestNewPod(t *testing.T) {
 		{
 			job.Creation{Index: new(3), FailureCount: new(int32(0)), IgnoredFailureCount: new(int32(2))}, "pi", "pi-3-",
 			map[string]string{"note": "x", job.CompletionIndexAnnotation: "3", job.IndexFailureCountAnnotation: "0", job.IndexIgnoredFailureCountAnnotation: "2"},
-			"pi-3", "with its failures",
+			"pi-3", "an indexed pod carries its failure counts",
 		},
 	} {
 		j.Name = test.name

@@ -33,14 +33,14 @@ func TestSetDefaults(t *testing.T) {
 		want  defaults
 		why   string
 	}{
-		{`{}`, defaults{one, one, 6, job.ReplaceTerminatingOrFailed}, "one pod, once"},
-		{`spec: {completions: 3}`, defaults{one, three, 6, job.ReplaceTerminatingOrFailed}, "one after the other"},
+		{`{}`, defaults{one, one, 6, job.ReplaceTerminatingOrFailed}, "an empty spec runs one pod to one completion"},
+		{`spec: {completions: 3}`, defaults{one, three, 6, job.ReplaceTerminatingOrFailed}, "completions alone leaves parallelism at 1"},
 		{`spec: {parallelism: 3}`, defaults{three, nil, 6, job.ReplaceTerminatingOrFailed}, "S3: a work queue has no completions"},
-		{`spec: {backoffLimit: 0}`, defaults{one, one, 0, job.ReplaceTerminatingOrFailed}, "zero was given"},
-		{`spec: {backoffLimitPerIndex: 1}`, defaults{one, one, math.MaxInt32, job.ReplaceTerminatingOrFailed}, "only the indexes have a limit"},
-		{`spec: {backoffLimitPerIndex: 1, backoffLimit: 2}`, defaults{one, one, 2, job.ReplaceTerminatingOrFailed}, "or both have"},
-		{`spec: {podFailurePolicy: {rules: []}}`, defaults{one, one, 6, job.ReplaceFailed}, "a policy wants to see how the pod ended"},
-		{`spec: {podReplacementPolicy: Failed}`, defaults{one, one, 6, job.ReplaceFailed}, "as given"},
+		{`spec: {backoffLimit: 0}`, defaults{one, one, 0, job.ReplaceTerminatingOrFailed}, "an explicit backoffLimit of 0 is kept"},
+		{`spec: {backoffLimitPerIndex: 1}`, defaults{one, one, math.MaxInt32, job.ReplaceTerminatingOrFailed}, "backoffLimitPerIndex alone makes backoffLimit MaxInt32"},
+		{`spec: {backoffLimitPerIndex: 1, backoffLimit: 2}`, defaults{one, one, 2, job.ReplaceTerminatingOrFailed}, "an explicit backoffLimit is kept with backoffLimitPerIndex"},
+		{`spec: {podFailurePolicy: {rules: []}}`, defaults{one, one, 6, job.ReplaceFailed}, "a podFailurePolicy makes podReplacementPolicy default to Failed"},
+		{`spec: {podReplacementPolicy: Failed}`, defaults{one, one, 6, job.ReplaceFailed}, "an explicit podReplacementPolicy is kept"},
 	} {
 		j := decodeJob(t, validJob, c.patch)
 		j.SetDefaults()
@@ -93,10 +93,10 @@ func TestGeneratedSelector(t *testing.T) {
 		why         string
 	}{
 		{`{}`, generated, nil, map[string]string{"batch.kubernetes.io/controller-uid": "u-1"}, "S7: picked automatically"},
-		{`spec: {template: {metadata: {labels: {app: web}}}}`, with(map[string]string{"app": "web"}), with(map[string]string{"app": "web"}), map[string]string{"batch.kubernetes.io/controller-uid": "u-1"}, "a Job that took its labels from the template gets these too"},
-		{`{metadata: {labels: {a: b}}, spec: {template: {metadata: {labels: {app: web}}}}}`, with(map[string]string{"app": "web"}), map[string]string{"a": "b"}, map[string]string{"batch.kubernetes.io/controller-uid": "u-1"}, "one with its own does not"},
-		{`spec: {selector: {matchLabels: {app: web}}}`, generated, nil, map[string]string{"app": "web", "batch.kubernetes.io/controller-uid": "u-1"}, "an own selector is added to, and refused later"},
-		{`{metadata: {labels: {a: b}}, spec: {template: {metadata: {labels: {job-name: other}}}}}`, with(map[string]string{"job-name": "other"}), map[string]string{"a": "b"}, map[string]string{"batch.kubernetes.io/controller-uid": "u-1"}, "what is there stays"},
+		{`spec: {template: {metadata: {labels: {app: web}}}}`, with(map[string]string{"app": "web"}), with(map[string]string{"app": "web"}), map[string]string{"batch.kubernetes.io/controller-uid": "u-1"}, "a Job that took its labels from the template also gets the generated labels"},
+		{`{metadata: {labels: {a: b}}, spec: {template: {metadata: {labels: {app: web}}}}}`, with(map[string]string{"app": "web"}), map[string]string{"a": "b"}, map[string]string{"batch.kubernetes.io/controller-uid": "u-1"}, "a Job with its own labels does not get the generated labels"},
+		{`spec: {selector: {matchLabels: {app: web}}}`, generated, nil, map[string]string{"app": "web", "batch.kubernetes.io/controller-uid": "u-1"}, "a given selector is extended, and refused later"},
+		{`{metadata: {labels: {a: b}}, spec: {template: {metadata: {labels: {job-name: other}}}}}`, with(map[string]string{"job-name": "other"}), map[string]string{"a": "b"}, map[string]string{"batch.kubernetes.io/controller-uid": "u-1"}, "an existing job-name label is kept"},
 		{`spec: {manualSelector: true, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}}}`, map[string]string{"app": "web"}, map[string]string{"app": "web"}, map[string]string{"app": "web"}, "S8: manual"},
 	} {
 		j := decodeJob(t, validJob, c.patch)

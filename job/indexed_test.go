@@ -92,11 +92,11 @@ func TestFirstPendingIndexes(t *testing.T) {
 		want   []int
 	}{
 		{"a new Job", indexedJob(5, 3), nil, []int{0, 1, 2}},
-		{"active and finished ones are left out", indexedJob(5, 3), []any{1, "running", 0, "succeeded@3"}, []int{2, 3}},
-		{"so are those of the status", both(indexedJob(6, 3), func(j *job.Job) { j.Status.CompletedIndexes, j.Status.Succeeded = "1-3", 3 }), nil, []int{0, 4, 5}},
-		{"a failed one comes again, once the delay has passed", indexedJob(5, 3), []any{0, "failed@1", 1, "running"}, []int{0, 2}},
+		{"the indexes of active and succeeded pods are skipped", indexedJob(5, 3), []any{1, "running", 0, "succeeded@3"}, []int{2, 3}},
+		{"the indexes in status.completedIndexes are skipped", both(indexedJob(6, 3), func(j *job.Job) { j.Status.CompletedIndexes, j.Status.Succeeded = "1-3", 3 }), nil, []int{0, 4, 5}},
+		{"a failed index is retried once the delay has passed", indexedJob(5, 3), []any{0, "failed@1", 1, "running"}, []int{0, 2}},
 		{"a pod that is being deleted is replaced", indexedJob(5, 2), []any{0, "terminating", 1, "running"}, []int{0}},
-		{"or not, if it keeps its place", both(indexedJob(5, 3), func(j *job.Job) { j.Spec.PodReplacementPolicy = new(job.ReplaceFailed) }),
+		{"a terminating pod is not replaced under podReplacementPolicy Failed", both(indexedJob(5, 3), func(j *job.Job) { j.Spec.PodReplacementPolicy = new(job.ReplaceFailed) }),
 			[]any{0, "terminating", 1, "running"}, []int{2}},
 		{"no index is left", indexedJob(2, 5), []any{0, "running", 1, "running"}, []int{}},
 	} {
@@ -116,11 +116,11 @@ func TestDuplicatedIndexes(t *testing.T) {
 		pods        []any
 		want        []string
 	}{
-		{"of the pods of an index the one stays that has come farthest", 3,
+		{"the most advanced pod of each index is kept", 3,
 			[]any{0, "running", 0, "ready", 1, "pending", -1, "ready", 3, "ready", 2, "running"}, []string{"pi-4", "pi-1", "pi-5"}},
-		{"those beyond go before those of the last index within", 2,
+		{"pods with an index out of range are deleted before duplicates of the last valid index", 2,
 			[]any{1, "running", 1, "ready", 0, "ready", 0, "ready", 5, "ready"}, []string{"pi-3", "pi-5", "pi-1"}},
-		{"those without an index are the last within, if there is no other", 0,
+		{"pods without an index are deleted last if no pod has a valid index", 0,
 			[]any{-1, "pending", 0, "ready"}, []string{"pi-2", "pi-1"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {

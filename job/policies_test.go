@@ -33,11 +33,11 @@ func TestPodFailurePolicyMatches(t *testing.T) {
 		want string
 	}{
 		{"In", codes(job.ExitCodesIn, nil), exited(3), "Container main for pod default/pi-1 failed with exit code 3 matching FailJob rule at index 0"},
-		{"In, another code", codes(job.ExitCodesIn, nil), exited(4), ""},
+		{"In, an unlisted exit code", codes(job.ExitCodesIn, nil), exited(4), ""},
 		{"NotIn", codes(job.ExitCodesNotIn, nil), exited(4), "Container main for pod default/pi-1 failed with exit code 4 matching FailJob rule at index 0"},
-		{"NotIn, that code", codes(job.ExitCodesNotIn, nil), exited(3), ""},
+		{"NotIn, a listed exit code", codes(job.ExitCodesNotIn, nil), exited(3), ""},
 		{"NotIn, exit code 0", codes(job.ExitCodesNotIn, nil), exited(0), ""},
-		{"another container", codes(job.ExitCodesIn, new("init")), exited(3), ""},
+		{"the rule names another container", codes(job.ExitCodesIn, new("init")), exited(3), ""},
 		{"an init container", codes(job.ExitCodesIn, nil), initExited, "Container init for pod default/pi-1 failed with exit code 3 matching FailJob rule at index 0"},
 		{"a condition", broken, condition(jobsim.ConditionTrue), "Pod default/pi-1 has condition Broken matching FailJob rule at index 0"},
 		{"the second of two conditions", either, condition(jobsim.ConditionTrue), "Pod default/pi-1 has condition Broken matching FailJob rule at index 0"},
@@ -92,12 +92,12 @@ func TestSuccessPolicy(t *testing.T) {
 		completed string
 		want      bool
 	}{
-		{"all that are named", job.SuccessPolicyRule{SucceededIndexes: new("0,2")}, "0,2", true},
-		{"one of them is missing", job.SuccessPolicyRule{SucceededIndexes: new("0,2")}, "0,1", false},
-		{"as many of them as asked for", job.SuccessPolicyRule{SucceededIndexes: new("0-3"), SucceededCount: new(int32(2))}, "1,3", true},
-		{"too few of them", job.SuccessPolicyRule{SucceededIndexes: new("0-3"), SucceededCount: new(int32(2))}, "3-5", false},
-		{"as many of all as asked for", job.SuccessPolicyRule{SucceededCount: new(int32(2))}, "4,5", true},
-		{"none has succeeded", job.SuccessPolicyRule{SucceededCount: new(int32(0))}, "", false},
+		{"all listed indexes have succeeded", job.SuccessPolicyRule{SucceededIndexes: new("0,2")}, "0,2", true},
+		{"a listed index has not succeeded", job.SuccessPolicyRule{SucceededIndexes: new("0,2")}, "0,1", false},
+		{"succeededCount of the listed indexes have succeeded", job.SuccessPolicyRule{SucceededIndexes: new("0-3"), SucceededCount: new(int32(2))}, "1,3", true},
+		{"too few of the listed indexes have succeeded", job.SuccessPolicyRule{SucceededIndexes: new("0-3"), SucceededCount: new(int32(2))}, "3-5", false},
+		{"succeededCount is reached without a list of indexes", job.SuccessPolicyRule{SucceededCount: new(int32(2))}, "4,5", true},
+		{"no index has succeeded", job.SuccessPolicyRule{SucceededCount: new(int32(0))}, "", false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			j := newJob(both(indexedJob(6, 6), func(j *job.Job) {

@@ -99,9 +99,9 @@ func TestReconcile(t *testing.T) {
 		ends    string
 	}{
 		{why: "a new Job makes its pod", create: 1},
-		{why: "three more are missing, two may run", change: parallel(3, 2), create: 2},
-		{why: "one runs, one more may", change: parallel(3, 2), pods: []string{"running"}, create: 1},
-		{why: "no more than successes are missing", change: parallel(3, 2), pods: []string{"succeeded@1", "succeeded@1"}, now: 2, create: 1},
+		{why: "three completions at parallelism 2 create two pods", change: parallel(3, 2), create: 2},
+		{why: "one running pod at parallelism 2 leaves room for one more", change: parallel(3, 2), pods: []string{"running"}, create: 1},
+		{why: "no more pods are created than completions are missing", change: parallel(3, 2), pods: []string{"succeeded@1", "succeeded@1"}, now: 2, create: 1},
 		{why: "parallelism 0 stops the Job", change: parallel(3, 0), pods: []string{"running", "pending"}, remove: 2},
 		{why: "delete or create, never both", change: parallel(3, 1), pods: []string{"running", "running", "failed@1"}, now: 30, remove: 1},
 		{why: "a failure delays the next pod by 10 s", pods: []string{"failed@1"}, now: 1, requeue: 10 * time.Second},
@@ -113,15 +113,15 @@ func TestReconcile(t *testing.T) {
 		{why: "a failure after the success counts", change: parallel(3, 1), pods: []string{"failed@3", "succeeded@2"}, now: 3, requeue: 10 * time.Second},
 		{why: "suspended: nothing runs", change: suspendedJob, pods: []string{"running", "pending"}, remove: 2, ends: "JobSuspended"},
 		{why: "limit 0 forgives no failure", change: limit(0), pods: []string{"failed@1"}, now: 1, ends: "BackoffLimitExceeded"},
-		{why: "limit 1 forgives one", change: limit(1), pods: []string{"failed@1"}, now: 1, requeue: 10 * time.Second},
+		{why: "limit 1 allows one failure", change: limit(1), pods: []string{"failed@1"}, now: 1, requeue: 10 * time.Second},
 		{why: "the limit stops what still runs", change: both(parallel(3, 3), limit(0)), pods: []string{"failed@1", "running", "ready"}, now: 1, remove: 2, ends: "BackoffLimitExceeded"},
-		{why: "the deadline comes back", change: deadline(30), now: 10, create: 1, requeue: 20 * time.Second},
+		{why: "the Job is requeued for its deadline", change: deadline(30), now: 10, create: 1, requeue: 20 * time.Second},
 		{why: "the deadline stops what runs", change: deadline(30), pods: []string{"running"}, now: 30, remove: 1, ends: "DeadlineExceeded"},
 		{why: "the limit comes before the deadline", change: both(deadline(30), limit(0)), pods: []string{"failed@30"}, now: 30, ends: "BackoffLimitExceeded"},
 		{why: "the limit comes before completion", change: both(parallel(1, 2), limit(0)), pods: []string{"failed@1", "succeeded@1"}, now: 1, ends: "BackoffLimitExceeded"},
 		{why: "the deadline comes before completion", change: deadline(30), pods: []string{"succeeded@30"}, now: 30, ends: "DeadlineExceeded"},
 		{why: "completed", pods: []string{"succeeded@5"}, now: 5, ends: "CompletionsReached"},
-		{why: "a surplus success completes too, and the rest goes", change: parallel(1, 3), pods: []string{"succeeded@5", "running"}, now: 5, remove: 1, ends: "CompletionsReached"},
+		{why: "reaching completions deletes the remaining pods", change: parallel(1, 3), pods: []string{"succeeded@5", "running"}, now: 5, remove: 1, ends: "CompletionsReached"},
 		{why: "a queue waits for its other pods", change: queue(3), pods: []string{"succeeded@5", "running"}, now: 5},
 		{why: "a queue is done when all have ended", change: queue(3), pods: []string{"succeeded@5", "failed@6"}, now: 6, ends: "CompletionsReached"},
 		{why: "a queue without success makes more pods", change: queue(3), pods: []string{"running"}, create: 2},
@@ -129,7 +129,7 @@ func TestReconcile(t *testing.T) {
 		{why: "a suspended Job has no deadline", change: both(deadline(30), suspendedJob), pods: []string{"running"}, now: 60, remove: 1, ends: "JobSuspended"},
 		{why: "a failure that is listed and not counted yet counts against the limit", change: both(limit(1), uncountedFailure), pods: []string{"failed@1"}, now: 1, ends: "BackoffLimitExceeded"},
 		{why: "a Job that names this controller is its own", change: func(j *job.Job) { j.Spec.ManagedBy = new(job.ControllerName) }, create: 1},
-		{why: "another's Job is left alone", change: func(j *job.Job) { j.Spec.ManagedBy = new("example.com/mine") }},
+		{why: "a Job managed by another controller is left alone", change: func(j *job.Job) { j.Spec.ManagedBy = new("example.com/mine") }},
 		{why: "a finished Job is left alone", change: func(j *job.Job) {
 			j.Status.Conditions = []job.Condition{{Type: job.Complete, Status: jobsim.ConditionTrue}}
 		}},
@@ -198,7 +198,7 @@ func TestRestartsReachTheLimit(t *testing.T) {
 		{0, 0, false, "no restart yet"},
 		{0, 1, true, "limit 0 allows no restart"},
 		{1, 1, true, "limits 0 and 1 behave alike"},
-		{3, 2, false, "one is left"},
+		{3, 2, false, "one restart below the limit"},
 		{3, 3, true, "as many restarts as the limit"},
 	} {
 		j := newJob(both(onFailure, limit(test.limit)))
@@ -403,22 +403,22 @@ func TestWhenAPodEnded(t *testing.T) {
 		change func(*pod.Pod)
 		want   float64
 	}{
-		{"with its container", func(*pod.Pod) {}, 10},
-		{"with the last of its containers", func(p *pod.Pod) {
+		{"a pod ends when its container ends", func(*pod.Pod) {}, 10},
+		{"a pod ends when its last container ends", func(p *pod.Pod) {
 			p.Status.ContainerStatuses = []pod.ContainerStatus{ended("main", 10), ended("other", 14), ended("third", 12)}
 		}, 14},
-		{"with a sidecar that ended later", func(p *pod.Pod) {
+		{"a pod ends when its sidecar ends, if that is later", func(p *pod.Pod) {
 			p.Status.InitContainerStatuses = []pod.ContainerStatus{ended("sidecar", 13)}
 		}, 13},
-		{"not with an init container", func(p *pod.Pod) {
+		{"the end of an init container does not count", func(p *pod.Pod) {
 			p.Status.InitContainerStatuses = []pod.ContainerStatus{ended("init", 13)}
 		}, 10},
-		{"when it became unready, where no end is known", notReady, 7},
-		{"when its deletion was asked for, where that is not known either", func(p *pod.Pod) {
+		{"without a container end time, a pod ends when it became unready", notReady, 7},
+		{"without an end time or a Ready condition, a pod ends when its deletion was requested", func(p *pod.Pod) {
 			p.Status.ContainerStatuses = nil
 			p.DeletionTimestamp, p.DeletionGracePeriodSeconds = new(at(30)), new(int64(25))
 		}, 5},
-		{"when it was created, where nothing is known", func(p *pod.Pod) { p.Status.ContainerStatuses = nil }, 0},
+		{"without any other time, a pod ends when it was created", func(p *pod.Pod) { p.Status.ContainerStatuses = nil }, 0},
 	} {
 		j := newJob(nil)
 		pods := newPods(j, "failed@10")

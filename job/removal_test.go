@@ -38,10 +38,10 @@ func TestRemovalOrder(t *testing.T) {
 		why        string
 		goes, rest change
 	}{
-		{"not on a node before on one", unbound, none},
+		{"unscheduled before scheduled", unbound, none},
 		{"pending before running", phase(pod.Pending), none},
 		{"unknown before running", phase(pod.Unknown), none},
-		{"a node counts before the phase", unbound, phase(pod.Pending)},
+		{"being unscheduled outranks being pending", unbound, phase(pod.Pending)},
 		{"not ready before ready", none, ready(at(1))},
 		{"ready for a shorter time", ready(at(2)), ready(at(1))},
 		{"ready at an unknown time", ready(time.Time{}), ready(at(1))},
@@ -50,7 +50,7 @@ func TestRemovalOrder(t *testing.T) {
 		{"more restarts of a sidecar", restarts("sidecar", 2), restarts("sidecar", 1)},
 		{"restarts of an init container do not count: the younger goes", created(at(1)), restarts("init", 3)},
 		{"the containers count before the sidecars", restarts("main", 1), restarts("sidecar", 5)},
-		{"younger", created(at(2)), created(at(1))},
+		{"younger before older", created(at(2)), created(at(1))},
 		{"created at an unknown time", created(time.Time{}), created(at(1))},
 	} {
 		t.Run(test.why, func(t *testing.T) {

@@ -85,15 +85,15 @@ func TestResultsOfCalls(t *testing.T) {
 		{why: "a deletion makes a pod terminating", change: parallel(5, 1), pods: []string{"running", "ready"}, want: counts{1, 1, 1}},
 		{why: "a pod whose deletion fails stays active", change: parallel(5, 1), pods: []string{"running", "ready"},
 			results: job.Results{Delete: []error{refused}}, want: counts{2, 1, 0}, failed: true},
-		{why: "but is not counted as ready, as upstream", change: parallel(5, 0), pods: []string{"ready"},
+		{why: "a ready pod whose deletion fails is not counted as ready, as upstream", change: parallel(5, 0), pods: []string{"ready"},
 			results: job.Results{Delete: []error{refused}}, want: counts{1, 0, 0}, failed: true},
-		{why: "unless its finalizer could not be removed", change: parallel(5, 0), pods: []string{"ready"},
+		{why: "a ready pod whose finalizer cannot be removed stays ready", change: parallel(5, 0), pods: []string{"ready"},
 			results: job.Results{Delete: []error{held}}, want: counts{1, 1, 0}, failed: true},
-		{why: "a pod that is gone before that is deleted, and still ready", change: parallel(5, 1), pods: []string{"ready", "ready"},
+		{why: "a pod that is already gone counts as deleted and still as ready", change: parallel(5, 1), pods: []string{"ready", "ready"},
 			results: job.Results{Delete: []error{job.ErrPodGone}}, want: counts{1, 2, 1}},
 		{why: "a Job that fails says so once its pods are deleted", change: deadline(30), pods: []string{"ready"}, now: 30,
 			want: counts{0, 0, 1}, ends: "DeadlineExceeded"},
-		{why: "and not before", change: deadline(30), pods: []string{"ready"}, now: 30,
+		{why: "a Job does not report its failure while a pod deletion fails", change: deadline(30), pods: []string{"ready"}, now: 30,
 			results: job.Results{Delete: []error{refused}}, want: counts{1, 0, 0}, failed: true},
 		{why: "a Job whose surplus pod stays is not complete", change: parallel(1, 2), pods: []string{"succeeded@5", "running"}, now: 5,
 			results: job.Results{Delete: []error{refused}}, want: counts{1, 0, 0}, failed: true},
@@ -162,11 +162,11 @@ func TestPodsThatAreNotSeenYet(t *testing.T) {
 		ends           string
 	}{
 		{"two pods are missing", parallel(3, 3), []string{"running"}, 0, 2, 0, ""},
-		{"they are on their way", parallel(3, 3), []string{"running"}, 2, 0, 0, ""},
-		{"surplus pods are on their way out", parallel(3, 0), []string{"running"}, 1, 0, 0, ""},
-		{"what finished is counted all the same", parallel(1, 1), []string{"succeeded@1"}, 1, 0, 0, "CompletionsReached"},
-		{"a Job that fails deletes what it sees, and says so later", limit(0), []string{"failed@1", "running"}, 1, 0, 1, ""},
-		{"a Job is suspended once all is seen", suspendedJob, []string{"running"}, 1, 0, 0, ""},
+		{"no pod is created while creations are expected", parallel(3, 3), []string{"running"}, 2, 0, 0, ""},
+		{"no surplus pod is deleted while a deletion is expected", parallel(3, 0), []string{"running"}, 1, 0, 0, ""},
+		{"a finished pod is counted despite pending expectations", parallel(1, 1), []string{"succeeded@1"}, 1, 0, 0, "CompletionsReached"},
+		{"a failing Job deletes the observed pods and reports its failure later", limit(0), []string{"failed@1", "running"}, 1, 0, 1, ""},
+		{"a Job is not suspended while expectations are pending", suspendedJob, []string{"running"}, 1, 0, 0, ""},
 	} {
 		j := newJob(test.change)
 		d := job.Controller{}.Reconcile(job.Observation{
@@ -189,10 +189,10 @@ func TestPodsBeingReleased(t *testing.T) {
 		release   int
 		succeeded int32
 	}{
-		{"seen for the first time", nil, nil, 1, 1},
-		{"counted before", nil, releasing, 0, 0},
-		{"listed, and let go of", []jobsim.UID{"pod-1"}, releasing, 0, 1},
-		{"listed, and still to be let go of", []jobsim.UID{"pod-1"}, nil, 1, 1},
+		{"a succeeded pod is seen for the first time", nil, nil, 1, 1},
+		{"a pod that is being released was counted before", nil, releasing, 0, 0},
+		{"a pod is listed as uncounted and is being released", []jobsim.UID{"pod-1"}, releasing, 0, 1},
+		{"a pod is listed as uncounted and is not released yet", []jobsim.UID{"pod-1"}, nil, 1, 1},
 	} {
 		j := newJob(both(parallel(3, 0), func(j *job.Job) { j.Status.UncountedTerminatedPods.Succeeded = test.listed }))
 		d := job.Controller{}.Reconcile(job.Observation{
@@ -253,12 +253,12 @@ func TestStartTime(t *testing.T) {
 		event   string
 	}{
 		{"a Job starts with its first sync", false, nil, nil, new(at(7)), ""},
-		{"it keeps its start time", false, new(epoch), nil, new(epoch), ""},
-		{"it loses it when it is suspended", true, new(epoch), nil, nil, "Suspended"},
-		{"it has none while it is", true, nil, suspended(jobsim.ConditionTrue), nil, ""},
-		{"it starts anew when it is resumed", false, nil, suspended(jobsim.ConditionTrue), new(at(7)), "Resumed"},
-		{"also if it kept its start time, as older releases store it", false, new(epoch), suspended(jobsim.ConditionTrue), new(at(7)), "Resumed"},
-		{"one that is created suspended has none", true, nil, nil, nil, "Suspended"},
+		{"a started Job keeps its start time", false, new(epoch), nil, new(epoch), ""},
+		{"a Job loses its start time when it is suspended", true, new(epoch), nil, nil, "Suspended"},
+		{"a suspended Job has no start time", true, nil, suspended(jobsim.ConditionTrue), nil, ""},
+		{"a resumed Job gets a new start time", false, nil, suspended(jobsim.ConditionTrue), new(at(7)), "Resumed"},
+		{"a resumed Job gets a new start time even if an older release kept the old one", false, new(epoch), suspended(jobsim.ConditionTrue), new(at(7)), "Resumed"},
+		{"a Job that is created suspended has no start time", true, nil, nil, nil, "Suspended"},
 	} {
 		j := newJob(both(parallel(3, 1), func(j *job.Job) {
 			j.Spec.Suspend = &test.suspend
@@ -286,9 +286,9 @@ func TestEventsOfTheEnd(t *testing.T) {
 		want   []string
 	}{
 		{"as many successes as are wanted", parallel(1, 1), []string{"succeeded@1"}, []string{"Completed"}},
-		{"more than are wanted", parallel(1, 1), []string{"succeeded@1", "succeeded@1"}, []string{"TooManySucceededPods", "Completed"}},
-		{"a work queue has no number", queue(2), []string{"succeeded@1", "succeeded@1"}, []string{"Completed"}},
-		{"a failure", both(parallel(1, 1), limit(0)), []string{"failed@1", "succeeded@1", "succeeded@1"}, []string{"BackoffLimitExceeded"}},
+		{"more successes than completions", parallel(1, 1), []string{"succeeded@1", "succeeded@1"}, []string{"TooManySucceededPods", "Completed"}},
+		{"a work queue never has too many successes", queue(2), []string{"succeeded@1", "succeeded@1"}, []string{"Completed"}},
+		{"a failed Job does not report surplus successes", both(parallel(1, 1), limit(0)), []string{"failed@1", "succeeded@1", "succeeded@1"}, []string{"BackoffLimitExceeded"}},
 	} {
 		j := newJob(test.change)
 		d := job.Controller{}.Reconcile(job.Observation{Now: at(2), Job: j, Pods: newPods(j, test.pods...)})
@@ -339,12 +339,12 @@ func TestHowPodsCount(t *testing.T) {
 		failures          int32 // of the record
 		ends              string
 	}{
-		{"one of each", parallel(3, 0), []string{"succeeded@1", "failed@2"}, 1, 1, 1, ""},
+		{"one succeeded and one failed pod", parallel(3, 0), []string{"succeeded@1", "failed@2"}, 1, 1, 1, ""},
 		{"a success counts in a Job that fails too", both(parallel(3, 3), limit(0)), []string{"succeeded@1", "failed@2"}, 1, 1, 1, "BackoffLimitExceeded"},
-		{"what runs when a Job fails counts as failed", both(parallel(3, 3), limit(0)), []string{"running", "failed@2"}, 0, 2, 1, "BackoffLimitExceeded"},
+		{"a pod that is running when its Job fails counts as failed", both(parallel(3, 3), limit(0)), []string{"running", "failed@2"}, 0, 2, 1, "BackoffLimitExceeded"},
 		{"a listed failure counts once for the limit and the delay", both(limit(1), lists(nil, pod1)), []string{"failed@1"}, 0, 1, 0, ""},
 		{"a listed success counts once", both(parallel(2, 0), lists(pod1, nil)), []string{"succeeded@1"}, 1, 0, 0, ""},
-		{"what is listed as failed stays so", both(parallel(2, 0), lists(nil, pod1)), []string{"succeeded@1"}, 0, 1, 0, ""},
+		{"a pod listed as failed counts as failed even if it succeeded", both(parallel(2, 0), lists(nil, pod1)), []string{"succeeded@1"}, 0, 1, 0, ""},
 	} {
 		j := newJob(test.change)
 		d := job.Controller{}.Reconcile(job.Observation{Now: at(3), Job: j, Pods: newPods(j, test.pods...)})

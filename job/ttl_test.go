@@ -29,19 +29,19 @@ func TestCleanUp(t *testing.T) {
 	}{
 		{why: "no TTL", changes: []func(*job.Job){complete}, now: at(99)},
 		{why: "not finished", changes: []func(*job.Job){ttl(5)}, now: at(99)},
-		{why: "only bound to finish", changes: []func(*job.Job){ttl(5), finished(job.SuccessCriteriaMet, at(10)), finished(job.FailureTarget, at(10))}, now: at(99)},
+		{why: "only SuccessCriteriaMet and FailureTarget are set", changes: []func(*job.Job){ttl(5), finished(job.SuccessCriteriaMet, at(10)), finished(job.FailureTarget, at(10))}, now: at(99)},
 		{why: "complete is not true", now: at(99), changes: []func(*job.Job){ttl(5), complete, func(j *job.Job) {
 			j.Status.Conditions[0].Status = jobsim.ConditionFalse
 		}}},
 		{why: "being deleted", changes: []func(*job.Job){ttl(5), complete, func(j *job.Job) { j.DeletionTimestamp = new(at(11)) }}, now: at(99)},
 		{why: "a nanosecond is left", changes: []func(*job.Job){ttl(5), complete}, now: at(15).Add(-1), want: job.Cleanup{RequeueAfter: 1}},
-		{why: "over", changes: []func(*job.Job){ttl(5), complete}, now: at(15), want: job.Cleanup{Delete: true}},
-		{why: "zero is at once", changes: []func(*job.Job){ttl(0), complete}, now: at(10), want: job.Cleanup{Delete: true}},
+		{why: "the TTL has expired", changes: []func(*job.Job){ttl(5), complete}, now: at(15), want: job.Cleanup{Delete: true}},
+		{why: "a TTL of 0 expires at once", changes: []func(*job.Job){ttl(0), complete}, now: at(10), want: job.Cleanup{Delete: true}},
 		{why: "counted from Complete, not from SuccessCriteriaMet", changes: []func(*job.Job){ttl(5), finished(job.SuccessCriteriaMet, at(1)), complete}, now: at(12), want: job.Cleanup{RequeueAfter: 3 * time.Second}},
-		{why: "of a Job that failed", changes: []func(*job.Job){ttl(5), finished(job.FailureTarget, at(1)), finished(job.Failed, at(20))}, now: at(22), want: job.Cleanup{RequeueAfter: 3 * time.Second}},
-		{why: "whoever manages it", changes: []func(*job.Job){ttl(5), complete, func(j *job.Job) { j.Spec.ManagedBy = new("example.com/other") }}, now: at(15), want: job.Cleanup{Delete: true}},
+		{why: "the TTL of a failed Job counts from Failed", changes: []func(*job.Job){ttl(5), finished(job.FailureTarget, at(1)), finished(job.Failed, at(20))}, now: at(22), want: job.Cleanup{RequeueAfter: 3 * time.Second}},
+		{why: "a Job managed by another controller is deleted too", changes: []func(*job.Job){ttl(5), complete, func(j *job.Job) { j.Spec.ManagedBy = new("example.com/other") }}, now: at(15), want: job.Cleanup{Delete: true}},
 		{why: "finished in the future, by another clock", changes: []func(*job.Job){ttl(5), complete}, now: at(4), want: job.Cleanup{RequeueAfter: 11 * time.Second}},
-		{why: "the longest there is", changes: []func(*job.Job){ttl(1<<31 - 1), complete}, now: at(10), want: job.Cleanup{RequeueAfter: (1<<31 - 1) * time.Second}},
+		{why: "the largest TTL", changes: []func(*job.Job){ttl(1<<31 - 1), complete}, now: at(10), want: job.Cleanup{RequeueAfter: (1<<31 - 1) * time.Second}},
 		{why: "finished at an unknown time", changes: []func(*job.Job){ttl(5), finished(job.Complete, time.Time{})}, now: at(10), err: "unable to find the time when the Job default/pi finished"},
 	} {
 		t.Run(test.why, func(t *testing.T) {

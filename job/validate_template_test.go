@@ -41,18 +41,18 @@ func TestWhatMayChangeOfATemplate(t *testing.T) {
 		may      bool
 		why      string
 	}{
-		{``, `{nodeSelector: {a: b}, tolerations: [{operator: Exists}], schedulingGates: [{name: g}]}`, true, "where it runs"},
-		{``, `affinity: {` + nodes + `}`, true, "an affinity to nodes comes"},
-		{`affinity: {` + nodes + `}`, ``, true, "and goes"},
-		{`affinity: {` + near + `}`, `affinity: {` + near + `, ` + nodes + `}`, true, "beside one to pods, which stays"},
-		{``, `affinity: {` + near + `}`, false, "one to pods does not come"},
-		{`affinity: {` + near + `, ` + nodes + `}`, ``, false, "nor go"},
-		{`affinity: {` + near + `}`, `affinity: {}`, false, "not even by itself"},
-		{one, `containers: [{name: a, image: x, resources: {limits: {cpu: 2}, requests: {memory: 1Gi}}}]`, true, "resources of a container"},
-		{`{` + one + `, initContainers: [{name: i, image: x}]}`, `{` + one + `, initContainers: [{name: i, image: x, resources: {limits: {cpu: 1}}}]}`, true, "and of an init container"},
-		{one, `containers: [{name: b, image: x, resources: {limits: {cpu: 2}}}]`, false, "not its name"},
-		{one, `containers: [{name: a, image: y, resources: {limits: {cpu: 2}}}]`, false, "not its image"},
-		{one, `containers: [{name: a, image: x}, {name: b, image: x}]`, false, "not the number of containers"},
+		{``, `{nodeSelector: {a: b}, tolerations: [{operator: Exists}], schedulingGates: [{name: g}]}`, true, "scheduling fields may change"},
+		{``, `affinity: {` + nodes + `}`, true, "node affinity may be added"},
+		{`affinity: {` + nodes + `}`, ``, true, "node affinity may be removed"},
+		{`affinity: {` + near + `}`, `affinity: {` + near + `, ` + nodes + `}`, true, "node affinity may be added next to an unchanged pod affinity"},
+		{``, `affinity: {` + near + `}`, false, "pod affinity may not be added"},
+		{`affinity: {` + near + `, ` + nodes + `}`, ``, false, "pod affinity may not be removed together with node affinity"},
+		{`affinity: {` + near + `}`, `affinity: {}`, false, "pod affinity may not be removed by itself"},
+		{one, `containers: [{name: a, image: x, resources: {limits: {cpu: 2}, requests: {memory: 1Gi}}}]`, true, "a container's resources may change"},
+		{`{` + one + `, initContainers: [{name: i, image: x}]}`, `{` + one + `, initContainers: [{name: i, image: x, resources: {limits: {cpu: 1}}}]}`, true, "an init container's resources may change"},
+		{one, `containers: [{name: b, image: x, resources: {limits: {cpu: 2}}}]`, false, "a container's name may not change"},
+		{one, `containers: [{name: a, image: y, resources: {limits: {cpu: 2}}}]`, false, "a container's image may not change"},
+		{one, `containers: [{name: a, image: x}, {name: b, image: x}]`, false, "the number of containers may not change"},
 	} {
 		assert.Equal(t, c.may, len(templateChanges(t, suspended, c.old, c.now)) == 0, c.why)
 		assert.NotEmpty(t, templateChanges(t, ``, c.old, c.now), "not of a Job that runs: %s", c.why)

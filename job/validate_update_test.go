@@ -86,7 +86,7 @@ func TestValidateUpdate(t *testing.T) {
 func TestValidateUpdateTakesWhatItTookBefore(t *testing.T) {
 	for _, c := range []struct{ old, why string }{
 		{`{spec: {selector: {matchLabels: {controller-uid: u-1}}, template: {metadata: {labels: {controller-uid: u-1, job-name: pi}}}}}`, "labels of a Job before 1.27"},
-		{`{spec: {template: {metadata: {annotations: {controller.kubernetes.io/pod-deletion-cost: cheap}}}}}`, "an annotation that nobody looked at"},
+		{`{spec: {template: {metadata: {annotations: {controller.kubernetes.io/pod-deletion-cost: cheap}}}}}`, "an invalid pod-deletion-cost annotation that was accepted before"},
 	} {
 		old := decodeJob(t, validJob, `spec: {selector: {matchLabels: {controller-uid: u-1}}, template: {metadata: {labels: {controller-uid: u-1, job-name: pi}}}}`, c.old)
 		old.SetDefaults()

@@ -20,14 +20,14 @@ func TestWarnings(t *testing.T) {
 		change func(*job.Job)
 		want   []string
 	}{
-		{"nothing", func(*job.Job) {}, nil},
-		{"a name that is no label", func(j *job.Job) { j.Name = "a.b" },
+		{"a Job without warnings", func(*job.Job) {}, nil},
+		{"a name that is not a DNS label", func(j *job.Job) { j.Name = "a.b" },
 			[]string{"metadata.name: this is used in Pod names and hostnames, which can result in surprising behavior; a DNS label is recommended: [must not contain dots]"}},
-		{"very many indexes", indexed(100_001, 10_001), []string{many}},
-		{"many indexes", indexed(100_000, 10_001), nil},
-		{"few of them at once", indexed(100_001, 10_000), nil},
-		{"very many pods", parallel(100_001, 10_001), nil},
-		{"of the template", func(j *job.Job) { j.Spec.Template.Spec.Containers[0].Env = []pod.EnvVar{{Name: "A"}, {Name: "A"}} },
+		{"completions and parallelism both above the threshold", indexed(100_001, 10_001), []string{many}},
+		{"completions at the threshold", indexed(100_000, 10_001), nil},
+		{"parallelism at the threshold", indexed(100_001, 10_000), nil},
+		{"a non-indexed Job above both thresholds", parallel(100_001, 10_001), nil},
+		{"a warning from the pod template", func(j *job.Job) { j.Spec.Template.Spec.Containers[0].Env = []pod.EnvVar{{Name: "A"}, {Name: "A"}} },
 			[]string{`spec.template.spec.containers[0].env[1]: hides previous definition of "A", which may be dropped when using apply`}},
 	} {
 		t.Run(test.why, func(t *testing.T) { assert.Equal(t, test.want, job.Warnings(newJob(test.change))) })
