@@ -29,9 +29,9 @@ func TestSetDefaultsOfTheGracePeriod(t *testing.T) {
 		why               string
 	}{
 		{nil, 30, 30, "none given"},
-		{new(int64(0)), 0, 0, "zero was given"},
-		{new(int64(-1)), 1, -1, "-1 too"},
-		{new(int64(-5)), 1, -5, "a negative one is 1, but for a template"},
+		{new(int64(0)), 0, 0, "an explicit 0 is kept"},
+		{new(int64(-1)), 1, -1, "-1 becomes 1 in a pod and is kept in a template"},
+		{new(int64(-5)), 1, -5, "-5 becomes 1 in a pod and is kept in a template"},
 	} {
 		p := pod.Pod{Spec: pod.Spec{TerminationGracePeriodSeconds: c.given}}
 		tmpl := pod.Template{Spec: p.Spec}
@@ -48,7 +48,7 @@ func TestSetDefaultsOfImagePullPolicy(t *testing.T) {
 	for _, c := range []struct{ image, want, why string }{
 		{"busybox", pod.PullAlways, "no tag is latest"},
 		{"busybox:latest", pod.PullAlways, "latest"},
-		{"busybox:1.36", pod.PullIfNotPresent, "another tag"},
+		{"busybox:1.36", pod.PullIfNotPresent, "a tag other than latest"},
 		{"busybox:Latest", pod.PullIfNotPresent, "case matters"},
 		{"perl:5.34.0", pod.PullIfNotPresent, "dots in a tag"},
 		{"library/busybox", pod.PullAlways, "a path"},
@@ -58,12 +58,12 @@ func TestSetDefaultsOfImagePullPolicy(t *testing.T) {
 		{"[::1]:5000/busybox", pod.PullAlways, "an address in brackets"},
 		{"example.com/team/app", pod.PullAlways, "a host"},
 		{"EXAMPLE.com/app", pod.PullAlways, "a host may be upper case"},
-		{"under_score.example/app", pod.PullAlways, "no host, but the first part of a name"},
-		{"busybox@sha256:" + x("a", 64), pod.PullIfNotPresent, "a digest does not change"},
-		{"busybox:latest@sha256:" + x("a", 64), pod.PullAlways, "though latest stands beside it"},
+		{"under_score.example/app", pod.PullAlways, "a first part with an underscore is a path, not a host"},
+		{"busybox@sha256:" + x("a", 64), pod.PullIfNotPresent, "a digest without a tag"},
+		{"busybox:latest@sha256:" + x("a", 64), pod.PullAlways, "the tag latest with a digest"},
 		{"busybox:" + x("t", 128), pod.PullIfNotPresent, "the longest tag"},
 
-		{"", pod.PullIfNotPresent, "what is not valid has no tag"},
+		{"", pod.PullIfNotPresent, "an empty image is invalid and has no tag"},
 		{"Busybox", pod.PullIfNotPresent, "upper case"},
 		{"busybox ", pod.PullIfNotPresent, "a space"},
 		{"a//b", pod.PullIfNotPresent, "an empty part"},
@@ -72,12 +72,12 @@ func TestSetDefaultsOfImagePullPolicy(t *testing.T) {
 		{"-a.example/b", pod.PullIfNotPresent, "neither a host nor a part"},
 		{"busybox:", pod.PullIfNotPresent, "an empty tag"},
 		{"busybox:latest:latest", pod.PullIfNotPresent, "two tags"},
-		{"busybox@latest", pod.PullIfNotPresent, "no digest"},
+		{"busybox@latest", pod.PullIfNotPresent, "an invalid digest"},
 		{"busybox:latest@sha256:" + x("A", 64), pod.PullIfNotPresent, "a digest in upper case"},
 		{"busybox:latest@md5:" + x("a", 32), pod.PullIfNotPresent, "a digest of an unknown algorithm"},
 		{x("a", 64), pod.PullIfNotPresent, "the id of an image is not its name"},
-		{x("b", 247), pod.PullAlways, "with library/ before it as long as may be"},
-		{x("b", 248), pod.PullIfNotPresent, "too long"},
+		{x("b", 247), pod.PullAlways, "the longest name that fits with library/ before it"},
+		{x("b", 248), pod.PullIfNotPresent, "a name that is too long with library/ before it"},
 	} {
 		tmpl := pod.Template{Spec: pod.Spec{Containers: []pod.Container{{Image: c.image}}}}
 		tmpl.SetDefaults()

@@ -27,11 +27,11 @@ func TestLogRun(t *testing.T) {
 		{state: ended, last: ended, restarts: 2, run: 3, why: "the newest run, though it has ended"},
 		{state: running, last: ended, restarts: 2, previous: true, run: 2, why: "the run before"},
 		{state: waiting("CrashLoopBackOff"), last: ended, restarts: 2, run: 3, why: "the run that ended, until the next starts"},
-		{state: waiting("CrashLoopBackOff"), last: ended, restarts: 2, previous: true, run: 3, why: "which is the previous one too"},
+		{state: waiting("CrashLoopBackOff"), last: ended, restarts: 2, previous: true, run: 3, why: "in a crash loop the previous run is the run that just ended"},
 		{state: running, previous: true, refusal: `previous terminated container "c" in pod "p" not found`, why: "there was no run before"},
-		{state: waiting("ErrImagePull"), refusal: `container "c" in pod "p" is waiting to start: image can't be pulled`, why: "the kubelet explains"},
-		{state: waiting("ImagePullBackOff"), refusal: `container "c" in pod "p" is waiting to start: trying and failing to pull image`, why: "this one too"},
-		{state: waiting("PodInitializing"), refusal: `container "c" in pod "p" is waiting to start: PodInitializing`, why: "other reasons stand as they are"},
+		{state: waiting("ErrImagePull"), refusal: `container "c" in pod "p" is waiting to start: image can't be pulled`, why: "ErrImagePull is explained"},
+		{state: waiting("ImagePullBackOff"), refusal: `container "c" in pod "p" is waiting to start: trying and failing to pull image`, why: "ImagePullBackOff is explained"},
+		{state: waiting("PodInitializing"), refusal: `container "c" in pod "p" is waiting to start: PodInitializing`, why: "PodInitializing is shown unchanged"},
 		{refusal: `container "c" in pod "p" is waiting to start - no logs yet`, why: "no state at all"},
 	} {
 		p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "p"}}

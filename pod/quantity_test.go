@@ -18,25 +18,25 @@ func TestParseQuantity(t *testing.T) {
 		want pod.Quantity
 		why  string
 	}{
-		{"0", "0", "nothing"},
+		{"0", "0", "zero"},
 		{"00", "0", "zeros in front"},
 		{"500m", "500m", "thousandths"},
-		{"0.5", "500m", "no fraction is left"},
-		{"1.5Gi", "1536Mi", "in a smaller unit"},
-		{"1024Mi", "1Gi", "in the largest one that fits"},
-		{"1025Ki", "1025Ki", "which may be the one given"},
-		{"1000k", "1M", "also in tens"},
-		{"1e3", "1e3", "an exponent stays one"},
-		{"12e2", "1200", "if it is a multiple of three"},
+		{"0.5", "500m", "a fraction becomes thousandths"},
+		{"1.5Gi", "1536Mi", "a fraction moves to a smaller binary unit"},
+		{"1024Mi", "1Gi", "the largest binary unit that fits is used"},
+		{"1025Ki", "1025Ki", "the given unit is kept if no larger unit fits"},
+		{"1000k", "1M", "the largest decimal unit that fits is used"},
+		{"1e3", "1e3", "an exponent that is a multiple of three is kept"},
+		{"12e2", "1200", "an exponent that is not a multiple of three is expanded"},
 		{"1E", "1E", "E alone is 10^18"},
 		{"0.5Ki", "512", "too small for a binary suffix"},
-		{"0.1Ki", "102400m", "and not whole"},
-		{"0.0000000001", "1n", "less than a billionth counts as one"},
+		{"0.1Ki", "102400m", "a binary fraction that is not a whole number becomes thousandths"},
+		{"0.0000000001", "1n", "less than a billionth rounds up to 1n"},
 		{"-1.5", "-1500m", "below zero"},
 		{"+1", "+1", "kept as it is, though not canonical"},
 		{".5", "500m", "nothing before the point"},
 		{"100Ei", "9223372036854775807", "a binary suffix ends at 2^63-1"},
-		{"Ki", "0", "a suffix alone is none of it"},
+		{"Ki", "0", "a suffix without a number is zero"},
 	} {
 		got, err := pod.ParseQuantity(c.text)
 		require.NoError(t, err, "%q: %s", c.text, c.why)
@@ -47,7 +47,7 @@ func TestParseQuantity(t *testing.T) {
 func TestParseQuantityRefuses(t *testing.T) {
 	const format = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"
 	for _, c := range []struct{ text, want, why string }{
-		{"", format, "nothing"},
+		{"", format, "an empty string"},
 		{"1GB", format, "B is no suffix"},
 		{"1 Gi", format, "a space"},
 		{"1..5", format, "two points"},
@@ -123,10 +123,10 @@ func TestQOSClass(t *testing.T) {
 		{[]pod.ResourceRequirements{{}, {}}, pod.QOSBestEffort, "nothing asked for"},
 		{[]pod.ResourceRequirements{{Limits: pod.ResourceList{"example.com/dongle": "1"}}}, pod.QOSBestEffort, "neither cpu nor memory"},
 		{[]pod.ResourceRequirements{guaranteed, guaranteed}, pod.QOSGuaranteed, "all that is limited is requested"},
-		{[]pod.ResourceRequirements{guaranteed, {}}, pod.QOSBurstable, "one of two containers"},
+		{[]pod.ResourceRequirements{guaranteed, {}}, pod.QOSBurstable, "only one of two containers is guaranteed"},
 		{[]pod.ResourceRequirements{{Requests: both("1", "1Gi")}}, pod.QOSBurstable, "no limits"},
 		{[]pod.ResourceRequirements{{Limits: pod.ResourceList{"cpu": "1"}, Requests: pod.ResourceList{"cpu": "1"}}}, pod.QOSBurstable, "cpu alone"},
-		{[]pod.ResourceRequirements{{Requests: both("0", "0")}}, pod.QOSBestEffort, "none of both"},
+		{[]pod.ResourceRequirements{{Requests: both("0", "0")}}, pod.QOSBestEffort, "requests of zero for cpu and memory"},
 	} {
 		p := pod.Pod{}
 		for _, r := range c.containers {

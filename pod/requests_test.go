@@ -32,7 +32,7 @@ func TestRequests(t *testing.T) {
 		spec pod.Spec
 		want pod.ResourceList
 	}{
-		{"nothing", pod.Spec{Containers: []pod.Container{{}}}, pod.ResourceList{}},
+		{"no requests", pod.Spec{Containers: []pod.Container{{}}}, pod.ResourceList{}},
 		{"containers add up", pod.Spec{Containers: []pod.Container{requesting("500m", "64Mi"), requesting("1", ""), requesting("", "64Mi")}},
 			pod.ResourceList{"cpu": "1500m", "memory": "128Mi"}},
 		{"an init container counts where it needs more", pod.Spec{
@@ -41,7 +41,7 @@ func TestRequests(t *testing.T) {
 		{"a sidecar runs beside the containers", pod.Spec{
 			InitContainers: []pod.Container{sidecar(requesting("1", ""))}, Containers: []pod.Container{requesting("2", "")},
 		}, pod.ResourceList{"cpu": "3"}},
-		{"and beside the init containers after it", pod.Spec{
+		{"a sidecar runs beside the init containers after it", pod.Spec{
 			InitContainers: []pod.Container{requesting("4", ""), sidecar(requesting("1", "")), requesting("4", "")}, Containers: []pod.Container{requesting("2", "")},
 		}, pod.ResourceList{"cpu": "5"}},
 	} {

@@ -26,11 +26,11 @@ func TestSelectsNode(t *testing.T) {
 		spec pod.Spec
 		want bool
 	}{
-		{"nothing is asked for", pod.Spec{}, true},
-		{"nor by an empty affinity", pod.Spec{Affinity: &pod.Affinity{NodeAffinity: &pod.NodeAffinity{}}}, true},
-		{"a label", pod.Spec{NodeSelector: map[string]string{"disk": "fast"}}, true},
-		{"with another value", pod.Spec{NodeSelector: map[string]string{"disk": "slow"}}, false},
-		{"one that is not there", pod.Spec{NodeSelector: map[string]string{"gpu": ""}}, false},
+		{"no selector and no affinity", pod.Spec{}, true},
+		{"an empty node affinity", pod.Spec{Affinity: &pod.Affinity{NodeAffinity: &pod.NodeAffinity{}}}, true},
+		{"a nodeSelector that matches", pod.Spec{NodeSelector: map[string]string{"disk": "fast"}}, true},
+		{"a nodeSelector with a different value", pod.Spec{NodeSelector: map[string]string{"disk": "slow"}}, false},
+		{"a nodeSelector for a label that the node lacks", pod.Spec{NodeSelector: map[string]string{"gpu": ""}}, false},
 		{"a term without requirements", required(pod.NodeSelectorTerm{}), false},
 		{"one of two terms", required(label("disk", pod.NodeSelectorIn, "slow"), label("disk", pod.NodeSelectorIn, "slow", "fast")), true},
 		{"NotIn", required(label("disk", pod.NodeSelectorNotIn, "fast")), false},
@@ -38,12 +38,12 @@ func TestSelectsNode(t *testing.T) {
 		{"Exists", required(label("disk", pod.NodeSelectorExists)), true},
 		{"DoesNotExist", required(label("disk", pod.NodeSelectorDoesNotExist)), false},
 		{"Gt", required(label("cores", pod.NodeSelectorGt, "7")), true},
-		{"not Gt the same", required(label("cores", pod.NodeSelectorGt, "8")), false},
+		{"Gt with an equal value", required(label("cores", pod.NodeSelectorGt, "8")), false},
 		{"Lt", required(label("cores", pod.NodeSelectorLt, "9")), true},
-		{"not Lt the same", required(label("cores", pod.NodeSelectorLt, "8")), false},
-		{"no number", required(label("disk", pod.NodeSelectorLt, "9")), false},
-		{"the name", required(named("east")), true},
-		{"another name", required(named("west")), false},
+		{"Lt with an equal value", required(label("cores", pod.NodeSelectorLt, "8")), false},
+		{"Lt with a label that is not a number", required(label("disk", pod.NodeSelectorLt, "9")), false},
+		{"matchFields with the node's name", required(named("east")), true},
+		{"matchFields with another node's name", required(named("west")), false},
 	} {
 		assert.Equal(t, test.want, test.spec.SelectsNode("east", labels), test.why)
 	}

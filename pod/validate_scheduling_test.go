@@ -63,10 +63,10 @@ func TestValidateScheduling(t *testing.T) {
 // TestValidateTakesWhatItTookBefore has templates that would be refused today.
 func TestValidateTakesWhatItTookBefore(t *testing.T) {
 	for _, c := range []struct{ spec, why string }{
-		{`affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: a, operator: In, values: ["-"]}]}]}}}`, "a value that no label has"},
-		{`affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {matchExpressions: [{key: a, operator: In, values: ["-"]}]}}]}}`, "the same of a pod"},
-		{`tolerations: [{key: a, operator: Lt, value: "5"}]`, "a comparison"},
-		{`containers: [{name: a, image: x, resources: {limits: {cpu: 1, hugepages-2Mi: 3Mi}, requests: {hugepages-2Mi: 3Mi}}}]`, "a part of a page"},
+		{`affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: a, operator: In, values: ["-"]}]}]}}}`, "an invalid label value in node affinity"},
+		{`affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {matchExpressions: [{key: a, operator: In, values: ["-"]}]}}]}}`, "an invalid label value in pod affinity"},
+		{`tolerations: [{key: a, operator: Lt, value: "5"}]`, "a toleration with the operator Lt"},
+		{`containers: [{name: a, image: x, resources: {limits: {cpu: 1, hugepages-2Mi: 3Mi}, requests: {hugepages-2Mi: 3Mi}}}]`, "a quantity that is not a multiple of the huge page size"},
 	} {
 		tmpl := pod.Template{Spec: validateCase{spec: c.spec}.pod(t).Spec}
 		tmpl.SetDefaults()
@@ -125,14 +125,14 @@ func TestTolerates(t *testing.T) {
 		want       bool
 		why        string
 	}{
-		{`{operator: Exists}`, true, "everything"},
-		{`{key: gpu, operator: Exists}`, true, "every value and effect"},
-		{`{key: gpu, value: "yes"}`, true, "the value; Equal is the default"},
-		{`{key: gpu, value: "no"}`, false, "another value"},
-		{`{key: cpu, operator: Exists}`, false, "another key"},
-		{`{key: gpu, operator: Exists, effect: NoSchedule}`, false, "another effect"},
-		{`{key: gpu, operator: Exists, effect: NoExecute}`, true, "the effect"},
-		{`{key: gpu, operator: Lt, value: "5"}`, false, "no comparison"},
+		{`{operator: Exists}`, true, "Exists without a key tolerates every taint"},
+		{`{key: gpu, operator: Exists}`, true, "Exists with a key tolerates every value and effect"},
+		{`{key: gpu, value: "yes"}`, true, "a matching value with the default operator Equal"},
+		{`{key: gpu, value: "no"}`, false, "a different value"},
+		{`{key: cpu, operator: Exists}`, false, "a different key"},
+		{`{key: gpu, operator: Exists, effect: NoSchedule}`, false, "a different effect"},
+		{`{key: gpu, operator: Exists, effect: NoExecute}`, true, "a matching effect"},
+		{`{key: gpu, operator: Lt, value: "5"}`, false, "the operator Lt does not match"},
 	} {
 		var toleration pod.Toleration
 		require.NoError(t, yaml.Unmarshal([]byte(c.toleration), &toleration))

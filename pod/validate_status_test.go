@@ -33,27 +33,27 @@ func TestValidateStatusUpdate(t *testing.T) {
 	}{
 		{nil, func(s *pod.Status) {}, nil, "nothing is changed"},
 		{nil, func(s *pod.Status) { s.Phase = "Odd" }, nil, "there is no rule for phases"},
-		{nil, func(s *pod.Status) { s.ObservedGeneration = -1 }, []string{"status.observedGeneration: Invalid value: -1: must be a non-negative integer"}, ""},
-		{nil, func(s *pod.Status) { s.Conditions = []pod.Condition{{Type: pod.Ready, Status: "Odd"}} }, nil, "nor for the status of a condition"},
+		{nil, func(s *pod.Status) { s.ObservedGeneration = -1 }, []string{"status.observedGeneration: Invalid value: -1: must be a non-negative integer"}, "a negative observedGeneration"},
+		{nil, func(s *pod.Status) { s.Conditions = []pod.Condition{{Type: pod.Ready, Status: "Odd"}} }, nil, "the status of a condition is not validated"},
 		{nil, func(s *pod.Status) {
 			s.Conditions = []pod.Condition{{Type: pod.Ready, ObservedGeneration: -2}, {Type: "a b", ObservedGeneration: -3}}
 		}, []string{
 			"status.conditions[0].observedGeneration: Invalid value: -2: must be a non-negative integer",
 			"status.conditions[1].observedGeneration: Invalid value: -3: must be a non-negative integer",
 			`status.conditions[1].Type: Invalid value: "a b": name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')`,
-		}, "in order"},
-		{nil, func(s *pod.Status) { s.ContainerStatuses[0] = running("main") }, []string{again}, "Never"},
-		{[]func(*pod.Pod){policy(pod.RestartOnFailure)}, func(s *pod.Status) { s.ContainerStatuses[0] = running("main") }, nil, "it has failed"},
+		}, "errors in conditions are reported in order"},
+		{nil, func(s *pod.Status) { s.ContainerStatuses[0] = running("main") }, []string{again}, "a terminated container may not run again under Never"},
+		{[]func(*pod.Pod){policy(pod.RestartOnFailure)}, func(s *pod.Status) { s.ContainerStatuses[0] = running("main") }, nil, "a failed container may run again under OnFailure"},
 		{[]func(*pod.Pod){policy(pod.RestartOnFailure), func(p *pod.Pod) { p.Status.ContainerStatuses[0] = ended("main", 0) }},
-			func(s *pod.Status) { s.ContainerStatuses[0] = running("main") }, []string{again}, "it has succeeded"},
-		{[]func(*pod.Pod){policy(pod.RestartAlways)}, func(s *pod.Status) { s.ContainerStatuses[0] = running("main") }, nil, "Always"},
-		{[]func(*pod.Pod){ownPolicy(pod.RestartAlways)}, func(s *pod.Status) { s.ContainerStatuses[0] = running("main") }, nil, "the container's own policy goes first"},
-		{nil, func(s *pod.Status) { s.ContainerStatuses[0] = ended("main", 9) }, nil, "another end"},
-		{nil, func(s *pod.Status) { s.ContainerStatuses = nil }, nil, "no status at all"},
+			func(s *pod.Status) { s.ContainerStatuses[0] = running("main") }, []string{again}, "a succeeded container may not run again under OnFailure"},
+		{[]func(*pod.Pod){policy(pod.RestartAlways)}, func(s *pod.Status) { s.ContainerStatuses[0] = running("main") }, nil, "a terminated container may run again under Always"},
+		{[]func(*pod.Pod){ownPolicy(pod.RestartAlways)}, func(s *pod.Status) { s.ContainerStatuses[0] = running("main") }, nil, "the container's own restart policy overrides the pod's"},
+		{nil, func(s *pod.Status) { s.ContainerStatuses[0] = ended("main", 9) }, nil, "a terminated container may change its exit code"},
+		{nil, func(s *pod.Status) { s.ContainerStatuses = nil }, nil, "container statuses may be removed"},
 		{[]func(*pod.Pod){policy(pod.RestartAlways), func(p *pod.Pod) { p.Status.ContainerStatuses[0] = ended("unknown", 1) }},
 			func(s *pod.Status) { s.ContainerStatuses[0] = running("unknown") }, []string{again}, "a container that the spec does not have"},
 		{nil, func(s *pod.Status) { s.InitContainerStatuses[0] = running("init") },
-			[]string{"status.initContainerStatuses[0].state: Forbidden: may not be transitioned to non-terminated state"}, "an init container"},
+			[]string{"status.initContainerStatuses[0].state: Forbidden: may not be transitioned to non-terminated state"}, "a terminated init container may not run again"},
 	} {
 		old := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "x", Namespace: "default"}}
 		old.Spec = pod.Spec{

@@ -15,8 +15,8 @@ func TestTemplateWarnings(t *testing.T) {
 		change func(*pod.Template)
 		want   []string
 	}{
-		{"nothing", func(*pod.Template) {}, nil},
-		{"labels of nodes of before", func(t *pod.Template) {
+		{"a template without warnings", func(*pod.Template) {}, nil},
+		{"deprecated node labels", func(t *pod.Template) {
 			t.Spec.NodeSelector = map[string]string{"beta.kubernetes.io/os": "linux", "beta.kubernetes.io/arch": "arm64", "disk": "fast"}
 		}, []string{
 			`spec.template.spec.nodeSelector[beta.kubernetes.io/arch]: deprecated since v1.14; use "kubernetes.io/arch" instead`,
@@ -49,13 +49,13 @@ func TestTemplateWarnings(t *testing.T) {
 			from := &pod.EnvVarSource{FieldRef: &pod.ObjectFieldSelector{FieldPath: "metadata.name"}}
 			t.Spec.Containers[0].Env = []pod.EnvVar{{Name: "A", Value: "1"}, {Name: "A", ValueFrom: from}}
 		}, []string{`spec.template.spec.containers[0].env[1]: hides previous definition of "A", which may be dropped when using apply`}},
-		{"parts of a byte", func(t *pod.Template) {
+		{"fractional byte values", func(t *pod.Template) {
 			t.Spec.Containers[0].Resources = pod.ResourceRequirements{Limits: pod.ResourceList{"memory": "100m", "cpu": "100m"}, Requests: pod.ResourceList{"ephemeral-storage": "1500m", "memory": "1"}}
 		}, []string{
 			`spec.template.spec.containers[0].resources.limits[memory]: fractional byte value "100m" is invalid, must be an integer`,
 			`spec.template.spec.containers[0].resources.requests[ephemeral-storage]: fractional byte value "1500m" is invalid, must be an integer`,
 		}},
-		{"nodes by labels of before, and by what no label is", func(t *pod.Template) {
+		{"node affinity with a deprecated label and an invalid value", func(t *pod.Template) {
 			term := pod.NodeSelectorTerm{MatchExpressions: []pod.NodeSelectorRequirement{{Key: "beta.kubernetes.io/os", Operator: pod.NodeSelectorIn, Values: []string{"-"}}}}
 			t.Spec.Affinity = &pod.Affinity{NodeAffinity: &pod.NodeAffinity{
 				RequiredDuringSchedulingIgnoredDuringExecution:  &pod.NodeSelector{NodeSelectorTerms: []pod.NodeSelectorTerm{term}},
@@ -66,7 +66,7 @@ func TestTemplateWarnings(t *testing.T) {
 			`spec.template.spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].preference.matchExpressions[0].key: beta.kubernetes.io/os is deprecated since v1.14; use "kubernetes.io/os" instead`,
 			`spec.template.spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].preference.matchExpressions[0].values[0]: - is invalid, ` + valueWords,
 		}},
-		{"pods that are no pods", func(t *pod.Template) {
+		{"pod affinity terms without a labelSelector", func(t *pod.Template) {
 			t.Spec.Affinity = &pod.Affinity{
 				PodAffinity:     &pod.PodAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []pod.PodAffinityTerm{{TopologyKey: "zone"}}},
 				PodAntiAffinity: &pod.PodAntiAffinity{PreferredDuringSchedulingIgnoredDuringExecution: []pod.WeightedPodAffinityTerm{{Weight: 1}}},
