@@ -55,7 +55,7 @@ Initialized=True 0s
 Ready=False 1s PodFailed
 ContainersReady=False 1s PodFailed
 PodScheduled=True 0s`},
-		{"one of two has ended", withMains(onePod(pod.RestartNever), "b"), script{run: hangs("b")}, `
+		{"one of two containers has ended", withMains(onePod(pod.RestartNever), "b"), script{run: hangs("b")}, `
 PodReadyToStartContainers=True 0s
 Initialized=True 0s
 Ready=False 5s ContainersNotReady containers with unready status: [main]

@@ -31,8 +31,8 @@ func TestCrashLoopTimes(t *testing.T) {
 			long time.Duration
 			want []string
 		}{
-			{"600 s do not", 600 * time.Second, []string{"0s", "1s", "12s", "10m32s"}},
-			{"601 s do: the next comes at once, the one after it in 10 s", 601 * time.Second, []string{"0s", "1s", "12s", "10m13s", "10m24s"}},
+			{"a run of 600 s does not reset the back-off", 600 * time.Second, []string{"0s", "1s", "12s", "10m32s"}},
+			{"a run of 601 s resets the back-off: the next restart is immediate, the one after waits 10 s", 601 * time.Second, []string{"0s", "1s", "12s", "10m13s", "10m24s"}},
 		} {
 			t.Run(test.name, func(t *testing.T) {
 				run := func(_ string, n int32) result {

@@ -33,7 +33,7 @@ func TestRunApply(t *testing.T) {
 				Last: &pod.ContainerStateTerminated{ExitCode: 2, Reason: "Error", Message: "bye", StartedAt: sec(1), FinishedAt: failed.FinishedAt},
 			}},
 		{"a stop", Run{State: Running, Number: 1}, Action{Kind: Stop}, Run{State: Running, Number: 1, Stopping: true, StopOrdered: sec(9)}},
-		{"the number stops at its end", Run{Number: math.MaxInt32}, Action{Kind: Start}, Run{State: Starting, Number: math.MaxInt32}},
+		{"the run number saturates at MaxInt32", Run{Number: math.MaxInt32}, Action{Kind: Start}, Run{State: Starting, Number: math.MaxInt32}},
 		{"no such action", Run{Number: 4}, Action{}, Run{Number: 4}},
 	}
 	for _, test := range tests {
@@ -52,8 +52,8 @@ func TestTerminated(t *testing.T) {
 	}{
 		{"a success", Run{}, pod.ContainerStateTerminated{Reason: "Completed"}},
 		{"a failure", Run{ExitCode: 5}, pod.ContainerStateTerminated{Reason: "Error", ExitCode: 5}},
-		{"its own reason", Run{Reason: "OOMKilled"}, pod.ContainerStateTerminated{Reason: "OOMKilled"}},
-		{"a process that never was began with the epoch", Run{StartFailed: true, ExitCode: 128, Reason: "StartError", FinishedAt: sec(1)},
+		{"a run with its own reason", Run{Reason: "OOMKilled"}, pod.ContainerStateTerminated{Reason: "OOMKilled"}},
+		{"a process that failed to start has the Unix epoch as its start time", Run{StartFailed: true, ExitCode: 128, Reason: "StartError", FinishedAt: sec(1)},
 			pod.ContainerStateTerminated{Reason: "StartError", ExitCode: 128, StartedAt: epochOfUnix, FinishedAt: sec(1)}},
 	}
 	for _, test := range tests {

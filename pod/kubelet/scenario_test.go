@@ -120,7 +120,7 @@ func TestStatusesOverTime(t *testing.T) {
 		script script
 		want   string
 	}{
-		{"all containers begin anew", beginsAnew(withMains(withInits(onePod(pod.RestartNever), "setup", "setup2", "proxy+"), "beside")),
+		{"all containers restart", beginsAnew(withMains(withInits(onePod(pod.RestartNever), "setup", "setup2", "proxy+"), "beside")),
 			script{run: asksOnce, stopTime: map[string]time.Duration{"beside": time.Second, "proxy": time.Minute}, until: 15 * time.Second}, `
 0s Pending setup:Running setup2:PodInitializing proxy:PodInitializing beside:PodInitializing main:PodInitializing
 1s Pending setup:Completed(0) setup2:Running proxy:PodInitializing beside:PodInitializing main:PodInitializing
@@ -131,7 +131,7 @@ func TestStatusesOverTime(t *testing.T) {
 10s Pending setup:Running/1 setup2:PodInitializing/1 proxy:PodInitializing/1 beside:PodInitializing/1 main:PodInitializing/1
 11s Pending setup:Completed(0)/1 setup2:Running/1 proxy:PodInitializing/1 beside:PodInitializing/1 main:PodInitializing/1
 12s Running setup:Completed(0)/1 setup2:Completed(0)/1 proxy:Running/1 beside:Running/1 main:Running/1 ready`},
-		{"all containers begin anew in a pod that is deleted meanwhile", beginsAnew(withMains(onePod(pod.RestartNever), "beside", "next")),
+		{"all containers restart in a pod that is deleted meanwhile", beginsAnew(withMains(onePod(pod.RestartNever), "beside", "next")),
 			script{run: asksOnce, stopTime: map[string]time.Duration{"beside": time.Minute, "next": time.Minute}, at: deleteAfter(6*time.Second, 30)}, `
 0s Running beside:Running main:Running next:Running ready
 5s stop beside 2s
@@ -139,7 +139,7 @@ func TestStatusesOverTime(t *testing.T) {
 7s stop next 2s
 9s Failed beside:ContainerStatusUnknown(137)/1 main:ContainerStatusUnknown(137)/1 next:ContainerStatusUnknown(137)/1
 9s removed`},
-		{"all containers begin anew at once for ever, once a second", beginsAnew(onePod(pod.RestartNever)),
+		{"an endless immediate restart of all containers happens once a second", beginsAnew(onePod(pod.RestartNever)),
 			script{run: ends(42, 0), until: 2500 * time.Millisecond}, `
 0s Running main:Running ready
 0s Running main:Error(42)
@@ -185,7 +185,7 @@ func TestStatusesOverTime(t *testing.T) {
 0s Running a:Running b:Running main:Running ready
 5s Running a:Completed(0) b:Running main:Completed(0)`},
 
-		{"S17: one failure of several makes the pod Failed", withMains(onePod(pod.RestartNever), "zz"),
+		{"S17: the pod succeeds when the last of several containers succeeds", withMains(onePod(pod.RestartNever), "zz"),
 			script{run: func(c string, _ int32) result {
 				return result{code: int32(len(c) % 2), after: time.Duration(len(c)) * time.Second}
 			}}, `
@@ -219,7 +219,7 @@ func TestStatusesOverTime(t *testing.T) {
 0s Running main:Running proxy:Running ready
 5s Running main:Completed(0) proxy:Running`},
 
-		{"P10: sidecars do not; they stop in reverse order and have no say", withInits(onePod(pod.RestartNever), "s1+", "s2+"),
+		{"P10: sidecars do not keep the pod running, stop in reverse order and do not affect the phase", withInits(onePod(pod.RestartNever), "s1+", "s2+"),
 			script{run: hangs("s1", "s2"), stopTime: map[string]time.Duration{"s2": 3 * time.Second}}, `
 0s Running s1:Running s2:Running main:Running ready
 5s stop s2 30s
@@ -313,7 +313,7 @@ func TestStatusesOverTime(t *testing.T) {
 0s Running main:Running ready
 5s Failed main:Completed(0) DeadlineExceeded`},
 
-		{"the deadline counts from the kubelet's start, and of pending pods", withDeadline(onePod(pod.RestartNever), 3),
+		{"the deadline counts from the kubelet's start and applies to pending pods", withDeadline(onePod(pod.RestartNever), 3),
 			script{unpulled: true, pullTime: time.Minute}, `
 0s Pending main:ContainerCreating
 3s Failed main:ContainerStatusUnknown(137) DeadlineExceeded`},
@@ -334,7 +334,7 @@ func TestStatusesOverTime(t *testing.T) {
 20s Failed main:Error(137)
 20s removed`},
 
-		{"a hook that takes all of it leaves two seconds", sleeping(onePod(pod.RestartOnFailure), 10),
+		{"a preStop hook that uses the whole grace period leaves two seconds", sleeping(onePod(pod.RestartOnFailure), 10),
 			script{run: hangs("main"), at: deleteAfter(5*time.Second, 4), stopTime: map[string]time.Duration{"main": time.Minute}}, `
 0s Running main:Running ready
 5s stop main 2s, after 4s
@@ -342,7 +342,7 @@ func TestStatusesOverTime(t *testing.T) {
 11s Failed main:Error(137)
 11s removed`},
 
-		{"the hook is waited for, also where the container has ended", sleeping(onePod(pod.RestartOnFailure), 10),
+		{"a preStop hook is waited for even if the container has ended", sleeping(onePod(pod.RestartOnFailure), 10),
 			script{run: ends(0, 7*time.Second), at: deleteAfter(5*time.Second, 30)}, `
 0s Running main:Running ready
 5s stop main 20s, after 10s
@@ -350,7 +350,7 @@ func TestStatusesOverTime(t *testing.T) {
 15s Succeeded main:Completed(0)
 15s removed`},
 
-		{"a sidecar's hook begins with all others", withInits(onePod(pod.RestartNever), "s+"),
+		{"a sidecar's preStop hook starts when the pod is deleted", withInits(onePod(pod.RestartNever), "s+"),
 			script{run: hangs("main", "s"), at: map[time.Duration]func(*runner){5 * time.Second: func(r *runner) {
 				withPreStop(&r.pod.Spec.InitContainers[0], 10)
 				r.delete(30)
@@ -362,7 +362,7 @@ func TestStatusesOverTime(t *testing.T) {
 16s Failed s:Error(143) main:Error(143)
 16s removed`},
 
-		{"no grace still is two seconds", onePod(pod.RestartNever),
+		{"a grace period of 0 still allows two seconds", onePod(pod.RestartNever),
 			script{run: hangs("main"), at: deleteAfter(time.Second, 0), stopTime: map[string]time.Duration{"main": time.Minute}}, `
 0s Running main:Running ready
 1s stop main 2s

@@ -174,14 +174,14 @@ func TestTerminate(t *testing.T) {
 		return text
 	}
 	tests := []struct{ inits, mains, want, why string }{
-		{"", "m=wait", " u", "never ran"},
-		{"", "m=0", " e", "its end is known"},
-		{"", "m=wait:1", " u", "waited to be restarted"},
+		{"", "m=wait", " u", "the container never ran"},
+		{"", "m=0", " e", "the container's exit is known"},
+		{"", "m=wait:1", " u", "the container waited to be restarted"},
 		{"i=wait", "m=wait", "u w", "the first init container always counts as begun"},
-		{"i=1 j=wait", "m=wait", "ew w", "the second never had its turn"},
-		{"i=0 j=wait:1", "m=wait", "eu w", "the second waited to be restarted"},
+		{"i=1 j=wait", "m=wait", "ew w", "the second init container never started"},
+		{"i=0 j=wait:1", "m=wait", "eu w", "the second init container waited to be restarted"},
 		{"i=0 j=0", "m=wait", "ee u", "initialized, but never ran"},
-		{"i=wait j=wait", "m=1", "uw e", "that a container ran says that the pod was initialized"},
+		{"i=wait j=wait", "m=1", "uw e", "a container that ran implies that the pod was initialized"},
 		{"s+=1", "m=wait", "e w", "the last init container is a sidecar that does not run"},
 		{"s+=run", "m=wait", "u u", "the last init container is a sidecar that runs"},
 	}
