@@ -67,15 +67,15 @@ func TestThreshold(t *testing.T) {
 		want threshold
 		why  string
 	}{
-		{0, threshold{}, "never"},
-		{Probability(math.Copysign(0, -1)), threshold{}, "nor for the other zero"},
+		{0, threshold{}, "a probability of 0"},
+		{Probability(math.Copysign(0, -1)), threshold{}, "negative zero"},
 		{math.SmallestNonzeroFloat64, threshold{}, "below one draw in 2^64"},
-		{0x1p-65, threshold{}, "rounded down"},
+		{0x1p-65, threshold{}, "half a draw rounds down to 0"},
 		{0x1p-64, threshold{below: 1}, "one draw"},
-		{0x1.8p-64, threshold{below: 1}, "rounded down"},
+		{0x1.8p-64, threshold{below: 1}, "one and a half draws round down to 1"},
 		{0.25, threshold{below: 1 << 62}, "a power of two"},
 		{0.5, threshold{below: 1 << 63}, "the highest bit"},
-		{0.4, threshold{below: 0x6666666666666800}, "as near as a float64 is"},
+		{0.4, threshold{below: 0x6666666666666800}, "0.4 is as exact as its float64"},
 		{1 - 0x1p-53, threshold{below: math.MaxUint64 - 1<<11 + 1}, "the largest below 1"},
 		{1, threshold{always: true}, "always"},
 		{2, threshold{always: true}, "above 1"},

@@ -70,7 +70,7 @@ func TestScriptForms(t *testing.T) {
 		{"no time", "{do: fail, after: 0}", Fail()},
 		{"null is not given", "{do: fail, after: null, log: ~}", Fail()},
 		{
-			"run in run", "sequence: [{chance: 0.5, then: {do: fail, log: x}, else: hang}, {sequence: [succeed]}]",
+			"nested runs", "sequence: [{chance: 0.5, then: {do: fail, log: x}, else: hang}, {sequence: [succeed]}]",
 			Sequence(Chance(0.5, Fail().WithLog("x"), Hang()), Sequence(Succeed())),
 		},
 	}
@@ -142,7 +142,7 @@ func TestParseRefuses(t *testing.T) {
 	}{
 		{"empty", "", []string{`x.yaml: has no document; want one with apiVersion: jobsim.dev/v1alpha1 and kind: Workload`}},
 		{"only comments", "# nothing\n---\n", []string{`x.yaml: has no document; want one with apiVersion: jobsim.dev/v1alpha1 and kind: Workload`}},
-		{"broken", "rules: [", []string{`x.yaml:1: yaml: did not find expected node content`}},
+		{"broken YAML", "rules: [", []string{`x.yaml:1: yaml: did not find expected node content`}},
 		{"broken, second document", head + "rules: [{run: fail}]\n---\na: b: c", []string{`x.yaml:5: yaml: mapping values are not allowed in this context`}},
 		{"field twice", head + "kind: Workload\nrules: [{run: fail, run: {do: fail, do: fail}}]\n", []string{
 			`kind: Duplicate value: "kind": the field is given more than once`,
@@ -150,7 +150,7 @@ func TestParseRefuses(t *testing.T) {
 		}},
 		{"entry twice", inScript("containers: {a: fail, '*': fail, '*': hang}"), []string{`rules[0].run.containers.*: Duplicate value: "*": the field is given more than once`}},
 		{"no mapping", "- 1", []string{`<root>: Invalid value: "array": must be a mapping with the fields "apiVersion", "kind", "metadata", "rules"`}},
-		{"nothing in it", "{}", []string{
+		{"an empty mapping", "{}", []string{
 			`apiVersion: Required value: must be "jobsim.dev/v1alpha1"`, `kind: Required value: must be "Workload"`,
 			`rules: Required value: must have at least one entry`,
 		}},
@@ -165,7 +165,7 @@ func TestParseRefuses(t *testing.T) {
 			`rules[0].jop: Forbidden: unknown field "jop": allowed here are "namespace", "job", "pod", "container", "run"`,
 		}},
 		{"no rules", head + "rules: []", []string{`rules: Required value: must have at least one entry`}},
-		{"rules no list", head + "rules: fail", []string{`rules: Invalid value: "fail": must be a list`}},
+		{"rules is not a list", head + "rules: fail", []string{`rules: Invalid value: "fail": must be a list`}},
 		{"no run", head + "rules: [{job: pi}]", []string{`rules[0].run: Required value: must be a line such as "fail x3, succeed", or a mapping`}},
 		{"bad pattern", head + "rules: [{job: '[', run: fail}]", []string{`rules[0].job: Invalid value: "[": ` + patternWanted}},
 		{"bad line", inScript("do: exit <x>"), []string{`rules[0].run.do: Invalid value: "exit <x>": exit "<x>": must be a whole number from 0 to 255`}},
@@ -192,17 +192,17 @@ func TestParseRefuses(t *testing.T) {
 			`rules[0].run.indexes[x]: Invalid value: "x": must be a completion index from 0, or "*" for any other`,
 			`rules[0].run.indexes[99999999999]: Invalid value: "99999999999": must be a completion index from 0, or "*" for any other`,
 		}},
-		{"containers no mapping", inScript("containers: [fail]"), []string{`rules[0].run.containers: Invalid value: ["fail"]: must be a mapping`}},
+		{"containers is not a mapping", inScript("containers: [fail]"), []string{`rules[0].run.containers: Invalid value: ["fail"]: must be a mapping`}},
 		{"bad queue", inScript("workQueue: {items: -1, each: fail}"), []string{
 			`rules[0].run.workQueue.each: Forbidden: unknown field "each": allowed here are "items", "item"`,
 			`rules[0].run.workQueue.items: Invalid value: -1: must be a whole number from 0 to 2147483647`,
 			`rules[0].run.workQueue.item: Required value: must be a line such as "fail x3, succeed", or a mapping`,
 		}},
-		{"queue no mapping", inScript("workQueue: 100"), []string{`rules[0].run.workQueue: Invalid value: 100: must be a mapping with the fields "items", "item"`}},
-		{"onTerm no mapping", inScript("{do: hang, onTerm: exit 3}"), []string{`rules[0].run.onTerm: Invalid value: "exit 3": must be a mapping with the fields "ignore", "after", "exitCode", "log"`}},
+		{"workQueue is not a mapping", inScript("workQueue: 100"), []string{`rules[0].run.workQueue: Invalid value: 100: must be a mapping with the fields "items", "item"`}},
+		{"onTerm is not a mapping", inScript("{do: hang, onTerm: exit 3}"), []string{`rules[0].run.onTerm: Invalid value: "exit 3": must be a mapping with the fields "ignore", "after", "exitCode", "log"`}},
 		{"a long value is shortened", inScript("do: [" + strings.Repeat("x,", 100) + "]"), []string{`rules[0].run.do: Invalid value: [` + strings.Repeat(`"x",`, 24) + `"x"…: must be a text`}},
 		{"queue without items", inScript("workQueue: {item: fail}"), []string{`rules[0].run.workQueue.items: Required value: must be a whole number from 0 to 2147483647`}},
-		{"queue of a fraction", inScript("workQueue: {items: 1.5, item: fail}"), []string{`rules[0].run.workQueue.items: Invalid value: 1.5: must be a whole number from 0 to 2147483647`}},
+		{"a fractional number of queue items", inScript("workQueue: {items: 1.5, item: fail}"), []string{`rules[0].run.workQueue.items: Invalid value: 1.5: must be a whole number from 0 to 2147483647`}},
 		{"bad onTerm", inScript("{do: hang, onTerm: {ignore: 1, after: 1s..2s, exitCode: x, code: 3}}"), []string{
 			`rules[0].run.onTerm.code: Forbidden: unknown field "code": allowed here are "ignore", "after", "exitCode", "log"`,
 			`rules[0].run.onTerm.ignore: Invalid value: 1: must be true or false`,
@@ -213,7 +213,7 @@ func TestParseRefuses(t *testing.T) {
 			`rules[0].run.onProbe.answersAfter: Invalid value: "1s..2s": must be a single time of 0 or more ("5s")`,
 			`rules[0].run.onProbe.takes: Invalid value: "soon": ` + spanWanted,
 		}},
-		{"onTerm ignored and answered", inScript("{do: hang, onTerm: {ignore: true, exitCode: 3}}"), []string{`rules[0].run.onTerm.exitCode: Forbidden: may not be given together with "ignore"`}},
+		{"onTerm with both ignore and exitCode", inScript("{do: hang, onTerm: {ignore: true, exitCode: 3}}"), []string{`rules[0].run.onTerm.exitCode: Forbidden: may not be given together with "ignore"`}},
 		{"errors at every depth", inScript("sequence: [fial, {chance: 2, then: {do: 'exit'}, else: {}}]"), []string{
 			`rules[0].run.sequence[0]: Invalid value: "fial": "fial": must be one of "succeed", "fail", "exit", "hang", "oomKilled", "oomKilledChild", "commandNotFound", "configMapMissing", "imageCannotBePulled", "cannotStart", "podRejected"`,
 			`rules[0].run.sequence[1].chance: Invalid value: 2: ` + probabilityWanted,

@@ -56,7 +56,7 @@ func TestWorkloads(t *testing.T) {
 		{"hang", Hang(), "hang"},
 		{"out of memory", OOMKilled(), "exit 137, OOMKilled"},
 		{"out of memory, yet exit 0", OOMKilledChild(), "exit 0, OOMKilled"},
-		{"nothing said", nil, "exit 0 after 5s"},
+		{"a nil workload", nil, "exit 0 after 5s"},
 		{"function", Func(func(a Attempt) Outcome { return Outcome{ExitCode: int32(a.Replica)} }), "exit 1; exit 2"},
 		{"sequence", Sequence(Fail(), Exit(2), Succeed()), "exit 1; exit 2; exit 0; exit 0"}, // the last stays
 		{"sequence of one", Sequence(Fail()), "exit 1; exit 1"},
@@ -71,20 +71,20 @@ func TestWorkloads(t *testing.T) {
 		{"job named", PerJob(map[string]Workload{"pi": Exit(3)}).Else(Exit(4)), "exit 3"},
 		{"other jobs", PerJob(map[string]Workload{"e": Exit(3)}).Else(Exit(4)), "exit 4"},
 		{"any other index", PerIndex(map[int]Workload{0: Fail()}).Else(Exit(3)), "exit 3"},
-		{"Else behind a time", After(time.Second, PerJob(nil)).Else(Exit(3)), "exit 3 after 1s"},
+		{"Else after After", After(time.Second, PerJob(nil)).Else(Exit(3)), "exit 3 after 1s"},
 		{"the zero Task", Task{}, "exit 0 after 5s"},
 		{"default in a choice", Sequence(Default(), Fail()), "exit 0 after 5s; exit 1"},
-		{"certain", Chance(1, Succeed(), Fail()), "exit 0; exit 0; exit 0"},
-		{"impossible", Chance(0, Succeed(), Fail()), "exit 1; exit 1; exit 1"},
+		{"a Chance of 1", Chance(1, Succeed(), Fail()), "exit 0; exit 0; exit 0"},
+		{"a Chance of 0", Chance(0, Succeed(), Fail()), "exit 1; exit 1; exit 1"},
 		{"an outcome whose Next is a choice", Outcome{Next: Sequence(Fail())}, "busy, then sequence entry 1: exit 1"},
 		{"time", After(5*time.Second, Fail()), "exit 1 after 5s"},
 		{"no time", After(0, Fail()), "exit 1"},
 		{"times add up", After(time.Second, After(2*time.Second, Fail())), "exit 1 after 3s"},
 		{"times saturate", After(math.MaxInt64, After(math.MaxInt64, Fail())), "exit 1 after 2562047h47m16.854775807s"},
 		{"time before a choice", After(time.Second, Sequence(Fail(), After(time.Second, Succeed()))), "exit 1 after 1s; exit 0 after 2s"},
-		{"uniform without choice", AfterUniform(time.Second, time.Second, Fail()), "exit 1 after 1s"},
-		{"exponential without mean", AfterExponential(0, Fail()), "exit 1"},
-		{"negative After of one's own counts as none", After(time.Second, Outcome{After: -time.Hour}), "exit 0 after 1s"},
+		{"AfterUniform with equal bounds", AfterUniform(time.Second, time.Second, Fail()), "exit 1 after 1s"},
+		{"AfterExponential with a mean of 0", AfterExponential(0, Fail()), "exit 1"},
+		{"a negative Outcome.After counts as 0", After(time.Second, Outcome{After: -time.Hour}), "exit 0 after 1s"},
 		{"container after attempt", Sequence(PerContainer(map[string]Workload{"main": Fail()}), Succeed()), "exit 1; exit 0"},
 	}
 	for _, tt := range tests {
@@ -211,17 +211,17 @@ func TestWithLog(t *testing.T) {
 		task Task
 		want []string
 	}{
-		{"an end", Fail().WithLog(lines...), want},
-		{"a choice", Sequence(Fail(), Succeed()).WithLog(lines...), want},
-		{"a time", After(time.Second, Fail()).WithLog(lines...), want},
-		{"a random time", AfterUniform(0, time.Second, Fail()).WithLog(lines...), want},
-		{"an answer to SIGTERM", IgnoreTerm(Hang()).WithLog(lines...), want},
-		{"a function", After(0, Func(func(Attempt) Outcome { return Outcome{} })).WithLog(lines...), want},
-		{"before a time", After(time.Second, Fail().WithLog(lines...)), want},
-		{"before a choice", Sequence(Fail().WithLog(lines...)), want},
+		{"WithLog on an outcome", Fail().WithLog(lines...), want},
+		{"WithLog on a Sequence", Sequence(Fail(), Succeed()).WithLog(lines...), want},
+		{"WithLog on After", After(time.Second, Fail()).WithLog(lines...), want},
+		{"WithLog on AfterUniform", AfterUniform(0, time.Second, Fail()).WithLog(lines...), want},
+		{"WithLog on IgnoreTerm", IgnoreTerm(Hang()).WithLog(lines...), want},
+		{"WithLog on a Func", After(0, Func(func(Attempt) Outcome { return Outcome{} })).WithLog(lines...), want},
+		{"WithLog inside After", After(time.Second, Fail().WithLog(lines...)), want},
+		{"WithLog inside a Sequence", Sequence(Fail().WithLog(lines...)), want},
 		{"the last log counts", Fail().WithLog("{job}").WithLog("x"), []string{"x"}},
 		{"the outer log counts", Sequence(Fail().WithLog("{job}")).WithLog("x"), []string{"x"}},
-		{"none", Fail().WithLog("x").WithLog(), nil},
+		{"an empty WithLog clears the log", Fail().WithLog("x").WithLog(), nil},
 		{"an Outcome has no placeholders", Task{Outcome{Log: []string{"{job}"}}}, []string{"{job}"}},
 	} {
 		assert.Equal(t, tt.want, tt.task.Run(a).Log, tt.name)
@@ -261,10 +261,10 @@ func TestOnTerm(t *testing.T) {
 		work Workload
 		want *Termination
 	}{
-		{"nothing said", Hang(), nil},
-		{"an outcome", OnTerm(slow, Hang()), &slow},
-		{"a choice", OnTerm(slow, Sequence(Hang())), &slow},
-		{"the inner one holds", OnTerm(slow, Sequence(IgnoreTerm(Hang()))), &Termination{Ignore: true}},
+		{"no OnTerm", Hang(), nil},
+		{"OnTerm on an outcome", OnTerm(slow, Hang()), &slow},
+		{"OnTerm on a Sequence", OnTerm(slow, Sequence(Hang())), &slow},
+		{"an inner IgnoreTerm overrides an outer OnTerm", OnTerm(slow, Sequence(IgnoreTerm(Hang()))), &Termination{Ignore: true}},
 		{"ignored", IgnoreTerm(Hang()), &Termination{Ignore: true}},
 	}
 	for _, tt := range tests {
@@ -347,11 +347,11 @@ func TestInvalidWorkloadHasAnErr(t *testing.T) {
 		work Workload
 		want string
 	}{
-		{"not begun", Chance(2, Succeed(), Fail()), "Chance: invalid probability 2: must be from 0 to 1"},
+		{"an invalid workload that was not started", Chance(2, Succeed(), Fail()), "Chance: invalid probability 2: must be from 0 to 1"},
 		{"a nil function", Func(nil), "a Workload is nil"},
-		{"an exit code of a function", start(t, Func(func(Attempt) Outcome { return Outcome{ExitCode: 300} })), "pod default/pi-abcde, container main: exit code 300 must be from 0 to 255"},
-		{"a negative one", start(t, Func(func(Attempt) Outcome { return Outcome{ExitCode: -1} })), "pod default/pi-abcde, container main: exit code -1 must be from 0 to 255"},
-		{"one after SIGTERM", start(t, Func(func(Attempt) Outcome { return Outcome{Term: &Termination{ExitCode: 300}} })), "pod default/pi-abcde, container main: exit code 300 must be from 0 to 255"},
+		{"a Func returns an exit code above 255", start(t, Func(func(Attempt) Outcome { return Outcome{ExitCode: 300} })), "pod default/pi-abcde, container main: exit code 300 must be from 0 to 255"},
+		{"a Func returns a negative exit code", start(t, Func(func(Attempt) Outcome { return Outcome{ExitCode: -1} })), "pod default/pi-abcde, container main: exit code -1 must be from 0 to 255"},
+		{"a Func returns an exit code above 255 for SIGTERM", start(t, Func(func(Attempt) Outcome { return Outcome{Term: &Termination{ExitCode: 300}} })), "pod default/pi-abcde, container main: exit code 300 must be from 0 to 255"},
 		{"an error of a function", start(t, Func(func(Attempt) Outcome { return Outcome{Err: errors.New("no data")} })), "pod default/pi-abcde, container main: no data"},
 	}
 	for _, tt := range tests {
@@ -370,16 +370,16 @@ func TestUnmatched(t *testing.T) {
 	}{
 		{"a container", PerContainer(map[string]Workload{"mian": Fail()}), `no entry for container "main": there is only "mian"`},
 		{"a star in Go", PerContainer(map[string]Workload{"*": Fail()}), `no entry for container "main": there is only "*"`},
-		{"none", PerContainer(nil), `no entry for container "main": there are none`},
+		{"an empty PerContainer", PerContainer(nil), `no entry for container "main": there are none`},
 		{"a job", PerJob(map[string]Workload{"e": Fail(), "phi": Fail()}), `no entry for job "pi": there are "e", "phi"`},
-		{"an index of a pod without", PerIndex(map[int]Workload{0: Fail(), 10: Fail(), 9: Fail()}), "no entry for a pod without index: there are 0, 9, 10"},
+		{"PerIndex for a pod without an index", PerIndex(map[int]Workload{0: Fail(), 10: Fail(), 9: Fail()}), "no entry for a pod without index: there are 0, 9, 10"},
 		{"an attempt", Attempts(Range{2, 3, Fail()}, Range{5, 0, Fail()}), "no entry for attempt 1: there are 2-3, 5-"},
 		{"a try", Tries(Range{2, 2, Fail()}), "no entry for try 1: there is only 2"},
 		{"a rule", &Script{Rules: []ScriptRule{{Job: "flaky", Run: Fail()}, {Container: "log", Run: Fail()}}}, "no rule matches: there are rule 1 (job flaky), rule 2 (container log)"},
 		{"no rules", &Script{}, "no rule matches: there are none"},
 		{"deep inside", After(time.Second, Sequence(OnTerm(Termination{}, PerJob(nil)).WithLog("x"))), `no entry for job "pi": there are none`},
 		{"after a step", Outcome{Next: PerJob(nil)}, `no entry for job "pi": there are none`},
-		{"of an item", WorkQueue(1, PerJob(nil)), `no entry for job "pi": there are none`},
+		{"an empty PerJob as a work queue item", WorkQueue(1, PerJob(nil)), `no entry for job "pi": there are none`},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
