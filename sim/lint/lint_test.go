@@ -56,37 +56,37 @@ func TestCheck(t *testing.T) {
 		work   workload.Workload
 		want   []lint.Rule
 	}{
-		{"the default is in order", edited(func(*job.Job) {}), nil, nil},
-		{"six waits of 10m30s in all, and ten minutes", edited(deadline(6, 600)), nil, []lint.Rule{lint.LimitUnreachable}},
+		{"a default Job has no findings", edited(func(*job.Job) {}), nil, nil},
+		{"a deadline of 10m is shorter than six back-offs totalling 10m30s", edited(deadline(6, 600)), nil, []lint.Rule{lint.LimitUnreachable}},
 		{"a deadline that lets all attempts begin", edited(deadline(6, 640)), nil, nil},
-		{"but not when each takes a minute", edited(deadline(6, 640)), workload.After(time.Minute, workload.Succeed()), []lint.Rule{lint.DeadlineTooShort}},
-		{"and when each takes a second", edited(deadline(6, 640)), workload.After(time.Second, workload.Fail()), nil},
-		{"what fails does so at once, and only what succeeds takes an hour", edited(deadline(6, 2*3600)),
+		{"a deadline of 640s is too short if each attempt takes a minute", edited(deadline(6, 640)), workload.After(time.Minute, workload.Succeed()), []lint.Rule{lint.DeadlineTooShort}},
+		{"a deadline of 640s is enough if each attempt takes a second", edited(deadline(6, 640)), workload.After(time.Second, workload.Fail()), nil},
+		{"a deadline of two hours fits quick failures and a success of one hour", edited(deadline(6, 2*3600)),
 			workload.Chance(0.3, workload.After(time.Second, workload.Fail()), workload.After(time.Hour, workload.Succeed())), nil},
-		{"but an hour is longer than half of one", edited(deadline(4, 1800)),
+		{"a deadline of 30m is too short for a success of one hour", edited(deadline(4, 1800)),
 			workload.Chance(0.3, workload.After(time.Second, workload.Fail()), workload.After(time.Hour, workload.Succeed())), []lint.Rule{lint.DeadlineTooShort}},
-		{"ten minutes of work, and five for it", edited(func(j *job.Job) {
+		{"a deadline of five minutes is too short for ten minutes of work", edited(func(j *job.Job) {
 			deadline(2, 300)(j)
 			j.Spec.Parallelism, j.Spec.Completions = new(int32(10)), new(int32(100))
 		}), workload.After(time.Minute, workload.Succeed()), []lint.Rule{lint.DeadlineTooShort}},
 		{"a minute is too short for the waits, and for the work", edited(deadline(6, 60)), minutes, []lint.Rule{lint.LimitUnreachable, lint.DeadlineTooShort}},
-		{"or only for the waits", edited(deadline(6, 60)), workload.Default(), []lint.Rule{lint.LimitUnreachable}},
+		{"a minute is too short for the back-offs but not for the work", edited(deadline(6, 60)), workload.Default(), []lint.Rule{lint.LimitUnreachable}},
 		{"most runs take more than two minutes", edited(deadline(0, 120)), workload.AfterUniform(time.Second, 10*time.Minute, workload.Succeed()), []lint.Rule{lint.DeadlineTooShort}},
-		{"and few more than nine", edited(deadline(0, 540)), workload.AfterUniform(time.Second, 10*time.Minute, workload.Succeed()), nil},
+		{"few runs exceed a deadline of nine minutes", edited(deadline(0, 540)), workload.AfterUniform(time.Second, 10*time.Minute, workload.Succeed()), nil},
 		{"pods side by side may fail at once", edited(func(j *job.Job) {
 			deadline(6, 30)(j)
 			j.Spec.Parallelism, j.Spec.Completions = new(int32(7)), new(int32(7))
 		}), nil, nil},
 		{"OnFailure", edited(func(j *job.Job) { j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure }), nil, []lint.Rule{lint.LogsVanish}},
-		{"the sixth restart would come at 5m10s", edited(func(j *job.Job) {
+		{"a deadline of 5m is before the sixth restart at 5m10s", edited(func(j *job.Job) {
 			deadline(6, 300)(j)
 			j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
 		}), nil, []lint.Rule{lint.LimitUnreachable, lint.LogsVanish}},
-		{"and it comes in time", edited(func(j *job.Job) {
+		{"a deadline of 5m20s is after the sixth restart at 5m10s", edited(func(j *job.Job) {
 			deadline(6, 320)(j)
 			j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
 		}), nil, []lint.Rule{lint.LogsVanish}},
-		{"restarts wait, too: 10s, 20s, 40s, 1m20s, 2m40s", edited(func(j *job.Job) {
+		{"restart back-offs of 10s, 20s, 40s, 1m20s and 2m40s exceed a deadline of 140s", edited(func(j *job.Job) {
 			deadline(6, 140)(j)
 			j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
 		}), nil, []lint.Rule{lint.LimitUnreachable, lint.LogsVanish}},
@@ -94,7 +94,7 @@ func TestCheck(t *testing.T) {
 			indexed(j)
 			j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
 		}), nil, []lint.Rule{lint.UncountedLimit}},
-		{"and with a deadline", edited(func(j *job.Job) {
+		{"OnFailure with a limit for each index and a deadline", edited(func(j *job.Job) {
 			indexed(j)
 			j.Spec.ActiveDeadlineSeconds, j.Spec.Template.Spec.RestartPolicy = new(int64(600)), pod.RestartOnFailure
 		}), nil, []lint.Rule{lint.LogsVanish, lint.UncountedLimit}},
@@ -103,36 +103,36 @@ func TestCheck(t *testing.T) {
 			deadline(6, 30)(j)
 			j.Spec.ManagedBy, j.Spec.TTLSecondsAfterFinished = new("example.com/other"), new(int32(5))
 		}), workload.After(time.Minute, workload.Succeed()), nil},
-		{"the built-in one by its name", edited(func(j *job.Job) {
+		{"managedBy names the built-in controller", edited(func(j *job.Job) {
 			deadline(6, 30)(j)
 			j.Spec.ManagedBy = new(job.ControllerName)
 		}), nil, []lint.Rule{lint.LimitUnreachable}},
-		{"it is kept for a minute, and waits for five", edited(func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = new(int32(60)) }), nil, []lint.Rule{lint.TTLTooShort}},
-		{"it is kept for as long as it waits", edited(func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = new(int32(320)) }), nil, nil},
+		{"a TTL of a minute is shorter than a back-off of five minutes", edited(func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = new(int32(60)) }), nil, []lint.Rule{lint.TTLTooShort}},
+		{"a TTL as long as the longest back-off", edited(func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = new(int32(320)) }), nil, nil},
 		{"the deadline allows no wait of two minutes", edited(func(j *job.Job) {
 			deadline(6, 60)(j)
 			j.Spec.TTLSecondsAfterFinished = new(int32(120))
 		}), nil, []lint.Rule{lint.LimitUnreachable}},
-		{"an index waits, too", edited(func(j *job.Job) {
+		{"a TTL shorter than the back-off of an index", edited(func(j *job.Job) {
 			indexed(j)
 			j.Spec.TTLSecondsAfterFinished = new(int32(5))
 		}), nil, []lint.Rule{lint.TTLTooShort}},
-		{"and so do pods in turn", edited(func(j *job.Job) {
+		{"a TTL shorter than the back-off of a Job with sequential completions", edited(func(j *job.Job) {
 			j.Spec.Completions, j.Spec.TTLSecondsAfterFinished = new(int32(9)), new(int32(300))
 		}), nil, []lint.Rule{lint.TTLTooShort}},
-		{"what is ignored", edited(func(j *job.Job) {
+		{"rules named in the ignore annotation are skipped", edited(func(j *job.Job) {
 			j.Annotations = map[string]string{lint.IgnoreAnnotation: "logs-vanish, ttl-too-short"}
 			j.Spec.TTLSecondsAfterFinished = new(int32(60))
 			j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
 		}), nil, nil},
 		{"a schedule with slots", scheduled("0 2 * * *", func(*cronjob.CronJob) {}), nil, nil},
 		{"the thirtieth of February", scheduled("0 0 30 2 *", func(*cronjob.CronJob) {}), nil, []lint.Rule{lint.NeverFires}},
-		{"it must start at once", scheduled("0 2 * * *", func(c *cronjob.CronJob) { c.Spec.StartingDeadlineSeconds = new(int64(0)) }), nil, []lint.Rule{lint.NeverFires}},
-		{"the interval begins anew before it is over", scheduled("@every 1h", func(c *cronjob.CronJob) { c.Spec.StartingDeadlineSeconds = new(int64(3599)) }), nil, []lint.Rule{lint.NeverFires}},
-		{"an hour to start within, each hour", scheduled("@every 1h", func(c *cronjob.CronJob) { c.Spec.StartingDeadlineSeconds = new(int64(3600)) }), nil, nil},
-		{"seven minutes in every five", scheduled("*/5 * * * *", forbid), minutes, []lint.Rule{lint.ForbidStarves}},
+		{"a starting deadline of 0", scheduled("0 2 * * *", func(c *cronjob.CronJob) { c.Spec.StartingDeadlineSeconds = new(int64(0)) }), nil, []lint.Rule{lint.NeverFires}},
+		{"a starting deadline shorter than the @every interval", scheduled("@every 1h", func(c *cronjob.CronJob) { c.Spec.StartingDeadlineSeconds = new(int64(3599)) }), nil, []lint.Rule{lint.NeverFires}},
+		{"a starting deadline equal to the @every interval", scheduled("@every 1h", func(c *cronjob.CronJob) { c.Spec.StartingDeadlineSeconds = new(int64(3600)) }), nil, nil},
+		{"Forbid with seven minutes of work every five minutes", scheduled("*/5 * * * *", forbid), minutes, []lint.Rule{lint.ForbidStarves}},
 		{"the workload of the Job of a slot", scheduled("*/5 * * * *", forbid), workload.PerJob(map[string]workload.Workload{"nightly-29453760": minutes}), []lint.Rule{lint.ForbidStarves}},
-		{"seven minutes in every hour", scheduled("0 * * * *", forbid), minutes, []lint.Rule{lint.ForbidNoDeadline}},
+		{"Forbid with seven minutes of work every hour", scheduled("0 * * * *", forbid), minutes, []lint.Rule{lint.ForbidNoDeadline}},
 		{"a deadline of the pod ends a hang too", scheduled("0 * * * *", func(c *cronjob.CronJob) {
 			forbid(c)
 			c.Spec.JobTemplate.Spec.Template.Spec.ActiveDeadlineSeconds = new(int64(600))
@@ -148,16 +148,16 @@ func TestCheck(t *testing.T) {
 		{"every minute of office hours", scheduled("* 9-17 * * 1-5", func(*cronjob.CronJob) {}), nil, nil},
 		{"a removed version", scheduled("0 2 * * *", func(c *cronjob.CronJob) { c.APIVersion, c.Kind = "batch/v1beta1", "CronJob" }), nil, []lint.Rule{lint.RemovedAPI}},
 		{"default retries are normal, although their waits exceed five minutes", scheduled("*/5 * * * *", forbid), nil, []lint.Rule{lint.ForbidNoDeadline}},
-		{"unless there is a deadline", scheduled("*/5 * * * *", func(c *cronjob.CronJob) {
+		{"Forbid with a Job deadline shorter than the period", scheduled("*/5 * * * *", func(c *cronjob.CronJob) {
 			forbid(c)
 			c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds, c.Spec.JobTemplate.Spec.BackoffLimit = new(int64(240)), new(int32(4))
 		}), nil, nil},
-		{"which ends what takes seven", scheduled("*/5 * * * *", func(c *cronjob.CronJob) {
+		{"a Job deadline of four minutes cuts off seven minutes of work under Forbid", scheduled("*/5 * * * *", func(c *cronjob.CronJob) {
 			forbid(c)
 			c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds, c.Spec.JobTemplate.Spec.BackoffLimit = new(int64(240)), new(int32(4))
 		}), minutes, []lint.Rule{lint.DeadlineTooShort}},
 		{"a Job that hangs takes all later slots", scheduled("0 * * * *", forbid), workload.Hang(), []lint.Rule{lint.ForbidStarves}},
-		{"but none if its deadline is before the next", scheduled("0 * * * *", func(c *cronjob.CronJob) {
+		{"a hanging Job blocks no slot if its deadline is before the next slot", scheduled("0 * * * *", func(c *cronjob.CronJob) {
 			forbid(c)
 			c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds = new(int64(1800))
 		}), workload.Hang(), nil},
@@ -165,7 +165,7 @@ func TestCheck(t *testing.T) {
 			forbid(c)
 			c.Spec.JobTemplate.Spec.Template.Spec.SchedulingGates = []pod.SchedulingGate{{Name: "quota"}}
 		}), minutes, []lint.Rule{lint.ForbidNoDeadline}},
-		{"and without Forbid", scheduled("*/5 * * * *", func(*cronjob.CronJob) {}), minutes, nil},
+		{"seven minutes of work every five minutes without Forbid", scheduled("*/5 * * * *", func(*cronjob.CronJob) {}), minutes, nil},
 		{"a Job of a CronJob", scheduled("0 2 * * *", func(c *cronjob.CronJob) {
 			c.Spec.JobTemplate.Spec.TTLSecondsAfterFinished = new(int32(60))
 		}), nil, []lint.Rule{lint.TTLTooShort}},
