@@ -56,10 +56,10 @@ func TestExitStatus(t *testing.T) {
 		{"the Job fails", nil, script("fail"), 1, ""},
 		{"a container hangs", nil, script("hang"), 3, "nothing more will happen"},
 		{"the time is up", []string{"--until", "3s"}, good, 3, ""},
-		{"it ends in time", []string{"--until=1h"}, good, 0, ""},
-		{"it is deleted when it has completed", nil, withTTL(good, 0), 0, ""},
-		{"it is deleted when it has failed", nil, withTTL(script("fail"), 0), 1, ""},
-		{"it is deleted later", nil, withTTL(script("fail"), 60), 1, ""},
+		{"the Job ends before --until", []string{"--until=1h"}, good, 0, ""},
+		{"the Job is deleted as soon as it completes", nil, withTTL(good, 0), 0, ""},
+		{"the Job is deleted as soon as it fails", nil, withTTL(script("fail"), 0), 1, ""},
+		{"the failed Job is deleted after a minute", nil, withTTL(script("fail"), 60), 1, ""},
 		{"a bad script", nil, script("explode"), 2, `in.yaml:14: Workload: rules[0].run: Invalid value: "explode"`},
 	} {
 		t.Run(test.why, func(t *testing.T) {
@@ -135,7 +135,7 @@ func TestBadInput(t *testing.T) {
 		{"two objects of one name", []string{good + "---" + good}, []string{"pi"}},
 		{"two objects of one name in two files", []string{good, good}, []string{"in2.yaml", "pi"}},
 		{"a selector that matches nothing", []string{strings.Replace(good, "spec:\n", "spec:\n  manualSelector: true\n  selector: {matchLabels: {app: x}}\n", 1)}, []string{"`selector` does not match template `labels`"}},
-		{"all that is wrong at once", []string{strings.Replace(good, "backoffLimit: 0", "backoffLimit: -1\n  parallelism: -2", 1)}, []string{"spec.backoffLimit", "spec.parallelism"}},
+		{"several errors in one Job", []string{strings.Replace(good, "backoffLimit: 0", "backoffLimit: -1\n  parallelism: -2", 1)}, []string{"spec.backoffLimit", "spec.parallelism"}},
 		{"a good file beside a bad one", []string{good, "x"}, []string{"in2.yaml"}},
 	} {
 		t.Run(test.why, func(t *testing.T) {

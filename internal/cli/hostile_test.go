@@ -29,8 +29,8 @@ func TestWhatReachesTheTerminal(t *testing.T) {
 	}
 	for _, c := range []struct{ in, why string }{
 		{"{apiVersion: batch/v1, kind: Job, metadata: {name: " + forged + "}, spec: " + spec + "}", "the name of an object"},
-		{"{apiVersion: batch/v1, kind: Job, metadata: {name: a, namespace: " + forged + "}, spec: {x: 1}}", "its namespace"},
-		{"{apiVersion: batch/v1, kind: " + forged + ", metadata: {name: a}}", "its kind"},
+		{"{apiVersion: batch/v1, kind: Job, metadata: {name: a, namespace: " + forged + "}, spec: {x: 1}}", "the namespace of an object"},
+		{"{apiVersion: batch/v1, kind: " + forged + ", metadata: {name: a}}", "the kind of an object"},
 		{"{apiVersion: batch/v1, kind: Job, metadata: {name: a, " + forged + ": 1}}", "a field"},
 		{"{apiVersion: batch/v1, kind: Job, metadata: {name: a, labels: {" + forged + ": 1}}}", "a key of a map"},
 		{"{apiVersion: v1, kind: ConfigMap, metadata: {name: " + forged + "}}\n---\n" + good, "an object that is skipped"},
@@ -162,11 +162,11 @@ func TestHostileResults(t *testing.T) {
 	for _, c := range []struct{ before, why string }{
 		{`in.yaml`, "the command that repeats a run"},
 		{`backoffLimit`, "the field of an axis"},
-		{`"3`, "its value"},
+		{`"3`, "the value of an axis"},
 		{`BackoffLimitExceeded`, "the reason of a failure"},
 		{`"end": "`, "the end of a run"},
-		{`"input": "`, "what was run"},
-		{`"kind": "`, "what the file is"},
+		{`"input": "`, "the input of a result"},
+		{`"kind": "`, "the kind of a result file"},
 	} {
 		require.Contains(t, shard, c.before, c.why)
 		hostile := strings.ReplaceAll(shard, c.before, c.before+`x\u001b[31m\r\nerror: forged\u202e`)

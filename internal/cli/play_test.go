@@ -72,17 +72,17 @@ func TestPlay(t *testing.T) {
 		stdout     string
 		stderr     string
 	}{
-		{"it goes as it says", checked, 0, "ok    in.story  4 commands\n", ""},
-		{"it passes on an assumption", strings.Replace(checked, "do fail x2 after 1s, succeed after 1s\n", "", 1), 0, "ok    in.story  3 commands\n",
+		{"a story that passes", checked, 0, "ok    in.story  4 commands\n", ""},
+		{"a story that passes with an assumed workload", strings.Replace(checked, "do fail x2 after 1s, succeed after 1s\n", "", 1), 0, "ok    in.story  3 commands\n",
 			"Warning: in.story: assumed to succeed after 5s: container main of job pi; to change that, use do, such as: do fail x3, succeed\n"},
 		{"an expectation does not hold", checked + "expect duration<10s\n", 1,
 			"in.story:5: expect duration<10s\n  job/pi: expected duration<10s, but duration is 33s\nFAIL  in.story  5 commands\n", ""},
-		{"something else is printed", checked + "get jobs -o name\n----\njob.batch/e\n", 1,
+		{"the output differs from the story", checked + "get jobs -o name\n----\njob.batch/e\n", 1,
 			"in.story:5: get jobs -o name\n  -job.batch/e\n  +job.batch/pi\nFAIL  in.story  5 commands\n", ""},
 		{"a command is refused", checked + "delete job e\n", 1,
 			"in.story:5: delete job e\n  Error from server (NotFound): jobs.batch \"e\" not found\nFAIL  in.story  5 commands\n", ""},
 		{"there is no such command", checked + "\nexpct a=b\n", 2, "", "error: in.story:6: unknown command \"expct\"; did you mean expect?\n"},
-		{"a time is none", checked + "run soon\n", 2, "", "error: in.story:5: run: Invalid value: \"soon\": must be a length of time such as 90s, 10m or 2h30m\n"},
+		{"an invalid duration", checked + "run soon\n", 2, "", "error: in.story:5: run: Invalid value: \"soon\": must be a length of time such as 90s, 10m or 2h30m\n"},
 		{"all mistakes come at once", "frob\nrun soon\nat 3s job e limit=x\nwithin 1s run 2\n", 2, "", `error: in.story:1: unknown command "frob"
 in.story:2: run: Invalid value: "soon": must be a length of time such as 90s, 10m or 2h30m
 in.story:3: at: job: limit: Invalid value: "x": must be a whole number of 0 or more
@@ -97,24 +97,24 @@ in.story:4: unknown shorthand flag: 'z' in -z
 See 'kubectl get --help' for usage.
 in.story:5: the server doesn't have a resource type "pdos"
 `},
-		{"a mistake behind at comes in its time", "job e\nat 1s get pdos\nrun\n", 2, "", "error: in.story:3: the server doesn't have a resource type \"pdos\"\n"},
-		{"a mistake of kubectl is what the story is about", "get pdos\n----\nerror: the server doesn't have a resource type \"pdos\"\n", 0, "ok    in.story  1 command\n", ""},
+		{"a mistake in a command after at is reported when the command runs", "job e\nat 1s get pdos\nrun\n", 2, "", "error: in.story:3: the server doesn't have a resource type \"pdos\"\n"},
+		{"the story expects a kubectl error", "get pdos\n----\nerror: the server doesn't have a resource type \"pdos\"\n", 0, "ok    in.story  1 command\n", ""},
 		{"a condition is not met in time", "job e\ndo hang\nwait --for=condition=complete job/e --timeout=5s\n", 1,
 			"in.story:3: wait --for=condition=complete job/e --timeout=5s\n  error: timed out waiting for the condition on jobs/e\nFAIL  in.story  3 commands\n", ""},
-		{"what is there only later is no mistake", "job e\nget job e -w --ignore-not-found\nget -f in.yaml --ignore-not-found\n", 0, "ok    in.story  3 commands\n",
+		{"an object that exists only at run time is not a mistake", "job e\nget job e -w --ignore-not-found\nget -f in.yaml --ignore-not-found\n", 0, "ok    in.story  3 commands\n",
 			"Warning: in.story: assumed to succeed after 5s: container main of job e; to change that, use do, such as: do fail x3, succeed\n"},
-		{"a flag that a cluster of long ago has", "cluster release=1.2\nget pods -a\n", 0, "ok    in.story  2 commands\n", ""},
+		{"a flag of an old release", "cluster release=1.2\nget pods -a\n", 0, "ok    in.story  2 commands\n", ""},
 		{"mistakes of all sorts come at once", "run 5\napply -f a.yaml\n", 2, "",
 			"error: in.story:1: run: Invalid value: \"5\": must be a length of time such as 90s, 10m or 2h30m\nin.story:2: open a.yaml: no such file or directory\n"},
-		{"an editor has put a byte-order mark before it, and nothing behind the last line", "\ufeffjob e\n----\njob.batch/e created", 0, "ok    in.story  1 command\n", ""},
+		{"a byte-order mark and no final newline", "\ufeffjob e\n----\njob.batch/e created", 0, "ok    in.story  1 command\n", ""},
 		{"manifests are missing", "apply -f in.yaml -f a.yaml\nrun\ncreate -f b.yaml\nexpect pods<1\n", 2, "",
 			"error: in.story:1: open a.yaml: no such file or directory\nin.story:3: open b.yaml: no such file or directory\n"},
 		{"a manifest is wrong", "apply -f bad.yaml\nexpect pods<1\n", 2, "", "error: in.story:1: bad.yaml:1: Job: Object 'apiVersion' is missing; a manifest is an object with apiVersion, kind and metadata\n"},
 		{"the manifest below a command is wrong", "apply\nkind: Job\n----\n\nexpect pods<1\n", 2, "", "error: in.story:1: STDIN:1: Job: Object 'apiVersion' is missing; a manifest is an object with apiVersion, kind and metadata\n"},
-		{"it is shown to be taken", "apply\nkind: Job\n----\njob.batch/pi created\n", 2, "", "error: in.story:1: STDIN:1: Job: Object 'apiVersion' is missing; a manifest is an object with apiVersion, kind and metadata\n"},
+		{"the story expects an invalid manifest to be accepted", "apply\nkind: Job\n----\njob.batch/pi created\n", 2, "", "error: in.story:1: STDIN:1: Job: Object 'apiVersion' is missing; a manifest is an object with apiVersion, kind and metadata\n"},
 		{"the API server would refuse a manifest", "apply -f invalid.yaml\n", 2, "",
 			"error: in.story:1: invalid.yaml:6: Job pi: spec.backoffLimit: Invalid value: -1: must be greater than or equal to 0\n"},
-		{"a missing manifest is what the story is about", "apply -f a.yaml\n----\nerror: the path \"a.yaml\" does not exist\n", 0, "ok    in.story  1 command\n", ""},
+		{"the story expects a manifest to be missing", "apply -f a.yaml\n----\nerror: the path \"a.yaml\" does not exist\n", 0, "ok    in.story  1 command\n", ""},
 	} {
 		inDirectory(t, three)
 		require.NoError(t, os.WriteFile("bad.yaml", []byte("kind: Job\n"), 0o600))
