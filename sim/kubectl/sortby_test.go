@@ -19,7 +19,7 @@ func TestSortByQuantity(t *testing.T) {
 		{"2 1500m 900m", "900m 1500m 2", "thousandths"},
 		{"10 9 -1", "-1 9 10", "numbers"},
 		{"1e3 1k 999", "999 1e3 1k", "the same amount keeps its order"},
-		{"b a9 a10 9a", "9a a10 a9 b", "other texts"},
+		{"b a9 a10 9a", "9a a10 a9 b", "strings that are not quantities"},
 	} {
 		f := &fixture{}
 		for value := range strings.FieldsSeq(c.in) {
