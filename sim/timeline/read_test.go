@@ -146,13 +146,13 @@ func TestReadRefuses(t *testing.T) {
 		{"broken YAML", "kind: Job\nspec: [", "line 2: yaml"},
 		{"a table", "NAME READY\npi 0/1\n", "this is a table"},
 		{"the second value is cut off", `{"type":"ADDED","object":{"kind":"Pod"}}{"type":`, "value 2"},
-		{"a number where a word is to be", `{"type":"ADDED","object":{"kind":"Pod","metadata":{"name":7}}}`, "Pod: metadata.name: must be a string, not a number"},
+		{"a number instead of a string", `{"type":"ADDED","object":{"kind":"Pod","metadata":{"name":7}}}`, "Pod: metadata.name: must be a string, not a number"},
 		{"a bad item", `{"kind":"List","items":[{"kind":"Event"},{"kind":"Job","spec":3}]}`, "items[1]: Job: spec: must be an object"},
 		{"a time before the start", `{"at":-1,"object":{"kind":"Pod"}}`, `at: invalid value "-1": must be a number of seconds`},
 		{"a time with an exponent", `{"at":1e300,"object":{"kind":"Pod"}}`, `at: invalid value "1e300"`},
-		{"a list", `[1]`, "this is a JSON array"},
-		{"nothing", "\n", "empty: must be what jobsim run -o watch or -o json has written"},
-		{"something else", `{"a":1}`, "kind: Required value: must be what jobsim run"},
+		{"a JSON array", `[1]`, "this is a JSON array"},
+		{"empty input", "\n", "empty: must be what jobsim run -o watch or -o json has written"},
+		{"an object without a kind", `{"a":1}`, "kind: Required value: must be what jobsim run"},
 		{"a bad object of a result", `{"objects":[{"kind":"Job","spec":3}]}`, "objects[0]: Job: spec: must be an object"},
 	} {
 		_, err := timeline.Read(strings.NewReader(test.input))
