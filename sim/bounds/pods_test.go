@@ -30,7 +30,7 @@ func TestPods(t *testing.T) {
 		pods             int64
 	}{
 		{"one container", func(*job.Spec, *workload.Extent) {}, 11 * second, 131 * second, 2},
-		{"two side by side", func(s *job.Spec, _ *workload.Extent) {
+		{"two containers", func(s *job.Spec, _ *workload.Extent) {
 			s.Template.Spec.Containers = append(s.Template.Spec.Containers, proxy)
 		}, 11 * second, 131 * second, 2},
 		{"an init container", func(s *job.Spec, r *workload.Extent) {
@@ -46,10 +46,10 @@ func TestPods(t *testing.T) {
 		{"a failure that ends the Job", func(s *job.Spec, r *workload.Extent) {
 			s.PodFailurePolicy, r.ExitCodes = onExitCode(job.ActionFailJob), []int32{42}
 		}, 11 * second, 61 * second, 1},
-		{"and one that does not", func(s *job.Spec, r *workload.Extent) {
+		{"a failure that does not match the FailJob rule", func(s *job.Spec, r *workload.Extent) {
 			s.PodFailurePolicy, r.ExitCodes = onExitCode(job.ActionFailJob), []int32{1}
 		}, 11 * second, 131 * second, 2},
-		{"a success that is enough", func(s *job.Spec, _ *workload.Extent) {
+		{"one success meets the success policy", func(s *job.Spec, _ *workload.Extent) {
 			s.CompletionMode, s.Completions, s.Parallelism = new(job.Indexed), new(int32(4)), new(int32(2))
 			s.SuccessPolicy = &job.SuccessPolicy{Rules: []job.SuccessPolicyRule{{SucceededCount: new(int32(1))}}}
 		}, 11 * second, 0, 0},
