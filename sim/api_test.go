@@ -241,9 +241,9 @@ func TestPodsByTheirPlaceInTheJob(t *testing.T) {
 		removed int
 		why     string
 	}{
-		{0, 3, "by default the latest thousand"},
-		{2, 2, "no more than asked for"},
-		{-1, 0, "none at all"},
+		{0, 3, "by default the latest thousand removed pods are kept"},
+		{2, 2, "only the configured number of removed pods is kept"},
+		{-1, 0, "a negative number keeps no removed pods"},
 	} {
 		c := newCluster(t, sim.Config{Workload: workload.Sequence(fail, fail, workload.After(time.Second, workload.Succeed())), KeepRemoved: test.keep}, task("x"))
 		require.NoError(t, c.Run())

@@ -130,15 +130,15 @@ func TestLabelsThatEachNodeHas(t *testing.T) {
 		asks func(*job.Job)
 		node string
 	}{
-		{"its host name", selecting(map[string]string{"kubernetes.io/hostname": "west"}), "west"},
-		{"its host name, and a label that no node has", selecting(map[string]string{"kubernetes.io/hostname": "west", "disk": "fast"}), "west"},
+		{"a node's host name", selecting(map[string]string{"kubernetes.io/hostname": "west"}), "west"},
+		{"a node's host name and a label that no node has", selecting(map[string]string{"kubernetes.io/hostname": "west", "disk": "fast"}), "west"},
 		{"another operating system", selecting(map[string]string{"kubernetes.io/os": "windows"}), ""},
 		{"the operating system by its old name", selecting(map[string]string{"beta.kubernetes.io/os": "linux"}), "east"},
-		{"another one by that", selecting(map[string]string{"beta.kubernetes.io/os": "windows"}), ""},
+		{"another operating system by the old label name", selecting(map[string]string{"beta.kubernetes.io/os": "windows"}), ""},
 		{"a label that no node has", selecting(map[string]string{"disk": "fast"}), "east"},
 		{"affinity to a label that no node has", affine(pod.NodeSelectorTerm{MatchExpressions: requirement("disk", "fast")}), "east"},
 		{"affinity to an architecture", affine(pod.NodeSelectorTerm{MatchExpressions: requirement("kubernetes.io/arch", "arm64")}), ""},
-		{"its name", affine(pod.NodeSelectorTerm{MatchFields: requirement("metadata.name", "west")}), "west"},
+		{"affinity to a node's name", affine(pod.NodeSelectorTerm{MatchFields: requirement("metadata.name", "west")}), "west"},
 	} {
 		t.Run(test.why, func(t *testing.T) {
 			c := newCluster(t, sim.Config{Workload: workload.Hang(), Nodes: []sim.Node{{Name: "east"}, {Name: "west"}}}, task("a", test.asks))

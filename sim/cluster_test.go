@@ -178,9 +178,9 @@ func TestCreateIsAllOrNothing(t *testing.T) {
 		objects []jobsim.Object
 		want    string
 	}{
-		{"an invalid one", []jobsim.Object{task("good"), always}, `The Job "always" is invalid: spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"`},
+		{"an invalid Job after a valid Job", []jobsim.Object{task("good"), always}, `The Job "always" is invalid: spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"`},
 		{"one name twice", []jobsim.Object{task("twin"), task("twin")}, `jobs.batch "twin" already exists`},
-		{"no kind of its own", []jobsim.Object{task("good"), &jobsim.Event{}}, "sim: *jobsim.Event is not simulated: want Job or Pod"},
+		{"a kind that is not simulated", []jobsim.Object{task("good"), &jobsim.Event{}}, "sim: *jobsim.Event is not simulated: want Job or Pod"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c, err := sim.New(sim.Config{})

@@ -155,10 +155,10 @@ func TestASecondDeletionOfAPod(t *testing.T) {
 		grace int64
 	}{
 		{"a longer grace period changes nothing", 60, 10 * time.Second, 30 * time.Second, 30},
-		{"nor does the same", 30, 10 * time.Second, 30 * time.Second, 30},
-		{"a shorter one counts from the first deletion", 15, 10 * time.Second, 15 * time.Second, 15},
-		{"but ends no sooner than now", 5, 10 * time.Second, 10 * time.Second, 1},
-		{"a negative one is 1", -3, 0, time.Second, 1},
+		{"the same grace period changes nothing", 30, 10 * time.Second, 30 * time.Second, 30},
+		{"a shorter grace period counts from the first deletion", 15, 10 * time.Second, 15 * time.Second, 15},
+		{"a shorter grace period ends no sooner than now", 5, 10 * time.Second, 10 * time.Second, 1},
+		{"a negative grace period counts as 1 s", -3, 0, time.Second, 1},
 	} {
 		c, err := New(Config{Workload: workload.IgnoreTerm(workload.Hang())})
 		require.NoError(t, err)

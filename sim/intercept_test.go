@@ -27,10 +27,10 @@ func TestCallsFail(t *testing.T) {
 		fail func(do func() error) error
 		made time.Duration // when the pod is
 	}{
-		{"before", func(func() error) error { return refusal }, time.Second},
-		{"after", func(do func() error) error { _ = do(); _ = do(); return refusal }, 0},
-		{"not at all", func(do func() error) error { return do() }, 0},
-		{"not at all, without a look", func(func() error) error { return nil }, 0},
+		{"the interceptor fails before the call", func(func() error) error { return refusal }, time.Second},
+		{"the interceptor fails after the call", func(do func() error) error { _ = do(); _ = do(); return refusal }, 0},
+		{"the interceptor makes the call and succeeds", func(do func() error) error { return do() }, 0},
+		{"the interceptor returns nil without making the call", func(func() error) error { return nil }, 0},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			var calls []sim.Call
@@ -157,27 +157,27 @@ func TestEventsThatFail(t *testing.T) {
 		last    time.Duration // of the calls: no later than that
 		atLeast time.Duration
 	}{
-		{"none", func(int, func() error) error { return nil },
+		{"no event fails", func(int, func() error) error { return nil },
 			[]string{"Pulled x2", "Created x2", "Started x2"}, "create create create patch patch patch", 15 * time.Second, 0},
-		{"the first is refused", func(n int, _ func() error) error {
+		{"the first event is refused", func(n int, _ func() error) error {
 			if n == 1 {
 				return refused
 			}
 			return nil
 		}, []string{"Created x2", "Started x2", "Pulled x2"}, "create create create patch create patch patch", 15 * time.Second, 0},
-		{"the first is not sent", func(n int, _ func() error) error {
+		{"the first event is sent after three failed tries", func(n int, _ func() error) error {
 			if n <= 3 {
 				return unreachable
 			}
 			return nil
 		}, []string{"Pulled x2", "Created x2", "Started x2"}, "create create create create create create patch patch patch", 30 * time.Second, 20 * time.Second},
-		{"the answer to the first is lost: it is there at the second try", func(n int, do func() error) error {
+		{"the response to the first event is lost, and the retry finds the event", func(n int, do func() error) error {
 			if n == 1 {
 				return errors.Join(do(), unreachable)
 			}
 			return nil
 		}, []string{"Pulled x2", "Created x2", "Started x2"}, "create create create create patch patch patch", 15 * time.Second, 0},
-		{"the first is given up", func(n int, _ func() error) error {
+		{"the first event is dropped after twelve tries", func(n int, _ func() error) error {
 			if n <= 12 {
 				return unreachable
 			}

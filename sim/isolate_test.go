@@ -155,9 +155,9 @@ func TestAPodThatIsAdoptedAndDeletedAtOnce(t *testing.T) {
 		name   string
 		config sim.Config
 	}{
-		{"built in", sim.Config{}},
-		{"of somebody else's", sim.Config{Reconciler: plain{}}},
-		{"late", sim.Config{}.WithLag(jobController, 2*time.Second)},
+		{"the built-in reconciler", sim.Config{}},
+		{"a custom reconciler", sim.Config{Reconciler: plain{}}},
+		{"a lagging Job controller", sim.Config{}.WithLag(jobController, 2*time.Second)},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c := newCluster(t, test.config, barePod("stray", labelled), task("indexed", manualSelector, func(j *job.Job) {

@@ -102,10 +102,10 @@ func TestLiveStopsWithin(t *testing.T) {
 		"in a condition that holds": func(t *testing.T, live *sim.Live) {
 			assert.NoError(t, live.Wait(t.Context(), func(*sim.Cluster) bool { live.Stop(); return true }))
 		},
-		"in a condition that does not": func(t *testing.T, live *sim.Live) {
+		"in a condition that does not hold": func(t *testing.T, live *sim.Live) {
 			assert.ErrorIs(t, live.Wait(t.Context(), func(*sim.Cluster) bool { live.Stop(); return false }), sim.ErrStopped)
 		},
-		"in what is planned": func(t *testing.T, live *sim.Live) {
+		"in a function scheduled with At": func(t *testing.T, live *sim.Live) {
 			assert.NoError(t, live.Do(func(c *sim.Cluster) error {
 				c.At(time.Minute, func(*sim.Cluster) error { live.Stop(); return nil })
 				return nil

@@ -186,7 +186,7 @@ func TestForegroundWaitsForWhatBlocks(t *testing.T) {
 		after  time.Duration
 	}{
 		{"a pod that blocks", new(true), time.Second},
-		{"a pod that does not", nil, 0},
+		{"a pod that does not block", nil, 0},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c := newCluster(t, sim.Config{Workload: workload.Outcome{Hang: true, Term: &workload.Termination{After: time.Second}}},

@@ -141,10 +141,10 @@ func TestRunSeesRetriesThatEnd(t *testing.T) {
 		"a sidecar that is probed in time at last": {besideSidecar(workload.OnProbe(
 			workload.Health{AnswersAfter: 500 * time.Millisecond}, workload.After(700*time.Millisecond, workload.Fail()),
 		)), probedSidecar},
-		"what is planned": {workload.ImageCannotBePulled(), func(_ *job.Job, c *sim.Cluster) {
+		"a scheduled deletion of the Job": {workload.ImageCannotBePulled(), func(_ *job.Job, c *sim.Cluster) {
 			c.At(25*time.Hour, func(c *sim.Cluster) error { return c.DeleteJob("default", "pi", jobsim.PropagateBackground) })
 		}},
-		"a quota that another pod leaves": {workload.After(25*time.Hour, workload.Succeed()), func(j *job.Job, c *sim.Cluster) {
+		"another pod frees the quota": {workload.After(25*time.Hour, workload.Succeed()), func(j *job.Job, c *sim.Cluster) {
 			j.Spec.Completions, j.Spec.Parallelism = new(int32(2)), new(int32(2))
 			require.NoError(t, c.SetPodQuota("", "one", 1))
 		}},

@@ -111,15 +111,15 @@ func TestALostNodeIsToleratedAsLongAsThePodSays(t *testing.T) {
 		tolerations []pod.Toleration
 		after       time.Duration // of the loss; 0: never
 	}{
-		{"nothing: five minutes", nil, 350 * time.Second},
-		{"another taint", []pod.Toleration{{Key: "gpu", Operator: pod.TolerationExists}}, 350 * time.Second},
-		{"a time", []pod.Toleration{noExecute(new(int64(10)))}, 60 * time.Second},
-		{"the first of two", []pod.Toleration{noExecute(new(int64(100))), noExecute(new(int64(20)))}, 150 * time.Second},
-		{"the taint with a value, which it has not", []pod.Toleration{{Key: unreachable, Value: "x", Effect: pod.NoExecute}}, 50 * time.Second},
-		{"no time at all", []pod.Toleration{noExecute(new(int64(-5)))}, 50 * time.Second},
-		{"for ever", []pod.Toleration{noExecute(nil)}, 0},
-		{"everything", []pod.Toleration{{Operator: pod.TolerationExists}}, 0},
-		{"not to be scheduled only", []pod.Toleration{{Key: unreachable, Operator: pod.TolerationExists, Effect: pod.NoSchedule}}, 350 * time.Second},
+		{"no toleration defaults to five minutes", nil, 350 * time.Second},
+		{"a toleration of another taint", []pod.Toleration{{Key: "gpu", Operator: pod.TolerationExists}}, 350 * time.Second},
+		{"a toleration of 10 s", []pod.Toleration{noExecute(new(int64(10)))}, 60 * time.Second},
+		{"the first of two tolerations counts", []pod.Toleration{noExecute(new(int64(100))), noExecute(new(int64(20)))}, 150 * time.Second},
+		{"a toleration with a value that the taint lacks", []pod.Toleration{{Key: unreachable, Value: "x", Effect: pod.NoExecute}}, 50 * time.Second},
+		{"a negative toleration time", []pod.Toleration{noExecute(new(int64(-5)))}, 50 * time.Second},
+		{"a toleration without a time limit", []pod.Toleration{noExecute(nil)}, 0},
+		{"a toleration of every taint", []pod.Toleration{{Operator: pod.TolerationExists}}, 0},
+		{"a toleration of NoSchedule only", []pod.Toleration{{Key: unreachable, Operator: pod.TolerationExists, Effect: pod.NoSchedule}}, 350 * time.Second},
 	} {
 		t.Run(test.why, func(t *testing.T) {
 			c := newCluster(t, sim.Config{Workload: workload.Hang(), Nodes: sim.Two}, task("pi", tolerating(test.tolerations...)))

@@ -61,18 +61,18 @@ func TestWhySlotsHaveNoJob(t *testing.T) {
 		want     string
 	}{
 		{"suspended", hourly, 0, []at{{90 * time.Minute, suspendHello(true)}}, "1h0m Run, 2h0m Suspended, 3h0m Suspended, 4h0m Suspended, 5h0m Suspended"},
-		{"suspended before", hourly, 0, []at{{0, suspendHello(true)}}, "1h0m Suspended, 2h0m Suspended, 3h0m Suspended, 4h0m Suspended, 5h0m Suspended"},
+		{"suspended before the first slot", hourly, 0, []at{{0, suspendHello(true)}}, "1h0m Suspended, 2h0m Suspended, 3h0m Suspended, 4h0m Suspended, 5h0m Suspended"},
 		{"resumed", hourly, 0, []at{{90 * time.Minute, suspendHello(true)}, {210 * time.Minute, suspendHello(false)}}, "1h0m Run, 2h0m Suspended, 3h0m Run, 4h0m Run, 5h0m Run"},
 		{"resumed after the deadline", hourly, 60, []at{{90 * time.Minute, suspendHello(true)}, {210 * time.Minute, suspendHello(false)}}, "1h0m Run, 2h0m Suspended, 3h0m Suspended, 4h0m Run, 5h0m Run"},
 		{"suspended, and the controller restarts", hourly, 0, []at{{90 * time.Minute, suspendHello(true)}, {100 * time.Minute, down}, {210 * time.Minute, up}}, "1h0m Run, 2h0m Suspended, 3h0m Suspended, 4h0m Suspended, 5h0m Suspended"},
-		{"down", hourly, 0, []at{{90 * time.Minute, down}, {210 * time.Minute, up}}, "1h0m Run, 2h0m Superseded, 3h0m Run, 4h0m Run, 5h0m Run"},
-		{"down, with a deadline that is not over", hourly, day, []at{{90 * time.Minute, down}, {250 * time.Minute, up}}, "1h0m Run, 2h0m Superseded, 3h0m Superseded, 4h0m Run, 5h0m Run"},
-		{"down, with one that is", hourly, 5000, []at{{90 * time.Minute, down}, {250 * time.Minute, up}}, "1h0m Run, 2h0m MissedDeadline, 3h0m Superseded, 4h0m Run, 5h0m Run"},
-		{"down for good", hourly, day, []at{{90 * time.Minute, down}}, "1h0m Run, 2h0m Unseen, 3h0m Unseen, 4h0m Unseen, 5h0m Unseen"},
+		{"the controller is down for two slots", hourly, 0, []at{{90 * time.Minute, down}, {210 * time.Minute, up}}, "1h0m Run, 2h0m Superseded, 3h0m Run, 4h0m Run, 5h0m Run"},
+		{"the controller is down and no deadline passes", hourly, day, []at{{90 * time.Minute, down}, {250 * time.Minute, up}}, "1h0m Run, 2h0m Superseded, 3h0m Superseded, 4h0m Run, 5h0m Run"},
+		{"the controller is down past the deadline of one slot", hourly, 5000, []at{{90 * time.Minute, down}, {250 * time.Minute, up}}, "1h0m Run, 2h0m MissedDeadline, 3h0m Superseded, 4h0m Run, 5h0m Run"},
+		{"the controller never comes back", hourly, day, []at{{90 * time.Minute, down}}, "1h0m Run, 2h0m Unseen, 3h0m Unseen, 4h0m Unseen, 5h0m Unseen"},
 		{"deleted", hourly, day, []at{{90 * time.Minute, deleteHello}}, "1h0m Run, 2h0m CronJobDeleted, 3h0m CronJobDeleted, 4h0m CronJobDeleted, 5h0m CronJobDeleted"},
 		{"a name that is taken", hourly, 0, []at{{0, takeName}}, "1h0m Run, 2h0m NameTaken, 3h0m NameTaken, 4h0m NameTaken, 5h0m NameTaken"},
 		{"an edited schedule", hourly, 0, []at{{90 * time.Minute, scheduleHello("30 */2 * * *")}}, "1h0m Run, 2h0m ScheduleEdited, 2h30m Run, 3h0m ScheduleEdited, 4h0m ScheduleEdited, 4h30m Run, 5h0m ScheduleEdited"},
-		{"edited back", hourly, 0, []at{{90 * time.Minute, scheduleHello("30 9 * * *")}, {210 * time.Minute, scheduleHello(hourly)}}, "1h0m Run, 2h0m ScheduleEdited, 3h0m ScheduleEdited, 4h0m Run, 5h0m Run"},
+		{"a schedule that is edited and then restored", hourly, 0, []at{{90 * time.Minute, scheduleHello("30 9 * * *")}, {210 * time.Minute, scheduleHello(hourly)}}, "1h0m Run, 2h0m ScheduleEdited, 3h0m ScheduleEdited, 4h0m Run, 5h0m Run"},
 		{"a schedule that never fires", hourly, 0, []at{{90 * time.Minute, scheduleHello("0 0 31 2 *")}}, "1h0m Run, 2h0m ScheduleEdited, 3h0m ScheduleEdited, 4h0m ScheduleEdited, 5h0m ScheduleEdited"},
 	} {
 		cj := newCronJob("hello", test.schedule)

@@ -56,39 +56,39 @@ func TestTTL(t *testing.T) {
 		plan   func(*sim.Cluster)
 		want   []string
 	}{
-		{"none", sim.Config{}, func(*job.Job) {}, nil, nil},
-		{"after it is over, the pods go first", sim.Config{}, ttl(10), nil, []string{"16s job x [foregroundDeletion]", "16s pod gone", "16s job x gone"}},
-		{"0 is at once", sim.Config{}, ttl(0), nil, []string{"6s job x [foregroundDeletion]", "6s pod gone", "6s job x gone"}},
+		{"no TTL", sim.Config{}, func(*job.Job) {}, nil, nil},
+		{"the pods are deleted before the Job when the TTL expires", sim.Config{}, ttl(10), nil, []string{"16s job x [foregroundDeletion]", "16s pod gone", "16s job x gone"}},
+		{"a TTL of 0 expires at once", sim.Config{}, ttl(0), nil, []string{"6s job x [foregroundDeletion]", "6s pod gone", "6s job x gone"}},
 		{
-			"counted from the whole second in which it finished", sim.Config{Workload: workload.After(5300*time.Millisecond, workload.Succeed())}, ttl(10), nil,
+			"the TTL counts from the whole second in which the Job finished", sim.Config{Workload: workload.After(5300*time.Millisecond, workload.Succeed())}, ttl(10), nil,
 			[]string{"16s job x [foregroundDeletion]", "16s pod gone", "16s job x gone"}, // not 16.3 s
 		},
 		{
-			"of a Job that failed", sim.Config{Workload: workload.After(5*time.Second, workload.Fail())},
+			"the TTL of a failed Job", sim.Config{Workload: workload.After(5*time.Second, workload.Fail())},
 			func(j *job.Job) { ttl(10)(j); j.Spec.BackoffLimit = new(int32) }, nil,
 			[]string{"16s job x [foregroundDeletion]", "16s pod gone", "16s job x gone"},
 		},
-		{"given once it is finished", sim.Config{}, func(*job.Job) {}, edit(20*time.Second, ttl(30)), []string{"36s job x [foregroundDeletion]", "36s pod gone", "36s job x gone"}},
-		{"given too late", sim.Config{}, func(*job.Job) {}, edit(20*time.Second, ttl(3)), []string{"20s job x [foregroundDeletion]", "20s pod gone", "20s job x gone"}},
-		{"shortened", sim.Config{}, ttl(100), edit(20*time.Second, ttl(30)), []string{"36s job x [foregroundDeletion]", "36s pod gone", "36s job x gone"}},
-		{"made longer in time", sim.Config{}, ttl(20), edit(25999*time.Millisecond, ttl(50)), []string{"56s job x [foregroundDeletion]", "56s pod gone", "56s job x gone"}},
-		{"taken away", sim.Config{}, ttl(20), edit(20*time.Second, func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = nil }), nil},
+		{"a TTL is set after the Job has finished", sim.Config{}, func(*job.Job) {}, edit(20*time.Second, ttl(30)), []string{"36s job x [foregroundDeletion]", "36s pod gone", "36s job x gone"}},
+		{"a TTL that has already expired is set", sim.Config{}, func(*job.Job) {}, edit(20*time.Second, ttl(3)), []string{"20s job x [foregroundDeletion]", "20s pod gone", "20s job x gone"}},
+		{"the TTL is shortened", sim.Config{}, ttl(100), edit(20*time.Second, ttl(30)), []string{"36s job x [foregroundDeletion]", "36s pod gone", "36s job x gone"}},
+		{"the TTL is extended just before it expires", sim.Config{}, ttl(20), edit(25999*time.Millisecond, ttl(50)), []string{"56s job x [foregroundDeletion]", "56s pod gone", "56s job x gone"}},
+		{"the TTL is removed", sim.Config{}, ttl(20), edit(20*time.Second, func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = nil }), nil},
 		{
-			"made longer, and the controller has not seen it", sim.Config{}.WithLag(ttlController, 2*time.Second), ttl(20), edit(25*time.Second, ttl(50)),
+			"the TTL is extended before the lagging controller sees it", sim.Config{}.WithLag(ttlController, 2*time.Second), ttl(20), edit(25*time.Second, ttl(50)),
 			[]string{"56s job x [foregroundDeletion]", "56s pod gone", "56s job x gone"},
 		},
 		{
-			"a finalizer holds it", sim.Config{}, func(j *job.Job) { ttl(10)(j); j.Finalizers = []string{hold} },
+			"a finalizer holds the expired Job", sim.Config{}, func(j *job.Job) { ttl(10)(j); j.Finalizers = []string{hold} },
 			edit(time.Minute, func(j *job.Job) { j.Finalizers = nil }),
 			[]string{"16s job x [example.com/hold foregroundDeletion]", "16s pod gone", "1m0s job x gone"},
 		},
 		{
-			"deleted by hand first", sim.Config{}, ttl(10), func(c *sim.Cluster) {
+			"the Job is deleted before its TTL expires", sim.Config{}, ttl(10), func(c *sim.Cluster) {
 				c.At(10*time.Second, func(c *sim.Cluster) error { return c.DeleteJob("default", "x", jobsim.PropagateOrphan) })
 			}, []string{"10s job x [orphan]", "10s job x gone"},
 		},
 		{
-			"a Job of its name is looked at when it would have been", sim.Config{}, ttl(20), func(c *sim.Cluster) {
+			"a new Job of the same name is not deleted at the earlier Job's expiry", sim.Config{}, ttl(20), func(c *sim.Cluster) {
 				c.At(10*time.Second, func(c *sim.Cluster) error { return c.DeleteJob("default", "x", jobsim.PropagateBackground) })
 				c.At(11*time.Second, func(c *sim.Cluster) error { return c.Create(task("x", ttl(40))) })
 			}, []string{"10s job x gone", "10s pod gone", "57s job x [foregroundDeletion]", "57s pod gone", "57s job x gone"},
@@ -98,7 +98,7 @@ func TestTTL(t *testing.T) {
 			[]string{"16.005s job x [foregroundDeletion]", "16.005s pod gone", "16.005s job x gone"},
 		},
 		{
-			"it cannot be read, and is read again", sim.Config{Intercept: refuseOnce(ttlController, "get")}, ttl(10), nil,
+			"the read of the Job fails and is retried", sim.Config{Intercept: refuseOnce(ttlController, "get")}, ttl(10), nil,
 			[]string{"16.005s job x [foregroundDeletion]", "16.005s pod gone", "16.005s job x gone"},
 		},
 		{

@@ -37,7 +37,7 @@ func TestWhyJob(t *testing.T) {
 		want   []string
 	}{
 		{
-			why: "a wait without a known end is shown once, however often the Job is looked at", work: stubborn,
+			why: "a wait without a known end is shown once, however often the Job is synced", work: stubborn,
 			change: func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = new(int64(2)) },
 			deeds:  map[time.Duration]func(*Cluster) error{5 * time.Second: label, 9 * time.Second: label},
 			want: []string{
@@ -49,7 +49,7 @@ func TestWhyJob(t *testing.T) {
 			},
 		},
 		{
-			why: "a Job that is suspended says so, each time anew", work: workload.Hang(),
+			why: "each suspension of a Job is reported", work: workload.Hang(),
 			change: func(j *job.Job) { j.Spec.Suspend = new(true) },
 			deeds: map[time.Duration]func(*Cluster) error{
 				5 * time.Second: label, 10 * time.Second: suspend(false), 20 * time.Second: suspend(true), 50 * time.Second: label,

@@ -44,9 +44,9 @@ func TestWorkloadErrorAfterAStepStopsTheRun(t *testing.T) {
 		want string
 		why  string
 	}{
-		{workload.Func(func(workload.Attempt) workload.Outcome { return workload.Outcome{Err: broken} }), "no more data", "an error of one's own"},
-		{workload.Func(func(workload.Attempt) workload.Outcome { return workload.Outcome{ExitCode: 300} }), "exit code 300 must be from 0 to 255", "an exit code that is none"},
-		{workload.Attempts(workload.Range{First: 2, Do: workload.Fail()}), "no entry for attempt 1: there is only 2-", "no range"},
+		{workload.Func(func(workload.Attempt) workload.Outcome { return workload.Outcome{Err: broken} }), "no more data", "an error returned by the workload"},
+		{workload.Func(func(workload.Attempt) workload.Outcome { return workload.Outcome{ExitCode: 300} }), "exit code 300 must be from 0 to 255", "an exit code above 255"},
+		{workload.Attempts(workload.Range{First: 2, Do: workload.Fail()}), "no entry for attempt 1: there is only 2-", "no range covers the attempt"},
 	} {
 		c := newCluster(t, sim.Config{Workload: workload.Outcome{After: 3 * time.Second, Next: test.next}}, task("pi"))
 		err := c.Run()
