@@ -10,14 +10,10 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
-			"CrashLoop.Delays":      backoff.CrashLoop.Delays,
-			"CrashLoop.Next":        backoff.CrashLoop.Next,
-			"CrashLoop.Wait":        backoff.CrashLoop.Wait,
-			"Entry.IsZero":          backoff.Entry.IsZero,
-			"Exponential.After":     backoff.Exponential.After,
-			"Exponential.Remaining": backoff.Exponential.Remaining,
-			"PodFailure":            backoff.PodFailure,
-			"Record.Observe":        backoff.Record.Observe,
+			"PodFailure": backoff.PodFailure,
+		},
+		Types: []any{
+			(*backoff.CrashLoop)(nil), (*backoff.Entry)(nil), (*backoff.Exponential)(nil), (*backoff.Record)(nil),
 		},
 	}.Check(t)
 }

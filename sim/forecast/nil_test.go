@@ -10,8 +10,10 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
-			"Forecast.String": (*forecast.Forecast).String,
-			"Read":            forecast.Read,
+			"Read": forecast.Read,
+		},
+		Types: []any{
+			(*forecast.Forecast)(nil),
 		},
 		Handles: []string{"Forecast"},
 	}.Check(t)

@@ -10,15 +10,10 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
-			"Files":             load.Files,
-			"Assumption.String": load.Assumption.String,
-			"Run.Reporting":     (*load.Run).Reporting,
-			"Input.Prepare":     (*load.Input).Prepare,
-			"Input.All":         (*load.Input).All,
-			"Input.Cluster":     (*load.Input).Cluster,
-			"Input.Config":      (*load.Input).Config,
-			"Input.Summary":     (*load.Input).Summary,
-			"Loader.Files":      load.Loader.Files,
+			"Files": load.Files,
+		},
+		Types: []any{
+			(*load.Assumption)(nil), (*load.Input)(nil), (*load.Loader)(nil), (*load.Run)(nil),
 		},
 		Handles: []string{"Input", "Run"},
 	}.Check(t)

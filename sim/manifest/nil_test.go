@@ -11,17 +11,13 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
-			"Error.Error":    (*manifest.Error).Error,
-			"Error.Unwrap":   (*manifest.Error).Unwrap,
-			"Errors.Error":   manifest.Errors.Error,
-			"Errors.Unwrap":  manifest.Errors.Unwrap,
-			"Locate":         manifest.Locate,
-			"Origin.LineOf":  manifest.Origin.LineOf,
-			"Of":             manifest.Of[*job.Job],
-			"Place.String":   manifest.Place.String,
-			"Read":           manifest.Read,
-			"Reader.Read":    manifest.Reader.Read,
-			"Warning.String": manifest.Warning.String,
+			"Locate": manifest.Locate,
+			"Of":     manifest.Of[*job.Job],
+			"Read":   manifest.Read,
+		},
+		Types: []any{
+			(*manifest.Error)(nil), (*manifest.Errors)(nil), (*manifest.Origin)(nil), (*manifest.Place)(nil),
+			(*manifest.Reader)(nil), (*manifest.Warning)(nil),
 		},
 	}.Check(t)
 }

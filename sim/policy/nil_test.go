@@ -10,13 +10,11 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
-			"New":                             policy.New,
-			"PodCount.MarshalJSON":            policy.PodCount.MarshalJSON,
-			"PodCount.UnmarshalJSON":          (*policy.PodCount).UnmarshalJSON,
-			"LimitRange.APIResource":          (*policy.LimitRange).APIResource,
-			"PodDisruptionBudget.APIResource": (*policy.PodDisruptionBudget).APIResource,
-			"PriorityClass.APIResource":       (*policy.PriorityClass).APIResource,
-			"ResourceQuota.APIResource":       (*policy.ResourceQuota).APIResource,
+			"New": policy.New,
+		},
+		Types: []any{
+			(*policy.LimitRange)(nil), (*policy.PodCount)(nil), (*policy.PodDisruptionBudget)(nil),
+			(*policy.PriorityClass)(nil), (*policy.ResourceQuota)(nil),
 		},
 	}.Check(t)
 }

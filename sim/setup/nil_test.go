@@ -10,13 +10,12 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
-			"ApplyStep":             setup.ApplyStep,
-			"Cluster.Check":         (*setup.Cluster).Check,
-			"Cluster.Config":        (*setup.Cluster).Config,
-			"Cluster.DeclaresNodes": (*setup.Cluster).DeclaresNodes,
-			"Cluster.Warnings":      (*setup.Cluster).Warnings,
-			"Parse":                 setup.Parse,
-			"ParseAt":               setup.ParseAt,
+			"ApplyStep": setup.ApplyStep,
+			"Parse":     setup.Parse,
+			"ParseAt":   setup.ParseAt,
+		},
+		Types: []any{
+			(*setup.Cluster)(nil),
 		},
 		Handles: []string{"Cluster"},
 	}.Check(t)

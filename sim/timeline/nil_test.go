@@ -13,12 +13,11 @@ import (
 func TestNothingPanicsOnNil(t *testing.T) {
 	nilcall.Package{
 		Functions: map[string]any{
-			"Picture.WriteHTML": (*timeline.Picture).WriteHTML,
-			"Picture.WriteSVG":  (*timeline.Picture).WriteSVG,
-			"Picture.WriteText": (*timeline.Picture).WriteText,
-			"Read":              timeline.Read,
-			"Record":            timeline.Record,
-			"Recorder.Picture":  (*timeline.Recorder).Picture,
+			"Read":   timeline.Read,
+			"Record": timeline.Record,
+		},
+		Types: []any{
+			(*timeline.Picture)(nil), (*timeline.Recorder)(nil),
 		},
 		Handles: []string{"Picture", "Recorder"},
 		Given:   []any{io.Discard, strings.NewReader("{}"), (*sim.Cluster)(nil), new(sim.Cluster), (*timeline.Picture)(nil), new(timeline.Picture)},
