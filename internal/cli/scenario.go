@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -137,9 +138,22 @@ func try(e *environment, run *load.Run, origins []manifest.Origin, seed uint64) 
 	if _, err := e.create(c, legible.Each(run.Objects, sweep.Single), origins); err != nil {
 		return err
 	}
+	if takesFastPath(run) { // its runs are not slow, and their first pods give all the warnings
+		_ = c.RunFor(0)
+		return nil
+	}
 	if bound, ok := errors.AsType[*sim.BoundError](c.Run()); ok && bound.Kind == sim.StepBound {
 		e.warn(fmt.Sprintf("runs may be slow: the first run is unfinished after %d steps (%s of virtual time, %s); use --until to limit each run",
 			trialSteps, bound.At.Round(time.Second), legible.Count(c.Totals().Pods, "pod")))
 	}
 	return nil // what else is wrong the runs themselves will say
+}
+
+// takesFastPath reports whether the first run of a sweep does without the full simulator.
+func takesFastPath(run *load.Run) bool {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	first := sweep.Sweep{Scenario: sweep.Scenario{Objects: run.Objects, Config: run.Config}, Runs: 1, Fallback: func(string) { cancel() }}
+	_, err := first.Run(ctx)
+	return err == nil && ctx.Err() == nil
 }

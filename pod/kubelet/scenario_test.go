@@ -193,6 +193,14 @@ func TestStatusesOverTime(t *testing.T) {
 2s Running main:Running zz:Completed(0)
 4s Succeeded main:Completed(0) zz:Completed(0)`},
 
+		{"S17: the pod fails if one of several containers fails", withMains(onePod(pod.RestartNever), "z"),
+			script{run: func(c string, _ int32) result {
+				return result{code: int32(len(c) % 2), after: time.Duration(len(c)) * time.Second}
+			}}, `
+0s Running main:Running z:Running ready
+1s Running main:Running z:Error(1)
+4s Failed main:Completed(0) z:Error(1)`},
+
 		{"init containers run one after the other", withInits(onePod(pod.RestartNever), "z", "a"), script{}, `
 0s Pending z:Running a:PodInitializing main:PodInitializing
 1s Pending z:Completed(0) a:Running main:PodInitializing
