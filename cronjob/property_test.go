@@ -214,7 +214,7 @@ func TestNextAgainstAWalk(t *testing.T) {
 		for _, at := range walkSlots(text, from.Add(-time.Minute), to) {
 			want = append(want, at.Format(time.RFC3339))
 		}
-		if !minds(text) {
+		if !isAffectedBy(text) {
 			return // Slots does not list what the library passes over
 		}
 		slices.Sort(got)
@@ -232,8 +232,8 @@ func shows(t time.Time, z *zones.Zone) bool {
 	return t.In(z.Location).Format(time.DateTime) == t.Format(time.DateTime)
 }
 
-// minds reports whether not every hour is wanted.
-func minds(text string) bool {
+// isAffectedBy reports whether not every hour is wanted.
+func isAffectedBy(text string) bool {
 	hours, _ := walkField(strings.Fields(text)[1], 0, 23, "")
 	return len(hours) < 24
 }

@@ -21,7 +21,7 @@ func (w *slotWalk) approach(slot time.Time) {
 	for !w.shiftAt.IsZero() && !w.shiftAt.After(slot) && !w.stopped {
 		at, by := w.shiftAt, w.shiftBy
 		w.unsettled, w.nearShift = Interval{}, true
-		if w.schedule.minds(by) {
+		if w.schedule.isAffectedBy(by) {
 			w.crossShift(at, by)
 		}
 		w.findShift(at)
@@ -84,9 +84,9 @@ func ceilMinute(t time.Time) time.Time {
 	return t
 }
 
-// minds reports whether a clock change of the given size affects the schedule. A change by whole
+// isAffectedBy reports whether a clock change of the given size affects the schedule. A change by whole
 // hours does not affect a schedule that fires in every hour.
-func (s Schedule) minds(by time.Duration) bool {
+func (s Schedule) isAffectedBy(by time.Duration) bool {
 	const everyHour = 1<<24 - 1
 	return by != 0 && (s.fields != nil && s.fields.Hour&everyHour != everyHour || by%time.Hour != 0)
 }

@@ -42,16 +42,16 @@ func (s *syncContext) planSlot() {
 	default:
 		s.planJob(slot, location)
 		d.earliest = slot // compute the next sync as if status.lastScheduleTime were already updated
-		s.plan.Findings.RequeueAfter = s.nextLook(d)
+		s.plan.Findings.RequeueAfter = s.nextSyncDelay(d)
 		return
 	}
-	s.plan.Findings.RequeueAfter = s.nextLook(d)
+	s.plan.Findings.RequeueAfter = s.nextSyncDelay(d)
 	wait := ruleSchedule.Standing("the next slot is looked at when it has come")
 	wait.Until = s.observed.Now.Add(s.plan.Findings.RequeueAfter)
 	s.because(wait)
 }
 
-func (s *syncContext) nextLook(d due) time.Duration {
+func (s *syncContext) nextSyncDelay(d due) time.Duration {
 	return max(1, d.nextScheduleTimeDuration(s.observed.Now, s.controller.nextScheduleDelta()))
 }
 

@@ -193,7 +193,7 @@ func (w *slotWalk) startAt(cj *CronJob, from time.Time) {
 		w.created = *last
 	}
 	w.findShift(w.at)
-	if stretch, ok := w.stretchAt(w.at); ok && w.schedule.minds(apitime.Seconds(int64(stretch.Shift))) {
+	if stretch, ok := w.stretchAt(w.at); ok && w.schedule.isAffectedBy(apitime.Seconds(int64(stretch.Shift))) {
 		w.unsettle(w.at, stretch)
 	}
 }
@@ -232,7 +232,7 @@ func (w *slotWalk) emit(s Slot) {
 // pass decides the outcome of the next scheduled time, emits it, and advances past it.
 func (w *slotWalk) pass(slot time.Time) {
 	s := w.newSlot(slot)
-	look := w.lookAt(slot)
+	look := w.syncTime(slot)
 	w.stands = w.stands || w.nearShift && !w.schedule.next(slot).After(slot)
 	switch {
 	case w.suspended:
@@ -241,7 +241,7 @@ func (w *slotWalk) pass(slot time.Time) {
 	case w.stands && look.Equal(slot.Add(w.delta)):
 		s.Outcome = SlotIsInvalid
 		w.at, w.pending = slot, true
-	case !w.isPunctual(slot, look):
+	case !w.syncsOnTime(slot, look):
 		w.catchUp(s, look)
 		return
 	case w.isBeforeDeadline():
@@ -263,10 +263,10 @@ func (w *slotWalk) newSlot(slot time.Time) Slot {
 	}
 }
 
-// lookAt returns when the controller syncs the CronJob for a scheduled time. That is normally delta
+// syncTime returns when the controller syncs the CronJob for a scheduled time. That is normally delta
 // after the scheduled time. If an outage covers that moment or ends within the delay, it is the end
 // of the outage.
-func (w *slotWalk) lookAt(slot time.Time) time.Time {
+func (w *slotWalk) syncTime(slot time.Time) time.Time {
 	look := slot.Add(w.delta)
 	for _, o := range w.outages {
 		if o.From.Before(o.To) && !o.To.Before(slot) && o.To.Before(look) {
@@ -284,11 +284,11 @@ func (w *slotWalk) lookAt(slot time.Time) time.Time {
 	return look
 }
 
-// isPunctual reports whether a scheduled time can be decided on its own: the controller syncs at
+// syncsOnTime reports whether a scheduled time can be decided on its own: the controller syncs at
 // the usual time, and no other scheduled time can be due. It returns false near a clock change if
 // there is a starting deadline. The deadline moves the start of the search, which can change the
 // cron library's answer.
-func (w *slotWalk) isPunctual(slot, look time.Time) bool {
+func (w *slotWalk) syncsOnTime(slot, look time.Time) bool {
 	if w.nearShift && w.startingDeadlineSeconds != nil {
 		return false
 	}

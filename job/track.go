@@ -18,7 +18,7 @@ func (s *settleContext) trackJobStatusAndRemoveFinalizers(released []error) {
 	}
 	reachedMaxUncountedPods := s.listUncountedPods(&uncounted)
 	s.setIndexes()
-	s.announce()
+	s.addInterimCondition()
 	if s.needsFlush {
 		s.outcome.Status = s.flush(uncounted)
 	}
@@ -119,9 +119,9 @@ func (s *settleContext) explainCounting(t tally, u *UncountedTerminatedPods) {
 	}
 }
 
-// announce adds the FailureTarget or SuccessCriteriaMet condition to the status. This happens
+// addInterimCondition adds the FailureTarget or SuccessCriteriaMet condition to the status. This happens
 // before any pod finalizer is removed, so that the Job's outcome cannot change afterwards.
-func (s *settleContext) announce() {
+func (s *settleContext) addInterimCondition() {
 	if c := s.finishedCondition; c != nil && !s.status.IsTrue(c.Type) {
 		s.status.Conditions = append(slices.Clip(s.status.Conditions), *c)
 		s.needsFlush = true

@@ -332,7 +332,7 @@ var transitionRules = []transitionRule{
 	{always, "succeeded", func(s *Status) any { return s.Succeeded }, decreasesSucceeded, "cannot decrease the succeeded counter"},
 	{partCompletionTime, "completionTime", completionTime,
 		func(j, old *Job) bool { return j.Status.CompletionTime != nil && old.Status.CompletionTime != nil }, field.Immutable},
-	{partStartTime, "startTime", func(s *Status) any { return s.StartTime }, movesStart, "field is immutable for unsuspended job once set"},
+	{partStartTime, "startTime", func(s *Status) any { return s.StartTime }, changesFixedStartTime, "field is immutable for unsuspended job once set"},
 	{partSuccessCriteria, "conditions", omitted, disables(SuccessCriteriaMet), "cannot disable the SuccessCriteriaMet=True condition"},
 	{partSuccessCriteria, "conditions", omitted,
 		func(j, old *Job) bool { return old.Status.IsTrue(Complete) && j.Status.IsTrue(SuccessCriteriaMet) },
@@ -350,9 +350,9 @@ func decreasesSucceeded(j, old *Job) bool {
 	return !elastic && j.Status.Succeeded < old.Status.Succeeded
 }
 
-// movesStart reports whether a change to status.startTime is forbidden. Once set, the start time
+// changesFixedStartTime reports whether a change to status.startTime is forbidden. Once set, the start time
 // may change only if the Job is suspended or is being resumed.
-func movesStart(j, old *Job) bool {
+func changesFixedStartTime(j, old *Job) bool {
 	suspended := j.Status.Condition(Suspended)
 	resuming := old.Status.IsTrue(Suspended) && suspended != nil && suspended.Status == jobsim.ConditionFalse
 	return !resuming && old.Status.StartTime != nil && !j.suspended()

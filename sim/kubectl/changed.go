@@ -34,11 +34,11 @@ func (s *session) place(o jobsim.Object) {
 }
 
 // done prints the result of an operation, such as "job.batch/pi created", or only the object's name
-// for -o name. For other output formats, it saves the object for printWhole.
+// for -o name. For other output formats, it saves the object for printChanged.
 func (s *session) done(o jobsim.Object, what string) error {
 	switch s.text("output", "") {
 	case "":
-		return say(s.out, "%s %s%s", Reference(o), what, afterwards[s.dry])
+		return say(s.out, "%s %s%s", Reference(o), what, dryRunSuffixes[s.dry])
 	case "name":
 		return say(s.out, "%s", Reference(o))
 	}
@@ -46,9 +46,9 @@ func (s *session) done(o jobsim.Object, what string) error {
 	return nil
 }
 
-// printWhole prints the objects that done has saved, in the -o format. If asList is true and there
+// printChanged prints the objects that done has saved, in the -o format. If asList is true and there
 // are several objects, it prints them as one List.
-func (s *session) printWhole(asList bool) error {
+func (s *session) printChanged(asList bool) error {
 	output := s.text("output", "")
 	if asList && len(s.whole) > 1 {
 		return s.writeObjects(s.whole, output, false)

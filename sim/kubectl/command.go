@@ -145,7 +145,7 @@ type session struct {
 	// generates is true if kubectl generates a manifest in a client-side dry run, so that the API
 	// server adds no fields to it.
 	generates bool
-	// whole holds the modified objects that printWhole will print in the -o format.
+	// whole holds the modified objects that printChanged will print in the -o format.
 	whole []jobsim.Object
 }
 
@@ -173,7 +173,7 @@ func (c *Command) Run(args ...string) error {
 	if c.Legacy && args[0] == "get" {
 		known = append(known, showAllFlag)
 	}
-	parsed, err := parseFlags(known, verb.elsewhere+" "+flagsElsewhere, args[1:])
+	parsed, err := parseFlags(known, verb.elsewhere+" "+unsimulatedGlobalFlags, args[1:])
 	if errors.Is(err, pflag.ErrHelp) {
 		return say(c.Out, "%s", usageOf(name, known))
 	}

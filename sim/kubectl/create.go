@@ -72,11 +72,11 @@ func (s *session) create() error {
 	s.place(o)
 	made, err := s.createOne(o)
 	if err != nil {
-		e := failedf("failed to create %s: %s", what.kind, answered(o, err))
+		e := failedf("failed to create %s: %s", what.kind, serverMessage(o, err))
 		e.Err = err
 		return e
 	}
-	return errors.Join(s.done(made, "created"), s.printWhole(false))
+	return errors.Join(s.done(made, "created"), s.printChanged(false))
 }
 
 // newJob builds the Job for "kubectl create job", from either --image or --from.

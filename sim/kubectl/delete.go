@@ -81,7 +81,7 @@ func (s *session) deleteFiles(d *deletion) error {
 		case err == nil:
 			deleted, errs = append(deleted, there), append(errs, s.deleteObject(there, d))
 		case !ignoreMissing:
-			errs = append(errs, whenDoing("deleting", m.from, err))
+			errs = append(errs, errorWithSource("deleting", m.from, err))
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
@@ -179,10 +179,10 @@ func (s *session) deleteObject(o jobsim.Object, d *deletion) error {
 	if d.nameOnly {
 		return say(s.out, "%s/%s", r.singular(), m.Name)
 	}
-	if r.inNoNamespace {
-		return say(s.out, "%s %q %s%s", r.singular(), m.Name, d.word(), afterwards[s.dry])
+	if r.clusterScoped {
+		return say(s.out, "%s %q %s%s", r.singular(), m.Name, d.word(), dryRunSuffixes[s.dry])
 	}
-	return say(s.out, "%s %q %s from %s namespace%s", r.singular(), m.Name, d.word(), m.Namespace, afterwards[s.dry])
+	return say(s.out, "%s %q %s from %s namespace%s", r.singular(), m.Name, d.word(), m.Namespace, dryRunSuffixes[s.dry])
 }
 
 // options returns the DeleteOptions for the API request. kubectl sends the same options for every

@@ -18,9 +18,9 @@ const (
 	onServer dryRun = "server"
 )
 
-// afterwards holds the suffix that kubectl appends to messages such as "created" in each dry-run
+// dryRunSuffixes holds the suffix that kubectl appends to messages such as "created" in each dry-run
 // mode.
-var afterwards = map[dryRun]string{onClient: " (dry run)", onServer: " (server dry run)"}
+var dryRunSuffixes = map[dryRun]string{onClient: " (dry run)", onServer: " (server dry run)"}
 
 // dryRunner is an optional interface of a Cluster that supports server-side dry runs. sim.Cluster
 // implements it.

@@ -88,10 +88,10 @@ func refused(err error) *Error {
 	return e
 }
 
-// answered returns the API server's message for err, which "kubectl create job" and "kubectl create
+// serverMessage returns the API server's message for err, which "kubectl create job" and "kubectl create
 // cronjob" append to their own prefix (upstream: NewInvalid in k8s.io/apimachinery). With -f,
 // kubectl formats validation errors as a list instead.
-func answered(o jobsim.Object, err error) string {
+func serverMessage(o jobsim.Object, err error) string {
 	invalid, ok := errors.AsType[*jobsim.InvalidError](err)
 	if !ok {
 		return err.Error()
@@ -115,9 +115,9 @@ func together(texts []string) string {
 	return "[" + strings.Join(texts, ", ") + "]"
 }
 
-// whenDoing converts a Cluster error about an object from a file to an Error that names the
+// errorWithSource converts a Cluster error about an object from a file to an Error that names the
 // operation and the file (upstream: AddSourceToErr).
-func whenDoing(what, file string, err error) *Error {
+func errorWithSource(what, file string, err error) *Error {
 	e := refused(err)
 	if !e.bare {
 		e.Message = fmt.Sprintf("error when %s %q: %s", what, file, e.Message)

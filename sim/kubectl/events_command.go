@@ -115,7 +115,7 @@ func (s *session) watchEvents(isAsked func(*jobsim.Event) bool, write eventWrite
 		return nil
 	}
 	last := s.now
-	followed := s.follow(forEver, func(jobsim.Object) bool {
+	followed := s.follow(noTimeLimit, func(jobsim.Object) bool {
 		if now := s.cluster.Now(); now.After(last) {
 			last, err = now, writeNews()
 		}

@@ -49,7 +49,7 @@ func (s *session) manifests() ([]manifest, error) {
 		for _, o := range objects {
 			m := o.GetObjectMeta()
 			m.Namespace = cmp.Or(m.Namespace, s.namespace)
-			if s.kinds.of(o).inNoNamespace {
+			if s.kinds.of(o).clusterScoped {
 				m.Namespace = ""
 			} else if s.changed("namespace") && m.Namespace != s.namespace {
 				return nil, errorf("the namespace from the provided object %q does not match the namespace %q. You must pass '--namespace=%s' to perform this operation.", m.Namespace, s.namespace, m.Namespace)
@@ -76,14 +76,14 @@ func (s *session) eachInFiles(do func(o jobsim.Object, from string) error) error
 
 // createFiles implements "kubectl create -f".
 func (s *session) createFiles() error {
-	return errors.Join(s.eachInFiles(s.createObject), s.printWhole(false))
+	return errors.Join(s.eachInFiles(s.createObject), s.printChanged(false))
 }
 
 // createObject creates an object that was read from a file, and prints the result.
 func (s *session) createObject(o jobsim.Object, from string) error {
 	created, err := s.createOne(o)
 	if err != nil {
-		return whenDoing("creating", from, err)
+		return errorWithSource("creating", from, err)
 	}
 	return s.done(created, "created")
 }
@@ -99,7 +99,7 @@ func (s *session) apply() error {
 	if err := s.beginChange(); err != nil {
 		return err
 	}
-	return errors.Join(s.eachInFiles(s.applyObject), s.printWhole(true))
+	return errors.Join(s.eachInFiles(s.applyObject), s.printChanged(true))
 }
 
 // applyObject creates the object if it does not exist. Otherwise it does a three-way merge of the
@@ -146,7 +146,7 @@ func (s *session) applyTo(current jobsim.Object, manifest map[string]any, from s
 		return patch.Strategic(fields, patch.Difference(original, manifest))
 	})
 	if err != nil {
-		return whenDoing("applying patch to", from, err)
+		return errorWithSource("applying patch to", from, err)
 	}
 	if m.DeletionTimestamp != nil {
 		if err := say(s.errOut, "Warning: Detected changes to resource %s which is currently being deleted.", m.Name); err != nil {

@@ -35,9 +35,9 @@ var insteadOf = map[string]string{
 	"v":         "there are no requests to log",
 }
 
-// flagsElsewhere lists kubectl's global flags that are not simulated, which is all of them except
+// unsimulatedGlobalFlags lists kubectl's global flags that are not simulated, which is all of them except
 // --namespace (upstream: genericclioptions.ConfigFlags.AddFlags, and NewKubectlCommand).
-const flagsElsewhere = `as as-group as-uid as-user-extra cache-dir certificate-authority client-certificate client-key
+const unsimulatedGlobalFlags = `as as-group as-uid as-user-extra cache-dir certificate-authority client-certificate client-key
 	cluster context disable-compression insecure-skip-tls-verify kubeconfig kuberc log-flush-frequency
 	match-server-version password profile profile-output request-timeout server tls-server-name token
 	user username v vmodule warnings-as-errors`

@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// forEver is the duration to pass to Command.Follow for no time limit.
-const forEver time.Duration = -1
+// noTimeLimit is the duration to pass to Command.Follow for no time limit.
+const noTimeLimit time.Duration = -1
 
 // TakesTime reports whether a kubectl command line needs virtual time to pass: it watches objects,
 // follows a log, or is "wait" with an explicit --timeout. Run such a command at the start of a
@@ -120,7 +120,7 @@ func (s *session) watch(sel *selection, output string) error {
 	for _, o := range objects {
 		picked[o.GetObjectMeta().UID] = o
 	}
-	followed := s.follow(forEver, func(changed jobsim.Object) bool {
+	followed := s.follow(noTimeLimit, func(changed jobsim.Object) bool {
 		if s.kinds.of(changed) != r {
 			return false
 		}
@@ -197,7 +197,7 @@ func (s *session) followLog(source logSource, r logRequest) error {
 		return err
 	}
 	printed := len(before)
-	followed := s.follow(forEver, func(changed jobsim.Object) bool {
+	followed := s.follow(noTimeLimit, func(changed jobsim.Object) bool {
 		p, ok := changed.(*pod.Pod)
 		if !ok || p.UID != source.pod.UID {
 			return false

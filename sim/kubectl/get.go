@@ -122,7 +122,7 @@ func (s *session) objects(g group, sel *selection) []jobsim.Object {
 // table builds the table that "kubectl get" prints for a group. To save memory on long lists, it
 // discards each object after building its row, unless --sort-by needs the objects.
 func (s *session) table(g group, sel *selection, o TableOptions) (*table, error) {
-	o.WithNamespace = o.WithNamespace && !g.resource.inNoNamespace
+	o.WithNamespace = o.WithNamespace && !g.resource.clusterScoped
 	if len(sel.named) == 0 && s.text("sort-by", "") == "" {
 		t := g.resource.table(s.now, s.eachListed(g.resource, sel), o)
 		t.sortByKey()

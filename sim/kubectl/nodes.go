@@ -9,7 +9,7 @@ import (
 
 // nodes defines how kubectl handles Nodes.
 var nodes = &resource{
-	kind: "Node", apiVersion: "v1", plural: "nodes", aliases: []string{"no"}, inNoNamespace: true,
+	kind: "Node", apiVersion: "v1", plural: "nodes", aliases: []string{"no"}, clusterScoped: true,
 	notSimulated: []string{"describing", "deleting", "watching"}, selectable: selectableOfNodes,
 	view: view{
 		columns: columnsOf("NAME,STATUS,ROLES,AGE,VERSION,+INTERNAL-IP,+EXTERNAL-IP,+OS-IMAGE,+KERNEL-VERSION,+CONTAINER-RUNTIME"),

@@ -21,7 +21,7 @@ func policyRow(kind, alias string, v view) *resource {
 	r := policy.New(kind).APIResource()
 	row := &resource{
 		kind: kind, apiVersion: r.APIVersion, plural: r.Name, aliases: []string{alias}, view: v,
-		inNoNamespace: kind == policy.KindPriorityClass, notSimulated: []string{"watching"},
+		clusterScoped: kind == policy.KindPriorityClass, notSimulated: []string{"watching"},
 	}
 	if kind == policy.KindResourceQuota {
 		row.describe = describeQuota

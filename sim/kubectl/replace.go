@@ -28,7 +28,7 @@ func (s *session) replace() error {
 		return err
 	}
 	if s.flag("force") {
-		if err := s.clearTheWay(list); err != nil {
+		if err := s.deleteAndWait(list); err != nil {
 			return err
 		}
 	}
@@ -36,14 +36,14 @@ func (s *session) replace() error {
 	for _, m := range list {
 		errs = append(errs, s.replaceObject(m.object, m.from))
 	}
-	return errors.Join(append(errs, s.printWhole(false))...)
+	return errors.Join(append(errs, s.printChanged(false))...)
 }
 
 // replaceTimeout is how long "kubectl replace --force" waits for deleted objects to disappear.
 const replaceTimeout = 5 * time.Minute
 
-// clearTheWay deletes the objects that the manifests name, and advances time until they are gone.
-func (s *session) clearTheWay(list []manifest) error {
+// deleteAndWait deletes the objects that the manifests name, and advances time until they are gone.
+func (s *session) deleteAndWait(list []manifest) error {
 	there := func() (found []jobsim.Object) {
 		for _, m := range list {
 			if old, err := s.stored(m.object); err == nil {
@@ -80,7 +80,7 @@ func (s *session) replaceObject(o jobsim.Object, from string) error {
 		return s.done(made, "replaced")
 	}
 	if _, err := s.stored(o); err != nil && s.dry != onClient {
-		return whenDoing("replacing", from, err)
+		return errorWithSource("replacing", from, err)
 	}
 	after, err := s.updateOne(o, func(stored jobsim.Object) {
 		was := *stored.GetObjectMeta()
@@ -89,7 +89,7 @@ func (s *session) replaceObject(o jobsim.Object, from string) error {
 		m.UID, m.CreationTimestamp, m.ResourceVersion, m.Generation = was.UID, was.CreationTimestamp, was.ResourceVersion, was.Generation
 	})
 	if err != nil {
-		return whenDoing("replacing", from, err)
+		return errorWithSource("replacing", from, err)
 	}
 	return s.done(after, "replaced")
 }

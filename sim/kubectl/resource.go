@@ -31,8 +31,8 @@ type resource struct {
 	aliases []string
 	// inAll makes the kind part of "get all".
 	inAll bool
-	// inNoNamespace is true if the resource is cluster-scoped.
-	inNoNamespace bool
+	// clusterScoped is true if the resource is cluster-scoped.
+	clusterScoped bool
 	// notSimulated lists the operations that are rejected for this resource, such as "deleting".
 	notSimulated []string
 

@@ -64,7 +64,7 @@ func (s *session) run() error {
 	if err != nil {
 		return refused(err)
 	}
-	return errors.Join(s.done(made, "created"), s.printWhole(false))
+	return errors.Join(s.done(made, "created"), s.printChanged(false))
 }
 
 // runLabels returns the labels from --labels, or run=NAME if that flag is not given.

@@ -281,7 +281,7 @@ func (s *session) eachSelected(do func(jobsim.Object) error) error {
 	for _, o := range objects {
 		errs = append(errs, do(o))
 	}
-	return errors.Join(append(errs, s.printWhole(false))...)
+	return errors.Join(append(errs, s.printChanged(false))...)
 }
 
 // resolved returns the objects in a selection, and an error for each named object that does not

@@ -103,9 +103,9 @@ var lists = map[groupVersionKind]string{
 // ownGroup is the API group of documents that are not Kubernetes objects.
 const ownGroup = "jobsim.dev/"
 
-// whatIsRead returns the hint for an unsupported kind. It lists the supported kinds and their
+// supportedKindsHint returns the hint for an unsupported kind. It lists the supported kinds and their
 // versions, in table order.
-func whatIsRead(table []readable) string {
+func supportedKindsHint(table []readable) string {
 	var kinds, texts []string
 	versions := map[string][]string{}
 	for i := range table {
@@ -126,7 +126,7 @@ func hintForKind(k groupVersionKind) string {
 	if k.kind == "Kustomization" && strings.HasPrefix(k.apiVersion, "kustomize.config.k8s.io/") {
 		return "render it first: kubectl kustomize DIR | jobsim run -f -"
 	}
-	read := whatIsRead(readables)
+	read := supportedKindsHint(readables)
 	for i := range readables {
 		if kind := readables[i].kind; k.kind != kind && strings.EqualFold(k.kind, kind) {
 			return "did you mean kind " + kind + "? " + read

@@ -16,7 +16,7 @@ import (
 // conformance test internal/conformance/schema holds them against the API
 // server's decoder.
 func TestRead_Refuses(t *testing.T) {
-	read := "; " + whatIsRead(readables)
+	read := "; " + supportedKindsHint(readables)
 	for _, c := range []struct{ in, want, why string }{
 		// Nothing, or nothing that is an object.
 		{"", "in: no objects passed to apply" + read, "an empty file"},

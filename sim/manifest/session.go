@@ -66,7 +66,7 @@ func (s *session) wrong(err error) {
 // nothingRead records the error that kubectl apply prints if the input has no objects.
 func (s *session) nothingRead(sources []Source) {
 	s.file = strings.Join(legible.Each(sources, func(s Source) string { return s.Name }), ", ")
-	s.fail(0, ReasonNoObjects, "no objects passed to apply", whatIsRead(readables))
+	s.fail(0, ReasonNoObjects, "no objects passed to apply", supportedKindsHint(readables))
 }
 
 // skippedNamed is the most skipped objects that a warning lists by name. If there are more, it
@@ -110,7 +110,7 @@ const enoughErrors = legible.MaxItems
 func (s *session) source(source Source) {
 	s.file = source.Name
 	for value, err := range document.Read(source.Data) {
-		if !s.goesOn() {
+		if !s.belowErrorLimit() {
 			return
 		}
 		before := s.progress()
@@ -146,9 +146,9 @@ func (s *session) document(v document.Value) {
 	}
 }
 
-// goesOn reports whether the error count is still below the limit. When the limit is first reached,
+// belowErrorLimit reports whether the error count is still below the limit. When the limit is first reached,
 // it records a "too many errors" error.
-func (s *session) goesOn() bool {
+func (s *session) belowErrorLimit() bool {
 	if s.reported >= enoughErrors && !s.gaveUp {
 		s.gaveUp = true
 		s.fail(0, ReasonSyntax, "too many errors: the rest is not read", "")
@@ -221,7 +221,7 @@ func (s *session) skipCustom() {
 	for _, unknown := range s.custom {
 		if len(s.entries)+len(s.result.Policies)+len(s.result.Invalid) > 0 {
 			s.skipped = append(s.skipped, unknown.Place)
-		} else if s.goesOn() {
+		} else if s.belowErrorLimit() {
 			s.wrong(unknown)
 		}
 	}
@@ -281,7 +281,7 @@ func (s *session) list(what groupVersionKind, t *knownType, n *document.Node) {
 		return
 	}
 	for i, item := range items.Items {
-		if !s.goesOn() {
+		if !s.belowErrorLimit() {
 			return
 		}
 		items.Items[i] = nil // free the node once it is decoded

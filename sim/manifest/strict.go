@@ -68,23 +68,23 @@ const maxErrors = legible.MaxItems
 // value of a wrong type.
 type checker struct {
 	findings []finding
-	untold   int // findings beyond maxErrors
+	omitted  int // findings beyond maxErrors
 }
 
 // check validates n against type t and returns the errors.
 func check(t *knownType, n *document.Node) []finding {
 	c := &checker{}
 	c.value(t, n, &spot{})
-	if c.untold > 0 {
+	if c.omitted > 0 {
 		last := c.findings[len(c.findings)-1]
-		c.findings = append(c.findings, finding{line: last.line, reason: last.reason, text: fmt.Sprintf("too many errors: %d more", c.untold)})
+		c.findings = append(c.findings, finding{line: last.line, reason: last.reason, text: fmt.Sprintf("too many errors: %d more", c.omitted)})
 	}
 	return c.findings
 }
 
 func (c *checker) add(f finding) {
 	if len(c.findings) == maxErrors {
-		c.untold++
+		c.omitted++
 		return
 	}
 	c.findings = append(c.findings, f)
@@ -137,7 +137,7 @@ func (c *checker) fields(t *knownType, n *document.Node, at *spot) {
 // unknown reports a field that the object does not have.
 func (c *checker) unknown(t *knownType, f document.Field, at *spot) {
 	if len(c.findings) == maxErrors {
-		c.untold++ // skip the search for a hint
+		c.omitted++ // skip the search for a hint
 		return
 	}
 	here := spot{path: at.path, typ: t, up: at}

@@ -28,7 +28,7 @@ func (c *Cluster) Check(objects []jobsim.Object) error {
 	}
 	var wrong []*jobsim.FieldError
 	for _, a := range c.aims {
-		if slices.ContainsFunc(objects, func(o jobsim.Object) bool { return a.mayComeOf(o, c.Namespace) }) {
+		if slices.ContainsFunc(objects, func(o jobsim.Object) bool { return a.mayBeGeneratedBy(o, c.Namespace) }) {
 			continue
 		}
 		var there []string
@@ -47,9 +47,9 @@ func (c *Cluster) Check(objects []jobsim.Object) error {
 	return &jobsim.InvalidError{File: c.file, Kind: Kind, Name: c.Name, Errs: wrong}
 }
 
-// mayComeOf reports whether the target is o itself or, judging by its name prefix, could be an
+// mayBeGeneratedBy reports whether the target is o itself or, judging by its name prefix, could be an
 // object generated from o.
-func (t target) mayComeOf(o jobsim.Object, namespace string) bool {
+func (t target) mayBeGeneratedBy(o jobsim.Object, namespace string) bool {
 	m := o.GetObjectMeta()
 	if cmp.Or(m.Namespace, sim.DefaultNamespace) != t.in(namespace) {
 		return false

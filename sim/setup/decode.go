@@ -20,13 +20,13 @@ import (
 // record errors and continue.
 type decoder struct {
 	*strict.Decoder
-	file    string
-	before  int      // number of lines in the file before the document
-	nodes   []string // node names declared so far
-	toCome  []string // names of the nodes that steps add
-	toGo    []string // names of the nodes that steps remove
-	aims    []aim
-	created []mention // objects that steps create
+	file         string
+	before       int      // number of lines in the file before the document
+	nodes        []string // node names declared so far
+	addedNodes   []string // names of the nodes that steps add
+	removedNodes []string // names of the nodes that steps remove
+	aims         []aim
+	created      []mention // objects that steps create
 	// labelsNode is set if a step labels a node.
 	labelsNode bool
 }
@@ -57,7 +57,7 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 	d.cronJobController(o, &c.config)
 	d.kubelet(o, &c.config)
 	c.steps = d.steps(o)
-	c.declaresNodes = len(d.toCome) > 0 || d.labelsNode
+	c.declaresNodes = len(d.addedNodes) > 0 || d.labelsNode
 	d.missing(o, c)
 	c.PreemptEvery = d.positiveDuration(o, "preemptEvery")
 	c.aims, c.created = d.aims, d.created

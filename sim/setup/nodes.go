@@ -53,7 +53,7 @@ func (d *decoder) node(o strict.Object, name string) sim.Node {
 	}
 	d.checkNode(o, n)
 	switch {
-	case n.Name == "", slices.Contains(d.toGo, n.Name):
+	case n.Name == "", slices.Contains(d.removedNodes, n.Name):
 	case slices.Contains(d.nodes, n.Name):
 		v := o.Get(name)
 		d.Add(jobsim.ErrorTypeDuplicate, v.Line, v.Path, strconv.Quote(n.Name), "a node with this name already exists")

@@ -39,11 +39,11 @@ func (d *decoder) steps(o strict.Object) []step {
 	list := d.optionalList(o, "steps")
 	for _, v := range list { // a step may refer to a node that a later step adds, or re-add a removed node
 		if added := v.Node.GetText(addNode); added != "" {
-			d.toCome = append(d.toCome, added)
+			d.addedNodes = append(d.addedNodes, added)
 		}
 		d.labelsNode = d.labelsNode || v.Node.GetText("labelNode") != ""
 		if removed := v.Node.GetText(removeNode); removed != "" {
-			d.toGo = append(d.toGo, removed)
+			d.removedNodes = append(d.removedNodes, removed)
 		}
 	}
 	for _, v := range list {

@@ -70,7 +70,7 @@ func (t target) eachPod(do func(c *sim.Cluster, namespace, name string) error) a
 func (d *decoder) knownNode(o strict.Object, field string) string {
 	name := d.name(o, field)
 	known := slices.Clone(d.nodes)
-	for _, added := range d.toCome {
+	for _, added := range d.addedNodes {
 		if !slices.Contains(known, added) {
 			known = append(known, added)
 		}

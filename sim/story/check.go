@@ -19,7 +19,7 @@ func (s *Story) Check(dir string) error {
 	if s == nil {
 		return errNil
 	}
-	checker := &Session{Dir: dir, foresees: true}
+	checker := &Session{Dir: dir, checking: true}
 	var errs []error
 	for i := range s.Steps {
 		step := &s.Steps[i]

@@ -48,7 +48,7 @@ func (s *Session) kubectl(c *call) (string, error) {
 			s.readsBeside = s.readsBeside || name != "-" && !filepath.IsAbs(name)
 			keepsExports := !kubectl.Creates(args...) || slices.Contains(args, "replace") && !slices.Contains(args, "--force")
 			in, err := load.Loader{Dir: s.Dir, Stdin: strings.NewReader(c.text), Recursive: recursive, KeepExports: keepsExports, AllowOnlyPolicies: true}.Files(name)
-			if err == nil && !s.foresees && kubectl.Creates(args...) {
+			if err == nil && !s.checking && kubectl.Creates(args...) {
 				err = s.install(name, in)
 			}
 			if err != nil {
@@ -59,7 +59,7 @@ func (s *Session) kubectl(c *call) (string, error) {
 	}
 	// A command scheduled with "at" runs inside a simulation step, so a scheduled kubectl delete
 	// cannot wait for the deletion.
-	if !s.foresees && (!s.inPlanned || kubectl.Verb(args...) != "delete") {
+	if !s.checking && (!s.inPlanned || kubectl.Verb(args...) != "delete") {
 		k.Follow = func(limit time.Duration, over func(jobsim.Object) bool) error {
 			err := s.follow(limit, over, kubectl.FollowsLog(args...))
 			return whyStopped(err, "within 5m "+c.line)
@@ -70,7 +70,7 @@ func (s *Session) kubectl(c *call) (string, error) {
 			k.ErrOut = &remarks // as in a shell, standard error bypasses the pipe
 		}
 		err := k.Run(args...)
-		if errors.Is(err, errBegunAnew) {
+		if errors.Is(err, errClusterReplaced) {
 			k.Cluster = s.cluster
 			err = k.Run(args...)
 		}

@@ -60,7 +60,7 @@ func (s *Session) object(c *call, kinds ...string) reference {
 		return found
 	}
 	if gone := s.expired(r); gone != nil {
-		if c.verb.looksBack {
+		if c.verb.acceptsExpired {
 			return reference{job.Kind, gone.Namespace, gone.Name}
 		}
 		err = errors.New("its ttlSecondsAfterFinished has removed it")

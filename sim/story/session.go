@@ -28,9 +28,9 @@ type Session struct {
 	Passing func(c *sim.Cluster, steps int64)
 
 	readsBeside bool // see ReadsBeside
-	// foresees is true during Story.Check, which runs commands only to find errors and does not
+	// checking is true during Story.Check, which runs commands only to find errors and does not
 	// advance time.
-	foresees bool
+	checking bool
 
 	ctx      context.Context // context of the current command
 	setting  setting
@@ -128,7 +128,7 @@ func (s *Session) Do(ctx context.Context, command string) (Answer, error) {
 	}
 	s.ctx, s.end, s.interrupted, s.repeat, s.own = ctx, -1, false, "", nil
 	from := s.cluster.Elapsed()
-	text, refused, err := s.carryOut(c)
+	text, refused, err := s.execute(c)
 	if err != nil {
 		return Answer{}, err
 	}
@@ -159,13 +159,13 @@ func (s *Session) mistake(command string) error {
 		return err
 	}
 	c.onlyCheck = true
-	_, _, err = s.carryOut(c)
+	_, _, err = s.execute(c)
 	return err
 }
 
-// carryOut runs a command and returns everything it prints: warnings, output and any error message.
+// execute runs a command and returns everything it prints: warnings, output and any error message.
 // A usage error is returned as err, and a failure of a valid command as refused.
-func (s *Session) carryOut(c *call) (text string, refused, err error) {
+func (s *Session) execute(c *call) (text string, refused, err error) {
 	if s.cluster == nil && !c.verb.before {
 		if err := s.begin(); err != nil {
 			return "", nil, err

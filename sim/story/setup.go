@@ -13,9 +13,9 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// errBegunAnew signals that a manifest's Cluster document replaced the cluster, so the command must
+// errClusterReplaced signals that a manifest's Cluster document replaced the cluster, so the command must
 // be retried in the new cluster.
-var errBegunAnew = errors.New("story: there is a new cluster")
+var errClusterReplaced = errors.New("story: there is a new cluster")
 
 // setUp replaces the cluster if the input has a Cluster document. It fails if the current cluster
 // is already in use.
@@ -43,7 +43,7 @@ func (s *Session) setUp(in *load.Input) error {
 			return err
 		}
 	}
-	return errBegunAnew
+	return errClusterReplaced
 }
 
 // hasBegun reports whether the cluster is in use: time has passed, an "at" command is pending, or a

@@ -67,7 +67,7 @@ func allDone() span {
 		case since < 0:
 			since, look = now, now+dayOfCronJobs
 		case now < look:
-		case s.goesOn(since):
+		case s.anyJobProgresses(since):
 			look = now + dayOfCronJobs
 		default:
 			return false, s.unfinished(now - since)
@@ -76,8 +76,8 @@ func allDone() span {
 	}, -1}
 }
 
-// goesOn reports whether any Job created at or before the given time can still make progress.
-func (s *Session) goesOn(since time.Duration) bool {
+// anyJobProgresses reports whether any Job created at or before the given time can still make progress.
+func (s *Session) anyJobProgresses(since time.Duration) bool {
 	then := s.cluster.Start().Add(since)
 	return slices.ContainsFunc(s.cluster.Jobs(""), func(j *job.Job) bool {
 		return !j.CreationTimestamp.After(then) && s.cluster.JobGoesOn(j.Namespace, j.Name)
@@ -102,8 +102,8 @@ func lasting(d time.Duration) span {
 	return span{func(*Session) (bool, error) { return false, nil }, d}
 }
 
-// lookEvery is the number of simulation steps between checks for cancellation.
-const lookEvery = 64
+// cancelCheckSteps is the number of simulation steps between checks for cancellation.
+const cancelCheckSteps = 64
 
 // advance runs the simulation until the span ends. If it is interrupted, it first finishes the
 // events due at the current instant.
@@ -124,11 +124,11 @@ func (s *Session) advance(far span) error {
 		if err := s.cluster.Step(); err != nil {
 			return err
 		}
-		if steps%lookEvery != 0 {
+		if steps%cancelCheckSteps != 0 {
 			continue
 		}
 		if s.Passing != nil {
-			s.Passing(s.cluster, lookEvery)
+			s.Passing(s.cluster, cancelCheckSteps)
 		}
 		if s.ctx.Err() != nil {
 			return s.interrupt()
@@ -169,7 +169,7 @@ func (s *Session) within(c *call) (string, error) {
 	}
 	s.end = end
 	defer func() { s.end = outer }()
-	text, refused, err := s.carryOut(inner)
+	text, refused, err := s.execute(inner)
 	if err != nil {
 		return "", err
 	}
@@ -343,8 +343,8 @@ func (s *Session) plan(c *call) (string, error) {
 	at := c.length("", c.word("TIME"))
 	planned := s.inner(c, true)
 	switch {
-	case planned != nil && planned.verb.notLater != "":
-		c.fail("%s %s, which it cannot do then", planned.verb.name, planned.verb.notLater)
+	case planned != nil && planned.verb.whyNotSchedulable != "":
+		c.fail("%s %s, which it cannot do then", planned.verb.name, planned.verb.whyNotSchedulable)
 	case at < s.cluster.Elapsed():
 		c.refused = fmt.Errorf("at %s: it is %s now", at, s.cluster.Elapsed())
 	}
@@ -359,7 +359,7 @@ func (s *Session) plan(c *call) (string, error) {
 			d.printed = s.printing.Len()
 		}
 		s.inPlanned = true
-		text, refused, err := s.carryOut(planned)
+		text, refused, err := s.execute(planned)
 		s.inPlanned = false
 		head := fmt.Sprintf("%s: %s\n", s.cluster.Elapsed(), planned.verb.typed(planned.line))
 		d.text, d.refused = head+indented(text), refused

@@ -19,10 +19,10 @@ type verb struct {
 	takesText func(args []string) bool
 	// before is true if the command does not need a cluster, so more settings can follow it.
 	before bool
-	// notLater says why the command cannot be scheduled with "at", or is "" if it can.
-	notLater string
-	// looksBack is true if the command accepts a Job that was deleted by its TTL.
-	looksBack bool
+	// whyNotSchedulable says why the command cannot be scheduled with "at", or is "" if it can.
+	whyNotSchedulable string
+	// acceptsExpired is true if the command accepts a Job that was deleted by its TTL.
+	acceptsExpired bool
 	// foreseen is true if Story.Check runs the command.
 	foreseen bool
 	do       func(*Session, *call) (string, error)
@@ -46,8 +46,8 @@ func withoutArgs(args []string) bool { return len(args) == 0 }
 
 func applyTakesText(args []string) bool { return withoutArgs(args) || kubectlTakesText(args) }
 
-// ofInner reports whether the command nested in "at" or "within" takes a text block.
-func ofInner(args []string) bool {
+// innerTakesText reports whether the command nested in "at" or "within" takes a text block.
+func innerTakesText(args []string) bool {
 	if len(args) < 2 {
 		return false
 	}
@@ -65,9 +65,9 @@ var kubectlVerb = &verb{name: "kubectl", args: "ARGS… [| grep [-A N] TEXT] [| 
 func init() { // avoids an initialization cycle, because "at" looks up other commands
 	verbs = []*verb{
 		{name: "cluster", args: "[seed=N] [at=TIME] [nodes=NAME:PODS,…] [schedule=D] [pull=D] [start=D] [crashloop=D,D] [preempt=D] [names=numbered] [release=1.2]",
-			what: "starts over with an empty cluster that has these settings; release=1.2 has an old kubectl, no backoffLimit and no back-off between pods", before: true, notLater: "begins anew", foreseen: true, do: (*Session).newCluster},
-		{name: "defaults", args: "v2", what: "makes containers without a rule follow their commands, as in jobsim run; the shell starts with it", before: true, notLater: "begins anew", do: (*Session).selectDefaults},
-		{name: "seed", args: "N", what: "starts over with another random seed; keeps the cluster's settings and the do rules", before: true, notLater: "begins anew", do: (*Session).newSeed},
+			what: "starts over with an empty cluster that has these settings; release=1.2 has an old kubectl, no backoffLimit and no back-off between pods", before: true, whyNotSchedulable: "begins anew", foreseen: true, do: (*Session).newCluster},
+		{name: "defaults", args: "v2", what: "makes containers without a rule follow their commands, as in jobsim run; the shell starts with it", before: true, whyNotSchedulable: "begins anew", do: (*Session).selectDefaults},
+		{name: "seed", args: "N", what: "starts over with another random seed; keeps the cluster's settings and the do rules", before: true, whyNotSchedulable: "begins anew", do: (*Session).newSeed},
 		{name: "do", args: "[TYPE/NAME] [succeed|fail|exit|hang|… after D xN saying TEXT, …]", what: "sets what containers do from their next start: do fail x3, succeed after 2s; without arguments, reads a Workload from the next lines",
 			takesText: withoutArgs, before: true, do: (*Session).setWork},
 
@@ -78,24 +78,24 @@ func init() { // avoids an initialization cycle, because "at" looks up other com
 		{name: "apply", args: "[-f FILE]", what: "runs kubectl apply; without arguments, or with -f -, reads the manifest from the next lines", takesText: applyTakesText, foreseen: true, do: (*Session).apply},
 		{name: "edit", args: "TYPE/NAME", what: "merges the YAML on the next lines into the object", takesText: always, do: (*Session).edit},
 
-		{name: "run", args: "[DURATION] [events]", what: "lets time pass for DURATION, or until all Jobs and pods have finished; events also prints the events", notLater: "lets time pass", do: (*Session).letRun},
-		{name: "until", args: "done|idle [events]", what: "lets time pass until all Jobs have finished (done) or nothing more can happen (idle)", notLater: "lets time pass", do: (*Session).until},
-		{name: "watch", args: "pods|jobs [DURATION|until=done|until=idle]", what: "lets time pass like run, and prints each change", notLater: "lets time pass", do: (*Session).watch},
+		{name: "run", args: "[DURATION] [events]", what: "lets time pass for DURATION, or until all Jobs and pods have finished; events also prints the events", whyNotSchedulable: "lets time pass", do: (*Session).letRun},
+		{name: "until", args: "done|idle [events]", what: "lets time pass until all Jobs have finished (done) or nothing more can happen (idle)", whyNotSchedulable: "lets time pass", do: (*Session).until},
+		{name: "watch", args: "pods|jobs [DURATION|until=done|until=idle]", what: "lets time pass like run, and prints each change", whyNotSchedulable: "lets time pass", do: (*Session).watch},
 		{name: "within", args: "DURATION COMMAND", what: "limits how much time a command lets pass: within 1m get pods -w",
-			takesText: ofInner, notLater: "lets time pass", do: (*Session).within},
+			takesText: innerTakesText, whyNotSchedulable: "lets time pass", do: (*Session).within},
 		{name: "at", args: "TIME COMMAND", what: "plans a command for a time after the cluster's start: at 40s delete pod pi-00001",
-			takesText: ofInner, do: (*Session).plan},
+			takesText: innerTakesText, do: (*Session).plan},
 
-		{name: "result", args: "[job/NAME|cronjob/NAME]", what: "explains a Job's outcome and its root cause; without a name, every Job", looksBack: true, do: (*Session).result},
-		{name: "why", args: "[TYPE/NAME] [from=TIME]", what: "prints the rule and the numbers behind each decision", looksBack: true, do: (*Session).why},
+		{name: "result", args: "[job/NAME|cronjob/NAME]", what: "explains a Job's outcome and its root cause; without a name, every Job", acceptsExpired: true, do: (*Session).result},
+		{name: "why", args: "[TYPE/NAME] [from=TIME]", what: "prints the rule and the numbers behind each decision", acceptsExpired: true, do: (*Session).why},
 		{name: "expect", args: "[TYPE/NAME] [status=WORD] [reason=WORD] [duration<D] [pods<=N] [restarts<=N] [succeeded=N] [failed=N]",
-			what: "fails unless all the conditions hold; without an object, checks every Job", looksBack: true, do: (*Session).expect},
+			what: "fails unless all the conditions hold; without an object, checks every Job", acceptsExpired: true, do: (*Session).expect},
 		{name: "pods", args: "[job/NAME] [wide]", what: "prints each pod's creation time and status; wide adds the node", do: (*Session).pods},
 		{name: "show", args: "TYPE/NAME FIELD…", what: "prints fields of an object: show job/pi status.failed", do: (*Session).show},
 		{name: "status", args: "TYPE/NAME", what: "prints an object's status as YAML", do: (*Session).status},
 		{name: "waiting", args: "[pod/NAME]", what: "prints why containers are waiting", do: (*Session).waiting},
 		{name: "containers", args: "pod/NAME", what: "prints the state of each container", do: (*Session).containers},
-		{name: "slots", args: "cronjob/NAME for=D [odd]", what: "lets time pass, and prints the outcome of each scheduled run; odd omits the runs that start on time and complete normally", notLater: "lets time pass", do: (*Session).slots},
+		{name: "slots", args: "cronjob/NAME for=D [odd]", what: "lets time pass, and prints the outcome of each scheduled run; odd omits the runs that start on time and complete normally", whyNotSchedulable: "lets time pass", do: (*Session).slots},
 		{name: "unused", what: "prints the parts of the do rules that no container has used", do: (*Session).unused},
 
 		{name: "missing", args: "TYPE/NAME…", what: "declares that a ServiceAccount, Secret, ConfigMap or claim does not exist: missing secret/db pvc/cache", do: (*Session).declareMissing},

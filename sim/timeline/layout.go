@@ -49,7 +49,7 @@ func layout(g *Group, end time.Duration, l limits) view {
 	if len(g.Lanes) <= l.lanes {
 		return view{lanes: condensed(g.Lanes, end, l.spans)}
 	}
-	odd := condensed(oddOnes(g.Lanes, l.odd), end, l.spans)
+	odd := condensed(outlierLanes(g.Lanes, l.odd), end, l.spans)
 	return view{lanes: odd, counts: countPods(g.Lanes, end, l.buckets), note: fmt.Sprintf("%s are counted, and %d that failed or took longest are shown as well", legible.Count(len(g.Lanes), "lane"), len(odd))}
 }
 
@@ -248,9 +248,9 @@ func (l *Lane) to() time.Duration {
 	return to
 }
 
-// oddOnes selects the most interesting lanes: first the unsuccessful lanes, then the longest. It
+// outlierLanes selects the most interesting lanes: first the unsuccessful lanes, then the longest. It
 // returns them in their original order.
-func oddOnes(lanes []Lane, most int) []Lane {
+func outlierLanes(lanes []Lane, most int) []Lane {
 	order := make([]int, len(lanes))
 	for i := range order {
 		order[i] = i
