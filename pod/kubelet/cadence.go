@@ -38,8 +38,8 @@ type Cadence struct {
 	Synced time.Time
 }
 
-// The periods of a kubelet (upstream: genericPlegRelistPeriod and backOffPeriod in kubelet.go,
-// and the default of syncFrequency).
+// These are the kubelet's timer periods (upstream: genericPlegRelistPeriod and backOffPeriod in
+// kubelet.go, and the default of syncFrequency).
 const (
 	relistPeriod   = time.Second
 	backOffPeriod  = 10 * time.Second
@@ -64,7 +64,7 @@ func (c Cadence) RetryAfter(now time.Time, left time.Duration) time.Duration {
 	return c.NextRelist(now.Add(wait)).Sub(now)
 }
 
-// seen is when the kubelet learns of what happens at t.
+// seen returns the time at which the kubelet notices a change that happens at t.
 func (s *podSync) seen(t time.Time) time.Time {
 	if s.cadence == nil {
 		return t
@@ -72,7 +72,7 @@ func (s *podSync) seen(t time.Time) time.Time {
 	return s.cadence.NextRelist(t)
 }
 
-// wakeForRestart asks for the next Sync of a container that has to wait in its crash loop.
+// wakeForRestart requests the next Sync for a container in crash-loop back-off.
 func (s *podSync) wakeForRestart(r *Run, left time.Duration) {
 	if s.cadence != nil {
 		s.wake(s.cadence.RetryAfter(s.now, left))
@@ -84,8 +84,8 @@ func (s *podSync) wakeForRestart(r *Run, left time.Duration) {
 	}
 }
 
-// wakeForPull asks for the next Sync of a container that has to wait for another pull. A real
-// pod worker does not know how long that is (upstream: only doBackOff returns a BackoffError).
+// wakeForPull requests the next Sync for a container in image-pull back-off. A real pod worker does
+// not know how long that back-off lasts (upstream: only doBackOff returns a BackoffError).
 func (s *podSync) wakeForPull(i int, left time.Duration) {
 	r := s.run(i)
 	if s.cadence == nil {
@@ -99,7 +99,8 @@ func (s *podSync) wakeForPull(i int, left time.Duration) {
 	}
 }
 
-// pullShownLate is what the Sync before has found of an image that could not be pulled (upstream: ReasonCache).
+// pullShownLate returns the waiting state of a container whose image pull failed, as the previous
+// Sync saw it. A real kubelet reports pull errors one sync late (upstream: ReasonCache).
 func (s *podSync) pullShownLate(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
 	switch r := s.run(i); s.cadence.Synced.Compare(r.PullFailed) {
 	case -1:
@@ -110,14 +111,14 @@ func (s *podSync) pullShownLate(i int, old *pod.ContainerStatus) *pod.ContainerS
 	return s.imagePullBackOff(i, old)
 }
 
-// waitsToStop reports whether a pod whose containers have ended stays as it is until the next relist: a
-// pod worker waits for one before it stops the pod (upstream: GetNewerThan in podWorkerLoop).
+// waitsToStop reports whether a pod whose containers have exited must wait for the next relist
+// before it is stopped, as it does in a real pod worker (upstream: GetNewerThan in podWorkerLoop).
 func (s *podSync) waitsToStop() bool {
 	if s.cadence == nil || !s.progress.over() || s.terminal {
 		return false
 	}
 	if s.stoppedBefore && (s.alive || !s.wasGivenUp()) {
-		return false // it is stopping the pod already, and not only containers that have failed a probe
+		return false // the whole pod is already stopping, not just containers that failed a probe
 	}
 	left := s.seen(s.lastEnd).Add(relistPeriod).Sub(s.now)
 	s.wake(left)

@@ -21,12 +21,10 @@ const (
 	reasonTerminationByKubelet     = "TerminationByKubelet"
 )
 
-// conditions returns the conditions of a pod in that phase: the old slice where
-// they are equal. sandbox: the pod has a place to run in, as it has from the
-// first sync to its end.
-//
-// Ready and ContainersReady are the same: jobsim has no readiness gates, by
-// which the two may differ. PodScheduled is true of every pod on a node.
+// conditions returns the conditions of a pod in phase p, reusing the old slice if nothing changed.
+// sandbox says whether the pod has a sandbox, which it normally does from its first sync until it
+// ends. Ready always equals ContainersReady because jobsim has no readiness gates. PodScheduled is
+// true for every pod on a node.
 func (s *podSync) conditions(p pod.Phase, inits, mains []pod.ContainerStatus, sandbox bool) []pod.Condition {
 	found := share.Findings{
 		Old: s.disrupted(), At: apitime.Whole(s.now), Generation: s.pod.Generation,
@@ -54,7 +52,7 @@ func (s *podSync) conditions(p pod.Phase, inits, mains []pod.ContainerStatus, sa
 			Status: f.Status, Reason: f.Reason, Message: f.Message,
 		}
 		if c.Type == pod.AllContainersRestarting {
-			c.ObservedGeneration = 0 // upstream leaves it out
+			c.ObservedGeneration = 0 // upstream does not set this field
 		}
 		if old := s.old.Condition(c.Type); old != nil && old.Status == c.Status && !(c.Type == pod.ReadyToStartContainers && s.renewsSandbox()) {
 			c.LastTransitionTime = old.LastTransitionTime
@@ -72,8 +70,8 @@ func (s *podSync) conditions(p pod.Phase, inits, mains []pod.ContainerStatus, sa
 	return s.pool.Derive(&found, next)
 }
 
-// disrupted returns the conditions before, and with them DisruptionTarget if the pod was
-// evicted and has ended. It shows no sooner (upstream: mergePodStatus).
+// disrupted returns the observed conditions, plus DisruptionTarget if the pod was evicted and has
+// ended. The kubelet does not add that condition any earlier (upstream: mergePodStatus).
 func (s *podSync) disrupted() []pod.Condition {
 	if !s.endedByDisruption() {
 		return s.old.Conditions
@@ -91,10 +89,10 @@ func (s *podSync) endedByDisruption() bool {
 	return s.eviction != nil && s.ended && s.eviction.Cause != StorageLimit
 }
 
-// evictedLate reports whether the pod was evicted while only its sidecars had to stop, since the
-// containers had ended. The kubelet looks at the eviction when the sidecars have stopped. Where the
-// pod has failed, the first status of that look is the last, and it has the condition
-// DisruptionTarget at its end (upstream: computePodActions, SyncTerminatingPod).
+// evictedLate reports whether the pod was evicted after its regular containers had exited, when
+// only sidecars were left to stop. The kubelet handles such an eviction after the sidecars stop. If
+// the pod has failed, that sync writes a single status, with DisruptionTarget as the last condition
+// (upstream: computePodActions, SyncTerminatingPod).
 func (s *podSync) evictedLate() bool {
 	if !s.endedByDisruption() || !s.progress.over() || s.old.Condition(pod.DisruptionTarget) != nil {
 		return false
@@ -107,11 +105,11 @@ func (s *podSync) evictedLate() bool {
 	return true
 }
 
-// isTrue is found of PodScheduled.
+// isTrue is a true condition without a reason or message, such as PodScheduled.
 var isTrue = share.Finding{Status: jobsim.ConditionTrue}
 
-// ready is what is found for both ContainersReady and Ready. Sidecars count,
-// other init containers do not.
+// ready computes the ContainersReady and Ready conditions. It considers sidecars but not other init
+// containers.
 func (s *podSync) ready(p pod.Phase, inits, mains []pod.ContainerStatus) share.Finding {
 	switch p {
 	case pod.Succeeded:
@@ -131,10 +129,10 @@ func (s *podSync) ready(p pod.Phase, inits, mains []pod.ContainerStatus) share.F
 	return share.Finding{Status: jobsim.ConditionFalse, Reason: reasonContainersNotReady, Message: message}
 }
 
-// readyToStartContainers finds whether the pod has its sandbox, and which of
-// the two reasons there is if not: it ended with the pod, or the pod ended
-// before it had one (upstream: GeneratePodReadyToStartContainersCondition,
-// PodSandboxChanged; the words are of 1.37).
+// readyToStartContainers computes the PodReadyToStartContainers condition. If it is false, the
+// message says whether the sandbox was stopped or never existed (upstream:
+// GeneratePodReadyToStartContainersCondition, PodSandboxChanged; the messages are from Kubernetes
+// 1.37).
 func (s *podSync) readyToStartContainers(sandbox bool) share.Finding {
 	if sandbox {
 		return isTrue
@@ -149,8 +147,8 @@ func (s *podSync) readyToStartContainers(sandbox bool) share.Finding {
 	return share.Finding{Status: jobsim.ConditionFalse, Reason: reasonPodSandboxNotReady, Message: message}
 }
 
-// initialized is what is found for Initialized. Once a container has run, or
-// the condition was true, it stays true.
+// initialized computes the Initialized condition. It stays true once it has been true or a regular
+// container has run.
 func (s *podSync) initialized(p pod.Phase, inits, mains []pod.ContainerStatus) share.Finding {
 	if p == pod.Succeeded {
 		return share.Finding{Status: jobsim.ConditionTrue, Reason: reasonPodCompleted}
@@ -179,8 +177,8 @@ func anyShownToRun(mains []pod.ContainerStatus) bool {
 	return false
 }
 
-// listContainers returns the prefix and the names of the containers that are
-// picked, in the order of the spec, or "" where there are none.
+// listContainers returns prefix followed by the names of the picked containers in spec order, or ""
+// if no container is picked.
 func (s *podSync) listContainers(prefix string, picked func(i int) bool) string {
 	var room [128]byte
 	text := room[:0]
@@ -201,7 +199,8 @@ func (s *podSync) listContainers(prefix string, picked func(i int) bool) string 
 	return s.text(append(text, ']'))
 }
 
-// text makes a string of the bytes, unless an old condition has it.
+// text converts b to a string. To save an allocation, it reuses the message of an observed
+// condition if that is equal.
 func (s *podSync) text(b []byte) string {
 	for i := range s.old.Conditions {
 		if m := s.old.Conditions[i].Message; m == string(b) {

@@ -9,11 +9,11 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// yes and no are what ContainerStatus.Started points to.
+// yes and no are shared targets for the ContainerStatus.Started pointer.
 var yes, no = true, false
 
-// maxTerminationMessage is how many bytes the containers of a pod may leave as
-// their termination messages, all together (upstream: MaxPodTerminationMessageLogLength).
+// maxTerminationMessage is the limit, in bytes, on the combined termination messages of a pod's
+// containers (upstream: MaxPodTerminationMessageLogLength).
 const maxTerminationMessage = 12 * 1024
 
 // oldStatus returns the observed status of the i-th container, or nil.
@@ -24,7 +24,8 @@ func (s *podSync) oldStatus(i int) *pod.ContainerStatus {
 	return nil
 }
 
-// oldPlace returns the observed list that is to have the i-th container, and where it has it; -1: nowhere.
+// oldPlace returns the observed status list that the i-th container belongs in and the container's
+// index in that list. The index is -1 if the container is not listed.
 func (s *podSync) oldPlace(i int) (statuses []pod.ContainerStatus, at int) {
 	statuses, at = s.old.InitContainerStatuses, i
 	if i >= s.inits {
@@ -42,12 +43,13 @@ func (s *podSync) oldPlace(i int) (statuses []pod.ContainerStatus, at int) {
 	return statuses, -1
 }
 
-// fewContainers is up to how many of them it costs less to compare names than to sort.
+// fewContainers is the largest number of containers for which a linear scan of the names is cheaper
+// than sorting.
 const fewContainers = 8
 
-// rank is the place of the i-th container in status.containerStatuses. The
-// kubelet lists them by name there (upstream: SortedContainerStatuses); init
-// containers it leaves in the order of the spec.
+// rank returns the index of the i-th regular container in status.containerStatuses. The kubelet
+// sorts that list by name (upstream: SortedContainerStatuses), but keeps init containers in spec
+// order.
 func (s *podSync) rank(i int) int {
 	containers := s.pod.Spec.Containers
 	if len(containers) > fewContainers {
@@ -65,7 +67,7 @@ func (s *podSync) rank(i int) int {
 	return place
 }
 
-// ranks is the rank of each container.
+// ranks returns the index that each container has when the containers are sorted by name.
 func ranks(containers []pod.Container) []int {
 	order, places := make([]int, len(containers)), make([]int, len(containers))
 	for i := range order {
@@ -78,8 +80,9 @@ func ranks(containers []pod.Container) []int {
 	return places
 }
 
-// statuses returns the statuses of the containers, or of the init containers:
-// the old slice where nothing has changed, else one in the room of the pool.
+// statuses returns the statuses of the regular containers if main is true, and of the init
+// containers otherwise. It returns the old slice if nothing changed, and otherwise a scratch buffer
+// from the pool.
 func (s *podSync) statuses(main bool) []pod.ContainerStatus {
 	old, from, to := s.old.InitContainerStatuses, 0, s.inits
 	if main {
@@ -113,7 +116,7 @@ func (s *podSync) statuses(main bool) []pod.ContainerStatus {
 	return fresh
 }
 
-// containerStatus is the status of the i-th container (upstream:
+// containerStatus computes the status of the i-th container (upstream:
 // convertToAPIContainerStatuses).
 func (s *podSync) containerStatus(i int, old *pod.ContainerStatus) pod.ContainerStatus {
 	r, c := s.run(i), s.container(i)
@@ -141,8 +144,8 @@ func (s *podSync) containerStatus(i int, old *pod.ContainerStatus) pod.Container
 	return status
 }
 
-// showExited shows a run that has ended: how it ended, or what the container
-// waits for since.
+// showExited fills in the status of a container that has exited, with either its terminated state
+// or the reason it is now waiting.
 func (s *podSync) showExited(i int, old *pod.ContainerStatus, status *pod.ContainerStatus) {
 	r := s.run(i)
 	end := s.terminated(r, old)
@@ -154,17 +157,17 @@ func (s *podSync) showExited(i int, old *pod.ContainerStatus, status *pod.Contai
 	status.State.Terminated = end
 	status.LastTerminationState.Terminated = s.last(r, old)
 	if i < s.inits && r.endShownBy(old) {
-		// The runtime keeps only the newest run of an init container, and what the
-		// status said before stands for the others (upstream: pruneInitContainersBeforeStart).
+		// The runtime keeps only the newest run of an init container, so earlier runs are copied
+		// from the previous status (upstream: pruneInitContainersBeforeStart).
 		status.LastTerminationState = old.LastTerminationState
 	}
 	status.Ready = i < s.inits && !s.isSidecar(i) && r.ExitCode == 0
 }
 
-// waitingAfter is the waiting state of a container whose run has ended; nil:
-// the end itself is shown, as it always is of an init container that ended with exit
-// code 0. In a pod that stops, a container that would have been restarted is shown as it
-// was, but in one that was deleted as it ended.
+// waitingAfter returns the waiting state of a container that has exited, or nil if the status
+// should show it as terminated. An init container that succeeded always shows as terminated. In a
+// stopping pod, a container that would have been restarted keeps its waiting state, unless the pod
+// was deleted.
 func (s *podSync) waitingAfter(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
 	switch {
 	case s.endsWell(i), s.mustShowEnd(i, old):
@@ -182,8 +185,8 @@ func (s *podSync) endsWell(i int) bool {
 	return i < s.inits && r.State == Exited && r.ExitCode == 0
 }
 
-// showStarting shows a run that was ordered and is not there yet: the run
-// before it counts until then, or what the container was waiting for.
+// showStarting fills in the status of a container that was told to start but is not running yet.
+// The status keeps showing the previous run or waiting state.
 func (s *podSync) showStarting(i int, old *pod.ContainerStatus, status *pod.ContainerStatus) {
 	status.RestartCount = max(0, s.run(i).Number-2)
 	if old != nil {
@@ -201,15 +204,15 @@ func (s *podSync) showStarting(i int, old *pod.ContainerStatus, status *pod.Cont
 	status.State.Terminated = last
 }
 
-// lost is how the run of a container ended that ran according to the status and
-// of which the node has no Run.
+// lost is the terminated state of a container that the status shows as running but that the node
+// has no record of.
 var lost = &pod.ContainerStateTerminated{
 	ExitCode: 137,
 	Reason:   pod.ReasonContainerStatusUnknown,
 	Message:  "The container could not be located when the pod was deleted.  The container used to be Running",
 }
 
-// showNeverRun shows a container that the node has not run.
+// showNeverRun fills in the status of a container that has not run on this node.
 func (s *podSync) showNeverRun(i int, old *pod.ContainerStatus, status *pod.ContainerStatus) {
 	status.State.Waiting = s.firstWait()
 	switch {
@@ -244,7 +247,7 @@ func (s *podSync) showNeverRun(i int, old *pod.ContainerStatus, status *pod.Cont
 	}
 }
 
-// running is the state of a run that runs: the old one where it is equal.
+// running returns the running state for r, reusing the old pointer if the state is unchanged.
 func (s *podSync) running(r *Run, old *pod.ContainerStatus) *pod.ContainerStateRunning {
 	started := apitime.Whole(r.StartedAt)
 	if old != nil && old.State.Running != nil && share.SameTime(old.State.Running.StartedAt, started) {
@@ -253,14 +256,14 @@ func (s *podSync) running(r *Run, old *pod.ContainerStatus) *pod.ContainerStateR
 	return s.pool.RunningSince(started)
 }
 
-// terminated is the state of a run that has ended: the old one where it is
-// equal.
+// terminated returns the terminated state for r, reusing the old pointer if the state is unchanged.
 func (s *podSync) terminated(r *Run, old *pod.ContainerStatus) *pod.ContainerStateTerminated {
 	end := r.terminated()
 	return s.ending(&end, old)
 }
 
-// last is how the run before this one ended; nil where there was none.
+// last returns the terminated state of the container's previous run, or nil if there was no
+// previous run.
 func (s *podSync) last(r *Run, old *pod.ContainerStatus) *pod.ContainerStateTerminated {
 	if r.Last == nil {
 		if old == nil {

@@ -6,22 +6,21 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
-// What the status shows of a pod that was active for too long (upstream:
+// These are the status reason and message of a pod that exceeded its active deadline (upstream:
 // active_deadline.go).
 const (
 	reasonDeadlineExceeded  = "DeadlineExceeded"
 	messageDeadlineExceeded = "Pod was active on the node longer than the specified deadline"
 )
 
-// pastDeadline reports whether spec.activeDeadlineSeconds have passed since the
-// kubelet first saw the pod. That is not the creation of the pod, and it is a
-// whole second: status.startTime.
+// pastDeadline reports whether spec.activeDeadlineSeconds have passed since status.startTime. The
+// start time is when the kubelet first saw the pod, in whole seconds, not when the pod was created.
 func (s *podSync) pastDeadline() bool {
 	return s.pod.Spec.ActiveDeadlineSeconds != nil && s.old.StartTime != nil &&
 		!s.now.Before(s.deadline(*s.old.StartTime))
 }
 
-// deadline is when a pod that was started then has been active for too long.
+// deadline returns the time at which a pod with the given start time exceeds activeDeadlineSeconds.
 func (s *podSync) deadline(start time.Time) time.Time {
 	return start.Add(apitime.Seconds(*s.pod.Spec.ActiveDeadlineSeconds))
 }
@@ -33,9 +32,9 @@ func (s *podSync) wakeForDeadline(start time.Time) {
 	}
 }
 
-// noteDeadline reports that the deadline has passed, once. A real kubelet
-// repeats the event each time that it works out the status of the pod, three
-// or four times in all. It does not do so while containers stop.
+// noteDeadline records the DeadlineExceeded event once. A real kubelet repeats the event whenever
+// it computes the pod's status, three or four times in total, but not while containers are
+// stopping.
 func (s *podSync) noteDeadline() {
 	if !s.overdue || s.stoppedBefore && s.alive || s.deadlineNoted() {
 		return
@@ -44,8 +43,8 @@ func (s *podSync) noteDeadline() {
 	s.becauseDeadline()
 }
 
-// deadlineNoted reports whether an earlier Sync saw that the deadline had passed: it ordered
-// containers to stop then.
+// deadlineNoted reports whether an earlier Sync already saw the deadline pass and told the
+// containers to stop.
 func (s *podSync) deadlineNoted() bool {
 	since, _ := s.stoppingSince()
 	return s.stoppedBefore && !since.Before(s.deadline(*s.old.StartTime))

@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// noteRun notes what is new of the newest run since the last status: it was
-// created, and it started or could not.
+// noteRun records events for the container's newest run if the status does not show that run yet:
+// Created, followed by Started or Failed.
 func (s *podSync) noteRun(i int, old *pod.ContainerStatus) {
 	r := s.run(i)
 	if r.State != Running && r.State != Exited || r.shownBy(old) || s.isWithheld(i, old) && !r.StartedAt.Equal(s.now) {
@@ -16,7 +16,7 @@ func (s *podSync) noteRun(i int, old *pod.ContainerStatus) {
 	}
 	switch {
 	case r.State == Exited && r.StartedAt.IsZero() && !r.StartFailed:
-		// It was given up while it was starting.
+		// The run was canceled while it was starting.
 	case r.StartFailed:
 		s.note(noteCreated, i, "")
 		s.note(noteError, i, r.Message)
@@ -26,8 +26,8 @@ func (s *podSync) noteRun(i int, old *pod.ContainerStatus) {
 	}
 }
 
-// shownBy reports whether the status is about this run of the container and
-// not about an earlier one.
+// shownBy reports whether the status describes this run of the container rather than an earlier
+// run.
 func (r *Run) shownBy(old *pod.ContainerStatus) bool {
 	if old == nil || old.RestartCount < r.Number-1 {
 		return false
@@ -52,9 +52,9 @@ func (r *Run) endShownBy(old *pod.ContainerStatus) bool {
 
 func sameSecond(a, b time.Time) bool { return a.Unix() == b.Unix() }
 
-// noteCrashWait notes that a wait in a crash loop begins, and reports it once the status
-// shows it: after a failed start that is a moment later. A real kubelet repeats the event at
-// each of its syncs while the wait lasts.
+// noteCrashWait records the reason for a new crash-loop back-off, and records the BackOff event
+// once the status shows the back-off. After a failed start, that happens a moment later. A real
+// kubelet repeats the event on every sync during the back-off.
 func (s *podSync) noteCrashWait(i int, old *pod.ContainerStatus, wait step) {
 	r := s.run(i)
 	known := r.endShownBy(old) && (old.State.Waiting != nil || s.endsWell(i) || s.cadence != nil)
@@ -67,8 +67,8 @@ func (s *podSync) noteCrashWait(i int, old *pod.ContainerStatus, wait step) {
 	}
 }
 
-// notePullWait notes that a pull has failed, and a moment later that the next
-// one has to wait.
+// notePullWait records the events for a failed image pull and, a moment later, the events for its
+// back-off.
 func (s *podSync) notePullWait(i int, old *pod.ContainerStatus, wait step) {
 	hasFailed, backsOff := s.newOfPull(s.run(i), waitingReason(old))
 	if hasFailed {
@@ -82,7 +82,8 @@ func (s *podSync) notePullWait(i int, old *pod.ContainerStatus, wait step) {
 	}
 }
 
-// newOfPull says which of the two is new. With a cadence the status does not show that, and each Sync has its event.
+// newOfPull reports whether a pull failure and a pull back-off still need their events. With a
+// Cadence the status lags behind, so every Sync records an event.
 func (s *podSync) newOfPull(r *Run, shown string) (hasFailed, backsOff bool) {
 	switch {
 	case s.cadence != nil:
@@ -93,7 +94,8 @@ func (s *podSync) newOfPull(r *Run, shown string) (hasFailed, backsOff bool) {
 	return shown != pod.ReasonErrImagePull, !s.justFailed(r.PullFailed)
 }
 
-// justFailed reports whether an error of that time is still shown as itself.
+// justFailed reports whether an error that occurred at the given time is recent enough for the
+// status to show the error instead of the back-off.
 func (s *podSync) justFailed(at time.Time) bool { return s.now.Sub(at) < errorShown }
 
 func (s *podSync) noteNeverPull(i int, old *pod.ContainerStatus) {
@@ -110,15 +112,15 @@ func (s *podSync) noteConfigError(i int, old *pod.ContainerStatus) {
 	}
 }
 
-// configErrorShownBy reports whether the status shows a ConfigError. Only its message distinguishes
-// one with the reason ContainerCreating from an ordinary start.
+// configErrorShownBy reports whether the status shows a ConfigError. If the error's reason is
+// ContainerCreating, only the message distinguishes it from an ordinary start.
 func (r *Run) configErrorShownBy(old *pod.ContainerStatus) bool {
 	return waitingReason(old) == r.configReason() && (r.ConfigReason == "" || old.State.Waiting.Message != "")
 }
 
-// noteImage notes where the image comes from that a container is about to
-// start from. With imagePullPolicy Always the kubelet asks the registry before
-// each start; where the image is there already, that takes no time here.
+// noteImage records the image events for a container that is about to start. With imagePullPolicy
+// Always, the kubelet contacts the registry before each start. In jobsim that takes no time if the
+// image is already on the node.
 func (s *podSync) noteImage(i int, old *pod.ContainerStatus) {
 	r := s.run(i)
 	switch {
@@ -132,15 +134,16 @@ func (s *podSync) noteImage(i int, old *pod.ContainerStatus) {
 	}
 }
 
-// justPulled reports whether the image was pulled for the run that comes next.
+// justPulled reports whether the image was pulled for the container's upcoming run.
 func (r *Run) justPulled() bool {
 	return !r.PullStarted.IsZero() && (r.Number == 0 || r.PullStarted.After(r.FinishedAt))
 }
 
-// pullDetail is how long the pull took that ended at end, and the size.
+// pullDetail formats the duration and image size of a pull that finished at end, for the Pulled
+// event.
 func (r *Run) pullDetail(end time.Time) string {
 	took := end.Sub(r.PullStarted).Truncate(time.Millisecond)
-	if took == 0 && r.ImageSize == 0 { // the usual in a simulation
+	if took == 0 && r.ImageSize == 0 { // the common case in a simulation
 		return "0s (0s including waiting). Image size: 0 bytes."
 	}
 	return took.String() + " (" + took.String() + " including waiting). Image size: " +

@@ -7,7 +7,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// tally counts the containers of a pod by what matters for its phase.
+// tally counts a pod's containers by the states that determine the pod's phase.
 type tally struct {
 	pendingInit     int // init containers that have not ended
 	pendingSidecars int // sidecars that have not started
@@ -15,14 +15,14 @@ type tally struct {
 	running         int
 	waiting         int // containers that have never run
 	stopped         int // containers that have run and do not run now
-	restarting      int // of the stopped: those that are restarted
-	succeeded       int // of the stopped: those shown with exit code 0
+	restarting      int // stopped containers that will be restarted
+	succeeded       int // stopped containers whose status shows exit code 0
 	unknown         int // containers without a state
 }
 
-// phase is the phase that the pod has by what its containers do. A phase that
-// is terminal stays; a pod that was active for too long has failed. One that was evicted
-// has failed too, unless all its containers ended with exit code 0.
+// phase computes the pod's phase from its container statuses. A terminal phase never changes. A pod
+// past its deadline is Failed. An evicted pod is also Failed, unless all its containers exited with
+// code 0.
 func (s *podSync) phase(inits, mains []pod.ContainerStatus) pod.Phase {
 	switch {
 	case s.terminal:
@@ -42,10 +42,9 @@ func (s *podSync) phase(inits, mains []pod.ContainerStatus) pod.Phase {
 	return found
 }
 
-// phase works out the phase of a pod from the statuses of its containers
-// (upstream: getPhase). ended: nothing in the pod will run again, whatever the
-// restart policy. begun: one of the containers has run, so that a sidecar that
-// restarts no longer makes the pod Pending.
+// phase computes a pod's phase from its container statuses (upstream: getPhase). ended means that
+// no container will run again, regardless of the restart policy. begun means that a regular
+// container has run, so a restarting sidecar no longer makes the pod Pending.
 func phase(spec *pod.Spec, inits, mains []pod.ContainerStatus, ended, begun bool) pod.Phase {
 	var t tally
 	for i := range spec.InitContainers {
@@ -63,13 +62,13 @@ func phase(spec *pod.Spec, inits, mains []pod.ContainerStatus, ended, begun bool
 	return t.phase(ended, begun)
 }
 
-// find returns the status of the container with that name, which is most
-// likely at i. It is empty where there is none.
+// find returns the status of the named container, checking index i first. It returns an empty
+// status if the container is not listed.
 func find(statuses []pod.ContainerStatus, i int, name string) *pod.ContainerStatus {
 	if i < len(statuses) && statuses[i].Name == name {
 		return &statuses[i]
 	}
-	if len(statuses) > fewContainers { // the kubelet lists them by name
+	if len(statuses) > fewContainers { // the kubelet sorts statuses by name
 		at, found := slices.BinarySearchFunc(statuses, name, func(s pod.ContainerStatus, name string) int { return strings.Compare(s.Name, name) })
 		if found {
 			return &statuses[at]
@@ -131,7 +130,8 @@ func (t *tally) addMain(spec *pod.Spec, c *pod.Container, status *pod.ContainerS
 	}
 }
 
-// lastEnd is how the container's last run ended, if it does not run; else nil.
+// lastEnd returns the terminated state of the container's last run, or nil if the container is
+// running or has never run.
 func lastEnd(c *pod.ContainerStatus) *pod.ContainerStateTerminated {
 	switch {
 	case c.State.Running != nil:

@@ -9,24 +9,20 @@ import (
 
 func init() { share.NewKubelet = func() any { return new(pool) } }
 
-// pool lets pods that go the same way at the same time share the equal parts of
-// their Decisions, instead of having a copy each, which is some 3 kB. It changes no value:
-// [Kubelet.Sync] returns equal Decisions.
-//
-// What is equal is found by its address. So the lists and pointers of a pod that was
-// observed with a pool are never written to: a change puts new ones in their place, as
-// with the objects in a cache.
-//
-// The zero pool is ready for use. It must not be used by two goroutines at once.
+// pool lets pods in the same state at the same time share the equal parts of their Decisions, which
+// saves about 3 kB per pod. The Decisions are equal to the ones that [Kubelet.Sync] returns. The
+// pool detects equality by comparing addresses. The slices and pointers of a pod observed with a
+// pool must therefore be replaced, never modified in place, as with objects in an informer cache.
+// The zero pool is ready for use. It is not safe for concurrent use.
 type pool struct {
 	parts share.Pool
-	// latest are what the latest Syncs came to: in a Job with many pods most are in
-	// a situation in which another has just been.
+	// latest caches the results of the most recent Syncs. In a Job with many pods, most pods are in
+	// a state that another pod was just in.
 	latest [4]remembered
-	next   int // of latest, the one to be overwritten
+	next   int // index of the entry in latest to overwrite next
 }
 
-// Sync decides as the Kubelet does. A nil pool shares nothing.
+// Sync returns the same Decision as k.Sync. A nil pool shares nothing.
 func (p *pool) Sync(k Kubelet, o Observation) Decision {
 	if p == nil || o.Pod == nil || o.Rebooted || o.Rejection != nil || o.Cadence != nil {
 		return k.Sync(o)
@@ -46,28 +42,28 @@ func (p *pool) Sync(k Kubelet, o Observation) Decision {
 	return d
 }
 
-// remembered is a Sync of which the next pod may have the decision as well.
+// remembered is a cached Sync result that another pod in the same state can reuse.
 type remembered struct {
 	in       situation
 	decision Decision
 }
 
-// situation is all that the decision about a pod follows from which has one
-// container and is not being deleted, as long as no text of the decision names
-// the pod.
+// situation is the cache key for a Sync. It holds every input to the decision for a
+// single-container pod that is not being deleted. Decisions with a message that names the pod are
+// not cached.
 type situation struct {
 	kubelet    Kubelet
 	now        time.Time
 	run        Run
 	generation int64
-	// container is the pod's only one; pods of one template have it in common.
+	// container is the pod's only container. Pods from the same template share this pointer.
 	container       *pod.Container
 	restartPolicy   pod.RestartPolicy
 	deadline, grace *int64
 	status          statusKey
 }
 
-// statusKey stands for a status. Lists are equal if they are the same.
+// statusKey is a comparable form of a pod status. Slices are compared by address and length.
 type statusKey struct {
 	observedGeneration int64
 	phase              pod.Phase
@@ -80,7 +76,8 @@ type statusKey struct {
 	nContainers        int
 }
 
-// find makes it the situation of a pod, and reports whether another one may be in it, too.
+// find fills in the situation from an observation and reports whether the pod's decision can be
+// cached.
 func (in *situation) find(k Kubelet, o *Observation) bool {
 	p, old := o.Pod, &o.Pod.Status
 	if o.Eviction != nil || len(p.Spec.Containers) != 1 || len(p.Spec.InitContainers) != 0 || len(o.Runs) != 1 ||
@@ -108,7 +105,7 @@ func first[T any](list []T) *T {
 	return &list[0]
 }
 
-// recall returns the decision that was remembered for a situation; nil: none.
+// recall returns the cached decision for a situation, or nil if there is none.
 func (p *pool) recall(in *situation) *Decision {
 	for i := range p.latest {
 		if p.latest[i].in == *in {
@@ -118,7 +115,7 @@ func (p *pool) recall(in *situation) *Decision {
 	return nil
 }
 
-// remember keeps a decision for pods that come into the same situation.
+// remember caches a decision for other pods in the same situation.
 func (p *pool) remember(in *situation, d *Decision) {
 	p.latest[p.next] = remembered{*in, *d}
 	p.next = (p.next + 1) % len(p.latest)

@@ -18,7 +18,7 @@ const (
 	ReadinessProbe
 )
 
-// probeWords are the words for the kinds in the kubelet's events.
+// probeWords holds the name of each probe kind as it appears in kubelet events.
 var probeWords = [...]string{StartupProbe: "Startup", LivenessProbe: "Liveness", ReadinessProbe: "Readiness"}
 
 func (k ProbeKind) word() string { return strings.ToLower(probeWords[k]) }
@@ -55,7 +55,8 @@ const (
 	ProbeAsPod
 )
 
-// initialResults are what counts of a run that was not probed yet (upstream: newWorker).
+// initialResults holds the result that each kind of probe has before it first runs (upstream:
+// newWorker).
 var initialResults = [...]ProbeResult{StartupProbe: ProbeUnknown, LivenessProbe: ProbeSuccess, ReadinessProbe: ProbeFailure}
 
 // Probing is the kubelet's state for one probe of one container (upstream:
@@ -65,12 +66,13 @@ var initialResults = [...]ProbeResult{StartupProbe: ProbeUnknown, LivenessProbe:
 type Probing struct {
 	// Kind selects the container's startup, liveness or readiness probe.
 	Kind ProbeKind
-	// run is the run that was probed last. latest and times are what the latest probes have
-	// found, and how many in a row; another run does not begin anew with them.
+	// run is the container run that was probed last. latest is the most recent probe result, and
+	// times counts how often it occurred in a row. A container restart does not reset latest or
+	// times.
 	run    int32
 	latest ProbeResult
 	times  int32
-	isHeld bool // until the next run
+	isHeld bool // probing is paused until the container restarts
 }
 
 func (p *Probing) result(r *Run) *ProbeResult {

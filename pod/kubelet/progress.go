@@ -2,30 +2,33 @@ package kubelet
 
 import "github.com/jobsim/jobsim/pod"
 
-// progress is how far a pod has come through its containers.
+// progress describes how far a pod has advanced through its init and regular containers.
 type progress struct {
 	// next is the init container to start next, or -1.
 	next int
 	// last is the last init container that has run, or -1.
 	last int
-	// broken is the init container whose failure is final, or -1.
+	// broken is the init container that failed and will not be restarted, or -1.
 	broken int
-	// initialized: the containers may run beside the sidecars.
+	// initialized is true if initialization is complete, so the regular containers may run.
 	initialized bool
-	// finished: every container has ended for good. Sidecars do not count.
+	// finished is true if every regular container has exited and will not be restarted.
 	finished bool
-	// elsewhere: the pod has ended with another machine of the node's name, and has had no sandbox here.
+	// elsewhere is true if the pod finished on an earlier machine with the same node name and never
+	// had a sandbox on this machine.
 	elsewhere bool
-	// stranded: the pod has lost its sandbox and gets no other one, so that nothing starts any more.
+	// stranded is true if the pod lost its sandbox and will not get a new sandbox, so no container
+	// can start.
 	stranded bool
 }
 
-// over reports whether the pod has ended by what its containers did.
+// over reports whether the pod is done because its regular containers finished or an init container
+// failed permanently.
 func (p progress) over() bool { return p.finished || p.broken >= 0 }
 
-// measure finds how far the pod has come (upstream: computePodActions and
-// computeInitContainerActions). Init containers run one after the other: one
-// that ends has to succeed before the next starts, a sidecar only has to have started.
+// measure computes the pod's progress (upstream: computePodActions and
+// computeInitContainerActions). Init containers run in order. An ordinary init container must
+// succeed before the next container starts, whereas a sidecar only has to start.
 func (s *podSync) measure() progress {
 	p := progress{next: -1, last: -1, broken: -1, initialized: s.inits == 0, stranded: s.isStranded()}
 	for i := s.inits; i < s.size; i++ {
@@ -47,26 +50,26 @@ func (s *podSync) measure() progress {
 	return p
 }
 
-// hasBegun reports whether the container has run in the sandbox that the pod has now. After a reboot
-// a pod gets another one, unless its restartPolicy is Never (upstream: computePodActions).
+// hasBegun reports whether the container has run in the pod's current sandbox. After a reboot the
+// pod gets a new sandbox, unless its restartPolicy is Never (upstream: computePodActions).
 func (s *podSync) hasBegun(i int) bool {
 	r := s.run(i)
 	return r.State != NotStarted && (!r.Former || s.pod.Spec.RestartPolicy == pod.RestartNever)
 }
 
-// isPurged reports whether the node has forgotten how an init container has ended: those after the first are
-// removed when the pod gets another sandbox (upstream: purgeInitContainers).
+// isPurged reports whether the node has discarded an init container's exit status. When a pod gets
+// a new sandbox, all init containers except the first are removed (upstream: purgeInitContainers).
 func (s *podSync) isPurged(i int) bool {
 	return 0 < i && i < s.inits && s.run(i).Former && s.pod.Spec.RestartPolicy != pod.RestartNever
 }
 
-// renewsSandbox reports whether the pod gets another sandbox now.
+// renewsSandbox reports whether this Sync creates a new sandbox for the pod after a reboot.
 func (s *podSync) renewsSandbox() bool {
 	return s.rebooted && !s.stopping && s.pod.Spec.RestartPolicy != pod.RestartNever
 }
 
-// isStranded reports whether the pod had containers before a reboot and its restartPolicy is Never: then
-// those with a policy of their own are not restarted either.
+// isStranded reports whether the pod ran containers before a reboot and has restartPolicy Never. In
+// such a pod, even containers with their own restart policy are not restarted.
 func (s *podSync) isStranded() bool {
 	for i := 0; i < s.size && s.pod.Spec.RestartPolicy == pod.RestartNever; i++ {
 		if r := s.run(i); r.Former && r.State != NotStarted {
@@ -102,14 +105,15 @@ func (s *podSync) measureInit(p *progress) {
 	p.initialized = true
 }
 
-// endedForGood reports whether the container has ended and is not restarted.
+// endedForGood reports whether the container has exited and will not be restarted.
 func (s *podSync) endedForGood(i int) bool {
 	r := s.run(i)
 	return r.State == Exited && !s.pod.Spec.ContainerShouldRestart(s.container(i), r.ExitCode) && !s.isReplaced(i)
 }
 
-// endedElsewhere reports whether the container has ended on another machine of the node's name, according to its
-// status, and is not restarted (upstream: getPhase). One that ran there was lost with it.
+// endedElsewhere reports whether the status shows that the container exited on an earlier machine
+// with the same node name, and it will not be restarted (upstream: getPhase). A container that was
+// still running on that machine counts as lost.
 func (s *podSync) endedElsewhere(i int) bool {
 	if s.run(i).Number > 0 {
 		return false
@@ -118,7 +122,8 @@ func (s *podSync) endedElsewhere(i int) bool {
 	return end != nil && !s.pod.Spec.ContainerShouldRestart(s.container(i), end.ExitCode)
 }
 
-// endShown is how a container that the node has not run has ended last, according to its status; nil: it has not run.
+// endShown returns the last terminated state in the status of a container that has not run on this
+// node, or nil if the container has never run.
 func (s *podSync) endShown(i int) *pod.ContainerStateTerminated {
 	old := s.oldStatus(i)
 	switch {
@@ -132,17 +137,18 @@ func (s *podSync) endShown(i int) *pod.ContainerStateTerminated {
 	return old.LastTerminationState.Terminated
 }
 
-// beginsAnew reports whether a container runs again after a reboot that would not be restarted. The others of
-// its pod go on, so that there is a new sandbox, and in that all start but those that have succeeded and are
-// to do so once. Where there are init containers these start alone, and its own policy counts after them
-// (upstream: computePodActions).
+// beginsAnew reports whether a container with restartPolicy Never runs again after a reboot anyway.
+// That happens if the pod gets a new sandbox for its other containers, because the kubelet then
+// starts every container except run-once containers that succeeded. If the pod has init containers,
+// the new sandbox starts only those, and the container's own policy applies afterwards (upstream:
+// computePodActions).
 func (s *podSync) beginsAnew(i int) bool {
 	return s.run(i).Former && s.inits == 0 && s.pod.Spec.RestartPolicy != pod.RestartNever &&
 		s.pod.Spec.RestartPolicyOf(s.container(i)) == pod.RestartNever
 }
 
-// due reports whether the container should have a run and has none: it is its
-// turn to start, or its run has ended and is to be followed by another.
+// due reports whether the container needs to be started, either because it is next in order or
+// because it exited and must be restarted.
 func (s *podSync) due(i int) bool {
 	r, p := s.run(i), &s.progress
 	if s.stopping || s.isRestartingAll() || p.stranded || r.alive() {
@@ -155,8 +161,8 @@ func (s *podSync) due(i int) bool {
 	case i == p.next:
 		return true
 	case s.isSidecar(i):
-		// A sidecar is kept running from its first start, and also where its
-		// place in the order is already behind the pod.
+		// A sidecar is kept running once it has started, or once initialization has advanced past
+		// it.
 		return r.State == Exited && s.hasBegun(i) || p.initialized || i < p.last
 	}
 	return !p.initialized && i == p.last && r.ExitCode != 0

@@ -17,9 +17,9 @@ type Rejection struct {
 	Reason, Message string
 }
 
-// reject decides about a pod that is not admitted. What runs of it, since an earlier kubelet had admitted it, is stopped
-// as fast as a kubelet can. Then the pod has failed, and its status says nothing of containers (upstream:
-// HandlePodCleanups, SyncTerminatingRuntimePod).
+// reject returns the decision for a pod that fails admission. If an earlier kubelet admitted the
+// pod, its running containers are stopped with the minimum grace period. The pod then becomes
+// Failed, with no container statuses (upstream: HandlePodCleanups, SyncTerminatingRuntimePod).
 func (s *podSync) reject(r *Rejection) Decision {
 	for i := range s.size {
 		run := s.run(i)
@@ -38,7 +38,7 @@ func (s *podSync) reject(r *Rejection) Decision {
 	return d
 }
 
-// rejected is the status of a pod that was not admitted.
+// rejected returns the status of a pod that failed admission.
 func (s *podSync) rejected(r *Rejection) pod.Status {
 	status := pod.Status{
 		ObservedGeneration: s.pod.Generation, Phase: pod.Failed, Reason: r.Reason, Message: "Pod was rejected: " + r.Message,

@@ -26,8 +26,8 @@ func (r *Run) Restart() {
 	r.Found = !r.alive()
 }
 
-// restartGrace is how long before its kubelet a container has to have started to be left as it was
-// (upstream: kubeletRestartGracePeriod).
+// restartGrace is how long a container must have been running before a kubelet restart to keep its
+// probe results (upstream: kubeletRestartGracePeriod).
 const restartGrace = 10 * time.Second
 
 // Restart resets the probe's counters after the kubelet restarted at time now.
@@ -52,7 +52,8 @@ func (p *Probing) Restart(r *Run, now time.Time) {
 	}
 }
 
-// resultsKept are what counts of a run that is left as it was.
+// resultsKept holds the initial probe results for a container that keeps its state across a kubelet
+// restart.
 var resultsKept = [...]ProbeResult{StartupProbe: ProbeSuccess, LivenessProbe: ProbeSuccess, ReadinessProbe: ProbeAsPod}
 
 // isReady reports whether a container that has started is ready.

@@ -8,8 +8,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// What the status shows of a pod whose containers all begin anew (upstream:
-// GenerateAllContainersRestartingCondition, convertToAPIContainerStatuses).
+// These reasons and messages appear in a pod's status during a RestartAllContainers action
+// (upstream: GenerateAllContainersRestartingCondition, convertToAPIContainerStatuses).
 const (
 	reasonRestartAllStarted       = "RestartAllContainersStarted"
 	messageRestartAllStarted      = "container exited with restart policy rule"
@@ -17,28 +17,30 @@ const (
 	messageRestartingAll          = "The container is removed because RestartAllContainers in place"
 )
 
-// restartedAll is how the last run of a container ended, according to its status, in a pod
-// whose containers all begin anew: also of the one that asked for it.
+// restartedAll is the last terminated state shown for every container after a RestartAllContainers
+// action, including the container that triggered it.
 var restartedAll = &pod.ContainerStateTerminated{
 	ExitCode: exitCodeUnknown, Reason: reasonRestartingAllContainers, Message: messageRestartingAll,
 }
 
-// restartStage is how far a pod is whose containers all begin anew (KEP-5532).
+// restartStage is the progress of a RestartAllContainers action (KEP-5532).
 type restartStage uint8
 
 const (
-	// restartNone: no container has ended that asks for it.
+	// restartNone means that no container exit has triggered the action.
 	restartNone restartStage = iota
-	// restartBegins: one has just ended.
+	// restartBegins means that a container exit has just triggered the action.
 	restartBegins
-	// restartGoesOn: the others are stopped, one after the other. The kubelet does nothing
-	// else with the pod until then, and reports nothing.
+	// restartGoesOn means that the other containers are being stopped one at a time. Meanwhile the
+	// kubelet does nothing else with the pod and reports no status.
 	restartGoesOn
-	// restartBegun: none is left, and the first is about to start.
+	// restartBegun means that all containers have been removed and the first is about to start
+	// again.
 	restartBegun
 )
 
-// findRestart finds the stage. That the restart has begun is kept in the condition.
+// findRestart returns the pod's restartStage. The AllContainersRestarting condition records whether
+// a restart is in progress.
 func (s *podSync) findRestart() restartStage {
 	if !s.pod.Spec.AllContainersCouldRestart() || s.terminal {
 		return restartNone
@@ -61,15 +63,15 @@ func (s *podSync) findRestart() restartStage {
 	return restartNone
 }
 
-// isRestartingAll reports whether containers are there that have to go first.
+// isRestartingAll reports whether a RestartAllContainers action still has containers to remove.
 func (s *podSync) isRestartingAll() bool {
 	return s.restart == restartBegins || s.restart == restartGoesOn
 }
 
-// restartAll stops the next container that runs, the init containers last, and has the node
-// forget all runs when none is left (upstream: getContainersToReset). There is no back-off.
+// restartAll stops the next running container, taking init containers last. Once all have stopped,
+// it tells the node to discard their runs (upstream: getContainersToReset). No back-off applies.
 func (s *podSync) restartAll() {
-	stopped := 0 // how many have had their turn
+	stopped := 0 // position after the last container that was told to stop
 	for n := range s.size {
 		i := s.inTurn(n)
 		switch r := s.run(i); {
@@ -95,11 +97,11 @@ func (s *podSync) restartAll() {
 	}
 }
 
-// inTurn is the n-th container that is to stop.
+// inTurn returns the index of the n-th container in stop order.
 func (s *podSync) inTurn(n int) int { return (s.inits + n) % s.size }
 
-// noteEnded reports of those whose turn has come from one to the other that they are stopped. They ran
-// when that was decided, and have ended by themselves since.
+// noteEnded records Killing events for the containers at positions [from, to) in stop order that
+// were running when the restart was triggered but have since exited on their own.
 func (s *podSync) noteEnded(from, to int) {
 	var decided time.Time
 	for i := range s.size {
@@ -115,8 +117,9 @@ func (s *podSync) noteEnded(from, to int) {
 	}
 }
 
-// waitForLook reports whether a run took no time at all. The next one waits then until a
-// real kubelet would have looked, for a pod that begins anew for ever has no other wait.
+// waitForLook reports whether the restart must be delayed because a run took zero time. The delay
+// lasts until a real kubelet's next sync. Without it, a pod that restarts all its containers
+// endlessly would never let time advance.
 func (s *podSync) waitForLook() bool {
 	for i := range s.size {
 		r := s.run(i)
@@ -129,9 +132,9 @@ func (s *podSync) waitForLook() bool {
 	return false
 }
 
-// restartingAll is what is found for the condition AllContainersRestarting, which only a pod
-// has that a rule may restart; the zero Finding: it has none. It may be true in the end, where
-// nothing comes of it any more: in a pod that was deleted before it was initialized.
+// restartingAll computes the AllContainersRestarting condition. It returns the zero Finding if the
+// pod has no RestartAllContainers rule, because such a pod lacks the condition. The condition can
+// remain true in the final status of a pod that was deleted before it was initialized.
 func (s *podSync) restartingAll(p pod.Phase) share.Finding {
 	switch {
 	case !s.pod.Spec.AllContainersCouldRestart():
@@ -146,15 +149,17 @@ func (s *podSync) restartingAll(p pod.Phase) share.Finding {
 	return share.Finding{Status: jobsim.ConditionFalse}
 }
 
-// waitedUnseen reports whether a sidecar that was removed had to wait in its crash loop, although its status shows
-// how it has ended, since that was with exit code 0. The reason outlives it (upstream: ReasonCache).
+// waitedUnseen reports whether a removed sidecar was in crash-loop back-off although its status
+// showed it as terminated, which happens after exit code 0. The back-off reason outlives the
+// container (upstream: ReasonCache).
 func (s *podSync) waitedUnseen(sidecar int, old *pod.ContainerStatus) bool {
 	end := old.State.Terminated
 	return end != nil && end.ExitCode == 0 && !s.container(sidecar).RestartsAllContainers(0) &&
 		s.k.CrashLoop.Wait(s.run(sidecar).CrashLoop, end.FinishedAt, s.now) > 0
 }
 
-// startsOver reports whether the container runs again however it ended: all of the pod do.
+// startsOver reports whether the container was terminated by a RestartAllContainers action, in
+// which case it restarts regardless of its exit code.
 func startsOver(end *pod.ContainerStateTerminated) bool {
 	return end.Reason == reasonRestartingAllContainers
 }

@@ -81,13 +81,14 @@ var rules = []*jobsim.Rule{ruleCrashLoop, ruleRestartRules, ruleProbes, ruleImag
 // [Decision.Why] to explain a decision. The order is fixed.
 func Rules() []jobsim.Rule { return clone.Values(rules) }
 
-// because adds a reason.
+// because appends a reason to Decision.Why and returns a pointer to it.
 func (s *podSync) because(rule *jobsim.Rule, text string, args ...jobsim.Arg) *jobsim.Reason {
 	s.why = append(s.why, rule.Reason(text, args...))
 	return &s.why[len(s.why)-1]
 }
 
-// becauseWait adds the reason for a wait. It is equal in each look until then.
+// becauseWait adds the reason for a wait that ends at until. Every Sync during the wait gives the
+// same reason.
 func (s *podSync) becauseWait(until time.Time, rule *jobsim.Rule, text string, args ...jobsim.Arg) {
 	if s.cadence != nil {
 		text += ", at the earliest"
@@ -96,8 +97,8 @@ func (s *podSync) becauseWait(until time.Time, rule *jobsim.Rule, text string, a
 	reason.Standing, reason.Until = true, until
 }
 
-// becauseOfRule gives the reason why a container runs again that has just ended, if it is one
-// of its own rules.
+// becauseOfRule adds a reason if the container has just exited and one of its restartPolicyRules
+// restarts it.
 func (s *podSync) becauseOfRule(i int, old *pod.ContainerStatus) {
 	r, c := s.run(i), s.container(i)
 	if r.State != Exited || r.endShownBy(old) || s.endsWell(i) && !c.RestartsAllContainers(r.ExitCode) {
@@ -130,8 +131,8 @@ func (s *podSync) becauseDeadline() {
 		jobsim.NumberArg(apitime.Seconds(*s.pod.Spec.ActiveDeadlineSeconds)))
 }
 
-// becausePhase gives the reason why the pod has just ended, unless it was its
-// deadline.
+// becausePhase adds the reason why the pod has just reached a terminal phase. It adds nothing if
+// the cause was the pod's deadline.
 func (s *podSync) becausePhase(phase pod.Phase) {
 	first, failed := s.failedContainers()
 	containers := jobsim.NumberArg(s.size - s.inits)
@@ -161,8 +162,8 @@ func (s *podSync) becausePhase(phase pod.Phase) {
 	}
 }
 
-// failedContainers counts the containers, but for init containers, whose run
-// ended with an exit code other than 0, and returns the first.
+// failedContainers returns the index of the first regular container that exited with a non-zero
+// code, and the number of such containers.
 func (s *podSync) failedContainers() (first, count int) {
 	for i := s.size - 1; i >= s.inits; i-- {
 		if r := s.run(i); r.State == Exited && r.ExitCode != 0 {

@@ -135,7 +135,7 @@ func (r *Run) configReason() string {
 	return cmp.Or(r.ConfigReason, pod.ReasonCreateContainerConfigError)
 }
 
-// alive reports whether the container runs or is about to.
+// alive reports whether the container is running or starting.
 func (r *Run) alive() bool { return r.State == Starting || r.State == Running }
 
 // Apply records in r that the action was issued at time now. Afterwards r
@@ -179,7 +179,7 @@ func (r *Run) Apply(a Action, now time.Time) {
 	}
 }
 
-// terminated is how a run that has exited ended, as a status shows it.
+// terminated converts an exited run to the terminated state of a container status.
 func (r *Run) terminated() pod.ContainerStateTerminated {
 	t := pod.ContainerStateTerminated{
 		ExitCode:   r.ExitCode,
@@ -189,8 +189,8 @@ func (r *Run) terminated() pod.ContainerStateTerminated {
 		FinishedAt: apitime.Whole(r.FinishedAt),
 	}
 	if r.StartFailed && r.StartedAt.IsZero() {
-		// The runtime has no start time for a process that never was, and a
-		// real kubelet shows the beginning of its epoch.
+		// The runtime has no start time for a process that failed to start, so a real kubelet shows
+		// the Unix epoch.
 		t.StartedAt = time.Unix(0, 0).UTC()
 	}
 	switch {

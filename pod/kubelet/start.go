@@ -7,44 +7,44 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// errorShown is how long a failed start shows as RunContainerError, and a
-// failed pull as ErrImagePull, before the back-off itself shows. In a real
-// kubelet the error stays until its next look at the pod.
+// errorShown is how long the status shows RunContainerError after a failed start, or ErrImagePull
+// after a failed pull, before it shows the back-off. A real kubelet shows the error until its next
+// sync of the pod.
 const errorShown = relistPeriod
 
-// stage is where a container that is due stands on its way to a run.
+// stage is the step that a container has reached on its way to being started.
 type stage uint8
 
 const (
-	// stageCrashWait waits for the crash loop's back-off to be over.
+	// stageCrashWait means that the container is in crash-loop back-off.
 	stageCrashWait stage = iota + 1
-	// stagePull needs its image pulled now.
+	// stagePull means that the image must be pulled now.
 	stagePull
-	// stagePulling waits for the pull to end.
+	// stagePulling means that the image pull is in progress.
 	stagePulling
-	// stagePullWait waits for the back-off of the image pull to be over.
+	// stagePullWait means that the container is in image-pull back-off.
 	stagePullWait
-	// stageNeverPull lacks the image and may not pull it.
+	// stageNeverPull means that the image is absent and the pull policy is Never.
 	stageNeverPull
-	// stageConfigError cannot be created.
+	// stageConfigError means that the container cannot be created.
 	stageConfigError
-	// stageStart can start now.
+	// stageStart means that the container can start now.
 	stageStart
 )
 
-// step is the stage of a container that is due, and how to go on from it.
+// step describes the next thing to do for a container that needs to be started.
 type step struct {
 	stage stage
-	// left is how much of the wait is left.
+	// left is the remaining back-off time.
 	left time.Duration
-	// entry is what to remember: of the crash loop for stageCrashWait and
-	// stageStart, of the image for stagePull and stagePullWait.
+	// entry is the back-off state to store. It is the crash-loop state for stageCrashWait and
+	// stageStart, and the image-pull state for stagePull and stagePullWait.
 	entry backoff.Entry
 }
 
-// step returns what a container that is due needs next. The order is that of the
-// upstream kubelet: the crash loop's back-off (doBackOff), the image
-// (EnsureImageExists), the container's configuration, the start.
+// step returns the next step for a container that needs to be started. It checks in the same order
+// as the upstream kubelet: crash-loop back-off (doBackOff), image (EnsureImageExists), container
+// configuration, start.
 func (s *podSync) step(i int) step {
 	r := s.run(i)
 	crash := r.CrashLoop
@@ -78,8 +78,8 @@ func (s *podSync) step(i int) step {
 	return step{stage: stageStart, entry: crash}
 }
 
-// pullAgain is the step after a failed pull. The back-off counts from the
-// failure, and so does the memory of earlier ones.
+// pullAgain returns the step that follows a failed pull. Both the back-off and the expiry of
+// earlier failures are measured from the time of the failure.
 func (s *podSync) pullAgain(r *Run) step {
 	entry := s.k.ImagePull.Next(r.ImagePull, r.PullFailed, r.PullFailed)
 	if left := s.k.ImagePull.Wait(entry, r.PullFailed, s.now); left > 0 {
@@ -88,10 +88,8 @@ func (s *podSync) pullAgain(r *Run) step {
 	return step{stage: stagePull, entry: entry}
 }
 
-// advance takes a container that is due one step further.
-//
-// The containers of a pod do not wait for each other's images; a real kubelet
-// pulls them one after the other.
+// advance performs the next step for a container that needs to be started. jobsim pulls the images
+// of a pod's containers in parallel, whereas a real kubelet pulls them one at a time.
 func (s *podSync) advance(i int, old *pod.ContainerStatus) {
 	next := s.step(i)
 	switch next.stage {

@@ -6,10 +6,10 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// updateStatus brings the status, a copy of the observed one, up to date, and
-// reports whether it has changed (upstream: generateAPIPodStatus,
-// mergePodStatus and TerminatePod). Between the order to stop and the end of the last
-// container nothing is reported but what probes find: the kubelet waits for them (upstream: KillPod).
+// updateStatus updates next, a copy of the observed status, and reports whether it changed
+// (upstream: generateAPIPodStatus, mergePodStatus and TerminatePod). While containers are stopping,
+// only probe results are reported, because the kubelet blocks until the last container exits
+// (upstream: KillPod).
 func (s *podSync) updateStatus(next *pod.Status) bool {
 	switch {
 	case s.restart == restartGoesOn:
@@ -47,9 +47,10 @@ func (s *podSync) updateStatus(next *pod.Status) bool {
 	return changed
 }
 
-// runAgain reports whether an init container has left its final state, as after a reboot. Such a
-// status is not reported, and the API server would refuse it: the pod shows the one before until
-// the container has ended again (upstream: checkContainerStateTransition).
+// runAgain reports whether an init container has left its final terminated state, for example after
+// a reboot. The kubelet does not report such a status, and the API server would reject it. The pod
+// keeps its previous status until the container exits again (upstream:
+// checkContainerStateTransition).
 func (s *podSync) runAgain(inits []pod.ContainerStatus) bool {
 	for i := range min(len(inits), len(s.old.InitContainerStatuses)) {
 		if inits[i].State.Terminated == nil && s.isWithheld(i, &s.old.InitContainerStatuses[i]) {
@@ -59,14 +60,14 @@ func (s *podSync) runAgain(inits []pod.ContainerStatus) bool {
 	return false
 }
 
-// hidesSandbox reports whether the pod gets another sandbox and cannot say so, since that is reported with the run
-// that begins in it.
+// hidesSandbox reports whether the pod gets a new sandbox that the status cannot show, because the
+// same status would show a finished init container running again.
 func (s *podSync) hidesSandbox() bool {
 	return s.renewsSandbox() && s.inits > 0 && s.isWithheld(0, s.oldStatus(0))
 }
 
-// isWithheld reports whether another run of the container is not reported: it is an init container
-// that has ended for good, according to its status.
+// isWithheld reports whether a new run of the container must be left out of the status. That is the
+// case for an init container whose status says that it exited and will not be restarted.
 func (s *podSync) isWithheld(i int, old *pod.ContainerStatus) bool {
 	if i >= s.inits || old == nil || old.State.Terminated == nil {
 		return false
@@ -75,8 +76,10 @@ func (s *podSync) isWithheld(i int, old *pod.ContainerStatus) bool {
 	return !spec.ContainerShouldRestart(s.container(i), old.State.Terminated.ExitCode) && !spec.AllContainersCouldRestart()
 }
 
-// mustShowEnd reports whether such a container has ended again. That has to be stored, in a status of its own, before
-// it is restarted: the API server lets it run again after a failure, and not after its earlier success.
+// mustShowEnd reports whether an init container whose new run is withheld from the status has
+// exited again. That exit must be written in a separate status update before the container
+// restarts, because the API server allows a restart after a failure but not after the earlier
+// success.
 func (s *podSync) mustShowEnd(i int, old *pod.ContainerStatus) bool {
 	r := s.run(i)
 	return s.isWithheld(i, old) && r.State == Exited && !r.Former && !r.endShownBy(old)
@@ -91,9 +94,9 @@ func (e *Eviction) reason() string {
 	return "Evicted"
 }
 
-// write sets phase, reason and message. A terminal phase is held back until
-// nothing in the pod runs, so that its readers can rely on that; and a pod that
-// has ended without one has failed.
+// write sets the phase, reason and message. It delays a terminal phase until no container is
+// running, so that clients can rely on a terminal pod having stopped. A pod that has ended without
+// reaching a terminal phase becomes Failed.
 func (s *podSync) write(next *pod.Status, found pod.Phase) {
 	isTerminal := found == pod.Succeeded || found == pod.Failed
 	switch {
@@ -118,8 +121,8 @@ func (s *podSync) write(next *pod.Status, found pod.Phase) {
 	}
 }
 
-// keep returns the old slice where it was left as it is, and else the fresh
-// one, which from now on does not change.
+// keep returns old if fresh is the same slice, and otherwise an immutable version of fresh from the
+// pool.
 func (s *podSync) keep(old, fresh []pod.ContainerStatus) []pod.ContainerStatus {
 	switch {
 	case sameSlice(old, fresh):
@@ -130,8 +133,8 @@ func (s *podSync) keep(old, fresh []pod.ContainerStatus) []pod.ContainerStatus {
 	return s.pool.Containers(fresh)
 }
 
-// sameStatus reports whether there is nothing to write: another order of the conditions alone
-// is not (upstream: isPodStatusByKubeletEqual).
+// sameStatus reports whether two statuses are equal, ignoring the order of the conditions
+// (upstream: isPodStatusByKubeletEqual).
 func sameStatus(a, b *pod.Status) bool {
 	return a.ObservedGeneration == b.ObservedGeneration && a.Phase == b.Phase &&
 		a.Reason == b.Reason && a.Message == b.Message && a.StartTime == b.StartTime &&
@@ -140,7 +143,7 @@ func sameStatus(a, b *pod.Status) bool {
 		(sameSlice(a.Conditions, b.Conditions) || share.SameButForOrder(a.Conditions, b.Conditions))
 }
 
-// sameSlice reports whether two slices are one and the same.
+// sameSlice reports whether two slices have the same length and start at the same address.
 func sameSlice[T any](a, b []T) bool {
 	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
 }

@@ -6,16 +6,16 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
-// minimumGraceSeconds is what every container gets to stop, whatever was asked
-// for (upstream: minimumGracePeriodInSeconds).
+// minimumGraceSeconds is the shortest grace period that a container gets, regardless of the
+// requested period (upstream: minimumGracePeriodInSeconds).
 const minimumGraceSeconds = 2
 
-// evictionGraceSeconds is how long a pod that is evicted may take to stop, which is less
-// than every container gets (upstream: immediateEvictionGracePeriodSeconds).
+// evictionGraceSeconds is the grace period of an evicted pod (upstream:
+// immediateEvictionGracePeriodSeconds). Each of its containers still gets minimumGraceSeconds.
 const evictionGraceSeconds = 1
 
-// stop orders a container to stop, unless that was ordered before. All stop at
-// once, but for sidecars: they wait for their turn. The events come all at the beginning.
+// stop tells a container to stop unless it is already stopping. Sidecars wait for their turn, and
+// all other containers stop at once. Every Killing event is recorded when the pod begins to stop.
 func (s *podSync) stop(i int) {
 	if r := s.run(i); !r.alive() || r.Stopping || s.waitsToStop() {
 		return
@@ -37,24 +37,24 @@ func (s *podSync) stop(i int) {
 	s.order(a)
 }
 
-// stopAfter is the order to stop a container that has waited for its turn, out of so many seconds. Its preStop
-// hook has begun with the wait, and both take from the grace period (upstream: killContainer).
+// stopAfter returns the action that stops a container after it has waited for its turn. The preStop
+// hook runs during that wait, and both count against graceSeconds (upstream: killContainer).
 func (s *podSync) stopAfter(i int, waited time.Duration, graceSeconds int64) Action {
 	hook := s.hookSeconds(i, graceSeconds)
 	left := graceSeconds - max(hook, int64(waited/time.Second))
 	return Action{
 		Container: i, PreStop: max(0, apitime.Seconds(hook)-waited),
-		Grace: max(0, apitime.Seconds(max(left, minimumGraceSeconds))), // one that wraps around is none (containerd: StopContainer)
+		Grace: max(0, apitime.Seconds(max(left, minimumGraceSeconds))), // a duration that overflows means no grace period (containerd: StopContainer)
 	}
 }
 
-// hookSeconds is how long the kubelet waits for the preStop hook of a container.
+// hookSeconds returns how long the kubelet waits for the container's preStop hook.
 func (s *podSync) hookSeconds(i int, graceSeconds int64) int64 {
 	return max(0, min(s.container(i).PreStopSeconds(), graceSeconds))
 }
 
-// waitsForHook reports whether a container has ended while its preStop hook was carried out, and that is not
-// over. The kubelet waits for it all the same.
+// waitsForHook reports whether the container exited during its preStop hook and the hook has not
+// finished. The kubelet still waits for the hook.
 func (s *podSync) waitsForHook(i int) bool {
 	r := s.run(i)
 	if r.State != Exited || s.container(i).PreStopSeconds() == 0 {
@@ -69,14 +69,13 @@ func (s *podSync) waitsForHook(i int) bool {
 	return true
 }
 
-// isTurn reports whether a sidecar is to stop now, since nothing that stops before it may need
-// it: the containers, but for init containers, and the sidecar after it. Sidecars so stop in the
-// reverse order of their start. One does not wait for another that did not run when the pod began
-// to stop, and for one that has ended since then it waits until its turn has come
-// (upstream: newTerminationOrdering).
+// isTurn reports whether a sidecar may stop now. A sidecar waits for the regular containers and for
+// the next sidecar, so sidecars stop in reverse start order. It does not wait for a sidecar that
+// was not running when the pod began to stop. If the next sidecar has exited since then, it waits
+// until that sidecar's turn would have come (upstream: newTerminationOrdering).
 func (s *podSync) isTurn(sidecar int, since time.Time) bool {
 	next := s.nextSidecar(sidecar)
-	if next < s.inits && s.run(next).alive() { // first, so that only one of many sidecars scans the containers
+	if next < s.inits && s.run(next).alive() { // checked first so that only one sidecar scans all containers
 		return false
 	}
 	for i := s.inits; i < s.size; i++ {
@@ -96,7 +95,8 @@ func (s *podSync) isTurn(sidecar int, since time.Time) bool {
 	return true
 }
 
-// nextSidecar is the sidecar after the i-th container; s.inits: there is none.
+// nextSidecar returns the index of the first sidecar after the i-th container, or s.inits if there
+// is none.
 func (s *podSync) nextSidecar(i int) int {
 	for i++; i < s.inits && !s.isSidecar(i); {
 		i++
@@ -104,8 +104,8 @@ func (s *podSync) nextSidecar(i int) int {
 	return i
 }
 
-// graceSeconds is how long the pod as a whole may take to stop (upstream:
-// calculateEffectiveGracePeriod, setTerminationGracePeriod).
+// graceSeconds returns the grace period for the whole pod (upstream: calculateEffectiveGracePeriod,
+// setTerminationGracePeriod).
 func (s *podSync) graceSeconds() int64 {
 	switch asked := s.pod.DeletionGracePeriodSeconds; {
 	case s.eviction != nil && s.eviction.Cause == NodeShutdown: // upstream: podManager.killPods
@@ -123,9 +123,8 @@ func (s *podSync) graceSeconds() int64 {
 	return minimumGraceSeconds
 }
 
-// stoppingSince is when the first container was ordered to stop, and how many seconds all may
-// take together from then on. Another grace period comes too late for that (upstream:
-// SyncTerminatingPod).
+// stoppingSince returns when the first container was told to stop and the pod's grace period at
+// that time. Later changes to the grace period have no effect (upstream: SyncTerminatingPod).
 func (s *podSync) stoppingSince() (since time.Time, graceSeconds int64) {
 	if r := s.firstStopped; r != nil {
 		return r.StopOrdered, r.PodGraceSeconds

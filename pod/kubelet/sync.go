@@ -65,43 +65,44 @@ func (s *podSync) decide() Decision {
 	return d
 }
 
-// podSync is one call of Sync: its input, what follows from that, and the
-// decision as it grows.
+// podSync holds the state of one Sync call: its input, values derived from the input, and the
+// decision being built.
 type podSync struct {
 	k     Kubelet
-	pool  *share.Pool // nil: nothing is shared
+	pool  *share.Pool // nil if nothing is shared between pods
 	now   time.Time
 	pod   *pod.Pod
-	old   *pod.Status // of pod
+	old   *pod.Status // the pod's observed status
 	runs  []Run
-	inits int   // how many of the containers are init containers
-	size  int   // how many containers there are
-	ranks []int // of the containers, where there are many; see rank
+	inits int   // number of init containers
+	size  int   // number of containers, including init containers
+	ranks []int // cached results of rank, for pods with many containers
 
-	cadence  *Cadence  // nil: the kubelet is an ideal one
+	cadence  *Cadence  // nil for an ideal kubelet that reacts instantly
 	rebooted bool      // the sandbox has just been lost
-	eviction *Eviction // nil: the pod is not evicted, or has ended
+	eviction *Eviction // nil if the pod is not being evicted or has already ended
 
 	awaitsVolumes bool // a volume is not mounted yet
 
-	deleted  bool // the deletion of the pod was asked for
+	deleted  bool // the pod has a deletion timestamp
 	overdue  bool // the pod's own deadline has passed
 	terminal bool // the observed status has a terminal phase
-	stopping bool // nothing is to be started any more
+	stopping bool // no more containers may be started
 	alive    bool // a container runs or is starting, or the kubelet waits for its preStop hook or for a relist
-	// stoppedBefore: an earlier Sync has ordered containers to stop for good.
+	// stoppedBefore is true if an earlier Sync told containers to stop permanently.
 	stoppedBefore bool
-	firstStopped  *Run      // the run that was ordered to stop first; nil: none was before this moment
-	lastEnd       time.Time // when the latest run ended, but for sidecars that ended by themselves
-	ended         bool      // stopping, and nothing is alive
+	firstStopped  *Run      // the first run that was told to stop, or nil if none was told before now
+	lastEnd       time.Time // time of the latest container exit, ignoring sidecars that exited on their own
+	ended         bool      // the pod is stopping and no container is alive
 	progress      progress
 	restart       restartStage
-	named         bool // a text of the decision names the pod
-	// unhealthy is the first container that runs and has failed a probe for good; nil: none.
+	named         bool // a message in the decision contains the pod's name
+	// unhealthy is the next container to stop because of a failed probe, or nil if there is none.
 	unhealthy *failedProbe
-	// anew: a container starts again that a probe has ended; nothing else is done before.
+	// anew is true if a container that was killed for a failed probe restarts now, before any other
+	// action.
 	anew bool
-	// askedToRestart: a container has ended for whose exit code all containers begin anew.
+	// askedToRestart is true if a container's exit code matched a RestartAllContainers rule.
 	askedToRestart bool
 
 	actions []Action
@@ -110,7 +111,7 @@ type podSync struct {
 	why     []jobsim.Reason
 }
 
-// findStage finds the stage that the pod is in.
+// findStage sets the fields that describe the pod's lifecycle stage, such as stopping and ended.
 func (s *podSync) findStage() {
 	s.deleted = s.pod.DeletionTimestamp != nil
 	s.terminal = s.pod.IsTerminal()
@@ -119,7 +120,7 @@ func (s *podSync) findStage() {
 	s.unhealthy = s.findUnhealthy()
 	s.overdue = !s.terminal && s.pastDeadline()
 	if s.hadFailed() {
-		s.eviction = nil // it comes too late
+		s.eviction = nil // the pod failed before the eviction
 	}
 	s.stopping = s.deleted || s.terminal || s.overdue || s.eviction != nil || s.progress.over() || s.isGivenUp()
 	s.anew = s.startsAnew()
@@ -137,7 +138,8 @@ func (s *podSync) findStage() {
 	s.ended = s.stopping && !s.alive
 }
 
-// readRuns notes what the rules ask of all runs, once for all containers.
+// readRuns computes the fields that summarize all runs, so that the runs are scanned only once per
+// Sync.
 func (s *podSync) readRuns() {
 	first := s.now
 	for i := range s.size {
@@ -153,15 +155,15 @@ func (s *podSync) readRuns() {
 	}
 }
 
-// hadFailed reports whether the pod has ended or was to end before it could be evicted: it was past
-// its deadline, or an init container had failed.
+// hadFailed reports whether the pod was already ending before an eviction could take effect: it is
+// terminal, it passed its deadline, or an init container failed.
 func (s *podSync) hadFailed() bool {
 	return s.terminal || s.overdue && s.deadlineNoted() ||
 		s.progress.broken >= 0 && !s.run(s.progress.broken).Stopping
 }
 
-// settled reports whether the pod ended earlier and all is written: a kubelet
-// does not touch such a pod again.
+// settled reports whether the pod has ended and its final status has been written. The kubelet does
+// not touch such a pod again.
 func (s *podSync) settled() bool {
 	return s.terminal && s.ended &&
 		!slices.ContainsFunc(s.old.ContainerStatuses, showsRunning) &&
@@ -170,8 +172,7 @@ func (s *podSync) settled() bool {
 
 func showsRunning(c pod.ContainerStatus) bool { return c.State.Running != nil }
 
-// act orders what has to be done with each container and notes what has
-// happened to it.
+// act adds the actions and events for each container to the decision.
 func (s *podSync) act() {
 	if s.renewsSandbox() {
 		s.note(noteSandboxChanged, -1, "")
@@ -183,7 +184,7 @@ func (s *podSync) act() {
 			s.becauseOfRule(i, old)
 		}
 		if !s.stoppedBefore && s.wasStopped(i) && s.backsOff(i) && (s.stopping || s.endedForGood(i) && !s.isReplacing()) {
-			s.note(noteBackOff, i, "") // that it is not restarted the kubelet finds only after that
+			s.note(noteBackOff, i, "") // the kubelet checks the back-off before it finds that no restart is due
 		}
 		switch {
 		case s.isRestartingAll():
@@ -210,7 +211,7 @@ func (s *podSync) act() {
 // container returns the i-th container, in the order of Observation.Runs.
 func (s *podSync) container(i int) *pod.Container { return s.pod.Spec.Container(i) }
 
-// noRun stands for a Run that the caller did not give. It is never changed.
+// noRun is the placeholder for a Run that the caller did not provide. It is never modified.
 var noRun Run
 
 func (s *podSync) run(i int) *Run {
@@ -223,11 +224,11 @@ func (s *podSync) run(i int) *Run {
 // isSidecar reports whether the i-th container is a sidecar.
 func (s *podSync) isSidecar(i int) bool { return i < s.inits && s.container(i).IsSidecar() }
 
-// startFirst are the actions of nearly every pod's first Sync, which pods that
-// share have in common: start the one container, which has never run.
+// startFirst is the action list of nearly every pod's first Sync, which starts the pod's only
+// container. Pods that use a pool share this slice.
 var startFirst = []Action{{Kind: Start}}
 
-// order adds an action.
+// order appends an action to the decision.
 func (s *podSync) order(a Action) {
 	if s.pool != nil && s.actions == nil && a == startFirst[0] {
 		s.actions = startFirst[:1:1]
@@ -236,7 +237,8 @@ func (s *podSync) order(a Action) {
 	s.actions = append(s.actions, a)
 }
 
-// whenStored is the wait for a Sync that is not to be of this moment, so that the status is stored first.
+// whenStored is the smallest possible requeue delay. It lets the caller store the status before the
+// next Sync.
 const whenStored = time.Nanosecond
 
 // wake asks for another Sync after d, unless one is due sooner.

@@ -6,22 +6,22 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// What the status shows of a container whose end was not seen (upstream:
-// TerminatePod in the kubelet's status manager).
+// These are the message and exit code of a container whose exit the kubelet did not observe
+// (upstream: TerminatePod in the kubelet's status manager).
 const (
 	messageStatusUnknown = "The container could not be located when the pod was terminated"
 	exitCodeUnknown      = 137
 )
 
-// unseen is the end of a container that has not ended when its pod has: it
-// never ran, or waited to be restarted. It counts as a failure.
+// unseen is the terminated state given to a container that had never run, or was waiting to
+// restart, when its pod ended. It counts as a failure.
 var unseen = &pod.ContainerStateTerminated{
 	ExitCode: exitCodeUnknown, Reason: pod.ReasonContainerStatusUnknown, Message: messageStatusUnknown,
 }
 
-// terminate gives every container of a pod that has ended an end. Init
-// containers that never had their turn keep waiting, and so do the containers
-// of a pod that was not initialized as its status was before.
+// terminate marks the containers of an ended pod as terminated. Init containers that were never
+// reached stay waiting. Regular containers also stay waiting if the previous status shows that the
+// pod was not initialized.
 func terminate(spec *pod.Spec, before *pod.Status, inits, mains []pod.ContainerStatus) (newInits, newMains []pod.ContainerStatus) {
 	if initialized(spec, before) {
 		mains = endAll(mains, len(mains))
@@ -29,8 +29,7 @@ func terminate(spec *pod.Spec, before *pod.Status, inits, mains []pod.ContainerS
 	return endAll(inits, reached(inits)), mains
 }
 
-// endAll gives the first n containers an end. The slice that it was given stays
-// as it is.
+// endAll marks the first n containers as terminated. It does not modify the given slice.
 func endAll(statuses []pod.ContainerStatus, n int) []pod.ContainerStatus {
 	changed := false
 	for i := range n {
@@ -45,8 +44,8 @@ func endAll(statuses []pod.ContainerStatus, n int) []pod.ContainerStatus {
 	return statuses
 }
 
-// reached is how many init containers had their turn: those up to the last
-// with a trace of a run, and always the first.
+// reached returns the number of init containers that the pod reached. It counts up to the last init
+// container that has run, and always includes the first.
 func reached(inits []pod.ContainerStatus) int {
 	for n := len(inits); n > 0; n-- {
 		if c := &inits[n-1]; c.State.Waiting == nil || c.LastTerminationState.Terminated != nil {
@@ -56,7 +55,7 @@ func reached(inits []pod.ContainerStatus) int {
 	return min(1, len(inits))
 }
 
-// initialized reports whether the pod came past its init containers (upstream:
+// initialized reports whether the pod has finished its init containers (upstream:
 // hasPodInitialized).
 func initialized(spec *pod.Spec, s *pod.Status) bool {
 	if len(spec.InitContainers) == 0 || hasRun(s.ContainerStatuses) {

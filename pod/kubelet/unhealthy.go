@@ -9,34 +9,36 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// hasStarted reports whether the container runs and, if it has a startupProbe, has passed that.
+// hasStarted reports whether the container is running and has passed its startupProbe, if it has
+// one.
 func (s *podSync) hasStarted(i int) bool { return s.run(i).hasStarted(s.container(i)) }
 
 func (r *Run) hasStarted(c *pod.Container) bool {
 	return r.State == Running && (c.StartupProbe == nil || r.Startup == ProbeSuccess)
 }
 
-// isStarted is what the status says of that.
+// isStarted reports whether the status shows the container as running and started.
 func isStarted(c *pod.ContainerStatus) bool {
 	return c.State.Running != nil && c.Started != nil && *c.Started
 }
 
-// failedProbe is a container that runs and has to stop, since a probe has failed.
+// failedProbe identifies a container that must be stopped and the kind of probe that it failed.
 type failedProbe struct {
 	container int
 	kind      ProbeKind
 }
 
-// isUnhealthy reports whether the run has to stop, or is being stopped, since a probe has failed.
+// isUnhealthy reports whether the container is still running after failing its liveness or startup
+// probe.
 func (r *Run) isUnhealthy() bool {
 	return r.State == Running && r.hasFailedProbe()
 }
 
 func (r *Run) hasFailedProbe() bool { return r.Liveness == ProbeFailure || r.Startup == ProbeFailure }
 
-// findUnhealthy returns the container that is being stopped because of a probe, or else the
-// next that has to be: those that were found with it come first, also one that has ended by itself
-// since. nil: there is none.
+// findUnhealthy returns the container that is being stopped for a failed probe, or else the next
+// container to stop, or nil if there is none. Containers that were marked in the same Sync come
+// first, even if they have since exited on their own.
 func (s *podSync) findUnhealthy() *failedProbe {
 	found := -1
 	for n := range s.size {
@@ -55,10 +57,10 @@ func (s *podSync) findUnhealthy() *failedProbe {
 	return &failedProbe{found, StartupProbe}
 }
 
-// inTurnToFail is the n-th container that is stopped, of those that have failed a probe when the kubelet
-// looks: sidecars in the reverse order, then the containers. Upstream they are in a map, which
-// has them in the order in which they came to it, seven times out of eight if there are two
-// (ContainersToKill of computePodActions).
+// inTurnToFail returns the index of the n-th container in the order used to stop containers that
+// failed a probe: sidecars in reverse order, then regular containers. Upstream iterates over a map
+// (ContainersToKill in computePodActions). With two entries, that gives insertion order seven times
+// out of eight.
 func (s *podSync) inTurnToFail(n int) int {
 	if n < s.inits {
 		return s.inits - 1 - n
@@ -66,15 +68,15 @@ func (s *podSync) inTurnToFail(n int) int {
 	return n
 }
 
-// isReplacing reports whether a container is being stopped because of a probe. The kubelet
-// does nothing else with the pod until then, also if that is deleted (upstream: SyncPod waits
-// for killContainer).
+// isReplacing reports whether a container is being stopped because of a failed probe. Until it has
+// stopped, the kubelet does nothing else with the pod, even if the pod is deleted (upstream:
+// SyncPod waits for killContainer).
 func (s *podSync) isReplacing() bool {
 	return s.unhealthy != nil && s.run(s.unhealthy.container).Replacing
 }
 
-// startsAnew reports whether a container has just been stopped because of a probe, and starts
-// again before the kubelet looks at anything else, such as a probe that has failed since.
+// startsAnew reports whether a container that was just stopped for a failed probe restarts now. The
+// kubelet restarts it before handling anything else, such as a later probe failure.
 func (s *podSync) startsAnew() bool {
 	for i := range s.size {
 		if !s.isReplacing() && s.run(i).Replacing && s.isReplaced(i) {
@@ -84,9 +86,8 @@ func (s *podSync) startsAnew() bool {
 	return false
 }
 
-// isGivenUp reports whether nothing of the pod would be left to run once the container has
-// stopped that has failed a probe. The kubelet then stops the whole pod (upstream: KillPod of
-// computePodActions).
+// isGivenUp reports whether stopping the container that failed a probe would leave the pod with
+// nothing to run. The kubelet then stops the whole pod (upstream: KillPod in computePodActions).
 func (s *podSync) isGivenUp() bool {
 	if s.wasGivenUp() {
 		return s.alive
@@ -102,7 +103,7 @@ func (s *podSync) isGivenUp() bool {
 	return true
 }
 
-// wasGivenUp reports whether an earlier Sync has found that.
+// wasGivenUp reports whether an earlier Sync began to stop the whole pod because of a failed probe.
 func (s *podSync) wasGivenUp() bool {
 	for i := s.inits; i < s.size && s.stoppedBefore; i++ {
 		if r := s.run(i); r.Stopping && r.hasFailedProbe() && s.neverRestarts(i) {
@@ -112,8 +113,9 @@ func (s *podSync) wasGivenUp() bool {
 	return false
 }
 
-// abandon leaves the sandbox of a pod that was given up, and yet has not ended, since a rule restarts the container.
-// What follows is as after a reboot: with the restartPolicy Never nothing starts again.
+// abandon discards the sandbox of a pod that was stopped for a failed probe but is not finished,
+// because a restart rule matches the container's exit code. The pod then behaves as after a reboot:
+// with restartPolicy Never, nothing starts again.
 func (s *podSync) abandon() []Action {
 	for i := range s.size {
 		s.order(Action{Kind: Abandon, Container: i})
@@ -121,14 +123,14 @@ func (s *podSync) abandon() []Action {
 	return s.actions
 }
 
-// neverRestarts reports whether a container that has failed a probe is not followed by
-// another run. Its restartPolicyRules are about exit codes, and do not count.
+// neverRestarts reports whether the container stays stopped after failing a probe. Its
+// restartPolicyRules are ignored because they apply only to exit codes.
 func (s *podSync) neverRestarts(i int) bool {
 	return s.pod.Spec.RestartPolicyOf(s.container(i)) == pod.RestartNever
 }
 
-// replace stops the container that has failed a probe, and marks the others that have. They stop one
-// after the other.
+// replace stops the container that failed a probe and marks any other containers that failed a
+// probe. They are stopped one at a time.
 func (s *podSync) replace() {
 	i := s.unhealthy.container
 	if r := s.run(i); r.Replacing && !r.Marked {
@@ -159,26 +161,30 @@ func (s *podSync) replace() {
 	s.order(a)
 }
 
-// isReplaced reports whether a container has just been stopped because of a probe and starts
-// anew at once, whatever its exit code is. The back-off then counts from the end of the run
-// before (upstream: SyncPod kills and starts by what it saw before; doBackOff).
+// isReplaced reports whether the container was just stopped for a failed probe and restarts
+// immediately, regardless of its exit code. The back-off is then measured from the end of the
+// previous run (upstream: SyncPod kills and starts containers based on the same earlier status;
+// doBackOff).
 func (s *podSync) isReplaced(i int) bool {
 	return s.wasStopped(i) && !s.backsOff(i)
 }
 
-// wasStopped reports whether a container has just been stopped because of a probe and is to run again.
+// wasStopped reports whether the container was just stopped for a failed probe and will be
+// restarted.
 func (s *podSync) wasStopped(i int) bool {
 	r := s.run(i)
 	return r.Replacing && r.State == Exited && !(s.neverRestarts(i) && !s.isSidecar(i)) && !r.endShownBy(s.oldStatus(i))
 }
 
-// backsOff reports whether such a container has to wait, since it ended not long ago before.
+// backsOff reports whether a container that was stopped for a failed probe is still in the back-off
+// from its previous exit.
 func (s *podSync) backsOff(i int) bool {
 	r := s.run(i)
 	return r.Last != nil && s.k.CrashLoop.Wait(r.CrashLoop, r.Last.FinishedAt, s.now) > 0
 }
 
-// entryOfReplaced is what the kubelet remembers of the crash loop of such a container.
+// entryOfReplaced returns the crash-loop back-off state to store for a container that restarts
+// after a failed probe.
 func (s *podSync) entryOfReplaced(r *Run) backoff.Entry {
 	if r.Last == nil {
 		return r.CrashLoop
@@ -186,8 +192,8 @@ func (s *podSync) entryOfReplaced(r *Run) backoff.Entry {
 	return s.k.CrashLoop.Next(r.CrashLoop, r.Last.FinishedAt, s.now)
 }
 
-// reportProbes writes into the status, which else stays as it was, what probes have found, and
-// reports whether there is something new (upstream: SetContainerStartup, SetContainerReadiness).
+// reportProbes updates only the probe-related parts of the status and reports whether anything
+// changed (upstream: SetContainerStartup, SetContainerReadiness).
 func (s *podSync) reportProbes(next *pod.Status) bool {
 	inits, mains := s.withProbes(s.old.InitContainerStatuses, 0, s.inits), s.withProbes(s.old.ContainerStatuses, s.inits, s.size)
 	if sameSlice(inits, s.old.InitContainerStatuses) && sameSlice(mains, s.old.ContainerStatuses) {
@@ -209,8 +215,8 @@ func (s *podSync) reportProbes(next *pod.Status) bool {
 	return true
 }
 
-// withProbes returns the old statuses, those of the containers from first to before end, with what
-// probes have found: the old slice if that is nothing new.
+// withProbes returns the statuses of containers [first, end) with the current probe results
+// applied. It returns old itself if nothing changed.
 func (s *podSync) withProbes(old []pod.ContainerStatus, first, end int) []pod.ContainerStatus {
 	fresh := old
 	for i := first; i < end; i++ {

@@ -7,15 +7,14 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// The states of containers that have not had their turn yet.
+// These are the waiting states of containers that have not started yet.
 var (
 	containerCreating = &pod.ContainerStateWaiting{Reason: pod.ReasonContainerCreating}
 	podInitializing   = &pod.ContainerStateWaiting{Reason: pod.ReasonPodInitializing}
 )
 
-// firstWait is the state of a container that nothing has happened to. In a pod
-// with init containers all wait for initialization, also the init containers
-// themselves.
+// firstWait returns a container's initial waiting state. If the pod has init containers, the reason
+// is PodInitializing, even for the init containers.
 func (s *podSync) firstWait() *pod.ContainerStateWaiting {
 	if s.inits > 0 {
 		return podInitializing
@@ -23,7 +22,7 @@ func (s *podSync) firstWait() *pod.ContainerStateWaiting {
 	return containerCreating
 }
 
-// waitingReason is why the container waits according to its status.
+// waitingReason returns the waiting reason in the status, or "" if the container is not waiting.
 func waitingReason(old *pod.ContainerStatus) string {
 	if old == nil || old.State.Waiting == nil {
 		return ""
@@ -31,9 +30,9 @@ func waitingReason(old *pod.ContainerStatus) string {
 	return old.State.Waiting.Reason
 }
 
-// held is the waiting state that the observed status shows, if it belongs to
-// the container's newest run: what kept a container from its start is shown
-// until it starts (upstream: the reason cache). Nil: there is none.
+// held returns the waiting state in the observed status if it belongs to the container's newest
+// run, and nil otherwise. The kubelet keeps showing why a start failed until the container starts
+// (upstream: the reason cache).
 func (s *podSync) held(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
 	r := s.run(i)
 	if old == nil || r.Found || r.State == Exited && !r.endShownBy(old) {
@@ -42,8 +41,8 @@ func (s *podSync) held(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiti
 	return old.State.Waiting
 }
 
-// waiting is the state of a container that is due and does not run; nil where
-// its last run is shown instead.
+// waiting returns the waiting state of a container that needs to be started, or nil if the status
+// should show its last run instead.
 func (s *podSync) waiting(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
 	r, c := s.run(i), s.container(i)
 	if s.cadence != nil && r.Image == ImageFailed && c.ImagePullPolicy != pod.PullNever {
@@ -55,7 +54,7 @@ func (s *podSync) waiting(i int, old *pod.ContainerStatus) *pod.ContainerStateWa
 			return wait(old, pod.ReasonRunContainerError, r.Message)
 		}
 		if s.cadence != nil && !r.endShownBy(old) && !r.Replacing {
-			return nil // a real kubelet makes the status first, and then finds the back-off
+			return nil // a real kubelet computes the status before it checks the back-off
 		}
 		if waitingReason(old) == pod.ReasonCrashLoopBackOff && r.endShownBy(old) {
 			return old.State.Waiting
@@ -75,7 +74,7 @@ func (s *podSync) waiting(i int, old *pod.ContainerStatus) *pod.ContainerStateWa
 		return wait(old, r.configReason(), r.ConfigError)
 	}
 	if s.cadence != nil && r.CrashLoop.Delay > 0 && r.endShownBy(old) && old.State.Waiting == nil {
-		return s.crashLoopBackOff(i, r.CrashLoop.Delay) // which the Sync before has found
+		return s.crashLoopBackOff(i, r.CrashLoop.Delay) // the back-off that the previous Sync saw
 	}
 	if r.State == Exited && r.StartFailed && s.held(i, old) == nil {
 		return wait(old, pod.ReasonRunContainerError, r.Message)
@@ -101,8 +100,8 @@ func (s *podSync) crashLoopBackOff(i int, delay time.Duration) *pod.ContainerSta
 	}
 }
 
-// wait is the waiting state with this reason and message: the one that is there
-// already where it has them.
+// wait returns a waiting state with the given reason and message, reusing the old pointer if both
+// are unchanged.
 func wait(old *pod.ContainerStatus, reason, message string) *pod.ContainerStateWaiting {
 	if waitingReason(old) == reason && old.State.Waiting.Message == message {
 		return old.State.Waiting

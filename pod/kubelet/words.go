@@ -7,31 +7,30 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// noteKind is what an event reports.
+// noteKind identifies a kind of kubelet event.
 type noteKind uint8
 
 const (
 	notePulling          noteKind = iota
-	notePulled                    // the detail is how long it took, and the size
+	notePulled                    // the detail is the pull duration and image size
 	notePresent                   // the image is on the node already
 	notePullFailed                // the detail is the error
-	notePullBackOff               // the next pull has to wait
+	notePullBackOff               // the image pull is in back-off
 	noteNeverPull                 // the image is absent and must not be pulled
 	noteCreated                   //
 	noteStarted                   //
 	noteError                     // a container does not start; the detail is the error
-	noteBackOff                   // the next run has to wait
+	noteBackOff                   // the restart is in back-off
 	noteKilling                   // the container is ordered to stop
-	noteProbeFailed               // the detail says which, and how
-	noteUnhealthy                 // it is stopped since a probe has failed; the detail says which
+	noteProbeFailed               // the detail names the probe and its error
+	noteUnhealthy                 // the container is stopped for a failed probe, which the detail names
 	noteSandboxChanged            // the machine was rebooted
-	noteRestartingAll             // it is stopped since all containers begin anew
-	noteDeadlineExceeded          // the pod was active for too long
+	noteRestartingAll             // the container is stopped by a RestartAllContainers action
+	noteDeadlineExceeded          // the pod exceeded activeDeadlineSeconds
 )
 
-// noteWords are the words of an event of each kind. In the message, {image},
-// {container}, {pod} and {detail} stand for what the event is about. The
-// spellings are the kubelet's.
+// noteWords holds the type, reason and message template of each kind of event, spelled as in the
+// kubelet. fill expands the placeholders {image}, {container}, {pod} and {detail}.
 var noteWords = [...]struct {
 	eventType       jobsim.EventType
 	reason, message string
@@ -54,11 +53,11 @@ var noteWords = [...]struct {
 	noteDeadlineExceeded: {jobsim.EventNormal, reasonDeadlineExceeded, messageDeadlineExceeded},
 }
 
-// messageNeverPull is for an image that is absent and must not be pulled, in
-// the event and in the waiting state.
+// messageNeverPull is the event and waiting-state message for an absent image whose pull policy is
+// Never.
 const messageNeverPull = `Container image "{image}" is not present with pull policy of Never`
 
-// note reports an event about the i-th container; -1: about the whole pod.
+// note records an event about the i-th container, or about the whole pod if i is -1.
 func (s *podSync) note(kind noteKind, i int, detail string) {
 	words := &noteWords[kind]
 	s.events = append(s.events, jobsim.EventNote{
@@ -67,7 +66,7 @@ func (s *podSync) note(kind noteKind, i int, detail string) {
 	})
 }
 
-// fill puts what an event is about into its message.
+// fill expands the placeholders in an event message.
 func (s *podSync) fill(message string, i int, detail string) string {
 	if !strings.Contains(message, "{") {
 		return message
@@ -94,8 +93,8 @@ func (s *podSync) fill(message string, i int, detail string) string {
 	}
 }
 
-// fieldPath is the part of the pod that an event is about:
-// "spec.containers{main}", or nothing for the pod as a whole.
+// fieldPath returns an event's field path for the i-th container, such as "spec.containers{main}",
+// or "" if i is negative.
 func (s *podSync) fieldPath(i int) string {
 	if i < 0 {
 		return ""
@@ -108,7 +107,7 @@ func (s *podSync) fieldPath(i int) string {
 	return s.pool.Text(append(append(path, s.container(i).Name...), '}'))
 }
 
-// podDesc names a pod as the kubelet's messages do (upstream: format.Pod).
+// podDesc formats the pod's name as in kubelet messages (upstream: format.Pod).
 func (s *podSync) podDesc() string {
 	s.named = true
 	p := s.pod
