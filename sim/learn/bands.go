@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// mostBands keeps a document readable.
+// mostBands limits the number of run-time bands, to keep the generated YAML readable.
 const mostBands = 8
 
-// bands cuts the runs of an end, from the fastest to the slowest, into parts that are each
-// written with quantiles of their own. Deciles alone would spread a tenth of all runs between
-// the usual time and that of one slow run. Where they fit there is one band.
+// bands splits the runs, sorted from fastest to slowest, into bands that each get their own
+// quantiles. With a single set of deciles, one slow outlier would spread a tenth of all runs
+// between the usual time and the outlier. If a single set fits the data, there is one band.
 func (e *End) bands() []End {
 	list := []End{*e}
 	for len(list) < mostBands {
@@ -25,9 +25,9 @@ func (e *End) bands() []End {
 	return list
 }
 
-// worstFit returns the band, and the run in it, before which the quantiles are most wrong about
-// how many runs are slower. That is run 0 if they are within a standard error everywhere: the
-// square root of the count.
+// worstFit returns the best place to split: the band and run index at which the quantiles most
+// misestimate the number of slower runs. The index is 0 if every error is within one standard
+// error, the square root of the count.
 func worstFit(bands []End) (band, at int) {
 	worst, slower := 1.0, 0
 	for b, e := range slices.Backward(bands) {
@@ -43,8 +43,8 @@ func worstFit(bands []End) (band, at int) {
 	return band, at
 }
 
-// miscount is how many runs the quantiles put on the wrong side of the gap before run i. Run
-// times are true to a second, so that a second is no error.
+// miscount returns how many runs the quantiles place on the wrong side of the gap before run i. It
+// tolerates a difference of one second, the precision of the run times.
 func (e *End) miscount(points []time.Duration, i int) int {
 	from, to, runs := e.Times[i-1], e.Times[i], len(e.Times)
 	if from == to {
@@ -53,7 +53,7 @@ func (e *End) miscount(points []time.Duration, i int) int {
 	return max(0, i-faster(points, runs, from+time.Second), faster(points, runs, to-time.Second)-i)
 }
 
-// faster is how many of so many runs take less than t, by their quantiles.
+// faster estimates from the quantile points how many of the runs take less than t.
 func faster(points []time.Duration, runs int, t time.Duration) int {
 	i, _ := slices.BinarySearch(points, t)
 	switch i {

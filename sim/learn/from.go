@@ -81,24 +81,23 @@ func From(pods []*pod.Pod) *Model {
 	return m
 }
 
-// identity is what makes two states those of one pod.
+// identity is the key that groups the snapshots of one pod.
 type identity struct{ namespace, name, uid string }
 
-// podHistory is one pod: its states that were read, the oldest first.
+// podHistory holds the snapshots of one pod, oldest first.
 type podHistory struct {
 	states []*pod.Pod
-	// replica is the number of the pod among those of its Job, or of its index, from 1; 0
-	// where pods ran side by side, so that a number means no attempt.
+	// replica is the pod's 1-based position among the pods of its Job or completion index. It is 0
+	// if the pods ran in parallel, because the position is then not an attempt number.
 	replica int
 }
 
 func (h *podHistory) last() *pod.Pod { return h.states[len(h.states)-1] }
 
-// now is the latest time that any state shows.
+// now returns the latest timestamp in any snapshot of the pod.
 func (h *podHistory) now() time.Time { return latest(h.last()) }
 
-// historiesOf puts the states of each pod together, and numbers the pods. They are in
-// the order of their creation.
+// historiesOf groups the snapshots by pod and numbers the pods. The result is in creation order.
 func historiesOf(pods []*pod.Pod) []*podHistory {
 	byIdentity := map[identity]*podHistory{}
 	var list []*podHistory
@@ -126,8 +125,8 @@ func historiesOf(pods []*pod.Pod) []*podHistory {
 	return list
 }
 
-// number numbers the pods of each Job, or of each of its indexes, if each was created
-// after the one before it had failed.
+// number assigns replica numbers to the pods of each Job or completion index, provided that each
+// pod was created after the previous pod failed.
 func number(list []*podHistory) {
 	type sequence struct{ namespace, job, uid, index string }
 	sequences := map[sequence][]*podHistory{}
@@ -154,12 +153,12 @@ func number(list []*podHistory) {
 	}
 }
 
-// followed reports whether a pod was created when another had failed.
+// followed reports whether pod p was created after the earlier pod had failed.
 func followed(before, p *pod.Pod) bool {
 	return before.Status.Phase == pod.Failed && !latestEnd(before).After(p.CreationTimestamp)
 }
 
-// latestEnd is when the last container of a pod ended.
+// latestEnd returns the time at which the pod's last container exited.
 func latestEnd(p *pod.Pod) (end time.Time) {
 	for s := range p.Status.AllContainers() {
 		if t := s.State.Terminated; t != nil && t.FinishedAt.After(end) {
@@ -169,14 +168,14 @@ func latestEnd(p *pod.Pod) (end time.Time) {
 	return end
 }
 
-// key is what a rule is for.
+// key identifies the containers that a learned rule applies to.
 type key struct {
 	namespace, job, pod, container string
-	family                         family // if the rule is for several Jobs
+	family                         family // set if the rule covers several Jobs
 	pooled                         bool   // the rule is for one Job that its family's rule covers too
 }
 
-// keyOf returns the key of a pod's containers, without their names.
+// keyOf returns the key for a pod's containers, leaving the container name empty.
 func keyOf(p *pod.Pod) key {
 	name, _ := history.JobOf(p)
 	k := key{namespace: literal(p.Namespace)}
@@ -191,11 +190,12 @@ func keyOf(p *pod.Pod) key {
 	return k
 }
 
-// literal is the pattern that matches a name and no other. That is the name itself, unless it
-// is one that no API server takes.
+// literal escapes a name so that, as a pattern, it matches only itself. Valid Kubernetes names need
+// no escaping.
 var literal = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace
 
-// teach gives what the pod's containers did to the learners.
+// teach passes the runs of each of the pod's containers to that container's learner, creating the
+// learner if necessary.
 func (h *podHistory) teach(learned map[key]*learner, k key) {
 	p := h.last()
 	for i := 0; p.Spec.Container(i) != nil; i++ {
@@ -214,7 +214,7 @@ func (h *podHistory) teach(learned map[key]*learner, k key) {
 	}
 }
 
-// learner collects what the containers of one rule did.
+// learner collects the runs of the containers that one rule applies to.
 type learner struct {
 	isInit, isSidecar bool
 	policy            pod.RestartPolicy
@@ -226,20 +226,23 @@ type learner struct {
 	leftOut, waiting  map[string]int
 }
 
-// numbered is a run that has ended of itself. Its attempt is 0 where that is not known.
+// numbered is a run that exited on its own, with its attempt number. The number is 0 if it is
+// unknown.
 type numbered struct {
 	run
 	attempt int
-	// isForgotten says that only its failure is known.
+	// isForgotten is true if the run is known to have failed but no longer appears in the pod's
+	// status.
 	isForgotten bool
 }
 
-// maxRuns is how many runs of a container count, the latest: more than a crash loop at its
-// cap of five minutes starts in a year.
+// maxRuns is how many of a container's most recent runs are counted. It exceeds a year of restarts
+// at the maximum crash-loop back-off of five minutes.
 const maxRuns = 120_000
 
-// learn takes in what one container of a pod did. restarts: it may also run again after it
-// has succeeded, so that nothing is known of a run that is not shown any more.
+// learn records the runs of one container of a pod. restarts says that the container can also
+// restart after a success. In that case, a run that has dropped out of the status cannot be assumed
+// to have failed.
 func (l *learner) learn(h *podHistory, container string, restarts bool) {
 	shown, begun := h.runs(container)
 	if begun == 0 {
@@ -270,7 +273,8 @@ func (l *learner) learn(h *podHistory, container string, restarts bool) {
 	}
 }
 
-// runs are those that any state of the pod shows, and the number of the latest.
+// runs returns the container's runs from all snapshots of the pod, by run number, and the number of
+// the latest run.
 func (h *podHistory) runs(container string) (shown map[int]run, begun int) {
 	shown = map[int]run{}
 	for _, p := range h.states {
@@ -284,12 +288,12 @@ func (h *podHistory) runs(container string) (shown map[int]run, begun int) {
 			begun = max(begun, n)
 		}
 	}
-	// A run that an earlier state showed going has ended where another has begun.
+	// A run that an earlier snapshot showed as running must have ended if a later run has begun.
 	maps.DeleteFunc(shown, func(n int, r run) bool { return n < begun && r.state == going })
 	return shown, begun
 }
 
-// waiting is why a container of the pod has never run.
+// waiting returns the reason why a container of the pod has never run.
 func (h *podHistory) waiting(container string) string {
 	p := h.last()
 	for s := range p.Status.AllContainers() {
@@ -318,7 +322,7 @@ func (l *learner) count(r numbered) {
 
 func (r *numbered) failed() bool { return r.isForgotten || r.exitCode != 0 }
 
-// rule puts together what was learned.
+// rule builds a Rule from the collected runs.
 func (l *learner) rule(k key) Rule {
 	r := Rule{
 		Namespace: k.namespace, Job: k.job, Pod: k.pod, Container: k.container,
@@ -342,8 +346,8 @@ func (l *learner) rule(k key) Rule {
 	return r
 }
 
-// stretches are the attempts that are distinguished, with their ends. Where there are
-// several, runs whose attempt is not known are in none of them.
+// stretches groups the attempts by failure rate and adds each run's outcome to its group. If there
+// are several groups, runs with an unknown attempt number are left out.
 func (l *learner) stretches(attempts []Attempt) []Stretch {
 	if len(l.runs) == 0 {
 		return nil
@@ -355,7 +359,7 @@ func (l *learner) stretches(attempts []Attempt) []Stretch {
 	list[0].First, list[len(list)-1].Last = 1, 0
 	for i := range list {
 		s := &list[i]
-		if i+1 < len(list) { // attempts that were not seen belong to those before them
+		if i+1 < len(list) { // attempts that were never observed join the preceding stretch
 			s.Last = list[i+1].First - 1
 		}
 		s.Runs, s.Failures = 0, 0
@@ -385,7 +389,8 @@ func (s *Stretch) count(r numbered) {
 	s.add(r.run)
 }
 
-// sort puts success first, then the ends by how often they came, and the times upwards.
+// sort orders the outcomes with success first and then by decreasing frequency. It also sorts the
+// run times of each outcome in ascending order.
 func (s *Stretch) sort() {
 	slices.SortFunc(s.Ends, func(a, b End) int {
 		return cmp.Or(
@@ -397,7 +402,7 @@ func (s *Stretch) sort() {
 	}
 }
 
-// counts are those of a map, the most frequent first.
+// counts converts a map of counts to a list, most frequent first.
 func counts(m map[string]int) (list []Count) {
 	for why, n := range m {
 		list = append(list, Count{why, n})

@@ -127,7 +127,8 @@ type End struct {
 	Times []time.Duration
 }
 
-// most is how many quantiles a line has at most: the deciles, with both ends.
+// most is the maximum number of quantiles written for an outcome: the nine deciles, the minimum and
+// the maximum.
 const most = 11
 
 // Quantiles returns the deciles of the run times, from the minimum to the maximum, interpolated
@@ -145,7 +146,7 @@ func (e *End) Quantiles() []time.Duration {
 	return points
 }
 
-// at is the run time at i/of of the way from the shortest to the longest.
+// at returns the run time at quantile i/of, interpolating between adjacent run times.
 func (e *End) at(i, of int) time.Duration {
 	way := i * (len(e.Times) - 1)
 	below, rest := e.Times[way/of], way%of
@@ -175,7 +176,7 @@ func (e *End) Quantile(percent int) Quantile {
 	percent = max(0, min(100, percent))
 	q := Quantile{Value: e.at(percent, 100), High: unbounded}
 	n, p := float64(len(e.Times)), max(1e-12, min(1-1e-12, float64(percent)/100))
-	logExactly := n * math.Log1p(-p) // of the probability that exactly i runs are below the quantile
+	logExactly := n * math.Log1p(-p) // log of the probability that exactly i runs are below the quantile
 	above := 0.0                     // the probability that e.Times[i] is above the quantile
 	for i, t := range e.Times {
 		if above += math.Exp(logExactly); above <= 0.025 {
@@ -192,10 +193,10 @@ func (e *End) Quantile(percent int) Quantile {
 // unbounded is the upper end of an open-ended interval.
 const unbounded = time.Duration(math.MaxInt64)
 
-// stretches cuts numbered attempts where their rates differ: an attempt begins a new
-// stretch if its interval does not overlap with that of the stretch before it, and if it
-// has [EnoughToDiffer] runs: of the many late attempts that few Jobs come to, one or the
-// other would differ by chance.
+// stretches groups consecutive attempts that have similar failure rates. An attempt starts a new
+// group if its confidence interval does not overlap the previous group's interval and it has at
+// least [EnoughToDiffer] runs. Without that minimum, some of the late attempts, which few Jobs
+// reach, would differ by chance.
 func stretches(attempts []Attempt) []Stretch {
 	var list []Stretch
 	for _, a := range attempts {

@@ -62,18 +62,19 @@ func familiesOf(histories []*podHistory) families {
 }
 
 // hasGaps reports whether history limits seem to have removed some Jobs of a CronJob. The limits
-// keep the latest successes and the latest failures, so no Job is missing since the oldest success
-// or the oldest failure, whichever is later. The Jobs before that must not be further apart.
+// keep the latest successes and the latest failures, so the history is complete from the oldest
+// success or the oldest failure, whichever is later. Larger intervals between the Jobs before that
+// point indicate missing Jobs.
 func hasGaps(succeeded map[string]bool) bool {
 	names := slices.Sorted(maps.Keys(succeeded))
 	var gaps []int
 	previous := 0
 	for _, name := range names {
 		match := ofCronJob.FindStringSubmatch(name)
-		if match == nil || strings.HasPrefix(match[2], "20") { // that is a date, or a time before 2010
+		if match == nil || strings.HasPrefix(match[2], "20") { // the suffix is a date, or a scheduled time before 2010
 			return false
 		}
-		minute, _ := strconv.Atoi(match[2]) // it has eight digits
+		minute, _ := strconv.Atoi(match[2]) // cannot fail: the match is eight digits
 		gaps, previous = append(gaps, minute-previous), minute
 	}
 	whole := slices.IndexFunc(names, func(name string) bool { return succeeded[name] != succeeded[names[0]] })

@@ -8,15 +8,15 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// run is one run of a container, as far as its pod shows it.
+// run is one run of a container, as recorded in the pod's status.
 type run struct {
 	state runState
-	// exitCode, reason and length are those of a run that has ended; length is that of
-	// one that is going, too, up to the latest time in its pod.
+	// exitCode, reason and length describe a finished run. For a run in progress, length is the
+	// time up to the latest timestamp in the pod.
 	exitCode int32
 	reason   string
 	length   time.Duration
-	// why is why the run is left out.
+	// why is the reason for excluding the run from the model.
 	why string
 }
 
@@ -28,13 +28,13 @@ const (
 	leftOut
 )
 
-// cut is when a pod was ended from outside, and why. An empty reason: it was not.
+// cut records when and why a pod was terminated externally. The reason is empty if it was not.
 type cut struct {
 	at     time.Time
 	reason string
 }
 
-// cutOf returns the earliest that the pod shows.
+// cutOf returns the earliest external termination that the pod shows.
 func cutOf(p *pod.Pod) cut {
 	var c cut
 	earlier := func(at time.Time, reason string) {
@@ -45,7 +45,7 @@ func cutOf(p *pod.Pod) cut {
 	if d := p.Status.Condition(pod.DisruptionTarget); d != nil && d.Status == jobsim.ConditionTrue {
 		earlier(d.LastTransitionTime, d.Reason)
 	}
-	if p.DeletionTimestamp != nil { // it is when the grace period is over
+	if p.DeletionTimestamp != nil { // the timestamp marks the end of the grace period
 		at := *p.DeletionTimestamp
 		if grace := p.DeletionGracePeriodSeconds; grace != nil {
 			at = at.Add(-apitime.Seconds(*grace))
@@ -58,9 +58,9 @@ func cutOf(p *pod.Pod) cut {
 	return c
 }
 
-// failedAt is when the kubelet gave up a pod for a reason of its own: at the pod's
-// deadline, or, as its status does not say when, before any of its containers ended that
-// are shown to have failed.
+// failedAt returns when the kubelet failed the pod. For DeadlineExceeded, that is the pod's
+// deadline. Otherwise the status does not record the time, so failedAt uses the earliest exit of a
+// failed container.
 func failedAt(p *pod.Pod) time.Time {
 	if deadline := p.Spec.ActiveDeadlineSeconds; deadline != nil && p.Status.StartTime != nil && p.Status.Reason == "DeadlineExceeded" {
 		return p.Status.StartTime.Add(apitime.Seconds(*deadline))
@@ -74,7 +74,7 @@ func failedAt(p *pod.Pod) time.Time {
 	return at
 }
 
-// latest is the latest time that a pod names: it was read then or later.
+// latest returns the latest timestamp in a pod. The snapshot was taken at or after that time.
 func latest(p *pod.Pod) time.Time {
 	if t := p.Status.Latest(); t.After(p.CreationTimestamp) {
 		return t
@@ -82,8 +82,8 @@ func latest(p *pod.Pod) time.Time {
 	return p.CreationTimestamp
 }
 
-// runsOf returns the runs of a container that its status shows, by their number from 1,
-// and the number of the latest that has begun. Now is the latest time that is known.
+// runsOf returns the runs that a container status shows, keyed by 1-based run number, and the
+// number of the latest run that has begun. now is the latest known time.
 func runsOf(s *pod.ContainerStatus, c cut, now time.Time) (shown map[int]run, begun int) {
 	shown = map[int]run{}
 	current, last := int(max(0, s.RestartCount))+1, s.LastTerminationState.Terminated
@@ -92,10 +92,10 @@ func runsOf(s *pod.ContainerStatus, c cut, now time.Time) (shown map[int]run, be
 		shown[current] = endedRun(s.State.Terminated, c)
 	case s.State.Running != nil:
 		shown[current] = goingRun(s.State.Running, c, now)
-	case last != nil: // it waits for its next run, which RestartCount does not count yet
+	case last != nil: // waiting for a restart, which RestartCount does not include yet
 		shown[current] = endedRun(last, c)
 		return shown, current
-	default: // it has not begun
+	default: // the current run has not begun
 		return shown, current - 1
 	}
 	if last != nil && current > 1 {
@@ -106,7 +106,7 @@ func runsOf(s *pod.ContainerStatus, c cut, now time.Time) (shown map[int]run, be
 
 func endedRun(t *pod.ContainerStateTerminated, c cut) run {
 	r := run{exitCode: t.ExitCode, reason: t.Reason}
-	if !t.StartedAt.IsZero() && t.StartedAt.Unix() > 0 { // a process that could not start has 1970
+	if !t.StartedAt.IsZero() && t.StartedAt.Unix() > 0 { // a process that failed to start has the Unix epoch as its start time
 		r.length = t.FinishedAt.Sub(t.StartedAt)
 	}
 	switch {

@@ -72,15 +72,15 @@ const (
 	fairSample   = "For a fair sample, raise both limits until no Job is removed, or save the pods after every run and pass all files."
 )
 
-// canBeWritten reports whether it is known what the containers do.
+// canBeWritten reports whether enough is known about the containers to write a rule.
 func (r Rule) canBeWritten() bool { return len(r.Stretches) > 0 || r.IsSidecar }
 
 // writer writes lines of YAML.
 type writer struct {
 	text   strings.Builder
 	indent int
-	// prefix stands before the next line in place of its last two blanks: the dash of a
-	// list.
+	// prefix replaces the last two spaces of the next line's indentation. It holds the dash of a
+	// YAML list item.
 	prefix string
 }
 
@@ -92,19 +92,20 @@ func (d *writer) line(format string, args ...any) {
 	fmt.Fprintf(&d.text, blanks+format+"\n", args...)
 }
 
-// comment writes a comment, which no name or reason in it can end.
+// comment writes a YAML comment. It keeps the text on one line, so that a name or reason cannot
+// break out of the comment.
 func (d *writer) comment(format string, args ...any) {
 	fmt.Fprintf(&d.text, "%s# %s\n", strings.Repeat("  ", d.indent), legible.Line(fmt.Sprintf(format, args...)))
 }
 
-// inside writes lines that are indented more than those around them.
+// inside calls write with one more level of indentation.
 func (d *writer) inside(write func()) {
 	d.indent++
 	write()
 	d.indent--
 }
 
-// rule writes a rule with the comments before it.
+// rule writes a rule, preceded by comments that explain it.
 func (d *writer) rule(r *Rule) {
 	d.text.WriteString("\n")
 	d.comment("%s", r.title())
@@ -156,7 +157,7 @@ func (r *Rule) subject() string {
 	return of
 }
 
-// about writes what was counted, and what was not.
+// about writes comments that say which runs were counted and which were left out.
 func (d *writer) about(r *Rule) {
 	if r.IsSidecar {
 		d.comment("A sidecar is ended by the kubelet, after the containers: its runs say nothing.")
@@ -194,7 +195,7 @@ func (d *writer) about(r *Rule) {
 	}
 }
 
-// shown is how many attempts are listed by number.
+// shown is the maximum number of attempts whose failure rates are listed individually.
 const shown = 6
 
 // byAttempt writes how often each attempt failed.
@@ -227,7 +228,7 @@ func (r *Rule) longestEnded() (longest time.Duration) {
 	return longest
 }
 
-// attempts writes what is distinguished by attempt.
+// attempts writes a separate run entry for each range of attempts.
 func (d *writer) attempts(list []Stretch) {
 	d.line("attempts:")
 	for i := range list {
@@ -246,13 +247,13 @@ func (d *writer) attempts(list []Stretch) {
 	}
 }
 
-// stretch writes the ends of a stretch as choices, one inside the other. Failures that
-// were forgotten are taken to have ended as those did that are known: they weigh where
-// success is the other side, and not between two failures.
+// stretch writes the outcomes of a range of attempts as nested chance entries. Failures with an
+// unknown exit code are assumed to be distributed like the known failures. They affect the odds of
+// success, but not the odds between two kinds of failure.
 func (d *writer) stretch(s *Stretch) {
 	d.line("observedRuns: %d", s.Runs)
 	ends := s.Ends
-	failed := 0 // of which the exit code is known
+	failed := 0 // failures with a known exit code
 	for _, e := range ends {
 		if e.ExitCode != 0 {
 			failed += len(e.Times)
@@ -264,11 +265,12 @@ func (d *writer) stretch(s *Stretch) {
 	d.ends(ends, s.Runs, failed)
 }
 
-// ends writes a choice between the first end and the others, of so many runs that have
-// come to neither of those before it, and failures whose exit code is known.
+// ends writes a chance entry that chooses between the first outcome in list and the rest. runs is
+// the number of runs not covered by earlier outcomes, and failed is how many of those failed with a
+// known exit code.
 func (d *writer) ends(list []End, runs, failed int) {
 	if len(list) == 0 {
-		return // a Model that was not made by From may have none
+		return // a Model that was not made by From may have no outcomes
 	}
 	e, rest := &list[0], list[1:]
 	if len(rest) == 0 {
@@ -291,7 +293,7 @@ func (d *writer) ends(list []End, runs, failed int) {
 	d.inside(func() { d.ends(rest, runs, failed) })
 }
 
-// end writes one way to end.
+// end writes one outcome: its exit code, reason and run times.
 func (d *writer) end(e *End) {
 	if len(e.Times) == 0 {
 		d.comment("Neither the exit code nor the run time of these failures is known.")
@@ -311,7 +313,8 @@ func (d *writer) end(e *End) {
 	}
 }
 
-// bands writes a choice between the first band and the slower ones, which have so many runs in all.
+// bands writes a chance entry that chooses between the first run-time band and the slower bands.
+// runs is the total number of runs in list.
 func (d *writer) bands(list []End, runs int) {
 	e, n := &list[0], len(list[0].Times)
 	if len(list) == 1 {
@@ -327,7 +330,7 @@ func (d *writer) bands(list []End, runs int) {
 	d.inside(func() { d.bands(list[1:], runs-n) })
 }
 
-// do writes the exit code and the reason of an end.
+// do writes the exit code and reason of an outcome.
 func (d *writer) do(e *End) {
 	verb, saysReason := e.verb()
 	d.line("do: %s", verb)
@@ -336,7 +339,8 @@ func (d *writer) do(e *End) {
 	}
 }
 
-// aboutTimes writes how well the run times of an end are known.
+// aboutTimes writes a comment with the median and 90th percentile of an outcome's run times, or a
+// warning if there are too few.
 func (d *writer) aboutTimes(e *End) {
 	if len(e.Times) < EnoughTimes {
 		d.comment("Too little to learn from: %s.", legible.Count(len(e.Times), "run time"))
@@ -345,7 +349,7 @@ func (d *writer) aboutTimes(e *End) {
 	d.comment("median %s, 90%% within %s", quantile(e.Quantile(50)), quantile(e.Quantile(90)))
 }
 
-// times writes the run times of an end, which has some.
+// times writes the quantiles of an outcome's run times. There must be at least one run time.
 func (d *writer) times(e *End) {
 	points := e.Quantiles()
 	if points[0] == points[len(points)-1] {
@@ -365,7 +369,8 @@ func quantile(q Quantile) string {
 	return fmt.Sprintf("%s (%s to %s)", q.Value, q.Low, q.High)
 }
 
-// verb is the end as a workload names it, and whether that says the reason, too.
+// verb returns the workload keyword for the outcome, and reports whether that keyword implies the
+// reason.
 func (e *End) verb() (verb string, saysReason bool) {
 	switch {
 	case e.Reason == pod.ReasonOOMKilled && e.ExitCode == 137:
@@ -386,10 +391,10 @@ func percent(o sweep.Odds) string {
 	return fmt.Sprintf("%.1f%% (%.1f%% to %.1f%%)", o.P*100, o.Low*100, o.High*100)
 }
 
-// plain is a name that YAML takes as a text without quotes.
+// plain matches names that need no quotes in YAML.
 var plain = regexp.MustCompile(`^[a-z][a-z0-9.*-]*$`)
 
-// words are texts that YAML takes for something else.
+// words lists the strings that YAML parses as booleans or null unless they are quoted.
 var words = []string{"y", "n", "yes", "no", "on", "off", "true", "false", "null"}
 
 func scalar(text string) string {
