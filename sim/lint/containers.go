@@ -34,8 +34,8 @@ func (s *subject) containers() (list []container) {
 	return list
 }
 
-// extent returns what the runs of a container may do if no probe stops them. The extent is zero if
-// that is unknown.
+// extent returns the possible run times and outcomes of a container, ignoring its probes. It
+// returns the zero Extent if they are unknown.
 func (s *subject) extent(c container) workload.Extent {
 	if _, ok := workload.CommandOutcome(c.Container); !ok && s.work == nil {
 		return workload.Extent{}
@@ -86,7 +86,7 @@ func (s *subject) neverExits(c container) *Finding {
 	return found
 }
 
-// rootUser finds the first container that must not run as root and has user 0.
+// rootUser finds the first container that has both runAsNonRoot and runAsUser 0.
 func (s *subject) rootUser() *Finding {
 	for _, c := range s.containers() {
 		if !share.BreaksNonRoot(&s.job.Spec.Template.Spec, c.Container) {

@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-// deadlineTooShort finds a deadline that passes before most runs complete, or before all attempts
-// are made, where the waits alone do not take as long.
+// deadlineTooShort finds a deadline that expires before most trial runs complete or before all
+// attempts are made, even though the back-off delays alone would fit.
 func (s *subject) deadlineTooShort() (*Finding, error) {
 	if s.job.Spec.ActiveDeadlineSeconds == nil {
 		return nil, nil
@@ -22,7 +22,7 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 		return nil, err
 	}
 	late := int64(0)
-	for _, r := range t.Worst { // all of them
+	for _, r := range t.Worst { // Worst holds every trial run
 		if r.End == sweep.EndComplete && r.Took > deadline {
 			late++
 		}

@@ -217,10 +217,10 @@ type subject struct {
 	written     jobsim.TypeMeta
 	writtenSpec *job.Spec // without defaults
 	meta        jobsim.ObjectMeta
-	prefix      string           // of the Job's fields
+	prefix      string           // path prefix of the Job's fields in the manifest
 	cronJob     *cronjob.CronJob // nil for a Job
 	job         *job.Job         // for a CronJob, the Job from its template
-	trials      *sweep.Tally     // nil until they have run
+	trials      *sweep.Tally     // nil until the trial runs have been simulated
 }
 
 // check applies each rule that is not ignored.
@@ -277,7 +277,7 @@ var checks = []struct {
 	{UnsupportedField, Error, false, (*subject).unsupportedFields},
 }
 
-// simulated adapts a function that returns at most one finding, or an error.
+// simulated converts a function that returns at most one finding, or an error, to a finder.
 func simulated(find func(*subject) (*Finding, error)) finder {
 	return func(s *subject) ([]Finding, error) {
 		f, err := find(s)
@@ -288,12 +288,12 @@ func simulated(find func(*subject) (*Finding, error)) finder {
 	}
 }
 
-// one adapts a function that returns at most one finding.
+// one converts a function that returns at most one finding to a finder.
 func one(find func(*subject) *Finding) finder {
 	return simulated(func(s *subject) (*Finding, error) { return find(s), nil })
 }
 
-// perContainer adapts a function that returns at most one finding for a container.
+// perContainer returns a finder that calls find for each container.
 func perContainer(find func(*subject, container) *Finding) finder {
 	return func(s *subject) (list []Finding, _ error) {
 		for _, c := range s.containers() {

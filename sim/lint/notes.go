@@ -34,7 +34,7 @@ func (s *subject) everyMinute() *Finding {
 	}
 }
 
-// forbidNoDeadline finds a Forbid policy under which nothing ends a Job that hangs.
+// forbidNoDeadline finds a CronJob with concurrencyPolicy Forbid and no deadline to end a hung Job.
 func (s *subject) forbidNoDeadline() *Finding {
 	if s.cronJob == nil || s.cronJob.Spec.ConcurrencyPolicy != cronjob.ForbidConcurrent ||
 		s.job.Spec.ActiveDeadlineSeconds != nil || s.job.Spec.Template.Spec.ActiveDeadlineSeconds != nil {

@@ -13,7 +13,7 @@ import (
 type feature struct {
 	since  int    // the first minor version that enables it by default
 	name   string // in Markdown
-	before string // what earlier releases do
+	before string // the behavior of earlier releases
 }
 
 const dropped = "The field is dropped."
@@ -23,7 +23,7 @@ var (
 	indexedJobs     = feature{22, "A Job's `completionMode` and `suspend`", "They are dropped."}
 	timeZones       = feature{25, "`timeZone`", dropped}
 	failurePolicy   = feature{26, "`podFailurePolicy`", dropped}
-	resizing        = feature{27, "Resizing an Indexed Job", "`completions` is immutable."} // no manifest shows it
+	resizing        = feature{27, "Resizing an Indexed Job", "`completions` is immutable."} // cannot be detected in a manifest
 	perIndex        = feature{29, "`backoffLimitPerIndex`, `maxFailedIndexes`, `FailIndex`, `podReplacementPolicy`", "They are dropped."}
 	sidecars        = feature{29, "Native sidecars: `restartPolicy: Always` on an init container", "The field is dropped or refused. Without it, the init container blocks the pod."}
 	sleepHook       = feature{30, "`preStop.sleep`", dropped}

@@ -28,8 +28,8 @@ func HasTrials(o jobsim.Object) bool {
 	return j != nil && j.Spec.ActiveDeadlineSeconds != nil
 }
 
-// run simulates the Job without its deadline, for at most a year each time. It returns nil if it is
-// unknown what the containers do, or if they cannot start.
+// run simulates trial runs of the Job without its deadline, each for at most a year. It returns nil
+// if the containers' behavior is unknown or they cannot start.
 func (s *subject) run() (*sweep.Tally, error) {
 	if s.trials != nil || s.work == nil && !s.commandsSucceed() || share.AnyBreaksNonRoot(&s.job.Spec.Template.Spec) {
 		return s.trials, nil
@@ -45,7 +45,8 @@ func (s *subject) run() (*sweep.Tally, error) {
 	return s.trials, nil
 }
 
-// workload returns the given workload, or else one that follows the containers' commands.
+// workload returns the user's workload or, if there is none, a workload derived from the
+// containers' commands.
 func (s *subject) workload() workload.Workload {
 	if s.work == nil {
 		return workload.FromCommand()
@@ -68,7 +69,8 @@ func (s *subject) commandsSucceed() bool {
 	})
 }
 
-// withoutDeadline is the Job without what may end or stop it before its pods do.
+// withoutDeadline returns a copy of the Job without its deadline, suspension, scheduling gates and
+// node constraints.
 func (s *subject) withoutDeadline() *job.Job {
 	j := *s.job
 	j.Spec.ActiveDeadlineSeconds, j.Spec.Suspend, j.Spec.Template.Spec.SchedulingGates = nil, nil, nil
@@ -77,7 +79,8 @@ func (s *subject) withoutDeadline() *job.Job {
 	return &j
 }
 
-// forbidStarves finds Jobs that may last longer than from one slot to the next.
+// forbidStarves finds a CronJob with concurrencyPolicy Forbid whose Jobs can outlast the interval
+// between scheduled times.
 func (s *subject) forbidStarves() (*Finding, error) {
 	if s.cronJob == nil || s.cronJob.Spec.ConcurrencyPolicy != cronjob.ForbidConcurrent {
 		return nil, nil
@@ -97,7 +100,7 @@ func (s *subject) forbidStarves() (*Finding, error) {
 		return found, nil
 	}
 	late, onlyRetried := int64(0), true
-	for _, r := range t.Worst { // all of them
+	for _, r := range t.Worst { // Worst holds every trial run
 		if r.End == sweep.EndComplete && r.Took > gap {
 			late++
 			onlyRetried = onlyRetried && (r.Totals.Restarts > 0 || int64(r.Totals.Pods) > s.podsNeeded())
@@ -119,11 +122,11 @@ func (s *subject) podsNeeded() int64 {
 	return int64(field.ValueOr(s.job.Spec.Completions, field.ValueOr(s.job.Spec.Parallelism, 1)))
 }
 
-// slotsSeen is how many slots are looked at for the shortest gap between two.
+// slotsSeen is how many scheduled times shortestGap examines.
 const slotsSeen = 1000
 
-// shortestGap is the shortest time from one slot to the next, of some from the default
-// start on.
+// shortestGap returns the shortest interval between consecutive scheduled times, among the first
+// slotsSeen times after sim.DefaultStart.
 func (s *subject) shortestGap() (gap time.Duration, ok bool) {
 	slots, err := cronjob.Controller{}.Slots(s.cronJob, cronjob.Interval{From: sim.DefaultStart, To: sim.DefaultStart.AddDate(5, 0, 0)})
 	if err != nil {
@@ -146,8 +149,8 @@ func (s *subject) shortestGap() (gap time.Duration, ok bool) {
 	return gap, ok
 }
 
-// neverFires finds a schedule without a slot, and a deadline for starting that is over
-// when the controller looks.
+// neverFires finds a schedule that matches no date, or a startingDeadlineSeconds that always
+// expires before the controller syncs.
 func (s *subject) neverFires() *Finding {
 	if s.cronJob == nil || field.ValueOr(s.cronJob.Spec.Suspend, false) {
 		return nil
@@ -171,8 +174,9 @@ func (s *subject) neverFires() *Finding {
 	return longInterval(s.cronJob)
 }
 
-// longInterval finds an interval that is longer than the deadline: it counts from the
-// deadline where that is later than the latest slot, see package cronjob.
+// longInterval finds an @every interval that is longer than startingDeadlineSeconds. The controller
+// measures the interval from no further back than that deadline, so no run is ever due; see package
+// cronjob.
 func longInterval(c *cronjob.CronJob) *Finding {
 	if c.Spec.StartingDeadlineSeconds == nil || !strings.HasPrefix(c.Spec.Schedule, "@every") {
 		return nil

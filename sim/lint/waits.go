@@ -14,11 +14,12 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// maxWaits bounds the waits that are added up: their sum is some years by then.
+// maxWaits limits how many back-off delays are summed. That many delays already add up to years.
 const maxWaits = 1_000_000
 
-// serialLimit returns the limit that counts failures which follow one another, and its name: that
-// of an index, or that of a Job with one pod at a time. It is 0 where there is no such limit.
+// serialLimit returns the value and field name of the limit that applies to consecutive failures:
+// backoffLimitPerIndex, or backoffLimit if the Job runs one pod at a time. It returns 0 if there is
+// no such limit.
 func serialLimit(s *job.Spec) (limit int32, name string) {
 	ofAll := field.ValueOr(s.BackoffLimit, 0)
 	atOnce := min(field.ValueOr(s.Parallelism, 1), field.ValueOr(s.Completions, math.MaxInt32))
@@ -32,9 +33,9 @@ func serialLimit(s *job.Spec) (limit int32, name string) {
 	return 0, ""
 }
 
-// waits are those between the attempts of a Job, or an index, whose attempts all fail, up to the one
-// that exceeds its limit; where pods or containers that fail side by side count for one limit
-// they are not known, and there are none.
+// waits returns the back-off delays of a Job or index whose attempts all fail, up to the attempt
+// that exceeds the limit. It returns nil if parallel pods or containers count toward the same
+// limit, because the delays are then unknown.
 func waits(j *job.Job) (list []time.Duration) {
 	s := &j.Spec
 	serial, _ := serialLimit(s)
@@ -48,17 +49,17 @@ func waits(j *job.Job) (list []time.Duration) {
 	if len(s.Template.Spec.Containers) != 1 || len(s.Template.Spec.InitContainers) > 0 {
 		return nil
 	}
-	// The Job fails at the restart that makes them as many as the limit, at the first one
-	// with a limit of 0. The first restart is at once: the kubelet waits after that.
+	// The Job fails when the restart count reaches the limit, or at the first restart if the limit
+	// is 0. The first restart is immediate, and back-off applies to the later restarts.
 	for n := range limit {
 		list = append(list, backoff.CrashLoop{}.Delays().After(n))
 	}
 	return list
 }
 
-// shortestWaits are those of the soonest way to the limit, with a note if it is another than that of
-// [waits]. A pod that succeeds resets the wait of the Job and not its count of failed pods, so that
-// each wait may occur once for each completion.
+// shortestWaits returns the back-off delays on the fastest path to the limit, with a note if they
+// can differ from [waits]. A successful pod resets the Job's back-off but not its failure count, so
+// each delay can occur once per completion.
 func shortestWaits(j *job.Job) (list []time.Duration, note string) {
 	inARow, completions := waits(j), int(field.ValueOr(j.Spec.Completions, 1))
 	if completions <= 1 || j.Spec.BackoffLimitPerIndex != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartNever {
@@ -70,7 +71,7 @@ func shortestWaits(j *job.Job) (list []time.Duration, note string) {
 	return list, fmt.Sprintf(" at least (they restart for each of %d completions)", completions)
 }
 
-// within are the first waits, as far as they are over by the deadline.
+// within returns the leading delays whose sum fits within the deadline.
 func within(list []time.Duration, deadline time.Duration) []time.Duration {
 	for i, w := range list {
 		if deadline -= w; deadline < 0 {
@@ -80,14 +81,15 @@ func within(list []time.Duration, deadline time.Duration) []time.Duration {
 	return list
 }
 
-// hasOwnPolicy reports whether a container is restarted by a policy of its own, or by rules
-// that come with it.
+// hasOwnPolicy reports whether any container other than a sidecar sets its own restartPolicy, which
+// restartPolicyRules also require.
 func hasOwnPolicy(s *pod.Spec) bool {
 	own := func(c pod.Container) bool { return c.RestartPolicy != nil }
 	return slices.ContainsFunc(s.Containers, own) || slices.ContainsFunc(s.InitContainers, func(c pod.Container) bool { return own(c) && !c.IsSidecar() })
 }
 
-// sum adds up waits and shows how: "10s + 20s + … + 5m20s = 10m30s".
+// sum returns the total of the delays and the calculation as a string, such as "10s + 20s + … +
+// 5m20s = 10m30s".
 func sum(list []time.Duration) (time.Duration, string) {
 	var total time.Duration
 	texts := make([]string, 0, 5)
@@ -103,14 +105,15 @@ func sum(list []time.Duration) (time.Duration, string) {
 	return total, strings.Join(texts, " + ") + " = " + total.String()
 }
 
-// setsLimit reports whether the manifest sets a backoff limit. A default contradicts nothing.
+// setsLimit reports whether the manifest sets a backoff limit explicitly. A conflict with the
+// default limit is not worth a finding.
 func (s *subject) setsLimit() bool {
 	return s.writtenSpec.BackoffLimit != nil || s.writtenSpec.BackoffLimitPerIndex != nil
 }
 
-// limitUnreachable finds a deadline that passes before the last of the allowed attempts
-// can begin. Times are stored in whole seconds, so that a wait may be up to a second
-// shorter than it should.
+// limitUnreachable finds a deadline that expires before the last allowed attempt can begin.
+// Timestamps are stored in whole seconds, so each delay can be up to a second shorter than its
+// nominal value.
 func (s *subject) limitUnreachable() *Finding {
 	spec := &s.job.Spec
 	if spec.ActiveDeadlineSeconds == nil || !s.setsLimit() {
@@ -140,7 +143,8 @@ func (s *subject) limitUnreachable() *Finding {
 	}
 }
 
-// logsVanish finds OnFailure, where something ends the Job while its containers fail.
+// logsVanish finds a Job with restartPolicy OnFailure whose backoff limit or deadline would delete
+// the failing pod and its logs.
 func (s *subject) logsVanish() *Finding {
 	spec := &s.job.Spec
 	if spec.Template.Spec.RestartPolicy != pod.RestartOnFailure || hasOwnPolicy(&spec.Template.Spec) {
@@ -148,7 +152,7 @@ func (s *subject) logsVanish() *Finding {
 	}
 	limit, deadline := field.ValueOr(spec.BackoffLimit, 6), spec.ActiveDeadlineSeconds
 	setting, arithmetic := "spec.backoffLimit", fmt.Sprintf("the limit is %d, and it counts restarts: the pod is deleted at restart %d", limit, max(1, limit))
-	if limit == math.MaxInt32 { // there is none, as with backoffLimitPerIndex
+	if limit == math.MaxInt32 { // no limit, which is the default with backoffLimitPerIndex
 		if deadline == nil {
 			return nil
 		}
@@ -161,8 +165,8 @@ func (s *subject) logsVanish() *Finding {
 	}
 }
 
-// uncountedLimit finds a limit for each index that counts nothing (upstream:
-// isIndexFailed, which looks at failed pods, and pastBackoffLimitOnFailure).
+// uncountedLimit finds a backoffLimitPerIndex that has no effect because restartPolicy is OnFailure
+// (upstream: isIndexFailed, which counts only failed pods, and pastBackoffLimitOnFailure).
 func (s *subject) uncountedLimit() *Finding {
 	spec := &s.job.Spec
 	if spec.BackoffLimitPerIndex == nil || spec.Template.Spec.RestartPolicy != pod.RestartOnFailure {
@@ -175,7 +179,8 @@ func (s *subject) uncountedLimit() *Finding {
 	}
 }
 
-// ttlTooShort finds a Job that is removed sooner after its end than it waited before.
+// ttlTooShort finds a ttlSecondsAfterFinished that is shorter than the Job's longest back-off
+// delay.
 func (s *subject) ttlTooShort() *Finding {
 	ttl := s.job.Spec.TTLSecondsAfterFinished
 	list := waits(s.job)
