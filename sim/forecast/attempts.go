@@ -89,9 +89,9 @@ func isUnmatched(err error) bool {
 type attempts struct {
 	jobs           []*exportedJob
 	now            time.Time
-	given          *workload.Instance // nil if attempts go on as they have
+	given          *workload.Instance // the user's workload, or nil to repeat the runs in the export
 	allowUnmatched bool
-	// fruitless counts the attempts since a Job last got closer to its end. Once they are too many,
+	// fruitless counts the attempts since a Job last made progress. When it exceeds the limit,
 	// cutAt is set and all further runs hang, which ends the simulation.
 	fruitless int
 	cutAt     time.Time
@@ -125,7 +125,8 @@ func named(jobs []*exportedJob, namespace, name string) *exportedJob {
 	return nil
 }
 
-// maxSamples limits the search for a random run that lasts as long as a running container has.
+// maxSamples limits how often a run is resampled to find one at least as long as a container has
+// already been running.
 const maxSamples = 1000
 
 // Run implements [workload.Workload].
@@ -151,7 +152,7 @@ func (w *attempts) Run(a workload.Attempt) workload.Outcome {
 			}
 		}
 	}
-	// A new pod meets the obstacle that the exported pods have met.
+	// A new pod is blocked by the same problem as the exported pods.
 	if j.blocked[a.Pod] && status.State.Running == nil || j.byName[a.Pod] == nil && j.obstacle.Kind != "" && !j.ifFixed {
 		return workload.Outcome{ConfigError: "blocked in the export"}
 	}

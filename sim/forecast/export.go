@@ -20,7 +20,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// These are parts of errors.
+// These strings are used in error messages.
 const (
 	wanted      = "must be the output of kubectl get jobs,pods,events -o yaml or -o json"
 	command     = "kubectl get jobs,pods,events -o yaml"
@@ -50,12 +50,14 @@ type exportedJob struct {
 	// missing is the number of finished pods that are not in the input, by completion index. Index
 	// -1 has the total, and the other indexes are known only with a backoffLimitPerIndex.
 	missing map[int]int
-	// obstacle is what holds the Job up. If ifFixed is set, the simulations assume that it is gone.
+	// obstacle is the problem that blocks the Job. If ifFixed is set, the simulations assume that
+	// it has been fixed.
 	obstacle diagnosis.Finding
 	ifFixed  bool
 	// blocked holds the names of the pods that the simulations keep from starting.
 	blocked map[string]bool
-	// overran says, by pod name, which run time a running container has already exceeded.
+	// overran describes, by pod name, the expected run time that a running container has already
+	// exceeded.
 	overran map[string]string
 	// usual has the result of usualRuns for each completion index, and for the whole Job at -1.
 	usual map[int]map[string]workload.Outcome
@@ -139,7 +141,8 @@ func byCreation(a, b jobsim.Object) int {
 	return cmp.Or(x.CreationTimestamp.Compare(y.CreationTimestamp), cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name))
 }
 
-// adapt makes the Job acceptable to a simulated cluster, and fills in j.
+// adapt changes the Job so that a simulated cluster accepts it, and initializes the other fields of
+// j.
 func (j *exportedJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 	j.SetDefaults()
 	j.seen = diagnosis.NewSnapshot(j.Job, pods, events)
@@ -183,8 +186,8 @@ func (j *exportedJob) addContainers(s *pod.Spec) {
 	}
 }
 
-// adaptPod makes a pod acceptable to a simulated cluster. A blocked pod without a node will not
-// find one.
+// adaptPod changes a pod so that a simulated cluster accepts it. A blocked pod without a node is
+// made unschedulable.
 func adaptPod(p *pod.Pod, blocked bool) {
 	bound := p.Spec.NodeName != ""
 	unpin(&p.Spec)
@@ -194,7 +197,7 @@ func adaptPod(p *pod.Pod, blocked bool) {
 		p.Spec.NodeSelector = map[string]string{"kubernetes.io/hostname": "none"}
 	}
 	if p.Spec.Extra != nil {
-		p.Spec.Extra.EphemeralContainers = "" // kubectl debug adds them, and a new pod may have none
+		p.Spec.Extra.EphemeralContainers = "" // added by kubectl debug, but not allowed when creating a pod
 	}
 	if p.IsActive() && !p.HasFinalizer(job.TrackingFinalizer) { // before Kubernetes 1.26
 		p.Finalizers = append(p.Finalizers, job.TrackingFinalizer)

@@ -24,11 +24,11 @@ const (
 	attemptBudget    = 50_000
 )
 
-// simulator continues an export from the present.
+// simulator simulates the exported objects from the present time onward.
 type simulator struct {
 	*export
 	now            time.Time
-	workload       workload.Workload // nil if attempts go on as they have
+	workload       workload.Workload // nil to repeat the runs in the export
 	allowUnmatched bool
 }
 

@@ -148,7 +148,8 @@ func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
 	return append(l, s.notes(j)...)
 }
 
-// ifRemoved adds to a premise that the Job is no longer held up, if the forecast assumes that.
+// ifRemoved extends the forecast's premise with the assumption that the Job's obstacle is removed,
+// if the forecast assumes that.
 func (j *exportedJob) ifRemoved(f *Job, premise string) string {
 	switch {
 	case !f.IfFixed:
