@@ -40,12 +40,12 @@ func Detach[T any](p *T) {
 	}
 }
 
-// plan is what there is to do for a type that holds references.
+// plan describes how to deep-copy a type that contains pointers, slices or maps.
 type plan struct {
-	// fields are those of a struct that hold references.
+	// fields lists the struct fields that contain references.
 	fields []fieldPlan
-	// elem is that of what a pointer, a slice or a map holds; nil: a plain copy
-	// of it is a deep one.
+	// elem is the plan for the element type of a pointer, slice or map, or nil if a shallow copy of
+	// the element is enough.
 	elem *plan
 }
 
@@ -54,8 +54,7 @@ type fieldPlan struct {
 	plan  *plan
 }
 
-// plans are those of the types that were copied, by reflect.Type. A type has
-// always the same one.
+// plans caches the plan for each reflect.Type. A type's plan never changes.
 var plans sync.Map
 
 func planOf(t reflect.Type) *plan {
@@ -67,8 +66,8 @@ func planOf(t reflect.Type) *plan {
 	return p
 }
 
-// planner makes the plan of a type and of those that it is made of, which may
-// have the type in them again.
+// planner builds the plans for a type and its component types. It remembers plans in progress, so
+// that recursive types work.
 type planner map[reflect.Type]*plan
 
 func (made planner) planOf(t reflect.Type) *plan {
@@ -95,8 +94,8 @@ func (made planner) planOf(t reflect.Type) *plan {
 	return p
 }
 
-// holdsReferences reports whether a plain copy of a value shares something with
-// it. Times share their location, which does not change.
+// holdsReferences reports whether a shallow copy of a value of type t shares memory with the
+// original. It ignores the location of a time.Time, which is immutable.
 func holdsReferences(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
@@ -111,8 +110,8 @@ func holdsReferences(t reflect.Type) bool {
 	return false
 }
 
-// detach replaces the references that a value of the plan's type holds by copies. Most
-// of an API object's are nil, which is found out first.
+// detach replaces the pointers, slices and maps in v with deep copies. It checks for nil first,
+// because most references in an API object are nil.
 func detach(v reflect.Value, p *plan) {
 	if v.Kind() == reflect.Struct {
 		for _, f := range p.fields {
@@ -123,7 +122,7 @@ func detach(v reflect.Value, p *plan) {
 	if v.IsNil() {
 		return
 	}
-	switch to := v.Addr().Interface().(type) { // what most objects have costs less without reflection
+	switch to := v.Addr().Interface().(type) { // avoid reflection for the most common types
 	case *map[string]string:
 		*to = maps.Clone(*to)
 		return

@@ -12,7 +12,7 @@ import (
 // Mutex is a [sync.Mutex] that knows which goroutine calls a function of the user's.
 type Mutex struct {
 	sync.Mutex
-	inside atomic.Pointer[string] // nil: none does
+	inside atomic.Pointer[string] // the goroutine that is running a user callback, or nil
 }
 
 // Enter locks the Mutex, and reports false, without the lock, to a function that is called under it.
@@ -34,7 +34,7 @@ func (m *Mutex) Calls() (done func()) {
 	return func() { m.inside.Store(before) }
 }
 
-// goroutine identifies the goroutine that calls it: "goroutine 18".
+// goroutine returns the ID of the calling goroutine, such as "goroutine 18".
 func goroutine() string {
 	var text [32]byte
 	id, _, _ := strings.Cut(string(text[:runtime.Stack(text[:], false)]), " [")

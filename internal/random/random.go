@@ -55,7 +55,7 @@ func (id Identity) Source() Source { return Source{state: uint64(id)} }
 
 // littleEndian reads at most 8 bytes.
 func littleEndian(s string) uint64 {
-	if len(s) == 8 { // one load for the compiler
+	if len(s) == 8 { // compiles to a single load
 		return uint64(s[0]) | uint64(s[1])<<8 | uint64(s[2])<<16 | uint64(s[3])<<24 |
 			uint64(s[4])<<32 | uint64(s[5])<<40 | uint64(s[6])<<48 | uint64(s[7])<<56
 	}

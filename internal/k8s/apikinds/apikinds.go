@@ -18,16 +18,16 @@ type Kind struct {
 	Short []string
 }
 
-// group are the kinds of one API group, with its versions.
+// group lists the versions and kinds of one API group.
 type group struct {
 	name     string
 	versions string
-	kinds    string // KIND or KIND=plural, each with /short names behind it
+	kinds    string // KIND or KIND=plural, each optionally followed by /shortname
 }
 
-// groups are those of Kubernetes 1.37, with the beta versions that older manifests
-// still name. Source: the install packages below k8s.io/kubernetes/pkg/apis, and the
-// ShortNames of the registries below pkg/registry.
+// groups lists the API groups of Kubernetes 1.37, including beta versions that older manifests
+// still use. Source: the install packages under k8s.io/kubernetes/pkg/apis, and the ShortNames of
+// the registries under pkg/registry.
 var groups = []group{
 	{"", "v1", "ConfigMap/cm Endpoints=endpoints/ep LimitRange/limits PersistentVolume/pv PersistentVolumeClaim/pvc PodTemplate ReplicationController/rc ResourceQuota/quota Secret Service/svc ServiceAccount/sa Namespace/ns Node/no"},
 	{"apps", "v1 v1beta1 v1beta2", "ControllerRevision DaemonSet/ds Deployment/deploy ReplicaSet/rs StatefulSet/sts"},

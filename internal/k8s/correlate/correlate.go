@@ -44,8 +44,9 @@ const (
 	// MaxEntries is how many different events are remembered: of one that was
 	// forgotten a repeat is new.
 	MaxEntries = 4096
-	// forgottenAfter is after how many further messages one is forgotten: it stays with nine
-	// chances in ten each time, and 0.9^7 is the first power below a half.
+	// forgottenAfter is how many further messages it takes for a message to be forgotten. In
+	// client-go a message survives each eviction with probability 0.9, and 0.9^7 is the first power
+	// below one half.
 	forgottenAfter = 7
 )
 
@@ -74,51 +75,51 @@ type Entry struct {
 	Record int
 
 	key  key
-	used *list.Element // in Object.used
+	used *list.Element // this entry's element in Object.used
 }
 
 // Object combines the events on one object. The zero Object has seen none.
 type Object struct {
 	similar []similar
 	entries map[key]*Entry
-	used    *list.List // of *Entry, the one that was used last in front
+	used    *list.List // list of *Entry, most recently used first
 	buckets []bucket
-	series  *Series // the latest; nil: there was none
+	series  *Series // the latest series, or nil if there is none
 }
 
-// class are the events of one source and type.
+// class identifies the events that have the same source and type.
 type class struct {
 	source string
 	kind   jobsim.EventType
 }
 
-// key identifies an event that is there; a combined one has no message and no
-// field path.
+// key identifies a recorded event. The key of a combined event has no message or field path.
 type key struct {
 	source   string
 	note     jobsim.EventNote
 	combined bool
 }
 
-// similar are the messages of one source, type and reason.
+// similar tracks the distinct messages of events with the same source, type and reason.
 type similar struct {
 	class
 	reason string
-	// messages are those that are known. The first MaxSimilar-1 came before any was combined.
+	// messages holds the remembered messages. The first MaxSimilar-1 arrived before combining
+	// began.
 	messages []known
-	// forgotten is how many were forgotten so far.
+	// forgotten counts the evictions from messages so far.
 	forgotten int
 	last      time.Duration
 }
 
-// known is a message, and how many were forgotten before it came.
+// known is a remembered message, with the eviction count at the time it arrived.
 type known struct {
 	message string
 	after   int
 }
 
-// bucket is the filter of one source and type. It holds when the bucket will
-// be full again.
+// bucket is the token bucket that rate-limits events of one source and type. It stores the time at
+// which it will be full again.
 type bucket struct {
 	class
 	full time.Duration
@@ -148,8 +149,8 @@ func (o *Object) Observe(e Event) *Entry {
 	return entry
 }
 
-// use returns the entry of a key: the one that is there, or a new one in the place
-// of that which was used longest ago.
+// use returns the entry for a key, creating it if necessary. If the cache is full, it evicts the
+// least recently used entry.
 func (o *Object) use(k key, at time.Duration) *Entry {
 	if entry := o.entries[k]; entry != nil {
 		o.used.MoveToFront(entry.used)
@@ -168,7 +169,7 @@ func (o *Object) use(k key, at time.Duration) *Entry {
 	return entry
 }
 
-// aggregate reports whether the event goes into a combined one (client-go:
+// aggregate reports whether the event is merged into a combined event (client-go:
 // EventAggregator.EventAggregate).
 func (o *Object) aggregate(e Event) bool {
 	s := o.find(e)

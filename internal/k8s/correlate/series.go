@@ -19,8 +19,9 @@ type Series struct {
 	revision string
 }
 
-// When the recorder looks at its events, from its start on: at those that have not been repeated lately, which it
-// forgets then, and at all, to write how often they have been (finishTime, refreshTime).
+// The recorder runs two periodic tasks, timed from its start. Every finishPeriod it drops the
+// series that have not repeated recently, and every refreshPeriod it writes the counts of all
+// series (client-go: finishTime, refreshTime).
 const (
 	finishPeriod  = 6 * time.Minute
 	refreshPeriod = 30 * time.Minute
@@ -38,7 +39,7 @@ func (o *Object) Again(e Event, revision string) (s *Series, now bool) {
 	return o.series, true
 }
 
-// end is when the recorder forgets the event.
+// end returns the time at which the recorder drops the series.
 func (s *Series) end() time.Duration { return (s.Last/finishPeriod + 2) * finishPeriod }
 
 // Wait is how long it is until the repeats are written that were only counted; 0: that is now.

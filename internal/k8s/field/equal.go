@@ -51,7 +51,7 @@ var (
 	timeType   = reflect.TypeFor[time.Time]()
 )
 
-// isSame asks a text whether another one means the same.
+// isSame reports whether x has an IsSame method that considers the string y equivalent.
 func isSame(x, y reflect.Value) bool {
 	text, ok := x.Interface().(interface{ IsSame(text string) bool })
 	return ok && text.IsSame(y.String())
@@ -91,7 +91,7 @@ func equalByDefault(x, y reflect.Value, of reflect.Type, i int) bool {
 // IsZero reports whether *p is the zero value of its type.
 func IsZero[T any](p *T) bool { return reflect.ValueOf(p).Elem().IsZero() }
 
-// timeOf is the time that v holds. One that is read where it is costs no memory.
+// timeOf returns the time.Time in v. It avoids an allocation if v is addressable.
 func timeOf(v reflect.Value) time.Time {
 	if v.CanAddr() {
 		return *v.Addr().Interface().(*time.Time)

@@ -153,9 +153,8 @@ var Omitted = omitted{}
 
 type omitted struct{}
 
-// show writes a value as field.Error's ErrorBody does: a string in Go's
-// quotes, anything else as JSON. A value of a named string type is written as
-// JSON too: "\u003c" for "<".
+// show formats a value like ErrorBody of upstream's field.Error: a string with Go quoting, and
+// anything else as JSON. Named string types are also formatted as JSON, so "<" becomes "\u003c".
 func show(value any) string {
 	switch v := value.(type) {
 	case omitted:

@@ -11,7 +11,7 @@ func isLowerAlphanumeric(c byte) bool { return isLower(c) || '0' <= c && c <= '9
 // byteSet is a set of bytes.
 type byteSet [256]bool
 
-// setOf is the set of the bytes that are in a class, and of further ones.
+// setOf returns the set of bytes that satisfy class or appear in further.
 func setOf(class func(byte) bool, further string) *byteSet {
 	var set byteSet
 	for c := range set {
@@ -29,8 +29,8 @@ var (
 	inHTTPPath        = setOf(isAlphanumeric, "/-._~%!$&'()*+,;=:")
 )
 
-// isMadeOf reports whether a text begins and ends with a byte of one set, and has
-// only bytes of another one. An empty text does not.
+// isMadeOf reports whether s is non-empty, starts and ends with bytes from ends, and contains only
+// bytes from all.
 func isMadeOf(s string, ends, all *byteSet) bool {
 	if s == "" || !ends[s[0]] || !ends[s[len(s)-1]] {
 		return false

@@ -38,7 +38,7 @@ func appendInternal(text []byte, v reflect.Value) ([]byte, error) {
 	return append(text, plain...), err
 }
 
-// appendEach writes a list of n elements between two brackets.
+// appendEach appends n comma-separated elements, enclosed in the brackets from and to.
 func appendEach(text []byte, from, to byte, n int, element func([]byte, int) ([]byte, error)) (_ []byte, err error) {
 	text = append(text, from)
 	for i := range n {

@@ -10,19 +10,19 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// maxAnnotationsSize is the most that all annotations of an object may take
-// together, keys and values, in bytes.
+// maxAnnotationsSize is the limit, in bytes, on the total size of an object's annotation keys and
+// values.
 const maxAnnotationsSize = 256 * 1024
 
-// The finalizers that have no domain before them.
+// These standard finalizers need no domain prefix.
 const (
 	finalizerKubernetes = "kubernetes"
 	finalizerOrphan     = "orphan"
 	finalizerForeground = "foregroundDeletion"
 )
 
-// nameCheck returns what is wrong with a name; a prefix is one that will have
-// something appended.
+// nameCheck returns the validation errors for a name. If prefix is true, a suffix will be appended
+// to the name later.
 type nameCheck func(name string, prefix bool) []string
 
 // ObjectMeta checks the metadata of an object that lives in a namespace and
@@ -58,8 +58,8 @@ func (e *Errors) objectNames(p Path, m *jobsim.ObjectMeta, check nameCheck) {
 	}
 }
 
-// isSubdomainName lets a prefix end in a dash. Like upstream's
-// maskTrailingDash it then does not look at the last two bytes at all.
+// isSubdomainName validates a DNS subdomain name, allowing a prefix to end in a dash. Like
+// upstream's maskTrailingDash, it then ignores the last two bytes.
 func isSubdomainName(name string, prefix bool) []string {
 	if prefix && len(name) > 1 && strings.HasSuffix(name, "-") {
 		name = name[:len(name)-2] + "a"
@@ -100,8 +100,8 @@ func (e *Errors) ObjectMetaCreate(p Path, m *jobsim.ObjectMeta) {
 	}
 }
 
-// timestamp returns a time as metav1.Time writes it, whole seconds in UTC, and
-// nil for none.
+// timestamp formats a time like metav1.Time, in whole seconds and UTC. It returns nil for a nil or
+// zero time.
 func timestamp(t *time.Time) *string {
 	if t == nil || t.IsZero() {
 		return nil
@@ -120,8 +120,7 @@ func (e *Errors) noNewFinalizers(p Path, finalizers, old []string) {
 		slices.Compact(added)))
 }
 
-// wrongKeys are the keys, in order, of the labels or annotations that something
-// is wrong with.
+// wrongKeys returns the sorted keys of the entries for which isWrong is true.
 func wrongKeys(m map[string]string, isWrong func(key, value string) bool) []string {
 	var keys []string
 	for key, value := range m {
@@ -194,8 +193,8 @@ func (e *Errors) ownerReference(p Path, r *jobsim.OwnerReference) {
 	}
 }
 
-// groupVersion splits an apiVersion as schema.ParseGroupVersion does. One with
-// two slashes has neither part.
+// groupVersion splits an apiVersion like schema.ParseGroupVersion. It returns empty strings if
+// there is more than one slash.
 func groupVersion(apiVersion string) (group, version string) {
 	group, version, found := strings.Cut(apiVersion, "/")
 	if !found {
@@ -216,8 +215,8 @@ func (e *Errors) finalizers(p Path, finalizers []string) {
 	}
 }
 
-// finalizerNames checks that each finalizer has a domain or is one of the
-// three that Kubernetes itself uses without.
+// finalizerNames checks that each finalizer has a domain prefix or is one of the three standard
+// finalizers.
 func (e *Errors) finalizerNames(p Path, finalizers []string) {
 	standard := []string{finalizerKubernetes, finalizerOrphan, finalizerForeground}
 	for i, f := range finalizers {

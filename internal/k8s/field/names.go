@@ -6,20 +6,19 @@ import (
 	"unicode"
 )
 
-// The longest names that the API takes, in bytes.
+// These are the maximum name lengths that the API server accepts, in bytes.
 const (
-	maxLabelLen     = 63  // a DNS label, the value of a label, the name part of its key
+	maxLabelLen     = 63  // a DNS label, a label value, or the name part of a label key
 	maxSubdomainLen = 253 // a DNS subdomain
 )
 
-// format is a form that a text must have, with the API server's description of
-// it.
+// format is a required string format, with the API server's description of it.
 type format struct {
 	pattern  string
 	words    string
 	examples string
-	// matches reports whether a text has the form: what the pattern says, in code
-	// that is many times as fast. Each object that is created is checked.
+	// matches reports whether a string has the format. It is equivalent to the pattern but much
+	// faster, which matters because every created object is validated.
 	matches func(string) bool
 }
 
@@ -172,8 +171,8 @@ func IsEnvVarName(value string) []string {
 	return nil
 }
 
-// isPathSegment returns what keeps name from being one part of a URL. A prefix
-// is a name that will have something appended.
+// isPathSegment returns the reasons why name is not a valid URL path segment. If prefix is true, a
+// suffix will be appended to the name later.
 func isPathSegment(name string, prefix bool) []string {
 	if !prefix && (name == "." || name == "..") {
 		return []string{"may not be '" + name + "'"}

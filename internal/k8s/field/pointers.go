@@ -8,7 +8,7 @@ import (
 // SetDefault fills a field that was not given.
 func SetDefault[T any](to **T, value T) {
 	if *to == nil {
-		fresh := value // only now does a copy move to the heap
+		fresh := value // copy here so that value escapes to the heap only if it is needed
 		*to = &fresh
 	}
 }

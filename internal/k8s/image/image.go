@@ -21,11 +21,11 @@ var (
 const (
 	hostLabel = `[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?`
 
-	// The registry that an image comes from where its name has none, and its
-	// name of old.
+	// defaultHost is the registry of an image whose name has no host, and legacyHost is its old
+	// name.
 	defaultHost = "docker.io"
 	legacyHost  = "index.docker.io"
-	// officialPrefix holds the images of defaultHost that have a single name.
+	// officialPrefix is prepended to single-component image names on defaultHost.
 	officialPrefix   = "library/"
 	maxRepositoryLen = 255
 	maxTagLen        = 128
@@ -100,8 +100,8 @@ func IsLatest(name string) bool {
 	return err == nil && (r.Tag == latest || r.Tag == "" && r.Digest == "")
 }
 
-// splitHost finds the registry of an image: what stands before the first
-// slash, if it looks like a host. Otherwise it is Docker Hub.
+// splitHost splits an image name into its registry and the rest. The registry is the part before
+// the first slash if that looks like a host, and Docker Hub otherwise.
 func splitHost(name string) (host, rest string) {
 	first, rest, found := strings.Cut(name, "/")
 	looksLikeHost := first == "localhost" || strings.ContainsAny(first, ".:") || strings.ToLower(first) != first
@@ -119,7 +119,7 @@ func splitHost(name string) (host, rest string) {
 	return host, rest
 }
 
-// cutTag cuts the tag off. It follows a colon in the last part of the name.
+// cutTag splits off the tag, which follows a colon in the last path component.
 func cutTag(s string) (repository, tag string, found bool) {
 	colon := strings.LastIndexByte(s, ':')
 	if colon < 0 || colon < strings.LastIndexByte(s, '/') {
@@ -137,8 +137,8 @@ func isRepository(path string) bool {
 	return len(path) <= maxRepositoryLen
 }
 
-// isPlain reports whether a part has only small letters and digits, as most have: it is
-// in order without a regular expression.
+// isPlain reports whether a path component has only lowercase letters and digits. Such a component
+// is valid, so the common case needs no regular expression.
 func isPlain(part string) bool {
 	for i := range len(part) {
 		if !isLowerOrDigit(part[i]) {
@@ -148,8 +148,8 @@ func isPlain(part string) bool {
 	return part != ""
 }
 
-// isTag reports whether a text is up to 128 letters, digits, underscores, dots and dashes,
-// and begins with neither of the last two.
+// isTag reports whether tag consists of 1 to 128 letters, digits, underscores, dots and dashes, and
+// does not start with a dot or dash.
 func isTag(tag string) bool {
 	for i := range len(tag) {
 		c := tag[i]

@@ -10,11 +10,11 @@ import (
 	"strings"
 )
 
-// comparison is a condition with an operator: @.type=="Complete".
+// comparison matches a condition with an operator, such as @.type=="Complete".
 var comparison = regexp.MustCompile(`^([^!<>=]+)([!<>=]+)(.+?)$`)
 
-// filter reads [?(CONDITION)]: the items of a list for which it holds. Without an operator it
-// holds where the path leads to something.
+// filter parses [?(CONDITION)], which selects the list items that satisfy the condition. A
+// condition without an operator tests whether its path exists.
 func filter(condition string) (step, error) {
 	holds, err := parseCondition(condition)
 	if err != nil {
@@ -86,7 +86,8 @@ var operators = map[string]func(order int) bool{
 	">=": func(order int) bool { return order >= 0 },
 }
 
-// operand reads a path, or a text in quotes, a number or a boolean, as a path to it.
+// operand parses one side of a comparison. A quoted string, number or boolean becomes a Path that
+// yields that constant.
 func operand(text string) (Path, error) {
 	text = strings.TrimSpace(text)
 	constant := func(value any) Path { return Path{func([]any) ([]any, error) { return []any{value}, nil }} }
@@ -126,7 +127,7 @@ func order(a, b any) (int, error) {
 	return 0, errors.New("incompatible types for comparison")
 }
 
-// unquote returns the text of a Go string in double or single quotes.
+// unquote returns the value of a Go string literal in double or single quotes.
 func unquote(text string) (string, error) {
 	if len(text) < 2 || text[0] != text[len(text)-1] {
 		return "", fmt.Errorf("unterminated quoted string")

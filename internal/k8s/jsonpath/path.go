@@ -13,10 +13,10 @@ import (
 // Path is the steps from a value to others.
 type Path []step
 
-// step goes from some values to those that they lead to.
+// step is one element of a path. It maps the current values to the values that it selects.
 type step func(values []any) ([]any, error)
 
-// each is a step that goes from each value by itself.
+// each returns a step that applies from to every value and concatenates the results.
 func each(from func(value any) ([]any, error)) step {
 	return func(values []any) (all []any, err error) {
 		for _, value := range values {
@@ -84,10 +84,10 @@ func ParsePath(text string) (Path, error) {
 	return p, nil
 }
 
-// fieldName is a name in which a backslash goes before a dot that is part of it.
+// fieldName matches a field name, in which a literal dot is escaped with a backslash.
 var fieldName = regexp.MustCompile(`^(?:\\.|[^\\.,\[\]$@{}\s])*`)
 
-// cutBracket splits [inside] off a text. Brackets in quotes do not count.
+// cutBracket splits a leading "[inside]" from text. It ignores brackets within quotes.
 func cutBracket(text string) (inside, behind string, found bool) {
 	var quote byte
 	for i := 1; i < len(text); i++ {
@@ -105,7 +105,7 @@ func cutBracket(text string) (inside, behind string, found bool) {
 	return "", "", false
 }
 
-// bracket reads what stands in brackets.
+// bracket parses the contents of a pair of brackets: a filter, union, quoted name or slice.
 func bracket(text string) (step, error) {
 	if condition, ok := strings.CutPrefix(text, "?("); ok {
 		return filter(strings.TrimSuffix(condition, ")"))
@@ -114,7 +114,7 @@ func bracket(text string) (step, error) {
 		return union(parts)
 	}
 	if name, ok := strings.CutPrefix(text, "'"); ok && strings.HasSuffix(name, "'") {
-		path, err := ParsePath("." + strings.TrimSuffix(name, "'")) // a dot in quotes is one all the same
+		path, err := ParsePath("." + strings.TrimSuffix(name, "'")) // a dot separates fields even within quotes
 		return path.follow, err
 	}
 	if text == "*" {
@@ -154,7 +154,7 @@ func field(name string) step {
 	})
 }
 
-// inner is .*: the values of a map, in the order of their names, or the items of a list.
+// inner implements ".*". It returns the items of a list, or the values of a map sorted by key.
 func inner(value any) ([]any, error) {
 	switch v := value.(type) {
 	case []any:
@@ -169,7 +169,8 @@ func inner(value any) ([]any, error) {
 	return nil, nil
 }
 
-// withInner is ..: a value that has others in it, and all of these that have, too.
+// withInner implements recursive descent (".."). It returns every non-empty map or list at or below
+// value.
 func withInner(value any) ([]any, error) {
 	values, err := inner(value)
 	if err != nil || len(values) == 0 {
@@ -188,8 +189,8 @@ func withInner(value any) ([]any, error) {
 
 var sliceText = regexp.MustCompile(`^(-?\d*)(:-?\d*)?(:-?\d*)?$`)
 
-// slice reads [n], [from:to] and [from:to:step]. A negative number counts from the end.
-// Numbers have 64 bits on every machine, so that a template means the same on all.
+// slice parses [n], [from:to] and [from:to:step]. A negative index counts from the end. Indexes are
+// 64-bit, so that a template behaves the same on every platform.
 func slice(text string) (step, error) {
 	match := sliceText.FindStringSubmatch(text)
 	if match == nil || text == "" {

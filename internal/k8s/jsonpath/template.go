@@ -17,10 +17,10 @@ import (
 // Template is a text with expressions in braces.
 type Template struct{ parts []part }
 
-// part is a text, an expression, or a range with what is repeated for each of its results.
+// part is a piece of a template: literal text, an expression, or a range with its body.
 type part struct {
 	text   string
-	path   Path // nil: text
+	path   Path // nil for literal text
 	repeat []part
 }
 
@@ -66,7 +66,7 @@ func write(b *strings.Builder, parts []part, value any) error {
 	return nil
 }
 
-// writeValue writes a result, behind a space if it is not the first.
+// writeValue writes the i-th result, preceded by a space unless it is the first.
 func writeValue(b *strings.Builder, i int, value any) error {
 	if i > 0 {
 		b.WriteByte(' ')
@@ -86,7 +86,7 @@ func writeValue(b *strings.Builder, i int, value any) error {
 	return nil
 }
 
-// parser goes through a template.
+// parser holds a template and the current position in it.
 type parser struct {
 	text string
 	at   int
@@ -94,7 +94,7 @@ type parser struct {
 
 func (p *parser) rest() string { return p.text[p.at:] }
 
-// parts reads up to the end, or within a range up to {end}.
+// parts parses up to the end of the template or, if inRange is true, up to the matching {end}.
 func (p *parser) parts(inRange bool) ([]part, error) {
 	parts := []part{}
 	for p.rest() != "" {

@@ -24,8 +24,8 @@ type Node struct {
 // Never is no moment.
 const Never time.Duration = 1<<63 - 1
 
-// How the taints are spread (upstream: ComputeZoneState, ReducedQPSFunc;
-// kube-controller-manager: --node-eviction-rate, --secondary-node-eviction-rate,
+// These constants limit the rate at which nodes are tainted (upstream: ComputeZoneState,
+// ReducedQPSFunc; kube-controller-manager: --node-eviction-rate, --secondary-node-eviction-rate,
 // --large-cluster-size-threshold, --unhealthy-zone-threshold).
 const (
 	interval          = 10 * time.Second
@@ -39,21 +39,21 @@ const (
 // cluster in which all is well.
 type Zones struct{ list []*zone }
 
-// zone is one that has nodes.
+// zone holds the tainting state of a zone that has at least one node.
 type zone struct {
 	name  string
 	state state
-	// silent and all are how many nodes there are.
+	// silent is the number of unresponsive nodes in the zone, and all is the total number.
 	silent, all int
-	// removed is how many nodes wait for their taint that are not there any more.
+	// removed is the number of deleted nodes that are still queued for a taint.
 	removed int
-	// interval is the time between two taints; 0: that of a zone in which all is well.
+	// interval is the time between two taints. Zero means the default interval of a healthy zone.
 	interval time.Duration
 	// next is when the next node may be tainted.
 	next time.Duration
 }
 
-// state is how many nodes are silent.
+// state classifies a zone by the share of its nodes that are unresponsive.
 type state int
 
 const (
@@ -88,7 +88,7 @@ func (z *Zones) Removed(zone string) {
 	}
 }
 
-// count finds the zones, and how many nodes of each are silent.
+// count updates the list of zones and each zone's total and unresponsive node counts.
 func (z *Zones) count(nodes []Node) {
 	for _, one := range z.list {
 		one.silent, one.all = 0, 0
@@ -107,9 +107,9 @@ func (z *Zones) count(nodes []Node) {
 	z.list = slices.DeleteFunc(z.list, func(one *zone) bool { return one.all == 0 })
 }
 
-// limit changes the pace of zones whose state has changed, and reports whether all nodes of the cluster
-// have fallen silent. Then none is tainted, while a zone of which only its own nodes are silent
-// goes on as usual (upstream: handleDisruption).
+// limit updates the taint rate of zones whose state changed, and reports whether every node in the
+// cluster has just become unresponsive. In that case no node is tainted. If only one zone is
+// entirely unresponsive, it keeps the normal rate (upstream: handleDisruption).
 func (z *Zones) limit(now time.Duration) (isOut bool) {
 	isOut, wasOut := true, true
 	for _, one := range z.list {
@@ -142,7 +142,7 @@ func stateOf(silent, all int) state {
 	return normal
 }
 
-// intervalIn is the time between two taints.
+// intervalIn returns the time between two taints for a zone with the given state and size.
 func intervalIn(s state, nodes int) time.Duration {
 	switch {
 	case s != partial:
@@ -153,8 +153,8 @@ func intervalIn(s state, nodes int) time.Duration {
 	return Never
 }
 
-// limit changes the interval. Whoever had to wait goes on waiting, for a whole interval
-// (upstream: RateLimitedTimedQueue.SwapLimiter).
+// limit changes the zone's taint interval. If a node is already waiting, it waits a full new
+// interval (upstream: RateLimitedTimedQueue.SwapLimiter).
 func (z *zone) limit(now, to time.Duration) {
 	switch {
 	case to == max(z.interval, interval):
@@ -167,7 +167,8 @@ func (z *zone) limit(now, to time.Duration) {
 	z.interval = to
 }
 
-// taint gives silent nodes of the zone the taint, as many as there may be by now.
+// taint taints as many of the zone's unresponsive nodes as the rate limit allows. It returns when
+// to try again, or Never if no node is waiting.
 func (z *zone) taint(now time.Duration, nodes []Node) (again time.Duration) {
 	for ; z.removed > 0; z.removed-- {
 		if !z.takeTurn(now) {
@@ -186,7 +187,8 @@ func (z *zone) taint(now time.Duration, nodes []Node) (again time.Duration) {
 	return Never
 }
 
-// takeTurn reports whether a node may have its taint now, and has the next one wait then.
+// takeTurn reports whether the rate limit allows a taint now. If so, it starts the wait for the
+// next taint.
 func (z *zone) takeTurn(now time.Duration) bool {
 	if z.next > now {
 		return false

@@ -70,7 +70,7 @@ func (m merging) difference(last, manifest []any, retains bool) []any {
 	return patch
 }
 
-// without are the items of a list whose names another does not have.
+// without returns the items of list whose names do not appear in other.
 func (m merging) without(list, other []any) []any {
 	places := m.places(other)
 	rest := []any{}

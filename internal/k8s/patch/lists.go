@@ -33,10 +33,11 @@ var MergedLists = map[string]string{
 // the manifest lacks, such as the old source of a volume.
 func RetainsKeys(list string) bool { return list == "volumes" || list == "resourceClaims" }
 
-// merging merges lists whose items have this key; empty: they are texts.
+// merging merges lists of objects by a merge key. If the key is empty, the items are strings.
 type merging struct{ key string }
 
-// name is what an item is distinguished by, as a text.
+// name returns a string that identifies a list item: its merge key's value, or the item itself if
+// there is no key.
 func (m merging) name(item any) string {
 	if m.key != "" {
 		item = fields(item)[m.key]
@@ -46,12 +47,12 @@ func (m merging) name(item any) string {
 	}
 	text, err := json.Marshal(item)
 	if err != nil {
-		return err.Error() // it came from JSON: there is none
+		return err.Error() // unreachable: the item was decoded from JSON
 	}
 	return string(text)
 }
 
-// places are the first places of the names in a list.
+// places maps each item name to the index of its first occurrence in list.
 func (m merging) places(list []any) map[string]int {
 	places := make(map[string]int, len(list))
 	for i, item := range list {
@@ -64,7 +65,8 @@ func (m merging) places(list []any) map[string]int {
 
 func has(places map[string]int, name string) bool { _, ok := places[name]; return ok }
 
-// check refuses an item that has no name (upstream: ErrBadArgType, ErrNoMergeKey).
+// check returns an error if an item has the wrong type or lacks the merge key (upstream:
+// ErrBadArgType, ErrNoMergeKey).
 func (m merging) check(item any) error {
 	object, isObject := item.(map[string]any)
 	switch {
@@ -78,8 +80,8 @@ func (m merging) check(item any) error {
 	return nil
 }
 
-// with returns a list with the items of a patch merged into it: first those that were there
-// before and are kept, and then the new ones (upstream: mergeSlice).
+// with merges the items of a patch into a list. The result has the kept items first, followed by
+// the new items (upstream: mergeSlice).
 func (m merging) with(before, patch []any) (merged []any, kept int, err error) {
 	given, gone := []any{}, []any{}
 	replaces := false
@@ -125,8 +127,8 @@ func (m merging) with(before, patch []any) (merged []any, kept int, err error) {
 	return merged, kept, nil
 }
 
-// ordered puts the items that order names into its order. The others stay in front of those
-// that they were in front of before (upstream: normalizeElementOrder, mergeSortedSlice).
+// ordered sorts the items that appear in order into that order. Every other item stays ahead of the
+// items that it originally preceded (upstream: normalizeElementOrder, mergeSortedSlice).
 func (m merging) ordered(list, order, before []any) []any {
 	wanted, was := m.places(order), m.places(before)
 	var named, others []any
@@ -149,7 +151,7 @@ func (m merging) ordered(list, order, before []any) []any {
 	return append(sorted, others...)
 }
 
-// inOrder checks that the items of a patch come in the order that it asks for (upstream:
+// inOrder checks that the items of a patch follow its $setElementOrder list (upstream:
 // validatePatchWithSetOrderList).
 func (m merging) inOrder(patch, order []any) error {
 	if len(order) == 0 {

@@ -8,8 +8,8 @@ import (
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 )
 
-// The API server takes so many operations, and copies so many bytes in all (upstream:
-// maxJSONPatchOperations, and JSONPatchMaxCopyBytes of the server's Config).
+// These are the API server's limits on the number of operations and the total bytes copied in a
+// JSON patch (upstream: maxJSONPatchOperations, and JSONPatchMaxCopyBytes of the server's Config).
 const (
 	maxOperations = 10_000
 	maxCopied     = 3 << 20
@@ -39,8 +39,8 @@ func Operate(current map[string]any, operations jsonpatch.Patch) (changed map[st
 	return changed, Decode(text, &changed)
 }
 
-// apply applies the operations up to each copy at once, and sees how much that has added. The
-// library's own bound is a variable that all who use the library share.
+// apply applies a JSON patch, running each copy operation separately to enforce maxCopied. It
+// cannot use the library's own limit, which is a global variable shared with other importers.
 func apply(operations jsonpatch.Patch, text []byte) ([]byte, error) {
 	for copied := 0; len(operations) > 0; {
 		n := 1 + slices.IndexFunc(operations, func(o jsonpatch.Operation) bool { return o.Kind() == "copy" })

@@ -82,7 +82,7 @@ func Merge(current, patch map[string]any) map[string]any {
 	return merged
 }
 
-// cloned is a copy that can be written to.
+// cloned returns a shallow copy of m that is never nil.
 func cloned(m map[string]any) map[string]any {
 	if m == nil {
 		return map[string]any{}

@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// The fields of a strategic merge patch that say how to merge, with the values of the first. The
-// last two stand before the name of a list.
+// These are the directives of a strategic merge patch and the values of $patch. elementOrder and
+// deleteFrom are prefixes for the name of a list.
 const (
 	directive    = "$patch"
 	toDelete     = "delete"
@@ -57,7 +57,8 @@ func unknownDirective(to any, in map[string]any) *Error {
 	return failed("unknown patch type: %s in map: %s", legible.Line(fmt.Sprint(to)), legible.Line(fmt.Sprint(in)))
 }
 
-// retain removes the fields that a patch with $retainKeys does not name there.
+// retain removes the fields that are not listed in the patch's $retainKeys, if it has that
+// directive.
 func retain(merged, patch map[string]any) error {
 	value, ok := patch[retainKeys]
 	if !ok {
@@ -73,8 +74,8 @@ func retain(merged, patch map[string]any) error {
 	return nil
 }
 
-// names are the fields that a patch is about, in a fixed order, so that of several mistakes
-// always the same is reported.
+// names returns the fields that a patch affects. They are sorted so that a patch with several
+// errors always reports the same error.
 func names(patch map[string]any) []string {
 	var list []string
 	for name := range patch {
@@ -89,7 +90,7 @@ func names(patch map[string]any) []string {
 	return slices.Compact(list)
 }
 
-// mergedField returns what a patch makes of the value of a field; nil: the field goes.
+// mergedField returns a field's value after the patch, or nil if the field is removed.
 func mergedField(name string, current any, patch map[string]any) (any, error) {
 	value, given := patch[name]
 	if given && value == nil {
@@ -113,7 +114,7 @@ func mergedField(name string, current any, patch map[string]any) (any, error) {
 	return plain(value), nil
 }
 
-// field is mergedField for a list that is merged.
+// field returns the patched value of a list field that uses the merge strategy.
 func (m merging) field(name string, current any, patch map[string]any) (any, error) {
 	changes := items(patch[name])
 	order, ordered := patch[elementOrder+name].([]any)
@@ -136,13 +137,13 @@ func (m merging) field(name string, current any, patch map[string]any) (any, err
 	if !ordered {
 		return m.ordered(merged, changes, merged[:kept]), nil
 	}
-	// With an order the API server takes what is new for as old as what it replaces: its code
-	// keeps both in one array.
+	// With $setElementOrder, the API server treats new items as if they had been in the original
+	// list in place of the deleted items, because upstream's two lists share one array.
 	return m.ordered(merged, order, merged[:min(len(before), len(merged))]), nil
 }
 
-// plain is a value that is new, without its nulls, and without what only says how to merge; nil:
-// nothing is left (upstream: discardNullValuesFromPatch, removeDirectives).
+// plain strips nulls and patch directives from a newly added value. It returns nil if nothing is
+// left (upstream: discardNullValuesFromPatch, removeDirectives).
 func plain(value any) any {
 	switch value := value.(type) {
 	case map[string]any:

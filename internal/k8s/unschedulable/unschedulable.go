@@ -11,7 +11,7 @@ import (
 // Reasons are those for which nodes do not take a pod. They are combined with |.
 type Reasons uint16
 
-// The reasons, in the order in which the scheduler looks for them on each node.
+// These are the reasons, in the order in which the scheduler checks them on each node.
 const (
 	// Cordoned is a node that is to take no new pods.
 	Cordoned Reasons = 1 << iota
@@ -51,13 +51,13 @@ type Refusal struct {
 // The zero value has none.
 type Pods[P comparable] struct {
 	waiting []waiting[P]
-	// outdated: a node has changed since some of them were refused, so that the words for it
-	// would be others now.
+	// outdated is true if a node changed after some pods were refused, so that their
+	// FailedScheduling messages would now differ.
 	outdated bool
-	// mixed: one that does not wait for room may be behind one that does.
+	// mixed is true if a pod that is not waiting for capacity may be queued after a pod that is.
 	mixed   bool
 	refused map[Refusal]*refused
-	taken   int // how often Retry has begun, or there was another chance since
+	taken   int // incremented by each Retry and by each change that could alter a retry's result
 }
 
 type waiting[P comparable] struct {
@@ -65,11 +65,11 @@ type waiting[P comparable] struct {
 	*refused
 }
 
-// refused are the pods that wait after the same refusal.
+// refused counts the waiting pods that share a Refusal.
 type refused struct {
 	Refusal
 	pods int
-	// repeated is the number of taken after which it was said again.
+	// repeated is the value of Pods.taken when a retry last resulted in this Refusal.
 	repeated int
 }
 
@@ -96,7 +96,8 @@ func (w *Pods[P]) note(r Refusal) *refused {
 	return alike
 }
 
-// forget notes that a pod waits no longer, or is refused otherwise.
+// forget removes one pod from the count of a Refusal, because the pod stopped waiting or was
+// refused for another reason.
 func (w *Pods[P]) forget(alike *refused) {
 	if alike.pods--; alike.pods == 0 {
 		delete(w.refused, alike.Refusal)
@@ -186,7 +187,7 @@ func (w *Pods[P]) Retry(try func(P, Refusal) (again Refusal, refused bool)) {
 	for ; tried < len(w.waiting); tried++ {
 		one := w.waiting[tried]
 		if one.repeated == w.taken && len(w.refused) == 1 {
-			break // nor has any other a chance
+			break // every remaining pod would be refused too
 		}
 		if one.Reasons&Full != 0 && one.repeated != w.taken {
 			before := w.taken
@@ -205,13 +206,13 @@ func (w *Pods[P]) Retry(try func(P, Refusal) (again Refusal, refused bool)) {
 		kept++
 	}
 	gone := tried - kept
-	copy(w.waiting[gone:tried], w.waiting[:kept]) // most of those that wait are behind
+	copy(w.waiting[gone:tried], w.waiting[:kept]) // shift the kept pods, since the untried tail is usually longer
 	clear(w.waiting[:gone])
 	w.waiting = w.waiting[gone:]
 }
 
-// moveBack puts the pods that wait for room behind the others of their priority, since they are refused anew
-// (upstream: AddUnschedulableIfNotPresent sets the Timestamp).
+// moveBack moves the pods that wait for capacity after the other pods of the same priority, because
+// they are being refused again (upstream: AddUnschedulableIfNotPresent sets the Timestamp).
 func (w *Pods[P]) moveBack() {
 	if !w.mixed {
 		return
@@ -222,7 +223,7 @@ func (w *Pods[P]) moveBack() {
 	})
 }
 
-// take takes the i-th out. It is mostly the first, which costs the same however many wait.
+// take removes the i-th waiting pod. Removing the first pod, the common case, takes constant time.
 func (w *Pods[P]) take(i int) {
 	w.forget(w.waiting[i].refused)
 	if i > 0 {

@@ -3,12 +3,11 @@
 package uuid
 
 const (
-	size   = 36 // the length of the text
+	size   = 36 // the length of a formatted UUID
 	digits = "0123456789abcdef"
 )
 
-// places are where the two digits of each byte begin in the text. There is a dash between those
-// that are apart.
+// places holds the offset of each byte's two hex digits in a formatted UUID. The gaps are dashes.
 var places = [16]uint8{0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34}
 
 // Text returns the text of a UUID, with small letters.
@@ -35,7 +34,7 @@ func Parse(text string) (raw [16]byte, ok bool) {
 	return raw, true
 }
 
-// value is that of a digit; more than 15: it is none.
+// value returns the value of a lowercase hex digit, or 0xff for any other byte.
 func value(digit byte) byte {
 	switch {
 	case '0' <= digit && digit <= '9':

@@ -35,7 +35,7 @@ type Zone struct {
 	// have none.
 	DayGaps []time.Time
 
-	stretches []Stretch // in their order, without gaps
+	stretches []Stretch // in chronological order, without gaps
 }
 
 // Stretch is a time between two clock changes.
@@ -58,11 +58,11 @@ type Stretch struct {
 // UTC has no clock changes.
 var UTC = newZone(time.UTC)
 
-// index is how each zone of the archive is loaded, once.
+// index returns a loader for each zone in the archive, by name. Each zone is loaded at most once.
 var index = sync.OnceValue(func() map[string]func() (*Zone, error) {
 	files, err := zip.NewReader(strings.NewReader(archive), int64(len(archive)))
 	if err != nil {
-		panic("zones: the archive cannot be read: " + err.Error()) // it is part of the program
+		panic("zones: the archive cannot be read: " + err.Error()) // the archive is embedded in the program
 	}
 	loaders := make(map[string]func() (*Zone, error), len(files.File))
 	for _, f := range files.File {
@@ -116,8 +116,8 @@ func load(f *zip.File) (*Zone, error) {
 	return newZone(location), nil
 }
 
-// The years whose clock changes are at hand. No rule of the database leaves out
-// a day every year, so there is no gap after those that are found.
+// Clock changes are precomputed for the years from firstYear up to lastYear. No rule in the time
+// zone database skips a day every year, so no days are skipped after that range.
 const firstYear, lastYear = 1970, 2100
 
 func newZone(location *time.Location) *Zone {
@@ -141,7 +141,8 @@ func newZone(location *time.Location) *Zone {
 	}
 }
 
-// settled is when a clock change is settled, see [Stretch].
+// settled returns the time from which a clock change no longer affects calendar arithmetic; see
+// [Stretch].
 func settled(at time.Time, by time.Duration) time.Time {
 	if by == 0 {
 		return at
@@ -179,9 +180,8 @@ func NextShift(t, end time.Time) (time.Time, time.Duration) {
 	}
 }
 
-// nextBound is where package time says that another zone begins to be in
-// effect; zero: none does. On the last day of a leap year ZoneBounds of Go 1.26
-// may return a moment that has passed.
+// nextBound returns the next zone transition after t, or the zero time if there is none. It works
+// around Go 1.26, whose ZoneBounds can return a past time on the last day of a leap year.
 func nextBound(t time.Time) time.Time {
 	_, end := t.ZoneBounds()
 	if end.IsZero() || end.After(t) {

@@ -13,7 +13,7 @@ func Word(word string, among []string) string {
 			return other
 		}
 		if max(len(other)-len(word), len(word)-len(other)) >= bestDistance {
-			continue // so that a very long word costs nothing
+			continue // avoids computing the distance for a very long word
 		}
 		if d := distance(other, word); d < bestDistance {
 			best, bestDistance = other, d
@@ -22,8 +22,8 @@ func Word(word string, among []string) string {
 	return best
 }
 
-// distance is how many letters have to be inserted, removed, replaced or
-// swapped with their neighbour to make a into b.
+// distance returns the number of insertions, deletions, substitutions and adjacent swaps needed to
+// turn a into b.
 func distance(a, b string) int {
 	before, last, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range row {
