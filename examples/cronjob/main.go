@@ -40,7 +40,8 @@ func main() {
 	}
 }
 
-// fromTheSchedule needs no cluster.
+// fromTheSchedule prints a year's skipped and repeated runs, using only the schedule and no
+// cluster.
 func fromTheSchedule() error {
 	slots, err := cronjob.Controller{}.Slots(nightly(), cronjob.Interval{From: sim.DefaultStart, To: sim.DefaultStart.Add(year)})
 	if err != nil {
@@ -55,8 +56,8 @@ func fromTheSchedule() error {
 	return nil
 }
 
-// simulated is the same year where one backup in a hundred takes two days, and
-// the controller is down for a week in July.
+// simulated simulates the same year, in which one backup in a hundred takes two days and the
+// controller is down for a week in July.
 func simulated() error {
 	c, err := sim.New(sim.Config{
 		Workload: workload.Chance(0.01, workload.After(48*time.Hour, workload.Succeed()), workload.After(time.Hour, workload.Succeed())),
@@ -88,7 +89,7 @@ func simulated() error {
 	if err := kubectl.Run(c, os.Stdout, "get", "cronjobs,jobs"); err != nil {
 		return err
 	}
-	// Such a run has no end of its own.
+	// A cluster with a CronJob never becomes idle, so Run returns an error.
 	if endless, ok := errors.AsType[*sim.EndlessError](c.Run()); ok {
 		fmt.Println("\nRun:", endless)
 	}

@@ -41,21 +41,21 @@ func main() {
 type scheduler struct {
 	job    *job.Job
 	rules  job.Controller
-	pods   []*pod.Pod // those that are not history
+	pods   []*pod.Pod // the pods that still matter to a sync
 	stop   map[jobsim.UID]context.CancelFunc
 	made   int
 	record backoff.Record
-	failed int // syncs in a row
+	failed int // consecutive failed syncs
 	ended  chan end
 }
 
-// end is a process that is over.
+// end reports that a pod's process has exited.
 type end struct {
 	pod  *pod.Pod
 	code int32
 }
 
-// newScheduler has one Job, whose pods run the command.
+// newScheduler returns a scheduler for one Job whose pods run the command.
 func newScheduler(name string, spec job.Spec, command ...string) (*scheduler, error) {
 	spec.Template.Spec = pod.Spec{
 		RestartPolicy:                 pod.RestartNever,
@@ -68,15 +68,15 @@ func newScheduler(name string, spec job.Spec, command ...string) (*scheduler, er
 	}
 	return &scheduler{
 		job: j,
-		// A tenth of a second where Kubernetes waits for ten seconds.
+		// Start the back-off at 100ms instead of Kubernetes' 10s.
 		rules: job.Controller{PodFailureBackOff: &backoff.Exponential{Initial: 100 * time.Millisecond}},
 		stop:  map[jobsim.UID]context.CancelFunc{},
 		ended: make(chan end),
 	}, nil
 }
 
-// run syncs the Job until it is finished. Whatever happens to a pod goes
-// through this one loop, so that a sync sees nothing change.
+// run syncs the Job until it finishes. All pod changes go through this loop, so nothing changes
+// during a sync.
 func (s *scheduler) run() {
 	for {
 		wait := s.sync()
@@ -95,8 +95,8 @@ func (s *scheduler) run() {
 	}
 }
 
-// sync looks at the Job once, and returns when to look again; 0: when
-// something changes.
+// sync reconciles the Job once. It returns the delay until the next sync, or 0 to wait for a
+// change.
 func (s *scheduler) sync() time.Duration {
 	o := job.Observation{Now: time.Now(), Job: s.job, Pods: s.pods, Backoff: s.record}
 	plan := s.rules.Plan(o)
@@ -122,8 +122,8 @@ func (s *scheduler) sync() time.Duration {
 	return retry
 }
 
-// carryOut does what the Outcome asks for, in its order. Nothing in it can
-// fail: there is no API server between the scheduler and its memory.
+// carryOut applies the Outcome in the required order. No step can fail, because the state is in
+// memory rather than in an API server.
 func (s *scheduler) carryOut(out job.Outcome) {
 	s.report(out.Events...)
 	if out.Status != nil {
@@ -163,9 +163,9 @@ func (s *scheduler) create(c job.Creation) error {
 	return nil
 }
 
-// start runs the command. When the pod is deleted it gets SIGTERM, and is
-// killed after the grace period. A command that is not there is a pod that
-// fails; another error is the machine's, and the creation is tried again.
+// start runs the pod's command. When the pod is deleted, the process gets SIGTERM and is killed
+// after the grace period. A missing command makes the pod fail. Any other error is returned, so
+// that the creation is retried.
 func (s *scheduler) start(p *pod.Pod) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	command := p.Spec.Containers[0].Command
@@ -184,7 +184,7 @@ func (s *scheduler) start(p *pod.Pod) error {
 	go func() {
 		code := int32(0)
 		if missing {
-			code = 127 // as a shell has it
+			code = 127 // the shell's exit code for "command not found"
 		} else if err := process.Wait(); err != nil {
 			code = int32(max(1, process.ProcessState.ExitCode())) // -1 after a signal
 		}
@@ -193,8 +193,7 @@ func (s *scheduler) start(p *pod.Pod) error {
 	return nil
 }
 
-// delete marks the pod as deleted and stops its process. The pod is there until
-// the process has ended.
+// delete marks the pod as deleted and stops its process. The pod remains until the process exits.
 func (s *scheduler) delete(d job.Deletion) {
 	if d.Uncounted {
 		d.Pod.Finalizers = nil
@@ -213,8 +212,8 @@ func (s *scheduler) finish(e end) {
 	delete(s.stop, e.pod.UID)
 }
 
-// setEnd is what a kubelet writes. The rules need the time: the wait after a
-// failure counts from it.
+// setEnd writes the final pod status, as a kubelet would. The finish time is required because the
+// back-off is measured from it.
 func setEnd(p *pod.Pod, code int32) {
 	p.Status.Phase = pod.Succeeded
 	if code != 0 {
