@@ -76,7 +76,8 @@ func (e *UnsupportedError) Error() string {
 	return fmt.Sprintf("%s: cannot be bounded: %s", e.Field, e.Detail)
 }
 
-// maxRuns bounds the runs that a path may have: beyond it only formulas are asked.
+// maxRuns is the maximum number of container runs in a simulated path. Larger cases use only the
+// formulas.
 const maxRuns = 5000
 
 // Of computes the earliest and latest end of Job j and the most pods that it can create. The
@@ -99,26 +100,26 @@ func Of(j *job.Job, runs ...workload.Extent) (*Bounds, error) {
 	return b, nil
 }
 
-// subject is a Job that is being bounded.
+// subject is the Job whose bounds are being computed.
 type subject struct {
 	job  *job.Job
 	pods *pods
-	// slots is how many pods are active at most, and completions how many have to succeed; of a
-	// work queue it is 1.
+	// slots is the maximum number of active pods. completions is how many pods must succeed, which
+	// is 1 for a work queue.
 	slots, completions int64
 	isQueue            bool
-	// limit is backoffLimit, or with perIndex backoffLimitPerIndex. That one counts failed
-	// pods: under OnFailure, where containers are restarted instead, only backoffLimit matters
+	// limit is backoffLimitPerIndex if perIndex is set, and backoffLimit otherwise. The per-index
+	// limit counts failed pods, so with restartPolicy OnFailure only backoffLimit applies
 	// (pastBackoffLimitOnFailure in pkg/controller/job/job_controller.go).
 	limit    int64
 	perIndex bool
-	// ofAll is backoffLimit with perIndex: the failed pods of all indexes count for it.
+	// ofAll is backoffLimit if perIndex is set. It counts the failed pods of all indexes.
 	ofAll int64
-	// restarts says that a container that fails is restarted in its pod.
+	// restarts is true if failed containers are restarted in place (restartPolicy OnFailure).
 	restarts bool
-	// culprits has an example of a failure for each action that may follow.
+	// culprits holds an example failure for each pod failure policy action that can occur.
 	culprits map[job.PodFailurePolicyAction]culprit
-	// deadline is activeDeadlineSeconds; 0: there is none.
+	// deadline is activeDeadlineSeconds, or 0 if it is not set.
 	deadline time.Duration
 	paths    []Path
 }
@@ -163,7 +164,7 @@ func newSubject(j *job.Job, runs []workload.Extent) (*subject, error) {
 	return s, nil
 }
 
-// unsupported are the fields with which a Job cannot be bounded.
+// unsupported lists the field settings for which bounds cannot be computed.
 var unsupported = []struct {
 	field, detail string
 	is            func(*job.Spec) bool
@@ -193,11 +194,11 @@ var unsupported = []struct {
 
 func hasOwnPolicy(c pod.Container) bool { return c.RestartPolicy != nil }
 
-// createdAtOnce is how many pods the Job controller creates in a sync.
+// createdAtOnce is the maximum number of pods that the Job controller creates in one sync.
 const createdAtOnce = 500
 
-// isPlain reports whether nothing matters of the Job's pods but how long the run of their one container
-// is, and whether it fails.
+// isPlain reports whether the Job depends only on the run time and success of a single container,
+// with no pod deadline, podFailurePolicy or successPolicy.
 func (s *subject) isPlain() bool {
 	return s.pods.isPlain() && s.job.Spec.PodFailurePolicy == nil && s.job.Spec.SuccessPolicy == nil
 }
@@ -205,22 +206,23 @@ func (s *subject) isPlain() bool {
 // isOneRound reports whether all pods begin together.
 func (s *subject) isOneRound() bool { return s.slots <= createdAtOnce && s.completions <= s.slots }
 
-// isLine reports whether pods follow one another, and each has the same say in what comes next:
-// the first success ends the Job, or all runs end alike.
+// isLine reports whether pods run one at a time and every pod has the same effect on what follows:
+// either the first success ends the Job, or all runs have the same outcome.
 func (s *subject) isLine() bool {
 	return s.slots == 1 && (s.completions == 1 || !s.perIndex && (!s.pods.maySucceed || !s.pods.mayFail))
 }
 
-// mayForgetCrashLoop reports whether a longer run may shorten a wait.
+// mayForgetCrashLoop reports whether a run can last long enough to reset the crash-loop back-off.
 func (s *subject) mayForgetCrashLoop() bool {
 	return s.restarts && s.pods.mayFail && s.pods.again > backoff.CrashLoopReset
 }
 
-// ramp is after how many failures in a row both delays are at their longest.
+// ramp is the number of consecutive failures after which both the Job's and the kubelet's back-off
+// have reached their maximum.
 const ramp = 8
 
-// failures is how many failures the Job, or the index, bears: the one that exceeds the limit left
-// out. Under OnFailure it is how many restarts a pod may have.
+// failures returns how many failures the Job or index tolerates, excluding the failure that exceeds
+// the limit. With OnFailure, it returns how many restarts a pod can have.
 func (s *subject) failures() int64 {
 	_, isCounted := s.culprits[job.ActionCount]
 	switch {
@@ -232,7 +234,7 @@ func (s *subject) failures() int64 {
 	return s.limit
 }
 
-// waits is the sum of the delays after so many failed pods in a row.
+// waits returns the total back-off delay for the given number of consecutive pod failures.
 func waits(failures int64) (total time.Duration) {
 	for n := range int(min(failures, ramp)) {
 		total = plus(total, backoff.PodFailure().After(n+1))
@@ -240,7 +242,7 @@ func waits(failures int64) (total time.Duration) {
 	return plus(total, times(failures-ramp, backoff.PodFailure().Max))
 }
 
-// plus and times saturate.
+// plus and times add and multiply durations, saturating at math.MaxInt64 instead of overflowing.
 func plus(a, b time.Duration) time.Duration {
 	if a > math.MaxInt64-b {
 		return math.MaxInt64
@@ -258,5 +260,5 @@ func times(n int64, d time.Duration) time.Duration {
 	return time.Duration(n * int64(d))
 }
 
-// ceil is a/b, rounded upwards.
+// ceil returns a/b, rounded up.
 func ceil(a, b int64) int64 { return (a + b - 1) / b }

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// isUnique reports whether the Job has only one path.
+// isUnique reports whether the Job can run in only one way, with a single outcome and run time.
 func (s *subject) isUnique() bool {
 	p := s.pods
 	ends := 0
@@ -22,13 +22,13 @@ func (s *subject) isUnique() bool {
 	return s.isPlain() && ends == 1 && hasOneLength && p.stop == 0
 }
 
-// isMonotone reports whether a path ends later the longer its runs are and the more of
-// them fail, so that the edges of the ranges are those of the end; see the package.
+// isMonotone reports whether longer runs and more failures always make the Job end later. If so,
+// the extreme run times give the extreme end times; see the package documentation.
 func (s *subject) isMonotone() bool {
 	return s.isPlain() && (s.isLine() || s.isOneRound() && !s.pods.mayFail) && !s.mayForgetCrashLoop()
 }
 
-// earliest is the bound from below.
+// earliest returns the lower bound on the Job's end time.
 func (s *subject) earliest() End {
 	bound, why := s.notBefore()
 	best := s.pick(func(a, b *Path) bool { return a.At < b.At })
@@ -45,18 +45,18 @@ func (s *subject) earliest() End {
 	return e
 }
 
-// isSoonestComplete reports whether no Job ends before one whose runs are at their shortest and
-// succeed. Nothing ends before the first of them. And where pods follow one another, nothing but
-// the failures themselves is sooner.
+// isSoonestComplete reports whether the Job ends earliest when every run is as short as possible
+// and succeeds. That holds if all pods start together, because the Job cannot end before its first
+// run does. It also holds if pods run one at a time and failing is no faster.
 func (s *subject) isSoonestComplete(best *Path) bool {
 	return s.isPlain() && s.pods.maySucceed && (s.isOneRound() || s.slots == 1 && best.At <= s.failure().at())
 }
 
-// series are runs one after the other: the fewest that may end a Job.
+// series is the shortest sequence of consecutive runs that can end a Job.
 type series struct {
 	runs      int64
-	each, gap time.Duration // a run, and what is between two at least
-	noticed   time.Duration // until the last one is noticed
+	each, gap time.Duration // minimum length of a run and minimum gap between two runs
+	noticed   time.Duration // time until the controller notices the end of the last run
 }
 
 func (s series) at() time.Duration {
@@ -66,9 +66,9 @@ func (s series) at() time.Duration {
 // never is a series that does not end.
 var never = series{runs: 1, each: math.MaxInt64}
 
-// soonNoticed is how long it takes at least that the end of a pod is noticed: the controller
-// waits for a second, which may have begun with something else that happened to the pods, such as the end
-// of another one's init container.
+// soonNoticed returns the minimum time that the controller takes to notice that a pod has ended.
+// The controller batches changes for one second, but an earlier pod change, such as an init
+// container exiting, may already have started that second.
 func (s *subject) soonNoticed() time.Duration {
 	if s.pods.endAtOnce() && (s.slots == 1 || s.pods.endsWithRun()) {
 		return time.Second
@@ -76,13 +76,13 @@ func (s *subject) soonNoticed() time.Duration {
 	return 0
 }
 
-// completion is the soonest way to Complete.
+// completion returns the fastest series of runs that makes the Job Complete.
 func (s *subject) completion() series {
 	if !s.pods.maySucceed {
 		return never
 	}
 	c := series{runs: ceil(s.completions, s.slots), each: s.pods.shortest, noticed: s.soonNoticed()}
-	if s.job.Spec.SuccessPolicy != nil { // it may be content with one index
+	if s.job.Spec.SuccessPolicy != nil { // one successful index may satisfy the policy
 		c.runs = 1
 	}
 	if s.slots == 1 {
@@ -91,9 +91,9 @@ func (s *subject) completion() series {
 	return c
 }
 
-// failure is the soonest way to Failed.
+// failure returns the fastest series of runs that makes the Job Failed.
 func (s *subject) failure() series {
-	const shortestDelay = 9 * time.Second // of 10 s, counted from a whole second
+	const shortestDelay = 9 * time.Second // the 10s back-off, measured from a time rounded down to the second
 	_, ofJob := s.culprits[job.ActionFailJob]
 	f := series{runs: ceil(s.limit+1, s.slots), each: s.pods.soonest, noticed: s.soonNoticed()}
 	switch {
@@ -109,15 +109,15 @@ func (s *subject) failure() series {
 		f.runs = min(ceil(s.completions, s.slots), ceil(s.ofAll+1, s.slots))
 	case s.restarts:
 		f.runs, f.each = ceil(max(1, s.limit), s.slots*int64(len(s.pods.containers))), s.pods.failing
-		f.noticed += time.Second // that the pod is gone
+		f.noticed += time.Second // time to notice that the pod is gone
 	case s.slots == 1 && s.pods.endsWithRun():
 		f.gap = shortestDelay
 	}
 	return f
 }
 
-// notBefore is a time before which the Job does not end: that of the fewest runs after
-// one another that can end it.
+// notBefore returns a lower bound on the Job's end time, with an explanation. The bound is the
+// length of the shortest series of runs that can end the Job.
 func (s *subject) notBefore() (time.Duration, string) {
 	soonest := s.completion()
 	if f := s.failure(); f.at() < soonest.at() {
@@ -137,7 +137,7 @@ func (s *subject) notBefore() (time.Duration, string) {
 	return bound, why
 }
 
-// latest is the bound from above.
+// latest returns the upper bound on the Job's end time.
 func (s *subject) latest() End {
 	const waited = "the Job waits for a run that hangs; activeDeadlineSeconds would end the Job"
 	for i := range s.paths {
@@ -164,12 +164,12 @@ func (s *subject) latest() End {
 	return e
 }
 
-// leavesOut reports whether some plans had too many runs to be tried.
+// leavesOut reports whether any plan was skipped because it was too large to simulate.
 func (s *subject) leavesOut() bool { return len(s.paths) < len(s.plans()) }
 
 func product(a, b int64) int64 { return int64(times(a, time.Duration(b))) }
 
-// pick is the path that is before all others in an order; nil: there is none.
+// pick returns the first finite path in the order defined by before, or nil if there is none.
 func (s *subject) pick(before func(a, b *Path) bool) (best *Path) {
 	for i := range s.paths {
 		if p := &s.paths[i]; !p.IsEndless && (best == nil || before(p, best)) {
@@ -179,7 +179,7 @@ func (s *subject) pick(before func(a, b *Path) bool) (best *Path) {
 	return best
 }
 
-// most is the bound of the number of pods.
+// most returns the upper bound on the number of pods.
 func (s *subject) most() Pods {
 	p := Pods{Most: s.completions, Why: "each completion takes one pod"}
 	replaced := s.failures()

@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// noticed is how long it takes at most that the end of a pod is noticed, and its place
-// filled.
+// noticed returns the maximum time that the controller takes to notice that a pod has ended and to
+// create the next pod.
 func (s *subject) noticed() time.Duration {
 	if s.slots > createdAtOnce {
 		return plus(2*time.Second, times(s.slots/createdAtOnce, time.Second))
@@ -20,8 +20,8 @@ func (s *subject) noticed() time.Duration {
 	return time.Second
 }
 
-// rounds is how often at most all slots are filled with pods that succeed, before the last pod
-// begins.
+// rounds returns the maximum number of full batches of successful pods that can run before the last
+// pod starts.
 func (s *subject) rounds() int64 {
 	if !s.pods.maySucceed {
 		return 0
@@ -29,13 +29,13 @@ func (s *subject) rounds() int64 {
 	return (s.completions - 1) / s.slots
 }
 
-// notAfter is a time after which the Job has ended.
+// notAfter returns an upper bound on the Job's end time, with an explanation.
 func (s *subject) notAfter() (time.Duration, string) {
 	bound, why := s.lastEnd()
 	if _, isIgnored := s.culprits[job.ActionIgnore]; isIgnored || s.pods.mayHang {
 		bound = math.MaxInt64
 	}
-	if s.deadline > 0 && bound >= s.deadline { // it may stop a process that would have ended sooner by itself
+	if s.deadline > 0 && bound >= s.deadline { // a process stopped at the deadline may exit later than it would have on its own
 		bound = plus(bound, s.pods.stop)
 	}
 	if limit := plus(s.deadline, plus(s.pods.stop, s.noticed())); s.deadline > 0 && limit < bound {
@@ -45,14 +45,15 @@ func (s *subject) notAfter() (time.Duration, string) {
 	return bound, why
 }
 
-// lastEnd is when the Job has ended at the latest, if its pods do. It follows from when a pod begins
-// at the latest. Until then there is a failed pod, a delay after one, or all slots have pods that do not
-// fail: where fewer are wanted than there are slots, and none fails, no other pod begins. So the failures and
-// their delays add up, and the pods that succeed do so in rounds.
+// lastEnd returns the latest time at which the Job can end, assuming that no pod hangs. It bounds
+// the start of the last pod. At any moment before that start, a failing pod is running, a back-off
+// is in progress, or successful pods fill all slots. (If slots are free and no pod fails, no
+// further pod starts.) The bound is therefore the sum of the failed runs, their back-off delays and
+// the rounds of successful pods.
 func (s *subject) lastEnd() (time.Duration, string) {
 	failures, longest, rounds := s.failures(), s.pods.longest, s.rounds()
 	turn := plus(longest, s.noticed())
-	stop := s.pods.stop // of the other pods, when the Job fails
+	stop := s.pods.stop // time to stop the other pods when the Job fails
 	if s.slots == 1 {
 		stop = 0
 	}
@@ -71,12 +72,12 @@ func (s *subject) lastEnd() (time.Duration, string) {
 	return bound, why + afterRounds(rounds)
 }
 
-// lastIndex is lastEnd with a limit for each index: one that waits holds its slot, because the
-// indexes to be created are taken in order.
+// lastIndex returns the latest end of a Job with backoffLimitPerIndex. An index in back-off keeps
+// its slot, because the controller creates indexes in order.
 func (s *subject) lastIndex(turn, stop time.Duration) (time.Duration, string) {
 	failures := s.failures()
 	waited := waits(failures)
-	if s.slots > 1 { // the end of another pod puts the look after a delay off, by less than a second
+	if s.slots > 1 { // another pod's exit can postpone the sync after a back-off by up to a second
 		waited = plus(waited, times(failures, time.Second))
 	}
 	index := plus(times(failures, s.pods.longest), plus(waited, turn))
@@ -85,8 +86,8 @@ func (s *subject) lastIndex(turn, stop time.Duration) (time.Duration, string) {
 		shownTime(index), legible.Count(failures+1, "run"), s.pods.longest, shownTime(waited), legible.Count(rounds, "round"))
 }
 
-// lastRestart is lastEnd where containers are restarted. The limit is reached at a restart; a pod
-// that succeeds has one less, mostly.
+// lastRestart returns the latest end of a Job with restartPolicy OnFailure. The Job fails at the
+// restart that reaches the limit, so a successful pod usually has at least one restart fewer.
 func (s *subject) lastRestart() (time.Duration, string) {
 	failures, rounds, noticed := s.failures(), s.rounds(), s.noticed()
 	life := plus(s.slowest(failures-1).at, s.pods.longest)
@@ -98,7 +99,8 @@ func (s *subject) lastRestart() (time.Duration, string) {
 	return bound, fmt.Sprintf("a pod lasts at most %s until restart %d, which ends the Job", shownTime(limit), failures) + afterRounds(rounds)
 }
 
-// afterRounds says that pods succeed before.
+// afterRounds returns a clause about the preceding rounds of successful pods, or "" if there are
+// none.
 func afterRounds(rounds int64) string {
 	if rounds == 0 {
 		return ""
@@ -106,20 +108,21 @@ func afterRounds(rounds int64) string {
 	return fmt.Sprintf("; this follows %s of successful pods", legible.Count(rounds, "round"))
 }
 
-// restarted is a container that begins a run after others.
+// restarted is one restart of a container, linked to the previous restart.
 type restarted struct {
-	at     time.Duration // since its first run began
-	length time.Duration // of the run before; and so on
+	at     time.Duration // time since the container's first run began
+	length time.Duration // length of the run that preceded this restart
 	before *restarted
 }
 
-// slowest is how a container comes to a restart at the latest. Each run is at its longest, or as long as the
-// kubelet remembers the crash loop: after a longer one the restart is at once.
+// slowest returns the sequence of runs that reaches the given restart count as late as possible.
+// Each run lasts either its maximum time or the longest time that does not reset the crash-loop
+// back-off, because the restart after a reset is immediate.
 func (s *subject) slowest(restarts int64) *restarted {
 	longest := s.pods.again
 	kept := min(longest, backoff.CrashLoopReset)
 	mayBeKept := s.pods.failing <= backoff.CrashLoopReset
-	var latest [ramp]*restarted // by how many delays there were since it began anew
+	var latest [ramp]*restarted // indexed by the number of delays since the back-off was last reset
 	latest[0] = &restarted{}
 	for range min(restarts, maxRuns) {
 		var next [ramp]*restarted
@@ -154,7 +157,7 @@ func (s *subject) slowest(restarts int64) *restarted {
 	return best
 }
 
-// lengths are those of the runs before, in their order.
+// lengths returns the lengths of the runs before this restart, oldest first.
 func (r *restarted) lengths() (list []time.Duration) {
 	for ; r.before != nil; r = r.before {
 		list = append(list, r.length)
@@ -163,7 +166,7 @@ func (r *restarted) lengths() (list []time.Duration) {
 	return list
 }
 
-// shownTime is a time, or that there are too many years in it for a Duration.
+// shownTime formats a duration, describing a saturated value as "290 years and more".
 func shownTime(d time.Duration) string {
 	if d == math.MaxInt64 {
 		return "290 years and more"

@@ -52,7 +52,7 @@ func TimeToLimit(j *job.Job, work workload.Workload) (time.Duration, error) {
 	if _, ok := errors.AsType[*UnsupportedError](err); ok {
 		return 0, nil
 	}
-	if err != nil || b.Earliest.IsEndless || b.Earliest.At == math.MaxInt64 { // runs that only hang have no time
+	if err != nil || b.Earliest.IsEndless || b.Earliest.At == math.MaxInt64 { // a Job whose runs only hang never reaches the limit
 		return 0, err
 	}
 	return b.Earliest.At, nil

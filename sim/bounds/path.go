@@ -28,33 +28,33 @@ type Path struct {
 	Steps []string `json:"steps"`
 }
 
-// plan is a way to be tried.
+// plan describes one extreme scenario to simulate.
 type plan struct {
-	// isLong says that runs last as long as they may; otherwise they are at their shortest.
+	// isLong selects the longest run times. Otherwise the shortest are used.
 	isLong bool
-	// stops says that processes take as long as they may to end after SIGTERM.
+	// stops makes processes take as long as possible to exit after SIGTERM.
 	stops bool
-	// hangs says that all containers hang that may.
+	// hangs makes every container hang that is able to.
 	hangs bool
-	// culprit is what fails where a run does.
+	// culprit is the container and exit code used for failing runs.
 	culprit culprit
-	// of is what is planned of a run; nil: it succeeds.
+	// of returns the plan for a single run. If it is nil, every run succeeds.
 	of func(*step) runPlan
-	// failures is about how many fail in a row.
+	// failures is the approximate number of consecutive failures.
 	failures int64
 }
 
-// runPlan says of a run whether it fails, whether it is short though the others are long,
-// and how long it lasts, if that is not 0.
+// runPlan describes one container run: whether it fails, whether it is short even in a plan with
+// long runs, and its exact length if that is not 0.
 type runPlan struct {
 	fails, isShort bool
 	length         time.Duration
 }
 
-// all is more failures than any Job may have.
+// all is a failure count larger than any backoff limit.
 const all = 1 << 40
 
-// walk tries the plans at the edges of the ranges.
+// walk simulates every plan and stores the resulting paths.
 func (s *subject) walk() error {
 	for _, p := range s.plans() {
 		path, err := s.try(p)
@@ -68,7 +68,7 @@ func (s *subject) walk() error {
 	return nil
 }
 
-// plans are all combinations of the edges that the ranges allow.
+// plans returns a plan for each combination of extreme run times, stop times and failure counts.
 func (s *subject) plans() (list []plan) {
 	for _, isLong := range []bool{false, true} {
 		for _, stops := range []bool{false, true} {
@@ -90,8 +90,9 @@ func (s *subject) plans() (list []plan) {
 	return list
 }
 
-// endings are plans by which runs fail: none, all, as many as a Job bears, and one less; and the first
-// one where that ends the Job or its index.
+// endings returns a plan for each relevant number of failures: none, unlimited, the most that the
+// Job tolerates, and one fewer. It adds plans in which the first failure triggers FailJob or
+// FailIndex.
 func (s *subject) endings() (list []plan) {
 	if s.pods.maySucceed {
 		list = append(list, plan{})
@@ -110,7 +111,8 @@ func (s *subject) endings() (list []plan) {
 	return list
 }
 
-// attempt is which attempt at the same work a run is, from 1.
+// attempt returns the 1-based attempt number of a run within its pod, index or Job, depending on
+// which limit applies.
 func (s *subject) attempt(r *step) int64 {
 	switch {
 	case s.restarts:
@@ -121,17 +123,17 @@ func (s *subject) attempt(r *step) int64 {
 	return r.number
 }
 
-// late is the plan of the latest end where pods succeed in rounds: the last pod fails as often as it
-// may, and nothing else runs meanwhile.
+// late returns the plan that ends latest if pods succeed in rounds. The last pod fails as often as
+// the limit allows, while no other pod runs.
 func (s *subject) late() (plan, bool) {
 	failures := s.failures()
 	counted, ok := s.culprits[job.ActionCount]
 	if !ok || failures == 0 || s.perIndex || failures > maxRuns {
 		return plan{}, false
 	}
-	full := s.rounds() * s.slots // pods that go before those of the last round
+	full := s.rounds() * s.slots // number of pods before the last round
 	end := s.completions
-	if s.isQueue && s.restarts { // the others may succeed meanwhile
+	if s.isQueue && s.restarts { // the other pods may succeed meanwhile
 		end = s.slots
 	}
 	var before, last []time.Duration
@@ -152,7 +154,8 @@ func (s *subject) late() (plan, bool) {
 	}}, true
 }
 
-// nth is the plan of a run that fails with one of the lengths; the runs after those fail, or not.
+// nth returns the plan for the given 1-based run. The first len(lengths) runs fail after those
+// lengths, and later runs fail only if fails is true.
 func nth(lengths []time.Duration, run int, fails bool) runPlan {
 	if run <= len(lengths) {
 		return runPlan{fails: true, length: lengths[run-1]}
@@ -160,7 +163,8 @@ func nth(lengths []time.Duration, run int, fails bool) runPlan {
 	return runPlan{fails: fails}
 }
 
-// try carries a plan out; nil: it has too many runs for that, or takes years.
+// try simulates a plan and returns its path. It returns nil if the plan has too many runs or
+// exceeds the simulator's limits.
 func (s *subject) try(p plan) (*Path, error) {
 	failing := min(p.failures, s.failures()+1)
 	perPod := s.perIndex || s.restarts && s.completions > 1
@@ -198,18 +202,18 @@ func (s *subject) try(p plan) (*Path, error) {
 	return path, nil
 }
 
-// recorder is a workload that follows a plan and notes the runs.
+// recorder is a workload that follows a plan and records each run.
 type recorder struct {
 	plan    plan
 	pods    *pods
-	numbers map[string]int64 // of the pods, by their names
+	numbers map[string]int64 // pod numbers by pod name
 	steps   []step
 }
 
-// step is a run that has begun.
+// step records one container run.
 type step struct {
 	at, length  time.Duration
-	number      int64 // of the pod, from 1, in the order in which they begin
+	number      int64 // 1-based number of the pod, in start order
 	container   string
 	replica     int
 	run         int
@@ -238,7 +242,7 @@ func (r *recorder) run(a workload.Attempt) workload.Outcome {
 	return o
 }
 
-// outcome is what the plan makes of a run of a container, with which it completes the step.
+// outcome returns the planned outcome for a run of the i-th container, and records it in s.
 func (r *recorder) outcome(i int, s *step) workload.Outcome {
 	c, f := &r.pods.containers[i], runPlan{}
 	if r.plan.of != nil {
@@ -264,9 +268,9 @@ func (r *recorder) outcome(i int, s *step) workload.Outcome {
 	return o
 }
 
-// length is that of a run at an edge of its range. Where several containers run side by side, those that are
-// over sooner end a second before the last one, if they may: by then it is noticed that the pod
-// changes, and its end at once.
+// length returns the longest or shortest run time for a container. In the shortest case, containers
+// that run in parallel exit one second before the slowest container if they can. Their exit
+// triggers a sync one second later, which then sees the pod's end without further delay.
 func (p *pods) length(c *container, isLong bool) time.Duration {
 	if isLong {
 		return c.Longest
@@ -278,10 +282,11 @@ func (p *pods) length(c *container, isLong bool) time.Duration {
 	return max(c.Shortest, min(c.Longest, last-time.Second))
 }
 
-// shown is how many runs a path names at its beginning and at its end.
+// shown is how many runs are listed at the start and at the end of a long path.
 const shown = 8
 
-// words are the runs, the waits between them, and the end.
+// words returns a line of text for each run and the wait before it, and a final line for the Job's
+// result.
 func (r *recorder) words(p *Path) (list []string) {
 	for i, s := range r.steps {
 		if i >= shown && i < len(r.steps)-shown {
@@ -314,7 +319,7 @@ func (r *recorder) words(p *Path) (list []string) {
 	return append(list, fmt.Sprintf("%s: %s", p.At, p.End))
 }
 
-// ending is how a run ends.
+// ending returns a clause that says how the run ends.
 func (s *step) ending(p *Path) string {
 	switch {
 	case !p.IsEndless && (s.hangs || s.at+s.length > p.At):

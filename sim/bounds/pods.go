@@ -12,39 +12,44 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// container is one of a pod, with what its runs may come to.
+// container describes one container of the pod, with its possible run times and outcomes.
 type container struct {
 	workload.Extent
 	name string
-	// isInit says that the next one begins when it has succeeded, and isSidecar that it is
-	// stopped when the others have ended.
+	// isInit is true for an init container, and isSidecar for a sidecar, which is stopped after the
+	// regular containers exit.
 	isInit, isSidecar bool
-	// hook is how long it works on after the order to stop, before it gets SIGTERM.
+	// hook is the duration of the preStop hook, during which the container keeps running before it
+	// gets SIGTERM.
 	hook time.Duration
-	// isProbed says that a probe decides when it is ready, which may be at any time until its end.
+	// isProbed is true if the container has a startup or readiness probe, so it can become ready at
+	// any time before it exits.
 	isProbed bool
 	// leastWait and mostWait bound how long the next container waits for a sidecar's startup probe.
 	leastWait, mostWait time.Duration
 }
 
-// pods are what the pods of a Job may come to, whose containers run once each.
+// pods summarizes the possible durations and outcomes of the Job's pods, assuming that each
+// container runs once.
 type pods struct {
 	containers []container
-	// shortest is how long a pod lasts at least that succeeds, soonest one that ends in
-	// whichever way, and longest how long each does at most.
+	// shortest is the minimum duration of a successful pod. soonest and longest are the minimum and
+	// maximum durations of any pod.
 	shortest, soonest, longest time.Duration
 	maySucceed, mayFail        bool
 	mayHang                    bool
-	// again is how long a run that follows a restart lasts at most, failing one that fails at least, and
-	// briefest any run at least.
+	// again is the maximum length of a container run after a restart. failing is the minimum length
+	// of a failing run, and briefest is the minimum length of any run.
 	again, failing, briefest time.Duration
-	// hasDeadline says that the pod has a deadline of its own, and isCut that it may reach it.
+	// hasDeadline is true if the pod sets activeDeadlineSeconds, and isCut is true if it can reach
+	// that deadline.
 	hasDeadline, isCut bool
-	// stop is how long a container takes at most to end after SIGTERM.
+	// stop is the maximum time that the pod's containers take to exit after being told to stop.
 	stop time.Duration
 }
 
-// newPods puts the ranges together: one for all containers, or one for each.
+// newPods combines the containers' extents into a summary for the pod. runs has either one Extent
+// for all containers or one per container.
 func newPods(spec *pod.Spec, runs []workload.Extent) (*pods, error) {
 	p := &pods{}
 	for i := range spec.InitContainers {
@@ -89,31 +94,31 @@ func newPods(spec *pod.Spec, runs []workload.Extent) (*pods, error) {
 // probe's period counts from the start of the pod, and its initial delay from a whole second.
 func startupWait(probe *pod.Probe, isFirst bool) (least, most time.Duration) {
 	delay, period := int64(probe.InitialDelaySeconds), int64(max(1, probe.PeriodSeconds))
-	if isFirst { // it starts with the pod
+	if isFirst { // the first container starts with the pod
 		wait := apitime.Seconds(ceil(max(1, delay), period) * period)
 		return wait, wait
 	}
 	return apitime.Seconds(max(0, delay-1)), apitime.Seconds(delay + period)
 }
 
-// add adds up the times of the init containers, and takes the longest of the others. Sidecars are
-// stopped when these have ended.
+// add computes the pod's durations as the sum of the init containers, the slowest regular
+// container, and the time to stop the sidecars afterwards.
 func (p *pods) add(grace time.Duration) {
 	var shortest, longest, sidecars time.Duration
 	p.soonest, p.failing, p.briefest, p.maySucceed = math.MaxInt64, math.MaxInt64, math.MaxInt64, true
 	for _, c := range p.containers {
 		stop := min(c.LongestStop, grace)
-		if c.hook > 0 { // of what it leaves there are 2 s at least
+		if c.hook > 0 { // the process gets at least 2s after the hook
 			stop = c.hook + min(c.LongestStop, max(grace-c.hook, 2*time.Second))
 		}
 		switch {
 		case c.isSidecar:
 			p.shortest, p.longest = plus(p.shortest, c.leastWait), plus(p.longest, c.mostWait)
-			sidecars = plus(sidecars, stop) // they stop one after the other, and each has 2 s at least
+			sidecars = plus(sidecars, stop) // sidecars stop one at a time, and each gets at least 2s
 			continue
 		case c.isInit:
 			p.shortest, p.longest = plus(p.shortest, c.Shortest), plus(p.longest, c.Longest)
-			if c.MayFail { // the others do not begin
+			if c.MayFail { // later containers then never start
 				p.soonest = min(p.soonest, p.shortest)
 			}
 		default:
@@ -132,8 +137,9 @@ func (p *pods) add(grace time.Duration) {
 	p.soonest, p.stop = min(p.soonest, p.shortest), plus(p.stop, sidecars)
 }
 
-// cut has the pods fail at a deadline of their own. It counts from a whole second, so that it may pass up to
-// a second early. A pod whose containers are restarted may reach any deadline.
+// cut applies the pod's own activeDeadlineSeconds. The deadline is measured from a time rounded
+// down to the second, so it can expire up to a second early. A pod whose containers restart can
+// reach any deadline.
 func (p *pods) cut(deadline time.Duration, restarts bool) {
 	p.hasDeadline, p.isCut = true, p.longest > deadline-time.Second || p.mayHang || restarts && p.mayFail
 	p.maySucceed = p.maySucceed && p.shortest <= deadline
@@ -143,10 +149,11 @@ func (p *pods) cut(deadline time.Duration, restarts bool) {
 	}
 }
 
-// isPlain reports whether a pod is nothing but the run of one container.
+// isPlain reports whether the pod has a single container and no deadline of its own.
 func (p *pods) isPlain() bool { return len(p.containers) == 1 && !p.hasDeadline }
 
-// endAtOnce reports whether nothing happens to a pod in the last two seconds before its soonest end.
+// endAtOnce reports whether the pod's status is unchanged during the two seconds before its
+// earliest possible end.
 func (p *pods) endAtOnce() bool {
 	const settled = 2 * time.Second // the time that the controller takes to notice that a pod runs
 	last := p.last()
@@ -155,14 +162,14 @@ func (p *pods) endAtOnce() bool {
 	})
 }
 
-// endsWithRun reports whether the delay after a failed pod counts from the end of its runs. Where an init
-// container has failed it counts from the creation of the pod (getFinishedTime in
-// pkg/controller/job/backoff_utils.go).
+// endsWithRun reports whether the back-off after a failed pod is always measured from the exit of
+// its containers. If an init container fails, it is measured from the pod's creation instead
+// (getFinishedTime in pkg/controller/job/backoff_utils.go).
 func (p *pods) endsWithRun() bool {
 	return !p.hasDeadline && !slices.ContainsFunc(p.containers, func(c container) bool { return c.isInit })
 }
 
-// last is how long the slowest of the containers lasts at least that run side by side.
+// last returns the minimum time until all regular containers, which run in parallel, have exited.
 func (p *pods) last() (last time.Duration) {
 	for _, c := range p.containers {
 		if !c.isInit {
@@ -172,15 +179,16 @@ func (p *pods) last() (last time.Duration) {
 	return last
 }
 
-// culprit is a container that fails, and its exit code. Without a container, -1, the deadline of the
-// pod makes it fail.
+// culprit identifies a failing container and its exit code. The container is -1 if the pod fails
+// because of its deadline.
 type culprit struct {
 	container int
 	code      int32
 }
 
-// culprits has an example of a failure for each action of the podFailurePolicy; those without a rule
-// are counted. Its conditions are not looked at: they come from outside.
+// culprits returns an example failure for each action that the podFailurePolicy can take. Failures
+// that match no rule get the Count action. Rules on pod conditions are ignored, because only
+// external disruptions trigger them.
 func (p *pods) culprits(policy *job.PodFailurePolicy) map[job.PodFailurePolicyAction]culprit {
 	found := map[job.PodFailurePolicyAction]culprit{}
 	longest := time.Duration(-1)
@@ -190,7 +198,7 @@ func (p *pods) culprits(policy *job.PodFailurePolicy) map[job.PodFailurePolicyAc
 		}
 		for _, code := range p.codes(c, policy) {
 			action := actionOn(policy, c.name, code)
-			// Of the failures that are counted the longest is the one that leads to the latest end.
+			// Among the counted failures, the longest run leads to the latest end.
 			if _, ok := found[action]; !ok || action == job.ActionCount && c.Longest > longest {
 				found[action] = culprit{i, code}
 			}
@@ -199,7 +207,7 @@ func (p *pods) culprits(policy *job.PodFailurePolicy) map[job.PodFailurePolicyAc
 			}
 		}
 	}
-	if p.isCut { // the containers are killed, with whichever exit code
+	if p.isCut { // killed containers can have any exit code
 		actions := []job.PodFailurePolicyAction{job.ActionCount}
 		if policy != nil {
 			for _, rule := range policy.Rules {
@@ -217,7 +225,8 @@ func (p *pods) culprits(policy *job.PodFailurePolicy) map[job.PodFailurePolicyAc
 	return found
 }
 
-// codes are exit codes with which a container may fail, at least one for each rule that may match.
+// codes returns exit codes that the container can fail with, including at least one for each rule
+// that can match.
 func (p *pods) codes(c container, policy *job.PodFailurePolicy) []int32 {
 	if len(c.ExitCodes) > 0 {
 		return c.ExitCodes
@@ -231,14 +240,14 @@ func (p *pods) codes(c container, policy *job.PodFailurePolicy) []int32 {
 			codes = append(codes, rule.OnExitCodes.Values...)
 		}
 	}
-	for other := int32(1); ; other++ { // one that no rule names
+	for other := int32(1); ; other++ { // add a code that no rule lists
 		if !slices.Contains(codes, other) {
 			return slices.DeleteFunc(append(codes, other), func(code int32) bool { return code == 0 })
 		}
 	}
 }
 
-// actionOn is the action of the first rule that matches a container's exit code (upstream:
+// actionOn returns the action of the first rule that matches a container's exit code (upstream:
 // matchPodFailurePolicy).
 func actionOn(policy *job.PodFailurePolicy, name string, code int32) job.PodFailurePolicyAction {
 	if policy == nil {
