@@ -89,7 +89,7 @@ func simulated() error {
 	if err := kubectl.Run(c, os.Stdout, "get", "cronjobs,jobs"); err != nil {
 		return err
 	}
-	// A cluster with a CronJob never becomes idle, so Run returns an error.
+	// The CronJob keeps creating Jobs forever, so Run returns an error.
 	if endless, ok := errors.AsType[*sim.EndlessError](c.Run()); ok {
 		fmt.Println("\nRun:", endless)
 	}
