@@ -1,5 +1,4 @@
-// Package clone makes deep copies of API objects, so that what a caller does
-// with one changes nothing elsewhere.
+// Package clone makes deep copies of API objects, so that callers can modify them safely.
 package clone
 
 import (
@@ -9,10 +8,9 @@ import (
 	"sync"
 )
 
-// Of returns a deep copy of what p points to; nil for nil. It handles the kinds
-// of which API objects are made: structs, pointers, slices, maps, strings and
-// numbers. Unexported fields, such as those of a time, are not changed by those who
-// have a copy, and stay shared.
+// Of returns a deep copy of *p, or nil if p is nil. It handles structs, pointers, slices, maps,
+// strings and numbers. Unexported fields, such as the fields of a time.Time, stay shared because
+// callers cannot modify them.
 func Of[T any](p *T) *T {
 	if p == nil {
 		return nil
@@ -23,7 +21,7 @@ func Of[T any](p *T) *T {
 	return fresh
 }
 
-// Values returns plain copies of what the pointers point to.
+// Values returns shallow copies of the values that the pointers point to.
 func Values[T any](pointers []*T) []T {
 	values := make([]T, len(pointers))
 	for i, p := range pointers {
@@ -32,8 +30,7 @@ func Values[T any](pointers []*T) []T {
 	return values
 }
 
-// Detach makes what p points to, which is a plain copy of another value, a deep
-// copy of it: what the two share is replaced.
+// Detach turns *p from a shallow copy into a deep copy by replacing its pointers, slices and maps.
 func Detach[T any](p *T) {
 	if plan := planOf(reflect.TypeFor[T]()); plan != nil {
 		detach(reflect.ValueOf(p).Elem(), plan)

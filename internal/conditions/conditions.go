@@ -1,6 +1,5 @@
-// Package conditions says which conditions of a pod are the kubelet's, for the
-// kubelet that writes them and for the API server that keeps those of others, and what
-// the API server keeps of those that are written again.
+// Package conditions defines which pod conditions the kubelet owns, and how the kubelet and the API
+// server merge a status update with the stored conditions.
 package conditions
 
 import (
@@ -9,18 +8,17 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Kubelets are the conditions that the kubelet writes, in the order in which it
-// does; the last only where a rule of the pod asks for it. All others it keeps, in front of
-// its own.
+// Kubelets lists the conditions that the kubelet owns, in the order in which it writes them. It
+// writes AllContainersRestarting only for pods with a RestartAllContainers rule. It keeps all other
+// conditions and lists them first.
 var Kubelets = [...]pod.ConditionType{pod.ReadyToStartContainers, pod.Initialized, pod.Ready, pod.ContainersReady, pod.Scheduled, pod.AllContainersRestarting}
 
 // IsKubelets reports whether the kubelet writes the condition.
 func IsKubelets(t pod.ConditionType) bool { return slices.Contains(Kubelets[:], t) }
 
-// Merge returns the conditions to store where the API server has stored some and
-// the kubelet reports its own, which it may have put together earlier: what is not
-// the kubelet's stays as it is stored, but for a DisruptionTarget of its own
-// (upstream: mergePodStatus).
+// Merge combines the stored conditions with the conditions that the kubelet reports, which may be
+// out of date. Conditions that the kubelet does not own keep their stored values, except for a
+// DisruptionTarget that the kubelet reports (upstream: mergePodStatus).
 func Merge(stored, own []pod.Condition) []pod.Condition {
 	keeps := func(c pod.Condition) bool {
 		return !IsKubelets(c.Type) && (c.Type != pod.DisruptionTarget || !has(own, c.Type))
@@ -42,9 +40,9 @@ func Merge(stored, own []pod.Condition) []pod.Condition {
 	return merged
 }
 
-// KeepGenerations returns the conditions to store where the API server has stored
-// some and is given others: a generation that is not given stays (upstream:
-// preserveOldObservedGeneration of the pod's status strategy).
+// KeepGenerations returns the given conditions, with each unset observedGeneration filled in from
+// the stored condition of the same type (upstream: preserveOldObservedGeneration in the pod status
+// strategy).
 func KeepGenerations(stored, given []pod.Condition) []pod.Condition {
 	isCopy := false
 	for i := range given {
@@ -63,9 +61,8 @@ func KeepGenerations(stored, given []pod.Condition) []pod.Condition {
 	return given
 }
 
-// With returns a copy of the list with a condition in the place of that of its type, or at
-// the end. A status that stays keeps the time since when it is so (upstream:
-// UpdatePodCondition).
+// With returns a copy of list in which c replaces the condition of the same type, or is appended.
+// If the status is unchanged, the old lastTransitionTime is kept (upstream: UpdatePodCondition).
 func With(list []pod.Condition, c pod.Condition) []pod.Condition {
 	list = slices.Clone(list)
 	i := slices.IndexFunc(list, func(old pod.Condition) bool { return old.Type == c.Type })

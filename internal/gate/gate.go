@@ -1,5 +1,5 @@
-// Package gate has a lock under which functions of the user's are called. Such a function would wait
-// for itself if it took the lock: here it is refused.
+// Package gate provides a lock that is held while user callbacks run. If a callback tries to take
+// the lock, it is refused instead of deadlocking.
 package gate
 
 import (
@@ -9,13 +9,14 @@ import (
 	"sync/atomic"
 )
 
-// Mutex is a [sync.Mutex] that knows which goroutine calls a function of the user's.
+// Mutex is a [sync.Mutex] that tracks which goroutine is running a user callback.
 type Mutex struct {
 	sync.Mutex
 	inside atomic.Pointer[string] // the goroutine that is running a user callback, or nil
 }
 
-// Enter locks the Mutex, and reports false, without the lock, to a function that is called under it.
+// Enter locks m and returns true. If it is called from a callback that runs under m, it returns
+// false without locking.
 func (m *Mutex) Enter() bool {
 	if m.TryLock() {
 		return true
@@ -27,7 +28,7 @@ func (m *Mutex) Enter() bool {
 	return true
 }
 
-// Calls notes that functions of the user's may be called from now on, until done is called.
+// Calls records that the calling goroutine may run user callbacks until done is called.
 func (m *Mutex) Calls() (done func()) {
 	id := goroutine()
 	before := m.inside.Swap(&id)

@@ -1,5 +1,5 @@
-// Package podorder compares pods by what both the Job controller and kubectl look at: the one
-// to find those that lose least by being deleted, the other the one whose logs to show.
+// Package podorder provides the pod comparisons that the Job controller uses to choose pods to
+// delete and that kubectl uses to choose the pod whose logs to show.
 package podorder
 
 import (
@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// FalseFirst orders booleans.
+// FalseFirst compares booleans, ordering false before true.
 func FalseFirst(a, b bool) int {
 	switch {
 	case a == b:
@@ -20,8 +20,7 @@ func FalseFirst(a, b bool) int {
 	return 1
 }
 
-// LaterFirst puts the later time first, and one that is not known before all others
-// (upstream: afterOrZero).
+// LaterFirst orders later times first, and the zero time before all others (upstream: afterOrZero).
 func LaterFirst(a, b time.Time) int {
 	if a.IsZero() || b.IsZero() {
 		return FalseFirst(!a.IsZero(), !b.IsZero())
@@ -29,7 +28,7 @@ func LaterFirst(a, b time.Time) int {
 	return b.Compare(a)
 }
 
-// ReadySince is since when a pod is ready; zero: it is not.
+// ReadySince returns when the pod became ready, or the zero time if it is not ready.
 func ReadySince(p *pod.Pod) time.Time {
 	if !p.IsReady() {
 		return time.Time{}
@@ -37,8 +36,8 @@ func ReadySince(p *pod.Pod) time.Time {
 	return p.Status.Condition(pod.Ready).LastTransitionTime
 }
 
-// MoreRestartsFirst puts the pod first of which a container has restarted more often, or else a
-// sidecar.
+// MoreRestartsFirst orders pods by their highest container restart count, descending. Sidecar
+// restart counts break ties.
 func MoreRestartsFirst(a, b *pod.Pod) int {
 	containers, sidecars := mostRestarts(a)
 	otherContainers, otherSidecars := mostRestarts(b)

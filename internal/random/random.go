@@ -1,7 +1,6 @@
-// Package random holds the generator from which a cluster draws, and how the
-// stream of each thing in it is derived: from the cluster's seed and the
-// identity of what draws. So one more pod, or one more draw by a pod, does not
-// change what another draws.
+// Package random provides a cluster's random number generator. Each object gets its own stream,
+// derived from the cluster's seed and the object's identity. Adding a pod, or sampling once more in
+// a pod, therefore does not affect the numbers that other pods get.
 package random
 
 // Source is a stream of numbers: SplitMix64 (Steele, Lea, Flood: "Fast

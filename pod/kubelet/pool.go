@@ -10,9 +10,11 @@ import (
 func init() { share.NewKubelet = func() any { return new(pool) } }
 
 // pool lets pods in the same state at the same time share the equal parts of their Decisions, which
-// saves about 3 kB per pod. The Decisions are equal to the ones that [Kubelet.Sync] returns. The
-// pool detects equality by comparing addresses. The slices and pointers of a pod observed with a
-// pool must therefore be replaced, never modified in place, as with objects in an informer cache.
+// saves about 3 kB per pod. The Decisions are equal to the ones that [Kubelet.Sync] returns.
+//
+// The pool detects equality by comparing addresses. The slices and pointers of a pod observed with
+// a pool must therefore be replaced, never modified in place, as with objects in an informer cache.
+//
 // The zero pool is ready for use. It is not safe for concurrent use.
 type pool struct {
 	parts share.Pool

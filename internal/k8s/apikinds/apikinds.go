@@ -1,6 +1,6 @@
-// Package apikinds lists the kinds that an API server of Kubernetes has by itself and
-// that jobsim does not simulate, so that a file which holds one beside a Job is
-// no mistake. It also distinguishes kinds of the same name by their API group.
+// Package apikinds lists the built-in Kubernetes kinds that jobsim does not simulate, so that a
+// manifest can contain them alongside a Job without causing an error. It also distinguishes kinds
+// of the same name by their API group.
 package apikinds
 
 import (
@@ -12,7 +12,7 @@ import (
 type Kind struct {
 	// Group is the API group, empty for the core group, and Version its preferred version.
 	Group, Version string
-	// Kind is the name of the type, and Plural the word for it in a command line.
+	// Kind is the type name, and Plural is the resource name used on the command line.
 	Kind, Plural string
 	// Short are the short names that kubectl knows.
 	Short []string
@@ -49,7 +49,7 @@ var groups = []group{
 	{"extensions", "v1beta1", "DaemonSet Deployment Ingress=ingresses NetworkPolicy=networkpolicies ReplicaSet"},
 }
 
-// Has reports whether the API server has a kind: "apps/v1", "Deployment".
+// Has reports whether the API server has a built-in kind, such as "apps/v1", "Deployment".
 func Has(apiVersion, kind string) bool {
 	name, version, grouped := strings.Cut(apiVersion, "/")
 	if !grouped {
@@ -66,8 +66,8 @@ func Has(apiVersion, kind string) bool {
 	return false
 }
 
-// Named returns the kind that a word of kubectl's command line means, in lower case:
-// the plural, the singular or a short name, with or without the group behind it.
+// Named returns the kind for a lowercase kubectl resource argument: a plural, singular or short
+// name, optionally followed by the group.
 func Named(word string) (Kind, bool) {
 	for _, g := range groups {
 		for _, k := range g.list() {
@@ -79,7 +79,7 @@ func Named(word string) (Kind, bool) {
 	return Kind{}, false
 }
 
-// APIVersion is group and version, as an object names them: "apps/v1".
+// APIVersion returns the group and version as written in a manifest, such as "apps/v1".
 func (k Kind) APIVersion() string {
 	if k.Group == "" {
 		return k.Version

@@ -1,25 +1,22 @@
-// Package correlate combines events that repeat, as client-go's
-// EventCorrelator does before it writes them to the API server.
+// Package correlate combines repeated events, as client-go's EventCorrelator does before it writes
+// them to the API server.
 //
-// For one involved object it does three things, in this order:
+// For each involved object it does three things, in this order:
 //
-//   - It aggregates: from the tenth different message of one type and reason
-//     on, as long as no ten minutes pass between two of them, all further new
-//     messages go into one event "(combined from similar events): …".
-//   - It counts: an event that is there already has its count and its last
-//     time raised.
-//   - It filters: of the events of one type (Normal, Warning) that one source
-//     reports on the object only the first 25 are written, and then one each
-//     five minutes. What is filtered is still counted, and shows when a later
-//     repeat is written.
+//   - It aggregates. Starting with the tenth distinct message of one type and reason, new messages
+//     go into a single event, "(combined from similar events): …". A pause of more than ten
+//     minutes resets the count.
+//   - It counts. A repeat of an existing event updates that event's count and last time.
+//   - It filters. For each source and event type (Normal, Warning), the first 25 events are
+//     written, and then one every five minutes. Filtered events are still counted, and the count
+//     shows when a later repeat is written.
 //
-// The scheduler has another recorder; see [Series].
+// The scheduler uses a different recorder; see [Series].
 //
-// It differs from client-go in two ways. client-go's caches hold 4,096 entries, and
-// drop the one that was used longest ago, whichever object it is about; here each object
-// has that many. And whenever a message is the tenth, client-go forgets one of the ten at
-// random, which matters if it comes again. Here a message is known for as long as that is
-// likelier than not.
+// The package differs from client-go in two ways. First, client-go's LRU caches hold 4,096 entries
+// across all objects, whereas here each object has that many. Second, client-go evicts a random
+// message whenever it has ten, which matters if that message recurs. Here a message is remembered
+// for as long as client-go would more likely than not still have it.
 package correlate
 
 import (
@@ -32,17 +29,16 @@ import (
 
 // The limits of client-go's EventCorrelator.
 const (
-	// MaxSimilar is from how many different messages on new ones are combined.
+	// MaxSimilar is the number of distinct messages at which events begin to be combined.
 	MaxSimilar = 10
-	// Window is the pause after which the count of different messages begins
-	// anew.
+	// Window is the idle time after which the count of distinct messages resets.
 	Window = 10 * time.Minute
-	// Burst is how many events are written at once, and Refill how long it
-	// takes until one more is.
+	// Burst is how many events can be written at once. After that, one more is allowed every
+	// Refill.
 	Burst  = 25
 	Refill = 5 * time.Minute
-	// MaxEntries is how many different events are remembered: of one that was
-	// forgotten a repeat is new.
+	// MaxEntries is how many distinct events are remembered. A repeat of an evicted event counts as
+	// a new event.
 	MaxEntries = 4096
 	// forgottenAfter is how many further messages it takes for a message to be forgotten. In
 	// client-go a message survives each eviction with probability 0.9, and 0.9^7 is the first power
@@ -50,28 +46,28 @@ const (
 	forgottenAfter = 7
 )
 
-// CombinedPrefix begins the message of an event that stands for many.
+// CombinedPrefix starts the message of a combined event.
 const CombinedPrefix = "(combined from similar events): "
 
 // Event is one event as it is reported.
 type Event struct {
 	jobsim.EventNote
-	// Source is the component, with its host where it has one.
+	// Source is the reporting component, with its host if it has one.
 	Source string
-	// At is when it is reported, on any clock that does not go back.
+	// At is when the event is reported, on any monotonic clock.
 	At time.Duration
 }
 
-// Entry is what is written of an event and its repeats.
+// Entry is the stored form of an event and its repeats.
 type Entry struct {
-	// Message is that of the latest repeat, with CombinedPrefix if it stands
-	// for many.
+	// Message is the message of the latest repeat. It starts with CombinedPrefix if the event is
+	// combined.
 	Message string
-	// Count is how many events were reported, those that were filtered among
-	// them. First and Last are when, on the clock of Event.At.
+	// Count is how many events were reported, including filtered events. First and Last are the
+	// Event.At times of the first and last report.
 	Count       int32
 	First, Last time.Duration
-	// Record is for the caller, who keeps there where it has written the event.
+	// Record is for the caller to note where it stored the event.
 	Record int
 
 	key  key
@@ -127,10 +123,9 @@ type bucket struct {
 
 func (e *Event) class() class { return class{e.Source, e.Type} }
 
-// Observe reports an event. It returns the entry to write, or nil if the event
-// is filtered. An entry with Count 1 is new, and so may be one with a higher
-// count whose first occurrences were filtered: an entry that the caller has
-// not written yet has Record 0.
+// Observe records an event. It returns the entry to write, or nil if the event is filtered. A new
+// entry can have a Count above 1 if its first occurrences were filtered, so callers should check
+// for Record 0 to detect an entry that they have not written yet.
 func (o *Object) Observe(e Event) *Entry {
 	k := key{source: e.Source, note: e.EventNote}
 	if o.aggregate(e) {
@@ -220,7 +215,8 @@ func (b *bucket) take(at time.Duration) bool {
 	return true
 }
 
-// Forget makes later events of a source no repeats of earlier ones, as when its process is replaced.
+// Forget discards the history of a source, as if its process had restarted. Its later events do not
+// count as repeats.
 func (o *Object) Forget(source string) {
 	for k, entry := range o.entries {
 		if k.source == source {

@@ -6,14 +6,16 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// Series is an event of the recorder that the scheduler has (client-go: tools/events). That combines no events of
-// different words, and filters none. What is reported of one type and reason about the same revision of an object is
-// the same event, whatever it says: the first repeat is written at once, the others are counted and written later.
+// Series is an event of the scheduler's recorder (client-go: tools/events), which neither combines
+// nor filters events. Reports with the same type, reason and object revision count as one event,
+// regardless of their messages. The first repeat is written immediately, and further repeats are
+// counted and written later.
 type Series struct {
 	Entry
-	// Note is what was said first.
+	// Note is the first report in the series.
 	Note jobsim.EventNote
-	// IsPlanned is for the caller, who writes what is only counted when Wait is over.
+	// IsPlanned is for the caller to note that it has scheduled a write of the pending repeats; see
+	// [Series.Wait].
 	IsPlanned bool
 
 	revision string
@@ -27,8 +29,8 @@ const (
 	refreshPeriod = 30 * time.Minute
 )
 
-// Again reports an event about a revision of the object. It returns the series that it belongs to, and whether that is to be
-// written now.
+// Again records an event about a revision of the object. It returns the event's series and reports
+// whether the series must be written now.
 func (o *Object) Again(e Event, revision string) (s *Series, now bool) {
 	if s = o.series; s != nil && s.revision == revision && s.Note.Type == e.Type && s.Note.Reason == e.Reason && e.At < s.end() {
 		s.Count++
@@ -42,7 +44,7 @@ func (o *Object) Again(e Event, revision string) (s *Series, now bool) {
 // end returns the time at which the recorder drops the series.
 func (s *Series) end() time.Duration { return (s.Last/finishPeriod + 2) * finishPeriod }
 
-// Wait is how long it is until the repeats are written that were only counted; 0: that is now.
+// Wait returns the time until the pending repeats are written, or 0 if they are due now.
 func (s *Series) Wait(now time.Duration) time.Duration {
 	if now%refreshPeriod == 0 || now >= s.end() {
 		return 0

@@ -5,12 +5,11 @@ import (
 	"time"
 )
 
-// Equal reports whether two values of one type mean the same to the API: as
-// reflect.DeepEqual, but an empty list or map is as good as none, times are
-// compared as moments, and texts of a type with a method IsSame by that, such as
-// quantities. An unset struct field equals the value of its "default" tag, which is a
-// string, or {} for a pointer to an empty struct. It is apimachinery's equality.Semantic.DeepEqual for what jobsim's
-// types are made of.
+// Equal reports whether two values of the same type are semantically equal, like apimachinery's
+// equality.Semantic.DeepEqual. It differs from reflect.DeepEqual as follows. An empty slice or map
+// equals nil. Times are compared as instants. String types with an IsSame method, such as
+// quantities, are compared with that method. An unset struct field equals the value of its
+// "default" tag, which is a string, or {} for a pointer to an empty struct.
 func Equal(a, b any) bool {
 	x, y := reflect.ValueOf(a), reflect.ValueOf(b)
 	if !x.IsValid() || !y.IsValid() {
@@ -22,7 +21,7 @@ func Equal(a, b any) bool {
 // SamePointer reports whether both are nil or point to equal values.
 func SamePointer[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
 
-// SameMap reports whether both are one and the same map.
+// SameMap reports whether a and b refer to the same map.
 func SameMap(a, b map[string]string) bool {
 	return reflect.ValueOf(a).UnsafePointer() == reflect.ValueOf(b).UnsafePointer()
 }

@@ -11,21 +11,18 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// Errors is a list of what is wrong with an object, in the order in which it
-// was found. The zero Errors is empty and ready to use.
-//
-// Of errors with the same text the first is kept. Upstream finds many of them
-// several times, and both field.ErrorList.ToAggregate, which makes the message
-// of the refusal, and kubectl drop the repeats. After [legible.MaxFound] errors no more are kept.
+// Errors collects the validation errors of an object in the order in which they are found. The zero
+// Errors is empty and ready to use. It drops errors with duplicate messages, as
+// field.ErrorList.ToAggregate and kubectl do, and keeps at most [legible.MaxFound] errors.
 type Errors struct {
 	list []*jobsim.FieldError
 	seen map[string]bool
 }
 
-// List returns the errors, nil where there are none.
+// List returns the errors, or nil if there are none.
 func (e *Errors) List() []*jobsim.FieldError { return e.list }
 
-// Add appends errors, except those whose text is there already.
+// Add appends errors, skipping duplicates.
 func (e *Errors) Add(errs ...*jobsim.FieldError) {
 	for _, err := range errs {
 		if len(e.list) == legible.MaxFound {
@@ -43,7 +40,7 @@ func (e *Errors) Add(errs ...*jobsim.FieldError) {
 	}
 }
 
-// AddAt appends errors whose fields are relative to p: an empty one is p itself.
+// AddAt appends errors whose field paths are relative to p. An empty path means p itself.
 func (e *Errors) AddAt(p Path, errs ...*jobsim.FieldError) {
 	for _, err := range errs {
 		if err.Field == "" {
@@ -55,12 +52,12 @@ func (e *Errors) AddAt(p Path, errs ...*jobsim.FieldError) {
 	}
 }
 
-// Required adds that a field must have a value.
+// Required adds an error for a missing field.
 func (e *Errors) Required(p Path, detail string) {
 	e.add(jobsim.ErrorTypeRequired, p, Omitted, detail)
 }
 
-// Invalid adds that the value of a field is malformed or out of range.
+// Invalid adds an error for a value that is malformed or out of range.
 func (e *Errors) Invalid(p Path, value any, detail string) {
 	e.add(jobsim.ErrorTypeInvalid, p, value, detail)
 }
@@ -73,33 +70,33 @@ func (e *Errors) InvalidEach(p Path, value string, details []string) {
 	}
 }
 
-// Forbidden adds that the field may not be set, given the others.
+// Forbidden adds an error for a field that may not be set in this context.
 func (e *Errors) Forbidden(p Path, detail string) {
 	e.add(jobsim.ErrorTypeForbidden, p, Omitted, detail)
 }
 
-// Duplicate adds that a value occurs a second time where it must be unique.
+// Duplicate adds an error for a repeated value that must be unique.
 func (e *Errors) Duplicate(p Path, value any) {
 	e.add(jobsim.ErrorTypeDuplicate, p, value, "")
 }
 
-// NotFound adds that a value refers to something that does not exist.
+// NotFound adds an error for a reference to something that does not exist.
 func (e *Errors) NotFound(p Path, value string) {
 	e.add(jobsim.ErrorTypeNotFound, p, value, "")
 }
 
-// TooLong adds that a text has more than limit bytes. The text is not shown.
+// TooLong adds an error for a string of more than limit bytes. The error omits the value.
 func (e *Errors) TooLong(p Path, limit int) {
 	e.add(jobsim.ErrorTypeTooLong, p, Omitted, fmt.Sprintf("may not be more than %d bytes", limit))
 }
 
-// TooMany adds that a list has more than limit items.
+// TooMany adds an error for a list with more than limit items.
 func (e *Errors) TooMany(p Path, items, limit int) {
 	e.add(jobsim.ErrorTypeTooMany, p, items, fmt.Sprintf("must have at most %d items", limit))
 }
 
-// NotSupported adds that a value is not one of the supported ones, which it
-// lists in the order given. It is a function because methods cannot be generic.
+// NotSupported adds an error for an unsupported value, listing the supported values in the given
+// order. It is a function because methods cannot be generic.
 func NotSupported[T ~string](e *Errors, p Path, value T, supported []T) {
 	quoted := make([]string, len(supported))
 	for i, s := range supported {
@@ -108,8 +105,8 @@ func NotSupported[T ~string](e *Errors, p Path, value T, supported []T) {
 	e.add(jobsim.ErrorTypeNotSupported, p, value, "supported values: "+strings.Join(quoted, ", "))
 }
 
-// OneOf checks that a field that must be given has one of the values. Where it
-// is not given, the error has whenMissing as its detail.
+// OneOf checks that a required field has one of the given values. If the field is empty, the
+// error's detail is whenMissing.
 func OneOf[T ~string](e *Errors, p Path, value T, values []T, whenMissing string) {
 	switch {
 	case value == "":
@@ -119,7 +116,7 @@ func OneOf[T ~string](e *Errors, p Path, value T, values []T, whenMissing string
 	}
 }
 
-// Nonnegative checks that a number is not below 0; 0 will do for one that was not given.
+// Nonnegative checks that a number is not negative. Pass 0 for an unset field.
 func (e *Errors) Nonnegative(p Path, value int64) {
 	if value < 0 {
 		e.Invalid(p, value, "must be greater than or equal to 0")
@@ -143,7 +140,7 @@ func (e *Errors) add(t jobsim.FieldErrorType, p Path, value any, detail string) 
 	}
 }
 
-// Nil returns what a check has to say of an object of a kind that is nil.
+// Nil returns the validation errors for a nil object of the given kind.
 func Nil(kind string) []*jobsim.FieldError {
 	return []*jobsim.FieldError{{Type: jobsim.ErrorTypeRequired, Field: kind, Detail: "it is nil"}}
 }

@@ -8,12 +8,11 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// Internal is a value as the API server shows it where it has an internal type of
-// its own: with the Go names of its fields and those below, also without values. A
-// label selector is the same type in all versions of the API, and keeps the names
-// that it has in a manifest.
+// Internal formats a value as the API server prints its internal types: with Go field names at
+// every level, and including empty fields. Label selectors keep their manifest field names, because
+// all API versions share that type.
 type Internal struct {
-	// Value is of the type that jobsim has; a nil pointer is shown as null.
+	// Value is the jobsim value to format. A nil pointer is shown as null.
 	Value any
 }
 

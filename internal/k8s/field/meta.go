@@ -25,9 +25,8 @@ const (
 // to the name later.
 type nameCheck func(name string, prefix bool) []string
 
-// ObjectMeta checks the metadata of an object that lives in a namespace and
-// whose name is a DNS subdomain, as those of Jobs, Pods and CronJobs are. The
-// name must have been generated before.
+// ObjectMeta checks the metadata of a namespaced object whose name is a DNS subdomain, such as a
+// Job, Pod or CronJob. A generated name must already be set.
 func (e *Errors) ObjectMeta(p Path, m *jobsim.ObjectMeta) {
 	e.objectMeta(p, m, isSubdomainName)
 	e.finalizerNames(p.Child("finalizers"), m.Finalizers)
@@ -67,8 +66,8 @@ func isSubdomainName(name string, prefix bool) []string {
 	return IsDNS1123Subdomain(name)
 }
 
-// ObjectMetaUpdate checks what an update does to the metadata, and first the
-// new metadata as rest.BeforeUpdate does it for all kinds.
+// ObjectMetaUpdate checks the new metadata as rest.BeforeUpdate does for all kinds, and then checks
+// the changes from the old metadata.
 func (e *Errors) ObjectMetaUpdate(p Path, m, old *jobsim.ObjectMeta) {
 	e.objectMeta(p, m, isPathSegment)
 	if old.DeletionTimestamp != nil {
@@ -89,11 +88,10 @@ func (e *Errors) ObjectMetaUpdate(p Path, m, old *jobsim.ObjectMeta) {
 	e.finalizerNames(p.Child("finalizers"), m.Finalizers)
 }
 
-// ObjectMetaCreate checks what rest.BeforeCreate does for all kinds once nothing
-// else is wrong with an object: that the names can stand in a path. Of a name
-// that is a DNS subdomain this is true; the end of a generateName was not
-// looked at. The rest of the metadata, which upstream checks again there, is in
-// order by then: [Errors.ObjectMeta] comes first.
+// ObjectMetaCreate checks that the names are valid URL path segments, as rest.BeforeCreate does for
+// an otherwise valid object. Only the end of a generateName can still fail here, because the DNS
+// subdomain check ignores it. Upstream also rechecks the rest of the metadata, which
+// [Errors.ObjectMeta] has already validated.
 func (e *Errors) ObjectMetaCreate(p Path, m *jobsim.ObjectMeta) {
 	if len(e.list) == 0 {
 		e.objectNames(p, m, isPathSegment)
@@ -132,8 +130,8 @@ func wrongKeys(m map[string]string, isWrong func(key, value string) bool) []stri
 	return keys
 }
 
-// Labels checks the keys and values of labels. The errors come in the order of
-// the keys; upstream's come in any.
+// Labels checks the keys and values of labels. It reports errors in key order, whereas upstream's
+// order is random.
 func (e *Errors) Labels(p Path, labels map[string]string) {
 	isWrong := func(key, value string) bool { return len(IsQualifiedName(key))+len(IsLabelValue(value)) > 0 }
 	for _, key := range wrongKeys(labels, isWrong) {
@@ -142,8 +140,7 @@ func (e *Errors) Labels(p Path, labels map[string]string) {
 	}
 }
 
-// Annotations checks the keys of annotations, in which case does not matter,
-// and the size of all of them.
+// Annotations checks the annotation keys, ignoring case, and the total size of the annotations.
 func (e *Errors) Annotations(p Path, annotations map[string]string) {
 	var size int64
 	isWrong := func(key, value string) bool {
@@ -226,9 +223,9 @@ func (e *Errors) finalizerNames(p Path, finalizers []string) {
 	}
 }
 
-// KeepServerManaged gives the metadata of an update what only the API server
-// sets: the times, the generation, which grows with a change of the spec, and, where
-// the request has none, the UID and the grace period (upstream: rest.BeforeUpdate).
+// KeepServerManaged copies the fields that only the API server sets into the metadata of an update
+// (upstream: rest.BeforeUpdate). It keeps the timestamps, increments the generation if the spec
+// changes, and fills in the UID and grace period if the request omits them.
 func KeepServerManaged(m, old *jobsim.ObjectMeta, specChanges bool) {
 	m.Generation = old.Generation
 	if specChanges {

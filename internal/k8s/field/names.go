@@ -68,8 +68,8 @@ func tooLong(value string, limit int, unit string) []string {
 	return []string{fmt.Sprintf("must be no more than %d %s", limit, unit)}
 }
 
-// IsDNS1123Label returns what keeps value from being a label in the sense of
-// RFC 1123: the name of a container or a namespace, a hostname.
+// IsDNS1123Label returns the reasons why value is not an RFC 1123 label, the format of container
+// names, namespaces and hostnames.
 func IsDNS1123Label(value string) []string {
 	msgs := tooLong(value, maxLabelLen, "characters")
 	switch {
@@ -81,8 +81,8 @@ func IsDNS1123Label(value string) []string {
 	return append(msgs, dnsLabel.message())
 }
 
-// IsDNS1123Subdomain returns what keeps value from being a subdomain in the
-// sense of RFC 1123: the name of a Job, a Pod or a Node.
+// IsDNS1123Subdomain returns the reasons why value is not an RFC 1123 subdomain, the format of Job,
+// Pod and Node names.
 func IsDNS1123Subdomain(value string) []string {
 	return isDNS1123Subdomain(value, "characters")
 }
@@ -95,9 +95,8 @@ func isDNS1123Subdomain(value, unit string) []string {
 	return msgs
 }
 
-// IsQualifiedName returns what keeps value from being a name with an optional
-// prefix, as in example.com/name: the key of a label, a finalizer, the type of
-// a condition.
+// IsQualifiedName returns the reasons why value is not a name with an optional prefix, such as
+// example.com/name. Label keys, finalizers and condition types have this format.
 func IsQualifiedName(value string) []string {
 	prefix, name, hasPrefix := strings.Cut(value, "/")
 	if !hasPrefix {
@@ -141,7 +140,7 @@ func prefixed(prefix string, msgs []string) []string {
 	return msgs
 }
 
-// IsLabelValue returns what keeps value from being the value of a label.
+// IsLabelValue returns the reasons why value is not a valid label value.
 func IsLabelValue(value string) []string {
 	msgs := tooLong(value, maxLabelLen, "bytes")
 	if !labelValue.matches(value) {
@@ -150,7 +149,7 @@ func IsLabelValue(value string) []string {
 	return msgs
 }
 
-// IsHTTPHeaderName returns what keeps value from being the name of an HTTP header.
+// IsHTTPHeaderName returns the reasons why value is not a valid HTTP header name.
 func IsHTTPHeaderName(value string) []string {
 	if httpHeaderName.matches(value) {
 		return nil
@@ -158,8 +157,8 @@ func IsHTTPHeaderName(value string) []string {
 	return []string{httpHeaderName.message()}
 }
 
-// IsEnvVarName returns what keeps value from being the name of an environment
-// variable. Since 1.34 any printable ASCII but "=" will do (KEP-4369).
+// IsEnvVarName returns the reasons why value is not a valid environment variable name. Since
+// Kubernetes 1.34, all printable ASCII characters except "=" are allowed (KEP-4369).
 func IsEnvVarName(value string) []string {
 	if value == "" {
 		return []string{"environment variable name " + mustBeNonEmpty}

@@ -10,14 +10,13 @@ import (
 // spec.template.spec.containers[0].name. The zero Path is the object itself.
 type Path string
 
-// Unwritten stands for every path, and the paths below it are Unwritten too: so
-// they cost no memory. With it a check finds out whether there are errors at
-// all, see [Check].
+// Unwritten is a placeholder Path whose children are also Unwritten, so building them allocates
+// nothing. [Check] uses it to find out cheaply whether an object has any errors.
 const Unwritten Path = "\x00"
 
-// Check returns the errors that a check of an object adds. It is made with
-// Unwritten paths first and, since most objects are in order, seldom again with
-// the paths below root. The check must be free of effects.
+// Check runs a validation function and returns its errors. Most objects are valid, so it first runs
+// the function with Unwritten paths, and runs it again with real paths only if there are errors.
+// The function must have no side effects.
 func Check(root Path, check func(errs *Errors, root Path)) []*jobsim.FieldError {
 	var found Errors
 	check(&found, Unwritten)
@@ -29,8 +28,7 @@ func Check(root Path, check func(errs *Errors, root Path)) []*jobsim.FieldError 
 	return errs.list
 }
 
-// Child returns the path of a field of the object at p; more names lead
-// further down.
+// Child returns the path of a field of the object at p. Additional names select nested fields.
 func (p Path) Child(names ...string) Path {
 	if p == Unwritten {
 		return p

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// SetDefault fills a field that was not given.
+// SetDefault points *to at a copy of value if *to is nil.
 func SetDefault[T any](to **T, value T) {
 	if *to == nil {
 		fresh := value // copy here so that value escapes to the heap only if it is needed
@@ -13,7 +13,7 @@ func SetDefault[T any](to **T, value T) {
 	}
 }
 
-// ValueOr is what p points to, or whenNil.
+// ValueOr returns *p, or whenNil if p is nil.
 func ValueOr[T any](p *T, whenNil T) T {
 	if p == nil {
 		return whenNil
@@ -21,7 +21,7 @@ func ValueOr[T any](p *T, whenNil T) T {
 	return *p
 }
 
-// Keys are the keys of a map, in order; nil for one that has none, as most have.
+// Keys returns the sorted keys of m, or nil if m is empty.
 func Keys[V any](m map[string]V) []string {
 	if len(m) == 0 {
 		return nil
@@ -34,7 +34,7 @@ func Keys[V any](m map[string]V) []string {
 	return keys
 }
 
-// CopyMap returns a copy of a map for the caller to write into; of nil an empty one.
+// CopyMap returns a copy of m that is never nil.
 func CopyMap(m map[string]string) map[string]string {
 	if m == nil {
 		return map[string]string{}

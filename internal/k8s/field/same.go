@@ -1,8 +1,7 @@
 package field
 
-// SameErrors reports whether two lists of results of calls are alike: by position,
-// where an element that is missing is nil, and a success. Alike are two errors
-// that say the same and that are the same for each of the questions in as.
+// SameErrors reports whether two lists of call results are equal element by element, according to
+// [SameError]. A missing element counts as nil, meaning success.
 func SameErrors(a, b []error, as ...func(error) bool) bool {
 	for i := range max(len(a), len(b)) {
 		if !SameError(ResultAt(a, i), ResultAt(b, i), as...) {
@@ -12,7 +11,7 @@ func SameErrors(a, b []error, as ...func(error) bool) bool {
 	return true
 }
 
-// ResultAt is the i-th result of calls; nil for one that is missing.
+// ResultAt returns errs[i], or nil if i is past the end.
 func ResultAt(errs []error, i int) error {
 	if i >= len(errs) {
 		return nil
@@ -20,7 +19,8 @@ func ResultAt(errs []error, i int) error {
 	return errs[i]
 }
 
-// SameError is SameErrors for two errors.
+// SameError reports whether two errors are both nil, or have the same message and the same result
+// for each predicate in as.
 func SameError(a, b error, as ...func(error) bool) bool {
 	if a == nil || b == nil {
 		return a == nil && b == nil

@@ -6,9 +6,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// LabelSelector checks a selector. The values of its expressions need not be
-// valid as values of labels where allowInvalidValues is set: so an object from
-// before that rule can still be updated.
+// LabelSelector checks a selector. If allowInvalidValues is set, expression values need not be
+// valid label values, so that objects created before that rule can still be updated.
 func (e *Errors) LabelSelector(p Path, s *jobsim.LabelSelector, allowInvalidValues bool) {
 	if s == nil {
 		return

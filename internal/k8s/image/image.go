@@ -33,23 +33,23 @@ const (
 	latest           = "latest"
 )
 
-// Reference is the name of an image in its parts.
+// Reference is a parsed image name.
 type Reference struct {
-	// Host is the registry, with its port; "docker.io" where the name has none.
-	// Empty only where the name begins with a part that looks like a host and
-	// is none: it then belongs to Repository.
+	// Host is the registry with its port, or "docker.io" if the name has none. It is empty if the
+	// first component looks like a host but is not a valid host. That component is then part of
+	// Repository.
 	Host string
 	// Repository is the path in the registry, such as "library/perl".
 	Repository string
-	// Tag and Digest are empty where the name has none.
+	// Tag and Digest are empty if the name omits them.
 	Tag, Digest string
 }
 
-// ErrInvalid is the error of Parse.
+// ErrInvalid is returned by Parse for an invalid image name.
 var ErrInvalid = errors.New("invalid image name: want [host[:port]/]name[:tag][@digest], the name in lower case")
 
-// Parse returns the parts of a name. With ErrInvalid they are what can be
-// distinguished.
+// Parse splits an image name into its parts. If it returns ErrInvalid, the Reference still holds
+// the parts that it could identify.
 func Parse(name string) (Reference, error) {
 	host, rest := splitHost(name)
 	rest, digest, hasDigest := strings.Cut(rest, "@")
@@ -65,7 +65,7 @@ func Parse(name string) (Reference, error) {
 	return r, nil
 }
 
-// String spells the name out: "docker.io/library/perl:5.34".
+// String returns the full name, such as "docker.io/library/perl:5.34".
 func (r Reference) String() string {
 	name := r.Repository
 	if r.Host != "" {
@@ -80,9 +80,8 @@ func (r Reference) String() string {
 	return name
 }
 
-// Canonical spells an image's name out as containerd does: "perl" is
-// "docker.io/library/perl:latest". A name that is not valid is spelled out as
-// far as possible.
+// Canonical expands an image name as containerd does: "perl" becomes
+// "docker.io/library/perl:latest". An invalid name is expanded as far as possible.
 func Canonical(name string) string {
 	r, _ := Parse(name)
 	if r.Tag == "" && r.Digest == "" {
@@ -91,10 +90,9 @@ func Canonical(name string) string {
 	return r.String()
 }
 
-// IsLatest reports whether the image is one that may change under its name: it
-// has the tag latest, or neither tag nor digest. A name that is not valid is
-// not latest: the API server's defaulting ignores the error of ParseImageName
-// and sees no tag.
+// IsLatest reports whether the image name has the tag "latest", or has neither a tag nor a digest.
+// It returns false for an invalid name, because the API server's defaulting ignores the error from
+// ParseImageName and sees no tag.
 func IsLatest(name string) bool {
 	r, err := Parse(name)
 	return err == nil && (r.Tag == latest || r.Tag == "" && r.Digest == "")

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Path is the steps from a value to others.
+// Path is a parsed JSONPath expression.
 type Path []step
 
 // step is one element of a path. It maps the current values to the values that it selects.
@@ -30,7 +30,7 @@ func each(from func(value any) ([]any, error)) step {
 	}
 }
 
-// Find returns what the path leads to.
+// Find returns the values that the path selects in value.
 func (p Path) Find(value any) ([]any, error) { return p.follow([]any{value}) }
 
 func (p Path) follow(values []any) ([]any, error) {
@@ -43,8 +43,7 @@ func (p Path) follow(values []any) ([]any, error) {
 	return values, nil
 }
 
-// ParsePath reads .a.b, ..a, ['a'], [0], [1:3], [*], [0,2], [?(@.a=="b")] and any of them one
-// after the other.
+// ParsePath parses any sequence of .a.b, ..a, ['a'], [0], [1:3], [*], [0,2] and [?(@.a=="b")].
 func ParsePath(text string) (Path, error) {
 	p := Path{}
 	for rest := text; rest != ""; {

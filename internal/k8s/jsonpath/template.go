@@ -1,10 +1,10 @@
-// Package jsonpath carries out the templates of kubectl -o jsonpath on decoded JSON:
+// Package jsonpath evaluates the templates of kubectl -o jsonpath on decoded JSON:
 //
 //	{.status.failed}
 //	{range .items[*]}{.metadata.name}{"\t"}{.status.phase}{"\n"}{end}
 //	{.status.conditions[?(@.type=="Complete")].status}
 //
-// It follows k8s.io/client-go/util/jsonpath, with missing keys allowed, as kubectl has it.
+// It follows k8s.io/client-go/util/jsonpath, with missing keys allowed, as in kubectl.
 package jsonpath
 
 import (
@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// Template is a text with expressions in braces.
+// Template is parsed text with JSONPath expressions in braces.
 type Template struct{ parts []part }
 
 // part is a piece of a template: literal text, an expression, or a range with its body.
@@ -34,8 +34,8 @@ func Parse(text string) (*Template, error) {
 	return &Template{parts}, nil
 }
 
-// Execute returns what the template makes of a value: maps, slices, strings, json.Numbers,
-// booleans and nil.
+// Execute applies the template to a decoded JSON value, which consists of maps, slices, strings,
+// json.Numbers, booleans and nil.
 func (t *Template) Execute(value any) (string, error) {
 	var b strings.Builder
 	err := write(&b, t.parts, value)

@@ -1,8 +1,8 @@
-// Package outage decides which of the nodes that do not answer get the taint by which
-// their pods are evicted, and when (upstream: pkg/controller/nodelifecycle).
+// Package outage decides when unresponsive nodes get the taint that evicts their pods (upstream:
+// pkg/controller/nodelifecycle).
 //
-// Kubernetes holds back where many nodes are silent at once, since it may be the control
-// plane that is cut off.
+// Kubernetes slows down tainting if many nodes are unresponsive at once, because the control plane
+// itself may be cut off.
 package outage
 
 import (
@@ -10,18 +10,18 @@ import (
 	"time"
 )
 
-// Node is what is known of a node.
+// Node is the state of a node that affects tainting.
 type Node struct {
-	// Zone is the name of the one in which it is. Each has its own pace.
+	// Zone is the name of the node's zone. Each zone has its own rate limit.
 	Zone string
-	// Silent says that it has not answered for so long that it counts as lost.
+	// Silent is true if the node has been unresponsive long enough to count as lost.
 	Silent bool
-	// Tainted says that it has the taint node.kubernetes.io/unreachable with the effect
+	// Tainted is true if the node has the taint node.kubernetes.io/unreachable with the effect
 	// NoExecute.
 	Tainted bool
 }
 
-// Never is no moment.
+// Never is a time that is never reached.
 const Never time.Duration = 1<<63 - 1
 
 // These constants limit the rate at which nodes are tainted (upstream: ComputeZoneState,
@@ -35,8 +35,8 @@ const (
 	unhealthyNodes    = 3
 )
 
-// Zones limit how fast the nodes of a cluster are tainted. The zero Zones are those of a
-// cluster in which all is well.
+// Zones limits how fast the nodes of a cluster are tainted. The zero value describes a healthy
+// cluster.
 type Zones struct{ list []*zone }
 
 // zone holds the tainting state of a zone that has at least one node.
@@ -62,9 +62,9 @@ const (
 	full
 )
 
-// Look takes the taint off nodes that answer, and gives it to silent ones, the first
-// first, as many as there may be by now. It is to be called when a node falls silent,
-// answers again, comes or goes, and at the moment it returns, which may be [Never].
+// Look removes the taint from responsive nodes and taints unresponsive nodes in order, as far as
+// the rate limit allows. Call it whenever a node is added, removed, lost or recovered, and again at
+// the time that it returns, which may be [Never].
 func (z *Zones) Look(now time.Duration, nodes []Node) (again time.Duration) {
 	z.count(nodes)
 	isOut := z.limit(now)
@@ -78,8 +78,8 @@ func (z *Zones) Look(now time.Duration, nodes []Node) (again time.Duration) {
 	return again
 }
 
-// Removed is to be called when a node goes that waits for its taint. It has its turn all the same, before the
-// others (upstream: doNoExecuteTaintingPass).
+// Removed records the deletion of a node that was queued for a taint. The node still uses up a
+// turn, ahead of the other nodes (upstream: doNoExecuteTaintingPass).
 func (z *Zones) Removed(zone string) {
 	for _, one := range z.list {
 		if one.name == zone {

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// Difference returns the strategic merge patch that makes of an object what kubectl apply does:
-// it sets what the manifest has, and removes what only the manifest that was applied last has.
-// What others have set stays (upstream: strategicpatch.CreateThreeWayMergePatch).
+// Difference returns the strategic merge patch that kubectl apply sends. The patch sets the fields
+// in the manifest and removes the fields that appear only in the last applied manifest. It
+// preserves fields set by other clients (upstream: strategicpatch.CreateThreeWayMergePatch).
 func Difference(last, manifest map[string]any) map[string]any {
 	patch := map[string]any{}
 	for name := range last {

@@ -5,10 +5,9 @@ import (
 	"slices"
 )
 
-// MergedLists are the lists that a strategic merge patch merges, by the name of their field:
-// items with the same value of the key that is named here are one. A list without a key is one
-// of texts. All other lists are replaced as a whole. (upstream: the tags patchStrategy and
-// patchMergeKey of the API's types.)
+// MergedLists maps the name of each list that a strategic merge patch merges to its merge key. An
+// empty key means a list of strings. All other lists are replaced as a whole (upstream: the
+// patchStrategy and patchMergeKey tags of the API types).
 var MergedLists = map[string]string{
 	"conditions":      "type",
 	"containers":      "name",

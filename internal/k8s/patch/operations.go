@@ -15,8 +15,8 @@ const (
 	maxCopied     = 3 << 20
 )
 
-// Operate returns an object with a JSON patch applied, by the library that the API server has
-// for it. An operation that cannot be carried out, and a test that fails, make it refuse all.
+// Operate returns an object with a JSON patch applied, using the same library as the API server. If
+// any operation or test fails, the whole patch is rejected.
 func Operate(current map[string]any, operations jsonpatch.Patch) (changed map[string]any, err error) {
 	if n := len(operations); n > maxOperations {
 		return nil, &Error{Reason: "RequestEntityTooLarge", Message: fmt.Sprintf("The allowed maximum operations in a JSON patch is %d, got %d", maxOperations, n)}

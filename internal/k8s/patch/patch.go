@@ -1,8 +1,8 @@
-// Package patch changes objects as the API server does when it is sent a patch: a strategic
-// merge patch, a JSON merge patch (RFC 7396) or a JSON patch (RFC 6902).
+// Package patch applies patches as the API server does: strategic merge patches, JSON merge patches
+// (RFC 7396) and JSON patches (RFC 6902).
 //
-// Objects are the maps that their JSON is, with numbers as [json.Number]; [Decode] reads them
-// so. Nothing that is given is changed.
+// Objects are decoded JSON maps with numbers as [json.Number], as produced by [Decode]. Arguments
+// are never modified.
 package patch
 
 import (
@@ -14,8 +14,8 @@ import (
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 )
 
-// Types are the kinds of patches, by their names in kubectl patch --type. Each takes an object
-// and the JSON of a patch, and returns the changed object; or an [Error].
+// Types maps each value of kubectl patch --type to a function that applies a patch of that type.
+// The function returns the patched object or an [Error].
 var Types = map[string]func(current map[string]any, text []byte) (map[string]any, error){
 	"strategic": func(current map[string]any, text []byte) (map[string]any, error) {
 		var change map[string]any
@@ -40,10 +40,10 @@ var Types = map[string]func(current map[string]any, text []byte) (map[string]any
 	},
 }
 
-// Error is a patch that the API server refuses.
+// Error describes why the API server rejects a patch.
 type Error struct {
-	// Reason is the one of the answer: BadRequest, Invalid, RequestEntityTooLarge, or empty
-	// where it is not known.
+	// Reason is the status reason of the response: BadRequest, Invalid, RequestEntityTooLarge, or
+	// empty if it is unknown.
 	Reason string
 	// Message is what is wrong with the patch.
 	Message string

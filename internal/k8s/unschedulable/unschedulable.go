@@ -1,5 +1,5 @@
-// Package unschedulable keeps the pods that no node takes, and says which of them the scheduler
-// tries again after a change (upstream: the scheduling queue's unschedulableEntities, and the
+// Package unschedulable queues the pods that fit on no node, and decides which of them the
+// scheduler retries after a change (upstream: the scheduling queue's unschedulableEntities, and the
 // plugins' EventsToRegister).
 package unschedulable
 
@@ -8,18 +8,18 @@ import (
 	"slices"
 )
 
-// Reasons are those for which nodes do not take a pod. They are combined with |.
+// Reasons is a bit set of the reasons why nodes reject a pod.
 type Reasons uint16
 
 // These are the reasons, in the order in which the scheduler checks them on each node.
 const (
-	// Cordoned is a node that is to take no new pods.
+	// Cordoned is a node that is marked unschedulable.
 	Cordoned Reasons = 1 << iota
 	// Tainted is a node with a taint that the pod does not tolerate.
 	Tainted
-	// Unselected is a node that is none of those that the pod asks for.
+	// Unselected is a node that does not match the pod's node selection.
 	Unselected
-	// Full is a node that has as many pods as it may have, or too little left of a resource.
+	// Full is a node that has reached its pod limit or has too little of a resource left.
 	Full
 	// Affinity is a node that does not satisfy the pod's required pod affinity.
 	Affinity
@@ -29,26 +29,27 @@ const (
 	ExistingAntiAffinity
 	// NoClaim applies to all nodes: a PersistentVolumeClaim of the pod does not exist.
 	NoClaim
-	// Woken is no reason of a node: the pod is about to be tried again, in its turn among those that wait for room.
+	// Woken is not a node's reason. It marks a pod that is about to be retried, in order with the
+	// pods that wait for capacity.
 	Woken
 )
 
 // InterPod combines the reasons that come from pod affinity and anti-affinity.
 const InterPod = Affinity | AntiAffinity | ExistingAntiAffinity
 
-// Refusal is what the scheduler says of a pod that no node takes.
+// Refusal is the scheduler's result for a pod that fits on no node.
 type Refusal struct {
-	// Reasons are those of all nodes; 0: there was no node.
+	// Reasons combines the reasons of all nodes. It is 0 if there are no nodes.
 	Reasons Reasons
-	// Of is what the pod asks for, and Words are the scheduler's. Pods with the same of both are
-	// alike: what becomes of one would become of the others. Retry alone needs them.
+	// Of describes the pod's scheduling requirements, and Words is the scheduler's message. Pods
+	// that agree in both would get the same result from a retry. Only Retry needs these fields.
 	Of, Words string
-	// Priority is that of the pod.
+	// Priority is the pod's priority.
 	Priority int32
 }
 
-// Pods are those that wait: the most important first, and else in the order in which they were refused.
-// The zero value has none.
+// Pods is the queue of unschedulable pods, ordered by descending priority and then by when they
+// were refused. The zero value is an empty queue.
 type Pods[P comparable] struct {
 	waiting []waiting[P]
 	// outdated is true if a node changed after some pods were refused, so that their
@@ -73,7 +74,7 @@ type refused struct {
 	repeated int
 }
 
-// Add lets a pod wait that was refused.
+// Add queues a pod that was refused.
 func (w *Pods[P]) Add(pod P, r Refusal) {
 	i := len(w.waiting)
 	for i > 0 && w.waiting[i-1].Priority < r.Priority {
@@ -104,7 +105,7 @@ func (w *Pods[P]) forget(alike *refused) {
 	}
 }
 
-// Remove takes a pod out, and reports whether it waited.
+// Remove removes a pod and reports whether it was queued.
 func (w *Pods[P]) Remove(pod P) bool {
 	i := slices.IndexFunc(w.waiting, func(one waiting[P]) bool { return one.pod == pod })
 	if i < 0 {
@@ -124,14 +125,15 @@ func (w *Pods[P]) Has(reasons Reasons) bool {
 	return false
 }
 
-// Moved notes, while Retry tries a pod that it has changed what the others find.
+// Moved records that the pod being tried by Retry changed the cluster in a way that can affect
+// other pods.
 func (w *Pods[P]) Moved() { w.taken++ }
 
-// Outdate notes that a node refuses pods for another reason than before. That alone has no
-// pod tried again.
+// Outdate records that a node's reason for refusing pods has changed. It does not trigger a retry.
 func (w *Pods[P]) Outdate() { w.outdated = len(w.waiting) > 0 }
 
-// Again takes out the pods that a change concerns, by the reasons for which each was refused.
+// Again removes and returns the pods for which concerns is true, given the reasons why each was
+// refused.
 func (w *Pods[P]) Again(concerns func(P, Reasons) bool) []P {
 	var again []P
 	w.waiting = slices.DeleteFunc(w.waiting, func(one waiting[P]) bool {
@@ -145,7 +147,7 @@ func (w *Pods[P]) Again(concerns func(P, Reasons) bool) []P {
 	return again
 }
 
-// Wake marks the pods that a change concerns as Woken, and reports whether there are any.
+// Wake marks the pods for which concerns is true as Woken, and reports whether there are any.
 func (w *Pods[P]) Wake(concerns func(P, Reasons) bool) (some bool) {
 	for i, one := range w.waiting {
 		if r := one.Refusal; concerns(one.pod, r.Reasons) {
@@ -157,10 +159,10 @@ func (w *Pods[P]) Wake(concerns func(P, Reasons) bool) (some bool) {
 	return some
 }
 
-// Room takes out the pods that are to be tried since there is room for one more on a node. A
-// scheduler tries all that were refused for want of room. Of those that it would refuse in the
-// same words as before only the first that can have the room is given; that is so where pods take
-// nothing of a node but a place.
+// Room removes and returns the pods to retry when a node has capacity for one more pod. A real
+// scheduler retries every pod that was refused for lack of capacity. Unless Outdate was called,
+// Room returns only the first pod that fits, because the rest would get the same message as before.
+// This assumes that pods request no resources and only count toward the node's pod limit.
 func (w *Pods[P]) Room(takes func(P) bool) []P {
 	if w.outdated {
 		w.outdated = false
@@ -176,10 +178,10 @@ func (w *Pods[P]) Room(takes func(P) bool) []P {
 	return nil
 }
 
-// Retry tries the pods that were refused for want of room, in their order, wherever there may be
-// some now. The function returns how it refuses the pod again; or that it does not, and then the pod
-// waits no longer, and there may be less room. Of pods that are alike, and would be refused as
-// before, only the first is tried.
+// Retry calls try, in queue order, for the pods that were refused for lack of capacity. If try
+// refuses a pod, it returns the new Refusal. Otherwise the pod leaves the queue and may have used
+// up capacity. Among pods with the same Refusal, only the first is tried as long as the result does
+// not change.
 func (w *Pods[P]) Retry(try func(P, Refusal) (again Refusal, refused bool)) {
 	w.taken++
 	w.moveBack()

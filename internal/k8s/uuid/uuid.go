@@ -1,5 +1,5 @@
-// Package uuid converts UUIDs between their 16 bytes and the 36 characters in which
-// the Kubernetes API has them. It is called for each pod, and so does without encoding/hex.
+// Package uuid converts UUIDs between their 16-byte form and the 36-character form that the
+// Kubernetes API uses. It runs for every pod, so it avoids encoding/hex for speed.
 package uuid
 
 const (
@@ -10,7 +10,7 @@ const (
 // places holds the offset of each byte's two hex digits in a formatted UUID. The gaps are dashes.
 var places = [16]uint8{0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34}
 
-// Text returns the text of a UUID, with small letters.
+// Text formats a UUID in lowercase.
 func Text(raw [16]byte) string {
 	text := [size]byte{8: '-', 13: '-', 18: '-', 23: '-'}
 	for i, at := range places {
@@ -19,7 +19,7 @@ func Text(raw [16]byte) string {
 	return string(text[:])
 }
 
-// Parse returns the UUID of a text; ok: it is just as Text writes it.
+// Parse parses a UUID. ok is true only if text has exactly the format that Text produces.
 func Parse(text string) (raw [16]byte, ok bool) {
 	if len(text) != size || text[8] != '-' || text[13] != '-' || text[18] != '-' || text[23] != '-' {
 		return raw, false

@@ -1,12 +1,9 @@
-// Package zones is the IANA time zone database, release 2025c, as part of the
-// program.
+// Package zones embeds the IANA time zone database, release 2025c.
 //
-// time.LoadLocation reads the database of the machine where there is one, also
-// in a program that imports time/tzdata, which only fills in for a machine
-// without. The hours of a clock change would then depend on the machine, and
-// a run could not be repeated on another one. The archive is the one of the Go
-// distribution, lib/time/zoneinfo.zip in GOROOT; to make Kubernetes' own code
-// use the same, set ZONEINFO to its path. The data are in the public domain.
+// time.LoadLocation prefers the machine's database, even if the program imports time/tzdata. Clock
+// changes would then depend on the machine, and runs would not be reproducible elsewhere. The
+// archive is lib/time/zoneinfo.zip from the Go distribution. To make Kubernetes' own code use the
+// same data, set ZONEINFO to its path. The data is in the public domain.
 package zones
 
 import (
@@ -25,14 +22,13 @@ import (
 //go:embed zoneinfo.zip
 var archive string
 
-// Zone is a time zone with its clock changes at hand: package time works out
-// those of later years anew each time.
+// Zone is a time zone with precomputed clock changes. Package time recomputes the changes of future
+// years on every call.
 type Zone struct {
 	// Location is the zone for package time.
 	Location *time.Location
-	// DayGaps are the clock changes, since 1970, that left a calendar day out,
-	// in their order: at these moments the next day but one begins. Most zones
-	// have none.
+	// DayGaps lists, in order, the clock changes since 1970 that skipped a whole calendar day. Most
+	// zones have none.
 	DayGaps []time.Time
 
 	stretches []Stretch // in chronological order, without gaps
@@ -42,16 +38,15 @@ type Zone struct {
 type Stretch struct {
 	// From and Until are in seconds since 1970; From is included, Until is not.
 	From, Until int64
-	// Offset is what the clocks are ahead of UTC, in seconds, and Shift by how
-	// much they were put forward at From; 0 where that is not a clock change.
+	// Offset is the zone's offset from UTC, in seconds. Shift is how far the clocks moved forward
+	// at From, or 0 if they did not change.
 	Offset, Shift int64
-	// Settled is when a calendar has nothing to do with the change at From any
-	// more: when the next day begins or, where the change leaves out a midnight,
-	// the next month.
+	// Settled is when the change at From stops affecting calendar arithmetic. That is the start of
+	// the next day or, if the change skips a midnight, the start of the next month.
 	Settled int64
-	// Doubtful is when the clocks begin to show what they will show again after
-	// the change at Until: package time may take such a time for the later one.
-	// It is Until where that does not put the clocks back.
+	// Doubtful is when wall-clock times become ambiguous because they repeat after the change at
+	// Until. Package time may resolve such a time to its second occurrence. Doubtful equals Until
+	// if that change does not move the clocks back.
 	Doubtful int64
 }
 
@@ -71,9 +66,8 @@ var index = sync.OnceValue(func() map[string]func() (*Zone, error) {
 	return loaders
 })
 
-// Load returns the zone of that name, such as Europe/Berlin; empty: UTC. The
-// errors have the words of time.LoadLocation. The name Local is unknown: what
-// it means is up to the caller.
+// Load returns the named zone, such as Europe/Berlin, or UTC if the name is empty. Its error
+// messages match time.LoadLocation. It rejects the name Local, which the caller must resolve.
 func Load(name string) (*Zone, error) {
 	switch {
 	case name == "" || name == "UTC":
@@ -154,8 +148,8 @@ func settled(at time.Time, by time.Duration) time.Time {
 	return time.Date(year, month, day+1, 0, 0, 0, 0, at.Location())
 }
 
-// Stretch returns the stretch that a moment, in seconds since 1970, is in. False:
-// it is not in the years 1970 to 2099.
+// Stretch returns the Stretch that contains a Unix time. It returns false if the time is outside
+// the years 1970 to 2099.
 func (z *Zone) Stretch(unix int64) (Stretch, bool) {
 	i := sort.Search(len(z.stretches), func(i int) bool { return unix < z.stretches[i].Until })
 	if i == len(z.stretches) || unix < z.stretches[i].From {
@@ -164,9 +158,9 @@ func (z *Zone) Stretch(unix int64) (Stretch, bool) {
 	return z.stretches[i], true
 }
 
-// NextShift returns the next moment after t and not after end at which the
-// clocks of t's location are put forward by that much, or back where it is
-// negative. By 0: there is none.
+// NextShift returns the first clock change in t's location after t and no later than end, and how
+// far the clocks move forward (negative for backward). The duration is 0 if there is no such
+// change.
 func NextShift(t, end time.Time) (time.Time, time.Duration) {
 	for {
 		at := nextBound(t)

@@ -1,11 +1,11 @@
-// Package near finds the word that somebody meant who has mistyped it.
+// Package near suggests corrections for mistyped words.
 package near
 
 import "strings"
 
-// Word returns the one of several words that is closest to a given one, if it is close: the
-// same in another case, or a slip of the finger away (two in a longer word). Of equals it is
-// the first. It returns nothing where none is close.
+// Word returns the candidate closest to word, or "" if none is close. A candidate is close if it
+// differs only in case, or by one edit (two edits in a longer word). Ties go to the first
+// candidate.
 func Word(word string, among []string) string {
 	best, bestDistance := "", 1+min(2, len(word)/3)
 	for _, other := range among {
