@@ -40,7 +40,7 @@ func suspended(in *load.Input, name string) error {
 }
 
 // checkChoice returns an error if jobsim choose has no single Job to work on, if no limit can make
-// that Job complete, or if its workload would have to be assumed.
+// that Job complete, or if the input does not say what its containers do.
 func checkChoice(in *load.Input, name string) error {
 	if _, err := jobNamed(in, name); err != nil {
 		return err
@@ -76,10 +76,10 @@ func stuck(s sweep.Scenario, seed uint64) *sim.IdleError {
 	return idle
 }
 
-// whyStuck repeats a run, and returns what keeps a pod from being created or from starting in it. It
-// returns "" if the run does not get stuck in that way.
+// whyStuck repeats the run with the given seed, and returns the reason why a pod cannot be created
+// or cannot start. It returns "" if the run does not get stuck in that way.
 func whyStuck(s sweep.Scenario, seed uint64, settings ...sweep.Setting) string {
-	s, _ = s.With(settings...) // the sweep has accepted them
+	s, _ = s.With(settings...) // the sweep has already validated the settings
 	if idle := stuck(s, seed); idle != nil {
 		for _, w := range idle.Waits {
 			if w.Reason != "" && w.Message != "" {
@@ -103,7 +103,7 @@ func warnOfLastAttempt(s sweep.Scenario, axes []sweep.Axis, e *environment) {
 		var varied []sweep.Scenario
 		for _, s := range scenarios {
 			for _, value := range axis.Values {
-				with, _ := s.With(sweep.Setting{Field: axis.Field, Value: value}) // the sweep reports an error
+				with, _ := s.With(sweep.Setting{Field: axis.Field, Value: value}) // the sweep reports any error
 				varied = append(varied, with)
 			}
 		}
@@ -190,7 +190,7 @@ func (in *input) jobToBound(got *load.Input, name string) (*job.Job, error) {
 
 const hostnameLabel = "kubernetes.io/hostname"
 
-// declaredNode is a node as a Cluster document has it.
+// declaredNode is a node in the format of a Cluster document.
 type declaredNode struct {
 	Name   string            `yaml:"name"`
 	Labels map[string]string `yaml:"labels,omitempty,flow"`
@@ -206,7 +206,7 @@ func warnOfNodes(in *load.Input, e *environment) {
 	}
 	who := ""
 	var nodes []declaredNode
-	for node := range c.EachObject("Node", "") { // there is one
+	for node := range c.EachObject("Node", "") { // the default cluster has exactly one node
 		meta := node.GetObjectMeta()
 		nodes = append(nodes, declaredNode{Name: meta.Name})
 		for _, o := range in.Objects {
@@ -220,7 +220,8 @@ func warnOfNodes(in *load.Input, e *environment) {
 			if spec != nil && !fitsDefaultNode(spec) {
 				who = cmp.Or(who, kind+" "+firstrun.Name(o))
 			}
-			// Once a node has labels, none is assumed, so the document must suit the other pods too.
+			// Once a declared node has labels, jobsim no longer assumes any, so the suggested nodes
+			// must suit the other pods too.
 			if spec != nil && len(nodes) <= mostNodesSuggested && !slices.ContainsFunc(nodes, fits) {
 				nodes = append(nodes, nodeFor(spec, fmt.Sprintf("node-%d", len(nodes)+1)))
 			}
@@ -241,11 +242,11 @@ func fitsDefaultNode(spec *pod.Spec) bool {
 	return cmp.Or(spec.NodeName, name) == name && (share.MaySelect(spec, name, share.NodeLabels(name, nil)) || share.OtherPlatform(spec, name) != "")
 }
 
-// mostNodesSuggested bounds the document that warnOfNodes prints.
+// mostNodesSuggested limits the number of nodes in the document that warnOfNodes prints.
 const mostNodesSuggested = 10
 
-// nodeFor returns a node that has what the pod's nodeName, nodeSelector and first required affinity
-// term ask for.
+// nodeFor returns a node that satisfies the pod's nodeName, nodeSelector and first required node
+// affinity term.
 func nodeFor(spec *pod.Spec, name string) declaredNode {
 	n := declaredNode{name, map[string]string{}}
 	if a := spec.Affinity; a != nil && a.NodeAffinity != nil && a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {

@@ -35,7 +35,7 @@ ties run times to outcomes, or ties either to attempts or indexes.
 Exit status: 0 on success, 2 for invalid input or flags, or if the Job cannot be
 bounded.`
 
-// boundsOptions are what the command line of jobsim bounds asks for.
+// boundsOptions holds the arguments and flags of jobsim bounds.
 type boundsOptions struct {
 	input
 	runTimes *[2]time.Duration
@@ -45,7 +45,7 @@ type boundsOptions struct {
 	out      output
 }
 
-// define adds the flags to those of a command.
+// define registers the flags on cmd.
 func (o *boundsOptions) define(cmd *cobra.Command) {
 	o.format = "text"
 	o.input.define(cmd)
@@ -64,7 +64,6 @@ func (o *boundsOptions) define(cmd *cobra.Command) {
 	flags.StringVar(&o.out.path, "to", "", "write to this file instead of standard output")
 }
 
-// boundsCommand is jobsim bounds.
 func boundsCommand(e *environment) *cobra.Command {
 	return reading(e, &boundsOptions{out: output{stdout: e.stdout}}, &cobra.Command{
 		Use: "bounds [FILE...] [flags]", Short: "Computes the best and worst case of a Job", Long: boundsHelp,
@@ -128,7 +127,7 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	})
 }
 
-// parseRunTimes reads "5s" or "1s..5m".
+// parseRunTimes parses a duration or a range of durations, such as "5s" or "1s..5m".
 func parseRunTimes(text string) (*[2]time.Duration, error) {
 	from, to, isRange := strings.Cut(text, "..")
 	if !isRange {
@@ -142,10 +141,11 @@ func parseRunTimes(text string) (*[2]time.Duration, error) {
 	return &[2]time.Duration{shortest, longest}, nil
 }
 
-// needsWorkload reports whether the flags leave the run times or the outcomes to the workload.
+// needsWorkload reports whether --run or --ends is missing, so that the workload must supply it.
 func (o *boundsOptions) needsWorkload() bool { return o.runTimes == nil || o.ends == nil }
 
-// extents returns what the workload allows each container. The flags override the workload.
+// extents returns the possible run times and outcomes of each container. --run and --ends override
+// the workload.
 func (o *boundsOptions) extents(j *job.Job, work workload.Workload) (runs []workload.Extent, err error) {
 	_, _, a := firstrun.Attempt(j)
 	for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
@@ -161,7 +161,7 @@ func (o *boundsOptions) extents(j *job.Job, work workload.Workload) (runs []work
 	return runs, nil
 }
 
-// containersOf are the names of a Job's containers, the init containers first.
+// containersOf returns the names of a Job's containers, with the init containers first.
 func containersOf(j *job.Job) (names []string) {
 	spec := &j.Spec.Template.Spec
 	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
@@ -170,7 +170,7 @@ func containersOf(j *job.Job) (names []string) {
 	return names
 }
 
-// instead is an extent with what the flags say.
+// instead returns r with the overrides from --run and --ends applied.
 func (o *boundsOptions) instead(r workload.Extent) workload.Extent {
 	if o.ends != nil {
 		r.MaySucceed, r.MayFail, r.MayHang, r.ExitCodes = false, false, false, nil
@@ -184,8 +184,9 @@ func (o *boundsOptions) instead(r workload.Extent) workload.Extent {
 	return r
 }
 
-// boundsReport returns the answer, followed by each bound and its reason. It shows the path to
-// the latest end, and with allPaths the other two paths as well.
+// boundsReport returns a summary, followed by each bound and its reason. It shows the sequence of
+// events that leads to the latest end. With allPaths, it also shows the sequences for the other two
+// bounds.
 func boundsReport(b *bounds.Bounds, ranges string, allPaths bool) string {
 	text := boundsSummary(b) + "\n" + ranges
 	if b.IsWidened {
@@ -226,7 +227,8 @@ func boundsSummary(b *bounds.Bounds) string {
 	return fmt.Sprintf("The Job %s and creates at most %s.", ends, legible.Count(b.Pods.Most, "pod"))
 }
 
-// ranges says what the runs of each container may come to, in one line if it is the same.
+// ranges describes the possible run times and outcomes of each container. It returns a single line
+// if they are the same for all containers.
 func ranges(names []string, runs []workload.Extent) string {
 	text, isSame := "", true
 	for i, name := range names {
@@ -239,7 +241,7 @@ func ranges(names []string, runs []workload.Extent) string {
 	return text
 }
 
-// rangeOf says how long runs last and how they end.
+// rangeOf describes the possible run times and outcomes of one container.
 func rangeOf(runs workload.Extent) string {
 	var ends []string
 	for _, end := range []struct {
@@ -270,7 +272,7 @@ func endOf(e *bounds.End) string {
 	return e.At.String()
 }
 
-// boundText returns a bound and the reason for it.
+// boundText formats a bound and the reason for it.
 func boundText(name, value string, isExact bool, why string) string {
 	kind := "exact"
 	if !isExact {

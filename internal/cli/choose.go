@@ -42,7 +42,7 @@ jobsim learn, the advice allows for the number of runs that were observed.
 Exit status: 0 if a limit was found, 1 if none is enough, 2 for invalid input or
 flags, 3 if interrupted.`
 
-// chooseOptions are what the command line of jobsim choose asks for.
+// chooseOptions holds the arguments and flags of jobsim choose.
 type chooseOptions struct {
 	input
 	chooser sweep.Chooser
@@ -56,7 +56,7 @@ type chooseOptions struct {
 
 var chooseOutputs = []string{"text", "wide", "json"}
 
-// define adds the flags to those of a command.
+// define registers the flags on cmd.
 func (o *chooseOptions) define(cmd *cobra.Command) {
 	*o = chooseOptions{output: "text", until: aYear}
 	o.input.define(cmd)
@@ -85,7 +85,7 @@ func (o *chooseOptions) define(cmd *cobra.Command) {
 	flags.BoolVarP(&o.quiet, "quiet", "q", false, "do not show progress")
 }
 
-// take makes files of the arguments.
+// take checks that --want is set, and stores the arguments as files.
 func (o *chooseOptions) take(cmd *cobra.Command, args []string) error {
 	if o.chooser.Want == 0 {
 		return usageError(cmd, "--want: Required value: the probability with which the Job must complete, such as 0.999")
@@ -93,7 +93,7 @@ func (o *chooseOptions) take(cmd *cobra.Command, args []string) error {
 	return o.input.take(cmd, args)
 }
 
-// parseCount reads a number of 1 or more.
+// parseCount parses a positive integer of the given bit size.
 func parseCount(text string, bits int) (int64, error) {
 	n, err := strconv.ParseInt(text, 10, bits)
 	if err == nil && n < 1 {
@@ -102,7 +102,6 @@ func parseCount(text string, bits int) (int64, error) {
 	return n, err
 }
 
-// chooseCommand is jobsim choose.
 func chooseCommand(e *environment) *cobra.Command {
 	return reading(e, &chooseOptions{}, &cobra.Command{
 		Use: "choose --want P [FILE...] [flags]", Short: "Finds the smallest backoffLimit for a target probability", Long: chooseHelp,
@@ -110,7 +109,7 @@ func chooseCommand(e *environment) *cobra.Command {
 	})
 }
 
-// run tries limits until ctx is done.
+// run searches for the smallest sufficient retry limit and prints the report.
 func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	out := output{o.to, e.stdout}
 	if err := out.check(); err != nil {
@@ -178,7 +177,7 @@ func ignoringPreemption(ch sweep.Chooser) (sweep.Chooser, bool) {
 		return ch, false
 	}
 	j := *given
-	j.Spec.PodReplacementPolicy = nil // a podFailurePolicy allows only its default
+	j.Spec.PodReplacementPolicy = nil // a podFailurePolicy requires the default, Failed
 	j.Spec.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{{
 		Action: job.ActionIgnore, OnPodConditions: []job.PodFailurePolicyOnPodCondition{{Type: pod.DisruptionTarget}},
 	}}}
@@ -190,7 +189,8 @@ func ignoringPreemption(ch sweep.Chooser) (sweep.Chooser, bool) {
 	return ch, true
 }
 
-// policyAdvice describes the choice for the Chooser of ignoringPreemption. c may be nil.
+// policyAdvice returns a paragraph that suggests a podFailurePolicy which ignores preemptions. c is
+// the Choice for a Job with that policy, and may be nil.
 func policyAdvice(c *sweep.Choice, s screen) string {
 	if c == nil || !c.Reached {
 		return ""
@@ -226,7 +226,8 @@ func choiceReport(c *sweep.Choice, latency sim.Latency, cause string, s screen) 
 	last := &c.Trials[len(c.Trials)-1]
 	want := strconv.FormatFloat(c.Want*100, 'g', 8, 64)
 	_, fraction, _ := strings.Cut(want, ".")
-	// With fewer decimals than want has, an interval that reaches it could seem not to.
+	// Show at least as many decimals as want has. Otherwise rounding could make a sufficient limit
+	// look insufficient.
 	decimals := max(legible.Decimals(last.Runs), min(len(fraction), 4))
 	want += "%"
 
@@ -328,7 +329,7 @@ func deadlineNote(c *sweep.Choice, complete int64, odds float64, decimals int, l
 	return note
 }
 
-// parseWant reads a probability that can be wanted: neither 0 nor 1.
+// parseWant parses the value of --want, a probability strictly between 0 and 1.
 func parseWant(text string) (float64, error) {
 	p, err := workload.ParseProbability(text)
 	if err == nil && (p <= 0 || p >= 1) {

@@ -25,7 +25,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// The exit statuses.
+// These are the exit statuses of the program.
 const (
 	exitComplete = iota
 	exitFailed
@@ -33,12 +33,12 @@ const (
 	exitBound
 )
 
-// environment is where a command reads and writes.
+// environment holds the input and output streams of a command and counts its warnings.
 type environment struct {
 	stdin  io.Reader
 	stdout *stickyWriter
-	// stderr is for text, which may name whatever stands in a file; terminal is where it
-	// goes, for the line of progress.
+	// stderr escapes unprintable characters, because messages may quote any part of a file.
+	// terminal is the raw stream under stderr, which the progress line needs.
 	stderr, terminal io.Writer
 	status           statusLine
 	warnings         int
@@ -50,11 +50,11 @@ func (e *environment) warn(text string) {
 	if e.warnings++; e.warnings <= legible.MaxItems {
 		e.status.clear()
 		line := "Warning: " + legible.Escape(legible.Short(text, longestLine), "") + "\n"
-		io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // no place is left for the error
+		io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // there is nowhere to report an error
 	}
 }
 
-// statusError ends the program with an exit status. Its error may be nil: all is said.
+// statusError ends the program with an exit status. err is nil if there is no message to print.
 type statusError struct {
 	status int
 	err    error
@@ -69,7 +69,8 @@ func (s *statusError) Error() string {
 
 func (s *statusError) Unwrap() error { return s.err }
 
-// exit is the end of a command with that status, and nothing more to say.
+// exit returns an error that ends the command with the given status and no message. It returns nil
+// for exitComplete.
 func exit(status int) error {
 	if status == exitComplete {
 		return nil
@@ -77,8 +78,7 @@ func exit(status int) error {
 	return &statusError{status: status}
 }
 
-// commands are the subcommands, in the order in which help lists them. A new one is
-// a new row.
+// commands are the subcommands, in the order in which help lists them.
 var commands = []func(*environment) *cobra.Command{
 	runCommand, playCommand, shellCommand, lessonsCommand, applyCommand, getCommand, describeCommand, eventsCommand,
 	cronCommand, timelineCommand, sweepCommand, mergeCommand, chooseCommand, boundsCommand,
@@ -109,7 +109,7 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		status = exitUsage
 	}
 	if errors.Is(e.stdout.err, syscall.EPIPE) {
-		return 128 + int(sigpipe) // as shells report what the signal ends; see output.check
+		return 128 + int(sigpipe) // the status that shells report for SIGPIPE; see output.check
 	}
 	if e.stdout.err != nil {
 		fmt.Fprintln(e.stderr, "error: writing the output:", e.stdout.err)
@@ -118,14 +118,15 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	return status
 }
 
-// withWordError is an error as it is printed. Those of kubectl have their own beginning.
+// withWordError formats err for printing, with the prefix "error: ". A kubectl error keeps its own
+// prefix.
 func withWordError(err error) string {
 	text := strings.Join(messages(nil, err), "\n")
-	if _, ok := errors.AsType[*kubectl.Error](err); !ok { // kubectl prints all that the API server says
+	if _, ok := errors.AsType[*kubectl.Error](err); !ok { // kubectl prints the API server's message in full
 		text = withoutPodRestartPolicy(text, err)
 	}
 	lines := strings.Split(text, "\n")
-	if more := len(lines) - legible.MaxItems; more > 1 { // a list that is short already has a line that says so
+	if more := len(lines) - legible.MaxItems; more > 1 { // a list that was already shortened has one extra line that says so
 		text = fmt.Sprintf("%s\nand %d more lines", strings.Join(lines[:legible.MaxItems], "\n"), more)
 	}
 	if _, ok := errors.AsType[*kubectl.Error](err); ok {
@@ -162,8 +163,8 @@ func withoutPodRestartPolicy(text string, err error) string {
 	return text
 }
 
-// messages appends the text of each error that is joined in err. No further line of one looks like the
-// beginning of another, whatever it quotes.
+// messages appends the message of each error that is joined in err. It escapes a newline inside a
+// message if the next line would look like a new error or warning.
 func messages(list []string, err error) []string {
 	if s, ok := err.(*statusError); ok && s.err != nil {
 		err = s.err
@@ -177,13 +178,14 @@ func messages(list []string, err error) []string {
 	return list
 }
 
-// isJoined reports whether an error is one of errors.Join, which has no words of its own.
+// isJoined reports whether err was returned by errors.Join, and so has no message of its own.
 func isJoined(err error) bool { return reflect.TypeOf(err) == reflect.TypeOf(errors.Join(io.EOF)) }
 
-// beginnings are the lines with which errors and warnings begin, after a line end.
+// beginnings matches a newline followed by the prefix of an error or a warning.
 var beginnings = regexp.MustCompile(`\n(error:|Error from server|Warning:)`)
 
-// unforged is a message in one line if an argument, which it may repeat, has several.
+// unforged escapes the newlines in message if any argument contains one. Otherwise an argument that
+// the message quotes could forge a line of output.
 func unforged(message string, args []string) string {
 	if strings.Contains(strings.Join(args, ""), "\n") {
 		return legible.Escape(message, "")
@@ -217,12 +219,12 @@ result as kubectl would. Containers do not really run: you say what they do with
 	}
 	root.PersistentFlags().BoolVar(&e.failOnWarning, "fail-on-warning", false, "exit with status 2 if a warning was printed")
 	root.SetVersionTemplate("{{.Version}}")
-	root.SuggestionsMinimumDistance = 1 // letters
+	root.SuggestionsMinimumDistance = 1 // suggest commands that differ by one letter
 	root.SetIn(e.stdin)
 	root.SetOut(e.stdout)
 	root.SetErr(e.stderr)
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		if cmd == root && !strings.HasPrefix(args[0], "-") { // the flags belong to another program
+		if cmd == root && !strings.HasPrefix(args[0], "-") { // the command is unknown, so report that and not its flags
 			return usageError(cmd, unknownCommand(cmd, args[0]))
 		}
 		return flagError(cmd, err)
@@ -251,12 +253,12 @@ func fitHelp(root *cobra.Command, s screen) {
 		cmd.SetOut(&text)
 		write(cmd, args)
 		cmd.SetOut(out)
-		io.WriteString(out, s.wrapHelp(text.String())) // stdout remembers what went wrong
+		io.WriteString(out, s.wrapHelp(text.String())) // stdout records write errors
 	})
 }
 
-// refuseUnknownTopics has help and completion refuse words that they do not know, for which
-// cobra prints other help, with the exit status 0.
+// refuseUnknownTopics makes the help and completion commands fail on unknown arguments. By default,
+// cobra prints unrelated help and exits with status 0.
 func refuseUnknownTopics(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
@@ -312,10 +314,11 @@ func (w textWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// longestLine has room for a file, an object, a field and a value that were each made short.
+// longestLine is the length at which a message is cut. It is enough for a file name, an object, a
+// field and a value that were each shortened.
 const longestLine = 5 * legible.MaxText
 
-// stickyWriter writes until it cannot, and remembers why.
+// stickyWriter records the first write error and writes nothing after it.
 type stickyWriter struct {
 	to  io.Writer
 	err error

@@ -32,7 +32,7 @@ If Jobs pile up because they can never finish, the report may end early.
 
 Exit status: 0 on success, 2 for invalid input or flags.`
 
-// cronOptions are what the command line of jobsim cron asks for.
+// cronOptions holds the arguments and flags of jobsim cron.
 type cronOptions struct {
 	input
 	length time.Duration
@@ -44,7 +44,7 @@ type cronOptions struct {
 
 var cronOutputs = []string{"text", "wide", "json"}
 
-// define adds the flags to a command.
+// define registers the flags on cmd.
 func (o *cronOptions) define(cmd *cobra.Command) {
 	*o = cronOptions{output: "text", length: aYear}
 	o.input.define(cmd)
@@ -56,7 +56,6 @@ func (o *cronOptions) define(cmd *cobra.Command) {
 	flags.VarP(choiceValue{&o.output, cronOutputs}, "output", "o", "output format; wide lists every slot, followed by the summary")
 }
 
-// cronCommand is jobsim cron.
 func cronCommand(e *environment) *cobra.Command {
 	return reading(e, &cronOptions{}, &cobra.Command{
 		Use: "cron [FILE...] [flags]", Short: "Shows when CronJobs run and which runs they skip", Long: cronHelp,
@@ -64,7 +63,8 @@ func cronCommand(e *environment) *cobra.Command {
 	})
 }
 
-// run simulates all CronJobs together, unless their schedules suffice.
+// run reports on the CronJobs of the input. It simulates them together, unless the report follows
+// from their schedules alone.
 func (o *cronOptions) run(_ context.Context, e *environment) error {
 	in, err := o.read(e)
 	if err != nil {
@@ -77,7 +77,7 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 	}
 	start := cmp.Or(run.Config.Start, sim.DefaultStart)
 	simulated := in.Workload != nil || !scheduleSuffices(sweep.Scenario{Objects: run.Objects, Config: run.Config}, cronjob.Interval{From: start, To: start.Add(o.length)})
-	if simulated || o.strict { // a report from the schedule states its own assumption
+	if simulated || o.strict { // a report based only on the schedule states its own assumption
 		warnOfNodes(in, e)
 		if run, err = o.prepare(e, in, cfg); err != nil {
 			return err
@@ -113,7 +113,7 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 	return err
 }
 
-// isFast reports whether the fast path covers at least the first slot.
+// isFast reports whether the fast simulator (package fast) can handle at least the first slot.
 func (o *cronOptions) isFast(s sweep.Scenario) bool {
 	for _, ok := range fast.Slots(s.Objects, &s.Config, o.length) {
 		return ok
@@ -121,7 +121,8 @@ func (o *cronOptions) isFast(s sweep.Scenario) bool {
 	return true
 }
 
-// slots yields the slots from the fast path as far as it goes, and the rest from the cluster.
+// slots yields slots from the fast simulator until it meets a case that it does not support. The
+// remaining slots come from the full cluster c.
 func (o *cronOptions) slots(s sweep.Scenario, c *sim.Cluster) iter.Seq2[sim.Slot, error] {
 	if o.engine == engineFull {
 		return c.AllSlots(o.length)
@@ -150,14 +151,14 @@ func (o *cronOptions) slots(s sweep.Scenario, c *sim.Cluster) iter.Seq2[sim.Slot
 	}
 }
 
-// perCronJob holds a value for each CronJob. It is quick to ask for the same CronJob again.
+// perCronJob holds a value for each CronJob. It caches the latest lookup.
 type perCronJob[T any] struct {
 	values map[[2]string]*T
 	key    [2]string
 	last   *T
 }
 
-// of returns the value for the CronJob of a slot, which is zero at first.
+// of returns a pointer to the value for the slot's CronJob. It creates a zero value on first use.
 func (p *perCronJob[T]) of(s *sim.Slot) *T {
 	if p.last != nil && p.key[0] == s.Namespace && p.key[1] == s.CronJob {
 		return p.last
@@ -173,15 +174,15 @@ func (p *perCronJob[T]) of(s *sim.Slot) *T {
 	return p.last
 }
 
-// The search for a pile-up ends after this many steps or Jobs of one CronJob.
+// stopAtPileUp stops simulating a CronJob after this many steps or this many Jobs.
 const (
 	pileUpSteps = 200_000
 	pileUpJobs  = 200
 )
 
-// stopAtPileUp shortens the period and warns if the Jobs of a CronJob pile up because they can never
-// finish. Each such Job makes all later time slower to simulate. It tries each CronJob alone, until
-// one of its Jobs finishes.
+// stopAtPileUp shortens the period and warns if the Jobs of a CronJob pile up because they can
+// never finish. Each such Job slows down the rest of the simulation. To find out, it simulates each
+// CronJob alone until one of its Jobs finishes.
 func (o *cronOptions) stopAtPileUp(s sweep.Scenario, e *environment) {
 	cfg := s.Config
 	cfg.RecordRuns = true
@@ -226,8 +227,8 @@ func (o *cronOptions) reports(in *load.Input, c *sim.Cluster, simulated bool) (l
 	return list
 }
 
-// follow puts slots into the reports of their CronJobs and writes these, unless that is to be JSON.
-// What the first has to say is written as soon as it is known.
+// follow adds each slot to the report of its CronJob and writes the reports, unless the output is
+// JSON. The first report is streamed, and the others are buffered until it is complete.
 func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronReport, e *environment) error {
 	var byName perCronJob[*cronReport]
 	for i, r := range reports {
@@ -267,7 +268,7 @@ func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronRe
 	return nil
 }
 
-// ofSchedule are the slots from the schedule alone.
+// ofSchedule yields the slots that follow from the CronJob's schedule, without a simulation.
 func ofSchedule(cj *cronjob.CronJob, from time.Time, d time.Duration) iter.Seq2[sim.Slot, error] {
 	return func(yield func(sim.Slot, error) bool) {
 		slots, err := cronjob.Controller{}.Slots(cj, cronjob.Interval{From: from, To: from.Add(d)})

@@ -16,15 +16,15 @@ import (
 )
 
 const (
-	nextSlots   = 10 // of the beginning that are shown
-	maxOddSlots = 20 // that are shown, except as JSON
-	// maxOddInJSON is how many odd slots -o json lists: they stay in memory until the end.
+	nextSlots   = 10 // how many slots are listed under "First slots"
+	maxOddSlots = 20 // how many unusual slots a text report lists
+	// maxOddInJSON is how many unusual slots -o json lists. They stay in memory until the end.
 	maxOddInJSON = 10_000
 	// onTime is how long after its slot a Job may be created without being late.
 	onTime = time.Second
 )
 
-// cronReport is what became of the slots of one CronJob.
+// cronReport summarizes the outcomes of one CronJob's slots.
 type cronReport struct {
 	CronJob   string                    `json:"cronJob"`
 	Schedule  string                    `json:"schedule"`
@@ -61,15 +61,15 @@ type cronReport struct {
 	schedule cronjob.Schedule
 	output   string
 	screen   screen
-	last     time.Time // the latest creation
-	// out takes the report, if it is text: standard output, or kept until the reports before
-	// it are written.
+	last     time.Time // when the latest Job was created
+	// out receives the text report. It is standard output for the first report. Later reports are
+	// buffered in kept until it is their turn.
 	out    io.Writer
 	kept   bytes.Buffer
-	isNext bool // after another
+	isNext bool // another report precedes this one
 }
 
-// gap is the time between two Jobs.
+// gap is the time between the starts of two consecutive Jobs.
 type gap struct {
 	Length string    `json:"length"`
 	From   time.Time `json:"from"`
@@ -78,7 +78,7 @@ type gap struct {
 	length time.Duration
 }
 
-// cronLine is one slot as it is shown.
+// cronLine is one slot in the report.
 type cronLine struct {
 	Time    time.Time           `json:"time"`
 	Outcome cronjob.SlotOutcome `json:"outcome"`
@@ -94,7 +94,7 @@ func newCronReport(cj *cronjob.CronJob, from time.Time, d time.Duration, simulat
 	if cj.Spec.TimeZone != nil {
 		zone = *cj.Spec.TimeZone
 	}
-	schedule, _ := cronjob.Controller{}.Schedule(cj) // the cluster has accepted it
+	schedule, _ := cronjob.Controller{}.Schedule(cj) // the cluster has already validated the schedule
 	return &cronReport{
 		CronJob: cj.Namespace + "/" + cj.Name, Schedule: cj.Spec.Schedule, TimeZone: zone, Policy: cj.Spec.ConcurrencyPolicy,
 		From: from, To: from.Add(d), Simulated: simulated, of: cj, schedule: schedule, output: output,
@@ -102,8 +102,8 @@ func newCronReport(cj *cronjob.CronJob, from time.Time, d time.Duration, simulat
 	}
 }
 
-// findFirst says of a CronJob without slots that it never has one, or which is the first in the ten
-// years that follow.
+// findFirst handles a CronJob that has no slot in the period. It records the first slot in the next
+// ten years, or that the schedule never fires.
 func (r *cronReport) findFirst() error {
 	if r.Slots > 0 {
 		return nil
@@ -125,7 +125,8 @@ func (r *cronReport) findFirst() error {
 	return nil
 }
 
-// add counts a slot, and keeps it if it is to be shown: a year may have half a million.
+// add counts a slot. It stores the slot only if the report lists it, because a year may have half a
+// million slots.
 func (r *cronReport) add(s sim.Slot) {
 	r.Slots++
 	r.Outcomes[s.Outcome]++
@@ -172,7 +173,7 @@ func (r *cronReport) isWaiting(s *sim.Slot) bool {
 	return cj.Spec.StartingDeadlineSeconds == nil || r.To.Sub(s.Time).Seconds() < float64(*cj.Spec.StartingDeadlineSeconds)
 }
 
-// measure follows the gaps and overlaps of Jobs.
+// measure updates the statistics on gaps and overlaps between Jobs.
 func (r *cronReport) measure(s *sim.Slot) {
 	r.MostAtOnce = max(r.MostAtOnce, s.Overlaps+1)
 	if s.Overlaps > 0 {
@@ -223,7 +224,7 @@ var outcomeRemarks = map[cronjob.SlotOutcome]string{
 	sim.SlotIsDropped:          "the schedule was edited",
 }
 
-// resultRemarks are about Jobs that did not complete.
+// resultRemarks say why a slot's Job did not complete.
 var resultRemarks = map[sim.SlotResult]string{
 	sim.SlotFailed:     "the Job failed",
 	sim.SlotReplaced:   "the next Job replaced it",
@@ -231,7 +232,7 @@ var resultRemarks = map[sim.SlotResult]string{
 	sim.SlotUnfinished: "the Job had not ended",
 }
 
-// remarks are what is odd about a slot; none: nothing is.
+// remarks returns a phrase for each unusual thing about a slot, or nil for an ordinary slot.
 func remarks(s *sim.Slot) (list []string) {
 	if s.Outcome != cronjob.SlotRuns {
 		list = append(list, outcomeRemarks[s.Outcome])

@@ -35,7 +35,7 @@ func respell(root *cobra.Command, args []string) []string {
 			if !startsWithFile(args[i+1:]) {
 				break
 			}
-			// As with package flag, -- applies to one file, and flags may follow it.
+			// As in the standard flag package, -- applies to one file, and flags may follow it.
 			args = slices.Delete(args, i, i+1)
 			if args[i] != "-" && strings.HasPrefix(args[i], "-") {
 				args[i] = "./" + args[i]

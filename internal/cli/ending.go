@@ -14,11 +14,11 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// ending is the end of the command for the end of a run: the exit status, and why it
-// stopped before all was over.
+// ending converts the error that ended a run into the command's result: an exit status and, if the
+// run stopped early, the reason.
 func (s *simulation) ending(err error) error {
 	if stop := s.whyStopped(err); stop != "" {
-		const prefix = "error: " // which is added when the error is printed
+		const prefix = "error: " // added when the error is printed, so it counts for wrapping
 		stop = strings.TrimPrefix(screenOf(s.env.terminal).wrap(prefix+stop, "    "), prefix)
 		return &statusError{exitBound, errors.New(strings.TrimSuffix(stop, "\n"))}
 	}
@@ -26,7 +26,7 @@ func (s *simulation) ending(err error) error {
 		return &statusError{exitUsage, err}
 	}
 	status := exitComplete
-	if s.cluster.Totals().Failed > 0 { // also of Jobs that were removed, such as by their time to live
+	if s.cluster.Totals().Failed > 0 { // includes Jobs that were deleted, for example by their TTL
 		status = exitFailed
 	}
 	for o := range s.cluster.EachObject(pod.Kind, "") {
@@ -37,7 +37,7 @@ func (s *simulation) ending(err error) error {
 	return exit(status)
 }
 
-// whyStopped says why a run stopped although something was not over; empty: all was.
+// whyStopped returns the reason why a run stopped with unfinished work, or "" if there is none.
 func (s *simulation) whyStopped(err error) string {
 	at := legible.Duration(s.cluster.Elapsed())
 	bound, bounded := errors.AsType[*sim.BoundError](err)
@@ -72,7 +72,8 @@ func (s *simulation) whyStopped(err error) string {
 	return ""
 }
 
-// endlessFault names the first fault without an end, unless a pod or Job shows why it waits.
+// endlessFault returns a hint that names the first injected fault that never ends. It returns "" if
+// there is none, or if a pod or Job already shows why it is waiting.
 func (s *simulation) endlessFault(idle *sim.IdleError) string {
 	i := slices.IndexFunc(s.input.Config(sim.Config{}).Faults, func(f sim.Fault) bool {
 		return f.Until == 0 && f.Last == 0 && (f.Chance == 0 || f.Chance == 1)
@@ -83,8 +84,9 @@ func (s *simulation) endlessFault(idle *sim.IdleError) string {
 	return fmt.Sprintf("\nfaults[%d] of the Cluster document never ends; limit it with until or last", i)
 }
 
-// stuckPile returns the number of stuck Jobs that ends a CronJob's default day early. It leaves
-// the day of a five-minute schedule whole, unless missing objects or policies make retries frequent.
+// stuckPile returns how many stuck Jobs end a CronJob's default 24-hour run early. The limit is
+// high enough for a five-minute schedule to run all day. It is lower if missing objects or policies
+// cause frequent retries.
 func (s *simulation) stuckPile() int {
 	if in := s.input; len(in.Policies) > 0 || in.Setup != nil && len(in.Setup.Missing) > 0 {
 		return 100
@@ -92,8 +94,8 @@ func (s *simulation) stuckPile() int {
 	return 300
 }
 
-// pilesUp reports whether the rest of the default day would only add more stuck Jobs to the
-// cluster's single CronJob. Each such Job makes all later time slower to simulate.
+// pilesUp reports whether the rest of the default 24-hour run would only add more stuck Jobs to the
+// cluster's single CronJob. Each such Job slows down the rest of the simulation.
 func (s *simulation) pilesUp() bool {
 	c, pile := s.cluster, s.stuckPile()
 	if t := c.Totals(); !s.untilAssumed || int(t.Jobs) < pile || t.Complete+t.Failed > 0 || c.Planned() > 0 {
@@ -109,8 +111,8 @@ func (s *simulation) pilesUp() bool {
 	return stuck == pile && len(c.CronJobs("")) == 1
 }
 
-// stuckAtHorizon says that Jobs are stuck at the end of a CronJob's default day. It returns "" if
-// none is: a Job that happens to be running then is no error.
+// stuckAtHorizon returns a message about the Jobs that are stuck at the end of a CronJob's default
+// 24-hour run, or "" if there are none. A Job that is merely still running is not an error.
 func (s *simulation) stuckAtHorizon() string {
 	var stuck []*job.Job
 	moving := map[jobsim.UID]bool{} // the CronJobs that have a Job which makes progress
@@ -123,8 +125,8 @@ func (s *simulation) stuckAtHorizon() string {
 			moving[owner.UID] = true
 		}
 	}
-	// A Job that queues for a node or a quota is not stuck if another Job will make room, and its
-	// CronJob's Jobs are known to fit.
+	// A Job that waits for node capacity or quota is not stuck if another Job will free some, and
+	// an earlier Job of the same CronJob has succeeded.
 	for _, c := range s.cluster.CronJobs("") {
 		if len(moving) > 0 && c.Status.LastSuccessfulTime != nil {
 			moving[c.UID] = true
@@ -146,7 +148,8 @@ func (s *simulation) stuckAtHorizon() string {
 	return s.stoppedAtHorizon() + "Job " + stuck[0].Name + " is stuck"
 }
 
-// refusedAtHorizon says that admission still refuses the Jobs of a CronJob, or returns "" if it does not.
+// refusedAtHorizon returns a message if admission still refuses the Jobs of a CronJob, and
+// otherwise "".
 func (s *simulation) refusedAtHorizon() string {
 	for _, c := range s.cluster.CronJobs("") {
 		if s.cluster.WaitOf(cronjob.Kind, c.Namespace, c.Name).Reason != "" {
@@ -168,10 +171,11 @@ func isIdle(err error) bool {
 	return is
 }
 
-// mostGoing is how many lines an error has of what is not finished: as many as those of package sim.
+// mostGoing is how many unfinished objects an error lists. Package sim uses the same limit.
 const mostGoing = 10
 
-// stillGoing lists the Jobs that are not finished, and the pods that no line about a Job explains.
+// stillGoing lists the unfinished Jobs, and the unfinished pods whose state the Job lines do not
+// explain.
 func (s *simulation) stillGoing() string {
 	var lines []string
 	for _, j := range s.cluster.Jobs("") {
@@ -186,7 +190,7 @@ func (s *simulation) stillGoing() string {
 		}
 		w, state := s.cluster.WaitOf(pod.Kind, p.Namespace, p.Name), string(p.Status.Phase)
 		switch {
-		case p.IsTerminal() && (w.Reason == "" || w.Container != ""): // it is about to be released
+		case p.IsTerminal() && (w.Reason == "" || w.Container != ""): // its finalizer is about to be removed
 			continue
 		case w.Reason != "" && w.Container != "":
 			state = strings.TrimSuffix("container "+w.Container+" waits: "+w.Reason+": "+w.Message, ": ")
@@ -200,7 +204,7 @@ func (s *simulation) stillGoing() string {
 	return listed(legible.Items(lines, mostGoing))
 }
 
-// podsSoFar says how many pods the Jobs have had, if any.
+// podsSoFar returns a phrase such as ", with 3 pods so far", or "" if there have been no pods.
 func (s *simulation) podsSoFar() string {
 	if n := s.cluster.Totals().Pods; n > 0 {
 		return ", with " + legible.Count(n, "pod") + " so far"

@@ -6,7 +6,8 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-// followSweep makes a sweep show its progress, and say why it is slow.
+// followSweep makes a sweep show its progress, and print a note if it is slow because it needs the
+// full simulator.
 func followSweep(s *sweep.Sweep, e *environment, title string) {
 	p, f := newProgress(e, title), &fallbacks{}
 	s.Fallback = f.add
@@ -21,7 +22,7 @@ func followSweep(s *sweep.Sweep, e *environment, title string) {
 // fallbacks counts the runs of a sweep that need the full simulator.
 type fallbacks struct {
 	runs  int64
-	cause string // of the latest such run
+	cause string // why the latest such run needed it
 	noted bool
 }
 
@@ -33,7 +34,7 @@ func (f *fallbacks) note(done, all int64, took time.Duration) string {
 	const (
 		enoughToEstimate = 200 * time.Millisecond
 		long             = 3 * time.Second
-		mostlyFast       = 50 // if fewer than one run in so many falls back, the others take most of the time
+		mostlyFast       = 50 // if fewer than 1 in 50 runs need the full simulator, the fast runs take most of the time
 	)
 	expected := took.Seconds() * float64(all) / float64(max(1, done))
 	if f.noted || f.runs == 0 || f.runs < done/mostlyFast || took < enoughToEstimate || expected < long.Seconds() {

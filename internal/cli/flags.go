@@ -15,15 +15,15 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// The values of flags. What Set returns is the end of a sentence that begins with the
-// flag and the value: see flagError.
+// These types implement pflag.Value. The errors from their Set methods omit the flag and the value,
+// because flagError adds both.
 
-// durationValue is a length of time. Zero is what a flag has that is not given.
+// durationValue is a duration flag. Zero means that the flag is not set.
 type durationValue time.Duration
 
 func (d *durationValue) Type() string { return "DURATION" }
 func (d *durationValue) String() string {
-	if *d == 0 { // for which help would show a default of 0s
+	if *d == 0 { // otherwise help would show a default of 0s
 		return ""
 	}
 	return time.Duration(*d).String()
@@ -40,7 +40,8 @@ func (d *durationValue) Set(text string) error {
 	return nil
 }
 
-// timeValue is the start of a cluster; zero: it is not given, so that a document may say it.
+// timeValue is a flag for the cluster's start time. Zero means that the flag is not set, so a
+// Cluster document may set the time.
 type timeValue time.Time
 
 func (t *timeValue) String() string {
@@ -52,14 +53,14 @@ func (t *timeValue) Set(text string) error {
 	if err != nil {
 		return errors.New("must be a time such as 2026-01-31T18:30:00Z")
 	}
-	if value.IsZero() { // which would mean that none is given
+	if value.IsZero() { // the zero time means that the flag is not set
 		return errors.New("must be later than 0001-01-01T00:00:00Z")
 	}
 	*t = timeValue(value)
 	return nil
 }
 
-// choiceValue is one of several words.
+// choiceValue is a flag whose value must be one of the allowed words.
 type choiceValue struct {
 	to      *string
 	allowed []string
@@ -80,8 +81,8 @@ func (c choiceValue) Set(text string) error {
 	return nil
 }
 
-// choiceListValue is a list of words with commas between, of which the last that is
-// given counts.
+// choiceListValue is a flag whose value is a comma-separated list of allowed words. If the flag is
+// repeated, the last list wins.
 type choiceListValue struct {
 	to      *[]string
 	allowed []string
@@ -103,7 +104,8 @@ func (c choiceListValue) Set(text string) error {
 	return nil
 }
 
-// completeChoices has the tab key offer the words that a flag may have, and no files.
+// completeChoices registers shell completion for the flags that have a fixed set of values. File
+// names are not offered for them.
 func completeChoices(root *cobra.Command) {
 	for _, cmd := range root.Commands() {
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
@@ -130,7 +132,7 @@ func (c choiceListValue) complete(_ *cobra.Command, _ []string, begun string) ([
 	return lists, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 }
 
-// funcValue is what a function makes of each value.
+// funcValue is a flag that passes each of its values to a function.
 type funcValue struct {
 	kind string
 	set  func(string) error
@@ -140,7 +142,7 @@ func (f funcValue) String() string        { return "" }
 func (f funcValue) Type() string          { return f.kind }
 func (f funcValue) Set(text string) error { return f.set(text) }
 
-// unsupportedError is a word that is none of those allowed.
+// unsupportedError reports a value that is not one of the allowed words.
 type unsupportedError struct{ word, allowed string }
 
 func (e *unsupportedError) Error() string {
@@ -157,8 +159,8 @@ func among(allowed []string, words ...string) error {
 	return nil
 }
 
-// flagError is what a wrong flag is answered with: the flag, the value and what is
-// allowed, each once, and where there is help.
+// flagError rewrites an error from flag parsing. The new message names the flag, the value and the
+// allowed values once each, and points to --help.
 func flagError(cmd *cobra.Command, err error) error {
 	text := err.Error()
 	if wrong, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
@@ -168,7 +170,7 @@ func flagError(cmd *cobra.Command, err error) error {
 		}
 		cause := plainCause(wrong.Unwrap())
 		if before, after, ok := strings.Cut(cause, fmt.Sprintf(" %q: ", wrong.GetValue())); ok && strings.HasPrefix(before, "invalid ") {
-			cause = after // what names the value itself, such as sweep.ParseAxis
+			cause = after // some parsers, such as sweep.ParseAxis, repeat the value
 		}
 		text = fmt.Sprintf("%s: Invalid value: %q: %s", name, wrong.GetValue(), cause)
 		if unsupported, ok := errors.AsType[*unsupportedError](err); ok {
@@ -178,14 +180,14 @@ func flagError(cmd *cobra.Command, err error) error {
 	return usageError(cmd, legible.Escape(text+twoDashes(cmd, err), ""))
 }
 
-// twoDashes is the hint for a long flag behind one dash, of which each letter counts as a flag:
-// -rewrite. Empty: it is no such flag.
+// twoDashes returns a hint if a long flag was written with one dash, as in -rewrite, which pflag
+// reads as a group of shorthands. Otherwise it returns "".
 func twoDashes(cmd *cobra.Command, err error) string {
 	word := ""
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		word = unknown.GetSpecifiedShortnames()
 	}
-	if wrong, ok := errors.AsType[*pflag.InvalidValueError](err); ok { // -output: the letter o with a value
+	if wrong, ok := errors.AsType[*pflag.InvalidValueError](err); ok { // pflag reads -output as -o with the value "utput"
 		word = wrong.GetFlag().Shorthand + wrong.GetValue()
 	}
 	word, _, _ = strings.Cut(word, "=")
@@ -195,7 +197,7 @@ func twoDashes(cmd *cobra.Command, err error) string {
 	return "; did you mean --" + word + "?"
 }
 
-// plainCause is why a value is wrong, without the words of package strconv.
+// plainCause returns the message of err, with errors from package strconv put into plain English.
 func plainCause(err error) string {
 	text := err.Error()
 	if strings.HasPrefix(text, "strconv.ParseBool") {
@@ -207,7 +209,7 @@ func plainCause(err error) string {
 	return text
 }
 
-// usageError is a command line that is wrong.
+// usageError returns an error for an invalid command line, with a pointer to --help.
 func usageError(cmd *cobra.Command, text string) error {
 	return fmt.Errorf("%s\nSee '%s --help' for usage", text, cmd.CommandPath())
 }

@@ -31,7 +31,6 @@ type forecastOptions struct {
 	workload, output, timeline string
 }
 
-// forecastCommand is jobsim forecast.
 func forecastCommand(e *environment) *cobra.Command {
 	o := &forecastOptions{output: "text"}
 	cmd := &cobra.Command{

@@ -13,10 +13,11 @@ import (
 
 // This file decides when a run with a CronJob ends if --until is not given.
 
-// dayOfCronJobs is how long such a run goes on, unless its first Job is due later.
+// dayOfCronJobs is the default length of a run with a CronJob. The run is longer if its first Job
+// is due later.
 const dayOfCronJobs = 24 * time.Hour
 
-// fires reports whether a CronJob makes Jobs, so that there is no end.
+// fires reports whether a CronJob is not suspended, and so keeps creating Jobs.
 func fires(c *cronjob.CronJob) bool { return c.Spec.Suspend == nil || !*c.Spec.Suspend }
 
 // assumeUntil sets the default end of a run that has a CronJob and no --until.
@@ -52,8 +53,8 @@ func (s *simulation) nextSlot(after time.Duration) (due time.Duration, ok bool) 
 	return due, ok
 }
 
-// postponeEnd is called at the default end of the run. It moves that end if the first Job is still
-// to come or has just begun, and reports whether it did.
+// postponeEnd is called when the run reaches its default end. It extends the run if the first Job
+// has not been created yet or has only just started, and reports whether it did.
 func (s *simulation) postponeEnd() bool {
 	hasJob := s.cluster.Totals().Jobs > 0
 	if s.awaitsFirstJob && hasJob && s.until < math.MaxInt64 {
@@ -70,8 +71,8 @@ func (s *simulation) postponeEnd() bool {
 	return ok
 }
 
-// firstJobIsOver reports whether the run went on for its first Job, and that Job has finished or
-// is stuck.
+// firstJobIsOver reports whether the run was extended to wait for its first Job, and that Job has
+// finished or is stuck.
 func (s *simulation) firstJobIsOver() bool {
 	c := s.cluster
 	if !s.awaitsFirstJob || c.Totals().Jobs == 0 {
@@ -91,7 +92,7 @@ func (s *simulation) firstJobIsOver() bool {
 	return j == nil || j.Status.Finished() || c.Planned() == 0 && !c.JobGoesOn(j.Namespace, j.Name)
 }
 
-// stoppedAtHorizon begins the error of a run that reached its default end.
+// stoppedAtHorizon returns the prefix of the error message for a run that reached its default end.
 func (s *simulation) stoppedAtHorizon() string {
 	if s.awaitsFirstJob {
 		return "stopped at " + legible.Duration(s.cluster.Elapsed()) + ": "

@@ -20,7 +20,7 @@ import (
 
 // input holds the flags of every command that reads manifests.
 type input struct {
-	files     []string // -f, and the arguments
+	files     []string // from -f and the positional arguments
 	workloads []string
 	do        string
 	namespace string
@@ -35,18 +35,18 @@ type input struct {
 	loader load.Loader
 }
 
-// maxSaved is the most that a file with what was saved of a run may hold, in bytes. The
-// revisions of 10,000 pods are some 80 MB.
+// maxSaved is the size limit in bytes for a file with a saved run or result. The watch output for
+// 10,000 pods is about 80 MB.
 const maxSaved = 256 << 20
 
-// The values of --warnings.
+// These are the values of --warnings.
 const (
 	warnByDocument = "document"
 	warnOfAll      = "all"
 	warnOfNone     = "none"
 )
 
-// define adds the flags to those of a command.
+// define registers the flags on cmd.
 func (in *input) define(cmd *cobra.Command) {
 	in.warnings = warnByDocument
 	flags := cmd.Flags()
@@ -66,16 +66,16 @@ func (in *input) define(cmd *cobra.Command) {
 	}
 }
 
-// manifestCommand is what a command that reads manifests asks for.
+// manifestCommand is implemented by the options of each command that reads manifests.
 type manifestCommand interface {
-	// define adds the flags to those of the command.
+	// define registers the flags on the command.
 	define(*cobra.Command)
-	// take takes the arguments, and checks what the flags do not check by themselves.
+	// take stores the positional arguments and does the validation that single flags cannot do.
 	take(*cobra.Command, []string) error
 	run(context.Context, *environment) error
 }
 
-// reading completes a command that reads manifests.
+// reading connects cmd to o: it registers o's flags and sets RunE. It returns cmd.
 func reading(e *environment, o manifestCommand, cmd *cobra.Command) *cobra.Command {
 	o.define(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -87,7 +87,8 @@ func reading(e *environment, o manifestCommand, cmd *cobra.Command) *cobra.Comma
 	return cmd
 }
 
-// take makes files of the arguments. A command without any file is an error.
+// take adds the positional arguments to the list of files. It returns an error if there is no file
+// or --do is empty.
 func (in *input) take(cmd *cobra.Command, args []string) error {
 	switch in.files = append(in.files, args...); {
 	case len(in.files) == 0:
@@ -133,8 +134,8 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	return got, nil
 }
 
-// extendSum makes the sum of the input depend on the text, so that shards merge only if they agree
-// on the text too.
+// extendSum adds text to the checksum of the input, so that the shards of a sweep merge only if
+// they also agree on that text.
 func extendSum(in *load.Input, text string) {
 	in.Sum = fmt.Sprintf("%x", sha256.Sum256([]byte(in.Sum+text)))
 }
@@ -146,7 +147,7 @@ func (e *environment) note(text string) {
 	io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // there is nowhere to report an error
 }
 
-// warningLines are the warnings of manifests as they are printed.
+// warningLines formats the manifest warnings. how is the value of --warnings.
 func warningLines(in *load.Input, how string) []string {
 	switch how {
 	case warnOfNone:
@@ -157,7 +158,8 @@ func warningLines(in *load.Input, how string) []string {
 	return legible.Each(in.Warnings, func(w manifest.Warning) string { return w.String() })
 }
 
-// flagsAgain are the flags of the input as words, to repeat the command.
+// flagsAgain returns the input flags, quoted for a shell, so that a printed command can repeat
+// them.
 func (in *input) flagsAgain() []string {
 	var words []string
 	add := func(flag string, values ...string) {
@@ -179,7 +181,7 @@ func (in *input) flagsAgain() []string {
 	return words
 }
 
-// filesAgain are the files as words.
+// filesAgain returns the file names, quoted for a shell.
 func (in *input) filesAgain() []string {
 	return legible.Each(in.files, quoteFile)
 }

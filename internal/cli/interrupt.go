@@ -10,9 +10,9 @@ import (
 // sigpipe is syscall.SIGPIPE, which js/wasm does not declare.
 const sigpipe = syscall.Signal(13)
 
-// untilInterrupt returns a context that the first SIGINT or SIGTERM ends, and a function that
-// ends it otherwise. A second signal ends the program, and so does the first one before and after:
-// a command catches signals only while it looks at the context, and not while it reads or writes.
+// untilInterrupt returns a context that is canceled by the first SIGINT or SIGTERM, or by the
+// returned function. Any signal before or after that ends the program. A command should catch
+// signals only while it polls the context, not while it reads or writes.
 func untilInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
 	return untilSignal(ctx, os.Interrupt, syscall.SIGTERM)
 }
@@ -23,13 +23,13 @@ func untilSignal(ctx context.Context, signals ...os.Signal) (context.Context, co
 	return ctx, stop
 }
 
-// whenTerminated has a function called before a SIGTERM ends the program, until the function
-// that it returns is called.
+// whenTerminated arranges for restore to be called before a SIGTERM ends the program. Calling
+// forget cancels the arrangement.
 func whenTerminated(restore func()) (forget func()) {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	keep := context.AfterFunc(ctx, func() {
 		restore()
-		os.Exit(128 + int(syscall.SIGTERM)) // as shells report it
+		os.Exit(128 + int(syscall.SIGTERM)) // the status that shells report for SIGTERM
 	})
 	return func() { keep(); stop() }
 }

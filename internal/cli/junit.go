@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/sim/story"
 )
 
-// The report of jobsim play, in the form that JUnit made common: a suite for each story, and
-// a case for each of its commands.
+// These types are the JUnit XML report of jobsim play. It has a test suite for each story and a
+// test case for each command.
 
 type junitReport struct {
 	XMLName  xml.Name     `xml:"testsuites"`
@@ -50,7 +50,7 @@ func newJUnitFailure(message, text string) *junitFailure {
 	return &junitFailure{legible.Escape(message, ""), legible.Escape(text, "\n\t")}
 }
 
-// writeJUnit writes the report.
+// writeJUnit writes the results of the stories as JUnit XML.
 func writeJUnit(w io.Writer, list []played) error {
 	var report junitReport
 	for _, p := range list {
@@ -77,7 +77,7 @@ func writeJUnit(w io.Writer, list []played) error {
 	return err
 }
 
-// suiteOf has a case for each command of a story.
+// suiteOf returns a test suite with a test case for each command of a story.
 func suiteOf(r *story.Result) junitSuite {
 	s, failures := r.Story, r.Failures
 	suite := junitSuite{Name: s.Name, Tests: len(s.Steps), Failures: len(failures)}
@@ -94,7 +94,7 @@ func suiteOf(r *story.Result) junitSuite {
 	return suite
 }
 
-// mistakenSuite has one case, the mistake in a story.
+// mistakenSuite returns the test suite for an invalid story. Its only test case holds the error.
 func mistakenSuite(p played) junitSuite {
 	message, _, _ := strings.Cut(p.err.Error(), "\n")
 	c := junitCase{Class: p.name, Name: "mistake", File: p.name, Error: newJUnitFailure(message, p.err.Error())}

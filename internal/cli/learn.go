@@ -22,7 +22,6 @@ generated or numbered names, share a rule.
 
 Exit status: 0 on success, 1 if no container has finished a run, 2 for bad input or flags.`
 
-// learnCommand is jobsim learn.
 func learnCommand(e *environment) *cobra.Command {
 	out := output{stdout: e.stdout}
 	cmd := &cobra.Command{

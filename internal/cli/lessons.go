@@ -16,7 +16,6 @@ const lessonsHelp = `Lists the short lessons on Jobs and CronJobs, or prints the
 number. With --play, runs the lesson and then opens a shell on its cluster, so
 that you can try your own commands. In a terminal, it waits for Enter between steps.`
 
-// lessonsCommand is jobsim lessons.
 func lessonsCommand(e *environment) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "lessons [NUMBER] [flags]", Short: "Lists, prints and plays the built-in lessons", Long: lessonsHelp,

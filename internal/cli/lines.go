@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim/story"
 )
 
-// newLineReader reads from a terminal with a prompt, history and completion, and otherwise
-// plain lines.
+// newLineReader returns a reader with a prompt, history and completion if the shell runs in a
+// terminal. Otherwise it returns a plain line reader.
 func newLineReader(e *environment, s *story.Session) lineReader {
 	in, isFile := e.stdin.(*os.File)
 	if !isFile || !term.IsTerminal(int(in.Fd())) || !screenOf(e.stdout.to).terminal {
@@ -36,11 +36,11 @@ func newLineReader(e *environment, s *story.Session) lineReader {
 	return t
 }
 
-// plainLines are the lines of a pipe or a file.
+// plainLines reads lines from a pipe or a file.
 type plainLines struct {
 	in   *bufio.Reader
-	from *io.LimitedReader // that in reads from
-	rest string            // lines that were read with an earlier one, because a lone CR ended that line
+	from *io.LimitedReader // the source of in; it limits the length of a line
+	rest string            // unread text that followed a lone CR
 }
 
 func (p *plainLines) interactive() bool { return false }
@@ -68,18 +68,19 @@ func (p *plainLines) untilLineFeed() (string, error) {
 	return strings.TrimRight(line, "\r\n"), err
 }
 
-// terminalLines are lines that a person types. The terminal is in raw mode only meanwhile,
-// so that an interrupt key reaches the command that runs.
+// terminalLines reads lines that the user types. The terminal is in raw mode only during a read, so
+// that Ctrl-C can interrupt a running command.
 type terminalLines struct {
 	*term.Terminal
 	in *os.File
-	// below is set while a text is read that stands below a command.
+	// below is set while the shell reads the block of text that follows a command, such as a
+	// manifest.
 	below bool
-	// ended is why the line that is read ends otherwise than with the enter key.
+	// ended is the error to return if Ctrl-C or Ctrl-D ended the current line, and otherwise nil.
 	ended error
 }
 
-// errCancelled is what reading a line returns after Ctrl-C.
+// errCancelled is returned by read if the user presses Ctrl-C.
 var errCancelled = errors.New("cancelled")
 
 func (t *terminalLines) interactive() bool { return true }
@@ -92,7 +93,7 @@ func (t *terminalLines) read(prompt string) (string, error) {
 	defer term.Restore(int(t.in.Fd()), before)
 	defer whenTerminated(func() { _ = term.Restore(int(t.in.Fd()), before) })()
 	if width, height, err := term.GetSize(int(t.in.Fd())); err == nil {
-		_ = t.SetSize(width, height) // it is only for long lines
+		_ = t.SetSize(width, height) // the size only affects the wrapping of long lines
 	}
 	t.SetPrompt(prompt)
 	t.below, t.ended = prompt == promptBelow, nil
@@ -106,9 +107,10 @@ func (t *terminalLines) read(prompt string) (string, error) {
 	return line, err
 }
 
-// Read gives the terminal what is typed. Ctrl-C cancels the line, as in other shells, and
-// Ctrl-D ends a text below a command; the terminal would take both as the end of all. It
-// reads one byte, so that a key belongs to the line in which it is typed.
+// Read passes keystrokes to term.Terminal, which would treat both Ctrl-C and Ctrl-D as the end of
+// all input. Read makes Ctrl-C cancel only the line, as in other shells, and Ctrl-D end only the
+// text block after a command. It reads one byte at a time, so that each key affects the line in
+// which it was typed.
 func (t *terminalLines) Read(p []byte) (int, error) {
 	const ctrlC, ctrlD, enter = 3, 4, '\r'
 	n, err := t.in.Read(p[:min(1, len(p))])
@@ -122,7 +124,7 @@ func (t *terminalLines) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// complete is the tab key: it adds what all candidates have in common, or lists them.
+// complete handles the tab key. It inserts the common prefix of the candidates, or lists them.
 func complete(s *story.Session, line string, at int, list io.Writer) (string, int, bool) {
 	begun := line[strings.LastIndexByte(line[:at], ' ')+1 : at]
 	candidates := s.Complete(line[:at])

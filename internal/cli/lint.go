@@ -72,7 +72,7 @@ Exit status: 0 on success, 1 if an error is found (or a note, with --fail-on not
 flags or an invalid file (the other files are still checked), 3 if interrupted.`
 }
 
-// lintOptions are what the command line of jobsim lint asks for.
+// lintOptions holds the arguments and flags of jobsim lint.
 type lintOptions struct {
 	input
 	ignore  []string
@@ -81,16 +81,16 @@ type lintOptions struct {
 	release int // the minor version in --kubernetes, or 0
 }
 
-// finding is a lint.Finding with the lines of its object and its field.
+// finding is a lint.Finding with its file and the line numbers of its object and its field.
 type finding struct {
 	lint.Finding
 	File      string `json:"file"`
 	Line      int    `json:"line"`
 	FieldLine int    `json:"fieldLine"`
-	name      string // unlike Name, it shows generateName
+	name      string // like Name, but falls back to generateName
 }
 
-// define adds the flags to those of a command.
+// define registers the flags on cmd.
 func (o *lintOptions) define(cmd *cobra.Command) {
 	*o = lintOptions{input: input{loader: load.Loader{Lint: true}}, output: "text", failOn: string(lint.Error)}
 	o.input.define(cmd)
@@ -123,7 +123,6 @@ func (o *lintOptions) setRelease(text string) (err error) {
 	return err
 }
 
-// lintCommand is jobsim lint.
 func lintCommand(e *environment) *cobra.Command {
 	return reading(e, &lintOptions{}, &cobra.Command{
 		Use: "lint [FILE...] [flags]", Short: "Finds settings that contradict each other", Long: lintHelp(),
@@ -131,7 +130,6 @@ func lintCommand(e *environment) *cobra.Command {
 	})
 }
 
-// run lints the files.
 func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	if o.output == "github" {
 		e.stderr = withoutWorkflowCommands{e.stderr}
@@ -153,7 +151,8 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	case err != nil:
 		return err
 	}
-	// The details of invalid input go to standard error, unless the reader has just seen them.
+	// The details of invalid input go to standard error, unless the report has just shown them to
+	// the user.
 	invalid := errors.Join(legible.Each(in.Invalid, func(e *manifest.Error) error { return e })...)
 	switch {
 	case o.output == "json":
@@ -191,8 +190,8 @@ func placeName(file string, line int) string {
 	return strings.TrimSuffix(manifest.Place{File: file, Line: line}.String(), ": ")
 }
 
-// trialWorkload returns the workload for the trial runs, or nil if the input has no Workload.
-// It warns of all that lint does not cover.
+// trialWorkload returns the workload for lint's trial runs, or nil if the input has no Workload. It
+// warns about the settings that lint ignores.
 func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Workload, error) {
 	var cfg sim.Config
 	if in.Workload == nil && !o.strict {
@@ -218,7 +217,7 @@ func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Wo
 
 // check returns the findings that are not ignored, and the number of Jobs and CronJobs.
 func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.Workload) (findings []finding, checked int, err error) {
-	findings = []finding{} // JSON has [], not null
+	findings = []finding{} // encode as [], not null
 	for _, e := range in.Invalid {
 		kind, name, _ := strings.Cut(e.Object, " ")
 		message := (&manifest.Error{Text: e.Text, Hint: e.Hint}).Error()
@@ -277,7 +276,8 @@ func policyScopes(in *load.Input) map[scope]scopedPolicies {
 	return scopes
 }
 
-// nearestPolicies returns the policies of s, or else those of the nearest folder above it that has any.
+// nearestPolicies returns the policies of scope s. If s has none, it returns the policies of the
+// nearest parent folder that has any.
 func nearestPolicies(scopes map[scope]scopedPolicies, s scope) scopedPolicies {
 	for scopes[s].objects == nil && s.folder != filepath.Dir(s.folder) {
 		s.folder = filepath.Dir(s.folder)

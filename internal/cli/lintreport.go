@@ -96,8 +96,8 @@ func annotations(findings []finding) string {
 	return errs.String() + notes.String()
 }
 
-// withoutWorkflowCommands writes messages that may quote a manifest to the log of a GitHub runner,
-// which obeys ##[command] anywhere in a line.
+// withoutWorkflowCommands is a writer that defuses ##[command] sequences. A GitHub runner executes
+// them anywhere in a log line, and messages may quote a manifest.
 type withoutWorkflowCommands struct{ to io.Writer }
 
 func (w withoutWorkflowCommands) Write(p []byte) (int, error) {

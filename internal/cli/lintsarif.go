@@ -33,7 +33,7 @@ type (
 	}
 	sarifResult struct {
 		RuleID    lint.Rule        `json:"ruleId"`
-		Level     lint.Severity    `json:"level"` // SARIF has the same two names
+		Level     lint.Severity    `json:"level"` // SARIF also calls its levels "error" and "note"
 		Message   sarifText        `json:"message"`
 		Locations [1]sarifLocation `json:"locations"`
 	}

@@ -20,7 +20,6 @@ a warning and reports the others.
 Exit status: 0 on success, 2 for invalid input or flags, or if the shards come
 from different sweeps.`
 
-// mergeCommand is jobsim merge.
 func mergeCommand(e *environment) *cobra.Command {
 	format, out := "table", output{stdout: e.stdout}
 	cmd := &cobra.Command{

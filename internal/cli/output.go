@@ -12,18 +12,18 @@ import (
 	"path/filepath"
 )
 
-// output is where a command writes its result: standard output, or a file that is there
-// as a whole or not at all.
+// output is the destination of a command's result: standard output, or a file that is written
+// atomically.
 type output struct {
-	path   string // empty, or -: stdout
+	path   string // "" or "-" means standard output
 	stdout io.Writer
 }
 
 func (o output) isStdout() bool { return o.path == "" || o.path == "-" }
 
-// check returns an error if the file cannot be written, so that a long run does not
-// find out at its end. It leaves nothing behind. From then on the program goes on where the
-// reader of standard output does not, such as head, so that the file is written all the same.
+// check returns an error if the file cannot be written, so that a long run fails early. It leaves
+// no file behind. It also ignores SIGPIPE from then on, so that the file is still written if a
+// reader of standard output, such as head, exits.
 func (o output) check() error {
 	if o.isStdout() {
 		return nil
@@ -36,10 +36,11 @@ func (o output) check() error {
 	return errors.Join(f.Close(), os.Remove(f.Name()))
 }
 
-// writeJSON writes a value for other programs.
+// writeJSON writes v as indented JSON.
 func writeJSON(w io.Writer, v any) error { return indenting(w, "").Encode(v) }
 
-// indenting is an encoder whose lines begin with the prefix, but for the first.
+// indenting returns a JSON encoder that indents its output and starts every line except the first
+// with prefix.
 func indenting(w io.Writer, prefix string) *json.Encoder {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
@@ -47,16 +48,16 @@ func indenting(w io.Writer, prefix string) *json.Encoder {
 	return encoder
 }
 
-// maxLinks is how many symbolic links may follow one another, as in Linux.
+// maxLinks is the longest chain of symbolic links that is followed, as in Linux.
 const maxLinks = 40
 
-// place is where the file is, behind the symbolic links that lead there, and the mode that it
-// has; 0: there is none yet. A file that may not be written is an error.
+// place returns the path of the file after following symbolic links, and its mode, which is 0 if
+// the file does not exist yet. It returns an error if the file is not writable.
 func (o output) place() (string, fs.FileMode, error) {
 	path := o.path
 	for range maxLinks {
 		to, err := os.Readlink(path)
-		if err != nil { // it is no link
+		if err != nil { // not a link
 			break
 		}
 		if !filepath.IsAbs(to) {
@@ -80,15 +81,15 @@ func (o output) place() (string, fs.FileMode, error) {
 	return path, info.Mode().Perm(), f.Close()
 }
 
-// temporary is a new file beside the one to be written, with its mode, and the place of that. An
-// error names the path that was given.
+// temporary creates a temporary file with the same directory and mode as the output file. It also
+// returns the resolved path of the output file. Errors name the path that the user gave.
 func (o output) temporary() (*os.File, string, error) {
 	path, mode, err := o.place()
 	if err != nil {
 		return nil, "", err
 	}
 	var f *os.File
-	for try := 0; ; try++ { // os.CreateTemp would not ask the umask for the mode
+	for try := 0; ; try++ { // os.CreateTemp would use mode 0600 regardless of the umask
 		name := fmt.Sprintf(".%s.%d.%d", filepath.Base(path), os.Getpid(), try)
 		f, err = os.OpenFile(filepath.Join(filepath.Dir(path), name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 		if !errors.Is(err, fs.ErrExist) {
@@ -106,7 +107,8 @@ func (o output) temporary() (*os.File, string, error) {
 	return f, path, nil
 }
 
-// write writes what f does. A file gets its name when all of it is written.
+// write calls f and writes its output. A file is written under a temporary name and renamed once it
+// is complete.
 func (o output) write(f func(io.Writer) error) error {
 	var buffer bytes.Buffer
 	if err := f(&buffer); err != nil {
@@ -133,7 +135,7 @@ func (o output) write(f func(io.Writer) error) error {
 	return nil
 }
 
-// named is an error about the temporary file as one about the path that was given.
+// named rewrites an error about the temporary file so that it names the path that the user gave.
 func (o output) named(err error) error {
 	if bad, ok := errors.AsType[*os.PathError](err); ok {
 		return &os.PathError{Op: bad.Op, Path: o.path, Err: bad.Err}

@@ -16,8 +16,9 @@ import (
 // fileKind is a kind of file that a flag writes. A flag replaces only a file of its own kind.
 type fileKind struct {
 	flag, name string
-	// signatures are regular expressions. One of them matches near the start of each file of this
-	// kind. If a format changes, add a signature and keep the old one: users have files of both.
+	// signatures are regular expressions, one of which matches near the start of every file of this
+	// kind. If a format changes, add a signature and keep the old one, because users have files in
+	// both formats.
 	signatures []string
 }
 
@@ -73,9 +74,9 @@ func (o output) spare(kind fileKind, inputs []string) error {
 	return fmt.Errorf("%s: Invalid value: %q: the file exists and is not %s: choose another name, or delete the file first", kind.flag, o.path, kind.name)
 }
 
-// spareResults is spare for the --to flag of sweep, merge, choose and bounds. It also protects
-// a shard, which is the input of a later merge: only a result that includes the shard may
-// replace it. next is the result that will be written as JSON, or nil for any other output.
+// spareResults calls spare for the --to flag of sweep, merge, choose and bounds. It also protects a
+// saved shard, which a later merge needs: only a result that includes the shard may replace it.
+// next is the result that will be written as JSON, or nil for any other output.
 func (o output) spareResults(inputs []string, next *sweep.Result) error {
 	if err := o.spare(resultFile, inputs); err != nil {
 		return err
@@ -102,7 +103,7 @@ func mergeable(r *sweep.Result, format string) *sweep.Result {
 	return r
 }
 
-// isSameFile reports whether the named input is the file. The name - is standard input.
+// isSameFile reports whether name refers to file. The name "-" means standard input.
 func isSameFile(name string, file fs.FileInfo) bool {
 	info, err := os.Stat(name)
 	if name == "-" {

@@ -7,14 +7,14 @@ import (
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
-// pictureFormat writes a picture in one format.
+// pictureFormat writes a timeline in one file format.
 type pictureFormat func(p *timeline.Picture, w io.Writer, text timeline.TextOptions) error
 
 func asText(p *timeline.Picture, w io.Writer, text timeline.TextOptions) error {
 	return p.WriteText(w, text)
 }
 
-// pictureFormats are the formats by the end of the file's name.
+// pictureFormats maps file extensions to timeline formats.
 var pictureFormats = map[string]pictureFormat{
 	".html": func(p *timeline.Picture, w io.Writer, _ timeline.TextOptions) error { return p.WriteHTML(w) },
 	".svg": func(p *timeline.Picture, w io.Writer, _ timeline.TextOptions) error {
@@ -23,7 +23,7 @@ var pictureFormats = map[string]pictureFormat{
 	".txt": asText,
 }
 
-// checkPicture says what is wrong with the name of a file for a picture.
+// checkPicture returns an error unless name is "-" or has the extension of a timeline format.
 func checkPicture(name string) error {
 	if name == "-" || pictureFormats[filepath.Ext(name)] != nil {
 		return nil
@@ -31,7 +31,7 @@ func checkPicture(name string) error {
 	return &unsupportedError{name, "FILE.html, FILE.svg, FILE.txt, -"}
 }
 
-// writePicture writes a picture to a file, or to stdout where its name is -.
+// writePicture writes a timeline to the named file, or as text to stdout if name is "-".
 func writePicture(p *timeline.Picture, name string, text timeline.TextOptions, stdout io.Writer) error {
 	if name == "-" {
 		return p.WriteText(stdout, text)

@@ -35,13 +35,13 @@ only has to succeed, so a check can be as short as this:
 Exit status: 0 if all stories pass, 1 if one fails, 2 for an invalid story,
 manifest or flag or a missing file, and 3 if interrupted.`
 
-// successAssumed is the warning about containers of a story that nothing is said about.
+// successAssumed returns the warning for containers whose behavior a story does not specify.
 func successAssumed(containers []string) string {
 	return fmt.Sprintf("assumed to succeed after %s: %s; to change that, use do, such as: do fail x3, succeed",
 		workload.DefaultRunTime, strings.Join(containers, ", "))
 }
 
-// playOptions are what the command line of jobsim play asks for.
+// playOptions holds the arguments and flags of jobsim play.
 type playOptions struct {
 	files   []string
 	rewrite bool
@@ -49,7 +49,6 @@ type playOptions struct {
 	junit   string
 }
 
-// playCommand is jobsim play.
 func playCommand(e *environment) *cobra.Command {
 	o := &playOptions{}
 	cmd := &cobra.Command{
@@ -73,14 +72,14 @@ func playCommand(e *environment) *cobra.Command {
 	return cmd
 }
 
-// played is what came of a story; of one with a mistake only the error.
+// played is the result of playing one story. If the story is invalid, err says why.
 type played struct {
 	name   string
 	result *story.Result
 	err    error
 }
 
-// run plays the stories, one after the other. One with a mistake does not keep it from the rest.
+// run plays the stories in order. An invalid story does not stop the remaining stories.
 func (o *playOptions) run(ctx context.Context, e *environment) error {
 	report, out := output{o.junit, e.stdout}, io.Writer(e.stdout)
 	if o.junit == "-" {
@@ -132,7 +131,7 @@ func (o *playOptions) run(ctx context.Context, e *environment) error {
 // read reads the story in a file and checks it for mistakes.
 func (o *playOptions) read(e *environment, name string) (*story.Story, error) {
 	s, err := readStory(name, e.stdin)
-	if s != nil && !o.rewrite { // --rewrite may be meant to record an error
+	if s != nil && !o.rewrite { // with --rewrite, the user may intend to record an error
 		err = s.Check(filepath.Dir(name))
 	}
 	return s, err
@@ -159,9 +158,9 @@ func (o *playOptions) play(ctx context.Context, e *environment, name string, s *
 	return result, err
 }
 
-// mistakes returns the errors of the failed commands that are wrong in themselves, or whose manifest
-// is wrong. --rewrite may record such an error where the story has no output to lose, unless the
-// error is that a file cannot be read.
+// mistakes returns the errors of the commands that failed because the command or its manifest is
+// invalid. With --rewrite, such an error is recorded instead if the command has no recorded output
+// to lose. An unreadable file is always an error.
 func (o *playOptions) mistakes(r *story.Result) error {
 	var errs []error
 	for _, f := range r.Failures {
@@ -181,8 +180,8 @@ func (o *playOptions) mistakes(r *story.Result) error {
 	return errors.Join(errs...)
 }
 
-// say prints what came of a story, and reports whether it failed. What is rewritten has not
-// failed.
+// say prints the result of a story and reports whether it failed. A difference that --rewrite
+// records does not count as a failure.
 func (o *playOptions) say(w io.Writer, r *story.Result) (failed bool) {
 	if o.print {
 		fmt.Fprintln(w, r.Story)
@@ -222,17 +221,18 @@ func readStory(name string, stdin io.Reader) (*story.Story, error) {
 	return story.Parse(name, text)
 }
 
-// storyEnding is how the names of stories end.
+// storyEnding is the file extension of stories.
 const storyEnding = ".story"
 
-// isStory reports whether a file is a story by its name.
+// isStory reports whether the file name has the extension of a story.
 func isStory(name string) bool { return filepath.Ext(name) == storyEnding }
 
-// storyFiles are the files that the arguments name, and those in directories.
+// storyFiles returns the files that args name, with each directory replaced by the stories under
+// it.
 func storyFiles(args []string) ([]string, error) {
 	var names []string
 	for _, arg := range args {
-		if _, err := os.Stat(arg); err != nil { // reading it says what is wrong
+		if _, err := os.Stat(arg); err != nil { // the error is reported when the file is read
 			names = append(names, arg)
 			continue
 		}

@@ -11,11 +11,11 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-// workloadFlags completes a message that asks for a Workload.
+// workloadFlags is the end of a message that tells the user how to supply a Workload.
 const workloadFlags = "with --workload FILE, or --do 'fail x3, succeed after 2s'"
 
-// prepare turns the input into a run, and prints the assumptions. The settings come from
-// applySettings.
+// prepare turns the input into a run and prints the assumptions that it makes. settings holds the
+// --set values that change the workload, which applySettings returns.
 func (in *input) prepare(e *environment, got *load.Input, cfg sim.Config, settings ...sweep.Setting) (*load.Run, error) {
 	run, err := got.Prepare(load.Options{Config: cfg, Strict: in.strict})
 	if err != nil {
@@ -26,7 +26,7 @@ func (in *input) prepare(e *environment, got *load.Input, cfg sim.Config, settin
 		return nil, fmt.Errorf("--set: %w", err)
 	}
 	run.Config = changed.Config
-	if !in.cluster.defined { // lint and bounds have a warning of their own about affinities
+	if !in.cluster.defined { // lint and bounds print their own warning about affinities
 		run.Assumptions = slices.DeleteFunc(run.Assumptions, func(a load.Assumption) bool { return a.Kind == load.AssumedTopology })
 	}
 	e.assume(run.Assumptions...)
@@ -57,7 +57,8 @@ func (e *environment) assume(list ...load.Assumption) {
 	}
 }
 
-// reporting returns the configuration of a cluster that prints what else it has to assume.
+// reporting returns the run's cluster configuration, set up to print any further assumption that is
+// made during the simulation.
 func (e *environment) reporting(run *load.Run) sim.Config {
 	return run.Reporting(func(a load.Assumption) { e.assume(a) })
 }

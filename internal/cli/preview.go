@@ -79,7 +79,7 @@ func Preview(ctx context.Context, r PreviewRequest) PreviewReport {
 	return report
 }
 
-// stdinLine matches the place at the start of a message about standard input.
+// stdinLine matches the file name and line number at the start of a message about standard input.
 var stdinLine = regexp.MustCompile(`(?m)^(\w+: )?(?:STDIN|-):(\d+):`)
 
 // withLines adds line numbers to validation errors. Like kubectl, jobsim omits them for standard

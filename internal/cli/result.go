@@ -16,15 +16,15 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// resultField is a field of the one object that -o json and -o yaml print. Lists are written item by
-// item: as a whole their text may take a hundred times the memory of the cluster.
+// resultField is a field of the object that -o json and -o yaml print. Lists are written item by
+// item, because encoding a whole list may take a hundred times as much memory as the cluster.
 type resultField struct {
 	name  string
 	value any
 	items iter.Seq[jobsim.Object] // the items of a list, or nil if the field has a value
 }
 
-// printObjects writes the end as one object.
+// printObjects writes the final state of the run as one JSON or YAML object.
 func (s *simulation) printObjects() error {
 	fields := []resultField{
 		{name: "seed", value: s.seed},
@@ -70,7 +70,7 @@ func (s *simulation) results() []jobResult {
 	return list
 }
 
-// eachObject yields all objects but the events.
+// eachObject yields all objects except events.
 func (s *simulation) eachObject(yield func(jobsim.Object) bool) {
 	for _, kind := range s.cluster.Kinds() {
 		if kind == sim.KindEvent {
@@ -84,8 +84,8 @@ func (s *simulation) eachObject(yield func(jobsim.Object) bool) {
 	}
 }
 
-// removed are the Jobs that are there no longer because their time to live is over, and
-// their pods, as they were last.
+// removed returns the last state of the Jobs that were deleted because their TTL expired, and of
+// their pods.
 func (s *simulation) removed() (list []jobsim.Object) {
 	for _, j := range s.expired() {
 		list = append(list, j)
@@ -96,7 +96,7 @@ func (s *simulation) removed() (list []jobsim.Object) {
 	return list
 }
 
-// writeJSONFields writes what writeJSON would of the whole.
+// writeJSONFields writes the fields as one object, in the same format as writeJSON.
 func writeJSONFields(w io.Writer, fields []resultField) error {
 	before := "{"
 	for _, f := range fields {
@@ -128,7 +128,8 @@ func writeJSONItems(w io.Writer, name string, items iter.Seq[jobsim.Object]) err
 	return err
 }
 
-// writeIndented writes a value as JSON behind a text. Its further lines begin with the prefix.
+// writeIndented writes before, followed by value as JSON. Every line of the JSON except the first
+// starts with prefix.
 func writeIndented(w io.Writer, before string, value any, prefix string) error {
 	text := bytes.NewBufferString(before)
 	if err := indenting(text, prefix).Encode(value); err != nil {
@@ -138,7 +139,7 @@ func writeIndented(w io.Writer, before string, value any, prefix string) error {
 	return err
 }
 
-// writeYAMLFields writes what yaml.Marshal would of the whole.
+// writeYAMLFields writes the fields as one object, in the same format as yaml.Marshal.
 func writeYAMLFields(w io.Writer, fields []resultField) error {
 	byName := func(a, b resultField) int { return strings.Compare(a.name, b.name) }
 	var errs []error
@@ -164,7 +165,7 @@ func writeYAMLItems(w io.Writer, name string, items iter.Seq[jobsim.Object]) err
 	return err
 }
 
-// writeYAML writes a value as YAML behind a text.
+// writeYAML writes before, followed by value as YAML.
 func writeYAML(w io.Writer, before string, value any) error {
 	text, err := yaml.Marshal(value)
 	if err == nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-// options are what the command line of jobsim run asks for.
+// options holds the arguments and flags of jobsim run.
 type options struct {
 	input
 	until    time.Duration
@@ -27,15 +27,16 @@ type options struct {
 	job      string
 	once     bool
 	show     []string
-	all      bool // whole lists
+	all      bool // do not shorten lists or wrap lines
 	output   string
 	watch    bool
 	timeline string
 	maxSteps int64
 	maxBytes int64
 	color    string
-	old      bool // kubectl of release 1.2
-	// kubectl is what to ask kubectl about the end, in the place of show.
+	old      bool // imitate kubectl 1.2
+	// kubectl holds the arguments of a kubectl command to run on the simulated cluster. Its output
+	// replaces the sections in show.
 	kubectl []string
 }
 
@@ -44,10 +45,10 @@ var (
 	outputs = []string{"text", "json", "yaml", "watch"}
 )
 
-// defaultMaxSteps is how many steps a run takes at most, which is some minutes.
+// defaultMaxSteps is the default of --max-steps. That many steps take a few minutes.
 const defaultMaxSteps = 10_000_000
 
-// define adds the flags to those of a command.
+// define registers the flags on cmd.
 func (o *options) define(cmd *cobra.Command) {
 	o.defineRun(cmd)
 	flags := cmd.Flags()
@@ -58,7 +59,8 @@ func (o *options) define(cmd *cobra.Command) {
 	flags.BoolVarP(&o.watch, "watch", "w", false, "print each change to a pod as it happens, like kubectl get pods -w")
 }
 
-// defineRun adds the flags that say what runs, and not what is printed.
+// defineRun registers the flags that control the simulation, but not the flags that select the
+// output.
 func (o *options) defineRun(cmd *cobra.Command) {
 	*o = options{show: []string{"jobs", "pods", "result"}, output: "text", color: "auto"}
 	o.input.define(cmd)
@@ -75,8 +77,7 @@ func (o *options) defineRun(cmd *cobra.Command) {
 	flags.Var(choiceValue{&o.color, []string{"auto", "always", "never"}}, "color", "when to use color; auto uses it on a terminal unless NO_COLOR is set")
 }
 
-// take makes files of the arguments before --, and a question to kubectl of those
-// after it.
+// take stores the arguments before -- as files, and the arguments after it as a kubectl command.
 func (o *options) take(cmd *cobra.Command, args []string) error {
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
 		o.kubectl, args = args[dash:], args[:dash]
@@ -121,12 +122,11 @@ const runExamples = `  jobsim run job.yaml
   jobsim run job.yaml --do 'fail x3, succeed after 2s' --show pods,logs
   jobsim run job.yaml -- kubectl logs -l app=x`
 
-// runCommand is jobsim run.
 func runCommand(e *environment) *cobra.Command {
 	return runAs(e, "run [FILE...] [flags] [-- kubectl ARGS...]", "Simulates manifests and prints the outcome")
 }
 
-// applyCommand is jobsim apply: a cluster that lasts as long as the command.
+// applyCommand returns jobsim apply, which is another name for jobsim run.
 func applyCommand(e *environment) *cobra.Command {
 	return runAs(e, "apply -f FILE [flags]", "Does the same as run")
 }
@@ -139,8 +139,9 @@ func getCommand(e *environment) *cobra.Command      { return askCommand(e, "get"
 func describeCommand(e *environment) *cobra.Command { return askCommand(e, "describe") }
 func eventsCommand(e *environment) *cobra.Command   { return askCommand(e, "events") }
 
-// askCommand is a verb of kubectl about the end of a run: its arguments and flags are
-// kubectl's, and -f names what to run. Without arguments it is about the objects in the files.
+// askCommand returns a command that simulates the files given with -f and then runs a kubectl verb,
+// such as get. The arguments and kubectl's own flags are passed on. Without arguments, the verb
+// applies to the objects in the files.
 func askCommand(e *environment, verb string) *cobra.Command {
 	o := &options{}
 	cmd := &cobra.Command{
@@ -154,13 +155,13 @@ func askCommand(e *environment, verb string) *cobra.Command {
 	o.defineRun(cmd)
 	cmd.Flags().Lookup("filename").Usage = "manifest file or directory to simulate, or - for standard input; may be repeated"
 	cmd.ValidArgsFunction = func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-		if len(args) > 0 || verb == "events" { // the names of objects come with the run
+		if len(args) > 0 || verb == "events" { // object names are unknown before the run
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		return kubectl.ResourceTypes(), cobra.ShellCompDirectiveNoFileComp
 	}
 	kubectl.Flags(verb).VisitAll(func(f *pflag.Flag) {
-		if cmd.Flags().Lookup(f.Name) != nil { // -f names what to run
+		if cmd.Flags().Lookup(f.Name) != nil { // jobsim's own flags, such as -f, take precedence
 			return
 		}
 		passed := *f
@@ -176,7 +177,7 @@ func askCommand(e *environment, verb string) *cobra.Command {
 		if len(o.files) == 0 {
 			return usageError(cmd, "no -f FILE given: each command starts a new, empty cluster, so name the manifests to simulate; to keep a cluster between commands, use jobsim shell")
 		}
-		if len(args) == 0 && verb != "events" && !slices.Contains(o.files, "-") { // which is read once
+		if len(args) == 0 && verb != "events" && !slices.Contains(o.files, "-") { // standard input can be read only once
 			for _, name := range o.files {
 				o.kubectl = append(o.kubectl, "--filename="+name)
 			}
@@ -189,7 +190,7 @@ func askCommand(e *environment, verb string) *cobra.Command {
 	return cmd
 }
 
-// run runs the input.
+// run simulates the input and prints the result.
 func (o *options) run(ctx context.Context, e *environment) error {
 	s, err := o.begin(ctx, e)
 	if err != nil {

@@ -91,11 +91,11 @@ func jobNamed(in *load.Input, name string) (*job.Job, error) {
 	return nil, fmt.Errorf("there are several Jobs: %s; choose one with --job NAME", list)
 }
 
-// scenario reads what a sweep runs. A trial run with the seed of the first one
-// reports what has to be assumed, and what goes wrong with every seed.
+// scenario reads the input and returns the scenario for a sweep. It makes one trial run with the
+// sweep's first seed, to report assumptions and any error that every run would have.
 func (in *input) scenario(e *environment, job string, until time.Duration, seed uint64) (sweep.Scenario, *load.Input, error) {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(400) // the runs leave garbage, and the sweep holds next to nothing
+		debug.SetGCPercent(400) // a sweep makes much garbage but keeps little memory alive
 	}
 	got, err := in.read(e)
 	if err != nil {
@@ -115,7 +115,8 @@ func (in *input) scenario(e *environment, job string, until time.Duration, seed 
 	return sweep.Scenario{Objects: run.Objects, Config: run.Config, Job: job}, got, try(e, run, got.Origins, sweep.SeedOf(seed, 0))
 }
 
-// warnOfCronJobs says what stands for a CronJob where only the end of a Job counts.
+// warnOfCronJobs warns that each CronJob is replaced by a single Job and that its schedule is
+// ignored.
 func warnOfCronJobs(objects []jobsim.Object, e *environment) {
 	for _, o := range objects {
 		if c, ok := o.(*cronjob.CronJob); ok {
@@ -124,10 +125,10 @@ func warnOfCronJobs(objects []jobsim.Object, e *environment) {
 	}
 }
 
-// trialSteps is how far the trial run goes. A Job of 10,000 pods ends before.
+// trialSteps is the step limit of the trial run. It is enough for a Job with 10,000 pods.
 const trialSteps = 200_000
 
-// try runs the input once, for its warnings.
+// try runs the input once to print its warnings.
 func try(e *environment, run *load.Run, origins []manifest.Origin, seed uint64) error {
 	cfg := e.reporting(run)
 	cfg.Seed, cfg.MaxSteps = seed, trialSteps
@@ -146,7 +147,7 @@ func try(e *environment, run *load.Run, origins []manifest.Origin, seed uint64) 
 		e.warn(fmt.Sprintf("runs may be slow: the first run is unfinished after %d steps (%s of virtual time, %s); use --until to limit each run",
 			trialSteps, bound.At.Round(time.Second), legible.Count(c.Totals().Pods, "pod")))
 	}
-	return nil // what else is wrong the runs themselves will say
+	return nil // the sweep itself reports any other error
 }
 
 // takesFastPath reports whether the first run of a sweep does without the full simulator.

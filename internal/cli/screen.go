@@ -30,7 +30,7 @@ func screenOf(w io.Writer) screen {
 	var s screen
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		s.terminal = true
-		s.width, _, _ = term.GetSize(int(f.Fd())) // 0 where it has none
+		s.width, _, _ = term.GetSize(int(f.Fd())) // 0 on error
 	}
 	if columns, err := strconv.Atoi(os.Getenv("COLUMNS")); err == nil && columns > 0 {
 		s.width = columns
@@ -38,14 +38,14 @@ func screenOf(w io.Writer) screen {
 	return s
 }
 
-// text is for the pictures in text.
+// text returns the options for drawing a text timeline on this screen.
 func (s screen) text() timeline.TextOptions { return timeline.TextOptions{Width: s.width} }
 
-// leastWrapped is the width below which lines are left as they are.
+// leastWrapped is the smallest terminal width at which lines are wrapped.
 const leastWrapped = 40
 
-// wrap breaks lines that are wider than the terminal between words; what follows is
-// indented.
+// wrap breaks lines that are wider than the terminal at spaces. Continuation lines start with
+// indent.
 func (s screen) wrap(text, indent string) string {
 	if !s.terminal || s.width < leastWrapped {
 		return text
@@ -138,10 +138,11 @@ func (w wrapper) Write(lines []byte) (int, error) {
 	return len(lines), nil
 }
 
-// leastColumn is the width below which the last column of a table is not wrapped in itself.
+// leastColumn is the smallest width at which the last column of a table is wrapped within that
+// column.
 const leastColumn = 20
 
-// wrapTable wraps a table so that what does not fit stays below its last column.
+// wrapTable wraps a table so that overflowing text continues in the last column.
 func (s screen) wrapTable(table string) string {
 	header, _, _ := strings.Cut(table, "\n")
 	indent := strings.LastIndexByte(header, ' ') + 1
@@ -156,16 +157,16 @@ func (s *simulation) colored() bool {
 	return s.output == "text" && (s.color == "always" || s.color == "auto" && s.screen.hasColors())
 }
 
-// hasColors reports whether there are colours where nothing is said about them.
+// hasColors reports whether --color=auto uses color on this screen.
 func (s screen) hasColors() bool {
 	_, no := os.LookupEnv("NO_COLOR")
 	return s.obeys() && !no
 }
 
-// obeys reports whether the terminal does what escape sequences say.
+// obeys reports whether the screen is a terminal that supports escape sequences.
 func (s screen) obeys() bool { return s.terminal && os.Getenv("TERM") != "dumb" }
 
-// paints are the words and lines in colour, with their SGR codes.
+// paints lists the patterns that are printed in color, with their ANSI (SGR) codes.
 var paints = []struct {
 	what *regexp.Regexp
 	code string
@@ -177,8 +178,8 @@ var paints = []struct {
 	{regexp.MustCompile(`\b(Pending|Suspended|Terminating)\b`), "33"},
 }
 
-// painter writes in colour. What it is given are whole lines, or parts without
-// anything to paint across their ends.
+// painter is a writer that colors the patterns in paints. A pattern that is split across two writes
+// is not colored.
 type painter struct{ to io.Writer }
 
 func (p *painter) Write(text []byte) (int, error) {
@@ -238,17 +239,18 @@ func newRunProgress(e *environment, until time.Duration) *runProgress {
 // step is called at each step of the run.
 func (p *runProgress) step(c *sim.Cluster) { p.passed(c, 1) }
 
-// passed is called after some steps, whose number divides stepsBetween.
+// passed counts steps of the run, and updates the progress line if that is due. steps must divide
+// stepsBetween.
 func (p *runProgress) passed(c *sim.Cluster, steps int64) {
 	if p.steps += steps; p.steps%stepsBetween == 0 && p.isDue() {
 		p.show(c, fmt.Sprintf("%d steps, %s", p.steps, legible.Count(c.Totals().Pods, "pod")))
 	}
 }
 
-// isDue reports whether it is time for another line.
+// isDue reports whether it is time to update the progress line.
 func (p *runProgress) isDue() bool { return p.to != nil && !time.Now().Before(p.next) }
 
-// show displays the virtual time of the cluster, followed by what.
+// show displays the cluster's virtual time, followed by the given text.
 func (p *runProgress) show(c *sim.Cluster, what string) {
 	p.next = time.Now().Add(progressEvery / 4)
 	of := ""

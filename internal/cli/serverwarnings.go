@@ -10,7 +10,8 @@ import (
 )
 
 // create creates the objects of the input and returns them as stored. It prints the API server's
-// warnings about each object after that object's origin, and all later warnings as they are.
+// warnings about each object, prefixed with the object's file and line. Warnings later in the run
+// are printed without that prefix.
 func (e *environment) create(c *sim.Cluster, objects []jobsim.Object, origins []manifest.Origin) ([]jobsim.Object, error) {
 	created, err := c.CreateAll(objects...)
 	if err != nil {

@@ -40,7 +40,6 @@ FILE is a manifest to apply, or a story to play and continue.
 The exit status is 0 on a terminal. With other input it is 1 if a command
 failed, and 2 if a command is unknown or malformed, which ends the shell.`
 
-// shellCommand is jobsim shell.
 func shellCommand(e *environment) *cobra.Command {
 	var files []string
 	var cluster clusterFlags
@@ -82,30 +81,30 @@ func shellCommand(e *environment) *cobra.Command {
 	return cmd
 }
 
-// lineReader is where a shell gets its lines.
+// lineReader supplies the input lines of a shell.
 type lineReader interface {
-	// read returns a line without its end, and io.EOF behind the last one.
+	// read returns the next line without its line ending, or io.EOF after the last line.
 	read(prompt string) (string, error)
-	// interactive reports whether a person types.
+	// interactive reports whether the input comes from a user at a terminal.
 	interactive() bool
 }
 
-// shell is a session with its story so far.
+// shell is the state of jobsim shell: a session, and the story that records its commands.
 type shell struct {
 	env     *environment
 	input   lineReader
-	out     io.Writer // the environment's, in colour on a terminal
+	out     io.Writer // standard output, in color on a terminal
 	session story.Session
 	story   *story.Story
 	prose   strings.Builder // comments since the latest command
-	line    int             // of the input
+	line    int             // current line number of the input
 	refused bool
 	// failed is set if the latest command was refused.
 	failed bool
 	// variables are set with NAME=$(kubectl ...).
 	variables map[string]string
-	warned    int // how many containers were named of which something is assumed
-	// saved is the file that the story was saved to last, or that it was begun with; empty: there is none.
+	warned    int // how many entries of session.Assumed have been warned about
+	// saved is the file that the story was last saved to or opened from, or "" if there is none.
 	saved string
 	// unreadable is set when the input cannot be read, which ends the shell.
 	unreadable bool
@@ -134,12 +133,12 @@ func (sh *shell) greet() {
 
 var errQuit = errors.New("quit")
 
-// loop carries out one command after the other.
+// loop runs commands until the user quits or the input ends.
 func (sh *shell) loop(ctx context.Context) error {
 	for {
 		err := sh.next(ctx)
 		switch {
-		case errors.Is(err, errCancelled): // the command and the text below it are forgotten
+		case errors.Is(err, errCancelled): // discard the command and its text block
 		case errors.Is(err, errQuit):
 			if sh.refused && !sh.input.interactive() {
 				return exit(exitFailed)
@@ -153,7 +152,7 @@ func (sh *shell) loop(ctx context.Context) error {
 	}
 }
 
-// next reads a command and carries it out.
+// next reads and runs one command line.
 func (sh *shell) next(ctx context.Context) error {
 	line, err := sh.read(sh.prompt())
 	if errors.Is(err, io.EOF) {
@@ -175,7 +174,7 @@ func (sh *shell) next(ctx context.Context) error {
 	return sh.list(ctx, line)
 }
 
-// command runs one command, after it has read the text below it.
+// command runs one command. If the command takes a block of text, it reads that block first.
 func (sh *shell) command(ctx context.Context, line string) error {
 	line, end := cutHereDocument(line)
 	word, rest, _ := strings.Cut(line, " ")
@@ -228,11 +227,12 @@ func (sh *shell) prompt() string {
 	return elapsed.Truncate(unit).String() + "> "
 }
 
-// promptBelow is the prompt of the text below a command.
+// promptBelow is the prompt for the block of text that follows a command.
 const promptBelow = "---- ends> "
 
-// below appends the text below a command. The text ends at a line of dashes, at the word end of a
-// here-document, or at Ctrl-D on a terminal.
+// below reads the block of text that follows a command and appends it to the command. The block
+// ends at a line of dashes, at the here-document delimiter given in end, or at Ctrl-D on a
+// terminal.
 func (sh *shell) below(command, end string) (string, error) {
 	command += "\n"
 	for {
@@ -269,13 +269,13 @@ func (sh *shell) do(ctx context.Context, command string, out io.Writer) error {
 	line, _, _ := strings.Cut(command, "\n")
 	line, _, _ = strings.Cut(line, " | ")
 	words := strings.Fields(strings.TrimPrefix(line, "kubectl "))
-	if kubectl.Verb(words...) == "why" || kubectl.PrintsTable(words...) { // objects and logs stay as they are
+	if kubectl.Verb(words...) == "why" || kubectl.PrintsTable(words...) { // do not wrap objects or logs
 		text = screenOf(sh.env.stdout.to).wrap(text, "    ")
 	} else if answer.Refused != nil {
 		message := answer.Refused.Error() + "\n"
 		text = strings.Replace(text, message, screenOf(sh.env.stdout.to).wrap(message, "    "), 1)
 	}
-	io.WriteString(out, text) // stdout remembers what went wrong
+	io.WriteString(out, text) // stdout records write errors
 	if !sh.hinted && sh.input.interactive() && kubectl.Verb(words...) == "get" && sh.hasNewJob() {
 		fmt.Fprintln(sh.env.stderr, "Hint: a new Job has no pods until time passes. Try: run 1s")
 		sh.hinted = true
@@ -303,7 +303,7 @@ func (sh *shell) hasNewJob() bool {
 	})
 }
 
-// shellVerbs are the commands of the shell itself.
+// shellVerbs are the shell's built-in commands.
 var shellVerbs = map[string]func(*shell, string) error{
 	"exit":     func(*shell, string) error { return errQuit },
 	"quit":     func(*shell, string) error { return errQuit },
@@ -313,7 +313,7 @@ var shellVerbs = map[string]func(*shell, string) error{
 	"timeline": (*shell).timeline,
 }
 
-// ownHelp are the lines of help about the commands of the shell itself.
+// ownHelp holds the help for the shell's built-in commands.
 var ownHelp = []struct{ name, text string }{
 	{"help", "help [COMMAND]\n    explains one command, or lists all commands\n"},
 	{"save", "save [--force] FILE.story\n    saves the session for jobsim play; --force overwrites an existing file\n"},
@@ -344,7 +344,8 @@ func (sh *shell) help(about string) error {
 	return nil
 }
 
-// save writes the story so far. Over another file than that of the story it writes only with --force.
+// save writes the session to a story file. It needs --force to overwrite any file except the
+// story's own.
 func (sh *shell) save(name string) error {
 	name, force := strings.CutPrefix(name, "--force ")
 	name = strings.TrimSpace(name)
@@ -371,8 +372,8 @@ func (sh *shell) save(name string) error {
 	return nil
 }
 
-// checkPlace refuses a story in another directory than the files that its commands read: a
-// story finds them beside itself.
+// checkPlace returns an error if the story reads files and would be saved outside their directory.
+// A story resolves file names relative to its own directory.
 func (sh *shell) checkPlace(name string) error {
 	if !sh.session.ReadsBeside() {
 		return nil
@@ -389,7 +390,8 @@ func (sh *shell) checkPlace(name string) error {
 	return fmt.Errorf("save: Invalid value: %q: the story must be in the directory from which it reads files: save %s", name, beside)
 }
 
-// enter prints and runs a command that stands for an argument of jobsim shell.
+// enter echoes and runs a command as if the user had typed it. It is used for the arguments and
+// flags of jobsim shell.
 func (sh *shell) enter(ctx context.Context, command string) error {
 	fmt.Fprintln(sh.env.stdout, sh.prompt()+legible.Line(command))
 	if err := sh.do(ctx, command, sh.out); err != nil {
@@ -401,11 +403,12 @@ func (sh *shell) enter(ctx context.Context, command string) error {
 	return nil
 }
 
-// open begins with a story, or with a manifest.
+// open handles a file argument of jobsim shell: it plays a story, or creates the objects of a
+// manifest.
 func (sh *shell) open(ctx context.Context, name string) error {
 	if !isStory(name) {
 		verb := "apply"
-		if in, err := load.Files(name); err == nil { // otherwise the command says what is wrong
+		if in, err := load.Files(name); err == nil { // otherwise the apply command reports the error
 			verb = creating(in)
 		}
 		return sh.enter(ctx, verb+" -f "+quote(name))

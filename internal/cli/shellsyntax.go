@@ -18,7 +18,7 @@ const (
 	hereDelimiter = `<<-? *(\w+|'\w+'|"\w+")`
 )
 
-// The first two expressions also match quoted text, so that a search skips it.
+// operators and expansions also match quoted text, so that a search skips over it.
 var (
 	operators    = regexp.MustCompile(quotedText + `|` + substitution + `|(;(?:\s|$)|&&|\s[12&]?>)`)
 	expansions   = regexp.MustCompile(`\\.|'[^']*'|` + substitution + `|\$\w+|\$\{\w+\}`)

@@ -10,16 +10,17 @@ import (
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
-// maxShellRevisions bounds the memory that the shell uses for a timeline that nobody may ask for.
+// maxShellRevisions limits how many object changes the shell records for the timeline command,
+// which the user may never run.
 const maxShellRevisions = 100_000
 
-// record keeps the history of a new cluster for the command timeline.
+// record starts recording the history of a new cluster for the timeline command.
 func (sh *shell) record(c *sim.Cluster) {
 	recorder, revisions := timeline.Record(c), 0
 	sh.recorder = recorder
 	c.Watch(func(sim.WatchEvent) {
 		if revisions++; revisions%maxShellRevisions == 0 {
-			// A Recorder watches as long as its cluster exists, so empty it again and again.
+			// A Recorder cannot be stopped, so free its memory each time it reaches the limit.
 			*recorder, sh.recorder = timeline.Recorder{}, nil
 		}
 	})

@@ -23,7 +23,8 @@ import (
 )
 
 // scheduleSuffices reports whether the CronJobs' slots in the period follow from their schedules
-// alone. The workload must not be random, because one Job of each CronJob stands for all.
+// alone. The workload must not be random, because only one Job of each CronJob is simulated to
+// decide this.
 func scheduleSuffices(s sweep.Scenario, period cronjob.Interval) bool {
 	if settings, policies := fast.BeyondDefault(s.Config, s.Objects); len(settings)+len(policies) > 0 {
 		return false
@@ -40,7 +41,7 @@ func scheduleSuffices(s sweep.Scenario, period cronjob.Interval) bool {
 // Forbid or Replace, it must complete within a minute.
 func completesInTime(cj *cronjob.CronJob, cfg sim.Config, period cronjob.Interval) bool {
 	slots, err := cronjob.Controller{}.Slots(cj, period)
-	if err != nil { // the report says why
+	if err != nil { // the report explains the error
 		return true
 	}
 	var last time.Time
@@ -61,16 +62,17 @@ func completesInTime(cj *cronjob.CronJob, cfg sim.Config, period cronjob.Interva
 	return last.IsZero() || err == nil && c.RunUntil(func(c *sim.Cluster) bool { return c.Totals().Complete > 0 }) == nil
 }
 
-// warnOfIgnored warns that a shortcut ignores the named things, if there are any. The format has one
-// verb, for the names.
+// warnOfIgnored warns that a command which does not run the full simulation ignores the named
+// settings. It does nothing if names is empty. format must have one %s, for the names.
 func (e *environment) warnOfIgnored(format string, names []string) {
 	if len(names) > 0 {
 		e.warn(fmt.Sprintf(format, strings.Join(legible.Items(names, legible.MaxNames), ", ")) + "; jobsim run shows the effect")
 	}
 }
 
-// warnOfPod warns of the fields of an object's pod spec that a shortcut does not cover. It also warns
-// if the pod cannot start in the default cluster, whatever its containers do.
+// warnOfPod warns about pod spec fields that are ignored by shortcut, a command that does not run
+// the full simulation. It also warns if the pod cannot start in the default cluster, whatever its
+// containers do.
 func (e *environment) warnOfPod(shortcut string, o jobsim.Object, fields []string, cfg sim.Config) {
 	kind, spec, attempt := firstrun.Attempt(o)
 	e.warnOfIgnored(fmt.Sprintf("%s %s: %s does not account for %%s", kind, firstrun.Name(o), shortcut), fields)
@@ -78,7 +80,7 @@ func (e *environment) warnOfPod(shortcut string, o jobsim.Object, fields []strin
 		return
 	}
 	cfg.Policies = nil
-	if settings, _ := fast.BeyondDefault(cfg, []jobsim.Object{o}); len(settings) > 0 { // they have a warning of their own
+	if settings, _ := fast.BeyondDefault(cfg, []jobsim.Object{o}); len(settings) > 0 { // these settings get their own warning
 		return
 	}
 	j := job.New("trial", "").WithBackoffLimit(0)

@@ -18,7 +18,7 @@ import (
 	"github.com/jobsim/jobsim/sim/load"
 )
 
-// watchRevisions prints changes as they happen, where the options ask for it.
+// watchRevisions prints object changes as they happen, if -w or -o watch is set.
 func (s *simulation) watchRevisions() {
 	switch {
 	case s.kubectl != nil:
@@ -27,7 +27,7 @@ func (s *simulation) watchRevisions() {
 		encoder.SetEscapeHTML(false)
 		s.cluster.Watch(func(e sim.WatchEvent) {
 			err := encoder.Encode(revision{At: seconds(e.At), Type: string(e.Type), Object: e.Object})
-			if _, is := errors.AsType[*json.MarshalerError](err); is { // stdout remembers what else went wrong
+			if _, is := errors.AsType[*json.MarshalerError](err); is { // stdout records write errors
 				s.cluster.At(e.At, func(*sim.Cluster) error { return err })
 			}
 		})
@@ -41,14 +41,14 @@ func (s *simulation) watchRevisions() {
 	}
 }
 
-// revision is a line of -o watch.
+// revision is one line of the output of -o watch.
 type revision struct {
 	At     seconds `json:"at"`
 	Type   string  `json:"type"`
 	Object any     `json:"object"`
 }
 
-// seconds is a time since the start, as a number of seconds without rounding.
+// seconds is a duration that is encoded as an exact number of seconds.
 type seconds time.Duration
 
 func (t seconds) MarshalJSON() ([]byte, error) {
@@ -57,7 +57,7 @@ func (t seconds) MarshalJSON() ([]byte, error) {
 	return []byte(strings.TrimSuffix(strings.TrimRight(text, "0"), ".")), nil
 }
 
-// get is how kubectl is asked for what --show names.
+// get maps the sections of --show to kubectl arguments.
 var get = map[string][]string{
 	"cronjobs":      {"get", "cronjobs"},
 	"jobs":          {"get", "jobs"},
@@ -67,7 +67,7 @@ var get = map[string][]string{
 	"describe-pods": {"describe", "pods"},
 }
 
-// printEnd prints the end in kubectl's words.
+// printEnd prints the sections of --show for the final state of the cluster.
 func (s *simulation) printEnd() error {
 	fmt.Fprintf(s.stdout, "\n# %s later (seed %d)\n", legible.Duration(s.cluster.Elapsed()), s.seed)
 	for _, line := range s.expiredLines() {
@@ -93,8 +93,8 @@ func (s *simulation) printEnd() error {
 	return nil
 }
 
-// warnOfUnused names what no container has come to of what it was said to do, unless the run was
-// stopped before it could.
+// warnOfUnused warns about the parts of the workload that no container reached. It does nothing if
+// the run was stopped early.
 func (s *simulation) warnOfUnused() {
 	if s.cutShort {
 		return
@@ -103,7 +103,7 @@ func (s *simulation) warnOfUnused() {
 		switch step := strings.TrimLeft(strings.TrimPrefix(line, "rule 1"), ": "); {
 		case s.do == "":
 			s.env.warn("part of the workload was not used: " + line)
-		case strings.HasPrefix(step, "("): // the whole rule
+		case strings.HasPrefix(step, "("): // the whole rule is unused
 			s.env.warn("--do was not used: no container started")
 		default:
 			s.env.warn("--do: no container reached " + step)
@@ -111,12 +111,13 @@ func (s *simulation) warnOfUnused() {
 	}
 }
 
-// expired are the Jobs that their time to live has removed, without those of CronJobs.
+// expired returns the Jobs that were deleted because their TTL expired. It omits Jobs that have a
+// controller, such as a CronJob.
 func (s *simulation) expired() []*job.Job {
 	return slices.DeleteFunc(s.cluster.ExpiredJobs(""), func(j *job.Job) bool { return j.ControllerOf() != nil })
 }
 
-// expiredLines say how those Jobs ended.
+// expiredLines returns a line for each expired Job that says how it ended.
 func (s *simulation) expiredLines() (lines []string) {
 	for _, j := range s.expired() {
 		lines = append(lines, fmt.Sprintf("job %s: %s; deleted because its ttlSecondsAfterFinished expired", j.Name, kubectl.JobStatus(j)))
@@ -124,7 +125,8 @@ func (s *simulation) expiredLines() (lines []string) {
 	return lines
 }
 
-// expiredPods are the pods that were removed with those Jobs, and not before.
+// expiredPods returns the pods that were deleted together with the expired Jobs. It omits pods that
+// were deleted earlier.
 func (s *simulation) expiredPods() (pods []*pod.Pod) {
 	for _, j := range s.expired() {
 		for _, p := range s.cluster.RemovedPods(j.Namespace) {
@@ -169,8 +171,8 @@ func (s *simulation) printLogs() error {
 	return nil
 }
 
-// manifests reads what -f of a command of kubectl names. There are warnings where objects are made
-// of it.
+// manifests loads the files for the -f flag of a kubectl command. It prints their warnings only if
+// the command creates objects.
 func (s *simulation) manifests(name string, recursive bool) ([]jobsim.Object, error) {
 	in, err := load.Loader{Recursive: recursive, AllowOnlyPolicies: true}.Files(name)
 	if err != nil {
@@ -184,7 +186,7 @@ func (s *simulation) manifests(name string, recursive bool) ([]jobsim.Object, er
 	return in.All(), nil
 }
 
-// askShown asks kubectl, and shows the question with the answer.
+// askShown prints a kubectl command line, runs the command and prints its output.
 func (s *simulation) askShown(args ...string) error {
 	args = append(slices.Clone(args), s.inNamespace()...)
 	if s.manyNamespaces() {
@@ -201,7 +203,7 @@ func (s *simulation) askShown(args ...string) error {
 	return err
 }
 
-// ask asks kubectl about the cluster as it is.
+// ask runs a kubectl command against the current state of the cluster.
 func (s *simulation) ask(w io.Writer, args ...string) error {
 	command := kubectl.Command{
 		Cluster: s.cluster, Out: w, ErrOut: s.env.stderr, Namespace: s.namespace, Legacy: s.old, Follow: s.follow, Files: s.manifests,
@@ -215,7 +217,8 @@ func (s *simulation) ask(w io.Writer, args ...string) error {
 	return command.Run(args...)
 }
 
-// manyNamespaces reports whether there is anything outside the one that is asked for.
+// manyNamespaces reports whether the input has an object outside both the selected namespace and
+// the default namespace.
 func (s *simulation) manyNamespaces() bool {
 	for _, o := range s.input.Objects {
 		if ns := o.GetObjectMeta().Namespace; ns != s.namespace && ns != sim.DefaultNamespace {
@@ -225,14 +228,15 @@ func (s *simulation) manyNamespaces() bool {
 	return false
 }
 
-// printResult explains what has become of each Job and CronJob.
+// printResult prints an explanation of the outcome of each Job and CronJob.
 func (s *simulation) printResult() {
 	if text := s.cluster.Explain(); text != "" {
 		s.print("\n" + s.shorten(text+"\n"))
 	}
 }
 
-// printWhy prints which rules decided, with their arithmetic.
+// printWhy prints the rules behind the controllers' decisions for each CronJob and Job, with the
+// calculations.
 func (s *simulation) printWhy() {
 	for _, c := range s.cluster.CronJobs("") {
 		s.printReasons("cronjob "+c.Name, s.cluster.WhyCronJob(c.Namespace, c.Name))
@@ -253,7 +257,7 @@ func (s *simulation) printReasons(of string, why []sim.Explanation) {
 			fmt.Fprintf(&b, "%8s  … and %d more decisions, which are not kept\n", "", e.Omitted)
 		}
 	}
-	io.WriteString(s.stdout, s.screen.wrap(s.shorten(b.String()), "          ")) // stdout remembers what went wrong
+	io.WriteString(s.stdout, s.screen.wrap(s.shorten(b.String()), "          ")) // stdout records write errors
 }
 
 // print writes whole lines, wrapped to the terminal unless --all is set.
@@ -261,17 +265,18 @@ func (s *simulation) print(text string) {
 	if !s.all {
 		text = s.screen.wrap(text, "    ")
 	}
-	io.WriteString(s.stdout, text) // stdout remembers what went wrong
+	io.WriteString(s.stdout, text) // stdout records write errors
 }
 
-// Of a list that is longer than listMost lines the first and the last ones are printed.
+// If a list has more than listMost lines, only its first listFirst and last listLast lines are
+// printed.
 const (
 	listMost  = 40
 	listFirst = 25
 	listLast  = 10
 )
 
-// shorten leaves out the lines in the middle of a text that has many.
+// shorten omits the middle lines of a long text, unless --all is set.
 func (s *simulation) shorten(text string) string {
 	lines := strings.SplitAfter(strings.TrimSuffix(text, "\n"), "\n")
 	if s.all || len(lines) <= listMost {

@@ -17,30 +17,32 @@ import (
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
-// simulation is one run of jobsim: its options, its cluster and where it prints.
+// simulation is one run of jobsim: its options, its cluster and its output.
 type simulation struct {
 	*options
 	ctx     context.Context
 	env     *environment
 	input   *load.Input
-	created []jobsim.Object // those of the input, with their names
+	created []jobsim.Object // the input objects as stored, with generated names
 	cluster *sim.Cluster
 	cronJob *cronjob.CronJob // see hasCronJob
-	// recorder is of the picture; nil: none is asked for.
+	// recorder records the run for --timeline. It is nil if that flag is not set.
 	recorder *timeline.Recorder
-	drawn    int64     // revisions that it has taken in
-	stdout   io.Writer // the environment's, in colour if that is asked for
+	drawn    int64     // how many object changes recorder holds
+	stdout   io.Writer // standard output, in color if enabled
 	screen   screen
-	// cutShort: the run was stopped while something was still to come.
+	// cutShort is set if the run was stopped while work was still pending.
 	cutShort bool
-	// untilAssumed: --until is not given, and the run goes as far as one with a CronJob.
+	// untilAssumed is set if --until was not given and the default end for a run with a CronJob
+	// applies.
 	untilAssumed bool
-	// awaitsFirstJob is set if the default day had no Job, so that the run goes on for firstJob.
+	// awaitsFirstJob is set if no Job was created in the default 24 hours. The run then continues
+	// until firstJob has finished or is stuck.
 	awaitsFirstJob bool
 	firstJob       *job.Job
 }
 
-// newSimulation puts the objects into a cluster; nothing has happened yet.
+// newSimulation creates a cluster with the objects of the input. It does not advance time.
 func newSimulation(ctx context.Context, o *options, in *load.Input, run *load.Run, e *environment) (*simulation, error) {
 	c, err := sim.New(e.reporting(run))
 	if err != nil {
@@ -62,15 +64,15 @@ func newSimulation(ctx context.Context, o *options, in *load.Input, run *load.Ru
 	return s, nil
 }
 
-// play runs the cluster, prints what the options ask for, and returns the end of
-// the command.
+// play runs the simulation and prints the requested output. The returned error carries the exit
+// status.
 func (s *simulation) play() error {
 	if s.output == "text" && s.kubectl == nil {
 		s.printBeginning()
 	}
 	var asked error
 	takesTime := s.kubectl != nil && kubectl.TakesTime(s.kubectl...)
-	if kubectl.TimedWait(s.kubectl...) { // it finds the pods that the controllers create at once
+	if kubectl.TimedWait(s.kubectl...) { // let the controllers create their first pods, so that kubectl wait finds them
 		asked = s.follow(0, func(jobsim.Object) bool { return false })
 	}
 	if takesTime && asked == nil {
@@ -78,12 +80,12 @@ func (s *simulation) play() error {
 	}
 	stopped := s.runToEnd()
 	s.cutShort = !s.cluster.Settled() && !isIdle(stopped)
-	end := s.ending(stopped) // a question may change the cluster
+	end := s.ending(stopped) // do this first, because the kubectl command may change the cluster
 	if !takesTime {
 		asked = s.printOutput()
 	}
 	if errors.Is(asked, errInterrupted) {
-		asked = nil // the end says it
+		asked = nil // end already reports the interrupt
 	}
 	if wrong := errors.Join(asked, s.draw()); wrong != nil {
 		return wrong
@@ -91,11 +93,11 @@ func (s *simulation) play() error {
 	return end
 }
 
-// printOutput prints the end in the format that is asked for.
+// printOutput prints the result of the run in the requested format.
 func (s *simulation) printOutput() error {
 	switch {
 	case s.kubectl != nil:
-		for _, line := range s.expiredLines() { // of which kubectl will know nothing
+		for _, line := range s.expiredLines() { // kubectl cannot show these deleted Jobs
 			s.env.warn(line)
 		}
 		out := s.stdout
@@ -103,7 +105,7 @@ func (s *simulation) printOutput() error {
 			out = wrapper{s.screen, s.stdout}
 		}
 		if err := s.ask(out, s.kubectl...); err != nil {
-			return &statusError{exitFailed, err} // as kubectl exits
+			return &statusError{exitFailed, err} // kubectl's exit status for an error
 		}
 	case s.output == "text":
 		return s.printEnd()
@@ -113,7 +115,7 @@ func (s *simulation) printOutput() error {
 	return nil
 }
 
-// draw makes the picture, if one is asked for.
+// draw writes the timeline if --timeline is set.
 func (s *simulation) draw() error {
 	if s.recorder == nil {
 		return nil
@@ -124,8 +126,8 @@ func (s *simulation) draw() error {
 	return writePicture(s.recorder.Picture(), s.timeline, s.screen.text(), s.stdout)
 }
 
-// runToEnd lets time pass until all is over, --until says so, or it is certain that nothing
-// else will happen.
+// runToEnd advances time until all work has finished, --until is reached, or nothing else can
+// happen.
 func (s *simulation) runToEnd() error {
 	steps := 0
 	return s.advance(-1, func() bool {
@@ -134,8 +136,9 @@ func (s *simulation) runToEnd() error {
 	})
 }
 
-// advance lets time pass until over reports true, for so long at most, and not beyond --until;
-// a negative limit is none. Where nothing is left to happen before a limit, the time passes.
+// advance runs the cluster until over returns true, limit has passed, or --until is reached. A
+// negative limit means no limit. If nothing is scheduled before the limit or --until, the clock
+// jumps to that time.
 func (s *simulation) advance(limit time.Duration, over func() bool) error {
 	ctx, stop := untilInterrupt(s.ctx)
 	defer stop()
@@ -157,7 +160,7 @@ func (s *simulation) advance(limit time.Duration, over func() bool) error {
 		}
 		switch at, more := s.cluster.Next(); {
 		case progress.steps%1024 == 0 && ctx.Err() != nil:
-			s.ctx = ctx // time does not go on after it
+			s.ctx = ctx // keep the canceled context, so that later calls stop too
 			return errInterrupted
 		case s.drawn > s.maxBytes/perRevisionDrawn:
 			return errPictureTooLarge
@@ -176,24 +179,25 @@ func (s *simulation) advance(limit time.Duration, over func() bool) error {
 	return nil
 }
 
-// perRevisionDrawn is about how many bytes a picture takes for each revision in it.
+// perRevisionDrawn is roughly how many bytes a timeline needs for each object change.
 const perRevisionDrawn = 500
 
 var errPictureTooLarge = &sim.BoundError{Kind: sim.ByteBound}
 
-// follow lets time pass for a command of kubectl; see kubectl.Command.
+// follow advances time for a kubectl command that waits. It implements kubectl.Command.Follow.
 func (s *simulation) follow(limit time.Duration, over func(jobsim.Object) bool) error {
 	is := false
 	defer s.cluster.Watch(func(e sim.WatchEvent) { is = is || over(e.Object) })()
 	err := s.advance(limit, func() bool { return is || limit < 0 && s.cluster.Settled() && !s.goesOn() })
 	if sim.IsBound(err) {
-		return nil // the end of the command says it
+		return nil // reported when the command ends
 	}
 	return err
 }
 
-// goesOn reports whether something happens later, although all has come to rest: a step of the
-// input, or with --until a slot of a CronJob, or the end of a Job's time to live.
+// goesOn reports whether the run must continue although the cluster has settled. It must if the
+// input has a planned step left. With --until, it also must if there is a CronJob or a Job whose
+// TTL has yet to expire.
 func (s *simulation) goesOn() bool {
 	if s.cluster.Planned() > 0 {
 		return true
@@ -215,7 +219,8 @@ func (s *simulation) hasCronJob() bool {
 	return len(all) > 0
 }
 
-// creating is the command of kubectl that creates the objects: apply refuses generateName.
+// creating returns the kubectl verb that creates the objects: "apply", or "create" if an object has
+// no name, because apply refuses generateName.
 func creating(in *load.Input) string {
 	if slices.ContainsFunc(in.Objects, func(o jobsim.Object) bool { return o.GetObjectMeta().Name == "" }) {
 		return "create"
@@ -237,7 +242,7 @@ func (s *simulation) printBeginning() {
 	}
 }
 
-// inNamespace is the flag of kubectl for the namespace that was asked for.
+// inNamespace returns kubectl's -n flag for the selected namespace, or nil if none is selected.
 func (s *simulation) inNamespace() []string {
 	if s.namespace == "" {
 		return nil

@@ -45,7 +45,7 @@ Containers that hang or cannot start are not affected.
 Exit status: 0 on success, 2 for invalid input or flags, 3 if interrupted. An
 interrupted sweep still reports the runs that finished.`
 
-// sweepOptions are what the command line of jobsim sweep asks for.
+// sweepOptions holds the arguments and flags of jobsim sweep.
 type sweepOptions struct {
 	input
 	sweep  sweep.Sweep
@@ -59,10 +59,10 @@ type sweepOptions struct {
 
 var sweepOutputs = []string{"table", "wide", "json", "csv", "svg"}
 
-// aYear is how much virtual time a run of a sweep may take.
+// aYear is the default limit on the virtual time of each run in a sweep.
 const aYear = 365 * 24 * time.Hour
 
-// define adds the flags to those of a command.
+// define registers the flags on cmd.
 func (o *sweepOptions) define(cmd *cobra.Command) {
 	*o = sweepOptions{output: "table", until: aYear}
 	o.input.define(cmd)
@@ -98,15 +98,15 @@ func defineEngine(cmd *cobra.Command, engine *string) {
 	cmd.Flags().Var(choiceValue{engine, []string{*engine, engineFull}}, "engine", "full simulates every object, even if a faster model gives the same result")
 }
 
-// take makes files of the arguments.
+// take stores the arguments as files, and converts --worst to the convention of sweep.Sweep.
 func (o *sweepOptions) take(cmd *cobra.Command, args []string) error {
-	if o.sweep.Worst <= 0 { // of a Sweep, 0 is the default
+	if o.sweep.Worst <= 0 { // in a Sweep, 0 means the default and -1 means none
 		o.sweep.Worst = -1
 	}
 	return o.input.take(cmd, args)
 }
 
-// sweepCommand is jobsim sweep. An interrupt ends it with what is counted by then.
+// sweepCommand returns jobsim sweep. If it is interrupted, it reports the runs that have finished.
 func sweepCommand(e *environment) *cobra.Command {
 	return reading(e, &sweepOptions{}, &cobra.Command{
 		Use: "sweep [FILE...] [flags]", Short: "Estimates how often Jobs complete", Long: sweepHelp,
@@ -114,7 +114,7 @@ func sweepCommand(e *environment) *cobra.Command {
 	})
 }
 
-// run counts until ctx is done.
+// run runs the sweep, until it finishes or ctx is done, and writes the result.
 func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	out := output{o.to, e.stdout}
 	if err := out.check(); err != nil {
@@ -161,7 +161,7 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	return nil
 }
 
-// parseShard reads I/N.
+// parseShard parses the value of --shard, which has the form I/N.
 func parseShard(text string) (shard, shards int64, err error) {
 	i, n, _ := strings.Cut(text, "/")
 	shard, errI := strconv.ParseInt(i, 10, 64)
@@ -193,7 +193,7 @@ func writeResult(w io.Writer, r *sweep.Result, format string, s screen) error {
 	if !slices.ContainsFunc(r.Points, func(p sweep.Point) bool { return len(p.Worst) > 0 }) {
 		return nil
 	}
-	// With several points there is one run of each; -o json has all.
+	// If there are several settings, show only the worst run of each. -o json lists them all.
 	shown, title := r.Worst, "The worst runs:"
 	if len(r.Points) > 1 {
 		shown, title = 1, "The worst run of each row:"
@@ -207,10 +207,10 @@ func writeResult(w io.Writer, r *sweep.Result, format string, s screen) error {
 	return nil
 }
 
-// untilFlag bounds a run in time.
+// untilFlag is the flag that limits the virtual time of a run.
 const untilFlag = "--until"
 
-// scenarioAgain are the words of jobsim run that name the scenario.
+// scenarioAgain returns the flags and files with which jobsim run simulates the same scenario.
 func (o *sweepOptions) scenarioAgain(objects []jobsim.Object) string {
 	words := o.flagsAgain()
 	if slices.ContainsFunc(objects, func(object jobsim.Object) bool { _, is := object.(*cronjob.CronJob); return is }) {
@@ -225,7 +225,7 @@ func (o *sweepOptions) scenarioAgain(objects []jobsim.Object) string {
 	return strings.Join(append(words, o.filesAgain()...), " ")
 }
 
-// replay is the command that runs one run again, to be shown.
+// replay returns the jobsim run command line that reproduces one run of a sweep.
 func replay(r *sweep.Result, p sweep.Point, ran sweep.Ran) string {
 	words := []string{"jobsim", "run"}
 	for _, s := range p.Settings {
@@ -242,7 +242,7 @@ func replay(r *sweep.Result, p sweep.Point, ran sweep.Ran) string {
 // new line every two seconds, for logs.
 type progress struct {
 	env         *environment
-	title       string // of each line
+	title       string // prefix of each line
 	began, next time.Time
 	done        int64
 }
@@ -252,7 +252,8 @@ func newProgress(e *environment, title string) *progress {
 	return &progress{env: e, title: title, began: now, next: now.Add(progressEvery)}
 }
 
-// progressEvery is how long a command is silent. A test makes it shorter.
+// progressEvery is how long a command waits before and between progress lines. It is a variable so
+// that a test can shorten it.
 var progressEvery = 2 * time.Second
 
 func (p *progress) report(done, all int64) {
@@ -274,7 +275,8 @@ func (p *progress) report(done, all int64) {
 	fmt.Fprintln(p.env.stderr, line)
 }
 
-// progressLine says how far a sweep is, how fast it goes and how long it still takes.
+// progressLine returns a line with the number of finished runs, the rate and the estimated
+// remaining time.
 func progressLine(done, all int64, took time.Duration) string {
 	line := fmt.Sprintf("%d of %d runs (%d%%)", done, all, int64(float64(done)/float64(all)*100))
 	if done == 0 {

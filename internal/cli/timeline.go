@@ -26,7 +26,7 @@ Times from a real cluster are in whole seconds.
 
 Exit status: 0 on success, 2 for bad input or flags.`
 
-// timelineOptions are what the command line of jobsim timeline asks for.
+// timelineOptions holds the arguments and flags of jobsim timeline.
 type timelineOptions struct {
 	files  []string
 	output string
@@ -34,10 +34,10 @@ type timelineOptions struct {
 	ascii  bool
 }
 
-// leastWidths are those of each output; a page is as wide as its window.
+// leastWidths holds the minimum --width of each output format. HTML has none, because it fits the
+// browser window.
 var leastWidths = map[string]int{"text": timeline.LeastWidth, "svg": timeline.LeastPixels}
 
-// timelineCommand is jobsim timeline.
 func timelineCommand(e *environment) *cobra.Command {
 	o := &timelineOptions{output: "text"}
 	cmd := &cobra.Command{
@@ -64,7 +64,7 @@ func timelineCommand(e *environment) *cobra.Command {
 	return cmd
 }
 
-// readPicture reads the files one after the other.
+// readPicture reads saved runs from the files, in order, into one timeline.
 func readPicture(files []string, stdin io.Reader) (*timeline.Picture, error) {
 	return readSaved(files, stdin, timeline.Read)
 }
@@ -108,5 +108,5 @@ type named struct {
 	io.Reader
 }
 
-// Name is what an error calls the reader.
+// Name returns the name that error messages use for the reader.
 func (n named) Name() string { return n.name }

@@ -9,7 +9,6 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// versionCommand is jobsim version.
 func versionCommand(e *environment) *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
@@ -30,12 +29,12 @@ func versionCommand(e *environment) *cobra.Command {
 	return cmd
 }
 
-// versions is what jobsim version prints, and jobsim --version.
+// versions returns the output of jobsim version and jobsim --version.
 func versions() string {
 	return fmt.Sprintf("jobsim %s\nKubernetes %s\n", moduleVersion(), jobsim.KubernetesVersion)
 }
 
-// moduleVersion is the version that the go command has built in.
+// moduleVersion returns the module version from the build information, or "(devel)".
 func moduleVersion() string {
 	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
 		return info.Main.Version
