@@ -69,7 +69,7 @@ func inRanges(name string, u unit, ranges []Range) Task {
 		if r.First < 1 || r.Last != 0 && r.Last < r.First {
 			parts[i].work = invalidf("a range must have First ≥ 1, and Last ≥ First or 0 for no end").work
 		}
-		ranges[i].Do = nil // it is in parts
+		ranges[i].Do = nil // parts holds the workload
 	}
 	return Task{&choice{picker: byRange{u, ranges}, unit: u, list: parts}}
 }
@@ -143,17 +143,19 @@ func Chance(p Probability, then, otherwise Workload) Task {
 	}}}
 }
 
-// choice is a Workload that hands each run to one of its parts.
+// choice is a Workload that delegates each container run to one of its parts, which its picker
+// selects.
 type choice struct {
 	picker
-	// unit is what the entries go by; empty where one of them always matches.
+	// unit is the property that selects an entry, such as the attempt number. It is empty if some
+	// entry always matches.
 	unit unit
-	// list holds the entries, and with hasElse, last, what is done where none
-	// matches.
+	// list holds the entries. If hasElse is set, the last element is the fallback for runs that
+	// match no entry.
 	list    []part
 	hasElse bool
-	// marks is set in the copy that belongs to one cluster, which alone may
-	// mark its parts.
+	// marks is set in a cluster's own copy of the choice. Only that copy may mark its parts as
+	// used.
 	marks bool
 }
 
@@ -170,7 +172,7 @@ func (c *choice) Run(a Attempt) Outcome {
 		p.used = true
 	}
 	o := p.work.Run(a)
-	if o.Err != nil && c.unit == byRule && c.hasElse { // Script.Else also covers the gaps within a rule
+	if o.Err != nil && c.unit == byRule && c.hasElse { // Script.Else also applies if no entry within a rule matches
 		if _, unmatched := errors.AsType[*UnmatchedError](o.Err); unmatched {
 			return c.list[len(c.list)-1].work.Run(a)
 		}
@@ -178,7 +180,8 @@ func (c *choice) Run(a Attempt) Outcome {
 	return o
 }
 
-// entryOf is the part that a run comes to, that for Else included; -1: none.
+// entryOf returns the index in list of the part that handles a run, which may be the Else part. It
+// returns -1 if there is none.
 func (c *choice) entryOf(a Attempt) int {
 	i := c.pick(a)
 	if i < 0 && c.hasElse {
@@ -187,7 +190,7 @@ func (c *choice) entryOf(a Attempt) int {
 	return i
 }
 
-// otherwise returns the choice with w for what no entry matches.
+// otherwise returns a copy of the choice that uses w for runs that match no entry.
 func (c *choice) otherwise(w Workload) *choice {
 	out := *c
 	out.list = append(slices.Clone(c.entries()), part{label: "else", optional: true, work: plain(w)})
@@ -195,7 +198,7 @@ func (c *choice) otherwise(w Workload) *choice {
 	return &out
 }
 
-// entries are the parts without the one for Else.
+// entries returns the parts, without the Else part.
 func (c *choice) entries() []part {
 	if c.hasElse {
 		return c.list[:len(c.list)-1]
@@ -223,8 +226,8 @@ func (c *choice) String() string {
 // pick changes no state.
 type picker interface {
 	pick(Attempt) int
-	// stays returns the entry, and whether it is certain that all later attempts come to it
-	// for which that number has gone up.
+	// stays returns the entry for the attempt. It also reports whether that entry is certain to
+	// stay selected as the given counter, the attempt number or the try number, increases.
 	stays(Attempt, unit) (int, bool)
 }
 
@@ -237,7 +240,7 @@ type byRange struct {
 	ranges []Range
 }
 
-// number is that which the ranges are about.
+// number returns the value that is compared with the ranges: the try number or the attempt number.
 func (p byRange) number(a Attempt) int {
 	if p.unit == byTry {
 		return a.Try

@@ -42,8 +42,8 @@ func CommandOutcome(c *pod.Container) (Outcome, bool) {
 // fromCommand is the workload that FromCommand returns.
 type fromCommand struct {
 	otherwise Workload
-	// parsed holds the latest command of each container name. It is nil until the workload
-	// belongs to one cluster.
+	// parsed caches the latest parsed command for each container name. It is nil until Start copies
+	// the workload for a cluster.
 	parsed map[string]parsedCommand
 }
 
@@ -107,15 +107,15 @@ func (f *fromCommand) begun(parts []part) Workload {
 
 func (f *fromCommand) String() string { return "what the command says, else " + describe(f.otherwise) }
 
-// trace is what a command does from some point on: it sleeps, prints, and then continues with next
-// or ends.
+// A trace is a linked list of the steps of a command. Each step sleeps, prints, and then either
+// continues with next or ends the command.
 type trace struct {
 	sleep    time.Duration
 	prints   []printed
 	next     *trace
 	hangs    bool
 	exitCode int32
-	// isPartial is set in the first part of a trace that omits the rest of an endless command.
+	// isPartial is set on the first element of a trace that omits the rest of an endless command.
 	isPartial bool
 }
 
@@ -143,7 +143,7 @@ func (t *trace) Run(a Attempt) Outcome {
 	return o
 }
 
-// total returns the run time and the end of the whole trace.
+// total returns the total run time of the trace and how it ends.
 func (t *trace) total() (o Outcome) {
 	for ; t != nil; t = t.next {
 		o = Outcome{After: addTimes(o.After, t.sleep), Hang: t.hangs, ExitCode: t.exitCode}

@@ -8,7 +8,8 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// A fate is what is certain about a part of a script, even if the script runs unknown programs.
+// A fate says what is certain about how a part of a shell script ends, even if the script runs
+// unknown programs.
 type fate int
 
 const (
@@ -20,7 +21,7 @@ const (
 )
 
 var (
-	// leaving are the commands that can end a script or a loop, or change what other commands do.
+	// leaving lists the commands that can end a script or a loop, or change what other commands do.
 	leaving    = strings.Fields("exit break return exec eval source . kill pkill killall command builtin alias shift set trap")
 	followFlag = regexp.MustCompile(`^(-\w*[fF]\w*|--follow(=\w+)?)$`)
 	// required matches an expansion that ends the script if its variable is not set.
@@ -54,7 +55,7 @@ func callFate(words []string) fate {
 	return succeeds
 }
 
-// endless finds out whether a script never ends.
+// endless analyzes a shell script to find out whether it runs forever.
 type endless struct {
 	shell
 	jobHangs bool // the latest background job never ends
@@ -117,7 +118,7 @@ func (e *endless) commandFate(s *syntax.Stmt, tested bool) fate {
 		case x != returns:
 			return x
 		}
-		y := e.fate(cmd.Y, tested) // it may not run
+		y := e.fate(cmd.Y, tested) // Y may not run
 		if y == mayLeave || y == succeeds && cmd.Op == syntax.OrStmt {
 			return y
 		}

@@ -19,14 +19,16 @@ const maxScript = 8 << 10
 
 var (
 	shells = []string{"sh", "bash", "ash", "dash"}
-	// shellOptions are the flags for the names that follow -o. No understood script has a pipe.
+	// shellOptions maps the names that may follow -o to their one-letter flags. pipefail needs no
+	// flag, because scripts with pipes are not interpreted.
 	shellOptions = map[string]string{"errexit": "e", "nounset": "u", "xtrace": "x", "pipefail": ""}
-	// baseImages have no entry point, so their args are the whole command.
+	// baseImages matches images that have no entry point, so that a container's args are its whole
+	// command.
 	baseImages = regexp.MustCompile(`(^|/)(busybox|alpine|debian|ubuntu)([:@][^/]*)?$`)
 	shellFlags = regexp.MustCompile(`^-[celuvx]*o?$`)
 	variable   = regexp.MustCompile(`^\$(\w+|\{\w+\})$`)
 	sleepTime  = regexp.MustCompile(`^(\d+\.?\d*|\.\d+)([smhd]?)$`)
-	// The escapes of a word outside quotes, and inside double quotes.
+	// These match backslash escapes outside quotes and inside double quotes.
 	bareEscape   = regexp.MustCompile(`(?s)\\(.)`)
 	quotedEscape = regexp.MustCompile("\\\\([$`\"\\\\])")
 )
@@ -43,7 +45,7 @@ func parseCommand(c *pod.Container) *trace {
 	switch name := programName(words[0]); {
 	case slices.Contains(shells, name):
 		understood = sh.start(words[1:])
-	case name == "exit": // only a shell has it
+	case name == "exit": // exit is a shell built-in, not a program
 	case len(c.Command) > 0 || baseImages.MatchString(c.Image):
 		understood = sh.call(words) || callFate(words) == neverEnds && words[0] != "exec" && sh.hang()
 	}
@@ -54,7 +56,7 @@ func parseCommand(c *pod.Container) *trace {
 	return first
 }
 
-// programName returns the name of a program without a standard directory.
+// programName returns word without a leading /bin/ or /usr/bin/.
 func programName(word string) string {
 	if dir, name := path.Split(word); name != "exit" && (dir == "/bin/" || dir == "/usr/bin/") {
 		return name
@@ -62,11 +64,12 @@ func programName(word string) string {
 	return word
 }
 
-// shell records what a script does. Its methods report whether they understood their part.
+// shell interprets a script and records its behavior as a trace. Its methods return false if they
+// meet a construct that they do not support.
 type shell struct {
 	script  string
 	last    *trace
-	status  int32 // of the latest command
+	status  int32 // exit status of the latest command
 	errExit bool  // sh -e
 	ended   bool  // no further command runs
 	// isPartial is set if the recording stopped early, in a command that never ends.
@@ -79,7 +82,7 @@ func (sh *shell) hang() bool {
 	return true
 }
 
-// start records a shell that is started with these arguments.
+// start interprets the command-line arguments of a shell, including the script given with -c.
 func (sh *shell) start(args []string) bool {
 	flags := ""
 	for ; len(args) > 1 && args[0] != "-" && shellFlags.MatchString(args[0]); args = args[1:] {
@@ -156,8 +159,8 @@ func leavesLog(r *syntax.Redirect) bool {
 	return r.Op != syntax.DplOut || r.N != nil && !isStream(r.N.Value) || !isStream(r.Word.Lit())
 }
 
-// unquote returns a word without its quotes and escapes. Plain variables stay as written, which
-// only echo accepts.
+// unquote returns a word without its quotes and escapes. References to plain variables are left
+// unexpanded; only echo accepts such words.
 func (sh *shell) unquote(parts []syntax.WordPart, escape *regexp.Regexp) (word string, ok bool) {
 	for _, part := range parts {
 		text := ""
@@ -251,7 +254,7 @@ func (sh *shell) date(args []string) bool {
 // sleepUnits are the suffixes of sleep, in seconds.
 var sleepUnits = map[string]float64{"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}
 
-// longestSleep is the longest sleep that ends, in seconds: a hundred years.
+// longestSleep is a hundred years in seconds. A longer sleep is treated as endless.
 const longestSleep = 100 * 365 * 86400
 
 func (sh *shell) sleep(args []string) bool {

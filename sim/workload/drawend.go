@@ -17,8 +17,8 @@ func DrawEnd(w Workload, a Attempt, fails bool) (Outcome, bool) {
 	return settle(only, a), true
 }
 
-// narrowed returns w with nothing but its failures, or its successes, and the share of the runs
-// that these are; 0: it has none.
+// narrowed returns w restricted to its failing runs if fails is true, or else to its successful
+// runs. It also returns the fraction of w's runs that remain, which is 0 if there are none.
 func narrowed(w Workload, a Attempt, fails bool) (Workload, Probability) {
 	switch w := plain(w).(type) {
 	case Outcome:
@@ -45,11 +45,13 @@ func narrowed(w Workload, a Attempt, fails bool) (Workload, Probability) {
 	return nil, 0
 }
 
-// narrowedCoin weighs each side of a coin by the share that is left of it.
+// narrowedCoin implements narrowed for a random choice. It narrows both branches and weights each
+// by the fraction of its runs that remain.
 func (c *choice) narrowedCoin(p Probability, a Attempt, fails bool) (Workload, Probability) {
 	then, x := narrowed(c.list[0].work, a, fails)
 	otherwise, y := narrowed(c.list[1].work, a, fails)
-	// The products are converted, so that no processor fuses them with the sum.
+	// The conversions prevent fused multiply-add, which would make the result depend on the
+	// processor.
 	x, y = Probability(p*x), Probability((1-p)*y)
 	switch {
 	case x == 0:
@@ -60,7 +62,9 @@ func (c *choice) narrowedCoin(p Probability, a Attempt, fails bool) (Workload, P
 	return Chance(x/(x+y), then, otherwise), x + y
 }
 
-// narrowedEntry is the entry that the attempt comes to, or another of the same container.
+// narrowedEntry implements narrowed for a choice that is not random. It uses the entry that matches
+// the attempt. If that entry has no suitable runs, it uses the first other entry for the same
+// container that has some.
 func (c *choice) narrowedEntry(a Attempt, fails bool) (only Workload, share Probability) {
 	if i := c.entryOf(a); i >= 0 && c.renumber(&a) == nil {
 		only, share = narrowed(c.list[i].work, a, fails)

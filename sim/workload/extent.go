@@ -84,7 +84,7 @@ func extentOf(w Workload, a Attempt) (Extent, error) {
 	return Extent{}, fmt.Errorf("%w: %s", ErrNoExtent, describe(w))
 }
 
-// extent is that of an outcome which is always the same.
+// extent returns the Extent of a workload that always has this outcome.
 func (o Outcome) extent() (Extent, error) {
 	if o.Health != nil {
 		return Extent{}, errProbes
@@ -106,7 +106,7 @@ func (o Outcome) extent() (Extent, error) {
 	return e, nil
 }
 
-// extent is that of all entries that an attempt of the container may come to.
+// extent returns the union of the extents of all entries that the container's attempts can select.
 func (c *choice) extent(a Attempt) (Extent, error) {
 	parts := c.list
 	switch p := c.picker.(type) {
@@ -141,8 +141,9 @@ func (c *choice) extent(a Attempt) (Extent, error) {
 	return all, nil
 }
 
-// joinsExactly reports whether each run of the choice can come to all that the union of two of its
-// entries allows. Only a coin leaves both entries open to each run.
+// joinsExactly reports whether the union of the extents a and b of two entries is exact, which
+// means that every run can have every result in the union. Unless a and b are alike, this requires
+// a random choice, because only then can a run select either entry.
 func (c *choice) joinsExactly(a, b Extent) bool {
 	if a.LongestStop != b.LongestStop {
 		return false
@@ -156,7 +157,8 @@ func (c *choice) joinsExactly(a, b Extent) bool {
 	return sameTimes || sameEnds && overlap || !a.ends() || !b.ends()
 }
 
-// matching are the rules that may be the first to match a pod whose name is not known.
+// matching returns the parts of all rules that could be the first match for a pod whose name is
+// unknown.
 func (c *choice) matching(rules byPatterns, a Attempt) (parts []part) {
 	for i, r := range rules {
 		hasPod := r.Pod != ""
@@ -197,12 +199,12 @@ func (s span) widen(e *Extent) {
 	if s.mean == 0 {
 		lo, hi = s.points[0], s.points[len(s.points)-1]
 	}
-	e.IsWidened = e.IsWidened || s.mean > 0 // no draw quite reaches 45 times the mean
+	e.IsWidened = e.IsWidened || s.mean > 0 // samples are always less than 45 times the mean
 	e.Shortest, e.Longest = addTimes(e.Shortest, lo), addTimes(e.Longest, hi)
 }
 
-// widen takes the answer as one more that is possible: some of the runs may have one of
-// their own.
+// widen adds this SIGTERM behavior to e as one more possibility. It does not replace the others,
+// because some runs may define their own.
 func (t answer) widen(e *Extent) {
 	stop := t.term.After
 	if t.term.Ignore {

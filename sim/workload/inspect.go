@@ -15,8 +15,8 @@ func init() {
 	}
 }
 
-// inspector implements [share.Inspector]. It names the kinds of workload that have no state and call
-// no function of the user's, and gives up on all others.
+// inspector implements [share.Inspector]. It supports only the workload types that have no state
+// and call no user function.
 type inspector struct {
 	work         Workload
 	needsHistory bool

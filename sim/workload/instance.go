@@ -98,34 +98,33 @@ func (i *Instance) Unused() []string {
 	return lines
 }
 
-// composite is a Workload that is made of others.
+// composite is a Workload that contains other workloads.
 type composite interface {
 	Workload
-	// parts returns the others. The caller does not modify them.
+	// parts returns the contained workloads. The caller must not modify them.
 	parts() []part
-	// begun returns the composite for one cluster, with these parts. It may keep
-	// and modify them.
+	// begun returns a copy of the composite for one cluster that uses the given parts. The copy may
+	// keep and modify the slice.
 	begun([]part) Workload
 }
 
 // part is one Workload inside another.
 type part struct {
-	// key is that of the entry in an UnmatchedError; empty where there can be
-	// none.
+	// key names the entry in an UnmatchedError. It is empty if the choice cannot cause that error.
 	key string
-	// label names the part among its siblings; empty for an only child, which
-	// is then no entry of its own.
+	// label names the part among its siblings. It is empty for an only child, which is not reported
+	// as a separate entry.
 	label string
-	// optional is set where Unused leaves the part out if no run comes to it.
+	// optional is set if Unused should not report the part when no run uses it.
 	optional bool
-	// used is set when a run has come to the part, once it has begun.
+	// used is set once a run has used the part. It is only set in the copy that Start makes.
 	used bool
 	work Workload
 }
 
-// beginning is the state of one Start.
+// beginning holds the state of one call of Start, which copies a workload for a cluster.
 type beginning struct {
-	queues map[*workQueue]*workQueue // nil: none
+	queues map[*workQueue]*workQueue // maps each work queue to its copy; nil until the first queue
 	path   []string
 	errs   []error
 	// varies is set within a part whose run time is not fixed.
@@ -160,7 +159,7 @@ func (b *beginning) begin(w Workload) Workload {
 		s, isSpan := w.modifier.(span)
 		return &modified{w.modifier, b.beginInside(w.work, isSpan && !s.isFixed())}
 	case *Script:
-		c := w.choice() // a new one, which needs no copy
+		c := w.choice() // already a fresh value, so it needs no copy
 		b.beginParts(c.list)
 		c.marks = true
 		return c
@@ -201,7 +200,7 @@ func (b *beginning) custom(w Workload) Workload {
 	return w
 }
 
-// beginParts begins each of the parts in its place.
+// beginParts replaces the workload of each part with its copy for the cluster.
 func (b *beginning) beginParts(parts []part) {
 	for i := range parts {
 		p := &parts[i]
@@ -214,7 +213,8 @@ func (b *beginning) beginParts(parts []part) {
 	}
 }
 
-// beginQueue begins each queue once, so that all its places share the copy.
+// beginQueue returns the cluster's copy of a work queue. A queue that occurs several times in the
+// workload is copied only once, so that all occurrences share its items.
 func (b *beginning) beginQueue(q *workQueue) Workload {
 	if begun, ok := b.queues[q]; ok {
 		return begun

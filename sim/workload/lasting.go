@@ -28,7 +28,8 @@ func (i *Instance) Lasts(a Attempt, o Outcome) bool {
 	return lasts(i.work, a, o, counts)
 }
 
-// lasts reports whether the outcome stays the same when that number goes up.
+// lasts reports whether w keeps giving the same kind of outcome as the counter named by counts, the
+// attempt number or the try number, increases.
 func lasts(w Workload, a Attempt, o Outcome, counts unit) bool {
 	switch w := w.(type) {
 	case Outcome:
@@ -51,9 +52,8 @@ func lasts(w Workload, a Attempt, o Outcome, counts unit) bool {
 	return false
 }
 
-// The entry that an attempt comes to, and whether all come to it that follow when the
-// number goes up which counts. After a run that took several tries the next begins with the
-// first again.
+// The stays methods implement picker. Note that the try number restarts at 1 with each new
+// container run.
 
 func (n bySequence) stays(a Attempt, counts unit) (int, bool) {
 	return n.pick(a), counts == byTry || a.Number() >= int(n)

@@ -86,18 +86,19 @@ func OnProbe(h Health, w Workload) Task {
 	return modify(w, condition{&h})
 }
 
-// modifier changes the Outcomes of a Workload: [span], [answer], [condition] and [log].
+// A modifier changes the Outcomes of a Workload. Examples are [span], [answer], [condition] and
+// [log].
 type modifier interface {
 	apply(Attempt, Outcome) Outcome
-	// isFixed reports whether every run is changed alike.
+	// isFixed reports whether the modifier changes every run in the same way.
 	isFixed() bool
-	// widen changes an extent as the Outcomes of its runs are changed.
+	// widen updates an Extent to account for the modifier's changes.
 	widen(*Extent)
-	// suffix is what a description of the modified workload adds.
+	// suffix returns the text to append to the description of the modified workload.
 	suffix() string
 }
 
-// modified is a Workload whose Outcomes are changed.
+// modified is a Workload with a modifier applied to its Outcomes.
 type modified struct {
 	modifier
 	work Workload
@@ -105,14 +106,14 @@ type modified struct {
 
 func modify(w Workload, m modifier) Task {
 	w = plain(w)
-	if o, ok := w.(Outcome); ok && m.isFixed() { // one value instead of two
+	if o, ok := w.(Outcome); ok && m.isFixed() { // fold the modifier into the Outcome
 		return Task{m.apply(Attempt{}, o)}
 	}
 	return Task{&modified{m, w}}
 }
 
-// Run applies the modifier last: what it draws changes nothing else about the
-// run.
+// Run applies the modifier last, so that the random numbers it consumes affect nothing else about
+// the run.
 func (m *modified) Run(a Attempt) Outcome { return m.apply(a, m.work.Run(a)).Run(a) }
 
 func (m *modified) parts() []part { return []part{{work: m.work}} }
@@ -121,8 +122,8 @@ func (m *modified) begun(parts []part) Workload { return &modified{m.modifier, p
 
 func (m *modified) String() string { return describe(m.work) + m.suffix() }
 
-// span is a distribution of times: exponential where there is a mean, otherwise
-// with these quantiles, see [AfterQuantiles].
+// span is a distribution of durations. It is exponential if mean is set. Otherwise points holds its
+// quantiles; see [AfterQuantiles].
 type span struct {
 	points []time.Duration
 	mean   time.Duration
@@ -135,8 +136,8 @@ func (s span) apply(a Attempt, o Outcome) Outcome {
 	return o
 }
 
-// draw leaves the stream alone where nothing is random. Which piece between two
-// quantiles it is takes a number of its own, unless there is only one piece.
+// draw samples a duration. A fixed span consumes no random numbers. If there are several intervals
+// between quantiles, choosing the interval consumes an extra number.
 func (s span) draw(r *Rand) time.Duration {
 	if s.mean > 0 {
 		return r.Exponential(s.mean)
@@ -150,7 +151,7 @@ func (s span) draw(r *Rand) time.Duration {
 
 func (s span) suffix() string { return " after " + s.String() }
 
-// String returns the span as a script writes it.
+// String returns the span in the syntax of a script.
 func (s span) String() string {
 	switch {
 	case s.mean > 0:
@@ -161,7 +162,7 @@ func (s span) String() string {
 	return strings.Join(legible.Each(s.points, func(p time.Duration) string { return p.String() }), "..")
 }
 
-// addTimes adds two times that count as 0 when negative; it saturates.
+// addTimes returns x+y, treating negative values as 0. It saturates instead of overflowing.
 func addTimes(x, y time.Duration) time.Duration {
 	x, y = max(x, 0), max(y, 0)
 	if x > math.MaxInt64-y {
@@ -170,7 +171,7 @@ func addTimes(x, y time.Duration) time.Duration {
 	return x + y
 }
 
-// answer is what a process does on SIGTERM, where its Outcome has no Term.
+// answer is a modifier that sets the SIGTERM behavior of each Outcome that has no Term.
 type answer struct{ term *Termination }
 
 func (t answer) apply(_ Attempt, o Outcome) Outcome {

@@ -50,8 +50,8 @@ func Cautious(w Workload) Workload {
 	return w
 }
 
-// observed is a modifier that records from how many real runs a workload was estimated. It does
-// not change any outcome. The workload must be one that [sampleOf] accepts.
+// observed is a modifier that records how many real runs a workload was estimated from. It does not
+// change any outcome. The workload must be accepted by [sampleOf].
 type observed int
 
 func (observed) apply(_ Attempt, o Outcome) Outcome { return o }
@@ -61,7 +61,7 @@ func (observed) suffix() string                     { return "" }
 // isFixed returns false so that the modifier is not merged into an Outcome and lost.
 func (observed) isFixed() bool { return false }
 
-// cautious returns the cautious form of w, which was estimated from n runs.
+// cautious returns a pessimistic version of w, which was estimated from n runs; see [Cautious].
 func (n observed) cautious(w Workload) Task {
 	all, _ := sampleOf(w, float64(n))
 	var successes, failures sample
@@ -93,18 +93,20 @@ func upperShare(hits, n float64) Probability {
 	return Probability(min(1, (hits+z*z/2+float64(z*math.Sqrt(max(0, hits*(n-hits)/n)+z*z/4)))/(n+z*z)))
 }
 
-// piece is a number of runs with the same end, whose run times are uniform from lo to hi.
+// A piece is a group of runs that end in the same way and whose run times are uniform from lo to
+// hi.
 type piece struct {
 	runs   float64
 	lo, hi time.Duration
-	end    Outcome // its After is 0
+	end    Outcome // end.After is 0
 }
 
-// sample is a distribution of run times and ends. Every piece has more than 0 runs.
+// A sample is a distribution of run times and exit results. Every piece has more than 0 runs.
 type sample []piece
 
-// sampleOf distributes a number of runs as w does. It returns false unless w consists only of
-// random choices between outcomes that exit, each with a fixed run time or with quantiles.
+// sampleOf splits the given number of runs into pieces according to w's probabilities. It returns
+// false unless w consists only of random choices between outcomes that exit, each with a fixed run
+// time or with quantiles.
 func sampleOf(w Workload, runs float64) (sample, bool) {
 	if runs == 0 {
 		return nil, true
@@ -144,7 +146,8 @@ func (s sample) runs() (n float64) {
 	return n
 }
 
-// withTail returns a workload with the runs of s, and with runs that take longer than all of them.
+// withTail returns a workload that reproduces the sample s, plus a small chance of runs that take
+// longer than any in s.
 func (s sample) withTail() Task {
 	n := s.runs()
 	var longest time.Duration
@@ -163,7 +166,8 @@ func (s sample) withTail() Task {
 	return Chance(1-upperShare(0, n), seen, longer)
 }
 
-// choose returns a workload that picks a piece by its share of the runs and behaves like f of it.
+// choose returns a workload that picks a piece p at random, weighted by its number of runs, and
+// behaves like f(p).
 func (s sample) choose(f func(piece) Task) Task {
 	if len(s) == 1 {
 		return f(s[0])

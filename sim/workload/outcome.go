@@ -72,7 +72,7 @@ type Outcome struct {
 	// explanation then says what was assumed.
 	Assumed bool
 
-	// template is set where Log has placeholders; see [Task.WithLog].
+	// template is set if Log has placeholders; see [Task.WithLog].
 	template bool
 }
 
@@ -84,7 +84,7 @@ func (o Outcome) Run(a Attempt) Outcome {
 	return o
 }
 
-// check returns what is wrong with an outcome; nil: nothing.
+// check returns an error if the outcome is invalid.
 func (o *Outcome) check() error {
 	if err := checkExitCode(o.ExitCode); err != nil {
 		return err
@@ -103,12 +103,14 @@ func (o *Outcome) check() error {
 	return o.Health.check()
 }
 
-// isOneStep reports whether the run starts, and the outcome says all that it does.
+// isOneStep reports whether the container starts and the outcome describes its whole run, without a
+// Next step.
 func (o *Outcome) isOneStep() bool {
 	return o.Next == nil && o.Err == nil && o.PullError == "" && o.ConfigError == "" && o.StartError == "" && o.AdmissionError == ""
 }
 
-// owned returns the outcome with copies of what it may share with a workload.
+// owned returns a copy of the outcome with its own Log, termination log and Health, so that the
+// caller cannot modify the workload's data.
 func (o Outcome) owned() Outcome {
 	o.Log = slices.Clone(o.Log)
 	if o.Term != nil && o.Term.Log != nil {

@@ -12,15 +12,16 @@ import (
 // text.
 type Probability float64
 
-// threshold is a probability as a draw of 64 bits is compared with it: true
-// below a whole number, or always, as 2^64 does not fit 64 bits.
+// threshold is a probability in a form that can be compared with a random uint64. The event occurs
+// if the number is less than below. A probability of 1 sets always instead, because 2^64 does not
+// fit in a uint64.
 type threshold struct {
 	below  uint64
 	always bool
 }
 
-// threshold is exact: to multiply by 2^64 changes only the exponent of a
-// float64, and what remains below 2^64 has a whole part that fits.
+// threshold converts p to a threshold. Multiplying a float64 by 2^64 changes only its exponent, so
+// it is exact, and for p < 1 the integer part fits in a uint64.
 func (p Probability) threshold() threshold {
 	switch {
 	case p >= 1:
@@ -31,7 +32,7 @@ func (p Probability) threshold() threshold {
 	return threshold{}
 }
 
-// probability is that of a draw to be below the threshold.
+// probability converts the threshold back to a Probability.
 func (t threshold) probability() Probability {
 	if t.always {
 		return 1
@@ -39,7 +40,7 @@ func (t threshold) probability() Probability {
 	return Probability(math.Ldexp(float64(t.below), -64))
 }
 
-// check returns an error for what is not from 0 to 1.
+// check returns an error unless p is between 0 and 1.
 func (p Probability) check() error {
 	if p >= 0 && p <= 1 {
 		return nil
@@ -47,11 +48,11 @@ func (p Probability) check() error {
 	return fmt.Errorf("invalid probability %v: must be from 0 to 1", float64(p))
 }
 
-// probabilityWanted names what ParseProbability accepts.
+// probabilityWanted describes the syntax of ParseProbability, for error messages.
 const probabilityWanted = `must be from 0 to 1, written as a decimal ("0.4"), a percentage ("40%") or a fraction ("2/5"), with at most 18 digits`
 
-// maxProbabilityDigits bounds numerator and denominator by 10^18, which
-// leaves room for nothing to overflow.
+// maxProbabilityDigits limits the numerator and the denominator to 10^18, so that nothing
+// overflows.
 const maxProbabilityDigits = 18
 
 // ParseProbability parses a decimal, a percentage or a fraction. "0.4", "40%" and "2/5" all
@@ -87,8 +88,8 @@ func parseFraction(text string) (num, den uint64, ok bool) {
 	return parseDecimal(text, exponent)
 }
 
-// parseDecimal reads digits with an optional point and exponent, times
-// 10^exponent.
+// parseDecimal parses a decimal number with an optional point and exponent, multiplies it by
+// 10^exponent, and returns the result as a fraction.
 func parseDecimal(text string, exponent int) (num, den uint64, ok bool) {
 	if mantissa, power, has := strings.Cut(strings.ToLower(text), "e"); has {
 		n, err := strconv.Atoi(power)
@@ -117,7 +118,8 @@ func parseDecimal(text string, exponent int) (num, den uint64, ok bool) {
 	return num, den, true
 }
 
-// parseDigits reads a number of digits only: no sign, no underscore, no blank.
+// parseDigits parses a number up to 10^18 that consists only of digits, without a sign, underscores
+// or spaces.
 func parseDigits(text string) (uint64, bool) {
 	if text == "" || strings.Trim(text, "0123456789") != "" {
 		return 0, false

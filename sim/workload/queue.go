@@ -30,14 +30,15 @@ func WorkQueue(items int, item Workload) Task {
 type workQueue struct {
 	items int
 	item  Workload
-	// state is nil in the description, which no run may come to.
+	// state is nil in the original queue, which must not be run. Start gives each cluster a copy
+	// with its own state.
 	state *queueState
 }
 
 type queueState struct {
 	taken int
 	done  int
-	// back holds the items that were taken and given back, the next one last.
+	// back is a stack of the items that were taken and then returned to the queue.
 	back []int
 }
 
@@ -47,11 +48,11 @@ func (q *workQueue) Run(Attempt) Outcome {
 	if q.state == nil {
 		return Outcome{Err: errNotStarted}
 	}
-	// Not yet: the container may still have to be pulled and started.
+	// Do not take an item yet, because the container may still have to be pulled and started.
 	return Outcome{Next: &consumer{queue: q}}
 }
 
-// take returns the next item; false: there is none.
+// take removes and returns the next item. It returns false if the queue is empty.
 func (q *workQueue) take() (int, bool) {
 	s := q.state
 	if n := len(s.back); n > 0 {
@@ -81,10 +82,10 @@ func (q *workQueue) String() string {
 	return fmt.Sprintf("work queue of %d items, each: %s", q.items, describe(q.item))
 }
 
-// consumer is one run that works through a queue.
+// A consumer is one container run that processes items from a work queue.
 type consumer struct {
 	queue *workQueue
-	// item is the one that it works on; 0: none, as at the start.
+	// item is the number of the current item, or 0 if there is none.
 	item int
 	// step is the last Outcome of the item's workload.
 	step Outcome
@@ -99,7 +100,8 @@ func (c *consumer) take(a Attempt) Outcome {
 	return c.work(c.queue.item, a)
 }
 
-// work asks for one step on the item, and to be asked again when it is over.
+// work runs one step of w for the current item. The returned Outcome has c as its Next, so c is
+// called again when the step ends.
 func (c *consumer) work(w Workload, a Attempt) Outcome {
 	a.Item = c.item
 	o := w.Run(a)
@@ -109,14 +111,14 @@ func (c *consumer) work(w Workload, a Attempt) Outcome {
 	if o.AdmissionError != "" {
 		return Outcome{Err: errors.New("podRejected is not valid for an item of a work queue, because the container has already started")}
 	}
-	if why := o.StartError + o.PullError + o.ConfigError; why != "" { // too late: the process runs
+	if why := o.StartError + o.PullError + o.ConfigError; why != "" { // the process is already running, so treat this as a failure
 		o = Outcome{ExitCode: exitCommandNotFound, Message: why}
 	}
 	c.step = o
 	return Outcome{After: o.After, Log: o.Log, Hang: o.Hang, Term: o.Term, Next: c}
 }
 
-// Run goes on after a step, or takes the first item.
+// Run takes the first item, or continues after a step has ended.
 func (c *consumer) Run(a Attempt) Outcome {
 	step := c.step
 	switch {
@@ -130,11 +132,11 @@ func (c *consumer) Run(a Attempt) Outcome {
 		return c.take(a)
 	}
 	c.giveBack()
-	step.After, step.Log = 0, nil // both are past
+	step.After, step.Log = 0, nil // the time has passed and the log is written
 	return step
 }
 
-// Interrupted gives the item back.
+// Interrupted returns the current item to the queue.
 func (c *consumer) Interrupted(a Attempt) {
 	a.Item = c.item
 	if i, ok := c.step.Next.(Interrupter); ok {

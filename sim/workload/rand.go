@@ -69,7 +69,7 @@ func (r *Rand) Duration(lo, hi time.Duration) time.Duration {
 		return lo
 	}
 	span := uint64(hi) - uint64(lo) + 1
-	if span == 0 { // all of the 2^64 durations
+	if span == 0 { // the range covers all 2^64 durations
 		return time.Duration(r.Uint64())
 	}
 	return time.Duration(uint64(lo) + r.uint64n(span))
@@ -106,7 +106,7 @@ func (r *Rand) uint64n(n uint64) uint64 {
 }
 
 const (
-	// logBits is how many binary digits negativeLog has after the point.
+	// logBits is the number of fractional bits in the result of negativeLog.
 	logBits = 48
 	// ln2 is ln(2) × 2^64, rounded.
 	ln2 = 0xb17217f7d1cf79ac
@@ -118,10 +118,10 @@ const (
 // has reached 2.
 func negativeLog(u uint64) uint64 {
 	zeros := bits.LeadingZeros64(u)
-	x := u << zeros // in [1, 2) as a fixed-point number with 63 digits
+	x := u << zeros // in [1, 2), with 63 fractional bits
 	var fraction uint64
 	for range logBits {
-		high, low := bits.Mul64(x, x) // in [1, 4) with 126 digits
+		high, low := bits.Mul64(x, x) // in [1, 4), with 126 fractional bits
 		fraction <<= 1
 		if high>>63 == 1 {
 			fraction |= 1

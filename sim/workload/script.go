@@ -80,11 +80,11 @@ type Script struct {
 	// container stops the cluster with an [*UnmatchedError]. A document cannot set Else.
 	Else Workload
 
-	words int // in the lines of the documents
+	words int // total number of words in the run lines of the documents
 }
 
-// maxWords is how many words the lines of a Script's documents may have, commas included: each takes
-// far more memory than its text.
+// maxWords limits the total number of words and commas in the run lines of a Script's documents. A
+// parsed word takes far more memory than its text.
 const maxWords = 100_000
 
 var errTooManyWords = fmt.Errorf("too many words in the lines of workloads: limit is %d", maxWords)
@@ -117,7 +117,7 @@ type ScriptRule struct {
 // container.
 func (s *Script) Run(a Attempt) Outcome { return s.choice().Run(a) }
 
-// choice is the script as a choice among its rules.
+// choice converts the script to a choice with one entry for each rule.
 func (s *Script) choice() *choice {
 	if s == nil {
 		s = new(Script)
@@ -143,7 +143,7 @@ func (s *Script) parts() []part { return s.choice().parts() }
 
 func (s *Script) begun(parts []part) Workload { return s.choice().begun(parts) }
 
-// label is the rule for people: rule 1 (job flaky).
+// label returns the name of the rule at index i for messages, such as "rule 1 (job flaky)".
 func (r ScriptRule) label(i int) string {
 	texts := make([]string, 0, 4)
 	for _, f := range r.patterns() {
@@ -158,7 +158,7 @@ func (r ScriptRule) label(i int) string {
 	return name + " (" + strings.Join(texts, ", ") + ")"
 }
 
-// patternWanted names what a pattern of a ScriptRule may be.
+// patternWanted describes the syntax of a ScriptRule pattern, for error messages.
 const patternWanted = `must be a name, or a pattern with "*", "?" and "[a-c]"`
 
 type rulePattern struct{ field, pattern string }
@@ -182,7 +182,8 @@ func (rules byPatterns) pick(a Attempt) int {
 	return -1
 }
 
-// matches compares names first, as most patterns are one.
+// matches reports whether name matches the glob pattern. An empty pattern matches everything. It
+// tests for equality first, because most patterns are plain names.
 func matches(pattern, name string) bool {
 	if pattern == "" || pattern == name {
 		return true

@@ -13,15 +13,14 @@ import (
 	"github.com/jobsim/jobsim/internal/input/strict"
 )
 
-// scriptDecoder reads one document.
+// scriptDecoder decodes one Workload document.
 type scriptDecoder struct {
 	*strict.Decoder
-	words *int // in the lines so far, of all documents
+	words *int // number of words in the run lines of all documents so far
 }
 
-// The methods of scriptDecoder that are named after a part of the document
-// turn that part into what it stands for. They note what is wrong and go on,
-// so that everything is found; what they return then is never used.
+// Each scriptDecoder method that is named after a field decodes that field. The methods record
+// errors and continue, so that all errors are found. After an error, their results are never used.
 
 func (d scriptDecoder) script(v strict.Value) *Script {
 	doc := d.Object(v, "apiVersion", "kind", "metadata", "rules")
@@ -56,15 +55,16 @@ func (d scriptDecoder) pattern(o strict.Object, field string) string {
 	return text
 }
 
-// runForm is one form that a run as a mapping may have: the field that only it
-// has, and the fields that go with it.
+// runForm is one of the forms that a run can take when it is written as a YAML mapping. field
+// identifies the form, and with lists the other fields that belong to it.
 type runForm struct {
 	field  string
 	with   []string
 	decode func(scriptDecoder, strict.Object) Task
 }
 
-// runForms is a function because the forms contain runs in their turn.
+// runForms returns all forms of a run. A variable would cause an initialization cycle, because the
+// forms contain runs.
 func runForms() []runForm {
 	return []runForm{
 		{"do", []string{"log", "reason", "message"}, scriptDecoder.do},
@@ -144,7 +144,7 @@ func (d scriptDecoder) interval(o strict.Object, field string) time.Duration {
 	return max(0, length)
 }
 
-// observedRuns records the size of the sample, if it is given, with t.
+// observedRuns attaches the value of the observedRuns field to t, if the field is set.
 func (d scriptDecoder) observedRuns(o strict.Object, t Task) Task {
 	v := o.Get("observedRuns")
 	if !v.Given() {
@@ -160,8 +160,8 @@ func (d scriptDecoder) observedRuns(o strict.Object, t Task) Task {
 	return modify(t, observed(n))
 }
 
-// formOf returns the one form that the mapping has, and notes fields that
-// belong to another.
+// formOf returns the form of the mapping. It records an error unless there is exactly one form, or
+// if a field belongs to another form.
 func (d scriptDecoder) formOf(o strict.Object, names []string) (found runForm, ok bool) {
 	for _, form := range runForms() {
 		v := o.Get(form.field)
@@ -204,7 +204,7 @@ func (d scriptDecoder) line(v strict.Value, until *time.Duration) Task {
 	return t
 }
 
-// do is a line whose outcome may be refined.
+// do decodes the "do" form: a run line, with an optional log, reason and message for its outcome.
 func (d scriptDecoder) do(o strict.Object) Task {
 	t := d.line(o.Get("do"), nil)
 	outcome, isOutcome := t.work.(Outcome)
@@ -252,7 +252,8 @@ func (d scriptDecoder) attempts(o strict.Object) Task { return Attempts(d.ranges
 
 func (d scriptDecoder) tries(o strict.Object) Task { return Tries(d.ranges(o, "tries")...) }
 
-// ranges is a list of mappings in which the field's name occurs again.
+// ranges decodes the list in the named field, "attempts" or "tries". Each entry has a range under
+// that same name, and a run.
 func (d scriptDecoder) ranges(o strict.Object, field string) []Range {
 	var ranges []Range
 	for _, v := range d.List(o, field) {
@@ -264,7 +265,7 @@ func (d scriptDecoder) ranges(o strict.Object, field string) []Range {
 	return ranges
 }
 
-// numbers reads "1-3", "4-", "7" or 7.
+// numbers decodes a range such as "1-3", "4-", "7" or 7.
 func (d scriptDecoder) numbers(o strict.Object, field string) Range {
 	const wanted = `must be a number from 1 ("7"), a range ("1-3") or a range without an end ("4-")`
 	v := o.Get(field)
@@ -309,8 +310,8 @@ func (d scriptDecoder) indexes(o strict.Object) Task {
 	return otherwise(PerIndex(works))
 }
 
-// named calls f for each entry of a mapping but "*", which the function that it
-// returns adds as an Else.
+// named calls f for each entry of a mapping except "*". It returns a function that adds the "*"
+// entry, if any, to a Task as its Else.
 func (d scriptDecoder) named(v strict.Value, f func(key string, v strict.Value)) func(Task) Task {
 	otherwise := func(t Task) Task { return t }
 	d.Entries(v, func(key string, v strict.Value) {
@@ -342,7 +343,7 @@ func (d scriptDecoder) workQueue(o strict.Object) Task {
 	return WorkQueue(int(items), d.requiredRun(queue, "item"))
 }
 
-// after puts the time, if there is one, before t.
+// after adds the duration in the "after" field to t, if the field is set.
 func (d scriptDecoder) after(o strict.Object, t Task) Task {
 	if s, ok := d.span(o, "after"); ok {
 		return modify(t, s)
@@ -356,7 +357,7 @@ func (d scriptDecoder) span(o strict.Object, field string) (span, bool) {
 		return span{}, false
 	}
 	text := strict.ScalarText(v.Node)
-	if v.Kind == document.Number && text != "0" { // has no unit
+	if v.Kind == document.Number && text != "0" { // a duration needs a unit
 		text = ""
 	}
 	s, err := parseSpan(text)
@@ -366,7 +367,7 @@ func (d scriptDecoder) span(o strict.Object, field string) (span, bool) {
 	return s, err == nil
 }
 
-// onTerm puts the answer to SIGTERM, if there is one, around t.
+// onTerm adds the SIGTERM behavior in the "onTerm" field to t, if the field is set.
 func (d scriptDecoder) onTerm(o strict.Object, t Task) Task {
 	v := o.Get("onTerm")
 	if !v.Given() {
@@ -387,7 +388,7 @@ func (d scriptDecoder) onTerm(o strict.Object, t Task) Task {
 	return OnTerm(answer, t)
 }
 
-// onProbe puts the answer to probes, if there is one, around t.
+// onProbe adds the probe behavior in the "onProbe" field to t, if the field is set.
 func (d scriptDecoder) onProbe(o strict.Object, t Task) Task {
 	v := o.Get("onProbe")
 	if !v.Given() {
@@ -401,7 +402,7 @@ func (d scriptDecoder) onProbe(o strict.Object, t Task) Task {
 	}, t)
 }
 
-// time reads a single time; 0 where there is none.
+// time decodes a fixed duration. It returns 0 if the field is not set.
 func (d scriptDecoder) time(o strict.Object, field string) time.Duration {
 	s, ok := d.span(o, field)
 	switch {

@@ -78,7 +78,7 @@ func parseRun(line string, read *int, until *time.Duration) (Task, error) {
 	return p.line(until)
 }
 
-// word is a piece of a line: a bare word, a comma, or a text in quotes.
+// A word is a token of a run line: a bare word, a comma, or a quoted string.
 type word struct {
 	text   string
 	quoted bool
@@ -91,7 +91,7 @@ func splitLine(line string) ([]word, error) {
 		if line == "" || len(words) > maxWords {
 			return words, nil
 		}
-		if line[0] == '\'' { // as in a shell: all up to the next one
+		if line[0] == '\'' { // as in a shell, the string ends at the next single quote
 			text, rest, ended := strings.Cut(line[1:], "'")
 			if !ended {
 				return nil, fmt.Errorf("%s: a text must end with a quote", line)
@@ -125,13 +125,13 @@ func splitLine(line string) ([]word, error) {
 
 type lineParser struct {
 	words []word
-	// count is how often the step that is being read holds; 0: not said.
+	// count is the repeat count of the current step, as in x3, or 0 if none is given.
 	count int
 	// until is the time that the step being read gives with "until", or 0 if it has none.
 	until time.Duration
 }
 
-// take removes the next word if it is that bare one.
+// take consumes the next word if it is unquoted and equals text, and reports whether it did.
 func (p *lineParser) take(text string) bool {
 	if len(p.words) == 0 || p.words[0] != (word{text: text}) {
 		return false
@@ -140,7 +140,7 @@ func (p *lineParser) take(text string) bool {
 	return true
 }
 
-// next removes the next word, whatever it is; "" at the end and at a comma.
+// next consumes and returns the next word. It returns "" at the end of the line or at a comma.
 func (p *lineParser) next() string {
 	if len(p.words) == 0 || p.words[0] == (word{text: ","}) {
 		return ""
@@ -150,7 +150,7 @@ func (p *lineParser) next() string {
 	return text
 }
 
-// step is one step of a line, and for how many attempts it holds.
+// step is one comma-separated step of a run line, with the number of attempts that it applies to.
 type step struct {
 	work  Task
 	count int
@@ -181,7 +181,7 @@ func (p *lineParser) line(until *time.Duration) (Task, error) {
 	}
 }
 
-// maxAttempt bounds the attempts that a line may number.
+// maxAttempt is the highest attempt number that a run line may refer to.
 const maxAttempt = 1_000_000_000
 
 func joinSteps(steps []step) (Task, error) {
@@ -237,7 +237,7 @@ func (p *lineParser) isSuccess() bool {
 	return err == nil && reflect.DeepEqual(t, Succeed())
 }
 
-// isCount reports whether the next word repeats the step: x3.
+// isCount reports whether the next word is a repeat count, such as x3.
 func (p *lineParser) isCount() bool {
 	return len(p.words) > 0 && !p.words[0].quoted && strings.HasPrefix(p.words[0].text, "x")
 }
@@ -384,8 +384,8 @@ func (p *lineParser) span() (span, error) {
 	return parseSpan(text)
 }
 
-// lineVerbs are the outcomes that a line may have; what names the argument, and
-// is empty where there is none.
+// lineVerbs lists the outcomes that a run line may contain. The field what describes the verb's
+// argument, and is empty if it takes none.
 var lineVerbs = []struct {
 	name, what string
 	make       func(argument string) (Task, error)
@@ -446,7 +446,7 @@ func parseExit(text string) (Task, error) {
 	return Exit(int32(code)), nil
 }
 
-// spanWanted names what parseSpan accepts.
+// spanWanted describes the syntax of parseSpan, for error messages.
 const spanWanted = `must be a time of 0 or more ("5s"), several of them going upwards ("1s..3s", "1s..2s..9s"), or "exponential" and a mean ("exponential 10s")`
 
 func parseSpan(text string) (span, error) {

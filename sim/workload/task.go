@@ -24,11 +24,11 @@ func (t Task) Run(a Attempt) Outcome { return plain(t).Run(a) }
 // String returns a short description of the workload, such as "exit 1 after 5s".
 func (t Task) String() string { return describe(t) }
 
-// Exit codes that stand for a signal or for a process that never ran.
+// These are the exit codes with a special meaning.
 const (
-	exitCommandNotFound = 127 // of a shell, and what Docker reported
+	exitCommandNotFound = 127 // as reported by shells, and formerly by Docker
 	exitKilled          = 128 + 9
-	maxExitCode         = 255 // wait(2) leaves 8 bits
+	maxExitCode         = 255 // wait(2) reports only 8 bits
 )
 
 // Succeed returns a workload in which the container exits immediately with code 0.
@@ -169,10 +169,10 @@ func (t Task) Else(w Workload) Task {
 	return invalidf("Else: %s has no entries that may not match", t)
 }
 
-// log is a modifier: what each run writes.
+// log is a modifier that adds log lines to each run.
 type log struct {
 	lines []string
-	// template is set where a line has placeholders.
+	// template is set if a line has placeholders.
 	template bool
 }
 

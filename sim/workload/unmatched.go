@@ -8,7 +8,8 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// unit is what the entries of a choice go by.
+// A unit is the property of a run that selects the entry of a choice, such as the attempt number or
+// the container name.
 type unit string
 
 const (
@@ -90,7 +91,7 @@ func (e *UnmatchedError) missing() string {
 	return "no entry for " + e.Unit + " " + e.Value
 }
 
-// keysNamed is how many entries an error names.
+// keysNamed is the maximum number of entries that an UnmatchedError lists.
 const keysNamed = 4
 
 func (e *UnmatchedError) present() string {

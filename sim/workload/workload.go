@@ -124,8 +124,8 @@ var defaultOutcome = Outcome{After: DefaultRunTime}
 
 var errNil = errors.New("a Workload is nil")
 
-// invalid stands where a constructor was given something that it does not
-// allow. [Start] reports it; a run that comes to it without stops the cluster.
+// invalid is the workload that a constructor returns for invalid arguments. [Start] reports its
+// error. If a run reaches it without that check, the cluster stops with the error.
 type invalid struct{ err error }
 
 func invalidf(format string, args ...any) Task {
@@ -136,8 +136,8 @@ func (i invalid) Run(Attempt) Outcome { return Outcome{Err: i.err} }
 
 func (i invalid) String() string { return "invalid: " + i.err.Error() }
 
-// plain returns what a Task holds, other workloads as they are, and for nil and
-// a nil pointer or function an invalid one.
+// plain unwraps a Task and returns other workloads unchanged. For nil, a nil pointer or a nil
+// function, it returns an invalid workload.
 func plain(w Workload) Workload {
 	switch w := w.(type) {
 	case nil:
@@ -154,7 +154,7 @@ func plain(w Workload) Workload {
 	return w
 }
 
-// describe names a workload in a few words.
+// describe returns a short description of a workload.
 func describe(w Workload) string {
 	w = plain(w)
 	if s, ok := w.(fmt.Stringer); ok {
