@@ -42,10 +42,10 @@ func ParseSetting(text string) (Setting, error) {
 	return Setting{field, value}, nil
 }
 
-// axisWanted names what ParseAxis accepts.
+// axisWanted describes the syntax of ParseAxis, for error messages.
 const axisWanted = "must be FIELD=VALUES, where VALUES is a comma-separated list of values and ascending ranges: 1,2,4 or 0..10 or 60..600/60"
 
-// maxPoints is how many points a grid may have.
+// maxPoints is the maximum number of combinations of axis values in a sweep.
 const maxPoints = 10_000
 
 // ParseAxis parses FIELD=VALUES, where VALUES is a comma-separated list. An item is a value or
@@ -75,7 +75,7 @@ func ParseAxis(text string) (Axis, error) {
 	return a, nil
 }
 
-// parseItem reads a value, or a range of whole numbers.
+// parseItem parses a single value, or expands a range of integers.
 func parseItem(item string) ([]string, error) {
 	from, to, isRange := strings.Cut(item, "..")
 	if !isRange {
@@ -107,8 +107,8 @@ func parseItem(item string) ([]string, error) {
 	return values, nil
 }
 
-// grid are the settings of each point, the last axis changing fastest. Without an
-// axis it is one point without settings.
+// grid returns the settings for every combination of axis values, with the last axis changing
+// fastest. Without axes, it returns one combination with no settings.
 func grid(axes []Axis) [][]Setting {
 	points := [][]Setting{nil}
 	for _, a := range axes {
@@ -123,7 +123,8 @@ func grid(axes []Axis) [][]Setting {
 	return points
 }
 
-// checkAxes returns what is wrong with the axes taken together.
+// checkAxes returns an error if there are too many axes or combinations, or if an axis is empty or
+// repeated.
 func checkAxes(axes []Axis) error {
 	if len(axes) > 2 {
 		return fmt.Errorf("%d parameters are varied: at most two are allowed", len(axes))

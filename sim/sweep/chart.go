@@ -12,7 +12,7 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// The measures of the chart, in pixels.
+// These are the dimensions of the chart, in pixels.
 const (
 	chartWidth  = 760
 	panelLeft   = 80
@@ -23,7 +23,7 @@ const (
 	chartHeight = 620
 )
 
-// colours distinguish the curves of a second parameter.
+// colours distinguish the curves for the values of the second axis.
 var colours = []string{"#1b6ca8", "#c8553d", "#4f772d", "#7b2d8b", "#b08900", "#2a9d8f", "#6c584c", "#e05780"}
 
 // WriteSVG writes SVG charts of the probability of completion and of the Job's duration. The
@@ -41,16 +41,16 @@ func (r *Result) WriteSVG(w io.Writer) error {
 	return err
 }
 
-// chart is a drawing under way. Coordinates are computed in floating point and
-// written in tenths of a pixel, so that they are the same on every processor.
+// chart is an SVG chart that is being drawn. Coordinates are rounded to tenths of a pixel, so that
+// the output is the same on every processor.
 type chart struct {
 	out    bytes.Buffer
 	result *Result
-	x      []float64 // of each value of the first axis, from 0 to 1
+	x      []float64 // horizontal position, from 0 to 1, of each value of the first axis
 }
 
-// positions are those of the values of the first axis, from 0 to 1: by size if they
-// are all numbers, and else evenly.
+// positions returns a position from 0 to 1 for each value of the first axis. The positions are to
+// scale if all values are numbers, and otherwise evenly spaced.
 func positions(r *Result) []float64 {
 	if len(r.Axes) == 0 {
 		return []float64{0.5}
@@ -95,13 +95,13 @@ func (c *chart) draw() {
 	fmt.Fprintln(&c.out, "</svg>")
 }
 
-// series is how many curves there are.
+// series returns the number of curves.
 func (c *chart) series() int { return len(c.result.Points) / max(1, len(c.x)) }
 
-// at is a point of a curve.
+// at returns the ith point of a curve.
 func (c *chart) at(series, i int) *Point { return &c.result.Points[i*c.series()+series] }
 
-// longest is the largest duration in the chart.
+// longest returns the largest duration that the chart shows.
 func (c *chart) longest() int64 {
 	longest := int64(1)
 	for i := range c.result.Points {
@@ -114,7 +114,7 @@ func (c *chart) longest() int64 {
 	return longest
 }
 
-// gridLines is how many lines a panel has above its lowest one.
+// gridLines is the number of horizontal grid lines in a panel, not counting the baseline.
 const gridLines = 4
 
 // roundSteps are times that are easy to read on an axis.
@@ -125,7 +125,8 @@ var roundSteps = []time.Duration{
 	time.Hour, 2 * time.Hour, 3 * time.Hour, 6 * time.Hour, 12 * time.Hour, 24 * time.Hour,
 }
 
-// roundStep is the time between two lines of a panel in which the longest duration has room.
+// roundStep returns a round interval between grid lines that is large enough for the longest
+// duration to fit in the panel.
 func roundStep(longest time.Duration) time.Duration {
 	for _, step := range roundSteps {
 		if gridLines*step >= longest {
@@ -139,21 +140,20 @@ func roundStep(longest time.Duration) time.Duration {
 // shortTime is a time without the units that are 0: 5m, 1h30m.
 func shortTime(d time.Duration) string { return legible.TrimZeros(d.String()) }
 
-// text writes escaped text with its anchor at a place.
+// text draws a label at (x, y) with the given SVG text-anchor.
 func (c *chart) text(x, y float64, anchor, text string) {
 	escaped := strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace(legible.Escape(text, ""))
 	fmt.Fprintf(&c.out, `<text x="%s" y="%s" text-anchor="%s">%s</text>`+"\n", pixel(x), pixel(y), anchor, escaped)
 }
 
-// gridLine draws a line over a panel and names what it stands for.
+// gridLine draws and labels a horizontal line at a fraction of the panel's height.
 func (c *chart) gridLine(top int, part float64, label string) {
 	y := height(top, part)
 	fmt.Fprintf(&c.out, `<path d="M%d %sH%d" stroke="#ddd"/>`+"\n", panelLeft, pixel(y), panelLeft+panelWidth)
 	c.text(panelLeft-8, y+4, "end", label)
 }
 
-// ticks names the values of the first axis, as many as there is room for, and the
-// axis.
+// ticks labels the first axis with its name and with as many of its values as fit.
 func (c *chart) ticks() {
 	if len(c.result.Axes) == 0 {
 		return
@@ -169,8 +169,8 @@ func (c *chart) ticks() {
 	c.text(panelLeft+panelWidth/2, timeTop+panelHeight+38, "middle", axis.Field)
 }
 
-// curves draws what belongs to one value of the second axis, and its name; full is the duration at the
-// top of the panel.
+// curves draws the curves and the legend entry for one value of the second axis. full is the
+// duration at the top of the time panel.
 func (c *chart) curves(series int, full int64) {
 	colour := colours[series%len(colours)]
 	var low, high, odds, median, slow []string
@@ -203,7 +203,7 @@ func (c *chart) curves(series int, full int64) {
 	}
 }
 
-// line draws a curve through places, with a dot at each.
+// line draws a curve through the given coordinates, with a dot at each.
 func (c *chart) line(places []string, colour, style string) {
 	if len(places) == 0 {
 		return
@@ -215,12 +215,12 @@ func (c *chart) line(places []string, colour, style string) {
 	}
 }
 
-// across and height are places in a panel for parts from 0 to 1.
+// across and height convert a fraction of a panel's width or height to a pixel coordinate.
 func across(part float64) float64 { return panelLeft + float64(panelWidth*part) }
 
 func height(top int, part float64) float64 {
 	return float64(top) + panelHeight - float64(panelHeight*part)
 }
 
-// pixel writes a coordinate in tenths.
+// pixel formats a coordinate, rounded to a tenth of a pixel.
 func pixel(v float64) string { return strconv.FormatFloat(math.Round(float64(v*10))/10, 'f', -1, 64) }

@@ -143,25 +143,26 @@ func (ch Chooser) Choose(ctx context.Context) (*Choice, error) {
 	return s.choice(found, exact)
 }
 
-// search is a Chooser at work.
+// search holds the state of a Chooser's search for a retry limit.
 type search struct {
 	Chooser
 	field    string
 	path     string
 	ofAll    *int32
-	given    workload.Workload // before workload.Cautious
+	given    workload.Workload // the workload before workload.Cautious is applied
 	observed int               // see Choice.ObservedRuns
-	trials   map[int32]*Trial  // to be reported
+	trials   map[int32]*Trial  // the trials to report, by limit
 }
 
 const (
-	// deadlineRuns is the most runs that a search with exact odds makes by default.
+	// deadlineRuns caps the default number of runs if the odds are exact, so that runs are needed
+	// only to choose the deadline.
 	deadlineRuns = 10_000
-	// fewRuns is the number of runs for a limit that is plainly too low.
+	// fewRuns is the number of runs that is spent on a limit that is clearly too low.
 	fewRuns = 100
 )
 
-// prepare checks the Chooser, and takes the deadline off the Job.
+// prepare validates the Chooser and removes the Job's activeDeadlineSeconds.
 func (s *search) prepare() error {
 	switch {
 	case !(s.Want > 0 && s.Want < 1):
@@ -181,7 +182,7 @@ func (s *search) prepare() error {
 	}
 	j.spec.ActiveDeadlineSeconds = nil
 	s.field, s.path = "backoffLimit", j.path
-	if j.spec.BackoffLimitPerIndex != nil && j.spec.Template.Spec.RestartPolicy == "Never" { // it counts no restarts
+	if j.spec.BackoffLimitPerIndex != nil && j.spec.Template.Spec.RestartPolicy == "Never" { // backoffLimitPerIndex does not count restarts
 		s.field = "backoffLimitPerIndex"
 		if l := j.spec.BackoffLimit; l != nil && *l < s.MaxLimit {
 			s.ofAll, s.MaxLimit = l, *l
@@ -219,7 +220,7 @@ func (s Scenario) observedRuns() (least int) {
 	return least
 }
 
-// scenarioWith returns the prepared scenario with a limit.
+// scenarioWith returns the prepared scenario with the retry limit set to limit.
 func (s *search) scenarioWith(limit int32) (Scenario, error) {
 	scenario, err := s.Sweep.Scenario.With(Setting{s.field, strconv.Itoa(int(limit))})
 	return scenario.prepared(), err
@@ -242,8 +243,8 @@ func (s *search) solve() (limit int32, reached bool, err error) {
 	})
 }
 
-// illustrate simulates a limit that solve has found, for the deadline, and the limit below it. It
-// returns nil if the limit does not reach Want.
+// illustrate simulates the limit that solve found, to choose the deadline, and the limit below it,
+// for comparison. It returns nil if the limit does not reach Want.
 func (s *search) illustrate(ctx context.Context, limit int32, reached bool) (*Trial, error) {
 	s.Sweep.Runs = cmp.Or(s.Sweep.Runs, min(RunsFor(s.Want), deadlineRuns))
 	below := limit
@@ -318,7 +319,8 @@ func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
 	return s.MaxLimit, true
 }
 
-// checkRuns refuses runs that are too few to show a probability even if all of them complete.
+// checkRuns returns an error if there are too few runs to confirm the probability want, even if all
+// of them complete.
 func checkRuns(runs int64, want float64) error {
 	least := sort.Search(math.MaxInt32, func(n int) bool { return NewOdds(int64(n), int64(n)).Low >= want })
 	if runs >= int64(least) {
@@ -356,8 +358,8 @@ func (s *search) bisect(reaches func(limit int32) (bool, error)) (int32, bool, e
 	return limit, true, nil
 }
 
-// confirm looks at limits closely, from a guess on, and returns the smallest that reaches
-// what is wanted; nil: none does.
+// confirm tests limits with the full number of runs, starting from a guess. It returns the trial of
+// the smallest limit that reaches Want, or nil if none does.
 func (s *search) confirm(ctx context.Context, limit int32) (*Trial, error) {
 	t, err := s.look(ctx, limit)
 	for err == nil && t.Odds.Low < s.Want {
@@ -377,7 +379,7 @@ func (s *search) confirm(ctx context.Context, limit int32) (*Trial, error) {
 	return t, err
 }
 
-// look runs a limit with all runs, once.
+// look returns the trial of a limit with the full number of runs. It caches the result.
 func (s *search) look(ctx context.Context, limit int32) (*Trial, error) {
 	if s.trials[limit] == nil {
 		t, err := s.run(ctx, limit, s.Sweep.Runs)
@@ -389,7 +391,7 @@ func (s *search) look(ctx context.Context, limit int32) (*Trial, error) {
 	return s.trials[limit], nil
 }
 
-// run runs a limit.
+// run simulates the scenario the given number of times with one limit.
 func (s *search) run(ctx context.Context, limit int32, runs int64) (*Trial, error) {
 	sweep := s.Sweep
 	sweep.Runs = runs
@@ -405,7 +407,7 @@ func (s *search) run(ctx context.Context, limit int32, runs int64) (*Trial, erro
 	return &Trial{Limit: limit, Odds: p.Odds, Exact: p.Exact, Tally: p.Tally}, nil
 }
 
-// choice puts together what was found.
+// choice builds the Choice from the trials. found is nil if no limit reaches Want.
 func (s *search) choice(found *Trial, exact bool) (*Choice, error) {
 	c := &Choice{Want: s.Want, Field: s.field, Path: s.path, OfAll: s.ofAll, MayDo: -1, Exact: exact, ObservedRuns: s.observed}
 	for _, limit := range slices.Sorted(maps.Keys(s.trials)) {

@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// deadlineFor returns the activeDeadlineSeconds that leave time for a run of so many nanoseconds.
-// They count from status.startTime, which is up to a second early.
+// deadlineFor returns an activeDeadlineSeconds value that allows a run of the given duration in
+// nanoseconds. The deadline counts from status.startTime, which is up to a second early.
 func deadlineFor(duration int64) int64 { return duration/int64(time.Second) + 2 }
 
 // setDeadlines derives the deadlines from the runs with the chosen limit.
@@ -56,8 +56,8 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 	return nil
 }
 
-// worstCase returns a deadline that stops no run of a scenario with exact odds, and the margin for
-// that deadline. It returns false if package bounds knows no latest end.
+// worstCase returns a deadline that no run can exceed, and the safety margin for that deadline. The
+// scenario must have exact odds. It returns false if package bounds cannot compute a latest end.
 func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
 	j, _ := s.onlyJob()
 	j = clone.Of(j)
@@ -98,8 +98,8 @@ const (
 	maxRestartMargin = 30 * time.Second
 )
 
-// kubeletMargin returns by how many seconds a real kubelet can delay a Job with so many pods and
-// restarts. It assumes that all retries follow one another.
+// kubeletMargin returns how many seconds a real kubelet can add to a Job with the given numbers of
+// pods and restarts. It assumes that no retries run in parallel.
 func kubeletMargin(spec *job.Spec, pods, restarts int64) int64 {
 	parallelism := int64(max(1, field.ValueOr(spec.Parallelism, 1)))
 	completions := int64(field.ValueOr(spec.Completions, int32(parallelism)))

@@ -34,8 +34,8 @@ const maxEnumerated = 1000
 
 var errNotEnumerable = errors.New("the outcomes cannot be enumerated")
 
-// isEnumerable reports whether the workload is the only source of randomness, and only the ends of
-// its runs matter.
+// isEnumerable reports whether the workload is the only source of randomness, and only the run time
+// and exit code of each container run matter.
 func (s *Scenario) isEnumerable(j *job.Job) bool {
 	plain := *j
 	plain.Spec.PodFailurePolicy, plain.Spec.SuccessPolicy = nil, nil // they add no randomness

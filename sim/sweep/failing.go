@@ -36,7 +36,7 @@ var workloadFields = map[string]func(value string, w workload.Workload) (workloa
 	FailureField: failing, CheckpointField: withCheckpoint,
 }
 
-// failing is Failing for a probability in text.
+// failing is like Failing, but parses the probability from a string.
 func failing(text string, w workload.Workload) (workload.Workload, error) {
 	p, err := workload.ParseProbability(text)
 	if err != nil {
@@ -63,7 +63,8 @@ func Failing(p workload.Probability, w workload.Workload) workload.Workload {
 	return failingWorkload{p, w}
 }
 
-// failingWorkload is begun anew for each cluster, because what it wraps is.
+// failingWorkload makes the runs of w fail with probability p. Each cluster needs its own copy,
+// because w may have state.
 type failingWorkload struct {
 	p workload.Probability
 	w workload.Workload
@@ -77,7 +78,7 @@ func (f failingWorkload) Begin() workload.Workload {
 	return failingWorkload{f.p, begun}
 }
 
-// Unused returns the entries of what is wrapped that no run has come to.
+// Unused returns the entries of the wrapped workload that no run has used.
 func (f failingWorkload) Unused() []string {
 	if i, ok := f.w.(*workload.Instance); ok {
 		return i.Unused()
@@ -91,13 +92,13 @@ func (f failingWorkload) MayReject() bool {
 	return i.MayReject()
 }
 
-// Lasts reports whether a container that cannot start never will.
+// Lasts reports whether a container that hangs or cannot start will do so on every retry.
 func (f failingWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	i, ok := f.w.(*workload.Instance)
 	return ok && keepsEnd(&o) && i.Lasts(a, o)
 }
 
-// keepsEnd reports whether a run does not end by itself, or cannot start.
+// keepsEnd reports whether a run hangs or cannot start. Failing does not change such runs.
 func keepsEnd(o *workload.Outcome) bool {
 	return o.Err != nil || o.Hang || o.StartError != "" || o.PullError != "" || o.ConfigError != "" || o.AdmissionError != ""
 }
@@ -107,8 +108,8 @@ func (f failingWorkload) Run(a workload.Attempt) workload.Outcome {
 	if keepsEnd(&o) {
 		return o
 	}
-	// The draw comes after those of the workload, so that a run whose end stays is the same as
-	// without it.
+	// Sample after the wrapped workload has run. If the result then stays the same, the run is
+	// identical to a run without Failing.
 	fails := a.Rand.Chance(f.p)
 	if o.Next == nil && (o.ExitCode != 0) != fails {
 		if own, ok := workload.DrawEnd(f.w, a, fails); ok {
@@ -118,7 +119,7 @@ func (f failingWorkload) Run(a workload.Attempt) workload.Outcome {
 	return ending(o, fails)
 }
 
-// ending is the outcome of a run that fails, or not, at its end.
+// ending returns o, changed so that its last step fails if fails is true and succeeds otherwise.
 func ending(o workload.Outcome, fails bool) workload.Outcome {
 	if o.Next != nil {
 		o.Next = lastStep{o.Next, fails}
@@ -134,7 +135,7 @@ func ending(o workload.Outcome, fails bool) workload.Outcome {
 	return o
 }
 
-// lastStep is the rest of a run whose ending is drawn already.
+// lastStep wraps the remaining steps of a run whose success or failure has already been sampled.
 type lastStep struct {
 	rest  workload.Workload
 	fails bool
@@ -142,7 +143,7 @@ type lastStep struct {
 
 func (s lastStep) Run(a workload.Attempt) workload.Outcome { return ending(s.rest.Run(a), s.fails) }
 
-// Interrupted passes on that the run was cut short.
+// Interrupted forwards the call to the remaining steps.
 func (s lastStep) Interrupted(a workload.Attempt) {
 	if i, ok := s.rest.(workload.Interrupter); ok {
 		i.Interrupted(a)

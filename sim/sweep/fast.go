@@ -13,8 +13,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// onlyJob returns the Job of a prepared scenario that has no other object, and whose cluster is the
-// default one except for preemption. For any other scenario it returns nil and the cause.
+// onlyJob returns the Job of a prepared scenario if it is the only object and the cluster has
+// default settings, except for preemption. Otherwise it returns nil and the reason.
 func (s *Scenario) onlyJob() (*job.Job, string) {
 	if settings := fast.UncoveredSettings(fast.Relevant(s.Config, s.Objects)); len(settings) > 0 {
 		return nil, "the cluster's " + strings.Join(settings, ", ")
@@ -27,9 +27,10 @@ func (s *Scenario) onlyJob() (*job.Job, string) {
 	return nil, "several Jobs or pods in one run"
 }
 
-// A fastPath runs a scenario on the fast simulator, if that covers the scenario.
+// A fastPath runs a scenario on the fast simulator (package fast), if that simulator supports the
+// scenario.
 type fastPath struct {
-	job     *fast.Job // nil if the scenario is not covered
+	job     *fast.Job // nil if the scenario is not supported
 	cause   string    // why job is nil
 	maxTime time.Duration
 }
@@ -47,7 +48,7 @@ func (s *Scenario) fastPath() *fastPath {
 	return &fastPath{job: fast.NewJob(spec, fastWorkload(s.Config.Workload)), maxTime: cmp.Or(s.Config.MaxTime, sim.DefaultMaxTime)}
 }
 
-// run returns the result for a seed, or the cause for which the run needs the full simulator.
+// run returns the result for a seed, or the reason why the run needs the full simulator.
 func (p *fastPath) run(seed uint64) (r fast.Result, cause string) {
 	if p.job == nil {
 		return r, p.cause
@@ -55,7 +56,8 @@ func (p *fastPath) run(seed uint64) (r fast.Result, cause string) {
 	return p.job.Run(seed, p.maxTime)
 }
 
-// fastWorkload starts w for the fast simulator. If w is invalid, every run gives up.
+// fastWorkload starts w for the fast simulator. If w is invalid, every run falls back to the full
+// simulator.
 func fastWorkload(w workload.Workload) fast.Workload {
 	if f, ok := w.(failingWorkload); ok {
 		begun, _ := workload.Start(f.w)

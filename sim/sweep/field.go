@@ -11,15 +11,15 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// setField sets a field of a Job, or of the template of one, given as its path in the manifest,
-// to a value in text. A path that begins with neither spec nor metadata begins in spec.
+// setField parses text and stores it in a field of a Job or a Job template. path is the field's
+// path in the manifest. A path that does not start with spec or metadata is relative to spec.
 func setField(of any, path, text string) error {
 	steps := strings.Split(fullPath(path), ".")
-	path = legible.Line(path) // for errors
+	path = legible.Line(path) // from here on, path is used only in errors
 	v := reflect.ValueOf(of).Elem()
 	at := ""
 	for i, step := range steps {
-		if v.Kind() == reflect.Map { // a key may have dots: kubernetes.io/os
+		if v.Kind() == reflect.Map { // a key may contain dots, as in kubernetes.io/os
 			return setEntry(v, strings.Join(steps[i:], "."), path, text)
 		}
 		name, index, indexed, err := splitStep(step)
@@ -44,7 +44,7 @@ func setField(of any, path, text string) error {
 	return setScalar(allocated(v), path, text)
 }
 
-// setEntry sets an entry of a map, which may be nil. The keys of a manifest are texts.
+// setEntry sets an entry of a map with string keys. It allocates the map if it is nil.
 func setEntry(m reflect.Value, key, path, text string) error {
 	value := reflect.New(m.Type().Elem()).Elem()
 	if err := setScalar(value, path, text); err != nil {
@@ -57,10 +57,10 @@ func setEntry(m reflect.Value, key, path, text string) error {
 	return nil
 }
 
-// shortNames stand for fields of spec.
+// shortNames maps abbreviations to field paths relative to spec.
 var shortNames = map[string]string{"limit": "backoffLimit", "deadline": "activeDeadlineSeconds", "restartPolicy": "template.spec.restartPolicy"}
 
-// fullPath is a path from the root of the Job.
+// fullPath expands a short name or a path relative to spec into a path from the root of the Job.
 func fullPath(path string) string {
 	first, _, _ := strings.Cut(path, ".")
 	if first == "spec" || first == "metadata" {
@@ -69,7 +69,7 @@ func fullPath(path string) string {
 	return "spec." + cmp.Or(shortNames[path], path)
 }
 
-// splitStep splits containers[0].
+// splitStep splits a path element such as containers[0] into its name and index.
 func splitStep(step string) (name string, index int, indexed bool, err error) {
 	name, rest, indexed := strings.Cut(step, "[")
 	if !indexed {
@@ -82,7 +82,7 @@ func splitStep(step string) (name string, index int, indexed bool, err error) {
 	return name, index, true, nil
 }
 
-// allocated is what v points to; a nil pointer is made to point to a zero value.
+// allocated dereferences v, and allocates a zero value for each nil pointer on the way.
 func allocated(v reflect.Value) reflect.Value {
 	for v.Kind() == reflect.Pointer {
 		if v.IsNil() {
@@ -93,8 +93,8 @@ func allocated(v reflect.Value) reflect.Value {
 	return v
 }
 
-// childOf returns the field of a struct that has that name in JSON, or the names
-// that there are.
+// childOf returns the struct field with the given JSON name. If there is no such field, it returns
+// the names of the existing fields.
 func childOf(v reflect.Value, name string) (child reflect.Value, known []string) {
 	if v.Kind() != reflect.Struct {
 		return reflect.Value{}, []string{"none"}
@@ -125,7 +125,7 @@ func childOf(v reflect.Value, name string) (child reflect.Value, known []string)
 	return reflect.Value{}, known
 }
 
-// setScalar reads the text as the type of the field wants it.
+// setScalar parses text according to the type of v, and stores the result in v.
 func setScalar(v reflect.Value, path, text string) error {
 	switch {
 	case v.CanInt():

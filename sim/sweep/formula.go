@@ -24,8 +24,9 @@ const (
 	negligible = 1e-20
 )
 
-// formula computes the odds of a Job whose container runs fail independently, and whose outcome does
-// not depend on when they end. Products are converted so that no processor fuses them with a sum.
+// formula computes the probability that a Job completes, if its container runs fail independently
+// and their timing does not affect the outcome. The float64 conversions prevent fused multiply-add,
+// which would make results depend on the processor.
 type formula struct {
 	*fast.Spec
 	work fast.Inspector
@@ -34,7 +35,8 @@ type formula struct {
 	hasPolicy bool
 	// mostIgnored is the highest probability so far that the podFailurePolicy ignores a pod.
 	mostIgnored float64
-	// terms counts the work. It is above maxTerms if the formula has no result.
+	// terms counts the arithmetic done so far. A value above maxTerms means that the formula has
+	// given up.
 	terms int
 }
 
@@ -96,7 +98,7 @@ func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, 
 	spec := &plain.Spec.Template.Spec
 	var all []pod.Container
 	for i, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		e, err := extentOf(w, j, &c) // it fails if a probe may
+		e, err := extentOf(w, j, &c) // returns an error if a probe may fail
 		if err != nil {
 			return j, 0
 		}
@@ -123,8 +125,8 @@ func extentOf(w workload.Workload, j *job.Job, c *pod.Container) (workload.Exten
 // sampleName returns the Job's name, or a name that its generateName can give.
 func sampleName(j *job.Job) string { return cmp.Or(j.Name, j.GenerateName+"00000") }
 
-// longest returns a number of seconds that the Job does not exceed, except with a negligible
-// probability, if one run of each container takes at most podTime seconds in all.
+// longest returns an upper bound on the Job's duration in seconds, which is exceeded only with
+// negligible probability. podTime is the most seconds that a pod needs to run each container once.
 func (f *formula) longest(podTime float64) float64 {
 	attempt := podTime + (backoff.PodFailure().Max + 2*time.Second).Seconds()
 	rounds := float64(f.Completions/min(f.Parallelism, maxCreations) + 2)
@@ -137,15 +139,15 @@ func (f *formula) longest(podTime float64) float64 {
 	case f.Parallelism == 1:
 		return (rounds + float64(f.Limit) + f.ignoredAmong(float64(f.Completions+f.Limit))) * attempt
 	}
-	// A failure can hold up all pods, and adds a pod.
+	// Each failure can delay all pods, and also adds a replacement pod.
 	return (rounds + 2*(float64(f.Limit)+f.ignoredAmong(float64(f.Completions+f.Limit)))) * attempt
 }
 
 // maxCreations is the most pods that one sync of a Job creates.
 const maxCreations = 500
 
-// ignoredAmong returns how many pods may be ignored until n other pods have ended. More than that
-// have a negligible probability, by a Chernoff bound.
+// ignoredAmong returns an upper bound on how many pod failures the podFailurePolicy ignores before
+// n other pods have ended. By a Chernoff bound, a higher number has negligible probability.
 func (f *formula) ignoredAmong(n float64) float64 {
 	root := math.Sqrt(f.mostIgnored)
 	if root >= 1 {
@@ -154,8 +156,8 @@ func (f *formula) ignoredAmong(n float64) float64 {
 	return math.Ceil((float64(n*math.Log1p(root)) - math.Log(negligible)) / -math.Log(root))
 }
 
-// attemptAt returns the first run in the nth pod, counted from 1, of the ith index. For a NonIndexed
-// Job it is the nth pod after the first i pods.
+// attemptAt returns the first attempt in the nth pod, counted from 1, of completion index i. For a
+// NonIndexed Job, it uses pod number i+n.
 func (f *formula) attemptAt(i, n int) workload.Attempt {
 	a := f.First
 	if a.Replica = n; f.Indexed {
@@ -166,7 +168,7 @@ func (f *formula) attemptAt(i, n int) workload.Attempt {
 	return a
 }
 
-// runOdds returns the odds of a run of the cth container.
+// runOdds returns the odds for one run of the container at index c.
 func (f *formula) runOdds(a workload.Attempt, c int) (odds attemptOdds) {
 	f.SetContainer(&a, c)
 	branches := f.work.Branches(a)
@@ -206,8 +208,8 @@ func (f *formula) runOdds(a workload.Attempt, c int) (odds attemptOdds) {
 	return odds
 }
 
-// survival returns the probability that a run ends before it is preempted. The time until then is
-// exponentially distributed, so each part of the run time contributes a factor.
+// survival returns the probability that a run ends before it is preempted. The time to preemption
+// is exponentially distributed, so each part of the run time contributes an independent factor.
 func survival(b *share.Branch[workload.Outcome], every time.Duration) float64 {
 	means := func(d time.Duration) float64 { return float64(d) / float64(every) }
 	p := math.Exp(-means(b.Outcome.After))
@@ -261,12 +263,13 @@ func (f *formula) firstSuccess(limit int, attempt func(n int) attemptOdds) (odds
 	return odds
 }
 
-// podsOf is firstSuccess for the pods of the ith index.
+// podsOf calls firstSuccess for the pods of completion index i.
 func (f *formula) podsOf(i, limit int) []float64 {
 	return f.firstSuccess(limit, func(n int) attemptOdds { return f.podOdds(i, n) })
 }
 
-// convolve adds an independent count to the distribution total, and drops what exceeds its length.
+// convolve replaces the distribution total with the distribution of its sum with adds, an
+// independent count. Sums beyond the length of total are dropped.
 func (f *formula) convolve(total, adds []float64) {
 	f.terms += len(total) * len(adds)
 	for n := len(total) - 1; n >= 0; n-- {
@@ -278,7 +281,8 @@ func (f *formula) convolve(total, adds []float64) {
 	}
 }
 
-// fewRestart returns the probability that the containers of no pod restart as often as the limit.
+// fewRestart returns the probability that every pod has fewer container restarts than the
+// backoffLimit.
 func (f *formula) fewRestart() float64 {
 	p, most := 1.0, max(1, f.Limit)-1
 	for i := 0; i < f.Completions && f.terms <= maxTerms; i++ {
@@ -300,8 +304,8 @@ func (f *formula) fewRestart() float64 {
 // fewFail returns the probability that every completion is reached with at most backoffLimit
 // failed pods in all.
 func (f *formula) fewFail() float64 {
-	// Without a policy, a NonIndexed Job completes if that holds for its first
-	// completions+backoffLimit pods, which is a binomial tail if all pods have the same odds.
+	// Without a podFailurePolicy, a NonIndexed Job completes if at most backoffLimit of its first
+	// completions+backoffLimit pods fail. If all pods have the same odds, that is a binomial tail.
 	byPod, parts := !f.Indexed && !f.hasPolicy, int64(f.Completions)
 	if byPod {
 		parts += int64(f.Limit)

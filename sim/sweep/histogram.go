@@ -37,7 +37,7 @@ func (h *Histogram) add(value, count int64) {
 	}
 	h.min, h.max = min(h.min, value), max(h.max, value)
 	if err := h.buckets.RecordValues(value, count); err != nil {
-		panic(err) // no value of int64 is out of its range
+		panic(err) // unreachable: the histogram covers every int64
 	}
 }
 
@@ -89,7 +89,7 @@ func (h *Histogram) atRank(rank int64) int64 {
 	return min(value, h.max)
 }
 
-// highest is the largest value of the bucket whose smallest one that is.
+// highest returns the largest value in the bucket that starts at lowest.
 func highest(lowest int64) int64 {
 	const exactBits = 11 // values below 2^11 have a bucket of their own
 	if width := bits.Len64(uint64(lowest)) - exactBits; width > 0 {
@@ -113,8 +113,8 @@ func (h *Histogram) merge(other *Histogram) {
 	h.min, h.max = lowest, most
 }
 
-// histogramJSON is a histogram as it is written: its buckets by their smallest
-// value.
+// histogramJSON is the JSON form of a Histogram. Each bucket is a pair of its smallest value and
+// its count.
 type histogramJSON struct {
 	Min     int64      `json:"min"`
 	P50     int64      `json:"p50"`

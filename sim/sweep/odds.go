@@ -12,8 +12,8 @@ type Odds struct {
 	High float64 `json:"high"`
 }
 
-// z is the quantile of the normal distribution that belongs to an interval of
-// 95%, which leaves 2.5% on either side.
+// z is the 97.5% quantile of the standard normal distribution, for a two-sided 95% confidence
+// interval.
 const z = 1.959963984540054
 
 // NewOdds estimates the probability of an event from the number of times it occurred (hits) and
@@ -26,8 +26,8 @@ func NewOdds(hits, runs int64) Odds {
 	if runs <= 0 {
 		return Odds{High: 1}
 	}
-	// Each product is converted: a compiler must not fuse it with the sum that
-	// follows, or the last digit would depend on the processor.
+	// The conversions prevent fused multiply-add, which would make the last digit depend on the
+	// processor.
 	n := float64(runs)
 	p := float64(min(max(0, hits), runs)) / n
 	zz := float64(z * z)

@@ -42,7 +42,7 @@ type Result struct {
 	// last axis vary fastest.
 	Points []Point `json:"points"`
 
-	name string // that ReadResult was given
+	name string // the name that was passed to ReadResult
 }
 
 // Point holds the statistics of a [Sweep] for one combination of parameter values, such as
@@ -66,7 +66,7 @@ const (
 	ResultKind       = "Sweep"
 )
 
-// result is that of a shard.
+// result builds the Result of this shard from the tally of each point.
 func (s *Sweep) result(points []point, tallies []Tally) *Result {
 	r := &Result{
 		APIVersion: ResultAPIVersion, Kind: ResultKind, Input: s.Input, Replay: s.Replay, Seed: s.Seed, Runs: s.Runs, Axes: s.Axes,
@@ -125,7 +125,7 @@ func ReadResult(name string, data []byte) (*Result, error) {
 	return &r, nil
 }
 
-// check returns what makes a result one that cannot have been written here.
+// check returns an error if the result is inconsistent, so that no sweep could have produced it.
 func (r *Result) check() error {
 	switch {
 	case r.APIVersion != ResultAPIVersion || r.Kind != ResultKind:
@@ -228,7 +228,7 @@ func Merge(results ...*Result) (*Result, error) {
 		}
 	}
 	slices.Sort(sum.Have)
-	if sum.IsWhole() { // nothing in it depends on the shards any more
+	if sum.IsWhole() { // a complete result does not depend on how it was sharded
 		sum.Shards, sum.Have = 1, []int64{0}
 	}
 	for i := range sum.Points {
@@ -237,8 +237,8 @@ func Merge(results ...*Result) (*Result, error) {
 	return sum, nil
 }
 
-// differ names the first thing that results must share to be merged, and do not; ""
-// if there is none.
+// differ describes the first difference that prevents a and b from being merged. It returns "" if
+// there is none.
 func differ(a, b *Result) string {
 	sameAxis := func(a, b Axis) bool { return a.Field == b.Field && slices.Equal(a.Values, b.Values) }
 	for _, f := range []struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// point is a scenario of the grid.
+// A point is one combination of axis values, with the resulting scenario.
 type point struct {
 	settings []Setting
 	scenario Scenario
@@ -21,13 +21,12 @@ type point struct {
 // blockSize is the most runs that a worker takes at a time.
 const blockSize = 64
 
-// runner hands out blocks of runs to workers and sums up what they bring back.
-// It is the one place of jobsim with several goroutines: each has its own cluster,
-// and only what the mutex guards is shared.
+// runner distributes blocks of runs to worker goroutines and adds up their results. Each worker has
+// its own cluster. The workers share only the fields that mu guards.
 type runner struct {
 	sweep      *Sweep
 	points     []point
-	first, end int64 // the runs of this shard
+	first, end int64 // this shard's run numbers, excluding end
 	size       int64 // runs in a block
 
 	mu      sync.Mutex
@@ -35,7 +34,7 @@ type runner struct {
 	tallies []Tally
 	done    int64
 	failure error
-	failed  int64 // the block of failure
+	failed  int64 // the number of the block that caused failure
 }
 
 // Run runs the sweep's simulations and returns their statistics. If ctx is done first, Run
@@ -75,27 +74,28 @@ func (s *Sweep) workers() int {
 	return runtime.GOMAXPROCS(0)
 }
 
-// maxWorkers is more than any machine has use for. Each takes memory, also without a run.
+// maxWorkers caps the number of workers at more than any machine can use. Even an idle worker takes
+// memory.
 const maxWorkers = 1024
 
 func newRunner(s *Sweep, points []point) *runner {
 	r := &runner{sweep: s, points: points, tallies: make([]Tally, len(points))}
 	r.first, r.end = s.mine()
-	// With few runs the blocks are small, so that all workers have some. The size does
-	// not depend on how many workers there are: neither does the first failure.
+	// If there are few runs, use small blocks so that every worker gets some. The size does not
+	// depend on the number of workers, so neither does the error that is reported.
 	r.size = max(1, min(blockSize, (r.end-r.first)/blockSize))
 	return r
 }
 
-// block is some runs of one point.
+// A block is a range of consecutive runs of one point.
 type block struct {
 	number     int64
 	point      int
 	first, end int64
 }
 
-// take returns the next block. The blocks of all points take turns, so that a sweep
-// which is interrupted has seen about as many runs of each.
+// take returns the next block. It cycles through the points, so that an interrupted sweep has about
+// the same number of runs for each.
 func (r *runner) take() (block, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -110,7 +110,7 @@ func (r *runner) take() (block, bool) {
 	return b, true
 }
 
-// work takes blocks until there are none.
+// work is the loop of one worker. It runs blocks until none are left.
 func (r *runner) work(ctx context.Context) error {
 	w := workplace{cluster: new(sim.Cluster), runs: make([]Ran, 0, r.size), fast: map[int]*fastPath{}}
 	for {
@@ -124,8 +124,8 @@ func (r *runner) work(ctx context.Context) error {
 	}
 }
 
-// workplace is what a worker uses for one run after the other: a cluster, and room for the
-// runs of a block.
+// workplace holds the memory that a worker reuses between runs: a cluster and a buffer for the
+// results of a block.
 type workplace struct {
 	cluster *sim.Cluster
 	runs    []Ran
@@ -149,10 +149,10 @@ func (r *runner) fallBack(cause string) {
 	}
 }
 
-// serve does the runs of a block. The error is that of ctx.
+// serve simulates the runs of a block. It returns an error only if ctx is done.
 func (r *runner) serve(ctx context.Context, b block, w *workplace) error {
 	runs := w.runs[:0]
-	pause := func() error { // in a long run: those before it are counted meanwhile
+	pause := func() error { // called during a long run, to count the runs before it
 		r.bring(b, runs, nil)
 		runs = runs[:0]
 		return ctx.Err()
@@ -182,8 +182,9 @@ func (r *runner) serve(ctx context.Context, b block, w *workplace) error {
 	return stopped
 }
 
-// bring counts runs of a block, and reports the progress. Blocks are taken in order and each
-// is brought, so the first failure is the same whoever finds it.
+// bring adds finished runs of a block to the tallies and reports progress. It keeps the error of
+// the lowest-numbered block. Blocks start in order and every started block is reported, so that
+// error does not depend on scheduling.
 func (r *runner) bring(b block, runs []Ran, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

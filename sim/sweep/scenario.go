@@ -53,8 +53,8 @@ func (s Scenario) Start(seed uint64) (*sim.Cluster, error) {
 	return c, nil
 }
 
-// prepared returns the scenario with all that is the same for each of its runs: the Jobs of
-// CronJobs, and the defaults of Jobs.
+// prepared does the work that is the same for every run: it replaces each CronJob with one of its
+// Jobs, and applies the Job defaults.
 func (s Scenario) prepared() Scenario {
 	s.Objects = legible.Each(s.Objects, func(o jobsim.Object) jobsim.Object {
 		j, ok := Single(o).(*job.Job)
@@ -64,14 +64,13 @@ func (s Scenario) prepared() Scenario {
 		j = clone.Of(j)
 		labels := j.Labels
 		j.SetDefaults()
-		j.Labels = labels // a Job without any has those of its template, the generated ones too
+		j.Labels = labels // on creation, a Job without labels gets its template's, including the generated ones
 		return j
 	})
 	return s
 }
 
-// startOn is Start for a scenario that is prepared, on a cluster that may have been used for
-// another run.
+// startOn is like Start for a prepared scenario, but resets and reuses the cluster c.
 func (s Scenario) startOn(c *sim.Cluster, seed uint64) error {
 	cfg := s.Config
 	cfg.Seed = seed
@@ -107,14 +106,15 @@ func (s Scenario) With(settings ...Setting) (Scenario, error) {
 	return s, nil
 }
 
-// form is what a Job is made from.
+// A form gives uniform access to the fields of a Job or of a CronJob's Job template.
 type form struct {
-	root any // points to what has the fields metadata and spec: a Job, or the template of a CronJob
+	root any // pointer to the Job or the Job template
 	spec *job.Spec
-	path string // of spec in the manifest
+	path string // path of spec in the manifest
 }
 
-// formOf returns a copy of the object and the form in it; nil: it has none.
+// formOf returns a copy of a Job or CronJob and the form of that copy. For any other object, the
+// form is nil.
 func formOf(o jobsim.Object) (jobsim.Object, *form) {
 	switch o := o.(type) {
 	case *job.Job:
@@ -131,7 +131,8 @@ func formOf(o jobsim.Object) (jobsim.Object, *form) {
 	return o, nil
 }
 
-// detached returns the scenario with a copy of its Job, or its CronJob, for the caller to change.
+// detached returns the scenario with its selected Job or CronJob replaced by a copy, and a form
+// through which the caller may change that copy.
 func (s Scenario) detached() (Scenario, *form, error) {
 	var found *form
 	objects := slices.Clone(s.Objects)
@@ -152,7 +153,8 @@ func (s Scenario) detached() (Scenario, *form, error) {
 	return s, found, nil
 }
 
-// alone returns the scenario without the Jobs and CronJobs that have another name than Job.
+// alone returns the scenario without the Jobs and CronJobs whose name differs from s.Job, if s.Job
+// is set.
 func (s Scenario) alone() Scenario {
 	if s.Job == "" {
 		return s
@@ -164,7 +166,7 @@ func (s Scenario) alone() Scenario {
 	return s
 }
 
-// check returns what is wrong with the scenario before anything is run.
+// check validates the scenario without running it.
 func (s Scenario) check() error {
 	if !slices.ContainsFunc(s.Objects, func(o jobsim.Object) bool { _, f := formOf(o); return f != nil }) {
 		return errors.New("a sweep needs a Job")
@@ -173,5 +175,5 @@ func (s Scenario) check() error {
 	if err != nil {
 		return err
 	}
-	return c.Create(s.Objects...) // as they are, for the errors of a CronJob
+	return c.Create(s.Objects...) // not prepared, so that CronJobs are validated too
 }

@@ -63,8 +63,8 @@ const DefaultWorst = 3
 // MaxRuns is the largest allowed value of [Sweep.Runs].
 const MaxRuns = 1_000_000_000_000
 
-// withDefaults returns the sweep with each zero field filled in, or all that is
-// wrong with it.
+// withDefaults returns the sweep with defaults for its zero fields, or an error that lists every
+// invalid field.
 func (s Sweep) withDefaults() (Sweep, error) {
 	s.Shards = max(s.Shards, 0)
 	if s.Shards == 0 {
@@ -88,7 +88,7 @@ func (s Sweep) withDefaults() (Sweep, error) {
 	return s, errors.Join(errs...)
 }
 
-// points are the scenarios of the grid.
+// points returns the validated scenario for each combination of axis values.
 func (s *Sweep) points() ([]point, error) {
 	var points []point
 	for _, settings := range grid(s.Axes) {
@@ -106,7 +106,7 @@ func (s *Sweep) points() ([]point, error) {
 	return points, nil
 }
 
-// nameOf names a point in an error: "backoffLimit=3: ".
+// nameOf returns the error prefix that identifies a point, such as "backoffLimit=3: ".
 func nameOf(settings []Setting) string {
 	var texts []string
 	for _, s := range settings {
@@ -118,7 +118,7 @@ func nameOf(settings []Setting) string {
 	return strings.Join(texts, ", ") + ": "
 }
 
-// mine are the numbers of the runs of this shard: from first to before end.
+// mine returns the range of run numbers that belong to this shard. end is exclusive.
 func (s *Sweep) mine() (first, end int64) {
 	share := func(shard int64) int64 {
 		return s.Runs/s.Shards*shard + s.Runs%s.Shards*shard/s.Shards
@@ -134,8 +134,7 @@ func SeedOf(seed uint64, run int64) uint64 {
 	return source.Uint64()
 }
 
-// runOne runs a scenario once, with pauses, on a cluster that is used for one run after the
-// other.
+// runOne resets c and runs the scenario once. It calls pause periodically.
 func runOne(c *sim.Cluster, s Scenario, number int64, seed uint64, pause func() error) (Ran, error) {
 	if err := s.startOn(c, seed); err != nil {
 		return Ran{}, err
@@ -187,7 +186,8 @@ func newRan(number int64, seed uint64, t sim.Totals, elapsed time.Duration) Ran 
 	return Ran{Run: number, Seed: seed, End: end, Took: took, Totals: t}
 }
 
-// stepsToPause is how many steps lie between two pauses of a run: some ten milliseconds.
+// stepsToPause is the number of steps between two calls of pause, which is roughly ten
+// milliseconds.
 const stepsToPause = 4096
 
 // runSteps runs the cluster until done says so, or until a step or a pause returns an error.
@@ -207,7 +207,7 @@ func runSteps(c *sim.Cluster, done func() (bool, error), pause func() error) err
 	}
 }
 
-// endOf says how a run has ended, and when.
+// endOf returns how a run ended, as a value for Ran.End, and when.
 func endOf(t sim.Totals, elapsed time.Duration) (string, time.Duration) {
 	switch {
 	case t.Complete+t.Failed < t.Jobs:

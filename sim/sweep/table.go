@@ -99,8 +99,8 @@ func (r *Result) failures() string {
 	return "Runs that did not complete: " + strings.Join(counts, ", ") + ".\n"
 }
 
-// headers returns the column headers of the axes. If the paths would take more than half of
-// the width, it returns their last elements, unless those are equal.
+// headers returns the column headers for the axes, which are their field paths. If the paths would
+// take more than half of the width, it returns only their last elements, unless those are equal.
 func (r *Result) headers(width int) []string {
 	paths := r.fields()
 	short := legible.Each(paths, func(path string) string { return path[strings.LastIndexByte(path, '.')+1:] })
@@ -124,7 +124,8 @@ func (t *Tally) interval(sep string) string {
 	return legible.AtLeast(odds.Low, decimals) + sep + legible.AtMost(odds.High, decimals)
 }
 
-// heading says what was run. each is the word for one point of the grid.
+// heading returns a line with the number of runs and the seed. each is the noun for one combination
+// of settings.
 func (r *Result) heading(each string) string {
 	text := r.done() + legible.Count(r.Runs, "run")
 	if len(r.Points) > 1 {
@@ -140,7 +141,8 @@ func (r *Result) heading(each string) string {
 	return text
 }
 
-// done says how many of the runs are counted, where not all are: "3 of ", "3 to 4 of ".
+// done returns a prefix such as "3 of " or "3 to 4 of " if only some of the runs are counted, and
+// otherwise "".
 func (r *Result) done() string {
 	if r.IsWhole() || len(r.Points) == 0 {
 		return ""
@@ -153,13 +155,13 @@ func (r *Result) done() string {
 	return fmt.Sprintf("%d to %d of ", least, most)
 }
 
-// fields are the names of the axes, to be shown.
+// fields returns the field names of the axes, escaped for display.
 func (r *Result) fields() []string {
 	return legible.Each(r.Axes, func(a Axis) string { return legible.Escape(a.Field, "") })
 }
 
-// reasons are the ends other than Complete that occur, in the order of their names,
-// EndUnfinished last.
+// reasons returns the failure reasons that occur in the result, sorted by name. EndUnfinished is
+// appended if any run did not finish.
 func (r *Result) reasons() []string {
 	names := map[string]bool{}
 	unfinished := false
@@ -176,7 +178,7 @@ func (r *Result) reasons() []string {
 	return list
 }
 
-// ended is how many runs had an end other than Complete.
+// ended returns how many runs ended with the given failure reason, or with EndUnfinished.
 func (t *Tally) ended(reason string) int64 {
 	if reason == EndUnfinished {
 		return t.Unfinished
@@ -184,7 +186,7 @@ func (t *Tally) ended(reason string) int64 {
 	return t.Failed[reason]
 }
 
-// values are those of the settings, to be shown.
+// values returns the values of the point's settings, escaped for display.
 func (p *Point) values() []string {
 	return legible.Each(p.Settings, func(s Setting) string { return legible.Escape(s.Value, "") })
 }
@@ -200,7 +202,7 @@ func (t *Tally) PercentileText(percent int64) string {
 	return "-"
 }
 
-// lasting is a percentile of times.
+// lasting formats a percentile of a histogram of durations.
 func lasting(h *Histogram, percentile int64) string {
 	if h.Count() == 0 {
 		return "-"
@@ -269,7 +271,7 @@ func csvCell(text string) string {
 	return text
 }
 
-// record is the line of a point in a CSV file.
+// record returns the CSV record for a point.
 func (p *Point) record(reasons []string) []string {
 	odds := p.Tally.Odds()
 	line := append(p.values(), strconv.FormatInt(p.Runs, 10), strconv.FormatInt(p.Complete, 10))

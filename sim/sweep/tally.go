@@ -119,7 +119,7 @@ func (p *Point) derive() {
 	}
 }
 
-// add counts a run, and keeps it if it is among the worst.
+// add counts a run. It also stores the run if it is one of the keep worst runs so far.
 func (t *Tally) add(r Ran, keep int) {
 	if d := r.Totals.RunTime; d == unknownRunTime {
 		t.addRunTime(nil)
@@ -147,7 +147,7 @@ func (t *Tally) add(r Ran, keep int) {
 	t.keepWorst(r, keep)
 }
 
-// keepWorst puts a run in its place among the worst, if it is one of them.
+// keepWorst inserts r into the sorted list t.Worst, and truncates the list to keep entries.
 func (t *Tally) keepWorst(r Ran, keep int) {
 	at, _ := slices.BinarySearchFunc(t.Worst, r, byWorst)
 	if at >= keep {
@@ -157,8 +157,8 @@ func (t *Tally) keepWorst(r Ran, keep int) {
 	t.Worst = t.Worst[:min(keep, len(t.Worst))]
 }
 
-// byWorst orders runs by how bad they are. No two are equal, so that those which
-// are kept do not depend on the order in which they come.
+// byWorst sorts the worst runs first. Ties are broken by run number, so the runs that are kept do
+// not depend on the order in which they finish.
 func byWorst(a, b Ran) int {
 	return cmp.Or(
 		cmp.Compare(badness(b.End), badness(a.End)),
@@ -177,7 +177,7 @@ func badness(end string) int {
 	return 1
 }
 
-// merge adds other runs of the same scenario.
+// merge adds another tally of the same scenario to t.
 func (t *Tally) merge(other *Tally, keep int) {
 	if other.Runs > 0 {
 		t.addRunTime(other.RunMillis)
