@@ -11,11 +11,12 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// This file has the allow-lists of the other shortcuts: cron from the schedule alone, bounds, and the
-// trials of lint. Each function names what its list does not cover, which includes any new field.
+// This file holds the allow-lists for the other features that avoid a full simulation: cron reports
+// from the schedule alone, bounds, and lint's trial runs. Each function returns the fields that are
+// set but not on its list, so a new field is unsupported by default.
 
-// beyond returns the fields of the struct that v points to that are set and are not in a list that is
-// separated by spaces. It returns their JSON names if they have any.
+// beyond returns the fields of *v that are set but are not in allowed, a space-separated list of Go
+// field names. It returns their JSON names if they have any.
 func beyond[T any](v *T, allowed string) (found []string) {
 	if v == nil {
 		return nil
@@ -64,7 +65,7 @@ var boundedFields = podFields{
 		Stdin StdinOnce TTY ResizePolicy`,
 }
 
-// trialFields are the fields whose whole effect shows if one Job is simulated by itself.
+// trialFields are the fields whose full effect can be seen by simulating one Job alone.
 var trialFields = podFields{boundedFields.spec, boundedFields.container + " RestartPolicyRules LivenessProbe"}
 
 // BeyondBounds names the fields of an object's pod spec that package bounds does not account for.

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// endPod counts a pod that has succeeded or failed, as the next sync will.
+// endPod counts a pod that has succeeded or failed, as the controller's next sync would.
 func (j *Job) endPod(p *podState) {
 	j.terminated++
 	j.restarts -= int(p.restarts)
@@ -19,7 +19,7 @@ func (j *Job) endPod(p *podState) {
 		j.ended = append(j.ended, e)
 		return
 	}
-	if j.inInit(p) { // the controller then takes the time since which the pod has not been ready
+	if j.inInit(p) { // the controller then uses the time at which the pod became not ready
 		e.at = p.created.Truncate(time.Second)
 	}
 	action := j.spec.Action(int(p.container), p.exitCode, p.preempted)
@@ -61,7 +61,7 @@ func (j *Job) sync(until time.Duration) bool {
 	counted := j.release()
 	j.syncAt(min(j.replacePods(record), j.deadline))
 	if counted > 0 || j.active != len(j.pods) || j.ready != ready {
-		j.active, j.ready, j.record = len(j.pods), ready, record // the record is kept only with a status
+		j.active, j.ready, j.record = len(j.pods), ready, record // the controller saves the record only when it updates the status
 		j.statusUpdated()
 	} else if releases {
 		j.syncAt(j.now + syncDelay)
@@ -79,8 +79,8 @@ func (j *Job) statusUpdated() {
 	}
 }
 
-// observe returns the failure record with the ended pods. A success clears the recorded failures,
-// and the failures up to its second.
+// observe returns the back-off's failure record, updated with the ended pods. A success clears the
+// recorded failures and all new failures up to the same second.
 func (j *Job) observe() failureRecord {
 	record, lastSuccess := j.record, time.Duration(-1)
 	for i := range j.ended {
@@ -141,7 +141,8 @@ func (j *Job) end() (failure string, ends bool) {
 	return failure, ends
 }
 
-// finish ends the Job. It takes further syncs if it has to delete pods or to count many.
+// finish ends the Job. That takes extra syncs if pods must be deleted, or if more than batchSize
+// pods must be counted.
 func (j *Job) finish(failure string, until time.Duration) {
 	deletes := len(j.pods) > 0
 	j.giveUpIf(deletes && field.ValueOr(j.spec.job.Spec.Template.Spec.TerminationGracePeriodSeconds, 1) < 1, noGrace)
@@ -184,8 +185,8 @@ func (j *Job) applyPolicyToStopped() {
 	}
 }
 
-// replacePods creates the missing pods, as far as the back-off allows. It returns the time of the
-// sync that a back-off asks for, or never.
+// replacePods creates the missing pods that the back-off allows. It returns the time of the sync at
+// which a back-off expires, or the constant never.
 func (j *Job) replacePods(record failureRecord) time.Duration {
 	missing := min(batchSize, min(j.spec.Parallelism, j.spec.Completions-j.succeeded)-len(j.pods))
 	if missing <= 0 || j.spec.IsQueue && j.succeeded > 0 {

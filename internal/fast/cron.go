@@ -32,7 +32,7 @@ const (
 // that is not covered, it yields false and stops. The remaining slots then need a [sim.Cluster].
 func Slots(objects []jobsim.Object, cfg *sim.Config, d time.Duration) iter.Seq2[sim.Slot, bool] {
 	return func(yield func(sim.Slot, bool) bool) {
-		work, _ := workload.Start(cfg.Workload) // if it is invalid, the first run gives up
+		work, _ := workload.Start(cfg.Workload) // if the workload is invalid, the first run gives up
 		var all []*cronJob
 		isDefault := len(UncoveredSettings(Relevant(*cfg, objects))) == 0
 		for _, o := range objects {
@@ -84,30 +84,36 @@ type cronJob struct {
 	// maxPods is the most terminated pods that the CronJob may keep without pod garbage collection.
 	maxPods int
 
-	// held lists the slots that are not yielded yet, because the outcome of the first may change.
+	// held lists the slots that have not been yielded yet, because the outcome of held[0] may still
+	// change.
 	held []sim.Slot
-	// missed is true if a slot before held[0] was forbidden since the latest Job was created.
+	// missed is true if concurrencyPolicy Forbid has skipped a slot between the latest Job and
+	// held[0].
 	missed   bool
-	lastSlot time.Time       // that got a Job
-	ends     []time.Duration // of the active Jobs that will finish, in ascending order
-	endless  int             // the other active Jobs
+	lastSlot time.Time       // the latest slot that got a Job
+	ends     []time.Duration // end times of the active Jobs that will finish, in ascending order
+	endless  int             // number of active Jobs that will not finish
 	triggers []trigger
-	// mostPods is the most terminated pods of a Job, and endlessPods is the sum for the endless Jobs.
+	// mostPods is the highest number of terminated pods that any one Job has had. endlessPods is
+	// the total for the Jobs that will not finish.
 	mostPods, endlessPods int
 }
 
-// A trigger is a change of a Job that causes a sync less than slotDelay after a whole minute.
+// A trigger is a change to a Job that makes the CronJob controller sync less than slotDelay after a
+// whole minute, and so before its planned sync for a slot.
 type trigger struct {
 	at time.Duration
-	// If result is set, the change is the expiry of a Job with that result, which finished at the time
-	// end. It does not happen if the history limit is reached first, after room more Jobs.
+	// If result is set, the change is the TTL deletion of a Job that finished with that result at
+	// the time end. The trigger is void if the history limit deletes the Job first, which happens
+	// once room more Jobs have finished with that result.
 	result sim.SlotResult
 	end    time.Duration
 	room   int32
 }
 
-// newCronJob returns a simulator for the first d of a valid CronJob, or nil if the CronJob is not
-// covered. The cluster has cronJobs CronJobs in all, and cfg must have no [UncoveredSettings].
+// newCronJob returns a simulator that runs a valid CronJob for the duration d, or nil if the
+// CronJob is not supported. cronJobs is the number of CronJobs in the cluster. cfg must have no
+// [UncoveredSettings].
 func newCronJob(cj *cronjob.CronJob, cfg *sim.Config, work Workload, d time.Duration, cronJobs int) *cronJob {
 	cj = clone.Of(cj)
 	cj.SetDefaults()
@@ -197,8 +203,9 @@ func (c *cronJob) firstSync(slot time.Duration) time.Duration {
 	return first
 }
 
-// endJobs removes the Jobs that are over at the time of a sync, or that the sync replaces. A sync
-// that was planned for a slot precedes the Job syncs at the same time, and other syncs follow them.
+// endJobs removes the active Jobs that have finished by now, or that the sync at that time
+// replaces. A sync that was planned for a slot runs before Job syncs at the same instant, and any
+// other sync runs after them. It returns false if it gives up.
 func (c *cronJob) endJobs(now time.Duration, planned, isLast bool) bool {
 	over := 0
 	for over < len(c.ends) && (c.ends[over] < now || c.ends[over] == now && !planned) {
@@ -213,14 +220,15 @@ func (c *cronJob) endJobs(now time.Duration, planned, isLast bool) bool {
 	}
 	s := &c.held[0]
 	if s.Result, s.End = sim.SlotReplaced, c.timeOf(now); isLast {
-		s.Result = sim.SlotDeleted // its successor is not part of the period
+		s.Result = sim.SlotDeleted // the Job that replaces it is outside the period
 	}
 	c.ends, c.endless, c.endlessPods = c.ends[:0], 0, 0
 	c.triggers = slices.DeleteFunc(c.triggers, func(t trigger) bool { return t.result == "" })
 	return true
 }
 
-// startLate creates the Job of a forbidden slot, if the active Job finishes by the given time.
+// startLate creates the Job for a slot that concurrencyPolicy Forbid has blocked, if the active Job
+// finishes by the given time. It returns false if it gives up.
 func (c *cronJob) startLate(by time.Duration) bool {
 	if len(c.held) == 0 || c.held[0].Outcome != cronjob.SlotIsForbidden || len(c.ends) == 0 || c.ends[0] > by {
 		return true
@@ -230,7 +238,7 @@ func (c *cronJob) startLate(by time.Duration) bool {
 	if deadline := c.object.Spec.StartingDeadlineSeconds; deadline != nil && int64(c.timeOf(now).Sub(c.held[0].Time)/time.Second) >= *deadline {
 		return true
 	}
-	if c.missed { // the controller estimates the latest of several slots, and may miss it
+	if c.missed { // the controller only estimates the latest of several missed slots, and may be wrong
 		c.object.Status.LastScheduleTime = new(c.lastSlot)
 		plan := cronjob.Controller{}.Plan(cronjob.Observation{Now: c.timeOf(now), CronJob: c.object, Schedule: &c.schedule})
 		if !plan.Findings.Slot.Equal(c.held[0].Time) {
@@ -240,7 +248,7 @@ func (c *cronJob) startLate(by time.Duration) bool {
 	return c.create(now)
 }
 
-// create simulates the Job for the first held slot.
+// create simulates the Job for the slot held[0]. It returns false if it gives up.
 func (c *cronJob) create(now time.Duration) bool {
 	s, j, spec, until := &c.held[0], c.job, &c.object.Spec, c.until
 	s.Outcome, s.Start, s.Job, s.Overlaps = cronjob.SlotRuns, c.timeOf(now), c.object.JobName(s.Time), len(c.ends)+c.endless

@@ -11,15 +11,15 @@ type podState struct {
 	restarted, delay      time.Duration
 	created, preemptAt    time.Duration
 	index, replica        int32
-	failures              int32 // the earlier pods of the index that count toward its limit
+	failures              int32 // failed earlier pods of this index that count toward backoffLimitPerIndex
 	container, run        int32
-	restarts, exitCode    int32 // of all containers, and of the current run
+	restarts, exitCode    int32 // restarts of all containers; exit code of the current run
 	waits                 bool  // the container is in its crash loop back-off
-	preempted, isHopeless bool  // the next event is a preemption, which the run had no real chance to escape
+	preempted, isHopeless bool  // the next event is a preemption; the run had almost no chance to finish before one
 }
 
-// podHeap is a binary heap with the pod of the next event first. It does not use container/heap,
-// which would allocate for each pod.
+// podHeap is a binary min-heap of pods, ordered by their next event. It does not use
+// container/heap, which would allocate for each pod.
 type podHeap []podState
 
 func (h *podHeap) add(p podState) {
@@ -39,7 +39,7 @@ func (h *podHeap) removeFirst() {
 	}
 }
 
-// sinkFirst restores the order after the first pod has changed.
+// sinkFirst restores the heap order after h[0] has changed.
 func (h podHeap) sinkFirst() {
 	p, i := h[0], 0
 	for child := 1; child < len(h); child = 2*i + 1 {

@@ -20,12 +20,14 @@ const (
 	batchSize = 500
 	// maxRestarts bounds the time that one run can take, because a run cannot be interrupted.
 	maxRestarts = 1_000_000
-	// Package sim may call a Job stuck after maxHopeless preemptions of runs that had more than
-	// hopelessMeans times the mean time between preemptions left.
+	// A preemption is hopeless if the run's remaining time was more than hopelessMeans times the
+	// mean interval between preemptions. After maxHopeless of them, package sim may report the Job
+	// as stuck.
 	maxHopeless, hopelessMeans = 1000, 14
 )
 
-// These are the reasons for which a run gives up. Each can follow the words "because of".
+// These are the reasons why a run falls back to the full simulator. Messages print them after
+// "because of".
 const (
 	otherWorkload = "what the workload does"
 	tooManyPods   = "a Job with more than 12,500 pods"
@@ -53,8 +55,8 @@ type Job struct {
 	podBackOff backoff.Exponential
 	attempt    workload.Attempt
 	rand       workload.Rand
-	// updates lists the times at which the latest run changed the Job's status, as far as
-	// keepUpdate asks for them. keepUpdate may be nil.
+	// updates lists the times at which the latest run changed the Job's status. It has only the
+	// times for which keepUpdate returns true. keepUpdate may be nil.
 	updates    []time.Duration
 	keepUpdate func(time.Duration) bool
 	state
@@ -65,32 +67,33 @@ type state struct {
 	id, preemptionID random.Identity
 	now              time.Duration
 	result           Result
-	gaveUp           string // the reason, or "" if the run has not given up
+	gaveUp           string // why the run needs the full simulator, or "" if it does not
 
 	pods    podHeap    // the pods that have not ended
 	ended   []endedPod // the pods whose finalizer the next sync may remove
-	retries []endedPod // the latest pod of each index that needs another, by ascending index
-	created int        // the pods of a NonIndexed Job, or the indexes that have had a pod
-	running int        // the regular containers that are running
+	retries []endedPod // the latest pod of each index that needs a replacement, by ascending index
+	created int        // pods created so far; for an Indexed Job, indexes that have had a pod
+	running int        // number of regular containers that are running
 	// restarts counts the container restarts in the pods that have not ended.
 	restarts                         int
 	succeeded, failed, failedIndexes int
-	terminated, hopeless             int  // the pods that have ended, and the hopeless preemptions
+	terminated, hopeless             int  // numbers of ended pods and of hopeless preemptions; see maxHopeless
 	failsByPolicy                    bool // a pod has matched a FailJob rule
 	hadSteps                         bool // a run had several steps
 
-	// wake is the controller's next sync of the Job. superseded lists later syncs that it has replaced.
+	// wake is the controller's next sync of the Job. superseded lists the later sync requests that
+	// wake replaced.
 	wake       event
 	superseded []event
 	deadline   time.Duration
-	order      int  // the position of the event that was scheduled last
+	order      int  // sequence number of the most recently scheduled event
 	syncIsDue  bool // the Job is queued for a sync at the current time
 
 	active, ready int // as in the Job's status
 	record        failureRecord
 }
 
-// An event has a time, and a position among the events at that time.
+// An event is a point in the simulation. order breaks ties between events at the same time.
 type event struct {
 	at    time.Duration
 	order int
@@ -100,7 +103,8 @@ func (e event) before(other event) bool {
 	return e.at < other.at || e.at == other.at && e.order < other.order
 }
 
-// failureRecord counts the failed pods since the latest success, and has the time of the last one.
+// failureRecord is the input of the back-off: the number of failed pods since the latest success,
+// and the time of the last failure.
 type failureRecord struct {
 	inRow int
 	last  time.Duration
@@ -111,7 +115,7 @@ type endedPod struct {
 	// at is when the pod ended according to the Job controller, in whole seconds.
 	at             time.Duration
 	index, replica int32
-	failures       int32 // of the index, including this pod, if they count toward its limit
+	failures       int32 // failures of the index that count toward its limit, including this pod
 	// counts is false if the pod adds nothing to the Job's status.
 	failed, counts bool
 }
@@ -171,7 +175,7 @@ func (j *Job) run(seed uint64, start, until time.Duration) bool {
 		j.deadline = start + j.spec.Deadline
 	}
 	for !j.sync(until) {
-		if j.spec.Deadline > 0 { // after the first sync, it counts from status.startTime
+		if j.spec.Deadline > 0 { // after the first sync, the deadline counts from status.startTime
 			j.deadline = start.Truncate(time.Second) + j.spec.Deadline
 		}
 		// Pod garbage collection would cause further syncs.
@@ -183,8 +187,8 @@ func (j *Job) run(seed uint64, start, until time.Duration) bool {
 	return j.gaveUp == ""
 }
 
-// advance runs the containers until the next sync. It returns false if there is none by the time
-// until.
+// advance runs the containers until the next sync is due. It returns false if no sync is due by the
+// time until.
 func (j *Job) advance(until time.Duration) bool {
 	for j.syncIsDue = false; j.gaveUp == ""; {
 		next := event{at: never}
@@ -207,8 +211,9 @@ func (j *Job) advance(until time.Duration) bool {
 	return false
 }
 
-// syncAt asks for a sync. As in a work queue, only the earliest request counts. If a time that was
-// superseded is asked for again, it keeps its position among the events at that time.
+// syncAt requests a sync at the given time. As in a client-go work queue, only the earliest request
+// counts. If a superseded time is requested again, it keeps its original order among the events at
+// that time.
 func (j *Job) syncAt(at time.Duration) {
 	if at >= j.wake.at {
 		return

@@ -47,8 +47,9 @@ func (j *Job) step() {
 	default:
 		j.restart(p)
 	}
-	// Whether a simultaneous sync sees the end of an instant run depends on details of package sim. So
-	// does the order of a sync and an init container's exit, once a run has had several steps.
+	// Give up if the order of simultaneous events depends on details of package sim. That is so if
+	// a run of zero length ends during a sync. Once a run has had several steps, it is also so if
+	// an init container exits during a sync.
 	j.giveUpIf(atSync && (p.at == j.now || j.hadSteps && len(j.spec.Containers) > 1), unknownOrder)
 	j.pods.sinkFirst()
 }

@@ -27,8 +27,9 @@ func Relevant(cfg sim.Config, objects []jobsim.Object) *sim.Config {
 			classes[c.Name] = true
 		}
 	}
-	// A priority matters only if pods compete for a node or a quota, and those count by themselves.
-	// But once any class exists, admission refuses an unknown class and a contradicting priority.
+	// Priorities matter only if pods compete for nodes or quota, which are checked separately. But
+	// once any PriorityClass exists, admission refuses a pod with an unknown class or a conflicting
+	// priority.
 	namespaces, mayRefuse := map[string]bool{}, false
 	for _, o := range objects {
 		if s := podSpecOf(o); s != nil {
@@ -46,7 +47,7 @@ func Relevant(cfg sim.Config, objects []jobsim.Object) *sim.Config {
 	cfg.Policies = slices.DeleteFunc(slices.Clone(cfg.Policies), func(p policy.Object) bool {
 		switch p := p.(type) {
 		case *policy.PodDisruptionBudget:
-			return true // only a step evicts pods
+			return true // only a scenario step can evict pods
 		case *policy.PriorityClass:
 			return !mayRefuse
 		case *policy.LimitRange:

@@ -32,14 +32,14 @@ type Pool struct {
 	reasonRoom    [2]jobsim.Reason
 }
 
-// recent holds the last few values that were used, the newest first. A few are
-// enough: pods that start or end together are looked at one after the other.
+// recent is a small cache of the latest values, newest first. A few entries are enough, because
+// pods that start or end together are processed consecutively.
 type recent[T any] struct {
 	values [8]T
 	size   int // how many of the values are set
 }
 
-// add puts a value in front; the oldest makes room for it.
+// add inserts v at the front and returns it. If the cache is full, the oldest value is dropped.
 func (r *recent[T]) add(v T) T {
 	copy(r.values[1:], r.values[:])
 	r.values[0] = v
@@ -149,13 +149,13 @@ type Findings struct {
 
 // Finding is what is found for a condition.
 type Finding struct {
-	// These are the fields of the same names of a pod.Condition.
+	// These fields have the same meaning as in pod.Condition.
 	Status          jobsim.ConditionStatus
 	Reason, Message string
 }
 
-// derivation is what once followed from findings. That it holds the old slice
-// makes sure that the same slice means the same conditions.
+// derivation caches the conditions that were computed from some Findings. It keeps the old
+// conditions slice alive, so its address cannot be reused for different conditions.
 type derivation struct {
 	from Findings
 	next []pod.Condition
@@ -239,7 +239,7 @@ func (p *Pool) Text(b []byte) string {
 	return p.texts.add(string(b))
 }
 
-// clone copies a slice and leaves no spare room behind it.
+// clone returns a copy of the slice with no spare capacity.
 func clone[T any](from []T) []T {
 	to := make([]T, len(from))
 	copy(to, from)

@@ -67,7 +67,7 @@ func sameState(a, b *pod.ContainerState) bool {
 		(a.Terminated == b.Terminated || a.Terminated != nil && b.Terminated != nil && SameTerminated(a.Terminated, b.Terminated))
 }
 
-// same reports whether two pointers are nil or point to equal values.
+// same reports whether a and b are both nil or point to equal values.
 func same[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
 
 // SameTerminated reports whether two ends of a run are equal.
