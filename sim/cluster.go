@@ -99,8 +99,8 @@ func (c *Cluster) orZero() *Cluster {
 // isZero reports whether the cluster was not created by New.
 func (c *Cluster) isZero() bool { return c == nil || c.api == nil }
 
-// change calls f, which changes nodes, quotas or components, unless the cluster must not be
-// changed now.
+// change calls f, which changes nodes, quotas or components. It returns an error instead if the
+// cluster must not be changed now.
 func (c *Cluster) change(f func() error) error {
 	if c.isZero() {
 		return errZeroCluster

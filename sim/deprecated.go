@@ -403,7 +403,7 @@ func (e WatchEvent) withTypedObject() WatchEvent {
 // funcReconciler adapts Config.Reconcile to job.Reconciler. It belongs to one cluster.
 type funcReconciler struct {
 	reconcile func(job.Observation) job.Decision
-	decision  job.Decision // of the latest Plan
+	decision  job.Decision // the result of the latest call of Plan
 }
 
 func (f *funcReconciler) Plan(o job.Observation) job.Plan {

@@ -170,14 +170,14 @@ func (c *Cluster) mayRun() error {
 	return nil
 }
 
-// withoutRuns calls f, which must not run the cluster.
+// withoutRuns calls f. Any attempt to run the cluster during the call returns an error.
 func (c *Cluster) withoutRuns(f func()) {
 	defer func() { c.running = false }()
 	c.running = true
 	f()
 }
 
-// holds evaluates a condition of the user's.
+// holds evaluates a user-supplied condition, which must not run the cluster.
 func (c *Cluster) holds(condition func(*Cluster) bool) (holds bool) {
 	c.withoutRuns(func() { holds = condition(c) })
 	return holds

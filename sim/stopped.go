@@ -106,7 +106,7 @@ func IsBound(err error) bool {
 	return errors.As(err, &bound) || errors.As(err, &idle)
 }
 
-// still formats the result of going as the end of an error message.
+// still formats the lines that Cluster.going returns as the end of an error message.
 func still(going []string) string {
 	if len(going) == 0 {
 		return ""

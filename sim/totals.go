@@ -56,5 +56,5 @@ func (c *Cluster) RunTimeUntil(at time.Duration) time.Duration {
 	return total
 }
 
-// addUpToMax adds two durations that are not negative, and does not overflow.
+// addUpToMax adds two non-negative durations. It saturates instead of overflowing.
 func addUpToMax(a, b time.Duration) time.Duration { return a + min(b, math.MaxInt64-a) }

@@ -82,7 +82,8 @@ func (c *Cluster) waitOfJob(r *store.Job) Wait {
 	return Wait{}
 }
 
-// refusedJob returns admission's latest refusal of a Job of the CronJob, and whether it still stands.
+// refusedJob returns the latest admission failure for a Job of the CronJob, and whether it still
+// applies.
 func (c *Cluster) refusedJob(r *store.CronJob) (cause diagnosis.Cause, stands bool) {
 	return diagnosis.RefusedJob(r.Get(), c.EventsOn(cronjob.Kind, r.Namespace(), r.Name()), c.Now())
 }

@@ -73,7 +73,7 @@ func addWatcher(list *[]*watcher, f func(WatchEvent)) (stop func()) {
 	*list = append(*list, w)
 	return func() {
 		w.stopped = true
-		// A new list: the old one may be in use.
+		// Copy the list, because a caller may be iterating over it.
 		*list = slices.DeleteFunc(slices.Clone(*list), func(other *watcher) bool { return other == w })
 	}
 }

@@ -222,8 +222,8 @@ func (c *choice) String() string {
 	return strings.Join(legible.Each(c.list, func(p part) string { return p.label + ": " + describe(p.work) }), "; ")
 }
 
-// picker decides which entry of a choice a run comes to; -1: none of them. To
-// pick changes no state.
+// A picker selects the entry of a choice that handles a run. pick returns the entry's index, or -1
+// if no entry matches. It must not change any state.
 type picker interface {
 	pick(Attempt) int
 	// stays returns the entry for the attempt. It also reports whether that entry is certain to

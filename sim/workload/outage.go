@@ -53,7 +53,7 @@ func (o *outage) pick(a Attempt) int {
 
 func (o *outage) stays(a Attempt, _ unit) (int, bool) { return o.pick(a), o.pick(a) == 1 }
 
-// begun returns the outage for one cluster.
+// begun returns the outage for one cluster to use, with its own attempt counters if it needs any.
 func (o *outage) begun() *outage {
 	if !o.numbered {
 		return o
@@ -84,7 +84,7 @@ func (o *outage) renumber(a *Attempt) error {
 	return nil
 }
 
-// renumber changes the attempt to the one that the choice's entries get.
+// renumber restarts the attempt numbers after an outage. It does nothing for other choices.
 func (c *choice) renumber(a *Attempt) error {
 	if o, ok := c.picker.(*outage); ok {
 		return o.renumber(a)

@@ -64,8 +64,9 @@ func MustParseRun(line string) Task {
 	return t
 }
 
-// parseRun adds the words of the line to those that were read so far. If until is not nil, the
-// line is the first entry of a sequence, and parseRun stores the "until" of a single step there.
+// parseRun parses a run line. It adds the number of words to *read, and fails if the total exceeds
+// maxWords. If until is not nil, the line is the first entry of a sequence, and parseRun stores the
+// "until" duration of a single step there.
 func parseRun(line string, read *int, until *time.Duration) (Task, error) {
 	words, err := splitLine(line)
 	if err != nil {
@@ -258,8 +259,9 @@ func (p *lineParser) readCount() error {
 // maxChain limits the probabilities of one step.
 const maxChain = 100
 
-// coin reads an outcome, or a chain of them with probabilities. Each probability is a share of all
-// runs; left is the share that the earlier links leave, and depth is their number.
+// coin parses a single outcome or a chain of random alternatives, such as "2% oomKilled else 1%
+// fail else succeed". Each probability is a fraction of all runs. left is the fraction that the
+// earlier alternatives have not taken, and depth is how many there were.
 func (p *lineParser) coin(left *big.Rat, depth int) (Task, error) {
 	if len(p.words) == 0 || p.words[0].quoted || !strings.ContainsRune("0123456789", rune(p.words[0].text[0])) {
 		return p.outcome()
@@ -342,7 +344,7 @@ func (p *lineParser) outcome() (Task, error) {
 	}
 }
 
-// intervalWanted names what a checkpoint and an until accept.
+// intervalWanted describes the syntax of "checkpoint" and "until" durations, for error messages.
 const intervalWanted = `must be a single time of more than 0 ("30m")`
 
 // interval reads the time that follows a keyword into d, which is 0 unless the keyword is repeated.
