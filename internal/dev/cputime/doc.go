@@ -1,2 +1,2 @@
-// Package cputime is the clock of benchmarks on a machine that does other things too.
+// Package cputime measures CPU time, so that benchmarks are reliable on a busy machine.
 package cputime

@@ -6,5 +6,6 @@ import "time"
 
 var began = time.Now()
 
-// Used is the time that has passed, where that of the processor is not known.
+// Used returns the wall-clock time since the process started, because CPU time is not available on
+// this platform.
 func Used() time.Duration { return time.Since(began) }

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Used is how long processors have worked for this process, garbage collection
-// included: what else the machine does adds little to it.
+// Used returns the CPU time that this process has used, including garbage collection. Other load on
+// the machine has little effect on it.
 func Used() time.Duration {
 	var used syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &used); err != nil {
