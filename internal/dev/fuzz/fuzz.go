@@ -1,4 +1,4 @@
-// Package fuzz makes fuzz targets of properties. Only tests import it.
+// Package fuzz turns rapid properties into fuzz targets. Only tests import it.
 package fuzz
 
 import (
@@ -8,9 +8,10 @@ import (
 	"pgregory.net/rapid"
 )
 
-// Property lets the fuzzer choose what a property draws. Rapid skips an input that ends before
-// the last draw, and a fuzzer's own inputs are short: so it starts from random ones of size bytes.
-// A draw takes about sixteen.
+// Property runs a rapid property as a fuzz target, so that the fuzzer chooses the generated values.
+// Rapid skips an input that ends before the last value is generated, and the fuzzer's own inputs
+// are short. Property therefore seeds the corpus with random inputs of size bytes. Each generated
+// value consumes about 16 bytes.
 func Property(f *testing.F, size int, property func(*rapid.T)) {
 	source := rand.NewChaCha8([32]byte{})
 	for range 16 {
