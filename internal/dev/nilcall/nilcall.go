@@ -24,15 +24,14 @@ type Package struct {
 	// Handles names the types whose methods must also accept a nil receiver. The methods of other
 	// types only need to accept a zero value.
 	Handles []string
-	// Given are values for parameters whose type is an interface, tried beside
-	// nil: a parameter gets all that it can be assigned.
+	// Given lists the values to try, in addition to nil, for parameters of an interface type. Each
+	// such parameter gets every value that is assignable to it.
 	Given []any
 }
 
-// Check calls each function with arguments that are nil or zero, some of them and
-// all, and fails where one panics. Functions that a function returns, such as an
-// iterator, are called too. It also fails where an exported function of the
-// package is not listed.
+// Check calls each function with some or all of its arguments nil or zero, and fails the test if a
+// call panics. It also calls any function that a function returns, such as an iterator. It also
+// fails if an exported function of the package is missing from Functions.
 func (p Package) Check(t *testing.T) {
 	t.Helper()
 	for _, name := range exported(t) {
@@ -75,8 +74,8 @@ func (p Package) find(name string) reflect.Value {
 
 func isNil(v reflect.Value) bool { return v.Kind() == reflect.Pointer && v.IsNil() }
 
-// exported are the exported functions of the package in the working directory,
-// and the exported methods of its exported types.
+// exported returns the names of the exported functions of the package in the working directory, and
+// of the exported methods of its exported types.
 func exported(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("*.go")
@@ -101,7 +100,7 @@ func exported(t *testing.T) []string {
 	return names
 }
 
-// nameOf is the name of a function, after that of the type of its receiver.
+// nameOf returns the name of a function, or "Type.Method" for a method.
 func nameOf(f *ast.FuncDecl) string {
 	if f.Recv == nil {
 		return f.Name.Name
@@ -119,8 +118,9 @@ func nameOf(f *ast.FuncDecl) string {
 	return of.(*ast.Ident).Name + "." + f.Name.Name
 }
 
-// combinations are lists of arguments: all zero, for each parameter one of its
-// values with the others zero, and for each of them zero with the others set.
+// combinations returns the argument lists with which to call a function of type f. It starts from
+// two lists, one with all arguments zero and one with all arguments set, and then varies one
+// parameter at a time.
 func combinations(f reflect.Type, given []any) [][]reflect.Value {
 	values := make([][]reflect.Value, f.NumIn())
 	zero, set := make([]reflect.Value, f.NumIn()), make([]reflect.Value, f.NumIn())
@@ -143,7 +143,7 @@ func combinations(f reflect.Type, given []any) [][]reflect.Value {
 	return lists
 }
 
-// valuesOf are values for a parameter, its zero one first.
+// valuesOf returns the values to try for a parameter of the given type. The zero value comes first.
 func valuesOf(of reflect.Type, given []any) []reflect.Value {
 	values := []reflect.Value{reflect.Zero(of)}
 	switch of.Kind() {
@@ -173,8 +173,8 @@ func zeros(n int, of func(int) reflect.Type) []reflect.Value {
 	return list
 }
 
-// call returns what the function, or one that it returns, panics with; nil: it
-// does not.
+// call calls f and then any functions that f returns. It returns the value of the first panic, or
+// nil if there is none.
 func call(f reflect.Value, args []reflect.Value) (panicked any) {
 	defer func() { panicked = recover() }()
 	results := f.Call
