@@ -32,7 +32,7 @@ func (g *Registry) CheckEviction(p *pod.Pod, pods *store.Table[pod.Pod]) error {
 		healthy := int32(0)
 		for r := range pods.All(p.Namespace) {
 			if r.Archived() {
-				continue // terminated
+				continue // the pod has terminated
 			}
 			if other := r.Get(); other.DeletionTimestamp == nil && other.IsReady() && b.Spec.Selector.Matches(other.Labels) {
 				healthy++

@@ -42,8 +42,9 @@ func (g *Registry) SetDefaults(c apiserver.Creation) error {
 	return nil
 }
 
-// fill applies defaults to containers and describes what it set. The list and its maps may be
-// shared with a template, so it replaces them.
+// fill applies a limit's defaults to the containers and returns notes on the values that it set.
+// The slice and its maps may be shared with a template, so fill replaces them instead of modifying
+// them.
 func fill(containers *[]pod.Container, noun string, l policy.Limit) (notes []string) {
 	add := func(list *pod.ResourceList, defaults pod.ResourceList, what, container string) {
 		names := slices.DeleteFunc(field.Keys(defaults), func(name string) bool { _, ok := (*list)[name]; return ok })

@@ -78,7 +78,8 @@ func (c *Quotas) Set(namespace, name string, pods int) {
 	c.releaseExpired(namespace)
 }
 
-// recount calls count for each charged pod of a namespace that is getting a quota.
+// recount calls count for each pod that counts toward the usage of a namespace. It is used when the
+// namespace gets a quota.
 func (c *Quotas) recount(namespace string, count func(*store.Pod)) {
 	c.terminating = slices.DeleteFunc(c.terminating, func(r *store.Pod) bool { return r.Get().Namespace == namespace })
 	for r := range c.opts.Objects.Pods.All(namespace) {

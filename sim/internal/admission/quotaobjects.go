@@ -79,7 +79,8 @@ func (c *Quotas) used(q object, name string) pod.Quantity {
 
 func countOf(k *store.Kind) string { return "count/" + k.Resource }
 
-// admitByObjects follows upstream's CheckRequest.
+// admitByObjects checks a creation against the ResourceQuota objects of its namespace (upstream:
+// CheckRequest).
 func (c *Quotas) admitByObjects(creation apiserver.Creation) error {
 	namespace := creation.Row.Meta().Namespace
 	quotas := slices.DeleteFunc(slices.Clone(c.objects), func(q object) bool { return q.Namespace != namespace })
@@ -121,8 +122,8 @@ func (c *Quotas) admitByObjects(creation apiserver.Creation) error {
 	return nil
 }
 
-// unspecified lists the limited amounts of cpu and memory that containers do not set (upstream:
-// podEvaluator.Constraints).
+// unspecified lists the cpu and memory requests and limits that a quota restricts but some
+// container does not set (upstream: podEvaluator.Constraints).
 func unspecified(s *pod.Spec, hard pod.ResourceList) string {
 	if own := policyrules.PodLevel(s); len(own.Requests)+len(own.Limits) > 0 {
 		return ""
@@ -144,7 +145,8 @@ func unspecified(s *pod.Spec, hard pod.ResourceList) string {
 	return strings.Join(parts, "; ")
 }
 
-// usage returns what a pod uses, by the names that quotas have (upstream: podComputeUsageHelper).
+// usage returns a pod's resource usage, keyed by the resource names that quotas use (upstream:
+// podComputeUsageHelper).
 func usage(r pod.ResourceRequirements) pod.ResourceList {
 	list := pod.ResourceList{"pods": "1"}
 	for name, amount := range r.Requests {
