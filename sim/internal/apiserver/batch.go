@@ -101,7 +101,7 @@ func (res *resource[T]) commit(r store.AnyRow) error {
 
 func (res *resource[T]) preview(r store.AnyRow) jobsim.Object {
 	o := r.(*store.Row[T]).Get()
-	res.strategy.setDefaults(o) // as in creation.Execute
+	res.strategy.setDefaults(o) // apply the defaults again, as creation.Execute does
 	return store.AsObject(o)
 }
 
@@ -125,7 +125,8 @@ func (s *Server) checkImport(o jobsim.Object) error {
 type batch struct {
 	imports bool // objects keep their UID and creationTimestamp
 	last    bool // no object follows the current one, so it need not be tracked
-	// counts has an entry for each admitted object, and the number of objects for each scope.
+	// counts has an entry for each admitted object. It also counts the objects of each kind and
+	// namespace, under objectID.scope.
 	counts map[objectID]int
 	// reserved holds Creation.Reserved for each namespace.
 	reserved map[string]pod.ResourceList

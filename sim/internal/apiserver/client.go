@@ -73,7 +73,7 @@ func checkRow(r store.AnyRow, revision int64) error {
 	return nil
 }
 
-// byName is an operation on whichever object has a name when the request is executed.
+// byName is an operation that looks up its object by name when the request is executed.
 type byName struct {
 	table store.AnyTable
 	key   store.Key

@@ -43,7 +43,7 @@ var ErrConnectionRefused = errors.New("connect: connection refused")
 // CrashedMessage is the message of the error that the requests of a crashed component get.
 const CrashedMessage = "the process has ended"
 
-// faultState is a Fault with its history.
+// faultState is a Fault together with the state that decides which requests fail.
 type faultState struct {
 	Fault
 	random    random.Identity

@@ -131,7 +131,8 @@ func (s *Server) resourceOf(kind string) anyResource {
 	return nil
 }
 
-// resourceNamed is like resourceOf for a kind that the user has passed to the named method.
+// resourceNamed is like resourceOf, but returns an error for an unsupported kind. The error names
+// the method that the user called.
 func (s *Server) resourceNamed(method, kind string) (anyResource, error) {
 	if res := s.resourceOf(kind); res != nil {
 		return res, nil

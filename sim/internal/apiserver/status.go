@@ -101,8 +101,9 @@ func (m podFailure) apply(p *pod.Pod) bool {
 	return true
 }
 
-// binding drops the observedGeneration of an earlier PodScheduled condition, because upstream's
-// assignPod does not go through the status strategy.
+// binding is the mutation that assigns a pod to a node. It drops the observedGeneration of an
+// earlier PodScheduled condition, because upstream's assignPod does not go through the status
+// strategy.
 type binding struct {
 	node      string
 	scheduled []pod.Condition
