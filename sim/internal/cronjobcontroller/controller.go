@@ -63,7 +63,7 @@ type Controller struct {
 	observed []*job.Job
 }
 
-// state is what the controller keeps about one CronJob between syncs.
+// state holds the controller's data about one CronJob between syncs.
 type state struct {
 	schedule *cronjob.Schedule // nil if the schedule is invalid
 	// validGeneration is the CronJob's generation when the API server last accepted one of its Jobs,

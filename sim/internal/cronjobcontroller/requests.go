@@ -11,7 +11,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// readLive fills o.Reads with the objects for which the controller does not trust its cache.
+// readLive fills o.Reads with the objects that the controller reads from the API server instead of
+// from its cache.
 func (c *Controller) readLive(r *store.CronJob, o *cronjob.Observation) {
 	if o.Unexpected() {
 		live, err := c.opts.Client.Get(cronjob.Kind, r.Key())

@@ -49,8 +49,8 @@ func (c *Controller) sync(key store.Key) error {
 	return nil
 }
 
-// standingOutcome returns the outcome of a sync if no further sync follows, because the outcome
-// then applies to later scheduled times too. Otherwise it returns "".
+// standingOutcome returns the outcome of a sync if no further sync is scheduled, because the
+// outcome then applies to later scheduled times too. Otherwise it returns "".
 func standingOutcome(out cronjob.Outcome) cronjob.SlotOutcome {
 	if out.Failed || out.RequeueAfter > 0 {
 		return ""
