@@ -138,7 +138,7 @@ func (c Cause) Blames(container string) bool {
 	return c.Container == container || slices.ContainsFunc(c.Parts, func(part Cause) bool { return part.Blames(container) })
 }
 
-// about returns a cause about a container.
+// about returns a Cause of the given kind that refers to the container c.
 func about(kind Kind, c *history.Container) Cause {
 	role := Regular
 	if c.Init {

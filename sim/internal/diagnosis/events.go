@@ -35,7 +35,8 @@ func (all Events) on(kind string, m *jobsim.ObjectMeta) []*jobsim.Event {
 	return list
 }
 
-// A stage is a part of a pod's start. An event of a later stage shows that the earlier stages are over.
+// A stage is one step of a pod's startup. An event of a later stage shows that the earlier stages
+// have finished.
 type stage int
 
 const (
@@ -88,7 +89,7 @@ func lastProblem(events []*jobsim.Event) (c Cause) {
 		switch {
 		case stage < reached:
 		case stage == reached && c.Kind != "" && kind == "" && (e.Reason == "Scheduled" || e.LastTimestamp.Equal(last.LastTimestamp)):
-		case c.Kind == FailedMount && kind == FailedMount && strings.HasPrefix(e.Message, "Unable to attach or mount"): // only a summary
+		case c.Kind == FailedMount && kind == FailedMount && strings.HasPrefix(e.Message, "Unable to attach or mount"): // this message only summarizes the earlier, more specific error
 		default:
 			c, last, reached = Cause{Kind: kind, Reason: e.Reason, Message: e.Message}, e, stage
 		}
@@ -98,7 +99,7 @@ func lastProblem(events []*jobsim.Event) (c Cause) {
 
 var failedProbe = regexp.MustCompile(`ontainer (\S+) failed (liveness|startup) probe`)
 
-// addEvent adds to a pod's history what only its events show.
+// addEvent updates a pod's history with the facts that appear only in its events.
 func addEvent(h *history.Pod, e *jobsim.Event) {
 	_, kind := stageOf(e)
 	if kind == Unschedulable {

@@ -161,7 +161,8 @@ func RefusedJob(c *cronjob.CronJob, events []jobsim.Event, now time.Time) (cause
 			continue
 		}
 		cause = Cause{Kind: FailedCreate, Reason: e.Reason, Message: message}
-		// A refused Job is retried at least every 1,000 seconds, so an older refusal is over.
+		// The controller retries a refused Job at least every 1,000 seconds, so a refusal that is
+		// an hour old no longer applies.
 		last := c.Status.LastScheduleTime
 		stands = stands || last == nil || now.Sub(e.LastTimestamp) < time.Hour && e.LastTimestamp.After(*last)
 	}

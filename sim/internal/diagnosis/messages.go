@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// This file and events.go read the messages that Kubernetes writes. No other code does.
+// This file and events.go contain all the code that parses Kubernetes' messages.
 
-// rejection returns a pod's status message without the words that say that a kubelet did not admit
-// the pod, and whether it had them.
+// rejection strips the prefix that marks a kubelet's admission failure from a pod's status message.
+// It reports whether the prefix was present.
 func rejection(message string) (string, bool) {
 	return strings.CutPrefix(message, "Pod was rejected: ")
 }
@@ -20,7 +20,8 @@ func blamesNode(message string) bool { return strings.Contains(strings.ToLower(m
 
 var commandNotFound = regexp.MustCompile(`exec: "(.*?)": (executable file not found|stat .*no such file)`)
 
-// missingCommand returns the command that the container runtime did not find, if that is its message.
+// missingCommand extracts the command from the container runtime's error about a command that was
+// not found. ok is false for any other message.
 func missingCommand(message string) (command string, ok bool) {
 	if m := commandNotFound.FindStringSubmatch(message); m != nil {
 		return m[1], true

@@ -116,7 +116,8 @@ func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 	return saved
 }
 
-// diagnoseCreation finds the pods that are gone, and whether the Job can create the pods that it needs.
+// diagnoseCreation finds the Job's pods that no longer exist, and determines whether the Job can
+// create the pods that it needs.
 func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 	changed, active, known := field.ValueOr(j.Status.StartTime, j.CreationTimestamp), s.Missing.Active, map[string]bool{}
 	for _, p := range s.Pods {
@@ -175,8 +176,9 @@ func (s *Snapshot) Obstacle() Finding {
 	return s.Refusal
 }
 
-// These waits are unusually long: for a pod to start, for a first pod, and for a replacement, which
-// may follow the longest default back-off.
+// A wait is unusually long if it exceeds these limits: longStart for a pod to start, longCreation
+// for the first pod to be created, and longBackOff for a replacement pod, which may follow the
+// longest default back-off.
 const longStart, longCreation, longBackOff = 5 * time.Minute, time.Minute, 11 * time.Minute
 
 // Overdue returns a wait that has lasted unusually long although the export shows no reason for it.
