@@ -10,9 +10,9 @@ import (
 
 // These limits apply when the API server cannot be reached (client-go: tools/record).
 const (
-	maxTries   = 12               // maxTriesPerEvent
-	retryDelay = 10 * time.Second // defaultSleepDuration
-	maxBacklog = 1000             // maxQueuedEvents
+	maxTries   = 12               // client-go: maxTriesPerEvent
+	retryDelay = 10 * time.Second // client-go: defaultSleepDuration
+	maxBacklog = 1000             // client-go: maxQueuedEvents
 )
 
 // A sender is a process that reports events: a controller, or the kubelet of one node.
@@ -32,7 +32,7 @@ func (e *record) sender() sender {
 type backlog struct {
 	rec    *Recorder
 	sender sender
-	tries  int // of the first write
+	tries  int // attempts to send the first write
 	writes []write
 }
 
@@ -67,7 +67,7 @@ func (b *backlog) scheduleRetry() bool {
 	return true
 }
 
-// Prospect says that a run need not wait for events that can never be written.
+// Prospect tells the loop that a run need not wait for events that can never be written.
 func (b *backlog) Prospect(*loop.Entry) loop.Prospect {
 	if b.sender.source.client.AlwaysFails(apiserver.VerbCreate, Kind) {
 		return loop.NoEffect

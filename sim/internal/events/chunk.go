@@ -25,7 +25,7 @@ type chunk struct {
 
 type packedEvent struct {
 	object, note, first uint16
-	repeats             uint16 // index plus one, or 0 if the event has occurred once
+	repeats             uint16 // an index into chunk.repeats plus one, or 0 if the event has occurred once
 	previous            ID
 }
 

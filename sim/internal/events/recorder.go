@@ -159,7 +159,7 @@ func (rec *Recorder) releaseExpired(now time.Duration) {
 		if c == nil || !rec.expired(c.latest, now) {
 			continue
 		}
-		for _, h := range c.objects { // keep only the repeat counts of objects that may get more events
+		for _, h := range c.objects { // keep the repeat counts, but only for objects that may get more events
 			if h.repeats == nil && h.latest != 0 && !h.object.Removed() {
 				rec.trackRepeats(h)
 			}

@@ -24,13 +24,13 @@ func (rec *Recorder) observeSeries(e correlate.Event) bool {
 
 // seriesFlush is the task that writes the count of a series.
 type seriesFlush struct {
-	record record // of one of the repeats
+	record record // one occurrence of the repeated event
 	series *correlate.Series
 }
 
 func (f *seriesFlush) Fire(uint32) {
 	rec := f.record.source.rec
-	if wait := f.series.Wait(rec.opts.Loop.Elapsed()); wait > 0 { // the event has repeated since
+	if wait := f.series.Wait(rec.opts.Loop.Elapsed()); wait > 0 { // the event has repeated since the flush was scheduled
 		rec.opts.Loop.After(wait, f, 0)
 		return
 	}
@@ -40,5 +40,5 @@ func (f *seriesFlush) Fire(uint32) {
 	rec.send() // not retried: if the API server is unreachable, the count is lost
 }
 
-// Prospect says that a run need not wait for the count.
+// Prospect tells the loop that a run need not wait for the count to be written.
 func (*seriesFlush) Prospect(*loop.Entry) loop.Prospect { return loop.NoEffect }

@@ -13,7 +13,7 @@ import (
 // A write is an event on its way to the API server.
 type write struct {
 	record
-	own jobsim.EventNote // the text if note is nil
+	own jobsim.EventNote // the event's content, used if note is nil
 	// entry tracks the event that this one repeats. It is nil if the object's repeats are not
 	// tracked.
 	entry *correlate.Entry
