@@ -58,7 +58,7 @@ func New(opts Options) *Collector {
 // Busy reports whether the collector has work that a run must wait for.
 func (c *Collector) Busy() bool { return c.owners.Busy() || c.dangling.Busy() }
 
-// synced records whether the sync of an object that ended with err will fail again, and returns err.
+// synced records whether an object's sync, which ended with err, will fail again. It returns err.
 func (c *Collector) synced(r store.AnyRow, err error) error {
 	delete(c.blocked, r)
 	if err != nil && !c.mayRecover {

@@ -135,8 +135,9 @@ type dependents struct {
 	// rows is in the order in which the references appeared. It may hold duplicates and former
 	// dependents.
 	rows []store.AnyRow
-	// count is the number of references. Of these, blocking have blockOwnerDeletion set, and
-	// undeleted belong to objects that are not being deleted.
+	// count is the number of references to the owner. blocking counts the references with
+	// blockOwnerDeletion set, and undeleted counts the references from objects that are not being
+	// deleted.
 	count, blocking, undeleted int
 	// ownerAbsent is set if the owner is known to be gone (upstream: absentOwnerCache).
 	ownerAbsent bool
