@@ -11,7 +11,7 @@ import (
 // CronJob is the history of a CronJob.
 type CronJob struct {
 	Common
-	Spec cronjob.Spec // of the latest revision
+	Spec cronjob.Spec // from the latest revision
 	// Periods begin with the first revision and with each change of the schedule, the time zone or
 	// the suspension.
 	Periods []Period

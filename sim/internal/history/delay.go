@@ -12,7 +12,7 @@ import (
 
 // Delay is a wait of the Job controller between a pod failure and the next pod.
 type Delay struct {
-	// Until may be in the future.
+	// From and Until are the start and end of the delay. Until may be in the future.
 	From, Until time.Time
 	// Index is the completion index, if each index has its own delay.
 	Index string
@@ -21,8 +21,8 @@ type Delay struct {
 	// Reason is the controller's reason. CutShort says what ended the wait early, if anything did.
 	Reason   Reason
 	CutShort string
-	// Without the controller's reasons, a delay is inferred from the creation time of the pod Next,
-	// which followed so many Failures.
+	// If the controller's reasons are not available, the delay is inferred from the creation time
+	// of the pod Next. Failures is the number of pod failures that preceded Next.
 	Next     *Pod
 	Failures int
 }
@@ -49,7 +49,8 @@ func (f *Job) Delays(pods []*Pod) []Delay {
 	return all
 }
 
-// plannedDelays returns the delays that the controller's reasons announce, by Delay.Index.
+// plannedDelays returns the back-off delays that the controller recorded in f.Why, keyed by
+// Delay.Index.
 func (f *Job) plannedDelays() map[string][]Delay {
 	planned := map[string][]Delay{}
 	for _, r := range f.Why {
@@ -66,7 +67,8 @@ func (f *Job) plannedDelays() map[string][]Delay {
 	return planned
 }
 
-// cutShort shortens the planned delays that something ended early, and returns them.
+// cutShort shortens each planned delay that ended early, because a pod succeeded, failed or was
+// created, or because the Job ended. It returns the delays.
 func (f *Job) cutShort(delays []Delay, pods []*Pod) []Delay {
 	if len(delays) == 0 {
 		return nil
@@ -95,8 +97,9 @@ func (d *Delay) end(at time.Time, cause string) {
 	}
 }
 
-// inferredDelays finds the pods that were created as long after a failure as the default back-off
-// prescribes. tolerance allows for timestamps in whole seconds and the controller's latency.
+// inferredDelays infers back-off delays from timestamps. It returns a delay for each pod whose
+// creation follows a failure by the default back-off. The tolerance allows for timestamps in whole
+// seconds and for the controller's latency.
 func inferredDelays(index string, pods []*Pod) []Delay {
 	const tolerance = 3 * time.Second
 	var delays []Delay
@@ -117,8 +120,8 @@ func inferredDelays(index string, pods []*Pod) []Delay {
 	return delays
 }
 
-// successes are the pods that succeeded, in the order in which they did. A success ends the
-// wait after the failures before it (upstream: newBackoffRecord in pkg/controller/job/backoff_utils.go).
+// successes returns the succeeded pods, ordered by end time. A success resets the back-off from
+// earlier failures (upstream: newBackoffRecord in pkg/controller/job/backoff_utils.go).
 func successes(pods []*Pod) []*Pod {
 	var list []*Pod
 	for _, p := range pods {
@@ -130,7 +133,7 @@ func successes(pods []*Pod) []*Pod {
 	return list
 }
 
-// indexArg is the index that a reason is about.
+// indexArg returns the completion index that a back-off reason refers to.
 func indexArg(r Reason) string {
 	if r.Args[2].Name != "" {
 		return r.Args[2].Name
@@ -141,14 +144,14 @@ func indexArg(r Reason) string {
 // failedPods tracks the pods of a Job that have failed since its latest success. It must be
 // queried with times that never decrease.
 type failedPods struct {
-	// rest are the pods that have not ended by then.
+	// rest holds the pods that had not ended at the time of the latest query.
 	rest          []*Pod
 	success, last time.Time
 	ends          []time.Time
 }
 
-// until returns when the latest of the pods that had failed by then had done so, and how
-// many have since the latest success.
+// until considers the pods that had ended by the given time. It returns the time of the latest
+// failure, and the number of failures since the latest success.
 func (f *failedPods) until(by time.Time) (last time.Time, n int) {
 	f.rest = slices.DeleteFunc(f.rest, func(p *Pod) bool {
 		if p.Ended.After(by) {

@@ -74,7 +74,7 @@ func (f *Job) Missing(pods []*Pod) PodCounts {
 		switch {
 		case n.Active > 0 && p.Meta.HasFinalizer(job.TrackingFinalizer): // the status is older than the pod's end
 			n.Active--
-		case p.Outcome() == Succeeded && n.Succeeded > 0: // a pod that succeeds while it is deleted may count as failed
+		case p.Outcome() == Succeeded && n.Succeeded > 0: // a pod that succeeds while terminating may count as failed
 			n.Succeeded--
 		default:
 			n.Failed--

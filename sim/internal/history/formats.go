@@ -10,14 +10,15 @@ import (
 	"time"
 )
 
-// This file words the errors for input that is not an export.
+// This file builds the error messages for input that is not an export of Kubernetes objects.
 
 var (
 	describeOutput = regexp.MustCompile(`(?m)^\s*(Name: +\S+\s+(Namespace|Labels|Priority): |Events:\s+(<none>|Type )|Type +Reason +Age |Pods Statuses: )`)
 	tableOutput    = regexp.MustCompile(`(?m)^\s*((NAMESPACE|NAME|LAST SEEN)[ \t]+[A-Z]{2}|(\S+ +){1,3}(\d+/\d+|Normal|Warning) {2,}\S)`)
 )
 
-// wrongFormat returns an error if the text is output that kubectl prints for people, or else nil.
+// wrongFormat returns an error if the text is human-readable kubectl output, such as a table.
+// Otherwise it returns nil.
 func (r *Reader) wrongFormat(text []byte) error {
 	switch {
 	case describeOutput.Match(text):
@@ -28,7 +29,8 @@ func (r *Reader) wrongFormat(text []byte) error {
 	return nil
 }
 
-// manifestKey finds YAML, which may quote a table in a message.
+// manifestKey recognizes a YAML manifest, so that a manifest that quotes a table is not mistaken
+// for a table.
 var manifestKey = regexp.MustCompile(`(?m)^(apiVersion|kind):`)
 
 func (r *Reader) instead(format string) error {
@@ -38,7 +40,7 @@ func (r *Reader) instead(format string) error {
 // embeddedName matches the names of embedded Go structs in the path of a field.
 var embeddedName = regexp.MustCompile(`\b[A-Z]\w*\.`)
 
-// withoutGoTypes rewords an error of encoding/json in the terms of JSON.
+// withoutGoTypes rewrites an encoding/json error so that it names JSON types instead of Go types.
 func withoutGoTypes(err error) error {
 	const wantTime = "must be a time such as 2026-01-31T18:30:00Z"
 	if e, ok := errors.AsType[*time.ParseError](err); ok {

@@ -20,12 +20,13 @@ type Revision struct {
 	Exact bool
 	// Deleted is set in the last revision of an object.
 	Deleted bool
-	Object  jobsim.Object // must not change below its top level afterwards
+	Object  jobsim.Object // nested maps, slices and pointers must not be modified afterwards
 }
 
-// moment returns the time of a change that this revision is the first to show. stored is the
-// object's own timestamp of the change, in whole seconds, or zero. The time of an exact revision
-// within that second is more precise.
+// moment returns the best known time of a change that first appears in this revision. stored is the
+// object's own timestamp for the change, in whole seconds, or zero if it has none. moment returns
+// the revision's time if stored is zero, or if the revision's time is exact and falls within that
+// second.
 func (v *Revision) moment(stored time.Time) time.Time {
 	if stored.IsZero() || v.Exact && !v.At.Before(stored) && v.At.Sub(stored) < time.Second {
 		return v.At
@@ -48,7 +49,8 @@ type Object interface {
 // Outcome is how an object ended.
 type Outcome string
 
-// The outcomes. Removed means removed before it succeeded or failed.
+// These are the possible outcomes. Removed means that the object was removed before it succeeded or
+// failed.
 const (
 	NotEnded  Outcome = ""
 	Succeeded Outcome = "succeeded"
@@ -59,7 +61,7 @@ const (
 // Common is the part of a history that all kinds share.
 type Common struct {
 	Kind string            // such as "Job"
-	Meta jobsim.ObjectMeta // of the latest revision
+	Meta jobsim.ObjectMeta // from the latest revision
 	// Created and Removed are when the API server added and removed the object.
 	Created, Removed time.Time
 	// Why is filled in by the caller, because revisions do not carry reasons.

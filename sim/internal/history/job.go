@@ -30,7 +30,7 @@ type Condition struct {
 
 // Edit is a change of the spec.
 type Edit struct {
-	At   time.Time // when it was stored
+	At   time.Time // when the change was stored
 	Text string    // such as "parallelism: 2 -> 5"
 }
 
@@ -57,7 +57,7 @@ func jobTimes(o jobsim.Object) []*time.Time {
 }
 
 func (f *Job) observeCondition(v Revision, c *job.Condition) {
-	latest := -1 // the place of the condition among those noted
+	latest := -1 // index of the latest entry of this type in f.Conditions
 	for i := range f.Conditions {
 		if f.Conditions[i].Type == c.Type {
 			latest = i
@@ -103,7 +103,7 @@ func (f *Job) Indexed() bool {
 	return f.Spec.CompletionMode != nil && *f.Spec.CompletionMode == job.Indexed
 }
 
-// edit describes a change of the mutable fields of a spec.
+// edit describes how the mutable fields differ between two specs, or returns "" if they are equal.
 func edit(old, spec *job.Spec) string {
 	var changes []string
 	note := func(name string, old, now any) {
@@ -119,7 +119,7 @@ func edit(old, spec *job.Spec) string {
 	return strings.Join(changes, ", ")
 }
 
-// number shows a number that may be absent.
+// number formats an optional number. It returns "none" for nil.
 func number[N int32 | int64](n *N) string {
 	if n == nil {
 		return "none"

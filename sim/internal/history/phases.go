@@ -13,7 +13,7 @@ import (
 // values of sim.WaitCause.
 type Activity string
 
-// The activities.
+// These are the possible activities.
 const (
 	Running     Activity = "Running"
 	CrashLoop   Activity = pod.ReasonCrashLoopBackOff
@@ -34,7 +34,7 @@ type Phase struct {
 	From, To time.Time // the phase is empty unless To is after From
 }
 
-// within returns how much of the phase lies between two times.
+// within returns the length of the part of the phase that lies between from and to.
 func (p Phase) within(from, to time.Time) time.Duration {
 	return max(0, Earlier(p.To, to).Sub(Later(p.From, from)))
 }
@@ -88,13 +88,14 @@ func (r *Run) Rebooted() bool {
 	return r.End != nil && r.End.Reason == "Unknown" && r.End.ExitCode == 255
 }
 
-// precedence decides between phases that overlap: the first activity counts.
+// precedence ranks the activities. If phases overlap, the time counts toward the activity that
+// comes first in this list.
 var precedence = []Activity{Running, Mounting, ImagePull, ConfigError, Blocked, CrashLoop, Starting, Scheduling, BackOff, Ending, NoPod}
 
 // Share is the time spent on one activity.
 type Share struct {
 	Activity Activity      // what the time is spent on
-	Time     time.Duration // is positive
+	Time     time.Duration // always positive
 }
 
 // Divide divides the time between from and to among the phases, and returns the shares, longest
@@ -146,7 +147,7 @@ func (f *Job) CountedAsFailed(p *Pod) bool {
 
 // Replacement is a pod that was created in place of a failed one.
 type Replacement struct {
-	Pod, Old *Pod // the new pod and the failed one
+	Pod, Old *Pod // the new pod and the failed pod
 	// Since is when the earlier pod failed.
 	Since time.Time
 	// BackOffs are the controller's delays between Since and the creation of Pod.
@@ -158,7 +159,7 @@ type Replacement struct {
 func (f *Job) Replacements(pods []*Pod) []Replacement {
 	var list []Replacement
 	delays := f.Delays(pods)
-	failures := map[string][]Replacement{} // by index, in order; Pod is not set yet
+	failures := map[string][]Replacement{} // unreplaced failures by index, oldest first; Pod is not set yet
 	for _, p := range pods {
 		open := failures[p.Index()]
 		if len(open) > 0 && !open[0].Since.After(p.Created) {
@@ -172,7 +173,7 @@ func (f *Job) Replacements(pods []*Pod) []Replacement {
 					}
 				}
 			}
-			if r.BackOffs == nil { // of several indexes that back off, the controller names only the next one
+			if r.BackOffs == nil { // if several indexes back off, the controller reports only the delay that ends first
 				r.BackOffs = all
 			}
 			list, open = append(list, r), open[1:]
@@ -210,7 +211,7 @@ func (f *Job) Attempts(pods []*Pod, now time.Time) []Attempt {
 	for _, p := range pods {
 		replacement, isReplacement := replaces[p]
 		waits := slices.DeleteFunc(append(p.Phases(now), replacement.BackOffs...), func(p Phase) bool { return p.Activity == Running })
-		ready := p.Created // for the next container: the init containers before it have ended
+		ready := p.Created // when the next container could start, after the preceding init containers
 		for _, c := range p.Containers {
 			for n, r := range c.Runs {
 				a, since := Attempt{Run: r, Pod: p, Container: c.Name, Retry: r.Number > 1}, ready

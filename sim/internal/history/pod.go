@@ -127,10 +127,9 @@ func (f *Pod) observeContainer(v Revision, s *pod.ContainerStatus) {
 	}
 }
 
-// observe takes in the status of a container. LastTerminationState is the run before
-// the one that State shows; while the container waits, State shows none, and
-// RestartCount still counts up to the run that has ended (kubelet:
-// convertToAPIContainerStatuses).
+// observe updates the history from a container's status. LastTerminationState describes the run
+// before the run in State. While the container is waiting, State describes no run, and RestartCount
+// still refers to the run that has ended (kubelet: convertToAPIContainerStatuses).
 func (c *Container) observe(v Revision, s *pod.ContainerStatus) {
 	number := s.RestartCount + 1
 	previous := number - 1
@@ -156,7 +155,7 @@ func (c *Container) Exited(number int32, end *pod.ContainerStateTerminated, fail
 	*c.run(number) = Run{Number: number, Started: end.StartedAt, Finished: end.FinishedAt, End: end, FailedProbe: failedProbe}
 }
 
-// run returns the run of that number, and adds it if it is new.
+// run returns the run with the given number, adding it if necessary.
 func (c *Container) run(number int32) *Run {
 	i := len(c.Runs)
 	for i > 0 && c.Runs[i-1].Number > number {
@@ -194,7 +193,7 @@ func (r *Run) start(v Revision, stored time.Time) {
 	}
 }
 
-// finish notes the end of the run, the first time that it is seen.
+// finish records the end of the run, unless it is already recorded.
 func (r *Run) finish(v Revision, t *pod.ContainerStateTerminated) {
 	if r.End != nil {
 		return
@@ -204,8 +203,7 @@ func (r *Run) finish(v Revision, t *pod.ContainerStateTerminated) {
 	if r.Started.IsZero() {
 		r.Started = t.StartedAt
 	}
-	// A container that could not be started has 1970 as its start (kubelet: a zero
-	// time of the runtime).
+	// If a container could not start, the kubelet reports the runtime's zero start time as 1970.
 	if r.Started.Unix() <= 0 || r.Started.After(r.Finished) {
 		r.Started = r.Finished
 	}
@@ -260,7 +258,7 @@ func (f *Pod) Index() string { return f.Meta.Annotations[job.CompletionIndexAnno
 
 func podTimes(o jobsim.Object) []*time.Time { return []*time.Time{new(o.(*pod.Pod).Status.Latest())} }
 
-// graceOf is how long the deletion of an object may take.
+// graceOf returns an object's deletion grace period, or 0 if it has none.
 func graceOf(m *jobsim.ObjectMeta) time.Duration {
 	if m.DeletionGracePeriodSeconds == nil {
 		return 0
@@ -314,7 +312,7 @@ func (f *Pod) LatestFinishOfAll() time.Time {
 // PullWait is the first wait of a container for its image.
 type PullWait struct {
 	Wait
-	Container string // the waiting container, by name
+	Container string // the name of the waiting container
 }
 
 // PullWaits returns the first wait of each container for its image.

@@ -35,15 +35,16 @@ type Reader struct {
 	// Start and End are set by Read to the period of a simulated run, or are zero if it is unknown.
 	Start, End time.Time
 
-	// start is the moment from which the current stream counts, or zero if it is not known yet.
+	// start is the time that the "at" offsets of the current stream are relative to, or zero if it
+	// is not known yet.
 	start time.Time
-	// last is when the latest revision of each object was made, as far as is known.
+	// last holds the estimated time of each object's latest revision.
 	last map[key]time.Time
-	// values is how many values were read.
+	// values counts the top-level JSON values and YAML documents read so far.
 	values int
 }
 
-// key is the identity of an object.
+// key identifies an object.
 type key struct {
 	kind, namespace, name string
 	uid                   jobsim.UID
@@ -69,7 +70,8 @@ func (r *Reader) Read(streams ...io.Reader) error {
 	return nil
 }
 
-// nameOf is the beginning of an error about a stream that has a name, as a file does.
+// nameOf returns the prefix "name: " for errors about a named stream, such as a file. It returns ""
+// if the stream has no name.
 func nameOf(stream io.Reader) string {
 	if n, ok := stream.(interface{ Name() string }); ok {
 		return legible.Line(n.Name()) + ": "
@@ -83,8 +85,8 @@ type document struct {
 	Type   string      `json:"type"`
 	Object *decoded    `json:"object"`
 	Items  []decoded   `json:"items"`
-	// Objects are those at the end of a run, which lasted from Start to End, and Removed
-	// those that were there before.
+	// Objects holds the objects that exist at the end of a run, and Removed holds the objects that
+	// were removed during it. The run lasted from Start to End.
 	Objects []decoded `json:"objects"`
 	Removed []decoded `json:"removed"`
 	Start   time.Time `json:"start"`
@@ -100,7 +102,7 @@ type decoded struct {
 	kind   string
 	object jobsim.Object
 	err    error // reported by the caller, which knows the position
-	// raw is the object if it has no kind, as the items of a PodList have none.
+	// raw holds the object's JSON if the object has no kind field, like the items of a PodList.
 	raw []byte
 }
 
@@ -114,7 +116,8 @@ func (d *decoded) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// addItemKinds decodes the items that leave their kind to the list, such as a PodList.
+// addItemKinds decodes the items that have no kind field, as in a PodList. It derives their kind
+// from the kind of the list.
 func (d *document) addItemKinds() {
 	kind, isList := strings.CutSuffix(d.Kind, "List")
 	if !isList || kind == "" {
@@ -167,7 +170,8 @@ func (r *Reader) read(stream io.Reader) error {
 	return nil
 }
 
-// isSaved reports whether a YAML document can come from a cluster or a run, unlike a manifest.
+// isSaved reports whether a YAML document appears to be saved from a cluster or a simulated run,
+// rather than being a manifest.
 func isSaved(n *yamldoc.Node) bool {
 	meta := n.Get("metadata")
 	return meta != nil && meta.GetText("creationTimestamp") != "" || n.Get("object") != nil || n.Get("items") != nil || n.Get("objects") != nil
@@ -216,7 +220,8 @@ func (r *Reader) document(raw []byte) error {
 	return r.revision(&document{Object: object})
 }
 
-// list reads the objects of a field, each as a revision of that type.
+// list reads each object as a revision whose watch event type is of. The field name is used in
+// errors.
 func (r *Reader) list(field, of string, objects []decoded) error {
 	for i := range objects {
 		if err := r.revision(&document{Type: of, Object: &objects[i]}); err != nil {
@@ -227,7 +232,7 @@ func (r *Reader) list(field, of string, objects []decoded) error {
 }
 
 func (r *Reader) revision(d *document) error {
-	if d.Type == "BOOKMARK" { // says how far a watch is, and has no object but its kind
+	if d.Type == "BOOKMARK" { // a bookmark only marks the progress of a watch and carries no real object
 		return nil
 	}
 	kind, object := d.Object.kind, d.Object.object
@@ -262,8 +267,8 @@ func (r *Reader) revision(d *document) error {
 	return nil
 }
 
-// decodeAs returns an event or an object of a kind that has a history, and otherwise nil. The
-// apiVersion applies if the object has none.
+// decodeAs decodes an event, or an object of a kind that has a history. It returns nil for any
+// other kind. apiVersion is the default for an object that has none.
 func decodeAs(kind, apiVersion string, raw []byte) (jobsim.Object, error) {
 	if kind == EventKind {
 		return decodeEvent(raw)
@@ -276,7 +281,7 @@ func decodeAs(kind, apiVersion string, raw []byte) (jobsim.Object, error) {
 	*object.GetTypeMeta() = jobsim.TypeMeta{APIVersion: apiVersion, Kind: kind}
 	err := json.Unmarshal(raw, object)
 	if !apikinds.InGroupOf(row.APIVersion, object.GetTypeMeta().APIVersion, kind) {
-		return nil, nil // a custom resource of the same name, whose fields need not fit
+		return nil, nil // a custom resource with the same kind name, which may have other fields
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", kind, withoutGoTypes(err))
@@ -284,7 +289,8 @@ func decodeAs(kind, apiVersion string, raw []byte) (jobsim.Object, error) {
 	return object, nil
 }
 
-// kindOf returns the kind of an object, which stands among its first fields.
+// kindOf returns the kind of a JSON object, or "" if it has none. It stops parsing at the kind
+// field, which is usually near the start.
 func kindOf(raw []byte) (string, error) {
 	decoder := json.NewDecoder(bytes.NewReader(raw))
 	if t, err := decoder.Token(); err != nil || t != json.Delim('{') {
@@ -308,7 +314,7 @@ func kindOf(raw []byte) (string, error) {
 	return "", nil
 }
 
-// seconds reads a number of seconds, without rounding.
+// seconds parses a decimal number of seconds without rounding.
 func seconds(text string) (time.Duration, error) {
 	whole, rest, _ := strings.Cut(text, ".")
 	n, err := strconv.ParseInt(whole, 10, 64)
