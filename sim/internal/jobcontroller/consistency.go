@@ -17,7 +17,7 @@ type ownWrite struct {
 
 var errStaleCache = errors.New("the cache is older than the latest write")
 
-// wrote notes a write to a Job's status or to one of its pods.
+// wrote records a write to a Job's status or to one of its pods.
 func (c *Controller) wrote(key store.Key, w ownWrite) {
 	lag := c.opts.View.Lag()
 	if lag == 0 || c.opts.SkipConsistencyCheck {

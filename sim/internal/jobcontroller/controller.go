@@ -87,13 +87,14 @@ type jobState struct {
 	// template caches a pod from Job.NewPod until the Job's spec changes. New pods share its spec,
 	// except for the fields that depend on their index.
 	template *pod.Pod
-	// mayRecover is set if the latest sync failed in a request that may succeed next time, other
-	// than the creation of a pod.
+	// mayRecover is set if the latest sync failed in a request that may succeed next time. Failed
+	// pod creations do not count.
 	mayRecover bool
-	// blocked is set if the latest sync failed in an update that will always fail, and has no
-	// back-off to wait for.
+	// blocked is set if the latest sync failed in an update that will always fail, and the Job is
+	// not waiting for a back-off.
 	blocked bool
-	// why is used only on the stored row. It survives a restart.
+	// why logs the reasons for the Job's syncs. It is used only on the stored row, not on the row
+	// of a lagging view, and it survives a restart.
 	why reasonlog.Log
 }
 
@@ -196,7 +197,7 @@ func (c *Controller) jobChanged(change store.Change[job.Job]) {
 			c.assign(p, j)
 			j.pods.classify(p, j.get().Spec.Selector)
 		}
-		c.opts.Imports.ForgetEarlyPods(j.get().UID) // the numbering has already seen them
+		c.opts.Imports.ForgetEarlyPods(j.get().UID) // store.Numbering has already counted these pods
 	case change.Type == store.Deleted:
 		j.backoff, j.template = backoff.Record{}, nil
 		c.forgetWrites(j)

@@ -12,8 +12,9 @@ import (
 // expectations holds the controller's writes for a Job that its cache does not show yet. A cache
 // without a lag shows every write immediately.
 type expectations struct {
-	// creations and deletions count the pod requests of the sync at the time since, minus the
-	// changes observed afterwards, even unexpected ones (upstream: ControllerExpectations).
+	// creations and deletions count the pod requests of the sync that began at since. Each creation
+	// or deletion observed afterwards is subtracted, even if it was not expected (upstream:
+	// ControllerExpectations).
 	creations, deletions int
 	since                time.Duration
 	// releasing holds the pods whose tracking finalizer was removed (upstream:
@@ -23,7 +24,7 @@ type expectations struct {
 	finished bool
 }
 
-// expectationsTimeout is when expected creations and deletions expire (upstream:
+// expectationsTimeout is the time after which expected creations and deletions expire (upstream:
 // ExpectationsTimeout).
 const expectationsTimeout = 5 * time.Minute
 
@@ -39,7 +40,7 @@ func (e *expectations) pods(now time.Duration) int {
 	return max(0, e.creations) + max(0, e.deletions)
 }
 
-// release expects the removal of a pod's tracking finalizer.
+// release records that the removal of a pod's tracking finalizer is expected.
 func (e *expectations) release(uid jobsim.UID) {
 	if e.releasing == nil {
 		e.releasing = map[jobsim.UID]bool{}

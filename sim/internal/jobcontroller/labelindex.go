@@ -17,7 +17,7 @@ type label struct{ namespace, key, value string }
 // item in constant time. Entries with an outdated number are stale. They are dropped when their
 // list is read, or when the index has doubled in size.
 type labelIndex[T any] struct {
-	// numberOf returns the location of an item's number.
+	// numberOf returns a pointer to the field in which an item stores its number.
 	numberOf func(T) *uint32
 	lists    map[label][]entry[T]
 	last     uint32 // the latest number

@@ -9,8 +9,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// podList holds the pods of a Job that can still affect a sync (see job.Job.IsHistory). It only
-// counts the active pods and lists the others, so a sync's cost depends on what has changed.
+// podList holds the pods of a Job that can still affect a sync (see job.Job.IsHistory). It keeps
+// only counts of the active pods and lists the other pods, so the cost of a sync depends on how
+// many pods have changed.
 //
 // An entry is stale if its number differs from the pod's position. Stale entries are removed when
 // a list is read.
@@ -18,7 +19,8 @@ type podList struct {
 	// all lists the pods in the order in which the Job got them. size counts its live entries.
 	all  []entry[*podState]
 	size int
-	// notable lists the pods that are not in counts, and some that were counted since.
+	// notable lists the pods that are not included in counts. It may also hold pods that were added
+	// to counts after they were listed.
 	notable []entry[*podState]
 	counts  job.PodSummary
 	// matched is the latest label map that the selector matched. Pods of one template share it.

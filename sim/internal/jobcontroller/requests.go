@@ -73,7 +73,7 @@ func (c *Controller) canAdopt(j *jobState) error {
 func (c *Controller) adopt(j *jobState, p *pod.Pod) error {
 	r := c.findPod(p)
 	if r == nil {
-		return nil // a custom Reconciler may name any pod, or nil
+		return nil // a custom Reconciler may return an unknown pod or nil
 	}
 	ref := j.get().ControllerReference()
 	return c.patch(r, apiserver.MetaPatch{AddOwner: &ref, AddFinalizer: job.TrackingFinalizer})
@@ -135,7 +135,7 @@ func (c *Controller) create(j *jobState, creation job.Creation) error {
 		c.opts.OnRejected(j.row.Origin(), err)
 	}
 	switch {
-	case apiserver.HasReason(err, apiserver.ReasonNamespaceTerminating): // upstream keeps expecting the pod
+	case apiserver.HasReason(err, apiserver.ReasonNamespaceTerminating): // upstream still expects the creation
 		j.expected.creations++
 		return nil
 	case err != nil:

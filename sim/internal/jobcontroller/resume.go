@@ -21,7 +21,8 @@ func (c *Controller) Resume(r *store.Job, pods []*pod.Pod) {
 	var counted []*pod.Pod
 	for _, p := range pods {
 		listed := slices.Contains(uncounted.Failed, p.UID) || slices.Contains(uncounted.Succeeded, p.UID)
-		// If no pod has failed, a terminating pod was deleted by the controller and does not count.
+		// If the Job has no failures, a terminating pod must have been deleted by the controller,
+		// so it does not count.
 		if listed || !p.HasFinalizer(job.TrackingFinalizer) && (p.IsTerminal() || failed > 0) {
 			tracked := *p
 			tracked.Finalizers = []string{job.TrackingFinalizer}
@@ -32,7 +33,7 @@ func (c *Controller) Resume(r *store.Job, pods []*pod.Pod) {
 	j.Status = job.Status{StartTime: j.Status.StartTime}
 	slices.SortStableFunc(counted, func(a, b *pod.Pod) int { return a.Status.Latest().Compare(b.Status.Latest()) })
 	var record backoff.Record
-	for len(counted) > 0 { // one sync saw the pods that ended during its delay
+	for len(counted) > 0 { // replay as one sync the pods that ended within one batching delay
 		n := 1
 		for n < len(counted) && counted[n].Status.Latest().Sub(counted[0].Status.Latest()) <= (job.Controller{}).SyncDelay() {
 			n++
@@ -40,7 +41,7 @@ func (c *Controller) Resume(r *store.Job, pods []*pod.Pod) {
 		o := job.Observation{Now: c.opts.Loop.Now(), Job: &j, Pods: counted[:n], Backoff: record}
 		record, counted = job.Controller{}.Plan(o).Findings.Backoff, counted[n:]
 	}
-	if succeeded == 0 { // the failures of pods that no longer exist belong to the same series
+	if succeeded == 0 { // without a success, failed pods that no longer exist also count toward the back-off
 		record.Failures = max(record.Failures, failed)
 	}
 	c.jobOf(r).backoff = record
