@@ -37,8 +37,9 @@ func (w *podWorker) reject(r *kubelet.Rejection) {
 	w.opts().Events.Record(w.pod, jobsim.EventNote{Type: jobsim.EventWarning, Reason: r.Reason, Message: r.Message})
 }
 
-// checkWorkload lets the workload reject a new pod before anything is mounted or pulled. Any other
-// outcome is dropped, and sampled again from the same random numbers when the container starts.
+// checkWorkload lets the workload reject a new pod before any volume is mounted or image is pulled.
+// Any other outcome is discarded, and is sampled again from the same random numbers when the
+// container starts.
 func (w *podWorker) checkWorkload() {
 	if c := &w.containers[0]; w.rejection == nil && c.tries == 0 && c.run().Number == 0 && !w.pod.Get().IsTerminal() && w.opts().Workload.MayReject() {
 		c.prepareOutcome()

@@ -26,7 +26,8 @@ type container struct {
 	outcome workload.Outcome
 	// prepared is set if outcome belongs to the next run, which has not started.
 	prepared bool
-	// sameLength counts the preceding outcomes with the same duration, up to surelyConstant.
+	// sameLength counts the consecutive preceding outcomes that had the same duration. It stops at
+	// surelyConstant.
 	sameLength uint8
 	attempt    workload.Attempt
 	job        *store.Job // the latest Job that owned the pod during an attempt, or nil
@@ -43,12 +44,13 @@ type container struct {
 	// exitsAt is when the run ends after SIGTERM unless it is killed first, or 0 before SIGTERM.
 	exitsAt time.Duration
 
-	// health is what probes find, or nil if they all succeed. Its times count from healthSince.
+	// health determines the results of probes, or is nil if all probes succeed. Its times are
+	// relative to healthSince.
 	health      *workload.Health
 	healthSince time.Duration
 }
 
-// An activity is what a container does until its next task is due.
+// An activity is the operation that a container performs until its next task is due.
 type activity uint8
 
 const (
@@ -214,7 +216,7 @@ func (c *container) finishPull() {
 	c.worker.addImage(c.spec().Image)
 }
 
-// finishStart starts the process, or fails to.
+// finishStart starts the container's process, or records that the start failed.
 func (c *container) finishStart() {
 	run := c.run()
 	c.prepared, c.exitsAt = false, 0

@@ -22,7 +22,7 @@ func (k *Kubelets) Imported(r *store.Pod) {
 	}
 }
 
-// restoreImported gives the containers of an imported pod the runs that the pod's status shows.
+// restoreImported rebuilds the state of an imported pod's containers from the pod's status.
 func (w *podWorker) restoreImported() {
 	p := w.pod.Get()
 	if !w.kubelets.imported[w.pod] {
@@ -62,7 +62,7 @@ func (w *podWorker) assumeInitialized() {
 	}
 }
 
-// restore gives the container the run that the status shows, if there is one.
+// restore sets the container's current run from its status, if the status shows a run.
 func (c *container) restore(s *pod.ContainerStatus) {
 	run, last := c.run(), s.LastTerminationState.Terminated
 	switch {

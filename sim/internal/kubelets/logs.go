@@ -47,7 +47,7 @@ func (c *container) log(output []string) {
 	}
 }
 
-// These limit a termination message that is taken from the log (upstream:
+// These constants limit a termination message that is taken from the log (upstream:
 // MaxContainerTerminationMessageLogLines, MaxContainerTerminationMessageLogLength).
 const (
 	maxMessageLines = 80

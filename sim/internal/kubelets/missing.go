@@ -90,9 +90,9 @@ var mountBackOff = backoff.Exponential{Initial: 500 * time.Millisecond, Max: 2*t
 // mounts holds the volumes that keep a pod from starting, and is the task that retries them.
 type mounts struct {
 	worker *podWorker
-	// volumes is indexed by the token of the task.
+	// volumes holds the unmounted volumes, indexed by tokenSetUp or tokenClaims.
 	volumes   [2][]*pod.Volume
-	failures  int  // of tokenSetUp
+	failures  int  // failed attempts to set up the tokenSetUp volumes
 	hasFailed bool // OnMount has been told of a failure
 }
 
@@ -105,7 +105,7 @@ const (
 // mountVolumes makes the first attempt to mount the volumes of an admitted pod that has not started.
 // It skips volumes that no container uses (upstream: processPodVolumes).
 func (w *podWorker) mountVolumes() {
-	hadFailed := w.mounts != nil // before the kubelet restarted
+	hadFailed := w.mounts != nil // a mount failed before the kubelet restarted
 	w.mounts = nil
 	if w.opts().Missing.IsEmpty() || w.host == nil {
 		return

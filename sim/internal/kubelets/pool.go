@@ -9,12 +9,13 @@ import (
 // A Pool holds spare memory and immutable values that consecutive clusters can reuse.
 type Pool struct {
 	rules     sharingRules
-	workers   []*podWorker // idle
+	workers   []*podWorker // idle workers, kept for reuse
 	view      *pod.Pod     // a spare copy for a podView, or nil
 	decisions [4]*podNotes // recently used notes, newest first
 }
 
-// sharingRules decides like a kubelet.Kubelet, but lets pods share the equal parts of its results.
+// sharingRules makes the same decisions as a kubelet.Kubelet, but lets pods share the memory of
+// equal parts of its results.
 type sharingRules interface {
 	Sync(kubelet.Kubelet, kubelet.Observation) kubelet.Decision
 }

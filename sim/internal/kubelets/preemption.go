@@ -27,16 +27,16 @@ type streak struct {
 	preemptions int
 }
 
-// A Job is taken to replace its pods forever if its streak has reached endlessStreak, and also
+// A Job is assumed to replace its pods forever if its streak has reached both endlessStreak and
 // endlessStreakPerPod for each active pod. Only a Job that ignores preemptions gets that far. The
-// workload cannot be asked instead, because it predicts nothing about other pods.
+// workload cannot answer this question, because it predicts nothing about other pods.
 const (
 	endlessStreak       = 1000
 	endlessStreakPerPod = 64
 )
 
-// hopelessMeans is the remaining run time, as a multiple of the mean time between preemptions, that
-// fewer than one pod in a million survives.
+// hopelessMeans is a multiple of the mean time between preemptions. Fewer than one pod in a million
+// runs for that long without being preempted.
 const hopelessMeans = 14
 
 // planPreemption schedules the pod's preemption, if there is one.
@@ -115,8 +115,8 @@ func (w *podWorker) couldFinish() bool {
 	return false
 }
 
-// Prospect implements loop.Predictable. A preemption ends even a pod that hangs, so it repeats only
-// if that has long made no difference to the pod's Job.
+// Prospect implements loop.Predictable. A preemption ends even a pod that hangs, so it counts as a
+// repeat only if many preemptions in a row have not affected the pod's Job.
 func (p *preemption) Prospect(*loop.Entry) loop.Prospect {
 	w := p.worker
 	if w.preemption != p {

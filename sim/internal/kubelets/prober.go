@@ -25,7 +25,7 @@ type prober struct {
 	state     kubelet.Probing
 	token     uint32
 	tick      time.Duration // the earliest time of the next probe
-	notBefore time.Duration // earlier ticks do not see that the container has started
+	notBefore time.Duration // ticks before this time do not see that the container has started
 	at        time.Duration // the time of the pending task, or loop.Never
 	// syncAfterProbe is set for the first probe of a run. The kubelet syncs after it, which causes
 	// another probe.
@@ -117,8 +117,9 @@ func (p *prober) isDue() bool {
 	return (p.state.Kind == kubelet.ReadinessProbe || !run.Stopping || spec.IsSidecar()) && p.state.IsDue(spec, run)
 }
 
-// awaitsStartup reports whether a readiness probe has yet to see a run that has not passed its
-// startup probe. The next tick then only triggers a sync (upstream: doProbe sets the initial value).
+// awaitsStartup reports whether the container's current run has not passed its startup probe and is
+// still unknown to this readiness prober. If so, the next tick only triggers a sync (upstream:
+// doProbe sets the initial value).
 func (p *prober) awaitsStartup() bool {
 	run := p.container.run()
 	return p.state.Kind == kubelet.ReadinessProbe && run.State == kubelet.Running && p.noticedRun != run.Number && p.state.IsNew(run) && !p.isDue()

@@ -80,13 +80,13 @@ func (c *container) Prospect(e *loop.Entry) loop.Prospect {
 	return loop.Unknown
 }
 
-// waitsAsBefore reports whether the container waits for nothing, or for a retry with the same delay
-// and result as the previous one.
+// waitsAsBefore reports whether the container is either not waiting, or is waiting for a retry with
+// the same delay and result as the previous retry.
 func (c *container) waitsAsBefore() bool {
 	run := c.run()
 	switch {
 	case c.activity == retryingSpec:
-		return true // the container's own task has the prospect
+		return true // the container's own task reports whether this retry repeats
 	case run.Image == kubelet.ImageFailed:
 		next := c.worker.opts().Rules.ImagePull.Next(run.ImagePull, run.PullFailed, run.PullFailed)
 		return next.Delay == run.ImagePull.Delay && c.outcomeRepeats()

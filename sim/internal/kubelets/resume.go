@@ -34,9 +34,9 @@ func crashLoopOf(s *pod.ContainerStatus, delays backoff.Exponential) backoff.Ent
 	case s.State.Terminated != nil:
 		e.Updated = startOf(s.State.Terminated)
 	case last != nil:
-		e.Updated, last = startOf(last), nil // the run before that one is not shown
+		e.Updated, last = startOf(last), nil // the status does not show the run before last
 	}
-	n := min(int(s.RestartCount), 64) // any delay has reached its limit by then
+	n := min(int(s.RestartCount), 64) // every back-off reaches its maximum within 64 restarts
 	for last != nil && n > 1 && delays.After(n-1) > e.Updated.Sub(last.FinishedAt)+time.Second {
 		n--
 	}
@@ -54,7 +54,8 @@ func crashLoopOf(s *pod.ContainerStatus, delays backoff.Exponential) backoff.Ent
 	return e
 }
 
-// startOf returns when a run started. A process that could not start has no start time, or 1970.
+// startOf returns when a run started. If the process could not start, its start time is missing or
+// in 1970, and startOf returns the finish time.
 func startOf(t *pod.ContainerStateTerminated) time.Time {
 	if t.StartedAt.Unix() <= 0 {
 		return t.FinishedAt

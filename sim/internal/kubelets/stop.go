@@ -31,7 +31,8 @@ func (c *container) stop(a kubelet.Action) bool {
 		c.scheduleKill(a.PreStop)
 		return false
 	}
-	// If an earlier kubelet has sent SIGTERM, the run ends before the hook does.
+	// There is no preStop hook, or an earlier kubelet has sent SIGTERM and the run will end before
+	// the hook would.
 	return c.signal(max(a.PreStop, a.Grace))
 }
 
@@ -78,8 +79,8 @@ func (c *container) finishStop() {
 	c.exit(c.stopWith.exitCode, "", "")
 }
 
-// kubeletRestarted drops the timers of the old kubelet. Nothing follows the end of a preStop hook
-// or grace period any more, and a container that could not be created is retried immediately.
+// kubeletRestarted drops the timers of the old kubelet, so no signal is sent when a pending preStop
+// hook or grace period ends. A container that could not be created is retried immediately.
 func (c *container) kubeletRestarted() {
 	if c.activity == retryingConfig || c.activity == retryingSpec {
 		c.schedule(c.activity, 0)

@@ -5,11 +5,12 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// A podView is a pod as its kubelet sees it. It holds a copy while that differs from the store.
+// A podView is a pod as its kubelet sees it. It holds a copy of the pod while the kubelet's version
+// differs from the stored version.
 type podView struct {
 	copy    *pod.Pod // nil unless unsaved or offline is set
 	unsaved bool     // the copy's status is not stored yet
-	offline bool     // the node is disconnected, and the copy is from before that
+	offline bool     // the node is disconnected, and the copy predates the disconnection
 }
 
 // of returns the row's pod as the kubelet sees it.

@@ -13,7 +13,8 @@ const (
 	// statusRetry is the delay before a failed request is sent again (upstream: the status
 	// manager's syncPeriod).
 	statusRetry = 10 * time.Second
-	// containersPerStep is the number of containers for which a sync counts as one more step.
+	// containersPerStep scales the cost of a sync: it counts as one extra simulation step for every
+	// containersPerStep containers.
 	containersPerStep = 16
 )
 
@@ -28,23 +29,23 @@ type podWorker struct {
 	containers []container
 	probers    []*prober
 
-	token  uint32 // of the only valid pending sync
-	queued bool   // that sync is due now
+	token  uint32 // identifies the valid pending sync; other tokens are stale
+	queued bool   // the pending sync is due now
 	// syncDeferred is set if a container has changed and has left the sync to another container
 	// that is about to change.
 	syncDeferred bool
 	// expectsChange is set if the next sync will find something new, because the pod is stopping or
 	// a container has exited since the last relist.
 	expectsChange bool
-	syncs         uint32       // includes the syncs of the worker's earlier pods
-	syncTimes     [2]time.Time // of the latest sync and the one before, if Options.Cadence is set
+	syncs         uint32       // the number of syncs, including syncs of the worker's earlier pods
+	syncTimes     [2]time.Time // the times of the latest two syncs, if Options.Cadence is set
 
 	admissionDone bool
 	rejection     *kubelet.Rejection // nil unless admission has failed
 	eviction      *kubelet.Eviction  // nil unless the pod was evicted
 	host          *nodeState         // the node that has admitted the pod, or nil
 	hostIndex     int                // position in host.admitted
-	restarts      uint32             // of the kubelet since it first saw the pod
+	restarts      uint32             // kubelet restarts since the pod was first seen
 	rebooted      bool               // the node has rebooted since the latest sync
 
 	mounts     *mounts     // nil unless a volume refers to a missing object
@@ -188,7 +189,7 @@ func (w *podWorker) decide() kubelet.Decision {
 				break
 			}
 		}
-		// Counting steps makes rules that never settle run into MaxSteps.
+		// Count these iterations as steps, so that MaxSteps stops rules that never settle.
 		if !o.Loop.AddSteps(1+int64(len(w.containers)/containersPerStep)) || !again {
 			return d
 		}

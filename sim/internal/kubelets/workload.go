@@ -116,7 +116,7 @@ func (c *container) discardOutcome() {
 	}
 }
 
-// interrupt tells a workload with further steps that they will not run.
+// interrupt notifies a multi-step workload that its remaining steps will not run.
 func (c *container) interrupt() {
 	if i, ok := c.outcome.Next.(workload.Interrupter); ok {
 		c.attempt.Elapsed = 0
