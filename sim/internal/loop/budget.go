@@ -22,7 +22,7 @@ type Budget struct {
 }
 
 const (
-	// measureEvery is the least number of steps between two regular measurements.
+	// measureEvery is the minimum number of steps between two regular measurements.
 	measureEvery = 10_000
 	// burst is how many bytes a single step may add, whatever the limit is.
 	burst = 64 << 20

@@ -69,7 +69,7 @@ func (l *Loop) AddSteps(n int64) bool {
 // After schedules a task to fire after the duration d.
 func (l *Loop) After(d time.Duration, t Task, token uint32) {
 	at := l.now + d
-	if at < l.now { // overflow
+	if at < l.now { // the time has overflowed
 		at = math.MaxInt64
 	}
 	l.queue.push(l.now, at, t, token)

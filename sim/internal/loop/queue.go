@@ -23,7 +23,7 @@ type queue struct {
 	heap []Entry
 	seq  uint64
 	due  []Entry
-	next int // position in due
+	next int // index of the next entry in due
 	// initial is the first backing array of heap and due. Most small runs need no more.
 	initial [2][8]Entry
 }

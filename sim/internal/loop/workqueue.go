@@ -59,17 +59,17 @@ type workItem[K comparable] struct {
 	dropped bool
 	// wake is when the key will be added, or Never.
 	wake time.Duration
-	// background is set if a run need not wait for wake. queuedInBackground is set if it need not
-	// wait for a retry of the current turn either.
+	// background is set if a run may end without waiting for wake. queuedInBackground is set if the
+	// key was queued in the background, so that a retry after a failure is in the background too.
 	background, queuedInBackground bool
-	failures                       int // consecutive
+	failures                       int // consecutive failures of the key
 	tasks                          int // entries in the Loop, including outdated ones
 	// farthest is the latest time for which a wake-up was scheduled. That entry is still pending,
 	// so asking for the same time again, as each sync of a Job does for its deadline, is free.
 	farthest time.Duration
 }
 
-// The tokens of a workItem.
+// These tokens say what a workItem does when it fires.
 const (
 	tokenTurn = iota // process the key
 	tokenWake        // add the key
@@ -125,7 +125,7 @@ func (q *WorkQueue[K]) addAfter(key K, d time.Duration, background bool) {
 	}
 	it, at := q.item(key), q.loop.now+d
 	if at < q.loop.now {
-		return // overflow
+		return // the time has overflowed
 	}
 	sooner := it.wake == Never || at < it.wake
 	if it.wake != Never {
