@@ -17,12 +17,12 @@ import (
 const (
 	Object      = 1100 // a pod, with its names and its entries in maps and lists
 	ArchivedPod = 320  // a pod that is stored in compact form
-	JobExtra    = 500  // what a Job or CronJob takes in addition to Object
+	JobExtra    = 500  // the extra size of a Job or CronJob, in addition to Object
 	Notes       = 80   // a kubelet's notes on one pod, without their contents
-	Explanation = 32   // the reasons for one decision, without the reasons
+	Explanation = 32   // one explanation, excluding its reasons
 	Reason      = 152  // one reason
-	Event       = 32   // an event whose text is shared
-	EventNote   = 80   // the text of an event, without its message
+	Event       = 32   // an event whose note is shared
+	EventNote   = 80   // an event's note, excluding its message
 	Task        = 48   // a scheduled task, which stays queued even if it is out of date
 
 	containerStatus = 1400 // the status and the event counters of a container
