@@ -21,7 +21,7 @@ func (r Ref) Covers(other Ref) bool {
 // A Set says which objects are missing. In the zero Set, none is.
 type Set struct {
 	declared map[Ref]declaration
-	count    int64 // of all declarations so far
+	count    int64 // the number of declarations so far
 	onCreate []func(Ref)
 }
 
