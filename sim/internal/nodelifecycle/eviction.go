@@ -11,11 +11,11 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// evictionTries is how often an eviction is tried before the pod is left alone (upstream:
+// evictionTries is the number of attempts to evict a pod before the controller gives up (upstream:
 // deletePodHandler).
 const evictionTries = 5
 
-// evictionRetry is the delay between those tries.
+// evictionRetry is the delay between attempts to evict a pod.
 var evictionRetry = loop.Every(10 * time.Millisecond)
 
 // TaintsChanged reconsiders the eviction of all pods on a node, including terminated ones, if its
