@@ -46,10 +46,10 @@ type Node struct {
 	heapIndex int  // the position in Registry.byLoad
 	used      bool // some pod has been bound to a node of this name
 	podCount  int
-	placed    []*store.Pod // only if Options.HasPriorities is set
-	resources []Resource   // the limited ones
-	// allLabels caches the result of labels. If labelsCount is false, the node is assumed to have
-	// every other label too.
+	placed    []*store.Pod // the pods on the node, tracked only if Options.HasPriorities is set
+	resources []Resource   // the resources of which the node has a limited amount
+	// allLabels caches the result of the labels method. If labelsCount is false, the node is
+	// assumed to also have any other label that a pod asks for.
 	allLabels   map[string]string
 	labelsCount bool
 }

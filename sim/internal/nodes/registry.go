@@ -29,7 +29,7 @@ type Options struct {
 	HasPriorities bool
 }
 
-// maxScanned is the number of nodes up to which Find needs no index.
+// maxScanned is the largest number of nodes that Find scans linearly, without an index.
 const maxScanned = 8
 
 // A Registry holds the nodes.
@@ -222,7 +222,8 @@ func (g *Registry) learn(n *Node) bool {
 	return g.labelled != labelled || len(g.extended) != extended
 }
 
-// reset derives the node's labels and resources from its Spec. No resource is then requested.
+// reset derives the node's labels and resources from its Spec, and sets all requested amounts to
+// zero.
 func (g *Registry) reset(n *Node) {
 	n.allLabels, n.labelsCount, n.resources = nil, g.labelled, nil
 	has := n.Allocatable
