@@ -59,7 +59,7 @@ type terminatedPod struct {
 	evicted         bool
 	created         int64
 	name, namespace string
-	index           int // in the heap
+	index           int // the position in the heap
 }
 
 // update adds, moves or removes a pod according to its current state.
