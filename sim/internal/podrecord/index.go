@@ -9,12 +9,13 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// The pods of an Indexed Job differ also in their generateName, their hostname, a label and an
-// annotation. All four follow from a name such as pi-7-x2kzq, so that a Record needs no more for them.
+// The pods of an Indexed Job also differ in their generateName, their hostname, one label and one
+// annotation. All four can be derived from a pod name such as pi-7-x2kzq, so a Record does not
+// store them.
 
 const indexKey = job.CompletionIndexAnnotation
 
-// indexed is what a name says of them.
+// indexed holds the index-dependent fields that are derived from a pod's name.
 type indexed struct{ generateName, hostname, index string }
 
 func indexedBy(name string) indexed {
@@ -23,12 +24,13 @@ func indexedBy(name string) indexed {
 	return indexed{name[:end+1], hostname, hostname[strings.LastIndexByte(hostname, '-')+1:]}
 }
 
-// others are the labels and annotations of a model but for the index.
+// others holds a model's labels and annotations, except for the completion index.
 type others struct{ labels, annotations []entry }
 
 type entry struct{ key, value string }
 
-// othersOf returns those of a pod; nil: it has no index.
+// othersOf returns a pod's labels and annotations without the completion index, or nil if the pod
+// has no index.
 func othersOf(p *pod.Pod) *others {
 	if p.Labels[indexKey] == "" || p.Annotations[indexKey] == "" {
 		return nil
@@ -45,14 +47,15 @@ func withoutIndex(m map[string]string) (entries []entry) {
 	return entries
 }
 
-// match reports whether a pod has these, and the index that its name says.
+// match reports whether the pod has exactly the labels and annotations in o plus a completion
+// index, and whether its index, generateName and hostname agree with its name.
 func (o *others) match(p *pod.Pod) bool {
 	in := indexedBy(p.Name)
 	return in.index != "" && p.GenerateName == in.generateName && p.Spec.Hostname == in.hostname &&
 		has(p.Labels, o.labels, in.index) && has(p.Annotations, o.annotations, in.index)
 }
 
-// has reports whether a map has the entries, the index, and nothing else.
+// has reports whether m contains exactly the given entries and the completion index.
 func has(m map[string]string, entries []entry, index string) bool {
 	for _, e := range entries {
 		if value, ok := m[e.key]; !ok || value != e.value {
@@ -62,7 +65,8 @@ func has(m map[string]string, entries []entry, index string) bool {
 	return len(m) == len(entries)+1 && m[indexKey] == index
 }
 
-// setIndex gives a copy of a model the index that its name says.
+// setIndex derives the index-dependent fields of p from its name. p is a shallow copy of a model,
+// so setIndex clones the maps that it changes.
 func setIndex(p *pod.Pod) {
 	in := indexedBy(p.Name)
 	p.GenerateName, p.Spec.Hostname = in.generateName, in.hostname

@@ -8,17 +8,17 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// isLike reports whether a pod is equal to the model but for names, UIDs, its index, the times of timesOf and the
-// lists of the status, for which there is areListsLike. Lists and maps that come from the
-// template have to be the same ones: those of pods that were created by themselves, or edited,
-// are not compared.
+// isLike reports whether a pod equals the model, ignoring its name, UID, completion index and
+// timestamps. It also ignores the lists in the status, which areListsLike compares. Slices and maps
+// from the template are compared by identity, so a standalone or edited pod does not match.
 func (m *model) isLike(a *pod.Pod) bool {
 	b := &m.pod
 	return a.TypeMeta == b.TypeMeta && isLikeMeta(&a.ObjectMeta, &b.ObjectMeta) &&
 		isLikeSpec(&a.Spec, &b.Spec) && isLikeStatus(&a.Status, &b.Status) && m.isLabelledLike(a)
 }
 
-// isLabelledLike compares that in which the pods of two indexes differ.
+// isLabelledLike reports whether the pod matches the model in the fields that can depend on the
+// completion index: labels, annotations, generateName and hostname.
 func (m *model) isLabelledLike(p *pod.Pod) bool {
 	if m.others != nil {
 		return m.others.match(p)
@@ -48,14 +48,16 @@ func isLikeStatus(a, b *pod.Status) bool {
 		a.HostIP == b.HostIP && a.PodIP == b.PodIP && a.QOSClass == b.QOSClass && (a.StartTime == nil) == (b.StartTime == nil)
 }
 
-// areListsLike reports whether the lists of two statuses are equal but for the times of timesOf.
+// areListsLike reports whether two statuses have equal conditions and container statuses, ignoring
+// timestamps.
 func areListsLike(a, b *pod.Status) bool {
 	return areLike(a.Conditions, b.Conditions, isLikeCondition) &&
 		areLike(a.InitContainerStatuses, b.InitContainerStatuses, isLikeContainer) &&
 		areLike(a.ContainerStatuses, b.ContainerStatuses, isLikeContainer)
 }
 
-// areSameLists reports whether the lists and the start of two statuses are the same ones.
+// areSameLists reports whether two statuses share the memory of their start time, conditions and
+// container statuses.
 func areSameLists(a, b *pod.Status) bool {
 	return a.StartTime == b.StartTime && isSame(a.Conditions, b.Conditions) &&
 		isSame(a.InitContainerStatuses, b.InitContainerStatuses) && isSame(a.ContainerStatuses, b.ContainerStatuses)
@@ -84,7 +86,8 @@ func isLikeEnd(a, b pod.ContainerStateTerminated) bool {
 	return a == b
 }
 
-// areLike compares two lists.
+// areLike reports whether two slices match element by element. A nil slice does not match an empty
+// slice.
 func areLike[T any](a, b []T, isLike func(a, b T) bool) bool {
 	if len(a) != len(b) || (a == nil) != (b == nil) {
 		return false
@@ -97,7 +100,8 @@ func areLike[T any](a, b []T, isLike func(a, b T) bool) bool {
 	return true
 }
 
-// isSame reports whether two lists are one.
+// isSame reports whether two slices have the same length and share their memory. Empty slices are
+// the same if both or neither are nil.
 func isSame[T any](a, b []T) bool {
 	return len(a) == len(b) && (len(a) > 0 && &a[0] == &b[0] || len(a) == 0 && (a == nil) == (b == nil))
 }

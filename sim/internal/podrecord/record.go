@@ -14,30 +14,33 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Record is what one pod does not have in common with its model. Its size is that of a
-// class of Go's allocator.
+// A Record holds the fields in which one pod differs from its model. Its size matches a size class
+// of Go's allocator.
 type Record struct {
 	model *model
-	times *moments // pods that went the same way at the same time share them
+	times *moments // may be shared by pods with identical timestamps
 	name  string
 	uid   [16]byte
 }
 
-// moments are different times, in seconds since the creation of the model.
+// moments holds the distinct timestamps of a pod, in seconds since the creation of the model's pod.
 type moments [maxTimes]int32
 
-// maxTimes is how many different times a pod of a Record has at most.
+// maxTimes is the maximum number of distinct timestamps that a Record can hold.
 const maxTimes = 6
 
-// model is a pod to which others are alike. The pod and the positions are never changed.
+// A model is a pod that supplies the shared fields for the Records of similar pods. Its pod and
+// positions fields are immutable.
 type model struct {
 	pod pod.Pod
-	// others is for a pod with a completion index; nil: it has none.
+	// others holds the pod's labels and annotations without the completion index, or is nil if the
+	// pod has no index.
 	others *others
-	// positions are those in Record.times of each time of the pod, in the order of timesOf.
+	// positions maps each timestamp of the pod, in the order of timesOf, to an index in
+	// Record.times.
 	positions []uint8
-	// latest has the times of the last pod matched. A pod that was created at the same time and has
-	// the same lists has them too, and most pods go the same way at the same time as the one before.
+	// latest caches the timestamps of the most recently matched pod. The next pod reuses them if it
+	// has the same creation time and shares the same status lists, as most pods do.
 	latest struct {
 		created time.Time
 		status  pod.Status
@@ -45,29 +48,30 @@ type model struct {
 	}
 }
 
-// Records makes Records. The zero value is ready for use.
+// Records creates a [Record] for each pod and keeps the models that they share. The zero value is
+// ready for use.
 type Records struct {
 	models map[origin]*models
 	times  []*time.Time
 }
 
-// origin is what pods that are alike have in common for certain.
+// An origin identifies a pod's template and node. Only pods with the same origin can share a model.
 type origin struct {
-	template *pod.Container // the first one
+	template *pod.Container // the first container, whose address identifies the template
 	node     string
 }
 
-// models are the latest ones of an origin that were of use, the newest first.
+// models holds the recently used models of one origin, most recent first.
 type models [8]*model
 
-// Limit forgets all models if they are of more origins than that.
+// Limit forgets all models if the number of origins (pairs of template and node) exceeds origins.
 func (s *Records) Limit(origins int) {
 	if len(s.models) > origins {
 		s.models = nil
 	}
 }
 
-// of returns the models for a pod.
+// of returns the models for the pod's origin, adding an empty list if the origin is new.
 func (s *Records) of(p *pod.Pod) *models {
 	from := origin{node: p.Spec.NodeName}
 	if len(p.Spec.Containers) > 0 {
@@ -84,9 +88,9 @@ func (s *Records) of(p *pod.Pod) *models {
 	return known
 }
 
-// Of returns the record of a pod, whose maps, lists and pointers must not be written to
-// from then on; nil: it is like none of the pods that were given before it, and may
-// itself become a model.
+// Of returns the record of a pod. The pod's maps, slices and pointers must not be modified
+// afterwards. Of returns nil if the pod matches no model, in which case the pod may become a model
+// itself.
 func (s *Records) Of(p *pod.Pod) *Record {
 	id, ok := uuid.Parse(string(p.UID))
 	if !ok {
@@ -110,7 +114,8 @@ func (s *Records) Of(p *pod.Pod) *Record {
 	return nil
 }
 
-// timesBy returns the times of a pod as a Record of the model has them; nil: the pod is not like it.
+// timesBy returns the pod's timestamps encoded for a Record of the model m, or nil if the pod does
+// not match m.
 func (s *Records) timesBy(m *model, p *pod.Pod) *moments {
 	latest := &m.latest
 	switch {
@@ -130,7 +135,8 @@ func (s *Records) timesBy(m *model, p *pod.Pod) *moments {
 	return latest.times
 }
 
-// newModel returns the pod as a model; nil: it has too many times.
+// newModel returns a model made from the pod, or nil if the pod has more than maxTimes distinct
+// timestamps.
 func newModel(p *pod.Pod, times []*time.Time) *model {
 	m := &model{pod: *p, others: othersOf(p), positions: make([]uint8, len(times))}
 	var different []time.Time
@@ -148,8 +154,9 @@ func newModel(p *pod.Pod, times []*time.Time) *model {
 	return m
 }
 
-// take returns the times of a pod as a Record has them; false: those that are equal in the
-// model are not, or one of them is none of the API.
+// take encodes a pod's timestamps for a Record. ok is false if two timestamps are equal in the
+// model but differ in the pod, or if a timestamp cannot be encoded exactly, as whole seconds in
+// UTC.
 func (m *model) take(times []*time.Time) (taken moments, ok bool) {
 	known := 0
 	for i, t := range times {
@@ -168,7 +175,8 @@ func (m *model) take(times []*time.Time) (taken moments, ok bool) {
 // noTime stands for the zero time.
 const noTime = math.MinInt32
 
-// secondsTo returns the time as a Record has it. Where that cannot be, it returns another one.
+// secondsTo returns the whole seconds from the creation of the model's pod to t, or noTime if t is
+// zero. The conversion can lose information, so the caller must check the result.
 func (m *model) secondsTo(t time.Time) int32 {
 	if t.IsZero() {
 		return noTime
@@ -183,20 +191,20 @@ func (m *model) time(seconds int32) time.Time {
 	return time.Unix(m.pod.CreationTimestamp.Unix()+int64(seconds), 0).UTC()
 }
 
-// Name and UID return those of the pod.
+// Name returns the pod's name.
 func (r *Record) Name() string { return r.name }
 
-// UID returns that of the pod; see Name.
+// UID returns the pod's UID.
 func (r *Record) UID() jobsim.UID { return jobsim.UID(uuid.Text(r.uid)) }
 
-// Created returns the creation time of the pod, the first one of timesOf.
+// Created returns the pod's creation time, which is the first timestamp that timesOf lists.
 func (r *Record) Created() time.Time { return r.model.time(r.times[r.model.positions[0]]) }
 
-// Model returns a pod that differs from that of the record in its name, UID, index and times alone. It
-// must not be changed.
+// Model returns a pod that equals the recorded pod except for its name, UID, completion index and
+// timestamps. The caller must not modify it.
 func (r *Record) Model() *pod.Pod { return &r.model.pod }
 
-// Read makes p the pod of the record.
+// Read reconstructs the recorded pod in p.
 func (r *Record) Read(p *pod.Pod) {
 	*p = r.model.pod
 	p.Name, p.UID = r.name, r.UID()
@@ -225,7 +233,7 @@ func copied[T any](p *T) *T {
 	return new(*p)
 }
 
-// timesOf appends the times of a pod that a Record keeps, in the order of its fields.
+// timesOf appends pointers to the pod's timestamps that a Record stores, in field order.
 func timesOf(list []*time.Time, p *pod.Pod) []*time.Time {
 	list = append(list, &p.CreationTimestamp)
 	if p.Status.StartTime != nil {
