@@ -70,7 +70,8 @@ func (errs *problems) quantities(p field.Path, list pod.ResourceList) {
 	}
 }
 
-// The resources without a domain, other than huge pages, that containers use and that quotas count.
+// These are the standard resource names without a domain, except for huge pages. Containers use
+// computeResources, and quotas count the objects in countedResources.
 var (
 	computeResources = []string{"cpu", "memory", "ephemeral-storage"}
 	countedResources = []string{

@@ -19,7 +19,8 @@ type Class struct {
 }
 
 const (
-	// highest is the greatest value of a user's class (upstream: HighestUserDefinablePriority).
+	// highest is the maximum value of a user-defined priority class (upstream:
+	// HighestUserDefinablePriority).
 	highest = 1_000_000_000
 	// systemPrefix begins the names of the built-in classes.
 	systemPrefix = "system-"

@@ -13,7 +13,7 @@ func Totals(s *pod.Spec) pod.ResourceRequirements {
 	limits := pod.Spec{Containers: slices.Clone(s.Containers), InitContainers: slices.Clone(s.InitContainers)}
 	for _, list := range [...][]pod.Container{limits.Containers, limits.InitContainers} {
 		for i := range list {
-			list[i].Resources.Requests = list[i].Resources.Limits // limits add up as requests do
+			list[i].Resources.Requests = list[i].Resources.Limits // reuse Spec.Requests to add up the limits
 		}
 	}
 	total, own := pod.ResourceRequirements{Requests: s.Requests(), Limits: limits.Requests()}, PodLevel(s)
