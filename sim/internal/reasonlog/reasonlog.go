@@ -18,7 +18,7 @@ type Explanation struct {
 	Omitted int
 }
 
-// kept is how many of the first and of the latest explanations of an object are always kept.
+// kept is the number of explanations that are always kept at each end of an object's list.
 const kept = 1000
 
 // Append appends e to the list. If the list is full, it first drops the middle third.
