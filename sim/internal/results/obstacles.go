@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// This file records what holds up a Job or a pod without showing in its status.
+// This file records the obstacles that block a Job or a pod but do not appear in its status.
 
 // A sparse holds a value for a few rows of a table, until they are deleted. Unlike an attachment,
 // it costs nothing while it is unused.
@@ -31,7 +31,7 @@ func (s *sparse[T, V]) set(t *store.Table[T], r *store.Row[T], v V) {
 // A rejection is the API server's latest refusal to create a pod of a Job.
 type rejection struct {
 	err  error
-	pods int // how many pods the Job had had by then
+	pods int // the number of pods that the Job had had at the time of the refusal
 }
 
 // PodRejected records that a pod of the Job could not be created.
@@ -98,7 +98,8 @@ func (rep *Reporter) Held(r *store.Pod) (diagnosis.Cause, bool) {
 	return diagnosis.Cause{}, false
 }
 
-// heldPods counts the Job's pods that are held, and returns the cause for the one that changed first.
+// heldPods counts the Job's pods whose tracking finalizer could not be removed. It also returns the
+// cause for the pod with the oldest revision.
 func (rep *Reporter) heldPods(j *store.Job) (first diagnosis.Cause, pods int) {
 	var revision int64
 	for _, held := range rep.held {

@@ -66,7 +66,7 @@ func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 		}
 	}
 	rec.live.Job.Observe(history.Revision{At: rep.opts.Loop.Now(), Exact: true, Deleted: c.Type == store.Deleted, Object: j})
-	if c.Type == store.Added && rep.opts.Numbering.Pods(c.Row) > 0 { // its pods were imported before it
+	if c.Type == store.Added && rep.opts.Numbering.Pods(c.Row) > 0 { // the Job's pods were imported before the Job
 		for p := range rep.opts.Objects.Pods.All(j.Namespace) {
 			if p.Owner() == c.Row {
 				rep.podChanged(store.Change[pod.Pod]{Type: store.Added, Row: p})
@@ -125,7 +125,8 @@ func (rep *Reporter) podChanged(c store.Change[pod.Pod]) {
 	}
 }
 
-// withContext returns a pod together with the facts that it does not show itself.
+// withContext returns a pod together with the facts that the pod object does not contain, such as
+// the state of its node.
 func (rep *Reporter) withContext(r *store.Pod) diagnosis.Pod {
 	n := rep.opts.Nodes.NodeOf(r)
 	return diagnosis.Pod{

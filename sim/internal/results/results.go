@@ -51,7 +51,7 @@ type Deletion uint8
 
 // These are the kinds of deletion.
 const (
-	ByOther   Deletion = iota // anyone else, or no deletion is in progress
+	ByOther   Deletion = iota // any other component or the user, or no deletion is in progress
 	ByOwner                   // the Job controller or the garbage collector
 	ByCronJob                 // the CronJob controller
 )
@@ -137,7 +137,7 @@ func (rep *Reporter) compute(r *store.Job) (Result, explain.Explanation) {
 	} else {
 		rec.live.Job.Why, _ = rep.flatten(rep.opts.Why(r))
 		rec.live.Held, rec.live.HeldPods = diagnosis.Cause{}, 0
-		if !r.Removed() { // Job adds the sentence, because the pods may outlast the final result
+		if !r.Removed() { // Reporter.Job reports a removed Job's held pods, which may outlast the final result
 			rec.live.Held, rec.live.HeldPods = rep.heldPods(r)
 		}
 		e = rec.live.Explain(l.Now(), rep.activePods(r))

@@ -23,7 +23,7 @@ type podBurst struct {
 	pods  int64
 }
 
-// progressMark changes whenever time advances or a Job gets closer to its end.
+// A progressMark is a value that changes whenever time advances or a Job makes progress.
 type progressMark struct {
 	at            time.Duration
 	succeeded     int32
