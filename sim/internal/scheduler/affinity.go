@@ -52,9 +52,9 @@ func attracts(p, other *pod.Pod) bool {
 // A domain is the set of nodes that have the same value for a topology key.
 type domain struct{ key, value string }
 
-// domainOf returns the node's domain for a key, and whether it has one. If the node is only assumed
-// to have the label, the value is the one that suits the term best: all nodes share a domain for
-// affinity, and each node has its own for anti-affinity.
+// domainOf returns the node's domain for a topology key, and whether the node has one. If the node
+// is only assumed to have the label, domainOf picks the most permissive value: all nodes share one
+// domain for affinity, and each node has its own domain for anti-affinity.
 func domainOf(n *nodes.Node, key string, anti bool) (domain, bool) {
 	value, ok := n.Label(key)
 	if ok || !n.AssumesLabels() {
@@ -81,8 +81,9 @@ func (c domainCounts) add(n *nodes.Node, key string, anti bool, delta int) {
 // InterPodAffinity).
 type neighbors struct {
 	pod *pod.Pod
-	// wanted counts the pods that its affinity selects, and unwanted those that its anti-affinity
-	// selects. hostile counts the pods whose anti-affinity selects it, under the keys hostileKeys.
+	// wanted counts the pods that this pod's affinity selects, and unwanted counts the pods that
+	// its anti-affinity selects. hostile counts the pods whose anti-affinity selects this pod, and
+	// hostileKeys lists the topology keys of those terms.
 	wanted, unwanted, hostile domainCounts
 	hostileKeys               []string
 }
@@ -131,7 +132,7 @@ func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
 // InterPodAffinity.Filter).
 func (b *neighbors) filter(n *nodes.Node) unschedulable.Reasons {
 	for _, t := range affinityTerms(b.pod) {
-		// The first pod of a group that wants to be together may go to any domain.
+		// The first pod of a group with affinity to itself may go to any domain.
 		d, ok := domainOf(n, t.TopologyKey, false)
 		if !ok || b.wanted[d] == 0 && (len(b.wanted) > 0 || !attracts(b.pod, b.pod)) {
 			return unschedulable.Affinity

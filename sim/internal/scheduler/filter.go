@@ -12,7 +12,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// podInfo is a pod with its requests and priority. Those are zero unless pods can differ.
+// podInfo is a pod with its resource requests and priority. These fields are zero unless the
+// cluster treats pods differently (see nodes.Registry.PodsDiffer).
 type podInfo struct {
 	*pod.Pod
 	demand        nodes.Demand
@@ -61,9 +62,9 @@ func filter(n *nodes.Node, p podInfo) unschedulable.Reasons {
 	return 0
 }
 
-// check is like filter, but also applies pod affinity. The node seen is n as withNominated returns
-// it. Pod affinity must hold both with and without the pods nominated for n (upstream:
-// RunFilterPluginsWithNominatedPods).
+// check is like filter, but also applies pod affinity. The argument seen is the result of
+// withNominated for n. Pod affinity must hold both with and without the pods nominated for n
+// (upstream: RunFilterPluginsWithNominatedPods).
 func (s *Scheduler) check(n, seen *nodes.Node, p podInfo) unschedulable.Reasons {
 	reason := filter(seen, p)
 	if reason != 0 || p.neighbors == nil {
@@ -86,7 +87,8 @@ func rejection(reason unschedulable.Reasons, n *nodes.Node, p podInfo) []string 
 	return []string{filterMessages[reason]}
 }
 
-// filterMessages are the messages of the filter plugins. Node.Shortages has those for a full node.
+// filterMessages holds the messages of the filter plugins. The messages for a full node come from
+// Node.Shortages.
 var filterMessages = map[unschedulable.Reasons]string{
 	unschedulable.Cordoned:   "node(s) were unschedulable",
 	unschedulable.Tainted:    "node(s) had untolerated taint(s)",

@@ -57,7 +57,8 @@ func (s *Scheduler) withNominated(n *nodes.Node, p podInfo) *nodes.Node {
 	return seen
 }
 
-// countNominated adds the same pods to p's neighbors if delta is 1, and subtracts them if it is -1.
+// countNominated adds the nominated pods that precede p on n to p's neighbors if delta is 1, and
+// subtracts them if delta is -1.
 func (s *Scheduler) countNominated(n *nodes.Node, p podInfo, delta int) {
 	for _, m := range s.nominations {
 		if m.precedes(p, n) {

@@ -17,9 +17,10 @@ import (
 // reasonPreempted is the reason of a victim's DisruptionTarget condition.
 const reasonPreempted = "PreemptionByScheduler"
 
-// A candidate is a node with the pods that would be preempted there. The lowest cost wins. It
-// consists of the victims' highest priority, the sum of their priorities, their number, and how
-// long the first victim has run (upstream: pickOneNodeForPreemption).
+// A candidate is a node together with the pods that would be preempted there. The candidate with
+// the lowest cost wins. The cost compares, in order, the victims' highest priority, the sum of
+// their priorities, their number, and how long the first victim has run (upstream:
+// pickOneNodeForPreemption).
 type candidate struct {
 	node    *nodes.Node
 	victims []*store.Pod
@@ -89,13 +90,13 @@ func (s *Scheduler) selectVictims(n *nodes.Node, p podInfo) (victims []*store.Po
 	count(-1, lower...)
 	if reason := s.check(n, trial, p); reason != 0 {
 		messages = rejection(reason, trial, p)
-		count(1, lower...) // the neighbors are also used for the other nodes
+		count(1, lower...) // restore the counts, which the other nodes also use
 		return nil, messages
 	}
 	slices.SortStableFunc(lower, func(a, b *store.Pod) int {
 		return cmp.Or(cmp.Compare(s.podInfo(b).priority, s.podInfo(a).priority), s.startTime(a).Compare(s.startTime(b)))
 	})
-	for _, r := range lower { // keep as many as possible
+	for _, r := range lower { // spare as many pods as possible
 		if count(1, r); s.check(n, trial, p) != 0 {
 			count(-1, r)
 			victims = append(victims, r)
@@ -105,7 +106,7 @@ func (s *Scheduler) selectVictims(n *nodes.Node, p podInfo) (victims []*store.Po
 	return victims, nil
 }
 
-// isUnresolvable reports whether removing other pods would not change the node's answer to p.
+// isUnresolvable reports whether removing other pods would not change whether the node accepts p.
 func (s *Scheduler) isUnresolvable(n, seen *nodes.Node, p podInfo) bool {
 	const resolvable = unschedulable.Full | unschedulable.AntiAffinity | unschedulable.ExistingAntiAffinity
 	return n.IsTooSmall(p.demand) || s.check(n, seen, p)&resolvable == 0

@@ -15,7 +15,8 @@ func (s *Scheduler) fixClass(r *store.Pod) {
 
 // classOf returns the pod's priority class, or the zero Class if it has none.
 func (s *Scheduler) classOf(r *store.Pod) policyrules.Class {
-	// A cluster without classes assumes that any named class exists. Its value may be known by now.
+	// A cluster without priority classes admits pods that name any class. That class may have been
+	// created since the pod was admitted.
 	if s.classes.Get(r) == nil && r.Get().Spec.PriorityClassName != "" {
 		s.fixClass(r)
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// attempts is the task of all pending scheduling attempts. The token is an index into slots, which
-// avoids an allocation for each attempt.
+// attempts is the single loop task that runs all pending scheduling attempts. Its token is an index
+// into slots, which avoids an allocation for each attempt.
 type attempts struct {
 	scheduler *Scheduler
 	slots     []attemptSlot

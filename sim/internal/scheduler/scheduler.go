@@ -128,7 +128,7 @@ func (s *Scheduler) schedule(r *store.Pod) {
 	switch {
 	case p.Spec.NodeName != "": // an earlier binding succeeded, but its response was lost
 		s.release(n)
-	case r.Removed() || p.IsTerminal(): // the scheduler does not see these (upstream: NewInformerFactory)
+	case r.Removed() || p.IsTerminal(): // the scheduler does not watch such pods (upstream: NewInformerFactory)
 		s.release(n)
 	case p.DeletionTimestamp != nil: // upstream: skipPodSchedule
 		s.warn(r, "skip schedule deleting pod: "+p.Namespace+"/"+p.Name)
@@ -147,8 +147,9 @@ func (s *Scheduler) schedule(r *store.Pod) {
 	delete(s.bindFailures, r)
 }
 
-// release offers other pods the place on n that a pod turned out not to need. That is unnecessary
-// if pods differ, because all waiting pods have then been retried already.
+// release offers waiting pods the capacity on n that a pod turned out not to need. This is
+// unnecessary if Registry.PodsDiffer is true, because all waiting pods have then been retried
+// already.
 func (s *Scheduler) release(n *nodes.Node) {
 	if n != nil && !s.opts.Nodes.PodsDiffer() {
 		s.capacityFreed(n)
