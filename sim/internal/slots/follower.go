@@ -15,7 +15,7 @@ import (
 type follower struct {
 	opts     *Options
 	owner    *store.CronJob
-	position int // among the followers, to order slots of the same time
+	position int // the index among all followers, which orders slots with the same time
 	schedule cronjob.Schedule
 	end      time.Time
 	yield    func(Slot) bool

@@ -12,10 +12,11 @@ import (
 type outcomes struct {
 	// spans holds the decisions in order of time. Consecutive equal decisions are merged.
 	spans []span
-	// Every slot before undecided has an outcome. undecided is zero if all known slots have one.
-	// upcoming is the time of the next slot.
+	// Every slot before the time undecided has an outcome. undecided is zero if all known slots
+	// have an outcome. upcoming is the time of the next slot.
 	undecided, upcoming time.Time
-	// standing is the outcome of all slots until something changes, or "" if a sync will decide.
+	// standing is the outcome that applies to all further slots until something changes, or "" if
+	// the next sync decides the outcome.
 	standing cronjob.SlotOutcome
 	// overridden is set if standing no longer depends on the controller.
 	overridden bool
@@ -112,7 +113,8 @@ func earlier(a, b time.Time) time.Time {
 	return b
 }
 
-// controllerStopped ends the controller's standing outcome, because the next process syncs again.
+// controllerStopped clears the outcome that the controller's latest sync set for further slots,
+// because the restarted controller syncs again.
 func (o *outcomes) controllerStopped(now time.Time) {
 	o.catchUp(now)
 	if !o.overridden {
