@@ -14,8 +14,8 @@ type archive[T any] interface {
 	restored(*Row[T])
 }
 
-// maxSpare is the most objects that a table keeps for reuse. One sync creates at most that many
-// pods.
+// maxSpare is the maximum number of objects that a table keeps for reuse. One sync creates at most
+// that many pods.
 const maxSpare = 500
 
 func (r *Row[T]) restore() {
@@ -46,7 +46,8 @@ func (t *Table[T]) allocate() *T {
 // podArchive archives pods that have terminated and been counted, because they rarely change.
 type podArchive struct {
 	records podrecord.Records
-	// waiting lists the pods to archive, and restoredPods the archived pods that were read.
+	// waiting lists the pods to archive. restoredPods lists the archived pods that were restored in
+	// order to be read.
 	waiting, restoredPods []*Pod
 }
 

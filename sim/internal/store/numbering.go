@@ -34,8 +34,8 @@ const rememberedNames = 10_000
 type jobNumbers struct {
 	pods      int32
 	unindexed int32 // pods without a completion index
-	// The indexes below started and those in others have had a pod. retried has the number of pods
-	// for each index that has had more than one.
+	// An index has had a pod if it is below started or is in others. retried holds the number of
+	// pods for each index that has had more than one pod.
 	started int
 	others  job.Indexes
 	retried map[int]int32
@@ -124,7 +124,8 @@ func (n *Numbering) podChanged(c Change[pod.Pod]) {
 	}
 }
 
-// number sets a pod's owner, and gives the pod its numbers if that owner is new.
+// number sets a pod's owner. If the owner is new, it also assigns the pod's replica number and
+// ordinal.
 func (n *Numbering) number(r *Pod) {
 	owner := ControllerOf(&n.store.Jobs, r.Get())
 	if owner != nil && owner != r.owner {

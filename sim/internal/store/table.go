@@ -12,8 +12,9 @@ type Table[T any] struct {
 	// revision points to the store's counter. It is nil in a replica.
 	revision *int64
 	rows     map[string]*Row[T]
-	counts   map[string]int // of the rows, by namespace
-	// order lists the rows in creation order. It includes as many removed rows as stale says.
+	counts   map[string]int // the number of rows in each namespace
+	// order lists the rows in creation order. It may still contain removed rows, and stale counts
+	// them.
 	order []*Row[T]
 	stale int
 	// retained is a ring of up to retain removed rows, with the oldest at next.
