@@ -31,7 +31,7 @@ type Controller struct {
 	// queue holds names, as upstream's does. A delayed key outlives a deleted Job, and then applies
 	// to the next Job of that name.
 	queue loop.WorkQueue[store.Key]
-	logs  store.Attachment[job.Job, reasonlog.Log] // on the stored rows
+	logs  store.Attachment[job.Job, reasonlog.Log] // attached to the stored rows, not to the rows of a lagging view
 }
 
 // New returns a Controller that is subscribed to the Jobs of the view.
