@@ -101,7 +101,7 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 			status = s.status
 		}
 		if text := err.Error(); text != "" && !errors.Is(err, e.stdout.err) {
-			fmt.Fprintln(e.stderr, unforged(withWordError(err), args))
+			fmt.Fprintln(e.stderr, escapeForgedLines(formatError(err), args))
 		}
 	}
 	if e.failOnWarning && e.warnings > 0 && status != exitUsage {
@@ -118,9 +118,9 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	return status
 }
 
-// withWordError formats err for printing, with the prefix "error: ". A kubectl error keeps its own
+// formatError formats err for printing, with the prefix "error: ". A kubectl error keeps its own
 // prefix.
-func withWordError(err error) string {
+func formatError(err error) string {
 	text := strings.Join(messages(nil, err), "\n")
 	if _, ok := errors.AsType[*kubectl.Error](err); !ok { // kubectl prints the API server's message in full
 		text = withoutPodRestartPolicy(text, err)
@@ -184,9 +184,9 @@ func isJoined(err error) bool { return reflect.TypeOf(err) == reflect.TypeOf(err
 // beginnings matches a newline followed by the prefix of an error or a warning.
 var beginnings = regexp.MustCompile(`\n(error:|Error from server|Warning:)`)
 
-// unforged escapes the newlines in message if any argument contains one. Otherwise an argument that
+// escapeForgedLines escapes the newlines in message if any argument contains one. Otherwise an argument that
 // the message quotes could forge a line of output.
-func unforged(message string, args []string) string {
+func escapeForgedLines(message string, args []string) string {
 	if strings.Contains(strings.Join(args, ""), "\n") {
 		return legible.Escape(message, "")
 	}
@@ -242,7 +242,7 @@ result as kubectl would. Containers do not really run: you say what they do with
 
 // fitHelp makes help as wide as the terminal.
 func fitHelp(root *cobra.Command, s screen) {
-	if !s.terminal || s.width < leastWrapped {
+	if !s.terminal || s.width < minWrapWidth {
 		return
 	}
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprintf(".FlagUsagesWrapped %d", s.width)))

@@ -171,8 +171,8 @@ func isIdle(err error) bool {
 	return is
 }
 
-// mostGoing is how many unfinished objects an error lists. Package sim uses the same limit.
-const mostGoing = 10
+// maxUnfinishedLines is how many unfinished objects an error lists. Package sim uses the same limit.
+const maxUnfinishedLines = 10
 
 // stillGoing lists the unfinished Jobs, and the unfinished pods whose state the Job lines do not
 // explain.
@@ -201,7 +201,7 @@ func (s *simulation) stillGoing() string {
 		}
 		lines = append(lines, "pod "+w.Pod+": "+state)
 	}
-	return listed(legible.Items(lines, mostGoing))
+	return listed(legible.Items(lines, maxUnfinishedLines))
 }
 
 // podsSoFar returns a phrase such as ", with 3 pods so far", or "" if there have been no pods.

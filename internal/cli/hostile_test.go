@@ -79,8 +79,8 @@ func TestWhatKubectlQuotes(t *testing.T) {
 		assert.Contains(t, stderr, `\nerror: forged`, args)
 		assert.NotContains(t, stderr, "\nerror: forged", args)
 	}
-	assert.Equal(t, "error: a\\nError from server\n  b\nerror: c", withWordError(errors.Join(errors.New("a\nError from server\n  b"), errors.New("error: c"))))
-	assert.Equal(t, "error: error.yaml:1: a\nerror.yaml:2: b", withWordError(errors.New("error.yaml:1: a\nerror.yaml:2: b")))
+	assert.Equal(t, "error: a\\nError from server\n  b\nerror: c", formatError(errors.Join(errors.New("a\nError from server\n  b"), errors.New("error: c"))))
+	assert.Equal(t, "error: error.yaml:1: a\nerror.yaml:2: b", formatError(errors.New("error.yaml:1: a\nerror.yaml:2: b")))
 }
 
 func TestTheNameOfAStoryInADirectory(t *testing.T) {

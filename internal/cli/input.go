@@ -158,9 +158,9 @@ func warningLines(in *load.Input, how string) []string {
 	return legible.Each(in.Warnings, func(w manifest.Warning) string { return w.String() })
 }
 
-// flagsAgain returns the input flags, quoted for a shell, so that a printed command can repeat
+// quotedFlags returns the input flags, quoted for a shell, so that a printed command can repeat
 // them.
-func (in *input) flagsAgain() []string {
+func (in *input) quotedFlags() []string {
 	var words []string
 	add := func(flag string, values ...string) {
 		for _, value := range values {
@@ -181,7 +181,7 @@ func (in *input) flagsAgain() []string {
 	return words
 }
 
-// filesAgain returns the file names, quoted for a shell.
-func (in *input) filesAgain() []string {
+// quotedFiles returns the file names, quoted for a shell.
+func (in *input) quotedFiles() []string {
 	return legible.Each(in.files, quoteFile)
 }

@@ -56,7 +56,7 @@ func writeJUnit(w io.Writer, list []played) error {
 	for _, p := range list {
 		var suite junitSuite
 		if p.err != nil {
-			suite = mistakenSuite(p)
+			suite = invalidStorySuite(p)
 		} else {
 			suite = suiteOf(p.result)
 		}
@@ -94,8 +94,8 @@ func suiteOf(r *story.Result) junitSuite {
 	return suite
 }
 
-// mistakenSuite returns the test suite for an invalid story. Its only test case holds the error.
-func mistakenSuite(p played) junitSuite {
+// invalidStorySuite returns the test suite for an invalid story. Its only test case holds the error.
+func invalidStorySuite(p played) junitSuite {
 	message, _, _ := strings.Cut(p.err.Error(), "\n")
 	c := junitCase{Class: p.name, Name: "mistake", File: p.name, Error: newJUnitFailure(message, p.err.Error())}
 	if at, ok := errors.AsType[*story.Error](p.err); ok {

@@ -73,7 +73,7 @@ func Preview(ctx context.Context, r PreviewRequest) PreviewReport {
 		report.Notes += fmt.Sprintf("Warning: and %d more\n", e.warnings-legible.MaxItems)
 	}
 	if err != nil && err.Error() != "" { // a failed Job is an exit status without a message
-		report.Error = withWordError(r.withLines(err))
+		report.Error = formatError(r.withLines(err))
 	}
 	report.Error, report.Notes = stdinLine.ReplaceAllString(report.Error, "${1}line $2:"), stdinLine.ReplaceAllString(report.Notes, "${1}line $2:")
 	return report

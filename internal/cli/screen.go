@@ -41,13 +41,13 @@ func screenOf(w io.Writer) screen {
 // text returns the options for drawing a text timeline on this screen.
 func (s screen) text() timeline.TextOptions { return timeline.TextOptions{Width: s.width} }
 
-// leastWrapped is the smallest terminal width at which lines are wrapped.
-const leastWrapped = 40
+// minWrapWidth is the smallest terminal width at which lines are wrapped.
+const minWrapWidth = 40
 
 // wrap breaks lines that are wider than the terminal at spaces. Continuation lines start with
 // indent.
 func (s screen) wrap(text, indent string) string {
-	if !s.terminal || s.width < leastWrapped {
+	if !s.terminal || s.width < minWrapWidth {
 		return text
 	}
 	var b strings.Builder

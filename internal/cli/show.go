@@ -83,7 +83,7 @@ func (s *simulation) printEnd() error {
 		case "logs":
 			err = s.printLogs()
 		default:
-			err = s.askShown(get[what]...)
+			err = s.echoAndRunKubectl(get[what]...)
 		}
 		if err != nil {
 			return err
@@ -186,8 +186,8 @@ func (s *simulation) manifests(name string, recursive bool) ([]jobsim.Object, er
 	return in.All(), nil
 }
 
-// askShown prints a kubectl command line, runs the command and prints its output.
-func (s *simulation) askShown(args ...string) error {
+// echoAndRunKubectl prints a kubectl command line, runs the command and prints its output.
+func (s *simulation) echoAndRunKubectl(args ...string) error {
 	args = append(slices.Clone(args), s.inNamespace()...)
 	if s.manyNamespaces() {
 		args = append(args, "-A")

@@ -162,7 +162,7 @@ func (s *simulation) advance(limit time.Duration, over func() bool) error {
 		case progress.steps%1024 == 0 && ctx.Err() != nil:
 			s.ctx = ctx // keep the canceled context, so that later calls stop too
 			return errInterrupted
-		case s.drawn > s.maxBytes/perRevisionDrawn:
+		case s.drawn > s.maxBytes/timelineBytesPerChange:
 			return errPictureTooLarge
 		case limited && (!more || at > end):
 			if end == s.until && s.postponeEnd() {
@@ -179,8 +179,8 @@ func (s *simulation) advance(limit time.Duration, over func() bool) error {
 	return nil
 }
 
-// perRevisionDrawn is roughly how many bytes a timeline needs for each object change.
-const perRevisionDrawn = 500
+// timelineBytesPerChange is roughly how many bytes a timeline needs for each object change.
+const timelineBytesPerChange = 500
 
 var errPictureTooLarge = &sim.BoundError{Kind: sim.ByteBound}
 

@@ -131,7 +131,7 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	if err := o.checkAxes(in, o.job, o.sweep.Axes, e); err != nil {
 		return err
 	}
-	o.sweep.Scenario, o.sweep.Input, o.sweep.Replay = scenario, in.Sum, o.scenarioAgain(scenario.Objects)
+	o.sweep.Scenario, o.sweep.Input, o.sweep.Replay = scenario, in.Sum, o.scenarioArgs(scenario.Objects)
 	o.sweep.FullSimulator = o.engine == engineFull
 	warnOfLastAttempt(scenario, o.sweep.Axes, e)
 	if !o.quiet {
@@ -210,9 +210,9 @@ func writeResult(w io.Writer, r *sweep.Result, format string, s screen) error {
 // untilFlag is the flag that limits the virtual time of a run.
 const untilFlag = "--until"
 
-// scenarioAgain returns the flags and files with which jobsim run simulates the same scenario.
-func (o *sweepOptions) scenarioAgain(objects []jobsim.Object) string {
-	words := o.flagsAgain()
+// scenarioArgs returns the flags and files with which jobsim run simulates the same scenario.
+func (o *sweepOptions) scenarioArgs(objects []jobsim.Object) string {
+	words := o.quotedFlags()
 	if slices.ContainsFunc(objects, func(object jobsim.Object) bool { _, is := object.(*cronjob.CronJob); return is }) {
 		words = append(words, "--once")
 	}
@@ -222,7 +222,7 @@ func (o *sweepOptions) scenarioAgain(objects []jobsim.Object) string {
 	if o.until != aYear {
 		words = append(words, untilFlag, o.until.String())
 	}
-	return strings.Join(append(words, o.filesAgain()...), " ")
+	return strings.Join(append(words, o.quotedFiles()...), " ")
 }
 
 // replay returns the jobsim run command line that reproduces one run of a sweep.

@@ -117,7 +117,7 @@ func (s *podSync) waitsToStop() bool {
 	if s.cadence == nil || !s.progress.over() || s.terminal {
 		return false
 	}
-	if s.stoppedBefore && (s.alive || !s.wasGivenUp()) {
+	if s.stoppedBefore && (s.alive || !s.stoppedPodForProbe()) {
 		return false // the whole pod is already stopping, not just containers that failed a probe
 	}
 	left := s.seen(s.lastEnd).Add(relistPeriod).Sub(s.now)

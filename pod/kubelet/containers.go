@@ -170,7 +170,7 @@ func (s *podSync) showExited(i int, old *pod.ContainerStatus, status *pod.Contai
 // was deleted.
 func (s *podSync) waitingAfter(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
 	switch {
-	case s.endsWell(i), s.mustShowEnd(i, old):
+	case s.initSucceeded(i), s.mustShowEnd(i, old):
 	case s.due(i):
 		return s.waiting(i, old)
 	case (s.stopping || s.isRestartingAll()) && !s.deleted && !s.endedForGood(i):
@@ -179,8 +179,8 @@ func (s *podSync) waitingAfter(i int, old *pod.ContainerStatus) *pod.ContainerSt
 	return nil
 }
 
-// endsWell reports whether the newest run of an init container has ended with exit code 0.
-func (s *podSync) endsWell(i int) bool {
+// initSucceeded reports whether the newest run of an init container has ended with exit code 0.
+func (s *podSync) initSucceeded(i int) bool {
 	r := s.run(i)
 	return i < s.inits && r.State == Exited && r.ExitCode == 0
 }

@@ -57,7 +57,7 @@ func sameSecond(a, b time.Time) bool { return a.Unix() == b.Unix() }
 // kubelet repeats the event on every sync during the back-off.
 func (s *podSync) noteCrashWait(i int, old *pod.ContainerStatus, wait step) {
 	r := s.run(i)
-	known := r.endShownBy(old) && (old.State.Waiting != nil || s.endsWell(i) || s.cadence != nil)
+	known := r.endShownBy(old) && (old.State.Waiting != nil || s.initSucceeded(i) || s.cadence != nil)
 	if !known {
 		s.becauseCrashLoop(i, wait)
 	}
@@ -70,7 +70,7 @@ func (s *podSync) noteCrashWait(i int, old *pod.ContainerStatus, wait step) {
 // notePullWait records the events for a failed image pull and, a moment later, the events for its
 // back-off.
 func (s *podSync) notePullWait(i int, old *pod.ContainerStatus, wait step) {
-	hasFailed, backsOff := s.newOfPull(s.run(i), waitingReason(old))
+	hasFailed, backsOff := s.pendingPullEvents(s.run(i), waitingReason(old))
 	if hasFailed {
 		s.note(notePullFailed, i, s.run(i).PullError)
 		s.note(noteError, i, pod.ReasonErrImagePull)
@@ -82,9 +82,9 @@ func (s *podSync) notePullWait(i int, old *pod.ContainerStatus, wait step) {
 	}
 }
 
-// newOfPull reports whether a pull failure and a pull back-off still need their events. With a
+// pendingPullEvents reports whether a pull failure and a pull back-off still need their events. With a
 // Cadence the status lags behind, so every Sync records an event.
-func (s *podSync) newOfPull(r *Run, shown string) (hasFailed, backsOff bool) {
+func (s *podSync) pendingPullEvents(r *Run, shown string) (hasFailed, backsOff bool) {
 	switch {
 	case s.cadence != nil:
 		return s.now.Equal(r.PullFailed), s.now.After(r.PullFailed)

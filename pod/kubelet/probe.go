@@ -18,10 +18,10 @@ const (
 	ReadinessProbe
 )
 
-// probeWords holds the name of each probe kind as it appears in kubelet events.
-var probeWords = [...]string{StartupProbe: "Startup", LivenessProbe: "Liveness", ReadinessProbe: "Readiness"}
+// probeKindNames holds the name of each probe kind as it appears in kubelet events.
+var probeKindNames = [...]string{StartupProbe: "Startup", LivenessProbe: "Liveness", ReadinessProbe: "Readiness"}
 
-func (k ProbeKind) word() string { return strings.ToLower(probeWords[k]) }
+func (k ProbeKind) word() string { return strings.ToLower(probeKindNames[k]) }
 
 // Of returns c's startup, liveness or readiness probe, as selected by k. It
 // returns nil if the container has no such probe.
@@ -114,7 +114,7 @@ func (p *Probing) IsNew(r *Run) bool { return p != nil && r != nil && p.run != r
 // caller must then call [Kubelet.Sync]. Call Look whenever a probe is due, even
 // if you skip the probe because of initialDelaySeconds.
 func (p *Probing) Look(r *Run) (isNew bool) {
-	if !p.IsNew(r) || p.Kind == 0 || int(p.Kind) >= len(probeWords) {
+	if !p.IsNew(r) || p.Kind == 0 || int(p.Kind) >= len(probeKindNames) {
 		return false
 	}
 	p.run, p.isHeld = r.Number, false
@@ -153,10 +153,10 @@ func (p *Probing) Note(c *pod.Container, r *Run, found ProbeResult) (hasChanged 
 // The arguments are the pod, the container's index as in [pod.Spec.Container],
 // and the probe's output.
 func (k ProbeKind) Unhealthy(p *pod.Pod, i int, output string) jobsim.EventNote {
-	if p == nil || p.Spec.Container(i) == nil || int(k) >= len(probeWords) || k == 0 {
+	if p == nil || p.Spec.Container(i) == nil || int(k) >= len(probeKindNames) || k == 0 {
 		return jobsim.EventNote{}
 	}
 	s := podSync{pod: p, inits: len(p.Spec.InitContainers)}
-	s.note(noteProbeFailed, i, probeWords[k]+" probe failed: "+output)
+	s.note(noteProbeFailed, i, probeKindNames[k]+" probe failed: "+output)
 	return s.events[0]
 }

@@ -86,7 +86,7 @@ func (s *podSync) restartAll() {
 			stopped = n + 1
 		}
 	}
-	if s.waitForLook() {
+	if s.delaysInstantRestart() {
 		return
 	}
 	s.noteEnded(stopped, s.size)
@@ -117,10 +117,10 @@ func (s *podSync) noteEnded(from, to int) {
 	}
 }
 
-// waitForLook reports whether the restart must be delayed because a run took zero time. The delay
+// delaysInstantRestart reports whether the restart must be delayed because a run took zero time. The delay
 // lasts until a real kubelet's next sync. Without it, a pod that restarts all its containers
 // endlessly would never let time advance.
-func (s *podSync) waitForLook() bool {
+func (s *podSync) delaysInstantRestart() bool {
 	for i := range s.size {
 		r := s.run(i)
 		if r.State != Exited || r.FinishedAt.After(r.StartedAt) && !r.StartFailed || !s.justFailed(r.FinishedAt) {

@@ -101,7 +101,7 @@ func (s *podSync) becauseWait(until time.Time, rule *jobsim.Rule, text string, a
 // restarts it.
 func (s *podSync) becauseOfRule(i int, old *pod.ContainerStatus) {
 	r, c := s.run(i), s.container(i)
-	if r.State != Exited || r.endShownBy(old) || s.endsWell(i) && !c.RestartsAllContainers(r.ExitCode) {
+	if r.State != Exited || r.endShownBy(old) || s.initSucceeded(i) && !c.RestartsAllContainers(r.ExitCode) {
 		return
 	}
 	n := c.RestartRule(r.ExitCode)

@@ -51,7 +51,7 @@ func (s *podSync) decide() Decision {
 	if s.settled() {
 		return d
 	}
-	if !s.stopping && !s.alive && s.restart == restartNone && s.wasGivenUp() {
+	if !s.stopping && !s.alive && s.restart == restartNone && s.stoppedPodForProbe() {
 		d.Actions = s.abandon()
 		return d
 	}
@@ -122,8 +122,8 @@ func (s *podSync) findStage() {
 	if s.hadFailed() {
 		s.eviction = nil // the pod failed before the eviction
 	}
-	s.stopping = s.deleted || s.terminal || s.overdue || s.eviction != nil || s.progress.over() || s.isGivenUp()
-	s.anew = s.startsAnew()
+	s.stopping = s.deleted || s.terminal || s.overdue || s.eviction != nil || s.progress.over() || s.stopsPodForProbe()
+	s.anew = s.restartsAfterProbe()
 	if s.isReplacing() || s.anew {
 		s.deleted, s.overdue, s.eviction, s.stopping = false, false, nil, false
 	}

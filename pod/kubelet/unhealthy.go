@@ -42,7 +42,7 @@ func (r *Run) hasFailedProbe() bool { return r.Liveness == ProbeFailure || r.Sta
 func (s *podSync) findUnhealthy() *failedProbe {
 	found := -1
 	for n := range s.size {
-		i := s.inTurnToFail(n)
+		i := s.probeKillOrder(n)
 		r := s.run(i)
 		if (r.isUnhealthy() || r.Marked && r.State == Exited) && (found < 0 || r.Replacing && (!s.run(found).Replacing || !r.Marked)) {
 			found = i
@@ -57,11 +57,11 @@ func (s *podSync) findUnhealthy() *failedProbe {
 	return &failedProbe{found, StartupProbe}
 }
 
-// inTurnToFail returns the index of the n-th container in the order used to stop containers that
+// probeKillOrder returns the index of the n-th container in the order used to stop containers that
 // failed a probe: sidecars in reverse order, then regular containers. Upstream iterates over a map
 // (ContainersToKill in computePodActions). With two entries, that gives insertion order seven times
 // out of eight.
-func (s *podSync) inTurnToFail(n int) int {
+func (s *podSync) probeKillOrder(n int) int {
 	if n < s.inits {
 		return s.inits - 1 - n
 	}
@@ -75,9 +75,9 @@ func (s *podSync) isReplacing() bool {
 	return s.unhealthy != nil && s.run(s.unhealthy.container).Replacing
 }
 
-// startsAnew reports whether a container that was just stopped for a failed probe restarts now. The
+// restartsAfterProbe reports whether a container that was just stopped for a failed probe restarts now. The
 // kubelet restarts it before handling anything else, such as a later probe failure.
-func (s *podSync) startsAnew() bool {
+func (s *podSync) restartsAfterProbe() bool {
 	for i := range s.size {
 		if !s.isReplacing() && s.run(i).Replacing && s.isReplaced(i) {
 			return true
@@ -86,10 +86,10 @@ func (s *podSync) startsAnew() bool {
 	return false
 }
 
-// isGivenUp reports whether stopping the container that failed a probe would leave the pod with
+// stopsPodForProbe reports whether stopping the container that failed a probe would leave the pod with
 // nothing to run. The kubelet then stops the whole pod (upstream: KillPod in computePodActions).
-func (s *podSync) isGivenUp() bool {
-	if s.wasGivenUp() {
+func (s *podSync) stopsPodForProbe() bool {
+	if s.stoppedPodForProbe() {
 		return s.alive
 	}
 	if s.unhealthy == nil || !s.progress.initialized || s.isReplacing() {
@@ -103,8 +103,8 @@ func (s *podSync) isGivenUp() bool {
 	return true
 }
 
-// wasGivenUp reports whether an earlier Sync began to stop the whole pod because of a failed probe.
-func (s *podSync) wasGivenUp() bool {
+// stoppedPodForProbe reports whether an earlier Sync began to stop the whole pod because of a failed probe.
+func (s *podSync) stoppedPodForProbe() bool {
 	for i := s.inits; i < s.size && s.stoppedBefore; i++ {
 		if r := s.run(i); r.Stopping && r.hasFailedProbe() && s.neverRestarts(i) {
 			return true

@@ -29,9 +29,9 @@ const (
 	noteDeadlineExceeded          // the pod exceeded activeDeadlineSeconds
 )
 
-// noteWords holds the type, reason and message template of each kind of event, spelled as in the
+// eventTemplates holds the type, reason and message template of each kind of event, spelled as in the
 // kubelet. fill expands the placeholders {image}, {container}, {pod} and {detail}.
-var noteWords = [...]struct {
+var eventTemplates = [...]struct {
 	eventType       jobsim.EventType
 	reason, message string
 }{
@@ -59,7 +59,7 @@ const messageNeverPull = `Container image "{image}" is not present with pull pol
 
 // note records an event about the i-th container, or about the whole pod if i is -1.
 func (s *podSync) note(kind noteKind, i int, detail string) {
-	words := &noteWords[kind]
+	words := &eventTemplates[kind]
 	s.events = append(s.events, jobsim.EventNote{
 		Type: words.eventType, Reason: words.reason,
 		Message: s.fill(words.message, i, detail), FieldPath: s.fieldPath(i),

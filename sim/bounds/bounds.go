@@ -206,9 +206,9 @@ func (s *subject) isPlain() bool {
 // isOneRound reports whether all pods begin together.
 func (s *subject) isOneRound() bool { return s.slots <= createdAtOnce && s.completions <= s.slots }
 
-// isLine reports whether pods run one at a time and every pod has the same effect on what follows:
+// isSequential reports whether pods run one at a time and every pod has the same effect on what follows:
 // either the first success ends the Job, or all runs have the same outcome.
-func (s *subject) isLine() bool {
+func (s *subject) isSequential() bool {
 	return s.slots == 1 && (s.completions == 1 || !s.perIndex && (!s.pods.maySucceed || !s.pods.mayFail))
 }
 

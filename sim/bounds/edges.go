@@ -25,7 +25,7 @@ func (s *subject) isUnique() bool {
 // isMonotone reports whether longer runs and more failures always make the Job end later. If so,
 // the extreme run times give the extreme end times; see the package documentation.
 func (s *subject) isMonotone() bool {
-	return s.isPlain() && (s.isLine() || s.isOneRound() && !s.pods.mayFail) && !s.mayForgetCrashLoop()
+	return s.isPlain() && (s.isSequential() || s.isOneRound() && !s.pods.mayFail) && !s.mayForgetCrashLoop()
 }
 
 // earliest returns the lower bound on the Job's end time.
@@ -39,7 +39,7 @@ func (s *subject) earliest() End {
 	isBeforeDeadline := s.deadline == 0 || best.At < s.deadline
 	isStopped := best.End == job.ReasonDeadlineExceeded || s.restarts && best.End != string(job.Complete)
 	isSoonest := s.isMonotone() && (s.pods.stop == 0 || !isStopped)
-	if s.isUnique() || isBeforeDeadline && !s.leavesOut() && (isSoonest || s.isSoonestComplete(best)) {
+	if s.isUnique() || isBeforeDeadline && !s.skippedPlans() && (isSoonest || s.isSoonestComplete(best)) {
 		e.At, e.IsExact, e.Why = best.At, true, "every run is as short as possible, and no other number of failures ends sooner"
 	}
 	return e
@@ -66,10 +66,10 @@ func (s series) at() time.Duration {
 // never is a series that does not end.
 var never = series{runs: 1, each: math.MaxInt64}
 
-// soonNoticed returns the minimum time that the controller takes to notice that a pod has ended.
+// minNoticeDelay returns the minimum time that the controller takes to notice that a pod has ended.
 // The controller batches changes for one second, but an earlier pod change, such as an init
 // container exiting, may already have started that second.
-func (s *subject) soonNoticed() time.Duration {
+func (s *subject) minNoticeDelay() time.Duration {
 	if s.pods.endAtOnce() && (s.slots == 1 || s.pods.endsWithRun()) {
 		return time.Second
 	}
@@ -81,7 +81,7 @@ func (s *subject) completion() series {
 	if !s.pods.maySucceed {
 		return never
 	}
-	c := series{runs: ceil(s.completions, s.slots), each: s.pods.shortest, noticed: s.soonNoticed()}
+	c := series{runs: ceil(s.completions, s.slots), each: s.pods.shortest, noticed: s.minNoticeDelay()}
 	if s.job.Spec.SuccessPolicy != nil { // one successful index may satisfy the policy
 		c.runs = 1
 	}
@@ -95,7 +95,7 @@ func (s *subject) completion() series {
 func (s *subject) failure() series {
 	const shortestDelay = 9 * time.Second // the 10s back-off, measured from a time rounded down to the second
 	_, ofJob := s.culprits[job.ActionFailJob]
-	f := series{runs: ceil(s.limit+1, s.slots), each: s.pods.soonest, noticed: s.soonNoticed()}
+	f := series{runs: ceil(s.limit+1, s.slots), each: s.pods.soonest, noticed: s.minNoticeDelay()}
 	switch {
 	case !s.pods.mayFail:
 		return never
@@ -145,7 +145,7 @@ func (s *subject) latest() End {
 			return End{IsEndless: true, IsExact: true, Why: waited, Path: s.paths[i]}
 		}
 	}
-	if s.pods.mayHang && s.deadline == 0 && s.leavesOut() { // the path that hangs has too many runs to be shown
+	if s.pods.mayHang && s.deadline == 0 && s.skippedPlans() { // the path that hangs has too many runs to be shown
 		return End{IsEndless: true, IsExact: true, Why: waited}
 	}
 	if c, ok := s.culprits[job.ActionIgnore]; ok && s.deadline == 0 {
@@ -158,14 +158,14 @@ func (s *subject) latest() End {
 	}
 	e := End{At: bound, IsExact: best.At == bound, Why: why, Path: *best}
 	isBeforeDeadline := s.deadline == 0 || best.At < s.deadline
-	if s.isUnique() || s.isMonotone() && isBeforeDeadline && !s.pods.mayHang && !s.leavesOut() {
+	if s.isUnique() || s.isMonotone() && isBeforeDeadline && !s.pods.mayHang && !s.skippedPlans() {
 		e.At, e.IsExact, e.Why = best.At, true, "every run is as long as possible, and no other number of failures ends later"
 	}
 	return e
 }
 
-// leavesOut reports whether any plan was skipped because it was too large to simulate.
-func (s *subject) leavesOut() bool { return len(s.paths) < len(s.plans()) }
+// skippedPlans reports whether any plan was skipped because it was too large to simulate.
+func (s *subject) skippedPlans() bool { return len(s.paths) < len(s.plans()) }
 
 func product(a, b int64) int64 { return int64(times(a, time.Duration(b))) }
 
@@ -218,7 +218,7 @@ func (s *subject) most() Pods {
 		return p
 	}
 	p.Path, p.IsExact = *best, best.Pods == p.Most
-	if !p.IsExact && (s.isUnique() || s.isMonotone() && !s.leavesOut()) {
+	if !p.IsExact && (s.isUnique() || s.isMonotone() && !s.skippedPlans()) {
 		p.Most, p.IsExact, p.Why = best.Pods, true, "with the shortest runs the most pods begin before the deadline"
 	}
 	return p

@@ -95,17 +95,17 @@ func (f failingWorkload) MayReject() bool {
 // Lasts reports whether a container that hangs or cannot start will do so on every retry.
 func (f failingWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	i, ok := f.w.(*workload.Instance)
-	return ok && keepsEnd(&o) && i.Lasts(a, o)
+	return ok && hangsOrCannotStart(&o) && i.Lasts(a, o)
 }
 
-// keepsEnd reports whether a run hangs or cannot start. Failing does not change such runs.
-func keepsEnd(o *workload.Outcome) bool {
+// hangsOrCannotStart reports whether a run hangs or cannot start. Failing does not change such runs.
+func hangsOrCannotStart(o *workload.Outcome) bool {
 	return o.Err != nil || o.Hang || o.StartError != "" || o.PullError != "" || o.ConfigError != "" || o.AdmissionError != ""
 }
 
 func (f failingWorkload) Run(a workload.Attempt) workload.Outcome {
 	o := f.w.Run(a)
-	if keepsEnd(&o) {
+	if hangsOrCannotStart(&o) {
 		return o
 	}
 	// Sample after the wrapped workload has run. If the result then stays the same, the run is

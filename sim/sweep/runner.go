@@ -112,7 +112,7 @@ func (r *runner) take() (block, bool) {
 
 // work is the loop of one worker. It runs blocks until none are left.
 func (r *runner) work(ctx context.Context) error {
-	w := workplace{cluster: new(sim.Cluster), runs: make([]Ran, 0, r.size), fast: map[int]*fastPath{}}
+	w := workerState{cluster: new(sim.Cluster), runs: make([]Ran, 0, r.size), fast: map[int]*fastPath{}}
 	for {
 		b, ok := r.take()
 		if !ok {
@@ -124,16 +124,16 @@ func (r *runner) work(ctx context.Context) error {
 	}
 }
 
-// workplace holds the memory that a worker reuses between runs: a cluster and a buffer for the
+// workerState holds the memory that a worker reuses between runs: a cluster and a buffer for the
 // results of a block.
-type workplace struct {
+type workerState struct {
 	cluster *sim.Cluster
 	runs    []Ran
 	fast    map[int]*fastPath // by point
 }
 
 // fastPath returns the worker's fastPath for a point.
-func (r *runner) fastPath(point int, w *workplace) *fastPath {
+func (r *runner) fastPath(point int, w *workerState) *fastPath {
 	if w.fast[point] == nil {
 		w.fast[point] = r.points[point].scenario.fastPath()
 	}
@@ -150,7 +150,7 @@ func (r *runner) fallBack(cause string) {
 }
 
 // serve simulates the runs of a block. It returns an error only if ctx is done.
-func (r *runner) serve(ctx context.Context, b block, w *workplace) error {
+func (r *runner) serve(ctx context.Context, b block, w *workerState) error {
 	runs := w.runs[:0]
 	pause := func() error { // called during a long run, to count the runs before it
 		r.bring(b, runs, nil)

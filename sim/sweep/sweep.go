@@ -186,9 +186,9 @@ func newRan(number int64, seed uint64, t sim.Totals, elapsed time.Duration) Ran 
 	return Ran{Run: number, Seed: seed, End: end, Took: took, Totals: t}
 }
 
-// stepsToPause is the number of steps between two calls of pause, which is roughly ten
+// stepsBetweenPauses is the number of steps between two calls of pause, which is roughly ten
 // milliseconds.
-const stepsToPause = 4096
+const stepsBetweenPauses = 4096
 
 // runSteps runs the cluster until done says so, or until a step or a pause returns an error.
 func runSteps(c *sim.Cluster, done func() (bool, error), pause func() error) error {
@@ -199,7 +199,7 @@ func runSteps(c *sim.Cluster, done func() (bool, error), pause func() error) err
 		if err := c.Step(); err != nil {
 			return err
 		}
-		if steps%stepsToPause == 0 {
+		if steps%stepsBetweenPauses == 0 {
 			if err := pause(); err != nil {
 				return err
 			}

@@ -91,8 +91,8 @@ func (e *UnmatchedError) missing() string {
 	return "no entry for " + e.Unit + " " + e.Value
 }
 
-// keysNamed is the maximum number of entries that an UnmatchedError lists.
-const keysNamed = 4
+// maxKeysInError is the maximum number of entries that an UnmatchedError lists.
+const maxKeysInError = 4
 
 func (e *UnmatchedError) present() string {
 	switch len(e.Keys) {
@@ -101,5 +101,5 @@ func (e *UnmatchedError) present() string {
 	case 1:
 		return "there is only " + legible.Line(e.Keys[0])
 	}
-	return "there are " + legible.Line(strings.Join(legible.Items(e.Keys, keysNamed), ", "))
+	return "there are " + legible.Line(strings.Join(legible.Items(e.Keys, maxKeysInError), ", "))
 }

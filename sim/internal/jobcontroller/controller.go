@@ -109,7 +109,7 @@ func New(opts Options) *Controller {
 	c := &Controller{opts: opts, jobs: store.Attach[jobState](opts.View.Jobs), pods: store.Attach[podState](opts.View.Pods)}
 	retry := c.opts.Settings.RetryAfter
 	c.queue = loop.NewWorkQueue(opts.Loop, retry, c.sync)
-	c.queue.FailsAgain, c.queue.Futile = c.failsAgain, c.replacesInVain
+	c.queue.FailsAgain, c.queue.Futile = c.failsAgain, c.replacesPreemptedForever
 	c.orphans = newOrphans(loop.NewWorkQueue(opts.Loop, retry, c.syncOrphan))
 	c.orphans.queue.FailsAgain = c.releaseFailsAgain
 	c.unowned = newUnowned()
@@ -165,9 +165,9 @@ func (c *Controller) failsAgain(key store.Key) bool {
 	return c.opts.Client.WillRejectPod(p)
 }
 
-// replacesInVain reports whether the sync that is due after the delay only replaces pods that will
+// replacesPreemptedForever reports whether the sync that is due after the delay only replaces pods that will
 // be preempted again. A sync within the batching delay may have a finished pod to count.
-func (c *Controller) replacesInVain(key store.Key, delay time.Duration) bool {
+func (c *Controller) replacesPreemptedForever(key store.Key, delay time.Duration) bool {
 	r := c.opts.View.Jobs.Find(key.Namespace, key.Name)
 	return r != nil && delay > c.opts.Settings.SyncDelay() && !hasDeadline(r.Get()) && c.opts.PreemptsForever(r.Origin())
 }

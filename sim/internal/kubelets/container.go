@@ -27,7 +27,7 @@ type container struct {
 	// prepared is set if outcome belongs to the next run, which has not started.
 	prepared bool
 	// sameLength counts the consecutive preceding outcomes that had the same duration. It stops at
-	// surelyConstant.
+	// constantLengthRuns.
 	sameLength uint8
 	attempt    workload.Attempt
 	job        *store.Job // the latest Job that owned the pod during an attempt, or nil

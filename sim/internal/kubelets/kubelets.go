@@ -130,13 +130,13 @@ func (k *Kubelets) podChanged(c store.Change[pod.Pod]) {
 		k.podRemoved(r)
 	case w == nil && n != nil && !n.Lost && (c.Type == store.Added || c.Old.Spec.NodeName != p.Spec.NodeName):
 		k.Start(r)
-	case w != nil && !w.view.offline && c.Type == store.Modified && hastensDeletion(c.Old, p):
+	case w != nil && !w.view.offline && c.Type == store.Modified && startsOrShortensDeletion(c.Old, p):
 		w.queueSync()
 	}
 }
 
-// hastensDeletion reports whether a change starts a pod's deletion or shortens its grace period.
-func hastensDeletion(old, p *pod.Pod) bool {
+// startsOrShortensDeletion reports whether a change starts a pod's deletion or shortens its grace period.
+func startsOrShortensDeletion(old, p *pod.Pod) bool {
 	return p.DeletionTimestamp != nil &&
 		(old.DeletionTimestamp == nil || *old.DeletionGracePeriodSeconds != *p.DeletionGracePeriodSeconds)
 }

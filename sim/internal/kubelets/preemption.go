@@ -35,9 +35,9 @@ const (
 	endlessStreakPerPod = 64
 )
 
-// hopelessMeans is a multiple of the mean time between preemptions. Fewer than one pod in a million
+// maxSurvivableIntervals is a multiple of the mean time between preemptions. Fewer than one pod in a million
 // runs for that long without being preempted.
-const hopelessMeans = 14
+const maxSurvivableIntervals = 14
 
 // planPreemption schedules the pod's preemption, if there is one.
 func (w *podWorker) planPreemption() {
@@ -108,7 +108,7 @@ func (w *podWorker) couldFinish() bool {
 		if c.outcome.Checkpoint > 0 {
 			left = min(left, c.outcome.Checkpoint)
 		}
-		if c.activity == working && !c.outcome.Hang && left/hopelessMeans < o.PreemptEvery {
+		if c.activity == working && !c.outcome.Hang && left/maxSurvivableIntervals < o.PreemptEvery {
 			return true
 		}
 	}

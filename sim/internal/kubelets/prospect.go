@@ -129,15 +129,15 @@ func (c *container) blocksNext() bool {
 	return next.Number == 0 && next.Image != kubelet.ImageFailed && next.ConfigError == ""
 }
 
-// surelyConstant is the number of equally long runs after which their length counts as constant.
-const surelyConstant = 64
+// constantLengthRuns is the number of equally long runs after which their length counts as constant.
+const constantLengthRuns = 64
 
 // neverStartsUp reports whether no run like the latest can pass its startup probe. A run that exits
 // by itself may eventually be probed in time, unless it is always too short.
 func (c *container) neverStartsUp() bool {
 	// The delay counts from the start in whole seconds, so it can end up to a second earlier.
 	delay := apitime.Seconds(int64(c.spec().StartupProbe.InitialDelaySeconds)) - time.Second
-	tooShort := c.sameLength == surelyConstant && !c.outcome.Hang && c.outcome.After < max(delay, c.currentHealth().AnswersAfter)
+	tooShort := c.sameLength == constantLengthRuns && !c.outcome.Hang && c.outcome.After < max(delay, c.currentHealth().AnswersAfter)
 	return tooShort || c.run().StartFailed || c.run().Startup == kubelet.ProbeFailure
 }
 

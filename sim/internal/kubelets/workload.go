@@ -41,7 +41,7 @@ func (c *container) prepareOutcome() {
 		c.attempt.Job, c.attempt.Created, c.job = owner.Get().Name, owner.Get().CreationTimestamp, owner
 	}
 	before := c.outcome.After
-	c.outcome, c.sameLength = c.nextOutcome(), min(c.sameLength+1, surelyConstant)
+	c.outcome, c.sameLength = c.nextOutcome(), min(c.sameLength+1, constantLengthRuns)
 	if c.outcome.After != before {
 		c.sameLength = 0
 	}

@@ -18,7 +18,7 @@ const indexKey = job.CompletionIndexAnnotation
 // indexed holds the index-dependent fields that are derived from a pod's name.
 type indexed struct{ generateName, hostname, index string }
 
-func indexedBy(name string) indexed {
+func indexFieldsOf(name string) indexed {
 	end := strings.LastIndexByte(name, '-')
 	hostname := name[:max(0, end)]
 	return indexed{name[:end+1], hostname, hostname[strings.LastIndexByte(hostname, '-')+1:]}
@@ -29,9 +29,9 @@ type others struct{ labels, annotations []entry }
 
 type entry struct{ key, value string }
 
-// othersOf returns a pod's labels and annotations without the completion index, or nil if the pod
+// sharedMetadataOf returns a pod's labels and annotations without the completion index, or nil if the pod
 // has no index.
-func othersOf(p *pod.Pod) *others {
+func sharedMetadataOf(p *pod.Pod) *others {
 	if p.Labels[indexKey] == "" || p.Annotations[indexKey] == "" {
 		return nil
 	}
@@ -50,7 +50,7 @@ func withoutIndex(m map[string]string) (entries []entry) {
 // match reports whether the pod has exactly the labels and annotations in o plus a completion
 // index, and whether its index, generateName and hostname agree with its name.
 func (o *others) match(p *pod.Pod) bool {
-	in := indexedBy(p.Name)
+	in := indexFieldsOf(p.Name)
 	return in.index != "" && p.GenerateName == in.generateName && p.Spec.Hostname == in.hostname &&
 		has(p.Labels, o.labels, in.index) && has(p.Annotations, o.annotations, in.index)
 }
@@ -68,7 +68,7 @@ func has(m map[string]string, entries []entry, index string) bool {
 // setIndex derives the index-dependent fields of p from its name. p is a shallow copy of a model,
 // so setIndex clones the maps that it changes.
 func setIndex(p *pod.Pod) {
-	in := indexedBy(p.Name)
+	in := indexFieldsOf(p.Name)
 	p.GenerateName, p.Spec.Hostname = in.generateName, in.hostname
 	p.Labels, p.Annotations = maps.Clone(p.Labels), maps.Clone(p.Annotations)
 	p.Labels[indexKey], p.Annotations[indexKey] = in.index, in.index

@@ -14,12 +14,12 @@ import (
 func (m *model) isLike(a *pod.Pod) bool {
 	b := &m.pod
 	return a.TypeMeta == b.TypeMeta && isLikeMeta(&a.ObjectMeta, &b.ObjectMeta) &&
-		isLikeSpec(&a.Spec, &b.Spec) && isLikeStatus(&a.Status, &b.Status) && m.isLabelledLike(a)
+		isLikeSpec(&a.Spec, &b.Spec) && isLikeStatus(&a.Status, &b.Status) && m.matchesIndexFields(a)
 }
 
-// isLabelledLike reports whether the pod matches the model in the fields that can depend on the
+// matchesIndexFields reports whether the pod matches the model in the fields that can depend on the
 // completion index: labels, annotations, generateName and hostname.
-func (m *model) isLabelledLike(p *pod.Pod) bool {
+func (m *model) matchesIndexFields(p *pod.Pod) bool {
 	if m.others != nil {
 		return m.others.match(p)
 	}

@@ -18,13 +18,13 @@ import (
 // of Go's allocator.
 type Record struct {
 	model *model
-	times *moments // may be shared by pods with identical timestamps
+	times *timestamps // may be shared by pods with identical timestamps
 	name  string
 	uid   [16]byte
 }
 
-// moments holds the distinct timestamps of a pod, in seconds since the creation of the model's pod.
-type moments [maxTimes]int32
+// timestamps holds the distinct timestamps of a pod, in seconds since the creation of the model's pod.
+type timestamps [maxTimes]int32
 
 // maxTimes is the maximum number of distinct timestamps that a Record can hold.
 const maxTimes = 6
@@ -44,7 +44,7 @@ type model struct {
 	latest struct {
 		created time.Time
 		status  pod.Status
-		times   *moments
+		times   *timestamps
 	}
 }
 
@@ -101,7 +101,7 @@ func (s *Records) Of(p *pod.Pod) *Record {
 		if m == nil {
 			break
 		}
-		if times := s.timesBy(m, p); times != nil {
+		if times := s.encodeIfMatches(m, p); times != nil {
 			copy(known[1:], known[:i])
 			known[0] = m
 			return &Record{model: m, name: p.Name, uid: id, times: times}
@@ -114,9 +114,9 @@ func (s *Records) Of(p *pod.Pod) *Record {
 	return nil
 }
 
-// timesBy returns the pod's timestamps encoded for a Record of the model m, or nil if the pod does
+// encodeIfMatches returns the pod's timestamps encoded for a Record of the model m, or nil if the pod does
 // not match m.
-func (s *Records) timesBy(m *model, p *pod.Pod) *moments {
+func (s *Records) encodeIfMatches(m *model, p *pod.Pod) *timestamps {
 	latest := &m.latest
 	switch {
 	case !m.isLike(p):
@@ -138,7 +138,7 @@ func (s *Records) timesBy(m *model, p *pod.Pod) *moments {
 // newModel returns a model made from the pod, or nil if the pod has more than maxTimes distinct
 // timestamps.
 func newModel(p *pod.Pod, times []*time.Time) *model {
-	m := &model{pod: *p, others: othersOf(p), positions: make([]uint8, len(times))}
+	m := &model{pod: *p, others: sharedMetadataOf(p), positions: make([]uint8, len(times))}
 	var different []time.Time
 	for i, t := range times {
 		position := slices.Index(different, *t)
@@ -157,7 +157,7 @@ func newModel(p *pod.Pod, times []*time.Time) *model {
 // take encodes a pod's timestamps for a Record. ok is false if two timestamps are equal in the
 // model but differ in the pod, or if a timestamp cannot be encoded exactly, as whole seconds in
 // UTC.
-func (m *model) take(times []*time.Time) (taken moments, ok bool) {
+func (m *model) take(times []*time.Time) (taken timestamps, ok bool) {
 	known := 0
 	for i, t := range times {
 		position := int(m.positions[i])

@@ -5,9 +5,9 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// fixClass records the pod's priority class, so that later changes to the classes do not affect the
+// pinClass records the pod's priority class, so that later changes to the classes do not affect the
 // pod (upstream: the Priority admission plugin writes the class's value into the pod).
-func (s *Scheduler) fixClass(r *store.Pod) {
+func (s *Scheduler) pinClass(r *store.Pod) {
 	if class, _ := s.opts.Classes.Of(r.Get()); class.Name != "" {
 		*s.classes.Of(r) = class
 	}
@@ -18,7 +18,7 @@ func (s *Scheduler) classOf(r *store.Pod) policyrules.Class {
 	// A cluster without priority classes admits pods that name any class. That class may have been
 	// created since the pod was admitted.
 	if s.classes.Get(r) == nil && r.Get().Spec.PriorityClassName != "" {
-		s.fixClass(r)
+		s.pinClass(r)
 	}
 	if class := s.classes.Get(r); class != nil {
 		return *class

@@ -81,7 +81,7 @@ func New(opts Options) *Scheduler {
 func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
 	r, p, registry := c.Row, c.Row.Get(), s.opts.Nodes
 	if c.Type == store.Added {
-		s.fixClass(r)
+		s.pinClass(r)
 	}
 	if s.nominatedNode(r) != nil && (c.Type == store.Deleted || p.Spec.NodeName != "") {
 		s.nominate(r, nil, 0)
