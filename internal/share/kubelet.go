@@ -1,6 +1,7 @@
 package share
 
-// NewKubelet returns what decides as the Kubelet of package kubelet does, with a memory of its own for
-// pods that go the same way at the same time: its method Sync takes a Kubelet and an Observation and
-// returns the Decision. It is for the simulator. Package kubelet sets it, whose API so has nothing of it.
+// NewKubelet returns a value with a method Sync(kubelet.Kubelet, kubelet.Observation)
+// kubelet.Decision. The method returns the same Decision as Kubelet.Sync, but pods in the same
+// state at the same time share memory. Only the simulator uses NewKubelet. Package kubelet sets the
+// variable, which keeps this optimization out of its public API.
 var NewKubelet func() any

@@ -38,7 +38,8 @@ const (
 	archLabel     = "kubernetes.io/arch"
 )
 
-// NodeLabels returns all labels of a node, given its own labels (upstream: labelReconcileInfo).
+// NodeLabels returns a node's custom labels together with the labels that Kubernetes adds
+// (upstream: labelReconcileInfo).
 func NodeLabels(name string, own map[string]string) map[string]string {
 	all := map[string]string{archLabel: "amd64", hostnameLabel: name, osLabel: "linux"}
 	maps.Copy(all, own)
@@ -46,9 +47,10 @@ func NodeLabels(name string, own map[string]string) map[string]string {
 	return all
 }
 
-// OtherPlatform returns a platform, such as linux/arm64, that the named node without labels must
-// have to satisfy the pod. It returns "" if linux/amd64 does, or if no platform does. The candidates
-// are names that a kubelet can report, so x86_64 matches nothing, as in a real cluster.
+// OtherPlatform returns a platform, such as linux/arm64, on which the named node would match the
+// pod's node selection, assuming that the node has no custom labels. It returns "" if linux/amd64
+// matches, or if no platform matches. It tries only names that a kubelet can report, so a selector
+// for x86_64 matches nothing, as in a real cluster.
 func OtherPlatform(s *pod.Spec, node string) string {
 	if s.NodeSelector == nil && s.Affinity == nil || MaySelect(s, node, NodeLabels(node, nil)) {
 		return ""

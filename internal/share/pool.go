@@ -1,6 +1,6 @@
-// Package share makes pods that go the same way at the same time share the
-// equal parts of their statuses and events, instead of having a copy each: in a
-// Job with many pods most parts are equal.
+// Package share lets pods share the equal parts of their statuses and events instead of each
+// holding a copy. This saves memory, because in a Job with many pods most parts are equal. The
+// package also holds helpers and hooks that several packages need but that are not public API.
 package share
 
 import (
@@ -11,11 +11,11 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Pool remembers the latest parts. Each of its methods returns a value equal to
-// the one given, which others may have too and which is never changed; the one
-// given may live on the stack or in a Room of the Pool. A nil *Pool shares
-// nothing, the zero Pool is ready for use. It must not be used by two
-// goroutines at once.
+// Pool interns the parts of pod statuses and events by caching the most recent values. Its
+// interning methods return a value equal to their argument. The result may be shared and must not
+// be modified. The argument may be on the stack, or in a scratch buffer from one of the Room
+// methods. A nil *Pool shares nothing, and the zero Pool is ready for use. A Pool is not safe for
+// concurrent use.
 type Pool struct {
 	conditions recent[[]pod.Condition]
 	derived    recent[derivation]
@@ -49,8 +49,8 @@ func (r *recent[T]) add(v T) T {
 
 func (r *recent[T]) known() []T { return r.values[:r.size] }
 
-// ContainerRoom returns space to put together the statuses of the containers
-// from and up to, but without, to. It is in use until the next call for these.
+// ContainerRoom returns a scratch buffer for the statuses of the containers with indexes in [from,
+// to). The buffer is valid until the next call with an overlapping range.
 func (p *Pool) ContainerRoom(from, to int) []pod.ContainerStatus {
 	if p == nil {
 		return make([]pod.ContainerStatus, to-from)
@@ -61,8 +61,7 @@ func (p *Pool) ContainerRoom(from, to int) []pod.ContainerStatus {
 	return p.containerRoom[from:to:to]
 }
 
-// EventRoom returns an empty slice to put events together. It is in use until
-// the next call.
+// EventRoom returns an empty scratch buffer for events. It is valid until the next call.
 func (p *Pool) EventRoom() []jobsim.EventNote {
 	if p == nil {
 		return nil
@@ -70,8 +69,7 @@ func (p *Pool) EventRoom() []jobsim.EventNote {
 	return p.eventRoom[:0]
 }
 
-// ReasonRoom returns an empty slice to put reasons together. It is in use until
-// the next call.
+// ReasonRoom returns an empty scratch buffer for reasons. It is valid until the next call.
 func (p *Pool) ReasonRoom() []jobsim.Reason {
 	if p == nil {
 		return nil
@@ -79,7 +77,7 @@ func (p *Pool) ReasonRoom() []jobsim.Reason {
 	return p.reasonRoom[:0]
 }
 
-// Events returns shared events; nil for none.
+// Events returns a shared slice equal to fresh. The result may be nil if fresh is empty.
 func (p *Pool) Events(fresh []jobsim.EventNote) []jobsim.EventNote {
 	if p == nil {
 		return fresh
@@ -87,7 +85,7 @@ func (p *Pool) Events(fresh []jobsim.EventNote) []jobsim.EventNote {
 	return sharedSlice(&p.events, fresh)
 }
 
-// Reasons returns shared reasons; nil for none.
+// Reasons returns a shared slice equal to fresh. The result may be nil if fresh is empty.
 func (p *Pool) Reasons(fresh []jobsim.Reason) []jobsim.Reason {
 	if p == nil {
 		return fresh
@@ -107,7 +105,7 @@ func sharedSlice[T comparable](r *recent[[]T], fresh []T) []T {
 	return r.add(clone(fresh))
 }
 
-// Containers returns shared container statuses.
+// Containers returns a shared slice of container statuses equal to fresh.
 func (p *Pool) Containers(fresh []pod.ContainerStatus) []pod.ContainerStatus {
 	if p == nil {
 		return fresh
@@ -120,8 +118,7 @@ func (p *Pool) Containers(fresh []pod.ContainerStatus) []pod.ContainerStatus {
 	return p.containers.add(clone(fresh))
 }
 
-// Conditions returns shared conditions. Whoever writes the first condition of a
-// pod, as a scheduler does, saves the kubelet work by it.
+// Conditions returns a shared slice of pod conditions equal to fresh.
 func (p *Pool) Conditions(fresh []pod.Condition) []pod.Condition {
 	if p == nil {
 		return clone(fresh)
@@ -134,20 +131,20 @@ func (p *Pool) Conditions(fresh []pod.Condition) []pod.Condition {
 	return p.conditions.add(clone(fresh))
 }
 
-// Findings is all that the next conditions of a pod follow from.
+// Findings holds all the inputs from which the kubelet computes a pod's next conditions.
 type Findings struct {
-	// Old are the conditions before.
+	// Old holds the pod's previous conditions.
 	Old []pod.Condition
-	// At and Generation are those of conditions that change.
+	// At is the lastTransitionTime of conditions that change. Generation is the pod's generation,
+	// which the conditions record as observedGeneration.
 	At         time.Time
 	Generation int64
-	// Sandbox, Initialized and Ready are the findings for the conditions
-	// PodReadyToStartContainers, Initialized, and Ready with ContainersReady, and
-	// Restarting that for AllContainersRestarting.
+	// Sandbox is the finding for PodReadyToStartContainers, Initialized for Initialized, Ready for
+	// both Ready and ContainersReady, and Restarting for AllContainersRestarting.
 	Sandbox, Initialized, Ready, Restarting Finding
 }
 
-// Finding is what is found for a condition.
+// Finding is the status, reason and message that the kubelet has computed for one condition.
 type Finding struct {
 	// These fields have the same meaning as in pod.Condition.
 	Status          jobsim.ConditionStatus
@@ -161,8 +158,8 @@ type derivation struct {
 	next []pod.Condition
 }
 
-// Derived returns the conditions that followed from equal findings and the same
-// slice of old conditions; nil: see Derive.
+// Derived returns the conditions that [Pool.Derive] cached for equal findings, or nil if there are
+// none. It compares the Old slices by address, not by content.
 func (p *Pool) Derived(from *Findings) []pod.Condition {
 	if p == nil || len(from.Old) == 0 {
 		return nil
@@ -178,7 +175,8 @@ func (p *Pool) Derived(from *Findings) []pod.Condition {
 	return nil
 }
 
-// Derive remembers what followed, for Derived, and returns it shared.
+// Derive returns a shared slice equal to fresh, and caches it for [Pool.Derived] as the result of
+// the findings.
 func (p *Pool) Derive(from *Findings, fresh []pod.Condition) []pod.Condition {
 	next := p.Conditions(fresh)
 	if p != nil && len(from.Old) > 0 {
@@ -187,7 +185,7 @@ func (p *Pool) Derive(from *Findings, fresh []pod.Condition) []pod.Condition {
 	return next
 }
 
-// Terminated returns a shared end of a run.
+// Terminated returns a shared copy of a container's terminated state.
 func (p *Pool) Terminated(end *pod.ContainerStateTerminated) *pod.ContainerStateTerminated {
 	if p == nil {
 		return new(*end)
@@ -200,7 +198,7 @@ func (p *Pool) Terminated(end *pod.ContainerStateTerminated) *pod.ContainerState
 	return p.ends.add(new(*end))
 }
 
-// RunningSince returns the shared state of a run that runs since t.
+// RunningSince returns a shared running state for a container that started at t.
 func (p *Pool) RunningSince(t time.Time) *pod.ContainerStateRunning {
 	if p == nil {
 		return &pod.ContainerStateRunning{StartedAt: t}
@@ -213,7 +211,7 @@ func (p *Pool) RunningSince(t time.Time) *pod.ContainerStateRunning {
 	return p.runs.add(new(pod.ContainerStateRunning{StartedAt: t}))
 }
 
-// Time returns a shared time.
+// Time returns a shared pointer to a time equal to t.
 func (p *Pool) Time(t time.Time) *time.Time {
 	if p == nil {
 		return new(t)
@@ -226,7 +224,7 @@ func (p *Pool) Time(t time.Time) *time.Time {
 	return p.times.add(new(t))
 }
 
-// Text returns a shared string of these bytes.
+// Text returns b as a shared string.
 func (p *Pool) Text(b []byte) string {
 	if p == nil {
 		return string(b)

@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// SameTime reports whether two times are the same moment. Those of a status are
-// mostly the same in every bit, which is quick to see.
+// SameTime reports whether two times are the same instant. It tries == first, which is faster,
+// because equal times in a status are usually identical.
 func SameTime(a, b time.Time) bool { return a == b || a.Equal(b) }
 
 // SameConditions reports whether two lists of conditions are equal.
@@ -24,8 +24,8 @@ func SameConditions(a, b []pod.Condition) bool {
 	return true
 }
 
-// SameButForOrder reports whether two lists, without two conditions of one type, hold equal
-// ones.
+// SameButForOrder reports whether two lists hold equal conditions in any order. Neither list may
+// have two conditions of the same type.
 func SameButForOrder(a, b []pod.Condition) bool {
 	return len(a) == len(b) && !slices.ContainsFunc(a, func(c pod.Condition) bool {
 		i := slices.IndexFunc(b, func(other pod.Condition) bool { return other.Type == c.Type })
@@ -70,7 +70,7 @@ func sameState(a, b *pod.ContainerState) bool {
 // same reports whether a and b are both nil or point to equal values.
 func same[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
 
-// SameTerminated reports whether two ends of a run are equal.
+// SameTerminated reports whether two terminated container states are equal.
 func SameTerminated(a, b *pod.ContainerStateTerminated) bool {
 	return a.ExitCode == b.ExitCode && a.Signal == b.Signal && a.Reason == b.Reason &&
 		a.Message == b.Message && a.ContainerID == b.ContainerID &&

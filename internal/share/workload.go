@@ -6,8 +6,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// NewlyFollowed reports whether workload.FromCommand follows a command or probe of the container
-// that its first release ignored. Package workload sets it.
+// NewlyFollowed reports whether the container has a command or probe that workload.FromCommand
+// interprets now but ignored in its first release. Package workload sets it.
 var NewlyFollowed func(*pod.Container) bool
 
 // Inspect returns an [Inspector] for a *workload.Instance, which may be nil. Package workload sets
@@ -24,9 +24,10 @@ type Inspector[Attempt, Outcome any] interface {
 	// start or handles SIGTERM. It also returns false for a work queue, a custom workload, and a
 	// rule with a pod pattern.
 	End(*Attempt) (End, bool)
-	// Branches lists all that the workload can do in a container run, without drawing random
-	// numbers. It returns nil if that is unknown: for a run that cannot start, answers probes in its own
-	// way or has several steps, for a custom workload, and for a rule with a pod pattern.
+	// Branches returns every possible outcome of a container run, without drawing random numbers.
+	// It returns nil if the outcomes are unknown. That is the case for a custom workload, for a
+	// rule with a pod pattern, and for a run that cannot start, defines its own probe results or
+	// has several steps.
 	Branches(Attempt) []Branch[Outcome]
 }
 
@@ -55,8 +56,8 @@ type Branch[Outcome any] struct {
 
 // A Span is a random duration.
 type Span struct {
-	// Points are ascending durations. The span is uniformly distributed between two neighbors, and
-	// all such pairs are equally likely.
+	// Points are durations in ascending order. A sample picks a pair of adjacent points, each pair
+	// with equal probability, and is uniformly distributed between the two.
 	Points []time.Duration
 	// Mean is positive if the span is exponentially distributed instead.
 	Mean time.Duration
