@@ -35,8 +35,8 @@ func beyond[T any](v *T, allowed string) (found []string) {
 // documentKeys maps fields of sim.Config to their keys in a Cluster document, if the two differ.
 var documentKeys = map[string]string{"controller": "jobController", "resyncPeriod": "cronJobController", "kubeletCadence": "kubelet"}
 
-// BeyondDefault names the settings and the policies of cfg that can make the objects behave
-// differently than in the default cluster.
+// BeyondDefault returns the names of the settings and policies in cfg that can make the objects
+// behave differently than in the default cluster.
 func BeyondDefault(cfg sim.Config, objects []jobsim.Object) (settings, policies []string) {
 	relevant := Relevant(cfg, objects)
 	for _, name := range beyond(relevant, "Seed Start Workload MaxTime MaxSteps MaxBytes KeepRemoved EventTTL NumberedPods RecordRuns AssumePlatform Policies") {
@@ -68,11 +68,11 @@ var boundedFields = podFields{
 // trialFields are the fields whose full effect can be seen by simulating one Job alone.
 var trialFields = podFields{boundedFields.spec, boundedFields.container + " RestartPolicyRules LivenessProbe"}
 
-// BeyondBounds names the fields of an object's pod spec that package bounds does not account for.
+// BeyondBounds returns the fields of an object's pod spec that package bounds does not account for.
 func BeyondBounds(o jobsim.Object) []string { return boundedFields.beyond(podSpecOf(o)) }
 
-// BeyondTrial names the fields of an object's pod spec whose effect may not show if one Job is
-// simulated by itself in the default cluster.
+// BeyondTrial returns the fields of an object's pod spec whose effect may be missed if one Job is
+// simulated alone in the default cluster.
 func BeyondTrial(o jobsim.Object) []string { return trialFields.beyond(podSpecOf(o)) }
 
 func (f podFields) beyond(s *pod.Spec) []string {

@@ -27,9 +27,10 @@ const (
 	minResyncPeriod = 12 * time.Hour
 )
 
-// Slots yields the slots that [sim.Cluster.AllSlots] yields for a new cluster with valid objects. It
-// yields one CronJob after the other, each slot together with true. As soon as it meets anything
-// that is not covered, it yields false and stops. The remaining slots then need a [sim.Cluster].
+// Slots yields the same slots as [sim.Cluster.AllSlots] would for a new cluster with the given
+// objects, which must be valid. It yields the slots of one CronJob at a time, each paired with
+// true. If it reaches a case that this package cannot simulate, it yields false and stops. The
+// caller must then get the remaining slots from a [sim.Cluster].
 func Slots(objects []jobsim.Object, cfg *sim.Config, d time.Duration) iter.Seq2[sim.Slot, bool] {
 	return func(yield func(sim.Slot, bool) bool) {
 		work, _ := workload.Start(cfg.Workload) // if the workload is invalid, the first run gives up

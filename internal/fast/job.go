@@ -36,9 +36,10 @@ const (
 	noGrace       = "spec.template.spec.terminationGracePeriodSeconds"
 )
 
-// A Workload decides container runs, as an [Inspector] does.
+// A Workload decides when and how each container run ends. [Inspector] implements it.
 type Workload interface {
-	// End returns the end of a run, or false if only package sim can simulate the run.
+	// End returns when and how a container run ends, or false if only package sim can simulate the
+	// run.
 	End(*workload.Attempt) (share.End, bool)
 }
 
@@ -125,9 +126,9 @@ type Result struct {
 	// Totals are the totals of a cluster that runs only this Job. If the Job does not finish, RunTime
 	// includes the running containers up to the time limit.
 	Totals sim.Totals
-	// Needed is the smallest limit with which the Job would have gone the same way, if it completed.
-	// The limit is backoffLimitPerIndex if it is set and the restart policy is Never, and otherwise
-	// backoffLimit.
+	// Needed is the smallest retry limit that would not have changed the run, if the Job completed.
+	// The retry limit is backoffLimitPerIndex if that field is set and the restart policy is Never.
+	// Otherwise it is backoffLimit.
 	Needed int
 }
 
