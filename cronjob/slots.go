@@ -302,8 +302,8 @@ func (w *slotWalk) isBeforeDeadline() bool {
 	return seconds == nil || apitime.Seconds(*seconds) > w.delta
 }
 
-// catchUp emits all the scheduled times, starting with first, that are due when the controller
-// syncs at the time look. At most one of them gets a Job.
+// catchUp emits all the scheduled times, starting with first, that are due in a controller sync at
+// the given time. At most one of them gets a Job.
 func (w *slotWalk) catchUp(first Slot, look time.Time) {
 	r, err := w.mostRecentScheduleTime(look, true)
 	latest := r.slot
@@ -351,14 +351,14 @@ func (w *slotWalk) sharesName(slot time.Time) bool {
 	return !w.created.IsZero() && minuteOf(slot) == minuteOf(w.created)
 }
 
-// misses reports whether a sync at the time look is past the starting deadline of slot. It mirrors
+// misses reports whether a sync at the given time is past the starting deadline of slot. It mirrors
 // upstream's final deadline check.
 func (w *slotWalk) misses(slot, look time.Time) bool {
 	seconds := w.startingDeadlineSeconds
 	return seconds != nil && slot.Add(apitime.Seconds(*seconds)).Before(look)
 }
 
-// missedBecause returns the reason why slot gets no Job in a sync at the time look. latest is the
+// missedBecause returns the reason why slot gets no Job in a sync at the given time. latest is the
 // scheduled time that does get a Job, or zero if there is none.
 func (w *slotWalk) missedBecause(slot, latest, look time.Time) SlotOutcome {
 	if w.startingDeadlineSeconds != nil && (latest.IsZero() || w.misses(slot, look)) {

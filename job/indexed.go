@@ -188,8 +188,8 @@ func (s *planContext) indexedCreations(indexes []int) []Creation {
 	return creations
 }
 
-// setIndexes writes the lists of indexes into the status. The number of successes
-// of an Indexed Job is that of its completed indexes.
+// setIndexes writes an Indexed Job's completed and failed indexes to the status. It also sets
+// status.succeeded to the number of completed indexes.
 func (s *settleContext) setIndexes() {
 	if !s.job.isIndexed() {
 		return

@@ -1,7 +1,7 @@
-// Command localjobs runs a Job without any cluster, real or virtual: each pod
-// is a process on this machine. It is a scheduler of one's own on the rules of
-// package job alone: look at the Job and its pods, make the calls of the Plan,
-// do what Settle makes of their results, and look again when something changes.
+// Command localjobs runs a Job without a real or simulated cluster: each pod is a process on this
+// machine. It shows how to build a custom scheduler on package job alone. The scheduler reads the
+// Job and its pods, makes the calls that the Plan lists, passes their results to Settle and applies
+// its decisions. It repeats this whenever something changes.
 package main
 
 import (

@@ -8,18 +8,18 @@ package random
 // stream with state 0. A Source is not safe for concurrent use.
 type Source struct{ state uint64 }
 
-// Uint64 returns the next number of the stream; each of the 2^64 is as likely
-// as any other.
+// Uint64 returns the next number in the stream. All 2^64 values are equally likely.
 func (s *Source) Uint64() uint64 {
 	s.state += golden
 	return mix(s.state)
 }
 
-// Identity is a seed with names and numbers mixed in that identify what draws. It is a
-// value: deriving allocates nothing, and the identity of a Job can be kept and refined
-// for each of its pods.
+// Identity is a seed mixed with the names and numbers that identify a user of random numbers, such
+// as a pod. It is a plain value, so deriving an identity allocates nothing. A Job's identity can be
+// stored and then extended for each of its pods.
 //
-// Definition, with all arithmetic modulo 2^64 and γ, mix those of SplitMix64:
+// In the following definition, h is the identity, arithmetic is modulo 2^64, and γ and mix are
+// SplitMix64's increment and output function:
 //
 //	New(seed):  mix(seed + γ)
 //	Number(n):  mix(h + γ × n), n in two's complement

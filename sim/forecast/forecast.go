@@ -90,7 +90,7 @@ type Cause struct {
 	Pod       string `json:"pod,omitempty"`
 	Container string `json:"container,omitempty"`
 	ExitCode  int32  `json:"exitCode,omitempty"`
-	// Reason and Message are in Kubernetes' words.
+	// Reason and Message use Kubernetes' own wording.
 	Reason  string `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
 	// Since is when the pod or the Job began to wait, or zero if the cause is not a wait.

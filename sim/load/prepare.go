@@ -24,7 +24,7 @@ type Options struct {
 	Strict bool
 }
 
-// Run holds all that is needed to simulate an input.
+// Run holds everything that is needed to simulate an input.
 type Run struct {
 	// Config is the cluster's configuration, including the workload.
 	Config sim.Config

@@ -41,8 +41,8 @@ func (e *Errors) requirement(p Path, r *jobsim.LabelSelectorRequirement, allowIn
 	}
 }
 
-// SelectorParses reports whether metav1.LabelSelectorAsSelector accepts the
-// selector. Upstream checks what a selector matches only then.
+// SelectorParses reports whether metav1.LabelSelectorAsSelector accepts the selector. Upstream
+// matches a selector against labels only if it parses.
 func SelectorParses(s *jobsim.LabelSelector) bool {
 	var e Errors
 	e.LabelSelector("", s, false)

@@ -22,7 +22,7 @@ var (
 	leadingZeros = regexp.MustCompile(`(^|[.:])0+([0-9a-fA-F])`)
 )
 
-// IsConfigKey returns what is wrong with a key of a ConfigMap or Secret.
+// IsConfigKey returns the reasons why value is not a valid ConfigMap or Secret key.
 func IsConfigKey(value string) []string {
 	msgs := tooLong(value, maxSubdomainLen, "characters")
 	if !configKey.matches(value) {
@@ -40,7 +40,8 @@ func IsConfigKey(value string) []string {
 // IsSubdomainPrefix is like [IsDNS1123Subdomain], but allows a trailing hyphen.
 func IsSubdomainPrefix(value string) []string { return isSubdomainName(value, true) }
 
-// IsSearchDomain returns what is wrong with a DNS search domain, which may contain underscores.
+// IsSearchDomain returns the reasons why value is not a valid DNS search domain. Underscores are
+// allowed.
 func IsSearchDomain(value string) []string {
 	msgs := tooLong(value, maxSubdomainLen, "characters")
 	if !searchDomain.matches(value) {
@@ -49,7 +50,7 @@ func IsSearchDomain(value string) []string {
 	return msgs
 }
 
-// IsSysctlName returns what is wrong with the name of a kernel parameter.
+// IsSysctlName returns the reasons why value is not a valid kernel parameter name.
 func IsSysctlName(value string) []string {
 	if len(value) > maxSubdomainLen || !sysctlName.MatchString(value) {
 		return []string{"must have at most 253 characters and match regex " + sysctlName.String()}
@@ -57,7 +58,8 @@ func IsSysctlName(value string) []string {
 	return nil
 }
 
-// IsIP returns what is wrong with an IP address (upstream: IsValidIPForLegacyField, with strict validation).
+// IsIP returns the reasons why value is not a valid IP address (upstream: IsValidIPForLegacyField,
+// with strict validation).
 func IsIP(value string) []string {
 	addr, strictErr := netip.ParseAddr(value)
 	lenient, err := netip.ParseAddr(leadingZeros.ReplaceAllString(value, "$1$2"))

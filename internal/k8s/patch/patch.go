@@ -45,7 +45,7 @@ type Error struct {
 	// Reason is the status reason of the response: BadRequest, Invalid, RequestEntityTooLarge, or
 	// empty if it is unknown.
 	Reason string
-	// Message is what is wrong with the patch.
+	// Message describes the problem with the patch.
 	Message string
 }
 

@@ -25,11 +25,11 @@ const (
 	MaxFound = 2000
 )
 
-// Line replaces unprintable characters with Go escapes: line ends, control characters and
-// direction marks. It omits the middle of a text that is longer than MaxText.
+// Line replaces unprintable characters with Go escapes: line ends, control characters and direction
+// marks. It omits the middle of a string that is longer than MaxText.
 func Line(text string) string { return Escape(Short(text, MaxText), "") }
 
-// Escape is Line without its limit; the characters in keep stay as they are.
+// Escape is like Line, but does not shorten the string or escape the characters in keep.
 func Escape(text, keep string) string {
 	escaped := func(r rune) bool {
 		return r == utf8.RuneError || !strconv.IsPrint(r) && !strings.ContainsRune(keep, r)
@@ -51,7 +51,7 @@ func Escape(text, keep string) string {
 	return b.String()
 }
 
-// Short omits the middle of a text that has more than most bytes.
+// Short omits the middle of a string whose length in bytes exceeds the given limit.
 func Short(text string, most int) string {
 	if len(text) <= most {
 		return text
@@ -66,7 +66,7 @@ func Short(text string, most int) string {
 	return fmt.Sprintf("%s… (%d bytes left out) …%s", text[:head], tail-head, text[tail:])
 }
 
-// Items returns the first items of a list, and how many more there are.
+// Items truncates a list to the given length. If it drops any items, it appends "and N more".
 func Items(list []string, most int) []string {
 	more := len(list) - most
 	if more <= 0 {
@@ -83,8 +83,8 @@ func Count[N int | int64](n N, what string) string {
 	return fmt.Sprintf("%d %ss", n, what)
 }
 
-// Each returns what to show for each element of a list. A nil list stays nil:
-// JSON writes null for it, and [] for an empty one.
+// Each returns the result of calling show on each element of a list. A nil list stays nil, because
+// JSON encodes it as null and an empty list as [].
 func Each[T, S any](list []T, show func(T) S) []S {
 	if list == nil {
 		return nil

@@ -21,7 +21,7 @@ type Cause struct {
 	Role      Role
 	// ExitCode is the exit code of that container.
 	ExitCode int32
-	// Reason and Message are in Kubernetes' words.
+	// Reason and Message use Kubernetes' own wording.
 	Reason, Message string
 	// Detail is described at each Kind that has one.
 	Detail string

@@ -29,7 +29,7 @@ func Failure(h *history.Pod, p Pod) Cause {
 	return first
 }
 
-// Disruption returns what has ended a pod from outside its containers, or is ending it.
+// Disruption returns the external cause, such as an eviction, that has ended a pod or is ending it.
 func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 	status := p.Status
 	var target string // the reason of the DisruptionTarget condition

@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// A Snapshot is what one export shows of a Job.
+// A Snapshot is the state of a Job and its pods according to one export.
 type Snapshot struct {
 	// Job is empty if only the pods were exported.
 	Job history.Job
@@ -165,7 +165,8 @@ func (s *Snapshot) pastDeadline() bool {
 	return c != nil && c.Reason == job.ReasonDeadlineExceeded
 }
 
-// Obstacle returns what keeps a pod of an undecided Job from being created or from starting.
+// Obstacle returns the reason why a pod of the Job cannot be created or cannot start. It returns
+// the zero Finding if the Job's outcome is already decided.
 func (s *Snapshot) Obstacle() Finding {
 	if Decision(&s.Job) != nil {
 		return Finding{}

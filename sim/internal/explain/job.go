@@ -50,7 +50,7 @@ func Headline(j *history.Job, now time.Time) Explanation {
 	return e
 }
 
-// verb says what n Jobs with an outcome did.
+// verb returns the verb phrase for n Jobs with the given outcome, such as "completed".
 func verb(o history.Outcome, n int) string {
 	switch o {
 	case history.Succeeded:

@@ -19,7 +19,7 @@ import (
 // MaxRuns is how many container runs, and how many pods, a Record keeps the history of.
 const MaxRuns = 1000
 
-// Record is what is known about one Job.
+// Record holds the facts collected about one Job.
 type Record struct {
 	// Job is fed with revisions and reasons by the caller.
 	Job history.Job

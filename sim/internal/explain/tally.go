@@ -17,7 +17,7 @@ import (
 // tally counts occurrences of texts, in order of first occurrence.
 type tally []entry
 
-// A finding is a cause in words.
+// A finding is a cause together with its description.
 type finding struct {
 	text  string
 	cause diagnosis.Cause
@@ -25,7 +25,7 @@ type finding struct {
 	failsJob bool
 }
 
-// worded returns the finding for a cause, with the text that words gives.
+// worded returns a finding for c, using the words function to describe it.
 func worded(words func(diagnosis.Cause) string, c diagnosis.Cause) finding {
 	return finding{text: words(c), cause: c}
 }
@@ -96,7 +96,8 @@ func (e *entry) subject() string {
 	return pick(e.count, "pod "+e.pod, pods)
 }
 
-// node stands for the pod's node in a text, so that pods on different nodes are counted together.
+// node is a placeholder for the node's name in a description, so that pods on different nodes are
+// counted together.
 const node = "{node}"
 
 // String returns the text with the nodes filled in.

@@ -38,7 +38,8 @@ type Node struct {
 	NotReady bool
 	// OutOfService is set if the node has the out-of-service taint.
 	OutOfService bool
-	// Pressure is what the kubelet has observed, and Reported is what the API server knows of it.
+	// Pressure is the pressure that the kubelet has observed. Reported is the pressure that it has
+	// reported to the API server.
 	Pressure, Reported Pressure
 
 	created   time.Time
