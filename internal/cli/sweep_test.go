@@ -170,7 +170,7 @@ func TestSweepOfWhatDoesNotEnd(t *testing.T) {
 	status, stdout, stderr := invoke("sweep", "-q", "--runs", "1", "--until", "1h", "../../examples/manifests/pi-2016.yaml")
 	require.Zero(t, status, stderr)
 	assert.NotContains(t, stderr, "runs may be slow")
-	assert.Contains(t, stdout, "Unfinished after 59m59s")
+	assert.Contains(t, stdout, "Unfinished after 1h0m0s")
 	ctx, cancel := context.WithCancel(t.Context())
 	var out bytes.Buffer
 	warned := writerFunc(func(p []byte) (int, error) {

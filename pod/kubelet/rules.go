@@ -20,7 +20,7 @@ var (
 	}
 	ruleRestartRules = &jobsim.Rule{
 		Name:   "container restart rules",
-		Says:   "The first rule that matches the exit code of a container goes before its restartPolicy: the container is restarted, or all containers of the pod begin anew.",
+		Says:   "The first rule that matches the exit code of a container overrides its restartPolicy: the container is restarted, or all containers of the pod are.",
 		Source: podLifecycle + "#container-restart-rules; pkg/api/v1/pod: ContainerShouldRestart",
 	}
 	ruleProbes = &jobsim.Rule{

@@ -210,6 +210,9 @@ func (s *simulator) describeOverdue(wait diagnosis.Finding, seen *diagnosis.Snap
 	if wait.Pod == "" {
 		what = "The Job has lacked a pod for " + seconds(s.now.Sub(wait.Since)) + ". That is overdue"
 	}
+	if wait.Reason != "" {
+		advice = "Its last event is " + strings.TrimRight(wait.Reason+": "+wait.Message, ":. ") + "."
+	}
 	if !seen.HasEvents {
 		advice = "Events may say why; export them with " + command + "."
 	}

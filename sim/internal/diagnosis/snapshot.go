@@ -20,6 +20,8 @@ type Snapshot struct {
 	Missing history.PodCounts
 	// Gone lists the pods that only events show, if their events end with a problem.
 	Gone []Finding
+	// Unexported is the problem of the newest pod, if that pod is active and only its events were exported.
+	Unexported Finding
 	// Refusal is the API server's latest refusal to create a pod, if no pod has been created or has
 	// ended since, and the Job needed one.
 	Refusal Finding
@@ -47,6 +49,8 @@ type SavedPod struct {
 	State Finding
 	// RunningSince is when the first running container started, apart from sidecars, or zero.
 	RunningSince time.Time
+	// LastEvent has the reason and message of the pod's latest event, if it has any.
+	LastEvent Cause
 }
 
 // NewSnapshot diagnoses an exported Job, which has its defaults or is nil. pods are in order of creation.
@@ -87,6 +91,9 @@ func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 	}
 	// An export does not show whether a node that shut down was a spot node.
 	saved := SavedPod{Pod: Pod{Pod: &p, Withdrawn: h.Withdrawn, NodeShutDown: true}, History: h}
+	if n := len(events); n > 0 {
+		saved.LastEvent = Cause{Reason: events[n-1].Reason, Message: events[n-1].Message}
+	}
 	if p.IsTerminal() {
 		return saved
 	}
@@ -130,9 +137,12 @@ func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 	for _, e := range events {
 		s.HasEvents = true
 		if name, ok := createdPod(e); ok {
-			changed = history.Later(changed, e.LastTimestamp)
+			changed, s.Unexported = history.Later(changed, e.LastTimestamp), Finding{}
 			if c := lastProblem(all.on(pod.Kind, &jobsim.ObjectMeta{Namespace: j.Namespace, Name: name})); !known[name] && c.Kind != "" {
 				s.Gone = append(s.Gone, Finding{Cause: c, Pod: name})
+				if s.Missing.Active > 0 && c.Blocks() {
+					s.Unexported = Finding{Cause: c, Pod: name, Since: e.LastTimestamp}
+				}
 			}
 		}
 	}
@@ -174,23 +184,31 @@ func (s *Snapshot) Obstacle() Finding {
 	if i := slices.IndexFunc(s.Pods, func(p SavedPod) bool { return p.State.Blocks() }); i >= 0 {
 		return s.Pods[i].State
 	}
+	if s.Unexported.Kind != "" {
+		return s.Unexported
+	}
 	return s.Refusal
 }
 
-// A wait is unusually long if it exceeds these limits: longStart for a pod to start, longCreation
+// A wait is unusually long if it exceeds these limits: longStart for a pod to start or stop, longCreation
 // for the first pod to be created, and longBackOff for a replacement pod, which may follow the
 // longest default back-off.
 const longStart, longCreation, longBackOff = 5 * time.Minute, time.Minute, 11 * time.Minute
 
 // Overdue returns a wait that has lasted unusually long although the export shows no reason for it.
+// For a pod, the reason and message are from its latest event.
 func (s *Snapshot) Overdue(now time.Time) Finding {
 	if Decision(&s.Job) != nil || s.Obstacle().Kind != "" {
 		return Finding{}
 	}
 	limit := longCreation
 	for _, p := range s.Pods {
-		if (p.State.Kind == Starting || p.State.Kind == Unschedulable) && p.History.FirstStart().IsZero() && p.Status.Phase != pod.Running && now.Sub(p.History.Created) > longStart {
-			return p.State
+		slowStart := (p.State.Kind == Starting || p.State.Kind == Unschedulable) && p.History.FirstStart().IsZero() && p.Status.Phase != pod.Running && now.Sub(p.History.Created) > longStart
+		slowStop := p.State.Kind == Terminating && now.Sub(*p.DeletionTimestamp) > longStart
+		if slowStart || slowStop {
+			wait := p.State
+			wait.Reason, wait.Message = p.LastEvent.Reason, p.LastEvent.Message
+			return wait
 		}
 		if p.Status.Phase == pod.Failed || p.DeletionTimestamp != nil || s.Job.Status.Failed > 0 {
 			limit = longBackOff

@@ -35,7 +35,9 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 		w.say("For %s, the API server has refused to create its pods: %s", duration(now.Sub(c.Since).Truncate(time.Second)), trimmed(c.Message))
 	}
 	var gone diagnosis.Finding
-	if n := len(s.Gone); n > 0 && s.Missing.Failed > 0 {
+	if c := s.Unexported; c.Kind != "" && !finished {
+		w.say("Pod %s, created %s ago, is not in the input, but its events end with %s", c.Pod, duration(now.Sub(c.Since).Truncate(time.Second)), quoted(c.Cause))
+	} else if n := len(s.Gone); n > 0 && s.Missing.Failed > 0 {
 		gone = s.Gone[n-1]
 		w.say("Pod %s is not in the input, but its events end with %s", gone.Pod, quoted(gone.Cause))
 	}
