@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/history"
@@ -78,4 +79,12 @@ func TestUnfinished(t *testing.T) {
 	} {
 		assert.Equal(t, want, Unfinished(j).Kind)
 	}
+}
+
+// The event that explains a failed pull can expire before the events that repeat.
+func TestEventsOfFailedPull(t *testing.T) {
+	detailed := &jobsim.Event{Reason: "Failed", Message: `Failed to pull image "app": not found`}
+	short := &jobsim.Event{Reason: "Failed", Message: "Error: ImagePullBackOff"}
+	assert.Equal(t, Cause{Kind: ImagePull, Reason: "Failed", Message: short.Message}, lastProblem([]*jobsim.Event{short}))
+	assert.Equal(t, Cause{Kind: ImagePull, Reason: "Failed", Message: detailed.Message}, lastProblem([]*jobsim.Event{detailed, short}))
 }

@@ -70,13 +70,17 @@ func stageOf(e *jobsim.Event) (stage, Kind) {
 			return starting, CrashLoop
 		}
 	case "Failed":
-		if strings.HasPrefix(e.Message, "Failed to pull image") {
+		if strings.HasPrefix(e.Message, "Failed to pull image") || isPullSummary(e) {
 			return starting, ImagePull
-		} else if !history.IsPull(strings.TrimPrefix(e.Message, "Error: ")) {
-			return starting, CannotStart
 		}
+		return starting, CannotStart
 	}
 	return otherStage, ""
+}
+
+// isPullSummary reports whether the event only repeats that a pull failed, as "Error: ErrImagePull" does.
+func isPullSummary(e *jobsim.Event) bool {
+	return history.IsPull(strings.TrimPrefix(e.Message, "Error: "))
 }
 
 // lastProblem returns the problem that a pod's events end with. Its Kind is empty if the pod got past
@@ -89,6 +93,7 @@ func lastProblem(events []*jobsim.Event) (c Cause) {
 		switch {
 		case stage < reached:
 		case stage == reached && c.Kind != "" && kind == "" && (e.Reason == "Scheduled" || e.LastTimestamp.Equal(last.LastTimestamp)):
+		case c.Kind == ImagePull && isPullSummary(e):
 		case c.Kind == FailedMount && kind == FailedMount && strings.HasPrefix(e.Message, "Unable to attach or mount"): // this message only summarizes the earlier, more specific error
 		default:
 			c, last, reached = Cause{Kind: kind, Reason: e.Reason, Message: e.Message}, e, stage
