@@ -39,8 +39,8 @@ func suspended(in *load.Input, name string) error {
 	return nil
 }
 
-// checkChoice returns an error if jobsim choose has no single Job to work on, if no limit can make
-// that Job complete, or if the input does not say what its containers do.
+// checkChoice returns an error if jobsim choose cannot advise on the named Job: the Job is missing,
+// ambiguous or suspended, or the input does not say how its containers behave.
 func checkChoice(in *load.Input, name string) error {
 	if _, err := jobNamed(in, name); err != nil {
 		return err
@@ -65,7 +65,8 @@ func checkChoice(in *load.Input, name string) error {
 	return nil
 }
 
-// stuck simulates one run, and returns its error if the run would wait forever. Otherwise it returns nil.
+// stuck simulates the scenario once. It returns the IdleError if the run would wait forever, and
+// nil otherwise.
 func stuck(s sweep.Scenario, seed uint64) *sim.IdleError {
 	s.Config.MaxSteps = trialSteps
 	c, err := s.Start(seed)
@@ -90,9 +91,9 @@ func whyStuck(s sweep.Scenario, seed uint64, settings ...sweep.Setting) string {
 	return ""
 }
 
-// warnOfLastAttempt warns if a result depends on a race. Under OnFailure, the last restart reaches
-// backoffLimit, and the Job controller sees that a second later. A run that succeeds within this
-// second completes the Job, but only if the kubelet reports it at once.
+// warnOfLastAttempt warns if a sweep's result depends on a race. With restartPolicy OnFailure, the
+// Job controller fails the Job a second after the restart that reaches backoffLimit. A container
+// that succeeds within that second completes the Job, but only if the kubelet reports it at once.
 func warnOfLastAttempt(s sweep.Scenario, axes []sweep.Axis, e *environment) {
 	scenarios := []sweep.Scenario{s}
 	for _, axis := range axes {
@@ -121,8 +122,9 @@ func warnOfLastAttempt(s sweep.Scenario, axes []sweep.Axis, e *environment) {
 	}
 }
 
-// lastAttemptRaces samples the workload and reports whether a container of a Job can reach its last
-// restart under OnFailure, and then often succeeds within a second. It also returns the backoffLimit.
+// lastAttemptRaces reports whether a Job is subject to the race that warnOfLastAttempt describes:
+// in samples of w, a container often succeeds within a second of its last allowed restart. It also
+// returns the Job's backoffLimit.
 func lastAttemptRaces(o jobsim.Object, w workload.Workload) (limit int, races bool) {
 	j, isJob := sweep.Single(o).(*job.Job)
 	work, err := workload.Start(w)
@@ -170,7 +172,7 @@ func (in *input) checkAxes(got *load.Input, name string, axes []sweep.Axis, e *e
 	return nil
 }
 
-// jobToBound applies --set and returns the Job for jobsim bounds.
+// jobToBound applies --set to the input and returns the Job that jobsim bounds analyzes.
 func (in *input) jobToBound(got *load.Input, name string) (*job.Job, error) {
 	settings, err := in.applySettings(got, name)
 	if len(settings) > 0 && settings[0].Field == sweep.CheckpointField {

@@ -45,7 +45,6 @@ type boundsOptions struct {
 	out      output
 }
 
-// define registers the flags on cmd.
 func (o *boundsOptions) define(cmd *cobra.Command) {
 	o.format = "text"
 	o.input.define(cmd)
@@ -141,7 +140,7 @@ func parseRunTimes(text string) (*[2]time.Duration, error) {
 	return &[2]time.Duration{shortest, longest}, nil
 }
 
-// needsWorkload reports whether --run or --ends is missing, so that the workload must supply it.
+// needsWorkload reports whether --run or --ends is unset, so the workload must supply its value.
 func (o *boundsOptions) needsWorkload() bool { return o.runTimes == nil || o.ends == nil }
 
 // extents returns the possible run times and outcomes of each container. --run and --ends override
@@ -170,7 +169,7 @@ func containersOf(j *job.Job) (names []string) {
 	return names
 }
 
-// instead returns r with the overrides from --run and --ends applied.
+// instead returns r with its run times and outcomes replaced by --run and --ends, if those are set.
 func (o *boundsOptions) instead(r workload.Extent) workload.Extent {
 	if o.ends != nil {
 		r.MaySucceed, r.MayFail, r.MayHang, r.ExitCodes = false, false, false, nil
@@ -184,9 +183,9 @@ func (o *boundsOptions) instead(r workload.Extent) workload.Extent {
 	return r
 }
 
-// boundsReport returns a summary, followed by each bound and its reason. It shows the sequence of
-// events that leads to the latest end. With allPaths, it also shows the sequences for the other two
-// bounds.
+// boundsReport formats the output of jobsim bounds: a summary, each bound with its reason, and the
+// events that lead to the latest end. allPaths adds the events for the earliest end and the most
+// pods.
 func boundsReport(b *bounds.Bounds, ranges string, allPaths bool) string {
 	text := boundsSummary(b) + "\n" + ranges
 	if b.IsWidened {
@@ -209,7 +208,7 @@ func boundsReport(b *bounds.Bounds, ranges string, allPaths bool) string {
 	return text
 }
 
-// boundsSummary returns the bounds in one sentence.
+// boundsSummary returns the one-sentence summary that starts the output of jobsim bounds.
 func boundsSummary(b *bounds.Bounds) string {
 	earliest, latest := endOf(&b.Earliest), endOf(&b.Latest)
 	ends := fmt.Sprintf("takes between %s and %s", earliest, latest)
@@ -281,7 +280,7 @@ func boundText(name, value string, isExact bool, why string) string {
 	return fmt.Sprintf("%s: %s (%s)\n  %s\n", name, value, kind, why)
 }
 
-// pathText returns the steps that lead to a bound, or that come closest to it.
+// pathText formats the events of an example run that reaches a bound, or comes closest to it.
 func pathText(to string, isExact bool, path *bounds.Path) string {
 	if len(path.Steps) == 0 {
 		return fmt.Sprintf("\nNo path to %s is shown: it has too many runs.\n", to)

@@ -56,7 +56,6 @@ type chooseOptions struct {
 
 var chooseOutputs = []string{"text", "wide", "json"}
 
-// define registers the flags on cmd.
 func (o *chooseOptions) define(cmd *cobra.Command) {
 	*o = chooseOptions{output: "text", until: aYear}
 	o.input.define(cmd)
@@ -168,8 +167,9 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	return nil
 }
 
-// ignoringPreemption returns the Chooser for the same Job with a podFailurePolicy that ignores
-// disruptions. It returns false if no pod is preempted, or if the Job has a policy or cannot have one.
+// ignoringPreemption returns a copy of ch whose Job has a podFailurePolicy that ignores
+// disruptions. It returns false if no pod is preempted, or if the Job already has a policy or
+// cannot have one.
 func ignoringPreemption(ch sweep.Chooser) (sweep.Chooser, bool) {
 	s := &ch.Sweep.Scenario
 	given, err := jobNamed(&load.Input{Objects: s.Objects}, s.Job)
@@ -190,7 +190,7 @@ func ignoringPreemption(ch sweep.Chooser) (sweep.Chooser, bool) {
 }
 
 // policyAdvice returns a paragraph that suggests a podFailurePolicy which ignores preemptions. c is
-// the Choice for a Job with that policy, and may be nil.
+// the retry limit chosen for the Job with that policy added, and may be nil.
 func policyAdvice(c *sweep.Choice, s screen) string {
 	if c == nil || !c.Reached {
 		return ""
@@ -211,7 +211,7 @@ Each preemption counts as a failure. If a podFailurePolicy ignores preemptions, 
 `, noDeadline, chosenFields(c)))
 }
 
-// chosenFields returns the lines to paste into a manifest. Together they reach the wanted probability.
+// chosenFields formats the chosen retry limit and deadline as YAML lines to paste into a manifest.
 func chosenFields(c *sweep.Choice) string {
 	fields := fmt.Sprintf("  %s: %d", c.Field, c.Limit)
 	if c.DeadlineReaches {
@@ -220,8 +220,8 @@ func chosenFields(c *sweep.Choice) string {
 	return fields
 }
 
-// choiceReport returns the answer, the limits that were tried, and the caveats. cause is the result
-// of whyStuck.
+// choiceReport formats the output of jobsim choose: the advice, the retry limits that were tried,
+// and caveats. cause is the reason why pods cannot start, if any; see whyStuck.
 func choiceReport(c *sweep.Choice, latency sim.Latency, cause string, s screen) string {
 	last := &c.Trials[len(c.Trials)-1]
 	want := strconv.FormatFloat(c.Want*100, 'g', 8, 64)
@@ -285,7 +285,7 @@ func choiceReport(c *sweep.Choice, latency sim.Latency, cause string, s screen) 
 	return s.fit(report)
 }
 
-// trialTable returns a table with a row for each limit that was tried.
+// trialTable returns a table with a row for each retry limit that was simulated.
 func trialTable(c *sweep.Choice, decimals, width int) string {
 	rows := [][]string{{c.Field, "COMPLETE", "95% INTERVAL", "REACHED", "DURATION P50", "P99", "MAX"}}
 	if c.Exact {
@@ -307,8 +307,8 @@ func trialTable(c *sweep.Choice, decimals, width int) string {
 	return legible.Table(rows, width, 3)
 }
 
-// deadlineNote explains the suggested deadline. The chosen limit has the given odds, and complete is
-// the number of its runs that completed.
+// deadlineNote explains the suggested activeDeadlineSeconds. With the chosen retry limit, odds is
+// the probability that the Job completes, and complete is the number of sampled runs that did.
 func deadlineNote(c *sweep.Choice, complete int64, odds float64, decimals int, latency sim.Latency) string {
 	margin := ""
 	if c.Margin > 0 {

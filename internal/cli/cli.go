@@ -135,9 +135,9 @@ func formatError(err error) string {
 	return "error: " + strings.TrimPrefix(text, "error: ")
 }
 
-// withoutPodRestartPolicy returns text, the message of err, without the first of two errors about
-// a Job's restartPolicy. The API server checks that field first by the rules for pods, which
-// offer Always, and then by the rules for Jobs.
+// withoutPodRestartPolicy removes a misleading error from text, the message of err. The API server
+// rejects a Job's invalid restartPolicy twice: by the rules for pods, which suggest Always, and by
+// the rules for Jobs. Only the second error is kept.
 func withoutPodRestartPolicy(text string, err error) string {
 	switch err := err.(type) {
 	case *jobsim.InvalidError:
@@ -193,7 +193,6 @@ func escapeForgedLines(message string, args []string) string {
 	return message
 }
 
-// newRoot returns the root command.
 func newRoot(e *environment, args []string) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "jobsim",
@@ -314,8 +313,8 @@ func (w textWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// longestLine is the length at which a message is cut. It is enough for a file name, an object, a
-// field and a value that were each shortened.
+// longestLine is the length above which textWriter shortens a line. It leaves room for a message
+// that quotes a file name, an object, a field and a value.
 const longestLine = 5 * legible.MaxText
 
 // stickyWriter records the first write error and writes nothing after it.

@@ -38,7 +38,7 @@ func (f *clusterFlags) define(cmd *cobra.Command) {
 
 func (f *clusterFlags) missingNames() []string { return legible.Each(f.missing, sim.Reference.String) }
 
-// apply adds the flags to the input's Cluster document.
+// apply copies the values of the flags into the input's cluster settings.
 func (f *clusterFlags) apply(in *load.Input) {
 	if len(f.missing) == 0 && f.preemptEvery == 0 {
 		return

@@ -44,7 +44,6 @@ type cronOptions struct {
 
 var cronOutputs = []string{"text", "wide", "json"}
 
-// define registers the flags on cmd.
 func (o *cronOptions) define(cmd *cobra.Command) {
 	*o = cronOptions{output: "text", length: aYear}
 	o.input.define(cmd)
@@ -113,7 +112,7 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 	return err
 }
 
-// isFast reports whether the fast simulator (package fast) can handle at least the first slot.
+// isFast reports whether package fast can simulate at least the scenario's first scheduled time.
 func (o *cronOptions) isFast(s sweep.Scenario) bool {
 	for _, ok := range fast.Slots(s.Objects, &s.Config, o.length) {
 		return ok
@@ -121,8 +120,8 @@ func (o *cronOptions) isFast(s sweep.Scenario) bool {
 	return true
 }
 
-// slots yields slots from the fast simulator until it meets a case that it does not support. The
-// remaining slots come from the full cluster c.
+// slots yields the outcome of each scheduled time. It uses the fast simulator until that meets an
+// unsupported case, and takes the remaining outcomes from the full cluster c.
 func (o *cronOptions) slots(s sweep.Scenario, c *sim.Cluster) iter.Seq2[sim.Slot, error] {
 	if o.engine == engineFull {
 		return c.AllSlots(o.length)
@@ -151,7 +150,7 @@ func (o *cronOptions) slots(s sweep.Scenario, c *sim.Cluster) iter.Seq2[sim.Slot
 	}
 }
 
-// perCronJob holds a value for each CronJob. It caches the latest lookup.
+// perCronJob maps each CronJob to a value of type T. It caches the latest lookup.
 type perCronJob[T any] struct {
 	values map[[2]string]*T
 	key    [2]string
@@ -174,15 +173,15 @@ func (p *perCronJob[T]) of(s *sim.Slot) *T {
 	return p.last
 }
 
-// stopAtPileUp stops simulating a CronJob after this many steps or this many Jobs.
+// The trial run in stopAtPileUp ends after this many simulation steps or this many Jobs.
 const (
 	pileUpSteps = 200_000
 	pileUpJobs  = 200
 )
 
-// stopAtPileUp shortens the period and warns if the Jobs of a CronJob pile up because they can
-// never finish. Each such Job slows down the rest of the simulation. To find out, it simulates each
-// CronJob alone until one of its Jobs finishes.
+// stopAtPileUp shortens the reported period, with a warning, if a CronJob keeps creating Jobs that
+// never finish, because those Jobs slow the simulation down. It detects this with a trial run of
+// each CronJob alone, which ends as soon as a Job finishes.
 func (o *cronOptions) stopAtPileUp(s sweep.Scenario, e *environment) {
 	cfg := s.Config
 	cfg.RecordRuns = true
@@ -213,7 +212,7 @@ func (o *cronOptions) stopAtPileUp(s sweep.Scenario, e *environment) {
 	}
 }
 
-// reports returns an empty report for each CronJob of the input, in order.
+// reports returns an empty cronReport for each CronJob of the input, in input order.
 func (o *cronOptions) reports(in *load.Input, c *sim.Cluster, simulated bool) (list []*cronReport) {
 	for _, object := range in.Objects {
 		if cj, ok := object.(*cronjob.CronJob); ok {
@@ -227,8 +226,8 @@ func (o *cronOptions) reports(in *load.Input, c *sim.Cluster, simulated bool) (l
 	return list
 }
 
-// follow adds each slot to the report of its CronJob and writes the reports, unless the output is
-// JSON. The first report is streamed, and the others are buffered until it is complete.
+// follow adds each slot (scheduled time) to its CronJob's report and prints the reports, unless the
+// output is JSON. The first report is streamed, and the other reports are buffered until it ends.
 func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronReport, e *environment) error {
 	var byName perCronJob[*cronReport]
 	for i, r := range reports {
@@ -268,7 +267,7 @@ func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronRe
 	return nil
 }
 
-// ofSchedule yields the slots that follow from the CronJob's schedule, without a simulation.
+// ofSchedule yields the CronJob's scheduled times, computed from its schedule without a simulation.
 func ofSchedule(cj *cronjob.CronJob, from time.Time, d time.Duration) iter.Seq2[sim.Slot, error] {
 	return func(yield func(sim.Slot, error) bool) {
 		slots, err := cronjob.Controller{}.Slots(cj, cronjob.Interval{From: from, To: from.Add(d)})

@@ -17,14 +17,14 @@ import (
 
 const (
 	nextSlots   = 10 // how many slots are listed under "First slots"
-	maxOddSlots = 20 // how many unusual slots a text report lists
-	// maxOddInJSON is how many unusual slots -o json lists. They stay in memory until the end.
+	maxOddSlots = 20 // how many slots with remarks, such as a late Job, a text report lists
+	// maxOddInJSON is like maxOddSlots, for -o json, which keeps the listed slots in memory.
 	maxOddInJSON = 10_000
-	// onTime is how long after its slot a Job may be created without being late.
+	// onTime is how long after its scheduled time a Job may be created and not count as late.
 	onTime = time.Second
 )
 
-// cronReport summarizes the outcomes of one CronJob's slots.
+// cronReport summarizes what happened at each slot (scheduled time) of one CronJob.
 type cronReport struct {
 	CronJob   string                    `json:"cronJob"`
 	Schedule  string                    `json:"schedule"`
@@ -62,8 +62,8 @@ type cronReport struct {
 	output   string
 	screen   screen
 	last     time.Time // when the latest Job was created
-	// out receives the text report. It is standard output for the first report. Later reports are
-	// buffered in kept until it is their turn.
+	// out receives the text report. It is standard output for the first CronJob. For any other
+	// CronJob it is the buffer kept, which is printed after the earlier reports.
 	out    io.Writer
 	kept   bytes.Buffer
 	isNext bool // another report precedes this one
@@ -78,7 +78,7 @@ type gap struct {
 	length time.Duration
 }
 
-// cronLine is one slot in the report.
+// cronLine is the report's row for one scheduled time.
 type cronLine struct {
 	Time    time.Time           `json:"time"`
 	Outcome cronjob.SlotOutcome `json:"outcome"`
@@ -102,8 +102,8 @@ func newCronReport(cj *cronjob.CronJob, from time.Time, d time.Duration, simulat
 	}
 }
 
-// findFirst handles a CronJob that has no slot in the period. It records the first slot in the next
-// ten years, or that the schedule never fires.
+// findFirst handles a CronJob that is never due in the reported period. It records the first
+// scheduled time in the next ten years, or that the schedule never fires.
 func (r *cronReport) findFirst() error {
 	if r.Slots > 0 {
 		return nil
@@ -125,8 +125,8 @@ func (r *cronReport) findFirst() error {
 	return nil
 }
 
-// add counts a slot. It stores the slot only if the report lists it, because a year may have half a
-// million slots.
+// add counts a scheduled time in the report's totals. It stores the slot only if the report will
+// list it, because a year may have half a million slots.
 func (r *cronReport) add(s sim.Slot) {
 	r.Slots++
 	r.Outcomes[s.Outcome]++
@@ -160,8 +160,9 @@ func (r *cronReport) add(s sim.Slot) {
 	}
 }
 
-// isWaiting reports whether a slot without a Job can still get one after the period. The controller
-// starts only the latest slot, and only until its starting deadline.
+// isWaiting reports whether a missed scheduled time can still get its Job after the reported
+// period. The controller starts only the latest missed time, and only within
+// startingDeadlineSeconds.
 func (r *cronReport) isWaiting(s *sim.Slot) bool {
 	if !r.Simulated || s.Outcome != cronjob.SlotIsForbidden && s.Outcome != cronjob.SlotFails && s.Outcome != sim.SlotIsUnseen || !r.schedule.Next(s.Time).After(r.To) {
 		return false
@@ -209,7 +210,7 @@ func lineOf(s sim.Slot, why []string) cronLine {
 	return line
 }
 
-// outcomeRemarks say why a slot has no Job.
+// outcomeRemarks holds the phrases that explain why a scheduled time got no Job.
 var outcomeRemarks = map[cronjob.SlotOutcome]string{
 	cronjob.SlotMissesDeadline: "startingDeadlineSeconds is too short",
 	cronjob.SlotIsSuperseded:   "a later slot was already due",
@@ -224,7 +225,7 @@ var outcomeRemarks = map[cronjob.SlotOutcome]string{
 	sim.SlotIsDropped:          "the schedule was edited",
 }
 
-// resultRemarks say why a slot's Job did not complete.
+// resultRemarks holds the phrases that explain why a scheduled Job did not complete.
 var resultRemarks = map[sim.SlotResult]string{
 	sim.SlotFailed:     "the Job failed",
 	sim.SlotReplaced:   "the next Job replaced it",
@@ -232,7 +233,7 @@ var resultRemarks = map[sim.SlotResult]string{
 	sim.SlotUnfinished: "the Job had not ended",
 }
 
-// remarks returns a phrase for each unusual thing about a slot, or nil for an ordinary slot.
+// remarks returns a phrase for each anomaly of a scheduled time, such as a late or failed Job.
 func remarks(s *sim.Slot) (list []string) {
 	if s.Outcome != cronjob.SlotRuns {
 		list = append(list, outcomeRemarks[s.Outcome])
@@ -267,7 +268,7 @@ func othersRan(n int) string {
 
 const slotTime = "Mon 2006-01-02 15:04:05 MST"
 
-// outcomeOrder and resultOrder are the orders in which counts are shown.
+// outcomeOrder and resultOrder list slot outcomes and Job results in the order of the report.
 var (
 	outcomeOrder = []cronjob.SlotOutcome{
 		cronjob.SlotRuns, cronjob.SlotIsForbidden, cronjob.SlotNameIsTaken, cronjob.SlotMissesDeadline, cronjob.SlotIsSuperseded, cronjob.SlotFails,
@@ -276,8 +277,8 @@ var (
 	resultOrder = []sim.SlotResult{sim.SlotCompleted, sim.SlotFailed, sim.SlotReplaced, sim.SlotDeleted, sim.SlotUnfinished}
 )
 
-// begin writes the start of a text report. With -o wide the slots follow as they are
-// simulated, because there may be half a million, so the summary has to come last.
+// begin writes the start of a text report. With -o wide, a row for each scheduled time is then
+// streamed, because there may be half a million rows. The summary therefore comes last.
 func (r *cronReport) begin(w io.Writer) {
 	if r.output != "json" && r.isNext {
 		fmt.Fprintln(w)
@@ -287,7 +288,7 @@ func (r *cronReport) begin(w io.Writer) {
 	}
 }
 
-// end writes the rest of a text report.
+// end writes the part of a text report that needs the simulation to have finished.
 func (r *cronReport) end(w io.Writer) {
 	switch {
 	case r.output == "json":
@@ -333,7 +334,7 @@ func (r *cronReport) summary() string {
 	return fmt.Sprintf("CronJob %s %s.\n", strings.TrimPrefix(r.CronJob, sim.DefaultNamespace+"/"), text)
 }
 
-// heading returns the schedule and the period.
+// heading returns the report's heading, which states the schedule and the reported period.
 func (r *cronReport) heading() string {
 	source := "from the schedule alone"
 	if r.Simulated {
@@ -347,7 +348,7 @@ func (r *cronReport) heading() string {
 		r.Schedule, r.TimeZone, r.Policy, days, r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), source)
 }
 
-// counts returns a line each for the slots, the Jobs, the gaps and the overlaps.
+// counts returns the report's lines of statistics on scheduled times, Jobs, gaps and overlaps.
 func (r *cronReport) counts() string {
 	text := "Slots:     " + listCounts(r.Outcomes, outcomeOrder) + "\n"
 	if len(r.Results) > 0 {
@@ -394,7 +395,7 @@ func (r *cronReport) writeLines(w io.Writer, title string, lines []cronLine) {
 	}
 }
 
-// writeLine writes one slot. Remarks that do not fit continue in their own column.
+// writeLine writes the table row for one scheduled time. Long remarks wrap within their column.
 func (r *cronReport) writeLine(w io.Writer, l cronLine) {
 	outcome := string(l.Outcome)
 	if l.Result != "" {

@@ -11,16 +11,15 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// deprecatedSpellings maps the spellings that jobsim run accepted when it used package flag to the
-// current ones. Help does not list them. None of them is valid for pflag.
+// deprecatedSpellings maps old flag spellings of jobsim run, in the style of Go's flag package, to
+// the current spellings. Help does not list the old spellings, and pflag would reject them.
 var deprecatedSpellings = map[string]string{
 	"-until": "--until", "-seed": "--seed", "-start": "--start", "-show": "--show", "-workload": "--workload",
 	"-help": "--help", "--h": "--help", "--o": "--output", "--w": "--watch",
 }
 
-// respell returns the arguments of the program with the deprecated forms of jobsim run replaced:
-// deprecatedSpellings, and a file after --. It does not touch the values of flags or a kubectl
-// command.
+// respell rewrites deprecated syntax in the arguments of jobsim run: old flag spellings, and a file
+// name after --. It does not change flag values or a kubectl command.
 func respell(root *cobra.Command, args []string) []string {
 	if len(args) == 0 || args[0] != "run" {
 		return args
@@ -53,8 +52,8 @@ func respell(root *cobra.Command, args []string) []string {
 	return args
 }
 
-// startsWithFile reports whether the arguments after -- begin with a file and cannot be a kubectl
-// command. A name with an extension counts even if it is missing, so that the error names the file.
+// startsWithFile reports whether the arguments after -- begin with a file name, not a kubectl
+// command. A missing file counts if its name has an extension, so that the error names the file.
 func startsWithFile(args []string) bool {
 	isKubectl := func(word string) bool { return word == "kubectl" || word == "help" || kubectl.Flags(word).HasFlags() }
 	if len(args) == 0 || slices.ContainsFunc(args, isKubectl) {

@@ -84,9 +84,9 @@ func (s *simulation) endlessFault(idle *sim.IdleError) string {
 	return fmt.Sprintf("\nfaults[%d] of the Cluster document never ends; limit it with until or last", i)
 }
 
-// stuckPile returns how many stuck Jobs end a CronJob's default 24-hour run early. The limit is
-// high enough for a five-minute schedule to run all day. It is lower if missing objects or policies
-// cause frequent retries.
+// stuckPile returns the number of stuck Jobs at which a CronJob's default 24-hour run stops early.
+// The number lets a five-minute schedule run all day. It is lower if the input has admission
+// policies or missing objects, which cause frequent retries.
 func (s *simulation) stuckPile() int {
 	if in := s.input; len(in.Policies) > 0 || in.Setup != nil && len(in.Setup.Missing) > 0 {
 		return 100
@@ -125,8 +125,8 @@ func (s *simulation) stuckAtHorizon() string {
 			moving[owner.UID] = true
 		}
 	}
-	// A Job that waits for node capacity or quota is not stuck if another Job will free some, and
-	// an earlier Job of the same CronJob has succeeded.
+	// A Job that waits for node capacity or quota is not stuck if another Job is making progress
+	// and an earlier Job of the same CronJob has succeeded.
 	for _, c := range s.cluster.CronJobs("") {
 		if len(moving) > 0 && c.Status.LastSuccessfulTime != nil {
 			moving[c.UID] = true
@@ -148,8 +148,8 @@ func (s *simulation) stuckAtHorizon() string {
 	return s.stoppedAtHorizon() + "Job " + stuck[0].Name + " is stuck"
 }
 
-// refusedAtHorizon returns a message if admission still refuses the Jobs of a CronJob, and
-// otherwise "".
+// refusedAtHorizon returns a message if admission is still rejecting a CronJob's Jobs at the end of
+// the default 24-hour run, or "" otherwise.
 func (s *simulation) refusedAtHorizon() string {
 	for _, c := range s.cluster.CronJobs("") {
 		if s.cluster.WaitOf(cronjob.Kind, c.Namespace, c.Name).Reason != "" {
@@ -174,8 +174,8 @@ func isIdle(err error) bool {
 // maxUnfinishedLines is how many unfinished objects an error lists. Package sim uses the same limit.
 const maxUnfinishedLines = 10
 
-// stillGoing lists the unfinished Jobs, and the unfinished pods whose state the Job lines do not
-// explain.
+// stillGoing returns a line for each unfinished Job, for the error of a run that stopped early. It
+// adds a line for each unfinished pod whose state those lines do not explain.
 func (s *simulation) stillGoing() string {
 	var lines []string
 	for _, j := range s.cluster.Jobs("") {

@@ -28,8 +28,8 @@ type fallbacks struct {
 
 func (f *fallbacks) add(cause string) { f.runs, f.cause = f.runs+1, cause }
 
-// note returns a message, once, as soon as it is clear that the full simulator makes the sweep take
-// more than a few seconds. Otherwise it returns "".
+// note returns a message that the sweep is slow because it needs the full simulator. It returns ""
+// until the sweep is expected to take several seconds, and after it has returned the message once.
 func (f *fallbacks) note(done, all int64, took time.Duration) string {
 	const (
 		enoughToEstimate = 200 * time.Millisecond

@@ -125,7 +125,7 @@ func completeChoices(root *cobra.Command) {
 	}
 }
 
-// complete completes the last word of the list.
+// complete returns the shell completions for the last word of the comma-separated list.
 func (c choiceListValue) complete(_ *cobra.Command, _ []string, begun string) ([]string, cobra.ShellCompDirective) {
 	before := begun[:strings.LastIndexByte(begun, ',')+1]
 	lists := legible.Each(c.allowed, func(word string) string { return before + word })
@@ -149,7 +149,7 @@ func (e *unsupportedError) Error() string {
 	return fmt.Sprintf("Unsupported value: %q: supported values: %s", e.word, e.allowed)
 }
 
-// among checks that each word is one of those allowed.
+// among returns an error if any of the words is not in allowed.
 func among(allowed []string, words ...string) error {
 	for _, word := range words {
 		if !slices.Contains(allowed, word) {

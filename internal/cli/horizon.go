@@ -33,8 +33,8 @@ func (s *simulation) assumeUntil() {
 	s.env.warn(fmt.Sprintf("a CronJob never ends, so the run stops after %s; set another time with --until", end))
 }
 
-// nextSlot returns the first time after the given one at which a CronJob is due. Both times count
-// from the start of the run.
+// nextSlot returns the earliest scheduled time of any CronJob that is later than after. Both times
+// are offsets from the start of the run.
 func (s *simulation) nextSlot(after time.Duration) (due time.Duration, ok bool) {
 	start := s.cluster.Now().Add(-s.cluster.Elapsed())
 	rules := s.input.Config(sim.Config{}).CronJobController

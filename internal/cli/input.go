@@ -28,10 +28,11 @@ type input struct {
 	strict    bool
 	warnings  string
 	cluster   clusterFlags
-	// settings are the values of --set, in the commands that call defineSet.
+	// settings holds the values of --set. It is empty if the command has no such flag.
 	settings []sweep.Setting
-	// loader holds the options that only lint sets. Lint also drops the warnings about Pods, which it
-	// does not check, and about removed API versions, for which it has a rule.
+	// loader holds the manifest loading options, which only jobsim lint sets. Lint drops the
+	// warnings about Pods, which it does not check, and about removed API versions, for which it
+	// has a rule.
 	loader load.Loader
 }
 
@@ -46,7 +47,6 @@ const (
 	warnOfNone     = "none"
 )
 
-// define registers the flags on cmd.
 func (in *input) define(cmd *cobra.Command) {
 	in.warnings = warnByDocument
 	flags := cmd.Flags()
@@ -70,7 +70,7 @@ func (in *input) define(cmd *cobra.Command) {
 type manifestCommand interface {
 	// define registers the flags on the command.
 	define(*cobra.Command)
-	// take stores the positional arguments and does the validation that single flags cannot do.
+	// take stores the positional arguments and validates combinations of flags and arguments.
 	take(*cobra.Command, []string) error
 	run(context.Context, *environment) error
 }
@@ -147,7 +147,7 @@ func (e *environment) note(text string) {
 	io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // there is nowhere to report an error
 }
 
-// warningLines formats the manifest warnings. how is the value of --warnings.
+// warningLines formats the warnings from loading the manifests. how is the value of --warnings.
 func warningLines(in *load.Input, how string) []string {
 	switch how {
 	case warnOfNone:

@@ -11,8 +11,8 @@ import (
 const sigpipe = syscall.Signal(13)
 
 // untilInterrupt returns a context that is canceled by the first SIGINT or SIGTERM, or by the
-// returned function. Any signal before or after that ends the program. A command should catch
-// signals only while it polls the context, not while it reads or writes.
+// returned function. Once the context is canceled, a signal ends the program again. A command
+// should use it only while it polls the context, not while it blocks on input or output.
 func untilInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
 	return untilSignal(ctx, os.Interrupt, syscall.SIGTERM)
 }
@@ -23,8 +23,8 @@ func untilSignal(ctx context.Context, signals ...os.Signal) (context.Context, co
 	return ctx, stop
 }
 
-// whenTerminated arranges for restore to be called before a SIGTERM ends the program. Calling
-// forget cancels the arrangement.
+// whenTerminated registers restore to run before a SIGTERM ends the program. The returned function
+// unregisters it.
 func whenTerminated(restore func()) (forget func()) {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	keep := context.AfterFunc(ctx, func() {

@@ -55,8 +55,8 @@ func lessonsCommand(e *environment) *cobra.Command {
 	return cmd
 }
 
-// present prints the story. In a terminal it waits for Enter after each command that has output,
-// until the user presses Ctrl-C or Ctrl-D.
+// present prints the shell's story, the transcript of commands and their output. In a terminal it
+// waits for Enter after each command that has output, until the user presses Ctrl-C or Ctrl-D.
 func (sh *shell) present() {
 	const erasePreviousLine = "\x1b[A\x1b[2K"
 	printed, steps := 0, sh.story.Steps

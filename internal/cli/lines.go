@@ -76,7 +76,7 @@ type terminalLines struct {
 	// below is set while the shell reads the block of text that follows a command, such as a
 	// manifest.
 	below bool
-	// ended is the error to return if Ctrl-C or Ctrl-D ended the current line, and otherwise nil.
+	// ended is the error that read returns if Ctrl-C or Ctrl-D ended the current line, or nil.
 	ended error
 }
 
@@ -124,7 +124,8 @@ func (t *terminalLines) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// complete handles the tab key. It inserts the common prefix of the candidates, or lists them.
+// complete handles the tab key. It inserts the common prefix of the possible completions, or lists
+// the completions if that prefix is already typed.
 func complete(s *story.Session, line string, at int, list io.Writer) (string, int, bool) {
 	begun := line[strings.LastIndexByte(line[:at], ' ')+1 : at]
 	candidates := s.Complete(line[:at])

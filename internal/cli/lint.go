@@ -90,7 +90,6 @@ type finding struct {
 	name      string // like Name, but falls back to generateName
 }
 
-// define registers the flags on cmd.
 func (o *lintOptions) define(cmd *cobra.Command) {
 	*o = lintOptions{input: input{loader: load.Loader{Lint: true}}, output: "text", failOn: string(lint.Error)}
 	o.input.define(cmd)
@@ -257,7 +256,8 @@ func scopeOf(o jobsim.Object, file string) scope {
 	return scope{folder, cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace)}
 }
 
-// scopedPolicies are the quotas and limit ranges of one scope, and the file of each.
+// scopedPolicies holds the ResourceQuotas and LimitRanges that one folder declares for one
+// namespace. files[i] is the file that declares objects[i].
 type scopedPolicies struct {
 	objects []jobsim.Object
 	files   []string
@@ -276,8 +276,8 @@ func policyScopes(in *load.Input) map[scope]scopedPolicies {
 	return scopes
 }
 
-// nearestPolicies returns the policies of scope s. If s has none, it returns the policies of the
-// nearest parent folder that has any.
+// nearestPolicies returns the ResourceQuotas and LimitRanges for the namespace and folder of s. If
+// that folder has none, it uses the nearest parent folder that has any.
 func nearestPolicies(scopes map[scope]scopedPolicies, s scope) scopedPolicies {
 	for scopes[s].objects == nil && s.folder != filepath.Dir(s.folder) {
 		s.folder = filepath.Dir(s.folder)

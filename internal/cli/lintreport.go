@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 
-// title returns the finding's object, if it is known, and its rule.
+// title returns a finding's heading: the name of its object, if known, and its rule.
 func (f finding) title() string {
 	if f.Kind == "" {
 		return string(f.Rule)
@@ -43,8 +43,8 @@ func (f finding) path() string {
 	return filepath.ToSlash(filepath.Clean(f.File))
 }
 
-// lintReport returns the counts, then the errors, then the notes. Without findings, it
-// is empty unless it goes to a terminal.
+// lintReport formats the findings as text: the totals, then the errors, then the notes. If there
+// are no findings, it returns a confirmation on a terminal and "" elsewhere.
 func lintReport(findings []finding, checked int, s screen) string {
 	if len(findings) == 0 && s.terminal {
 		return fmt.Sprintf("No findings in %s.\n", legible.Count(checked, "manifest"))

@@ -47,7 +47,7 @@ func mergeCommand(e *environment) *cobra.Command {
 	return cmd
 }
 
-// mergeFiles reads and merges shards.
+// mergeFiles reads the saved results of a sweep's shards and merges them into one result.
 func mergeFiles(files []string, stdin io.Reader) (*sweep.Result, error) {
 	var results []*sweep.Result
 	var errs []error

@@ -13,7 +13,8 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-// fileKind is a kind of file that a flag writes. A flag replaces only a file of its own kind.
+// fileKind is a type of output file, such as a timeline. An output flag overwrites an existing file
+// only if that file has the type that the flag writes.
 type fileKind struct {
 	flag, name string
 	// signatures are regular expressions, one of which matches near the start of every file of this
@@ -48,9 +49,8 @@ var (
 // signatureWindow is how many bytes of a file are searched for a signature.
 const signatureWindow = 64 << 10
 
-// spare returns an error if writing the output would destroy a file: an input of the command, or
-// any other file that is neither empty nor of the given kind. A forgotten flag value is enough
-// for that, as in "--to *.yaml".
+// spare returns an error if the output would overwrite an input of the command, or a non-empty file
+// that is not of the given kind. This guards against a forgotten flag value, as in "--to *.yaml".
 func (o output) spare(kind fileKind, inputs []string) error {
 	target, err := os.Stat(o.path)
 	if o.isStdout() || err != nil || !target.Mode().IsRegular() { // check and write report these errors
@@ -74,9 +74,9 @@ func (o output) spare(kind fileKind, inputs []string) error {
 	return fmt.Errorf("%s: Invalid value: %q: the file exists and is not %s: choose another name, or delete the file first", kind.flag, o.path, kind.name)
 }
 
-// spareResults calls spare for the --to flag of sweep, merge, choose and bounds. It also protects a
-// saved shard, which a later merge needs: only a result that includes the shard may replace it.
-// next is the result that will be written as JSON, or nil for any other output.
+// spareResults is like spare, for the --to flag of sweep, merge, choose and bounds. It also refuses
+// to overwrite a saved shard of a sweep, which a later merge needs, unless next includes that
+// shard. next is the result that will be written as JSON, or nil for any other output.
 func (o output) spareResults(inputs []string, next *sweep.Result) error {
 	if err := o.spare(resultFile, inputs); err != nil {
 		return err
@@ -95,7 +95,7 @@ func (o output) spareResults(inputs []string, next *sweep.Result) error {
 	return fmt.Errorf("--to: Invalid value: %q: the file holds shard %d/%d of a sweep, which would be lost: choose another name, or delete the file first", o.path, old.Have[0], old.Shards)
 }
 
-// mergeable returns r if the format is JSON, the only one that merge reads, and otherwise nil.
+// mergeable returns r if the format is JSON, the only format that jobsim merge reads, or else nil.
 func mergeable(r *sweep.Result, format string) *sweep.Result {
 	if format != "json" {
 		return nil

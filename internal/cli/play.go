@@ -158,9 +158,9 @@ func (o *playOptions) play(ctx context.Context, e *environment, name string, s *
 	return result, err
 }
 
-// mistakes returns the errors of the commands that failed because the command or its manifest is
-// invalid. With --rewrite, such an error is recorded instead if the command has no recorded output
-// to lose. An unreadable file is always an error.
+// mistakes returns an error for each command of a story that is invalid or has an invalid manifest.
+// With --rewrite, it skips a command that has no expected output yet, so the error becomes that
+// output. An unreadable file is always an error.
 func (o *playOptions) mistakes(r *story.Result) error {
 	var errs []error
 	for _, f := range r.Failures {
@@ -206,7 +206,6 @@ func (o *playOptions) say(w io.Writer, r *story.Result) (failed bool) {
 	return failed
 }
 
-// readStory reads a story from a file.
 func readStory(name string, stdin io.Reader) (*story.Story, error) {
 	if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name)) {
 		return nil, fmt.Errorf("%s: this is a manifest, not a story; to run it: jobsim run %s", name, quoteFile(name))
@@ -253,8 +252,8 @@ func storyFiles(args []string) ([]string, error) {
 	return names, nil
 }
 
-// rewrite writes the played story to its file if any output differs from the recorded output,
-// even in a part that play does not compare.
+// rewrite updates a story file with the output that its commands actually produced. It writes the
+// file if any output differs, even in a part that jobsim play does not compare.
 func rewrite(w io.Writer, recorded *story.Story, r *story.Result) error {
 	if slices.EqualFunc(recorded.Steps, r.Story.Steps, func(a, b story.Step) bool { return a.Output == b.Output }) {
 		return nil

@@ -14,8 +14,8 @@ import (
 // workloadFlags is the end of a message that tells the user how to supply a Workload.
 const workloadFlags = "with --workload FILE, or --do 'fail x3, succeed after 2s'"
 
-// prepare turns the input into a run and prints the assumptions that it makes. settings holds the
-// --set values that change the workload, which applySettings returns.
+// prepare builds a runnable simulation from the input, and prints the assumptions made about
+// unspecified behavior. settings holds the --set values that change the workload.
 func (in *input) prepare(e *environment, got *load.Input, cfg sim.Config, settings ...sweep.Setting) (*load.Run, error) {
 	run, err := got.Prepare(load.Options{Config: cfg, Strict: in.strict})
 	if err != nil {
@@ -33,7 +33,8 @@ func (in *input) prepare(e *environment, got *load.Input, cfg sim.Config, settin
 	return run, nil
 }
 
-// assume prints assumptions, with one line for all containers of a kind.
+// assume prints the assumptions that jobsim made about the input. Containers that share an
+// assumption are listed on one line.
 func (e *environment) assume(list ...load.Assumption) {
 	var followed, succeed []string
 	for _, a := range list {

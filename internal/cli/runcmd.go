@@ -48,7 +48,6 @@ var (
 // defaultMaxSteps is the default of --max-steps. That many steps take a few minutes.
 const defaultMaxSteps = 10_000_000
 
-// define registers the flags on cmd.
 func (o *options) define(cmd *cobra.Command) {
 	o.defineRun(cmd)
 	flags := cmd.Flags()

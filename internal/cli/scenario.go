@@ -31,8 +31,8 @@ func (in *input) defineSet(cmd *cobra.Command) {
 	}}, "set", "change a field of the Job, such as backoffLimit=3 or suspend=false, or the probability of failure, as in failure=0.1; may be repeated")
 }
 
-// applySettings applies --set to the named Job of the input. It returns the settings that change
-// the workload instead, which prepare applies.
+// applySettings applies --set to the named Job of the input. It returns the remaining settings,
+// which change the workload and not the Job, for the caller to pass to prepare.
 func (in *input) applySettings(got *load.Input, job string) (ofWorkload []sweep.Setting, err error) {
 	if len(in.settings) == 0 {
 		return nil, nil
@@ -139,7 +139,7 @@ func try(e *environment, run *load.Run, origins []manifest.Origin, seed uint64) 
 	if _, err := e.create(c, legible.Each(run.Objects, sweep.Single), origins); err != nil {
 		return err
 	}
-	if takesFastPath(run) { // its runs are not slow, and their first pods give all the warnings
+	if takesFastPath(run) { // no full trial is needed: creating the first pods gives all the warnings
 		_ = c.RunFor(0)
 		return nil
 	}
@@ -150,7 +150,7 @@ func try(e *environment, run *load.Run, origins []manifest.Origin, seed uint64) 
 	return nil // the sweep itself reports any other error
 }
 
-// takesFastPath reports whether the first run of a sweep does without the full simulator.
+// takesFastPath reports whether the fast simulator can handle the first run of a sweep.
 func takesFastPath(run *load.Run) bool {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()

@@ -66,8 +66,8 @@ func (s screen) wrap(text, indent string) string {
 	return b.String()
 }
 
-// screen returns the screen that a report in the given format has to fit. Neither a file nor
-// the format "wide" is limited by the terminal.
+// screen returns the screen size to which a report in the given format is wrapped. The terminal's
+// width does not apply to a file or to the format "wide".
 func (o output) screen(e *environment, format string) screen {
 	switch s := screenOf(e.stdout.to); {
 	case format == "wide":
@@ -78,7 +78,7 @@ func (o output) screen(e *environment, format string) screen {
 	return screen{width: 80} // for tables; sentences are not wrapped
 }
 
-// fit wraps the lines of a report. An indented line continues two columns further in.
+// fit wraps a report to the screen. An indented line's continuation is indented two more columns.
 func (s screen) fit(report string) string {
 	var b strings.Builder
 	for line := range strings.Lines(report) {
@@ -193,7 +193,7 @@ func (p *painter) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// statusLine is a line of progress on a terminal. Each text replaces the previous one.
+// statusLine is a progress line on a terminal that is overwritten in place.
 type statusLine struct {
 	to    io.Writer // nil if standard error is not a terminal, or is a dumb one
 	width int
@@ -207,13 +207,12 @@ func newStatusLine(stderr io.Writer) statusLine {
 	return statusLine{}
 }
 
-// set shows the text, cut to one line because clear erases only one.
+// set shows the text, truncated to the screen's width because clear erases only one row.
 func (l *statusLine) set(text string) {
 	l.shown = true
 	fmt.Fprintf(l.to, "\r\x1b[K%.*s", l.width-1, text)
 }
 
-// clear erases the line.
 func (l *statusLine) clear() {
 	if l.shown {
 		l.shown = false
@@ -229,18 +228,17 @@ type runProgress struct {
 	next  time.Time
 }
 
-// stepsBetween is the number of steps between two readings of the wall clock.
+// stepsBetween is the number of simulation steps between checks for a due progress update.
 const stepsBetween = 4096
 
 func newRunProgress(e *environment, until time.Duration) *runProgress {
 	return &runProgress{statusLine: &e.status, until: until, next: time.Now().Add(progressEvery)}
 }
 
-// step is called at each step of the run.
+// step counts one simulation step, and updates the progress line if an update is due.
 func (p *runProgress) step(c *sim.Cluster) { p.passed(c, 1) }
 
-// passed counts steps of the run, and updates the progress line if that is due. steps must divide
-// stepsBetween.
+// passed is like step, but counts several simulation steps. steps must divide stepsBetween.
 func (p *runProgress) passed(c *sim.Cluster, steps int64) {
 	if p.steps += steps; p.steps%stepsBetween == 0 && p.isDue() {
 		p.show(c, fmt.Sprintf("%d steps, %s", p.steps, legible.Count(c.Totals().Pods, "pod")))

@@ -99,16 +99,16 @@ type shell struct {
 	prose   strings.Builder // comments since the latest command
 	line    int             // current line number of the input
 	refused bool
-	// failed is set if the latest command was refused.
+	// failed is true if the latest command was rejected with an error.
 	failed bool
-	// variables are set with NAME=$(kubectl ...).
+	// variables holds the shell variables that were assigned with NAME=$(kubectl ...).
 	variables map[string]string
 	warned    int // how many entries of session.Assumed have been warned about
 	// saved is the file that the story was last saved to or opened from, or "" if there is none.
 	saved string
 	// unreadable is set when the input cannot be read, which ends the shell.
 	unreadable bool
-	// hinted is set once the hint that a new Job has no pods has been shown.
+	// hinted is true once the shell has explained why a new Job has no pods yet.
 	hinted bool
 	// recorder holds the history of the current cluster. It is nil if that history is too long to draw.
 	recorder *timeline.Recorder
@@ -193,7 +193,8 @@ func (sh *shell) command(ctx context.Context, line string) error {
 	return sh.do(ctx, line, sh.out)
 }
 
-// complete reads the continuation lines of text, and splits the result into command and comment.
+// complete reads any continuation lines of text, and splits the joined line into a command and its
+// trailing comment.
 func (sh *shell) complete(text string) (command, comment string, err error) {
 	for {
 		command, comment, more := story.Pasted(text)
@@ -230,9 +231,8 @@ func (sh *shell) prompt() string {
 // promptBelow is the prompt for the block of text that follows a command.
 const promptBelow = "---- ends> "
 
-// below reads the block of text that follows a command and appends it to the command. The block
-// ends at a line of dashes, at the here-document delimiter given in end, or at Ctrl-D on a
-// terminal.
+// below reads the block of text that follows a command, such as a manifest, and appends it to the
+// command. The block ends at a line of dashes, at the here-document delimiter end, or at Ctrl-D.
 func (sh *shell) below(command, end string) (string, error) {
 	command += "\n"
 	for {
@@ -344,8 +344,8 @@ func (sh *shell) help(about string) error {
 	return nil
 }
 
-// save writes the session to a story file. It needs --force to overwrite any file except the
-// story's own.
+// save writes the session to a story file. Without --force, it overwrites only the file that the
+// session was opened from or last saved to.
 func (sh *shell) save(name string) error {
 	name, force := strings.CutPrefix(name, "--force ")
 	name = strings.TrimSpace(name)

@@ -18,7 +18,8 @@ const (
 	hereDelimiter = `<<-? *(\w+|'\w+'|"\w+")`
 )
 
-// operators and expansions also match quoted text, so that a search skips over it.
+// These patterns match shell syntax. operators and expansions also match quoted text, so that a
+// search does not find syntax inside quotes.
 var (
 	operators    = regexp.MustCompile(quotedText + `|` + substitution + `|(;(?:\s|$)|&&|\s[12&]?>)`)
 	expansions   = regexp.MustCompile(`\\.|'[^']*'|` + substitution + `|\$\w+|\$\{\w+\}`)

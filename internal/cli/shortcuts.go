@@ -22,9 +22,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// scheduleSuffices reports whether the CronJobs' slots in the period follow from their schedules
-// alone. The workload must not be random, because only one Job of each CronJob is simulated to
-// decide this.
+// scheduleSuffices reports whether jobsim cron can derive its report from the schedules alone,
+// without a simulation. It tries only one Job of each CronJob, so the workload must not be random.
 func scheduleSuffices(s sweep.Scenario, period cronjob.Interval) bool {
 	if settings, policies := fast.BeyondDefault(s.Config, s.Objects); len(settings)+len(policies) > 0 {
 		return false
@@ -37,8 +36,8 @@ func scheduleSuffices(s sweep.Scenario, period cronjob.Interval) bool {
 	})
 }
 
-// completesInTime reports whether a Job of the CronJob completes before the next slot is due. With
-// Forbid or Replace, it must complete within a minute.
+// completesInTime reports whether a Job of the CronJob completes before the next scheduled time.
+// With concurrencyPolicy Forbid or Replace, the Job must also complete within a minute.
 func completesInTime(cj *cronjob.CronJob, cfg sim.Config, period cronjob.Interval) bool {
 	slots, err := cronjob.Controller{}.Slots(cj, period)
 	if err != nil { // the report explains the error
@@ -62,17 +61,16 @@ func completesInTime(cj *cronjob.CronJob, cfg sim.Config, period cronjob.Interva
 	return last.IsZero() || err == nil && c.RunUntil(func(c *sim.Cluster) bool { return c.Totals().Complete > 0 }) == nil
 }
 
-// warnOfIgnored warns that a command which does not run the full simulation ignores the named
-// settings. It does nothing if names is empty. format must have one %s, for the names.
+// warnOfIgnored warns that a command, such as bounds or lint, ignores the named settings. It does
+// nothing if names is empty. format must have one %s, for the names.
 func (e *environment) warnOfIgnored(format string, names []string) {
 	if len(names) > 0 {
 		e.warn(fmt.Sprintf(format, strings.Join(legible.Items(names, legible.MaxNames), ", ")) + "; jobsim run shows the effect")
 	}
 }
 
-// warnOfPod warns about pod spec fields that are ignored by shortcut, a command that does not run
-// the full simulation. It also warns if the pod cannot start in the default cluster, whatever its
-// containers do.
+// warnOfPod warns that the command named by shortcut, such as bounds, ignores the given pod spec
+// fields. It also warns if the pod of o cannot start in the default cluster.
 func (e *environment) warnOfPod(shortcut string, o jobsim.Object, fields []string, cfg sim.Config) {
 	kind, spec, attempt := firstrun.Attempt(o)
 	e.warnOfIgnored(fmt.Sprintf("%s %s: %s does not account for %%s", kind, firstrun.Name(o), shortcut), fields)

@@ -25,7 +25,7 @@ type simulation struct {
 	input   *load.Input
 	created []jobsim.Object // the input objects as stored, with generated names
 	cluster *sim.Cluster
-	cronJob *cronjob.CronJob // see hasCronJob
+	cronJob *cronjob.CronJob // the CronJob that hasCronJob last found
 	// recorder records the run for --timeline. It is nil if that flag is not set.
 	recorder *timeline.Recorder
 	drawn    int64     // how many object changes recorder holds
@@ -195,9 +195,9 @@ func (s *simulation) follow(limit time.Duration, over func(jobsim.Object) bool) 
 	return err
 }
 
-// goesOn reports whether the run must continue although the cluster has settled. It must if the
-// input has a planned step left. With --until, it also must if there is a CronJob or a Job whose
-// TTL has yet to expire.
+// goesOn reports whether the run must continue although the cluster has no work in progress. That
+// is so if a step of the Cluster document is pending or, with --until, if a CronJob or a Job with a
+// TTL exists.
 func (s *simulation) goesOn() bool {
 	if s.cluster.Planned() > 0 {
 		return true
@@ -206,8 +206,9 @@ func (s *simulation) goesOn() bool {
 	return s.until > 0 && (s.hasCronJob() || slices.ContainsFunc(s.cluster.Jobs(""), expires))
 }
 
-// hasCronJob reports whether the cluster has a CronJob. It is called after most steps, so it lists
-// the CronJobs only if the one that it found last is gone.
+// hasCronJob reports whether the cluster has a CronJob. It is called after most simulation steps,
+// so it caches the CronJob that it found and lists CronJobs again only after that CronJob is
+// deleted.
 func (s *simulation) hasCronJob() bool {
 	if c := s.cronJob; c != nil && s.cluster.CronJob(c.Namespace, c.Name) != nil {
 		return true

@@ -62,7 +62,6 @@ var sweepOutputs = []string{"table", "wide", "json", "csv", "svg"}
 // aYear is the default limit on the virtual time of each run in a sweep.
 const aYear = 365 * 24 * time.Hour
 
-// define registers the flags on cmd.
 func (o *sweepOptions) define(cmd *cobra.Command) {
 	*o = sweepOptions{output: "table", until: aYear}
 	o.input.define(cmd)

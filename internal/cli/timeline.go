@@ -69,7 +69,7 @@ func readPicture(files []string, stdin io.Reader) (*timeline.Picture, error) {
 	return readSaved(files, stdin, timeline.Read)
 }
 
-// readSaved opens the files and passes them to read.
+// readSaved opens the files of saved runs, with a size limit, and passes their readers to read.
 func readSaved[T any](files []string, stdin io.Reader, read func(...io.Reader) (*T, error)) (*T, error) {
 	var streams []io.Reader
 	for _, name := range files {
