@@ -51,9 +51,9 @@ func BeyondDefault(cfg sim.Config, objects []jobsim.Object) (settings, policies 
 // podFields is an allow-list for a pod spec and its containers.
 type podFields struct{ spec, container string }
 
-// boundedFields are the fields that the formulas of package bounds account for, or that have no
-// effect on a pod that can start in the default cluster. Package bounds itself refuses the values that
-// it cannot handle, and package manifest warns of the fields that the simulator ignores.
+// boundedFields lists the pod fields that jobsim bounds accepts without a warning: its formulas
+// account for them, or they do not affect a pod that can start in the default cluster. Unsupported
+// values are rejected by package bounds, and unsimulated fields are reported by package manifest.
 var boundedFields = podFields{
 	spec: `InitContainers Containers RestartPolicy TerminationGracePeriodSeconds ActiveDeadlineSeconds Hostname Tolerations
 		PriorityClassName SchedulingGates Extra Volumes ServiceAccountName DeprecatedServiceAccount AutomountServiceAccountToken
@@ -65,7 +65,7 @@ var boundedFields = podFields{
 		Stdin StdinOnce TTY ResizePolicy`,
 }
 
-// trialFields are the fields whose full effect can be seen by simulating one Job alone.
+// trialFields lists the pod fields whose full effect shows in lint's trial run of one Job alone.
 var trialFields = podFields{boundedFields.spec, boundedFields.container + " RestartPolicyRules LivenessProbe"}
 
 // BeyondBounds returns the fields of an object's pod spec that package bounds does not account for.

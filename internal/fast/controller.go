@@ -79,8 +79,8 @@ func (j *Job) statusUpdated() {
 	}
 }
 
-// observe returns the back-off's failure record, updated with the ended pods. A success clears the
-// recorded failures and all new failures up to the same second.
+// observe returns the count and latest time of consecutive pod failures, including the newly ended
+// pods. A successful pod resets the count and discards failures up to the second in which it ended.
 func (j *Job) observe() failureRecord {
 	record, lastSuccess := j.record, time.Duration(-1)
 	for i := range j.ended {
@@ -98,8 +98,8 @@ func (j *Job) observe() failureRecord {
 	return record
 }
 
-// release removes the finalizers of the ended pods until it has counted batchSize pods, and returns
-// that count. The next sync observes the remaining pods again.
+// release removes the finalizers of ended pods, and returns how many of them it added to the Job's
+// status. It stops at batchSize, and leaves the remaining pods to the next sync.
 func (j *Job) release() (counted int) {
 	if len(j.ended) >= batchSize {
 		slices.SortFunc(j.ended, byIndex)
@@ -174,8 +174,8 @@ func (j *Job) finish(failure string, until time.Duration) {
 	}
 }
 
-// applyPolicyToStopped matches the podFailurePolicy against the deleted pods that are not counted
-// yet, which now have an exit code.
+// applyPolicyToStopped applies the podFailurePolicy to the pods that the finishing Job deleted but
+// has not counted yet. Those pods have an exit code by now, so a rule may ignore them.
 func (j *Job) applyPolicyToStopped() {
 	for i := range j.pods {
 		p := &j.pods[i]
@@ -185,8 +185,8 @@ func (j *Job) applyPolicyToStopped() {
 	}
 }
 
-// replacePods creates the missing pods that the back-off allows. It returns the time of the sync at
-// which a back-off expires, or the constant never.
+// replacePods creates the Job's missing pods, unless a back-off delays them. It returns the time at
+// which to sync again for a delayed pod, or the constant never.
 func (j *Job) replacePods(record failureRecord) time.Duration {
 	missing := min(batchSize, min(j.spec.Parallelism, j.spec.Completions-j.succeeded)-len(j.pods))
 	if missing <= 0 || j.spec.IsQueue && j.succeeded > 0 {

@@ -20,10 +20,11 @@ import (
 )
 
 const (
-	// slotDelay is how long after a slot the CronJob controller syncs, unless something makes it sync
-	// earlier.
+	// slotDelay is how long after a scheduled time the CronJob controller plans its sync. Another
+	// event may make it sync earlier.
 	slotDelay = 100 * time.Millisecond
-	// minResyncPeriod is half of the longest period between two syncs of all CronJobs.
+	// minResyncPeriod is the shortest informer resync period. The actual period is up to twice
+	// that.
 	minResyncPeriod = 12 * time.Hour
 )
 
@@ -73,8 +74,8 @@ func mostPods(o jobsim.Object) int {
 	return math.MaxInt
 }
 
-// A cronJob simulates one CronJob once. Jobs do not affect each other, so it simulates each Job to
-// its end as soon as the Job is created. Times count from start.
+// A cronJob simulates one CronJob with one seed. Its Jobs do not affect each other, so each Job is
+// simulated to its end as soon as it is created. Durations are offsets from start.
 type cronJob struct {
 	object        *cronjob.CronJob
 	schedule      cronjob.Schedule
@@ -85,11 +86,11 @@ type cronJob struct {
 	// maxPods is the most terminated pods that the CronJob may keep without pod garbage collection.
 	maxPods int
 
-	// held lists the slots that have not been yielded yet, because the outcome of held[0] may still
-	// change.
+	// held buffers the scheduled times that have not been yielded yet, because the outcome of
+	// held[0] may still change.
 	held []sim.Slot
-	// missed is true if concurrencyPolicy Forbid has skipped a slot between the latest Job and
-	// held[0].
+	// missed is true if concurrencyPolicy Forbid skipped a scheduled time after the latest Job was
+	// created and before held[0].
 	missed   bool
 	lastSlot time.Time       // the latest slot that got a Job
 	ends     []time.Duration // end times of the active Jobs that will finish, in ascending order
@@ -100,13 +101,13 @@ type cronJob struct {
 	mostPods, endlessPods int
 }
 
-// A trigger is a change to a Job that makes the CronJob controller sync less than slotDelay after a
-// whole minute, and so before its planned sync for a slot.
+// A trigger is a Job change that wakes the CronJob controller just after a whole minute. The
+// controller may then create a scheduled Job before its planned sync, which is slotDelay later.
 type trigger struct {
 	at time.Duration
-	// If result is set, the change is the TTL deletion of a Job that finished with that result at
-	// the time end. The trigger is void if the history limit deletes the Job first, which happens
-	// once room more Jobs have finished with that result.
+	// result and end are set if the change is a Job's TTL deletion, and say how and when that Job
+	// finished. room is how many more Jobs must finish with the same result for the history limit
+	// to delete the Job first, which cancels the trigger.
 	result sim.SlotResult
 	end    time.Duration
 	room   int32
@@ -147,8 +148,8 @@ func (c *cronJob) mayTrigger(at time.Duration) bool {
 	return (at+apitime.Seconds(int64(c.start.UTC().Second())))%time.Minute < slotDelay
 }
 
-// slots yields the same slots as [sim.Cluster.Slots]. It returns false if it gives up before the
-// last slot, or if yield returns false.
+// slots yields the outcome of each scheduled time, as [sim.Cluster.Slots] does. It returns false if
+// the rest needs the full simulator, or if yield returns false.
 func (c *cronJob) slots(yield func(sim.Slot) bool) bool {
 	// A slot at the very end is not reported, but it can affect the slot before it.
 	planned, err := cronjob.Controller{}.Slots(c.object, cronjob.Interval{From: c.start, To: c.start.Add(c.until + 1)})
@@ -192,7 +193,7 @@ func (c *cronJob) slots(yield func(sim.Slot) bool) bool {
 	return c.startLate(c.until) && flush()
 }
 
-// firstSync returns the time of the first sync for the slot at the given time.
+// firstSync returns when the CronJob controller first syncs at or after the scheduled time slot.
 func (c *cronJob) firstSync(slot time.Duration) time.Duration {
 	first := min(slot+slotDelay, (slot+c.resync-1)/c.resync*c.resync)
 	c.triggers = slices.DeleteFunc(c.triggers, func(t trigger) bool {
@@ -204,9 +205,9 @@ func (c *cronJob) firstSync(slot time.Duration) time.Duration {
 	return first
 }
 
-// endJobs removes the active Jobs that have finished by now, or that the sync at that time
-// replaces. A sync that was planned for a slot runs before Job syncs at the same instant, and any
-// other sync runs after them. It returns false if it gives up.
+// endJobs drops the active Jobs that have finished by now, or that concurrencyPolicy Replace
+// deletes now. If planned is true, this sync runs before the Job syncs of the same instant, so a
+// Job that ends exactly now is still active. It returns false if the full simulator is needed.
 func (c *cronJob) endJobs(now time.Duration, planned, isLast bool) bool {
 	over := 0
 	for over < len(c.ends) && (c.ends[over] < now || c.ends[over] == now && !planned) {
@@ -228,8 +229,8 @@ func (c *cronJob) endJobs(now time.Duration, planned, isLast bool) bool {
 	return true
 }
 
-// startLate creates the Job for a slot that concurrencyPolicy Forbid has blocked, if the active Job
-// finishes by the given time. It returns false if it gives up.
+// startLate creates the Job for a scheduled time that concurrencyPolicy Forbid blocked, if the
+// active Job finishes by the given time. It returns false if the full simulator is needed.
 func (c *cronJob) startLate(by time.Duration) bool {
 	if len(c.held) == 0 || c.held[0].Outcome != cronjob.SlotIsForbidden || len(c.ends) == 0 || c.ends[0] > by {
 		return true
@@ -249,7 +250,8 @@ func (c *cronJob) startLate(by time.Duration) bool {
 	return c.create(now)
 }
 
-// create simulates the Job for the slot held[0]. It returns false if it gives up.
+// create simulates the Job for the pending scheduled time, held[0]. It returns false if the full
+// simulator is needed.
 func (c *cronJob) create(now time.Duration) bool {
 	s, j, spec, until := &c.held[0], c.job, &c.object.Spec, c.until
 	s.Outcome, s.Start, s.Job, s.Overlaps = cronjob.SlotRuns, c.timeOf(now), c.object.JobName(s.Time), len(c.ends)+c.endless
@@ -283,8 +285,8 @@ func (c *cronJob) create(now time.Duration) bool {
 	return int64(c.endlessPods)+jobs*int64(c.mostPods) <= int64(c.maxPods)
 }
 
-// expire accounts for the ttlSecondsAfterFinished of a Job that finishes at the time end. It returns
-// false if Jobs finish out of order, because the history limit then deletes them in another order.
+// expire records the TTL deletion of a Job that finishes at the time end, which may wake the
+// controller. It returns false if Jobs finish out of order, which needs the full simulator.
 func (c *cronJob) expire(result sim.SlotResult, end time.Duration) bool {
 	spec := &c.object.Spec
 	ttl := apitime.Seconds(int64(field.ValueOr(spec.JobTemplate.Spec.TTLSecondsAfterFinished, 0)))

@@ -5,9 +5,11 @@ import "time"
 // podState is a pod that has not ended.
 type podState struct {
 	event // the pod's next event
-	// since is when the current run started or, if the container waits, when the latest run ended.
+	// since is when the container's current run started or, during a back-off, when its last run
+	// ended.
 	since time.Duration
-	// restarted is the time of the latest restart, and delay is the back-off before the next.
+	// restarted is when the container last restarted. delay is the back-off before its next
+	// restart.
 	restarted, delay      time.Duration
 	created, preemptAt    time.Duration
 	index, replica        int32

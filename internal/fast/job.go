@@ -20,9 +20,9 @@ const (
 	batchSize = 500
 	// maxRestarts bounds the time that one run can take, because a run cannot be interrupted.
 	maxRestarts = 1_000_000
-	// A preemption is hopeless if the run's remaining time was more than hopelessMeans times the
-	// mean interval between preemptions. After maxHopeless of them, package sim may report the Job
-	// as stuck.
+	// A preemption is hopeless if the container still needed hopelessMeans times the mean interval
+	// between preemptions to finish. After maxHopeless such preemptions, the run needs the full
+	// simulator, which may report the Job as stuck.
 	maxHopeless, hopelessMeans = 1000, 14
 )
 
@@ -56,8 +56,8 @@ type Job struct {
 	podBackOff backoff.Exponential
 	attempt    workload.Attempt
 	rand       workload.Rand
-	// updates lists the times at which the latest run changed the Job's status. It has only the
-	// times for which keepUpdate returns true. keepUpdate may be nil.
+	// updates lists the times at which the Job's status changed in the latest run, filtered by
+	// keepUpdate. If keepUpdate is nil, no times are recorded.
 	updates    []time.Duration
 	keepUpdate func(time.Duration) bool
 	state
@@ -80,10 +80,10 @@ type state struct {
 	succeeded, failed, failedIndexes int
 	terminated, hopeless             int  // numbers of ended pods and of hopeless preemptions; see maxHopeless
 	failsByPolicy                    bool // a pod has matched a FailJob rule
-	hadSteps                         bool // a run had several steps
+	hadSteps                         bool // the workload split some container run into several steps
 
-	// wake is the controller's next sync of the Job. superseded lists the later sync requests that
-	// wake replaced.
+	// wake is the controller's next sync of the Job. superseded lists the sync requests that were
+	// dropped because an earlier sync was requested.
 	wake       event
 	superseded []event
 	deadline   time.Duration
@@ -104,8 +104,8 @@ func (e event) before(other event) bool {
 	return e.at < other.at || e.at == other.at && e.order < other.order
 }
 
-// failureRecord is the input of the back-off: the number of failed pods since the latest success,
-// and the time of the last failure.
+// failureRecord holds the inputs of the Job's back-off delay: the number of failed pods since the
+// latest success, and the time of the last failure.
 type failureRecord struct {
 	inRow int
 	last  time.Duration
@@ -117,7 +117,7 @@ type endedPod struct {
 	at             time.Duration
 	index, replica int32
 	failures       int32 // failures of the index that count toward its limit, including this pod
-	// counts is false if the pod adds nothing to the Job's status.
+	// counts is false if the pod must not be added to the succeeded or failed count in the status.
 	failed, counts bool
 }
 
@@ -162,7 +162,7 @@ func (j *Job) giveUpIf(applies bool, reason string) {
 }
 
 // run simulates a Job that is created at the time start, until it finishes or the time until has
-// passed. It returns false if it gives up.
+// passed. It returns false if the run needs the full simulator.
 func (j *Job) run(seed uint64, start, until time.Duration) bool {
 	j.state = state{
 		id: random.New(seed).Name(j.attempt.Namespace).Name(j.attempt.Job), now: start, wake: event{at: never}, deadline: never,
@@ -212,9 +212,9 @@ func (j *Job) advance(until time.Duration) bool {
 	return false
 }
 
-// syncAt requests a sync at the given time. As in a client-go work queue, only the earliest request
-// counts. If a superseded time is requested again, it keeps its original order among the events at
-// that time.
+// syncAt requests a sync of the Job at the given time. As in a client-go work queue, only the
+// earliest request counts. A dropped request that is made again keeps its original order among
+// simultaneous events.
 func (j *Job) syncAt(at time.Duration) {
 	if at >= j.wake.at {
 		return

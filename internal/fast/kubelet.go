@@ -47,9 +47,9 @@ func (j *Job) step() {
 	default:
 		j.restart(p)
 	}
-	// Give up if the order of simultaneous events depends on details of package sim. That is so if
-	// a run of zero length ends during a sync. Once a run has had several steps, it is also so if
-	// an init container exits during a sync.
+	// Fall back to the full simulator if the order of simultaneous events is unknown here. That is
+	// so if a zero-length run ends at a sync, or if a pod with init containers has an event at a
+	// sync after the workload has split any run into steps.
 	j.giveUpIf(atSync && (p.at == j.now || j.hadSteps && len(j.spec.Containers) > 1), unknownOrder)
 	j.pods.sinkFirst()
 }
