@@ -151,8 +151,9 @@ type Finding struct {
 	Reason, Message string
 }
 
-// derivation caches the conditions that were computed from some Findings. It keeps the old
-// conditions slice alive, so its address cannot be reused for different conditions.
+// derivation is a cache entry: the pod conditions in next were computed from the Findings in from.
+// It keeps the input's conditions slice alive, so that address cannot be reused for other
+// conditions.
 type derivation struct {
 	from Findings
 	next []pod.Condition
