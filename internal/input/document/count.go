@@ -47,14 +47,14 @@ type counter struct {
 	lineStart int
 	flow      []bracket // stack of open flow collections
 	values    int
-	// indent is the column of the innermost block list or mapping. Its content is indented further.
+	// indent is the column at which the innermost open block list or mapping starts.
 	indent int
 	// isDue is true after an indicator such as "-" or ":". The value that follows has already been
 	// counted.
 	isDue bool
-	// keyStart is the offset of the latest value, which may turn out to be a key. keyWasDue is true
-	// if an indicator had already counted that value. If it is a key, that count belongs to the
-	// mapping that it starts.
+	// keyStart is the offset of the latest value, which becomes a key if a colon follows. keyWasDue
+	// is true if a preceding "-" or ":" already counted that value. For a key, that count then
+	// stands for the mapping that the key starts.
 	keyStart  int
 	keyWasDue bool
 	// hasProperty is true after an anchor or a tag, which may be the start of a key.
@@ -64,8 +64,8 @@ type counter struct {
 // bracket is an open flow collection: a list in [] or a mapping in {}.
 type bracket struct {
 	open byte
-	// hasValue is true once the current entry has a colon. A key without a colon, as in {a}, has an
-	// implicit null value.
+	// hasValue is true once the collection's current item has a colon. A key without a colon, as in
+	// {a}, has an implicit null value.
 	hasValue bool
 }
 
@@ -173,7 +173,7 @@ func (c *counter) due() {
 	c.at++
 }
 
-// value counts a value, unless the preceding indicator already counted it.
+// value counts a YAML node, unless a preceding indicator such as "-" or ":" already counted it.
 func (c *counter) value() {
 	if !c.hasProperty || c.keyStart < c.lineStart {
 		c.keyStart = c.at
@@ -202,7 +202,7 @@ func (c *counter) colon() {
 	c.due()
 }
 
-// entryEnds finishes an entry of a flow collection. It counts the implicit null of a key without a
+// entryEnds handles the end of an item in [] or {}. It counts the implicit null of a key without a
 // value.
 func (c *counter) entryEnds() {
 	if c.hasProperty { // an anchor or tag on a null value

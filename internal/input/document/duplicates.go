@@ -53,7 +53,7 @@ func (d *deduplicator) visitAt(element string, n *Node) {
 	d.path = d.path[:len(d.path)-1]
 }
 
-// drop removes the repeated keys of one object.
+// drop removes the duplicate keys of the object n.
 func (d *deduplicator) drop(n *Node) {
 	last := map[string]int{}
 	for i, f := range n.Fields {

@@ -19,12 +19,11 @@ const (
 	maxAliased    = 40_000
 	aliasedText   = 64
 	bytesPerAlias = 4
-	// freeValues is the number of values, including keys, that any document may hold. A document
-	// may hold one more value per bytesPerJSONValue bytes of JSON, per bytesPerItemValue bytes of a
-	// YAML List, or per bytesPerValue bytes of other YAML, which costs the most to parse. Reading
-	// therefore uses at most 64 MB plus 20 times the input size, which TestMemory in package load
-	// measures. Real manifests have at least 8 bytes per value, and etcd limits an object to 1.5
-	// MB.
+	// freeValues is the number of values, including keys, that any document may hold. A larger
+	// document may hold one more value per so many bytes: bytesPerJSONValue for JSON,
+	// bytesPerItemValue for a YAML List, and bytesPerValue for other YAML, which costs the most to
+	// parse. This caps memory at 64 MB plus 20 times the input size; see TestMemory in package
+	// load. Real manifests have at least 8 bytes per value, and etcd limits an object to 1.5 MB.
 	freeValues        = 40_000
 	bytesPerJSONValue = 18 // keys are not counted
 	bytesPerItemValue = 8

@@ -39,7 +39,7 @@ type SyntaxError struct {
 	// Document is the text that could not be read, without a Node. It is zero
 	// if the error is about a separator or the whole file.
 	Document Value
-	// problem is the result of the Problem method, if that differs from Err's message.
+	// problem, if set, is the text that the Problem method returns instead of Err's message.
 	problem string
 	// isJSON is true if the input was syntactically valid JSON, so retrying it as YAML is
 	// pointless.

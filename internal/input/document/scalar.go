@@ -114,8 +114,8 @@ func resolvePlain(s string) (scalar, error) {
 	return asString(s), nil
 }
 
-// resolveFloat returns s as a float if Go reads its digits as one, and as a
-// string otherwise.
+// resolveFloat returns a float scalar if strconv.ParseFloat accepts digits, the numeric text of s.
+// Otherwise it returns s as a string scalar.
 func resolveFloat(s, digits string) (scalar, error) {
 	f, err := strconv.ParseFloat(digits, 64)
 	if err != nil {
@@ -125,8 +125,8 @@ func resolveFloat(s, digits string) (scalar, error) {
 	return scalar{Number, value, "!!float"}, err
 }
 
-// key returns the scalar as the key of a JSON object: the key 1 is "1", and
-// yes is "true". A float is shortened as sigs.k8s.io/yaml does it.
+// key converts the scalar to a JSON object key: 1 becomes "1", and yes becomes "true". A float is
+// shortened as in sigs.k8s.io/yaml.
 func (v scalar) key() (string, error) {
 	if v.kind == Null {
 		return "", errors.New("unsupported map key: null")

@@ -35,8 +35,8 @@ func (v Value) Head() []byte { return v.Data[:min(len(v.Data), 64<<10)] }
 // LineAt returns the line, in the file, of a byte offset in v.Data.
 func (v Value) LineAt(offset int) int { return v.Line + bytes.Count(v.Data[:offset], []byte("\n")) }
 
-// explain attaches the document to a syntax error, and adds advice about tabs, unusual Unicode
-// spaces and Markdown code fences.
+// explain stores the document's text in the syntax error, and adds a hint if the cause may be a
+// tab, an unusual Unicode space or a Markdown code fence.
 func (e *SyntaxError) explain(s stretch) {
 	e.Document = Value{Line: s.line, Data: s.data}
 	hint := e.Document.SpaceHint()

@@ -13,8 +13,8 @@ type stretch struct {
 	line   int // line number of the first byte, starting at 1
 	offset int // offset of the first byte in the file
 	data   []byte
-	// aliases points to the file's remaining budget of values expanded from aliases. It is nil if
-	// the document is parsed on its own.
+	// aliases points to the number of values that YAML aliases may still expand to in the whole
+	// file. It is nil if the document is parsed on its own.
 	aliases *int
 }
 

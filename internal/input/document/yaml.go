@@ -160,8 +160,8 @@ func (r *yamlReader) value(y *yaml.Node, depth int) (*Node, error) {
 	return &Node{Kind: v.kind, Line: r.line, Value: v.value, Written: y.Value}, err
 }
 
-// repeat counts values and a string that were expanded from an alias, and returns an error if they
-// exceed the alias limits.
+// repeat charges an alias expansion, of the given values and text, against the limits for the
+// document and the file. It returns an error if a limit is exceeded.
 func (r *yamlReader) repeat(values int, text string) error {
 	values += len(text) / aliasedText
 	if r.aliased += values; r.aliased > maxAliased {
@@ -234,8 +234,8 @@ func (r *yamlReader) mapping(y *yaml.Node, depth int) (*Node, error) {
 	return n, nil
 }
 
-// free releases the converted children of y, because the parser's tree uses more memory than the
-// Nodes. It keeps children inside an anchor.
+// free drops the children of y at the given indexes once they are converted, to save memory. It
+// keeps them inside an anchor, because an alias may need them again.
 func (r *yamlReader) free(y *yaml.Node, read ...int) {
 	for _, i := range read {
 		if r.kept == 0 {

@@ -14,7 +14,7 @@ import (
 
 // Decoder reads typed values from a parsed document and collects the errors.
 type Decoder struct {
-	// before is the number of lines in the file before the document.
+	// before is the number of lines that precede the document in its file.
 	before int
 	errs   []*jobsim.FieldError
 }
@@ -72,7 +72,8 @@ func (d *Decoder) Object(v Value, allowed ...string) Object {
 	return o
 }
 
-// distinct returns the fields of a mapping, and notes those that are repeated.
+// distinct returns the fields of a mapping without duplicates, and records an error for each
+// duplicate.
 func (d *Decoder) distinct(v Value) []document.Field {
 	var fields []document.Field
 	seen := map[string]bool{}
