@@ -40,8 +40,8 @@ const (
 	// MaxEntries is how many distinct events are remembered. A repeat of an evicted event counts as
 	// a new event.
 	MaxEntries = 4096
-	// forgottenAfter is how many further messages it takes for a message to be forgotten. In
-	// client-go a message survives each eviction with probability 0.9, and 0.9^7 is the first power
+	// forgottenAfter is how many evictions a remembered event message survives. client-go evicts at
+	// random, and a message survives each eviction with probability 0.9. 0.9^7 is the first power
 	// below one half.
 	forgottenAfter = 7
 )
@@ -83,13 +83,14 @@ type Object struct {
 	series  *Series // the latest series, or nil if there is none
 }
 
-// class identifies the events that have the same source and type.
+// class is an event's source and type, by which events are rate-limited and combined.
 type class struct {
 	source string
 	kind   jobsim.EventType
 }
 
-// key identifies a recorded event. The key of a combined event has no message or field path.
+// key holds the fields by which a new event counts as a repeat of a recorded event. The key of a
+// combined event has no message or field path.
 type key struct {
 	source   string
 	note     jobsim.EventNote
@@ -100,15 +101,15 @@ type key struct {
 type similar struct {
 	class
 	reason string
-	// messages holds the remembered messages. The first MaxSimilar-1 arrived before combining
-	// began.
+	// messages holds the distinct messages seen so far. The first MaxSimilar-1 of them arrived
+	// before the events began to be combined into one.
 	messages []known
-	// forgotten counts the evictions from messages so far.
+	// forgotten is the number of evictions from the messages list so far.
 	forgotten int
 	last      time.Duration
 }
 
-// known is a remembered message, with the eviction count at the time it arrived.
+// known is an event message that was seen, with the value of similar.forgotten when it arrived.
 type known struct {
 	message string
 	after   int
@@ -144,8 +145,8 @@ func (o *Object) Observe(e Event) *Entry {
 	return entry
 }
 
-// use returns the entry for a key, creating it if necessary. If the cache is full, it evicts the
-// least recently used entry.
+// use returns the cache entry for an event key, creating it if necessary. If the cache is full, it
+// evicts the least recently used entry.
 func (o *Object) use(k key, at time.Duration) *Entry {
 	if entry := o.entries[k]; entry != nil {
 		o.used.MoveToFront(entry.used)

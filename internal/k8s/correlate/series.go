@@ -41,7 +41,7 @@ func (o *Object) Again(e Event, revision string) (s *Series, now bool) {
 	return o.series, true
 }
 
-// end returns the time at which the recorder drops the series.
+// end returns the time at which the event recorder drops the series, unless the event repeats.
 func (s *Series) end() time.Duration { return (s.Last/finishPeriod + 2) * finishPeriod }
 
 // Wait returns the time until the pending repeats are written, or 0 if they are due now.

@@ -50,7 +50,7 @@ var (
 	timeType   = reflect.TypeFor[time.Time]()
 )
 
-// isSame reports whether x has an IsSame method that considers the string y equivalent.
+// isSame returns x.IsSame(y) if the string x has that method, and false otherwise.
 func isSame(x, y reflect.Value) bool {
 	text, ok := x.Interface().(interface{ IsSame(text string) bool })
 	return ok && text.IsSame(y.String())
@@ -68,8 +68,8 @@ func equalStructs(x, y reflect.Value) bool {
 	return true
 }
 
-// equalByDefault reports whether one of two values of field i of a struct type is unset, and the
-// other is the field's default.
+// equalByDefault reports whether x and y, two values of field i of the struct type of, differ only
+// in that one is unset and the other holds the default from the field's tag.
 func equalByDefault(x, y reflect.Value, of reflect.Type, i int) bool {
 	if y.IsZero() {
 		x, y = y, x

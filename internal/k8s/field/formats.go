@@ -29,8 +29,8 @@ var (
 	inHTTPPath        = setOf(isAlphanumeric, "/-._~%!$&'()*+,;=:")
 )
 
-// isMadeOf reports whether s is non-empty, starts and ends with bytes from ends, and contains only
-// bytes from all.
+// isMadeOf reports whether s is non-empty, its first and last bytes are in the set ends, and every
+// byte is in the set all.
 func isMadeOf(s string, ends, all *byteSet) bool {
 	if s == "" || !ends[s[0]] || !ends[s[len(s)-1]] {
 		return false

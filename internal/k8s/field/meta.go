@@ -57,8 +57,8 @@ func (e *Errors) objectNames(p Path, m *jobsim.ObjectMeta, check nameCheck) {
 	}
 }
 
-// isSubdomainName validates a DNS subdomain name, allowing a prefix to end in a dash. Like
-// upstream's maskTrailingDash, it then ignores the last two bytes.
+// isSubdomainName validates a DNS subdomain name. If prefix is true, the name may end in a dash.
+// Its last two bytes are then not checked, as in upstream's maskTrailingDash.
 func isSubdomainName(name string, prefix bool) []string {
 	if prefix && len(name) > 1 && strings.HasSuffix(name, "-") {
 		name = name[:len(name)-2] + "a"

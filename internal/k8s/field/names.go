@@ -12,7 +12,7 @@ const (
 	maxSubdomainLen = 253 // a DNS subdomain
 )
 
-// format is a required string format, with the API server's description of it.
+// format is a syntax rule for strings, such as DNS labels, with the API server's error message.
 type format struct {
 	pattern  string
 	words    string
@@ -59,8 +59,8 @@ var (
 	httpPath       = newFormat(isHTTPPath, `[A-Za-z0-9/\-._~%!$&'()*+,;=:]+`, "Invalid path")
 )
 
-// tooLong returns the error for a value of more than limit bytes. Upstream calls
-// them bytes in one package and characters in another.
+// tooLong returns the error for a value of more than limit bytes. unit is "bytes" or "characters",
+// because upstream's messages use both words.
 func tooLong(value string, limit int, unit string) []string {
 	if len(value) <= limit {
 		return nil

@@ -104,7 +104,7 @@ func operand(text string) (Path, error) {
 	return ParsePath(text)
 }
 
-// order compares two values of one type.
+// order compares two JSON scalars, like cmp.Compare. It returns an error if their types differ.
 func order(a, b any) (int, error) {
 	switch a := a.(type) {
 	case string:

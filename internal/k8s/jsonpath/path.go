@@ -13,10 +13,12 @@ import (
 // Path is a parsed JSONPath expression.
 type Path []step
 
-// step is one element of a path. It maps the current values to the values that it selects.
+// step is one element of a JSONPath. Given the values selected so far, it returns the next
+// selection.
 type step func(values []any) ([]any, error)
 
-// each returns a step that applies from to every value and concatenates the results.
+// each returns a path step that calls the function from on every value and concatenates the
+// results.
 func each(from func(value any) ([]any, error)) step {
 	return func(values []any) (all []any, err error) {
 		for _, value := range values {

@@ -66,7 +66,7 @@ func write(b *strings.Builder, parts []part, value any) error {
 	return nil
 }
 
-// writeValue writes the i-th result, preceded by a space unless it is the first.
+// writeValue writes the i-th value that an expression selected, after a space unless i is 0.
 func writeValue(b *strings.Builder, i int, value any) error {
 	if i > 0 {
 		b.WriteByte(' ')

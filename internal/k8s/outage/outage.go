@@ -47,7 +47,8 @@ type zone struct {
 	silent, all int
 	// removed is the number of deleted nodes that are still queued for a taint.
 	removed int
-	// interval is the time between two taints. Zero means the default interval of a healthy zone.
+	// interval is the minimum time between tainting two nodes. Zero means the healthy zone's
+	// default.
 	interval time.Duration
 	// next is when the next node may be tainted.
 	next time.Duration
@@ -107,9 +108,9 @@ func (z *Zones) count(nodes []Node) {
 	z.list = slices.DeleteFunc(z.list, func(one *zone) bool { return one.all == 0 })
 }
 
-// limit updates the taint rate of zones whose state changed, and reports whether every node in the
-// cluster has just become unresponsive. In that case no node is tainted. If only one zone is
-// entirely unresponsive, it keeps the normal rate (upstream: handleDisruption).
+// limit updates the taint rate of each zone whose health changed (upstream: handleDisruption). It
+// reports whether every node in the cluster has just become unresponsive, which stops all tainting.
+// A zone that is entirely unresponsive while another zone is not keeps the normal rate.
 func (z *Zones) limit(now time.Duration) (isOut bool) {
 	isOut, wasOut := true, true
 	for _, one := range z.list {
@@ -142,7 +143,8 @@ func stateOf(silent, all int) state {
 	return normal
 }
 
-// intervalIn returns the time between two taints for a zone with the given state and size.
+// intervalIn returns the minimum time between tainting two nodes in a zone with the given health
+// and number of nodes.
 func intervalIn(s state, nodes int) time.Duration {
 	switch {
 	case s != partial:
@@ -153,8 +155,8 @@ func intervalIn(s state, nodes int) time.Duration {
 	return Never
 }
 
-// limit changes the zone's taint interval. If a node is already waiting, it waits a full new
-// interval (upstream: RateLimitedTimedQueue.SwapLimiter).
+// limit sets the minimum time between tainting two nodes of the zone. A node that is already
+// waiting waits the full new interval (upstream: RateLimitedTimedQueue.SwapLimiter).
 func (z *zone) limit(now, to time.Duration) {
 	switch {
 	case to == max(z.interval, interval):

@@ -43,7 +43,8 @@ func Difference(last, manifest map[string]any) map[string]any {
 	return patch
 }
 
-// difference returns the patch for the items of a list.
+// difference returns the strategic merge patch that turns the last applied list into the
+// manifest's.
 func (m merging) difference(last, manifest []any, retains bool) []any {
 	places := m.places(last)
 	var patch []any
@@ -70,7 +71,7 @@ func (m merging) difference(last, manifest []any, retains bool) []any {
 	return patch
 }
 
-// without returns the items of list whose names do not appear in other.
+// without returns the items of list whose merge key value does not appear in other.
 func (m merging) without(list, other []any) []any {
 	places := m.places(other)
 	rest := []any{}

@@ -32,7 +32,8 @@ var MergedLists = map[string]string{
 // the manifest lacks, such as the old source of a volume.
 func RetainsKeys(list string) bool { return list == "volumes" || list == "resourceClaims" }
 
-// merging merges lists of objects by a merge key. If the key is empty, the items are strings.
+// merging implements strategic merge for one list, whose items are matched by the field key. If key
+// is empty, the items are strings.
 type merging struct{ key string }
 
 // name returns a string that identifies a list item: its merge key's value, or the item itself if
@@ -51,7 +52,7 @@ func (m merging) name(item any) string {
 	return string(text)
 }
 
-// places maps each item name to the index of its first occurrence in list.
+// places maps each item's merge key value to the index of its first occurrence in list.
 func (m merging) places(list []any) map[string]int {
 	places := make(map[string]int, len(list))
 	for i, item := range list {
@@ -79,8 +80,8 @@ func (m merging) check(item any) error {
 	return nil
 }
 
-// with merges the items of a patch into a list. The result has the kept items first, followed by
-// the new items (upstream: mergeSlice).
+// with merges the items of a patch into the list before. The result starts with the surviving old
+// items, whose number is kept, and ends with the new items (upstream: mergeSlice).
 func (m merging) with(before, patch []any) (merged []any, kept int, err error) {
 	given, gone := []any{}, []any{}
 	replaces := false
@@ -126,8 +127,9 @@ func (m merging) with(before, patch []any) (merged []any, kept int, err error) {
 	return merged, kept, nil
 }
 
-// ordered sorts the items that appear in order into that order. Every other item stays ahead of the
-// items that it originally preceded (upstream: normalizeElementOrder, mergeSortedSlice).
+// ordered sorts list to follow the list order. An item that order omits stays ahead of the items
+// that it preceded in the original list, before (upstream: normalizeElementOrder,
+// mergeSortedSlice).
 func (m merging) ordered(list, order, before []any) []any {
 	wanted, was := m.places(order), m.places(before)
 	var named, others []any

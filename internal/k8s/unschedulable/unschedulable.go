@@ -11,7 +11,8 @@ import (
 // Reasons is a bit set of the reasons why nodes reject a pod.
 type Reasons uint16
 
-// These are the reasons, in the order in which the scheduler checks them on each node.
+// These are the reasons why a pod cannot run on a node, in the order in which the scheduler checks
+// them.
 const (
 	// Cordoned is a node that is marked unschedulable.
 	Cordoned Reasons = 1 << iota
@@ -52,10 +53,11 @@ type Refusal struct {
 // were refused. The zero value is an empty queue.
 type Pods[P comparable] struct {
 	waiting []waiting[P]
-	// outdated is true if a node changed after some pods were refused, so that their
+	// outdated is true if a node changed after some pods were found unschedulable, so that their
 	// FailedScheduling messages would now differ.
 	outdated bool
-	// mixed is true if a pod that is not waiting for capacity may be queued after a pod that is.
+	// mixed is true if moveBack may have to reorder the queue: a pod that waits for node capacity
+	// may be ahead of a pod that waits for something else.
 	mixed   bool
 	refused map[Refusal]*refused
 	taken   int // incremented by each Retry and by each change that could alter a retry's result
@@ -66,11 +68,12 @@ type waiting[P comparable] struct {
 	*refused
 }
 
-// refused counts the waiting pods that share a Refusal.
+// refused counts the queued pods that are unschedulable for the same reason.
 type refused struct {
 	Refusal
 	pods int
-	// repeated is the value of Pods.taken when a retry last resulted in this Refusal.
+	// repeated is the value of the counter Pods.taken when a retry last failed with this Refusal.
+	// While the two are equal, another retry would fail in the same way.
 	repeated int
 }
 
@@ -213,8 +216,8 @@ func (w *Pods[P]) Retry(try func(P, Refusal) (again Refusal, refused bool)) {
 	w.waiting = w.waiting[gone:]
 }
 
-// moveBack moves the pods that wait for capacity after the other pods of the same priority, because
-// they are being refused again (upstream: AddUnschedulableIfNotPresent sets the Timestamp).
+// moveBack moves the pods that wait for node capacity behind the other pods of the same priority,
+// as a failed retry would (upstream: AddUnschedulableIfNotPresent sets the Timestamp).
 func (w *Pods[P]) moveBack() {
 	if !w.mixed {
 		return
