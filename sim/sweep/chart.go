@@ -95,10 +95,10 @@ func (c *chart) draw() {
 	fmt.Fprintln(&c.out, "</svg>")
 }
 
-// series returns the number of curves.
+// series returns the number of curves in a panel: one for each value of the second axis.
 func (c *chart) series() int { return len(c.result.Points) / max(1, len(c.x)) }
 
-// at returns the ith point of a curve.
+// at returns a curve's result for the ith value of the first axis.
 func (c *chart) at(series, i int) *Point { return &c.result.Points[i*c.series()+series] }
 
 // longest returns the largest duration that the chart shows.
@@ -117,7 +117,7 @@ func (c *chart) longest() int64 {
 // gridLines is the number of horizontal grid lines in a panel, not counting the baseline.
 const gridLines = 4
 
-// roundSteps are times that are easy to read on an axis.
+// roundSteps lists the round durations that may separate two grid lines on the time axis.
 var roundSteps = []time.Duration{
 	time.Millisecond, 10 * time.Millisecond, 100 * time.Millisecond, 500 * time.Millisecond,
 	time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 15 * time.Second, 30 * time.Second,
@@ -137,7 +137,7 @@ func roundStep(longest time.Duration) time.Duration {
 	return (longest/gridLines/day + 1) * day
 }
 
-// shortTime is a time without the units that are 0: 5m, 1h30m.
+// shortTime formats a duration without its zero units, as in 5m or 1h30m.
 func shortTime(d time.Duration) string { return legible.TrimZeros(d.String()) }
 
 // text draws a label at (x, y) with the given SVG text-anchor.

@@ -155,10 +155,10 @@ type search struct {
 }
 
 const (
-	// deadlineRuns caps the default number of runs if the odds are exact, so that runs are needed
-	// only to choose the deadline.
+	// deadlineRuns caps the default number of runs if the probability of completion is computed
+	// exactly. The runs then serve only to choose activeDeadlineSeconds.
 	deadlineRuns = 10_000
-	// fewRuns is the number of runs that is spent on a limit that is clearly too low.
+	// fewRuns is the number of runs to simulate for a retry limit that is clearly too low.
 	fewRuns = 100
 )
 
@@ -203,8 +203,8 @@ func (s *search) prepare() error {
 	return nil
 }
 
-// observedRuns returns the smallest number of real runs from which the workload of a container was
-// learned, or 0 if none was learned.
+// observedRuns returns the size of the smallest sample of real runs from which any container's
+// workload was learned, or 0 if no workload was learned.
 func (s Scenario) observedRuns() (least int) {
 	for _, o := range s.Objects {
 		j, ok := Single(o).(*job.Job)
@@ -228,7 +228,8 @@ func (s *search) scenarioWith(limit int32) (Scenario, error) {
 
 var errNotExact = errors.New("the odds are not exact")
 
-// solve finds the limit from exact odds, or returns errNotExact.
+// solve finds the smallest retry limit with which the Job completes with probability Want, without
+// sampling. It returns errNotExact if the probability cannot be computed exactly.
 func (s *search) solve() (limit int32, reached bool, err error) {
 	return s.bisect(func(limit int32) (bool, error) {
 		scenario, err := s.scenarioWith(limit)
@@ -243,8 +244,8 @@ func (s *search) solve() (limit int32, reached bool, err error) {
 	})
 }
 
-// illustrate simulates the limit that solve found, to choose the deadline, and the limit below it,
-// for comparison. It returns nil if the limit does not reach Want.
+// illustrate simulates the retry limit that solve found, to get run times for the deadline, and the
+// next lower limit, for comparison. It returns the first trial, or nil if reached is false.
 func (s *search) illustrate(ctx context.Context, limit int32, reached bool) (*Trial, error) {
 	s.Sweep.Runs = cmp.Or(s.Sweep.Runs, min(RunsFor(s.Want), deadlineRuns))
 	below := limit
@@ -261,7 +262,7 @@ func (s *search) illustrate(ctx context.Context, limit int32, reached bool) (*Tr
 	return s.look(ctx, limit)
 }
 
-// estimate finds the limit from samples. It returns nil if no limit reaches Want.
+// estimate finds the smallest sufficient retry limit by sampling. It returns nil if there is none.
 func (s *search) estimate(ctx context.Context) (*Trial, error) {
 	s.Sweep.Runs = cmp.Or(s.Sweep.Runs, RunsFor(s.Want))
 	if err := checkRuns(s.Sweep.Runs, s.Want); err != nil {
@@ -287,13 +288,13 @@ func (s *search) estimate(ctx context.Context) (*Trial, error) {
 	return s.confirm(ctx, limit)
 }
 
-// isHopeless reports whether a trial is so far below Want that more runs would be wasted: Want
-// exceeds the estimate by more than twice the upper half of the confidence interval.
+// isHopeless reports whether a trial's completion rate is too far below Want to merit more runs:
+// the gap is more than twice the distance from the rate to the top of its confidence interval.
 func (s *search) isHopeless(t *Trial) bool { return 2*t.Odds.High-t.Odds.P < s.Want }
 
-// onePass runs each seed once on the fast path, with the largest limit. A run that completes shows
-// the smallest limit that it needs, which gives the odds of all limits. onePass returns false if
-// the fast path does not cover the runs, or if too few runs complete even with the largest limit.
+// onePass estimates the retry limit by running each seed once on the fast simulator with MaxLimit.
+// Each completed run shows the smallest limit that it needed, so one pass rates all limits. It
+// returns false if a run needs the full simulator, or if too few runs complete.
 func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
 	scenario, err := s.scenarioWith(s.MaxLimit)
 	if err != nil || s.Sweep.FullSimulator {
@@ -329,8 +330,8 @@ func checkRuns(runs int64, want float64) error {
 	return fmt.Errorf("runs: Invalid value: %d: too few to confirm a probability of %v, even if every run completes: it takes at least %d, and the default is %d", runs, want, least, RunsFor(want))
 }
 
-// bisect returns the smallest limit that reaches Want, or MaxLimit and false if none does. It doubles
-// the limit, and then halves the interval.
+// bisect returns the smallest retry limit for which reaches is true, or MaxLimit and false if there
+// is none. It doubles the limit until that suffices, and then does a binary search.
 func (s *search) bisect(reaches func(limit int32) (bool, error)) (int32, bool, error) {
 	below, limit := int32(-1), int32(0)
 	for {
@@ -358,8 +359,8 @@ func (s *search) bisect(reaches func(limit int32) (bool, error)) (int32, bool, e
 	return limit, true, nil
 }
 
-// confirm tests limits with the full number of runs, starting from a guess. It returns the trial of
-// the smallest limit that reaches Want, or nil if none does.
+// confirm tests retry limits with the full number of runs, starting from the given guess. It
+// returns the trial of the smallest limit that reaches the probability Want, or nil if none does.
 func (s *search) confirm(ctx context.Context, limit int32) (*Trial, error) {
 	t, err := s.look(ctx, limit)
 	for err == nil && t.Odds.Low < s.Want {
@@ -379,7 +380,7 @@ func (s *search) confirm(ctx context.Context, limit int32) (*Trial, error) {
 	return t, err
 }
 
-// look returns the trial of a limit with the full number of runs. It caches the result.
+// look simulates a retry limit with the full number of runs. It caches the resulting Trial.
 func (s *search) look(ctx context.Context, limit int32) (*Trial, error) {
 	if s.trials[limit] == nil {
 		t, err := s.run(ctx, limit, s.Sweep.Runs)
@@ -391,7 +392,7 @@ func (s *search) look(ctx context.Context, limit int32) (*Trial, error) {
 	return s.trials[limit], nil
 }
 
-// run simulates the scenario the given number of times with one limit.
+// run simulates the scenario the given number of times with the given retry limit.
 func (s *search) run(ctx context.Context, limit int32, runs int64) (*Trial, error) {
 	sweep := s.Sweep
 	sweep.Runs = runs
@@ -407,7 +408,8 @@ func (s *search) run(ctx context.Context, limit int32, runs int64) (*Trial, erro
 	return &Trial{Limit: limit, Odds: p.Odds, Exact: p.Exact, Tally: p.Tally}, nil
 }
 
-// choice builds the Choice from the trials. found is nil if no limit reaches Want.
+// choice builds the search's result. found is the trial of the chosen retry limit, or nil if no
+// limit suffices.
 func (s *search) choice(found *Trial, exact bool) (*Choice, error) {
 	c := &Choice{Want: s.Want, Field: s.field, Path: s.path, OfAll: s.ofAll, MayDo: -1, Exact: exact, ObservedRuns: s.observed}
 	for _, limit := range slices.Sorted(maps.Keys(s.trials)) {

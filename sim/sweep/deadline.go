@@ -18,7 +18,8 @@ import (
 // nanoseconds. The deadline counts from status.startTime, which is up to a second early.
 func deadlineFor(duration int64) int64 { return duration/int64(time.Second) + 2 }
 
-// setDeadlines derives the deadlines from the runs with the chosen limit.
+// setDeadlines sets c's suggested activeDeadlineSeconds values from the run times in found, the
+// trial of the chosen retry limit.
 func (s *search) setDeadlines(c *Choice, found *Trial) error {
 	scenario, err := s.scenarioWith(c.Limit)
 	if err != nil {
@@ -56,8 +57,8 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 	return nil
 }
 
-// worstCase returns a deadline that no run can exceed, and the safety margin for that deadline. The
-// scenario must have exact odds. It returns false if package bounds cannot compute a latest end.
+// worstCase returns an activeDeadlineSeconds that no run can exceed, and the seconds to add for a
+// real kubelet. s.exact must not be nil. It returns false if package bounds finds no latest end.
 func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
 	j, _ := s.onlyJob()
 	j = clone.Of(j)
@@ -90,9 +91,9 @@ func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
 }
 
 const (
-	// runMargin is how much later the next container run can start with a real kubelet: a second
-	// until the kubelet sees the exit, another until it reports the pod's end, and a second by which
-	// the Job's sync can shift.
+	// runMargin is the delay that a real kubelet can add between two container runs: a second to
+	// see the exit, a second to report the pod's end, and a second by which the Job's sync can
+	// shift.
 	runMargin = 3 * time.Second
 	// maxRestartMargin is the most by which a real kubelet extends a crash loop back-off.
 	maxRestartMargin = 30 * time.Second

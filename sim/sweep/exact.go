@@ -29,13 +29,13 @@ func (s *Scenario) exact() *float64 {
 	return new(min(1, math.Round(p*1e12)/1e12))
 }
 
-// maxEnumerated is how many container runs the enumeration of one scenario may simulate.
+// maxEnumerated limits the container runs that byEnumeration simulates for one scenario.
 const maxEnumerated = 1000
 
 var errNotEnumerable = errors.New("the outcomes cannot be enumerated")
 
-// isEnumerable reports whether the workload is the only source of randomness, and only the run time
-// and exit code of each container run matter.
+// isEnumerable reports whether byEnumeration applies to the Job: the workload is the only source of
+// randomness, and only the run time and exit code of each container run matter.
 func (s *Scenario) isEnumerable(j *job.Job) bool {
 	plain := *j
 	plain.Spec.PodFailurePolicy, plain.Spec.SuccessPolicy = nil, nil // they add no randomness
@@ -43,14 +43,15 @@ func (s *Scenario) isEnumerable(j *job.Job) bool {
 	return spec != nil && s.Config.PreemptEvery == 0
 }
 
-// byEnumeration runs the full simulator once for each combination of the workload's random choices.
-// It needs fixed run times, and gives up if there are many combinations.
+// byEnumeration computes the probability that the Job completes by simulating every combination of
+// the workload's random choices. It returns false if run times are random or combinations too many.
 func (s *Scenario) byEnumeration(j *job.Job) (complete float64, ok bool) {
 	work, err := workload.Start(s.Config.Workload)
 	if err != nil || !s.isEnumerable(j) {
 		return 0, false
 	}
-	// path holds, for each container run in turn, how many of its branches are still to be taken.
+	// path holds, for each random container run in order, how many of its outcomes remain to be
+	// tried.
 	var path []int
 	var depth, runs int
 	var chance float64

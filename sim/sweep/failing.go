@@ -15,7 +15,7 @@ const FailureField = "failure"
 // workload's checkpoints, where 0 means none. See [workload.WithCheckpointInterval].
 const CheckpointField = "checkpoint"
 
-// withCheckpoint returns w with the interval that the text gives.
+// withCheckpoint returns w with its checkpoint interval set to text, a duration such as 30m.
 func withCheckpoint(text string, w workload.Workload) (workload.Workload, error) {
 	if f, ok := w.(failingWorkload); ok {
 		inner, err := withCheckpoint(text, f.w)
@@ -31,7 +31,7 @@ func withCheckpoint(text string, w workload.Workload) (workload.Workload, error)
 	return w, nil
 }
 
-// workloadFields holds the fields that change the workload instead of the Job.
+// workloadFields maps each Setting field that changes the workload, not the Job, to its setter.
 var workloadFields = map[string]func(value string, w workload.Workload) (workload.Workload, error){
 	FailureField: failing, CheckpointField: withCheckpoint,
 }
@@ -78,7 +78,7 @@ func (f failingWorkload) Begin() workload.Workload {
 	return failingWorkload{f.p, begun}
 }
 
-// Unused returns the entries of the wrapped workload that no run has used.
+// Unused returns the parts of the wrapped workload that no container run has reached.
 func (f failingWorkload) Unused() []string {
 	if i, ok := f.w.(*workload.Instance); ok {
 		return i.Unused()
@@ -98,7 +98,8 @@ func (f failingWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	return ok && hangsOrCannotStart(&o) && i.Lasts(a, o)
 }
 
-// hangsOrCannotStart reports whether a run hangs or cannot start. Failing does not change such runs.
+// hangsOrCannotStart reports whether a container hangs or cannot start. [Failing] keeps such
+// outcomes.
 func hangsOrCannotStart(o *workload.Outcome) bool {
 	return o.Err != nil || o.Hang || o.StartError != "" || o.PullError != "" || o.ConfigError != "" || o.AdmissionError != ""
 }
@@ -135,7 +136,8 @@ func ending(o workload.Outcome, fails bool) workload.Outcome {
 	return o
 }
 
-// lastStep wraps the remaining steps of a run whose success or failure has already been sampled.
+// lastStep is the rest of a multi-step container run. It makes the final step fail if fails is
+// true, and succeed otherwise.
 type lastStep struct {
 	rest  workload.Workload
 	fails bool
@@ -143,7 +145,7 @@ type lastStep struct {
 
 func (s lastStep) Run(a workload.Attempt) workload.Outcome { return ending(s.rest.Run(a), s.fails) }
 
-// Interrupted forwards the call to the remaining steps.
+// Interrupted forwards the call to the wrapped workload.
 func (s lastStep) Interrupted(a workload.Attempt) {
 	if i, ok := s.rest.(workload.Interrupter); ok {
 		i.Interrupted(a)

@@ -13,8 +13,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// onlyJob returns the Job of a prepared scenario if it is the only object and the cluster has
-// default settings, except for preemption. Otherwise it returns nil and the reason.
+// onlyJob returns the scenario's Job if there is no other object and the cluster has default
+// settings, except for preemption. Otherwise it returns nil and the reason. s must be prepared.
 func (s *Scenario) onlyJob() (*job.Job, string) {
 	if settings := fast.UncoveredSettings(fast.Relevant(s.Config, s.Objects)); len(settings) > 0 {
 		return nil, "the cluster's " + strings.Join(settings, ", ")
@@ -56,7 +56,7 @@ func (p *fastPath) run(seed uint64) (r fast.Result, cause string) {
 	return p.job.Run(seed, p.maxTime)
 }
 
-// fastWorkload starts w for the fast simulator. If w is invalid, every run falls back to the full
+// fastWorkload adapts w to the fast simulator. If w is invalid, every run falls back to the full
 // simulator.
 func fastWorkload(w workload.Workload) fast.Workload {
 	if f, ok := w.(failingWorkload); ok {

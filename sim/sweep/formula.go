@@ -33,15 +33,17 @@ type formula struct {
 	// rate overrides the workload's probability of failure if it is not nil.
 	rate      *workload.Probability
 	hasPolicy bool
-	// mostIgnored is the highest probability so far that the podFailurePolicy ignores a pod.
+	// mostIgnored is the highest probability, among the pods evaluated so far, that a pod fails and
+	// the podFailurePolicy ignores the failure.
 	mostIgnored float64
-	// terms counts the arithmetic done so far. A value above maxTerms means that the formula has
-	// given up.
+	// terms counts the arithmetic operations so far. The computation is abandoned once it exceeds
+	// maxTerms.
 	terms int
 }
 
-// attemptOdds holds the probabilities that an attempt succeeds, that it fails and counts toward the
-// limits, and that it fails and is ignored. In the remaining cases the Job cannot complete.
+// attemptOdds holds the probabilities of three outcomes of a pod or container run: success, a
+// failure that counts toward the retry limits, and an ignored failure. Any other outcome dooms the
+// Job.
 type attemptOdds struct{ succeeds, counts, ignored float64 }
 
 func (s *Scenario) byFormula(j *job.Job) (float64, bool) {
@@ -87,9 +89,9 @@ func (s *Scenario) byFormula(j *job.Job) (float64, bool) {
 	return p, f.terms <= maxTerms && f.longest(podTime) < limit.Seconds()
 }
 
-// inSequence returns a Job with the same odds as j whose containers run one after the other, without
-// sidecars and probes, or j itself if that could change the odds. It also returns the most seconds
-// that the omitted parts add to a pod.
+// inSequence simplifies j for the formula: the copy has no sidecars or probes, and runs its
+// containers one at a time. seconds bounds the time that the sidecars would add to a pod. It
+// returns j itself if simplifying could change the probability of completion.
 func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, seconds float64) {
 	if j.Spec.Template.Spec.RestartPolicy != pod.RestartNever || j.Spec.PodFailurePolicy != nil || s.Config.PreemptEvery > 0 {
 		return j, 0
@@ -117,12 +119,12 @@ func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, 
 	return plain, seconds
 }
 
-// extentOf returns the extent of one of the Job's containers.
+// extentOf returns the range of run times and outcomes that w can give container c of the Job.
 func extentOf(w workload.Workload, j *job.Job, c *pod.Container) (workload.Extent, error) {
 	return workload.ExtentOf(w, workload.Attempt{Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Job: sampleName(j), Container: c.Name, Image: c.Image, Spec: c})
 }
 
-// sampleName returns the Job's name, or a name that its generateName can give.
+// sampleName returns the Job's name, or an example of a name built from its generateName.
 func sampleName(j *job.Job) string { return cmp.Or(j.Name, j.GenerateName+"00000") }
 
 // longest returns an upper bound on the Job's duration in seconds, which is exceeded only with
@@ -156,8 +158,8 @@ func (f *formula) ignoredAmong(n float64) float64 {
 	return math.Ceil((float64(n*math.Log1p(root)) - math.Log(negligible)) / -math.Log(root))
 }
 
-// attemptAt returns the first attempt in the nth pod, counted from 1, of completion index i. For a
-// NonIndexed Job, it uses pod number i+n.
+// attemptAt returns the workload's input for the first container run in the nth pod (from 1) of
+// completion index i. For a NonIndexed Job, it uses pod number i+n.
 func (f *formula) attemptAt(i, n int) workload.Attempt {
 	a := f.First
 	if a.Replica = n; f.Indexed {
@@ -168,7 +170,7 @@ func (f *formula) attemptAt(i, n int) workload.Attempt {
 	return a
 }
 
-// runOdds returns the odds for one run of the container at index c.
+// runOdds returns the outcome probabilities for one run of the pod's container number c.
 func (f *formula) runOdds(a workload.Attempt, c int) (odds attemptOdds) {
 	f.SetContainer(&a, c)
 	branches := f.work.Branches(a)
@@ -231,7 +233,8 @@ func survival(b *share.Branch[workload.Outcome], every time.Duration) float64 {
 	return p
 }
 
-// podOdds returns the odds of the pod that attemptAt describes, if its containers do not restart.
+// podOdds returns the outcome probabilities for the nth pod of completion index i, assuming that
+// its containers do not restart.
 func (f *formula) podOdds(i, n int) attemptOdds {
 	odds := attemptOdds{succeeds: 1}
 	for c := 0; c < len(f.Containers) && odds.succeeds > 0; c++ {
@@ -242,8 +245,8 @@ func (f *formula) podOdds(i, n int) attemptOdds {
 	return odds
 }
 
-// firstSuccess returns, for each k up to limit, the probability that a series of attempts has its
-// first success after exactly k failures that count. It omits values that are too small to matter.
+// firstSuccess returns a distribution: odds[k] is the probability that exactly k counted failures
+// precede the first successful attempt, for k up to limit. A negligible tail is omitted.
 func (f *formula) firstSuccess(limit int, attempt func(n int) attemptOdds) (odds []float64) {
 	failed := []float64{1} // the probability of each number of failures so far, without a success
 	for n := 1; sum(failed) > negligible && f.terms <= maxTerms; n++ {
@@ -263,13 +266,13 @@ func (f *formula) firstSuccess(limit int, attempt func(n int) attemptOdds) (odds
 	return odds
 }
 
-// podsOf calls firstSuccess for the pods of completion index i.
+// podsOf returns the distribution of how many pods of completion index i fail before one succeeds.
 func (f *formula) podsOf(i, limit int) []float64 {
 	return f.firstSuccess(limit, func(n int) attemptOdds { return f.podOdds(i, n) })
 }
 
-// convolve replaces the distribution total with the distribution of its sum with adds, an
-// independent count. Sums beyond the length of total are dropped.
+// convolve sets total to the distribution of X+Y, where the independent counts X and Y have the
+// distributions total and adds. Sums beyond the length of total are dropped.
 func (f *formula) convolve(total, adds []float64) {
 	f.terms += len(total) * len(adds)
 	for n := len(total) - 1; n >= 0; n-- {
@@ -301,8 +304,8 @@ func (f *formula) fewRestart() float64 {
 	return p
 }
 
-// fewFail returns the probability that every completion is reached with at most backoffLimit
-// failed pods in all.
+// fewFail returns the probability that the Job reaches its completions with at most backoffLimit
+// failed pods.
 func (f *formula) fewFail() float64 {
 	// Without a podFailurePolicy, a NonIndexed Job completes if at most backoffLimit of its first
 	// completions+backoffLimit pods fail. If all pods have the same odds, that is a binomial tail.

@@ -21,7 +21,7 @@ type Histogram struct {
 	min, max int64
 }
 
-// digits is the number of significant decimal digits that are kept.
+// digits is the number of significant decimal digits that a Histogram keeps of each value.
 const digits = 3
 
 // Add records one value in the histogram. A negative value is recorded as 0.
@@ -76,7 +76,7 @@ func (h *Histogram) Quantile(num, den int64) int64 {
 	return h.atRank(max(1, (n*num+den-1)/den))
 }
 
-// atRank returns the value at a position, counted from 1 in ascending order. h must not be empty.
+// atRank returns the rank-th smallest value, counting from 1. h must not be empty.
 func (h *Histogram) atRank(rank int64) int64 {
 	value := h.max
 	var seen int64

@@ -37,6 +37,5 @@ func NewOdds(hits, runs int64) Odds {
 	return Odds{P: round(p), Low: round(max(0, (middle-spread)/scale)), High: round(min(1, (middle+spread)/scale))}
 }
 
-// round rounds to six decimals. Odds that are not 0 or 1 stay so within them: a
-// run that failed is seen.
+// round rounds p to six decimal places.
 func round(p float64) float64 { return math.Round(float64(p*1e6)) / 1e6 }

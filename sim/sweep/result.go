@@ -66,7 +66,7 @@ const (
 	ResultKind       = "Sweep"
 )
 
-// result builds the Result of this shard from the tally of each point.
+// result builds this shard's Result from the run counts of each combination of axis values.
 func (s *Sweep) result(points []point, tallies []Tally) *Result {
 	r := &Result{
 		APIVersion: ResultAPIVersion, Kind: ResultKind, Input: s.Input, Replay: s.Replay, Seed: s.Seed, Runs: s.Runs, Axes: s.Axes,
@@ -166,7 +166,7 @@ func (r *Result) check() error {
 	return nil
 }
 
-// check returns an error if the counts contradict each other.
+// check returns an error if the tally's counts contradict each other or the planned runs, want.
 func (t *Tally) check(want int64, interrupted bool) error {
 	ended := t.Complete
 	for reason, n := range t.Failed {

@@ -87,15 +87,15 @@ func newRunner(s *Sweep, points []point) *runner {
 	return r
 }
 
-// A block is a range of consecutive runs of one point.
+// A block is a worker's unit of work: consecutive runs of one combination of axis values.
 type block struct {
 	number     int64
 	point      int
 	first, end int64
 }
 
-// take returns the next block. It cycles through the points, so that an interrupted sweep has about
-// the same number of runs for each.
+// take returns the next block of runs for a worker. It cycles through the combinations of axis
+// values, so that an interrupted sweep has about the same number of runs for every combination.
 func (r *runner) take() (block, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -132,7 +132,7 @@ type workerState struct {
 	fast    map[int]*fastPath // by point
 }
 
-// fastPath returns the worker's fastPath for a point.
+// fastPath returns the worker's fast simulator for the combination of axis values at index point.
 func (r *runner) fastPath(point int, w *workerState) *fastPath {
 	if w.fast[point] == nil {
 		w.fast[point] = r.points[point].scenario.fastPath()
@@ -182,9 +182,9 @@ func (r *runner) serve(ctx context.Context, b block, w *workerState) error {
 	return stopped
 }
 
-// bring adds finished runs of a block to the tallies and reports progress. It keeps the error of
-// the lowest-numbered block. Blocks start in order and every started block is reported, so that
-// error does not depend on scheduling.
+// bring adds a block's finished runs to the totals and reports progress. If several blocks fail, it
+// keeps the error of the lowest-numbered block. Blocks start in order and every started block is
+// reported, so the error does not depend on goroutine scheduling.
 func (r *runner) bring(b block, runs []Ran, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

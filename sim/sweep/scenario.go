@@ -106,15 +106,15 @@ func (s Scenario) With(settings ...Setting) (Scenario, error) {
 	return s, nil
 }
 
-// A form gives uniform access to the fields of a Job or of a CronJob's Job template.
+// A form points into a Job or a CronJob's Job template, so that the same code can edit either.
 type form struct {
 	root any // pointer to the Job or the Job template
 	spec *job.Spec
 	path string // path of spec in the manifest
 }
 
-// formOf returns a copy of a Job or CronJob and the form of that copy. For any other object, the
-// form is nil.
+// formOf returns a deep copy of a Job or CronJob, and pointers for editing the copy's Job spec. For
+// any other object, it returns the object and nil.
 func formOf(o jobsim.Object) (jobsim.Object, *form) {
 	switch o := o.(type) {
 	case *job.Job:
@@ -131,8 +131,8 @@ func formOf(o jobsim.Object) (jobsim.Object, *form) {
 	return o, nil
 }
 
-// detached returns the scenario with its selected Job or CronJob replaced by a copy, and a form
-// through which the caller may change that copy.
+// detached returns a scenario in which the Job or CronJob named by s.Job is a deep copy. It also
+// returns pointers into that copy, so the caller can edit it without changing s.
 func (s Scenario) detached() (Scenario, *form, error) {
 	var found *form
 	objects := slices.Clone(s.Objects)

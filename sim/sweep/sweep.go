@@ -106,7 +106,7 @@ func (s *Sweep) points() ([]point, error) {
 	return points, nil
 }
 
-// nameOf returns the error prefix that identifies a point, such as "backoffLimit=3: ".
+// nameOf formats a combination of axis values as an error prefix, such as "backoffLimit=3: ".
 func nameOf(settings []Setting) string {
 	var texts []string
 	for _, s := range settings {
@@ -169,13 +169,15 @@ func runOne(c *sim.Cluster, s Scenario, number int64, seed uint64, pause func() 
 }
 
 const (
-	// maxRepeatTime is for how long the retries of a stuck run are simulated to get their run time.
+	// maxRepeatTime limits the virtual time for which a stuck run's endless retries are simulated
+	// to measure its total container run time.
 	maxRepeatTime = 7 * 24 * time.Hour
-	// unknownRunTime is also the value at which sim.Totals.RunTime stops growing.
+	// unknownRunTime marks a total run time as unknown. sim.Totals.RunTime saturates at the same
+	// value.
 	unknownRunTime = math.MaxInt64
 )
 
-// stoppedEarly reports whether a run has reached a limit other than its time.
+// stoppedEarly reports whether err says that a run hit a simulator limit other than the time limit.
 func stoppedEarly(err error) bool {
 	bound, ok := errors.AsType[*sim.BoundError](err)
 	return ok && bound.Kind != sim.TimeBound

@@ -99,8 +99,9 @@ func (r *Result) failures() string {
 	return "Runs that did not complete: " + strings.Join(counts, ", ") + ".\n"
 }
 
-// headers returns the column headers for the axes, which are their field paths. If the paths would
-// take more than half of the width, it returns only their last elements, unless those are equal.
+// headers returns the column headers for the axes: their field paths or, if those would take more
+// than half the width, the paths' last elements. Paths with the same last element are not
+// shortened.
 func (r *Result) headers(width int) []string {
 	paths := r.fields()
 	short := legible.Each(paths, func(path string) string { return path[strings.LastIndexByte(path, '.')+1:] })
@@ -124,8 +125,8 @@ func (t *Tally) interval(sep string) string {
 	return legible.AtLeast(odds.Low, decimals) + sep + legible.AtMost(odds.High, decimals)
 }
 
-// heading returns a line with the number of runs and the seed. each is the noun for one combination
-// of settings.
+// heading returns a line with the number of runs and the seed. The parameter each is the word that
+// the line uses for one combination of settings.
 func (r *Result) heading(each string) string {
 	text := r.done() + legible.Count(r.Runs, "run")
 	if len(r.Points) > 1 {
@@ -141,8 +142,8 @@ func (r *Result) heading(each string) string {
 	return text
 }
 
-// done returns a prefix such as "3 of " or "3 to 4 of " if only some of the runs are counted, and
-// otherwise "".
+// done returns a prefix for the planned number of runs, such as "3 of " or "3 to 4 of ". It returns
+// "" if the result includes all planned runs.
 func (r *Result) done() string {
 	if r.IsWhole() || len(r.Points) == 0 {
 		return ""
@@ -210,7 +211,7 @@ func lasting(h *Histogram, percentile int64) string {
 	return legible.Duration(time.Duration(h.Quantile(percentile, 100)))
 }
 
-// hours formats container-hours with one decimal, or with three digits if they are below 10.
+// hours formats container-hours with one decimal, or with three significant digits below 10.
 func hours(h *float64) string {
 	switch {
 	case h == nil:
@@ -271,7 +272,7 @@ func csvCell(text string) string {
 	return text
 }
 
-// record returns the CSV record for a point.
+// record returns the CSV row for one combination of axis values.
 func (p *Point) record(reasons []string) []string {
 	odds := p.Tally.Odds()
 	line := append(p.values(), strconv.FormatInt(p.Runs, 10), strconv.FormatInt(p.Complete, 10))

@@ -92,8 +92,8 @@ func (t *Tally) Percentile(percent int64) (d time.Duration, known bool) {
 	return time.Duration(t.Duration.atRank(rank)), true
 }
 
-// addRunTime adds the run time of further runs, which is nil if it is unknown. The caller counts
-// those runs afterwards.
+// addRunTime adds millis to the total container run time. If millis is nil, the total becomes
+// unknown. It must be called before the new runs are added to t.Runs.
 func (t *Tally) addRunTime(millis *int64) {
 	switch {
 	case millis != nil && t.Runs == 0:
@@ -105,13 +105,14 @@ func (t *Tally) addRunTime(millis *int64) {
 	}
 }
 
-// addUnfinished counts runs that were stopped after the given time, which is 0 if it is unknown.
+// addUnfinished adds runs to t.Unfinished. after is the virtual time at which they were stopped, or
+// 0 if that is unknown. t.UnfinishedAfter keeps the shortest known time.
 func (t *Tally) addUnfinished(runs int64, after time.Duration) {
 	t.Unfinished += runs
 	t.UnfinishedAfter = min(cmp.Or(t.UnfinishedAfter, after), cmp.Or(after, t.UnfinishedAfter))
 }
 
-// derive sets the fields that follow from the point's counts.
+// derive computes p.Odds and p.ContainerHours from the counts in p.Tally.
 func (p *Point) derive() {
 	p.Odds, p.ContainerHours = p.Tally.Odds(), nil
 	if p.RunMillis != nil && p.Runs > 0 {
@@ -119,7 +120,7 @@ func (p *Point) derive() {
 	}
 }
 
-// add counts a run. It also stores the run if it is one of the keep worst runs so far.
+// add counts a run in the tally, and keeps it in t.Worst if it is among the worst keep runs.
 func (t *Tally) add(r Ran, keep int) {
 	if d := r.Totals.RunTime; d == unknownRunTime {
 		t.addRunTime(nil)
