@@ -76,8 +76,8 @@ func (e *UnsupportedError) Error() string {
 	return fmt.Sprintf("%s: cannot be bounded: %s", e.Field, e.Detail)
 }
 
-// maxRuns is the maximum number of container runs in a simulated path. Larger cases use only the
-// formulas.
+// maxRuns limits the container runs in one simulated example of the Job. A larger Job is bounded by
+// formulas alone.
 const maxRuns = 5000
 
 // Of computes the earliest and latest end of Job j and the most pods that it can create. The
@@ -108,12 +108,13 @@ type subject struct {
 	// is 1 for a work queue.
 	slots, completions int64
 	isQueue            bool
-	// limit is backoffLimitPerIndex if perIndex is set, and backoffLimit otherwise. The per-index
-	// limit counts failed pods, so with restartPolicy OnFailure only backoffLimit applies
+	// limit is backoffLimitPerIndex if perIndex is true, and backoffLimit otherwise. perIndex is
+	// false with restartPolicy OnFailure, because container restarts count only toward backoffLimit
 	// (pastBackoffLimitOnFailure in pkg/controller/job/job_controller.go).
 	limit    int64
 	perIndex bool
-	// ofAll is backoffLimit if perIndex is set. It counts the failed pods of all indexes.
+	// ofAll is the Job's backoffLimit, which caps failed pods across all indexes. It is set only if
+	// perIndex is true.
 	ofAll int64
 	// restarts is true if failed containers are restarted in place (restartPolicy OnFailure).
 	restarts bool
@@ -197,17 +198,18 @@ func hasOwnPolicy(c pod.Container) bool { return c.RestartPolicy != nil }
 // createdAtOnce is the maximum number of pods that the Job controller creates in one sync.
 const createdAtOnce = 500
 
-// isPlain reports whether the Job depends only on the run time and success of a single container,
-// with no pod deadline, podFailurePolicy or successPolicy.
+// isPlain reports whether the Job has a single container and no pod deadline, podFailurePolicy or
+// successPolicy. Only that container's run time and success then matter.
 func (s *subject) isPlain() bool {
 	return s.pods.isPlain() && s.job.Spec.PodFailurePolicy == nil && s.job.Spec.SuccessPolicy == nil
 }
 
-// isOneRound reports whether all pods begin together.
+// isOneRound reports whether the controller creates all the pods that the Job needs in its first
+// sync.
 func (s *subject) isOneRound() bool { return s.slots <= createdAtOnce && s.completions <= s.slots }
 
-// isSequential reports whether pods run one at a time and every pod has the same effect on what follows:
-// either the first success ends the Job, or all runs have the same outcome.
+// isSequential reports whether the Job runs one pod at a time and never mixes failures with
+// repeated successes: either it needs only one success, or all its pods end in the same way.
 func (s *subject) isSequential() bool {
 	return s.slots == 1 && (s.completions == 1 || !s.perIndex && (!s.pods.maySucceed || !s.pods.mayFail))
 }
@@ -221,8 +223,8 @@ func (s *subject) mayForgetCrashLoop() bool {
 // have reached their maximum.
 const ramp = 8
 
-// failures returns how many failures the Job or index tolerates, excluding the failure that exceeds
-// the limit. With OnFailure, it returns how many restarts a pod can have.
+// failures returns how many pod failures the Job, or one index, survives. With restartPolicy
+// OnFailure, it returns how many restarts a pod can have.
 func (s *subject) failures() int64 {
 	_, isCounted := s.culprits[job.ActionCount]
 	switch {

@@ -45,14 +45,14 @@ func (s *subject) earliest() End {
 	return e
 }
 
-// isSoonestComplete reports whether the Job ends earliest when every run is as short as possible
-// and succeeds. That holds if all pods start together, because the Job cannot end before its first
-// run does. It also holds if pods run one at a time and failing is no faster.
+// isSoonestComplete reports whether the Job ends earliest if every container run is as short as
+// possible and succeeds. That holds if all pods start together, because the Job cannot end before
+// its first pod does. It also holds if pods run one at a time and the Job cannot fail any sooner.
 func (s *subject) isSoonestComplete(best *Path) bool {
 	return s.isPlain() && s.pods.maySucceed && (s.isOneRound() || s.slots == 1 && best.At <= s.failure().at())
 }
 
-// series is the shortest sequence of consecutive runs that can end a Job.
+// series describes back-to-back container runs that end a Job, for a lower bound on its duration.
 type series struct {
 	runs      int64
 	each, gap time.Duration // minimum length of a run and minimum gap between two runs
@@ -63,12 +63,12 @@ func (s series) at() time.Duration {
 	return plus(plus(times(s.runs, s.each), times(s.runs-1, s.gap)), s.noticed)
 }
 
-// never is a series that does not end.
+// never is a series of infinite duration. It stands for an outcome that the Job cannot reach.
 var never = series{runs: 1, each: math.MaxInt64}
 
-// minNoticeDelay returns the minimum time that the controller takes to notice that a pod has ended.
-// The controller batches changes for one second, but an earlier pod change, such as an init
-// container exiting, may already have started that second.
+// minNoticeDelay returns the minimum time from a pod's end to the Job controller's next sync. The
+// controller batches pod changes for one second, but an earlier change, such as an init container
+// exiting, may already have started that timer.
 func (s *subject) minNoticeDelay() time.Duration {
 	if s.pods.endAtOnce() && (s.slots == 1 || s.pods.endsWithRun()) {
 		return time.Second
@@ -164,12 +164,13 @@ func (s *subject) latest() End {
 	return e
 }
 
-// skippedPlans reports whether any plan was skipped because it was too large to simulate.
+// skippedPlans reports whether any extreme scenario was too large to simulate.
 func (s *subject) skippedPlans() bool { return len(s.paths) < len(s.plans()) }
 
 func product(a, b int64) int64 { return int64(times(a, time.Duration(b))) }
 
-// pick returns the first finite path in the order defined by before, or nil if there is none.
+// pick returns the simulated run of the Job that sorts first according to before. It skips runs
+// that never end, and returns nil if no run is left.
 func (s *subject) pick(before func(a, b *Path) bool) (best *Path) {
 	for i := range s.paths {
 		if p := &s.paths[i]; !p.IsEndless && (best == nil || before(p, best)) {

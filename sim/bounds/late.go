@@ -20,8 +20,7 @@ func (s *subject) noticed() time.Duration {
 	return time.Second
 }
 
-// rounds returns the maximum number of full batches of successful pods that can run before the last
-// pod starts.
+// rounds returns how many full waves of parallel pods can succeed before the Job's last pod starts.
 func (s *subject) rounds() int64 {
 	if !s.pods.maySucceed {
 		return 0
@@ -45,11 +44,11 @@ func (s *subject) notAfter() (time.Duration, string) {
 	return bound, why
 }
 
-// lastEnd returns the latest time at which the Job can end, assuming that no pod hangs. It bounds
-// the start of the last pod. At any moment before that start, a failing pod is running, a back-off
-// is in progress, or successful pods fill all slots. (If slots are free and no pod fails, no
-// further pod starts.) The bound is therefore the sum of the failed runs, their back-off delays and
-// the rounds of successful pods.
+// lastEnd returns the latest time at which the Job can end if no pod hangs, with an explanation.
+// Until the last pod starts, one of three things is always true: a failing pod is running, a
+// back-off is in progress, or pods that will succeed use all the parallelism. The bound is
+// therefore the sum of the failed runs, their back-off delays, the waves of successful pods and the
+// last pod's run.
 func (s *subject) lastEnd() (time.Duration, string) {
 	failures, longest, rounds := s.failures(), s.pods.longest, s.rounds()
 	turn := plus(longest, s.noticed())
@@ -72,8 +71,8 @@ func (s *subject) lastEnd() (time.Duration, string) {
 	return bound, why + afterRounds(rounds)
 }
 
-// lastIndex returns the latest end of a Job with backoffLimitPerIndex. An index in back-off keeps
-// its slot, because the controller creates indexes in order.
+// lastIndex is lastEnd for a Job with backoffLimitPerIndex. An index in back-off still uses up one
+// unit of parallelism, because the controller creates indexes in order.
 func (s *subject) lastIndex(turn, stop time.Duration) (time.Duration, string) {
 	failures := s.failures()
 	waited := waits(failures)
@@ -99,8 +98,8 @@ func (s *subject) lastRestart() (time.Duration, string) {
 	return bound, fmt.Sprintf("a pod lasts at most %s until restart %d, which ends the Job", shownTime(limit), failures) + afterRounds(rounds)
 }
 
-// afterRounds returns a clause about the preceding rounds of successful pods, or "" if there are
-// none.
+// afterRounds returns a phrase that says how many waves of successful pods run before the last pod,
+// or "" if there are none.
 func afterRounds(rounds int64) string {
 	if rounds == 0 {
 		return ""
@@ -115,9 +114,9 @@ type restarted struct {
 	before *restarted
 }
 
-// slowest returns the sequence of runs that reaches the given restart count as late as possible.
-// Each run lasts either its maximum time or the longest time that does not reset the crash-loop
-// back-off, because the restart after a reset is immediate.
+// slowest returns the chain of container restarts that reaches the given count as late as possible.
+// A long run resets the crash-loop back-off, so it is not always slowest. Each run therefore lasts
+// either its maximum time or the longest time that avoids the reset.
 func (s *subject) slowest(restarts int64) *restarted {
 	longest := s.pods.again
 	kept := min(longest, backoff.CrashLoopReset)

@@ -28,7 +28,8 @@ type Path struct {
 	Steps []string `json:"steps"`
 }
 
-// plan describes one extreme scenario to simulate.
+// plan describes one extreme scenario to simulate, such as every container failing as late as
+// possible.
 type plan struct {
 	// isLong selects the longest run times. Otherwise the shortest are used.
 	isLong bool
@@ -38,14 +39,15 @@ type plan struct {
 	hangs bool
 	// culprit is the container and exit code used for failing runs.
 	culprit culprit
-	// of returns the plan for a single run. If it is nil, every run succeeds.
+	// of decides the outcome of each container run. If it is nil, every run succeeds.
 	of func(*step) runPlan
-	// failures is the approximate number of consecutive failures.
+	// failures estimates how many runs fail in a row, to detect a plan that is too large to
+	// simulate.
 	failures int64
 }
 
-// runPlan describes one container run: whether it fails, whether it is short even in a plan with
-// long runs, and its exact length if that is not 0.
+// runPlan is the planned outcome of one container run. isShort forces the shortest run time even if
+// plan.isLong is set. A non-zero length sets the exact run time of a failing run.
 type runPlan struct {
 	fails, isShort bool
 	length         time.Duration
@@ -54,7 +56,7 @@ type runPlan struct {
 // all is a failure count larger than any backoff limit.
 const all = 1 << 40
 
-// walk simulates every plan and stores the resulting paths.
+// walk simulates each extreme scenario of the Job and stores the results in s.paths.
 func (s *subject) walk() error {
 	for _, p := range s.plans() {
 		path, err := s.try(p)
@@ -68,7 +70,8 @@ func (s *subject) walk() error {
 	return nil
 }
 
-// plans returns a plan for each combination of extreme run times, stop times and failure counts.
+// plans returns the scenarios to simulate: each combination of extreme run times, shutdown times
+// and failure counts.
 func (s *subject) plans() (list []plan) {
 	for _, isLong := range []bool{false, true} {
 		for _, stops := range []bool{false, true} {
@@ -90,8 +93,8 @@ func (s *subject) plans() (list []plan) {
 	return list
 }
 
-// endings returns a plan for each relevant number of failures: none, unlimited, the most that the
-// Job tolerates, and one fewer. It adds plans in which the first failure triggers FailJob or
+// endings returns a scenario for each relevant number of failures: none, unlimited, the most that
+// the Job tolerates, and one fewer. It adds scenarios in which a failure triggers FailJob or
 // FailIndex.
 func (s *subject) endings() (list []plan) {
 	if s.pods.maySucceed {
@@ -111,8 +114,9 @@ func (s *subject) endings() (list []plan) {
 	return list
 }
 
-// attempt returns the 1-based attempt number of a run within its pod, index or Job, depending on
-// which limit applies.
+// attempt returns a container run's 1-based position in the count that the retry limit applies to:
+// runs in its pod for OnFailure, pods of its index for backoffLimitPerIndex, or else pods of the
+// Job.
 func (s *subject) attempt(r *step) int64 {
 	switch {
 	case s.restarts:
@@ -123,8 +127,9 @@ func (s *subject) attempt(r *step) int64 {
 	return r.number
 }
 
-// late returns the plan that ends latest if pods succeed in rounds. The last pod fails as often as
-// the limit allows, while no other pod runs.
+// late returns the scenario in which the other pods succeed first, and the last pod then fails
+// alone as often as the retry limit allows. It returns false if that scenario does not apply to the
+// Job.
 func (s *subject) late() (plan, bool) {
 	failures := s.failures()
 	counted, ok := s.culprits[job.ActionCount]
@@ -154,8 +159,8 @@ func (s *subject) late() (plan, bool) {
 	}}, true
 }
 
-// nth returns the plan for the given 1-based run. The first len(lengths) runs fail after those
-// lengths, and later runs fail only if fails is true.
+// nth returns the outcome of a container's given run, counted from 1. The first len(lengths) runs
+// fail after those durations. Later runs fail only if fails is true.
 func nth(lengths []time.Duration, run int, fails bool) runPlan {
 	if run <= len(lengths) {
 		return runPlan{fails: true, length: lengths[run-1]}
@@ -163,8 +168,8 @@ func nth(lengths []time.Duration, run int, fails bool) runPlan {
 	return runPlan{fails: fails}
 }
 
-// try simulates a plan and returns its path. It returns nil if the plan has too many runs or
-// exceeds the simulator's limits.
+// try simulates the Job in scenario p and returns what happened. It returns nil if the scenario has
+// too many container runs or exceeds the simulator's limits.
 func (s *subject) try(p plan) (*Path, error) {
 	failing := min(p.failures, s.failures()+1)
 	perPod := s.perIndex || s.restarts && s.completions > 1
@@ -202,7 +207,8 @@ func (s *subject) try(p plan) (*Path, error) {
 	return path, nil
 }
 
-// recorder is a workload that follows a plan and records each run.
+// recorder is a workload that gives containers the outcomes in a plan and records each container
+// run.
 type recorder struct {
 	plan    plan
 	pods    *pods
@@ -268,9 +274,9 @@ func (r *recorder) outcome(i int, s *step) workload.Outcome {
 	return o
 }
 
-// length returns the longest or shortest run time for a container. In the shortest case, containers
-// that run in parallel exit one second before the slowest container if they can. Their exit
-// triggers a sync one second later, which then sees the pod's end without further delay.
+// length returns the longest or shortest run time for a container. The shortest time is stretched,
+// if possible, to one second before the pod's slowest container exits. The sync that this exit
+// triggers a second later then sees the pod's end with no further delay.
 func (p *pods) length(c *container, isLong bool) time.Duration {
 	if isLong {
 		return c.Longest
@@ -282,11 +288,11 @@ func (p *pods) length(c *container, isLong bool) time.Duration {
 	return max(c.Shortest, min(c.Longest, last-time.Second))
 }
 
-// shown is how many runs are listed at the start and at the end of a long path.
+// shown is how many container runs Path.Steps lists before and after its omitted middle.
 const shown = 8
 
-// words returns a line of text for each run and the wait before it, and a final line for the Job's
-// result.
+// words returns the lines of Path.Steps: a line for each container run and the wait before it, and
+// a final line for the Job's result.
 func (r *recorder) words(p *Path) (list []string) {
 	for i, s := range r.steps {
 		if i >= shown && i < len(r.steps)-shown {
@@ -319,7 +325,7 @@ func (r *recorder) words(p *Path) (list []string) {
 	return append(list, fmt.Sprintf("%s: %s", p.At, p.End))
 }
 
-// ending returns a clause that says how the run ends.
+// ending returns a phrase that says how the container run ends, such as " and fails after 5s".
 func (s *step) ending(p *Path) string {
 	switch {
 	case !p.IsEndless && (s.hangs || s.at+s.length > p.At):

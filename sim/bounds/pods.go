@@ -38,8 +38,8 @@ type pods struct {
 	shortest, soonest, longest time.Duration
 	maySucceed, mayFail        bool
 	mayHang                    bool
-	// again is the maximum length of a container run after a restart. failing is the minimum length
-	// of a failing run, and briefest is the minimum length of any run.
+	// again is the longest run of any single container, which bounds a run after a restart. failing
+	// is the shortest failing run, and briefest is the shortest run with any outcome.
 	again, failing, briefest time.Duration
 	// hasDeadline is true if the pod sets activeDeadlineSeconds, and isCut is true if it can reach
 	// that deadline.
@@ -48,8 +48,8 @@ type pods struct {
 	stop time.Duration
 }
 
-// newPods combines the containers' extents into a summary for the pod. runs has either one Extent
-// for all containers or one per container.
+// newPods computes a pod's possible durations and outcomes from those of its containers. runs has
+// either one Extent for all containers or one per container.
 func newPods(spec *pod.Spec, runs []workload.Extent) (*pods, error) {
 	p := &pods{}
 	for i := range spec.InitContainers {
@@ -90,8 +90,8 @@ func newPods(spec *pod.Spec, runs []workload.Extent) (*pods, error) {
 	return p, nil
 }
 
-// startupWait bounds the time from a container's start until its startup probe first runs. The
-// probe's period counts from the start of the pod, and its initial delay from a whole second.
+// startupWait returns the least and most time from a container's start to its first startup probe.
+// The probe's period counts from the pod's start, and its initial delay from a whole second.
 func startupWait(probe *pod.Probe, isFirst bool) (least, most time.Duration) {
 	delay, period := int64(probe.InitialDelaySeconds), int64(max(1, probe.PeriodSeconds))
 	if isFirst { // the first container starts with the pod
@@ -152,8 +152,8 @@ func (p *pods) cut(deadline time.Duration, restarts bool) {
 // isPlain reports whether the pod has a single container and no deadline of its own.
 func (p *pods) isPlain() bool { return len(p.containers) == 1 && !p.hasDeadline }
 
-// endAtOnce reports whether the pod's status is unchanged during the two seconds before its
-// earliest possible end.
+// endAtOnce reports whether a pod's status cannot change in the last two seconds before the pod
+// ends. The controller then has no sync pending when the pod ends.
 func (p *pods) endAtOnce() bool {
 	const settled = 2 * time.Second // the time that the controller takes to notice that a pod runs
 	last := p.last()
