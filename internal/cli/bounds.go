@@ -184,8 +184,7 @@ func (o *boundsOptions) instead(r workload.Extent) workload.Extent {
 }
 
 // boundsReport formats the output of jobsim bounds: a summary, each bound with its reason, and the
-// events that lead to the latest end. allPaths adds the events for the earliest end and the most
-// pods.
+// events that lead to the latest end. allPaths adds the events for the other two bounds.
 func boundsReport(b *bounds.Bounds, ranges string, allPaths bool) string {
 	text := boundsSummary(b) + "\n" + ranges
 	if b.IsWidened {

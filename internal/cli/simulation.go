@@ -207,8 +207,7 @@ func (s *simulation) goesOn() bool {
 }
 
 // hasCronJob reports whether the cluster has a CronJob. It is called after most simulation steps,
-// so it caches the CronJob that it found and lists CronJobs again only after that CronJob is
-// deleted.
+// so it caches the CronJob that it found until that CronJob is deleted.
 func (s *simulation) hasCronJob() bool {
 	if c := s.cronJob; c != nil && s.cluster.CronJob(c.Namespace, c.Name) != nil {
 		return true

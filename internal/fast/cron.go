@@ -23,8 +23,7 @@ const (
 	// slotDelay is how long after a scheduled time the CronJob controller plans its sync. Another
 	// event may make it sync earlier.
 	slotDelay = 100 * time.Millisecond
-	// minResyncPeriod is the shortest informer resync period. The actual period is up to twice
-	// that.
+	// minResyncPeriod is the shortest informer resync period. The longest is twice as long.
 	minResyncPeriod = 12 * time.Hour
 )
 

@@ -5,11 +5,9 @@ import "time"
 // podState is a pod that has not ended.
 type podState struct {
 	event // the pod's next event
-	// since is when the container's current run started or, during a back-off, when its last run
-	// ended.
+	// since is when the container last started or, during a back-off, when it last exited.
 	since time.Duration
-	// restarted is when the container last restarted. delay is the back-off before its next
-	// restart.
+	// restarted is when the container last restarted. delay is its next restart back-off.
 	restarted, delay      time.Duration
 	created, preemptAt    time.Duration
 	index, replica        int32

@@ -204,8 +204,7 @@ func (s *subject) isPlain() bool {
 	return s.pods.isPlain() && s.job.Spec.PodFailurePolicy == nil && s.job.Spec.SuccessPolicy == nil
 }
 
-// isOneRound reports whether the controller creates all the pods that the Job needs in its first
-// sync.
+// isOneRound reports whether the Job's first sync creates all the pods that the Job needs.
 func (s *subject) isOneRound() bool { return s.slots <= createdAtOnce && s.completions <= s.slots }
 
 // isSequential reports whether the Job runs one pod at a time and never mixes failures with

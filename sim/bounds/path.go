@@ -28,8 +28,7 @@ type Path struct {
 	Steps []string `json:"steps"`
 }
 
-// plan describes one extreme scenario to simulate, such as every container failing as late as
-// possible.
+// plan describes one extreme scenario to simulate, such as every pod failing as late as possible.
 type plan struct {
 	// isLong selects the longest run times. Otherwise the shortest are used.
 	isLong bool
@@ -41,8 +40,7 @@ type plan struct {
 	culprit culprit
 	// of decides the outcome of each container run. If it is nil, every run succeeds.
 	of func(*step) runPlan
-	// failures estimates how many runs fail in a row, to detect a plan that is too large to
-	// simulate.
+	// failures estimates how many runs fail in a row, to detect an oversized simulation.
 	failures int64
 }
 
@@ -114,9 +112,8 @@ func (s *subject) endings() (list []plan) {
 	return list
 }
 
-// attempt returns a container run's 1-based position in the count that the retry limit applies to:
-// runs in its pod for OnFailure, pods of its index for backoffLimitPerIndex, or else pods of the
-// Job.
+// attempt returns the number that the retry limit is compared with for a container run: the run's
+// number in its pod under OnFailure, or else its pod's number in the index or Job, from 1.
 func (s *subject) attempt(r *step) int64 {
 	switch {
 	case s.restarts:
@@ -128,8 +125,7 @@ func (s *subject) attempt(r *step) int64 {
 }
 
 // late returns the scenario in which the other pods succeed first, and the last pod then fails
-// alone as often as the retry limit allows. It returns false if that scenario does not apply to the
-// Job.
+// alone as often as the retry limit allows. It returns false if the Job has no such scenario.
 func (s *subject) late() (plan, bool) {
 	failures := s.failures()
 	counted, ok := s.culprits[job.ActionCount]
@@ -207,8 +203,7 @@ func (s *subject) try(p plan) (*Path, error) {
 	return path, nil
 }
 
-// recorder is a workload that gives containers the outcomes in a plan and records each container
-// run.
+// recorder is a workload that gives containers their planned outcomes and records each run.
 type recorder struct {
 	plan    plan
 	pods    *pods

@@ -91,9 +91,8 @@ func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
 }
 
 const (
-	// runMargin is the delay that a real kubelet can add between two container runs: a second to
-	// see the exit, a second to report the pod's end, and a second by which the Job's sync can
-	// shift.
+	// runMargin is the delay that a real kubelet can add between two container runs: a second each
+	// to see the exit and to report the pod's end, and a second by which the Job's sync can shift.
 	runMargin = 3 * time.Second
 	// maxRestartMargin is the most by which a real kubelet extends a crash loop back-off.
 	maxRestartMargin = 30 * time.Second

@@ -50,8 +50,7 @@ func (s *Scenario) byEnumeration(j *job.Job) (complete float64, ok bool) {
 	if err != nil || !s.isEnumerable(j) {
 		return 0, false
 	}
-	// path holds, for each random container run in order, how many of its outcomes remain to be
-	// tried.
+	// path holds, for each random container run in order, how many outcomes remain to be tried.
 	var path []int
 	var depth, runs int
 	var chance float64

@@ -98,8 +98,7 @@ func (f failingWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	return ok && hangsOrCannotStart(&o) && i.Lasts(a, o)
 }
 
-// hangsOrCannotStart reports whether a container hangs or cannot start. [Failing] keeps such
-// outcomes.
+// hangsOrCannotStart reports whether o is a hang or a start error, which [Failing] leaves as is.
 func hangsOrCannotStart(o *workload.Outcome) bool {
 	return o.Err != nil || o.Hang || o.StartError != "" || o.PullError != "" || o.ConfigError != "" || o.AdmissionError != ""
 }

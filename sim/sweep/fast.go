@@ -56,8 +56,7 @@ func (p *fastPath) run(seed uint64) (r fast.Result, cause string) {
 	return p.job.Run(seed, p.maxTime)
 }
 
-// fastWorkload adapts w to the fast simulator. If w is invalid, every run falls back to the full
-// simulator.
+// fastWorkload adapts w to the fast simulator. If w is invalid, all runs use the full simulator.
 func fastWorkload(w workload.Workload) fast.Workload {
 	if f, ok := w.(failingWorkload); ok {
 		begun, _ := workload.Start(f.w)

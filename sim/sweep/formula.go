@@ -36,14 +36,12 @@ type formula struct {
 	// mostIgnored is the highest probability, among the pods evaluated so far, that a pod fails and
 	// the podFailurePolicy ignores the failure.
 	mostIgnored float64
-	// terms counts the arithmetic operations so far. The computation is abandoned once it exceeds
-	// maxTerms.
+	// terms counts the arithmetic operations so far. Above maxTerms, the formula is abandoned.
 	terms int
 }
 
-// attemptOdds holds the probabilities of three outcomes of a pod or container run: success, a
-// failure that counts toward the retry limits, and an ignored failure. Any other outcome dooms the
-// Job.
+// attemptOdds holds the probabilities that a pod or container run succeeds, fails and counts toward
+// the retry limits, or fails and is ignored. After any other outcome, the Job cannot complete.
 type attemptOdds struct{ succeeds, counts, ignored float64 }
 
 func (s *Scenario) byFormula(j *job.Job) (float64, bool) {
@@ -304,8 +302,7 @@ func (f *formula) fewRestart() float64 {
 	return p
 }
 
-// fewFail returns the probability that the Job reaches its completions with at most backoffLimit
-// failed pods.
+// fewFail returns the probability that the Job completes with at most backoffLimit failed pods.
 func (f *formula) fewFail() float64 {
 	// Without a podFailurePolicy, a NonIndexed Job completes if at most backoffLimit of its first
 	// completions+backoffLimit pods fail. If all pods have the same odds, that is a binomial tail.

@@ -172,8 +172,7 @@ const (
 	// maxRepeatTime limits the virtual time for which a stuck run's endless retries are simulated
 	// to measure its total container run time.
 	maxRepeatTime = 7 * 24 * time.Hour
-	// unknownRunTime marks a total run time as unknown. sim.Totals.RunTime saturates at the same
-	// value.
+	// unknownRunTime marks a total run time as unknown. sim.Totals.RunTime saturates at it.
 	unknownRunTime = math.MaxInt64
 )
 

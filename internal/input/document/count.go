@@ -202,8 +202,7 @@ func (c *counter) colon() {
 	c.due()
 }
 
-// entryEnds handles the end of an item in [] or {}. It counts the implicit null of a key without a
-// value.
+// entryEnds ends an item in [] or {}. It counts the implicit null of a key without a value.
 func (c *counter) entryEnds() {
 	if c.hasProperty { // an anchor or tag on a null value
 		c.value()

@@ -72,8 +72,7 @@ func (d *Decoder) Object(v Value, allowed ...string) Object {
 	return o
 }
 
-// distinct returns the fields of a mapping without duplicates, and records an error for each
-// duplicate.
+// distinct returns a mapping's fields without duplicates, and records each duplicate as an error.
 func (d *Decoder) distinct(v Value) []document.Field {
 	var fields []document.Field
 	seen := map[string]bool{}

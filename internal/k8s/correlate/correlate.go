@@ -40,9 +40,9 @@ const (
 	// MaxEntries is how many distinct events are remembered. A repeat of an evicted event counts as
 	// a new event.
 	MaxEntries = 4096
-	// forgottenAfter is how many evictions a remembered event message survives. client-go evicts at
-	// random, and a message survives each eviction with probability 0.9. 0.9^7 is the first power
-	// below one half.
+	// forgottenAfter is the number of evictions after which an event message is forgotten. In
+	// client-go, a message survives each random eviction with probability 0.9, and 0.9^7 is the
+	// first power below one half.
 	forgottenAfter = 7
 )
 
@@ -101,8 +101,8 @@ type key struct {
 type similar struct {
 	class
 	reason string
-	// messages holds the distinct messages seen so far. The first MaxSimilar-1 of them arrived
-	// before the events began to be combined into one.
+	// messages holds the distinct event messages that have not been evicted. The first MaxSimilar-1
+	// messages arrive before the events start to be combined into one.
 	messages []known
 	// forgotten is the number of evictions from the messages list so far.
 	forgotten int

@@ -13,12 +13,10 @@ import (
 // Path is a parsed JSONPath expression.
 type Path []step
 
-// step is one element of a JSONPath. Given the values selected so far, it returns the next
-// selection.
+// step is one element of a JSONPath. It maps the values selected so far to the next selection.
 type step func(values []any) ([]any, error)
 
-// each returns a path step that calls the function from on every value and concatenates the
-// results.
+// each returns a path step that calls from on every selected value and concatenates the results.
 func each(from func(value any) ([]any, error)) step {
 	return func(values []any) (all []any, err error) {
 		for _, value := range values {

@@ -47,8 +47,7 @@ type zone struct {
 	silent, all int
 	// removed is the number of deleted nodes that are still queued for a taint.
 	removed int
-	// interval is the minimum time between tainting two nodes. Zero means the healthy zone's
-	// default.
+	// interval is the minimum time between tainting two nodes, or 0 for the default.
 	interval time.Duration
 	// next is when the next node may be tainted.
 	next time.Duration

@@ -43,8 +43,7 @@ func Difference(last, manifest map[string]any) map[string]any {
 	return patch
 }
 
-// difference returns the strategic merge patch that turns the last applied list into the
-// manifest's.
+// difference returns the patch that turns the last applied list into the manifest's list.
 func (m merging) difference(last, manifest []any, retains bool) []any {
 	places := m.places(last)
 	var patch []any

@@ -11,8 +11,7 @@ import (
 // Reasons is a bit set of the reasons why nodes reject a pod.
 type Reasons uint16
 
-// These are the reasons why a pod cannot run on a node, in the order in which the scheduler checks
-// them.
+// These are the reasons why a pod cannot run on a node, in the order of the scheduler's checks.
 const (
 	// Cordoned is a node that is marked unschedulable.
 	Cordoned Reasons = 1 << iota
