@@ -14,8 +14,7 @@ var steps = []time.Duration{
 	day, 2 * day, 7 * day, 14 * day, 28 * day, 91 * day, 182 * day, 364 * day,
 }
 
-// ticks returns evenly spaced tick positions for an axis from 0 to end. The parameter most limits
-// their number.
+// ticks returns up to most evenly spaced tick positions for a time axis from 0 to end.
 func ticks(end time.Duration, most int) []time.Duration {
 	step := steps[len(steps)-1]
 	for _, s := range steps {

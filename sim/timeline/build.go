@@ -30,7 +30,7 @@ func (r *Recorder) Picture() *Picture {
 	return b.picture()
 }
 
-// builder builds one Picture from a Recorder's histories.
+// builder builds a Picture from the object histories that a Recorder has collected.
 type builder struct {
 	recorder   *Recorder
 	start, end time.Time
@@ -69,7 +69,7 @@ func (b *builder) name(m *jobsim.ObjectMeta) string {
 	return m.Name
 }
 
-// family holds the objects of one Group: a CronJob or Job, and everything that it owns.
+// family holds the objects of one chart section: a CronJob or Job, and the objects that it owns.
 type family struct {
 	created time.Time
 	cron    *history.CronJob
@@ -98,10 +98,10 @@ func (b *builder) picture() *Picture {
 	return p
 }
 
-// mostGroups is the most standalone Jobs that are drawn as separate groups.
+// mostGroups is the maximum number of standalone Jobs that each get their own chart section.
 const mostGroups = 20
 
-// jobsOf merges all Jobs without a CronJob into one family.
+// jobsOf collects all Jobs without a CronJob, and their pods, to be drawn in one chart section.
 func jobsOf(families []*family) *family {
 	all := &family{pods: map[*history.Job][]*history.Pod{}}
 	for _, f := range families {
@@ -113,7 +113,7 @@ func jobsOf(families []*family) *family {
 	return all
 }
 
-// jobsGroup returns a single group with one lane per Job, for pictures with many Jobs.
+// jobsGroup returns one chart section for all the Jobs in f, with one lane (track) per Job.
 func (b *builder) jobsGroup(f *family) Group {
 	return Group{Kind: pod.Kind, Name: "Jobs", Own: Lane{Rows: 1}, Lanes: b.lanesOfJobs(f), Summary: jobTally(f.jobs)}
 }
@@ -129,8 +129,8 @@ func (b *builder) nodes() []string {
 	return slices.Compact(nodes)
 }
 
-// families assigns each Job to its CronJob and each pod to its Job. A Job whose CronJob was not
-// seen forms its own family.
+// families groups the recorded objects by owner: Jobs under their CronJob, and pods under their
+// Job. A Job whose CronJob was not recorded is treated as standalone.
 func (b *builder) families() []*family {
 	var list []*family
 	ofCron, ofJob := map[*history.CronJob]*family{}, map[*history.Job]*family{}

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// counts summarizes a large group as pod counts by state, in equal time buckets.
+// counts is a chart of pod counts by state over time, for pods too numerous to draw one by one.
 type counts struct {
 	series []series
 	pods   int
@@ -20,9 +20,8 @@ type series struct {
 	kind Kind
 	// part is the duration of one time bucket. The last bucket may be shorter.
 	part time.Duration
-	// of holds each bucket's value, in thousandths of the series' maximum. The value is an average
-	// for running and waiting series, and a total for finished pods. It is 0 only if the bucket is
-	// empty.
+	// of holds one value per time bucket, in thousandths of the series' maximum: the average number
+	// of running or waiting pods, or the number that finished. Only an empty bucket has 0.
 	of []int
 	// note is the caption of the series: the peak and the average, or the total number of finished
 	// pods.
@@ -31,7 +30,7 @@ type series struct {
 
 func (c *series) words() string { return c.name + ": " + c.note }
 
-// full is the value that represents the maximum of a series.
+// full is the maximum of a pod count series, whose values are scaled to thousandths.
 const full = 1000
 
 // countPods counts the pods of the lanes in a limited number of time buckets. The bucket length is
@@ -85,7 +84,7 @@ func partOf(end time.Duration, most int) time.Duration {
 	return end/time.Duration(max(1, most)) + 1
 }
 
-// partAt returns the index of the time bucket that contains t.
+// partAt returns the index of the time bucket that contains t, given buckets of length part.
 func partAt(t, part time.Duration, parts int) int {
 	return int(min(max(0, t/part), time.Duration(parts-1)))
 }
@@ -102,7 +101,7 @@ func endings(name string, kind Kind, ended []int) series {
 	return s
 }
 
-// lasting accumulates time intervals, to compute their average and peak concurrency.
+// lasting collects the periods in which pods run or wait, to compute how many do so at once.
 type lasting struct {
 	// times holds the total duration of the intervals within each time bucket.
 	times   []time.Duration
@@ -114,7 +113,6 @@ func newLasting(part time.Duration, parts int) *lasting {
 	return &lasting{times: make([]time.Duration, parts), part: part}
 }
 
-// add records one time interval.
 func (l *lasting) add(from, to time.Duration) {
 	l.changes = append(l.changes, change{from, 1}, change{to, -1})
 	for i := partAt(from, l.part, len(l.times)); i < len(l.times) && from < to; i++ {
@@ -163,8 +161,8 @@ type change struct {
 	by int
 }
 
-// mostAtOnce returns the peak concurrency. An interval that ends at the instant another starts does
-// not overlap it.
+// mostAtOnce returns the largest number of time intervals that overlap, given their starts and
+// ends. An interval that ends at the instant another starts does not overlap it.
 func mostAtOnce(changes []change) int {
 	slices.SortFunc(changes, func(x, y change) int { return cmp.Or(cmp.Compare(x.at, y.at), cmp.Compare(x.by, y.by)) })
 	now, most := 0, 0

@@ -13,9 +13,9 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// A disruption records the evidence of a lost node or an eviction in a pod's revisions.
+// A disruption records when and why a pod was disrupted, such as by a node failure or an eviction.
 type disruption struct {
-	lostAt time.Time // when the pod's node was first seen to be lost
+	lostAt time.Time // when the pod's node was first seen to be unreachable
 	at     time.Time // when the cause was first seen
 	cause  diagnosis.Cause
 }
@@ -40,8 +40,8 @@ func (r *Recorder) noteDisruption(h *history.Pod, v history.Revision) {
 	r.disruptions[h] = d
 }
 
-// disruptionMarks returns a mark for each lost node that ran the Job's pods, and for each disrupted
-// pod.
+// disruptionMarks returns a chart marker for each disrupted pod of the Job, and for each node that
+// became unreachable while it ran the Job's pods.
 func (b *builder) disruptionMarks(j *history.Job, pods []*history.Pod) (marks []Mark) {
 	losses := map[Mark]bool{}
 	for _, p := range pods {
@@ -67,7 +67,8 @@ func (b *builder) disruptionMarks(j *history.Job, pods []*history.Pod) (marks []
 	return marks
 }
 
-// countedAsFailed completes a Job's summary if the Job does not count its pods as they ended.
+// countedAsFailed returns a remark for a Job's summary, such as " (1 failure not counted)", if the
+// Job's failure count differs from the outcomes of its pods. Otherwise it returns "".
 func countedAsFailed(j *history.Job, pods []*history.Pod) string {
 	var failed, terminating int
 	for _, p := range pods {

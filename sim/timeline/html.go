@@ -29,7 +29,7 @@ var (
 	pageParsed = template.Must(template.New("page").Parse(pageTemplate))
 )
 
-// htmlLimits bounds the detail shown for one group in HTML.
+// htmlLimits bounds the detail that the HTML page shows for one Job or CronJob.
 var htmlLimits = limits{lanes: 60, rows: 60, spans: 1500, odd: 20, buckets: 240, marks: 300}
 
 // WriteHTML writes the picture as a self-contained, interactive HTML page. The
@@ -51,7 +51,6 @@ func (p *Picture) WriteHTML(w io.Writer) error {
 	return err
 }
 
-// htmlPage is the data for the page template.
 type htmlPage struct {
 	Title, Policy string
 	Style         template.CSS
@@ -311,7 +310,7 @@ func (b *pageBuilder) bar(l *Lane, s *Span) htmlBar {
 	return bar
 }
 
-// free returns where the empty space after a span ends, as a fraction of the chart's width.
+// free returns where the blank space to the right of bar s ends, as a fraction of the chart width.
 func (b *pageBuilder) free(l *Lane, s *Span) float64 {
 	free := 1.0
 	for i := range l.Spans {
@@ -327,8 +326,8 @@ func (b *pageBuilder) free(l *Lane, s *Span) float64 {
 	return free
 }
 
-// laneMarks returns all marks of a lane for the page. Marks that are merged into another mark at
-// the default width are flagged as Under.
+// laneMarks converts a lane's event markers to data for the HTML template. It sets Under on a
+// marker that is hidden at the default chart width because it is merged into a neighbor.
 func (b *pageBuilder) laneMarks(l *Lane) []htmlMark {
 	drawn, places := l.laid(b.picture.End, usual)
 	list := make([]htmlMark, len(l.Marks))

@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// lanesOfJobs makes a lane for each Job, with all of its pods.
+// lanesOfJobs returns one lane (horizontal chart track) per Job, showing all of that Job's pods.
 func (b *builder) lanesOfJobs(f *family) []Lane {
 	lanes := make([]Lane, 0, len(f.jobs))
 	for _, j := range f.jobs {
@@ -27,7 +27,7 @@ func (b *builder) lanesOfJobs(f *family) []Lane {
 	return lanes
 }
 
-// podLanes makes a lane for each pod.
+// podLanes returns one lane (horizontal chart track) per pod.
 func (b *builder) podLanes(pods []*history.Pod) []Lane {
 	lanes := make([]Lane, 0, len(pods))
 	for _, p := range pods {
@@ -39,14 +39,14 @@ func (b *builder) podLanes(pods []*history.Pod) []Lane {
 	return lanes
 }
 
-// indexPrefix is the prefix of a completion index's lane name.
+// indexPrefix starts the label of an Indexed Job's chart lane, as in "index 3".
 const indexPrefix = "index "
 
 // failedIndexes returns status.failedIndexes, or "" if it is not set.
 func failedIndexes(j *history.Job) string { return *cmp.Or(j.Status.FailedIndexes, new(string)) }
 
-// indexLanes returns a lane for each completion index that had a pod. If back-off is per index,
-// each lane includes its delays. Pods without an index come last.
+// indexLanes returns a lane (chart track) for each completion index that had a pod. If back-off is
+// per index, the lane also shows that index's back-off delays. Pods without an index come last.
 func (b *builder) indexLanes(j *history.Job, pods []*history.Pod, delays []Span) []Lane {
 	byIndex := map[string][]*history.Pod{}
 	var indexes []string
@@ -89,8 +89,8 @@ func (b *builder) indexLanes(j *history.Job, pods []*history.Pod, delays []Span)
 	return lanes
 }
 
-// withoutPod clears the Pod and Row fields of back-off spans. The delays method uses Pod to hold
-// the completion index.
+// withoutPod detaches back-off bars from any pod or row, by clearing their Pod and Row fields. The
+// Pod field of such a bar holds a completion index until then; see builder.delays.
 func withoutPod(spans []Span) []Span {
 	for i := range spans {
 		spans[i].Pod = ""
@@ -99,7 +99,7 @@ func withoutPod(spans []Span) []Span {
 	return spans
 }
 
-// noIndex sorts after every valid completion index.
+// noIndex is the sort key of a pod without a completion index. It sorts after all valid indexes.
 const noIndex = int64(1) << 62
 
 func indexNumber(text string) int64 {
@@ -129,11 +129,11 @@ func (b *builder) addPods(lane *Lane, pods []*history.Pod) {
 	lane.Rows = max(lane.Rows, 1, len(free))
 }
 
-// mostJoined is the most explanations that a combined mark lists.
+// mostJoined is the maximum number of explanations listed for simultaneous events of one kind.
 const mostJoined = 3
 
-// joined combines marks that have the same kind and time, such as the removal of a Job and its
-// pods. The marks must be sorted by time.
+// joined combines event markers that have the same kind and time, such as the removal of a Job and
+// its pods. The markers must be sorted by time.
 func joined(marks []Mark) []Mark {
 	var list []Mark
 	var counts []int // number of marks combined into each element of list
@@ -159,7 +159,8 @@ func joined(marks []Mark) []Mark {
 	return list
 }
 
-// place reserves the first rows that are free for a pod, and returns the index of the top row.
+// place reserves the topmost chart rows that are unused during a pod's lifetime, and returns the
+// index of the first. free holds the time at which each row becomes unused.
 func place(free *[]time.Duration, p Pod) int {
 	for row := 0; ; row++ {
 		for len(*free) < row+p.Rows {
@@ -176,7 +177,7 @@ func place(free *[]time.Duration, p Pod) int {
 	}
 }
 
-// layRows assigns overlapping spans to separate rows.
+// layRows assigns the lane's bars to rows, so that bars that overlap in time get separate rows.
 func (l *Lane) layRows() {
 	var free []time.Duration
 	for i := range l.Spans {

@@ -12,34 +12,31 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// limits bounds the detail shown for a group. Anything beyond the limits is aggregated.
+// limits bounds the detail drawn for one Job or CronJob. Anything beyond the limits is aggregated.
 type limits struct {
-	// lanes is the most lanes that are shown individually.
+	// lanes is the maximum number of pods, indexes or Jobs that get their own chart track.
 	lanes int
-	// rows is the most lines that a Job's pods may be packed into. spans is the most bars in those
-	// lines.
+	// rows and spans limit the lines and bars of a chart in which a Job's pods share lines.
 	rows, spans int
-	// odd is the number of failed or slow lanes that are still shown when pods are aggregated into
-	// counts.
+	// odd is how many failed or slow pods, indexes or Jobs are drawn beside a pod count chart.
 	odd int
-	// buckets is the most time buckets used for pod counts.
+	// buckets is the maximum number of time buckets in a pod count chart.
 	buckets int
-	// marks is the most marks that are shown individually for the Job or CronJob itself.
+	// marks is the maximum number of event markers drawn for the Job or CronJob itself.
 	marks int
 }
 
-// view is the layout chosen for a group.
+// view is the content of one chart section, after it has been reduced to fit the size limits.
 type view struct {
-	// lanes holds the lanes to draw.
 	lanes []Lane
-	// counts summarizes all lanes of the group. It is nil if every lane is drawn.
+	// counts is the chart of pod counts over time, or nil if every pod is drawn individually.
 	counts *counts
 	// note tells the reader what was aggregated, or is "" if nothing was.
 	note string
 }
 
-// layout chooses how to show a group. It draws every lane, or packs pods that do not overlap into
-// shared lanes, or shows pod counts plus a few failed or slow lanes.
+// layout fits a chart section within the limits. It gives each pod, index or Job its own line, or
+// lets them share lines, or else draws pod counts over time plus a few failed or slow examples.
 func layout(g *Group, end time.Duration, l limits) view {
 	if len(g.Lanes) > l.lanes || g.Kind == cronjob.Kind && len(g.Lanes) > fewJobs {
 		if v, ok := packed(g, end, l); ok {
@@ -65,11 +62,11 @@ func (l limits) share(groups int) limits {
 	return l
 }
 
-// crowded is the number of spans or marks in a lane above which close neighbors are merged.
+// crowded is the number of bars or event markers in one lane above which neighbors are merged.
 const crowded = 200
 
-// condensed reduces the lanes to roughly the given total number of spans, by merging spans in the
-// same row and time bucket.
+// condensed reduces the total number of bars in the lanes to about most, by merging bars that are
+// in the same row and time bucket.
 func condensed(lanes []Lane, end time.Duration, most int) []Lane {
 	rows, crowd := 0, spansOf(lanes) > most
 	for i := range lanes {
@@ -89,8 +86,8 @@ func condensed(lanes []Lane, end time.Duration, most int) []Lane {
 	return lanes
 }
 
-// ownLanes returns the lanes of the Job or CronJob itself. Late Jobs and skipped scheduled runs get
-// separate lanes, so that they do not crowd the other runs.
+// ownLanes returns the chart tracks that show the Job or CronJob itself rather than its pods. A
+// CronJob's late and skipped runs get separate tracks, so that they do not crowd its other runs.
 func (g *Group) ownLanes() []Lane {
 	if g.Kind == pod.Kind {
 		return nil
@@ -112,7 +109,7 @@ func (g *Group) ownLanes() []Lane {
 	return lanes
 }
 
-// partition returns the elements that do not match, and those that do.
+// partition splits list into the elements for which match returns false and true.
 func partition[T any](list []T, match func(T) bool) (others, matching []T) {
 	for _, x := range list {
 		if match(x) {
@@ -124,7 +121,7 @@ func partition[T any](list []T, match func(T) bool) (others, matching []T) {
 	return others, matching
 }
 
-// topLanes returns the lanes of the Job or CronJob itself, condensed to fit the limits.
+// topLanes returns the chart tracks of the Job or CronJob itself, simplified to fit the limits.
 func (g *Group) topLanes(end time.Duration, l limits) []Lane {
 	return legible.Each(g.ownLanes(), func(own Lane) Lane {
 		lane := own.condensed(end, crowded)
@@ -133,8 +130,8 @@ func (g *Group) topLanes(end time.Duration, l limits) []Lane {
 	})
 }
 
-// condensed returns a copy of the lane. If it has more spans or more marks than parts, the number
-// of time buckets, they are merged by bucket.
+// condensed returns a simplified copy of the lane. If the lane has more than parts bars, nearby
+// bars are merged. The same applies to its event markers.
 func (l *Lane) condensed(end time.Duration, parts int) Lane {
 	lane := *l
 	if len(lane.Spans) > parts {
@@ -148,7 +145,7 @@ func (l *Lane) condensed(end time.Duration, parts int) Lane {
 
 func condensedSpans(spans []Span, end time.Duration, parts int) []Span {
 	var list []Span
-	latest := map[int]int{} // maps a row to the index in list of its latest heap
+	latest := map[int]int{} // maps a row to the index in list of its latest merged bar
 	heaps := map[int]*heap{}
 	for _, s := range spans {
 		i, ok := latest[s.Row]
@@ -170,7 +167,7 @@ func condensedSpans(spans []Span, end time.Duration, parts int) []Span {
 	return list
 }
 
-// heap is a set of adjacent spans that are drawn as one span.
+// heap is a set of adjacent bars that are too narrow to draw separately and are merged into one.
 type heap struct {
 	bucket, spans, runs, failures int
 	span                          Span
@@ -201,7 +198,7 @@ func (h *heap) add(s *Span) {
 	h.span.Why = fmt.Sprintf("from %s to %s: %s; they are too close to be shown one by one", length(h.span.From), length(h.span.To), what)
 }
 
-// lines returns the marks that are drawn as vertical lines across all lanes: a Job's end and
+// lines returns the events that are drawn as vertical lines across the whole chart: a Job's end and
 // deadline, a CronJob's scheduled times, and the current time.
 func (l *Lane) lines() []Mark {
 	return slices.DeleteFunc(slices.Clone(l.Marks), func(m Mark) bool {
@@ -213,8 +210,8 @@ func (l *Lane) lines() []Mark {
 	})
 }
 
-// busy reports whether the lane has too many marks to draw a vertical line for each scheduled time.
-// That is the case if the marks would overlap at half the given width.
+// busy reports whether a CronJob has too many scheduled times to draw a vertical line for each.
+// That is the case if the lane's event markers would overlap at half the given width.
 func (l *Lane) busy(end time.Duration, width float64) bool {
 	_, shift := l.places(l.Marks, end, width/2)
 	return shift > l.mostShift()
@@ -248,8 +245,8 @@ func (l *Lane) to() time.Duration {
 	return to
 }
 
-// outlierLanes selects the most interesting lanes: first the unsuccessful lanes, then the longest. It
-// returns them in their original order.
+// outlierLanes selects up to most lanes to draw as examples. It prefers the pods, indexes or Jobs
+// that did not succeed, and then the slowest. The lanes keep their original order.
 func outlierLanes(lanes []Lane, most int) []Lane {
 	order := make([]int, len(lanes))
 	for i := range order {

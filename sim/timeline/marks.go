@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// gutter is the space in pixels after the end of the axis, for marks at the very end.
+// gutter is the space in pixels right of the time axis, for symbols of events at the very end.
 const gutter = 34
 
-// why returns a mark's explanation. For a merged mark, it adds the count and the time range.
+// why explains a chart marker. If it stands for several events, why adds their count and times.
 func (m *Mark) why() string {
 	if m.More == 0 {
 		return m.Why
@@ -18,7 +18,7 @@ func (m *Mark) why() string {
 	return fmt.Sprintf("%d times from %s to %s; the first: %s", m.More+1, length(m.At), length(m.Last), m.Why)
 }
 
-// number returns the count shown next to a merged mark, or "" for a single mark.
+// number returns how many events a chart marker stands for, as a label, or "" if only one.
 func (m *Mark) number() string {
 	if m.More == 0 {
 		return ""
@@ -26,7 +26,7 @@ func (m *Mark) number() string {
 	return strconv.Itoa(m.More + 1)
 }
 
-// half returns half the width of a mark's symbol, in pixels.
+// half returns half the width of an event marker's symbol, in pixels.
 func (m *Mark) half() float64 {
 	if signOfMark(m.Kind).disc {
 		return 8
@@ -34,7 +34,7 @@ func (m *Mark) half() float64 {
 	return 6.5
 }
 
-// breadth returns how many pixels a mark and its count extend to the right of the mark's center.
+// breadth returns how many pixels an event marker and its count label extend right of its center.
 func (m *Mark) breadth() float64 {
 	if m.More == 0 {
 		return m.half()
@@ -42,8 +42,8 @@ func (m *Mark) breadth() float64 {
 	return m.half() + 4 + 7*float64(len(m.number()))
 }
 
-// merged merges marks of the same kind that fall in the same time bucket. part is the bucket
-// length, and 0 disables merging. The marks must be sorted by time.
+// merged merges event markers of the same kind that fall in the same time bucket. part is the
+// bucket length, and 0 disables merging. The markers must be sorted by time.
 func merged(marks []Mark, part time.Duration) []Mark {
 	if part == 0 {
 		return marks
@@ -65,8 +65,8 @@ func merged(marks []Mark, part time.Duration) []Mark {
 	return list
 }
 
-// fewMarks merges marks, using the shortest time buckets that bring their number within the given
-// limit.
+// fewMarks reduces the number of event markers to most, if possible, by merging markers that are
+// close in time. It uses the shortest time buckets that suffice.
 func fewMarks(marks []Mark, most int) []Mark {
 	few := marks
 	for _, step := range steps {
@@ -78,8 +78,8 @@ func fewMarks(marks []Mark, most int) []Mark {
 	return few
 }
 
-// laid returns the marks to draw for a lane at the given chart width, and their x positions. A mark
-// that would cover a mark of another kind is shifted to the right. Overlapping marks of the same
+// laid returns a lane's event markers and their x positions at the given chart width. A marker that
+// would cover a marker of another kind is shifted to the right. Overlapping markers of the same
 // kind are merged and shown with a count, using the shortest time buckets that make them fit. The
 // HTML page's script uses the same algorithm.
 func (l *Lane) laid(end time.Duration, width float64) (marks []Mark, places []float64) {
@@ -93,8 +93,8 @@ func (l *Lane) laid(end time.Duration, width float64) (marks []Mark, places []fl
 	return marks, places
 }
 
-// mostShift returns how many pixels a mark may be shifted from its true position: enough to fit one
-// symbol of each other kind in the lane.
+// mostShift returns how many pixels an event marker may be moved to avoid an overlap: enough to fit
+// one symbol of each other kind in the lane.
 func (l *Lane) mostShift() float64 {
 	var kinds []MarkKind
 	for i := range l.Marks {
@@ -105,8 +105,8 @@ func (l *Lane) mostShift() float64 {
 	return float64(2 + 16*max(0, len(kinds)-1))
 }
 
-// places returns non-overlapping x positions for the marks, and the largest shift to the right that
-// this required.
+// places returns non-overlapping x positions for event markers, and the largest distance by which a
+// marker had to be moved to the right.
 func (l *Lane) places(marks []Mark, end time.Duration, width float64) (places []float64, shift float64) {
 	places = make([]float64, len(marks))
 	free := -width
@@ -125,8 +125,8 @@ func (l *Lane) places(marks []Mark, end time.Duration, width float64) (places []
 	return places, shift
 }
 
-// behind returns how many pixels to shift a mark to the right, so that it does not hide a pod's
-// span that has just ended.
+// behind returns how many pixels to move an event marker to the right, so that it does not hide a
+// pod's bar that ends just before the event.
 func (l *Lane) behind(m *Mark, end time.Duration) int {
 	for i := range l.Spans {
 		switch s := &l.Spans[i]; s.Kind {

@@ -13,7 +13,7 @@ type tags struct {
 	used map[int]bool
 }
 
-// newTags returns the tags for a picture's nodes. A picture with a single node has no tags.
+// newTags assigns short labels such as "@A" to a picture's nodes, unless there is only one node.
 func newTags(p *Picture) tags {
 	if len(p.Nodes) < 2 {
 		return tags{}
@@ -21,7 +21,7 @@ func newTags(p *Picture) tags {
 	return tags{p.Nodes, map[int]bool{}}
 }
 
-// of returns a node's tag and marks it as used. It returns "" if the node has no tag.
+// of returns a node's short label, such as "@A", or "" if it has none, and adds it to the legend.
 func (t *tags) of(node string) string {
 	i := slices.Index(t.nodes, node)
 	if i < 0 || node == "" {
@@ -40,7 +40,7 @@ func tag(i int) string {
 	return "@" + letters
 }
 
-// legend returns a legend entry for each node whose tag was drawn.
+// legend returns a line such as "@A is node worker-1" for each node label that was drawn.
 func (t *tags) legend() []string {
 	var list []string
 	for i, node := range t.nodes {
@@ -51,10 +51,11 @@ func (t *tags) legend() []string {
 	return list
 }
 
-// mostNodes is the most nodes that a lane's note lists.
+// mostNodes is the maximum number of nodes named in the text next to a chart lane.
 const mostNodes = 3
 
-// note returns the text shown next to a lane: the tags of its pods' nodes, followed by its outcome.
+// note returns the text shown next to a lane: short labels for its pods' nodes, such as "@A",
+// followed by the outcome of the pod, index or Job.
 func (t *tags) note(l *Lane) string {
 	var on []string
 	for i := range l.Pods {
@@ -71,8 +72,8 @@ func (t *tags) note(l *Lane) string {
 	return strings.TrimSpace(strings.Join(on, " ") + " " + l.Note)
 }
 
-// labels returns the candidate labels for a span, best first. The best label of a container run
-// includes its node's tag.
+// labels returns the candidate labels for a bar, best first. For a container run, the best label
+// includes the abbreviation of its node, such as "@A".
 func (t *tags) labels(l *Lane, s *Span) []string {
 	label := plain(s.Label)
 	if !isRun(s.Kind) || label == "" {

@@ -12,16 +12,16 @@ import (
 )
 
 const (
-	// mostPacked is the most pods that one line of a Job can hold before their bars are too narrow.
+	// mostPacked is how many pods can share one chart line before their bars get too narrow.
 	mostPacked = 40
-	// mostPackedJobs is the same limit for the Jobs of a CronJob, whose bars need no labels.
+	// mostPackedJobs is how many Jobs of a CronJob can share one chart line.
 	mostPackedJobs = 150
-	// fewJobs is the most Jobs of a CronJob that are shown in separate lanes without packing.
+	// fewJobs is the number of Jobs of a CronJob up to which each Job gets its own chart line.
 	fewJobs = 5
 )
 
-// packed returns a view in which lanes that do not overlap in time share a line, or false if
-// that view would exceed the limits.
+// packed returns a compact layout in which pods, indexes or Jobs that do not overlap in time share
+// a chart line. It returns false if that layout would exceed the limits.
 func packed(g *Group, end time.Duration, l limits) (view, bool) {
 	switch {
 	case len(g.Lanes) > mostPackedJobs*l.lanes || spansOf(g.Lanes) > l.spans:
@@ -34,8 +34,8 @@ func packed(g *Group, end time.Duration, l limits) (view, bool) {
 	return packPods(g.Lanes, end, l)
 }
 
-// packJobs packs the Jobs of a CronJob. A Job's marks would cover the next Job, so they are left
-// out, and the Jobs that failed or were removed early are marked in lanes of their own.
+// packJobs lets a CronJob's Jobs share chart lines. Shared lines omit event markers, which would
+// cover the next Job. Two extra lines show the Jobs that failed or were deleted unfinished.
 func packJobs(jobs []Lane, l limits) (v view, ok bool) {
 	lines := pack(jobs, 0)
 	for _, line := range lines {
@@ -52,8 +52,8 @@ func packJobs(jobs []Lane, l limits) (v view, ok bool) {
 	return v, len(lines) <= l.lanes
 }
 
-// resultLane returns a lane with a mark for each Job that has the given result, or no lane if there
-// is no such Job.
+// resultLane returns a chart line with a marker for each Job that has the given result, or nil if
+// there is no such Job.
 func resultLane(jobs []Lane, result Result, kind MarkKind) []Lane {
 	lane := Lane{Name: string(result), Result: result, Rows: 1}
 	for _, j := range jobs {
@@ -72,8 +72,8 @@ func resultLane(jobs []Lane, result Result, kind MarkKind) []Lane {
 	return []Lane{lane}
 }
 
-// packPods packs the pods or indexes of a Job. Bars are labelled with their index, and the first
-// failed indexes keep their own lanes at the top.
+// packPods lets a Job's pods or indexes share chart lines if they do not overlap in time. Bars are
+// labelled with their index. The first few failed indexes keep their own lines at the top.
 func packPods(lanes []Lane, end time.Duration, l limits) (v view, ok bool) {
 	var rest []Lane
 	indexed := strings.HasPrefix(lanes[0].Name, indexPrefix)
@@ -116,13 +116,13 @@ func indexCount(n int) string {
 	return fmt.Sprint(n, " indexes")
 }
 
-// failedForGood reports whether the lane is a failed Job, or an index that will not be retried.
+// failedForGood reports whether the lane shows a failed Job, or an index that will not be retried.
 func (l *Lane) failedForGood() bool {
 	return slices.ContainsFunc(l.Marks, func(m Mark) bool { return m.Kind == MarkFailed })
 }
 
-// pack distributes lanes over shared lines, so that the lanes in each line are at least gap apart
-// in time.
+// pack assigns lanes (the bars of one pod, index or Job) to shared chart lines, so that the lanes
+// on one line are at least gap apart in time.
 func pack(lanes []Lane, gap time.Duration) (lines [][]Lane) {
 	lanes = slices.Clone(lanes)
 	slices.SortStableFunc(lanes, func(x, y Lane) int { return cmp.Compare(x.from(), y.from()) })

@@ -51,7 +51,7 @@ func isPlain(text string) bool {
 	return true
 }
 
-// cut truncates text to n characters, ending with mark if anything was removed.
+// cut truncates text to n characters. A truncated text ends with mark, such as an ellipsis.
 func cut(text string, n int, mark string) string {
 	if utf8.RuneCountInString(text) <= n {
 		return text

@@ -13,13 +13,13 @@ import (
 // one. The zero Recorder returns an empty [Picture]. A Recorder is not safe for concurrent use.
 type Recorder struct {
 	cluster *sim.Cluster
-	start   time.Time // if zero, the picture starts at the earliest known time
+	start   time.Time // start of the time axis; if zero, the earliest recorded time is used
 	latest  time.Time
-	since   time.Time // all revisions after this time are known; zero for a snapshot
-	// objects are in the order in which they were first seen. byKey indexes them.
+	since   time.Time // every object change after this time was recorded; zero if the input is a snapshot
+	// objects holds the history of each object, in order of first appearance. byKey indexes it.
 	objects []history.Object
 	byKey   map[key]history.Object
-	// disruptions holds an entry for each pod that was disrupted.
+	// disruptions records when and why each disrupted pod was evicted or lost its node.
 	disruptions map[*history.Pod]disruption
 }
 
@@ -43,7 +43,7 @@ func Record(c *sim.Cluster) *Recorder {
 	return r
 }
 
-// observe adds one revision.
+// observe adds one observed version of an object to that object's history.
 func (r *Recorder) observe(v history.Revision) {
 	r.latest = history.Later(r.latest, v.At)
 	if v.Exact && r.since.IsZero() {
@@ -76,8 +76,8 @@ func (r *Recorder) historyOf(o jobsim.Object) history.Object {
 	return r.byKey[k]
 }
 
-// explain copies the cluster's current reasons into a history. It keeps the old reasons if the
-// cluster has none, or if the name now belongs to another object.
+// explain copies the simulator's explanations for an object (Cluster.Why) into its history. It
+// keeps the old explanations if there are no new ones, or if another object now has that name.
 func (r *Recorder) explain(f *history.Common) {
 	c := r.cluster
 	if c == nil {
@@ -96,7 +96,6 @@ func (r *Recorder) explain(f *history.Common) {
 	}
 }
 
-// key is the identity of an object.
 type key struct {
 	kind            string
 	uid             jobsim.UID

@@ -11,7 +11,7 @@ import (
 // glyph is a symbol for text output: a Unicode character and its ASCII fallback.
 type glyph [2]rune
 
-// spanSign defines how one kind of span is drawn, and its description in the legend.
+// spanSign defines how one kind of bar is drawn, and its description in the legend.
 type spanSign struct {
 	kind  Kind
 	words string
@@ -60,8 +60,7 @@ var spanSigns = []spanSign{
 		paint{"#ffdfb6", "#953800", "#471700"}, paint{"#4d2600", "#ffa657", "#ffdfb6"}, "M0 4L4 0M4 8L8 4M0 0h1"},
 }
 
-// markSign defines how one kind of mark is drawn. A kind with empty words is left out of the
-// legend.
+// markSign defines how one kind of event marker is drawn. words is its legend text, if it has any.
 type markSign struct {
 	kind  MarkKind
 	words string
@@ -109,8 +108,8 @@ var (
 	ellipsis = [2]string{"…", ".."}
 )
 
-// drawn tracks which span kinds, mark kinds and node tags a writer has used, so that the legend
-// lists only those.
+// drawn tracks which kinds of bars and event markers, and which node labels, have been drawn, so
+// that the legend lists nothing else.
 type drawn struct {
 	picture *Picture
 	kinds   map[Kind]bool
@@ -133,12 +132,12 @@ func (p *Picture) begin(w io.Writer) (drawn, error) {
 // nothing is the message shown for an empty picture.
 const nothing = "There is nothing to show: no Job, CronJob or Pod was seen."
 
-// spanLegend returns the styles of the span kinds that were drawn, container runs first.
+// spanLegend returns the legend entries for the kinds of bars that were drawn, runs first.
 func (d *drawn) spanLegend() []spanSign {
 	return slices.DeleteFunc(slices.Clone(spanSigns), func(s spanSign) bool { return !d.kinds[s.kind] })
 }
 
-// markLegend returns the styles of the mark kinds that were drawn and have a legend entry.
+// markLegend returns the legend entries for the kinds of event markers that were drawn.
 func (d *drawn) markLegend() []markSign {
 	return slices.DeleteFunc(slices.Clone(markSigns), func(s markSign) bool { return !d.marks[s.kind] || s.words == "" })
 }

@@ -9,11 +9,11 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// mostSkipped limits how many skipped scheduled runs are marked for one CronJob.
+// mostSkipped limits how many skipped scheduled runs the chart shows for one CronJob.
 const mostSkipped = 100_000
 
-// skippedMarks returns a mark for each scheduled time that got no Job while the CronJob was being
-// watched. A snapshot yields no marks, because the history limits may have deleted any run's Job.
+// skippedMarks returns a chart marker for each scheduled time at which a CronJob created no Job. It
+// covers only the watched period: in a snapshot, history limits may have deleted the Job.
 func (b *builder) skippedMarks(f *family, late []Span) []Mark {
 	var refusals []Mark
 	for _, r := range f.cron.Why {
@@ -80,7 +80,7 @@ func slotsWithoutJob(schedule cronjob.Schedule, from, to time.Time, jobs []*hist
 	return slots, len(unmatched) == 0
 }
 
-// isSlotRefusal reports whether the named rule can make a CronJob skip a scheduled run.
+// isSlotRefusal reports whether rule names a CronJob field that can cause a run to be skipped.
 func isSlotRefusal(rule string) bool {
 	switch rule {
 	case "spec.concurrencyPolicy", "spec.startingDeadlineSeconds", "spec.suspend":

@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// delays returns a span for each back-off of the Job controller after a pod failure. If back-off is
-// per index, the span's Pod field holds the index.
+// delays returns a chart bar for each back-off of the Job controller after a pod failure. If
+// back-off is per index, the bar's Pod field holds the completion index.
 func (b *builder) delays(j *history.Job, pods []*history.Pod) []Span {
 	var spans []Span
 	for _, d := range j.Delays(pods) {

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// jobLane returns the lane of the Job itself, without its back-off delays.
+// jobLane returns the chart track that shows the Job's own state, without pods or back-off delays.
 func (b *builder) jobLane(j *history.Job) Lane {
 	lane := Lane{Name: "job", Rows: 1, Result: Result(j.Outcome()), Note: jobOutcome(j)}
 	for i := range j.Conditions {
@@ -48,7 +48,7 @@ func (b *builder) jobLane(j *history.Job) Lane {
 }
 
 // announces reports whether c is a FailureTarget or SuccessCriteriaMet condition with the same time
-// as the Job's final condition. Such a condition needs no separate mark.
+// as the Job's final condition. The chart does not show such a condition separately.
 func announces(f *history.Job, c *history.Condition) bool {
 	end := f.Condition(job.Complete, job.Failed)
 	return end != nil && end.Type != c.Type && (c.Type == job.FailureTarget || c.Type == job.SuccessCriteriaMet) && end.At.Equal(c.At)
@@ -62,8 +62,8 @@ func (b *builder) span(kind Kind, from, to time.Time, label, why string) Span {
 
 var conditionMarks = map[job.ConditionType]MarkKind{job.Complete: MarkComplete, job.Failed: MarkFailed}
 
-// conditionMark returns the mark for a Job condition that became True. Its explanation has the
-// condition's reason and message, and the controller's reasons from that sync.
+// conditionMark returns the chart marker for a Job condition that became True. Its text has the
+// condition's reason and message, and the simulator's explanation of that controller sync.
 func (b *builder) conditionMark(j *history.Job, c *history.Condition) Mark {
 	kind, ok := conditionMarks[c.Type]
 	if !ok {
@@ -80,8 +80,8 @@ func (b *builder) conditionMark(j *history.Job, c *history.Condition) Mark {
 	return Mark{Kind: kind, At: b.on(c.At), Label: string(c.Type), Why: sentence(parts...)}
 }
 
-// deadline returns the mark for the Job's activeDeadlineSeconds. It returns false if there is no
-// deadline, or if the Job or the picture ends before it.
+// deadline returns the chart marker for the expiry of the Job's activeDeadlineSeconds. It returns
+// false if there is no deadline, or if the Job or the timeline ends before it.
 func (b *builder) deadline(j *history.Job) (Mark, bool) {
 	if j.Spec.ActiveDeadlineSeconds == nil || j.Status.StartTime == nil {
 		return Mark{}, false

@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// podSpans returns the spans of a pod: its container runs and its waits.
+// podSpans returns the chart bars of a pod: its container runs and its waiting periods.
 func (b *builder) podSpans(f *history.Pod, p Pod) []Span {
 	s := &podSpanner{builder: b, f: f, pod: p}
 	s.beforeStart()
@@ -26,7 +26,7 @@ func (b *builder) podSpans(f *history.Pod, p Pod) []Span {
 	return s.spans
 }
 
-// podSpanner makes the spans of one pod.
+// podSpanner builds the chart bars (spans) of one pod from the pod's history.
 type podSpanner struct {
 	*builder
 	f     *history.Pod
@@ -54,7 +54,7 @@ func rowOf(f *history.Pod, i int) int {
 	return row
 }
 
-// rowsOf returns how many rows a pod needs.
+// rowsOf returns how many chart rows a pod needs, so that its concurrent containers do not overlap.
 func rowsOf(f *history.Pod) int {
 	rows := 1
 	for i := range f.Containers {
@@ -63,8 +63,8 @@ func rowsOf(f *history.Pod) int {
 	return rows
 }
 
-// add appends a span. A zero "to" means that the span was still open when the picture ended. It
-// drops zero-length waits, but keeps zero-length runs.
+// add appends a bar to the pod's chart. A zero "to" means that the activity was still going on at
+// the end of the timeline. A waiting period of zero length is dropped, but a container run is not.
 func (s *podSpanner) add(kind Kind, from, to time.Time, row int, label, why string) {
 	span := Span{Kind: kind, From: s.on(from), To: s.on(s.orEnd(to)), Open: to.IsZero(), Label: label, Why: why, Pod: s.pod.Name, Row: s.pod.Row + row}
 	if !span.Open && span.To <= span.From && !isRun(kind) {
@@ -122,7 +122,7 @@ func (s *podSpanner) starting(from, to time.Time) {
 	s.add(Starting, from, to, 0, s.lasting(from, to), why)
 }
 
-// container adds the spans for a container's runs and its restart back-offs.
+// container adds the chart bars for a container's runs and its restart back-offs.
 func (s *podSpanner) container(c *history.Container) {
 	for i := range c.Runs {
 		r := &c.Runs[i]
@@ -144,8 +144,8 @@ func (s *podSpanner) container(c *history.Container) {
 	}
 }
 
-// lost returns how many runs are missing just before the i-th known run of a container. It returns
-// 0 if all revisions from that time are known, because only zero-length runs can be missing then.
+// lost returns how many runs of a container went unrecorded just before its i-th recorded run. It
+// returns 0 if the pod was being watched then, because only zero-length runs can be missed.
 func (s *podSpanner) lost(c *history.Container, i int) int {
 	if i >= len(c.Runs) || !s.recorder.since.IsZero() && c.Runs[i].Started.After(s.recorder.since) {
 		return 0
@@ -163,7 +163,7 @@ func (s *podSpanner) knowsFirstStart() bool {
 	})
 }
 
-// earlierRuns adds a span for the runs that are missing just before the i-th known run.
+// earlierRuns adds a bar for a container's unrecorded runs just before its i-th recorded run.
 func (s *podSpanner) earlierRuns(c *history.Container, i int) {
 	n, to := s.lost(c, i), c.Runs[i].Started
 	if n <= 0 {
@@ -241,9 +241,9 @@ func (s *podSpanner) crashLoop(c *history.Container, r *history.Run, until time.
 	s.add(CrashLoop, r.Finished, until, s.row, length, sentence(append([]string{why}, rule...)...))
 }
 
-// whyWaits returns the kubelet's explanation of the back-off after a run, or nil if there is none.
-// The pod's status may show the back-off only later. In such a reason, the first argument is the
-// container and the third is the run number.
+// whyWaits returns the simulated kubelet's explanation of the restart back-off after run r, or nil
+// if there is none. The pod's status may show the back-off only later. An explanation is matched by
+// its arguments: the first is the container name and the third is the run number.
 func (s *podSpanner) whyWaits(c *history.Container, r *history.Run) []string {
 	for _, reason := range s.f.Why {
 		if reason.Args[0] == jobsim.NameArg(c.Name) && reason.Args[2] == jobsim.NumberArg(r.Number) && reason.Rule().Name == pod.ReasonCrashLoopBackOff {
@@ -253,7 +253,7 @@ func (s *podSpanner) whyWaits(c *history.Container, r *history.Run) []string {
 	return nil
 }
 
-// grace adds the span from the pod's deletion request until the pod ends.
+// grace adds a chart bar for the time from the pod's deletion request until the pod ends.
 func (s *podSpanner) grace() {
 	f := s.f
 	if f.Stopping.IsZero() || !f.Ended.IsZero() && !f.Stopping.Before(f.Ended) {
@@ -270,7 +270,7 @@ func (s *podSpanner) grace() {
 	s.add(Grace, f.Stopping, over, 0, "", why)
 }
 
-// podMarks returns the marks for a pod's deadline and its removal.
+// podMarks returns the chart markers for a pod's activeDeadlineSeconds and its removal.
 func (b *builder) podMarks(f *history.Pod) []Mark {
 	var marks []Mark
 	if d := f.Spec.ActiveDeadlineSeconds; d != nil && f.Status.StartTime != nil {

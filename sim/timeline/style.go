@@ -87,7 +87,7 @@ func signOf(kind MarkKind) string {
 	return ""
 }
 
-// resultMarks maps a result to the kind of mark whose symbol and color it uses.
+// resultMarks maps success and failure to the event markers whose symbols and colors show them.
 var resultMarks = map[Result]MarkKind{Succeeded: MarkComplete, Failed: MarkFailed}
 
 // resultClass returns the CSS class for a result, with a leading space, or "" if the result has no

@@ -104,11 +104,11 @@ func startProblem(pods []*history.Pod) string {
 	return ""
 }
 
-// fewWaits is how many waits are named each for itself.
+// fewWaits is the maximum number of delays whose durations a Job's summary lists individually.
 const fewWaits = 8
 
-// waits describes the total duration of the spans, and lists each duration if there are only a few.
-// It returns "" if the total is zero.
+// waits formats the total duration of some delays for a summary, and lists each duration if there
+// are only a few. It returns "" if the total is zero.
 func waits(spans []Span, what string) string {
 	text := length(total(spans)) + " of " + what
 	switch n := len(spans); {

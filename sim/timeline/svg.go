@@ -32,7 +32,7 @@ const (
 	noteGap   = gutter + 8 // between the chart and the notes
 )
 
-// svgLimits bounds the detail shown for one group in an SVG.
+// svgLimits bounds the detail that an SVG shows for one Job or CronJob.
 var svgLimits = limits{lanes: 60, rows: 60, spans: 1500, odd: 20, buckets: 240, marks: 300}
 
 // WriteSVG writes the picture as an SVG image that adapts to the viewer's light
@@ -153,7 +153,7 @@ func (s *svgWriter) heading(g *Group) {
 	s.y += 30
 }
 
-// sign draws a mark's symbol centered on (x, y).
+// sign draws the symbol for a kind of event, centered on (x, y).
 func (s *svgWriter) sign(kind MarkKind, x, y float64) {
 	fmt.Fprintf(&s.out, `<g transform="translate(%s %s)">%s</g>`+"\n", px(x), px(y), signOf(kind))
 }
@@ -238,8 +238,7 @@ func (s *svgWriter) area(c *series, base float64) string {
 	return b.String()
 }
 
-// barOf returns the bar height for n thousandths of the maximum. A non-zero n gets at least one
-// pixel.
+// barOf returns the bar height in pixels for n thousandths of height, at least 1 unless n is 0.
 func barOf(n int, height float64) float64 {
 	if n == 0 {
 		return 0
@@ -247,10 +246,10 @@ func barOf(n int, height float64) float64 {
 	return max(1, float64(n)*height/full)
 }
 
-// mostInSVG is the most marks of a Job or CronJob that an SVG lists below the chart.
+// mostInSVG is the maximum number of Job or CronJob events that an SVG lists below the chart.
 const mostInSVG = 8
 
-// happened lists the marks of a Job or CronJob below the chart, with their times and explanations.
+// happened lists a Job's or CronJob's events below the chart, with their times and explanations.
 func (s *svgWriter) happened(own *Lane) {
 	for i := range own.Marks {
 		s.y += 18

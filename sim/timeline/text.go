@@ -61,13 +61,13 @@ type textWriter struct {
 	width int
 	// set selects the character set: 0 for Unicode, or 1 for ASCII.
 	set int
-	// names, chart and notes are the widths of the columns of a group.
+	// names, chart and notes are the widths of the three output columns, in characters.
 	names, chart, notes int
-	// now is the group's mark for the current time, or nil if it has none.
+	// now is the marker for the current time in the chart being drawn, or nil if there is none.
 	now *Mark
 }
 
-// textLimits bounds the detail shown for one group in text output.
+// textLimits bounds the detail that text output shows for one Job or CronJob.
 var textLimits = limits{lanes: 50, spans: 1_000_000, odd: 10, marks: crowded}
 
 // line writes a line without trailing spaces. In ASCII mode, it replaces other characters with "?".
@@ -197,8 +197,8 @@ func (t *textWriter) lane(l *Lane) {
 	}
 }
 
-// mark draws a mark. If its cell already holds another mark or the end of a run, it uses a free
-// adjacent cell, if there is one.
+// mark draws an event's symbol into a row of the text chart. If the cell already holds another
+// symbol, it uses a free adjacent cell, if there is one.
 func (t *textWriter) mark(row []rune, m *Mark) {
 	sign := signOfMark(m.Kind)
 	if sign.kind == "" {
@@ -217,13 +217,13 @@ func (t *textWriter) mark(row []rune, m *Mark) {
 	}
 }
 
-// isSign reports whether a character is the end of a run or a mark.
+// isSign reports whether r is the symbol for an event or for the end of a container run.
 func (t *textWriter) isSign(r rune) bool {
 	return slices.ContainsFunc(spanSigns, func(s spanSign) bool { return s.end[t.set] == r }) ||
 		slices.ContainsFunc(markSigns, func(s markSign) bool { return s.glyph[t.set] == r })
 }
 
-// span draws one span, with its length in the middle if there is room.
+// span draws one bar into a row of the text chart, with its duration in the middle if it fits.
 func (t *textWriter) span(row []rune, s *Span) {
 	sign := signOfSpan(s.Kind)
 	if sign.kind == "" {
@@ -266,10 +266,10 @@ func (t *textWriter) level(n int) rune {
 	return levels[t.set][max(1, n*(len(levels[t.set])-1)/full)]
 }
 
-// mostHappened is the most marks of a Job or CronJob that text output lists below the chart.
+// mostHappened is the maximum number of Job or CronJob events listed below a text chart.
 const mostHappened = 20
 
-// happened lists the marks of a Job or CronJob below the chart, with their times and explanations.
+// happened lists a Job's or CronJob's events below the chart, with their times and explanations.
 func (t *textWriter) happened(own *Lane) {
 	for i := range own.Marks {
 		if i == mostHappened {
