@@ -37,9 +37,8 @@ func (s *Story) Check(dir string) error {
 	return errors.Join(errs...)
 }
 
-// foresee runs a step without letting time pass, and returns any manifest or kubectl usage error
-// that the story does not expect. The cluster's state differs from a real run, but such errors do
-// not depend on that state.
+// foresee runs one command of a story without advancing time, to find invalid manifests and kubectl
+// usage errors early. It ignores an error that the story records as expected output.
 func (s *Session) foresee(step *Step) error {
 	command := withoutWithin(step.Command)
 	v, _, err := lookUp(strings.SplitN(command, "\n", 2)[0])

@@ -58,7 +58,7 @@ var operators = []struct {
 	{"<=", []int{-1, 0}}, {">=", []int{0, 1}}, {"=", []int{0}}, {"<", []int{-1}}, {">", []int{1}},
 }
 
-// expectation is one argument of expect, such as pods<=4.
+// expectation is one assertion of the "expect" command, such as pods<=4.
 type expectation struct {
 	word string
 	*fact

@@ -89,8 +89,8 @@ type manifestError struct{ error }
 
 func (e *manifestError) Unwrap() error { return e.error }
 
-// install prepares the session for creating a manifest's objects. It applies the manifest's Cluster
-// document, reports its warnings and adds its workload rules.
+// install prepares the session for creating a manifest's objects. It applies the manifest's cluster
+// settings (kind Cluster), reports its warnings, and adds its rules for container behavior.
 func (s *Session) install(file string, in *load.Input) error {
 	if err := s.setUp(in); err != nil {
 		return err
@@ -115,9 +115,9 @@ func (s *Session) install(file string, in *load.Input) error {
 // longestLog limits how long kubectl logs -f runs if a CronJob keeps the simulation going forever.
 const longestLog = 24 * time.Hour
 
-// follow advances time for a kubectl command that waits, until over returns true; see
-// kubectl.Command. If ends is true, the awaited event can happen while a CronJob is active, so
-// follow waits up to longestLog before it reports an endless run.
+// follow advances time for a kubectl command that waits, until over returns true. An active CronJob
+// normally causes an "endless run" error. If ends is true, that error is delayed by up to
+// longestLog, because the awaited event may still happen.
 func (s *Session) follow(limit time.Duration, over func(jobsim.Object) bool, ends bool) error {
 	is := false
 	stop := s.cluster.Watch(func(e sim.WatchEvent) { is = is || over(e.Object) })

@@ -179,7 +179,7 @@ func (s *Session) containers(c *call) (string, error) {
 	return b.String(), nil
 }
 
-// unused implements the "unused" command, which lists the workload entries that no container used.
+// unused implements the "unused" command, which lists scripted container outcomes never used.
 func (s *Session) unused(c *call) (string, error) {
 	if err := c.end(); err != nil {
 		return "", err

@@ -23,7 +23,8 @@ func createsMissing(args string) bool {
 	return hasSlash && err == nil
 }
 
-// declareMissing implements the "missing" command.
+// declareMissing implements the "missing" command, which declares that a Secret or other object
+// does not exist.
 func (s *Session) declareMissing(c *call) (string, error) { return s.setMissing(c, true) }
 
 func (s *Session) setMissing(c *call, isMissing bool) (string, error) {

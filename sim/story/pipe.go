@@ -12,13 +12,13 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// outputLine is a line that a command printed, and its offset in the command's output.
+// outputLine is a line that a command printed, and its byte offset in the command's output.
 type outputLine struct {
 	text   string
 	offset int
 }
 
-// filter is one stage of a pipeline.
+// filter is one stage of a shell-like pipeline after a kubectl command, such as grep or head.
 type filter func([]outputLine) []outputLine
 
 var errFilter = errors.New("supported after | are grep [-cviE] [-A|-B|-C N] [-e] TEXT, head [-n N], tail [-n N] and wc -l")
@@ -43,7 +43,7 @@ func pipe(args []string) (left []string, filters []filter, err error) {
 	return args[:first], filters, nil
 }
 
-// needsPattern reports whether the next word is a pattern of grep, even if it is "|".
+// needsPattern reports whether a grep command still expects its pattern, which may be "|".
 func needsPattern(stage []string) bool {
 	return slices.Equal(stage, []string{"grep"}) || slices.Equal(stage, []string{"grep", "-v"}) ||
 		len(stage) > 1 && stage[len(stage)-1] == "-e"

@@ -32,15 +32,15 @@ type Session struct {
 	// advance time.
 	checking bool
 
-	ctx      context.Context // context of the current command
+	ctx      context.Context // context of the running command
 	setting  setting
 	work     work
 	cluster  *sim.Cluster // nil until a command needs it; reset when settings change
 	tally    *tally
-	warnings []string // from the API server; not printed yet
+	warnings []string // API server warnings that are not printed yet
 	own      []string // jobsim's own warnings about the current command
 	events   int      // number of events already printed or skipped
-	planned  []done   // output of "at" commands that is not printed yet
+	planned  []done   // unprinted output of commands scheduled with "at"
 	// printing holds the output so far of the command that is advancing time, or is nil if there is
 	// no such command.
 	printing *strings.Builder
@@ -51,8 +51,8 @@ type Session struct {
 	// negative if there is no deadline.
 	end         time.Duration
 	interrupted bool
-	// repeat is the command that a saved story uses to replay the time that an interrupted command
-	// took. If it is empty, the story uses the interrupted command itself.
+	// repeat replaces an interrupted command in a saved story, so that a replay stops at the same
+	// simulated time. If repeat is empty, the story keeps the original command.
 	repeat string
 }
 
@@ -69,11 +69,11 @@ type Answer struct {
 	// that was run. If that command was interrupted, Command is a replacement that stops at the
 	// virtual time of the interruption.
 	Command string
-	// own is the start of Text: the lines with jobsim's own warnings.
+	// own is the prefix of Text that holds jobsim's own warnings, which stories do not record.
 	own string
 }
 
-// recorded returns the part of Text that a story stores and compares.
+// recorded returns the output that a story file stores: Text without jobsim's own warnings.
 func (a Answer) recorded() string { return strings.TrimPrefix(a.Text, a.own) }
 
 // warnOwn adds warnings that neither Kubernetes nor kubectl would print. They are shown to the user,
@@ -149,7 +149,7 @@ func withoutWithin(command string) string {
 	return command
 }
 
-// errChecked is returned by a command that runs in check-only mode and has valid syntax.
+// errChecked is the result of a command whose syntax is valid, if only its syntax is checked.
 var errChecked = errors.New("story: only checked")
 
 // mistake checks the syntax of a command without running it.

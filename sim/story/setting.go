@@ -17,10 +17,9 @@ type setting struct {
 	sim.Config
 	// legacy is true for release 1.2, and selects the kubectl behavior of that release.
 	legacy bool
-	// from is the checksum of the input whose Cluster document was applied to Config, or "" if none
-	// was.
+	// from is the checksum of the manifest that supplied the cluster settings, or "" if none did.
 	from string
-	// declaresNodes is true if the Cluster document declares nodes, even if only in its steps.
+	// declaresNodes is true if a manifest of kind Cluster defines nodes, at the start or later.
 	declaresNodes bool
 }
 
@@ -71,7 +70,7 @@ func (s *Session) newCluster(c *call) (string, error) {
 // whatever its command says, as stories from earlier releases expect.
 const CurrentDefaults = "defaults v2"
 
-// selectDefaults implements the "defaults" command.
+// selectDefaults implements "defaults v2", which selects the newer defaults for simulations.
 func (s *Session) selectDefaults(c *call) (string, error) {
 	if version := c.word("v2"); version != "v2" && version != "" {
 		c.fail("Unsupported value: %q: supported values: v2", version)

@@ -13,12 +13,12 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// errClusterReplaced signals that a manifest's Cluster document replaced the cluster, so the command must
-// be retried in the new cluster.
+// errClusterReplaced signals that a manifest of kind Cluster replaced the simulated cluster, so the
+// command must be retried in the new cluster.
 var errClusterReplaced = errors.New("story: there is a new cluster")
 
-// setUp replaces the cluster if the input has a Cluster document. It fails if the current cluster
-// is already in use.
+// setUp replaces the simulated cluster if the input has a manifest of kind Cluster. It fails if the
+// current cluster is already in use.
 func (s *Session) setUp(in *load.Input) error {
 	if in.Setup == nil || s.setting.from == in.Sum {
 		if len(in.Objects) > 0 { // an input with only policies has no pods yet

@@ -41,7 +41,7 @@ var cronJobWords = map[string]func(c *call, s *cronjob.Spec, value string){
 	},
 }
 
-// setWords consumes the arguments that appear in the words table and applies them to spec.
+// setWords applies the command's options, such as limit=3, to spec using the setters in words.
 func setWords[S any](c *call, words map[string]func(*call, *S, string), spec *S) {
 	c.args = slices.DeleteFunc(slices.Clone(c.args), func(word string) bool {
 		key, value := word, ""
@@ -67,7 +67,7 @@ func (c *call) seconds(what, text string) int64 {
 	return int64(d / time.Second)
 }
 
-// seconds32 is like seconds, but for an int32 field.
+// seconds32 parses a duration as a whole number of seconds that must fit in an int32.
 func (c *call) seconds32(what, text string) *int32 {
 	n := c.seconds(what, text)
 	if n > math.MaxInt32 {

@@ -39,7 +39,7 @@ type Step struct {
 	wrong error
 }
 
-// mark is the separator line between a command (with its text block) and its expected output.
+// mark is the line in a story file that separates a command from its expected output.
 const mark = "----"
 
 // Error is a mistake at one line of a [Story], such as an unknown command.
@@ -183,9 +183,9 @@ func (r *reader) step(step *Step) error {
 	return err
 }
 
-// output parses the expected output after the separator line begin. Normally the output ends at an
-// empty line. Output opened by two separators ends at two separators, and output opened by a longer
-// separator ends at an identical line.
+// output parses a command's expected output, which follows the separator line begin. After a single
+// "----", the output ends at an empty line. After two such lines, it ends at two more. After a
+// longer line of dashes, it ends at an identical line.
 func (r *reader) output(begin string) (string, error) {
 	end := []string{begin}
 	if begin == mark {

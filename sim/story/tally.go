@@ -10,10 +10,10 @@ import (
 // tally keeps running counts of Jobs, pods and events, including objects that have since been
 // deleted.
 type tally struct {
-	// unfinished are the Jobs that are neither Complete nor Failed.
+	// unfinished is the set of Jobs that are neither Complete nor Failed.
 	unfinished map[jobsim.UID]bool
-	// jobs holds the pod counts of each Job. The entry of a Job with a controller, such as a
-	// CronJob, is dropped when the Job is deleted.
+	// jobs holds the pod and restart counts of each Job. The counts are kept after the Job is
+	// deleted, unless the Job has a controller such as a CronJob.
 	jobs map[jobsim.UID]*podCount
 	// events is the number of events that the cluster has stored, including expired ones.
 	events int

@@ -16,17 +16,16 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// span tells a command when to stop advancing time: when over returns true, or when limit has
-// passed.
+// span is a stop condition for a command that advances time. The command stops when over returns
+// true, or when limit has passed.
 type span struct {
 	over func(*Session) (bool, error)
 	// limit is the maximum duration, or negative for no limit.
 	limit time.Duration
 }
 
-// These are the predefined stop conditions.
 var (
-	// settled stops when all Jobs and pods have finished.
+	// settled is the stop condition that is met when all Jobs and pods have finished.
 	settled = span{func(s *Session) (bool, error) {
 		done, err := s.cluster.Done()
 		if err != nil && s.end >= 0 { // an endless run continues until the "within" deadline
@@ -34,7 +33,7 @@ var (
 		}
 		return done, err
 	}, -1}
-	// idle stops when the simulation has no pending events.
+	// idle is the stop condition that is met when the simulation has no pending events.
 	idle = span{func(s *Session) (bool, error) {
 		if _, more := s.cluster.Next(); !more {
 			return true, nil
@@ -48,9 +47,9 @@ var (
 // simulation running.
 const dayOfCronJobs = 24 * time.Hour
 
-// allDone returns a span that stops when every Job has finished. If only CronJobs keep the
-// simulation running, it checks once per simulated day whether a Job that existed when this began
-// can still make progress, and fails if none can.
+// allDone returns the stop condition that is met when every Job has finished. A CronJob can keep
+// the simulation running forever beside a stuck Job. In that case the condition checks once per
+// simulated day whether any of the older Jobs can still make progress, and fails if none can.
 func allDone() span {
 	since := time.Duration(-1) // since when only CronJobs have kept the run going, or negative
 	var look time.Duration
@@ -97,7 +96,7 @@ func (s *Session) unfinished(after time.Duration) error {
 		hours, strings.Join(legible.Items(lines, legible.MaxNames), ", "), 2*hours)
 }
 
-// lasting returns a span that stops after d.
+// lasting returns a stop condition that is met after the simulated duration d.
 func lasting(d time.Duration) span {
 	return span{func(*Session) (bool, error) { return false, nil }, d}
 }
@@ -105,8 +104,8 @@ func lasting(d time.Duration) span {
 // cancelCheckSteps is the number of simulation steps between checks for cancellation.
 const cancelCheckSteps = 64
 
-// advance runs the simulation until the span ends. If it is interrupted, it first finishes the
-// events due at the current instant.
+// advance runs the simulation until the stop condition far is met. If the user interrupts it, it
+// first finishes the events due at the current instant.
 func (s *Session) advance(far span) error {
 	end := s.end
 	if far.limit >= 0 {
@@ -137,7 +136,7 @@ func (s *Session) advance(far span) error {
 	return nil
 }
 
-// stepsAfterInterrupt is how many more steps an interrupted command may take.
+// stepsAfterInterrupt limits the simulation steps spent to finish an instant after an interrupt.
 const stepsAfterInterrupt = 50_000
 
 // interrupt stops a command that advances time. It first processes the events due at the current
@@ -179,7 +178,7 @@ func (s *Session) within(c *call) (string, error) {
 	return text, refused
 }
 
-// letRun implements the "run" command.
+// letRun implements the "run" command, which advances simulated time.
 func (s *Session) letRun(c *call) (string, error) {
 	if strings.Contains(c.line, "--image") {
 		return "", &usageError{verb: c.verb, err: fmt.Errorf("it lets time pass here; for a pod: kubectl run %s", c.line)}
@@ -195,7 +194,7 @@ func (s *Session) letRun(c *call) (string, error) {
 	return s.pass(far, events)
 }
 
-// until implements the "until" command.
+// until implements "until done" and "until idle", which advance simulated time.
 func (s *Session) until(c *call) (string, error) {
 	events := c.has("events")
 	far := c.span(c.word("done or idle"))
@@ -289,12 +288,12 @@ func (s *Session) watch(c *call) (string, error) {
 type done struct {
 	text    string
 	refused error
-	events  int // number of events before the command ran
+	events  int // number of cluster events before the command ran
 	printed int // length of Session.printing when the command ran
 }
 
-// reported chooses between d's error and the error of an earlier scheduled command. The earlier
-// error wins, unless only d's error is a mistake in the story (see mistaken).
+// reported returns the error to report if several commands scheduled with "at" have run. It prefers
+// the earlier error, unless only d's error is an invalid manifest or a kubectl usage error.
 func (d done) reported(earlier error) error {
 	if d.refused != nil && (earlier == nil || mistaken(earlier) == nil && mistaken(d.refused) != nil) {
 		return &printedError{d.refused}
@@ -376,8 +375,8 @@ func indented(text string) string {
 	return "  " + strings.ReplaceAll(strings.TrimSuffix(text, "\n"), "\n", "\n  ") + "\n"
 }
 
-// print calls act, which advances time and writes output. It returns the filtered output,
-// interleaved with the output of any "at" commands that ran, and the first error of those commands.
+// print calls act, which advances time and writes output. It returns that output after filtering,
+// interleaved with the output of any commands scheduled with "at", and their first error.
 func (s *Session) print(act func(*strings.Builder) error, filters []filter) (text string, refused, err error) {
 	var b, all strings.Builder
 	outer, before := s.printing, s.planned // saved in case this command was itself scheduled with "at"

@@ -14,16 +14,16 @@ type verb struct {
 	name string
 	// args is the argument syntax, and what is the description. Both appear in the help text.
 	args, what string
-	// takesText reports whether a text block follows the command. It is nil if the command never
-	// takes a block.
+	// takesText reports whether the command reads the lines below it, such as an inline manifest.
+	// It is nil if the command never does.
 	takesText func(args []string) bool
-	// before is true if the command does not need a cluster, so more settings can follow it.
+	// before is true if the command can run before the simulated cluster is created.
 	before bool
 	// whyNotSchedulable says why the command cannot be scheduled with "at", or is "" if it can.
 	whyNotSchedulable string
 	// acceptsExpired is true if the command accepts a Job that was deleted by its TTL.
 	acceptsExpired bool
-	// foreseen is true if Story.Check runs the command.
+	// foreseen is true if Story.Check runs the command to find errors, rather than only parsing it.
 	foreseen bool
 	do       func(*Session, *call) (string, error)
 }
@@ -46,7 +46,7 @@ func withoutArgs(args []string) bool { return len(args) == 0 }
 
 func applyTakesText(args []string) bool { return withoutArgs(args) || kubectlTakesText(args) }
 
-// innerTakesText reports whether the command nested in "at" or "within" takes a text block.
+// innerTakesText reports whether the command nested in "at" or "within" reads the lines below it.
 func innerTakesText(args []string) bool {
 	if len(args) < 2 {
 		return false

@@ -71,7 +71,7 @@ type call struct {
 	// line is the raw text after the verb. args holds the unconsumed arguments from that text.
 	line string
 	args []string
-	// text is the text block below the command line.
+	// text holds the lines below the command line, such as an inline manifest.
 	text  string
 	wrong []error
 	// withUsage is true if the error message should include the command's usage.
@@ -86,7 +86,7 @@ func (c *call) fail(format string, args ...any) {
 	c.wrong = append(c.wrong, fmt.Errorf(format, args...))
 }
 
-// miss notes that an argument is missing.
+// miss records an error for a missing required argument.
 func (c *call) miss(what string) {
 	c.fail("%s is missing", what)
 	c.withUsage = true
@@ -145,7 +145,7 @@ func label(what string) string {
 	return what + ": "
 }
 
-// length parses a duration.
+// length parses a duration argument, and records an error if it is invalid.
 func (c *call) length(what, text string) time.Duration {
 	d, err := parseLength(text)
 	if err != nil {

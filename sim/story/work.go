@@ -16,21 +16,21 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// work is the session's workload. It decides how containers behave, using the rules from "do"
-// commands and manifests.
+// work decides how the session's containers behave, such as their run times and exit codes. It uses
+// the rules from "do" commands and from manifests.
 type work struct {
-	// rules is ordered newest first. A rule for all containers, if there is one, comes last.
+	// rules holds the container behaviors, newest first. A catch-all rule, if any, comes last.
 	rules []*rule
 	// assumed lists the containers that ran without a matching rule; see Session.Assumed.
 	assumed []string
 	// waits maps each container that failed to start to the rule that caused the failure. Adding a
 	// rule clears it.
 	waits map[container]*rule
-	// fallback is for the containers that no rule matches. If it is nil, they use workload.Default.
+	// fallback decides how containers behave if no rule matches. If nil, workload.Default does.
 	fallback *workload.Instance
 }
 
-// rule is the workload from one "do" command or one manifest.
+// rule is the container behavior that one "do" command or one manifest specifies.
 type rule struct {
 	source workload.Workload
 	*workload.Instance
@@ -68,8 +68,8 @@ func (w *work) Run(a workload.Attempt) workload.Outcome {
 // slotMinute matches the timestamp suffix that a CronJob adds to the names of its Jobs.
 var slotMinute = regexp.MustCompile(`-\d{8,}$`)
 
-// assume records that a container ran without a matching rule. All Jobs of a CronJob share one
-// entry.
+// assume records that a container got the default behavior because no rule matched it. The Jobs of
+// one CronJob are recorded only once.
 func (w *work) assume(a workload.Attempt) {
 	of := "pod " + a.Pod
 	if a.Job != "" {
@@ -81,8 +81,8 @@ func (w *work) assume(a workload.Attempt) {
 	}
 }
 
-// Lasts implements [workload.Lasting]. The answer is valid until the next "do" command. Without
-// "defaults v2", it can be true only for containers that cannot start.
+// Lasts reports whether a container's outcome will repeat until the next "do" command; see
+// [workload.Lasting]. Without "defaults v2", it is true only for containers that cannot start.
 func (w *work) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	if r := w.waits[containerOf(a)]; r != nil || w.fallback == nil {
 		return r != nil && r.Lasts(a, o)
@@ -104,7 +104,7 @@ func (w *work) MayReject() bool {
 	return slices.ContainsFunc(w.rules, func(r *rule) bool { return r.MayReject() })
 }
 
-// Unused returns the workload entries that no container run used.
+// Unused returns the scripted container outcomes that no container run used.
 func (w *work) Unused() []string {
 	var lines []string
 	for _, r := range w.rules {
@@ -123,8 +123,8 @@ func (w *work) add(source workload.Workload, begun *workload.Instance, forAll bo
 	w.rules = slices.Insert(w.rules, 0, &rule{source: source, Instance: begun, forAll: forAll})
 }
 
-// addOf adds the workload that was loaded with a manifest as the highest-priority rule. It replaces
-// any earlier rule from the same file.
+// addOf adds a manifest's container behavior as the highest-priority rule. It replaces any earlier
+// rule from the same file.
 func (w *work) addOf(file string, in *load.Input) error {
 	if file == "-" {
 		file = in.Sum // each distinct text block counts as a separate file
@@ -151,7 +151,7 @@ func (w *work) restart() error {
 	return nil
 }
 
-// setWork implements the "do" command.
+// setWork implements the "do" command, which specifies how containers behave.
 func (s *Session) setWork(c *call) (string, error) {
 	var begun *workload.Instance
 	source, forAll, err := readWork(c)
@@ -172,7 +172,8 @@ func (s *Session) setWork(c *call) (string, error) {
 	return "", nil
 }
 
-// readWork parses the workload of a "do" command, from its text block or else from its arguments.
+// readWork parses the container behavior of a "do" command, from the lines below it or its
+// arguments.
 func readWork(c *call) (source workload.Workload, forAll bool, err error) {
 	if c.text != "" {
 		script, err := workload.Parse("workload", []byte(c.text))

@@ -6,7 +6,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// setQuota implements the "quota" command.
+// setQuota implements the "quota" command, which limits the pods in the default namespace.
 func (s *Session) setQuota(c *call) (string, error) {
 	name := c.word("NAME")
 	pods := c.amount("pods")
@@ -34,7 +34,7 @@ var nodeChanges = map[string]func(*sim.Cluster, string) error{
 	"restart-kubelet": (*sim.Cluster).RestartKubelet, "remove": (*sim.Cluster).RemoveNode, "out-of-service": (*sim.Cluster).MarkOutOfService,
 }
 
-// changeNode implements the "node" command.
+// changeNode implements the "node" command, which adds, drains or otherwise changes a node.
 func (s *Session) changeNode(c *call) (string, error) {
 	const all = "add, lose, recover, cordon, uncordon, drain, shutdown, reboot, restart-kubelet, remove, out-of-service"
 	what := c.word("one of " + all)
@@ -67,7 +67,7 @@ var controllerChanges = map[string]func(*sim.Cluster) error{
 	"start cronjob":   (*sim.Cluster).StartCronJobController,
 }
 
-// changeController implements the "controller" command.
+// changeController implements the "controller" command, which restarts, stops or starts one.
 func (s *Session) changeController(c *call) (string, error) {
 	what := c.word("restart, stop or start") + " " + c.word("job or cronjob")
 	change := controllerChanges[what]
