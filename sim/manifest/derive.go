@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// schema returns the type that objects of this kind are validated against. It comes from the
-// Kubernetes API tables, or is derived from the Go type if the kind is not in the tables.
+// schema returns the schema that objects of this kind are validated against. It comes from the
+// embedded Kubernetes API schema, or is derived from the Go type if that schema lacks the kind.
 func (r *readable) schema() *knownType {
 	if r.known != "" {
 		return known()[r.known]
@@ -20,10 +20,9 @@ func (r *readable) schema() *knownType {
 	return d.typeOf(r.simulated)
 }
 
-// deriver builds a knownType from a Go type's json tags. A struct that mirrors a Kubernetes API
-// type, such as ObjectMeta or a pod template, gets that API type's fields, so a field that the Go
-// type lacks is dropped with a warning. The map caches the types seen so far, which allows
-// recursive types.
+// deriver builds a validation schema from a Go type's json tags. A struct that mirrors a Kubernetes
+// API type, such as ObjectMeta, accepts all fields of that API type, even fields that the struct
+// lacks. The map caches the types seen so far, which allows recursive types.
 type deriver map[reflect.Type]*knownType
 
 // shapesOfKinds maps each reflect.Kind to its JSON shape. Values of unlisted kinds, such as floats,
@@ -54,8 +53,8 @@ func (d deriver) typeOf(t reflect.Type) *knownType {
 	return k
 }
 
-// addFields adds the fields of struct t to k. A field of an embedded struct gets that struct's name
-// in its goPath.
+// addFields adds the JSON fields of struct t, including those of embedded structs, to the schema k.
+// path names the embedded structs that enclose t.
 func (d deriver) addFields(k *knownType, t reflect.Type, path string) {
 	for f := range t.Fields() {
 		name, inlined := field.NameInJSON(f)
@@ -83,8 +82,8 @@ func shapeOfType(t reflect.Type) shape {
 	return isAny
 }
 
-// counterparts maps the structs of packages job and pod to the Kubernetes API types that they
-// mirror. It finds them by walking the kinds that are in the API tables.
+// counterparts maps the structs of packages job and pod to the schemas of the Kubernetes API types
+// that they mirror.
 var counterparts = sync.OnceValue(func() map[reflect.Type]*knownType {
 	found := map[reflect.Type]*knownType{}
 	for i := range readables {

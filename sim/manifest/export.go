@@ -49,8 +49,8 @@ func hasGeneratedSelector(object jobsim.Object) bool {
 	return labels[job.ControllerUIDLabel] != "" || labels[job.LegacyControllerUIDLabel] != ""
 }
 
-// finishExports does nothing unless the input has exported Jobs. It then drops the exported pods
-// that have a controller, and adds a single note about all exported Jobs.
+// finishExports cleans up input that contains Jobs exported from a cluster (kubectl get -o yaml).
+// It drops the exported pods that have a controller, and adds one message about all such Jobs.
 func (s *session) finishExports() {
 	var jobs []Place
 	for _, e := range s.entries {

@@ -14,7 +14,7 @@ import (
 // A marker is a label or annotation that makes a real cluster change or refuse pods.
 type marker struct {
 	in, key string // in is "labels" or "annotations"
-	// values are the values that have the effect. If it is nil, all values do.
+	// values lists the label or annotation values that affect pods. If it is nil, all values do.
 	values []string
 	effect string
 	// optOut, if not empty, is the label or annotation with which a pod overrides its namespace.
@@ -46,7 +46,7 @@ var (
 	}
 )
 
-// hasEffect reports whether the marker, with the given value, affects a pod.
+// hasEffect reports whether the label or annotation m, with the given value, affects a pod.
 func (m marker) hasEffect(value string, pod *jobsim.ObjectMeta) bool {
 	off := []string{"false", "disabled"}
 	return value != "" && (m.values == nil || slices.Contains(m.values, value)) &&
@@ -98,8 +98,8 @@ func (s *session) noteNamespace(n *document.Node) {
 	}
 }
 
-// warnOfNamespaces warns about each Namespace marker that affects some object. Unless s.Lint is
-// set, an object without a namespace is assumed to be affected by every Namespace.
+// warnOfNamespaces warns about each Namespace label or annotation that would affect pods in the
+// input. Unless s.Lint is set, an object without a namespace is assumed to be in every Namespace.
 func (s *session) warnOfNamespaces() {
 	pods := map[string][]*jobsim.ObjectMeta{} // by namespace
 	for _, e := range s.entries {
@@ -119,7 +119,7 @@ func (s *session) warnOfNamespaces() {
 	}
 }
 
-// namespaceOf returns the namespace that s.Lint assumes for an object.
+// namespaceOf returns an object's namespace, or else the Reader's namespace, or else "default".
 func (s *session) namespaceOf(o jobsim.Object) string {
 	return cmp.Or(o.GetObjectMeta().Namespace, s.Namespace, "default")
 }

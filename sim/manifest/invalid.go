@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// setAside moves the pending errors to Result.Invalid if s.Lint is set. An error without a position
-// gets the given line of the current file.
+// setAside moves the errors so far to Result.Invalid in lint mode, so that they do not fail the
+// read. An error without a position gets the given line of the current file.
 func (s *session) setAside(line int) {
 	if !s.Lint {
 		return

@@ -28,12 +28,12 @@ type readable struct {
 
 // form describes how to validate and decode the objects of a kind.
 type form struct {
-	// known is the name of the type in the Kubernetes API tables. If it is empty, the kind is not
-	// in that API, and the Go type defines its fields.
+	// known is the type's name in the embedded Kubernetes API schema, such as "v1.Job". It is empty
+	// for a kind outside that API, whose fields are defined by its Go type.
 	known string
 	// simulated is the Go type to decode into. Fields that it lacks are dropped.
 	simulated reflect.Type
-	// decode builds the object from JSON that has been validated and pruned.
+	// decode builds the object from validated JSON, from which unsupported fields were removed.
 	decode func([]byte) (jobsim.Object, error)
 }
 
@@ -48,7 +48,7 @@ var readables = []readable{
 	{"batch/v2alpha1", "ScheduledJob", "cronjobs.batch", oldCronJob("v2alpha1.ScheduledJob")},
 }
 
-// as returns a form that validates against the named API type and decodes into a T.
+// as returns a decoder that validates an object against the named API type and decodes it into a T.
 func as[T any, P interface {
 	*T
 	jobsim.Object
@@ -56,8 +56,8 @@ func as[T any, P interface {
 	return form{known, reflect.TypeFor[T](), decode[T, P]}
 }
 
-// oldCronJob returns a form that decodes an older CronJob version into batch/v1. Fields added after
-// that version are rejected as unknown, and get their batch/v1 defaults.
+// oldCronJob returns a decoder that converts an older CronJob version to batch/v1. It rejects
+// fields that the older version did not have.
 func oldCronJob(known string) form {
 	f := as[cronjob.CronJob](known)
 	read := f.decode
@@ -69,7 +69,7 @@ func oldCronJob(known string) form {
 	return f
 }
 
-// own returns a form that decodes into a T, for a kind outside the Kubernetes API.
+// own returns a decoder into a T, for a kind outside the Kubernetes API.
 func own[T any, P interface {
 	*T
 	jobsim.Object
@@ -77,7 +77,7 @@ func own[T any, P interface {
 	return as[T, P]("")
 }
 
-// readableOf returns the entry of readables for a kind, or nil if the kind is not supported.
+// readableOf returns how to decode an apiVersion and kind, or nil if they are not supported.
 func readableOf(what groupVersionKind) *readable {
 	for i := range readables {
 		if r := &readables[i]; what == (groupVersionKind{r.apiVersion, r.kind}) {
@@ -87,7 +87,7 @@ func readableOf(what groupVersionKind) *readable {
 	return nil
 }
 
-// lists maps each supported list kind to its type name in the API tables.
+// lists maps each supported list kind to its type name in the embedded Kubernetes API schema.
 var lists = map[groupVersionKind]string{
 	{"v1", "List"}:                    "v1.List",
 	{"v1", "PodList"}:                 "v1.PodList",
@@ -100,7 +100,7 @@ var lists = map[groupVersionKind]string{
 	{"batch/v2alpha1", "ScheduledJobList"}: "v2alpha1.ScheduledJobList",
 }
 
-// ownGroup is the API group of documents that are not Kubernetes objects.
+// ownGroup is the apiVersion prefix of jobsim's own kinds, such as Workload and Cluster.
 const ownGroup = "jobsim.dev/"
 
 // supportedKindsHint returns the hint for an unsupported kind. It lists the supported kinds and their

@@ -27,7 +27,7 @@ type oldJobSpec struct {
 	Template              pod.Template          `json:"template"`
 }
 
-// decodeOldJob makes a batch/v1 Job from an extensions/v1beta1 one.
+// decodeOldJob decodes an extensions/v1beta1 Job and converts it to batch/v1.
 func decodeOldJob(data []byte) (jobsim.Object, error) {
 	var old oldJob
 	if err := json.Unmarshal(data, &old); err != nil {

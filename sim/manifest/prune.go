@@ -19,8 +19,8 @@ type fieldWarning struct {
 	reason Reason
 }
 
-// pruner drops the fields that a Go type lacks from a validated value. Those few fields are
-// server-managed metadata, or need a feature gate that is off by default.
+// pruner removes the fields that jobsim's Go types lack from a validated manifest. Those few fields
+// are server-managed metadata, or need a feature gate that is off by default.
 type pruner struct {
 	warnings []fieldWarning
 }

@@ -7,8 +7,8 @@ import (
 	"sync"
 )
 
-// The fields of the Kubernetes API. The first lines of each file explain its
-// format; the larger one is generated, see internal/conformance/schema.
+// These embedded tables list the types and fields of the Kubernetes API. The first lines of each
+// file explain its format. The largest table is generated; see internal/conformance/schema.
 var (
 	//go:embed known/kubernetes.txt
 	kubernetesTable string
@@ -37,13 +37,13 @@ const (
 	isAny
 )
 
-// shapes maps the primitive type names in the API tables to their shapes.
+// shapes maps the primitive type names in the embedded API schema to the JSON values they accept.
 var shapes = map[string]shape{
 	"string": isString, "bool": isBool, "int32": isInt32, "int64": isInt64,
 	"intOrString": isIntOrString, "quantity": isQuantity, "time": isTime, "any": isAny,
 }
 
-// knownType is a type of the Kubernetes API.
+// knownType is the schema of a Kubernetes API type, against which manifests are validated.
 type knownType struct {
 	// name is the Go name of the type, such as v1.PodSpec or []string, as it appears in the API
 	// server's messages.
@@ -60,10 +60,10 @@ type knownField struct {
 	typ    *knownType
 }
 
-// knownTypes holds all types of the tables by name.
+// knownTypes maps the names of Kubernetes API types, such as v1.PodSpec, to their schemas.
 type knownTypes map[string]*knownType
 
-// known returns the Kubernetes API types. It parses the tables on first use.
+// known returns the schemas of the Kubernetes API types. It parses them on first use.
 var known = sync.OnceValue(func() knownTypes {
 	return readTables(kubernetesTable, oldGroupTable, oldCronJobsTable, policiesTable)
 })
@@ -92,7 +92,7 @@ func readTables(tables ...string) knownTypes {
 	return types
 }
 
-// define fills in a type from its table line, which is either "= TYPE" or a list of fields.
+// define fills in a type from its line in a schema file: either "= TYPE" or a list of fields.
 func (k knownTypes) define(t *knownType, words []string) {
 	if len(words) == 2 && words[0] == "=" {
 		under := k.expression(words[1])
@@ -107,7 +107,7 @@ func (k knownTypes) define(t *knownType, words []string) {
 	}
 }
 
-// expression returns the type that the table writes as []T, map[K]T or by name.
+// expression returns the schema for a type expression: []T, map[K]T or a type name.
 func (k knownTypes) expression(s string) *knownType {
 	if t, ok := k[s]; ok {
 		return t

@@ -20,14 +20,14 @@ import (
 type session struct {
 	Reader
 	file     string
-	template string // the latest file that was reported as a template
+	template string // the latest file that was reported as an unrendered template
 	entries  []entry
 	result   Result
 	errs     Errors
 	reported int // number of error lines in errs
 	gaveUp   bool
 	seen     map[identity]Place
-	// policies holds indexes into result.Policies. A replaced policy leaves nil in that list.
+	// policies locates each quota or other policy object in result.Policies, to replace duplicates.
 	policies map[policyKey]int
 	// custom holds the errors for objects of unknown kinds, such as custom resources.
 	custom []*Error
@@ -36,20 +36,21 @@ type session struct {
 	markers []namespaceMarker
 }
 
-// entry is an object that has been read.
+// entry is a decoded Kubernetes object, with its position in the input.
 type entry struct {
 	object jobsim.Object
 	origin Origin
 	id     identity
-	// exported is true if the object had a UID. renewed is true if it is an exported Job that was
-	// reset to run as a new Job.
+	// exported is true if the object has a UID, and so came from a real cluster. renewed is true if
+	// it is such a Job, and its generated fields were removed so that it can be created again.
 	exported, renewed bool
 }
 
 // identity is the key used to detect duplicate objects within one Read call.
 type identity struct{ resource, namespace, name string }
 
-// fail notes an error about the file, or a line of it.
+// fail records an error at the given line of the current file, or about the whole file if line is
+// 0.
 func (s *session) fail(line int, reason Reason, text, hint string) {
 	s.wrong(&Error{Place: Place{File: s.file, Line: line}, Reason: reason, Text: text, Hint: hint})
 }
@@ -215,8 +216,8 @@ func isMistyped(what groupVersionKind) bool {
 	return group == "batch" || !isCustom && slices.ContainsFunc(readables, func(r readable) bool { return strings.EqualFold(r.kind, what.kind) })
 }
 
-// skipCustom skips objects of unknown kinds if any other object was read. Otherwise they are an
-// error: the file is not for jobsim, or the name of a group is mistyped.
+// skipCustom skips objects of unknown kinds, such as custom resources. If the input has no other
+// objects, it reports them as errors: the file is not for jobsim, or an API group is mistyped.
 func (s *session) skipCustom() {
 	for _, unknown := range s.custom {
 		if len(s.entries)+len(s.result.Policies)+len(s.result.Invalid) > 0 {
@@ -317,7 +318,7 @@ func (s *session) object(kind *readable, n *document.Node) {
 	s.accept(kind, object, place, n)
 }
 
-// accept checks a decoded object's name, runs s.Check, and adds the object to s.entries.
+// accept adds a decoded object to the results if its name is valid and it passes Reader.Check.
 func (s *session) accept(kind *readable, object jobsim.Object, place Place, n *document.Node) {
 	e := entry{object: object, origin: Origin{Place: place, APIVersion: kind.apiVersion, Kind: kind.kind}, exported: s.exported(n)}
 	if s.Lint {

@@ -20,8 +20,8 @@ type finding struct {
 // spot is the location of a value within an object.
 type spot struct {
 	path string // with indexes: spec.template.spec.containers[0].name
-	// goPath is the path without indexes, and goType is the innermost struct on it. The API
-	// server's messages show both.
+	// goPath is the field path without list indexes, and goType names the struct that contains the
+	// field. The API server's error messages show both.
 	goPath, goType string
 	// typ is the type of the innermost enclosing object, and up is that object's location. They are
 	// used for "did you mean" hints.
@@ -29,7 +29,7 @@ type spot struct {
 	up  *spot
 }
 
-// child returns the location of the named field of the object at s, which has type t.
+// child returns the location of the named field within the object at s. t is that object's type.
 func (s *spot) child(t *knownType, name string) spot {
 	goPath := name
 	if f, ok := t.fields[name]; ok {
@@ -60,7 +60,7 @@ func join(path, name string) string {
 	return path + "." + name
 }
 
-// maxErrors is the most errors reported for one object. apimachinery has the same limit.
+// maxErrors limits the errors reported for one object. apimachinery has the same limit.
 const maxErrors = legible.MaxItems
 
 // checker compares a value with its type in the Kubernetes API, as the API
@@ -68,7 +68,7 @@ const maxErrors = legible.MaxItems
 // value of a wrong type.
 type checker struct {
 	findings []finding
-	omitted  int // findings beyond maxErrors
+	omitted  int // number of errors dropped because of maxErrors
 }
 
 // check validates n against type t and returns the errors.

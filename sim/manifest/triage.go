@@ -23,29 +23,29 @@ type Skip struct {
 }
 
 var (
-	// helmAction matches an action that only a Helm template has.
+	// helmAction matches a Helm template expression, such as {{ .Values.image }}.
 	helmAction = regexp.MustCompile(`\{\{[^}\n]*\.(Values|Release|Chart)\b`)
-	// bareAction matches a template action that begins a line or a value, which YAML cannot parse.
+	// bareAction matches "{{" or "{%" at the start of a line or value, where it breaks YAML.
 	bareAction = regexp.MustCompile(`(?m)^[ -]*([\w./-]+: +)?\{[{%][^{]`)
 	anyAction  = regexp.MustCompile(`\{\{[^{}]+\}\}`)
 	// placeholder matches a line whose value is one word with a variable, as for envsubst.
 	placeholder = regexp.MustCompile(`^[ -]*[\w./-]+: +\S*\$[{(]?[A-Za-z_]\S*\s*(#.*\s*)?$`)
-	// ownKind matches the text of a document that is meant for jobsim.
+	// ownKind matches raw text that declares a Job, a CronJob or one of jobsim's own kinds.
 	ownKind = regexp.MustCompile(`(?mi)^[^\P{Zs} ]*(kind:[\s\p{Zs}]*["']?(Cron)?Job\b|apiVersion:[\s\p{Zs}]*["']?(batch|jobsim\.dev)/)|"kind":\s*"(Cron)?Job"`)
 	podKind = regexp.MustCompile(`(?m)^kind:\s*["']?Pod\b|"kind":\s*"Pod"`)
-	// patchName matches a file that is named as a patch, or is directly in such a directory.
+	// patchName matches the path of a file whose name or directory suggests a kustomize patch.
 	patchName = regexp.MustCompile(`(^|[^a-z])patch(es)?([^a-z/][^/]*)?$|(^|/)patch(es)?/[^/]*$`)
 )
 
-// progress is a checkpoint of a session, taken before each document so that undo can roll back to
-// it.
+// progress records how many errors, objects and warnings were collected before a document was read,
+// so that undo can discard the later ones.
 type progress struct{ errs, reported, entries, warnings int }
 
 func (s *session) progress() progress {
 	return progress{len(s.errs), s.reported, len(s.entries), len(s.result.Warnings)}
 }
 
-// undo forgets the errors, objects and warnings since p.
+// undo discards the errors, objects and warnings that were collected after the checkpoint p.
 func (s *session) undo(p progress) {
 	for _, e := range s.entries[p.entries:] {
 		delete(s.seen, e.id)
@@ -54,9 +54,9 @@ func (s *session) undo(p progress) {
 	s.entries, s.result.Warnings = s.entries[:p.entries], s.result.Warnings[:p.warnings]
 }
 
-// triage handles a document that caused errors since p. It skips the document if its source is
-// optional and the document is not a manifest. Otherwise it adds advice about the cause.
-// The Node of doc is nil if the document could not be parsed.
+// triage handles a document that caused errors after the checkpoint p. If the file is optional and
+// the document is not a usable manifest, triage skips it. Otherwise it adds advice about the cause
+// to the errors. doc.Node is nil if the document could not be parsed.
 func (s *session) triage(doc document.Value, p progress) {
 	doc.Data = doc.Head()
 	reason, line := templateLine(doc, s.errs[p.errs:])

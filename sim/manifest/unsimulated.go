@@ -27,7 +27,7 @@ func unsimulated(s *pod.Spec, warn warner) {
 	}
 }
 
-// A warner reports a field and its effect if the condition applies.
+// A warner warns about an unsimulated field if applies is true. effect says what the field does.
 type warner func(applies bool, at field.Path, effect string)
 
 func schedulingWarnings(warn warner, e *pod.ExtraSpec) {
@@ -44,7 +44,7 @@ func schedulingWarnings(warn warner, e *pod.ExtraSpec) {
 		"a pod stays Pending until a node has these resources free")
 }
 
-// affinityWarnings reports terms that select namespaces by a label other than their name.
+// affinityWarnings warns about pod affinity terms that select namespaces by a non-name label.
 func affinityWarnings(warn warner, p field.Path, terms []pod.PodAffinityTerm) {
 	for i, term := range terms {
 		selector := field.ValueOr(term.NamespaceSelector, jobsim.LabelSelector{})

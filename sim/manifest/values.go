@@ -51,7 +51,7 @@ func (c *checker) integer(typeName string, bits int, n *document.Node, at *spot)
 	}
 }
 
-// time checks a metav1.Time.
+// time checks that n is an RFC 3339 timestamp, as metav1.Time requires.
 func (c *checker) time(n *document.Node, at *spot) {
 	if n.Kind != document.Text {
 		c.mismatch("string", n, at)
