@@ -23,14 +23,14 @@ type Assumption struct {
 	// Detail completes the Kind, as in "exit 1 after 30s" for [AssumedCommand].
 	Detail string
 
-	job, container string // as in the container's first workload.Attempt
+	job, container string // the names of the Job and container that the assumption is about
 	newlyFollowed  bool   // see share.NewlyFollowed
 }
 
 // AssumptionKind classifies an [Assumption].
 type AssumptionKind string
 
-// These are the kinds of assumption.
+// These are the kinds of assumption that jobsim makes about details that the input leaves open.
 const (
 	// AssumedCommand means that a container does what its command says. It needs no action.
 	AssumedCommand AssumptionKind = "Command"
@@ -57,7 +57,8 @@ func (a Assumption) String() string {
 	return fmt.Sprintf("assumed to succeed after %s: %s; to change that, give a Workload", workload.DefaultRunTime, a.Subject)
 }
 
-// unmatched returns an assumption for each container whose first run matches no rule.
+// unmatched lists the containers whose behavior must be assumed, because no Workload rule matches
+// their first run.
 func unmatched(objects []jobsim.Object, rules *workload.Script) (list []Assumption) {
 	work, err := workload.Start(rules)
 	if err != nil { // sim.New reports it
@@ -123,7 +124,7 @@ type reporting struct {
 	*workload.Instance
 	report   func(Assumption)
 	reported map[[2]string]bool
-	prefixes []string // the values of generateName
+	prefixes []string // the generateName prefixes of the input's objects
 }
 
 func (w *reporting) Run(a workload.Attempt) workload.Outcome {

@@ -21,7 +21,6 @@ var (
 	clusterEndings  = []string{".cluster.yaml", ".cluster.yml"}
 )
 
-// endsIn reports whether a name has one of the endings.
 func endsIn(name string, endings []string) bool {
 	return slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(name, ending) })
 }
@@ -30,7 +29,7 @@ func endsIn(name string, endings []string) bool {
 type files struct {
 	manifests, workloads []string
 	seen                 []os.FileInfo   // workload files added so far, to detect duplicates
-	inDirectory          map[string]bool // manifests that were found in a directory and not named
+	inDirectory          map[string]bool // manifests found by listing a directory, rather than named by the user
 	hasSubdirectory      bool            // a directory was left out because the search is not recursive
 	path                 func(name string) string
 	excluded             exclusions
@@ -51,8 +50,8 @@ func (l Loader) path(name string) string {
 	return filepath.Join(l.Dir, name)
 }
 
-// find expands file and directory names into the files to read. The Loader's own workload files
-// come before the workload files found in directories or next to manifests.
+// find expands file and directory names into the files to read. The files in l.Workloads come
+// before any Workload files that are found in directories or next to manifests.
 func (l Loader) find(names []string) (*files, error) {
 	excluded, err := parseExclusions(l.Exclude)
 	if err != nil {
@@ -118,8 +117,8 @@ func (f *files) addDirectory(dir string, l Loader) {
 	}
 }
 
-// addFound adds a discovered file as a workload or as a possible manifest, depending on its suffix.
-// It ignores files with other suffixes.
+// addFound adds a file from a directory listing as a Workload or Cluster file or as a possible
+// manifest, depending on its suffix. It ignores files with other suffixes.
 func (f *files) addFound(name string) {
 	switch {
 	case endsIn(name, workloadEndings), endsIn(name, clusterEndings):

@@ -20,8 +20,8 @@ func isKustomization(name string) bool {
 
 var kustomizations = []string{"kustomization.yaml", "kustomization.yml"}
 
-// kustomizationsAbove reads the kustomizations in and above the directories of the sources, if
-// l.SkipOtherFiles or l.Exclude may have separated a patch from its kustomization.
+// kustomizationsAbove reads the kustomization files in and above the sources' directories, so that
+// patch files can be recognized. This is needed only if l.SkipOtherFiles or l.Exclude omits files.
 func (l Loader) kustomizationsAbove(sources []manifest.Source) []manifest.Source {
 	if !l.SkipOtherFiles && len(l.Exclude) == 0 {
 		return nil

@@ -75,8 +75,8 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 	return r, nil
 }
 
-// checkPods records the platform assumed for an object's pods. It also changes the input's checksum
-// if earlier jobsim releases simulated those pods differently.
+// checkPods records any OS or architecture that the nodes are assumed to have for an object's pods.
+// It also changes the input's checksum if earlier jobsim releases simulated those pods differently.
 func (r *Run) checkPods(o jobsim.Object) {
 	kind, spec, _ := firstrun.Attempt(o)
 	if spec == nil {
@@ -133,7 +133,7 @@ func (in *Input) config(o Options) sim.Config {
 	return in.Setup.Config(cfg)
 }
 
-// rules returns a copy of the input's Workload, which is empty if there is none.
+// rules returns a copy of the input's rules for container behavior, which may be empty.
 func (in *Input) rules() *workload.Script {
 	if in.Workload == nil {
 		return &workload.Script{}
@@ -142,7 +142,7 @@ func (in *Input) rules() *workload.Script {
 	return &script
 }
 
-// mayBeUnmatched returns an assumption for each container that may match no rule.
+// mayBeUnmatched lists the containers that, in some pods, may match no Workload rule.
 func (in *Input) mayBeUnmatched() []Assumption {
 	certain := in.rules() // a rule with a pod pattern may match only some pods
 	certain.Rules = slices.DeleteFunc(slices.Clone(certain.Rules), func(r workload.ScriptRule) bool { return r.Pod != "" })

@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 
-// fieldsNamed is the most fields that one summary line lists by name.
+// fieldsNamed is the maximum number of field names in one line of the warning summary.
 const fieldsNamed = 3
 
 // Summary formats in.Warnings as lines of text. It combines the warnings about
