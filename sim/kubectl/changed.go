@@ -46,8 +46,8 @@ func (s *session) done(o jobsim.Object, what string) error {
 	return nil
 }
 
-// printChanged prints the objects that done has saved, in the -o format. If asList is true and there
-// are several objects, it prints them as one List.
+// printChanged prints the objects that the command created or modified, in the -o format. If asList
+// is true and there are several objects, it prints them as one List.
 func (s *session) printChanged(asList bool) error {
 	output := s.text("output", "")
 	if asList && len(s.whole) > 1 {

@@ -142,8 +142,8 @@ type session struct {
 	// dry is the --dry-run mode. dryRunner handles the requests if that mode is "server".
 	dry       dryRun
 	dryRunner dryRunner
-	// generates is true if kubectl generates a manifest in a client-side dry run, so that the API
-	// server adds no fields to it.
+	// generates is true if the command only prints a new manifest, as create --dry-run=client does.
+	// The API server adds no fields to such a manifest.
 	generates bool
 	// whole holds the modified objects that printChanged will print in the -o format.
 	whole []jobsim.Object
@@ -246,7 +246,7 @@ func didYouMean(word string) string {
 	return "\n\nDid you mean this?" + text
 }
 
-// simulatedVerbs lists the commands.
+// simulatedVerbs formats the names of the simulated kubectl commands as a list for a message.
 func simulatedVerbs() string { return legible.List(Verbs()) }
 
 func (c *Command) session(f *flags) *session {

@@ -28,8 +28,8 @@ var created = map[string]struct {
 	"cj":      {"cronjob", (*session).newCronJob, []flag{scheduleFlag, restartFlag}},
 }
 
-// narrowCreate returns the name and the flags of the subcommand that the arguments of kubectl create
-// select. all has the flags of every subcommand.
+// narrowCreate returns the name and definition of the "kubectl create" subcommand in args, such as
+// "create job". The parameter all holds the flags of every subcommand, and is used to parse args.
 func narrowCreate(all verb, args []string) (string, verb) {
 	word := Verb(args...)
 	parsed, err := parseFlags(all.known(), "", args)

@@ -39,8 +39,8 @@ func (s *session) describe() error {
 	return errors.Join(missing...)
 }
 
-// describePrefix handles a name that matches no object exactly, by describing every object whose
-// name has that prefix. It returns the error missing if there are none.
+// describePrefix describes every object whose name starts with the requested name, which matched no
+// object exactly. If there is no such object, it returns the not-found error passed as missing.
 func (s *session) describePrefix(sel *selection, missing error) error {
 	if strings.Contains(s.args[0], "/") {
 		return missing

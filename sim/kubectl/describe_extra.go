@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// extraOf returns the fields of a pod spec that are not simulated.
+// extraOf returns the fields of a pod spec that jobsim stores but does not simulate.
 func extraOf(s *pod.Spec) pod.ExtraSpec { return field.ValueOr(s.Extra, pod.ExtraSpec{}) }
 
 func isTrue(b *bool) bool { return field.ValueOr(b, false) }

@@ -64,14 +64,14 @@ func (w *describeWriter) line(level int, format string, args ...any) {
 	_, _ = w.tabs.Write([]byte(terminalEscaper.Replace(text)))
 }
 
-// given writes a line for an optional field, unless value is nil.
+// given writes a "kubectl describe" line for an optional field, unless value is nil.
 func given[T any](w *describeWriter, format string, value *T) {
 	if value != nil {
 		w.line(0, format, *value)
 	}
 }
 
-// some writes a line that contains text, unless text is empty.
+// some writes a "kubectl describe" line for a string field, unless text is empty.
 func (w *describeWriter) some(level int, format, text string) {
 	if text != "" {
 		w.line(level, format, text)

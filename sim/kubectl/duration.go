@@ -13,8 +13,8 @@ const (
 	year = 365 * day
 )
 
-// scale is the format for durations shorter than below. A duration is printed in multiples of unit,
-// followed by the remainder in multiples of rest unless rest is 0.
+// scale is a format for durations up to the limit in the field below. A duration is printed in
+// multiples of unit, as in "5m". If rest is not 0, the remainder follows in that unit: "5m30s".
 type scale struct{ below, unit, rest time.Duration }
 
 // humanScales reproduces apimachinery's duration.HumanDuration. shortScales reproduces kubectl 1.2,
@@ -37,7 +37,7 @@ var unitNames = map[time.Duration]string{time.Second: "s", time.Minute: "m", tim
 // otherwise "<invalid>".
 func HumanDuration(d time.Duration) string { return inScale(d, humanScales) }
 
-// inScale formats d with the first scale that covers it. A remainder of zero is omitted.
+// inScale formats d with the first format whose limit exceeds d. It omits a remainder of zero.
 func inScale(d time.Duration, scales []scale) string {
 	if d <= -2*time.Second {
 		return "<invalid>"

@@ -57,8 +57,8 @@ func writeList(w io.Writer, objects []jobsim.Object, output string) error {
 	return err
 }
 
-// documentOf converts objects to a generic JSON value: the only object if single is true, and a
-// List otherwise.
+// documentOf converts objects to a generic JSON List, or to just the first object if single is
+// true.
 func documentOf(objects []jobsim.Object, single bool) (any, error) {
 	items := make([]any, len(objects))
 	for i, o := range objects {

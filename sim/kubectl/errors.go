@@ -88,9 +88,9 @@ func refused(err error) *Error {
 	return e
 }
 
-// serverMessage returns the API server's message for err, which "kubectl create job" and "kubectl create
-// cronjob" append to their own prefix (upstream: NewInvalid in k8s.io/apimachinery). With -f,
-// kubectl formats validation errors as a list instead.
+// serverMessage formats err as the API server does (upstream: NewInvalid in k8s.io/apimachinery).
+// "kubectl create job" and "kubectl create cronjob" print that message, whereas "kubectl create -f"
+// prints validation errors as a list.
 func serverMessage(o jobsim.Object, err error) string {
 	invalid, ok := errors.AsType[*jobsim.InvalidError](err)
 	if !ok {

@@ -25,7 +25,7 @@ var events = &resource{
 }
 
 // eventsWhere returns the events in a namespace for which wanted returns true, in the API server's
-// list order. wanted may receive partial events; see finder.
+// list order. The events passed to wanted may lack their name and the involved object's UID.
 func eventsWhere(c Cluster, namespace string, wanted func(*jobsim.Event) bool) (list []*jobsim.Event) {
 	for o := range eachEvent(c, namespace, wanted) {
 		list = append(list, o.(*jobsim.Event))
@@ -49,8 +49,8 @@ func eachEvent(c Cluster, namespace string, wanted func(*jobsim.Event) bool) ite
 	}
 }
 
-// mayPick reports whether the selector might match an event. It ignores terms on the event's name
-// and the involved object's UID, which the partial events from a finder lack.
+// mayPick reports whether the field selector might match an event that is not fully built yet. It
+// ignores terms on the event's name and the involved object's UID, which such an event lacks.
 func (s fieldSelector) mayPick(e *jobsim.Event) bool {
 	return !slices.ContainsFunc(s, func(t fieldTerm) bool {
 		return t.field != "metadata.name" && t.field != "involvedObject.uid" && !fieldSelector{t}.matches(events, e)

@@ -14,7 +14,7 @@ type fieldSelector []fieldTerm
 
 type fieldTerm struct {
 	field, value string
-	// isNot is set for field!=value.
+	// isNot is true if the selector term has the form field!=value.
 	isNot bool
 }
 

@@ -159,7 +159,7 @@ func (s *session) applyTo(current jobsim.Object, manifest map[string]any, from s
 	return s.done(after, "unchanged")
 }
 
-// change updates a stored object by passing its JSON fields through the function to. It returns the
+// change updates a stored object by applying the callback "to" to its JSON fields. It returns the
 // updated object and reports whether any field changed.
 func (s *session) change(o jobsim.Object, to func(fields map[string]any) (map[string]any, error)) (after jobsim.Object, changed bool, err error) {
 	fields, err := fieldsOf(o)

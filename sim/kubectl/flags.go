@@ -58,8 +58,8 @@ func (f *flags) flag(name string) bool {
 	return err == nil && set
 }
 
-// number returns the value of an intFlag or int32Flag, or unset if the flag was not given.
-// parseFlags has already validated the value.
+// number returns the value of an integer flag, or the default value unset if the flag was not
+// given. parseFlags has already validated the value.
 func (f *flags) number(name string, unset int64) int64 {
 	n, err := strconv.ParseInt(f.text(name, ""), 0, 64)
 	if err != nil {
@@ -68,8 +68,8 @@ func (f *flags) number(name string, unset int64) int64 {
 	return n
 }
 
-// duration returns the value of a durationFlag, or unset if the flag was not given. parseFlags has
-// already validated the value.
+// duration returns the value of a duration flag, or the default value unset if the flag was not
+// given. parseFlags has already validated the value.
 func (f *flags) duration(name string, unset time.Duration) time.Duration {
 	d, err := time.ParseDuration(f.text(name, ""))
 	if err != nil {

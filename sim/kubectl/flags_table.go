@@ -29,7 +29,7 @@ var shorthands = map[string]string{
 	"interactive": "i", "kustomize": "k", "output": "o", "server": "s", "v": "v",
 }
 
-// insteadOf holds a hint for some unsimulated flags, such as an alternative to use.
+// insteadOf maps some unsimulated flags to a hint for the error message, such as an alternative.
 var insteadOf = map[string]string{
 	"kustomize": "kubectl kustomize prints the manifest, which -f reads",
 	"v":         "there are no requests to log",

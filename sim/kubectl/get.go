@@ -89,9 +89,8 @@ type group struct {
 	named    []jobsim.Object // the objects that were requested by name
 }
 
-// groups splits a selection into tables. Each listed resource gets a table, even if it has no
-// objects. Objects requested by name share a table if they are consecutive and of the same
-// resource.
+// groups splits the selected objects into the tables that "kubectl get" prints. Each listed
+// resource gets a table, even if empty. Consecutive named objects of one resource share a table.
 func (s *session) groups(sel *selection) (groups []group, missing []error) {
 	for _, r := range sel.resources {
 		groups = append(groups, group{resource: r})
@@ -111,7 +110,7 @@ func (s *session) groups(sel *selection) (groups []group, missing []error) {
 	return groups, missing
 }
 
-// objects returns the objects in a group.
+// objects returns the objects that belong in one table of "kubectl get".
 func (s *session) objects(g group, sel *selection) []jobsim.Object {
 	if len(sel.named) > 0 {
 		return g.named

@@ -93,11 +93,11 @@ func customCell(path jsonpath.Path, fields map[string]any) (string, error) {
 	return strings.Join(legible.Each(values, func(value any) string { return terminalEscaper.Replace(fmt.Sprint(value)) }), ","), nil
 }
 
-// equalSigns matches = and ==. Only the single sign separates a path from its value.
+// equalSigns matches = and ==. In --for=jsonpath, only a single = separates the path and the value.
 var equalSigns = regexp.MustCompile(`==?`)
 
-// waitForValue parses the {PATH} or {PATH}=VALUE of wait --for=jsonpath. Without a value, any value
-// meets the condition.
+// waitForValue parses the {PATH} or {PATH}=VALUE of "kubectl wait --for=jsonpath". If VALUE is
+// omitted, the condition is met as soon as the path exists.
 func waitForValue(text string) (condition, error) {
 	signs := slices.DeleteFunc(equalSigns.FindAllStringIndex(text, -1), func(at []int) bool { return at[1]-at[0] > 1 })
 	path, want := text, ""

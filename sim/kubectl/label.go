@@ -17,7 +17,7 @@ type marks struct {
 	of   func(*jobsim.ObjectMeta) *map[string]string
 	// value returns the validation messages for a label or annotation value.
 	value func(string) []string
-	// taken returns kubectl's error for keys that already have different values.
+	// taken returns kubectl's error for overwriting existing keys without --overwrite.
 	taken func([]string) error
 	// done returns the result to print, such as "labeled".
 	done func(added, removed bool) string

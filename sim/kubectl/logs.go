@@ -118,9 +118,8 @@ type logSource struct {
 	container string
 }
 
-// logSources returns the containers whose logs to print: one per pod, or with --all-containers
-// every container in spec order. It prints any notices about the choice, so they appear before the
-// first log line.
+// logSources returns the containers whose logs to print: one per pod, or all with --all-containers.
+// It prints messages such as "Defaulted container" now, so that they precede the first log line.
 func (s *session) logSources(objects []jobsim.Object, r logRequest) ([]logSource, error) {
 	var sources []logSource
 	var list []*pod.Pod
@@ -150,9 +149,8 @@ func (s *session) logSources(objects []jobsim.Object, r logRequest) ([]logSource
 // defaultContainerAnnotation names the container that kubectl uses if the command specifies none.
 const defaultContainerAnnotation = "kubectl.kubernetes.io/default-container"
 
-// logContainer returns the container whose log to print. That is the container given by name, or
-// else by the default-container annotation, or else the pod's first container. In the last case
-// kubectl prints a notice.
+// logContainer chooses the container whose log to print: the named container, or else the pod's
+// default-container annotation, or else its first container, for which kubectl prints a message.
 func (s *session) logContainer(p *pod.Pod, name string) (string, error) {
 	all := slices.Concat(p.Spec.Containers, p.Spec.InitContainers)
 	has := func(name string) bool {

@@ -83,7 +83,7 @@ func podOfJob(s *session, o jobsim.Object) (*pod.Pod, error) {
 	return list[0], say(s.errOut, "Found %d pods, using pod/%s", len(list), list[0].Name)
 }
 
-// podTimeout returns how long logs waits for a pod.
+// podTimeout returns how long "kubectl logs" waits for a pod to run (--pod-running-timeout).
 func (s *session) podTimeout() time.Duration {
 	return s.duration("pod-running-timeout", 20*time.Second)
 }

@@ -27,8 +27,7 @@ type podSummary struct {
 // restarts accumulates the restart counts of containers.
 type restarts struct {
 	count int64
-	// last is when a container terminated before the most recent restart, or zero if no container
-	// status records that.
+	// last is when the most recently restarted container last terminated, or zero if unknown.
 	last time.Time
 }
 
@@ -65,10 +64,10 @@ func phaseWord(p *pod.Pod) string {
 	return word
 }
 
-// addInit adds the init containers to the summary, stopping at the first one that blocks the pod's
-// start, and reports whether there is such a container. Later init containers are ignored,
-// including their restarts. It also returns the restarts of the sidecars alone, because other init
-// containers' restarts no longer count once the pod is initialized.
+// addInit adds the init containers to the pod's table row. It stops at the first container that
+// blocks the pod's start, and reports whether it found one. It also returns the restarts of the
+// sidecars alone, because kubectl ignores the restarts of other init containers once the pod is
+// initialized.
 func (s *podSummary) addInit(p *pod.Pod, sidecars map[string]bool) (ofSidecars restarts, initializing bool) {
 	for i := range p.Status.InitContainerStatuses {
 		c := &p.Status.InitContainerStatuses[i]
@@ -129,8 +128,8 @@ func (s *podSummary) addContainers(p *pod.Pod) {
 	}
 }
 
-// completedWord returns the STATUS column for a pod whose deciding container is Completed. Other
-// containers that are running or have failed override that value.
+// completedWord returns the STATUS column for a pod that would be shown as Completed because of one
+// container. Other containers that are running or have failed override that value.
 func completedWord(ready bool, failure string, running bool) string {
 	switch {
 	case ready:

@@ -30,14 +30,12 @@ type resource struct {
 	// above and need no entry.
 	aliases []string
 	// inAll makes the kind part of "get all".
-	inAll bool
-	// clusterScoped is true if the resource is cluster-scoped.
+	inAll         bool
 	clusterScoped bool
 	// notSimulated lists the operations that are rejected for this resource, such as "deleting".
 	notSimulated []string
 
-	// is reports whether an object has the Go type that the functions below expect. It is required
-	// if any of them is set.
+	// is reports whether an object has this kind's Go type. It is required if a callback is set.
 	is func(jobsim.Object) bool
 	// selectable holds the fields that --field-selector supports. If it is nil, only name and
 	// namespace are supported.
@@ -62,7 +60,7 @@ type kinds []*resource
 // "kubectl get all". A cluster's other kinds need no entry here; see kinds.with.
 var resources = kinds{pods, cronJobs, jobs, events, nodes}
 
-// with returns a copy of k with a generic resource added for each kind in list that k lacks.
+// with returns a copy of k, plus a default resource definition for each kind in list that k lacks.
 func (k kinds) with(list []jobsim.APIResource) kinds {
 	all := slices.Clone(k)
 	for _, r := range list {

@@ -37,9 +37,9 @@ type target struct {
 	namespace string
 }
 
-// selection parses the resource arguments of commands such as get, describe and delete, as
-// cli-runtime's resource.Builder does. If everything is false, a resource without a name needs a
-// selector or --all.
+// selection parses the resource arguments of commands such as get and delete, as cli-runtime's
+// resource.Builder does. If everything is true, a bare type such as "pods" selects all its objects.
+// Otherwise it needs a name, a selector or --all.
 func (s *session) selection(everything bool) (*selection, error) {
 	if s.changed("filename") {
 		return s.inFiles()
@@ -166,7 +166,7 @@ func (sel *selection) pairs(k kinds, args []string) error {
 }
 
 // bySelector parses the label and field selectors into sel. In a real cluster the API server parses
-// them, so an error is reported once per resource, in kubectl's wrapping.
+// them, so an invalid selector is reported once for each requested resource type.
 func (s *session) bySelector(sel *selection, names []string) (*selection, error) {
 	if err := sel.refuseNames(names); err != nil {
 		return nil, err
@@ -240,10 +240,10 @@ func (s *session) listedNamespace() string {
 	return s.namespace
 }
 
-// namespaceOf returns the namespace in which to look up t.
+// namespaceOf returns the namespace of a requested object, which defaults to the command's.
 func (s *session) namespaceOf(t target) string { return cmp.Or(t.namespace, s.namespace) }
 
-// named returns the stored object that t identifies.
+// named looks up an object in the cluster by the resource type and name in t.
 func (s *session) named(t target) (jobsim.Object, error) {
 	return s.find(t.resource, s.namespaceOf(t), t.name)
 }

@@ -58,8 +58,8 @@ func columnsOf(headers string) (list []column) {
 type view struct {
 	columns []column
 	cells   func(now time.Time, o jobsim.Object) []string
-	// prefix is the kind that WithKind prints before each name. If it is empty, the resource's
-	// singular name is used.
+	// prefix is the kind printed before each name, as in "pod/NAME", if WithKind is set. It
+	// defaults to the resource's singular name.
 	prefix string
 	// hidden reports whether an object is left out of the table unless ShowAll is set. If hidden is
 	// nil, every object is shown.
@@ -102,7 +102,7 @@ type row struct {
 
 // table is the tabular output of "kubectl get" for one resource.
 type table struct {
-	// kind is the prefix for WithKind: "pod", "job.batch".
+	// kind, such as "job.batch", is printed before each name if TableOptions.WithKind is set.
 	kind    string
 	columns []column
 	rows    []row
@@ -159,9 +159,9 @@ func (t *table) lines(o TableOptions) [][]string {
 	return lines
 }
 
-// paddingOf returns the spaces that pad each cell of the first line, except the last cell, to the
-// width of its column. Widths are measured in bytes before truncation and escaping, so a column may
-// be wider than its printed content (upstream: printTable of cli-runtime since 1.37).
+// paddingOf returns the spaces that widen each cell of a table's first line to its column's width.
+// The last cell gets none. A column's width is the byte length of its longest cell before
+// truncation and escaping (upstream: printTable of cli-runtime since 1.37).
 func paddingOf(lines [][]string) []string {
 	padding := make([]string, len(lines[0])-1)
 	for column := range padding {

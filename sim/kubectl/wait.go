@@ -17,18 +17,18 @@ const (
 	waitsAtMost    = 168 * time.Hour
 )
 
-// condition is the value of one --for flag.
+// condition is a state that "kubectl wait" waits for, parsed from one --for flag.
 type condition struct {
 	// deleted is set for --for=delete. Otherwise met reports whether an object satisfies the condition.
 	deleted bool
 	met     func(jobsim.Object) (bool, error)
 }
 
-// waiter waits for conditions. All of them share one timeout.
+// waiter holds the state of "kubectl wait", whose objects and conditions all share one timeout.
 type waiter struct {
 	*session
 	timeout time.Duration
-	// expired is set once time has run out. kubectl then fails the remaining objects without a check.
+	// expired is true after the timeout. kubectl then fails the remaining objects unchecked.
 	expired bool
 	// stopped is set once the simulation has failed to advance, which ends the command.
 	stopped bool
@@ -73,7 +73,7 @@ func (s *session) waitsFor(keyword string) bool {
 	return slices.ContainsFunc(s.list("for"), func(text string) bool { return strings.EqualFold(text, keyword) })
 }
 
-// aggregate joins errors as kubectl prints them: if there are several, without the prefix "error: ".
+// aggregate joins errors. If there are several, they lose the prefix "error: ", as in kubectl.
 func aggregate(errs []error) error {
 	errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
 	for _, err := range errs {
@@ -158,9 +158,9 @@ func (w *waiter) gaveUp(on string) error {
 	return failedf("timed out waiting for the condition%s", on)
 }
 
-// passUntil advances time until over returns true or the time end is reached. Because over may be
-// costly, it is called again only after a change to a relevant object. Events are not reported as
-// changes, so a caller that waits for an event must treat every object as relevant.
+// passUntil advances simulated time until over returns true, or at most until end. Because over may
+// be costly, it is called again only when an object changes for which relevant returns true. Events
+// do not count as changes, so a caller that waits for an event must accept every object.
 func (s *session) passUntil(end time.Time, relevant func(jobsim.Object) bool, over func() bool) error {
 	if s.follow == nil || over() {
 		return nil
