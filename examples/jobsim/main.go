@@ -12,7 +12,7 @@
 //	jobsim choose FILE…           finds the smallest backoffLimit for a target probability
 //	jobsim bounds FILE…           computes a Job's best-case and worst-case duration and pod count
 //	jobsim learn PODS…            derives a Workload from real pods
-//	jobsim lint FILE…             finds settings that contradict each other
+//	jobsim lint FILE…             finds Jobs and CronJobs that will misbehave
 //	jobsim timeline FILE…         draws a saved run, simulated or real
 //
 // Every command accepts --help. A FILE holds manifests in YAML or JSON. It may be a directory,

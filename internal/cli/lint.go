@@ -124,7 +124,7 @@ func (o *lintOptions) setRelease(text string) (err error) {
 
 func lintCommand(e *environment) *cobra.Command {
 	return reading(e, &lintOptions{}, &cobra.Command{
-		Use: "lint [FILE...] [flags]", Short: "Finds settings that contradict each other", Long: lintHelp(),
+		Use: "lint [FILE...] [flags]", Short: "Finds Jobs and CronJobs that will misbehave", Long: lintHelp(),
 		Example: "  jobsim lint -R . --exclude charts --kubernetes 1.30 -o github",
 	})
 }
