@@ -89,11 +89,11 @@ func (c Creation) SetIndex(j *Job, p *pod.Pod) {
 // that limit (upstream: podGenerateNameWithIndex).
 const maxGeneratedNameLength = 63 - 5
 
-// indexTexts holds the strings of a pod that contain its completion index.
+// indexTexts holds the values in an Indexed Job's pod that contain the completion index.
 type indexTexts struct{ index, hostname, generateName string }
 
-// indexTexts returns the strings for a completion index. To save allocations, they are all
-// substrings of "JOB-INDEX-".
+// indexTexts returns the index string, hostname and generateName for the pod with the given
+// completion index. To save allocations, they are substrings of "JOB-INDEX-".
 func (j *Job) indexTexts(index int) indexTexts {
 	var room [maxGeneratedNameLength + 5]byte
 	text := string(append(strconv.AppendInt(append(append(room[:0], j.Name...), '-'), int64(index), 10), '-'))

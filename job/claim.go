@@ -38,8 +38,8 @@ func alike(p, q *pod.Pod) bool {
 		reflect.ValueOf(p.Labels).UnsafePointer() == reflect.ValueOf(q.Labels).UnsafePointer()
 }
 
-// owns reports whether the pod belongs to the Job and still matches its selector. A Job that was
-// not prepared has no selector, and keeps all pods that name it as their controller.
+// owns reports whether the Job controls the pod and the pod still matches the Job's selector. If
+// the Job has no selector yet, only the controller reference is checked.
 func (s *planContext) owns(p *pod.Pod) bool {
 	ref, selector := p.ControllerOf(), s.job.Spec.Selector
 	if selector == nil {
@@ -62,7 +62,7 @@ func (s *planContext) claim(p *pod.Pod) bool {
 	}
 	ref := p.ControllerOf()
 	switch {
-	case s.job.Spec.Selector == nil: // an unprepared Job adopts no pods
+	case s.job.Spec.Selector == nil: // a Job without a selector adopts no pods
 	case ref != nil && ref.UID == s.job.UID:
 		s.plan.Orphan = append(s.plan.Orphan, p)
 		s.because(ruleSelector.Reason("the labels of pod {0} no longer match: the Job lets go of it", jobsim.NameArg(p.Name)))

@@ -47,8 +47,8 @@ func (c Controller) PlanCounted(o Observation, rest PodCounts) (p Plan, ok bool)
 // its first use.
 type PodSummary struct {
 	counts PodCounts
-	// indexes holds the indexes of the active pods, and is modified in place.
-	// For an index with several pods, surplus counts all except the first.
+	// indexes holds the completion indexes of the active pods, and is modified in place. surplus
+	// maps an index that has several active pods to the number of extra pods.
 	indexes Indexes
 	surplus map[int]int
 }
@@ -104,7 +104,8 @@ func (c Controller) PlanSummarized(o Observation, rest *PodSummary) (p Plan, ok 
 	return s.plan, true
 }
 
-// choosesActivePods reports whether the plan may have to choose among the individual active pods.
+// choosesActivePods reports whether the sync may delete or release active pods, in which case it
+// needs the pods themselves and not only their count.
 func (s *planContext) choosesActivePods() bool {
 	wanted, _ := s.wantedPods()
 	return s.plan.Findings.FinishedCondition != nil || s.job.DeletionTimestamp != nil || s.job.suspended() ||

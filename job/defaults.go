@@ -9,7 +9,6 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// defaultBackoffLimit is the backoffLimit of a Job that does not set one.
 const defaultBackoffLimit = 6
 
 // SetDefaults sets unset fields to their defaults, as the API server does

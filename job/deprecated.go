@@ -63,7 +63,8 @@ func deprecatedBackOff(e, byDefault backoff.Exponential) backoff.Exponential {
 
 var errRefused = errors.New("the creation was refused")
 
-// refusedResults returns the results of p in which Observation.Refused creations failed.
+// refusedResults returns Results in which the first refused pod creations of p failed. It
+// implements the deprecated Observation.Refused.
 func refusedResults(p *Plan, refused int) Results {
 	if refused <= 0 {
 		return Results{}

@@ -22,16 +22,15 @@ type facts struct {
 	failedIndexes      *Indexes // nil unless backoffLimitPerIndex is set
 }
 
-// A check tests one way in which a Job can end. If it applies, it returns the condition, the reason
-// and true.
+// A check tests one way in which a Job can end, such as exceeding backoffLimit. If the Job ends
+// that way, it returns the Job condition to set, an explanation and true.
 type check func(facts) (c Condition, why jobsim.Reason, ok bool)
 
-// These checks are in the order of upstream's syncJob, and the first one that applies decides. A
-// condition from an earlier sync comes first. Failures come before successes, so a pod that fails
-// in the same sync as the last success still counts. evaluateAfterPods checks the completions after
-// the API calls.
+// These checks decide whether a Job ends. They run in the order of upstream's syncJob, and the
+// first match wins. Failures are checked before successes, so a pod that fails in the same sync as
+// the last success still counts. evaluateAfterPods checks spec.completions after the API calls.
 var (
-	// checksBeforePods precede the creation and deletion of pods.
+	// checksBeforePods test whether a Job ends. They run before pods are created or deleted.
 	checksBeforePods = []check{
 		announced(SuccessCriteriaMet), // hasSuccessCriteriaMetCondition
 		announced(FailureTarget),      // findConditionByType(…, JobFailureTarget)
@@ -40,8 +39,8 @@ var (
 		pastBackoffLimitOnFailure,
 		pastActiveDeadline,
 	}
-	// checksOfIndexes run next, and apply only to an Indexed Job. A sync at the deadline is
-	// requested before they run, even if one of them then ends the Job.
+	// checksOfIndexes test whether an Indexed Job ends, and run after checksBeforePods. The Job is
+	// requeued for its active deadline even if one of these checks ends it.
 	checksOfIndexes = []check{
 		exceedsMaxFailedIndexes,
 		hasFailedIndexes,
@@ -49,8 +48,8 @@ var (
 	}
 )
 
-// evaluateBeforePods ends the Job if one of the checks applies. Otherwise, if the Job has a
-// deadline, it requests a sync at that time.
+// evaluateBeforePods decides whether the Job fails or succeeds, before any pod is created or
+// deleted. It also requeues the Job for its active deadline.
 func (s *planContext) evaluateBeforePods() {
 	f := s.facts()
 	end, why := firstOf(checksBeforePods, f)
@@ -68,8 +67,9 @@ func (s *planContext) evaluateBeforePods() {
 	}
 }
 
-// evaluateAfterPods completes the Job if enough pods have succeeded and none is active after the
-// API calls. A work queue needs one success. Otherwise it updates the Suspended condition.
+// evaluateAfterPods marks the Job as succeeded if enough pods have succeeded and none is active
+// after the API calls. A Job without spec.completions needs one success. If the Job continues,
+// evaluateAfterPods updates the Suspended condition.
 func (s *settleContext) evaluateAfterPods() {
 	succeeded, wanted := s.plan.Findings.Succeeded, s.job.Spec.Completions
 	if succeeded < field.ValueOr(wanted, 1) || s.active > 0 {
@@ -87,8 +87,8 @@ func (s *settleContext) evaluateAfterPods() {
 	s.because(ruleCompletions.Standing("{0 success|successes} of {1} wanted, and no pod is active", num(succeeded), num(*wanted)))
 }
 
-// firstOf returns the condition and the reason of the first check that applies, or nil if none
-// does.
+// firstOf runs the checks in order, and returns the Job condition and explanation from the first
+// check that ends the Job. The condition is nil if the Job continues.
 func firstOf(checks []check, f facts) (end *Condition, why jobsim.Reason) {
 	for _, holds := range checks {
 		if c, why, ok := holds(f); ok {
@@ -108,8 +108,8 @@ func (s *planContext) facts() facts {
 	}
 }
 
-// announced returns a check for a condition that an earlier sync has set. That check gives no
-// reason.
+// announced returns a check that ends the Job if its status already has the condition t from an
+// earlier sync. The check returns no explanation.
 func announced(t ConditionType) check {
 	return func(f facts) (c Condition, why jobsim.Reason, ok bool) {
 		if ok = f.job.Status.IsTrue(t); ok {
@@ -224,8 +224,8 @@ func (j *Job) restartsOnFailure() bool {
 	return j.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure
 }
 
-// enactJobFinished follows FailureTarget or SuccessCriteriaMet with Failed or Complete, unless pods
-// are still terminating.
+// enactJobFinished adds the Failed condition to a Job with FailureTarget, or Complete to a Job with
+// SuccessCriteriaMet. It does nothing while pods are still terminating.
 func (s *settleContext) enactJobFinished() {
 	announced := s.finishedCondition
 	if announced == nil {
@@ -264,6 +264,6 @@ func (s *settleContext) recordJobFinished(end Condition) {
 	s.outcome.FinalEvents = append(s.outcome.FinalEvents, normalEvent("Completed", "Job completed")...)
 }
 
-// countsRestarts is an argument that is not printed. It marks the reason in which the backoffLimit
-// counts restarts and not failed pods.
+// countsRestarts is an unprinted argument of a backoffLimit Reason. It tells code that reads the
+// Reason that container restarts, not failed pods, reached the limit.
 var countsRestarts = jobsim.NameArg(pod.RestartOnFailure)

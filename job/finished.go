@@ -107,8 +107,8 @@ func (s *planContext) findFinishedPods() {
 	found.Backoff = s.observed.Backoff.Observe(times[:succeeded], times[failed:])
 }
 
-// releaseAllPods makes every pod with the tracking finalizer a candidate for its removal. It is
-// used if the Job ends, may end or is being deleted.
+// releaseAllPods makes all pods, including active pods, candidates for removal of the tracking
+// finalizer. It is called if the Job ends, may end in this sync, or is being deleted.
 func (s *planContext) releaseAllPods() {
 	finished := s.trackedPods(true)
 	for i := range finished {
@@ -119,8 +119,8 @@ func (s *planContext) releaseAllPods() {
 	s.plan.Findings.Finished = finished
 }
 
-// trackedPods classifies the pods that have the tracking finalizer. It includes active pods only if
-// activeToo is set. The pods are in the caller's order, or by index in an Indexed Job.
+// trackedPods returns a FinishedPod for each pod with the tracking finalizer. It includes active
+// pods only if activeToo is set. The result is in observed order, or by index in an Indexed Job.
 func (s *planContext) trackedPods(activeToo bool) []FinishedPod {
 	wanted := func(p *pod.Pod) bool { return (activeToo || !p.IsActive()) && s.hasTrackingFinalizer(p) }
 	n := 0
@@ -145,8 +145,8 @@ func (s *planContext) trackedPods(activeToo bool) []FinishedPod {
 	return tracked
 }
 
-// finishedPod classifies s.pods[i]. The argument listed is the result under which the status lists
-// the pod as uncounted, or "" if it does not list the pod.
+// finishedPod determines how s.pods[i] counts toward the Job. listed is Succeeded or Failed if
+// status.uncountedTerminatedPods has the pod in that list, and "" otherwise.
 func (s *planContext) finishedPod(i int, listed pod.Phase) FinishedPod {
 	p := s.pods[i]
 	f := FinishedPod{Pod: p, Index: unknownCompletionIndex, Result: s.job.result(p)}
@@ -168,8 +168,8 @@ func (s *planContext) finishedPod(i int, listed pod.Phase) FinishedPod {
 	return f
 }
 
-// hasTrackingFinalizer reports whether one of s.pods carries the tracking
-// finalizer, or does once it is adopted.
+// hasTrackingFinalizer reports whether the pod has the tracking finalizer, or gets it by adoption
+// in this sync. A finalizer that an earlier sync removed does not count.
 func (s *planContext) hasTrackingFinalizer(p *pod.Pod) bool {
 	if len(s.observed.Releasing) > 0 && s.observed.Releasing[p.UID] {
 		return false
@@ -183,8 +183,8 @@ func (s *planContext) carriesFinalizer(p *pod.Pod) bool {
 	return p.HasFinalizer(TrackingFinalizer) || len(s.plan.Adopt) > 0 && p.ControllerOf() == nil
 }
 
-// result returns whether the pod counts as succeeded or failed (upstream: isPodFailed). A
-// terminating pod counts as failed, unless the Job waits for such pods to end.
+// result returns Succeeded or Failed if the pod counts as finished, and "" otherwise (upstream:
+// isPodFailed). A terminating pod counts as failed, unless podReplacementPolicy is Failed.
 func (j *Job) result(p *pod.Pod) pod.Phase {
 	switch {
 	case p.IsTerminal():
@@ -226,8 +226,8 @@ func keep(uids []jobsim.UID, held map[jobsim.UID]bool) []jobsim.UID {
 	return kept
 }
 
-// uncountedAs maps each uncounted pod to the result under which it is listed. It returns nil in the
-// usual case that there are none.
+// uncountedAs maps the UID of each pod in uncountedTerminatedPods to Succeeded or Failed, according
+// to its list. It returns nil if both lists are empty, as they usually are.
 func uncountedAs(u *UncountedTerminatedPods) map[jobsim.UID]pod.Phase {
 	if u.count() == 0 {
 		return nil

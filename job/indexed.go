@@ -145,10 +145,10 @@ func (s *planContext) eachActiveHasItsIndex() bool {
 	return s.activeIndexes.Count() == int(s.plan.Findings.Active) && s.activeIndexes.end() <= s.job.completions()
 }
 
-// duplicatedIndexPods splits the active pods into those that must be deleted, because their index
-// is invalid or a duplicate, and the rest (upstream: appendDuplicatedIndexPodsForRemoval). The
-// order of remove matters if [Controller.MaxPodCreateDeletePerSync] postpones some deletions. It is
-// by index, except that indexes beyond the completions come before the highest valid index.
+// duplicatedIndexPods splits the active pods into pods to delete, whose index is invalid or a
+// duplicate, and the rest (upstream: appendDuplicatedIndexPodsForRemoval). As upstream, it sorts
+// remove by index but puts out-of-range indexes before the highest valid index. The order matters
+// if [Controller.MaxPodCreateDeletePerSync] postpones some deletions.
 func (s *planContext) duplicatedIndexPods() (remove, left []*pod.Pod) {
 	list := s.indexedPods()
 	n, _ := slices.BinarySearchFunc(list, s.job.completions(), indexedPod.compare)
@@ -210,8 +210,8 @@ func (s *settleContext) setIndexes() {
 	}
 }
 
-// explainFailedIndexes adds a reason for the indexes that the rule has newly failed. The list
-// failed must be sorted.
+// explainFailedIndexes adds a Reason that cites rule for the indexes that are in failed but not in
+// before. failed must be sorted.
 func (s *planContext) explainFailedIndexes(rule *jobsim.Rule, before Indexes, failed []int) {
 	var fresh []int
 	for i, index := range failed {

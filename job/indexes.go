@@ -28,7 +28,7 @@ type indexRange struct{ first, last int }
 // string gives the empty set.
 func ParseIndexes(text string) (Indexes, error) { return parseIndexes(text, math.MaxInt32) }
 
-// parseIndexes reads indexes that must be below completions.
+// parseIndexes parses an index list such as "1,3-5". Every index must be below completions.
 func parseIndexes(text string, completions int32) (Indexes, error) {
 	if x, ok := parsePlain(text, int(completions)); ok {
 		return x, nil
@@ -49,9 +49,9 @@ func parseIndexes(text string, completions int32) (Indexes, error) {
 	return x, nil
 }
 
-// parsePlain is the fast path of the parsers. It accepts only the empty string and valid lists of
-// increasing numbers below completions, without signs. Each sync of an Indexed Job parses a list
-// that can have thousands of ranges.
+// parsePlain is a fast path for parsing an index list such as "1,3-5", which every sync of an
+// Indexed Job does. It returns false unless the numbers are unsigned, increasing and below
+// completions. An empty list is valid.
 func parsePlain(text string, completions int) (Indexes, bool) {
 	if text == "" {
 		return Indexes{}, true
@@ -155,7 +155,7 @@ func (x *Indexes) append(run indexRange) {
 	x.runs[n-1].last = max(x.runs[n-1].last, run.last)
 }
 
-// search returns the position of the first run that ends at the index or later.
+// search returns the position in x.runs of the first range that ends at or after index.
 func (x Indexes) search(index int) int {
 	i, _ := slices.BinarySearchFunc(x.runs, index, func(r indexRange, index int) int { return r.last - index })
 	return i

@@ -81,7 +81,8 @@ func (s *planContext) creations(n int32) []Creation {
 	return s.indexedCreations(indexes)
 }
 
-// explainSurplus says why n active pods are deleted.
+// explainSurplus adds the Reason for deleting n active pods: too many are active, or their
+// completion indexes are invalid or duplicated.
 func (s *planContext) explainSurplus(wanted int32, rule *jobsim.Rule, n int) {
 	active := s.plan.Findings.Active
 	if active > wanted {
@@ -113,8 +114,8 @@ func (s *planContext) explainNoMore(wanted int32, rule *jobsim.Rule) {
 	}
 }
 
-// heldPlaces returns how many of the missing pods must wait until terminating pods have ended
-// (KEP-3939).
+// heldPlaces returns how many of the missing pods cannot be created yet, because
+// podReplacementPolicy Failed waits for terminating pods to end (KEP-3939).
 func (s *planContext) heldPlaces(missing int32) int32 {
 	if !s.job.onlyReplaceFailedPods() {
 		return 0
@@ -122,9 +123,9 @@ func (s *planContext) heldPlaces(missing int32) int32 {
 	return max(0, min(missing, s.plan.Findings.Terminating))
 }
 
-// wantedPods returns how many pods should be active, and the rule that decides it. That is the
-// parallelism, capped by the remaining completions. After its first success, a work queue lets its
-// active pods finish and starts no more.
+// wantedPods returns how many pods should be active, and the rule that sets that number. The number
+// is the parallelism, capped by the remaining completions. A Job without spec.completions starts no
+// more pods after its first success.
 func (s *planContext) wantedPods() (int32, *jobsim.Rule) {
 	found, spec := &s.plan.Findings, &s.job.Spec
 	parallelism := s.job.parallelism()
@@ -137,7 +138,6 @@ func (s *planContext) wantedPods() (int32, *jobsim.Rule) {
 	return parallelism, ruleParallelism
 }
 
-// parallelism returns the maximum number of active pods.
 func (j *Job) parallelism() int32 { return max(0, field.ValueOr(j.Spec.Parallelism, 1)) }
 
 // delay is a wait before the next pod creation, with its reason. The zero value means no wait.
@@ -162,8 +162,8 @@ func (s *planContext) remaining(r backoff.Record) time.Duration {
 	return s.controller.podFailureBackOff().Remaining(r, s.observed.Now)
 }
 
-// delay returns a delay with the given time left. The arguments of the message template are the
-// number of failures, the full back-off, and then more.
+// delay returns the remaining back-off, left, together with its explanation. The template text
+// receives the number of failures as {0}, the full back-off as {1}, and then the arguments in more.
 func (s *planContext) delay(left time.Duration, r backoff.Record, text string, more ...jobsim.Arg) delay {
 	whole := s.controller.podFailureBackOff().After(int(r.Failures))
 	why := rulePodFailureBackOff.Standing(text, append([]jobsim.Arg{num(r.Failures), num(whole)}, more...)...)
@@ -171,7 +171,7 @@ func (s *planContext) delay(left time.Duration, r backoff.Record, text string, m
 	return delay{left, why}
 }
 
-// waitFor requests a sync at the end of the delay, and adds the delay's reason.
+// waitFor requeues the Job for the end of the back-off d, and adds d's explanation to the Plan.
 func (s *planContext) waitFor(d delay) {
 	s.requeue(max(d.left, s.controller.SyncDelay()))
 	s.because(d.why)
@@ -184,7 +184,7 @@ func (s *planContext) requeue(d time.Duration) {
 	}
 }
 
-// delete adds deletions to the Plan.
+// delete plans the deletion of the pods. uncounted is true if they must not count as failed.
 func (s *planContext) delete(pods []*pod.Pod, uncounted bool) {
 	s.plan.Delete = make([]Deletion, len(pods))
 	for i, p := range pods {

@@ -67,7 +67,8 @@ func (s *planContext) delayDeletions() {
 	}
 }
 
-// followsFailure reports whether p is a later failure of its index than the pod before.
+// followsFailure reports whether p failed no earlier than the pod named before, judging by failure
+// count and finish time. Both pods have the same completion index.
 func followsFailure(p, before *pod.Pod) bool {
 	return absoluteFailureCount(before) <= absoluteFailureCount(p) && !getFinishedTime(p).Before(getFinishedTime(before))
 }

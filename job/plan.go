@@ -14,15 +14,15 @@ type planContext struct {
 	observed   Observation
 	job        *Job
 	pods       []*pod.Pod // the Job's pods, including adopted pods
-	rest       PodCounts  // active pods that are not in pods
+	rest       PodCounts  // counts of active pods that the caller did not list individually
 	restarts   int64      // container restarts in pods that have not ended
 	plan       Plan
 	// These fields are set only for an Indexed Job. indexes[i] is the completion index of pods[i].
-	// activeIndexes holds the indexes of all active pods, including rest. completedBefore holds the
-	// indexes that the status lists as completed.
+	// activeIndexes holds the indexes of all active pods, even pods that are only counted in rest.
+	// completedBefore holds status.completedIndexes.
 	indexes                        []int
 	activeIndexes, completedBefore Indexes
-	// lastFailures maps a completion index to its pod in Findings.Finished that has Delayed set.
+	// lastFailures maps each completion index that awaits a retry to its latest failed pod.
 	lastFailures map[int]*FinishedPod
 }
 
@@ -107,5 +107,4 @@ func (j *Job) ManagedByExternalController() bool {
 	return j.Spec.ManagedBy != nil && *j.Spec.ManagedBy != ControllerName
 }
 
-// suspended reports whether the spec asks for the Job to be suspended.
 func (j *Job) suspended() bool { return j.Spec.Suspend != nil && *j.Spec.Suspend }

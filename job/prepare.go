@@ -37,8 +37,8 @@ func (j *Job) Prepare() error {
 	return nil
 }
 
-// defaulted returns j if it has been prepared, and otherwise a copy with the defaults. Every Job
-// that an API server has stored has a selector.
+// defaulted returns j if the API server's defaults have been applied to it, and otherwise a copy
+// with the defaults. A selector shows that they were applied, because every stored Job has one.
 func (j *Job) defaulted() *Job {
 	if j.Spec.Selector != nil {
 		return j

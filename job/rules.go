@@ -141,7 +141,6 @@ func StatusRefused(err error) jobsim.Reason {
 
 func num[N ~int | ~int32 | ~int64](n N) jobsim.Arg { return jobsim.NumberArg(n) }
 
-// because adds a reason to the Plan.
 func (s *planContext) because(r jobsim.Reason) {
 	s.plan.Findings.Why = append(s.plan.Findings.Why, r)
 }

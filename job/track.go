@@ -41,9 +41,9 @@ func (s *settleContext) count(succeeded, failed int) {
 	s.needsFlush = true
 }
 
-// listUncountedPods adds finished pods to u and schedules the removal of their finalizers. It stops
-// at MaxUncountedPods and leaves the remaining pods for the next sync, so that one large Job does
-// not delay other Jobs.
+// listUncountedPods adds finished pods to u, the new status.uncountedTerminatedPods, and schedules
+// the removal of their finalizers. It stops at MaxUncountedPods, so that one large Job does not
+// delay other Jobs. The next sync handles the remaining pods.
 func (s *settleContext) listUncountedPods(u *UncountedTerminatedPods) (reachedMaxUncountedPods bool) {
 	u.Succeeded, u.Failed = slices.Clip(u.Succeeded), slices.Clip(u.Failed)
 	limit := positiveOr(s.controller.MaxUncountedPods, defaultMaxUncountedPods) - u.count()
@@ -152,8 +152,8 @@ func (s *settleContext) countReleasedPods(u *UncountedTerminatedPods, errs []err
 	return all
 }
 
-// flushed holds a status together with the values that its pointer fields refer to. This saves
-// allocations, because most Jobs have many status updates.
+// flushed holds a Job status together with the values that its pointer fields refer to, so that a
+// status update needs only one allocation.
 type flushed struct {
 	status             Status
 	uncounted          UncountedTerminatedPods

@@ -98,8 +98,8 @@ func validateHighCompletions(errs *field.Errors, p field.Path, s *Spec) {
 	atMost(errs, p.Child("maxFailedIndexes"), s.MaxFailedIndexes, maxFailedIndexesWhenHigh, when)
 }
 
-// atMost adds an error if value is set and exceeds limit. The string when says when the limit
-// applies, and is appended to the message.
+// atMost adds an error if value is set and exceeds limit. when is a suffix for the message, such as
+// " when completion mode is Indexed".
 func atMost(errs *field.Errors, p field.Path, value *int32, limit int32, when string) {
 	if value != nil && *value > limit {
 		errs.Invalid(p, *value, fmt.Sprintf("must be less than or equal to %d%s", limit, when))

@@ -128,7 +128,7 @@ func validateUIDs(errs *field.Errors, list string, uids []jobsim.UID, seen map[j
 // statusRule is a validation rule for the new status alone. See transitionRule for rules that
 // compare it with the old status.
 type statusRule struct {
-	// The rule applies only if the update changes one of the parts in when.
+	// when selects the status fields and conditions whose change triggers the rule.
 	when  statusParts
 	field string
 	// value returns the invalid value to show in the error. If value is nil, the error says that
@@ -297,7 +297,7 @@ func (u *UncountedTerminatedPods) count() int {
 	return len(u.Succeeded) + len(u.Failed)
 }
 
-// equal reports whether both are nil or list the same pods in the same order.
+// equal reports whether u and other are both nil, or list the same pods in the same order.
 func (u *UncountedTerminatedPods) equal(other *UncountedTerminatedPods) bool {
 	return u == other || u != nil && other != nil && slices.Equal(u.Succeeded, other.Succeeded) && slices.Equal(u.Failed, other.Failed)
 }

@@ -28,8 +28,8 @@ func withMutableOf(s pod.Spec, other *pod.Spec) pod.Spec {
 	return s
 }
 
-// withNodesOf returns a copy of a with the node affinity of other. The result equals other if an
-// update only adds or removes an affinity that holds nothing but node affinity.
+// withNodesOf returns a copy of the affinity a with its node affinity taken from other. If other is
+// nil and the copy would be empty, it returns nil, so that the two compare as equal.
 func withNodesOf(a, other *pod.Affinity) *pod.Affinity {
 	if a == nil && other == nil {
 		return nil
