@@ -70,8 +70,8 @@ func byJobStartTime(a, b *job.Job) int {
 	return cmp.Or(x.Compare(*y), cmp.Compare(a.Name, b.Name))
 }
 
-// cleanupFinishedJobs updates the status and records events from the results of deleting the
-// surplus Jobs.
+// cleanupFinishedJobs handles the results of deleting the Jobs that exceed the history limits. It
+// records an event for each Job, and removes the deleted Jobs from status.active.
 func (s *syncContext) cleanupFinishedJobs(surplus []*job.Job, errs []error) {
 	for i, j := range surplus {
 		if err := field.ResultAt(errs, i); err != nil {

@@ -36,7 +36,7 @@ func dueOf(c *CronJob, s Schedule) due {
 	return due{schedule: s, earliest: c.earliestTime(), startingDeadlineSeconds: c.Spec.StartingDeadlineSeconds}
 }
 
-// recent is the result of mostRecentScheduleTime.
+// recent holds the latest and the next scheduled time, as found by mostRecentScheduleTime.
 type recent struct {
 	earliest time.Time // only scheduled times after this time were considered
 	slot     time.Time // the latest scheduled time that is due, or zero if there is none
@@ -44,10 +44,9 @@ type recent struct {
 	missed   missedSchedules
 }
 
-// mostRecentScheduleTime returns the latest scheduled time that is not after now. Like the upstream
-// function of the same name, it estimates the number of missed times from the gap between the first
-// two, and starts the search near that estimate. If the schedule is unevenly spaced, the search may
-// start after now and find nothing.
+// mostRecentScheduleTime returns the latest scheduled time that is not after now. Like upstream, it
+// takes the gap between the first two missed times as the schedule's period, and uses that period
+// to skip ahead. For an unevenly spaced schedule, it may skip past now and find nothing.
 func (d due) mostRecentScheduleTime(now time.Time, withDeadline bool) (recent, error) {
 	r := recent{earliest: d.earliest}
 	if withDeadline && d.startingDeadlineSeconds != nil {
@@ -86,9 +85,9 @@ func (d due) mostRecentScheduleTime(now time.Time, withDeadline bool) (recent, e
 	return r, nil
 }
 
-// startOfSearch returns the estimated second-latest scheduled time, assuming that the schedule
-// fires at a fixed interval of between seconds. If now is more than 292 years after t1, which
-// overflows a Duration, it counts back from now instead.
+// startOfSearch estimates the second-latest scheduled time before now, for a schedule that fires
+// every between seconds from t1. If now is more than 292 years after t1, which overflows a
+// Duration, it counts back from now instead.
 func startOfSearch(t1, now time.Time, missed, between int64) time.Time {
 	if now.Sub(t1) == math.MaxInt64 {
 		return now.Add(-2 * apitime.Seconds(between))

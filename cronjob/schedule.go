@@ -185,8 +185,8 @@ func (s Schedule) Next(t time.Time) time.Time {
 	return slot
 }
 
-// next returns the cron library's raw answer for the next scheduled time after t. Unlike the result
-// of Next, it may be equal to or before t.
+// next returns the next scheduled time after t exactly as the cron library computes it. Near a
+// clock change, the library can wrongly return t or an earlier time. [Schedule.Next] never does.
 func (s Schedule) next(t time.Time) time.Time {
 	switch {
 	case s.Never():
@@ -209,8 +209,8 @@ func (s Schedule) next(t time.Time) time.Time {
 // searchYears is how many years ahead the cron library searches for a scheduled time.
 const searchYears = 5
 
-// nextAcross returns the next scheduled time after t in a zone that skips a whole calendar day at
-// the later time gap. It searches up to gap itself, and uses the cron library only from there on.
+// nextAcross returns the next scheduled time after t in a time zone that skips a whole calendar
+// day. gap is the time of the skip. It scans the minutes before gap without the cron library.
 func (s Schedule) nextAcross(t, gap time.Time) time.Time {
 	minute := t.Truncate(time.Minute).Add(time.Minute)
 	for minute.Before(gap) {

@@ -40,7 +40,8 @@ func (s *syncContext) fail(text string, args ...string) {
 	s.settledBecause(ruleAPI.Reason(text, named...))
 }
 
-// createJob updates the status and records events from the result of creating the scheduled Job.
+// createJob handles the API server's response to the creation of a Job. It records an event and, if
+// the Job was created, adds the Job to status.active.
 func (s *syncContext) createJob(r Results) {
 	created := r.Created
 	if created == nil {
@@ -67,10 +68,9 @@ func (s *syncContext) createJob(r Results) {
 	s.updateStatus = true
 }
 
-// takeOver handles a creation that failed because the Job already exists, and reports whether to
-// add that Job to status.active. It does so if the CronJob owns the Job and an earlier sync failed
-// to record it. A Job with another owner is left alone, and upstream then does not sync the CronJob
-// until something changes or its informers resync.
+// takeOver handles an AlreadyExists error from creating a Job. It reports whether to add the
+// existing Job to status.active, which is the case if the CronJob owns the Job but has not listed
+// it. If the CronJob does not own the Job, upstream does not requeue the CronJob.
 func (s *syncContext) takeOver(existing *job.Job) bool {
 	s.outcome.SlotDecision.Outcome = SlotNameIsTaken
 	switch {

@@ -6,7 +6,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
-// findShift stores the next clock change after t in shiftAt and shiftBy.
+// findShift finds the time zone's next clock change after t, such as the start of daylight saving
+// time. It stores the time of the change in w.shiftAt and its size in w.shiftBy.
 func (w *slotWalk) findShift(t time.Time) {
 	w.shiftAt, w.shiftBy = time.Time{}, 0
 	if w.schedule.fields != nil {
@@ -14,8 +15,8 @@ func (w *slotWalk) findShift(t time.Time) {
 	}
 }
 
-// approach advances to just before the given scheduled time. On the way, it emits the times that
-// are skipped by a clock change or that the cron library misses after a clock change.
+// approach moves the iterator past any clock changes before the scheduled time slot. It yields the
+// scheduled times that those changes skip, or cause the cron library to miss.
 func (w *slotWalk) approach(slot time.Time) {
 	w.nearShift = false
 	for !w.shiftAt.IsZero() && !w.shiftAt.After(slot) && !w.stopped {
@@ -58,8 +59,8 @@ func (w *slotWalk) unsettle(from time.Time, stretch zones.Stretch) {
 	}
 }
 
-// emitPassedOver emits the scheduled times before slot that the cron library misses because of a
-// clock change. Such times can occur up to one day after the end of w.unsettled.
+// emitPassedOver yields the scheduled times before slot that the cron library misses because of a
+// clock change. It checks every minute of w.unsettled, the affected period, and of the next day.
 func (w *slotWalk) emitPassedOver(slot time.Time) {
 	m := w.unsettled.From
 	if w.at.After(m) {
@@ -76,7 +77,6 @@ func (w *slotWalk) emitPassedOver(slot time.Time) {
 	}
 }
 
-// ceilMinute rounds t up to a whole minute.
 func ceilMinute(t time.Time) time.Time {
 	if cut := t.Truncate(time.Minute); !cut.Equal(t) {
 		return cut.Add(time.Minute)

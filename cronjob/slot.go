@@ -129,9 +129,9 @@ func (s *syncContext) nextScheduleTime(d due) (time.Time, bool) {
 	return r.slot, true
 }
 
-// explainNone adds a reason if startingDeadlineSeconds is why no Job is due. Either the deadline of
-// the latest scheduled time has passed, or the deadline keeps moving the start of an "@every"
-// interval forward.
+// explainNone adds an explanation if no Job is due because of startingDeadlineSeconds. Either the
+// latest scheduled time is past the deadline, or an "@every" interval is longer than the deadline
+// and so never elapses.
 func (s *syncContext) explainNone(d due) {
 	deadline := s.cronJob.Spec.StartingDeadlineSeconds
 	if deadline == nil {

@@ -159,11 +159,10 @@ type slotWalk struct {
 	// created is the latest scheduled time for which a new Job was created, or zero if there is
 	// none.
 	created time.Time
-	at      time.Time // the latest scheduled time visited
-	pending bool      // whether a time after earliest was visited and got no Job
-	// stands is true if the cron library is stuck at a scheduled time after earliest (see
-	// Schedule.Next). The controller then considers the schedule invalid and does not requeue the
-	// CronJob. This happens only near a clock change.
+	at      time.Time // the iterator's position: the latest scheduled time visited
+	pending bool      // a scheduled time has passed without a Job since the last Job was created
+	// stands is true if the cron library repeats a scheduled time near a clock change (see
+	// Schedule.Next). The controller then deems the schedule invalid and stops requeuing.
 	stands bool
 	// shiftAt is the time of the next clock change, or zero if there is none. shiftBy is how far
 	// the clocks then move forward.
@@ -229,7 +228,7 @@ func (w *slotWalk) emit(s Slot) {
 	}
 }
 
-// pass decides the outcome of the next scheduled time, emits it, and advances past it.
+// pass decides whether the next scheduled time gets a Job, yields the result, and advances.
 func (w *slotWalk) pass(slot time.Time) {
 	s := w.newSlot(slot)
 	look := w.syncTime(slot)
@@ -254,8 +253,8 @@ func (w *slotWalk) pass(slot time.Time) {
 	w.emit(s)
 }
 
-// newSlot returns the Slot for a scheduled time, without its Outcome. Call approach for that time
-// first.
+// newSlot returns the Slot for a scheduled time, with no Outcome yet. The caller must first call
+// w.approach(slot), which updates the clock-change state.
 func (w *slotWalk) newSlot(slot time.Time) Slot {
 	return Slot{
 		Time: slot, Repeated: w.repeated.contains(slot),
@@ -263,9 +262,8 @@ func (w *slotWalk) newSlot(slot time.Time) Slot {
 	}
 }
 
-// syncTime returns when the controller syncs the CronJob for a scheduled time. That is normally delta
-// after the scheduled time. If an outage covers that moment or ends within the delay, it is the end
-// of the outage.
+// syncTime returns when the controller syncs the CronJob for a scheduled time. That is normally
+// w.delta after the scheduled time, or the end of the outage if the controller is down.
 func (w *slotWalk) syncTime(slot time.Time) time.Time {
 	look := slot.Add(w.delta)
 	for _, o := range w.outages {
@@ -284,10 +282,9 @@ func (w *slotWalk) syncTime(slot time.Time) time.Time {
 	return look
 }
 
-// syncsOnTime reports whether a scheduled time can be decided on its own: the controller syncs at
-// the usual time, and no other scheduled time can be due. It returns false near a clock change if
-// there is a starting deadline. The deadline moves the start of the search, which can change the
-// cron library's answer.
+// syncsOnTime reports whether the sync at time look handles only the scheduled time slot, after the
+// usual delay. It returns false near a clock change if startingDeadlineSeconds is set, because the
+// deadline moves the start of the cron library's search and so can change its result.
 func (w *slotWalk) syncsOnTime(slot, look time.Time) bool {
 	if w.nearShift && w.startingDeadlineSeconds != nil {
 		return false
@@ -295,15 +292,15 @@ func (w *slotWalk) syncsOnTime(slot, look time.Time) bool {
 	return w.schedule.fields != nil && w.delta < time.Minute && look.Equal(slot.Add(w.delta)) && (!w.pending || !w.isBeforeDeadline())
 }
 
-// isBeforeDeadline reports whether a sync at the usual delay after a scheduled time is within
-// startingDeadlineSeconds.
+// isBeforeDeadline reports whether startingDeadlineSeconds is unset or longer than the controller's
+// usual delay between a scheduled time and its sync.
 func (w *slotWalk) isBeforeDeadline() bool {
 	seconds := w.startingDeadlineSeconds
 	return seconds == nil || apitime.Seconds(*seconds) > w.delta
 }
 
-// catchUp emits all the scheduled times, starting with first, that are due in a controller sync at
-// the given time. At most one of them gets a Job.
+// catchUp yields all scheduled times from first up to the controller's sync at time look, as after
+// an outage. At most one of these times gets a Job.
 func (w *slotWalk) catchUp(first Slot, look time.Time) {
 	r, err := w.mostRecentScheduleTime(look, true)
 	latest := r.slot

@@ -5,11 +5,10 @@ import (
 	"time"
 )
 
-// nextInStretch is a fast path that finds the next scheduled time after t by integer arithmetic on
-// whole days, with the same result as the cron library. It returns false if a clock change lies
-// before the result or shortly before t. An earlier change matters because the library rewinds from
-// t to the start of the hour, day or month, and may pick the later occurrence of a repeated
-// midnight.
+// nextInStretch is a fast path that computes the next scheduled time after t while the zone's UTC
+// offset is constant. It returns false if the offset changes between t and the result. It also
+// returns false shortly after a change, because the cron library rewinds t to the start of the
+// hour, day or month, and may land on a repeated midnight.
 func (s Schedule) nextInStretch(t time.Time) (time.Time, bool) {
 	unix := t.Unix()
 	stretch, ok := s.zone.Stretch(unix)

@@ -106,7 +106,6 @@ type Status struct {
 	LastSuccessfulTime *time.Time `json:"lastSuccessfulTime,omitempty"`
 }
 
-// isSuspended reports whether spec.suspend is true.
 func (c *CronJob) isSuspended() bool { return c.Spec.Suspend != nil && *c.Spec.Suspend }
 
 // earliestTime returns the time after which scheduled times are considered: status.lastScheduleTime

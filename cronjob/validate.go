@@ -58,9 +58,8 @@ func ValidateUpdate(c, old *CronJob) []*jobsim.FieldError {
 	return errs.List()
 }
 
-// validateHasSchedule requires a schedule. Upstream this is a declarative rule, so its error comes
-// last. If an update keeps an empty schedule, the handwritten rule in validateSpec reports the
-// error earlier instead.
+// validateHasSchedule requires spec.schedule. Its error comes last, as in upstream's declarative
+// validation. If an update keeps an empty schedule, validateSpec reports the error instead.
 func validateHasSchedule(errs *field.Errors, p field.Path, s *Spec) {
 	if s.Schedule == "" {
 		errs.Required(p.Child("schedule"), "")
