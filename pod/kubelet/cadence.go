@@ -64,7 +64,8 @@ func (c Cadence) RetryAfter(now time.Time, left time.Duration) time.Duration {
 	return c.NextRelist(now.Add(wait)).Sub(now)
 }
 
-// seen returns the time at which the kubelet notices a change that happens at t.
+// seen returns the time at which the kubelet notices a container change that happens at t: the next
+// poll of the runtime, or t itself if no Cadence is set.
 func (s *podSync) seen(t time.Time) time.Time {
 	if s.cadence == nil {
 		return t
@@ -84,8 +85,9 @@ func (s *podSync) wakeForRestart(r *Run, left time.Duration) {
 	}
 }
 
-// wakeForPull requests the next Sync for a container in image-pull back-off. A real pod worker does
-// not know how long that back-off lasts (upstream: only doBackOff returns a BackoffError).
+// wakeForPull requests the next Sync for a container in image-pull back-off. With a Cadence it
+// retries after a fixed period, because a real pod worker does not know how long the back-off lasts
+// (upstream: only doBackOff returns a BackoffError).
 func (s *podSync) wakeForPull(i int, left time.Duration) {
 	r := s.run(i)
 	if s.cadence == nil {
@@ -111,8 +113,8 @@ func (s *podSync) pullShownLate(i int, old *pod.ContainerStatus) *pod.ContainerS
 	return s.imagePullBackOff(i, old)
 }
 
-// waitsToStop reports whether a pod whose containers have exited must wait for the next relist
-// before it is stopped, as it does in a real pod worker (upstream: GetNewerThan in podWorkerLoop).
+// waitsToStop reports whether the kubelet must wait for its next poll of the runtime before it
+// stops a pod whose containers have exited (upstream: GetNewerThan in podWorkerLoop).
 func (s *podSync) waitsToStop() bool {
 	if s.cadence == nil || !s.progress.over() || s.terminal {
 		return false

@@ -22,9 +22,8 @@ const (
 )
 
 // conditions returns the conditions of a pod in phase p, reusing the old slice if nothing changed.
-// sandbox says whether the pod has a sandbox, which it normally does from its first sync until it
-// ends. Ready always equals ContainersReady because jobsim has no readiness gates. PodScheduled is
-// true for every pod on a node.
+// sandbox is true if the pod has a sandbox. Ready always equals ContainersReady because jobsim has
+// no readiness gates. PodScheduled is true for every pod on a node.
 func (s *podSync) conditions(p pod.Phase, inits, mains []pod.ContainerStatus, sandbox bool) []pod.Condition {
 	found := share.Findings{
 		Old: s.disrupted(), At: apitime.Whole(s.now), Generation: s.pod.Generation,
@@ -83,16 +82,16 @@ func (s *podSync) disrupted() []pod.Condition {
 	})
 }
 
-// endedByDisruption reports whether the pod has ended in an eviction that it did not cause itself
-// (upstream: localStorageEviction passes no condition to evictPod).
+// endedByDisruption reports whether the pod has ended because of node pressure or a node shutdown.
+// Exceeding its own storage limit is not a disruption (upstream: localStorageEviction).
 func (s *podSync) endedByDisruption() bool {
 	return s.eviction != nil && s.ended && s.eviction.Cause != StorageLimit
 }
 
-// evictedLate reports whether the pod was evicted after its regular containers had exited, when
-// only sidecars were left to stop. The kubelet handles such an eviction after the sidecars stop. If
-// the pod has failed, that sync writes a single status, with DisruptionTarget as the last condition
-// (upstream: computePodActions, SyncTerminatingPod).
+// evictedLate reports whether the pod was evicted when only its sidecars were still running. The
+// kubelet handles such an eviction after the sidecars stop. A failed pod then gets a single status
+// update, with DisruptionTarget as the last condition (upstream: computePodActions,
+// SyncTerminatingPod).
 func (s *podSync) evictedLate() bool {
 	if !s.endedByDisruption() || !s.progress.over() || s.old.Condition(pod.DisruptionTarget) != nil {
 		return false
@@ -177,8 +176,8 @@ func anyShownToRun(mains []pod.ContainerStatus) bool {
 	return false
 }
 
-// listContainers returns prefix followed by the names of the picked containers in spec order, or ""
-// if no container is picked.
+// listContainers builds a condition message: prefix, then the names of the containers for which
+// picked returns true, in spec order. It returns "" if there are no such containers.
 func (s *podSync) listContainers(prefix string, picked func(i int) bool) string {
 	var room [128]byte
 	text := room[:0]
@@ -199,8 +198,8 @@ func (s *podSync) listContainers(prefix string, picked func(i int) bool) string 
 	return s.text(append(text, ']'))
 }
 
-// text converts b to a string. To save an allocation, it reuses the message of an observed
-// condition if that is equal.
+// text converts the condition message b to a string. To save an allocation, it reuses an equal
+// message from the pod's existing conditions.
 func (s *podSync) text(b []byte) string {
 	for i := range s.old.Conditions {
 		if m := s.old.Conditions[i].Message; m == string(b) {

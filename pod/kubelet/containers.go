@@ -24,8 +24,8 @@ func (s *podSync) oldStatus(i int) *pod.ContainerStatus {
 	return nil
 }
 
-// oldPlace returns the observed status list that the i-th container belongs in and the container's
-// index in that list. The index is -1 if the container is not listed.
+// oldPlace finds the i-th container in the pod's observed status. It returns the list of init or
+// regular container statuses and the container's index in that list, or -1 if it is not listed.
 func (s *podSync) oldPlace(i int) (statuses []pod.ContainerStatus, at int) {
 	statuses, at = s.old.InitContainerStatuses, i
 	if i >= s.inits {
@@ -165,9 +165,8 @@ func (s *podSync) showExited(i int, old *pod.ContainerStatus, status *pod.Contai
 }
 
 // waitingAfter returns the waiting state of a container that has exited, or nil if the status
-// should show it as terminated. An init container that succeeded always shows as terminated. In a
-// stopping pod, a container that would have been restarted keeps its waiting state, unless the pod
-// was deleted.
+// should show it as terminated. An init container that succeeded always shows as terminated. If the
+// pod is stopping but not deleted, a container that was waiting to restart stays waiting.
 func (s *podSync) waitingAfter(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
 	switch {
 	case s.initSucceeded(i), s.mustShowEnd(i, old):
@@ -204,8 +203,8 @@ func (s *podSync) showStarting(i int, old *pod.ContainerStatus, status *pod.Cont
 	status.State.Terminated = last
 }
 
-// lost is the terminated state of a container that the status shows as running but that the node
-// has no record of.
+// lost is the terminated state reported for a container that is running according to the pod's
+// status but does not exist on the node.
 var lost = &pod.ContainerStateTerminated{
 	ExitCode: 137,
 	Reason:   pod.ReasonContainerStatusUnknown,
@@ -247,7 +246,8 @@ func (s *podSync) showNeverRun(i int, old *pod.ContainerStatus, status *pod.Cont
 	}
 }
 
-// running returns the running state for r, reusing the old pointer if the state is unchanged.
+// running returns the Running state for the container run r. It reuses the pointer in the old
+// status if the state is unchanged.
 func (s *podSync) running(r *Run, old *pod.ContainerStatus) *pod.ContainerStateRunning {
 	started := apitime.Whole(r.StartedAt)
 	if old != nil && old.State.Running != nil && share.SameTime(old.State.Running.StartedAt, started) {
@@ -256,7 +256,8 @@ func (s *podSync) running(r *Run, old *pod.ContainerStatus) *pod.ContainerStateR
 	return s.pool.RunningSince(started)
 }
 
-// terminated returns the terminated state for r, reusing the old pointer if the state is unchanged.
+// terminated returns the Terminated state for the container run r. It reuses the pointer in the old
+// status if the state is unchanged.
 func (s *podSync) terminated(r *Run, old *pod.ContainerStatus) *pod.ContainerStateTerminated {
 	end := r.terminated()
 	return s.ending(&end, old)

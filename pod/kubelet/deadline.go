@@ -43,8 +43,8 @@ func (s *podSync) noteDeadline() {
 	s.becauseDeadline()
 }
 
-// deadlineNoted reports whether an earlier Sync already saw the deadline pass and told the
-// containers to stop.
+// deadlineNoted reports whether an earlier Sync already stopped the containers because the pod
+// exceeded activeDeadlineSeconds.
 func (s *podSync) deadlineNoted() bool {
 	since, _ := s.stoppingSince()
 	return s.stoppedBefore && !since.Before(s.deadline(*s.old.StartTime))

@@ -26,8 +26,7 @@ func (s *podSync) noteRun(i int, old *pod.ContainerStatus) {
 	}
 }
 
-// shownBy reports whether the status describes this run of the container rather than an earlier
-// run.
+// shownBy reports whether the container status old describes the run r, not an earlier run.
 func (r *Run) shownBy(old *pod.ContainerStatus) bool {
 	if old == nil || old.RestartCount < r.Number-1 {
 		return false
@@ -38,7 +37,7 @@ func (r *Run) shownBy(old *pod.ContainerStatus) bool {
 	return r.endShownBy(old)
 }
 
-// endShownBy reports whether the status shows how this run ended.
+// endShownBy reports whether the container status old already shows the exit of the run r.
 func (r *Run) endShownBy(old *pod.ContainerStatus) bool {
 	if old == nil || old.RestartCount < r.Number-1 || r.State != Exited {
 		return false
@@ -52,9 +51,9 @@ func (r *Run) endShownBy(old *pod.ContainerStatus) bool {
 
 func sameSecond(a, b time.Time) bool { return a.Unix() == b.Unix() }
 
-// noteCrashWait records the reason for a new crash-loop back-off, and records the BackOff event
-// once the status shows the back-off. After a failed start, that happens a moment later. A real
-// kubelet repeats the event on every sync during the back-off.
+// noteCrashWait adds the explanation for a new crash-loop back-off and records its BackOff event.
+// After a failed start, the event is delayed until the status shows the back-off. A real kubelet
+// repeats the event on every sync during the back-off.
 func (s *podSync) noteCrashWait(i int, old *pod.ContainerStatus, wait step) {
 	r := s.run(i)
 	known := r.endShownBy(old) && (old.State.Waiting != nil || s.initSucceeded(i) || s.cadence != nil)
@@ -82,8 +81,9 @@ func (s *podSync) notePullWait(i int, old *pod.ContainerStatus, wait step) {
 	}
 }
 
-// pendingPullEvents reports whether a pull failure and a pull back-off still need their events. With a
-// Cadence the status lags behind, so every Sync records an event.
+// pendingPullEvents reports whether the events for a failed image pull and for its back-off have
+// yet to be recorded. shown is the waiting reason in the container's status. With a Cadence the
+// status lags, so every Sync records an event.
 func (s *podSync) pendingPullEvents(r *Run, shown string) (hasFailed, backsOff bool) {
 	switch {
 	case s.cadence != nil:
@@ -112,8 +112,8 @@ func (s *podSync) noteConfigError(i int, old *pod.ContainerStatus) {
 	}
 }
 
-// configErrorShownBy reports whether the status shows a ConfigError. If the error's reason is
-// ContainerCreating, only the message distinguishes it from an ordinary start.
+// configErrorShownBy reports whether the container status old shows that the container could not be
+// created. If the reason is ContainerCreating, only the message tells that from a normal start.
 func (r *Run) configErrorShownBy(old *pod.ContainerStatus) bool {
 	return waitingReason(old) == r.configReason() && (r.ConfigReason == "" || old.State.Waiting.Message != "")
 }

@@ -18,8 +18,8 @@ func init() { share.NewKubelet = func() any { return new(pool) } }
 // The zero pool is ready for use. It is not safe for concurrent use.
 type pool struct {
 	parts share.Pool
-	// latest caches the results of the most recent Syncs. In a Job with many pods, most pods are in
-	// a state that another pod was just in.
+	// latest caches the results of the most recent Syncs. The pods of a large Job pass through the
+	// same states at the same time, so a few entries are enough.
 	latest [4]remembered
 	next   int // index of the entry in latest to overwrite next
 }
@@ -50,9 +50,8 @@ type remembered struct {
 	decision Decision
 }
 
-// situation is the cache key for a Sync. It holds every input to the decision for a
-// single-container pod that is not being deleted. Decisions with a message that names the pod are
-// not cached.
+// situation is the cache key for the result of a Sync. It holds all inputs for a single-container
+// pod that is not being deleted. Results that contain the pod's name are not cached.
 type situation struct {
 	kubelet    Kubelet
 	now        time.Time
@@ -78,8 +77,7 @@ type statusKey struct {
 	nContainers        int
 }
 
-// find fills in the situation from an observation and reports whether the pod's decision can be
-// cached.
+// find builds the cache key from an Observation, and reports whether the Decision can be cached.
 func (in *situation) find(k Kubelet, o *Observation) bool {
 	p, old := o.Pod, &o.Pod.Status
 	if o.Eviction != nil || len(p.Spec.Containers) != 1 || len(p.Spec.InitContainers) != 0 || len(o.Runs) != 1 ||
@@ -107,7 +105,7 @@ func first[T any](list []T) *T {
 	return &list[0]
 }
 
-// recall returns the cached decision for a situation, or nil if there is none.
+// recall returns the Decision cached under the given key, or nil if there is none.
 func (p *pool) recall(in *situation) *Decision {
 	for i := range p.latest {
 		if p.latest[i].in == *in {
@@ -117,7 +115,7 @@ func (p *pool) recall(in *situation) *Decision {
 	return nil
 }
 
-// remember caches a decision for other pods in the same situation.
+// remember caches a Decision for other pods with the same cache key.
 func (p *pool) remember(in *situation, d *Decision) {
 	p.latest[p.next] = remembered{*in, *d}
 	p.next = (p.next + 1) % len(p.latest)

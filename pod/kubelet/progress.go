@@ -4,21 +4,21 @@ import "github.com/jobsim/jobsim/pod"
 
 // progress describes how far a pod has advanced through its init and regular containers.
 type progress struct {
-	// next is the init container to start next, or -1.
+	// next is the index of the init container to start next, or -1 if there is none.
 	next int
-	// last is the last init container that has run, or -1.
+	// last is the index of the last init container that has run, or -1 if none has.
 	last int
-	// broken is the init container that failed and will not be restarted, or -1.
+	// broken is the index of an init container that failed permanently, or -1 if none has.
 	broken int
 	// initialized is true if initialization is complete, so the regular containers may run.
 	initialized bool
 	// finished is true if every regular container has exited and will not be restarted.
 	finished bool
-	// elsewhere is true if the pod finished on an earlier machine with the same node name and never
-	// had a sandbox on this machine.
+	// elsewhere is true if the pod had already finished when its node's machine was replaced, so it
+	// never had a sandbox on the new machine.
 	elsewhere bool
-	// stranded is true if the pod lost its sandbox and will not get a new sandbox, so no container
-	// can start.
+	// stranded is true if a reboot destroyed the pod's sandbox and restartPolicy Never prevents a
+	// new sandbox, so no container can start.
 	stranded bool
 }
 
@@ -111,9 +111,9 @@ func (s *podSync) endedForGood(i int) bool {
 	return r.State == Exited && !s.pod.Spec.ContainerShouldRestart(s.container(i), r.ExitCode) && !s.isReplaced(i)
 }
 
-// endedElsewhere reports whether the status shows that the container exited on an earlier machine
-// with the same node name, and it will not be restarted (upstream: getPhase). A container that was
-// still running on that machine counts as lost.
+// endedElsewhere reports whether the container exited before the node's machine was replaced, and
+// will not be restarted (upstream: getPhase). A container that was still running at the replacement
+// is treated as having exited with code 137.
 func (s *podSync) endedElsewhere(i int) bool {
 	if s.run(i).Number > 0 {
 		return false
@@ -122,8 +122,8 @@ func (s *podSync) endedElsewhere(i int) bool {
 	return end != nil && !s.pod.Spec.ContainerShouldRestart(s.container(i), end.ExitCode)
 }
 
-// endShown returns the last terminated state in the status of a container that has not run on this
-// node, or nil if the container has never run.
+// endShown returns the latest exit recorded in the status of a container that has not run on the
+// node's current machine, or nil if the container has never run.
 func (s *podSync) endShown(i int) *pod.ContainerStateTerminated {
 	old := s.oldStatus(i)
 	switch {
@@ -137,11 +137,10 @@ func (s *podSync) endShown(i int) *pod.ContainerStateTerminated {
 	return old.LastTerminationState.Terminated
 }
 
-// beginsAnew reports whether a container with restartPolicy Never runs again after a reboot anyway.
-// That happens if the pod gets a new sandbox for its other containers, because the kubelet then
-// starts every container except run-once containers that succeeded. If the pod has init containers,
-// the new sandbox starts only those, and the container's own policy applies afterwards (upstream:
-// computePodActions).
+// beginsAnew reports whether a reboot restarts a container despite the container's own
+// restartPolicy Never. When the kubelet recreates the sandbox, it starts every container except
+// run-once containers that succeeded. This does not apply to a pod with init containers, whose new
+// sandbox starts only the init containers (upstream: computePodActions).
 func (s *podSync) beginsAnew(i int) bool {
 	return s.run(i).Former && s.inits == 0 && s.pod.Spec.RestartPolicy != pod.RestartNever &&
 		s.pod.Spec.RestartPolicyOf(s.container(i)) == pod.RestartNever

@@ -26,8 +26,8 @@ func (r *Run) Restart() {
 	r.Found = !r.alive()
 }
 
-// restartGrace is how long a container must have been running before a kubelet restart to keep its
-// probe results (upstream: kubeletRestartGracePeriod).
+// restartGrace is the minimum time that a container must have been running for its probe results to
+// survive a kubelet restart (upstream: kubeletRestartGracePeriod).
 const restartGrace = 10 * time.Second
 
 // Restart resets the probe's counters after the kubelet restarted at time now.
@@ -52,8 +52,8 @@ func (p *Probing) Restart(r *Run, now time.Time) {
 	}
 }
 
-// resultsKept holds the initial probe results for a container that keeps its state across a kubelet
-// restart.
+// resultsKept holds, by probe kind, the results that a restarted kubelet assumes for a container
+// that has been running for at least restartGrace.
 var resultsKept = [...]ProbeResult{StartupProbe: ProbeSuccess, LivenessProbe: ProbeSuccess, ReadinessProbe: ProbeAsPod}
 
 // isReady reports whether a container that has started is ready.

@@ -39,8 +39,8 @@ const (
 	restartBegun
 )
 
-// findRestart returns the pod's restartStage. The AllContainersRestarting condition records whether
-// a restart is in progress.
+// findRestart returns how far a RestartAllContainers action has progressed in the pod. The
+// AllContainersRestarting condition records whether the action is in progress.
 func (s *podSync) findRestart() restartStage {
 	if !s.pod.Spec.AllContainersCouldRestart() || s.terminal {
 		return restartNone
@@ -68,8 +68,9 @@ func (s *podSync) isRestartingAll() bool {
 	return s.restart == restartBegins || s.restart == restartGoesOn
 }
 
-// restartAll stops the next running container, taking init containers last. Once all have stopped,
-// it tells the node to discard their runs (upstream: getContainersToReset). No back-off applies.
+// restartAll performs one step of a RestartAllContainers action: it stops the next running
+// container, init containers last. Once all have stopped, it tells the node to remove them
+// (upstream: getContainersToReset). No back-off applies.
 func (s *podSync) restartAll() {
 	stopped := 0 // position after the last container that was told to stop
 	for n := range s.size {
@@ -97,11 +98,12 @@ func (s *podSync) restartAll() {
 	}
 }
 
-// inTurn returns the index of the n-th container in stop order.
+// inTurn returns the index of the n-th container that a RestartAllContainers action stops. Regular
+// containers come before init containers.
 func (s *podSync) inTurn(n int) int { return (s.inits + n) % s.size }
 
-// noteEnded records Killing events for the containers at positions [from, to) in stop order that
-// were running when the restart was triggered but have since exited on their own.
+// noteEnded records Killing events for containers that exited on their own during a
+// RestartAllContainers action. It checks the positions [from, to) in the order of inTurn.
 func (s *podSync) noteEnded(from, to int) {
 	var decided time.Time
 	for i := range s.size {
@@ -117,9 +119,9 @@ func (s *podSync) noteEnded(from, to int) {
 	}
 }
 
-// delaysInstantRestart reports whether the restart must be delayed because a run took zero time. The delay
-// lasts until a real kubelet's next sync. Without it, a pod that restarts all its containers
-// endlessly would never let time advance.
+// delaysInstantRestart reports whether a RestartAllContainers action must wait because a container
+// exited as soon as it started. The wait lasts until a real kubelet's next sync. Without it, a pod
+// that restarts endlessly would keep simulated time from advancing.
 func (s *podSync) delaysInstantRestart() bool {
 	for i := range s.size {
 		r := s.run(i)
@@ -132,9 +134,9 @@ func (s *podSync) delaysInstantRestart() bool {
 	return false
 }
 
-// restartingAll computes the AllContainersRestarting condition. It returns the zero Finding if the
-// pod has no RestartAllContainers rule, because such a pod lacks the condition. The condition can
-// remain true in the final status of a pod that was deleted before it was initialized.
+// restartingAll computes the AllContainersRestarting condition. It returns the zero value, which
+// omits the condition, if the pod has no RestartAllContainers rule. The condition can remain true
+// in the final status of a pod that was deleted before it was initialized.
 func (s *podSync) restartingAll(p pod.Phase) share.Finding {
 	switch {
 	case !s.pod.Spec.AllContainersCouldRestart():
@@ -149,9 +151,9 @@ func (s *podSync) restartingAll(p pod.Phase) share.Finding {
 	return share.Finding{Status: jobsim.ConditionFalse}
 }
 
-// waitedUnseen reports whether a removed sidecar was in crash-loop back-off although its status
-// showed it as terminated, which happens after exit code 0. The back-off reason outlives the
-// container (upstream: ReasonCache).
+// waitedUnseen reports whether a sidecar was in crash-loop back-off when RestartAllContainers
+// removed it, although its status showed it as terminated with exit code 0. The kubelet still shows
+// the back-off reason after the removal (upstream: ReasonCache).
 func (s *podSync) waitedUnseen(sidecar int, old *pod.ContainerStatus) bool {
 	end := old.State.Terminated
 	return end != nil && end.ExitCode == 0 && !s.container(sidecar).RestartsAllContainers(0) &&

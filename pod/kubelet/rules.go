@@ -87,8 +87,8 @@ func (s *podSync) because(rule *jobsim.Rule, text string, args ...jobsim.Arg) *j
 	return &s.why[len(s.why)-1]
 }
 
-// becauseWait adds the reason for a wait that ends at until. Every Sync during the wait gives the
-// same reason.
+// becauseWait adds to Decision.Why the explanation of a back-off that ends at until. Every Sync
+// during the back-off gives the same explanation.
 func (s *podSync) becauseWait(until time.Time, rule *jobsim.Rule, text string, args ...jobsim.Arg) {
 	if s.cadence != nil {
 		text += ", at the earliest"

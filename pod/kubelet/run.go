@@ -130,7 +130,8 @@ type Run struct {
 	ConfigReason string
 }
 
-// configReason returns the reason of the container's latest ConfigError.
+// configReason returns the waiting reason to show for a container that cannot be created. The
+// default is CreateContainerConfigError.
 func (r *Run) configReason() string {
 	return cmp.Or(r.ConfigReason, pod.ReasonCreateContainerConfigError)
 }

@@ -78,8 +78,8 @@ func (s *podSync) step(i int) step {
 	return step{stage: stageStart, entry: crash}
 }
 
-// pullAgain returns the step that follows a failed pull. Both the back-off and the expiry of
-// earlier failures are measured from the time of the failure.
+// pullAgain returns the next step after a failed image pull: wait in back-off, or pull again. The
+// back-off and the expiry of earlier failures are measured from the time of the failure.
 func (s *podSync) pullAgain(r *Run) step {
 	entry := s.k.ImagePull.Next(r.ImagePull, r.PullFailed, r.PullFailed)
 	if left := s.k.ImagePull.Wait(entry, r.PullFailed, s.now); left > 0 {

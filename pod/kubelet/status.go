@@ -60,14 +60,14 @@ func (s *podSync) runAgain(inits []pod.ContainerStatus) bool {
 	return false
 }
 
-// hidesSandbox reports whether the pod gets a new sandbox that the status cannot show, because the
-// same status would show a finished init container running again.
+// hidesSandbox reports whether the sandbox that is created after a reboot must be left out of the
+// status. That status would show a finished init container running again, which is not allowed.
 func (s *podSync) hidesSandbox() bool {
 	return s.renewsSandbox() && s.inits > 0 && s.isWithheld(0, s.oldStatus(0))
 }
 
-// isWithheld reports whether a new run of the container must be left out of the status. That is the
-// case for an init container whose status says that it exited and will not be restarted.
+// isWithheld reports whether the container is an init container whose status shows a final exit. If
+// it runs again, as after a reboot, the new run must be left out of the status.
 func (s *podSync) isWithheld(i int, old *pod.ContainerStatus) bool {
 	if i >= s.inits || old == nil || old.State.Terminated == nil {
 		return false
@@ -76,10 +76,9 @@ func (s *podSync) isWithheld(i int, old *pod.ContainerStatus) bool {
 	return !spec.ContainerShouldRestart(s.container(i), old.State.Terminated.ExitCode) && !spec.AllContainersCouldRestart()
 }
 
-// mustShowEnd reports whether an init container whose new run is withheld from the status has
-// exited again. That exit must be written in a separate status update before the container
-// restarts, because the API server allows a restart after a failure but not after the earlier
-// success.
+// mustShowEnd reports whether an init container that succeeded before a reboot has run and exited
+// again, and the status does not show the new exit yet. The exit needs its own status update before
+// a restart, because the API server rejects a restart that follows a success.
 func (s *podSync) mustShowEnd(i int, old *pod.ContainerStatus) bool {
 	r := s.run(i)
 	return s.isWithheld(i, old) && r.State == Exited && !r.Former && !r.endShownBy(old)
@@ -121,8 +120,8 @@ func (s *podSync) write(next *pod.Status, found pod.Phase) {
 	}
 }
 
-// keep returns old if fresh is the same slice, and otherwise an immutable version of fresh from the
-// pool.
+// keep returns the container statuses to store in the pod. It returns old if fresh is the same
+// slice. Otherwise it returns an immutable copy of fresh, which other pods may share.
 func (s *podSync) keep(old, fresh []pod.ContainerStatus) []pod.ContainerStatus {
 	switch {
 	case sameSlice(old, fresh):

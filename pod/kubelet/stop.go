@@ -14,8 +14,8 @@ const minimumGraceSeconds = 2
 // immediateEvictionGracePeriodSeconds). Each of its containers still gets minimumGraceSeconds.
 const evictionGraceSeconds = 1
 
-// stop tells a container to stop unless it is already stopping. Sidecars wait for their turn, and
-// all other containers stop at once. Every Killing event is recorded when the pod begins to stop.
+// stop tells a container to stop unless it is already stopping. Sidecars stop last, in reverse
+// order, and other containers at once. All Killing events are recorded when the pod begins to stop.
 func (s *podSync) stop(i int) {
 	if r := s.run(i); !r.alive() || r.Stopping || s.waitsToStop() {
 		return
@@ -37,8 +37,9 @@ func (s *podSync) stop(i int) {
 	s.order(a)
 }
 
-// stopAfter returns the action that stops a container after it has waited for its turn. The preStop
-// hook runs during that wait, and both count against graceSeconds (upstream: killContainer).
+// stopAfter returns the Action that stops the i-th container. waited is how long a sidecar has
+// waited for other containers to exit. The preStop hook runs concurrently with that wait, and the
+// longer of the two is deducted from graceSeconds (upstream: killContainer).
 func (s *podSync) stopAfter(i int, waited time.Duration, graceSeconds int64) Action {
 	hook := s.hookSeconds(i, graceSeconds)
 	left := graceSeconds - max(hook, int64(waited/time.Second))
@@ -69,10 +70,10 @@ func (s *podSync) waitsForHook(i int) bool {
 	return true
 }
 
-// isTurn reports whether a sidecar may stop now. A sidecar waits for the regular containers and for
-// the next sidecar, so sidecars stop in reverse start order. It does not wait for a sidecar that
-// was not running when the pod began to stop. If the next sidecar has exited since then, it waits
-// until that sidecar's turn would have come (upstream: newTerminationOrdering).
+// isTurn reports whether a sidecar may stop now, in a pod that began to stop at since. A sidecar
+// waits for the regular containers and then for the later sidecars, so sidecars stop in reverse
+// start order. The chain of waiting ends at a sidecar that was not running at since, but not at a
+// sidecar that exited later (upstream: newTerminationOrdering).
 func (s *podSync) isTurn(sidecar int, since time.Time) bool {
 	next := s.nextSidecar(sidecar)
 	if next < s.inits && s.run(next).alive() { // checked first so that only one sidecar scans all containers

@@ -88,10 +88,10 @@ type podSync struct {
 	overdue  bool // the pod's own deadline has passed
 	terminal bool // the observed status has a terminal phase
 	stopping bool // no more containers may be started
-	alive    bool // a container runs or is starting, or the kubelet waits for its preStop hook or for a relist
+	alive    bool // a container is running or starting, or a preStop hook or runtime poll is pending
 	// stoppedBefore is true if an earlier Sync told containers to stop permanently.
 	stoppedBefore bool
-	firstStopped  *Run      // the first run that was told to stop, or nil if none was told before now
+	firstStopped  *Run      // the container run that was told to stop first, or nil if none was before now
 	lastEnd       time.Time // time of the latest container exit, ignoring sidecars that exited on their own
 	ended         bool      // the pod is stopping and no container is alive
 	progress      progress
@@ -138,8 +138,7 @@ func (s *podSync) findStage() {
 	s.ended = s.stopping && !s.alive
 }
 
-// readRuns computes the fields that summarize all runs, so that the runs are scanned only once per
-// Sync.
+// readRuns sets alive, stoppedBefore, firstStopped and lastEnd in one pass over the containers.
 func (s *podSync) readRuns() {
 	first := s.now
 	for i := range s.size {
@@ -155,8 +154,8 @@ func (s *podSync) readRuns() {
 	}
 }
 
-// hadFailed reports whether the pod was already ending before an eviction could take effect: it is
-// terminal, it passed its deadline, or an init container failed.
+// hadFailed reports whether an eviction comes too late to affect the pod, because the pod is
+// terminal, has passed its deadline, or has a failed init container.
 func (s *podSync) hadFailed() bool {
 	return s.terminal || s.overdue && s.deadlineNoted() ||
 		s.progress.broken >= 0 && !s.run(s.progress.broken).Stopping
@@ -211,7 +210,7 @@ func (s *podSync) act() {
 // container returns the i-th container, in the order of Observation.Runs.
 func (s *podSync) container(i int) *pod.Container { return s.pod.Spec.Container(i) }
 
-// noRun is the placeholder for a Run that the caller did not provide. It is never modified.
+// noRun is the read-only zero Run, used for a container that is missing from Observation.Runs.
 var noRun Run
 
 func (s *podSync) run(i int) *Run {
@@ -221,7 +220,6 @@ func (s *podSync) run(i int) *Run {
 	return &noRun
 }
 
-// isSidecar reports whether the i-th container is a sidecar.
 func (s *podSync) isSidecar(i int) bool { return i < s.inits && s.container(i).IsSidecar() }
 
 // startFirst is the action list of nearly every pod's first Sync, which starts the pod's only

@@ -44,8 +44,8 @@ func endAll(statuses []pod.ContainerStatus, n int) []pod.ContainerStatus {
 	return statuses
 }
 
-// reached returns the number of init containers that the pod reached. It counts up to the last init
-// container that has run, and always includes the first.
+// reached returns how many init containers the pod has tried to run: the position of the last init
+// container that has run, counted from 1. The first init container always counts.
 func reached(inits []pod.ContainerStatus) int {
 	for n := len(inits); n > 0; n-- {
 		if c := &inits[n-1]; c.State.Waiting == nil || c.LastTerminationState.Terminated != nil {

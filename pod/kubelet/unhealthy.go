@@ -36,9 +36,9 @@ func (r *Run) isUnhealthy() bool {
 
 func (r *Run) hasFailedProbe() bool { return r.Liveness == ProbeFailure || r.Startup == ProbeFailure }
 
-// findUnhealthy returns the container that is being stopped for a failed probe, or else the next
-// container to stop, or nil if there is none. Containers that were marked in the same Sync come
-// first, even if they have since exited on their own.
+// findUnhealthy returns the container to stop for a failed probe, or nil if there is none. Such
+// containers stop one at a time. A container that is already stopping comes first, then containers
+// that an earlier Sync queued for stopping, even if they have since exited.
 func (s *podSync) findUnhealthy() *failedProbe {
 	found := -1
 	for n := range s.size {
@@ -57,10 +57,9 @@ func (s *podSync) findUnhealthy() *failedProbe {
 	return &failedProbe{found, StartupProbe}
 }
 
-// probeKillOrder returns the index of the n-th container in the order used to stop containers that
-// failed a probe: sidecars in reverse order, then regular containers. Upstream iterates over a map
-// (ContainersToKill in computePodActions). With two entries, that gives insertion order seven times
-// out of eight.
+// probeKillOrder returns the index of the n-th container to stop if several fail their probes:
+// sidecars in reverse order, then regular containers. Upstream's order is random (the map
+// ContainersToKill in computePodActions); for two containers it is this order seven times in eight.
 func (s *podSync) probeKillOrder(n int) int {
 	if n < s.inits {
 		return s.inits - 1 - n
@@ -113,9 +112,9 @@ func (s *podSync) stoppedPodForProbe() bool {
 	return false
 }
 
-// abandon discards the sandbox of a pod that was stopped for a failed probe but is not finished,
-// because a restart rule matches the container's exit code. The pod then behaves as after a reboot:
-// with restartPolicy Never, nothing starts again.
+// abandon returns the actions that discard the pod's sandbox. It is used if a failed probe stopped
+// the whole pod, but a restart rule matches the container's exit code, so the pod is not finished.
+// As after a reboot, nothing starts again if the pod has restartPolicy Never.
 func (s *podSync) abandon() []Action {
 	for i := range s.size {
 		s.order(Action{Kind: Abandon, Container: i})
@@ -129,8 +128,8 @@ func (s *podSync) neverRestarts(i int) bool {
 	return s.pod.Spec.RestartPolicyOf(s.container(i)) == pod.RestartNever
 }
 
-// replace stops the container that failed a probe and marks any other containers that failed a
-// probe. They are stopped one at a time.
+// replace stops one container that failed a probe. Other containers that failed a probe are queued
+// with a Mark action, and later Syncs stop them one at a time.
 func (s *podSync) replace() {
 	i := s.unhealthy.container
 	if r := s.run(i); r.Replacing && !r.Marked {
@@ -162,9 +161,8 @@ func (s *podSync) replace() {
 }
 
 // isReplaced reports whether the container was just stopped for a failed probe and restarts
-// immediately, regardless of its exit code. The back-off is then measured from the end of the
-// previous run (upstream: SyncPod kills and starts containers based on the same earlier status;
-// doBackOff).
+// immediately, regardless of its exit code. Its back-off is measured from the previous exit, not
+// this exit, because upstream's SyncPod calls doBackOff with the status from before the kill.
 func (s *podSync) isReplaced(i int) bool {
 	return s.wasStopped(i) && !s.backsOff(i)
 }

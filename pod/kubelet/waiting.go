@@ -30,8 +30,8 @@ func waitingReason(old *pod.ContainerStatus) string {
 	return old.State.Waiting.Reason
 }
 
-// held returns the waiting state in the observed status if it belongs to the container's newest
-// run, and nil otherwise. The kubelet keeps showing why a start failed until the container starts
+// held returns the waiting state to carry over from the container status old, or nil if that state
+// is out of date. The kubelet keeps showing why a start failed until the container starts
 // (upstream: the reason cache).
 func (s *podSync) held(i int, old *pod.ContainerStatus) *pod.ContainerStateWaiting {
 	r := s.run(i)

@@ -12,19 +12,19 @@ type noteKind uint8
 
 const (
 	notePulling          noteKind = iota
-	notePulled                    // the detail is the pull duration and image size
+	notePulled                    // the event's detail argument is the pull duration and image size
 	notePresent                   // the image is on the node already
-	notePullFailed                // the detail is the error
+	notePullFailed                // the event's detail argument is the pull error
 	notePullBackOff               // the image pull is in back-off
 	noteNeverPull                 // the image is absent and must not be pulled
 	noteCreated                   //
 	noteStarted                   //
-	noteError                     // a container does not start; the detail is the error
+	noteError                     // a container failed to start; the detail argument is the error
 	noteBackOff                   // the restart is in back-off
 	noteKilling                   // the container is ordered to stop
-	noteProbeFailed               // the detail names the probe and its error
-	noteUnhealthy                 // the container is stopped for a failed probe, which the detail names
-	noteSandboxChanged            // the machine was rebooted
+	noteProbeFailed               // a probe failed; the detail argument names the probe and its error
+	noteUnhealthy                 // the container is stopped because a probe failed
+	noteSandboxChanged            // the pod's sandbox is recreated after a node reboot
 	noteRestartingAll             // the container is stopped by a RestartAllContainers action
 	noteDeadlineExceeded          // the pod exceeded activeDeadlineSeconds
 )
