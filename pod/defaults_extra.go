@@ -8,11 +8,13 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/image"
 )
 
-// A filler sets default values in two passes, because the value may be shared with a template.
-// The first pass only finds out whether a default is missing. The second writes to a copy.
+// A filler applies API defaults to a struct that may be shared with a pod template. In the first
+// pass it only sets missing if a default is absent. In the second pass, with writes set, it stores
+// the defaults in a copy.
 type filler struct{ writes, missing bool }
 
-// filled returns p if it has all its defaults, and otherwise a copy that has them.
+// filled applies the defaults that fill sets, without modifying *p. It returns p if no default is
+// missing, and otherwise a deep copy with the defaults.
 func filled[T any](p *T, fill func(*T, *filler)) *T {
 	if p == nil {
 		return nil
@@ -26,8 +28,8 @@ func filled[T any](p *T, fill func(*T, *filler)) *T {
 	return p
 }
 
-// set records that a default is missing if *to differs from value. In the writing pass, it also
-// stores value.
+// set stores the default value in *to if f.writes is true. In either case, it sets f.missing if *to
+// differed from value.
 func set[T comparable](f *filler, to *T, value T) {
 	if *to == value {
 		return
@@ -159,8 +161,8 @@ func (l *Lifecycle) fill(f *filler) {
 	}
 }
 
-// withHostPorts returns the containers of a pod on the host network, where the hostPort of each
-// port defaults to its containerPort. The list is replaced if it changes.
+// withHostPorts defaults each hostPort to its containerPort, for a pod on the host network. It
+// returns a copy of containers if anything changes.
 func withHostPorts(containers []Container) []Container {
 	return replacing(containers, func(c *Container) **ExtraContainer { return &c.Extra }, func(e *ExtraContainer, f *filler) {
 		for i, port := range e.Ports {
@@ -169,8 +171,8 @@ func withHostPorts(containers []Container) []Container {
 	})
 }
 
-// replacing sets the defaults of one pointer field in each item. The list may be shared, so it
-// returns a copy if an item changes.
+// replacing applies API defaults, using fill, to the struct that fieldOf selects in each element of
+// list. list may be shared with a template, so it returns a copy if an element changes.
 func replacing[Item, T any](list []Item, fieldOf func(*Item) **T, fill func(*T, *filler)) []Item {
 	copied := false
 	for i := range list {

@@ -220,8 +220,8 @@ func decode(data []byte) (value any, err error) {
 	return value, err
 }
 
-// unmarshal is like [json.Unmarshal], but accepts a number or boolean for a string. sigs.k8s.io/yaml
-// makes that conversion for plain structs, and leaves it to types that have an UnmarshalJSON method.
+// unmarshal is like [json.Unmarshal], but accepts a number or boolean for a string field.
+// sigs.k8s.io/yaml does the same for plain structs, but not for types with an UnmarshalJSON method.
 func unmarshal[T any](data []byte, to *T) error {
 	err := json.Unmarshal(data, to)
 	if _, wrongType := errors.AsType[*json.UnmarshalTypeError](err); !wrongType {
@@ -247,8 +247,9 @@ func marshal(value any) ([]byte, error) {
 	return bytes.TrimSpace(b.Bytes()), err
 }
 
-// unmarshalWithExtra decodes data into plain and into a copy of *extra, which may be shared. It
-// sets *extra to that copy, or to nil if the copy is empty.
+// unmarshalWithExtra decodes one JSON object into two structs: plain, for the main fields of a Spec
+// or Container, and *extra, for its Extra fields. *extra may be shared, so it is replaced by a
+// copy, or by nil if no Extra field is set.
 func unmarshalWithExtra[P, E any](data []byte, plain *P, extra **E) error {
 	if err := unmarshal(data, plain); err != nil {
 		return err

@@ -43,7 +43,8 @@ func (c *Container) PreStopSeconds() int64 {
 	return c.Lifecycle.PreStop.Sleep.Seconds
 }
 
-// validateLifecycle follows upstream's validateLifecycle, validateHandler and validateSleepAction.
+// validateLifecycle validates a container's postStart and preStop hooks (upstream:
+// validateLifecycle, validateHandler, validateSleepAction).
 func validateLifecycle(errs *field.Errors, p field.Path, l *Lifecycle, graceSeconds *int64) {
 	if l != nil {
 		validateHook(errs, p.Child("postStart"), l.PostStart, graceSeconds)

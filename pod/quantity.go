@@ -118,14 +118,13 @@ func (q Quantity) isMultipleOf(size Quantity) bool {
 	return new(big.Int).Rem(units(q), units(size)).Sign() == 0
 }
 
-// isNegative reports whether the quantity is below 0.
 func (q Quantity) isNegative() bool { return q.amount().nano.Sign() < 0 }
 
 // amount is a parsed Quantity: its numeric value and its format.
 type amount struct {
 	nano   *big.Int // the value in billionths, which is the finest precision of a quantity
 	format quantityFormat
-	// isCanonical is true if the original string is kept rather than reformatted.
+	// isCanonical is true if the API server keeps the quantity's original spelling.
 	isCanonical bool
 }
 
@@ -269,8 +268,8 @@ func (n number) isSmall(exponent int, format quantityFormat) bool {
 	return len(n.whole+n.fraction) <= maxDigits && exponent-len(n.fraction) >= -9
 }
 
-// isKept reports whether upstream treats the original string as canonical and keeps it. That
-// includes some strings that are not strictly canonical, such as "+1", "1.500" and "1025Ki".
+// isKept reports whether the API server keeps the quantity's original spelling. It keeps canonical
+// strings, and also some others, such as "+1", "1.500" and "1025Ki".
 func (n number) isKept(digits *big.Int, exponent int, format quantityFormat) bool {
 	if format == binarySI {
 		return n.isSmall(exponent, format) && exponent%10 == 0 && digits.Int64()&7 != 0
@@ -343,7 +342,8 @@ func removeFactors(n, factor *big.Int) (*big.Int, int) {
 	}
 }
 
-// suffixOf returns the suffix for a power. Like upstream, it returns "" if there is none.
+// suffixOf returns the quantity suffix, such as "k" or "Mi", for a power of 10 or 2. Like upstream,
+// it returns "" if there is none.
 func suffixOf(suffixes map[string]int, power int) string {
 	for suffix, n := range suffixes {
 		if n == power {

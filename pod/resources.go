@@ -95,6 +95,6 @@ func isWholePages(name string, q Quantity) bool {
 	return q.isMultipleOf(size)
 }
 
-// mayExceedRequest reports whether a limit may be above the request (upstream:
+// mayExceedRequest reports whether the named resource may have a limit above its request (upstream:
 // helper.IsOvercommitAllowed).
 func mayExceedRequest(name string) bool { return isNativeResource(name) && !isHugePages(name) }

@@ -48,7 +48,7 @@ func validateKeyRef(errs *field.Errors, p field.Path, r *KeySelector) {
 	}
 }
 
-// validateEnvFrom follows upstream's ValidateEnvFrom.
+// validateEnvFrom validates a container's envFrom sources (upstream: ValidateEnvFrom).
 func validateEnvFrom(errs *field.Errors, p field.Path, sources []EnvFromSource) {
 	for i, s := range sources {
 		at := p.Index(i)
@@ -94,7 +94,8 @@ var (
 	byteDivisors        = []string{"1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"}
 )
 
-// validateResourceFieldRef follows upstream's validateContainerResourceFieldSelector.
+// validateResourceFieldRef validates a downward API resourceFieldRef (upstream:
+// validateContainerResourceFieldSelector).
 func validateResourceFieldRef(errs *field.Errors, p field.Path, r *ResourceFieldSelector, inVolume bool) {
 	list, name, _ := strings.Cut(r.Resource, ".")
 	known := slices.Contains(selectableResources, r.Resource) || (list == "limits" || list == "requests") && isHugePages(name)
@@ -123,7 +124,7 @@ func validateResourceFieldRef(errs *field.Errors, p field.Path, r *ResourceField
 	}
 }
 
-// validateFieldRef follows upstream's validateObjectFieldSelector.
+// validateFieldRef validates a downward API fieldRef (upstream: validateObjectFieldSelector).
 func validateFieldRef(errs *field.Errors, p field.Path, r *ObjectFieldSelector, allowed []string) {
 	at := p.Child("fieldPath")
 	switch {
@@ -154,8 +155,9 @@ func validateFieldRef(errs *field.Errors, p field.Path, r *ObjectFieldSelector, 
 	}
 }
 
-// convertibleFields are the field paths that the API server knows (upstream:
-// ConvertDownwardAPIFieldLabel). A variable may refer to envFields, and a file in a volume to volumeFields.
+// convertibleFields lists all downward API field paths that the API server knows (upstream:
+// ConvertDownwardAPIFieldLabel). envFields lists the paths allowed in an environment variable, and
+// volumeFields the paths allowed in a volume.
 var (
 	convertibleFields = append([]string{
 		"metadata.annotations", "metadata.labels", "spec.restartPolicy", "spec.schedulerName", "status.phase",

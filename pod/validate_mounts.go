@@ -6,8 +6,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// validateMounts follows upstream's ValidateVolumeMounts, which reports some errors without the
-// index of the mount.
+// validateMounts validates a container's volumeMounts. Like upstream's ValidateVolumeMounts, it
+// reports some errors without the index of the mount.
 func validateMounts(errs *field.Errors, p field.Path, c *ExtraContainer, volumes volumesByName) {
 	if len(c.VolumeMounts) == 0 {
 		return
@@ -61,7 +61,7 @@ func validateMountModes(errs *field.Errors, p field.Path, m *VolumeMount, privil
 	}
 }
 
-// validateDevices follows upstream's ValidateVolumeDevices.
+// validateDevices validates a container's volumeDevices (upstream: ValidateVolumeDevices).
 func validateDevices(errs *field.Errors, p field.Path, c *ExtraContainer, volumes volumesByName) {
 	if len(c.VolumeDevices) == 0 {
 		return

@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// validatePorts follows upstream's validateContainerPorts.
+// validatePorts validates a container's ports (upstream: validateContainerPorts).
 func validatePorts(errs *field.Errors, p field.Path, ports []ContainerPort) {
 	seen := names{}
 	for i, port := range ports {
@@ -50,7 +50,8 @@ func validateHostPorts(errs *field.Errors, p field.Path, containers []Container)
 	}
 }
 
-// validateHostNetwork follows upstream's validatePodHostNetworkDeps.
+// validateHostNetwork checks that each hostPort equals its containerPort if the pod uses the host
+// network (upstream: validatePodHostNetworkDeps).
 func validateHostNetwork(errs *field.Errors, p field.Path, s *Spec) {
 	if !s.extra().HostNetwork {
 		return
@@ -71,7 +72,7 @@ func validateDNSPolicy(errs *field.Errors, p field.Path, policy string) {
 	supported(errs, p, enum(cmp.Or(policy, "ClusterFirst")), dnsPolicies)
 }
 
-// validateDNSConfig follows upstream's validatePodDNSConfig.
+// validateDNSConfig validates a pod's dnsConfig (upstream: validatePodDNSConfig).
 func validateDNSConfig(errs *field.Errors, p field.Path, c *DNSConfig, policy string) {
 	servers, searches := p.Child("nameservers"), p.Child("searches")
 	switch {
@@ -107,7 +108,7 @@ func validateDNSConfig(errs *field.Errors, p field.Path, c *DNSConfig, policy st
 	}
 }
 
-// validateHostnameOverride follows upstream's validatePodHostName.
+// validateHostnameOverride validates spec.hostnameOverride (upstream: validatePodHostName).
 func validateHostnameOverride(errs *field.Errors, p field.Path, e *ExtraSpec) {
 	if e.HostnameOverride == nil {
 		return

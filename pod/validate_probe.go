@@ -25,8 +25,8 @@ func (c *Container) probes() [3]fieldProbe {
 	return [...]fieldProbe{{"livenessProbe", c.LivenessProbe}, {"readinessProbe", c.ReadinessProbe}, {"startupProbe", c.StartupProbe}}
 }
 
-// validateProbes follows upstream's validateLivenessProbe, validateReadinessProbe and
-// validateStartupProbe.
+// validateProbes validates a container's probes (upstream: validateLivenessProbe,
+// validateReadinessProbe, validateStartupProbe).
 func validateProbes(errs *field.Errors, p field.Path, c *Container) {
 	for _, probe := range c.probes() {
 		if probe.Probe == nil {
@@ -109,7 +109,7 @@ func validateHTTPGet(errs *field.Errors, p field.Path, probe *Probe) {
 	}
 }
 
-// validatePort follows upstream's ValidatePortNumOrName.
+// validatePort validates a port number or port name (upstream: ValidatePortNumOrName).
 func validatePort(errs *field.Errors, p field.Path, port Port) {
 	p = p.Child("port")
 	if port.isName() {

@@ -60,7 +60,7 @@ func validateResources(errs *field.Errors, p field.Path, r *ResourceRequirements
 	}
 }
 
-// has reports whether isOfSort returns true for the name of any limited or requested resource.
+// has reports whether r has a request or limit for a resource whose name satisfies isOfSort.
 func (r *ResourceRequirements) has(isOfSort func(name string) bool) bool {
 	for _, list := range []ResourceList{r.Limits, r.Requests} {
 		for name := range list {
@@ -109,7 +109,7 @@ func validateResourceName(errs *field.Errors, p field.Path, given resourceName) 
 	}
 }
 
-// validateRequest checks a request against the limit of that resource.
+// validateRequest checks a resource request against the limit for the same resource.
 func validateRequest(errs *field.Errors, requests, limits field.Path, name string, q, limit Quantity, isLimited bool) {
 	mayDiffer := mayExceedRequest(name)
 	switch {

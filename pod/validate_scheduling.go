@@ -90,7 +90,8 @@ func validateNodeSelectorTerm(errs *field.Errors, p field.Path, t *NodeSelectorT
 	}
 }
 
-// validateNodeRequirement follows upstream's ValidateNodeSelectorRequirement.
+// validateNodeRequirement validates one matchExpressions item of a node selector term (upstream:
+// ValidateNodeSelectorRequirement).
 func validateNodeRequirement(errs *field.Errors, p field.Path, r *NodeSelectorRequirement, allowInvalidValues bool) {
 	values := p.Child("values")
 	switch r.Operator {
@@ -118,8 +119,8 @@ func validateNodeRequirement(errs *field.Errors, p field.Path, r *NodeSelectorRe
 	}
 }
 
-// validateNodeFieldRequirement follows upstream's
-// ValidateNodeFieldSelectorRequirement.
+// validateNodeFieldRequirement validates one matchFields item of a node selector term (upstream:
+// ValidateNodeFieldSelectorRequirement).
 func validateNodeFieldRequirement(errs *field.Errors, p field.Path, r *NodeSelectorRequirement) {
 	switch r.Operator {
 	case NodeSelectorIn, NodeSelectorNotIn:
@@ -179,10 +180,10 @@ func validateLabelKeys(errs *field.Errors, p field.Path, keys []string, s *jobsi
 	}
 }
 
-// validateKeysOfSelector checks that no key of matchLabelKeys appears twice in the label selector:
-// once from the user, and once in the expression that the API server merged in. As in upstream's
-// ValidateMatchLabelKeysAndMismatchLabelKeys, the error's path has the key's index directly after
-// the term.
+// validateKeysOfSelector rejects a key in an affinity term's matchLabelKeys that the user also put
+// in its labelSelector. The API server has already added each key to the selector once, so the
+// check is for a second occurrence (upstream: ValidateMatchLabelKeysAndMismatchLabelKeys, whose
+// error path it also copies).
 func validateKeysOfSelector(errs *field.Errors, p field.Path, t *PodAffinityTerm) {
 	if t.LabelSelector == nil {
 		return

@@ -13,7 +13,7 @@ var ipcSysctls = []string{
 	"kernel.sem", "kernel.shmall", "kernel.shmmax", "kernel.shmmni", "kernel.shm_rmid_forced", "kernel.msgmax", "kernel.msgmnb", "kernel.msgmni",
 }
 
-// validatePodSecurity follows upstream's validatePodSpecSecurityContext.
+// validatePodSecurity validates a pod's securityContext (upstream: validatePodSpecSecurityContext).
 func validatePodSecurity(errs *field.Errors, p field.Path, e *ExtraSpec) {
 	s := e.SecurityContext
 	if s == nil {
@@ -47,7 +47,8 @@ func validatePodSecurity(errs *field.Errors, p field.Path, e *ExtraSpec) {
 	optionalEnum(errs, p.Child("seLinuxChangePolicy"), s.SELinuxChangePolicy, "MountOption", "Recursive")
 }
 
-// validateSecurity follows upstream's ValidateSecurityContext, on a cluster that allows privileged containers.
+// validateSecurity validates a container's securityContext, assuming that the cluster allows
+// privileged containers (upstream: ValidateSecurityContext).
 func validateSecurity(errs *field.Errors, p field.Path, s *SecurityContext, hostUsers bool) {
 	if s == nil {
 		return

@@ -6,7 +6,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// validateSpread follows upstream's validateTopologySpreadConstraints.
+// validateSpread validates topologySpreadConstraints (upstream: validateTopologySpreadConstraints).
 func validateSpread(errs *field.Errors, p field.Path, constraints []TopologySpreadConstraint) {
 	last := map[[2]string]int{}
 	for i, c := range constraints {

@@ -28,11 +28,10 @@ func ValidateStatusUpdate(p, old *Pod) []*jobsim.FieldError {
 	})
 }
 
-// builtIn lists the condition types whose names need no validation. The API server skips three of
-// them, and the other names are known to be valid.
+// builtIn lists the standard pod condition types, whose names need no validation.
 var builtIn = []ConditionType{Scheduled, Ready, Initialized, ContainersReady, ReadyToStartContainers, DisruptionTarget}
 
-// validateConditions follows upstream's validatePodConditions.
+// validateConditions validates status.conditions (upstream: validatePodConditions).
 func validateConditions(errs *field.Errors, p field.Path, conditions []Condition) {
 	for i := range conditions {
 		c := &conditions[i]

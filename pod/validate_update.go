@@ -32,7 +32,8 @@ func ValidateUpdate(p, old *Pod) []*jobsim.FieldError {
 	return errs.List()
 }
 
-// validateOnlyDeletedGates follows upstream's validateOnlyDeletedSchedulingGates.
+// validateOnlyDeletedGates rejects an update that adds a scheduling gate (upstream:
+// validateOnlyDeletedSchedulingGates).
 func validateOnlyDeletedGates(errs *field.Errors, p field.Path, gates, old []SchedulingGate) {
 	for i, gate := range gates {
 		if !slices.Contains(old, gate) && !slices.Contains(gates[i+1:], gate) {

@@ -34,7 +34,8 @@ func optionalFormat(errs *field.Errors, p field.Path, value string, format func(
 	}
 }
 
-// enum is a value of an enumeration. The API server quotes such values differently from plain strings.
+// enum is the value of an enumerated API field. It is a named type because validation errors quote
+// named types differently from plain strings.
 type enum string
 
 // optionalEnum checks that *value is one of values, unless value is nil.

@@ -12,7 +12,7 @@ import (
 // volume is reported as not found.
 type volumesByName map[string]*Volume
 
-// validateVolumes follows upstream's ValidateVolumes.
+// validateVolumes validates a pod's volumes and returns the valid ones (upstream: ValidateVolumes).
 func validateVolumes(errs *field.Errors, p field.Path, volumes []Volume) volumesByName {
 	if len(volumes) == 0 {
 		return nil
@@ -190,8 +190,8 @@ func validateNoBacksteps(errs *field.Errors, p field.Path, path string) {
 
 func hasBackstep(path string) bool { return strings.Contains("/"+path+"/", "/../") }
 
-// validateDownwardAPIFile reports errors at the path of the source, without the index of the
-// file, as the API server does.
+// validateDownwardAPIFile validates one file of a downwardAPI volume. As in the API server, the
+// error paths omit the file's index.
 func validateDownwardAPIFile(errs *field.Errors, p field.Path, file *DownwardAPIFile) {
 	validateFilePath(errs, p.Child("path"), file.Path)
 	switch {
@@ -265,7 +265,8 @@ func validateCSI(errs *field.Errors, p field.Path, v *CSIVolume) {
 
 var accessModes = []enum{"ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"}
 
-// validateClaimTemplate follows upstream's ValidatePersistentVolumeClaimTemplate, except for data sources.
+// validateClaimTemplate validates an ephemeral volume's claim template, except for its data sources
+// (upstream: ValidatePersistentVolumeClaimTemplate).
 func validateClaimTemplate(errs *field.Errors, p field.Path, t *ClaimTemplate) {
 	if t == nil {
 		errs.Required(p, "")

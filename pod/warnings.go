@@ -125,7 +125,8 @@ func nodeAffinityWarnings(p field.Path, a *NodeAffinity) []string {
 	return warnings
 }
 
-// nodeTermWarnings follows upstream's GetWarningsForNodeSelectorTerm.
+// nodeTermWarnings warns about deprecated node labels in a node selector term and, if checkValues
+// is set, about invalid label values (upstream: GetWarningsForNodeSelectorTerm).
 func nodeTermWarnings(p field.Path, t *NodeSelectorTerm, checkValues bool) []string {
 	var warnings []string
 	for i, r := range t.MatchExpressions {
