@@ -53,7 +53,7 @@ func WithCheckpointInterval(every time.Duration, w Workload) (Task, error) {
 	return Task{w}, nil
 }
 
-// rewrite returns a copy of w in which f has replaced each part that is not a choice or a wrapper.
+// rewrite returns a copy of the workload tree w in which each leaf workload x is replaced by f(x).
 func rewrite(w Workload, f func(Workload) Workload) Workload {
 	switch w := plain(w).(type) {
 	case *Script:

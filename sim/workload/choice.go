@@ -69,7 +69,7 @@ func inRanges(name string, u unit, ranges []Range) Task {
 		if r.First < 1 || r.Last != 0 && r.Last < r.First {
 			parts[i].work = invalidf("a range must have First ≥ 1, and Last ≥ First or 0 for no end").work
 		}
-		ranges[i].Do = nil // parts holds the workload
+		ranges[i].Do = nil // the workload is stored in parts instead
 	}
 	return Task{&choice{picker: byRange{u, ranges}, unit: u, list: parts}}
 }
@@ -143,19 +143,19 @@ func Chance(p Probability, then, otherwise Workload) Task {
 	}}}
 }
 
-// choice is a Workload that delegates each container run to one of its parts, which its picker
-// selects.
+// choice is a Workload that holds a list of alternative workloads, called entries. Its picker
+// selects the entry that handles each container run.
 type choice struct {
 	picker
-	// unit is the property that selects an entry, such as the attempt number. It is empty if some
-	// entry always matches.
+	// unit is the property of a container run that selects an alternative, such as the attempt
+	// number. It is empty if every run matches some alternative.
 	unit unit
-	// list holds the entries. If hasElse is set, the last element is the fallback for runs that
-	// match no entry.
+	// list holds the alternative workloads. If hasElse is set, the last element is the fallback for
+	// container runs that match no other element.
 	list    []part
 	hasElse bool
-	// marks is set in a cluster's own copy of the choice. Only that copy may mark its parts as
-	// used.
+	// marks is true if the choice records which alternatives were used. It is set only in the copy
+	// that Start makes for a cluster.
 	marks bool
 }
 
@@ -180,8 +180,8 @@ func (c *choice) Run(a Attempt) Outcome {
 	return o
 }
 
-// entryOf returns the index in list of the part that handles a run, which may be the Else part. It
-// returns -1 if there is none.
+// entryOf returns the index in c.list of the workload that handles the attempt, which may be the
+// Else fallback. It returns -1 if there is none.
 func (c *choice) entryOf(a Attempt) int {
 	i := c.pick(a)
 	if i < 0 && c.hasElse {
@@ -190,7 +190,7 @@ func (c *choice) entryOf(a Attempt) int {
 	return i
 }
 
-// otherwise returns a copy of the choice that uses w for runs that match no entry.
+// otherwise returns a copy of c that falls back to w if none of c's alternatives matches.
 func (c *choice) otherwise(w Workload) *choice {
 	out := *c
 	out.list = append(slices.Clone(c.entries()), part{label: "else", optional: true, work: plain(w)})
@@ -198,7 +198,7 @@ func (c *choice) otherwise(w Workload) *choice {
 	return &out
 }
 
-// entries returns the parts, without the Else part.
+// entries returns the alternative workloads of c, without the Else fallback.
 func (c *choice) entries() []part {
 	if c.hasElse {
 		return c.list[:len(c.list)-1]
@@ -222,12 +222,12 @@ func (c *choice) String() string {
 	return strings.Join(legible.Each(c.list, func(p part) string { return p.label + ": " + describe(p.work) }), "; ")
 }
 
-// A picker selects the entry of a choice that handles a run. pick returns the entry's index, or -1
-// if no entry matches. It must not change any state.
+// A picker selects one of several alternative workloads for a container run. pick returns the index
+// of the alternative, or -1 if none matches. It must not change any state.
 type picker interface {
 	pick(Attempt) int
-	// stays returns the entry for the attempt. It also reports whether that entry is certain to
-	// stay selected as the given counter, the attempt number or the try number, increases.
+	// stays is like pick, but also reports whether all later attempts select the same alternative.
+	// The unit says which counter increases: the attempt number or the try number.
 	stays(Attempt, unit) (int, bool)
 }
 
@@ -240,7 +240,7 @@ type byRange struct {
 	ranges []Range
 }
 
-// number returns the value that is compared with the ranges: the try number or the attempt number.
+// number returns the counter by which p selects a workload: Attempt.Try or Attempt.Number.
 func (p byRange) number(a Attempt) int {
 	if p.unit == byTry {
 		return a.Try

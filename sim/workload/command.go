@@ -39,7 +39,7 @@ func CommandOutcome(c *pod.Container) (Outcome, bool) {
 	return Outcome{}, false
 }
 
-// fromCommand is the workload that FromCommand returns.
+// fromCommand is a Workload that derives a container's behavior from its command; see FromCommand.
 type fromCommand struct {
 	otherwise Workload
 	// parsed caches the latest parsed command for each container name. It is nil until Start copies
@@ -47,7 +47,7 @@ type fromCommand struct {
 	parsed map[string]parsedCommand
 }
 
-// parsedCommand is a container and its trace, which is nil if the command is not understood.
+// parsedCommand caches the steps of a container's command. trace is nil for an unsupported command.
 type parsedCommand struct {
 	container *pod.Container
 	trace     *trace
@@ -60,8 +60,8 @@ func init() {
 	}
 }
 
-// followsProbe reports whether the container has an exec probe whose command is understood, and does
-// not succeed immediately.
+// followsProbe reports whether the container has an exec probe that jobsim can interpret and that
+// fails, hangs or takes time.
 func followsProbe(c *pod.Container) bool {
 	return c.HasProbes() && slices.ContainsFunc([]*pod.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe}, func(p *pod.Probe) bool {
 		if p == nil || p.Exec == nil {
@@ -72,7 +72,8 @@ func followsProbe(c *pod.Container) bool {
 	})
 }
 
-// traceOf returns the trace of the container's command, or nil if it is not understood.
+// traceOf returns the steps of the container's command, or nil if jobsim cannot interpret the
+// command. It caches the result.
 func (f *fromCommand) traceOf(c *pod.Container) *trace {
 	if c == nil {
 		return nil
@@ -115,7 +116,7 @@ type trace struct {
 	next     *trace
 	hangs    bool
 	exitCode int32
-	// isPartial is set on the first element of a trace that omits the rest of an endless command.
+	// isPartial is set on the first step if the command runs forever and later steps are omitted.
 	isPartial bool
 }
 
@@ -143,7 +144,7 @@ func (t *trace) Run(a Attempt) Outcome {
 	return o
 }
 
-// total returns the total run time of the trace and how it ends.
+// total returns an Outcome with the command's total run time, its exit code and whether it hangs.
 func (t *trace) total() (o Outcome) {
 	for ; t != nil; t = t.next {
 		o = Outcome{After: addTimes(o.After, t.sleep), Hang: t.hangs, ExitCode: t.exitCode}

@@ -8,12 +8,12 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// A fate says what is certain about how a part of a shell script ends, even if the script runs
-// unknown programs.
+// A fate is the result of statically analyzing shell statements: they succeed, fail, return with an
+// unknown status, never end, or may exit the script.
 type fate int
 
 const (
-	mayLeave fate = iota // it may end the script or a loop
+	mayLeave fate = iota // the statement may exit the script or a loop
 	returns              // the script continues, with an unknown status
 	succeeds
 	fails
@@ -30,7 +30,7 @@ var (
 	stopSignals = regexp.MustCompile(`^((SIG)?(TERM|INT|HUP|QUIT)|EXIT|[0-3]|15)$`)
 )
 
-// callFate returns the fate of one command.
+// callFate predicts how a simple shell command ends, given its name and arguments.
 func callFate(words []string) fate {
 	name, args := programName(words[0]), words[1:]
 	alone := shell{last: &trace{}}
@@ -66,8 +66,8 @@ func (sh *shell) isEndless(stmts []*syntax.Stmt) bool {
 	return !required.MatchString(sh.script) && (&endless{shell: *sh}).list(stmts, false) == neverEnds
 }
 
-// list returns the fate of statements that run in order. If tested is true, a failure does not end
-// sh -e.
+// list predicts how a sequence of shell statements ends. tested is true if their exit status is
+// used as a condition, so that a failure does not exit the script under sh -e.
 func (e *endless) list(stmts []*syntax.Stmt, tested bool) fate {
 	f := succeeds
 	for _, s := range stmts {
@@ -152,7 +152,7 @@ func (e *endless) commandFate(s *syntax.Stmt, tested bool) fate {
 	return f
 }
 
-// loop returns the fate of a loop whose condition always holds.
+// loop predicts how a "while true" shell loop ends: never, unless its body may exit.
 func (e *endless) loop(body []*syntax.Stmt, tested bool) fate {
 	if e.list(body, tested) == mayLeave {
 		return mayLeave
@@ -160,7 +160,8 @@ func (e *endless) loop(body []*syntax.Stmt, tested bool) fate {
 	return neverEnds
 }
 
-// words returns the words of a command. A word with an expansion stays as written.
+// words returns the unquoted name and arguments of a shell command. An argument with a shell
+// expansion is returned as source text that starts with "$".
 func (e *endless) words(cmd *syntax.CallExpr) []string {
 	words := make([]string, len(cmd.Args))
 	for i, arg := range cmd.Args {

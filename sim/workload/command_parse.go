@@ -33,7 +33,8 @@ var (
 	quotedEscape = regexp.MustCompile("\\\\([$`\"\\\\])")
 )
 
-// parseCommand returns the trace of a container's command, or nil if it is not understood.
+// parseCommand returns the steps (sleeps, output and exit) of a container's command, or nil if
+// jobsim cannot interpret the command.
 func parseCommand(c *pod.Container) *trace {
 	if c == nil || len(c.Command)+len(c.Args) == 0 {
 		return nil
@@ -64,19 +65,19 @@ func programName(word string) string {
 	return word
 }
 
-// shell interprets a script and records its behavior as a trace. Its methods return false if they
-// meet a construct that they do not support.
+// shell interprets a shell script and records its sleeps, output and exit code as a list of steps.
+// Its methods return false for unsupported syntax or commands.
 type shell struct {
 	script  string
 	last    *trace
 	status  int32 // exit status of the latest command
 	errExit bool  // sh -e
 	ended   bool  // no further command runs
-	// isPartial is set if the recording stopped early, in a command that never ends.
+	// isPartial is set if the script runs forever and its later steps were not recorded.
 	isPartial bool
 }
 
-// hang ends the recording of a command that never ends.
+// hang records that the script runs forever from the current step on. It always returns true.
 func (sh *shell) hang() bool {
 	sh.last.hangs, sh.status, sh.isPartial = true, 0, true
 	return true
@@ -118,8 +119,8 @@ func (sh *shell) start(args []string) bool {
 	return true
 }
 
-// statement records a statement. If tested is true, && or || follows it, so its failure does not
-// end sh -e.
+// statement interprets one shell statement. tested is true if && or || follows the statement, so
+// that its failure does not exit the script under sh -e.
 func (sh *shell) statement(s *syntax.Stmt, tested bool) bool {
 	if s.Negated || s.Background || s.Coprocess || slices.ContainsFunc(s.Redirs, leavesLog) {
 		return false
@@ -153,7 +154,8 @@ func (sh *shell) statement(s *syntax.Stmt, tested bool) bool {
 	return false
 }
 
-// leavesLog reports whether a redirection is anything but >&2 or 2>&1. Both streams go to the log.
+// leavesLog reports whether a shell redirection is anything other than >&2 or 2>&1, the two
+// redirections that keep all output in the container's log.
 func leavesLog(r *syntax.Redirect) bool {
 	isStream := func(number string) bool { return number == "1" || number == "2" }
 	return r.Op != syntax.DplOut || r.N != nil && !isStream(r.N.Value) || !isStream(r.Word.Lit())
@@ -188,7 +190,7 @@ func (sh *shell) source(n syntax.Node) string {
 	return sh.script[min(int(n.Pos().Offset()), len(sh.script)):min(int(n.End().Offset()), len(sh.script))]
 }
 
-// call records one command.
+// call interprets one simple command, such as sleep, and reports whether the command is supported.
 func (sh *shell) call(words []string) bool {
 	previous, args := sh.status, words[1:]
 	sh.status = 0

@@ -45,8 +45,8 @@ func narrowed(w Workload, a Attempt, fails bool) (Workload, Probability) {
 	return nil, 0
 }
 
-// narrowedCoin implements narrowed for a random choice. It narrows both branches and weights each
-// by the fraction of its runs that remain.
+// narrowedCoin restricts a random choice between two workloads to its failing or successful runs;
+// see narrowed. It reweights each branch by the fraction of the branch's runs that remain.
 func (c *choice) narrowedCoin(p Probability, a Attempt, fails bool) (Workload, Probability) {
 	then, x := narrowed(c.list[0].work, a, fails)
 	otherwise, y := narrowed(c.list[1].work, a, fails)
@@ -62,9 +62,9 @@ func (c *choice) narrowedCoin(p Probability, a Attempt, fails bool) (Workload, P
 	return Chance(x/(x+y), then, otherwise), x + y
 }
 
-// narrowedEntry implements narrowed for a choice that is not random. It uses the entry that matches
-// the attempt. If that entry has no suitable runs, it uses the first other entry for the same
-// container that has some.
+// narrowedEntry restricts a non-random choice of workloads to its failing or successful runs; see
+// narrowed. It uses the alternative that matches the attempt. If that alternative has no such runs,
+// it uses the first alternative for the same container that does.
 func (c *choice) narrowedEntry(a Attempt, fails bool) (only Workload, share Probability) {
 	if i := c.entryOf(a); i >= 0 && c.renumber(&a) == nil {
 		only, share = narrowed(c.list[i].work, a, fails)

@@ -84,7 +84,7 @@ func extentOf(w Workload, a Attempt) (Extent, error) {
 	return Extent{}, fmt.Errorf("%w: %s", ErrNoExtent, describe(w))
 }
 
-// extent returns the Extent of a workload that always has this outcome.
+// extent returns the range of run times and exit codes of a workload that always has this outcome.
 func (o Outcome) extent() (Extent, error) {
 	if o.Health != nil {
 		return Extent{}, errProbes
@@ -106,7 +106,8 @@ func (o Outcome) extent() (Extent, error) {
 	return e, nil
 }
 
-// extent returns the union of the extents of all entries that the container's attempts can select.
+// extent returns the range of run times and exit codes over all alternatives that the container's
+// attempts can select.
 func (c *choice) extent(a Attempt) (Extent, error) {
 	parts := c.list
 	switch p := c.picker.(type) {
@@ -141,9 +142,9 @@ func (c *choice) extent(a Attempt) (Extent, error) {
 	return all, nil
 }
 
-// joinsExactly reports whether the union of the extents a and b of two entries is exact, which
-// means that every run can have every result in the union. Unless a and b are alike, this requires
-// a random choice, because only then can a run select either entry.
+// joinsExactly reports whether the Extents a and b of two alternatives can be merged without adding
+// a run time or exit code that some container run cannot have. If a and b differ, the choice must
+// be random, because only then can every run select either alternative.
 func (c *choice) joinsExactly(a, b Extent) bool {
 	if a.LongestStop != b.LongestStop {
 		return false
@@ -157,8 +158,8 @@ func (c *choice) joinsExactly(a, b Extent) bool {
 	return sameTimes || sameEnds && overlap || !a.ends() || !b.ends()
 }
 
-// matching returns the parts of all rules that could be the first match for a pod whose name is
-// unknown.
+// matching returns the workloads of all script rules that could be the first to match the attempt,
+// if the pod's name is unknown.
 func (c *choice) matching(rules byPatterns, a Attempt) (parts []part) {
 	for i, r := range rules {
 		hasPod := r.Pod != ""
@@ -188,7 +189,7 @@ func (e Extent) union(o Extent) Extent {
 	}
 }
 
-// ends reports whether a run may end.
+// ends reports whether the container can exit, rather than always hang.
 func (e *Extent) ends() bool { return e.MaySucceed || e.MayFail }
 
 func (s span) widen(e *Extent) {
@@ -203,8 +204,8 @@ func (s span) widen(e *Extent) {
 	e.Shortest, e.Longest = addTimes(e.Shortest, lo), addTimes(e.Longest, hi)
 }
 
-// widen adds this SIGTERM behavior to e as one more possibility. It does not replace the others,
-// because some runs may define their own.
+// widen raises e.LongestStop to cover the time that this SIGTERM behavior takes. It never lowers
+// the value, because some outcomes may have their own SIGTERM behavior.
 func (t answer) widen(e *Extent) {
 	stop := t.term.After
 	if t.term.Ignore {

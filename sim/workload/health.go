@@ -62,7 +62,7 @@ func (h Health) NextChange(since time.Duration) (next time.Duration, ok bool) {
 	return next, ok
 }
 
-// condition is a modifier that sets the probe results of each Outcome that has no Health.
+// condition applies the probe results given to OnProbe to each Outcome whose Health is nil.
 type condition struct{ health *Health }
 
 func (c condition) apply(_ Attempt, o Outcome) Outcome {

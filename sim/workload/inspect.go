@@ -31,7 +31,8 @@ func (i *inspector) End(a *Attempt) (share.End, bool) {
 	return endOf(i.work, a)
 }
 
-// Branches describes a checkpoint or an outage only for an attempt in a cluster, which sets Created.
+// Branches returns the possible outcomes of the attempt. For a workload with a checkpoint or an
+// outage, it returns nil unless a.Created is set, as it is in a cluster.
 func (i *inspector) Branches(a Attempt) []branch {
 	if i.needsHistory && a.Created.IsZero() {
 		return nil
@@ -83,8 +84,8 @@ func endFor(o *Outcome) share.End {
 	return share.End{After: max(0, o.After), ExitCode: o.ExitCode, Hangs: o.Hang}
 }
 
-// entryForAnyPod returns the entry that a run uses, or nil if there is none or if the entry may
-// depend on the pod's name.
+// entryForAnyPod returns the alternative workload that handles the attempt. It returns nil if none
+// matches, or if the selection may depend on the pod's name.
 func (c *choice) entryForAnyPod(a *Attempt) Workload {
 	i := c.entryOf(*a)
 	if i < 0 {

@@ -103,21 +103,22 @@ type composite interface {
 	Workload
 	// parts returns the contained workloads. The caller must not modify them.
 	parts() []part
-	// begun returns a copy of the composite for one cluster that uses the given parts. The copy may
-	// keep and modify the slice.
+	// begun returns a copy of the workload, for use by one cluster, that contains the given child
+	// workloads. The copy may keep and modify the slice.
 	begun([]part) Workload
 }
 
-// part is one Workload inside another.
+// part is a child of a composite Workload, such as one entry of a Sequence.
 type part struct {
-	// key names the entry in an UnmatchedError. It is empty if the choice cannot cause that error.
+	// key names this child workload in an UnmatchedError, or is empty if that error cannot occur.
 	key string
-	// label names the part among its siblings. It is empty for an only child, which is not reported
-	// as a separate entry.
+	// label names this child workload in messages, as in "sequence entry 1". It is empty for an
+	// only child, which messages do not name separately.
 	label string
-	// optional is set if Unused should not report the part when no run uses it.
+	// optional is true if Unused should not report this child workload, even if it is never run.
 	optional bool
-	// used is set once a run has used the part. It is only set in the copy that Start makes.
+	// used is true once a container run has selected this child workload. It is set only in the
+	// copy that Start makes.
 	used bool
 	work Workload
 }
@@ -127,7 +128,7 @@ type beginning struct {
 	queues map[*workQueue]*workQueue // maps each work queue to its copy; nil until the first queue
 	path   []string
 	errs   []error
-	// varies is set within a part whose run time is not fixed.
+	// varies is true while Start is copying a workload whose run time is not fixed.
 	varies bool
 	Instance
 }
@@ -183,7 +184,8 @@ func (b *beginning) begin(w Workload) Workload {
 	return nil
 }
 
-// beginInside begins a workload inside a wrapper, which may make its run time vary.
+// beginInside copies w, the child of a wrapping workload, for a cluster. varies is true if the
+// wrapper makes w's run time vary.
 func (b *beginning) beginInside(w Workload, varies bool) Workload {
 	outer := b.varies
 	b.varies = outer || varies
@@ -192,7 +194,7 @@ func (b *beginning) beginInside(w Workload, varies bool) Workload {
 	return begun
 }
 
-// custom records the optional methods of a custom workload, and returns the workload.
+// custom registers a user-defined workload if it has a MayReject method, and returns the workload.
 func (b *beginning) custom(w Workload) Workload {
 	if r, ok := w.(rejecter); ok {
 		b.rejecters = append(b.rejecters, r)
@@ -200,7 +202,7 @@ func (b *beginning) custom(w Workload) Workload {
 	return w
 }
 
-// beginParts replaces the workload of each part with its copy for the cluster.
+// beginParts replaces each child workload with a fresh copy for the cluster.
 func (b *beginning) beginParts(parts []part) {
 	for i := range parts {
 		p := &parts[i]

@@ -28,8 +28,8 @@ func (i *Instance) Lasts(a Attempt, o Outcome) bool {
 	return lasts(i.work, a, o, counts)
 }
 
-// lasts reports whether w keeps giving the same kind of outcome as the counter named by counts, the
-// attempt number or the try number, increases.
+// lasts reports whether w keeps returning the same kind of outcome on all later attempts. counts
+// says which counter increases: the attempt number or the try number.
 func lasts(w Workload, a Attempt, o Outcome, counts unit) bool {
 	switch w := w.(type) {
 	case Outcome:

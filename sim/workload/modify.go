@@ -86,13 +86,13 @@ func OnProbe(h Health, w Workload) Task {
 	return modify(w, condition{&h})
 }
 
-// A modifier changes the Outcomes of a Workload. Examples are [span], [answer], [condition] and
-// [log].
+// A modifier changes the Outcomes of a Workload. It sets the run time ([span]), the SIGTERM
+// behavior ([answer]), the probe results ([condition]) or the log lines ([log]).
 type modifier interface {
 	apply(Attempt, Outcome) Outcome
 	// isFixed reports whether the modifier changes every run in the same way.
 	isFixed() bool
-	// widen updates an Extent to account for the modifier's changes.
+	// widen extends a workload's range of possible results to include the modifier's effect.
 	widen(*Extent)
 	// suffix returns the text to append to the description of the modified workload.
 	suffix() string
@@ -112,8 +112,8 @@ func modify(w Workload, m modifier) Task {
 	return Task{&modified{m, w}}
 }
 
-// Run applies the modifier last, so that the random numbers it consumes affect nothing else about
-// the run.
+// Run runs the wrapped workload and then applies the modifier. In that order, the modifier's random
+// draws cannot affect the wrapped workload's result.
 func (m *modified) Run(a Attempt) Outcome { return m.apply(a, m.work.Run(a)).Run(a) }
 
 func (m *modified) parts() []part { return []part{{work: m.work}} }
@@ -136,8 +136,8 @@ func (s span) apply(a Attempt, o Outcome) Outcome {
 	return o
 }
 
-// draw samples a duration. A fixed span consumes no random numbers. If there are several intervals
-// between quantiles, choosing the interval consumes an extra number.
+// draw samples a duration. A fixed duration consumes no random numbers. With more than two
+// quantiles, one extra random number selects the interval to sample from.
 func (s span) draw(r *Rand) time.Duration {
 	if s.mean > 0 {
 		return r.Exponential(s.mean)
@@ -171,7 +171,7 @@ func addTimes(x, y time.Duration) time.Duration {
 	return x + y
 }
 
-// answer is a modifier that sets the SIGTERM behavior of each Outcome that has no Term.
+// answer applies the SIGTERM behavior given to OnTerm to each Outcome whose Term is nil.
 type answer struct{ term *Termination }
 
 func (t answer) apply(_ Attempt, o Outcome) Outcome {

@@ -50,8 +50,8 @@ func Cautious(w Workload) Workload {
 	return w
 }
 
-// observed is a modifier that records how many real runs a workload was estimated from. It does not
-// change any outcome. The workload must be accepted by [sampleOf].
+// observed is the number of real container runs that a workload was estimated from. As a modifier,
+// it changes no outcome. The workload must be accepted by [sampleOf].
 type observed int
 
 func (observed) apply(_ Attempt, o Outcome) Outcome { return o }
@@ -85,9 +85,8 @@ func (n observed) cautious(w Workload) Task {
 	return Chance(1-rate, successes.withTail(), failures.withTail())
 }
 
-// upperShare returns the upper end of the 95% Wilson score interval for hits out of n trials.
-//
-// Here and below, products are converted so that no processor fuses them with a sum.
+// upperShare returns the upper end of the 95% Wilson score interval for hits out of n trials. The
+// float64 conversions in this file prevent fused multiply-add, so results match on all processors.
 func upperShare(hits, n float64) Probability {
 	const z = 1.959963984540054
 	return Probability(min(1, (hits+z*z/2+float64(z*math.Sqrt(max(0, hits*(n-hits)/n)+z*z/4)))/(n+z*z)))
@@ -98,15 +97,15 @@ func upperShare(hits, n float64) Probability {
 type piece struct {
 	runs   float64
 	lo, hi time.Duration
-	end    Outcome // end.After is 0
+	end    Outcome // how the runs exit; its After field is unused
 }
 
-// A sample is a distribution of run times and exit results. Every piece has more than 0 runs.
+// A sample is a distribution of run times and exit results, as non-empty groups of container runs.
 type sample []piece
 
-// sampleOf splits the given number of runs into pieces according to w's probabilities. It returns
-// false unless w consists only of random choices between outcomes that exit, each with a fixed run
-// time or with quantiles.
+// sampleOf distributes the given number of container runs over w's outcomes, by their
+// probabilities. It returns false unless w consists only of random choices between outcomes that
+// exit after a fixed time or after a time given by quantiles.
 func sampleOf(w Workload, runs float64) (sample, bool) {
 	if runs == 0 {
 		return nil, true
@@ -166,8 +165,8 @@ func (s sample) withTail() Task {
 	return Chance(1-upperShare(0, n), seen, longer)
 }
 
-// choose returns a workload that picks a piece p at random, weighted by its number of runs, and
-// behaves like f(p).
+// choose returns a workload that picks a group of runs p from s at random, weighted by the group's
+// size, and then behaves like f(p).
 func (s sample) choose(f func(piece) Task) Task {
 	if len(s) == 1 {
 		return f(s[0])

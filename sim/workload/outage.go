@@ -21,18 +21,20 @@ func Until(d time.Duration, during, after Workload) Task {
 	}}}
 }
 
-// An outage picks entry 0 while it lasts and entry 1 afterwards.
+// An outage selects between two workloads by time: the first until length has passed since
+// Attempt.Created, and the second afterwards.
 type outage struct {
 	length time.Duration
-	// numbered is set if entry 1 may depend on the attempt number. Only then does an Instance fill
-	// numbers, which holds the number of each attempt since the outage, and latest, which holds the
-	// highest number of each series. Both are nil outside an Instance.
+	// numbered is true if the workload after the outage may depend on the attempt number, which
+	// then restarts at 1. numbers holds the new number of each attempt, and latest holds the
+	// highest number so far for each container. Both maps are nil outside an Instance.
 	numbered bool
 	numbers  map[attemptKey]int
 	latest   map[series]int
 }
 
-// A series identifies the attempts that are counted together.
+// A series identifies the attempts that share one attempt counter: the runs of one container for
+// one Job and completion index, or for one pod without a Job.
 type series struct {
 	namespace, job, pod, container string
 	created                        int64
@@ -63,8 +65,8 @@ func (o *outage) begun() *outage {
 
 var errOutageNotStarted = errors.New("workload.Until counts attempts, so it must be run through workload.Start")
 
-// renumber gives an attempt after the outage its number. An attempt keeps its number, however often
-// the workload is called for it.
+// renumber changes a's attempt number so that it counts from the end of the outage. Repeated calls
+// for the same attempt give the same number.
 func (o *outage) renumber(a *Attempt) error {
 	if !o.numbered || o.pick(*a) == 0 {
 		return nil

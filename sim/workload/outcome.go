@@ -84,7 +84,6 @@ func (o Outcome) Run(a Attempt) Outcome {
 	return o
 }
 
-// check returns an error if the outcome is invalid.
 func (o *Outcome) check() error {
 	if err := checkExitCode(o.ExitCode); err != nil {
 		return err

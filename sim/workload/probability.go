@@ -12,9 +12,9 @@ import (
 // text.
 type Probability float64
 
-// threshold is a probability in a form that can be compared with a random uint64. The event occurs
-// if the number is less than below. A probability of 1 sets always instead, because 2^64 does not
-// fit in a uint64.
+// threshold is a probability, scaled for comparison with a random uint64. The event occurs if the
+// random number is less than the field below. A probability of 1 sets the field always instead,
+// because 2^64 does not fit in a uint64.
 type threshold struct {
 	below  uint64
 	always bool
@@ -32,7 +32,6 @@ func (p Probability) threshold() threshold {
 	return threshold{}
 }
 
-// probability converts the threshold back to a Probability.
 func (t threshold) probability() Probability {
 	if t.always {
 		return 1

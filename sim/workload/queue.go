@@ -85,9 +85,9 @@ func (q *workQueue) String() string {
 // A consumer is one container run that processes items from a work queue.
 type consumer struct {
 	queue *workQueue
-	// item is the number of the current item, or 0 if there is none.
+	// item is the number of the work queue item being processed, or 0 if there is none.
 	item int
-	// step is the last Outcome of the item's workload.
+	// step is the latest Outcome that the workload returned for the current work queue item.
 	step Outcome
 }
 
@@ -100,8 +100,8 @@ func (c *consumer) take(a Attempt) Outcome {
 	return c.work(c.queue.item, a)
 }
 
-// work runs one step of w for the current item. The returned Outcome has c as its Next, so c is
-// called again when the step ends.
+// work runs one step of w for the current work queue item. It sets Next in the returned Outcome to
+// c, so that c.Run is called when the step ends.
 func (c *consumer) work(w Workload, a Attempt) Outcome {
 	a.Item = c.item
 	o := w.Run(a)
@@ -118,7 +118,8 @@ func (c *consumer) work(w Workload, a Attempt) Outcome {
 	return Outcome{After: o.After, Log: o.Log, Hang: o.Hang, Term: o.Term, Next: c}
 }
 
-// Run takes the first item, or continues after a step has ended.
+// Run returns the container's next step. It continues the current work queue item, takes a new item
+// after a success, or puts the item back and exits after a failure.
 func (c *consumer) Run(a Attempt) Outcome {
 	step := c.step
 	switch {

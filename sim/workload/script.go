@@ -80,11 +80,11 @@ type Script struct {
 	// container stops the cluster with an [*UnmatchedError]. A document cannot set Else.
 	Else Workload
 
-	words int // total number of words in the run lines of the documents
+	words int // number of tokens parsed so far, limited by maxWords
 }
 
-// maxWords limits the total number of words and commas in the run lines of a Script's documents. A
-// parsed word takes far more memory than its text.
+// maxWords limits the total number of tokens in a Script's one-line workloads, such as "fail x2,
+// succeed". A parsed token takes far more memory than its text.
 const maxWords = 100_000
 
 var errTooManyWords = fmt.Errorf("too many words in the lines of workloads: limit is %d", maxWords)
@@ -117,7 +117,7 @@ type ScriptRule struct {
 // container.
 func (s *Script) Run(a Attempt) Outcome { return s.choice().Run(a) }
 
-// choice converts the script to a choice with one entry for each rule.
+// choice converts the script to a Workload that delegates to the first matching rule.
 func (s *Script) choice() *choice {
 	if s == nil {
 		s = new(Script)

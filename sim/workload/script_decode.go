@@ -16,7 +16,7 @@ import (
 // scriptDecoder decodes one Workload document.
 type scriptDecoder struct {
 	*strict.Decoder
-	words *int // number of words in the run lines of all documents so far
+	words *int // number of tokens parsed in all documents so far, limited by maxWords
 }
 
 // Each scriptDecoder method that is named after a field decodes that field. The methods record
@@ -55,16 +55,16 @@ func (d scriptDecoder) pattern(o strict.Object, field string) string {
 	return text
 }
 
-// runForm is one of the forms that a run can take when it is written as a YAML mapping. field
-// identifies the form, and with lists the other fields that belong to it.
+// runForm describes one way to write a workload as a YAML mapping, such as "sequence" or "chance".
+// field is the key that selects it, and with lists the other keys that it allows.
 type runForm struct {
 	field  string
 	with   []string
 	decode func(scriptDecoder, strict.Object) Task
 }
 
-// runForms returns all forms of a run. A variable would cause an initialization cycle, because the
-// forms contain runs.
+// runForms returns all the ways to write a workload as a YAML mapping. It is a function because the
+// decoders are recursive, so a variable would cause an initialization cycle.
 func runForms() []runForm {
 	return []runForm{
 		{"do", []string{"log", "reason", "message"}, scriptDecoder.do},
@@ -91,7 +91,8 @@ func (d scriptDecoder) requiredRun(o strict.Object, field string) Task {
 
 func (d scriptDecoder) run(v strict.Value) Task { return d.entry(v, nil) }
 
-// entry decodes a run. If until is not nil, the run may have an "until", which is stored there.
+// entry decodes a workload from a string or a YAML mapping. The "until" field is allowed only if
+// until is not nil, and its value is stored in *until.
 func (d scriptDecoder) entry(v strict.Value, until *time.Duration) Task {
 	if v.Kind == document.Text {
 		return d.line(v, until)
@@ -117,7 +118,7 @@ func (d scriptDecoder) entry(v strict.Value, until *time.Duration) Task {
 	return d.onProbe(o, d.onTerm(o, d.observedRuns(o, d.checkpoint(o, d.after(o, form.decode(d, o))))))
 }
 
-// checkpoint adds the checkpoints to t, if the mapping has an interval for them.
+// checkpoint wraps t with Checkpoint if the "checkpoint" field is set.
 func (d scriptDecoder) checkpoint(o strict.Object, t Task) Task {
 	every := d.interval(o, "checkpoint")
 	if every == 0 {
@@ -131,7 +132,7 @@ func (d scriptDecoder) checkpoint(o strict.Object, t Task) Task {
 	return t
 }
 
-// interval reads a time of more than 0. It returns 0 if the field is not given or invalid.
+// interval decodes a positive duration. It returns 0 if the field is unset or invalid.
 func (d scriptDecoder) interval(o strict.Object, field string) time.Duration {
 	v := o.Get(field)
 	if !v.Given() {
@@ -160,8 +161,8 @@ func (d scriptDecoder) observedRuns(o strict.Object, t Task) Task {
 	return modify(t, observed(n))
 }
 
-// formOf returns the form of the mapping. It records an error unless there is exactly one form, or
-// if a field belongs to another form.
+// formOf determines the kind of workload that a YAML mapping describes, from a key such as "do" or
+// "sequence". It records an error if the keys select no kind, or mix several kinds.
 func (d scriptDecoder) formOf(o strict.Object, names []string) (found runForm, ok bool) {
 	for _, form := range runForms() {
 		v := o.Get(form.field)
@@ -204,7 +205,8 @@ func (d scriptDecoder) line(v strict.Value, until *time.Duration) Task {
 	return t
 }
 
-// do decodes the "do" form: a run line, with an optional log, reason and message for its outcome.
+// do decodes a mapping with a "do" key: a one-line workload such as "exit 1", with an optional log,
+// reason and message.
 func (d scriptDecoder) do(o strict.Object) Task {
 	t := d.line(o.Get("do"), nil)
 	outcome, isOutcome := t.work.(Outcome)
@@ -252,8 +254,8 @@ func (d scriptDecoder) attempts(o strict.Object) Task { return Attempts(d.ranges
 
 func (d scriptDecoder) tries(o strict.Object) Task { return Tries(d.ranges(o, "tries")...) }
 
-// ranges decodes the list in the named field, "attempts" or "tries". Each entry has a range under
-// that same name, and a run.
+// ranges decodes the "attempts" or "tries" list, as named by field. Each item has a number range
+// under that same key, and a workload under "run".
 func (d scriptDecoder) ranges(o strict.Object, field string) []Range {
 	var ranges []Range
 	for _, v := range d.List(o, field) {
@@ -310,8 +312,8 @@ func (d scriptDecoder) indexes(o strict.Object) Task {
 	return otherwise(PerIndex(works))
 }
 
-// named calls f for each entry of a mapping except "*". It returns a function that adds the "*"
-// entry, if any, to a Task as its Else.
+// named calls f for each key of a YAML mapping except the wildcard "*". It returns a function that
+// adds the wildcard's workload, if there is one, to a Task as its Else fallback.
 func (d scriptDecoder) named(v strict.Value, f func(key string, v strict.Value)) func(Task) Task {
 	otherwise := func(t Task) Task { return t }
 	d.Entries(v, func(key string, v strict.Value) {

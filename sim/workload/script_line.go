@@ -64,9 +64,9 @@ func MustParseRun(line string) Task {
 	return t
 }
 
-// parseRun parses a run line. It adds the number of words to *read, and fails if the total exceeds
-// maxWords. If until is not nil, the line is the first entry of a sequence, and parseRun stores the
-// "until" duration of a single step there.
+// parseRun parses a one-line workload, such as "fail x2, succeed". It adds the number of tokens to
+// *read, and fails if the total exceeds maxWords. until is non-nil for the first item of a
+// sequence, and receives the "until" duration if the line has a single step.
 func parseRun(line string, read *int, until *time.Duration) (Task, error) {
 	words, err := splitLine(line)
 	if err != nil {
@@ -79,7 +79,7 @@ func parseRun(line string, read *int, until *time.Duration) (Task, error) {
 	return p.line(until)
 }
 
-// A word is a token of a run line: a bare word, a comma, or a quoted string.
+// A word is a token of a one-line workload: a bare word, a comma, or a quoted string.
 type word struct {
 	text   string
 	quoted bool
@@ -128,7 +128,7 @@ type lineParser struct {
 	words []word
 	// count is the repeat count of the current step, as in x3, or 0 if none is given.
 	count int
-	// until is the time that the step being read gives with "until", or 0 if it has none.
+	// until is the duration after the current step's "until" keyword, or 0 if there is none.
 	until time.Duration
 }
 
@@ -151,7 +151,8 @@ func (p *lineParser) next() string {
 	return text
 }
 
-// step is one comma-separated step of a run line, with the number of attempts that it applies to.
+// step is one comma-separated element of a one-line workload, such as "fail x2". count is the
+// number of attempts that it applies to.
 type step struct {
 	work  Task
 	count int
@@ -182,7 +183,7 @@ func (p *lineParser) line(until *time.Duration) (Task, error) {
 	}
 }
 
-// maxAttempt is the highest attempt number that a run line may refer to.
+// maxAttempt is the highest attempt number that a one-line workload may refer to.
 const maxAttempt = 1_000_000_000
 
 func joinSteps(steps []step) (Task, error) {
@@ -256,7 +257,7 @@ func (p *lineParser) readCount() error {
 	return nil
 }
 
-// maxChain limits the probabilities of one step.
+// maxChain limits the number of random alternatives in a chain such as "2% fail else 1% hang".
 const maxChain = 100
 
 // coin parses a single outcome or a chain of random alternatives, such as "2% oomKilled else 1%
@@ -347,7 +348,8 @@ func (p *lineParser) outcome() (Task, error) {
 // intervalWanted describes the syntax of "checkpoint" and "until" durations, for error messages.
 const intervalWanted = `must be a single time of more than 0 ("30m")`
 
-// interval reads the time that follows a keyword into d, which is 0 unless the keyword is repeated.
+// interval parses the positive duration after a keyword into *d. It returns an error if *d is
+// already set, which means that the keyword was repeated.
 func (p *lineParser) interval(keyword string, d *time.Duration) error {
 	if *d > 0 {
 		return fmt.Errorf("%q: must be given only once", keyword)
@@ -386,8 +388,8 @@ func (p *lineParser) span() (span, error) {
 	return parseSpan(text)
 }
 
-// lineVerbs lists the outcomes that a run line may contain. The field what describes the verb's
-// argument, and is empty if it takes none.
+// lineVerbs lists the outcome keywords of a one-line workload, such as "succeed" and "exit". The
+// field what describes the keyword's argument, and is empty if it takes none.
 var lineVerbs = []struct {
 	name, what string
 	make       func(argument string) (Task, error)
@@ -431,7 +433,7 @@ func (p *lineParser) verb() (Task, error) {
 	return Task{}, fmt.Errorf("%q: must be one of %s", name, strings.Join(append(known, `"cannotStart"`, `"podRejected"`), ", "))
 }
 
-// withReason reads the reason and the message that follow the verb.
+// withReason parses the reason and quoted message that follow a keyword such as podRejected.
 func (p *lineParser) withReason(verb, example string, outcome func(reason, message string) Task) (Task, error) {
 	reason := p.next()
 	if len(p.words) == 0 || !p.words[0].quoted || checkReason(reason, p.words[0].text) != nil {

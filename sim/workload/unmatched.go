@@ -8,8 +8,8 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// A unit is the property of a run that selects the entry of a choice, such as the attempt number or
-// the container name.
+// A unit is the property of a container run that selects among alternative workloads, such as the
+// attempt number or the container name.
 type unit string
 
 const (

@@ -83,7 +83,7 @@ type Attempt struct {
 	// stream also depends on Pod.
 	Rand *Rand
 
-	// number, if not 0, overrides the result of Number.
+	// number overrides the attempt number that Number returns, unless it is 0.
 	number int
 }
 
