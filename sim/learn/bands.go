@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// mostBands limits the number of run-time bands, to keep the generated YAML readable.
+// mostBands limits how many groups the run times are split into, to keep the YAML readable.
 const mostBands = 8
 
-// bands splits the runs, sorted from fastest to slowest, into bands that each get their own
-// quantiles. With a single set of deciles, one slow outlier would spread a tenth of all runs
-// between the usual time and the outlier. If a single set fits the data, there is one band.
+// bands splits the sorted run times into consecutive groups, called bands, that each get their own
+// quantiles. Otherwise one slow outlier would stretch the top decile, and make a tenth of all
+// simulated runs too slow. It returns a single band if one set of quantiles fits the data.
 func (e *End) bands() []End {
 	list := []End{*e}
 	for len(list) < mostBands {
@@ -25,9 +25,9 @@ func (e *End) bands() []End {
 	return list
 }
 
-// worstFit returns the best place to split: the band and run index at which the quantiles most
-// misestimate the number of slower runs. The index is 0 if every error is within one standard
-// error, the square root of the count.
+// worstFit returns where to split the groups of run times next: the group and the position in it at
+// which the quantiles fit the data worst. at is 0 if every misfit is within one standard error,
+// which is the square root of the number of slower runs.
 func worstFit(bands []End) (band, at int) {
 	worst, slower := 1.0, 0
 	for b, e := range slices.Backward(bands) {
@@ -43,8 +43,9 @@ func worstFit(bands []End) (band, at int) {
 	return band, at
 }
 
-// miscount returns how many runs the quantiles place on the wrong side of the gap before run i. It
-// tolerates a difference of one second, the precision of the run times.
+// miscount measures how badly the quantiles in points fit between e.Times[i-1] and e.Times[i]. It
+// returns the error in the estimated number of faster runs, allowing for the one-second precision
+// of the run times.
 func (e *End) miscount(points []time.Duration, i int) int {
 	from, to, runs := e.Times[i-1], e.Times[i], len(e.Times)
 	if from == to {
@@ -53,7 +54,8 @@ func (e *End) miscount(points []time.Duration, i int) int {
 	return max(0, i-faster(points, runs, from+time.Second), faster(points, runs, to-time.Second)-i)
 }
 
-// faster estimates from the quantile points how many of the runs take less than t.
+// faster estimates how many of the given number of runs take less than t, from the run-time
+// quantiles in points.
 func faster(points []time.Duration, runs int, t time.Duration) int {
 	i, _ := slices.BinarySearch(points, t)
 	switch i {

@@ -87,8 +87,8 @@ type identity struct{ namespace, name, uid string }
 // podHistory holds the snapshots of one pod, oldest first.
 type podHistory struct {
 	states []*pod.Pod
-	// replica is the pod's 1-based position among the pods of its Job or completion index. It is 0
-	// if the pods ran in parallel, because the position is then not an attempt number.
+	// replica is the pod's attempt number: its 1-based position among the pods of its Job or
+	// completion index. It is 0 if those pods ran in parallel, so that the attempt is unknown.
 	replica int
 }
 
@@ -97,7 +97,7 @@ func (h *podHistory) last() *pod.Pod { return h.states[len(h.states)-1] }
 // now returns the latest timestamp in any snapshot of the pod.
 func (h *podHistory) now() time.Time { return latest(h.last()) }
 
-// historiesOf groups the snapshots by pod and numbers the pods. The result is in creation order.
+// historiesOf groups pod snapshots by pod, in creation order, and assigns attempt numbers.
 func historiesOf(pods []*pod.Pod) []*podHistory {
 	byIdentity := map[identity]*podHistory{}
 	var list []*podHistory
@@ -125,7 +125,7 @@ func historiesOf(pods []*pod.Pod) []*podHistory {
 	return list
 }
 
-// number assigns replica numbers to the pods of each Job or completion index, provided that each
+// number assigns attempt numbers to the pods of each Job or completion index, provided that each
 // pod was created after the previous pod failed.
 func number(list []*podHistory) {
 	type sequence struct{ namespace, job, uid, index string }
@@ -168,14 +168,15 @@ func latestEnd(p *pod.Pod) (end time.Time) {
 	return end
 }
 
-// key identifies the containers that a learned rule applies to.
+// key identifies the containers that one learned workload rule applies to, by name patterns.
 type key struct {
 	namespace, job, pod, container string
-	family                         family // set if the rule covers several Jobs
-	pooled                         bool   // the rule is for one Job that its family's rule covers too
+	family                         family // the Jobs' shared name prefix, if the rule covers several Jobs
+	pooled                         bool   // the rule is for one Job that a rule for a name prefix also covers
 }
 
-// keyOf returns the key for a pod's containers, leaving the container name empty.
+// keyOf returns the name patterns that select the pod's Job, or the pod itself if it has no Job.
+// The container name is left empty.
 func keyOf(p *pod.Pod) key {
 	name, _ := history.JobOf(p)
 	k := key{namespace: literal(p.Namespace)}
@@ -194,8 +195,8 @@ func keyOf(p *pod.Pod) key {
 // no escaping.
 var literal = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace
 
-// teach passes the runs of each of the pod's containers to that container's learner, creating the
-// learner if necessary.
+// teach adds the runs of each of the pod's containers to that container's statistics in learned,
+// creating the map entry if necessary.
 func (h *podHistory) teach(learned map[key]*learner, k key) {
 	p := h.last()
 	for i := 0; p.Spec.Container(i) != nil; i++ {
@@ -214,7 +215,7 @@ func (h *podHistory) teach(learned map[key]*learner, k key) {
 	}
 }
 
-// learner collects the runs of the containers that one rule applies to.
+// learner collects the observed container runs from which one workload rule is built.
 type learner struct {
 	isInit, isSidecar bool
 	policy            pod.RestartPolicy
@@ -226,8 +227,7 @@ type learner struct {
 	leftOut, waiting  map[string]int
 }
 
-// numbered is a run that exited on its own, with its attempt number. The number is 0 if it is
-// unknown.
+// numbered is a container run that exited on its own, with its attempt number (0 if unknown).
 type numbered struct {
 	run
 	attempt int
@@ -240,9 +240,9 @@ type numbered struct {
 // at the maximum crash-loop back-off of five minutes.
 const maxRuns = 120_000
 
-// learn records the runs of one container of a pod. restarts says that the container can also
-// restart after a success. In that case, a run that has dropped out of the status cannot be assumed
-// to have failed.
+// learn records the runs of one container of a pod. A run that the status no longer shows is
+// assumed to have failed, unless restarts is true, which means that the container also restarts
+// after a success.
 func (l *learner) learn(h *podHistory, container string, restarts bool) {
 	shown, begun := h.runs(container)
 	if begun == 0 {
@@ -346,8 +346,8 @@ func (l *learner) rule(k key) Rule {
 	return r
 }
 
-// stretches groups the attempts by failure rate and adds each run's outcome to its group. If there
-// are several groups, runs with an unknown attempt number are left out.
+// stretches groups consecutive attempt numbers with similar failure rates, and adds each container
+// run to its group. If there are several groups, runs with an unknown attempt are left out.
 func (l *learner) stretches(attempts []Attempt) []Stretch {
 	if len(l.runs) == 0 {
 		return nil

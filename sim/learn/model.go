@@ -65,8 +65,8 @@ type Rule struct {
 	// for example by an eviction. Waiting counts the containers that never ran. Both have one
 	// element per reason.
 	LeftOut, Waiting []Count
-	// hasGaps reports whether a CronJob's history limits seem to have removed some of its Jobs.
-	// The failure rate then reflects those limits.
+	// hasGaps is true if a CronJob's history limits seem to have removed some of its Jobs, which
+	// biases the observed failure rate.
 	hasGaps bool
 }
 
@@ -146,7 +146,7 @@ func (e *End) Quantiles() []time.Duration {
 	return points
 }
 
-// at returns the run time at quantile i/of, interpolating between adjacent run times.
+// at returns the quantile i/of (a fraction) of the run times, using linear interpolation.
 func (e *End) at(i, of int) time.Duration {
 	way := i * (len(e.Times) - 1)
 	below, rest := e.Times[way/of], way%of
@@ -193,10 +193,9 @@ func (e *End) Quantile(percent int) Quantile {
 // unbounded is the upper end of an open-ended interval.
 const unbounded = time.Duration(math.MaxInt64)
 
-// stretches groups consecutive attempts that have similar failure rates. An attempt starts a new
-// group if its confidence interval does not overlap the previous group's interval and it has at
-// least [EnoughToDiffer] runs. Without that minimum, some of the late attempts, which few Jobs
-// reach, would differ by chance.
+// stretches groups consecutive attempt numbers that have similar failure rates. An attempt starts a
+// new group if its confidence interval does not overlap the previous group's. It must also have
+// [EnoughToDiffer] runs, or late attempts, which few Jobs reach, would differ by chance.
 func stretches(attempts []Attempt) []Stretch {
 	var list []Stretch
 	for _, a := range attempts {
@@ -213,7 +212,7 @@ func stretches(attempts []Attempt) []Stretch {
 
 func overlap(a, b sweep.Odds) bool { return a.Low <= b.High && b.Low <= a.High }
 
-// add counts a run that has ended.
+// add records the run time of a finished container run under its exit code and reason.
 func (s *Stretch) add(r run) {
 	i := slices.IndexFunc(s.Ends, func(e End) bool { return e.ExitCode == r.exitCode && e.Reason == r.reason })
 	if i < 0 {

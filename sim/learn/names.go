@@ -25,8 +25,9 @@ var (
 // A family is a set of Jobs in one namespace whose names differ only in a suffix.
 type family struct{ namespace, prefix string }
 
-// familyOf returns the family of the pod's Job, and whether the name alone shows that the next Job
-// will have another suffix. The prefix is empty if the name has no suffix.
+// familyOf returns the namespace and name prefix that the pod's Job shares with related Jobs. The
+// prefix is empty if the name has no recognized suffix. certain is true if the suffix is clearly
+// generated, as by a CronJob.
 func familyOf(p *pod.Pod) (f family, certain bool) {
 	name, _ := history.JobOf(p)
 	generated, numbered := generatedName.FindStringSubmatch(name), numberedName.FindStringSubmatch(name)
@@ -43,7 +44,8 @@ func familyOf(p *pod.Pod) (f family, certain bool) {
 	return family{}, false
 }
 
-// families holds the Jobs of each family by name, and whether any of a Job's pods has succeeded.
+// families groups Jobs by namespace and name prefix. The inner map says, for each Job name, whether
+// any of the Job's pods has succeeded.
 type families map[family]map[string]bool
 
 func familiesOf(histories []*podHistory) families {
@@ -61,10 +63,9 @@ func familiesOf(histories []*podHistory) families {
 	return all
 }
 
-// hasGaps reports whether history limits seem to have removed some Jobs of a CronJob. The limits
-// keep the latest successes and the latest failures, so the history is complete from the oldest
-// success or the oldest failure, whichever is later. Larger intervals between the Jobs before that
-// point indicate missing Jobs.
+// hasGaps reports whether history limits seem to have removed some Jobs of a CronJob. Successes and
+// failures have separate limits, so the history is complete only where it has both. hasGaps checks
+// whether the Jobs before that period are further apart than the Jobs in it.
 func hasGaps(succeeded map[string]bool) bool {
 	names := slices.Sorted(maps.Keys(succeeded))
 	var gaps []int

@@ -28,13 +28,14 @@ const (
 	leftOut
 )
 
-// cut records when and why a pod was terminated externally. The reason is empty if it was not.
+// cut records when and why a pod was stopped from outside, as by a deletion or eviction. reason is
+// empty if the pod was not stopped.
 type cut struct {
 	at     time.Time
 	reason string
 }
 
-// cutOf returns the earliest external termination that the pod shows.
+// cutOf returns when and why the pod was first deleted, disrupted or failed by the kubelet.
 func cutOf(p *pod.Pod) cut {
 	var c cut
 	earlier := func(at time.Time, reason string) {

@@ -72,10 +72,10 @@ const (
 	fairSample   = "For a fair sample, raise both limits until no Job is removed, or save the pods after every run and pass all files."
 )
 
-// canBeWritten reports whether enough is known about the containers to write a rule.
+// canBeWritten reports whether the rule can be written as YAML: at least one run has ended, or the
+// container is a sidecar.
 func (r Rule) canBeWritten() bool { return len(r.Stretches) > 0 || r.IsSidecar }
 
-// writer writes lines of YAML.
 type writer struct {
 	text   strings.Builder
 	indent int
@@ -133,7 +133,7 @@ func (d *writer) rule(r *Rule) {
 	d.indent = 0
 }
 
-// title names the containers that a rule is for.
+// title returns the heading of a rule's YAML comment: the Job, container and number of pods.
 func (r *Rule) title() string {
 	kind := "container"
 	switch {
@@ -228,7 +228,7 @@ func (r *Rule) longestEnded() (longest time.Duration) {
 	return longest
 }
 
-// attempts writes a separate run entry for each range of attempts.
+// attempts writes the YAML "attempts" list, with one item for each range of attempt numbers.
 func (d *writer) attempts(list []Stretch) {
 	d.line("attempts:")
 	for i := range list {
@@ -247,9 +247,9 @@ func (d *writer) attempts(list []Stretch) {
 	}
 }
 
-// stretch writes the outcomes of a range of attempts as nested chance entries. Failures with an
-// unknown exit code are assumed to be distributed like the known failures. They affect the odds of
-// success, but not the odds between two kinds of failure.
+// stretch writes the YAML for the outcomes of a range of attempts, as nested "chance" mappings.
+// Failures with an unknown exit code lower the odds of success, and are assumed to be distributed
+// like the other failures.
 func (d *writer) stretch(s *Stretch) {
 	d.line("observedRuns: %d", s.Runs)
 	ends := s.Ends
@@ -265,9 +265,9 @@ func (d *writer) stretch(s *Stretch) {
 	d.ends(ends, s.Runs, failed)
 }
 
-// ends writes a chance entry that chooses between the first outcome in list and the rest. runs is
-// the number of runs not covered by earlier outcomes, and failed is how many of those failed with a
-// known exit code.
+// ends writes YAML that picks one of the outcomes in list at random, as nested "chance" mappings.
+// runs is the number of container runs that list covers, and failed is how many of them failed with
+// a known exit code.
 func (d *writer) ends(list []End, runs, failed int) {
 	if len(list) == 0 {
 		return // a Model that was not made by From may have no outcomes
@@ -313,8 +313,8 @@ func (d *writer) end(e *End) {
 	}
 }
 
-// bands writes a chance entry that chooses between the first run-time band and the slower bands.
-// runs is the total number of runs in list.
+// bands writes YAML that picks one of the groups of run times in list at random, weighted by size,
+// as nested "chance" mappings. runs is the total number of run times in list.
 func (d *writer) bands(list []End, runs int) {
 	e, n := &list[0], len(list[0].Times)
 	if len(list) == 1 {
@@ -369,8 +369,8 @@ func quantile(q Quantile) string {
 	return fmt.Sprintf("%s (%s to %s)", q.Value, q.Low, q.High)
 }
 
-// verb returns the workload keyword for the outcome, and reports whether that keyword implies the
-// reason.
+// verb returns the Workload keyword for the outcome, such as "fail" or "oomKilled". saysReason is
+// true if the keyword already implies the container's termination reason.
 func (e *End) verb() (verb string, saysReason bool) {
 	switch {
 	case e.Reason == pod.ReasonOOMKilled && e.ExitCode == 137:
