@@ -24,7 +24,8 @@ func resourcePolicies(objects []jobsim.Object) map[string][]policy.Object {
 	return policies
 }
 
-// podsRefused finds a Job whose first pod is refused even if the namespace is otherwise empty.
+// podsRefused reports a Job whose first pod is rejected by a ResourceQuota or LimitRange, even in
+// an otherwise empty namespace.
 func (s *subject) podsRefused() (*Finding, error) {
 	if len(s.policies) == 0 {
 		return nil, nil

@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// container is a container of the subject's pods.
+// container is a container in the pod template being linted, with its field path in the manifest.
 type container struct {
 	*pod.Container
 	path   string
@@ -54,7 +54,7 @@ func (s *subject) hangs(c container) bool {
 	return e.MayHang && !e.MaySucceed && !e.MayFail
 }
 
-// neverExits finds a container that keeps its pod from succeeding.
+// neverExits reports a container that runs forever and so keeps its pod from succeeding.
 func (s *subject) neverExits(c container) *Finding {
 	if c.isSidecar() || !s.hangs(c) {
 		return nil
@@ -105,7 +105,8 @@ func (s *subject) rootUser() *Finding {
 	return nil
 }
 
-// probeFails finds a probe that stops every run of a container that lasts long enough.
+// probeFails reports a startup or liveness probe whose command always fails, so that the kubelet
+// kills the container unless it exits first.
 func (s *subject) probeFails(c container) *Finding {
 	name, p := "startupProbe", c.StartupProbe
 	if !alwaysFails(p) {

@@ -9,8 +9,9 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-// deadlineTooShort finds a deadline that expires before most trial runs complete or before all
-// attempts are made, even though the back-off delays alone would fit.
+// deadlineTooShort reports an activeDeadlineSeconds that expires before most simulated runs of the
+// Job complete, or before the Job uses up its retries. limitUnreachable covers a deadline that is
+// shorter than the back-off delays alone.
 func (s *subject) deadlineTooShort() (*Finding, error) {
 	if s.job.Spec.ActiveDeadlineSeconds == nil {
 		return nil, nil

@@ -211,19 +211,19 @@ func namespaceOf(m *jobsim.ObjectMeta) string { return cmp.Or(m.Namespace, sim.D
 type subject struct {
 	ctx         context.Context
 	work        workload.Workload
-	release     int             // see Checker.Kubernetes
-	policies    []policy.Object // in the object's namespace
+	release     int             // target Kubernetes minor version, or 0; see Checker.Kubernetes
+	policies    []policy.Object // ResourceQuotas and LimitRanges in the object's namespace
 	kind        string
 	written     jobsim.TypeMeta
-	writtenSpec *job.Spec // without defaults
+	writtenSpec *job.Spec // the Job spec as written in the manifest, without defaults
 	meta        jobsim.ObjectMeta
 	prefix      string           // path prefix of the Job's fields in the manifest
 	cronJob     *cronjob.CronJob // nil for a Job
 	job         *job.Job         // for a CronJob, the Job from its template
-	trials      *sweep.Tally     // nil until the trial runs have been simulated
+	trials      *sweep.Tally     // cached results of simulating the Job; nil until run is called
 }
 
-// check applies each rule that is not ignored.
+// check runs every lint rule on the object, except the rules that its IgnoreAnnotation lists.
 func (s *subject) check() ([]Finding, error) {
 	ignored := strings.FieldsFunc(s.meta.Annotations[IgnoreAnnotation], func(r rune) bool { return r == ',' || r == ' ' })
 	var findings []Finding
@@ -247,14 +247,14 @@ func (s *subject) check() ([]Finding, error) {
 	return findings, nil
 }
 
-// A finder returns the findings of one rule.
+// A finder implements one lint rule. It returns the problems that it finds in a Job or CronJob.
 type finder func(*subject) ([]Finding, error)
 
 // checks lists the rules with their default severities.
 var checks = []struct {
 	rule     Rule
 	severity Severity
-	// needsBuiltIn is set if the rule holds only for Jobs that the built-in controller manages.
+	// needsBuiltIn is true if the rule is skipped for Jobs managed by an external controller.
 	needsBuiltIn bool
 	find         finder
 }{
@@ -277,7 +277,7 @@ var checks = []struct {
 	{UnsupportedField, Error, false, (*subject).unsupportedFields},
 }
 
-// simulated converts a function that returns at most one finding, or an error, to a finder.
+// simulated adapts a lint check that can fail, and returns at most one Finding, to the finder type.
 func simulated(find func(*subject) (*Finding, error)) finder {
 	return func(s *subject) ([]Finding, error) {
 		f, err := find(s)
@@ -288,12 +288,12 @@ func simulated(find func(*subject) (*Finding, error)) finder {
 	}
 }
 
-// one converts a function that returns at most one finding to a finder.
+// one adapts a lint check that returns at most one Finding to the finder type.
 func one(find func(*subject) *Finding) finder {
 	return simulated(func(s *subject) (*Finding, error) { return find(s), nil })
 }
 
-// perContainer returns a finder that calls find for each container.
+// perContainer returns a lint rule that calls find for each container of the pod template.
 func perContainer(find func(*subject, container) *Finding) finder {
 	return func(s *subject) (list []Finding, _ error) {
 		for _, c := range s.containers() {

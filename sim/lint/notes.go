@@ -65,7 +65,8 @@ func (s *subject) removedAPI() *Finding {
 	}
 }
 
-// eitherDay finds a schedule that restricts both of its day fields.
+// eitherDay reports a schedule that restricts both the day of the month and the day of the week.
+// Cron fires if either matches.
 func (s *subject) eitherDay() *Finding {
 	fields := s.scheduleFields()
 	if len(fields) != 5 || isWildcard(fields[2]) || isWildcard(fields[4]) {
@@ -94,8 +95,8 @@ func isWildcard(field string) bool {
 	})
 }
 
-// clockChange finds a scheduled time that is skipped or repeated in the first simulated year. It
-// accepts a schedule for every hour, which keeps its rhythm when the clocks change.
+// clockChange reports a scheduled time that a daylight saving change skips or repeats in the first
+// simulated year. Schedules that fire in every hour are unaffected and are not reported.
 func (s *subject) clockChange() *Finding {
 	fields := s.scheduleFields()
 	if len(fields) == 0 || fields[0] == "@hourly" || len(fields) == 5 && (isWildcard(fields[1]) || fields[1] == "0-23") {

@@ -9,10 +9,11 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// A feature is a row of the first table in docs/kubernetes-versions.md, which a test generates.
+// A feature is a Job or CronJob feature that older Kubernetes releases lack. A test generates the
+// first table in docs/kubernetes-versions.md from these values.
 type feature struct {
 	since  int    // the first minor version that enables it by default
-	name   string // in Markdown
+	name   string // the feature's name, in Markdown
 	before string // the behavior of earlier releases
 }
 
@@ -38,7 +39,7 @@ var (
 	}
 )
 
-// unsupportedFields finds the fields that the target release does not have.
+// unsupportedFields reports manifest fields that the targeted Kubernetes release does not support.
 func (s *subject) unsupportedFields() (list []Finding, _ error) {
 	if s.release == 0 {
 		return nil, nil

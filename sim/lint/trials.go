@@ -54,10 +54,12 @@ func (s *subject) workload() workload.Workload {
 	return s.work
 }
 
-// maxUnaskedPods is the size of the largest Job that is simulated without a given workload.
+// maxUnaskedPods limits the parallelism and completions of a Job that the linter simulates if the
+// user gives no workload.
 const maxUnaskedPods = 100
 
-// commandsSucceed reports whether the Job is small, and its commands alone show that it completes.
+// commandsSucceed reports whether the Job has at most maxUnaskedPods pods and every container's
+// command is known to exit with code 0.
 func (s *subject) commandsSucceed() bool {
 	spec := &s.job.Spec
 	if n := field.ValueOr(spec.Parallelism, 1); n == 0 || max(n, field.ValueOr(spec.Completions, 1)) > maxUnaskedPods {
@@ -174,9 +176,8 @@ func (s *subject) neverFires() *Finding {
 	return longInterval(s.cronJob)
 }
 
-// longInterval finds an @every interval that is longer than startingDeadlineSeconds. The controller
-// measures the interval from no further back than that deadline, so no run is ever due; see package
-// cronjob.
+// longInterval reports an @every interval that is longer than startingDeadlineSeconds. The
+// controller starts the interval no earlier than that many seconds ago, so no Job is ever due.
 func longInterval(c *cronjob.CronJob) *Finding {
 	if c.Spec.StartingDeadlineSeconds == nil || !strings.HasPrefix(c.Spec.Schedule, "@every") {
 		return nil

@@ -33,9 +33,9 @@ func serialLimit(s *job.Spec) (limit int32, name string) {
 	return 0, ""
 }
 
-// waits returns the back-off delays of a Job or index whose attempts all fail, up to the attempt
-// that exceeds the limit. It returns nil if parallel pods or containers count toward the same
-// limit, because the delays are then unknown.
+// waits returns the back-off delays between the attempts of a Job or index that always fails, until
+// its backoff limit is exceeded. It returns nil if the delays are unknown because parallel pods or
+// containers count toward the same limit.
 func waits(j *job.Job) (list []time.Duration) {
 	s := &j.Spec
 	serial, _ := serialLimit(s)
@@ -57,9 +57,9 @@ func waits(j *job.Job) (list []time.Duration) {
 	return list
 }
 
-// shortestWaits returns the back-off delays on the fastest path to the limit, with a note if they
-// can differ from [waits]. A successful pod resets the Job's back-off but not its failure count, so
-// each delay can occur once per completion.
+// shortestWaits returns the shortest sequence of back-off delays in which the Job can reach its
+// backoff limit. A successful pod resets the back-off but not the failure count, so each delay can
+// repeat once per completion. In that case, note is a remark for the lint message.
 func shortestWaits(j *job.Job) (list []time.Duration, note string) {
 	inARow, completions := waits(j), int(field.ValueOr(j.Spec.Completions, 1))
 	if completions <= 1 || j.Spec.BackoffLimitPerIndex != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartNever {
@@ -71,7 +71,7 @@ func shortestWaits(j *job.Job) (list []time.Duration, note string) {
 	return list, fmt.Sprintf(" at least (they restart for each of %d completions)", completions)
 }
 
-// within returns the leading delays whose sum fits within the deadline.
+// within returns the longest prefix of the back-off delays in list whose sum is at most deadline.
 func within(list []time.Duration, deadline time.Duration) []time.Duration {
 	for i, w := range list {
 		if deadline -= w; deadline < 0 {
@@ -105,8 +105,8 @@ func sum(list []time.Duration) (time.Duration, string) {
 	return total, strings.Join(texts, " + ") + " = " + total.String()
 }
 
-// setsLimit reports whether the manifest sets a backoff limit explicitly. A conflict with the
-// default limit is not worth a finding.
+// setsLimit reports whether the manifest sets backoffLimit or backoffLimitPerIndex explicitly. The
+// linter does not report a deadline that conflicts only with the default limit.
 func (s *subject) setsLimit() bool {
 	return s.writtenSpec.BackoffLimit != nil || s.writtenSpec.BackoffLimitPerIndex != nil
 }
