@@ -14,8 +14,9 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// usualRuns returns, by container, the median run with the most frequent exit code. It also reports
-// whether a container has both succeeded and failed.
+// usualRuns returns the typical outcome of each container in the pods, by name: its most frequent
+// exit code, with the median run time for that code. mixed is true if a container has both
+// succeeded and failed.
 func usualRuns(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) {
 	usual = map[string]workload.Outcome{}
 	for _, r := range learn.From(pods).Rules {
@@ -37,7 +38,8 @@ func usualRuns(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) 
 	return usual, mixed
 }
 
-// A source is where a container's runs come from. An earlier source overrides a later one.
+// A source says how the forecast predicts a container's behavior, such as from the user's workload
+// or from past runs. The constants are in order of precedence.
 type source int
 
 const (
@@ -48,8 +50,9 @@ const (
 	assumedToSucceed
 )
 
-// withoutWorkload returns the run of a container that the workload does not describe. The usual
-// run in the completion index overrides the usual run in the whole Job.
+// withoutWorkload predicts the outcome of a container that the user's workload does not cover. It
+// prefers past runs with the same completion index, then past runs in the whole Job, then the
+// container's command.
 func (j *exportedJob) withoutWorkload(container string, index int) (workload.Outcome, source) {
 	for _, i := range []int{index, -1} {
 		if o, ok := j.usual[i][container]; ok {
@@ -66,7 +69,7 @@ func (j *exportedJob) withoutWorkload(container string, index int) (workload.Out
 	return workload.Outcome{After: workload.DefaultRunTime}, assumedToSucceed
 }
 
-// describes reports whether the workload applies to any container of a Job.
+// describes reports whether the user's workload applies to any container of the Job.
 func (o Options) describes(j *job.Job) bool {
 	if o.Workload == nil || !o.AllowUnmatched {
 		return o.Workload != nil
@@ -85,17 +88,17 @@ func isUnmatched(err error) bool {
 	return ok && unmatched.Unit == "rule"
 }
 
-// attempts is the workload of one simulation.
+// attempts is the Workload that decides how each container runs in one forecast simulation.
 type attempts struct {
 	jobs           []*exportedJob
 	now            time.Time
-	given          *workload.Instance // the user's workload, or nil to repeat the runs in the export
+	given          *workload.Instance // the user's workload, or nil to repeat each container's past behavior
 	allowUnmatched bool
-	// fruitless counts the attempts since a Job last made progress. When it exceeds the limit,
-	// cutAt is set and all further runs hang, which ends the simulation.
+	// fruitless counts new pods and restarts since a Job last made progress. Past the limit (see
+	// maxFruitless), cutAt records the time and all later containers hang, ending the simulation.
 	fruitless int
 	cutAt     time.Time
-	// progress holds the successes and failed indexes of each Job.
+	// progress holds each Job's last seen status.succeeded and failedIndexes, to detect changes.
 	progress map[string]string
 }
 
@@ -103,7 +106,8 @@ type attempts struct {
 // pod that the Job runs in parallel.
 const maxFruitless, fruitlessPerPod = 1000, 10
 
-// observe counts new pods as fruitless attempts, until a Job makes progress. Run counts the restarts.
+// observe handles a watch event. It increments w.fruitless for each new pod, and resets the counter
+// when a Job's successes or failed indexes change.
 func (w *attempts) observe(e sim.WatchEvent) {
 	switch o := e.Object.(type) {
 	case *job.Job:
@@ -125,8 +129,8 @@ func named(jobs []*exportedJob, namespace, name string) *exportedJob {
 	return nil
 }
 
-// maxSamples limits how often a run is resampled to find one at least as long as a container has
-// already been running.
+// maxSamples limits how often the run time of an already running container is resampled to get a
+// value that is at least the elapsed time.
 const maxSamples = 1000
 
 // Run implements [workload.Workload].
@@ -175,7 +179,8 @@ func (w *attempts) Run(a workload.Attempt) workload.Outcome {
 	return o
 }
 
-// sample returns a run from the given workload, for a container that has already run for elapsed.
+// sample draws an outcome from the user's workload for a container that has already run for
+// elapsed. It redraws a random outcome that is shorter than elapsed.
 func (w *attempts) sample(a workload.Attempt, j *exportedJob, elapsed time.Duration) workload.Outcome {
 	a.Replica += j.missing[a.Index]
 	for n := 1; ; n++ {
@@ -189,7 +194,8 @@ func (w *attempts) sample(a workload.Attempt, j *exportedJob, elapsed time.Durat
 	}
 }
 
-// MayReject reports whether the given workload may reject a pod; see [workload.Instance.MayReject].
+// MayReject reports whether the user's workload may reject a pod; see
+// [workload.Instance.MayReject].
 func (w attempts) MayReject() bool { return w.given.MayReject() }
 
 // Lasts implements [workload.Lasting], so that the cluster recognizes endless retries.

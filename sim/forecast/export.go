@@ -27,10 +27,12 @@ const (
 	forManifest = "to simulate a manifest, use jobsim run"
 )
 
-// export holds the input objects in creation order, adapted to a simulated cluster.
+// export holds the objects from the user's kubectl get output, in creation order, adapted so that a
+// simulated cluster accepts them.
 type export struct {
 	earliest time.Time // when the oldest unfinished Job was created, or zero
-	// latest is the latest time in the objects, and latestEvent the latest time in the events.
+	// latest is the latest timestamp in the Jobs, CronJobs and pods. latestEvent is the latest
+	// timestamp in the Events.
 	latest, latestEvent time.Time
 	jobs                []*exportedJob
 	cronJobs            []*cronjob.CronJob
@@ -45,10 +47,11 @@ type exportedJob struct {
 	seen   *diagnosis.Snapshot
 	pods   []*pod.Pod
 	byName map[string]*pod.Pod
-	// replacedAt is when the CronJob deletes the Job if it is still running, or zero.
+	// replacedAt is when a CronJob with concurrencyPolicy Replace will delete this Job if it is
+	// still running, or zero if that will not happen.
 	replacedAt time.Time
-	// missing is the number of finished pods that are not in the input, by completion index. Index
-	// -1 has the total, and the other indexes are known only with a backoffLimitPerIndex.
+	// missing counts, by completion index, the finished pods that are absent from the input. Key -1
+	// holds the total. The counts per index are known only if backoffLimitPerIndex is set.
 	missing map[int]int
 	// obstacle is the problem that blocks the Job. If ifFixed is set, the simulations assume that
 	// it has been fixed.
@@ -56,27 +59,28 @@ type exportedJob struct {
 	ifFixed  bool
 	// blocked holds the names of the pods that the simulations keep from starting.
 	blocked map[string]bool
-	// overran describes, by pod name, the expected run time that a running container has already
-	// exceeded.
+	// overran lists the pods with a container that has run longer than expected. It maps the pod's
+	// name to a description of the expected run time.
 	overran map[string]string
-	// usual has the result of usualRuns for each completion index, and for the whole Job at -1.
+	// usual holds the typical past outcome of each container, by completion index and container
+	// name. Key -1 covers the whole Job.
 	usual map[int]map[string]workload.Outcome
 	mixed bool
-	// described reports whether the workload has an entry for any container of the Job.
+	// described is true if the user's workload covers any container of the Job.
 	described bool
-	// containers holds the containers of the template and the pods by name, and started holds the
-	// names of those that have run in any pod.
+	// containers holds the containers of the Job's template and pods, by name. started is the set
+	// of container names that have run in any pod.
 	containers map[string]pod.Container
 	started    map[string]bool
-	// sources holds, by container name, where the simulations took the container's runs from.
+	// sources records how each container's behavior was predicted, by container name.
 	sources map[string]source
-	// random reports whether the workload has used a random number for the Job. cutAt is when the
-	// first simulation reached a limit, or zero.
+	// random is true if the workload drew a random number for this Job, so that the forecast
+	// depends on the seed. cutAt is when the first simulation was stopped by a limit, or zero.
 	random bool
 	cutAt  time.Time
 }
 
-// readExport reads the objects.
+// readExport reads Jobs, CronJobs, pods and Events from kubectl get output.
 func readExport(streams []io.Reader, opts Options) (*export, error) {
 	objects := map[[3]string]jobsim.Object{}
 	e := &export{unowned: map[[2]string][]*pod.Pod{}, events: diagnosis.Events{}}
@@ -204,7 +208,8 @@ func adaptPod(p *pod.Pod, blocked bool) {
 	}
 }
 
-// unpin removes the constraints that only the nodes and controllers of the real cluster can satisfy.
+// unpin removes the pod's node name, node selector, affinity, scheduling gates and spread
+// constraints, which a simulated cluster could not satisfy.
 func unpin(s *pod.Spec) {
 	s.NodeName, s.NodeSelector, s.Affinity, s.SchedulingGates = "", nil, nil, nil
 	if s.Extra != nil {

@@ -97,7 +97,7 @@ type Cause struct {
 	Since time.Time `json:"since,omitzero"`
 }
 
-// causeOf returns the public form of a finding, or nil if nothing was found.
+// causeOf converts an internal diagnosis to a Cause, or returns nil if no problem was found.
 func causeOf(f diagnosis.Finding) *Cause {
 	if f.Kind == "" {
 		return nil

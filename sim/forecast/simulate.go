@@ -19,7 +19,8 @@ import (
 const (
 	// horizon is how far a simulation looks ahead.
 	horizon = 30 * 24 * time.Hour
-	// The odds come from maxRuns simulations, or from fewer if those would exceed attemptBudget attempts.
+	// The odds of completion come from maxRuns simulations. Large Jobs get fewer, but at least
+	// minRuns, to keep the total number of simulated pods and restarts near attemptBudget.
 	minRuns, maxRuns = 20, 1000
 	attemptBudget    = 50_000
 )
@@ -28,12 +29,12 @@ const (
 type simulator struct {
 	*export
 	now            time.Time
-	workload       workload.Workload // nil to repeat the runs in the export
+	workload       workload.Workload // nil to repeat each container's past behavior
 	allowUnmatched bool
 }
 
-// start returns a cluster whose clock has advanced to the present, and that runs for at most limit
-// from there. It has the given Jobs, and their CronJob unless owner is nil.
+// start creates a simulated cluster with its clock at s.now, which may run for at most limit. It
+// imports the given Jobs and, unless owner is nil, their CronJob.
 func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJob, jobs ...*exportedJob) (c *sim.Cluster, w *attempts, err error) {
 	w = &attempts{jobs: jobs, now: s.now, allowUnmatched: s.allowUnmatched, progress: map[string]string{}}
 	if s.workload != nil {
@@ -65,7 +66,7 @@ func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJ
 	return c, w, err
 }
 
-// forecast makes the forecast for a Job, and adds the Job to the picture unless it has finished.
+// forecast predicts how a Job ends, and adds an unfinished Job to the timeline picture.
 func (s *simulator) forecast(j *exportedJob, picture *timeline.Picture) (Job, error) {
 	if j.Status.Finished() {
 		f := Job{Finished: true}
@@ -90,7 +91,8 @@ func (s *simulator) forecast(j *exportedJob, picture *timeline.Picture) (Job, er
 	return f, nil
 }
 
-// run simulates a Job until nothing more happens. It adds the Job to the picture, unless that is nil.
+// run simulates a Job once with the given seed, until nothing more happens. If picture is not nil,
+// it adds the Job's timeline to picture.
 func (s *simulator) run(j *exportedJob, seed uint64, picture *timeline.Picture) (Job, error) {
 	c, w, err := s.start(seed, max(1, cmp.Or(j.replacedAt, s.now.Add(horizon)).Sub(s.now)), nil, j)
 	if err != nil {
@@ -141,7 +143,7 @@ func (f *Job) setOutcome(j *job.Job) {
 	}
 }
 
-// draw adds the recorded Job to the picture, with a line at the present.
+// draw adds the Job timeline recorded by r to picture, with a marker for the current time.
 func (s *simulator) draw(picture *timeline.Picture, r *timeline.Recorder) {
 	p := r.Picture()
 	picture.Start, picture.End, picture.Nodes = p.Start, max(picture.End, p.End), p.Nodes

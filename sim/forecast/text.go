@@ -59,7 +59,7 @@ func (f *Forecast) String() string {
 	return strings.Join(slices.Concat(paragraphs, failed, completed, last), "\n\n")
 }
 
-// lines collects an explanation.
+// lines collects the lines of a forecast's human-readable text.
 type lines []string
 
 func (l *lines) add(format string, args ...any) {
@@ -86,7 +86,7 @@ func name(namespace, name string) string {
 	return strings.TrimPrefix(namespace+"/"+name, sim.DefaultNamespace+"/")
 }
 
-// describe explains a Job's past, present and future, and sets its cause.
+// describe returns text about a Job's history, current state and forecast. It also sets f.Cause.
 func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
 	past, cause := explain.Snapshot(j.seen, s.now)
 	if f.Cause = causeOf(cause); f.Finished {
@@ -148,8 +148,8 @@ func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
 	return append(l, s.notes(j)...)
 }
 
-// ifRemoved extends the forecast's premise with the assumption that the Job's obstacle is removed,
-// if the forecast assumes that.
+// ifRemoved appends a clause such as "and if that is fixed now" to premise, the opening of the
+// forecast sentence, if the forecast assumes that the problem blocking the Job is fixed.
 func (j *exportedJob) ifRemoved(f *Job, premise string) string {
 	switch {
 	case !f.IfFixed:
@@ -162,7 +162,7 @@ func (j *exportedJob) ifRemoved(f *Job, premise string) string {
 	return premise + " and if that is fixed now,"
 }
 
-// describeMissing explains the pods of a Job that is not in the input.
+// describeMissing returns the report for a Job that is absent from the input but has pods in it.
 func (s *simulator) describeMissing(namespace, jobName string, seen *diagnosis.Snapshot) MissingJob {
 	var l lines
 	succeeded := 0
@@ -179,8 +179,8 @@ func (s *simulator) describeMissing(namespace, jobName string, seen *diagnosis.S
 	return MissingJob{namespace, jobName, causeOf(cause), l}
 }
 
-// describePods says what the pods that have not ended are doing, the blocked ones first. It also
-// reports whether the next attempt is certain, because no container can end before it.
+// describePods returns a line for each unfinished pod, with blocked pods first. certain is true if
+// no container can exit before the Job's next attempt starts, so the time of that attempt is known.
 func (s *simulator) describePods(seen *diagnosis.Snapshot, overran map[string]string) (_ lines, certain bool) {
 	var blocked, others lines
 	certain = true
@@ -201,7 +201,8 @@ func (s *simulator) describePods(seen *diagnosis.Snapshot, overran map[string]st
 	return legible.Items(append(blocked, others...), maxListed), certain
 }
 
-// describeOverdue points out a wait that is unusually long, if there is one.
+// describeOverdue returns a warning line if a pod has waited unusually long, or if the Job has
+// lacked a pod for too long.
 func (s *simulator) describeOverdue(wait diagnosis.Finding, seen *diagnosis.Snapshot) (l lines) {
 	if wait.Kind == "" {
 		return nil
@@ -220,7 +221,7 @@ func (s *simulator) describeOverdue(wait diagnosis.Finding, seen *diagnosis.Snap
 	return l
 }
 
-// whereToLook says how to find out about the failed pods that are not in the input.
+// whereToLook tells the user how to find failed pods that are missing from the input.
 func whereToLook(seen *diagnosis.Snapshot) string {
 	if seen.HasEvents {
 		return "Such pods were deleted or not exported."
@@ -228,7 +229,7 @@ func whereToLook(seen *diagnosis.Snapshot) string {
 	return "Unless they were deleted, " + command + " exports them; events are usually kept for an hour."
 }
 
-// progress says how much of its limits the Job has used.
+// progress describes the Job's completions so far and how much of its backoff limit it has used.
 func (j *exportedJob) progress(now time.Time) string {
 	found := job.Controller{}.Plan(job.Observation{Now: now, Job: j.Job, Pods: j.pods}).Findings
 	used, unit := int64(max(found.Failed, j.Status.Failed)), "failed pod"
@@ -249,8 +250,8 @@ func (j *exportedJob) progress(now time.Time) string {
 	return fmt.Sprintf("has had %s%s. It gives up%s at %s", done, legible.Count(used, unit), scope, legible.Count(limit, unit))
 }
 
-// sinceFailure says how long after the last failure an attempt comes. It returns "" if there is no
-// failure, or if the last failure may belong to another series of attempts.
+// sinceFailure returns a phrase such as ", 10s after the last failure" for the time of the next
+// attempt. It returns "" if the newest pod shows no failure, or if the Job runs pods in parallel.
 func (j *exportedJob) sinceFailure(attempt time.Time) string {
 	if len(j.pods) == 0 || *j.Spec.Parallelism > 1 {
 		return ""
@@ -267,8 +268,9 @@ func lastExit(c *pod.ContainerStatus) *pod.ContainerStateTerminated {
 	return cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
 }
 
-// describeSources says where the runs of each container come from. It returns nothing if the
-// premise of the forecast says so: if all come from the workload, from the export, or keep running.
+// describeSources returns a line for each container that says how its behavior was predicted. It
+// returns nothing if all containers follow the user's workload, all repeat past runs, or all are
+// assumed to keep running, because the forecast sentence already says so.
 func (j *exportedJob) describeSources() (l lines) {
 	used := map[source]bool{fromWorkload: j.described}
 	for _, c := range containersOf(&j.Spec.Template.Spec) {
@@ -297,8 +299,8 @@ func (j *exportedJob) describeSources() (l lines) {
 	return l
 }
 
-// assumption says how the attempts go on without a workload. It describes the first container that
-// usually fails, or else the slowest.
+// assumption returns the text that states what the forecast assumes about future attempts if the
+// user gave no workload. It describes the first container that usually fails, or else the slowest.
 func (j *exportedJob) assumption() string {
 	spec := &j.Spec.Template.Spec
 	usual := workload.Outcome{Hang: true}
@@ -342,7 +344,7 @@ func (s *simulator) ending(f *Job, j *exportedJob) string {
 	return "never ends"
 }
 
-// notes says what the export does not show.
+// notes returns caveats about the forecast, such as pods that are missing from the input.
 func (s *simulator) notes(j *exportedJob) (l lines) {
 	if n := j.missing[-1]; n > 0 {
 		l.add("Note: The status counts %s that the input does not have, so the current back-off may be wrong.", legible.Count(n, "finished pod"))
