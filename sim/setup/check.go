@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// aim is the target of a step, with its position in the document.
+// aim is the object that a step acts on, with the step's line and field path for error messages.
 type aim struct {
 	target
 	line int
@@ -47,8 +47,8 @@ func (c *Cluster) Check(objects []jobsim.Object) error {
 	return &jobsim.InvalidError{File: c.file, Kind: Kind, Name: c.Name, Errs: wrong}
 }
 
-// mayBeGeneratedBy reports whether the target is o itself or, judging by its name prefix, could be an
-// object generated from o.
+// mayBeGeneratedBy reports whether t refers to the object o or, judging by the name prefix, to an
+// object created from o, such as a pod of a Job.
 func (t target) mayBeGeneratedBy(o jobsim.Object, namespace string) bool {
 	m := o.GetObjectMeta()
 	if cmp.Or(m.Namespace, sim.DefaultNamespace) != t.in(namespace) {

@@ -16,8 +16,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// decoder reads one Cluster document. Each method is named after the part that it reads. Methods
-// record errors and continue.
+// decoder reads one Cluster YAML document. Each method is named after the field or step that it
+// reads. After an error, the methods record it and continue.
 type decoder struct {
 	*strict.Decoder
 	file         string
@@ -27,7 +27,7 @@ type decoder struct {
 	removedNodes []string // names of the nodes that steps remove
 	aims         []aim
 	created      []mention // objects that steps create
-	// labelsNode is set if a step labels a node.
+	// labelsNode is true if the document has a labelNode step.
 	labelsNode bool
 }
 
@@ -64,7 +64,7 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 	return c
 }
 
-// optionalList is like List, but returns nil if the field is absent.
+// optionalList reads a list field. It returns nil, without an error, if the field is absent.
 func (d *decoder) optionalList(o strict.Object, field string) []strict.Value {
 	if !o.Get(field).Given() {
 		return nil

@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// These list the values that a document may use: components whose API calls can fail, components
-// that can have a watch lag or crash, and the verbs and kinds of the calls.
+// These are the allowed values for fault injection. components can have failing API calls, watching
+// can have a watch lag, and crashing can crash. callVerbs and callKinds select API calls.
 var (
 	components = textsOf(sim.ComponentJobController, sim.ComponentCronJobController, sim.ComponentScheduler, sim.ComponentKubelet,
 		sim.ComponentGarbageCollector, sim.ComponentPodGC, sim.ComponentNodeController, sim.ComponentTaintEviction, sim.ComponentTTLAfterFinished)

@@ -15,8 +15,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/missing"
 )
 
-// A mention is a reference to an object in the document. place is its "file:line" prefix for
-// messages.
+// A mention is a reference from the Cluster document to an object such as a Secret. place is the
+// reference's "file:line" prefix for messages.
 type mention struct {
 	sim.Reference
 	place string
@@ -37,7 +37,7 @@ func (d *decoder) missing(o strict.Object, c *Cluster) {
 	}
 }
 
-// create reads a step that creates an object that was declared missing.
+// create reads a "create" step, which makes an object from the document's "missing" list exist.
 func (d *decoder) create(o strict.Object, field string) action {
 	if !o.Get(field).Given() {
 		d.Required(o, field, "must be TYPE/NAME, such as secret/db")

@@ -40,7 +40,7 @@ func (d *decoder) room(o strict.Object) int {
 	return n
 }
 
-// node reads a node. The name parameter is the field that holds the node's name.
+// node reads a node definition. name is the key that holds the node's name.
 func (d *decoder) node(o strict.Object, name string) sim.Node {
 	n := sim.Node{
 		Name: d.name(o, name), Pods: d.room(o), Allocatable: d.resources(o),
@@ -151,7 +151,7 @@ func (d *decoder) addNode(o strict.Object, field string) action {
 	return func(c *sim.Cluster, _ string) error { return c.AddNode(n) }
 }
 
-// update returns an action that edits the named node.
+// update returns a step function that applies edit to the named node.
 func update(name string, edit func(*sim.Node)) action {
 	return func(c *sim.Cluster, _ string) error { return c.UpdateNode(name, edit) }
 }

@@ -55,13 +55,13 @@ type Cluster struct {
 	PreemptEvery time.Duration
 
 	file   string
-	config sim.Config // everything except the steps
+	config sim.Config // all settings of the document except its steps
 	steps  []step
 	aims   []aim
 	// declaresNodes is set if a step adds or labels a node.
 	declaresNodes bool
-	// declared holds the entries of the "missing" list. created holds the objects of the "create"
-	// steps.
+	// declared lists the objects, such as Secrets, in the document's "missing" list. created lists
+	// the objects that its "create" steps add.
 	declared, created []mention
 }
 

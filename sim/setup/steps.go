@@ -21,7 +21,8 @@ type step struct {
 	do     action
 }
 
-// action performs a step. namespace is the default for targets that do not specify a namespace.
+// action performs one timed step of a Cluster document, such as draining a node. namespace is the
+// default for objects that do not specify a namespace.
 type action func(c *sim.Cluster, namespace string) error
 
 // in converts s to a sim.Step that uses the given default namespace.
@@ -67,8 +68,8 @@ func (d *decoder) step(v strict.Value) (step, bool) {
 	}, true
 }
 
-// verbOf returns the verb of a step, which is the first field whose name is in verbs. It returns
-// nil if there is none.
+// verbOf returns the type of a step, such as suspend or drainNode, from the first key that names a
+// type. It returns nil if no key does.
 func verbOf(v strict.Value) *verb {
 	for _, f := range v.Fields {
 		if i := slices.IndexFunc(verbs, func(verb verb) bool { return verb.name == f.Name }); i >= 0 {
@@ -78,7 +79,7 @@ func verbOf(v strict.Value) *verb {
 	return nil
 }
 
-// noVerb records the errors for a step without a known verb.
+// noVerb records the errors for a step in which no key names a step type, such as suspend.
 func (d *decoder) noVerb(v strict.Value) {
 	var names, with []string
 	for _, verb := range verbs {

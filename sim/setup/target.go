@@ -47,8 +47,8 @@ func (d *decoder) target(o strict.Object, verb string, kinds ...string) target {
 	return t
 }
 
-// eachPod returns an action that calls do for the target pod, or for each scheduled, unfinished pod
-// of the target Job.
+// eachPod returns a step function that calls do for the pod t or, if t is a Job, for each of its
+// scheduled, unfinished pods.
 func (t target) eachPod(do func(c *sim.Cluster, namespace, name string) error) action {
 	return func(c *sim.Cluster, namespace string) error {
 		namespace = t.in(namespace)

@@ -20,15 +20,17 @@ import (
 
 // verb describes one type of step, such as suspend or drainNode.
 type verb struct {
-	// name is the field that selects the verb. The field's value is the step's target.
+	// name is the YAML key that selects this step type. The key's value names the object to act on.
 	name string
-	// with lists the other fields that the step may have.
+	// with lists the other YAML keys that a step of this type may have.
 	with []string
-	// read parses the step and returns its action. field is the verb's name.
+	// read parses a step of this type and returns the function that performs it. field is the
+	// step's key, such as "suspend".
 	read func(d *decoder, o strict.Object, field string) action
 }
 
-// These verb names are also used to collect node names before the steps are read.
+// These step types are named constants because node names are collected from them before the other
+// steps are read.
 const addNode, removeNode = "addNode", "removeNode"
 
 // verbs lists all step types. docs/cluster.md has a row for each.
@@ -67,7 +69,7 @@ var verbs = []verb{
 	{"startController", nil, onController(controllers{sim.ComponentCronJobController: (*sim.Cluster).StartCronJobController})},
 }
 
-// patched returns an action that runs kubectl patch on the target.
+// patched returns a step function that runs kubectl patch on the object t.
 func patched(t target, fields string) action {
 	return func(c *sim.Cluster, namespace string) error {
 		k := &kubectl.Command{Cluster: c, Out: io.Discard, Namespace: t.in(namespace)}
@@ -75,7 +77,7 @@ func patched(t target, fields string) action {
 	}
 }
 
-// merge returns the read function for a verb that applies a fixed patch.
+// merge returns the parser for a step type that applies a fixed patch, such as suspend.
 func merge(fields string, kinds ...string) func(*decoder, strict.Object, string) action {
 	return func(d *decoder, o strict.Object, field string) action {
 		return patched(d.target(o, field, kinds...), fields)
@@ -166,7 +168,7 @@ func (d *decoder) setCondition(o strict.Object, field string) action {
 	})
 }
 
-// onNode returns the read function for a verb whose only argument is a node name.
+// onNode returns the parser for a step type whose only argument is a node name, such as cordonNode.
 func onNode(change func(*sim.Cluster, string) error) func(*decoder, strict.Object, string) action {
 	return func(d *decoder, o strict.Object, field string) action {
 		name := d.knownNode(o, field)
@@ -190,7 +192,7 @@ func (d *decoder) quota(o strict.Object, field string, pods int) action {
 	return func(c *sim.Cluster, namespace string) error { return c.SetPodQuota(t.in(namespace), t.name, pods) }
 }
 
-// controllers maps each controller that a verb supports to the function that applies the verb.
+// controllers maps each controller that a step can act on to the function that performs the step.
 type controllers map[sim.Component]func(*sim.Cluster) error
 
 func onController(changes controllers) func(*decoder, strict.Object, string) action {
