@@ -220,8 +220,8 @@ func (c *Cluster) ExplainCronJob(namespace, name string) string {
 	case !c.cfg.RecordRuns:
 		return fmt.Sprintf("The Jobs of CronJob %s were not recorded. Set Config.RecordRuns.", key)
 	}
-	refused, _ := c.refusedJob(r)
-	return strings.Join(c.results.CronJob(r, c.cronJobController.Why(r), refused.Message), "\n")
+	refusal, _ := c.cronJobController.Refusal(r)
+	return strings.Join(c.results.CronJob(r, c.cronJobController.Why(r), refusal), "\n")
 }
 
 func (c *Cluster) whyJobController(r *store.Job) []reasonlog.Explanation {

@@ -35,8 +35,8 @@ func (c *Cluster) WaitOf(kind, namespace, name string) Wait {
 		return c.waitOfJob(r)
 	}
 	if r := c.store.CronJobs.Find(namespace, name); r != nil && kind == cronjob.Kind {
-		if cause, stands := c.refusedJob(r); stands {
-			return Wait{Reason: cause.Reason, Message: cause.Message}
+		if err, at := c.cronJobController.Refusal(r); err != "" && diagnosis.RefusalStands(r.Get(), at, c.Now()) {
+			return Wait{Reason: "FailedCreate", Message: err}
 		}
 	}
 	return Wait{}
@@ -80,10 +80,4 @@ func (c *Cluster) waitOfJob(r *store.Job) Wait {
 		return Wait{Job: r.Namespace() + "/" + r.Name(), Reason: "FailedCreate", Message: err.Error()}
 	}
 	return Wait{}
-}
-
-// refusedJob returns the latest admission failure for a Job of the CronJob, and whether it still
-// applies.
-func (c *Cluster) refusedJob(r *store.CronJob) (cause diagnosis.Cause, stands bool) {
-	return diagnosis.RefusedJob(r.Get(), c.EventsOn(cronjob.Kind, r.Namespace(), r.Name()), c.Now())
 }

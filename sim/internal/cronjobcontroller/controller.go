@@ -74,7 +74,10 @@ type state struct {
 	// deleted.
 	endless  bool
 	standing cronjob.SlotOutcome // see Controller.Standing
-	why      reasonlog.Log       // used only on the stored row, not on the row of a lagging view
+	// The remaining fields are used only on the stored row, not on the row of a lagging view.
+	why       reasonlog.Log
+	refusal   string // see Controller.Refusal
+	refusedAt time.Time
 }
 
 // New returns a running controller that is subscribed to opts.View.
@@ -113,6 +116,15 @@ func (c *Controller) Why(stored *store.CronJob) []reasonlog.Explanation {
 		return s.why.List()
 	}
 	return nil
+}
+
+// Refusal returns the latest error with which admission refused a Job of a stored CronJob, and its
+// time. The error is empty if no Job was refused.
+func (c *Controller) Refusal(stored *store.CronJob) (string, time.Time) {
+	if s := c.state.Get(stored); s != nil {
+		return s.refusal, s.refusedAt
+	}
+	return "", time.Time{}
 }
 
 // Standing returns the outcome that the latest sync of the named CronJob decided for all later

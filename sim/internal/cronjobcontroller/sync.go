@@ -75,6 +75,10 @@ func (c *Controller) observation(r *store.CronJob) cronjob.Observation {
 func (c *Controller) record(r *store.CronJob, notes []jobsim.EventNote) {
 	for _, note := range notes {
 		c.opts.Events.Record(r, note)
+		if err, ok := strings.CutPrefix(note.Message, "Error creating job: "); ok && strings.Contains(err, " is forbidden: ") {
+			s := c.state.Of(r.Origin())
+			s.refusal, s.refusedAt = err, c.opts.Loop.Now()
+		}
 	}
 }
 

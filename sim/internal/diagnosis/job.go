@@ -152,19 +152,12 @@ func MissedSlot(r history.Reason) bool {
 	return r.Rule().Name == "spec.startingDeadlineSeconds" && r.Args[0].Name != ""
 }
 
-// RefusedJob returns the latest of a CronJob's events in which admission refused a Job, as a cause.
-// It also reports whether that refusal still keeps the CronJob from creating Jobs.
-func RefusedJob(c *cronjob.CronJob, events []jobsim.Event, now time.Time) (cause Cause, stands bool) {
-	for _, e := range events {
-		message, refused := admissionRefusal(e.Message)
-		if e.Reason != "FailedCreate" || !refused {
-			continue
-		}
-		cause = Cause{Kind: FailedCreate, Reason: e.Reason, Message: message}
-		// The controller retries a refused Job at least every 1,000 seconds, so a refusal that is
-		// an hour old no longer applies.
-		last := c.Status.LastScheduleTime
-		stands = stands || last == nil || now.Sub(e.LastTimestamp) < time.Hour && e.LastTimestamp.After(*last)
-	}
-	return cause, stands && len(c.Status.Active) == 0 && !field.ValueOr(c.Spec.Suspend, false)
+// RefusalStands reports whether admission, which last refused a Job of the CronJob at the given
+// time, still keeps it from creating Jobs.
+func RefusalStands(c *cronjob.CronJob, at, now time.Time) bool {
+	// The controller retries a refused Job at least every 1,000 seconds, so a refusal that is an
+	// hour old no longer applies.
+	last := c.Status.LastScheduleTime
+	recent := last == nil || now.Sub(at) < time.Hour && at.After(*last)
+	return recent && len(c.Status.Active) == 0 && !field.ValueOr(c.Spec.Suspend, false)
 }
