@@ -42,9 +42,8 @@ func (g *Registry) SetDefaults(c apiserver.Creation) error {
 	return nil
 }
 
-// fill applies a limit's defaults to the containers and returns notes on the values that it set.
-// The slice and its maps may be shared with a template, so fill replaces them instead of modifying
-// them.
+// fill applies a LimitRange's default requests and limits to the containers, and describes the
+// values that it set. It copies the slice and its maps, which a pod template may share.
 func fill(containers *[]pod.Container, noun string, l policy.Limit) (notes []string) {
 	add := func(list *pod.ResourceList, defaults pod.ResourceList, what, container string) {
 		names := slices.DeleteFunc(field.Keys(defaults), func(name string) bool { _, ok := (*list)[name]; return ok })
@@ -95,7 +94,8 @@ func (g *Registry) checkLimits(c apiserver.Creation, p *pod.Pod) error {
 	return nil
 }
 
-// violations holds distinct messages. Upstream orders the resources at random; here they are sorted.
+// violations holds the distinct messages about a pod's LimitRange violations. Upstream orders the
+// resources at random; here they are sorted.
 type violations []string
 
 func (v *violations) add(format string, args ...any) {

@@ -33,11 +33,11 @@ type Quotas struct {
 	opts    QuotaOptions
 	quotas  []quota
 	objects []object
-	// charged is set on the pods that count toward the usage of their namespace, whether or not it
-	// has a quota. An empty struct needs no allocation.
+	// charged marks the pods that count toward their namespace's quota usage, even if the namespace
+	// has no quota. An empty struct needs no allocation.
 	charged store.Attachment[pod.Pod, struct{}]
-	// terminating lists the charged pods that are being deleted. None of them expires before
-	// nextExpiry.
+	// terminating lists the pods that are being deleted but still count toward quota usage. None of
+	// them stops counting before nextExpiry.
 	terminating []*store.Pod
 	nextExpiry  time.Time
 	syncs       loop.WorkQueue[struct{}]
@@ -125,7 +125,7 @@ func (c *Quotas) counts(p *pod.Pod) bool {
 	return !p.IsTerminal() && (p.DeletionTimestamp == nil || c.opts.Loop.Now().Before(expiry(p)))
 }
 
-// expiry returns when a terminating pod stops counting: one grace period after it should be gone.
+// expiry returns when quotas stop counting a pod: one grace period after its deletionTimestamp.
 func expiry(p *pod.Pod) time.Time {
 	return p.DeletionTimestamp.Add(apitime.Seconds(*p.DeletionGracePeriodSeconds))
 }
@@ -154,7 +154,8 @@ func (c *Quotas) setCharged(r *store.Pod, charged bool) {
 	}
 }
 
-// trackDeletion notes the expiry of a charged pod if its deletionTimestamp differs from old.
+// trackDeletion records when a terminating pod will stop counting toward quotas. old is the pod's
+// previous deletionTimestamp.
 func (c *Quotas) trackDeletion(r *store.Pod, old *time.Time) {
 	at := r.Get().DeletionTimestamp
 	if !c.isCharged(r) || at == nil || old != nil && old.Equal(*at) {
@@ -169,7 +170,7 @@ func (c *Quotas) trackDeletion(r *store.Pod, old *time.Time) {
 	c.scheduleSync()
 }
 
-// scheduleSync schedules the first periodic recalculation after the next expiry.
+// scheduleSync schedules the first periodic recalculation of quota usage after c.nextExpiry.
 func (c *Quotas) scheduleSync() {
 	if len(c.terminating) > 0 {
 		now := c.opts.Loop.Elapsed()
@@ -178,8 +179,8 @@ func (c *Quotas) scheduleSync() {
 	}
 }
 
-// releaseExpired stops counting the expired pods of a namespace, such as pods on a lost node. An
-// empty namespace means all namespaces.
+// releaseExpired removes pods that are stuck terminating, such as pods on an unreachable node, from
+// a namespace's quota usage. An empty namespace means all namespaces.
 func (c *Quotas) releaseExpired(namespace string) {
 	if len(c.terminating) == 0 || c.opts.Loop.Now().Before(c.nextExpiry) {
 		return

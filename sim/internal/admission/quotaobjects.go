@@ -18,7 +18,7 @@ import (
 // An object is a ResourceQuota that is enforced.
 type object struct {
 	*policy.ResourceQuota
-	charged pod.ResourceList // the usage of the charged pods
+	charged pod.ResourceList // the total usage of the pods that count toward the quota
 }
 
 // SetObjects enforces the resource quotas in the list, and no others. It ignores quotas with scopes.
@@ -45,7 +45,7 @@ func (c *Quotas) SetObjects(list []policy.Object) {
 	}
 }
 
-// charge adds a pod to the usage or subtracts it.
+// charge adds a pod's resources to the quota's usage or subtracts them, depending on op.
 func (q object) charge(p *pod.Pod, op func(a, b pod.Quantity) pod.Quantity) {
 	for name, amount := range usage(policyrules.Totals(&p.Spec)) {
 		if _, ok := q.Spec.Hard[name]; ok {
@@ -67,7 +67,7 @@ func (c *Quotas) Status(stored *policy.ResourceQuota) (status policy.QuotaStatus
 	return status
 }
 
-// used returns the usage of one resource. An object count includes finished objects.
+// used returns a quota's usage of the named resource. Object counts include finished objects.
 func (c *Quotas) used(q object, name string) pod.Quantity {
 	for _, t := range c.opts.Objects.Tables() {
 		if name == countOf(t.Kind()) {
@@ -79,7 +79,7 @@ func (c *Quotas) used(q object, name string) pod.Quantity {
 
 func countOf(k *store.Kind) string { return "count/" + k.Resource }
 
-// admitByObjects checks a creation against the ResourceQuota objects of its namespace (upstream:
+// admitByObjects checks a new object against the ResourceQuotas of its namespace (upstream:
 // CheckRequest).
 func (c *Quotas) admitByObjects(creation apiserver.Creation) error {
 	namespace := creation.Row.Meta().Namespace

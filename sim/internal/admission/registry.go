@@ -31,7 +31,7 @@ type Registry struct {
 	deleted []string        // the names of the deleted priority classes
 }
 
-// all returns the objects of type O in a namespace.
+// all returns the policy objects of type O in a namespace.
 func all[O policy.Object](g *Registry, namespace string) (list []O) {
 	for _, object := range g.objects {
 		if o, ok := object.(O); ok && o.GetObjectMeta().Namespace == namespace {
@@ -76,7 +76,7 @@ func (g *Registry) copy(stored policy.Object) policy.Object {
 	return o
 }
 
-// resource returns the name of an object's resource in error messages.
+// resource returns an object's API resource as error messages name it: "resource.group".
 func resource(o policy.Object) string {
 	r := o.APIResource()
 	if group, _, ok := strings.Cut(r.APIVersion, "/"); ok {
