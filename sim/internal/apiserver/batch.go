@@ -57,7 +57,8 @@ func (s *Server) create(b *batch, objects []jobsim.Object) ([]store.AnyRow, erro
 	return rows, errs.Err()
 }
 
-// admitAll returns a new row for each object, or the errors of all objects that would be rejected.
+// admitAll validates and admits the objects without storing them. It returns a store row for each
+// object, or the errors of all rejected objects.
 func (s *Server) admitAll(b *batch, objects []jobsim.Object) ([]store.AnyRow, error) {
 	rows := make([]store.AnyRow, len(objects))
 	var errs Errors
@@ -105,7 +106,7 @@ func (res *resource[T]) preview(r store.AnyRow) jobsim.Object {
 	return store.AsObject(o)
 }
 
-// checkImport rejects an object with which the simulation could not continue.
+// checkImport rejects an imported object that cannot be simulated, as with a duplicate UID.
 func (s *Server) checkImport(o jobsim.Object) error {
 	if m := o.GetObjectMeta(); s.opts.Imports.HasUID(m.UID) {
 		return fmt.Errorf("sim: %s: metadata.uid %q is that of another object: give each its own, or none", m.Name, m.UID)
@@ -124,11 +125,11 @@ func (s *Server) checkImport(o jobsim.Object) error {
 // A batch tracks the objects that one call of Create has admitted so far.
 type batch struct {
 	imports bool // objects keep their UID and creationTimestamp
-	last    bool // no object follows the current one, so it need not be tracked
-	// counts has an entry for each admitted object. It also counts the objects of each kind and
-	// namespace, under objectID.scope.
+	last    bool // the current object is the last, so it need not be recorded
+	// counts has an entry for each admitted object. A key with an empty name holds the number of
+	// admitted objects of that kind and namespace.
 	counts map[objectID]int
-	// reserved holds Creation.Reserved for each namespace.
+	// reserved holds, by namespace, the quota that the admitted objects will use.
 	reserved map[string]pod.ResourceList
 	// generated holds the state of name generation for each generateName.
 	generated map[objectID]nameAttempt

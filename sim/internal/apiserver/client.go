@@ -45,8 +45,8 @@ func (c *Client) Do(verb Verb, kind *store.Kind, op Operation) error {
 	return submit(c, verb, kind, op)
 }
 
-// submit is the path of every request. It is generic so that an operation is not allocated on the
-// heap unless the client is unreliable.
+// submit sends a request to the API server. It is generic so that op is allocated on the heap only
+// if fault injection or Intercept applies to the client.
 func submit[O Operation](c *Client, verb Verb, kind *store.Kind, op O) error {
 	if c.unreliable {
 		return c.submitUnreliably(verb, kind, op)

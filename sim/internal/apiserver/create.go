@@ -27,7 +27,7 @@ func (c *Client) CreatePod(owner *store.Job, template *pod.Pod) (*store.Pod, err
 	return r, submit(c, VerbCreate, store.PodKind, podCreation{s, r, owner})
 }
 
-// podCreation is the operation of CreatePod.
+// podCreation is the API request that CreatePod submits.
 type podCreation struct {
 	server *Server
 	row    *store.Pod
@@ -57,7 +57,7 @@ func (c *Client) CreateJob(j *job.Job, knownValid bool) (*store.Job, error) {
 	return op.row, submit(c, VerbCreate, store.JobKind, op)
 }
 
-// creation is the operation that stores a prepared object.
+// creation is the API request that stores a new object after defaulting and validation.
 type creation[T any] struct {
 	res     *resource[T]
 	row     *store.Row[T]
@@ -87,8 +87,8 @@ func (op creation[T]) Execute() error {
 	return nil
 }
 
-// prepare sets the fields of a new object that the API server manages (upstream:
-// rest.BeforeCreate). The batch is nil for a component's request.
+// prepare sets the fields of a new object that the API server manages, such as its UID (upstream:
+// rest.BeforeCreate). b is nil unless the user creates the object.
 func (res *resource[T]) prepare(o *T, b *batch) {
 	s, kind, m := res.server, res.kind(), store.AsObject(o).GetObjectMeta()
 	*store.AsObject(o).GetTypeMeta() = kind.TypeMeta()

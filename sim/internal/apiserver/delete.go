@@ -40,7 +40,7 @@ func (c *Client) DeleteByName(kind string, key store.Key, uid jobsim.UID, o jobs
 	return c.submitByName(VerbDelete, byName{res.table(), key, uid, func(r store.AnyRow) error { return deletion{c, r, o}.Execute() }})
 }
 
-// deletion is the operation of Delete.
+// deletion is the API request that Delete submits.
 type deletion struct {
 	client  *Client
 	row     store.AnyRow
@@ -68,8 +68,8 @@ func (res *resource[T]) delete(r store.AnyRow, o jobsim.DeleteOptions) {
 	}
 }
 
-// deleteWithPolicy marks the object for deletion and gives it the policy's finalizer. If no
-// finalizer is left, it removes the object.
+// deleteWithPolicy marks the object for deletion and adds the propagation policy's finalizer. It
+// removes the object immediately if the object then has no finalizers.
 func (res *resource[T]) deleteWithPolicy(r *store.Row[T], policy jobsim.DeletionPropagation) {
 	m := r.Meta()
 	if policy == "" {

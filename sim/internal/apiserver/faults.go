@@ -78,7 +78,7 @@ func (c *Client) AlwaysFails(verb Verb, kind *store.Kind) bool {
 	return false
 }
 
-// fails counts a request if the fault matches it, and reports whether the request fails.
+// fails reports whether the injected fault makes a request fail. It counts each matching request.
 func (f *faultState) fails(now time.Duration, component string, verb Verb, kind string) bool {
 	if !f.selects(component, verb, kind) || now < f.From || f.Until > 0 && now >= f.Until {
 		return false
@@ -95,7 +95,7 @@ func (f *faultState) fails(now time.Duration, component string, verb Verb, kind 
 	return true
 }
 
-// submitUnreliably submits a request, unless a fault or Intercept prevents that.
+// submitUnreliably submits a request that an injected fault or Config.Intercept may fail.
 func (c *Client) submitUnreliably(verb Verb, kind *store.Kind, op Operation) error {
 	if c.crashed {
 		return NewError("InternalError", CrashedMessage)
@@ -126,8 +126,8 @@ func (c *Client) submitUnreliably(verb Verb, kind *store.Kind, op Operation) err
 	return ErrConnectionRefused
 }
 
-// leaseDuration is how long a new leader waits for the lease of a crashed one (upstream:
-// RecommendedDefaultLeaderElectionConfiguration).
+// leaseDuration is how long a restarted controller waits for its old leader lease to expire
+// (upstream: RecommendedDefaultLeaderElectionConfiguration).
 const leaseDuration = 15 * time.Second
 
 // OnCrash sets the functions that stop the component after a crash and start it again. A component

@@ -21,7 +21,7 @@ const (
 	maxNamePrefix = 63 - suffixLength
 )
 
-// randomName returns the prefix with the suffix that the identity determines.
+// randomName appends a random suffix to prefix. id seeds the random numbers.
 func randomName(prefix string, id random.Identity) string {
 	r := workload.Rand(id.Source())
 	var buffer [maxNamePrefix + suffixLength]byte
@@ -32,8 +32,8 @@ func randomName(prefix string, id random.Identity) string {
 	return string(name)
 }
 
-// podName returns an unused name for a Job's pod. The name depends on the pod's completion index,
-// which may be negative, and on its replica number, but not on the time.
+// podName returns an unused name for a Job's pod. The name does not depend on the time, only on the
+// completion index (negative if none) and on replica, which numbers the pods of that index.
 func (s *Server) podName(owner *store.Job, prefix string, index, replica int) string {
 	m := &owner.Get().ObjectMeta
 	if s.opts.NumberedPods {
@@ -53,8 +53,8 @@ func (s *Server) podName(owner *store.Job, prefix string, index, replica int) st
 	}
 }
 
-// numberedName returns the name with the replica number, or with the next number that is free. A
-// rejected pod has a negative replica number, and its suffix begins with x.
+// numberedName appends the number replica to prefix, or the next number that gives an unused name.
+// A rejected pod has a negative number, and its suffix begins with x.
 func (s *Server) numberedName(namespace, prefix string, replica int) string {
 	prefix = prefix[:min(len(prefix), maxNamePrefix)]
 	if replica < 0 {
@@ -68,7 +68,7 @@ func (s *Server) numberedName(namespace, prefix string, replica int) string {
 	}
 }
 
-// rejectedNames tracks the pods of a Job that admission has rejected.
+// rejectedNames holds the count and the latest names of a Job's pods that admission rejected.
 type rejectedNames struct {
 	count  int
 	latest []string
@@ -93,7 +93,7 @@ func (s *Server) rejectedPodName(owner *store.Job, prefix string) string {
 	}
 }
 
-// A nameAttempt is one try at generating a name.
+// A nameAttempt holds the number and the random seed of one attempt to generate an unused name.
 type nameAttempt struct {
 	number int64
 	id     random.Identity

@@ -48,7 +48,7 @@ func (res *resource[T]) patch(c *Client, r store.AnyRow, p MetaPatch) error {
 	return submit(c, VerbPatch, res.kind(), metaWrite[T]{res.writer, r.(*store.Row[T]).Origin(), p})
 }
 
-// metaWrite is the operation of Patch.
+// metaWrite is the API request that Patch submits to change an object's metadata.
 type metaWrite[T any] struct {
 	writer store.Writer[T]
 	row    *store.Row[T]

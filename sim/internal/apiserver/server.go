@@ -118,7 +118,7 @@ func (res *resource[T]) table() store.AnyTable { return res.writer.Table() }
 
 func (res *resource[T]) kind() *store.Kind { return res.writer.Table().Kind() }
 
-// resourceOf returns the resource for a stored kind, or nil for any other.
+// resourceOf returns the API operations for the named kind, or nil if that kind is not stored.
 func (s *Server) resourceOf(kind string) anyResource {
 	switch kind {
 	case job.Kind:

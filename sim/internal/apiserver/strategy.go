@@ -34,7 +34,7 @@ type strategy[T any] struct {
 	gracePeriod func(o *T, requested *int64) int64
 }
 
-// jobStrategy follows pkg/registry/batch/job.
+// jobStrategy holds the API server's rules for Jobs (upstream: pkg/registry/batch/job).
 var jobStrategy = strategy[job.Job]{
 	setDefaults:          (*job.Job).SetDefaults,
 	prepareForCreate:     (*job.Job).PrepareForCreate,
@@ -49,7 +49,7 @@ var jobStrategy = strategy[job.Job]{
 		"set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning",
 }
 
-// podStrategy follows pkg/registry/core/pod.
+// podStrategy holds the API server's rules for pods (upstream: pkg/registry/core/pod).
 var podStrategy = strategy[pod.Pod]{
 	setDefaults:          (*pod.Pod).SetDefaults,
 	prepareForCreate:     (*pod.Pod).PrepareForCreate,
@@ -62,7 +62,8 @@ var podStrategy = strategy[pod.Pod]{
 	gracePeriod:          podGracePeriod,
 }
 
-// cronJobStrategy follows pkg/registry/batch/cronjob, which does not validate the status.
+// cronJobStrategy holds the API server's rules for CronJobs. Like upstream's
+// pkg/registry/batch/cronjob, it does not validate the status.
 var cronJobStrategy = strategy[cronjob.CronJob]{
 	setDefaults:      (*cronjob.CronJob).SetDefaults,
 	prepareForCreate: (*cronjob.CronJob).PrepareForCreate,
@@ -74,7 +75,8 @@ var cronJobStrategy = strategy[cronjob.CronJob]{
 	setStatus:        func(c, from *cronjob.CronJob) { c.Status = from.Status },
 }
 
-// podGracePeriod follows podStrategy.CheckGracefulDelete.
+// podGracePeriod returns the grace period of a pod's deletion, in seconds (upstream:
+// podStrategy.CheckGracefulDelete).
 func podGracePeriod(p *pod.Pod, requested *int64) int64 {
 	seconds := cmp.Or(requested, p.Spec.TerminationGracePeriodSeconds)
 	if p.Spec.NodeName == "" || p.IsTerminal() || seconds == nil {

@@ -114,7 +114,7 @@ func (res *resource[T]) importStatus(row store.AnyRow, from jobsim.Object) {
 	}
 }
 
-// setStatus copies the status of from into o, and stores o in the row.
+// setStatus sets o's status to from.Status, and stores o as the new revision of r.
 func (res *resource[T]) setStatus(r *store.Row[T], o T, from *T, validate func(o, old *T) []*jobsim.FieldError) error {
 	res.strategy.setStatus(&o, from)
 	return res.writer.Update(r, func(stored *T) bool { return replace(stored, &o) }, validate)
