@@ -45,18 +45,18 @@ type Options struct {
 type Controller struct {
 	opts  Options
 	state store.Attachment[cronjob.CronJob, state]
-	// queue holds names, as in Kubernetes. A delayed key therefore outlives a deleted CronJob, and
-	// syncs the next CronJob of that name.
+	// queue is keyed by name, as in Kubernetes. A delayed sync of a deleted CronJob therefore
+	// applies to the next CronJob of that name.
 	queue loop.WorkQueue[store.Key]
-	// byController lists the Jobs of each controller UID in the order in which it acquired them
-	// (upstream: jobControllerUIDIndex).
+	// byController indexes Jobs by their controlling owner's UID, in the order in which they got
+	// that owner (upstream: jobControllerUIDIndex).
 	byController map[jobsim.UID][]*store.Job
 	// down is set while the controller is not running. stopped keeps it down until Start is called.
 	down, stopped bool
-	// resyncs has a single key, which is due every resyncPeriod after started.
+	// resyncs triggers a resync of all CronJobs every resyncPeriod, counted from started.
 	resyncs               loop.WorkQueue[struct{}]
 	started, resyncPeriod time.Duration
-	endless               int // the number of CronJobs with state.endless
+	endless               int // the number of CronJobs that will create Jobs forever
 	observers             []*observer
 	// created and observed are buffers for the Job that a sync creates and the Jobs that it reads.
 	created  job.Job
@@ -66,15 +66,15 @@ type Controller struct {
 // state holds the controller's data about one CronJob between syncs.
 type state struct {
 	schedule *cronjob.Schedule // nil if the schedule is invalid
-	// validGeneration is the CronJob's generation when the API server last accepted one of its Jobs,
-	// or 0. Further Jobs of that generation need no validation: they differ only in UID, scheduled
-	// time and name, and the names are equally long.
+	// validGeneration is the CronJob's generation when the API server last accepted a Job from it,
+	// or 0. Later Jobs of that generation skip validation, because they differ only in UID,
+	// scheduled time and a name of the same length.
 	validGeneration int64
 	// endless is set if the schedule fires forever and the CronJob is neither suspended nor being
 	// deleted.
 	endless  bool
-	standing cronjob.SlotOutcome // see Controller.Standing
-	// The remaining fields are used only on the stored row, not on the row of a lagging view.
+	standing cronjob.SlotOutcome // the latest sync's outcome for all later scheduled times, or ""
+	// The remaining fields are kept for the stored CronJob only, not for a lagging cache's copy.
 	why       reasonlog.Log
 	refusal   string // see Controller.Refusal
 	refusedAt time.Time
@@ -137,7 +137,7 @@ func (c *Controller) Standing(key store.Key) cronjob.SlotOutcome {
 	return c.state.Of(r).standing
 }
 
-// observer holds the arguments of Observe.
+// observer holds the callbacks that were passed to Observe.
 type observer struct {
 	synced  func(*store.CronJob, cronjob.SlotDecision, cronjob.SlotOutcome)
 	stopped func()

@@ -33,8 +33,8 @@ func (c *Controller) readLive(r *store.CronJob, o *cronjob.Observation) {
 	}
 }
 
-// execute makes the requests of a plan. It overwrites the elements of plan.Replace with the Jobs
-// that it reads from the API server.
+// execute makes the API requests that a sync has planned. It overwrites the elements of
+// plan.Replace with the Jobs that it reads from the API server.
 func (c *Controller) execute(r *store.CronJob, o cronjob.Observation, plan cronjob.Plan) (results cronjob.Results) {
 	for i, j := range plan.Delete {
 		if err := c.deleteJob(j); err != nil {

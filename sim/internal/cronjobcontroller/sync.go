@@ -49,8 +49,8 @@ func (c *Controller) sync(key store.Key) error {
 	return nil
 }
 
-// standingOutcome returns the outcome of a sync if no further sync is scheduled, because the
-// outcome then applies to later scheduled times too. Otherwise it returns "".
+// standingOutcome returns the outcome that a sync implies for all later scheduled times. It returns
+// "" if the sync failed or requeued the CronJob, because a later sync then decides.
 func standingOutcome(out cronjob.Outcome) cronjob.SlotOutcome {
 	if out.Failed || out.RequeueAfter > 0 {
 		return ""
@@ -58,7 +58,7 @@ func standingOutcome(out cronjob.Outcome) cronjob.SlotOutcome {
 	return out.SlotDecision.Outcome
 }
 
-// observation returns the input of a sync.
+// observation collects the input of a CronJob's sync: the time, the CronJob and its Jobs.
 func (c *Controller) observation(r *store.CronJob) cronjob.Observation {
 	o := cronjob.Observation{Now: c.opts.Loop.Now(), CronJob: r.Get(), Schedule: c.state.Of(r).schedule}
 	c.observed = c.observed[:0]
@@ -82,11 +82,10 @@ func (c *Controller) record(r *store.CronJob, notes []jobsim.EventNote) {
 	}
 }
 
-// recordUntilCrash records the events that precede the call at which the controller crashed.
-//
-// Kubernetes records each event as the sync reaches it (upstream: deleteJob, syncCronJob), but
-// Settle returns all events after the last call. The events are in order, so the first event that
-// reports the crash as a failed call is the first that the process did not live to record.
+// recordUntilCrash records the events of a sync during which the controller crashed. Kubernetes
+// records each event as the sync reaches it (upstream: deleteJob, syncCronJob), but here all events
+// arrive together at the end. So recordUntilCrash drops the first event that reports the crash as a
+// failed call, and all later events.
 func (c *Controller) recordUntilCrash(r *store.CronJob, notes []jobsim.EventNote) {
 	reportsCrash := func(e jobsim.EventNote) bool { return strings.Contains(e.Message, apiserver.CrashedMessage) }
 	if i := slices.IndexFunc(notes, reportsCrash); i >= 0 {

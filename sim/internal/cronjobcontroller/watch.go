@@ -36,7 +36,8 @@ func (c *Controller) queueModified(ch store.Change[cronjob.CronJob]) {
 	}
 }
 
-// updateState parses the CronJob's schedule if it has changed, and counts the endless CronJobs.
+// updateState parses the CronJob's schedule if it has changed, and updates the count of CronJobs
+// that will create Jobs forever.
 func (c *Controller) updateState(ch store.Change[cronjob.CronJob]) {
 	s, cj := c.state.Of(ch.Row), ch.Row.Get()
 	if ch.Old == nil || ch.Old.Spec.Schedule != cj.Spec.Schedule || !reflect.DeepEqual(ch.Old.Spec.TimeZone, cj.Spec.TimeZone) {
@@ -57,8 +58,8 @@ func (c *Controller) updateState(ch store.Change[cronjob.CronJob]) {
 	}
 }
 
-// jobChanged updates the index and queues the Job's old and new CronJob (upstream: addJob,
-// updateJob, deleteJob).
+// jobChanged updates the index of Jobs by owner, and queues the CronJobs that owned the Job before
+// and after the change (upstream: addJob, updateJob, deleteJob).
 func (c *Controller) jobChanged(ch store.Change[job.Job]) {
 	owner, old := ch.Row.Get().ControllerOf(), (*jobsim.OwnerReference)(nil)
 	if ch.Type == store.Modified {
