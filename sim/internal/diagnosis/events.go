@@ -22,8 +22,8 @@ func (all Events) Add(e *jobsim.Event) {
 	all[key] = append(all[key], e)
 }
 
-// on returns the events of an object in the order of their last occurrence. It leaves out the events
-// of an earlier object of the same name.
+// on returns an object's events, sorted by their last occurrence. It omits the events of an earlier
+// object of the same name.
 func (all Events) on(kind string, m *jobsim.ObjectMeta) []*jobsim.Event {
 	list := slices.DeleteFunc(slices.Clone(all[[3]string{kind, m.Namespace, m.Name}]), func(e *jobsim.Event) bool {
 		if uid := e.InvolvedObject.UID; uid != "" && m.UID != "" {
@@ -83,8 +83,8 @@ func isPullSummary(e *jobsim.Event) bool {
 	return history.IsPull(strings.TrimPrefix(e.Message, "Error: "))
 }
 
-// lastProblem returns the problem that a pod's events end with. Its Kind is empty if the pod got past
-// all of its problems.
+// lastProblem returns the latest startup problem that a pod's events report. The result's Kind is
+// empty if the pod got past all of its problems.
 func lastProblem(events []*jobsim.Event) (c Cause) {
 	var last *jobsim.Event
 	reached := scheduling

@@ -77,7 +77,7 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 	return c, c.Kind != ""
 }
 
-// pastDeadline diagnoses a pod that passed its own deadline.
+// pastDeadline returns the failure cause for a pod that exceeded its own activeDeadlineSeconds.
 func pastDeadline(h *history.Pod) Cause {
 	seconds := field.ValueOr(h.Spec.ActiveDeadlineSeconds, 0)
 	due := field.ValueOr(h.Status.StartTime, h.Created).Add(apitime.Seconds(seconds))

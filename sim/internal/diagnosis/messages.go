@@ -29,7 +29,7 @@ func missingCommand(message string) (command string, ok bool) {
 	return "", false
 }
 
-// schedulerVerdict returns the scheduler's message without its remarks on preemption and claims.
+// schedulerVerdict returns a FailedScheduling message without its notes on preemption and claims.
 func schedulerVerdict(message string) string {
 	message, _, _ = strings.Cut(message, " preemption: ")
 	message, _, _ = strings.Cut(message, " no new claims to deallocate")

@@ -190,9 +190,9 @@ func (s *Snapshot) Obstacle() Finding {
 	return s.Refusal
 }
 
-// A wait is unusually long if it exceeds these limits: longStart for a pod to start or stop, longCreation
-// for the first pod to be created, and longBackOff for a replacement pod, which may follow the
-// longest default back-off.
+// A wait is unusually long if it exceeds these limits. longStart applies to starting or stopping a
+// pod, and longCreation to creating the first pod. longBackOff applies to creating a replacement
+// pod, and allows for the longest default back-off.
 const longStart, longCreation, longBackOff = 5 * time.Minute, time.Minute, 11 * time.Minute
 
 // Overdue returns a wait that has lasted unusually long although the export shows no reason for it.

@@ -142,7 +142,7 @@ func mount(message string) Cause {
 	return Cause{Kind: FailedMount, Reason: "FailedMount", Message: message}
 }
 
-// pull diagnoses the i-th container's wait for its image from the latest pull error.
+// pull returns why the i-th container is waiting for its image, based on the latest pull error.
 func pull(h *history.Pod, i int) Cause {
 	c := about(ImagePull, &h.Containers[i])
 	c.Detail, c.Reason = h.Spec.Container(i).Image, pod.ReasonImagePullBackOff
