@@ -28,15 +28,15 @@ func (e *record) sender() sender {
 	return sender{source: e.source}
 }
 
-// A backlog holds a sender's events while it retries the first of them (client-go: recordToSink).
+// A backlog queues a component's events while it retries the oldest (client-go: recordToSink).
 type backlog struct {
 	rec    *Recorder
 	sender sender
-	tries  int // attempts to send the first write
+	tries  int // attempts to send the oldest event
 	writes []write
 }
 
-// startBacklog arranges to retry the current write.
+// startBacklog queues the event that has just failed to send, and schedules a retry.
 func (rec *Recorder) startBacklog() {
 	b := &backlog{rec: rec, sender: rec.current.sender(), writes: []write{rec.current}}
 	if rec.backlogs == nil {
@@ -52,7 +52,7 @@ func (b *backlog) add(w *write) {
 	}
 }
 
-// scheduleRetry schedules another try of the first write. It returns false if no tries are left.
+// scheduleRetry schedules a retry of the oldest queued event, or returns false if no tries remain.
 func (b *backlog) scheduleRetry() bool {
 	b.tries++
 	l, wait := b.rec.opts.Loop, retryDelay

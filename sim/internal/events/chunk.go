@@ -6,12 +6,11 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// chunkSize is the number of events in a full chunk.
 const chunkSize = 512
 
-// A chunk holds consecutive events. Most events share their object, note or time with a recent
-// one, so each event stores only indexes into lists of these. That takes 12 bytes, and has no
-// pointers for the garbage collector to follow.
+// A chunk stores consecutive events compactly. Most events share their object, message or time with
+// a recent event, so an event holds only indexes into lists of those values. That takes 12 bytes
+// and leaves no pointers for the garbage collector to follow.
 type chunk struct {
 	events  []packedEvent
 	objects []*history
@@ -20,7 +19,7 @@ type chunk struct {
 	repeats []repeats
 
 	latest   time.Duration // the latest occurrence of any event
-	ownBytes int64         // the size of the notes that are not shared
+	ownBytes int64         // the size of the event contents that are not shared
 }
 
 type packedEvent struct {
@@ -72,8 +71,8 @@ func (c *chunk) add(e *record) {
 	})
 }
 
-// intern returns the index of value if it is among the list's last window elements. Otherwise it
-// appends the value.
+// intern returns the index of value in the list. It searches only the last window elements, and
+// appends value if it is not among them.
 func intern[T comparable](list *[]T, value T, window int) uint16 {
 	last := len(*list) - 1
 	for i := last; i >= 0 && i > last-window; i-- {

@@ -8,16 +8,16 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// A history holds the state of one object's events, which may outlive the object.
+// A history tracks the events of one object. It may outlive the object.
 type history struct {
 	object  subject
 	latest  ID
 	written int32
-	// repeats is nil until the object has a repeated event, or many events.
+	// repeats holds the state for combining repeated events. It is nil until it is needed.
 	repeats *correlate.Object
 }
 
-// A subject is the object of an event: a row, or a formerObject.
+// A subject is the object that an event is about, which may no longer be stored.
 type subject interface {
 	Kind() *store.Kind
 	Key() store.Key
@@ -26,8 +26,8 @@ type subject interface {
 	Version() string
 }
 
-// A formerObject replaces a row that the store no longer retains, so that the events do not keep
-// the whole object in memory.
+// A formerObject identifies a deleted object that the store has dropped, so that the object's
+// events do not keep all of it in memory.
 type formerObject struct {
 	kind *store.Kind
 	key  store.Key
@@ -78,11 +78,11 @@ func (rec *Recorder) historyOf(r store.AnyRow) (h *history) {
 	return h
 }
 
-// fewEvents is how many events an object can have before client-go might aggregate similar ones.
+// fewEvents is how many events an object can have before client-go might aggregate similar events.
 const fewEvents = correlate.MaxSimilar - 2
 
-// isRepeat reports whether the object has had the same event. It applies only while the object's
-// repeats are not tracked.
+// isRepeat reports whether an identical event was already recorded for e's object. It works only
+// before trackRepeats is called for that object.
 func (rec *Recorder) isRepeat(e *record, note *jobsim.EventNote) bool {
 	for id := e.about.latest; id != 0; {
 		old := rec.at(id)
@@ -94,7 +94,7 @@ func (rec *Recorder) isRepeat(e *record, note *jobsim.EventNote) bool {
 	return false
 }
 
-// trackRepeats starts to track an object's repeats, if it does not already.
+// trackRepeats creates the state for combining an object's repeated events, unless it exists.
 func (rec *Recorder) trackRepeats(h *history) {
 	if h.repeats != nil {
 		return
@@ -110,7 +110,7 @@ func (rec *Recorder) trackRepeats(h *history) {
 	}
 }
 
-// reported returns the event as it was first reported.
+// reported converts e to the input of package correlate, with the time of its first occurrence.
 func (e *record) reported(note *jobsim.EventNote) correlate.Event {
 	return correlate.Event{EventNote: *note, Source: e.source.client.Name(), At: e.first}
 }

@@ -32,7 +32,7 @@ func (rec *Recorder) Get(id ID) jobsim.Event {
 	return rec.event(&e, id)
 }
 
-// partial returns the event with only the fields that are cheap to compute.
+// partial converts e to a jobsim.Event, but sets only the fields that are cheap to compute.
 func (e *record) partial() jobsim.Event {
 	event := jobsim.Event{TypeMeta: Kind.TypeMeta()}
 	kind, key := e.about.object.Kind(), e.about.object.Key()

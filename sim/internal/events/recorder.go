@@ -53,8 +53,8 @@ type Recorder struct {
 	pods     store.Attachment[pod.Pod, history]
 	cronJobs store.Attachment[cronjob.CronJob, history]
 
-	// chunks holds the events in order. A chunk whose events have all expired is nil. live counts
-	// the others, and the next search for expired chunks happens when live reaches releaseAt.
+	// chunks holds the events in order. A chunk is set to nil when all its events have expired.
+	// live counts the non-nil chunks. When live reaches releaseAt, expired chunks are freed.
 	chunks          []*chunk
 	live, releaseAt int
 	// backlogs holds the events of the senders that cannot reach the API server.
@@ -82,7 +82,7 @@ func (rec *Recorder) Size() (bytes int64) {
 	return bytes
 }
 
-// A record is an event in unpacked form.
+// A record holds all fields of one event, unlike the compact form in which events are stored.
 type record struct {
 	about       *history
 	source      *Source
@@ -92,7 +92,6 @@ type record struct {
 	previous    ID // the object's previous event, or 0
 }
 
-// nextID returns the ID that the next new event will get.
 func (rec *Recorder) nextID() ID {
 	last := len(rec.chunks) - 1
 	if last < 0 {
@@ -124,12 +123,12 @@ func (rec *Recorder) add(w *write) ID {
 	return ID(last*chunkSize + len(c.events))
 }
 
-// locate returns an event's chunk, which is nil if it was released, and its position there.
+// locate returns the chunk that stores an event (nil if freed) and the event's index in it.
 func (rec *Recorder) locate(id ID) (*chunk, int) {
 	return rec.chunks[(id-1)/chunkSize], int(id-1) % chunkSize
 }
 
-// at returns an event that has not been released.
+// at returns the event with the given ID. The event's memory must not have been freed.
 func (rec *Recorder) at(id ID) record {
 	c, i := rec.locate(id)
 	return c.at(i)

@@ -5,11 +5,10 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/loop"
 )
 
-// observeSeries is observe for a source with the style [Series].
-//
-// The scheduler's recorder treats a new message about the same revision as a repeat, and drops the
-// message. Whether that happens depends on how often a real scheduler tries, so here a new message
-// is always a new event.
+// observeSeries counts an event from a source with the style [Series], and reports whether to write
+// it now. The real scheduler treats a new message about the same pod revision as a repeat, and
+// drops the message. That depends on how often it retries, so here a new message is always a new
+// event.
 func (rec *Recorder) observeSeries(e correlate.Event) bool {
 	w, l := &rec.current, rec.opts.Loop
 	series, due := w.about.repeats.Again(e, w.about.object.Version()+" "+e.Message)
@@ -22,7 +21,7 @@ func (rec *Recorder) observeSeries(e correlate.Event) bool {
 	return due
 }
 
-// seriesFlush is the task that writes the count of a series.
+// seriesFlush is the task that writes the delayed count of a repeated event.
 type seriesFlush struct {
 	record record // one occurrence of the repeated event
 	series *correlate.Series

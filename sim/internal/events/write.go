@@ -14,15 +14,15 @@ import (
 type write struct {
 	record
 	own jobsim.EventNote // the event's content, used if note is nil
-	// entry tracks the event that this one repeats. It is nil if the object's repeats are not
-	// tracked.
+	// entry holds the count and times of identical events. It is nil if the object's repeated
+	// events are not being tracked.
 	entry *correlate.Entry
 	id    ID // set once the event has been created
 }
 
 func (w *write) text() *jobsim.EventNote { return cmp.Or(w.note, &w.own) }
 
-// repeat turns the write into a repeat of the entry's event.
+// repeat copies the times, count and message of the earlier occurrences in entry into w.
 func (w *write) repeat(entry *correlate.Entry) {
 	w.entry, w.first, w.last, w.count = entry, entry.First, entry.Last, entry.Count
 	if text := w.text(); text.Message != entry.Message {
@@ -31,7 +31,7 @@ func (w *write) repeat(entry *correlate.Entry) {
 	}
 }
 
-// submit writes the current event, or adds it to its sender's backlog.
+// submit sends rec.current to the API server, or queues it if earlier events are awaiting a retry.
 func (rec *Recorder) submit() {
 	if len(rec.backlogs) > 0 {
 		if b := rec.backlogs[rec.current.sender()]; b != nil {
@@ -44,7 +44,7 @@ func (rec *Recorder) submit() {
 	}
 }
 
-// correlate combines the current event with earlier ones, and reports whether to write it.
+// correlate combines rec.current with similar earlier events, and reports whether to send it.
 func (rec *Recorder) correlate() bool {
 	w := &rec.current
 	w.last, w.count = w.first, 1
@@ -54,7 +54,7 @@ func (rec *Recorder) correlate() bool {
 	return rec.observe()
 }
 
-// observe adds the current event to its object's repeats, and reports whether to write it.
+// observe counts rec.current among its object's repeated events, and reports whether to send it.
 func (rec *Recorder) observe() bool {
 	w := &rec.current
 	rec.trackRepeats(w.about)
