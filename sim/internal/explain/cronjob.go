@@ -30,7 +30,7 @@ type group struct {
 	least, most time.Duration
 }
 
-// shownGroups is how many groups are explained. The others are only counted.
+// shownGroups is how many groups of similar Jobs a CronJob's summary explains in detail.
 const shownGroups = 4
 
 // Add adds a Job.
@@ -77,7 +77,7 @@ func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, r
 	if refused != "" {
 		lines = append(lines, sentence("The API server refused to create a Job: %s", trimmed(refused)))
 	}
-	// Unless one has run for longer than any Job that ended, the unfinished Jobs only overlap.
+	// Unfinished Jobs pile up only if one of them has run for longer than any Job that ended.
 	if jobs[history.NotEnded] > 2 && longest[false] > longest[true] && c.Spec.ConcurrencyPolicy == cronjob.AllowConcurrent {
 		lines = append(lines, "Unfinished Jobs pile up: concurrencyPolicy is Allow, and the history limits remove only finished Jobs.")
 	}
@@ -116,7 +116,7 @@ func (g *group) lines() []string {
 	return append([]string{head}, legible.Each(e.Lines[1:], func(line string) string { return "  " + line })...)
 }
 
-// scheduleLines says what kept the CronJob from creating Jobs on time.
+// scheduleLines returns sentences that explain why the CronJob did not create Jobs on time.
 func scheduleLines(spec *cronjob.Spec, why history.Reasons, partial, noJobs bool) (lines []string) {
 	forbidden, missed := 0, false
 	for _, r := range why {

@@ -16,14 +16,15 @@ import (
 
 // This file reports the disruptions that touched a Job, whether or not they made a pod fail.
 
-// A terminatingPod counts as failed, unless it succeeds before the Job controller has seen it.
+// A terminatingPod is a pod that is being deleted. It counts as failed, unless it succeeds before
+// the Job controller has counted it.
 type terminatingPod struct {
 	finding
 	pod   *history.Pod
 	order int
 }
 
-// countEnd counts a pod that the Job no longer waits for.
+// countEnd counts a pod that ended or was deleted as failed, disrupted or terminating, by cause.
 func (r *Record) countEnd(h *history.Pod, p diagnosis.Pod, removed bool) {
 	cause, known := r.deleted[p.UID]
 	if !known {
@@ -49,7 +50,8 @@ func (r *Record) countEnd(h *history.Pod, p diagnosis.Pod, removed bool) {
 	r.terminating[p.UID] = terminatingPod{f, h, r.terminations}
 }
 
-// settle counts a terminating pod once it has ended, or the Job controller has counted it.
+// settle counts a terminating pod as failed or succeeded, once the pod has ended or the Job
+// controller has counted it.
 func (r *Record) settle(p *pod.Pod, removed bool) {
 	t, ok := r.terminating[p.UID]
 	if !ok || !removed && !p.IsTerminal() && p.HasFinalizer(job.TrackingFinalizer) {
@@ -72,7 +74,7 @@ func (r *Record) countSuccess(h *history.Pod, cause diagnosis.Cause) {
 	}
 }
 
-// allFailures returns the failures, including the terminating pods.
+// allFailures returns the pod failures by cause. It counts terminating pods as failed.
 func (r *Record) allFailures() tally {
 	all := slices.Clone(r.failures)
 	for _, t := range slices.SortedFunc(maps.Values(r.terminating), func(a, b terminatingPod) int { return a.order - b.order }) {
@@ -88,7 +90,7 @@ func (r *Record) Touched(kind diagnosis.Kind) {
 	}
 }
 
-// disruptionNames complete "Its pods were also disrupted by ...".
+// disruptionNames holds the phrases that complete "Its pods were also disrupted by ...".
 var disruptionNames = map[diagnosis.Kind]string{
 	diagnosis.Drained:         "a drained node",
 	diagnosis.EvictedByAPI:    "an eviction through the Eviction API",
@@ -109,7 +111,7 @@ var disruptionNames = map[diagnosis.Kind]string{
 
 const lostNode = "a node that was lost (unreachable)"
 
-// saySurvivors names the pods that succeeded although they were disrupted.
+// saySurvivors adds a sentence about the pods that succeeded although they were disrupted.
 func (w *writer) saySurvivors() {
 	w.eachDetail(w.survivors, 1, func(e *entry) {
 		text := pick(e.count, e.String(), plural.Replace(e.String()))
@@ -122,7 +124,7 @@ func (w *writer) saySurvivors() {
 	})
 }
 
-// sayOverlap says if a replacement ran while the pod that it replaced was still terminating.
+// sayOverlap adds a sentence if a replacement pod ran while the old pod was still terminating.
 func (w *writer) sayOverlap() {
 	overlaps := diagnosis.Overlaps(&w.Job, w.Pods)
 	if len(overlaps) == 0 || w.brief {
@@ -141,7 +143,7 @@ func (w *writer) sayOverlap() {
 	w.say("Pod %s and its replacement both ran from %s to %s%s; %s", o.Old.Meta.Name, since(o.From), since(o.Until), more, remedy)
 }
 
-// sayOtherDisruptions names the kinds of disruption that no earlier sentence has named.
+// sayOtherDisruptions adds a sentence that lists the kinds of pod disruption not yet mentioned.
 func (w *writer) sayOtherDisruptions() {
 	var names []string
 	for _, kind := range w.touched {
@@ -166,7 +168,7 @@ func (r *Record) ReleaseFailed(now time.Time, c diagnosis.Cause) {
 	r.release, r.releaseFailedFrom, r.releaseFailedUntil = c, cmp.Or(r.releaseFailedFrom, now), now
 }
 
-// sayReleaseFailures says if finalizers could not be removed for long enough to delay the Job.
+// sayReleaseFailures adds a sentence if removing pod finalizers failed for 10 seconds or more.
 func (w *writer) sayReleaseFailures() {
 	if d := w.releaseFailedUntil.Sub(w.releaseFailedFrom); d >= 10*time.Second && w.Held.Kind == "" && !w.brief && w.Outcome != history.Removed {
 		w.say("Between %s and %s, the Job controller failed to remove the finalizer %s from a pod: %s", duration(w.releaseFailedFrom.Sub(w.Job.Created)),

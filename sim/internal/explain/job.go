@@ -26,7 +26,8 @@ type Explanation struct {
 	Duration time.Duration
 	// Lines are the sentences. The first says how the Job ended.
 	Lines []string
-	// causes has no names, counts or times. It is equal for Jobs that went the same way.
+	// causes describes why the Job went as it did, without pod names, counts or times. A CronJob's
+	// summary groups the Jobs that have equal causes.
 	causes []string
 }
 
@@ -68,15 +69,15 @@ type writer struct {
 	*Record
 	Explanation
 	now time.Time
-	// counted adds the pods that are still active to the Record's causes. states says what the
-	// pods that have not ended are doing.
+	// counted holds the failures, restarts and startup delays of all pods, including active pods.
+	// states counts the pods that have not ended, by what they are doing.
 	counted causes
 	states  tally
 	// awaitsEnd is set if the replacement of a terminating pod waits for that pod to end.
 	awaitsEnd bool
-	// said lists the kinds of the causes that a sentence has named.
+	// said lists the kinds of cause that the explanation has mentioned so far.
 	said []diagnosis.Kind
-	// brief leaves out details, for a Job that would need more than maxLines.
+	// brief is set to omit details if the full explanation would exceed maxLines.
 	brief bool
 }
 
@@ -111,7 +112,7 @@ func (r *Record) Explain(now time.Time, alive iter.Seq[diagnosis.Pod]) Explanati
 	return w.Explanation
 }
 
-// write adds the sentences after the headline: the causes, their consequences, and the present.
+// write adds the sentences after the headline: causes, effects, and the Job's current state.
 func (w *writer) write() {
 	w.sayRestarts()
 	w.sayFailures()
@@ -160,7 +161,8 @@ func (w *writer) say(format string, args ...any) {
 	w.Lines = append(w.Lines, sentence(format, args...))
 }
 
-// each calls say for the n most important entries of a tally, and returns the count of the others.
+// each calls say for the n most important causes in t, and returns the total count of the rest. It
+// also records those causes as the key by which a CronJob's summary groups Jobs.
 func (w *writer) each(t tally, n int, say func(e *entry)) (others int) {
 	return w.eachDetail(t, n, func(e *entry) {
 		say(e)
@@ -168,8 +170,8 @@ func (w *writer) each(t tally, n int, say func(e *entry)) (others int) {
 	})
 }
 
-// eachDetail is like each, but the entries do not split the Jobs of a CronJob into groups. Stored
-// stories record those groups.
+// eachDetail is like each, but does not affect how a CronJob's summary groups Jobs. Saved story
+// files depend on that grouping.
 func (w *writer) eachDetail(t tally, n int, say func(e *entry)) (others int) {
 	if w.brief {
 		n = max(1, n-1)
@@ -186,7 +188,7 @@ func (w *writer) eachDetail(t tally, n int, say func(e *entry)) (others int) {
 	return others
 }
 
-// sayObstacles says what held the Job up for a while.
+// sayObstacles adds sentences about delays to the Job, such as suspension or rejected pods.
 func (w *writer) sayObstacles() {
 	var suspended time.Duration
 	for _, c := range w.Job.Conditions {
@@ -249,7 +251,7 @@ func (w *writer) sayRestarts() {
 	}
 }
 
-// plural turns the text of a failure into one about several pods.
+// plural rewrites the description of one pod's failure so that it refers to several pods.
 var plural = strings.NewReplacer("the pod was", "they were", "the pod exceeded its", "they exceeded their",
 	"before it finished", "before they finished", "evicted the pod", "evicted them", "preempted the pod", "preempted them", "rejected the pod", "rejected them",
 	"terminated the pod", "terminated them", "its own storage", "their own storage")
@@ -263,7 +265,7 @@ func (w *writer) sayFailures() {
 	}
 }
 
-// sayWaits says how long the kubelet and the Job controller backed off.
+// sayWaits adds sentences about the back-off delays of the kubelet and the Job controller.
 func (w *writer) sayWaits() {
 	if w.Cut || w.brief {
 		return
@@ -289,7 +291,7 @@ func (w *writer) sayWaits() {
 	}
 }
 
-// sayDecision says which limit or rule decided the outcome, and what became of the remaining pods.
+// sayDecision adds sentences about the limit or rule that ended the Job, and the pods deleted then.
 func (w *writer) sayDecision() {
 	spec, status := &w.Job.Spec, &w.Job.Status
 	if failed := field.ValueOr(status.FailedIndexes, ""); failed != "" {
@@ -344,7 +346,7 @@ func (w *writer) saySuccessPolicy(c *history.Condition) {
 	w.say("%s succeeded, which meets rule %d of the successPolicy (%s)", indexes(w.Job.Status.CompletedIndexes), i, strings.Join(fields, ", "))
 }
 
-// activities complete "The time was spent ...".
+// activities holds the phrases that complete "The time was spent ...".
 var activities = map[history.Activity]string{
 	history.Running:     "running containers",
 	history.CrashLoop:   "in CrashLoopBackOff",
@@ -359,7 +361,7 @@ var activities = map[history.Activity]string{
 	history.NoPod:       "without a pod",
 }
 
-// sayDeadline says where the time went until the deadline was reached.
+// sayDeadline adds a sentence about how the Job spent its time until activeDeadlineSeconds passed.
 func (w *writer) sayDeadline(reached time.Time) {
 	seconds := field.ValueOr(w.Job.Spec.ActiveDeadlineSeconds, 0)
 	start := history.Later(field.ValueOr(w.Job.Status.StartTime, w.Job.Created), w.Job.Created)
@@ -393,7 +395,7 @@ func (w *writer) sayDeadline(reached time.Time) {
 	}
 }
 
-// sayStates says what pods are or were doing.
+// sayStates adds a sentence for each of the most common pod states, such as "2 pods are starting".
 func (w *writer) sayStates(states tally, prefix, singular, plural string) {
 	lingers := false
 	others := w.each(states, 3, func(e *entry) {
@@ -408,7 +410,7 @@ func (w *writer) sayStates(states tally, prefix, singular, plural string) {
 	}
 }
 
-// sayPresent says what an unfinished Job is waiting for.
+// sayPresent adds sentences that explain what an unfinished Job is waiting for.
 func (w *writer) sayPresent() {
 	before := len(w.Lines)
 	var nextPod time.Time

@@ -8,8 +8,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// sayLastRun says if a completed Job won a race. Under OnFailure, the Job controller fails a Job one
-// second after the restarts of its active pods reach the backoffLimit, unless a pod has ended by then.
+// sayLastRun adds a warning if a Job completed only because its last container run was short. Under
+// OnFailure, a Job with an active pod fails one second after its restarts reach the backoffLimit.
 func (w *writer) sayLastRun() {
 	if !w.EnforcesLimit || w.Job.Spec.Template.Spec.RestartPolicy != pod.RestartOnFailure {
 		return

@@ -10,10 +10,10 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 )
 
-// The functions in this file put a cause into words. Their texts name neither the pod nor a time,
-// so that pods with the same cause can be counted together.
+// The functions in this file describe a diagnosis.Cause in English. A description names neither the
+// pod nor a time, so that pods with the same cause can be counted together.
 
-// fixedWords holds the text of each cause that has no details.
+// fixedWords holds the description of each kind of cause that needs no parameters.
 var fixedWords = map[diagnosis.Kind]string{
 	diagnosis.Drained:         node + " was drained, which evicted the pod",
 	diagnosis.EvictedByAPI:    "the pod was evicted from " + node + " through the Eviction API",
@@ -35,7 +35,7 @@ var fixedWords = map[diagnosis.Kind]string{
 	diagnosis.TerminatingOnLostNode: "stuck terminating until " + node + ", which is lost, comes back or is removed",
 }
 
-// failure says why a pod failed, or how a container run ended.
+// failure returns a phrase that describes why a pod failed, or how a container run ended.
 func failure(c diagnosis.Cause) string {
 	name := containerName(c)
 	switch c.Kind {
@@ -72,10 +72,10 @@ func failure(c diagnosis.Cause) string {
 
 func containerName(c diagnosis.Cause) string { return string(c.Role) + " " + c.Container }
 
-// quoted returns Kubernetes' reason and message.
+// quoted formats the reason and message that Kubernetes reported as "reason: message".
 func quoted(c diagnosis.Cause) string { return trimmed(c.Reason + ": " + c.Message) }
 
-// state says what a pod that has not ended is doing. The text follows "Pod x is".
+// state returns a phrase that completes "Pod x is ..." for a pod that has not ended.
 func state(c diagnosis.Cause) string {
 	if text := holdup(c); text != "" {
 		return "waiting " + text
@@ -94,7 +94,7 @@ func state(c diagnosis.Cause) string {
 	return fixedWords[c.Kind]
 }
 
-// holdup says what a pod waits for, or returns "" if the cause is no wait. The text follows "waiting".
+// holdup returns a phrase that completes "Pod x is waiting ...", or "" if c is not a wait.
 func holdup(c diagnosis.Cause) string {
 	switch c.Kind {
 	case diagnosis.Unschedulable:
@@ -118,7 +118,7 @@ func holdup(c diagnosis.Cause) string {
 	return ""
 }
 
-// policyEffects say what each action of a podFailurePolicy does.
+// policyEffects describes the effect of each podFailurePolicy action.
 var policyEffects = map[job.PodFailurePolicyAction]string{
 	job.ActionFailJob:   "fails the Job without a retry",
 	job.ActionFailIndex: "fails the index without a retry",
@@ -126,8 +126,8 @@ var policyEffects = map[job.PodFailurePolicyAction]string{
 	job.ActionCount:     "counts this as a failure",
 }
 
-// policyNote returns a sentence to append about the podFailurePolicy rule that matches a failed
-// pod, or "" if the Job has no policy. It names the exit code that matched, unless the cause does.
+// policyNote returns a sentence about the podFailurePolicy rule that matches a failed pod, or "" if
+// the Job has no policy. It includes the exit code unless cause already names that container.
 func policyNote(spec *job.Spec, p *pod.Pod, cause diagnosis.Cause) (note string, failsJob bool) {
 	if spec.PodFailurePolicy == nil {
 		return "", false

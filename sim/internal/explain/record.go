@@ -36,23 +36,24 @@ type Record struct {
 	Held     diagnosis.Cause
 	HeldPods int
 
-	followed map[jobsim.UID]*history.Pod // the Pods whose revisions are still observed
+	followed map[jobsim.UID]*history.Pod // the elements of Pods that still get updates
 	runs     int
-	// deleted says why each terminating pod was deleted. By the time the pod has ended, the drain
-	// may be over or the lost node back.
+	// deleted holds why each terminating pod was deleted. The cause is saved at deletion, because
+	// the drain or node outage may have ended by the time the pod does.
 	deleted map[jobsim.UID]diagnosis.Cause
 	causes
-	// terminating holds the pods that are not in failures yet, and terminations numbers them.
+	// terminating holds the deleted pods that may yet succeed. terminations numbers those pods.
 	terminating  map[jobsim.UID]terminatingPod
 	terminations int
-	// release is the latest failure to remove a tracking finalizer, within the period of all such failures.
+	// release is the latest failure to remove a pod's tracking finalizer. The two times are when
+	// the first and the latest such failure happened.
 	release                               diagnosis.Cause
 	releaseFailedFrom, releaseFailedUntil time.Time
 	// survivors counts the pods that succeeded although they were disrupted. touched lists the
-	// kinds of disruption that reached any pod.
+	// kinds of disruption that affected any pod.
 	survivors tally
 	touched   []diagnosis.Kind
-	// refusal is the API server's latest refusal to create a pod, and refusals counts them.
+	// refusal is the API server's latest error for creating a pod, and refusals counts such errors.
 	// stillRefused is set until a pod is created again.
 	refusal      string
 	refusals     int
@@ -60,14 +61,14 @@ type Record struct {
 	// protected counts the pods whose eviction was refused, and refusedEviction holds their UIDs.
 	protected       tally
 	refusedEviction map[jobsim.UID]bool
-	// withdrawnAt is when the Job controller last deleted a pod. Earlier deletions are only counted:
-	// as suspended if the Job was suspended, and otherwise as surplus.
+	// withdrawnAt is when the Job controller last deleted a pod. suspended counts its deletions for
+	// a suspension, and surplus counts its earlier deletions of unneeded pods.
 	withdrawnAt        time.Time
 	suspended, surplus int
-	// assumed names the containers that were assumed to succeed after assumedTime.
+	// assumed names the containers without a workload. They succeed after assumedTime.
 	assumed     []string
 	assumedTime time.Duration
-	platform    string // the latest Pod.Platform that was not empty
+	platform    string // the node platform that was assumed for a pod, or ""
 }
 
 // Assumed records that nothing describes a container, so that it succeeds after the given time.
@@ -77,7 +78,7 @@ func (r *Record) Assumed(container string, after time.Duration) {
 	}
 }
 
-// causes counts what happened to the pods that have ended.
+// causes counts the failures, restarts, delays and deletions of a Job's ended pods, by cause.
 type causes struct {
 	failures  tally // why pods failed
 	restarts  tally // why containers were restarted
@@ -97,7 +98,7 @@ func startsDeletion(old, p *pod.Pod) bool {
 	return old != nil && old.DeletionTimestamp == nil && !old.IsTerminal() && p.DeletionTimestamp != nil
 }
 
-// hasEnded reports whether the Job no longer counts on a pod.
+// hasEnded reports whether a pod has terminated, or is being deleted and may already be replaced.
 func (r *Record) hasEnded(p *pod.Pod) bool {
 	policy := r.Job.Spec.PodReplacementPolicy
 	return p.IsTerminal() || p.DeletionTimestamp != nil && (policy == nil || *policy != job.ReplaceFailed)
@@ -162,7 +163,7 @@ func (r *Record) withdraw(now time.Time, h *history.Pod, p diagnosis.Pod) {
 // decision returns the condition that decided the Job's outcome, or nil.
 func (r *Record) decision() *history.Condition { return diagnosis.Decision(&r.Job) }
 
-// follow begins the history of a new pod, if there is room.
+// follow starts to record a new pod's history, unless MaxRuns has been reached.
 func (r *Record) follow(uid jobsim.UID) {
 	if r.followed[uid] != nil {
 		return
@@ -178,8 +179,8 @@ func (r *Record) follow(uid jobsim.UID) {
 	r.Pods = append(r.Pods, r.followed[uid])
 }
 
-// countRuns counts the runs that were added to a pod's history, and stops following the pod if
-// they are too many.
+// countRuns adds a pod's new container runs to the total, given its previous number of runs. It
+// stops recording the pod's history if the total exceeds MaxRuns.
 func (r *Record) countRuns(h *history.Pod, before int) {
 	added := runsOf(h) - before
 	if added == 0 || r.followed[h.Meta.UID] == nil {
@@ -240,7 +241,7 @@ func (r *Record) EvictionRefused(p diagnosis.Pod, err error) {
 	r.protected.add(finding{text: "from " + node + " (" + trimmed(err.Error()) + ")"}, h, 1)
 }
 
-// countDelays counts a pod's restarts and the holdups that are over.
+// countDelays counts a pod's container restarts and past startup delays, by cause.
 func (c *causes) countDelays(h *history.Pod, now time.Time) {
 	for i := range h.Containers {
 		// A run that is missing from the history is taken to have ended like the next known one.

@@ -60,7 +60,7 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 	return w.Lines, *cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), r.withdrawn.first(), &gone)
 }
 
-// recordOf returns the Record of an exported Job.
+// recordOf builds a Record from a Job and its pods as exported from a cluster.
 func recordOf(s *diagnosis.Snapshot, now time.Time) *Record {
 	// Times that depend on all runs would be wrong if some are missing.
 	r := &Record{Job: s.Job, Cut: s.Missing != history.PodCounts{} || s.LacksRuns() || len(s.Pods) > MaxRuns}
@@ -79,7 +79,7 @@ func recordOf(s *diagnosis.Snapshot, now time.Time) *Record {
 	return r
 }
 
-// first returns the most important entry, or nil if there is none.
+// first returns the most important cause in t with an example pod, or nil if t is empty.
 func (t tally) first() *diagnosis.Finding {
 	if top, _ := t.top(1); len(top) > 0 {
 		return &diagnosis.Finding{Cause: top[0].cause, Pod: top[0].pod}
@@ -87,7 +87,7 @@ func (t tally) first() *diagnosis.Finding {
 	return nil
 }
 
-// present returns nil if nothing was found.
+// present returns a pointer to f, or nil if f is empty.
 func present(f diagnosis.Finding) *diagnosis.Finding {
 	if f.Kind == "" {
 		return nil

@@ -14,10 +14,11 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// tally counts occurrences of texts, in order of first occurrence.
+// A tally counts how often each cause occurred. Causes with the same description share an entry.
+// The entries are in order of first occurrence.
 type tally []entry
 
-// A finding is a cause together with its description.
+// A finding is a diagnosis.Cause together with its English description.
 type finding struct {
 	text  string
 	cause diagnosis.Cause
@@ -25,21 +26,21 @@ type finding struct {
 	failsJob bool
 }
 
-// worded returns a finding for c, using the words function to describe it.
+// worded pairs the cause c with its description, words(c).
 func worded(words func(diagnosis.Cause) string, c diagnosis.Cause) finding {
 	return finding{text: words(c), cause: c}
 }
 
 type entry struct {
-	finding // of the first pod
+	finding // the cause, as found for the first pod
 	count   int
-	pod     string      // the first pod
-	nodes   []string    // of all pods, if the text mentions the node
-	indexes job.Indexes // of all pods, until there are more than maxListed
+	pod     string      // the name of the first pod with this cause
+	nodes   []string    // the pods' nodes, if the description mentions a node
+	indexes job.Indexes // the pods' completion indexes, up to maxListed+1
 	longest time.Duration
 }
 
-// weight ranks entries. A failure that ended the Job comes before all others.
+// weight returns a cause's importance: its count, or the maximum if the cause failed the Job.
 func (e *entry) weight() int {
 	if e.failsJob {
 		return math.MaxInt
@@ -47,7 +48,7 @@ func (e *entry) weight() int {
 	return e.count
 }
 
-// maxEntries limits a tally. Further texts are counted in one entry with an empty text.
+// maxEntries is the most causes that are counted separately. Further causes share one count.
 const maxEntries = 50
 
 func (t *tally) add(f finding, p *history.Pod, n int) *entry {
@@ -77,7 +78,7 @@ func (t tally) total() (n int) {
 	return n
 }
 
-// top returns the n most important entries, and the count of all others.
+// top returns the n most important causes in t, and the total count of the rest.
 func (t tally) top(n int) (tally, int) {
 	list := slices.DeleteFunc(slices.Clone(t), func(e entry) bool { return e.text == "" })
 	slices.SortStableFunc(list, func(a, b entry) int {
@@ -87,7 +88,7 @@ func (t tally) top(n int) (tally, int) {
 	return list, t.total() - list.total()
 }
 
-// subject returns "pod x", "3 pods" or "3 pods of index 7". The name of a pod shows its index.
+// subject names the affected pods for the start of a sentence: "pod x" or "3 pods of index 7".
 func (e *entry) subject() string {
 	pods := legible.Count(e.count, "pod")
 	if n := e.indexes.Count(); n > 0 && n <= maxListed {
@@ -100,7 +101,7 @@ func (e *entry) subject() string {
 // counted together.
 const node = "{node}"
 
-// String returns the text with the nodes filled in.
+// String returns the cause's description, with the node placeholder replaced by the nodes' names.
 func (e *entry) String() string {
 	name := "their node (" + strings.Join(legible.Items(e.nodes, 3), ", ") + ")"
 	if len(e.nodes) == 1 {

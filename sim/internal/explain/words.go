@@ -11,13 +11,13 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// maxListed is how many items a sentence lists.
+// maxListed is the most items that a sentence lists individually.
 const maxListed = 8
 
-// duration formats a time without the zeros at its end: "5m", not "5m0s".
+// duration formats a duration without trailing zero units: "5m", not "5m0s".
 func duration(d time.Duration) string { return legible.TrimZeros(legible.Duration(d)) }
 
-// durations returns "10s and 20s before the restarts". It gives only the range of many or equal waits.
+// durations formats waits as "10s and 20s before the restarts". Many or equal waits become a range.
 func durations(waits []time.Duration, what string) string {
 	n := len(waits)
 	if n > maxListed || n > 1 && slices.Min(waits) == slices.Max(waits) {
@@ -26,7 +26,7 @@ func durations(waits []time.Duration, what string) string {
 	return legible.List(legible.Each(waits, duration)) + " before the " + pick(n, what, what+"s")
 }
 
-// span returns "5s", or "5s to 1m".
+// span formats a range of durations as "5s to 1m", or as "5s" if both ends are equal.
 func span(least, most time.Duration) string {
 	if a, b := duration(least), duration(most); a != b {
 		return a + " to " + b
@@ -34,7 +34,7 @@ func span(least, most time.Duration) string {
 	return duration(most)
 }
 
-// pick returns the singular if n is 1, and the plural otherwise.
+// pick returns singular if n is 1, and plural otherwise.
 func pick(n int, singular, plural string) string {
 	if n == 1 {
 		return singular
@@ -66,7 +66,7 @@ func sentence(format string, args ...any) string {
 	return strings.ToUpper(text[:1]) + text[1:] + "."
 }
 
-// qualified returns an object's name, with its namespace unless that is the default one.
+// qualified returns "namespace/name", or only the name for an object in the default namespace.
 func qualified(m *jobsim.ObjectMeta) string {
 	return strings.TrimPrefix(m.Namespace+"/", "default/") + m.Name
 }
