@@ -35,8 +35,8 @@ type Collector struct {
 	dangling loop.WorkQueue[store.AnyRow]
 	// byOwner has an entry for each UID that some object refers to.
 	byOwner map[jobsim.UID]*dependents
-	// blocked holds the objects whose latest sync failed only in requests that will always fail.
-	// mayRecover is set if another request of the current sync has failed.
+	// blocked holds the objects whose latest sync failed and would fail on every retry. mayRecover
+	// is set if a request of the current sync has failed but may succeed on a retry.
 	blocked    map[store.AnyRow]struct{}
 	mayRecover bool
 }
@@ -58,7 +58,7 @@ func New(opts Options) *Collector {
 // Busy reports whether the collector has work that a run must wait for.
 func (c *Collector) Busy() bool { return c.owners.Busy() || c.dangling.Busy() }
 
-// synced records whether an object's sync, which ended with err, will fail again. It returns err.
+// synced records whether an object's sync, which returned err, will keep failing. It returns err.
 func (c *Collector) synced(r store.AnyRow, err error) error {
 	delete(c.blocked, r)
 	if err != nil && !c.mayRecover {
@@ -76,7 +76,7 @@ func (c *Collector) isBlocked(r store.AnyRow) bool {
 	return blocked
 }
 
-// result returns the error of a request, except for NotFound, and records whether a retry may help.
+// result returns a request's error, or nil for NotFound. It records whether a retry may succeed.
 func (c *Collector) result(verb apiserver.Verb, kind *store.Kind, err error) error {
 	if err = apiserver.IgnoreNotFound(err); err != nil && !c.opts.Client.AlwaysFails(verb, kind) {
 		c.mayRecover = true
@@ -114,9 +114,9 @@ func (c *Collector) syncOwner(owner store.AnyRow) error {
 	return errs.Err()
 }
 
-// syncDependent deletes an object if each of its owners is gone or is deleting its dependents. If
-// another owner remains, it only removes the references to those owners. It decides on the stored
-// objects, not on the view (upstream: attemptToDeleteItem).
+// syncDependent deletes an object if all its owners are gone or are being deleted in the
+// foreground. If only some are, it removes the references to those owners instead. It reads from
+// the API server, not from the cache (upstream: attemptToDeleteItem).
 func (c *Collector) syncDependent(r store.AnyRow) error {
 	if r.Meta().DeletionTimestamp != nil {
 		return nil
@@ -188,8 +188,8 @@ func (c *Collector) delete(latest store.AnyRow, ownerWaits bool) error {
 	return c.result(apiserver.VerbDelete, latest.Kind(), c.opts.Client.Delete(latest, jobsim.DeleteOptions{PropagationPolicy: policy}))
 }
 
-// policyFor returns the policy for deleting a dependent. That is Foreground if an owner waits for
-// the object and the object has dependents of its own. Otherwise its finalizers decide.
+// policyFor returns the propagation policy for deleting a dependent. It returns Foreground if an
+// owner waits for the object and the object has dependents too. Otherwise the finalizers decide.
 func (c *Collector) policyFor(m *jobsim.ObjectMeta, ownerWaits bool) jobsim.DeletionPropagation {
 	switch {
 	case c.byOwner[m.UID] != nil && ownerWaits:
@@ -211,7 +211,7 @@ func (c *Collector) removeFinalizer(owner store.AnyRow, finalizer string) error 
 	return c.patch(latest, apiserver.MetaPatch{RemoveFinalizer: finalizer})
 }
 
-// patch changes the metadata of an object that may be gone.
+// patch changes an object's metadata. It ignores a NotFound error.
 func (c *Collector) patch(r store.AnyRow, p apiserver.MetaPatch) error {
 	return c.result(apiserver.VerbPatch, r.Kind(), c.opts.Client.Patch(r, p))
 }

@@ -69,8 +69,8 @@ func referencesOf(m *jobsim.ObjectMeta) references {
 	return references{m.OwnerReferences, m.DeletionTimestamp != nil}
 }
 
-// same reports whether nothing has changed. The store never modifies a slice in place, so it is
-// enough to compare addresses.
+// same reports whether two revisions have the same owner references and deletion state. The store
+// never modifies a slice in place, so it is enough to compare addresses.
 func (r references) same(s references) bool {
 	return len(r.owners) == len(s.owners) && (len(r.owners) == 0 || &r.owners[0] == &s.owners[0] && r.deleting == s.deleting)
 }
@@ -132,7 +132,7 @@ func (c *Collector) dependentsOf(owner jobsim.UID) []store.AnyRow {
 
 // dependents tracks the objects that refer to one owner.
 type dependents struct {
-	// rows is in the order in which the references appeared. It may hold duplicates and former
+	// rows lists the dependents, oldest reference first. It may hold duplicates and former
 	// dependents.
 	rows []store.AnyRow
 	// count is the number of references to the owner. blocking counts the references with
@@ -141,8 +141,8 @@ type dependents struct {
 	count, blocking, undeleted int
 	// ownerAbsent is set if the owner is known to be gone (upstream: absentOwnerCache).
 	ownerAbsent bool
-	// syncAll is set when the owner is removed or starts waiting. If it is not set, only blocking
-	// dependents are synced (upstream: processTransitions, processDeletingDependentsItem).
+	// syncAll is set if the next sync must visit all dependents, not only those with
+	// blockOwnerDeletion (upstream: processTransitions, processDeletingDependentsItem).
 	syncAll bool
 }
 
@@ -156,7 +156,7 @@ func (d *dependents) add(owner jobsim.UID, r store.AnyRow) {
 	d.rows = append(d.rows, r)
 }
 
-// current returns the rows that still refer to the owner, without duplicates.
+// current returns the objects that still refer to the owner, without duplicates.
 func (d *dependents) current(owner jobsim.UID) []store.AnyRow {
 	if len(d.rows) == 1 && store.IsDependent(d.rows[0], owner) { // the most common case
 		return d.rows
@@ -172,7 +172,7 @@ func (d *dependents) current(owner jobsim.UID) []store.AnyRow {
 	return found
 }
 
-// tally adds n, which is 1 or -1, to the counters that apply to the reference.
+// tally updates the counters for an owner reference that was added (n is 1) or removed (n is -1).
 func (d *dependents) tally(ref *jobsim.OwnerReference, deleting bool, n int) {
 	d.count += n
 	if ref.BlockOwnerDeletion != nil && *ref.BlockOwnerDeletion {
