@@ -67,7 +67,7 @@ func (f *Job) plannedDelays() map[string][]Delay {
 	return planned
 }
 
-// cutShort shortens each planned delay that ended early, because a pod succeeded, failed or was
+// cutShort shortens each back-off delay that ended early, because a pod succeeded, failed or was
 // created, or because the Job ended. It returns the delays.
 func (f *Job) cutShort(delays []Delay, pods []*Pod) []Delay {
 	if len(delays) == 0 {
@@ -150,8 +150,8 @@ type failedPods struct {
 	ends          []time.Time
 }
 
-// until considers the pods that had ended by the given time. It returns the time of the latest
-// failure, and the number of failures since the latest success.
+// until returns the time of the latest pod failure, and the number of failures since the latest
+// success. It considers only the pods that had ended at the time by.
 func (f *failedPods) until(by time.Time) (last time.Time, n int) {
 	f.rest = slices.DeleteFunc(f.rest, func(p *Pod) bool {
 		if p.Ended.After(by) {

@@ -15,8 +15,8 @@ import (
 // EventKind is the kind of an event in both the core and the events.k8s.io API group.
 const EventKind = "Event"
 
-// decodeEvent returns an event of either API group in its core form, with both timestamps set. It
-// returns nil for a custom resource of the same name.
+// decodeEvent decodes a core/v1 or events.k8s.io event as a core/v1 event, with both timestamps
+// set. It returns nil for a custom resource whose kind is also Event.
 func decodeEvent(raw []byte) (jobsim.Object, error) {
 	var e struct {
 		jobsim.Event

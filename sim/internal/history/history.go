@@ -23,10 +23,9 @@ type Revision struct {
 	Object  jobsim.Object // nested maps, slices and pointers must not be modified afterwards
 }
 
-// moment returns the best known time of a change that first appears in this revision. stored is the
-// object's own timestamp for the change, in whole seconds, or zero if it has none. moment returns
-// the revision's time if stored is zero, or if the revision's time is exact and falls within that
-// second.
+// moment returns the most precise time of a change that first appears in this revision. stored is
+// the object's own timestamp for the change, in whole seconds. The revision's time is used instead
+// if stored is zero, or if the revision's time is exact and within the same second.
 func (v *Revision) moment(stored time.Time) time.Time {
 	if stored.IsZero() || v.Exact && !v.At.Before(stored) && v.At.Sub(stored) < time.Second {
 		return v.At

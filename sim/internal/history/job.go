@@ -103,7 +103,7 @@ func (f *Job) Indexed() bool {
 	return f.Spec.CompletionMode != nil && *f.Spec.CompletionMode == job.Indexed
 }
 
-// edit describes how the mutable fields differ between two specs, or returns "" if they are equal.
+// edit describes the changes between two Job specs, or returns "" if there are none.
 func edit(old, spec *job.Spec) string {
 	var changes []string
 	note := func(name string, old, now any) {

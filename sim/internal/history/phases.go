@@ -124,7 +124,7 @@ func Divide(phases []Phase, from, to time.Time) []Share {
 	return shares
 }
 
-// failedAt returns when the Job began to count a pod as failed, or zero if it does not. Unless the
+// failedAt returns when the Job began to count a pod as failed, or zero if it never did. Unless the
 // podReplacementPolicy is Failed, a pod counts as failed as soon as it is being deleted.
 func (f *Job) failedAt(p *Pod) time.Time {
 	var at time.Time

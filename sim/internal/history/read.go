@@ -44,7 +44,6 @@ type Reader struct {
 	values int
 }
 
-// key identifies an object.
 type key struct {
 	kind, namespace, name string
 	uid                   jobsim.UID
@@ -96,8 +95,8 @@ type document struct {
 	Kind       string `json:"kind"`
 }
 
-// decoded is an object that is decoded in place, to avoid parsing the stream twice. object is nil
-// if no Reader reads its kind.
+// decoded is a Kubernetes object that is decoded together with its enclosing JSON value, to avoid
+// parsing twice. object is nil if its kind is not supported.
 type decoded struct {
 	kind   string
 	object jobsim.Object
@@ -106,7 +105,6 @@ type decoded struct {
 	raw []byte
 }
 
-// UnmarshalJSON implements [json.Unmarshaler].
 func (d *decoded) UnmarshalJSON(raw []byte) error {
 	if d.kind, d.err = kindOf(raw); d.err == nil && d.kind == "" {
 		d.raw = bytes.Clone(raw)
@@ -220,7 +218,7 @@ func (r *Reader) document(raw []byte) error {
 	return r.revision(&document{Object: object})
 }
 
-// list reads each object as a revision whose watch event type is of. The field name is used in
+// list reads each object as a revision. of is their watch event type, and field names the list in
 // errors.
 func (r *Reader) list(field, of string, objects []decoded) error {
 	for i := range objects {
@@ -267,8 +265,8 @@ func (r *Reader) revision(d *document) error {
 	return nil
 }
 
-// decodeAs decodes an event, or an object of a kind that has a history. It returns nil for any
-// other kind. apiVersion is the default for an object that has none.
+// decodeAs decodes an event, or an object of a kind that this package tracks. It returns nil for
+// any other kind. apiVersion is the default for an object that has none.
 func decodeAs(kind, apiVersion string, raw []byte) (jobsim.Object, error) {
 	if kind == EventKind {
 		return decodeEvent(raw)
