@@ -7,9 +7,9 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// ownWrite is the controller's latest write for a Job. A sync waits until the cache shows it
-// (upstream: ConsistencyStore, with the gate StaleControllerConsistencyJob). Writes are keyed by
-// name, so a Job also waits for writes to the pods of an earlier Job with the same name.
+// ownWrite is the controller's latest write for a Job. A sync waits until the cache shows that
+// write (upstream: ConsistencyStore, with the gate StaleControllerConsistencyJob). Writes are keyed
+// by name, so a Job also waits for writes to the pods of an earlier Job with the same name.
 type ownWrite struct {
 	job      jobsim.UID
 	revision int64
@@ -35,7 +35,8 @@ func (c *Controller) wrote(key store.Key, w ownWrite) {
 	}
 }
 
-// ensureReady returns errStaleCache if a sync has to wait. Otherwise it forgets the Job's write.
+// ensureReady returns errStaleCache if the cache does not yet show the controller's latest write
+// for the Job. Otherwise it stops tracking that write.
 func (c *Controller) ensureReady(key store.Key) error {
 	if !c.opts.View.HasSeen(c.written[key].revision) {
 		return errStaleCache
@@ -44,7 +45,7 @@ func (c *Controller) ensureReady(key store.Key) error {
 	return nil
 }
 
-// forgetWrites forgets the write for a deleted Job.
+// forgetWrites stops tracking the controller's latest write for a deleted Job.
 func (c *Controller) forgetWrites(j *jobState) {
 	if key := j.key(); c.written[key].job == j.get().UID {
 		delete(c.written, key)

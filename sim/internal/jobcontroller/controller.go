@@ -81,7 +81,7 @@ type Controller struct {
 type jobState struct {
 	row      *store.Job
 	backoff  backoff.Record
-	inIndex  uint32 // the Job's number in unowned.jobs
+	inIndex  uint32 // the Job's insertion number in the label index unowned.jobs
 	pods     podList
 	expected expectations
 	// template caches a pod from Job.NewPod until the Job's spec changes. New pods share its spec,
@@ -93,8 +93,8 @@ type jobState struct {
 	// blocked is set if the latest sync failed in an update that will always fail, and the Job is
 	// not waiting for a back-off.
 	blocked bool
-	// why logs the reasons for the Job's syncs. It is used only on the stored row, not on the row
-	// of a lagging view, and it survives a restart.
+	// why logs the reasons for the Job's syncs, and survives a controller restart. It is kept for
+	// the stored Job only, not for the copy in a lagging cache.
 	why reasonlog.Log
 }
 
@@ -119,7 +119,7 @@ func New(opts Options) *Controller {
 	return c
 }
 
-// jobOf returns the state of a Job, or nil if r is nil.
+// jobOf returns the controller's state for a Job, or nil if r is nil.
 func (c *Controller) jobOf(r *store.Job) *jobState {
 	if r == nil {
 		return nil
@@ -165,15 +165,15 @@ func (c *Controller) failsAgain(key store.Key) bool {
 	return c.opts.Client.WillRejectPod(p)
 }
 
-// replacesPreemptedForever reports whether the sync that is due after the delay only replaces pods that will
-// be preempted again. A sync within the batching delay may have a finished pod to count.
+// replacesPreemptedForever reports whether a sync after delay is futile because the Job's pods are
+// always preempted. It is false within the batching delay, when a finished pod may need counting.
 func (c *Controller) replacesPreemptedForever(key store.Key, delay time.Duration) bool {
 	r := c.opts.View.Jobs.Find(key.Namespace, key.Name)
 	return r != nil && delay > c.opts.Settings.SyncDelay() && !hasDeadline(r.Get()) && c.opts.PreemptsForever(r.Origin())
 }
 
-// hasDeadline reports whether the Job's deadline is running. It counts from the stored start time,
-// and no longer matters once the outcome is decided.
+// hasDeadline reports whether activeDeadlineSeconds can still fail the Job: the Job has started and
+// its outcome is not decided.
 func hasDeadline(j *job.Job) bool {
 	return j.Spec.ActiveDeadlineSeconds != nil && j.Status.StartTime != nil && !j.Status.IsTrue(job.FailureTarget) && !j.Status.IsTrue(job.SuccessCriteriaMet)
 }

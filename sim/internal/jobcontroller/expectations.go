@@ -12,8 +12,8 @@ import (
 // expectations holds the controller's writes for a Job that its cache does not show yet. A cache
 // without a lag shows every write immediately.
 type expectations struct {
-	// creations and deletions count the pod requests of the sync that began at since. Each creation
-	// or deletion observed afterwards is subtracted, even if it was not expected (upstream:
+	// creations and deletions count the pod changes that the sync at time since still expects to
+	// see. Every observed creation or deletion is subtracted, even an unexpected one (upstream:
 	// ControllerExpectations).
 	creations, deletions int
 	since                time.Duration

@@ -11,21 +11,20 @@ import (
 // in the namespace.
 type label struct{ namespace, key, value string }
 
-// labelIndex finds items by label, in the order of insertion (client-go: Indexer.ByIndex).
-//
-// Each item stores the number under which it was inserted, and setting that number to 0 removes the
-// item in constant time. Entries with an outdated number are stale. They are dropped when their
-// list is read, or when the index has doubled in size.
+// labelIndex finds items by label, in the order of insertion (client-go: Indexer.ByIndex). Each
+// item stores its insertion number, and setting that number to 0 removes the item in constant time.
+// Index entries with an outdated number are stale. They are dropped when their label is looked up,
+// or when the index has doubled in size.
 type labelIndex[T any] struct {
-	// numberOf returns a pointer to the field in which an item stores its number.
+	// numberOf returns a pointer to the field in which an item stores its insertion number.
 	numberOf func(T) *uint32
 	lists    map[label][]entry[T]
-	last     uint32 // the latest number
+	last     uint32 // the latest insertion number
 	// size counts all entries. When it reaches limit, the stale entries are dropped.
 	size, limit int
 }
 
-// entry is an item together with the number that it had when it was added to a list.
+// entry is a list item with its insertion number. It is stale if the item's number has changed.
 type entry[T any] struct {
 	item   T
 	number uint32
@@ -35,7 +34,7 @@ func sortEntries[T any](list []entry[T]) {
 	slices.SortFunc(list, func(a, b entry[T]) int { return cmp.Compare(a.number, b.number) })
 }
 
-// renumber gives an item a new number, which makes its existing entries stale.
+// renumber gives an item a new insertion number, which invalidates its existing index entries.
 func (x *labelIndex[T]) renumber(item T) {
 	if x.size >= x.limit {
 		for l := range x.lists {
@@ -47,7 +46,7 @@ func (x *labelIndex[T]) renumber(item T) {
 	*x.numberOf(item) = x.last
 }
 
-// put appends an item to the list of a label, under the item's current number.
+// put adds an item to the index under a label, with the item's current insertion number.
 func (x *labelIndex[T]) put(l label, item T) {
 	if x.lists == nil {
 		x.lists = map[label][]entry[T]{}
@@ -56,8 +55,8 @@ func (x *labelIndex[T]) put(l label, item T) {
 	x.size++
 }
 
-// lookup drops a label's stale entries and returns the others. The result is valid until the index
-// changes.
+// lookup returns the items with a label, and drops removed items from that label's list. The result
+// is valid until the index changes.
 func (x *labelIndex[T]) lookup(l label) []entry[T] {
 	list := x.lists[l]
 	live := slices.DeleteFunc(list, func(e entry[T]) bool { return e.number != *x.numberOf(e.item) })
@@ -70,8 +69,8 @@ func (x *labelIndex[T]) lookup(l label) []entry[T] {
 	return live
 }
 
-// rarest returns the label with the fewest entries among those that the selector requires. The
-// smallest key breaks ties. If the selector has no matchLabels, rarest returns the whole namespace.
+// rarest returns the label in the selector's matchLabels that has the fewest indexed items. The
+// smallest key breaks ties. Without matchLabels, it returns the label for the whole namespace.
 func (x *labelIndex[T]) rarest(namespace string, s *jobsim.LabelSelector) label {
 	best, fewest := label{namespace: namespace}, -1
 	if s == nil {
@@ -93,7 +92,7 @@ func newPodIndex(numberOf func(*podState) *uint32) podIndex {
 	return podIndex{labelIndex[*podState]{numberOf: numberOf}}
 }
 
-// add inserts a pod, replacing its earlier entries.
+// add indexes a pod under its current labels, in place of its earlier labels.
 func (x *podIndex) add(p *podState) {
 	x.renumber(p)
 	o := p.get()

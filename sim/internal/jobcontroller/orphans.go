@@ -8,15 +8,15 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// orphans queues pods that have the tracking finalizer although no Job may count them (upstream:
-// orphanQueue). A pod is queued by name if it has no controller or is being deleted. It is queued
-// by selector when a matching Job is deleted, or changes and is finished. A pod that no longer
-// matches its Job's selector therefore keeps the finalizer until the pod is deleted.
+// orphans queues pods whose tracking finalizer may have to be removed because no Job will count
+// them (upstream: orphanQueue). A pod is queued by name if it has no controller or is being
+// deleted. A Job's selector is queued when the Job is deleted, or is updated after finishing. A pod
+// that no longer matches that selector therefore keeps the finalizer until the pod is deleted.
 type orphans struct {
 	queue loop.WorkQueue[orphanKey]
-	// candidates indexes the pods that a queued selector may release.
+	// candidates indexes, by label, the pods whose tracking finalizer may have to be removed.
 	candidates podIndex
-	// selectors holds the selectors of the queued keys.
+	// selectors maps each queued selector key to its parsed selector.
 	selectors map[orphanKey]*jobsim.LabelSelector
 }
 
@@ -57,14 +57,14 @@ func (o *orphans) addSelector(j *jobState) {
 	o.queue.Add(key)
 }
 
-// addCandidate indexes a pod that may have no Job to count it.
+// addCandidate adds a pod that has the tracking finalizer to the index of possible orphans.
 func (o *orphans) addCandidate(p *podState) {
 	if isTracked(p.row) && p.inOrphans == 0 {
 		o.candidates.add(p)
 	}
 }
 
-// podChanged keeps the index of candidates up to date.
+// podChanged updates the index of possible orphans if a pod's labels or finalizer changed.
 func (o *orphans) podChanged(p *podState, relabeled bool) {
 	if p.inOrphans != 0 && (relabeled || !isTracked(p.row)) {
 		p.inOrphans = 0
@@ -89,14 +89,14 @@ func (c *Controller) syncOrphan(key orphanKey) error {
 	return nil
 }
 
-// releaseFailsAgain reports whether every retry of a key of the orphan queue will fail.
+// releaseFailsAgain reports whether every retry to remove an orphan's tracking finalizer will fail.
 func (c *Controller) releaseFailsAgain(key orphanKey) bool {
 	r := c.opts.View.Pods.Find(key.namespace, key.pod)
 	return r != nil && isTracked(r) && !c.willBeCounted(r) && c.opts.Client.AlwaysFails(apiserver.VerbPatch, store.PodKind)
 }
 
-// releaseMatching releases the pods that a selector matches, and retries failures by pod name
-// (upstream: syncOrphanPodsBySelector).
+// releaseMatching removes the tracking finalizer from the orphaned pods that a selector matches. It
+// retries failures by pod name (upstream: syncOrphanPodsBySelector).
 func (c *Controller) releaseMatching(key orphanKey) {
 	o := &c.orphans
 	selector := o.selectors[key]

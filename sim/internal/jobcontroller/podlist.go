@@ -16,18 +16,18 @@ import (
 // An entry is stale if its number differs from the pod's position. Stale entries are removed when
 // a list is read.
 type podList struct {
-	// all lists the pods in the order in which the Job got them. size counts its live entries.
+	// all lists the pods in order of creation or adoption. size counts those not yet removed.
 	all  []entry[*podState]
 	size int
-	// notable lists the pods that are not included in counts. It may also hold pods that were added
-	// to counts after they were listed.
+	// notable lists the pods that a sync must read individually, because counts does not cover
+	// them. It may also hold pods that were added to counts later.
 	notable []entry[*podState]
 	counts  job.PodSummary
 	// matched is the latest label map that the selector matched. Pods of one template share it.
 	matched map[string]string
 }
 
-// add appends a pod that is in no list. The position must exceed all earlier positions.
+// add appends a pod that is not in any podList. position must exceed all earlier positions.
 func (l *podList) add(p *podState, position uint32) {
 	if l.size == 0 || len(l.all) >= 64 && len(l.all) >= 2*l.size {
 		l.inOrder()
@@ -37,7 +37,7 @@ func (l *podList) add(p *podState, position uint32) {
 	l.size++
 }
 
-// remove removes a pod, which must not be in counts.
+// remove removes a pod from the list. The pod must not be included in l.counts.
 func (l *podList) remove(p *podState) {
 	if p.position != 0 {
 		p.setPosition(0)
@@ -49,7 +49,7 @@ func (p *podState) setPosition(position uint32) {
 	p.position, p.counted, p.notable, p.matched = position, false, false, false
 }
 
-// uncount subtracts a changed pod from counts. old is the revision that was counted.
+// uncount subtracts a changed pod from the counts of active pods. old is the counted revision.
 func (l *podList) uncount(p *podState, old *pod.Pod) {
 	if p.counted {
 		p.counted = false
@@ -57,7 +57,7 @@ func (l *podList) uncount(p *podState, old *pod.Pod) {
 	}
 }
 
-// classify counts a pod if it is active, and otherwise lists it for the next sync.
+// classify adds an active pod to l.counts. It lists any other pod for the next sync to read.
 func (l *podList) classify(p *podState, selector *jobsim.LabelSelector) {
 	switch o := p.get(); {
 	case p.position == 0:
@@ -83,8 +83,8 @@ func (l *podList) matches(p *pod.Pod, selector *jobsim.LabelSelector) bool {
 	return true
 }
 
-// appendNotable removes the pods that can no longer affect a sync. It then appends the pods that
-// are not in counts to dst, in order.
+// appendNotable appends to dst, in order, the pods that a sync must read individually because
+// l.counts does not cover them. It first drops the pods that can no longer affect a sync.
 func (l *podList) appendNotable(dst []*podState, j *job.Job) []*podState {
 	kept := l.notable[:0]
 	for _, e := range l.notable {
@@ -113,7 +113,7 @@ func (p *podState) stoppedMatching(selector *jobsim.LabelSelector) bool {
 	return p.relabeled
 }
 
-// inOrder returns all pods in order. The result is valid until the next call of add.
+// inOrder returns all pods in order of creation or adoption. The next add invalidates the result.
 func (l *podList) inOrder() []entry[*podState] {
 	l.all = slices.DeleteFunc(l.all, func(e entry[*podState]) bool { return e.item.position != e.number })
 	return l.all

@@ -13,7 +13,7 @@ import (
 type podState struct {
 	row   *store.Pod
 	owner *jobState // the controlling Job, which may be deleted, or nil
-	// inUnowned and inOrphans are the pod's numbers in unowned.pods and orphans.candidates.
+	// inUnowned and inOrphans are the pod's insertion numbers in two label indexes, or 0.
 	inUnowned, inOrphans uint32
 	// position orders the pod in owner.pods. It is 0 if the pod is not in that list.
 	position uint32
@@ -94,8 +94,8 @@ func (c *Controller) podListed(p *podState) {
 	}
 }
 
-// relist puts a pod back into its owner's list if it can affect a sync again. That happens if its
-// labels change, it gets a condition that a podFailurePolicy matches, or it regains the finalizer.
+// relist makes a Job's syncs consider an already counted pod again if the pod's labels change, it
+// regains the finalizer, or it gets a condition that a podFailurePolicy matches.
 func (c *Controller) relist(p *podState, old *pod.Pod, relabeled bool) {
 	p.relabeled = p.relabeled || relabeled
 	if p.position == 0 && (relabeled || isAccountedFor(old) && !p.owner.get().IsHistory(p.get())) {

@@ -14,7 +14,7 @@ import (
 
 var removeFinalizer = apiserver.MetaPatch{RemoveFinalizer: job.TrackingFinalizer}
 
-// execute deletes and creates the pods of a plan.
+// execute deletes and creates the pods that a sync has planned.
 func (c *Controller) execute(j *jobState, plan job.Plan) (results job.Results) {
 	for i, d := range plan.Delete {
 		if err := c.delete(j, d); err != nil {
@@ -79,7 +79,7 @@ func (c *Controller) adopt(j *jobState, p *pod.Pod) error {
 	return c.patch(r, apiserver.MetaPatch{AddOwner: &ref, AddFinalizer: job.TrackingFinalizer})
 }
 
-// patch changes a pod's metadata, and notes the write for the Job that controls the pod afterwards.
+// patch changes a pod's metadata, and records the write for the Job's next sync to wait for.
 func (c *Controller) patch(r *store.Pod, patch apiserver.MetaPatch) error {
 	meta, revision, err := c.opts.Client.PatchPod(r, patch)
 	if err != nil {
@@ -161,8 +161,8 @@ func (j *jobState) newPod(creation job.Creation) pod.Pod {
 	return p
 }
 
-// release removes the tracking finalizer from pods. It returns the value for job.Results.Release,
-// and the same errors joined.
+// release removes the tracking finalizer from pods. It returns the errors both by pod, for
+// job.Results.Release, and joined into one.
 func (c *Controller) release(j *jobState, pods []*pod.Pod) ([]error, error) {
 	var errs []error
 	next := 0

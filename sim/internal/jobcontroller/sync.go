@@ -84,8 +84,8 @@ func (c *Controller) reconcile(j *jobState) error {
 	return releaseErr
 }
 
-// plan plans a sync and carries out its adoptions and orphanings. The rest of the returned plan
-// applies to the pods that the Job has afterwards.
+// plan asks the Reconciler what a sync should do, and adopts and orphans pods accordingly. The
+// caller carries out the rest of the returned plan.
 func (c *Controller) plan(j *jobState) (job.Observation, job.Plan, error) {
 	c.snapshot, c.revision = *j.get(), j.row.Revision()
 	now := c.opts.Loop.Elapsed()
@@ -105,8 +105,8 @@ func (c *Controller) plan(j *jobState) (job.Observation, job.Plan, error) {
 	return o, c.opts.Rules.Plan(o), nil
 }
 
-// decide sets o.Pods and asks the rules for a plan. The built-in rules get only counts of the
-// active pods, unless the plan has to choose among those pods.
+// decide sets o.Pods and calls the Reconciler. For speed, the built-in Reconciler gets only counts
+// of the active pods, unless it has to choose among those pods.
 func (c *Controller) decide(j *jobState, o *job.Observation) job.Plan {
 	c.listed = j.pods.appendNotable(c.listed[:0], j.get())
 	if rules, builtIn := c.opts.Rules.(job.Controller); builtIn {
@@ -124,7 +124,7 @@ func (c *Controller) decide(j *jobState, o *job.Observation) job.Plan {
 	return c.opts.Rules.Plan(*o)
 }
 
-// observe appends the pods that the Job may adopt to c.listed, and returns all listed pods.
+// observe returns the pods to pass to the Reconciler: c.listed, after appending the adoptable pods.
 func (c *Controller) observe(j *jobState) []*pod.Pod {
 	c.listed = c.unowned.pods.appendMatching(c.listed, j.get().Namespace, j.get().Spec.Selector)
 	c.observed = slices.Grow(c.observed[:0], len(c.listed))
@@ -142,7 +142,7 @@ func withRejection(reasons []jobsim.Reason, err error) []jobsim.Reason {
 	return reasons
 }
 
-// findPod returns the row of a pod that the rules name, or nil if the pod is gone.
+// findPod looks up a pod that the Reconciler returned. It returns nil if the pod is gone.
 func (c *Controller) findPod(p *pod.Pod) *store.Pod {
 	if p == nil {
 		return nil
@@ -154,8 +154,8 @@ func (c *Controller) findPod(p *pod.Pod) *store.Pod {
 	return r
 }
 
-// findListed is like findPod, but also finds a listed pod that was removed during the sync. Pods
-// usually come in the order of c.listed, so it searches from *next first and advances *next.
+// findListed is like findPod, but also finds a pod that was removed during the sync. Pods are
+// usually requested in the order of c.listed, so it searches from *next first and advances *next.
 func (c *Controller) findListed(next *int, p *pod.Pod) *store.Pod {
 	if p == nil {
 		return nil
