@@ -30,7 +30,7 @@ func (w *podWorker) admit() {
 	w.host.admitted = append(w.host.admitted, w)
 }
 
-// reject makes the next sync fail the pod.
+// reject records an admission failure, so that the pod's next sync marks it Failed.
 func (w *podWorker) reject(r *kubelet.Rejection) {
 	w.rejection = r
 	w.leaveHost()
@@ -38,8 +38,8 @@ func (w *podWorker) reject(r *kubelet.Rejection) {
 }
 
 // checkWorkload lets the workload reject a new pod before any volume is mounted or image is pulled.
-// Any other outcome is discarded, and is sampled again from the same random numbers when the
-// container starts.
+// If the workload does not reject the pod, its outcome is discarded. The same outcome is sampled
+// again when the container starts.
 func (w *podWorker) checkWorkload() {
 	if c := &w.containers[0]; w.rejection == nil && c.tries == 0 && c.run().Number == 0 && !w.pod.Get().IsTerminal() && w.opts().Workload.MayReject() {
 		c.prepareOutcome()
@@ -128,7 +128,7 @@ func (k *Kubelets) checkCapacity(n *nodes.Node, p *pod.Pod) *kubelet.Rejection {
 	return nil
 }
 
-// checkOrder returns a resource's position in the order of checks (upstream: fitsRequest).
+// checkOrder returns a resource's rank in the kubelet's capacity checks (upstream: fitsRequest).
 func checkOrder(name string) int {
 	if i := slices.Index(nodes.StandardResources, name); i >= 0 {
 		return i
@@ -136,8 +136,8 @@ func checkOrder(name string) int {
 	return len(nodes.StandardResources)
 }
 
-// outOf returns the rejection for a lack of a resource. Amounts of cpu are in millicores (upstream:
-// InsufficientResourceError).
+// outOf returns the admission failure for a resource that the node lacks, such as OutOfcpu. Amounts
+// of cpu are in millicores (upstream: InsufficientResourceError).
 func outOf(resource string, requested, used, capacity int64) *kubelet.Rejection {
 	return &kubelet.Rejection{Reason: "OutOf" + resource, Message: fmt.Sprintf(
 		"Node didn't have enough resource: %s, requested: %d, used: %d, capacity: %d", resource, requested, used, capacity)}

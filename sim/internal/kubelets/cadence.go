@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 
-// cadence returns the kubelet's current timing, or nil if the kubelet reacts immediately. All pods
-// of a node have the same relist times.
+// cadence returns the timing of the kubelet's periodic syncs and container polls (PLEG relists), or
+// nil if the kubelet reacts immediately. All pods of a node have the same relist times.
 func (w *podWorker) cadence() *kubelet.Cadence {
 	o := w.opts()
 	if !o.Cadence {
@@ -37,9 +37,9 @@ func (c *container) detectionDelay() time.Duration {
 	return cadence.NextRelist(now).Sub(now)
 }
 
-// noticeStart reports whether the kubelet sees the result of a start immediately. If not, it
-// schedules the next relist, at which the kubelet sees that the start has failed (upstream: SyncPod
-// asks for a relist only if it has no error).
+// noticeStart reports whether the kubelet sees the result of a container start immediately. If not,
+// the start has failed, and noticeStart schedules the PLEG relist that will detect the failure
+// (upstream: SyncPod asks for a relist only if it has no error).
 func (c *container) noticeStart() bool {
 	cadence := c.worker.cadence()
 	if cadence == nil || !c.run().StartFailed {

@@ -11,22 +11,22 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// progress is the work of one container run that saves checkpoints.
+// progress tracks how much work a container run has done, for a workload that saves checkpoints.
 type progress struct {
 	resumed  time.Duration // the work that earlier runs have saved
 	interval time.Duration
-	// The run works from start until stop, in virtual time. Stop is the end of the work, the end of
-	// the run or the start of a run that takes over, whichever comes first.
+	// start and stop bound the run's work, in virtual time. The work stops when it is complete,
+	// when the run ends, or when another run resumes from the checkpoint.
 	start, stop time.Duration
 }
 
-// A progressKey identifies the runs of a Job that share checkpoints.
+// A progressKey identifies the container runs of a Job that share checkpoints.
 type progressKey struct {
 	index     int
 	container string
 }
 
-// end stops the run's work, and returns how much of it the run has saved. p may be nil.
+// end stops the run's work, and returns how much of the work its checkpoints saved. p may be nil.
 func (p *progress) end(now time.Duration) time.Duration {
 	if p == nil {
 		return 0
@@ -35,8 +35,8 @@ func (p *progress) end(now time.Duration) time.Duration {
 	return (p.stop - p.start).Truncate(p.interval)
 }
 
-// checkCheckpoint returns an error if pods of the Job, which may be nil, could share a checkpoint at
-// the same time.
+// checkCheckpoint returns an error if several pods of the Job could use the same checkpoint at
+// once. j may be nil.
 func checkCheckpoint(j *store.Job, index int) error {
 	if j == nil || index >= 0 {
 		return nil
@@ -48,7 +48,7 @@ func checkCheckpoint(j *store.Job, index int) error {
 	return nil
 }
 
-// resume shortens a run that has just started by the work that earlier runs have saved.
+// resume shortens a new container run by the work that earlier runs have saved in checkpoints.
 func (c *container) resume() {
 	before, now := c.progress, c.loop().Elapsed()
 	c.progress = new(progress)
@@ -67,7 +67,7 @@ func (c *container) resume() {
 	*c.progress = progress{saved, c.outcome.Checkpoint, now, now + min(c.outcome.After, math.MaxInt64-now)}
 }
 
-// dropCheckpoints makes the Job's next completion start from the beginning, if the pod has succeeded.
+// dropCheckpoints discards a succeeded pod's checkpoints, so the Job's next pod starts from zero.
 func (w *podWorker) dropCheckpoints(status *pod.Status) {
 	for i := range w.containers {
 		if c := &w.containers[i]; c.progress != nil && c.job != nil && status.Phase == pod.Succeeded && w.pod.Get().DeletionTimestamp == nil {

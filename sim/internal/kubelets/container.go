@@ -11,22 +11,22 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A container is the container runtime's state for one container of a pod, and the task that
-// carries out the workload's outcomes.
+// A container is the container runtime's state for one container of a pod. It is also the
+// event-loop task that pulls, starts and ends the container as the workload dictates.
 type container struct {
 	worker *podWorker // nil while the worker is idle
 	index  int
-	// activity ends when the task fires with token. A run that is being stopped has a second task,
-	// which fires with killToken|killBit.
+	// activity is the operation in progress. token identifies the task that ends it. killToken
+	// identifies the task that stops the run. Tasks with other tokens are stale.
 	activity         activity
 	token, killToken uint32
-	changedAt        uint32 // worker.syncs at the container's latest change
+	changedAt        uint32 // the pod's sync count at the container's latest change
 	activityEnd      time.Duration
 
 	outcome workload.Outcome
-	// prepared is set if outcome belongs to the next run, which has not started.
+	// prepared is set if the outcome field is for the next run, which has not started.
 	prepared bool
-	// sameLength counts the consecutive preceding outcomes that had the same duration. It stops at
+	// sameLength counts the consecutive earlier workload outcomes with the same duration, up to
 	// constantLengthRuns.
 	sameLength uint8
 	attempt    workload.Attempt
@@ -35,7 +35,7 @@ type container struct {
 	tries      int // attempts to start the next run
 	steps      int // calls of the workload in this run
 
-	progress *progress // of the latest run with checkpoints, or nil
+	progress *progress // the checkpointed work of the latest run, or nil
 
 	term     workload.Termination
 	stopWith stopResult
@@ -50,7 +50,7 @@ type container struct {
 	healthSince time.Duration
 }
 
-// An activity is the operation that a container performs until its next task is due.
+// An activity is a timed operation of a container, such as pulling its image or running.
 type activity uint8
 
 const (
@@ -90,7 +90,6 @@ func (c *container) schedule(a activity, d time.Duration) {
 	c.loop().After(d, c, c.token)
 }
 
-// Fire implements loop.Task.
 func (c *container) Fire(token uint32) {
 	w := c.worker
 	if w == nil || !c.advance(token) && !w.syncDeferred {
@@ -112,8 +111,8 @@ func (c *container) Fire(token uint32) {
 	w.sync()
 }
 
-// advance does the work that was scheduled with the token, and reports whether the kubelet can see
-// a change.
+// advance runs the container's pending task with the given token. It reports whether the container
+// changed in a way that the kubelet can see.
 func (c *container) advance(token uint32) bool {
 	if token == c.killToken|killBit {
 		if c.grace > 0 {
@@ -151,7 +150,7 @@ func (c *container) advance(token uint32) bool {
 	return true
 }
 
-// awaitConfig reports whether the prepared outcome has a ConfigError, and if so schedules a retry.
+// awaitConfig reports whether the next run has a ConfigError, and if so schedules a retry.
 func (c *container) awaitConfig() bool {
 	run := c.run()
 	if run.ConfigError = c.outcome.ConfigError; run.ConfigError == "" {
@@ -162,7 +161,7 @@ func (c *container) awaitConfig() bool {
 	return true
 }
 
-// act carries out an action of the kubelet, and reports whether it had an immediate effect.
+// act applies a kubelet action to the container, and reports whether it took effect immediately.
 func (c *container) act(a kubelet.Action) bool {
 	if a.Kind == kubelet.Start {
 		if (!c.worker.opts().Missing.IsEmpty() || c.breaksNonRoot()) && c.awaitSpec() {
@@ -191,7 +190,7 @@ func (c *container) act(a kubelet.Action) bool {
 	return c.stop(a)
 }
 
-// finishAfter schedules an activity. If the latency is zero, it calls finish and returns true.
+// finishAfter starts a timed activity. If latency is zero, it calls finish now and returns true.
 func (c *container) finishAfter(a activity, latency time.Duration, finish func()) bool {
 	if latency > 0 {
 		c.schedule(a, latency)
@@ -247,7 +246,7 @@ func (c *container) beginStep() {
 	c.schedule(working, max(0, c.outcome.After))
 }
 
-// finishStep ends a step of the run, which then hangs, continues or exits.
+// finishStep ends the workload's current step. The container then hangs, continues or exits.
 func (c *container) finishStep() {
 	c.log(c.outcome.Log)
 	switch {

@@ -62,8 +62,8 @@ func (k *Kubelets) EvictOverLimit(r *store.Pod) error {
 	return err
 }
 
-// overLimitMessage returns the message for exceeding the total limit of a pod's containers, or else
-// the limit of an emptyDir volume. It returns "" if there is no limit (upstream:
+// overLimitMessage returns the eviction message for a pod that exceeds its ephemeral storage limit,
+// or else an emptyDir limit. It returns "" if there is no limit (upstream:
 // podEphemeralStorageLimitEviction, emptyDirLimitEviction).
 func overLimitMessage(spec *pod.Spec) string {
 	if total, ok := policyrules.Totals(spec).Limits["ephemeral-storage"]; ok {
@@ -95,7 +95,7 @@ func (k *Kubelets) evictable(r *store.Pod) (*podWorker, error) {
 	return w, nil
 }
 
-// terminate begins to stop the pod, unless it has been deleted or evicted already.
+// terminate starts to evict the pod, unless it has been deleted or evicted already.
 func (w *podWorker) terminate(e kubelet.Eviction) {
 	if w.view.of(w.pod).DeletionTimestamp == nil && w.eviction == nil {
 		w.eviction = &e

@@ -93,7 +93,7 @@ type Kubelets struct {
 
 type jobState struct {
 	streak   streak
-	progress map[progressKey]*progress // of the latest runs
+	progress map[progressKey]*progress // the checkpointed work of the latest runs
 }
 
 // New returns kubelets that follow the changes of opts.Pods.

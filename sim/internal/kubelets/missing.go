@@ -71,7 +71,7 @@ func (c *container) breaksNonRoot() bool {
 	return share.BreaksNonRoot(&c.worker.pod.Get().Spec, c.spec())
 }
 
-// awaitSpec reports whether the container has a specError, and if so schedules a retry.
+// awaitSpec reports whether the container's spec prevents its creation, and if so retries later.
 func (c *container) awaitSpec() bool {
 	run := c.run()
 	if run.ConfigError = c.specError(); run.ConfigError == "" {
@@ -87,12 +87,12 @@ func (c *container) awaitSpec() bool {
 // exponentialbackoff).
 var mountBackOff = backoff.Exponential{Initial: 500 * time.Millisecond, Max: 2*time.Minute + 2*time.Second}
 
-// mounts holds the volumes that keep a pod from starting, and is the task that retries them.
+// mounts holds the unmounted volumes that keep a pod from starting, and retries mounting them.
 type mounts struct {
 	worker *podWorker
 	// volumes holds the unmounted volumes, indexed by tokenSetUp or tokenClaims.
 	volumes   [2][]*pod.Volume
-	failures  int  // failed attempts to set up the tokenSetUp volumes
+	failures  int  // failed attempts to mount the Secret and ConfigMap volumes
 	hasFailed bool // OnMount has been told of a failure
 }
 
@@ -143,7 +143,6 @@ func (w *podWorker) uses(volume string) bool {
 	return false
 }
 
-// Fire implements loop.Task.
 func (m *mounts) Fire(token uint32) {
 	if w := m.worker; w.mounts == m {
 		if m.try(token); w.mounts == nil {
@@ -152,8 +151,8 @@ func (m *mounts) Fire(token uint32) {
 	}
 }
 
-// Prospect implements loop.Predictable. A retry repeats once its delay is constant, as long as its
-// objects are missing.
+// Prospect implements loop.Predictable. A mount retry counts as endless if its back-off has stopped
+// growing and the volumes' objects are still missing.
 func (m *mounts) Prospect(e *loop.Entry) loop.Prospect {
 	switch {
 	case m.worker.mounts != m:
@@ -164,8 +163,8 @@ func (m *mounts) Prospect(e *loop.Entry) loop.Prospect {
 	return loop.Repeat
 }
 
-// try mounts the volumes of one kind, and reports and retries those that fail. If no volume of
-// either kind is left, it clears the worker's mounts.
+// try mounts the group of volumes that token selects. It reports failures and schedules their
+// retry. Once all of the pod's volumes are mounted, it sets the worker's mounts to nil.
 func (m *mounts) try(token uint32) {
 	w := m.worker
 	failed := slices.DeleteFunc(m.volumes[token], m.canMount)

@@ -10,12 +10,12 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// podNotes hold a pod's explanations and logs. Most pods have one explanation and no logs. Such
-// notes are immutable, and pods with the same explanation at the same time share them.
+// podNotes holds a pod's container logs and the reasons for the kubelet's decisions about it. Most
+// pods have one decision and no logs, and share an immutable podNotes with similar pods.
 type podNotes struct {
 	at      time.Duration
 	reasons *[]jobsim.Reason
-	// private, if not nil, holds all notes of a single pod in place of the fields above.
+	// private, if not nil, holds one pod's own logs and reasons, and overrides the fields above.
 	private *privateNotes
 }
 
@@ -53,7 +53,7 @@ func (k *Kubelets) NotesSize(r *store.Pod, counter *memsize.Counter) int64 {
 	return bytes
 }
 
-// privateNotes returns the pod's notes in a form that the caller may modify.
+// privateNotes returns the pod's logs and decision reasons, unshared so that they may be modified.
 func (k *Kubelets) privateNotes(r *store.Pod) *privateNotes {
 	if n := k.notes.Get(r); n != nil && n.private != nil {
 		return n.private
@@ -67,7 +67,7 @@ func (k *Kubelets) privateNotes(r *store.Pod) *privateNotes {
 	return n.private
 }
 
-// explain records the reasons for a decision.
+// explain records the reasons for a kubelet decision about a pod.
 func (k *Kubelets) explain(r *store.Pod, reasons []jobsim.Reason) {
 	now := k.opts.Loop.Elapsed()
 	if k.notes.Get(r) == nil {
@@ -78,7 +78,7 @@ func (k *Kubelets) explain(r *store.Pod, reasons []jobsim.Reason) {
 	n.why = reasonlog.Append(n.why, reasonlog.Explanation{At: now, Reasons: reasons})
 }
 
-// sharedNotes returns notes with a single explanation, reusing recent notes where possible.
+// sharedNotes returns a podNotes for one decision. It reuses a recent equal value if there is one.
 func (p *Pool) sharedNotes(at time.Duration, reasons []jobsim.Reason) *podNotes {
 	recent := p.decisions[:]
 	i := slices.IndexFunc(recent, func(n *podNotes) bool { return n != nil && slices.Equal(*n.reasons, reasons) })

@@ -11,16 +11,16 @@ type Pool struct {
 	rules     sharingRules
 	workers   []*podWorker // idle workers, kept for reuse
 	view      *pod.Pod     // a spare copy for a podView, or nil
-	decisions [4]*podNotes // recently used notes, newest first
+	decisions [4]*podNotes // recently shared values, newest first
 }
 
-// sharingRules makes the same decisions as a kubelet.Kubelet, but lets pods share the memory of
-// equal parts of its results.
+// sharingRules makes the same decisions as a kubelet.Kubelet, but saves memory by sharing equal
+// values between pods.
 type sharingRules interface {
 	Sync(kubelet.Kubelet, kubelet.Observation) kubelet.Decision
 }
 
-// maxKeptWorkers limits the workers that survive Reset, because each Reset has to clear them.
+// maxKeptWorkers is the most idle pod workers that Reset keeps, because it must clear each one.
 const maxKeptWorkers = 64
 
 // NewPool returns an empty Pool.
@@ -39,7 +39,7 @@ func (p *Pool) Reset() {
 	}
 }
 
-// worker returns an idle worker for n containers.
+// worker returns an unused podWorker for a pod with n containers.
 func (p *Pool) worker(n int) *podWorker {
 	if last := len(p.workers) - 1; last >= 0 && cap(p.workers[last].containers) >= n {
 		w := p.workers[last]

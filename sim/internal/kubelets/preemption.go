@@ -21,34 +21,34 @@ type preemption struct {
 }
 
 // A streak counts the preemptions of a Job's pods since the Job last counted a pod as succeeded or
-// failed. It leaves out the pods that had a real chance to finish.
+// failed. It omits pods that were likely enough to finish first (see couldFinish).
 type streak struct {
 	counted     int32 // the Job's succeeded and failed pods
 	preemptions int
 }
 
-// A Job is assumed to replace its pods forever if its streak has reached both endlessStreak and
-// endlessStreakPerPod for each active pod. Only a Job that ignores preemptions gets that far. The
-// workload cannot answer this question, because it predicts nothing about other pods.
+// A Job is assumed to replace preempted pods forever after endlessStreak preemptions in a row, or
+// endlessStreakPerPod for each active pod if that is more. Only a Job that ignores preemptions gets
+// that far. A heuristic is needed because a workload cannot predict the outcomes of other pods.
 const (
 	endlessStreak       = 1000
 	endlessStreakPerPod = 64
 )
 
-// maxSurvivableIntervals is a multiple of the mean time between preemptions. Fewer than one pod in a million
-// runs for that long without being preempted.
+// maxSurvivableIntervals is the longest run time that a pod can expect to survive, in multiples of
+// the mean time between preemptions. Fewer than one pod in a million lasts longer.
 const maxSurvivableIntervals = 14
 
-// planPreemption schedules the pod's preemption, if there is one.
+// planPreemption schedules the pod's random preemption if Options.PreemptEvery is set.
 func (w *podWorker) planPreemption() {
 	if w.opts().PreemptEvery > 0 {
 		w.schedulePreemption()
 	}
 }
 
-// schedulePreemption samples the time of the preemption when the first container has started. A
-// task cannot be removed from the queue, so the preemption is not scheduled while a container's
-// step ends sooner. A pod that finishes in time then leaves no task behind.
+// schedulePreemption samples when the pod is preempted, once its first container has started. It
+// delays queueing the task while a container's workload step ends sooner, because a queued task
+// cannot be removed. A pod that finishes in time then leaves no task in the queue.
 func (w *podWorker) schedulePreemption() {
 	l := w.opts().Loop
 	if w.preemption == nil {
@@ -70,8 +70,8 @@ func (w *podWorker) schedulePreemption() {
 	l.After(max(0, p.at-l.Elapsed()), p, 0)
 }
 
-// lifetime returns how long the pod may run. Like the workload's random numbers, it does not depend
-// on the name of a Job's pod or on what other pods do.
+// lifetime samples how long the pod runs before it is preempted. The result does not depend on the
+// generated name of a Job's pod or on what other pods do.
 func (w *podWorker) lifetime() time.Duration {
 	r, o := w.pod, w.opts()
 	id := random.New(o.Seed).Name("preemption").Name(r.Namespace())
@@ -84,7 +84,6 @@ func (w *podWorker) lifetime() time.Duration {
 	return rand.Exponential(o.PreemptEvery)
 }
 
-// Fire implements loop.Task.
 func (p *preemption) Fire(uint32) {
 	w := p.worker
 	if w.preemption != p {
@@ -98,8 +97,8 @@ func (p *preemption) Fire(uint32) {
 	w.shutDown(DefaultShutdownGrace)
 }
 
-// couldFinish reports whether a container has a real chance to finish its step, or to save a
-// checkpoint, before a preemption.
+// couldFinish reports whether some container has at least about a one-in-a-million chance to finish
+// its workload step, or to save a checkpoint, before a preemption.
 func (w *podWorker) couldFinish() bool {
 	o := w.opts()
 	for i := range w.containers {
@@ -115,8 +114,8 @@ func (w *podWorker) couldFinish() bool {
 	return false
 }
 
-// Prospect implements loop.Predictable. A preemption ends even a pod that hangs, so it counts as a
-// repeat only if many preemptions in a row have not affected the pod's Job.
+// Prospect implements loop.Predictable. A preemption ends even a pod that hangs, so it counts as an
+// endless retry only after many preemptions in a row have not affected the pod's Job.
 func (p *preemption) Prospect(*loop.Entry) loop.Prospect {
 	w := p.worker
 	if w.preemption != p {

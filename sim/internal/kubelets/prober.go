@@ -25,17 +25,17 @@ type prober struct {
 	state     kubelet.Probing
 	token     uint32
 	tick      time.Duration // the earliest time of the next probe
-	notBefore time.Duration // ticks before this time do not see that the container has started
+	notBefore time.Duration // probes before this time do not see that the container has started
 	at        time.Duration // the time of the pending task, or loop.Never
-	// syncAfterProbe is set for the first probe of a run. The kubelet syncs after it, which causes
-	// another probe.
+	// syncAfterProbe is set during the first readiness probe of a container run. The kubelet syncs
+	// the pod after that probe, which triggers another probe.
 	syncAfterProbe bool
-	// noticedRun is the latest run that a readiness probe saw before the startup probe succeeded.
-	// onlyNotices is set if the pending task does nothing but notice such a run.
+	// noticedRun is the latest container run for which a readiness tick triggered a pod sync during
+	// startup. onlyNotices is set if the pending task only triggers that sync.
 	noticedRun  int32
 	onlyNotices bool
-	// probedRun is the run with a probe in flight, or 0 if there is none. response is the outcome
-	// of the latest probe.
+	// probedRun is the container run with a probe in flight, or 0 if there is none. response is the
+	// outcome of the latest probe.
 	probedRun int32
 	response  probeResponse
 	// command is the outcome of an exec probe's command, or nil if the command has not been read.
@@ -117,25 +117,25 @@ func (p *prober) isDue() bool {
 	return (p.state.Kind == kubelet.ReadinessProbe || !run.Stopping || spec.IsSidecar()) && p.state.IsDue(spec, run)
 }
 
-// awaitsStartup reports whether the container's current run has not passed its startup probe and is
-// still unknown to this readiness prober. If so, the next tick only triggers a sync (upstream:
-// doProbe sets the initial value).
+// awaitsStartup reports whether this readiness prober has a new container run that has not passed
+// its startup probe. If so, the next tick triggers a pod sync instead of a probe (upstream: doProbe
+// sets the initial value).
 func (p *prober) awaitsStartup() bool {
 	run := p.container.run()
 	return p.state.Kind == kubelet.ReadinessProbe && run.State == kubelet.Running && p.noticedRun != run.Number && p.state.IsNew(run) && !p.isDue()
 }
 
-// initialDelayEnd returns when initialDelaySeconds end. They count from the run's start in whole
-// seconds.
+// initialDelayEnd returns when the probe's initialDelaySeconds end. They count from the container's
+// start time, truncated to whole seconds.
 func (p *prober) initialDelayEnd() time.Duration {
 	started := apitime.Whole(p.container.run().StartedAt)
 	return started.Sub(p.loop.Start) + apitime.Seconds(int64(p.spec().InitialDelaySeconds))
 }
 
-// afterStart returns the first instant after the run's start.
+// afterStart returns the virtual time one nanosecond after the container started.
 func (p *prober) afterStart() time.Duration { return p.container.run().StartedAt.Sub(p.loop.Start) + 1 }
 
-// schedule schedules the next probe that may change something.
+// schedule queues the next probe. It skips probes that would only repeat a successful result.
 func (p *prober) schedule() {
 	at, now := loop.Never, p.loop.Elapsed()
 	p.onlyNotices = p.awaitsStartup()
@@ -156,7 +156,7 @@ func (p *prober) schedule() {
 	}
 }
 
-// nextProbe returns the time of the next probe that may change something, or loop.Never.
+// nextProbe returns the time of the next probe that may not just repeat a success, or loop.Never.
 func (p *prober) nextProbe() time.Duration {
 	c, from := p.container, max(p.loop.Elapsed(), p.notBefore)
 	if p.state.Kind != kubelet.ReadinessProbe {
@@ -179,7 +179,7 @@ func (p *prober) nextProbe() time.Duration {
 	return at
 }
 
-// tickFrom returns the first tick at or after the given time.
+// tickFrom returns the first periodic probe time at or after from.
 func (p *prober) tickFrom(from time.Duration) time.Duration {
 	if from <= p.tick {
 		return p.tick
@@ -225,7 +225,7 @@ func (p *prober) Fire(token uint32) {
 	p.finishProbe()
 }
 
-// finishProbe records the response, unless the probed run has ended in the meantime.
+// finishProbe records the probe's result, unless the container run has ended in the meantime.
 func (p *prober) finishProbe() {
 	c, w, now := p.container, p.container.worker, p.loop.Elapsed()
 	run, current := c.run(), p.probedRun == c.run().Number && p.isDue()

@@ -30,8 +30,8 @@ func (k *Kubelets) Advances(job *store.Job, e *loop.Entry) bool {
 	return w != nil && w.pod != nil && w.pod.Owner() == job && e.Task.(loop.Predictable).Prospect(e) == loop.Unknown
 }
 
-// Prospect implements loop.Predictable. A sync repeats if it only retries pulls, restarts and a
-// status update that will always fail.
+// Prospect implements loop.Predictable. A pod sync counts as an endless retry if it only retries
+// image pulls, restarts or a status update that will always fail.
 func (w *podWorker) Prospect(e *loop.Entry) loop.Prospect {
 	if e.Token != w.token || w.pod == nil {
 		return loop.NoEffect
@@ -49,7 +49,7 @@ func (w *podWorker) Prospect(e *loop.Entry) loop.Prospect {
 	return loop.Repeat
 }
 
-// Prospect implements loop.Predictable. A readiness probe repeats if it will fail forever.
+// Prospect implements loop.Predictable. A readiness probe that always fails is an endless retry.
 func (p *prober) Prospect(e *loop.Entry) loop.Prospect {
 	if e.Token != p.token {
 		return loop.NoEffect
@@ -62,8 +62,8 @@ func (p *prober) Prospect(e *loop.Entry) loop.Prospect {
 	return loop.Unknown
 }
 
-// Prospect implements loop.Predictable. A container repeats if it is in an endless crash loop or
-// can never be created.
+// Prospect implements loop.Predictable. A container's task counts as an endless retry if the
+// container is in a permanent crash loop or can never be created.
 func (c *container) Prospect(e *loop.Entry) loop.Prospect {
 	isKill := e.Token&killBit != 0
 	switch {
@@ -97,8 +97,8 @@ func (c *container) waitsAsBefore() bool {
 	return true
 }
 
-// loopsForever reports whether a run that ends at the given time is followed by similar runs
-// forever, with a constant back-off. That is never so in a Job's pod with the restartPolicy
+// loopsForever reports whether the container, after exiting at the given time, will crash and
+// restart forever with a constant back-off. It is false for a Job's pod with restartPolicy
 // OnFailure, because the Job limits those restarts.
 func (c *container) loopsForever(finished time.Time) bool {
 	r, spec := c.worker.pod, c.spec()
@@ -114,7 +114,7 @@ func (c *container) loopsForever(finished time.Time) bool {
 	return c.worker.opts().Rules.CrashLoop.Next(backoff, finished, finished).Delay == backoff.Delay && c.makesNoProgress()
 }
 
-// makesNoProgress reports whether no later run of a restarting container will advance its pod.
+// makesNoProgress reports whether no restart of the container will help its pod to finish.
 func (c *container) makesNoProgress() bool {
 	p, spec := c.worker.pod.Get(), c.spec()
 	if c.index < len(p.Spec.InitContainers) && spec.IsSidecar() && c.blocksNext() {
@@ -123,17 +123,17 @@ func (c *container) makesNoProgress() bool {
 	return p.Spec.RestartPolicyOf(spec) == pod.RestartAlways && len(spec.RestartPolicyRules) == 0 || c.outcomeRepeats()
 }
 
-// blocksNext reports whether the kubelet has not yet tried to start the next container.
+// blocksNext reports whether the kubelet has not yet tried to start the container after c.
 func (c *container) blocksNext() bool {
 	next := &c.worker.runs[c.index+1]
 	return next.Number == 0 && next.Image != kubelet.ImageFailed && next.ConfigError == ""
 }
 
-// constantLengthRuns is the number of equally long runs after which their length counts as constant.
+// constantLengthRuns is how many equally long container runs imply that all later runs are as long.
 const constantLengthRuns = 64
 
-// neverStartsUp reports whether no run like the latest can pass its startup probe. A run that exits
-// by itself may eventually be probed in time, unless it is always too short.
+// neverStartsUp reports whether the container can never pass its startup probe if it keeps behaving
+// as in its latest run. A container that exits by itself may pass, unless it always exits too soon.
 func (c *container) neverStartsUp() bool {
 	// The delay counts from the start in whole seconds, so it can end up to a second earlier.
 	delay := apitime.Seconds(int64(c.spec().StartupProbe.InitialDelaySeconds)) - time.Second
@@ -141,8 +141,8 @@ func (c *container) neverStartsUp() bool {
 	return tooShort || c.run().StartFailed || c.run().Startup == kubelet.ProbeFailure
 }
 
-// outcomeRepeats asks the workload whether all later attempts have the latest outcome. It runs
-// between steps, so it must recover from a panic itself.
+// outcomeRepeats asks the workload whether all later runs will have the same outcome as the latest.
+// It is called outside the event loop's tasks, so it must recover from a panic itself.
 func (c *container) outcomeRepeats() bool {
 	o := c.worker.opts()
 	defer func() {
@@ -154,7 +154,7 @@ func (c *container) outcomeRepeats() bool {
 	return o.Workload.Lasts(c.attempt, c.outcome)
 }
 
-// allOutcomesRepeat reports whether every container that has run will do the same again.
+// allOutcomesRepeat reports whether every container that has run will always have the same outcome.
 func (w *podWorker) allOutcomesRepeat() bool {
 	for i := range w.containers {
 		if c := &w.containers[i]; c.run().Number > 0 && !c.outcomeRepeats() {

@@ -22,9 +22,9 @@ func (k *Kubelets) ResumeImported(delays backoff.Exponential) {
 // backOffMessage matches the message of a container in CrashLoopBackOff.
 var backOffMessage = regexp.MustCompile(`(?i)^back-off (\S+) restarting`)
 
-// crashLoopOf infers a container's restart back-off from its status. The message of a waiting
-// container states the delay. Otherwise every restart has doubled the delay, unless the wait before
-// the latest restart was too short for that.
+// crashLoopOf infers a container's restart back-off from its status. It uses the delay in the
+// CrashLoopBackOff message if there is one. Otherwise it doubles the delay for each restart, as far
+// as the wait before the latest restart allows.
 func crashLoopOf(s *pod.ContainerStatus, delays backoff.Exponential) backoff.Entry {
 	var e backoff.Entry
 	last := s.LastTerminationState.Terminated

@@ -12,8 +12,8 @@ import (
 const (
 	// DefaultShutdownGrace is the grace period of a preemption, and of a shutdown that sets none.
 	DefaultShutdownGrace = 30 * time.Second
-	// powerOffDelay is the time from the end of the grace period until the machine is off. It is an
-	// assumption that lets the kubelet report the containers that it has killed last.
+	// powerOffDelay is the assumed time from the end of a node's shutdown grace period until
+	// power-off. It lets the kubelet report the last containers that it killed.
 	powerOffDelay = 5 * time.Second
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 
-// killBit marks the token of a task that stops a run.
+// killBit distinguishes the task that stops a container from the container's other tasks.
 const killBit = 1 << 31
 
 // A stopResult describes how a run that is being stopped will end.
@@ -36,7 +36,7 @@ func (c *container) stop(a kubelet.Action) bool {
 	return c.signal(max(a.PreStop, a.Grace))
 }
 
-// scheduleKill schedules the next stage of stopping the run, in place of a pending one.
+// scheduleKill schedules the container's next stop signal after d, replacing any pending signal.
 func (c *container) scheduleKill(d time.Duration) {
 	c.killToken++
 	c.loop().After(d, c, c.killToken|killBit)

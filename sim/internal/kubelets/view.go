@@ -13,7 +13,7 @@ type podView struct {
 	offline bool     // the node is disconnected, and the copy predates the disconnection
 }
 
-// of returns the row's pod as the kubelet sees it.
+// of returns the pod r as the kubelet sees it.
 func (v *podView) of(r *store.Pod) *pod.Pod {
 	switch {
 	case v.offline:
@@ -25,7 +25,7 @@ func (v *podView) of(r *store.Pod) *pod.Pod {
 	return r.Get()
 }
 
-// refresh updates the copy from the store, but keeps an unsaved status.
+// refresh updates the kubelet's copy of the pod from the store, but keeps a status not yet stored.
 func (v *podView) refresh(r *store.Pod) {
 	stored := r.Get()
 	v.copy.ObjectMeta, v.copy.Spec = stored.ObjectMeta, stored.Spec
@@ -55,7 +55,7 @@ func (v *podView) goOnline(pool *Pool) {
 	v.releaseCopy(pool)
 }
 
-// acquireCopy makes sure that there is memory for the copy. The memory is not cleared.
+// acquireCopy provides uncleared memory for the kubelet's copy of the pod, if it has none.
 func (v *podView) acquireCopy(pool *Pool) {
 	if v.copy != nil {
 		return
@@ -66,7 +66,7 @@ func (v *podView) acquireCopy(pool *Pool) {
 	v.copy, pool.view = pool.view, nil
 }
 
-// releaseCopy returns the copy to the pool if it is no longer needed.
+// releaseCopy returns the kubelet's copy of the pod to the pool if it is no longer needed.
 func (v *podView) releaseCopy(pool *Pool) {
 	if v.copy != nil && !v.unsaved && !v.offline {
 		v.copy, pool.view = nil, v.copy

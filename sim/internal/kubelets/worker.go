@@ -31,8 +31,8 @@ type podWorker struct {
 
 	token  uint32 // identifies the valid pending sync; other tokens are stale
 	queued bool   // the pending sync is due now
-	// syncDeferred is set if a container has changed and has left the sync to another container
-	// that is about to change.
+	// syncDeferred is set if a container has changed, but the pod's sync is postponed until another
+	// container changes at the same instant.
 	syncDeferred bool
 	// expectsChange is set if the next sync will find something new, because the pod is stopping or
 	// a container has exited since the last relist.
@@ -60,7 +60,7 @@ func (w *podWorker) finish() {
 	w.release()
 }
 
-// kill interrupts the running containers without reporting that, and releases the worker.
+// kill interrupts the running containers without a status update, and releases the worker.
 func (w *podWorker) kill() {
 	for i := range w.containers {
 		if w.runs[i].State == kubelet.Running {
@@ -109,7 +109,6 @@ func (w *podWorker) cancelSync() {
 	w.queued = false
 }
 
-// Fire implements loop.Task.
 func (w *podWorker) Fire(token uint32) {
 	if token != w.token {
 		return
@@ -167,8 +166,8 @@ func (w *podWorker) sync() {
 	}
 }
 
-// decide applies the kubelet's rules until none of their actions has an immediate effect. It
-// returns the last decision, and leaves a changed status in the view.
+// decide repeats the kubelet's sync logic until none of its actions has an immediate effect. It
+// returns the last decision. A changed pod status is left in w.view for the caller to store.
 func (w *podWorker) decide() kubelet.Decision {
 	o := w.opts()
 	for {

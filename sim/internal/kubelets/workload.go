@@ -52,7 +52,7 @@ func (c *container) prepareOutcome() {
 	}
 }
 
-// failsAsBefore asks the workload whether this try has the same outcome as the previous one.
+// failsAsBefore asks the workload whether this start of the container will fail like the last.
 func (c *container) failsAsBefore() (same bool) {
 	o := c.worker.opts()
 	o.Guard.Attempt = &c.attempt
@@ -60,7 +60,7 @@ func (c *container) failsAsBefore() (same bool) {
 	return same
 }
 
-// nextOutcome asks the workload for the run's first or next step.
+// nextOutcome asks the workload what the container does in the first or next step of its run.
 func (c *container) nextOutcome() workload.Outcome {
 	c.steps++
 	a, o := &c.attempt, c.worker.opts()
@@ -101,14 +101,14 @@ func (c *container) nextOutcome() workload.Outcome {
 	return outcome
 }
 
-// failWorkload fails the current step, and returns the outcome of a run that cannot start.
+// failWorkload stops the simulation with a workload's error, and returns a failed-start outcome.
 func (c *container) failWorkload(err error) workload.Outcome {
 	o := c.worker.opts()
 	o.Loop.Fail(fmt.Errorf("at %s: workload: %w (seed %d)", o.Loop.Elapsed(), err, o.Seed))
 	return workload.Outcome{ExitCode: exitNotStarted, StartError: err.Error(), Message: err.Error()}
 }
 
-// discardOutcome drops a prepared outcome whose run will not start.
+// discardOutcome drops the workload outcome that was sampled for a run that will not start.
 func (c *container) discardOutcome() {
 	if c.prepared {
 		c.prepared = false
