@@ -24,7 +24,7 @@ type Budget struct {
 const (
 	// measureEvery is the minimum number of steps between two regular measurements.
 	measureEvery = 10_000
-	// burst is how many bytes a single step may add, whatever the limit is.
+	// burst is how many bytes a single step may add, even if Budget.Max is lower.
 	burst = 64 << 20
 )
 

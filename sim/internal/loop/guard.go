@@ -69,7 +69,7 @@ func (g *Guard) Break(value any, during string) error {
 	return g.broken
 }
 
-// catch turns a callback's panic into the failure of the current step. It must be deferred.
+// catch recovers from a panic in a user's callback and stores it in *failure. It must be deferred.
 func (g *Guard) catch(failure *error) {
 	if g.unreturned == "" {
 		return

@@ -24,8 +24,8 @@ type WorkQueue[K comparable] struct {
 	items map[K]*workItem[K]
 	last  *workItem[K] // the item used last, which is usually the next one too
 	spare *workItem[K] // an unused item, or nil
-	// ready counts the keys that are queued for the current time. delayed counts the keys that
-	// will be added later, except those in the background.
+	// ready counts the keys that are queued for the current time. delayed counts the keys that will
+	// be added later, except the keys passed to AddInBackground.
 	ready, delayed int
 }
 
@@ -55,17 +55,17 @@ type workItem[K comparable] struct {
 	queue  *WorkQueue[K]
 	key    K
 	queued bool
-	// dropped is set when the item leaves the queue, which may then create another for the key.
+	// dropped is set once the queue has discarded this item. The key may get a new item later.
 	dropped bool
-	// wake is when the key will be added, or Never.
+	// wake is when the delayed key will be added to the queue, or Never.
 	wake time.Duration
-	// background is set if a run may end without waiting for wake. queuedInBackground is set if the
-	// key was queued in the background, so that a retry after a failure is in the background too.
+	// background is set if the simulation may end before the delayed key is added.
+	// queuedInBackground is the same for a queued key, and also applies to the key's retries.
 	background, queuedInBackground bool
 	failures                       int // consecutive failures of the key
 	tasks                          int // entries in the Loop, including outdated ones
-	// farthest is the latest time for which a wake-up was scheduled. That entry is still pending,
-	// so asking for the same time again, as each sync of a Job does for its deadline, is free.
+	// farthest is the latest time for which a timer was scheduled. That timer is still pending, so
+	// a request for the same time, such as a Job's deadline in each sync, needs no new timer.
 	farthest time.Duration
 }
 
