@@ -18,11 +18,11 @@ const (
 	Object      = 1100 // a pod, with its names and its entries in maps and lists
 	ArchivedPod = 320  // a pod that is stored in compact form
 	JobExtra    = 500  // the extra size of a Job or CronJob, in addition to Object
-	Notes       = 80   // a kubelet's notes on one pod, without their contents
+	Notes       = 80   // a kubelet's record of one pod's logs and reasons, when empty
 	Explanation = 32   // one explanation, excluding its reasons
 	Reason      = 152  // one reason
-	Event       = 32   // an event whose note is shared
-	EventNote   = 80   // an event's note, excluding its message
+	Event       = 32   // an event that shares its reason and message with other events
+	EventNote   = 80   // an event's unshared content, excluding its message
 	Task        = 48   // a scheduled task, which stays queued even if it is out of date
 
 	containerStatus = 1400 // the status and the event counters of a container
