@@ -25,7 +25,7 @@ type Set struct {
 	onCreate []func(Ref)
 }
 
-// A declaration is one call of [Set.Put]. Declarations are numbered from 1.
+// A declaration records whether the nth call of [Set.Put] marked objects as missing or present.
 type declaration struct {
 	number  int64
 	missing bool
