@@ -43,8 +43,8 @@ func (c *Controller) podChanged(change store.Change[pod.Pod]) {
 	}
 }
 
-// planEviction schedules or cancels a pod's eviction (upstream: processPodOnNode). A scheduled
-// eviction keeps its time as long as the pod tolerates all taints, even if only for zero seconds.
+// planEviction schedules or cancels a pod's taint-based eviction (upstream: processPodOnNode). An
+// eviction that is already scheduled keeps its time, unless the node has an untolerated taint.
 func (c *Controller) planEviction(n *nodes.Node, r *store.Pod) {
 	switch d, tolerated := n.TolerationTime(r.Outline()); {
 	case d == loop.Never:
@@ -57,7 +57,7 @@ func (c *Controller) planEviction(n *nodes.Node, r *store.Pod) {
 	}
 }
 
-// cancelEviction cancels a scheduled eviction unless its tries have begun (upstream: CancelWork).
+// cancelEviction cancels a scheduled eviction that has not been tried yet (upstream: CancelWork).
 func (c *Controller) cancelEviction(r *store.Pod) {
 	if c.evictions.IsDelayed(r) && c.evictions.Failures(r) == 0 {
 		c.evictions.Cancel(r)
