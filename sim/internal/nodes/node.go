@@ -49,8 +49,8 @@ type Node struct {
 	podCount  int
 	placed    []*store.Pod // the pods on the node, tracked only if Options.HasPriorities is set
 	resources []Resource   // the resources of which the node has a limited amount
-	// allLabels caches the result of the labels method. If labelsCount is false, the node is
-	// assumed to also have any other label that a pod asks for.
+	// allLabels caches the node's labels, including the defaults. If labelsCount is false, the node
+	// is assumed to also have any other label that a pod asks for.
 	allLabels   map[string]string
 	labelsCount bool
 }

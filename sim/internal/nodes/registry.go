@@ -45,7 +45,7 @@ type Registry struct {
 	extended pod.ResourceList
 	labelled bool // some node has had labels of its own
 	limited  bool
-	// cached is the latest result of Demand, identified by the pod's first containers.
+	// cached is the latest result of Demand. Its key is the addresses of the pod's container lists.
 	cached struct {
 		containers [2]*pod.Container
 		demand     Demand
@@ -206,8 +206,8 @@ func (g *Registry) RecomputeAdded(n *Node) {
 	g.reset(n)
 }
 
-// learn records the node's extended resources and whether it has labels. It reports whether that
-// affects other nodes.
+// learn records the node's extended resources and whether it has labels. It reports whether the
+// other nodes must be recomputed as a result.
 func (g *Registry) learn(n *Node) bool {
 	labelled, extended := g.labelled, len(g.extended)
 	g.labelled = g.labelled || len(n.Labels) > 0

@@ -32,8 +32,8 @@ func (s Spec) Validate() []*jobsim.FieldError {
 	return errs.List()
 }
 
-// managedTaints maps each taint that the node lifecycle controller manages to the action that
-// causes it. Without that cause, the controller removes the taint within seconds (upstream:
+// managedTaints maps each taint that the node lifecycle controller manages to the user action that
+// causes it. If the taint is set directly, the controller removes it within seconds (upstream:
 // doNoScheduleTaintingPass, markNodeAsReachable).
 var managedTaints = map[pod.Taint]string{
 	{Key: unreachableTaint, Effect: pod.NoSchedule}:                    "lose the node",
