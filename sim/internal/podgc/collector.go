@@ -42,10 +42,10 @@ type Collector struct {
 	checks        loop.WorkQueue[struct{}]
 	missingNodes  loop.WorkQueue[string]
 	shutDownNodes loop.WorkQueue[*nodes.Node]
-	// unscheduled lists the pods that the next check marks as Failed. listed holds the same pods.
+	// unscheduled lists the terminating pods that have no node. listed holds them as a set.
 	unscheduled []*store.Pod
 	listed      map[*store.Pod]bool
-	// terminated is nil until a check finds more pods than the threshold.
+	// terminated orders terminated pods for deletion. It is nil until the threshold is exceeded.
 	terminated *terminatedPods
 	// thresholdApplied is when deleteTerminated last ran.
 	thresholdApplied time.Duration
@@ -63,7 +63,7 @@ func New(opts Options) *Collector {
 
 var retryAtNextCheck, retryAfterQuarantine = loop.Every(checkPeriod), loop.Every(quarantine)
 
-// untilCheck returns the time until the next check, which is always positive.
+// untilCheck returns the time until the next periodic collection. The result is always positive.
 func (c *Collector) untilCheck() time.Duration {
 	return checkPeriod - c.opts.Loop.Elapsed()%checkPeriod
 }
@@ -126,9 +126,9 @@ func isUnscheduledTerminating(r *store.Pod) bool {
 	return r.Get().IsTerminating() && r.Get().Spec.NodeName == ""
 }
 
-// forceDelete deletes a pod without a grace period. If the pod has not terminated, it first marks
-// the pod as Failed and, unless list is nil, replaces its conditions. A missing pod is not an error
-// (upstream: markFailedAndDeletePodWithCondition).
+// forceDelete deletes a pod without a grace period, and ignores NotFound. It first marks a pod that
+// has not terminated as Failed, with the conditions in list if that is not nil (upstream:
+// markFailedAndDeletePodWithCondition).
 func (c *Collector) forceDelete(r *store.Pod, list []pod.Condition) error {
 	if !r.Get().IsTerminal() {
 		if err := c.opts.Client.FailPod(r, list); err != nil {
@@ -138,8 +138,7 @@ func (c *Collector) forceDelete(r *store.Pod, list []pod.Condition) error {
 	return apiserver.IgnoreNotFound(c.opts.Client.Delete(r, jobsim.DeleteOptions{GracePeriodSeconds: new(int64)}))
 }
 
-// isForceDeleted reports whether forceDelete has nothing left to do, and only finalizers hold the
-// pod.
+// isForceDeleted reports whether the pod has terminated and was deleted without a grace period.
 func isForceDeleted(p *pod.Pod) bool {
 	return p.IsTerminal() && p.DeletionTimestamp != nil && *p.DeletionGracePeriodSeconds == 0
 }

@@ -21,8 +21,8 @@ func (c *Collector) isOrphaned(p *pod.Pod) bool {
 	return p.Spec.NodeName != "" && c.opts.Nodes.Find(p.Spec.NodeName) == nil
 }
 
-// quarantineNodeOf starts the quarantine of the pod's node at the next check, if the pod still
-// exists then.
+// quarantineNodeOf schedules the deletion of the pods on r's missing node. The delay starts at the
+// next periodic collection, if r still exists then.
 func (c *Collector) quarantineNodeOf(r *store.Pod) {
 	c.opts.Loop.AfterFunc(c.untilCheck(), func() {
 		if !r.Removed() {
@@ -36,9 +36,8 @@ func (c *Collector) NodeRemoved(name string) {
 	c.missingNodes.AddAfter(name, c.untilCheck()%checkPeriod+quarantine)
 }
 
-// syncMissingNode deletes the pods bound to the named node, unless such a node exists again. If
-// there are pods to delete, the next quarantine starts at once, so a pod that is created later may
-// be deleted sooner.
+// syncMissingNode deletes the pods bound to the named node, unless the node exists again. If it
+// finds any, it immediately schedules another pass, so a pod created later may be deleted sooner.
 func (c *Collector) syncMissingNode(name string) error {
 	if c.opts.Nodes.Find(name) != nil {
 		return nil

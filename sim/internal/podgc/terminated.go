@@ -38,9 +38,9 @@ func (c *Collector) deleteTerminated() (errs apiserver.Errors) {
 	return errs
 }
 
-// applyThresholdFirst calls deleteTerminated unless it has already run at this time. In Kubernetes
-// it is the first part of every check, but here the parts are separate tasks. The task for the
-// threshold still runs, and repeats any request that fails now.
+// applyThresholdFirst deletes the excess terminated pods, unless that was done at this instant.
+// Kubernetes does so first in every collection, but here each part is a separate task. The regular
+// task still runs, and repeats any request that fails now.
 func (c *Collector) applyThresholdFirst() {
 	if c.thresholdApplied != c.opts.Loop.Elapsed() {
 		_ = c.deleteTerminated()
@@ -77,7 +77,7 @@ func (t *terminatedPods) update(r *store.Pod) {
 	}
 }
 
-// take removes and returns the first n pods.
+// take removes and returns the n pods that are to be deleted first.
 func (t *terminatedPods) take(n int) (first []*store.Pod) {
 	for range n {
 		first = append(first, heap.Pop(t).(*terminatedPod).row)
