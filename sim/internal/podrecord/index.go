@@ -24,7 +24,7 @@ func indexFieldsOf(name string) indexed {
 	return indexed{name[:end+1], hostname, hostname[strings.LastIndexByte(hostname, '-')+1:]}
 }
 
-// others holds a model's labels and annotations, except for the completion index.
+// others holds the labels and annotations that a Job's pods share: all but the completion index.
 type others struct{ labels, annotations []entry }
 
 type entry struct{ key, value string }
@@ -65,8 +65,8 @@ func has(m map[string]string, entries []entry, index string) bool {
 	return len(m) == len(entries)+1 && m[indexKey] == index
 }
 
-// setIndex derives the index-dependent fields of p from its name. p is a shallow copy of a model,
-// so setIndex clones the maps that it changes.
+// setIndex derives p's completion index, generateName and hostname from its name. It clones the
+// label and annotation maps first, because other pods share them.
 func setIndex(p *pod.Pod) {
 	in := indexFieldsOf(p.Name)
 	p.GenerateName, p.Spec.Hostname = in.generateName, in.hostname

@@ -23,7 +23,7 @@ type Record struct {
 	uid   [16]byte
 }
 
-// timestamps holds the distinct timestamps of a pod, in seconds since the creation of the model's pod.
+// timestamps holds a pod's distinct timestamps, in seconds since its model pod was created.
 type timestamps [maxTimes]int32
 
 // maxTimes is the maximum number of distinct timestamps that a Record can hold.
@@ -36,8 +36,7 @@ type model struct {
 	// others holds the pod's labels and annotations without the completion index, or is nil if the
 	// pod has no index.
 	others *others
-	// positions maps each timestamp of the pod, in the order of timesOf, to an index in
-	// Record.times.
+	// positions maps each of the pod's timestamps, in field order, to its index in Record.times.
 	positions []uint8
 	// latest caches the timestamps of the most recently matched pod. The next pod reuses them if it
 	// has the same creation time and shares the same status lists, as most pods do.
@@ -61,7 +60,7 @@ type origin struct {
 	node     string
 }
 
-// models holds the recently used models of one origin, most recent first.
+// models holds the recently used model pods for one template and node, most recent first.
 type models [8]*model
 
 // Limit forgets all models if the number of origins (pairs of template and node) exceeds origins.
@@ -71,7 +70,7 @@ func (s *Records) Limit(origins int) {
 	}
 }
 
-// of returns the models for the pod's origin, adding an empty list if the origin is new.
+// of returns the model pods for p's template and node. It adds an empty list if there is none.
 func (s *Records) of(p *pod.Pod) *models {
 	from := origin{node: p.Spec.NodeName}
 	if len(p.Spec.Containers) > 0 {
@@ -172,7 +171,7 @@ func (m *model) take(times []*time.Time) (taken timestamps, ok bool) {
 	return taken, true
 }
 
-// noTime stands for the zero time.
+// noTime is the encoding of the zero time.Time.
 const noTime = math.MinInt32
 
 // secondsTo returns the whole seconds from the creation of the model's pod to t, or noTime if t is
