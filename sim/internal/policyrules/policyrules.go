@@ -36,7 +36,7 @@ func Prepare(o policy.Object) (policy.Object, error) {
 	return nil, fmt.Errorf("policy: %T is not simulated", o)
 }
 
-// prepare defaults and validates the metadata of o, and calls rest for the other fields.
+// prepare defaults and validates a policy object's metadata, and calls rest for the other fields.
 func prepare[O policy.Object](o O, rest func(O, *problems)) (policy.Object, error) {
 	r, m := o.APIResource(), o.GetObjectMeta()
 	*o.GetTypeMeta() = jobsim.TypeMeta{APIVersion: r.APIVersion, Kind: r.Kind}
@@ -88,7 +88,8 @@ func isExtended(name string) bool {
 	return strings.Contains(name, "/") && !strings.Contains(name, "kubernetes.io/") && !strings.HasPrefix(name, "requests.")
 }
 
-// prepareQuota follows upstream's ValidateResourceQuotaSpec, except for the scopes.
+// prepareQuota validates a ResourceQuota, except for its scopes (upstream:
+// ValidateResourceQuotaSpec).
 func prepareQuota(q *policy.ResourceQuota, errs *problems) {
 	q.Status = policy.QuotaStatus{}
 	const hard field.Path = "spec.hard"
@@ -106,7 +107,8 @@ func prepareQuota(q *policy.ResourceQuota, errs *problems) {
 	}
 }
 
-// prepareLimitRange follows upstream's SetDefaults_LimitRangeItem and ValidateLimitRange.
+// prepareLimitRange defaults and validates r (upstream: SetDefaults_LimitRangeItem,
+// ValidateLimitRange).
 func prepareLimitRange(r *policy.LimitRange, errs *problems) {
 	merged := func(lists ...pod.ResourceList) pod.ResourceList {
 		all := pod.ResourceList{}
@@ -190,7 +192,7 @@ func prepareClass(c *policy.PriorityClass, errs *problems) {
 	}
 }
 
-// validateBudget follows upstream's ValidatePodDisruptionBudgetSpec.
+// validateBudget validates a PodDisruptionBudget (upstream: ValidatePodDisruptionBudgetSpec).
 func validateBudget(b *policy.PodDisruptionBudget, errs *problems) {
 	check := func(p field.Path, n *policy.PodCount) {
 		if n == nil {

@@ -26,7 +26,7 @@ const (
 	systemPrefix = "system-"
 )
 
-// system holds the classes that every cluster has.
+// system holds the built-in priority classes.
 var system = Classes{
 	{Name: "system-cluster-critical", Value: 2 * highest},
 	{Name: "system-node-critical", Value: 2*highest + 1000},
