@@ -18,7 +18,7 @@ type Explanation struct {
 	Omitted int
 }
 
-// kept is the number of explanations that are always kept at each end of an object's list.
+// kept is how many of an object's oldest explanations, and how many of its newest, are always kept.
 const kept = 1000
 
 // Append appends e to the list. If the list is full, it first drops the middle third.
@@ -42,7 +42,7 @@ func Size(list []Explanation) int64 {
 // A Log collects the explanations of a controller's syncs of one object. The zero Log is empty.
 type Log struct {
 	list []Explanation
-	// latest holds all reasons of the latest sync, including those left out of the list.
+	// latest holds all reasons of the latest sync, including repeated reasons that list omits.
 	latest             []jobsim.Reason
 	failed, failsAgain bool
 }
