@@ -10,8 +10,8 @@ import (
 
 // This file records the obstacles that block a Job or a pod but do not appear in its status.
 
-// A sparse holds a value for a few rows of a table, until they are deleted. Unlike an attachment,
-// it costs nothing while it is unused.
+// A sparse maps a few stored objects to values, and drops a value when its object is deleted.
+// Unlike a store.Attachment, it costs nothing while it is unused.
 type sparse[T, V any] map[jobsim.UID]V
 
 func (s *sparse[T, V]) set(t *store.Table[T], r *store.Row[T], v V) {

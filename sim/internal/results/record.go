@@ -20,19 +20,19 @@ import (
 
 // A record holds the history of one Job.
 type record struct {
-	// live is the history until the Job is removed. After that only the final result is kept.
+	// live collects the facts that explain the Job. When the Job is removed, final replaces it.
 	live  *explain.Record
 	final Result
 	// pods counts the Job's pods so far, and active holds those that have not terminated.
 	pods   int32
 	active map[*store.Pod]struct{}
-	// owner is the Job's controller in Reporter.owned, and created is the revision that added the Job.
+	// owner is the UID of the Job's controller, and created is the revision that added the Job.
 	owner   jobsim.UID
 	created int64
 }
 
-// liveRecord returns the record of a Job that has not been removed, or nil if there is none. The
-// Job may be nil.
+// liveRecord returns the recorded history of a Job. It returns nil if j is nil, has been removed or
+// has no history.
 func (rep *Reporter) liveRecord(j *store.Job) *record {
 	if j == nil {
 		return nil
@@ -84,7 +84,7 @@ func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 	}
 }
 
-// index files a Job under its current controller, unless the Job is deleted.
+// index lists a Job in rep.owned under its current controller, or unlists the Job if it is deleted.
 func (rep *Reporter) index(j *store.Job, deleted bool) {
 	var owner jobsim.UID
 	if ref := j.Meta().ControllerOf(); ref != nil && !deleted {
@@ -170,7 +170,7 @@ func (rep *Reporter) Assumed(j *store.Job, container string, o workload.Outcome)
 	}
 }
 
-// activePods yields the Job's non-terminated pods in the order in which the Job got them.
+// activePods yields the Job's non-terminated pods in the order of their creation or adoption.
 func (rep *Reporter) activePods(j *store.Job) iter.Seq[diagnosis.Pod] {
 	return func(yield func(diagnosis.Pod) bool) {
 		byOrdinal := func(a, b *store.Pod) int { return cmp.Compare(a.Ordinal(), b.Ordinal()) }

@@ -120,7 +120,7 @@ func (rep *Reporter) Job(r *store.Job) Result {
 	return result
 }
 
-// compute returns the result of a Job that has no final result yet.
+// compute builds a Job's result and explanation from its current state.
 func (rep *Reporter) compute(r *store.Job) (Result, explain.Explanation) {
 	j, l := r.Get(), rep.opts.Loop
 	result := Result{
@@ -147,7 +147,7 @@ func (rep *Reporter) compute(r *store.Job) (Result, explain.Explanation) {
 	return result, e
 }
 
-// statusOf returns the value for sim.Result.Status.
+// statusOf returns a Job's overall status, as reported in sim.Result.Status.
 func statusOf(j *job.Job, removed bool) job.ConditionType {
 	switch end := j.Status.FinishedCondition(); {
 	case end != nil:
@@ -214,7 +214,7 @@ func (rep *Reporter) CronJob(r *store.CronJob, explanations []reasonlog.Explanat
 	return summary.Lines(r.Get(), reasons, partial, refused)
 }
 
-// flatten returns the reasons of all explanations, and reports whether some were omitted.
+// flatten merges the reasons of all explanations, and reports whether the log had dropped any.
 func (rep *Reporter) flatten(explanations []reasonlog.Explanation) (reasons history.Reasons, partial bool) {
 	for _, e := range explanations {
 		for _, reason := range e.Reasons {

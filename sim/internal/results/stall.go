@@ -23,14 +23,14 @@ type podBurst struct {
 	pods  int64
 }
 
-// A progressMark is a value that changes whenever time advances or a Job makes progress.
+// A progressMark holds the time and a Job's finished work. It is compared to detect progress.
 type progressMark struct {
 	at            time.Duration
 	succeeded     int32
 	failedIndexes string
 }
 
-// countBurst counts a new pod of the Job, and notes if the Job has stalled.
+// countBurst counts a Job's new pod, and records a stall if too many were created at one instant.
 func (c *Counter) countBurst(r *store.Job) {
 	j, burst := r.Get(), &c.jobs.Of(r).burst
 	mark := progressMark{c.opts.Loop.Elapsed(), j.Status.Succeeded, field.ValueOr(j.Status.FailedIndexes, "")}
