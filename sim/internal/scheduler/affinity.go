@@ -30,7 +30,7 @@ func antiAffinityTerms(p *pod.Pod) []pod.PodAffinityTerm {
 	return nil
 }
 
-// selects reports whether a term of the owner selects the other pod (upstream:
+// selects reports whether an affinity term of the pod owner selects the pod other (upstream:
 // AffinityTerm.Matches). The API server has already merged matchLabelKeys into the selector.
 func selects(t *pod.PodAffinityTerm, owner, other *pod.Pod) bool {
 	switch {
@@ -52,9 +52,9 @@ func attracts(p, other *pod.Pod) bool {
 // A domain is the set of nodes that have the same value for a topology key.
 type domain struct{ key, value string }
 
-// domainOf returns the node's domain for a topology key, and whether the node has one. If the node
-// is only assumed to have the label, domainOf picks the most permissive value: all nodes share one
-// domain for affinity, and each node has its own domain for anti-affinity.
+// domainOf returns the node's topology domain for a key, and whether the node has one. A node
+// without the label may be assumed to have it (see Node.AssumesLabels). Such nodes share one domain
+// for affinity, and each has its own for anti-affinity, which is the most permissive choice.
 func domainOf(n *nodes.Node, key string, anti bool) (domain, bool) {
 	value, ok := n.Label(key)
 	if ok || !n.AssumesLabels() {
@@ -66,7 +66,7 @@ func domainOf(n *nodes.Node, key string, anti bool) (domain, bool) {
 	return domain{key, value}, true
 }
 
-// domainCounts holds a number of pods for each domain. It has no zero entries.
+// domainCounts holds a number of pods for each topology domain. It has no zero entries.
 type domainCounts map[domain]int
 
 func (c domainCounts) add(n *nodes.Node, key string, anti bool, delta int) {
@@ -77,8 +77,8 @@ func (c domainCounts) add(n *nodes.Node, key string, anti bool, delta int) {
 	}
 }
 
-// neighbors counts the pods that matter to the pod being scheduled (upstream: the preFilterState of
-// InterPodAffinity).
+// neighbors counts, by topology domain, the pods that affect the pod being scheduled through
+// affinity or anti-affinity (upstream: the preFilterState of InterPodAffinity).
 type neighbors struct {
 	pod *pod.Pod
 	// wanted counts the pods that this pod's affinity selects, and unwanted counts the pods that
@@ -88,7 +88,8 @@ type neighbors struct {
 	hostileKeys               []string
 }
 
-// neighborsOf counts the pods on all nodes. It returns nil if no pod has ever had required terms.
+// neighborsOf counts the scheduled pods that affect p through affinity or anti-affinity. It returns
+// nil if no pod in the cluster has ever had required pod affinity or anti-affinity.
 func (s *Scheduler) neighborsOf(p *pod.Pod) *neighbors {
 	if !s.hasAffinity {
 		return nil
@@ -102,8 +103,8 @@ func (s *Scheduler) neighborsOf(p *pod.Pod) *neighbors {
 	return b
 }
 
-// count adds a pod on a node if delta is 1, and subtracts it if delta is -1. It does nothing if b is
-// nil (upstream: updateWithPod).
+// count updates the affinity counts for a pod that is added to node n (delta is 1) or removed from
+// it (delta is -1). It does nothing if b is nil (upstream: updateWithPod).
 func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
 	if b == nil {
 		return
@@ -151,8 +152,8 @@ func (b *neighbors) filter(n *nodes.Node) unschedulable.Reasons {
 	return 0
 }
 
-// noteAffinity records the label keys that a new pod's required terms read. The first pod with such
-// terms turns on the checks for all pods.
+// noteAffinity records the label keys that a new pod's required affinity and anti-affinity terms
+// select by. The first pod with such terms turns on the affinity checks for all pods.
 func (s *Scheduler) noteAffinity(p *pod.Pod) {
 	for _, t := range slices.Concat(affinityTerms(p), antiAffinityTerms(p)) {
 		s.hasAffinity = true
@@ -169,7 +170,7 @@ func (s *Scheduler) noteAffinity(p *pod.Pod) {
 	}
 }
 
-// affinitySignature encodes everything about the pod that a term can select by.
+// affinitySignature encodes the pod's namespace and the labels that affinity terms select by.
 func (s *Scheduler) affinitySignature(p *pod.Pod) string {
 	text := p.Namespace
 	for _, key := range s.selectorKeys {

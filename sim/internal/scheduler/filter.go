@@ -19,7 +19,7 @@ type podInfo struct {
 	demand        nodes.Demand
 	priority      int32
 	neverPreempts bool
-	// neighbors is set during an attempt to schedule the pod, if the cluster uses pod affinity.
+	// neighbors holds the pod affinity counts during a scheduling attempt, or is nil if unneeded.
 	neighbors *neighbors
 }
 
@@ -39,7 +39,7 @@ func (s *Scheduler) startAttempt(r *store.Pod) podInfo {
 	return p
 }
 
-// signature encodes everything about the pod that determines which nodes accept it.
+// signature returns a string that is equal for pods that the same nodes accept.
 func (p podInfo) signature() string {
 	spec := pod.Spec{PriorityClassName: p.Spec.PriorityClassName, NodeSelector: p.Spec.NodeSelector, Affinity: p.Spec.Affinity, Tolerations: p.Spec.Tolerations}
 	text, _ := json.Marshal(&spec) // these fields always encode
@@ -62,9 +62,9 @@ func filter(n *nodes.Node, p podInfo) unschedulable.Reasons {
 	return 0
 }
 
-// check is like filter, but also applies pod affinity. The argument seen is the result of
-// withNominated for n. Pod affinity must hold both with and without the pods nominated for n
-// (upstream: RunFilterPluginsWithNominatedPods).
+// check is like filter, but also applies pod affinity. seen is n with its nominated pods added. Pod
+// affinity must hold both with and without those pods (upstream:
+// RunFilterPluginsWithNominatedPods).
 func (s *Scheduler) check(n, seen *nodes.Node, p podInfo) unschedulable.Reasons {
 	reason := filter(seen, p)
 	if reason != 0 || p.neighbors == nil {
@@ -79,7 +79,7 @@ func (s *Scheduler) check(n, seen *nodes.Node, p podInfo) unschedulable.Reasons 
 	return p.neighbors.filter(n)
 }
 
-// rejection returns the messages for a reason why the node rejects the pod.
+// rejection returns the FailedScheduling messages for a node that rejects the pod for a reason.
 func rejection(reason unschedulable.Reasons, n *nodes.Node, p podInfo) []string {
 	if reason == unschedulable.Full {
 		return n.Shortages(p.demand)
@@ -158,7 +158,7 @@ func (s *Scheduler) diagnose(r *store.Pod, p podInfo) unschedulable.Refusal {
 	return refusal
 }
 
-// histogram lists the messages with their counts, sorted as text.
+// histogram formats each message as "COUNT MESSAGE", and joins the results in sorted order.
 func histogram(counts map[string]int) string {
 	var terms []string
 	for message, n := range counts {

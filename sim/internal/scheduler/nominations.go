@@ -14,12 +14,11 @@ type nomination struct {
 	priority int32
 }
 
-// precedes reports whether p must yield to the nominated pod on the node n.
+// precedes reports whether the nominated pod has a prior claim to node n over the pod p.
 func (m nomination) precedes(p podInfo, n *nodes.Node) bool {
 	return m.node == n && m.priority >= p.priority && m.pod.Get() != p.Pod
 }
 
-// nominatedNode returns the node for which the pod is nominated, or nil if there is none.
 func (s *Scheduler) nominatedNode(r *store.Pod) *nodes.Node {
 	for _, m := range s.nominations {
 		if m.pod == r {
@@ -57,8 +56,8 @@ func (s *Scheduler) withNominated(n *nodes.Node, p podInfo) *nodes.Node {
 	return seen
 }
 
-// countNominated adds the nominated pods that precede p on n to p's neighbors if delta is 1, and
-// subtracts them if delta is -1.
+// countNominated adds the pods nominated for n with at least p's priority to p's affinity counts.
+// If delta is -1, it subtracts them instead.
 func (s *Scheduler) countNominated(n *nodes.Node, p podInfo, delta int) {
 	for _, m := range s.nominations {
 		if m.precedes(p, n) {

@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// attempts is the single loop task that runs all pending scheduling attempts. Its token is an index
-// into slots, which avoids an allocation for each attempt.
+// attempts holds the pods that await a scheduling attempt, and is the task that runs each attempt.
+// The task's token is an index into slots, which avoids an allocation for each attempt.
 type attempts struct {
 	scheduler *Scheduler
 	slots     []attemptSlot
@@ -24,14 +24,13 @@ type attemptSlot struct {
 	nextFree uint32
 }
 
-// Fire implements loop.Task.
 func (a *attempts) Fire(i uint32) {
 	r := a.slots[i].pod
 	a.slots[i], a.free = attemptSlot{nextFree: a.free}, i
 	a.scheduler.schedule(r)
 }
 
-// Prospect implements loop.Predictable. An attempt repeats if its binding will always fail.
+// Prospect implements loop.Predictable. An attempt whose binding always fails is an endless retry.
 func (a *attempts) Prospect(e *loop.Entry) loop.Prospect {
 	s := a.scheduler
 	if s.bindFailures[a.slots[e.Token].pod].attempts > 0 && s.opts.Client.AlwaysFails(apiserver.VerbBind, store.PodKind) {
@@ -58,7 +57,7 @@ func (s *Scheduler) Advances(job *store.Job, e *loop.Entry) bool {
 	return ok && a.slots[e.Token].pod.Owner() == job && a.Prospect(e) == loop.Unknown
 }
 
-// enqueue makes an attempt to schedule each pod after its latency.
+// enqueue queues a scheduling attempt for each pod, after the pod's scheduling latency.
 func (s *Scheduler) enqueue(pods ...*store.Pod) {
 	for _, r := range pods {
 		d := s.opts.Latency
@@ -69,7 +68,7 @@ func (s *Scheduler) enqueue(pods ...*store.Pod) {
 	}
 }
 
-// requeue enqueues the waiting pods that have one of the given reasons.
+// requeue retries the unschedulable pods that were rejected for one of the reasons in mask.
 func (s *Scheduler) requeue(mask unschedulable.Reasons) {
 	s.enqueue(s.waiting.Again(func(_ *store.Pod, reasons unschedulable.Reasons) bool { return reasons&mask != 0 })...)
 }
@@ -83,8 +82,8 @@ func (s *Scheduler) retryIfWaitingAfter(r *store.Pod, d time.Duration) {
 	})
 }
 
-// capacityFreed retries the pods that may fit now that a pod has left the node n. If that node is
-// gone, n is nil, and Kubernetes retries them all the same (upstream:
+// capacityFreed retries the unschedulable pods that may fit now that a pod has left node n. n is
+// nil if the node is gone; Kubernetes retries the pods even then (upstream:
 // isSchedulableAfterAssignedPodDelete).
 func (s *Scheduler) capacityFreed(n *nodes.Node) {
 	switch {
@@ -101,7 +100,6 @@ func (s *Scheduler) capacityFreed(n *nodes.Node) {
 // retryTask calls retryWaiting without the allocation of a method value.
 type retryTask Scheduler
 
-// Fire implements loop.Task.
 func (t *retryTask) Fire(uint32) { (*Scheduler)(t).retryWaiting() }
 
 // retryWaiting retries the pods that wait for capacity. It reports a failure only if the message
@@ -149,8 +147,8 @@ func (s *Scheduler) NodeChanged(before, after *nodes.Node) {
 	s.waiting.Outdate()
 }
 
-// requeueWoken enqueues the pods that NodeChanged has woken. It is a separate task because the same
-// change may also free capacity: a recovered node reports which of its pods have terminated.
+// requeueWoken retries the unschedulable pods that a node change may help. It runs as a separate
+// task because the change may also free capacity, as when a recovered node reports ended pods.
 func (s *Scheduler) requeueWoken() {
 	s.wakePending = false
 	s.requeue(unschedulable.Woken)

@@ -71,11 +71,12 @@ func (s *Scheduler) scheduledNote(n *nodes.Node) *jobsim.EventNote {
 	return note
 }
 
-// bindFailures counts the failed requests of the current attempt, and consecutive failed attempts.
+// bindFailures counts a pod's failed bind requests in the current attempt, and its failed attempts.
 type bindFailures struct{ requests, attempts int }
 
 // retryBinding retries a failed binding, either soon as part of the same attempt or after the
-// backoff (upstream: BindPod, handleBindingCycleError). Another pod may take the place meanwhile.
+// backoff (upstream: BindPod, handleBindingCycleError). Another pod may take the capacity
+// meanwhile.
 func (s *Scheduler) retryBinding(r *store.Pod, err error) {
 	f := s.bindFailures[r]
 	if isRetriable(err) && f.requests < len(requestDelays) {
@@ -108,8 +109,8 @@ func (s *Scheduler) reportFailure(r *store.Pod, reason, message string) {
 	}
 }
 
-// setCondition stores a condition of an unbound pod, given the number of requests that have failed
-// so far. If it gives up, the next flush retries the pod (upstream: updatePod, PatchPodStatus).
+// setCondition stores a condition of an unbound pod. failures counts the failed tries so far. If
+// all tries fail, the pod is requeued after maxUnschedulable (upstream: updatePod, PatchPodStatus).
 func (s *Scheduler) setCondition(r *store.Pod, failures int, condition pod.Condition) {
 	if r.Removed() || r.Get().Spec.NodeName != "" {
 		return

@@ -58,7 +58,7 @@ type Scheduler struct {
 	retryPending, wakePending bool
 	// scheduled is the PodScheduled condition that all pods bound in the same second share.
 	scheduled []pod.Condition
-	// notes holds, for each node, the event that all pods bound to it share.
+	// notes caches the content of the Scheduled event for each node.
 	notes map[*nodes.Node]*jobsim.EventNote
 	// bindFailures has an entry for each pod whose latest binding failed.
 	bindFailures map[*store.Pod]bindFailures
@@ -66,7 +66,7 @@ type Scheduler struct {
 	// the label keys in the selectors of all such terms, sorted.
 	hasAffinity  bool
 	selectorKeys []string
-	// watchesClaims is set once watchClaims has been called.
+	// watchesClaims is set once the scheduler has subscribed to new PersistentVolumeClaims.
 	watchesClaims bool
 }
 
@@ -147,9 +147,8 @@ func (s *Scheduler) schedule(r *store.Pod) {
 	delete(s.bindFailures, r)
 }
 
-// release offers waiting pods the capacity on n that a pod turned out not to need. This is
-// unnecessary if Registry.PodsDiffer is true, because all waiting pods have then been retried
-// already.
+// release retries unschedulable pods after a pod that could have taken node n was not bound. It
+// does nothing if pods can differ in size or priority, because all have then been retried already.
 func (s *Scheduler) release(n *nodes.Node) {
 	if n != nil && !s.opts.Nodes.PodsDiffer() {
 		s.capacityFreed(n)
