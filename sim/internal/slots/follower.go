@@ -10,26 +10,26 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// A follower tracks the slots of one CronJob. To save memory, it stores only the slots that have a
-// Job. It computes the other slots a second time when it yields them, and looks up their outcomes.
+// A follower reports the result of each slot (scheduled time) of one CronJob. To save memory, it
+// stores only the slots that have a Job, and recomputes the other slots when it yields them.
 type follower struct {
 	opts     *Options
 	owner    *store.CronJob
-	position int // the index among all followers, which orders slots with the same time
+	position int // the CronJob's index in Follow's argument, which breaks ties
 	schedule cronjob.Schedule
 	end      time.Time
 	yield    func(Slot) bool
 	stopped  bool // yield has returned false
 	final    bool // the run has ended, so the remaining slots are yielded as they are
 
-	// ahead iterates over the schedule in step with virtual time. upcoming is its next slot, or nil
-	// at the end. skipped counts the slots before upcoming that a clock change skips. Such slots
-	// have no time of their own, so they become due together with upcoming.
+	// ahead iterates over the scheduled times as virtual time reaches them. upcoming is the next of
+	// them, or nil at the end. skipped counts the times before upcoming that never occur because of
+	// a clock change; they become due together with upcoming.
 	ahead    func() (cronjob.Slot, bool)
 	upcoming *cronjob.Slot
 	skipped  int
-	// behind iterates over the schedule as slots are yielded. head is its next slot, or nil if that
-	// has not been fetched. due counts the slots that are due and have not been yielded.
+	// behind iterates over the scheduled times as they are yielded. head is the next such time, or
+	// nil if not fetched yet. due counts the times that have passed but were not yielded.
 	behind    func() (cronjob.Slot, bool)
 	head      *cronjob.Slot
 	due       int
@@ -37,24 +37,24 @@ type follower struct {
 	outcomes  outcomes
 	edit      diagnosis.ScheduleEdit
 
-	// jobs lists the slots with a Job that have not been yielded, in order.
+	// jobs lists the scheduled times that got a Job and have not been yielded, in order.
 	jobs []*jobSlot
-	// running maps the UID of each unfinished Job to its slot.
+	// running maps the UID of each unfinished Job to its scheduled time and result.
 	running map[jobsim.UID]*jobSlot
-	// deleted lists the slots whose unfinished Jobs were deleted at the time deletedAt.
+	// deleted lists the unfinished Jobs deleted at deletedAt. A Job created then has replaced them.
 	deleted   []*jobSlot
 	deletedAt time.Duration
 
 	stopAhead, stopBehind func()
 }
 
-// A jobSlot is a slot that has a Job.
+// A jobSlot is a scheduled time for which the CronJob created a Job.
 type jobSlot struct {
 	Slot
 	ended bool // the Job has finished or was deleted
 }
 
-// newFollower returns a follower for the slots of a CronJob from now until end.
+// newFollower returns a follower that reports on a CronJob's scheduled times from now until end.
 func newFollower(opts *Options, r *store.CronJob, end time.Time, yield func(Slot) bool) (*follower, error) {
 	cj := r.Copy()
 	planned, err := opts.Settings.Slots(cj, cronjob.Interval{From: opts.Loop.Now(), To: end})
@@ -82,7 +82,7 @@ func (f *follower) close() {
 	f.stopBehind()
 }
 
-// fetchUpcoming finds the next slot of the schedule, before time advances to it.
+// fetchUpcoming sets f.upcoming to the CronJob's next scheduled time, or to nil if there is none.
 func (f *follower) fetchUpcoming() {
 	f.upcoming, f.skipped = nil, 0
 	for f.upcoming == nil {
@@ -98,14 +98,14 @@ func (f *follower) fetchUpcoming() {
 	}
 }
 
-// advance marks the upcoming slot as due and fetches the next slot.
+// advance records that the next scheduled time has been reached, and fetches the time after it.
 func (f *follower) advance() {
 	f.due += f.skipped + 1
 	f.latestDue = f.upcoming.Time
 	f.fetchUpcoming()
 }
 
-// flush yields slots in order until it reaches a slot whose result may still change.
+// flush yields the scheduled times in order, up to the first whose result may still change.
 func (f *follower) flush() {
 	f.outcomes.catchUp(f.opts.Loop.Now())
 	for !f.stopped {
@@ -117,7 +117,7 @@ func (f *follower) flush() {
 	}
 }
 
-// pop removes and returns the first slot, if its result can no longer change.
+// pop removes and returns the earliest scheduled time, if its result can no longer change.
 func (f *follower) pop() (Slot, bool) {
 	planned := f.peekPlanned()
 	switch {
@@ -142,8 +142,8 @@ func (f *follower) pop() (Slot, bool) {
 	return s, true
 }
 
-// popJob removes and returns the first slot with a Job, if the Job or the run has ended. The slot
-// need not be part of the schedule.
+// popJob removes and returns the earliest scheduled time that has a Job, if the Job or the
+// simulation has ended. The time need not be in the original schedule.
 func (f *follower) popJob(planned *cronjob.Slot) (Slot, bool) {
 	s := f.jobs[0]
 	if !s.ended && !f.final {
@@ -158,8 +158,8 @@ func (f *follower) popJob(planned *cronjob.Slot) (Slot, bool) {
 	return s.Slot, true
 }
 
-// peekPlanned returns the first slot of the schedule that is due and has not been yielded, or nil
-// if there is none. After the run, all slots are due.
+// peekPlanned returns the earliest scheduled time that has passed and has not been yielded, or nil
+// if there is none. Once the simulation has ended, all times count as passed.
 func (f *follower) peekPlanned() *cronjob.Slot {
 	if f.due == 0 && !f.final {
 		return nil
@@ -172,7 +172,7 @@ func (f *follower) peekPlanned() *cronjob.Slot {
 	return f.head
 }
 
-// dropPlanned consumes the slot that peekPlanned returned.
+// dropPlanned consumes the scheduled time that peekPlanned returned.
 func (f *follower) dropPlanned() {
 	f.head = nil
 	f.due--

@@ -7,30 +7,30 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
-// outcomes records why slots have no Job. The first sync after a slot decides its outcome. If a
-// later sync creates a Job for the slot after all, the follower ignores that outcome.
+// outcomes records why a CronJob's slots (scheduled times) got no Job. The first sync after a slot
+// decides its outcome. The outcome is ignored if a later sync creates a Job for the slot.
 type outcomes struct {
-	// spans holds the decisions in order of time. Consecutive equal decisions are merged.
+	// spans holds the decided outcomes in order of time. Consecutive equal outcomes are merged.
 	spans []span
-	// Every slot before the time undecided has an outcome. undecided is zero if all known slots
-	// have an outcome. upcoming is the time of the next slot.
+	// undecided is the time from which scheduled times have no outcome yet, or zero if all known
+	// times have one. upcoming is the next scheduled time.
 	undecided, upcoming time.Time
-	// standing is the outcome that applies to all further slots until something changes, or "" if
-	// the next sync decides the outcome.
+	// standing is the outcome of all later scheduled times until something changes, or "" if the
+	// controller's next sync decides the outcome.
 	standing cronjob.SlotOutcome
-	// overridden is set if standing no longer depends on the controller.
+	// overridden is set if syncs are ignored because the CronJob was deleted or rescheduled.
 	overridden bool
 	// lastFailure is the time of the latest sync in which a request failed.
 	lastFailure time.Time
 }
 
-// A span holds the outcome of the slots after the previous span, up to and including the time to.
+// A span holds the outcome of all scheduled times after the previous span, up to and including to.
 type span struct {
 	to      time.Time
 	outcome cronjob.SlotOutcome
 }
 
-// expect sets the time of the next slot.
+// expect records the CronJob's next scheduled time.
 func (o *outcomes) expect(slot time.Time) {
 	o.upcoming = slot
 	if o.undecided.IsZero() {
@@ -38,7 +38,7 @@ func (o *outcomes) expect(slot time.Time) {
 	}
 }
 
-// decide sets the outcome of the undecided slots up to and including the time to.
+// decide sets the outcome of the scheduled times that have none yet, up to and including to.
 func (o *outcomes) decide(to time.Time, outcome cronjob.SlotOutcome) {
 	if o.undecided.IsZero() || to.Before(o.undecided) {
 		return
@@ -51,7 +51,7 @@ func (o *outcomes) decide(to time.Time, outcome cronjob.SlotOutcome) {
 	o.undecided = to.Add(1)
 }
 
-// catchUp applies the standing outcome, if there is one, to the slots up to now.
+// catchUp assigns o.standing, if it is set, to the scheduled times up to now that have no outcome.
 func (o *outcomes) catchUp(now time.Time) {
 	if o.standing != "" {
 		o.decide(now, o.standing)
@@ -59,7 +59,7 @@ func (o *outcomes) catchUp(now time.Time) {
 	}
 }
 
-// skipToUpcoming moves undecided to the next slot. All slots up to now must have an outcome.
+// skipToUpcoming moves o.undecided to the next scheduled time. All times up to now must be decided.
 func (o *outcomes) skipToUpcoming(now time.Time) {
 	if o.undecided.IsZero() || o.undecided.After(now.Add(1)) {
 		return
@@ -69,8 +69,8 @@ func (o *outcomes) skipToUpcoming(now time.Time) {
 	}
 }
 
-// synced records a sync, given its decision, the startingDeadlineSeconds that it used, and the new
-// standing outcome.
+// synced records the outcomes that a CronJob sync decided. deadline is startingDeadlineSeconds, and
+// standing is the outcome for all later scheduled times, or "".
 func (o *outcomes) synced(now time.Time, d cronjob.SlotDecision, deadline *int64, standing cronjob.SlotOutcome) {
 	o.catchUp(now)
 	if o.overridden {
@@ -88,8 +88,8 @@ func (o *outcomes) synced(now time.Time, d cronjob.SlotDecision, deadline *int64
 	o.skipToUpcoming(now)
 }
 
-// decideMissed sets the outcomes of the slots that the controller passes over. These are the slots
-// before latest, or all slots up to now if latest is zero.
+// decideMissed sets the outcomes of the scheduled times that the controller skipped. These are the
+// times before latest, or all times up to now if latest is zero.
 func (o *outcomes) decideMissed(now, latest time.Time, deadline *int64) {
 	last := now
 	if !latest.IsZero() {
@@ -113,8 +113,8 @@ func earlier(a, b time.Time) time.Time {
 	return b
 }
 
-// controllerStopped clears the outcome that the controller's latest sync set for further slots,
-// because the restarted controller syncs again.
+// controllerStopped discards the outcome that the latest sync set for later scheduled times,
+// because the controller syncs again when it restarts.
 func (o *outcomes) controllerStopped(now time.Time) {
 	o.catchUp(now)
 	if !o.overridden {
@@ -122,19 +122,19 @@ func (o *outcomes) controllerStopped(now time.Time) {
 	}
 }
 
-// override sets the outcome of all later slots, regardless of what the controller decides.
+// override sets the outcome of all later scheduled times, whatever the controller decides.
 func (o *outcomes) override(now time.Time, outcome cronjob.SlotOutcome) {
 	o.catchUp(now)
 	o.standing, o.overridden = outcome, true
 }
 
-// resume ends an override.
+// resume undoes override, so that the controller's syncs decide the outcomes again.
 func (o *outcomes) resume(now time.Time) {
 	o.catchUp(now)
 	o.standing, o.overridden = "", false
 }
 
-// of returns the outcome of a slot, or "" if it is undecided. Calls must be in order of time.
+// of returns the outcome of a scheduled time, or "" if undecided. Calls must be in time order.
 func (o *outcomes) of(slot time.Time) cronjob.SlotOutcome {
 	for len(o.spans) > 0 && o.spans[0].to.Before(slot) {
 		o.spans = o.spans[1:]
@@ -145,7 +145,7 @@ func (o *outcomes) of(slot time.Time) cronjob.SlotOutcome {
 	return o.spans[0].outcome
 }
 
-// fallback returns the outcome of a slot that is still undecided at the end of the run.
+// fallback returns the outcome of a scheduled time that is undecided when the simulation ends.
 func (o *outcomes) fallback(slot time.Time) cronjob.SlotOutcome {
 	if o.lastFailure.Before(slot) {
 		return outcomeUnseen

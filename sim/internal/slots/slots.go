@@ -112,8 +112,8 @@ func Follow(opts Options, cronJobs []*store.CronJob, d time.Duration, yield func
 	return nil
 }
 
-// flushAll yields the slots whose results are known, or all remaining slots if final is set. It
-// reports whether the caller of Follow has stopped the iteration.
+// flushAll yields each CronJob's scheduled times whose results are known, or all that remain if
+// final is set. It reports whether the caller of Follow has stopped the iteration.
 func flushAll(list []*follower, final bool) (stopped bool) {
 	for _, f := range list {
 		f.final = final
@@ -124,7 +124,7 @@ func flushAll(list []*follower, final bool) (stopped bool) {
 	return false
 }
 
-// A queue is a heap of followers, ordered by their upcoming slots.
+// A queue is a heap of the tracked CronJobs, ordered by their next scheduled times.
 type queue []*follower
 
 func (q queue) Len() int      { return len(q) }

@@ -10,12 +10,12 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// followers maps the UID of each followed CronJob to its follower.
+// followers maps a CronJob's UID to the state that tracks its scheduled times.
 type followers map[jobsim.UID]*follower
 
-// watch passes each change of the objects and each sync of the controller to the follower that it
-// concerns, until cancel is called. Jobs that are already running count as overlaps, but their
-// slots are not yielded.
+// watch subscribes to Job changes, CronJob changes and controller syncs until cancel is called, and
+// forwards each to the affected CronJob's state. Jobs that are already running count toward
+// Slot.Overlaps, but are not reported themselves.
 func (all followers) watch(opts *Options) (cancel func()) {
 	for r := range opts.Objects.Jobs.All("") {
 		j := r.Get()
@@ -50,7 +50,7 @@ func (all followers) watch(opts *Options) (cancel func()) {
 	}
 }
 
-// of returns the follower of the Job's CronJob, or nil if there is none.
+// of returns the state of the Job's CronJob, or nil if that CronJob is not tracked.
 func (all followers) of(j *job.Job) *follower {
 	if ref := j.ControllerOf(); ref != nil {
 		return all[ref.UID]
@@ -105,7 +105,7 @@ func (f *follower) jobChanged(c store.Change[job.Job]) {
 	}
 }
 
-// jobCreated assigns a new Job to its slot. It ignores a Job that was created by hand.
+// jobCreated records a new Job under its scheduled time. It ignores a manually created Job.
 func (f *follower) jobCreated(j *job.Job) {
 	t, ok := cronjob.SlotOf(j.ObjectMeta)
 	if !ok || !t.Before(f.end) {
