@@ -6,8 +6,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/podrecord"
 )
 
-// An archive keeps the objects of some rows in compact form. Such a row has no object until Get
-// restores it.
+// An archive stores rarely used objects in compact form. Row.Get restores the full object on
+// demand.
 type archive[T any] interface {
 	read(r *Row[T], into *T)
 	outline(*Row[T]) *T
@@ -24,7 +24,7 @@ func (r *Row[T]) restore() {
 	r.table.archive.restored(r)
 }
 
-// release drops the full object of an archived row.
+// release drops the full copy of an object that is stored in compact form, and recycles its memory.
 func (r *Row[T]) release() {
 	if t := r.table; len(t.spare) < maxSpare {
 		t.spare = append(t.spare, r.object)
@@ -43,7 +43,7 @@ func (t *Table[T]) allocate() *T {
 	return o
 }
 
-// podArchive archives pods that have terminated and been counted, because they rarely change.
+// podArchive compacts terminated pods without the tracking finalizer, because they rarely change.
 type podArchive struct {
 	records podrecord.Records
 	// waiting lists the pods to archive. restoredPods lists the archived pods that were restored in
@@ -54,8 +54,8 @@ type podArchive struct {
 // ArchiveBatch is the usual argument of [Store.ArchivePods].
 const ArchiveBatch = 64
 
-// podsPerOrigin is how many pods there must be for each combination of Job and node. With fewer,
-// archiving costs more memory than it saves.
+// podsPerOrigin is the fewest pods per pair of Job and node for which compacting pods saves memory.
+// With fewer, the shared data costs more than it saves.
 const podsPerOrigin = 16
 
 func (a *podArchive) read(r *Pod, p *pod.Pod) { r.record.Read(p) }

@@ -2,7 +2,7 @@ package store
 
 import "unsafe"
 
-// maxAttachments is the number of attachments that a table supports.
+// maxAttachments is the most components that can attach their own state to a table's objects.
 const maxAttachments = 8
 
 // An Attachment stores a *V on each row of a table of T. A component uses it for its private state

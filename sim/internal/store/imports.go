@@ -45,7 +45,7 @@ func (i *Imports) changed(c AnyChange) {
 	}
 }
 
-// trim drops leading early pods that are gone or no longer refer to the owner.
+// trim drops pods from the front of i.early[owner] that are gone or no longer have that owner.
 func (i *Imports) trim(owner jobsim.UID) {
 	for len(i.early[owner]) > 0 && !IsDependent(i.early[owner][0], owner) {
 		i.early[owner] = i.early[owner][1:]

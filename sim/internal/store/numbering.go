@@ -14,28 +14,28 @@ type Numbering struct {
 	imports *Imports
 	jobs    Attachment[job.Job, jobNumbers]
 	names   map[string]jobName
-	// removed is a ring of the names of the latest removed Jobs, with the oldest at next.
+	// removed is a ring buffer of the names of recently removed Jobs. next indexes the oldest.
 	removed []string
 	next    int
 }
 
-// jobName is the history of one name.
+// jobName counts the Jobs that have had one namespace and name.
 type jobName struct {
 	jobs    int64 // how many Jobs have had the name
 	inUse   bool
 	removed int // how often the name is in Numbering.removed
 }
 
-// rememberedNames limits Numbering.removed, because a CronJob uses a new name for each Job. A Job
-// whose name was forgotten counts as the first of that name.
+// rememberedNames is how many names of removed Jobs are kept. A limit is needed because a CronJob
+// uses a new name for each Job. A Job whose name was forgotten counts as the first of that name.
 const rememberedNames = 10_000
 
 // jobNumbers counts the pods of one Job.
 type jobNumbers struct {
 	pods      int32
 	unindexed int32 // pods without a completion index
-	// An index has had a pod if it is below started or is in others. retried holds the number of
-	// pods for each index that has had more than one pod.
+	// A completion index has had a pod if it is below started or is in others. retried holds the
+	// number of pods for each index that has had more than one pod.
 	started int
 	others  job.Indexes
 	retried map[int]int32
@@ -100,7 +100,7 @@ func (n *Numbering) jobChanged(c Change[job.Job]) {
 	}
 }
 
-// remember adds the name of a removed Job to the ring, and forgets the oldest if the ring is full.
+// remember records the name of a removed Job, and forgets the oldest name if the buffer is full.
 func (n *Numbering) remember(key string) {
 	if len(n.removed) < rememberedNames {
 		n.removed = append(n.removed, key)
@@ -124,8 +124,8 @@ func (n *Numbering) podChanged(c Change[pod.Pod]) {
 	}
 }
 
-// number sets a pod's owner. If the owner is new, it also assigns the pod's replica number and
-// ordinal.
+// number records which Job owns a pod. If the owner is new, it also numbers the pod among the Job's
+// pods, and among the pods of its completion index.
 func (n *Numbering) number(r *Pod) {
 	owner := ControllerOf(&n.store.Jobs, r.Get())
 	if owner != nil && owner != r.owner {
@@ -146,7 +146,7 @@ func (n *jobNumbers) nextReplica(index int) int32 {
 	return max(1, n.retried[index]) + 1
 }
 
-// add counts a pod and returns its replica number.
+// add counts a new pod, and returns its number among the Job's pods with that completion index.
 func (n *jobNumbers) add(index int) int32 {
 	n.pods++
 	replica := n.nextReplica(index)

@@ -16,7 +16,7 @@ type Row[T any] struct {
 	table    *Table[T]
 	object   *T // nil while the object is archived
 	revision int64
-	origin   *Row[T] // the stored row if this row belongs to a replica, and nil otherwise
+	origin   *Row[T] // the store's own row if this row is in a lagging cache, or nil
 	attached [maxAttachments]unsafe.Pointer
 	removed  bool
 	// unsaved is set if readers see defaults that the stored object lacks. The next write then

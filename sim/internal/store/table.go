@@ -9,7 +9,7 @@ import (
 // A Table holds the objects of one kind. T is the object's struct type, such as job.Job.
 type Table[T any] struct {
 	kind *Kind
-	// revision points to the store's counter. It is nil in a replica.
+	// revision points to the store's revision counter. It is nil in a lagging copy of a table.
 	revision *int64
 	rows     map[string]*Row[T]
 	counts   map[string]int // the number of rows in each namespace
@@ -17,14 +17,14 @@ type Table[T any] struct {
 	// them.
 	order []*Row[T]
 	stale int
-	// retained is a ring of up to retain removed rows, with the oldest at next.
+	// retained is a ring buffer of the last retain removed rows. next indexes the oldest.
 	retained     []*Row[T]
 	next, retain int
 	// archive is nil if the table keeps all objects in full. spare holds the memory of archived
 	// objects for reuse.
 	archive archive[T]
 	spare   []*T
-	// source is the table that a replica follows, or the table itself.
+	// source is the table that this lagging copy mirrors, or the table itself if not a copy.
 	source      *Table[T]
 	attachments int
 
@@ -160,7 +160,7 @@ func (t *Table[T]) remove(r *Row[T]) {
 	}
 }
 
-// keep retains a removed row. It returns the row that no longer fits, or nil.
+// keep adds a removed row to t.retained. It returns the row that no longer fits, or nil.
 func (t *Table[T]) keep(r *Row[T]) (forgotten *Row[T]) {
 	if t.retain <= 0 {
 		return r

@@ -70,7 +70,7 @@ func (v View) Relist() {
 	}
 }
 
-// A watch delays the changes of all kinds for one view.
+// A watch delivers the store's changes to one lagging cache, after a delay.
 type watch struct {
 	loop *loop.Loop
 	lag  time.Duration
@@ -96,7 +96,7 @@ func (w *watch) deliver(until time.Duration) {
 	}
 }
 
-// replicate returns a table that receives the changes of t through w.
+// replicate returns a lagging copy of t, which receives t's changes through w.
 func replicate[T any](t *Table[T], w *watch) *Table[T] {
 	replica := &Table[T]{kind: t.kind, source: t}
 	t.Subscribe(func(c Change[T]) {
@@ -107,7 +107,7 @@ func replicate[T any](t *Table[T], w *watch) *Table[T] {
 	return replica
 }
 
-// receive applies a change to a replica.
+// receive applies a delayed change to a lagging copy of a table.
 func (t *Table[T]) receive(typ ChangeType, origin *Row[T], object T, revision int64) {
 	if typ == Added {
 		t.add(&Row[T]{table: t, object: &object, revision: revision, origin: origin})

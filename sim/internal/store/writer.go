@@ -12,8 +12,8 @@ type Writer[T any] struct{ table *Table[T] }
 // Table returns the table that w changes.
 func (w Writer[T]) Table() *Table[T] { return w.table }
 
-// inlineRows is the number of pods that share a single allocation with their row. That saves
-// allocations in small runs, but archiving such a pod frees no memory.
+// inlineRows is how many of the first pods are allocated together with their Row. That saves
+// allocations in small simulations, but compacting such a pod frees no memory.
 const inlineRows = 64
 
 // NewRow returns a row with a shallow copy of o. The row is not in the table yet, so the caller
