@@ -28,10 +28,10 @@ type Options struct {
 // A Controller is the TTL-after-finished controller.
 type Controller struct {
 	opts Options
-	// queue holds names, as upstream's does. A delayed key outlives a deleted Job, and then applies
+	// queue is keyed by name, as in Kubernetes. A delayed sync of a deleted Job therefore applies
 	// to the next Job of that name.
 	queue loop.WorkQueue[store.Key]
-	logs  store.Attachment[job.Job, reasonlog.Log] // attached to the stored rows, not to the rows of a lagging view
+	logs  store.Attachment[job.Job, reasonlog.Log] // the reasons for the syncs; unused in a lagging cache's copy
 }
 
 // New returns a Controller that is subscribed to the Jobs of the view.
@@ -57,8 +57,8 @@ func (c *Controller) jobChanged(change store.Change[job.Job]) {
 	}
 }
 
-// processJob deletes a Job in the foreground if its TTL has expired both in the view and in the
-// store.
+// processJob deletes a Job in the foreground if both the cache and the API server show an expired
+// TTL.
 func (c *Controller) processJob(key store.Key) error {
 	seen := c.opts.View.Jobs.Find(key.Namespace, key.Name)
 	if seen == nil {
