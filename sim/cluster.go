@@ -50,7 +50,7 @@ import (
 type Cluster struct {
 	cfg Config
 
-	// These parts are values, so that the zero Cluster can be read.
+	// These fields are not pointers, so that read methods work on the zero Cluster.
 	loop    loop.Loop
 	guard   loop.Guard
 	budget  loop.Budget
@@ -74,14 +74,14 @@ type Cluster struct {
 	totals            *results.Counter
 	results           *results.Reporter
 	workload          *workload.Instance
-	pool              *kubelets.Pool // survives Reset
+	pool              *kubelets.Pool // reusable kubelet memory, which survives Reset
 
 	watchers, eventWatchers []*watcher
 
-	running      bool       // a task or a run's condition is executing
+	running      bool       // a task or a user's stop condition is executing
 	iterators    int        // loops over Revisions or Slots in progress
 	planned      int        // functions passed to At that have not been called yet
-	archiveBatch int        // see store.Store.ArchivePods
+	archiveBatch int        // how many terminated pods are compacted at a time
 	live         *Live      // the Live that drives the cluster, or nil
 	followed     gate.Mutex // held while a Live drives the cluster
 }
@@ -99,8 +99,8 @@ func (c *Cluster) orZero() *Cluster {
 // isZero reports whether the cluster was not created by New.
 func (c *Cluster) isZero() bool { return c == nil || c.api == nil }
 
-// change calls f, which changes nodes, quotas or components. It returns an error instead if the
-// cluster must not be changed now.
+// change calls f, which changes nodes, quotas or components. If the cluster is uninitialized or is
+// read-only during a callback, change returns an error instead.
 func (c *Cluster) change(f func() error) error {
 	if c.isZero() {
 		return errZeroCluster

@@ -266,7 +266,8 @@ func PerIndex(indexes map[int]Workload) Workload {
 	return withWildcard(workload.PerIndex, indexes, AnyOther)
 }
 
-// withWildcard calls choose with all entries except the wildcard, which becomes the Else.
+// withWildcard builds a Workload by calling choose with the entries. The entry whose key is
+// wildcard is left out, and is used if no other entry matches.
 func withWildcard[K comparable](choose func(map[K]Workload) workload.Task, entries map[K]Workload, wildcard K) Workload {
 	others, ok := entries[wildcard]
 	if !ok {
@@ -411,8 +412,8 @@ func (f *funcReconciler) Plan(o job.Observation) job.Plan {
 	return f.decision.Plan
 }
 
-// Settle calls the function a second time if creations were refused. The function cannot be
-// informed of other failed calls, so Settle drops the parts of the decision that depend on them.
+// Settle calls Config.Reconcile a second time if pod creations were refused. That function cannot
+// learn of other failed API calls, so Settle drops the results that depend on those calls.
 func (f *funcReconciler) Settle(o job.Observation, _ job.Plan, r job.Results) job.Outcome {
 	o.Refused = countErrors(r.Create)
 	if o.Refused > 0 && r.Release == nil {

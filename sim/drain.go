@@ -70,7 +70,7 @@ func (c *Cluster) DrainNode(name string) error {
 // evictionRetry is how long kubectl drain waits after a refused eviction.
 const evictionRetry = 5 * time.Second
 
-// A drainedPod is a task that evicts a pod for a drain.
+// A drainedPod is a task that evicts one pod from a node that is being drained.
 type drainedPod struct {
 	cluster *Cluster
 	pod     *store.Pod
@@ -94,7 +94,7 @@ func (d *drainedPod) isOver() bool {
 	return d.pod.Removed() || n == nil || !n.Unschedulable
 }
 
-// Fire tries the eviction again.
+// Fire retries the eviction.
 func (d *drainedPod) Fire(uint32) {
 	if !d.isOver() {
 		_ = d.evict() // kubectl gives up on a pod after any other error

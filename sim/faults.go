@@ -69,7 +69,7 @@ func AllFailures() []Failure {
 	return []Failure{ConnectionRefused, Conflict, Timeout, LateTimeout, Crash, LateCrash, Forbidden}
 }
 
-// faults converts Config.Faults for the API server.
+// faults converts Config.Faults to the types of package apiserver.
 func (cfg *Config) faults() (list []apiserver.Fault) {
 	for _, f := range cfg.Faults {
 		list = append(list, apiserver.Fault{

@@ -63,7 +63,7 @@ type Call struct {
 	Kind, Namespace, Name string
 }
 
-// intercept converts Config.Intercept for the API server.
+// intercept adapts Config.Intercept to the types of package apiserver.
 func (cfg *Config) intercept() func(apiserver.Call, func() error) error {
 	f := cfg.Intercept
 	if f == nil {

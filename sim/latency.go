@@ -23,8 +23,8 @@ func (c *Cluster) podLatency(p *pod.Pod) (l Latency) {
 	return Latency{Schedule: max(0, l.Schedule), Pull: max(0, l.Pull), Start: max(0, l.Start)}
 }
 
-// schedulingLatency returns the function that gives each pod's scheduling latency, or nil if all
-// pods have the same.
+// schedulingLatency returns a function that gives a pod's scheduling latency, or nil if
+// Config.PodLatency is not set.
 func (c *Cluster) schedulingLatency() func(*pod.Pod) time.Duration {
 	if c.cfg.PodLatency == nil {
 		return nil

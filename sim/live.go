@@ -46,14 +46,14 @@ type Live struct {
 	began time.Time     // the clock's time at Follow
 	base  time.Duration // virtual time at Follow
 	stop  chan struct{} // closed by Stop
-	moved chan struct{} // tells drive that the time of the next task has changed
+	moved chan struct{} // signals that the time of the next task has changed
 
 	mu      gate.Mutex    // guards the fields below; held during the user's callbacks
 	serving bool          // whether runFor is running the cluster
 	cluster *Cluster      // nil after the Live has stopped
 	err     error         // the error that stopped the Live
-	stopped bool          // whether Stop was called; takes effect in leave
-	awaited time.Duration // the virtual time that drive waits for, or loop.Never
+	stopped bool          // Stop was called; the Live stops when it is next unlocked
+	awaited time.Duration // the virtual time of the next wake-up, or loop.Never
 	changed chan struct{} // closed and replaced whenever the cluster may have changed
 }
 
@@ -196,8 +196,8 @@ func (l *Live) Wait(ctx context.Context, condition func(*Cluster) bool) error {
 	}
 }
 
-// poll evaluates the condition and unlocks the Live. It returns a channel that is closed at the
-// next change. If the wait is over, it returns a nil channel and the result of Wait.
+// poll evaluates Wait's condition once and unlocks the Live. If Wait must keep waiting, poll
+// returns a channel that is closed at the next change. Otherwise it returns nil and Wait's result.
 func (l *Live) poll(condition func(*Cluster) bool) (changed <-chan struct{}, err error) {
 	defer l.leave()
 	if err := l.present(); err != nil {
@@ -267,8 +267,8 @@ func (l *Live) present() error {
 	return l.err
 }
 
-// catchUp advances the cluster to the clock's current time. It notifies drive if the time of the
-// next task has changed.
+// catchUp advances the cluster to the clock's current time. It wakes the background goroutine if
+// the time of the next task has changed.
 func (l *Live) catchUp() {
 	if l.err != nil {
 		return
@@ -356,7 +356,7 @@ func (l *Live) drive() {
 	}
 }
 
-// serve locks the Live and calls catchUp.
+// serve locks the Live and advances the cluster to the clock's current time.
 func (l *Live) serve() {
 	l.mu.Lock()
 	defer l.leave()

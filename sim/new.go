@@ -147,7 +147,7 @@ func (c *Cluster) startWorkloadControllers(imports *store.Imports) {
 }
 
 // startNodeComponents starts the scheduler, the kubelets and the node lifecycle controller. The
-// scheduler must come first, because it places each bound pod on its node for the others.
+// scheduler must come first, because the other two rely on it to record each bound pod's node.
 func (c *Cluster) startNodeComponents(numbering *store.Numbering) {
 	cfg, pods := &c.cfg, &c.store.Pods
 	client, source := c.connect(ComponentScheduler, events.Series)
@@ -207,7 +207,7 @@ func (c *Cluster) connect(who Component, style events.Style) (*apiserver.Client,
 	return client, c.events.Source(client, style)
 }
 
-// view returns a controller's view of the store.
+// view returns a controller's cache of the store, which lags by its Config.WatchLag.
 func (c *Cluster) view(who Component) store.View { return c.store.View(c.cfg.WatchLag[who]) }
 
 // canLag lists the components that support [Config.WatchLag].

@@ -43,8 +43,8 @@ type Node struct {
 // valid. The field paths in the errors refer to the fields of [Node].
 func (n Node) Validate() []*jobsim.FieldError { return nodes.Spec(n).Validate() }
 
-// validateNodes returns the errors in a list of nodes that are to be added to the existing ones,
-// which may be nil. The errors refer to the list by the given path.
+// validateNodes validates a list of nodes that are to be added to existing, which may be nil. path
+// is the list's field path in error messages.
 func validateNodes(path string, list []Node, existing *nodes.Registry) error {
 	var errs apiserver.Errors
 	seen := map[string]bool{}
@@ -61,10 +61,8 @@ func validateNodes(path string, list []Node, existing *nodes.Registry) error {
 	return errs.Err()
 }
 
-// changeNode is like change for a function that takes the named node.
-//
-// The callers notify the components in different orders. Those orders determine resource versions,
-// and must not change.
+// changeNode calls f with the named node, if the cluster may be changed now. Each caller notifies
+// the components in its own order. That order determines resource versions, so it must not change.
 func (c *Cluster) changeNode(name string, f func(*nodes.Node) error) error {
 	return c.change(func() error {
 		n := c.nodes.Find(name)

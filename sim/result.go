@@ -228,7 +228,7 @@ func (c *Cluster) whyJobController(r *store.Job) []reasonlog.Explanation {
 	return c.jobController.Why(r)
 }
 
-// deletionInProgress classifies the delete request that the API server is handling, if any.
+// deletionInProgress returns who sent the delete request that the API server is handling, if any.
 func (c *Cluster) deletionInProgress() results.Deletion {
 	switch Component(c.api.Deleter()) {
 	case ComponentCronJobController:

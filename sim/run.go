@@ -107,7 +107,7 @@ func (c *Cluster) Done() (bool, error) {
 	return c.isOver()
 }
 
-// isOver reports whether Run should return, and with which error.
+// isOver reports whether Run should stop, and returns the error that Run should return.
 func (c *Cluster) isOver() (bool, error) {
 	if c.planned == 0 {
 		if names := c.cronJobController.Endless(); len(names) > 0 {
@@ -123,7 +123,7 @@ func (c *Cluster) isOver() (bool, error) {
 	return c.guard.Broken() != nil, c.guard.Broken()
 }
 
-// onlyRepeats reports whether only endless retries are left.
+// onlyRepeats reports whether the only pending work is retries that will fail forever.
 func (c *Cluster) onlyRepeats() bool { return c.planned == 0 && c.loop.OnlyRepeats() }
 
 // JobFinished returns a condition for [Cluster.RunUntil] that is true when the named Job is

@@ -30,7 +30,7 @@ func (c *Cluster) measure() (objects, bytes int64) {
 	return objects, bytes
 }
 
-// withRetained yields a table's rows, followed by the removed rows that it retains.
+// withRetained yields a table's current objects, and then the removed objects that it still keeps.
 func withRetained[T any](t *store.Table[T]) iter.Seq[*store.Row[T]] {
 	return func(yield func(*store.Row[T]) bool) {
 		for r := range t.All("") {

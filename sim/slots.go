@@ -106,7 +106,7 @@ func (c *Cluster) AllSlots(d time.Duration) iter.Seq2[Slot, error] {
 	})
 }
 
-// slotsOf runs the cluster and yields the slots of the CronJobs that cronJobs returns.
+// slotsOf runs the cluster for d, and yields the CronJobs' scheduled times with their results.
 func (c *Cluster) slotsOf(d time.Duration, cronJobs func() ([]*store.CronJob, error)) iter.Seq2[Slot, error] {
 	return func(yield func(Slot, error) bool) {
 		err := c.followSlots(d, cronJobs, func(s slots.Slot) bool {

@@ -45,7 +45,7 @@ func (c *Cluster) At(t time.Duration, f func(*Cluster) error) {
 // not been called yet.
 func (c *Cluster) Planned() int { return c.orZero().planned }
 
-// scheduleSteps schedules each of the Config's Steps that happens with the cluster's seed.
+// scheduleSteps schedules Config.Steps. The seed decides whether a step with a Chance happens.
 func (c *Cluster) scheduleSteps() {
 	for i, s := range c.cfg.Steps {
 		r := workload.Rand(random.New(c.cfg.Seed).Name("step").Number(int64(i)).Source())
@@ -55,7 +55,7 @@ func (c *Cluster) scheduleSteps() {
 	}
 }
 
-// validatePlans returns the errors in Quotas and Steps.
+// validatePlans returns the errors in Config.Quotas and Config.Steps.
 func (cfg Config) validatePlans() error {
 	var errs apiserver.Errors
 	for i, q := range cfg.Quotas {

@@ -106,7 +106,7 @@ func IsBound(err error) bool {
 	return errors.As(err, &bound) || errors.As(err, &idle)
 }
 
-// still formats the lines that Cluster.going returns as the end of an error message.
+// still formats a list of unfinished objects as the suffix of an error message.
 func still(going []string) string {
 	if len(going) == 0 {
 		return ""
@@ -114,10 +114,10 @@ func still(going []string) string {
 	return "; still going on:\n  " + strings.Join(going, "\n  ")
 }
 
-// maxGoing limits the lists in a BoundError and an IdleError.
+// maxGoing is the most unfinished objects that a BoundError or an IdleError lists.
 const maxGoing = 10
 
-// going describes the CronJobs, the unfinished Jobs and the non-terminated pods.
+// going returns a line of text for each CronJob, unfinished Job and non-terminated pod.
 func (c *Cluster) going() []string {
 	var lines []string
 	more := 0

@@ -42,7 +42,6 @@ type WatchEvent struct {
 	Pod *pod.Pod `json:"-"`
 }
 
-// watchTypes maps each store.ChangeType to its WatchType.
 var watchTypes = [...]WatchType{store.Added: Added, store.Modified: Modified, store.Deleted: Deleted}
 
 // A watcher is a function that was passed to Watch or WatchEvents.
