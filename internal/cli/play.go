@@ -180,8 +180,8 @@ func (o *playOptions) mistakes(r *story.Result) error {
 	return errors.Join(errs...)
 }
 
-// say prints the result of a story and reports whether it failed. A difference that --rewrite
-// records does not count as a failure.
+// say prints the result of a story and reports whether it failed. With --rewrite, unexpected
+// output is saved in the story and does not count as a failure.
 func (o *playOptions) say(w io.Writer, r *story.Result) (failed bool) {
 	if o.print {
 		fmt.Fprintln(w, r.Story)

@@ -61,7 +61,7 @@ func (s *podSync) runAgain(inits []pod.ContainerStatus) bool {
 }
 
 // hidesSandbox reports whether the sandbox that is created after a reboot must be left out of the
-// status. That status would show a finished init container running again, which is not allowed.
+// status. Including it would show a finished init container running again, which is not allowed.
 func (s *podSync) hidesSandbox() bool {
 	return s.renewsSandbox() && s.inits > 0 && s.isWithheld(0, s.oldStatus(0))
 }

@@ -40,7 +40,8 @@ type plan struct {
 	culprit culprit
 	// of decides the outcome of each container run. If it is nil, every run succeeds.
 	of func(*step) runPlan
-	// failures estimates how many runs fail in a row, to detect an oversized simulation.
+	// failures estimates how many container runs fail in a row, to detect a simulation that would take
+	// too long.
 	failures int64
 }
 

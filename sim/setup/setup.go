@@ -60,8 +60,8 @@ type Cluster struct {
 	aims   []aim
 	// declaresNodes is set if a step adds or labels a node.
 	declaresNodes bool
-	// declared lists the objects, such as Secrets, in the document's "missing" list. created lists
-	// the objects that its "create" steps add.
+	// declared holds the objects, such as Secrets, that the document's "missing" field says do not
+	// exist in the cluster. created holds the objects that its "create" steps add.
 	declared, created []mention
 }
 

@@ -103,8 +103,8 @@ var returns = regexp.MustCompile(`(?m)\r+$`)
 
 func withoutReturns(text string) string { return returns.ReplaceAllString(text, "") }
 
-// withLineFeeds converts CRLF and CR line ends to LF. A lone CR ends a line only if no LF does,
-// because the recorded output of a container may contain CRs.
+// withLineFeeds converts CRLF and CR line ends to LF. If the text has LF line ends, a lone CR is
+// kept, because the recorded output of a container may contain CRs.
 func withLineFeeds(text string) string {
 	if !strings.Contains(strings.TrimRight(text, "\r\n"), "\n") {
 		return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)

@@ -57,8 +57,9 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 	return nil
 }
 
-// worstCase returns an activeDeadlineSeconds that no run can exceed, and the seconds to add for a
-// real kubelet. s.exact must not be nil. It returns false if package bounds finds no latest end.
+// worstCase returns an activeDeadlineSeconds that no run can exceed, and a margin to add to it for
+// a real kubelet's delays. ok is false if the Job's duration has no known upper bound. s.exact
+// must not be nil.
 func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
 	j, _ := s.onlyJob()
 	j = clone.Of(j)

@@ -145,7 +145,8 @@ func (d scriptDecoder) interval(o strict.Object, field string) time.Duration {
 	return max(0, length)
 }
 
-// observedRuns attaches the value of the observedRuns field to t, if the field is set.
+// observedRuns returns t annotated with the number of real runs that it was learned from, if the
+// document gives that number.
 func (d scriptDecoder) observedRuns(o strict.Object, t Task) Task {
 	v := o.Get("observedRuns")
 	if !v.Given() {

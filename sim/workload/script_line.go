@@ -261,8 +261,8 @@ func (p *lineParser) readCount() error {
 const maxChain = 100
 
 // coin parses a single outcome or a chain of random alternatives, such as "2% oomKilled else 1%
-// fail else succeed". Each probability is a fraction of all runs. left is the fraction that the
-// earlier alternatives have not taken, and depth is how many there were.
+// fail else succeed". Each probability is a fraction of all runs. left is the probability that
+// remains after the earlier alternatives, and depth is the number of those alternatives.
 func (p *lineParser) coin(left *big.Rat, depth int) (Task, error) {
 	if len(p.words) == 0 || p.words[0].quoted || !strings.ContainsRune("0123456789", rune(p.words[0].text[0])) {
 		return p.outcome()

@@ -140,7 +140,8 @@ func (p *parser) parts(inRange bool) ([]part, error) {
 	return parts, nil
 }
 
-// action takes what stands in braces; in quotes there may be braces, too.
+// action consumes an expression in braces and returns the text between them. A brace inside quotes
+// does not end the expression.
 func (p *parser) action() (string, error) {
 	var quote byte
 	for i := p.at + 1; i < len(p.text); i++ {

@@ -76,7 +76,8 @@ func (c *Collector) isBlocked(r store.AnyRow) bool {
 	return blocked
 }
 
-// result returns a request's error, or nil for NotFound. It records whether a retry may succeed.
+// result returns a request's error, or nil for NotFound. It sets c.mayRecover if a retry could
+// succeed.
 func (c *Collector) result(verb apiserver.Verb, kind *store.Kind, err error) error {
 	if err = apiserver.IgnoreNotFound(err); err != nil && !c.opts.Client.AlwaysFails(verb, kind) {
 		c.mayRecover = true

@@ -78,7 +78,8 @@ func nameOf(stream io.Reader) string {
 	return ""
 }
 
-// document is one value of a stream: a revision, an object, a list or the result of a run.
+// document is one top-level value of the input: a watch event, an object, a list or a saved
+// simulation.
 type document struct {
 	At     json.Number `json:"at"`
 	Type   string      `json:"type"`

@@ -12,9 +12,9 @@ import (
 // expectations holds the controller's writes for a Job that its cache does not show yet. A cache
 // without a lag shows every write immediately.
 type expectations struct {
-	// creations and deletions count the pod changes that the sync at time since still expects to
-	// see. Every observed creation or deletion is subtracted, even an unexpected one (upstream:
-	// ControllerExpectations).
+	// creations and deletions count the pod changes that the controller has requested but not yet
+	// seen; since is the time of the request. Every observed creation or deletion is subtracted, even
+	// an unexpected one (upstream: ControllerExpectations).
 	creations, deletions int
 	since                time.Duration
 	// releasing holds the pods whose tracking finalizer was removed (upstream:

@@ -15,7 +15,8 @@ import (
 
 const indexKey = job.CompletionIndexAnnotation
 
-// indexed holds the index-dependent fields that are derived from a pod's name.
+// indexed holds the fields of a pod that depend on its completion index. They are derived from the
+// pod's name.
 type indexed struct{ generateName, hostname, index string }
 
 func indexFieldsOf(name string) indexed {

@@ -147,8 +147,9 @@ func (s *Scheduler) schedule(r *store.Pod) {
 	delete(s.bindFailures, r)
 }
 
-// release retries unschedulable pods after a pod that could have taken node n was not bound. It
-// does nothing if pods can differ in size or priority, because all have then been retried already.
+// release offers node n to the unschedulable pods, because the pod that was retried for n was not
+// bound to it. If pods differ in size or priority, all of them were retried together, so release
+// does nothing.
 func (s *Scheduler) release(n *nodes.Node) {
 	if n != nil && !s.opts.Nodes.PodsDiffer() {
 		s.capacityFreed(n)

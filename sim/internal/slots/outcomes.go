@@ -113,8 +113,8 @@ func earlier(a, b time.Time) time.Time {
 	return b
 }
 
-// controllerStopped discards the outcome that the latest sync set for later scheduled times,
-// because the controller syncs again when it restarts.
+// controllerStopped discards the latest sync's prediction for later scheduled times, because the
+// controller decides again when it restarts.
 func (o *outcomes) controllerStopped(now time.Time) {
 	o.catchUp(now)
 	if !o.overridden {
