@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,9 +15,9 @@ import (
 type Instance struct {
 	work Workload
 	// rejects is set if the workload contains a [PodRejected]. rejecters are its custom workloads
-	// that may contain one.
+	// that may contain one, or nil. The pointer keeps Instance comparable.
 	rejects   bool
-	rejecters []rejecter
+	rejecters *[]rejecter
 
 	needsHistory bool
 }
@@ -45,7 +46,7 @@ func (i *Instance) NeedsHistory() bool { return i != nil && i.needsHistory }
 // makes an extra call of Run when a kubelet admits a pod. Otherwise a rejection takes effect only
 // when the pod's first container is about to start. A custom Workload can define the same method.
 func (i *Instance) MayReject() bool {
-	return i != nil && (i.rejects || slices.ContainsFunc(i.rejecters, rejecter.MayReject))
+	return i != nil && (i.rejects || i.rejecters != nil && slices.ContainsFunc(*i.rejecters, rejecter.MayReject))
 }
 
 // Run returns the outcome of a run that is about to start. The Outcome shares no mutable data
@@ -197,7 +198,8 @@ func (b *beginning) beginInside(w Workload, varies bool) Workload {
 // custom registers a user-defined workload if it has a MayReject method, and returns the workload.
 func (b *beginning) custom(w Workload) Workload {
 	if r, ok := w.(rejecter); ok {
-		b.rejecters = append(b.rejecters, r)
+		b.rejecters = cmp.Or(b.rejecters, new([]rejecter))
+		*b.rejecters = append(*b.rejecters, r)
 	}
 	return w
 }
