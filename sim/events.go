@@ -15,8 +15,8 @@ func (c *Cluster) Events(namespace string) []jobsim.Event {
 }
 
 // EventsOn is like [Cluster.Events], but returns only the events about the named object. It
-// includes events about earlier objects with the same kind and name. Its cost depends mainly on the
-// number of events that it returns.
+// includes events about earlier objects with the same kind and name. Each call scans all of the
+// cluster's events.
 func (c *Cluster) EventsOn(kind, namespace, name string) []jobsim.Event {
 	namespace = cmp.Or(namespace, DefaultNamespace)
 	return slices.Collect(c.EventsWhere(namespace, func(e *jobsim.Event) bool {

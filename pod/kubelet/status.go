@@ -14,7 +14,7 @@ func (s *podSync) updateStatus(next *pod.Status) bool {
 	switch {
 	case s.restart == restartGoesOn:
 		return false
-	case s.stoppedBefore && s.alive, s.isReplacing(), s.anew:
+	case s.stoppedBefore && s.alive, s.isReplacing(), s.probeRestart:
 		return s.reportProbes(next)
 	}
 	next.ObservedGeneration = s.pod.Generation

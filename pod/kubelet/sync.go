@@ -99,9 +99,9 @@ type podSync struct {
 	named         bool // a message in the decision contains the pod's name
 	// unhealthy is the next container to stop because of a failed probe, or nil if there is none.
 	unhealthy *failedProbe
-	// anew is true if a container that was killed for a failed probe restarts now, before any other
-	// action.
-	anew bool
+	// probeRestart is true if this sync first restarts a container that was killed for a failed
+	// probe.
+	probeRestart bool
 	// askedToRestart is true if a container's exit code matched a RestartAllContainers rule.
 	askedToRestart bool
 
@@ -123,8 +123,8 @@ func (s *podSync) findStage() {
 		s.eviction = nil // the pod failed before the eviction
 	}
 	s.stopping = s.deleted || s.terminal || s.overdue || s.eviction != nil || s.progress.over() || s.stopsPodForProbe()
-	s.anew = s.restartsAfterProbe()
-	if s.isReplacing() || s.anew {
+	s.probeRestart = s.restartsAfterProbe()
+	if s.isReplacing() || s.probeRestart {
 		s.deleted, s.overdue, s.eviction, s.stopping = false, false, nil, false
 	}
 	s.restart = s.findRestart()
@@ -190,8 +190,8 @@ func (s *podSync) act() {
 		case s.stopping:
 			s.stop(i)
 		case s.awaitsVolumes:
-		case s.anew && !(s.run(i).Replacing && s.isReplaced(i)):
-		case s.unhealthy != nil && !s.anew:
+		case s.probeRestart && !(s.run(i).Replacing && s.isReplaced(i)):
+		case s.unhealthy != nil && !s.probeRestart:
 			// The kubelet does nothing else until that container has stopped.
 		case s.due(i) && s.mustShowEnd(i, old):
 			s.wake(whenStored)
@@ -202,7 +202,7 @@ func (s *podSync) act() {
 	switch {
 	case s.isRestartingAll():
 		s.restartAll()
-	case s.unhealthy != nil && !s.stopping && !s.anew:
+	case s.unhealthy != nil && !s.stopping && !s.probeRestart:
 		s.replace()
 	}
 }

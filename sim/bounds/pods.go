@@ -48,8 +48,8 @@ type pods struct {
 	stop time.Duration
 }
 
-// newPods computes a pod's possible durations and outcomes from those of its containers. runs has
-// either one Extent for all containers or one per container.
+// newPods computes how long a pod can run and how it can end. The runs argument describes the
+// containers, with either one Extent for all of them or one for each.
 func newPods(spec *pod.Spec, runs []workload.Extent) (*pods, error) {
 	p := &pods{}
 	for i := range spec.InitContainers {

@@ -54,7 +54,7 @@ func (d deriver) typeOf(t reflect.Type) *knownType {
 }
 
 // addFields adds the JSON fields of struct t, including those of embedded structs, to the schema k.
-// path names the embedded structs that enclose t.
+// If t is itself embedded, path holds the dotted Go field names that lead to it.
 func (d deriver) addFields(k *knownType, t reflect.Type, path string) {
 	for f := range t.Fields() {
 		name, inlined := field.NameInJSON(f)

@@ -60,13 +60,13 @@ func SuccessPolicyRule(message string) (i int, ok bool) {
 	return i, err == nil
 }
 
-// admissionRefusal returns the API server's error from the message of a controller's FailedCreate
-// event, and whether admission refused the object.
-func admissionRefusal(message string) (err string, refused bool) {
+// creationError returns the API server's error from the message of a controller's FailedCreate
+// event.
+func creationError(message string) string {
 	if _, after, ok := strings.Cut(message, ": "); ok && strings.HasPrefix(message, "Error creating") {
-		message = after
+		return after
 	}
-	return message, strings.Contains(message, " is forbidden: ")
+	return message
 }
 
 // reasonOfTermination returns the status reason that goes with the message of a kubelet's

@@ -163,7 +163,7 @@ func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 	}
 	for _, e := range events {
 		if e.Reason == "FailedCreate" && !e.LastTimestamp.Before(changed) {
-			message, _ := admissionRefusal(e.Message)
+			message := creationError(e.Message)
 			since := history.Earlier(s.Refusal.Since, history.Later(changed, e.FirstTimestamp))
 			s.Refusal = Finding{Cause: Cause{Kind: FailedCreate, Reason: e.Reason, Message: message}, Since: since}
 		}
