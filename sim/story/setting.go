@@ -1,15 +1,12 @@
 package story
 
 import (
-	"errors"
 	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/load"
-	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // setting is the configuration from which a session creates its clusters.
@@ -63,27 +60,6 @@ func (s *Session) newCluster(c *call) (string, error) {
 	}
 	s.setting, s.work, s.cluster = to, work{assumed: s.work.assumed, fallback: s.work.fallback}, nil
 	return "", nil
-}
-
-// CurrentDefaults is the command that makes a [Session] treat its input as every other part of
-// jobsim does; see [load.Input.Prepare]. Without it, a container that no rule matches succeeds
-// whatever its command says, as stories from earlier releases expect.
-const CurrentDefaults = "defaults v2"
-
-// selectDefaults implements "defaults v2", which selects the newer defaults for simulations.
-func (s *Session) selectDefaults(c *call) (string, error) {
-	if version := c.word("v2"); version != "v2" && version != "" {
-		c.fail("Unsupported value: %q: supported values: v2", version)
-	}
-	if err := c.end(); err != nil {
-		return "", err
-	}
-	if s.cluster != nil {
-		return "", errors.New("defaults must come before every command that uses the cluster")
-	}
-	var err error
-	s.work.fallback, err = workload.Start((&load.Input{}).Config(sim.Config{}).Workload)
-	return "", err
 }
 
 // newSeed implements the "seed" command, which starts over with the same settings and a new random

@@ -82,7 +82,7 @@ func (w *work) assume(a workload.Attempt) {
 }
 
 // Lasts reports whether a container's outcome will repeat until the next "do" command; see
-// [workload.Lasting]. Without "defaults v2", it is true only for containers that cannot start.
+// [workload.Lasting]. Without a "defaults" command, it is true only for containers that cannot start.
 func (w *work) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	if r := w.waits[containerOf(a)]; r != nil || w.fallback == nil {
 		return r != nil && r.Lasts(a, o)

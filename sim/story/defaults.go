@@ -1,0 +1,46 @@
+package story
+
+import (
+	"errors"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// DefaultsV3 is the command that makes a [Session] treat its input as every other part of jobsim
+// does; see [load.Input.Prepare]. Without a "defaults" command, a container that no rule matches
+// succeeds whatever its command says, as stories from the first releases expect.
+const DefaultsV3 = "defaults v3"
+
+// CurrentDefaults is like [DefaultsV3], but keeps the earlier rules for sidecars, pod affinity,
+// commands and endless retries.
+//
+// Deprecated: Use DefaultsV3.
+const CurrentDefaults = "defaults v2"
+
+// selectDefaults implements the "defaults" command.
+func (s *Session) selectDefaults(c *call) (string, error) {
+	version := c.word("v2 or v3")
+	if version != "v2" && version != "v3" && version != "" {
+		c.fail("Unsupported value: %q: supported values: v2, v3", version)
+	}
+	if err := c.end(); err != nil {
+		return "", err
+	}
+	if s.cluster != nil {
+		return "", errors.New("defaults must come before every command that uses the cluster")
+	}
+	s.v3 = version == "v3"
+	var err error
+	s.work.fallback, err = workload.Start(s.unmatchedWork())
+	return "", err
+}
+
+// unmatchedWork returns the workload of containers that no rule matches, after a "defaults" command.
+func (s *Session) unmatchedWork() workload.Workload {
+	if s.v3 {
+		return (&load.Input{}).Config(sim.Config{}).Workload
+	}
+	return &workload.Script{Else: workload.FromCommand().Else(workload.Outcome{After: workload.DefaultRunTime, Assumed: true})}
+}
