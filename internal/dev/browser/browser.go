@@ -3,6 +3,6 @@
 //
 //	cd internal/dev/browser && go test ./...
 //
-// Without Chromium the test is skipped. SCREENSHOTS=DIR keeps pictures of the pages, in
-// the light and the dark theme and in a narrow window.
+// Without Chromium the test is skipped, or fails if CI is set.
+// SCREENSHOTS=DIR keeps pictures of the pages, in the light and the dark theme and in a narrow window.
 package browser

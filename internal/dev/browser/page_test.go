@@ -27,7 +27,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// chromium is the path of the browser, or the test is skipped.
+// chromium returns the path of the browser. If there is none, the test is skipped, or fails if CI is set.
 func chromium(t *testing.T) string {
 	t.Helper()
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
@@ -35,6 +35,7 @@ func chromium(t *testing.T) string {
 			return path
 		}
 	}
+	require.Empty(t, os.Getenv("CI"), "CI is set, but Chromium is not installed: apt-get install chromium")
 	t.Skip("there is no Chromium here: apt-get install chromium")
 	return ""
 }
