@@ -131,7 +131,7 @@ func TestPlayground(t *testing.T) {
 	}{
 		{"edit and share", testEditAndShare}, {"examples", testExamples}, {"assumptions", testAssumptions},
 		{"invalid input", testInvalidInput}, {"huge Job", testHugeJob}, {"odds", testOdds},
-		{"markup", testMarkup}, {"themes and widths", testThemesAndWidths},
+		{"markup", testMarkup}, {"released links", testReleasedLinks}, {"themes and widths", testThemesAndWidths},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			p := playground{t, tab, address, program}
@@ -271,6 +271,18 @@ func testOdds(p playground) {
 	p.replace("manifest", "Limit: 2", "Limit: 3")
 	p.wait()
 	assert.Empty(p, p.text("odds"), "outdated odds are not shown")
+}
+
+// testReleasedLinks opens links that commit 5cc6463d wrote. Never edit testdata/links.txt: each line
+// has a link and the first sentence that the release showed for it.
+func testReleasedLinks(p playground) {
+	text, err := os.ReadFile("testdata/links.txt")
+	require.NoError(p, err)
+	for line := range strings.Lines(string(text)) {
+		link, want, _ := strings.Cut(strings.TrimSpace(line), " ")
+		p.open(p.address + link)
+		assert.Contains(p, p.text("explanation"), want, link)
+	}
 }
 
 // testMarkup checks that markup in a link is displayed as text.

@@ -14,7 +14,7 @@ import (
 )
 
 // lastRelease is the commit whose API must keep working.
-const lastRelease = "5e05c35a7caf59c283c909041e87a81e5e500029"
+const lastRelease = "5cc6463deaa81bd97759760da73e924c118555fb"
 
 // usedByKube are the internal packages that released versions of sim/kube import. A user may
 // upgrade the root module alone, so they must stay compatible too.
@@ -67,15 +67,11 @@ func api(t *testing.T, dir, module string) *apidiff.Module {
 	return m
 }
 
-// movedBehindAlias is what apidiff reports for a type that moved and left an alias, although every
-// program still compiles. TestAPIErrorKeepsItsShape in package sim checks that type instead.
-const movedBehindAlias = "./sim.APIError: changed from APIError to " + root + "/sim/internal/apiserver.Error"
-
 // breaks lists the incompatible changes between two versions of a module.
 func breaks(released, today *apidiff.Module) []string {
 	var messages []string
 	for _, change := range apidiff.ModuleChanges(released, today).Changes {
-		if !change.Compatible && change.Message != movedBehindAlias {
+		if !change.Compatible {
 			messages = append(messages, change.Message)
 		}
 	}
