@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"os"
 	"strings"
 	"testing"
@@ -9,7 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// releasedFlags uses every flag of commit 5e05c35a. Add lines for later flags; never edit one.
+// releasedFlags uses every flag of commit 5cc6463d but --exit-with-stdin, which has its own test.
+// Add lines for later flags; never edit one.
 var releasedFlags = []string{
 	"--help",
 	"-h",
@@ -44,5 +46,30 @@ spec:
 	for _, args := range releasedFlags {
 		status, output := runCanceled(t, strings.Fields(args)...)
 		assert.Zero(t, status, "%s: %s", args, output)
+	}
+}
+
+// testdata/released.json holds requests to the control routes and the answers of commit 5cc6463d.
+// Never edit it. An answer may gain fields, and jobsim's own sentences may change.
+func TestReleasedRoutesGiveTheSameJSON(t *testing.T) {
+	var exchanges []struct {
+		Request, Body string
+		Code          int
+		Answer        map[string]json.RawMessage
+	}
+	require.NoError(t, json.Unmarshal([]byte(contents(t, "testdata/released.json")), &exchanges))
+	require.NotEmpty(t, exchanges)
+	p := serve(t)
+	for _, e := range exchanges {
+		code, text := p.send(t.Context(), e.Request, e.Body)
+		require.Equal(t, e.Code, code, "%s: %s", e.Request, text)
+		var answer map[string]json.RawMessage
+		require.NoError(t, json.Unmarshal([]byte(text), &answer))
+		for field, want := range e.Answer {
+			require.Contains(t, answer, field, e.Request)
+			if field != "explanation" && field != "message" {
+				assert.JSONEq(t, string(want), string(answer[field]), "%s: %s", e.Request, field)
+			}
+		}
 	}
 }
