@@ -194,9 +194,10 @@ func (w *attempts) sample(a workload.Attempt, j *exportedJob, elapsed time.Durat
 	}
 }
 
-// MayReject reports whether the user's workload may reject a pod; see
-// [workload.Instance.MayReject].
-func (w attempts) MayReject() bool { return w.given.MayReject() }
+// Wrapped lets package workload forward the optional methods.
+func (w *attempts) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
+	return []*workload.Instance{w.given}, true
+}
 
 // Lasts implements [workload.Lasting], so that the cluster recognizes endless retries.
 func (w *attempts) Lasts(a workload.Attempt, o workload.Outcome) bool {

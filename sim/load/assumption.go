@@ -105,7 +105,7 @@ func (r *Run) Reporting(report func(Assumption)) sim.Config {
 	if err != nil || report == nil { // sim.New reports the error
 		return cfg
 	}
-	w := &reporting{Instance: work, report: report, reported: map[[2]string]bool{}}
+	w := &reporting{work: work, report: report, reported: map[[2]string]bool{}}
 	for _, o := range r.Objects {
 		if m := o.GetObjectMeta(); m.Name == "" {
 			w.prefixes = append(w.prefixes, m.GenerateName)
@@ -121,14 +121,19 @@ func (r *Run) Reporting(report func(Assumption)) sim.Config {
 // reporting wraps a workload and reports the container runs whose outcome was assumed because no
 // rule matched.
 type reporting struct {
-	*workload.Instance
+	work     *workload.Instance
 	report   func(Assumption)
 	reported map[[2]string]bool
 	prefixes []string // the generateName prefixes of the input's objects
 }
 
+// Wrapped lets package workload forward the optional methods.
+func (w *reporting) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
+	return []*workload.Instance{w.work}, false
+}
+
 func (w *reporting) Run(a workload.Attempt) workload.Outcome {
-	o := w.Instance.Run(a)
+	o := w.work.Run(a)
 	if !o.Assumed {
 		return o
 	}

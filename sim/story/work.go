@@ -99,18 +99,12 @@ func (w *work) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	return w.fallback.Lasts(a, o)
 }
 
-// MayReject reports whether a rule may reject a pod; see [workload.Instance.MayReject].
-func (w *work) MayReject() bool {
-	return slices.ContainsFunc(w.rules, func(r *rule) bool { return r.MayReject() })
-}
-
-// Unused returns the scripted container outcomes that no container run used.
-func (w *work) Unused() []string {
-	var lines []string
+// Wrapped lets package workload forward the optional methods.
+func (w *work) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
 	for _, r := range w.rules {
-		lines = append(lines, r.Instance.Unused()...)
+		inner = append(inner, r.Instance)
 	}
-	return lines
+	return append(inner, w.fallback), false
 }
 
 // add inserts a rule with the highest priority. A rule for all containers replaces all existing

@@ -78,18 +78,10 @@ func (f failingWorkload) Begin() workload.Workload {
 	return failingWorkload{f.p, begun}
 }
 
-// Unused returns the parts of the wrapped workload that no container run has reached.
-func (f failingWorkload) Unused() []string {
-	if i, ok := f.w.(*workload.Instance); ok {
-		return i.Unused()
-	}
-	return nil
-}
-
-// MayReject reports whether the wrapped workload may reject a pod.
-func (f failingWorkload) MayReject() bool {
+// Wrapped lets package workload forward the optional methods.
+func (f failingWorkload) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
 	i, _ := f.w.(*workload.Instance)
-	return i.MayReject()
+	return []*workload.Instance{i}, true
 }
 
 // Lasts reports whether a container that hangs or cannot start will do so on every retry.

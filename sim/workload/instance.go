@@ -17,12 +17,18 @@ type Instance struct {
 	// rejects is set if the workload contains a [PodRejected]. rejecters are its custom workloads
 	// that may contain one, or nil. The pointer keeps Instance comparable.
 	rejects   bool
-	rejecters *[]rejecter
+	rejecters *[]Workload
 
 	needsHistory bool
 }
 
-type rejecter interface{ MayReject() bool }
+// A wrapper is a custom workload of this module that runs other workloads. This package asks the
+// wrapped Instances for their optional methods, so a wrapper need not forward any.
+type wrapper interface {
+	// Wrapped returns the Instances, which may be nil, in the order in which their rules are tried.
+	// changesOutcomes is false if Run returns the outcome of the first Instance that has a rule.
+	Wrapped() (inner []*Instance, changesOutcomes bool)
+}
 
 // Start returns a new Instance of w, or of [Default] if w is nil. A WorkQueue that appears in
 // several places in w remains a single queue. The error lists every invalid part of w.
@@ -46,8 +52,19 @@ func (i *Instance) NeedsHistory() bool { return i != nil && i.needsHistory }
 // makes an extra call of Run when a kubelet admits a pod. Otherwise a rejection takes effect only
 // when the pod's first container is about to start. A custom Workload can define the same method.
 func (i *Instance) MayReject() bool {
-	return i != nil && (i.rejects || i.rejecters != nil && slices.ContainsFunc(*i.rejecters, rejecter.MayReject))
+	return i != nil && (i.rejects || i.rejecters != nil && slices.ContainsFunc(*i.rejecters, mayReject))
 }
+
+// mayReject reports whether a custom workload is known to contain a [PodRejected].
+func mayReject(w Workload) bool {
+	if w, ok := w.(wrapper); ok {
+		inner, _ := w.Wrapped()
+		return slices.ContainsFunc(inner, (*Instance).MayReject)
+	}
+	return w.(rejecter).MayReject()
+}
+
+type rejecter interface{ MayReject() bool }
 
 // Run returns the outcome of a run that is about to start. The Outcome shares no mutable data
 // with the workload. If the outcome is invalid, its Err is set.
@@ -195,11 +212,12 @@ func (b *beginning) beginInside(w Workload, varies bool) Workload {
 	return begun
 }
 
-// custom registers a user-defined workload if it has a MayReject method, and returns the workload.
+// custom registers a user-defined workload if it can say whether it rejects pods, and returns the workload.
 func (b *beginning) custom(w Workload) Workload {
-	if r, ok := w.(rejecter); ok {
-		b.rejecters = cmp.Or(b.rejecters, new([]rejecter))
-		*b.rejecters = append(*b.rejecters, r)
+	switch w.(type) {
+	case wrapper, rejecter:
+		b.rejecters = cmp.Or(b.rejecters, new([]Workload))
+		*b.rejecters = append(*b.rejecters, w)
 	}
 	return w
 }
@@ -246,6 +264,11 @@ func collectUnused(path string, w Workload, lines *[]string) {
 	case composite:
 		for _, p := range w.parts() {
 			collectUnusedPart(path, p, lines)
+		}
+	case wrapper:
+		inner, _ := w.Wrapped()
+		for _, i := range inner {
+			collectUnused(path, i, lines)
 		}
 	case interface{ Unused() []string }:
 		for _, line := range w.Unused() {

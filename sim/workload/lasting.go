@@ -48,6 +48,9 @@ func lasts(w Workload, a Attempt, o Outcome, counts unit) bool {
 		return stays && i >= 0 && w.renumber(&a) == nil && lasts(w.list[i].work, a, o, counts)
 	case Lasting:
 		return w.Lasts(a, o)
+	case wrapper:
+		inner, changesOutcomes := w.Wrapped()
+		return !changesOutcomes && len(inner) == 1 && inner[0].Lasts(a, o)
 	}
 	return false
 }

@@ -158,6 +158,11 @@ type replaceable struct {
 
 func (w *replaceable) Run(a workload.Attempt) workload.Outcome { return w.current.Run(a) }
 
+// Wrapped lets package workload forward the optional methods.
+func (w *replaceable) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
+	return []*workload.Instance{w.current}, false
+}
+
 // Lasts implements [workload.Lasting]. An outcome of an earlier workload says nothing about retries.
 func (w *replaceable) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	return a.Start.After(w.replaced) && w.current.Lasts(a, o)

@@ -115,6 +115,10 @@ func TestServerAgreesWithPrepare(t *testing.T) {
 		},
 		"arm64":               {containers: arm64, want: "CompletionsReached"},
 		"arm64, listed nodes": {containers: arm64, cluster: "nodes: [{name: east}]", want: "Running after 24h0m0s with 1 pods"},
+		"rejected before its volume is mounted": {
+			spec: "backoffLimit: 2,", containers: `{name: main, image: app, volumeMounts: [{name: v, mountPath: /v}]}], volumes: [{name: v, secret: {secretName: db}}`,
+			do: `podRejected OutOfcpu "no cpu"`, cluster: "missing: [secret/db]", want: "BackoffLimitExceeded after 31s with 3 pods",
+		},
 		"lost node": {
 			containers: opaque, do: "succeed after 20m", want: "with 2 pods",
 			cluster: "nodes: [{name: east}, {name: west}]\nsteps: [{at: 1m, loseNode: east}, {at: 10m, recoverNode: east}]",
