@@ -171,6 +171,7 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering) {
 			}
 			c.results.ContainerExited(r, container, run)
 		},
+		OnSuccess:  c.results.WorkSucceeded,
 		OnPressure: nodeChanged,
 	})
 

@@ -190,6 +190,25 @@ func (c *Cluster) Result(namespace, name string) Result {
 	return result
 }
 
+// SurplusSuccesses returns how many more times the named Job's work has succeeded than the Job
+// needed. For example, it is 1 if a pod on a lost node and its replacement both ran to the end.
+//
+// A pod's work succeeds when all its regular containers have run to exit code 0, even if the Job
+// counts the pod as failed. A container that SIGTERM cuts short has not done its work, whatever its
+// exit code. An Indexed Job needs one success for each index. Any other Job needs as many as its
+// completions or, if that field is not set, its highest parallelism.
+//
+// known is false if [Config.RecordRuns] is not set, if the Job had started before it was imported,
+// or if there is no such Job. A deleted Job is known while the cluster retains it; see
+// [Config.KeepRemoved].
+func (c *Cluster) SurplusSuccesses(namespace, name string) (n int, known bool) {
+	row := c.orZero().store.Jobs.FindRetained(namespace, name)
+	if row == nil {
+		return 0, false
+	}
+	return c.results.SurplusSuccesses(row)
+}
+
 // Explain returns an explanation of every CronJob and Job, separated by blank lines. It includes
 // deleted Jobs that the cluster still retains. Each Job is explained as in [Result.String]. If
 // [Config.RecordRuns] is set, the Jobs of a CronJob are not explained one by one, but summarized as

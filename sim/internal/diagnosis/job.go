@@ -1,6 +1,8 @@
 package diagnosis
 
 import (
+	"math"
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -102,7 +104,10 @@ func Overlaps(j *history.Job, pods []*history.Pod) (list []Overlap) {
 // LimitReached returns the failures or the restarts that the Job controller counted against the
 // backoffLimit, if that ended the Job.
 func LimitReached(j *history.Job) (failures, restarts int) {
-	for _, r := range j.Why {
+	if c := Decision(j); c == nil || c.Reason != job.ReasonBackoffLimitExceeded {
+		return 0, 0
+	}
+	for _, r := range slices.Backward(j.Why) { // an earlier sync may have failed to store its decision
 		switch {
 		case r.Rule().Name != "spec.backoffLimit":
 		case r.Args[2] == jobsim.NameArg(pod.RestartOnFailure):
@@ -112,6 +117,33 @@ func LimitReached(j *history.Job) (failures, restarts int) {
 		}
 	}
 	return 0, 0
+}
+
+// Deciders returns how many of the pods that ended last were enough to decide the outcome of a Job
+// that then had the given spec. failed is how many of those pods failed. It returns a number below 1
+// if those pods did not decide the outcome, or if the decision had to wait for every pod.
+func Deciders(j *history.Job, spec *job.Spec, failed int) int {
+	c, excess := Decision(j), -1 // excess counts the failures after the deciding one
+	switch c.Reason {
+	case job.ReasonBackoffLimitExceeded:
+		failures, _ := LimitReached(j)
+		excess = failures - int(field.ValueOr(spec.BackoffLimit, 0)) - 1
+	case job.ReasonMaxFailedIndexesExceeded:
+		indexes, _ := job.ParseIndexes(field.ValueOr(c.Job.Status.FailedIndexes, ""))
+		excess = indexes.Count() - int(field.ValueOr(spec.MaxFailedIndexes, math.MaxInt32)) - 1
+	case job.ReasonPodFailurePolicy:
+		excess = failed - 1
+	case job.ReasonSuccessPolicy:
+		if i, ok := SuccessPolicyRule(c.Message); ok && spec.SuccessPolicy != nil && i >= 0 && i < len(spec.SuccessPolicy.Rules) {
+			rule := spec.SuccessPolicy.Rules[i]
+			indexes, _ := job.ParseIndexes(field.ValueOr(rule.SucceededIndexes, ""))
+			return int(field.ValueOr(rule.SucceededCount, int32(indexes.Count())))
+		}
+	}
+	if excess < 0 {
+		return 0
+	}
+	return failed - excess
 }
 
 // A PolicyMatch says which rule of a podFailurePolicy applies to a failed pod, and why.

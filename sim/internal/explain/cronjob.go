@@ -19,6 +19,8 @@ type Summary struct {
 	// Edit is kept up to date by the caller. DueByEdit counts the Jobs whose slots it made due.
 	Edit      diagnosis.ScheduleEdit
 	DueByEdit int
+	// Repeaters is kept up to date by the caller. It counts the Jobs with surplus successes.
+	Repeaters int
 
 	groups []group
 }
@@ -48,7 +50,9 @@ func (s *Summary) Add(e Explanation) {
 }
 
 // Clone returns a copy to which Jobs can be added independently.
-func (s *Summary) Clone() *Summary { return &Summary{s.Edit, s.DueByEdit, slices.Clone(s.groups)} }
+func (s *Summary) Clone() *Summary {
+	return &Summary{s.Edit, s.DueByEdit, s.Repeaters, slices.Clone(s.groups)}
+}
 
 // Lines explains the CronJob and its Jobs. why are the reasons of its controller; partial is set if
 // some of them are missing. refused is the error of the latest Job that admission refused, if any.
@@ -73,6 +77,9 @@ func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, r
 	}
 	if s.DueByEdit > 0 {
 		lines = append(lines, sentence("An edit of the schedule made %s in the past due. How late such a Job starts depends on the controller's next sync", pick(s.DueByEdit, "a time", legible.Count(s.DueByEdit, "time"))))
+	}
+	if s.Repeaters > 0 {
+		lines = append(lines, sentence("In %s, more pods ran to exit code 0 than were needed, so work was done more than once", legible.Count(s.Repeaters, "Job")))
 	}
 	if refused != "" {
 		lines = append(lines, sentence("The API server refused to create a Job: %s", trimmed(refused)))

@@ -122,6 +122,9 @@ func (w *writer) write() {
 	w.sayObstacles()
 	w.sayReleaseFailures()
 	w.sayDecision()
+	w.sayLockstep()
+	w.saySlowStops()
+	w.sayLateEdit()
 	switch w.Outcome {
 	case history.Succeeded:
 		w.sayLastRun()
@@ -231,7 +234,7 @@ func (w *writer) endedPods() tally {
 
 func (w *writer) sayRestarts() {
 	_, restarts := diagnosis.LimitReached(&w.Job)
-	limit := int(field.ValueOr(w.Job.Spec.BackoffLimit, 0))
+	limit := int(field.ValueOr(w.decided().Spec.BackoffLimit, 0))
 	isLimit := restarts > 0 && len(w.counted.restarts) == 1 && w.counted.restarts.total() == limit
 	others := w.each(w.counted.restarts, 2, func(e *entry) {
 		text := e.text + " and was restarted " + times(e.count)
@@ -293,7 +296,7 @@ func (w *writer) sayWaits() {
 
 // sayDecision adds sentences about the limit or rule that ended the Job, and the pods deleted then.
 func (w *writer) sayDecision() {
-	spec, status := &w.Job.Spec, &w.Job.Status
+	spec, status := &w.decided().Spec, &w.decided().Status
 	if failed := field.ValueOr(status.FailedIndexes, ""); failed != "" {
 		text := fmt.Sprintf("%s failed for good (backoffLimitPerIndex: %d)", indexes(failed), field.ValueOr(spec.BackoffLimitPerIndex, 0))
 		if c := w.decision(); c != nil && c.Reason == job.ReasonMaxFailedIndexesExceeded {
@@ -312,7 +315,7 @@ func (w *writer) sayDecision() {
 			w.say("With %s, the Job exceeded its backoffLimit of %d", legible.Count(failures, "failed pod"), field.ValueOr(spec.BackoffLimit, 0))
 		}
 	case job.ReasonDeadlineExceeded:
-		w.sayDeadline(c.At)
+		w.sayDeadline(c.Job, c.At)
 		w.sayStates(w.endedPods(), "At the deadline ", "was", "were")
 	case job.ReasonPodFailurePolicy:
 		if !slices.ContainsFunc(w.counted.failures, func(e entry) bool { return e.failsJob }) {
@@ -343,7 +346,7 @@ func (w *writer) saySuccessPolicy(c *history.Condition) {
 	if n := policy.Rules[i].SucceededCount; n != nil {
 		fields = append(fields, fmt.Sprintf("succeededCount: %d", *n))
 	}
-	w.say("%s succeeded, which meets rule %d of the successPolicy (%s)", indexes(w.Job.Status.CompletedIndexes), i, strings.Join(fields, ", "))
+	w.say("%s succeeded, which meets rule %d of the successPolicy (%s)", indexes(c.Job.Status.CompletedIndexes), i, strings.Join(fields, ", "))
 }
 
 // activities holds the phrases that complete "The time was spent ...".
@@ -362,9 +365,10 @@ var activities = map[history.Activity]string{
 }
 
 // sayDeadline adds a sentence about how the Job spent its time until activeDeadlineSeconds passed.
-func (w *writer) sayDeadline(reached time.Time) {
-	seconds := field.ValueOr(w.Job.Spec.ActiveDeadlineSeconds, 0)
-	start := history.Later(field.ValueOr(w.Job.Status.StartTime, w.Job.Created), w.Job.Created)
+// j is the revision that reported the deadline.
+func (w *writer) sayDeadline(j *job.Job, reached time.Time) {
+	seconds := field.ValueOr(j.Spec.ActiveDeadlineSeconds, 0)
+	start := history.Later(field.ValueOr(j.Status.StartTime, w.Job.Created), w.Job.Created)
 	var phases []history.Phase
 	for _, p := range w.Pods {
 		phases = append(phases, p.Phases(w.now)...)
@@ -377,7 +381,7 @@ func (w *writer) sayDeadline(reached time.Time) {
 	}
 	shares := history.Divide(phases, start, reached)
 	text := fmt.Sprintf("The Job reached its activeDeadlineSeconds of %d", seconds)
-	completions, succeeded := field.ValueOr(w.Job.Spec.Completions, 1), w.Job.Status.Succeeded
+	completions, succeeded := field.ValueOr(j.Spec.Completions, 1), max(j.Status.Succeeded, w.Job.Status.Succeeded) // j may not count every success yet
 	if completions > 1 {
 		text += fmt.Sprintf(" with %d of %d completions", succeeded, completions)
 	}
@@ -390,7 +394,7 @@ func (w *writer) sayDeadline(reached time.Time) {
 		spent := legible.Each(shares, func(s history.Share) string { return activities[s.Activity] + " (" + duration(s.Time) + ")" })
 		w.say("%s. The time was spent %s", text, legible.List(spent))
 	}
-	if w.Job.Spec.Completions != nil && succeeded >= completions {
+	if j.Spec.Completions != nil && succeeded >= completions {
 		w.say("Its pods succeeded, but the Job controller saw that only after the deadline")
 	}
 }

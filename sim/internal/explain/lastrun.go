@@ -14,7 +14,6 @@ func (w *writer) sayLastRun() {
 	if !w.EnforcesLimit || w.Job.Spec.Template.Spec.RestartPolicy != pod.RestartOnFailure {
 		return
 	}
-	limit := field.ValueOr(w.Job.Spec.BackoffLimit, 0)
 	for _, p := range w.Pods {
 		_, restarted := restartsUntil(p, p.Ended)
 		if p.Status.Phase != pod.Succeeded || restarted.IsZero() || p.Ended.Sub(restarted) > time.Second {
@@ -27,7 +26,7 @@ func (w *writer) sayLastRun() {
 				restarts += n
 			}
 		}
-		if restarts >= limit {
+		if limit := field.ValueOr(w.Job.SpecAt(p.Ended).BackoffLimit, 0); restarts >= limit {
 			w.say("It completed only because the last run that its backoffLimit of %d allows took a second or less. "+
 				"A real run of more than a second would fail the Job, even if that run succeeded", limit)
 			w.Explanation.causes = append(w.Explanation.causes, "last run")

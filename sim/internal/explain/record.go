@@ -65,6 +65,10 @@ type Record struct {
 	// a suspension, and surplus counts its earlier deletions of unneeded pods.
 	withdrawnAt        time.Time
 	suspended, surplus int
+	// slowStops counts the pods that the Job waited for while they stopped.
+	slowStops tally
+	// lastEnded counts the latest pods that ended by themselves before the outcome was decided.
+	lastEnded batch
 	// assumed names the containers without a workload. They succeed after assumedTime.
 	assumed     []string
 	assumedTime time.Duration
@@ -139,6 +143,7 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p diagnosis.Pod, delete
 		counts := !h.Withdrawn && (old == nil || p.HasFinalizer(job.TrackingFinalizer))
 		if counts && r.decision() == nil {
 			r.countEnd(h, p, deleted)
+			r.lastEnded.add(h)
 		}
 		delete(r.deleted, p.UID)
 	}

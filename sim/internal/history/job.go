@@ -26,19 +26,22 @@ type Condition struct {
 	// At is when it became True, and Until when it became False again.
 	At, Until time.Time
 	job.Condition
+	// Job is the first revision in which the condition was True.
+	Job *job.Job
 }
 
 // Edit is a change of the spec.
 type Edit struct {
 	At   time.Time // when the change was stored
 	Text string    // such as "parallelism: 2 -> 5"
+	old  *job.Spec
 }
 
 // Observe implements [Object].
 func (f *Job) Observe(v Revision) {
 	j := v.Object.(*job.Job)
-	if text := edit(&f.Spec, &j.Spec); text != "" && v.Exact && !f.Created.IsZero() {
-		f.Edits = append(f.Edits, Edit{v.At, text})
+	if text := Changes(&f.Spec, &j.Spec); text != "" && v.Exact && !f.Created.IsZero() {
+		f.Edits = append(f.Edits, Edit{v.At, text, new(f.Spec)})
 	}
 	f.Common.Observe(v)
 	f.Spec, f.Status = j.Spec, j.Status
@@ -66,7 +69,7 @@ func (f *Job) observeCondition(v Revision, c *job.Condition) {
 	isTrue := latest >= 0 && f.Conditions[latest].Until.IsZero()
 	switch {
 	case c.Status == jobsim.ConditionTrue && !isTrue:
-		f.Conditions = append(f.Conditions, Condition{At: v.moment(c.LastTransitionTime), Condition: *c})
+		f.Conditions = append(f.Conditions, Condition{At: v.moment(c.LastTransitionTime), Condition: *c, Job: new(*v.Object.(*job.Job))})
 	case c.Status != jobsim.ConditionTrue && isTrue:
 		f.Conditions[latest].Until = v.moment(c.LastTransitionTime)
 	}
@@ -82,6 +85,16 @@ func (f *Job) Condition(types ...job.ConditionType) *Condition {
 		}
 	}
 	return nil
+}
+
+// SpecAt returns the spec that the Job had at the time t.
+func (f *Job) SpecAt(t time.Time) *job.Spec {
+	for _, e := range f.Edits {
+		if e.At.After(t) {
+			return e.old
+		}
+	}
+	return &f.Spec
 }
 
 // Over returns when the Job finished or, if it did not, when it was removed.
@@ -103,8 +116,8 @@ func (f *Job) Indexed() bool {
 	return f.Spec.CompletionMode != nil && *f.Spec.CompletionMode == job.Indexed
 }
 
-// edit describes the changes between two Job specs, or returns "" if there are none.
-func edit(old, spec *job.Spec) string {
+// Changes describes the changes between two Job specs, or returns "" if there are none.
+func Changes(old, spec *job.Spec) string {
 	var changes []string
 	note := func(name string, old, now any) {
 		if a, b := fmt.Sprint(old), fmt.Sprint(now); a != b {
@@ -114,6 +127,7 @@ func edit(old, spec *job.Spec) string {
 	note("parallelism", number(old.Parallelism), number(spec.Parallelism))
 	note("completions", number(old.Completions), number(spec.Completions))
 	note("backoffLimit", number(old.BackoffLimit), number(spec.BackoffLimit))
+	note("maxFailedIndexes", number(old.MaxFailedIndexes), number(spec.MaxFailedIndexes))
 	note("activeDeadlineSeconds", number(old.ActiveDeadlineSeconds), number(spec.ActiveDeadlineSeconds))
 	note("suspend", old.Suspend != nil && *old.Suspend, spec.Suspend != nil && *spec.Suspend)
 	return strings.Join(changes, ", ")

@@ -26,6 +26,8 @@ type container struct {
 	outcome workload.Outcome
 	// prepared is set if the outcome field is for the next run, which has not started.
 	prepared bool
+	// succeeded is set once a run has reached the end of its work with exit code 0.
+	succeeded bool
 	// sameLength counts the consecutive earlier workload outcomes with the same duration, up to
 	// constantLengthRuns.
 	sameLength uint8
@@ -258,7 +260,25 @@ func (c *container) finishStep() {
 		c.outcome = c.nextOutcome()
 		c.beginStep()
 	default:
+		if c.outcome.ExitCode == 0 && !c.succeeded {
+			c.succeed()
+		}
 		c.exit(c.outcome.ExitCode, c.outcome.Reason, c.outcome.Message)
+	}
+}
+
+// succeed records the container's success, and reports the pod's if no other container has work left.
+func (c *container) succeed() {
+	c.succeeded = true
+	w := c.worker
+	inits := len(w.pod.Get().Spec.InitContainers)
+	for i := inits; i < len(w.containers); i++ {
+		if !w.containers[i].succeeded {
+			return
+		}
+	}
+	if c.job != nil && c.index >= inits {
+		w.opts().OnSuccess(c.job, w.pod)
 	}
 }
 

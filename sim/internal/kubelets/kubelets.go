@@ -64,6 +64,9 @@ type Options struct {
 	// OnExit is called after a running container has exited, and after a failed start. Containers
 	// are numbered as in [pod.Spec.Container].
 	OnExit func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool)
+	// OnSuccess is called once for each pod of a Job whose regular containers have all run to exit
+	// code 0, even if the node is lost. An exit that a signal causes does not count.
+	OnSuccess func(j *store.Job, r *store.Pod)
 	// OnMount, if not nil, is called with the message of a failed mount, and with "" when such a pod
 	// has mounted all its volumes.
 	OnMount func(r *store.Pod, failure string)

@@ -23,6 +23,8 @@ type record struct {
 	// live collects the facts that explain the Job. When the Job is removed, final replaces it.
 	live  *explain.Record
 	final Result
+	// work outlasts the Job, because a pod on a lost node may do so too.
+	work explain.Work
 	// pods counts the Job's pods so far, and active holds those that have not terminated.
 	pods   int32
 	active map[*store.Pod]struct{}
@@ -66,6 +68,10 @@ func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 		}
 	}
 	rec.live.Job.Observe(history.Revision{At: rep.opts.Loop.Now(), Exact: true, Deleted: c.Type == store.Deleted, Object: j})
+	if c.Type == store.Added {
+		rec.work.Partial = j.Status.StartTime != nil || rep.opts.Numbering.Pods(c.Row) > 0
+	}
+	rec.work.Observe(&j.Spec)
 	if c.Type == store.Added && rep.opts.Numbering.Pods(c.Row) > 0 { // the Job's pods were imported before the Job
 		for p := range rep.opts.Objects.Pods.All(j.Namespace) {
 			if p.Owner() == c.Row {
@@ -78,7 +84,7 @@ func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 	}
 	rec.live.Replaced = rep.opts.Deletion() == ByCronJob
 	final, explanation := rep.compute(c.Row)
-	*rec = record{final: final}
+	*rec = record{final: final, work: rec.work}
 	if rep.IsSummarized(c.Row) {
 		rep.removed[j.ControllerOf().UID].Add(explanation)
 	}
@@ -161,6 +167,30 @@ func (rep *Reporter) ContainerExited(r *store.Pod, container int, run *kubelet.R
 	}
 	end.Reason = cmp.Or(end.Reason, pod.ReasonError)
 	rec.live.Exited(r.UID(), container, run.Number, end, probe)
+	if run.Stopping && !r.Removed() {
+		rec.live.Stopped(r.Get(), container, run)
+	}
+}
+
+// WorkSucceeded records that the regular containers of a pod have all run to exit code 0.
+func (rep *Reporter) WorkSucceeded(j *store.Job, r *store.Pod) {
+	rec := rep.records.Get(j)
+	if rec == nil {
+		return
+	}
+	before := rec.work.Surplus()
+	rec.work.Succeeded(r.Get())
+	if before == 0 && rec.work.Surplus() > 0 && rep.IsSummarized(j) {
+		rep.removed[j.Meta().ControllerOf().UID].Repeaters++
+	}
+}
+
+// SurplusSuccesses implements the method of sim.Cluster.
+func (rep *Reporter) SurplusSuccesses(j *store.Job) (n int, known bool) {
+	if rec := rep.records.Get(j); rec != nil {
+		return rec.work.Surplus(), !rec.work.Partial
+	}
+	return 0, false
 }
 
 // Assumed records that the outcome of a container run is a guess.

@@ -108,15 +108,19 @@ type Run struct {
 }
 
 // Job returns the result of a Job so far. The caller must not modify its slices.
-func (rep *Reporter) Job(r *store.Job) Result {
-	if rec := rep.records.Get(r); rec != nil && rec.live == nil {
-		final := rec.final
+func (rep *Reporter) Job(r *store.Job) (result Result) {
+	rec := rep.records.Get(r)
+	if rec == nil || rec.live != nil {
+		result, _ = rep.compute(r)
+	} else {
+		result = rec.final
 		if cause, pods := rep.heldPods(r); pods > 0 {
-			final.Explanation = append(slices.Clip(final.Explanation), explain.Held(cause, pods))
+			result.Explanation = append(slices.Clip(result.Explanation), explain.Held(cause, pods))
 		}
-		return final
 	}
-	result, _ := rep.compute(r)
+	if rec != nil && rec.work.Surplus() > 0 {
+		result.Explanation = append(slices.Clip(result.Explanation), rec.work.Sentence())
+	}
 	return result
 }
 

@@ -1,0 +1,95 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// This file reports how the timing of edits and of pods affected the end of a Job.
+
+// decided returns the revision that decided the Job's outcome, or the latest if none has.
+func (r *Record) decided() *job.Job {
+	if c := r.decision(); c != nil {
+		return c.Job
+	}
+	return &job.Job{Spec: r.Job.Spec, Status: r.Job.Status}
+}
+
+// sayLateEdit adds a sentence if the spec is no longer the one that decided the outcome.
+func (w *writer) sayLateEdit() {
+	if changes := history.Changes(&w.decided().Spec, &w.Job.Spec); changes != "" {
+		w.say("It was edited after its outcome was decided (%s), which does not change the outcome", changes)
+	}
+}
+
+// Stopped records that the i-th container of a pod has exited after the kubelet told it to stop.
+func (r *Record) Stopped(p *pod.Pod, i int, run *kubelet.Run) {
+	took, grace := run.FinishedAt.Sub(run.StopOrdered), apitime.Seconds(run.PodGraceSeconds)
+	// An undecided Job does not wait for a deleted pod, unless its podReplacementPolicy is Failed.
+	awaited := r.decision() != nil || p.DeletionTimestamp == nil || r.deleted[p.UID].Kind != ""
+	if took < time.Second || !awaited || !r.Job.Over().IsZero() {
+		return
+	}
+	name := "container " + p.Spec.Container(i).Name
+	text := fmt.Sprintf("%s ended during the grace period of %s", name, duration(grace))
+	if took >= grace && run.ExitCode == exitKilled {
+		text = fmt.Sprintf("%s did not exit on SIGTERM, and was killed after the grace period of %s", name, duration(grace))
+	}
+	e := r.slowStops.add(finding{text: text}, &history.Pod{Common: history.Common{Meta: p.ObjectMeta}}, 1)
+	e.longest = max(e.longest, took)
+}
+
+// exitKilled is the exit code after SIGKILL.
+const exitKilled = 128 + 9
+
+// saySlowStops adds a sentence about the longest stop that the Job waited for.
+func (w *writer) saySlowStops() {
+	if len(w.slowStops) > 0 {
+		e := slices.MaxFunc(w.slowStops, func(a, b entry) int { return cmp.Compare(a.longest, b.longest) })
+		w.say("The Job waited for %s to stop, which took %s%s: %s", e.subject(), pick(e.count, "", "up to "), duration(e.longest), e.text)
+	}
+}
+
+// A batch counts the pods that ended at one instant without being deleted.
+type batch struct {
+	at                time.Time
+	succeeded, failed int
+}
+
+// add counts a pod that has ended. It starts a new batch if the pod ended at another time.
+func (b *batch) add(h *history.Pod) {
+	if !h.Ended.Equal(b.at) {
+		*b = batch{at: h.Ended}
+	}
+	switch {
+	case !h.Stopping.IsZero():
+	case h.Outcome() == history.Succeeded:
+		b.succeeded++
+	case h.Outcome() == history.Failed:
+		b.failed++
+	}
+}
+
+// sayLockstep adds a sentence if more pods ended in the deciding instant than the decision needed.
+func (w *writer) sayLockstep() {
+	c, b := w.decision(), w.lastEnded
+	if c == nil {
+		return
+	}
+	needed := diagnosis.Deciders(&w.Job, w.Job.SpecAt(b.at), b.failed)
+	if n := b.succeeded + b.failed; needed > 0 && n > needed {
+		w.say("The last %d pods all stay only because they ended in the same instant. Pods that still run when the outcome is decided are deleted with their logs", n)
+	}
+	if b.succeeded > 0 && b.failed > 0 && c.Type == job.FailureTarget && w.Job.Spec.SuccessPolicy != nil {
+		w.say("The Job controller checks for failures before it checks the successPolicy")
+	}
+}
