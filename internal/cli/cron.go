@@ -93,15 +93,15 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 	if simulated && !o.isFast(scenario) {
 		o.stopAtPileUp(scenario, e)
 	}
-	reports := o.reports(in, c, simulated)
+	reports := o.reports(in, c, run.Config.CronJobController, simulated)
 	switch {
 	case len(reports) == 0:
 		return errors.New("no CronJob in the files")
 	case simulated:
-		err = o.follow(o.slots(scenario, c), reports, e)
+		err = o.follow(o.slots(scenario, c), reports, e, func(r *cronReport) { r.diagnose(scenario, c) })
 	default:
 		for i := range reports {
-			if err = o.follow(ofSchedule(reports[i].of, c.Now(), o.length), reports[i:i+1], e); err != nil {
+			if err = o.follow(ofSchedule(reports[i]), reports[i:i+1], e, func(*cronReport) {}); err != nil {
 				break
 			}
 		}
@@ -213,11 +213,11 @@ func (o *cronOptions) stopAtPileUp(s sweep.Scenario, e *environment) {
 }
 
 // reports returns an empty cronReport for each CronJob of the input, in input order.
-func (o *cronOptions) reports(in *load.Input, c *sim.Cluster, simulated bool) (list []*cronReport) {
+func (o *cronOptions) reports(in *load.Input, c *sim.Cluster, controller cronjob.Controller, simulated bool) (list []*cronReport) {
 	for _, object := range in.Objects {
 		if cj, ok := object.(*cronjob.CronJob); ok {
 			stored := c.CronJob(cmp.Or(cj.Namespace, sim.DefaultNamespace), cj.Name)
-			r := newCronReport(stored, c.Now(), o.length, simulated, o.output)
+			r := newCronReport(stored, controller, c.Now(), o.length, simulated, o.output)
 			r.isNext = len(list) > 0
 			r.current = func() *cronjob.CronJob { return c.CronJob(stored.Namespace, stored.Name) }
 			list = append(list, r)
@@ -228,7 +228,8 @@ func (o *cronOptions) reports(in *load.Input, c *sim.Cluster, simulated bool) (l
 
 // follow adds each slot (scheduled time) to its CronJob's report and prints the reports, unless the
 // output is JSON. The first report is streamed, and the other reports are buffered until it ends.
-func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronReport, e *environment) error {
+// It calls finish for each report after the last slot.
+func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronReport, e *environment, finish func(*cronReport)) error {
 	var byName perCronJob[*cronReport]
 	for i, r := range reports {
 		*byName.of(&sim.Slot{Namespace: r.of.Namespace, CronJob: r.of.Name}) = r
@@ -259,6 +260,7 @@ func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronRe
 		if err := r.findFirst(); err != nil {
 			return err
 		}
+		finish(r)
 		r.end(r.out)
 		if _, err := r.kept.WriteTo(e.stdout); err != nil {
 			return err
@@ -268,9 +270,10 @@ func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronRe
 }
 
 // ofSchedule yields the CronJob's scheduled times, computed from its schedule without a simulation.
-func ofSchedule(cj *cronjob.CronJob, from time.Time, d time.Duration) iter.Seq2[sim.Slot, error] {
+func ofSchedule(r *cronReport) iter.Seq2[sim.Slot, error] {
+	cj := r.of
 	return func(yield func(sim.Slot, error) bool) {
-		slots, err := cronjob.Controller{}.Slots(cj, cronjob.Interval{From: from, To: from.Add(d)})
+		slots, err := r.controller.Slots(cj, cronjob.Interval{From: r.From, To: r.To})
 		if errors.Is(err, cronjob.ErrNoSlots) {
 			return
 		}

@@ -69,9 +69,9 @@ func TestCronSimulated(t *testing.T) {
 Period:    2026-01-01T00:00:00Z to 2026-01-05T00:00:00Z, simulated
 
   Thu 2026-01-01 02:30:00 EST  Run, Complete
-  Fri 2026-01-02 02:30:00 EST  Forbidden        the previous Job was running
+  Fri 2026-01-02 02:30:00 EST  Forbidden        the previous Job was unfinished
   Sat 2026-01-03 02:30:00 EST  Run, Unfinished  the Job started 1h0m1s late; the Job had not ended
-  Sun 2026-01-04 02:30:00 EST  Forbidden        the previous Job was running; still waiting at the end
+  Sun 2026-01-04 02:30:00 EST  Forbidden        the previous Job was unfinished; still waiting at the end
 
 CronJob nightly runs at 2 of 4 scheduled times, and 1 Job completes. The last slot was still waiting at the end.
 Slots:     2 Run, 2 Forbidden
@@ -171,4 +171,52 @@ func TestRunWithACronJob(t *testing.T) {
 	assert.Equal(t, 0, status)
 	assert.Contains(t, out, "cronjob.batch/nightly created")
 	assert.Contains(t, out, "nightly   30 2 * * *   America/New_York   False     0        16h             2d")
+}
+
+func TestCronExplainsWhyJobsDoNotComplete(t *testing.T) {
+	affine := nightly + `          affinity:
+            podAffinity:
+              requiredDuringSchedulingIgnoredDuringExecution: [{labelSelector: {matchLabels: {app: wiki}}, topologyKey: kubernetes.io/hostname}]
+`
+	for _, test := range []struct{ name, input, do, want string }{
+		{"Forbid", affine, "succeed", `The first stuck Job, as of .*\n.*\n.*didn't match pod affinity rules`},
+		{"Replace", strings.Replace(affine, "Forbid", "Replace", 1), "succeed", `The first Job, as of .*\n.*\n.*\n.*didn't match pod affinity rules`},
+		{"hang", nightly, "hang", `The first stuck Job, as of .*\n.*\n.*is still running container main`},
+		{"fail", nightly, "fail", `The first Job, as of .*\n  Job nightly-\d+ failed after .*: BackoffLimitExceeded`},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			_, out, _ := cron(t, test.input, "--for", "96h", "--do", test.do)
+			assert.Regexp(t, test.want, out)
+		})
+	}
+	_, out, _ := cron(t, nightly, "--for", "96h", "--do", "succeed after 100h")
+	assert.Contains(t, out, "1 Unfinished")
+	assert.NotContains(t, out, "as of", "a slow Job is not stuck")
+}
+
+func TestCronNamesTheZone(t *testing.T) {
+	zoneless := strings.Replace(nightly, "  timeZone: America/New_York\n", "", 1)
+	_, out, _ := cron(t, zoneless, "--for", "48h")
+	assert.Contains(t, out, "in UTC (assumed),")
+
+	zoneless += "---\napiVersion: jobsim.dev/v1alpha1\nkind: Cluster\ncronJobController: {timeZone: America/Los_Angeles}\n"
+	_, out, _ = cron(t, zoneless, "--for", "1h")
+	assert.Contains(t, out, "in America/Los_Angeles (the controller's zone),")
+	assert.Contains(t, out, "its first slot is Thu 2026-01-01 02:30:00 PST")
+}
+
+func TestCronDoesNotSayThatPendingJobsRun(t *testing.T) {
+	input := strings.NewReplacer("30 2", "* *", "Forbid", "Allow").Replace(nightly) + "---\napiVersion: jobsim.dev/v1alpha1\nkind: Cluster\nnodes: [{name: a, pods: 4}]\n"
+	_, out, _ := cron(t, input, "--for", "9m30s", "--do", "succeed after 10m")
+	assert.Contains(t, out, "at most 9 were unfinished at once\nPods:      at the end, 4 had a node and 5 waited for one\n")
+}
+
+func TestRunPointsToOnceForASuspendedCronJob(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("in.yaml", []byte(nightly+"  suspend: true\n"), 0o600))
+	_, _, stderr := invoke("run", "in.yaml", "--do", "succeed")
+	assert.Contains(t, stderr, "Note: cronjob nightly has spec.suspend: true, so it creates no Jobs; add --once")
+	_, out, stderr := invoke("run", "in.yaml", "--do", "succeed", "--once")
+	assert.Contains(t, out, "1 pod succeeded")
+	assert.NotContains(t, stderr, "suspend")
 }

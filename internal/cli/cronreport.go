@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -48,14 +49,22 @@ type cronReport struct {
 	// that of the next.
 	ShortestGap *gap `json:"shortestGap,omitempty"`
 	LongestGap  *gap `json:"longestGap,omitempty"`
-	// Overlapping counts Jobs that were created while others ran, and MostAtOnce
-	// is how many ran at most.
+	// Overlapping counts Jobs that were created while others were unfinished, and MostAtOnce
+	// is how many were unfinished at most.
 	Overlapping int `json:"overlapping"`
 	MostAtOnce  int `json:"mostAtOnce"`
 	// Waiting is the last slot, if it had no Job at the end of the period and could still get one.
 	Waiting *time.Time `json:"waiting,omitempty"`
+	// Trouble explains the first Job that is stuck or, if none completed, the first Job.
+	Trouble *cronTrouble `json:"trouble,omitempty"`
 
-	of *cronjob.CronJob
+	of         *cronjob.CronJob
+	controller cronjob.Controller
+	// firstJob and firstUnfinished are nil if there is no such slot. longestJob covers the Jobs that ended.
+	firstJob, firstUnfinished *sim.Slot
+	longestJob                time.Duration
+	// placed and unplaced count the unfinished pods with and without a node at the end of the period.
+	placed, unplaced int
 	// current returns the CronJob as it is now in the simulation, or nil if it was deleted.
 	current  func() *cronjob.CronJob
 	schedule cronjob.Schedule
@@ -89,15 +98,12 @@ type cronLine struct {
 	Why     []string            `json:"why,omitempty"`
 }
 
-func newCronReport(cj *cronjob.CronJob, from time.Time, d time.Duration, simulated bool, output string) *cronReport {
-	zone := "UTC"
-	if cj.Spec.TimeZone != nil {
-		zone = *cj.Spec.TimeZone
-	}
-	schedule, _ := cronjob.Controller{}.Schedule(cj) // the cluster has already validated the schedule
+func newCronReport(cj *cronjob.CronJob, controller cronjob.Controller, from time.Time, d time.Duration, simulated bool, output string) *cronReport {
+	zone := field.ValueOr(cj.Spec.TimeZone, cmp.Or(controller.TimeZone, "UTC"))
+	schedule, _ := controller.Schedule(cj) // the cluster has already validated the schedule
 	return &cronReport{
 		CronJob: cj.Namespace + "/" + cj.Name, Schedule: cj.Spec.Schedule, TimeZone: zone, Policy: cj.Spec.ConcurrencyPolicy,
-		From: from, To: from.Add(d), Simulated: simulated, of: cj, schedule: schedule, output: output,
+		From: from, To: from.Add(d), Simulated: simulated, of: cj, controller: controller, schedule: schedule, output: output,
 		Outcomes: map[cronjob.SlotOutcome]int{}, Results: map[sim.SlotResult]int{}, Odd: []cronLine{}, Next: []cronLine{},
 	}
 }
@@ -108,7 +114,7 @@ func (r *cronReport) findFirst() error {
 	if r.Slots > 0 {
 		return nil
 	}
-	slots, err := cronjob.Controller{}.Slots(r.of, cronjob.Interval{From: r.From, To: r.To.AddDate(10, 0, 0)})
+	slots, err := r.controller.Slots(r.of, cronjob.Interval{From: r.From, To: r.To.AddDate(10, 0, 0)})
 	if errors.Is(err, cronjob.ErrNoSlots) {
 		r.Never = true
 		return nil
@@ -174,8 +180,16 @@ func (r *cronReport) isWaiting(s *sim.Slot) bool {
 	return cj.Spec.StartingDeadlineSeconds == nil || r.To.Sub(s.Time).Seconds() < float64(*cj.Spec.StartingDeadlineSeconds)
 }
 
-// measure updates the statistics on gaps and overlaps between Jobs.
+// measure updates the statistics on Jobs, and on the gaps and overlaps between them.
 func (r *cronReport) measure(s *sim.Slot) {
+	if r.firstJob == nil && s.Job != "" {
+		r.firstJob = new(*s)
+	}
+	if !s.End.IsZero() {
+		r.longestJob = max(r.longestJob, s.End.Sub(s.Start))
+	} else if s.Result == sim.SlotUnfinished && r.firstUnfinished == nil {
+		r.firstUnfinished = new(*s)
+	}
 	r.MostAtOnce = max(r.MostAtOnce, s.Overlaps+1)
 	if s.Overlaps > 0 {
 		r.Overlapping++
@@ -217,7 +231,7 @@ var outcomeRemarks = map[cronjob.SlotOutcome]string{
 	cronjob.SlotIsInvalid:      "after a clock change, the controller treats the schedule as invalid until the CronJob is edited",
 	cronjob.SlotIsLeftOut:      "a clock change skips this time",
 	cronjob.SlotIsSuspended:    "the CronJob is suspended",
-	cronjob.SlotIsForbidden:    "the previous Job was running",
+	cronjob.SlotIsForbidden:    "the previous Job was unfinished",
 	cronjob.SlotNameIsTaken:    "the Job name is taken: slots in the same minute get the same name",
 	cronjob.SlotIsDeleted:      "the CronJob was being deleted",
 	cronjob.SlotFails:          "the Job could not be created",
@@ -251,7 +265,7 @@ func remarks(s *sim.Slot) (list []string) {
 		list = append(list, "an edit of the schedule made this past slot due; how late it starts depends on the controller's next sync")
 	}
 	if s.Overlaps > 0 {
-		list = append(list, othersRan(s.Overlaps))
+		list = append(list, othersUnfinished(s.Overlaps))
 	}
 	if text := resultRemarks[s.Result]; text != "" {
 		list = append(list, text)
@@ -259,11 +273,11 @@ func remarks(s *sim.Slot) (list []string) {
 	return list
 }
 
-func othersRan(n int) string {
+func othersUnfinished(n int) string {
 	if n == 1 {
-		return "another Job was running"
+		return "another Job was unfinished"
 	}
-	return fmt.Sprintf("%d other Jobs were running", n)
+	return fmt.Sprintf("%d other Jobs were unfinished", n)
 }
 
 const slotTime = "Mon 2006-01-02 15:04:05 MST"
@@ -308,6 +322,13 @@ func (r *cronReport) end(w io.Writer) {
 			fmt.Fprintf(w, "  and %d more; -o wide lists all\n", more)
 		}
 	}
+	if t := r.Trouble; t != nil && r.output != "json" {
+		title := "The first Job"
+		if t.Stuck {
+			title = "The first stuck Job"
+		}
+		fmt.Fprint(w, r.screen.fit(fmt.Sprintf("\n%s, as of %s:\n  %s\n", title, t.At.Format(slotTime), strings.Join(t.Explanation, "\n  "))))
+	}
 	if r.output != "json" && !r.Simulated && r.Outcomes[cronjob.SlotRuns] > 0 && r.Policy != cronjob.AllowConcurrent {
 		fmt.Fprint(w, r.screen.fit("\nThis assumes that each Job ends before the next slot. Use --do to say how long Jobs take.\n"))
 	}
@@ -340,12 +361,18 @@ func (r *cronReport) heading() string {
 	if r.Simulated {
 		source = "simulated"
 	}
+	zone := r.TimeZone
+	if r.of.Spec.TimeZone == nil && r.controller.TimeZone == "" {
+		zone += " (assumed)"
+	} else if r.of.Spec.TimeZone == nil {
+		zone += " (the controller's zone)"
+	}
 	days := ""
 	if fields := strings.Fields(r.Schedule); r.schedule.EitherDay() {
 		days = fmt.Sprintf("Days:      day of month %s or day of week %s; a day needs to match only one of them\n", fields[len(fields)-3], fields[len(fields)-1])
 	}
 	return fmt.Sprintf("Schedule:  %q in %s, concurrencyPolicy %s\n%sPeriod:    %s to %s, %s\n",
-		r.Schedule, r.TimeZone, r.Policy, days, r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), source)
+		r.Schedule, zone, r.Policy, days, r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), source)
 }
 
 // counts returns the report's lines of statistics on scheduled times, Jobs, gaps and overlaps.
@@ -366,11 +393,14 @@ func (r *cronReport) counts() string {
 	}
 	switch {
 	case r.Overlapping > 0:
-		text += fmt.Sprintf("Overlaps:  %s started while others ran; at most %d ran at once\n", legible.Count(r.Overlapping, "Job"), r.MostAtOnce)
+		text += fmt.Sprintf("Overlaps:  %s started while others were unfinished; at most %d were unfinished at once\n", legible.Count(r.Overlapping, "Job"), r.MostAtOnce)
 	case r.Results[sim.SlotReplaced] > 0:
 		text += "Overlaps:  none, but the pods of a replaced Job keep running while they stop\n"
 	case r.Simulated:
 		text += "Overlaps:  none\n"
+	}
+	if r.unplaced > 0 {
+		text += fmt.Sprintf("Pods:      at the end, %d had a node and %d waited for one\n", r.placed, r.unplaced)
 	}
 	return text
 }

@@ -223,6 +223,7 @@ func (o *options) begin(ctx context.Context, e *environment) (*simulation, error
 	if o.once {
 		in.Objects = legible.Each(in.Objects, sweep.Single)
 	}
+	noteSuspendedCronJobs(in, e)
 	cfg := sim.Config{Seed: o.seed, Start: o.start, MaxSteps: o.maxSteps, MaxBytes: o.maxBytes, MaxTime: math.MaxInt64, RecordRuns: true}
 	run, err := o.prepare(e, in, cfg, failure...)
 	if err != nil {

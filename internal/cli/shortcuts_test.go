@@ -138,7 +138,7 @@ func TestLastSlotIsStillWaiting(t *testing.T) {
 		for _, output := range []string{"text", "wide"} {
 			_, out, _ := cron(t, poll, "--for=31m", slow, "-o", output, "--engine", engine)
 			assert.Contains(t, out, "The last slot was still waiting at the end")
-			assert.Regexp(t, `00:30:00 UTC +Forbidden +the previous Job was running; still waiting at the end\n`, out)
+			assert.Regexp(t, `00:30:00 UTC +Forbidden +the previous Job was unfinished; still waiting at the end\n`, out)
 		}
 	}
 	r := cronReportOf(t, poll, "--for=31m", slow)
