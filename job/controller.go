@@ -101,6 +101,12 @@ func (c Controller) SyncDelay() time.Duration {
 	return max(0, field.ValueOr(c.SyncJobBatchPeriod, deprecatedDuration(c.SyncBatchPeriod, defaultSyncJobBatchPeriod)))
 }
 
+// ReplaceAfter returns the back-off before a failed pod is replaced, after the
+// given number of consecutive pod failures.
+func (c Controller) ReplaceAfter(failures int) time.Duration {
+	return c.podFailureBackOff().After(failures)
+}
+
 // RetryAfter returns how long to wait before retrying after failedSyncs
 // consecutive failed syncs. It returns 0 if failedSyncs is 0 (upstream:
 // AddRateLimited).

@@ -56,6 +56,21 @@ func TestCheckpoints(t *testing.T) {
 	assert.ErrorContains(t, err, "a checkpoint needs an Indexed Job or one pod at a time")
 }
 
+func TestSavingACheckpointTakesTime(t *testing.T) {
+	const saving = " checkpoint 1h saving 5m"
+	for line, want := range map[string][2]time.Duration{ // run time and wasted time, in minutes
+		"succeed after 3h" + saving:                                {190, 0},
+		"succeed after 181m" + saving:                              {196, 0},
+		"fail after 2h" + saving + ", succeed after 3h" + saving:   {250, 65},
+		"fail after 121m" + saving + ", succeed after 3h" + saving: {191, 11},
+	} {
+		totals, err := runLine(t, sim.Config{}, line, nil)
+		require.NoError(t, err, line)
+		assert.Equal(t, want[0]*time.Minute, totals.RunTime, line)
+		assert.Equal(t, want[1]*time.Minute, totals.WastedTime, line)
+	}
+}
+
 // Without checkpoints, this Job would count as preempted forever.
 func TestCheckpointsOutlastPreemptions(t *testing.T) {
 	totals, err := runLine(t, sim.Config{PreemptEvery: time.Hour}, "succeed after 1500h checkpoint 10m", func(s *job.Spec) {

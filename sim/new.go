@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod/kubelet"
@@ -165,9 +166,9 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering) {
 		OnMount:   c.results.Mounted,
 		OnAssumed: c.results.Assumed,
 		OnStart:   c.totals.ContainerStarted,
-		OnExit: func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool) {
+		OnExit: func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool, saved time.Duration) {
 			if wasRunning {
-				c.totals.ContainerExited(r, container, run)
+				c.totals.ContainerExited(r, container, run, saved)
 			}
 			c.results.ContainerExited(r, container, run)
 		},

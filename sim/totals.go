@@ -29,6 +29,7 @@ type Totals struct {
 	// WastedTime is the part of RunTime spent in runs that ended with a nonzero exit code, whether
 	// they failed by themselves or were stopped. Sidecars are excluded, because they are stopped
 	// whenever their pod ends. So is the work that a run has saved in a [workload.Checkpoint].
+	// It does not grow beyond the largest Duration.
 	WastedTime time.Duration
 }
 
@@ -39,7 +40,6 @@ func (c *Cluster) Totals() Totals {
 	}
 	t := Totals(c.totals.Totals)
 	t.RunTime = addUpToMax(t.RunTime, c.kubelets.KilledTime)
-	t.WastedTime -= c.kubelets.SavedTime
 	return t
 }
 

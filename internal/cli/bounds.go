@@ -70,6 +70,11 @@ func boundsCommand(e *environment) *cobra.Command {
 	})
 }
 
+// forgetBackOffs resets the settings that bounds and lint read, so that no warning calls them ignored.
+func forgetBackOffs(cfg *sim.Config) {
+	cfg.Controller.PodFailureBackOff, cfg.Kubelet.CrashLoop = nil, sim.Config{}.Kubelet.CrashLoop
+}
+
 // run computes the bounds of the Job in the files.
 func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	if err := o.out.check(); err != nil {
@@ -103,7 +108,7 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	b, err := bounds.Of(&placed, runs...)
+	b, err := bounds.OfIn(run.Config, &placed, runs...)
 	if err != nil {
 		return err
 	}
@@ -112,6 +117,7 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 			e.note("the bounds assume that probes succeed, so the sidecar " + c.Name + " passes its first startup probe")
 		}
 	}
+	forgetBackOffs(&run.Config)
 	settings, policies := fast.BeyondDefault(run.Config, run.Objects)
 	e.warnOfIgnored("jobsim bounds ignores the Cluster document's %s", settings)
 	e.warnOfIgnored("jobsim bounds ignores %s", policies)

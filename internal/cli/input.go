@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
@@ -114,6 +115,12 @@ func (in *input) read(e *environment) (*load.Input, error) {
 		}
 		got.Workload = &workload.Script{Rules: []workload.ScriptRule{{Run: run}}}
 		extendSum(got, in.do)
+	}
+	for _, note := range legible.Items(append(share.LineNotes(in.do), got.Workload.Notes()...), legible.MaxNames) {
+		e.note(note)
+	}
+	for _, s := range in.settings {
+		e.noteReplacedOutage(s.Field, got.Workload)
 	}
 	in.cluster.apply(got)
 	for _, text := range got.Setup.Warnings(got.Objects) {

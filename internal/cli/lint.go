@@ -200,6 +200,7 @@ func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Wo
 	if err != nil {
 		return nil, err
 	}
+	forgetBackOffs(&run.Config)
 	settings, _ := fast.BeyondDefault(run.Config, run.Objects)
 	e.warnOfIgnored("jobsim lint ignores the Cluster document's %s", settings)
 	if in.Workload == nil {
@@ -223,7 +224,8 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 		f := lint.Finding{Rule: invalidManifest, Severity: lint.Error, Kind: kind, Name: name, Field: e.Field, Message: message}
 		findings = append(findings, finding{f, e.File, e.Line, e.Line, name})
 	}
-	checker, scopes := lint.Checker{Workload: work, Kubernetes: o.release}, policyScopes(in)
+	cfg := in.Config(sim.Config{})
+	checker, scopes := lint.Checker{Workload: work, Kubernetes: o.release, Controller: cfg.Controller, CrashLoop: cfg.Kubelet.CrashLoop}, policyScopes(in)
 	for i, object := range in.Objects {
 		origin := in.Origins[i]
 		if origin.Kind == pod.Kind {

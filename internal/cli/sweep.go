@@ -17,6 +17,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 const sweepHelp = `Estimates how often the Jobs in the files complete, by running them with many
@@ -27,6 +28,7 @@ the exact probability if it can be computed, and percentiles of the duration.
 -o wide adds all columns that do not fit: pods, restarts, wasted container time,
 container-hours (the mean total run time of the containers) and the reasons for
 failure. A percentile such as >4h falls among runs that had not ended by --until.
+A figure such as >=12 is a lower bound, because such runs were cut short.
 
 --vary repeats the sweep for each value of a field of the Job. Give it twice to
 try every combination of two fields:
@@ -133,6 +135,9 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	o.sweep.Scenario, o.sweep.Input, o.sweep.Replay = scenario, in.Sum, o.scenarioArgs(scenario.Objects)
 	o.sweep.FullSimulator = o.engine == engineFull
 	warnOfLastAttempt(scenario, o.sweep.Axes, e)
+	for _, axis := range o.sweep.Axes {
+		e.noteReplacedOutage(axis.Field, in.Workload)
+	}
 	if !o.quiet {
 		followSweep(&o.sweep, e, "")
 	}
@@ -158,6 +163,20 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 		}
 	}
 	return nil
+}
+
+// noteReplacedOutage prints a note if a field of --set or --vary overrides an outage in the script, which may be nil.
+func (e *environment) noteReplacedOutage(field string, script *workload.Script) {
+	if field != sweep.FailureField || script == nil {
+		return
+	}
+	var w workload.Workload = script
+	if plain, err := workload.WithCheckpointInterval(0, w); err == nil { // then only an outage needs history
+		w = plain
+	}
+	if begun, _ := workload.Start(w); begun.NeedsHistory() {
+		e.note("failure replaces the Workload's outage (until): a container that exits fails with the same probability during and after it")
+	}
 }
 
 // parseShard parses the value of --shard, which has the form I/N.

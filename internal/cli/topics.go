@@ -43,6 +43,7 @@ Any of these may follow the outcome:
   checkpoint 1h              a later attempt resumes from the last checkpoint;
                              needs a fixed run time, and an Indexed Job or one
                              pod at a time
+  saving 5m                  the work pauses that long for each checkpoint
 
   --do 'fail after 5s until 3m, succeed after 40s'
   --do 'succeed after 72h checkpoint 1h'

@@ -113,7 +113,7 @@ func (j *Job) stop(p *podState) {
 	}
 	j.result.Totals.RunTime += min(j.now-p.since, math.MaxInt64-j.result.Totals.RunTime)
 	if p.exitCode != 0 {
-		j.result.Totals.WastedTime += j.now - p.since
+		j.result.Totals.WastedTime += min(j.now-p.since, math.MaxInt64-j.result.Totals.WastedTime)
 	}
 	p.since = j.now
 }

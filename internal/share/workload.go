@@ -10,6 +10,10 @@ import (
 // interprets now but ignored in its first release. Package workload sets it.
 var NewlyFollowed func(*pod.Container) bool
 
+// LineNotes returns the remarks that workload.Script.Notes has about a valid one-line workload in a
+// document. Package workload sets it.
+var LineNotes func(line string) []string
+
 // Inspect returns an [Inspector] for a *workload.Instance, which may be nil. Package workload sets
 // it, so that the methods of Inspector stay out of its API.
 var Inspect func(instance any) any

@@ -13,6 +13,7 @@ import (
 	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -84,11 +85,17 @@ const maxRuns = 5000
 // argument runs gives the possible run times and outcomes of the containers: either one Extent
 // that applies to all containers, or one Extent per container, with the init containers first. Of
 // applies the API server's defaults to a copy and does not modify j.
-func Of(j *job.Job, runs ...workload.Extent) (*Bounds, error) {
+func Of(j *job.Job, runs ...workload.Extent) (*Bounds, error) { return OfIn(sim.Config{}, j, runs...) }
+
+// OfIn is like [Of], but uses the back-off for failed pods in cfg.Controller and the back-off for
+// restarts in cfg.Kubelet. It ignores the other settings.
+func OfIn(cfg sim.Config, j *job.Job, runs ...workload.Extent) (*Bounds, error) {
 	s, err := newSubject(j, runs)
 	if err != nil {
 		return nil, err
 	}
+	s.controller = job.Controller{PodFailureBackOff: &backoff.Exponential{Initial: cfg.Controller.ReplaceAfter(1), Max: cfg.Controller.ReplaceAfter(maxRamp)}}
+	s.crashLoop = cfg.Kubelet.CrashLoop
 	if err := s.walk(); err != nil {
 		return nil, err
 	}
@@ -123,6 +130,9 @@ type subject struct {
 	// deadline is activeDeadlineSeconds, or 0 if it is not set.
 	deadline time.Duration
 	paths    []Path
+	// controller and crashLoop hold the back-offs for failed pods and for restarts.
+	controller job.Controller
+	crashLoop  backoff.CrashLoop
 }
 
 func newSubject(j *job.Job, runs []workload.Extent) (*subject, error) {
@@ -218,9 +228,8 @@ func (s *subject) mayForgetCrashLoop() bool {
 	return s.restarts && s.pods.mayFail && s.pods.again > backoff.CrashLoopReset
 }
 
-// ramp is the number of consecutive failures after which both the Job's and the kubelet's back-off
-// have reached their maximum.
-const ramp = 8
+// maxRamp is the number of consecutive failures after which any back-off has reached its maximum.
+const maxRamp = 64
 
 // failures returns how many pod failures the Job, or one index, survives. With restartPolicy
 // OnFailure, it returns how many restarts a pod can have.
@@ -235,12 +244,14 @@ func (s *subject) failures() int64 {
 	return s.limit
 }
 
-// waits returns the total back-off delay for the given number of consecutive pod failures.
-func waits(failures int64) (total time.Duration) {
-	for n := range int(min(failures, ramp)) {
-		total = plus(total, backoff.PodFailure().After(n+1))
+// waits returns the total back-off delay for the given number of consecutive pod failures. The
+// controller takes a second to notice a failure, and then waits for at least another second.
+func (s *subject) waits(failures int64) (total time.Duration) {
+	wait := func(n int) time.Duration { return max(s.controller.ReplaceAfter(n), 2*time.Second) }
+	for n := range int(min(failures, maxRamp)) {
+		total = plus(total, wait(n+1))
 	}
-	return plus(total, times(failures-ramp, backoff.PodFailure().Max))
+	return plus(total, times(failures-maxRamp, wait(maxRamp)))
 }
 
 // plus and times add and multiply durations, saturating at math.MaxInt64 instead of overflowing.

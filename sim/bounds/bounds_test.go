@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/dev/nilcall"
 	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
@@ -35,9 +36,16 @@ type ran struct {
 // play runs a Job. With a limit for each index the restarts of a container may go on for ever, and so may
 // failures that are ignored: such a Job is left after a while.
 func play(t require.TestingT, j *job.Job, seed uint64, work workload.Workload) ran {
-	cfg := sim.Config{Workload: work, Seed: seed, KeepRemoved: -1}
+	return playIn(t, sim.Config{}, j, seed, work)
+}
+
+func playIn(t require.TestingT, cfg sim.Config, j *job.Job, seed uint64, work workload.Workload) ran {
+	cfg.Workload, cfg.Seed, cfg.KeepRemoved = work, seed, -1
 	if j.Spec.BackoffLimitPerIndex != nil || j.Spec.PodFailurePolicy != nil {
 		cfg.MaxTime = 12 * time.Hour
+		if cfg.Controller.PodFailureBackOff != nil { // short back-offs fit in far more attempts
+			cfg.MaxTime = 10 * time.Minute
+		}
 	}
 	c, err := sim.New(cfg)
 	require.NoError(t, err)
@@ -187,7 +195,12 @@ func TestEveryRunIsWithinTheBounds(t *testing.T) {
 			runs = append(runs, r)
 		}
 		work := workload.PerContainer(works)
-		b, err := bounds.Of(j, runs...)
+		var cfg sim.Config
+		if rapid.Bool().Draw(t, "own back-offs") {
+			cfg.Controller.PodFailureBackOff = &backoff.Exponential{Initial: drawLength(t, "initial"), Max: drawLength(t, "max")}
+			cfg.Kubelet.CrashLoop = backoff.CrashLoop{Initial: second + drawLength(t, "initial crash loop"), Max: second + drawLength(t, "max crash loop")}
+		}
+		b, err := bounds.OfIn(cfg, j, runs...)
 		require.NoError(t, err)
 		for _, is := range []bool{b.Earliest.IsExact, b.Latest.IsExact, b.Pods.IsExact} {
 			if all++; is {
@@ -195,7 +208,7 @@ func TestEveryRunIsWithinTheBounds(t *testing.T) {
 			}
 		}
 		for seed := range uint64(12) {
-			r := play(t, j, seed, work)
+			r := playIn(t, cfg, j, seed, work)
 			if r.isEndless {
 				require.True(t, b.Latest.IsEndless)
 			} else {
@@ -487,6 +500,8 @@ func TestNothingPanicsOnNil(t *testing.T) {
 		Functions: map[string]any{
 			"Of":                     bounds.Of,
 			"Path.String":            bounds.Path.String,
+			"OfIn":                   bounds.OfIn,
+			"TimeToLimitIn":          bounds.TimeToLimitIn,
 			"TimeToLimit":            bounds.TimeToLimit,
 			"UnsupportedError.Error": (*bounds.UnsupportedError).Error,
 		},

@@ -40,7 +40,7 @@
 // # Assumptions
 //
 // The bounds hold for the simulator's default cluster, which has unlimited capacity, no latency
-// and no disruptions. Rules of a podFailurePolicy that match pod conditions therefore never
+// and no disruptions; [OfIn] changes only its back-offs. Rules of a podFailurePolicy that match pod conditions therefore never
 // apply. Every probe is assumed to succeed. A Job that waits for an outside action, such as a
 // suspended Job, gives an [UnsupportedError].
 package bounds

@@ -25,6 +25,9 @@ func (s *subject) isUnique() bool {
 // isMonotone reports whether longer runs and more failures always make the Job end later. If so,
 // the extreme run times give the extreme end times; see the package documentation.
 func (s *subject) isMonotone() bool {
+	if b := s.controller.PodFailureBackOff; s.pods.mayFail && (b.Initial%time.Second != 0 || b.Max%time.Second != 0 && b.Max < math.MaxInt64) {
+		return false // the back-off counts from a whole second, so a later failure may avoid it
+	}
 	return s.isPlain() && (s.isSequential() || s.isOneRound() && !s.pods.mayFail) && !s.mayForgetCrashLoop()
 }
 
@@ -93,7 +96,6 @@ func (s *subject) completion() series {
 
 // failure returns the fastest series of runs that makes the Job Failed.
 func (s *subject) failure() series {
-	const shortestDelay = 9 * time.Second // the 10s back-off, measured from a time rounded down to the second
 	_, ofJob := s.culprits[job.ActionFailJob]
 	f := series{runs: ceil(s.limit+1, s.slots), each: s.pods.soonest, noticed: s.minNoticeDelay()}
 	switch {
@@ -111,7 +113,7 @@ func (s *subject) failure() series {
 		f.runs, f.each = ceil(max(1, s.limit), s.slots*int64(len(s.pods.containers))), s.pods.failing
 		f.noticed += time.Second // time to notice that the pod is gone
 	case s.slots == 1 && s.pods.endsWithRun():
-		f.gap = shortestDelay
+		f.gap = max(0, min(s.controller.ReplaceAfter(1), s.controller.ReplaceAfter(2))-time.Second) // the back-off counts from a whole second
 	}
 	return f
 }

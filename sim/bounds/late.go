@@ -62,7 +62,7 @@ func (s *subject) lastEnd() (time.Duration, string) {
 	case s.restarts && failures > 0 && !s.pods.isCut:
 		return s.lastRestart()
 	}
-	waited := waits(failures)
+	waited := s.waits(failures)
 	bound := plus(times(rounds, turn), plus(times(failures, longest), plus(waited, plus(turn, stop))))
 	why := fmt.Sprintf("a pod lasts at most %s", longest)
 	if failures > 0 {
@@ -75,7 +75,7 @@ func (s *subject) lastEnd() (time.Duration, string) {
 // unit of parallelism, because the controller creates indexes in order.
 func (s *subject) lastIndex(turn, stop time.Duration) (time.Duration, string) {
 	failures := s.failures()
-	waited := waits(failures)
+	waited := s.waits(failures)
 	if s.slots > 1 { // another pod's exit can postpone the sync after a back-off by up to a second
 		waited = plus(waited, times(failures, time.Second))
 	}
@@ -121,10 +121,11 @@ func (s *subject) slowest(restarts int64) *restarted {
 	longest := s.pods.again
 	kept := min(longest, backoff.CrashLoopReset)
 	mayBeKept := s.pods.failing <= backoff.CrashLoopReset
-	var latest [ramp]*restarted // indexed by the number of delays since the back-off was last reset
+	crashLoop := s.crashLoop.Delays()
+	var latest [maxRamp]*restarted // indexed by the number of delays since the back-off was last reset
 	latest[0] = &restarted{}
 	for range min(restarts, maxRuns) {
-		var next [ramp]*restarted
+		var next [maxRamp]*restarted
 		add := func(delays int, from *restarted, length, wait time.Duration) {
 			at := plus(from.at, plus(length, wait))
 			if next[delays] == nil || at > next[delays].at {
@@ -136,7 +137,11 @@ func (s *subject) slowest(restarts int64) *restarted {
 				continue
 			}
 			if delays > 0 && mayBeKept {
-				add(min(delays+1, ramp-1), r, kept, backoff.CrashLoop{}.Delays().After(delays))
+				more, wait := 1, crashLoop.After(delays)
+				if wait == crashLoop.Max { // further delays are all the same
+					more = 0
+				}
+				add(min(delays+more, maxRamp-1), r, kept, wait)
 			}
 			if delays == 0 || longest > kept {
 				add(1, r, longest, 0)
@@ -151,7 +156,7 @@ func (s *subject) slowest(restarts int64) *restarted {
 		}
 	}
 	if more := restarts - maxRuns; more > 0 {
-		return &restarted{at: plus(best.at, times(more, max(longest, kept+backoff.CrashLoop{}.Delays().Max)))}
+		return &restarted{at: plus(best.at, times(more, max(longest, plus(kept, crashLoop.Max))))}
 	}
 	return best
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -22,7 +23,13 @@ import (
 // restartPolicy Never, several completions and no backoffLimitPerIndex. In such a Job, a pod that
 // succeeds resets the back-off delay and can shorten the time.
 func TimeToLimit(j *job.Job, work workload.Workload) (time.Duration, error) {
-	if j == nil {
+	return TimeToLimitIn(sim.Config{Workload: work}, j)
+}
+
+// TimeToLimitIn is like [TimeToLimit], but takes the workload from cfg and uses its back-offs as [OfIn]
+// does. It returns 0 if cfg.Controller ignores the limit.
+func TimeToLimitIn(cfg sim.Config, j *job.Job) (time.Duration, error) {
+	if j == nil || cfg.Controller.IgnoreBackoffLimit {
 		return 0, nil
 	}
 	j = clone.Of(j)
@@ -38,9 +45,9 @@ func TimeToLimit(j *job.Job, work workload.Workload) (time.Duration, error) {
 	var runs []workload.Extent
 	for _, c := range slices.Concat(template.InitContainers, template.Containers) {
 		var r workload.Extent
-		if work != nil {
+		if cfg.Workload != nil {
 			var err error
-			r, err = workload.ExtentOf(work, workload.Attempt{Namespace: j.Namespace, Job: j.Name, Container: c.Name, Spec: &c})
+			r, err = workload.ExtentOf(cfg.Workload, workload.Attempt{Namespace: j.Namespace, Job: j.Name, Container: c.Name, Spec: &c})
 			if err != nil && !errors.Is(err, workload.ErrNoExtent) {
 				return 0, err
 			}
@@ -48,7 +55,7 @@ func TimeToLimit(j *job.Job, work workload.Workload) (time.Duration, error) {
 		r.MaySucceed, r.MayFail, r.MayHang = false, true, false
 		runs = append(runs, r)
 	}
-	b, err := Of(j, runs...)
+	b, err := OfIn(cfg, j, runs...)
 	if _, ok := errors.AsType[*UnsupportedError](err); ok {
 		return 0, nil
 	}

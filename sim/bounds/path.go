@@ -174,7 +174,8 @@ func (s *subject) try(p plan) (*Path, error) {
 		return nil, nil
 	}
 	r := &recorder{plan: p, pods: s.pods, numbers: map[string]int64{}}
-	cfg := sim.Config{Workload: workload.Func(r.run), KeepRemoved: -1}
+	cfg := sim.Config{Workload: workload.Func(r.run), KeepRemoved: -1, Controller: s.controller}
+	cfg.Kubelet.CrashLoop = s.crashLoop
 	if _, isIgnored := s.culprits[job.ActionIgnore]; isIgnored { // a path may have no end
 		cfg.MaxSteps = 10_000
 	}

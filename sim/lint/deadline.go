@@ -36,7 +36,7 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 	if s.work == nil || !s.setsLimit() || s.limitUnreachable() != nil {
 		return nil, nil
 	}
-	failing, err := bounds.TimeToLimit(s.job, s.work)
+	failing, err := bounds.TimeToLimitIn(s.config(), s.job)
 	if err != nil || failing <= deadline {
 		return nil, err
 	}

@@ -26,6 +26,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/job"
@@ -162,6 +163,10 @@ type Checker struct {
 	// Kubernetes is the minor version of the target cluster, such as 30 for Kubernetes 1.30. If
 	// it is 0, all fields are accepted.
 	Kubernetes int
+	// Controller holds the settings of the target cluster's Job controller, such as its back-off.
+	Controller job.Controller
+	// CrashLoop is the back-off of the target cluster's kubelets.
+	CrashLoop backoff.CrashLoop
 }
 
 // Check is like the package-level [Check] function but uses c's options.
@@ -175,7 +180,7 @@ func (c Checker) Check(ctx context.Context, objects []jobsim.Object) ([]Finding,
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		s := subject{ctx: ctx, work: c.Workload, release: c.Kubernetes}
+		s := subject{ctx: ctx, work: c.Workload, release: c.Kubernetes, controller: c.Controller, crashLoop: c.CrashLoop}
 		switch o := o.(type) {
 		case *job.Job:
 			if o == nil {
@@ -211,6 +216,8 @@ func namespaceOf(m *jobsim.ObjectMeta) string { return cmp.Or(m.Namespace, sim.D
 type subject struct {
 	ctx         context.Context
 	work        workload.Workload
+	controller  job.Controller
+	crashLoop   backoff.CrashLoop
 	release     int             // target Kubernetes minor version, or 0; see Checker.Kubernetes
 	policies    []policy.Object // ResourceQuotas and LimitRanges in the object's namespace
 	kind        string

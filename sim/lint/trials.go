@@ -19,7 +19,7 @@ import (
 
 // HasTrials reports whether [Check] simulates the object if it is given a workload. It does so for a
 // Job or CronJob with activeDeadlineSeconds, and for a CronJob with concurrencyPolicy Forbid. The
-// trials run in the default cluster, without policies.
+// trials run in the default cluster, without policies, but with the settings of the [Checker].
 func HasTrials(o jobsim.Object) bool {
 	if c, _ := o.(*cronjob.CronJob); c != nil && c.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent {
 		return true
@@ -36,13 +36,19 @@ func (s *subject) run() (*sweep.Tally, error) {
 	}
 	j := s.withoutDeadline()
 	j.Spec.Selector, j.Spec.ManualSelector = nil, nil
-	cfg := sim.Config{Workload: s.workload(), MaxTime: 365 * 24 * time.Hour, KeepRemoved: -1}
-	r, err := sweep.Sweep{Scenario: sweep.Scenario{Objects: []jobsim.Object{j}, Config: cfg}, Runs: Trials, Worst: Trials}.Run(s.ctx)
+	r, err := sweep.Sweep{Scenario: sweep.Scenario{Objects: []jobsim.Object{j}, Config: s.config()}, Runs: Trials, Worst: Trials}.Run(s.ctx)
 	if err != nil {
 		return nil, err
 	}
 	s.trials = &r.Points[0].Tally
 	return s.trials, nil
+}
+
+// config returns the configuration of the trial runs.
+func (s *subject) config() sim.Config {
+	cfg := sim.Config{Workload: s.workload(), Controller: s.controller, MaxTime: 365 * 24 * time.Hour, KeepRemoved: -1}
+	cfg.Kubelet.CrashLoop = s.crashLoop
+	return cfg
 }
 
 // workload returns the user's workload or, if there is none, a workload derived from the

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
@@ -35,24 +34,27 @@ func serialLimit(s *job.Spec) (limit int32, name string) {
 
 // waits returns the back-off delays between the attempts of a Job or index that always fails, until
 // its backoff limit is exceeded. It returns nil if the delays are unknown because parallel pods or
-// containers count toward the same limit.
-func waits(j *job.Job) (list []time.Duration) {
-	s := &j.Spec
-	serial, _ := serialLimit(s)
+// containers count toward the same limit, or if the controller ignores the limit.
+func (s *subject) waits() (list []time.Duration) {
+	spec := &s.job.Spec
+	serial, _ := serialLimit(spec)
+	if s.controller.IgnoreBackoffLimit {
+		return nil
+	}
 	limit := min(int(serial), maxWaits)
-	if s.Template.Spec.RestartPolicy == pod.RestartNever {
+	if spec.Template.Spec.RestartPolicy == pod.RestartNever {
 		for n := range limit {
-			list = append(list, backoff.PodFailure().After(n+1))
+			list = append(list, s.controller.ReplaceAfter(n+1))
 		}
 		return list
 	}
-	if len(s.Template.Spec.Containers) != 1 || len(s.Template.Spec.InitContainers) > 0 {
+	if len(spec.Template.Spec.Containers) != 1 || len(spec.Template.Spec.InitContainers) > 0 {
 		return nil
 	}
 	// The Job fails when the restart count reaches the limit, or at the first restart if the limit
 	// is 0. The first restart is immediate, and back-off applies to the later restarts.
 	for n := range limit {
-		list = append(list, backoff.CrashLoop{}.Delays().After(n))
+		list = append(list, s.crashLoop.Delays().After(n))
 	}
 	return list
 }
@@ -60,8 +62,9 @@ func waits(j *job.Job) (list []time.Duration) {
 // shortestWaits returns the shortest sequence of back-off delays in which the Job can reach its
 // backoff limit. A successful pod resets the back-off but not the failure count, so each delay can
 // repeat once per completion. In that case, note is a remark for the lint message.
-func shortestWaits(j *job.Job) (list []time.Duration, note string) {
-	inARow, completions := waits(j), int(field.ValueOr(j.Spec.Completions, 1))
+func (s *subject) shortestWaits() (list []time.Duration, note string) {
+	j := s.job
+	inARow, completions := s.waits(), int(field.ValueOr(j.Spec.Completions, 1))
 	if completions <= 1 || j.Spec.BackoffLimitPerIndex != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartNever {
 		return inARow, ""
 	}
@@ -94,7 +97,7 @@ func sum(list []time.Duration) (time.Duration, string) {
 	var total time.Duration
 	texts := make([]string, 0, 5)
 	for i, w := range list {
-		total += w
+		total += min(w, math.MaxInt64-total)
 		switch {
 		case i < 3 || i == len(list)-1:
 			texts = append(texts, w.String())
@@ -119,7 +122,7 @@ func (s *subject) limitUnreachable() *Finding {
 	if spec.ActiveDeadlineSeconds == nil || !s.setsLimit() {
 		return nil
 	}
-	list, note := shortestWaits(s.job)
+	list, note := s.shortestWaits()
 	deadline := apitime.Seconds(*spec.ActiveDeadlineSeconds)
 	total, shown := sum(list)
 	if deadline >= total-apitime.Seconds(int64(len(list))) {
@@ -183,7 +186,7 @@ func (s *subject) uncountedLimit() *Finding {
 // delay.
 func (s *subject) ttlTooShort() *Finding {
 	ttl := s.job.Spec.TTLSecondsAfterFinished
-	list := waits(s.job)
+	list := s.waits()
 	if d := s.job.Spec.ActiveDeadlineSeconds; d != nil {
 		list = within(list, apitime.Seconds(*d))
 	}

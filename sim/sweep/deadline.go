@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
@@ -34,7 +33,9 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 		}
 		// The deadline must not end a failing Job before the limit does. The runs that completed may
 		// all be shorter: under OnFailure, none of them waits for the last restart.
-		needed, err := bounds.TimeToLimit(j, s.given)
+		cfg := scenario.Config
+		cfg.Workload = s.given
+		needed, err := bounds.TimeToLimitIn(cfg, j)
 		if err != nil {
 			return err
 		}
@@ -42,7 +43,7 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 			c.Deadline = deadlineFor(int64(needed))
 		}
 		if !scenario.Config.KubeletCadence {
-			c.Margin = kubeletMargin(&j.Spec, found.Pods.Max(), found.Restarts.Max())
+			c.Margin = scenario.kubeletMargin(&j.Spec, found.Pods.Max(), found.Restarts.Max())
 		}
 	}
 	// The sample may be too small to show that the deadline leaves the odds above Want. The worst case
@@ -80,7 +81,7 @@ func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
 		}
 		runs = append(runs, extent)
 	}
-	b, err := bounds.Of(j, runs...)
+	b, err := bounds.OfIn(s.Config, j, runs...)
 	if err != nil || b.Latest.IsEndless || b.Pods.IsEndless {
 		return 0, 0, false
 	}
@@ -88,7 +89,7 @@ func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
 	if onFailure {
 		restarts = int64(field.ValueOr(spec.Completions, *spec.Parallelism)) * int64(max(1, *spec.BackoffLimit))
 	}
-	return deadlineFor(int64(b.Latest.At)), kubeletMargin(spec, b.Pods.Most, restarts), true
+	return deadlineFor(int64(b.Latest.At)), s.kubeletMargin(spec, b.Pods.Most, restarts), true
 }
 
 const (
@@ -101,14 +102,14 @@ const (
 
 // kubeletMargin returns how many seconds a real kubelet can add to a Job with the given numbers of
 // pods and restarts. It assumes that no retries run in parallel.
-func kubeletMargin(spec *job.Spec, pods, restarts int64) int64 {
+func (s *Scenario) kubeletMargin(spec *job.Spec, pods, restarts int64) int64 {
 	parallelism := int64(max(1, field.ValueOr(spec.Parallelism, 1)))
 	completions := int64(field.ValueOr(spec.Completions, int32(parallelism)))
 	inRow := (completions+parallelism-1)/parallelism + max(0, pods-completions)
 	runs := inRow*int64(1+len(spec.Template.Spec.InitContainers)) + restarts
 	margin := time.Duration(runs) * runMargin
 	for n := range int(restarts) { // the first restart has no back-off
-		margin += min(backoff.CrashLoop{}.Delays().After(n)/2, maxRestartMargin)
+		margin += min(s.Config.Kubelet.CrashLoop.Delays().After(n)/2, maxRestartMargin)
 	}
 	return int64(margin / time.Second)
 }

@@ -38,6 +38,9 @@ type Result struct {
 	// Interrupted reports whether [Sweep.Run] was canceled before it finished, so that some runs
 	// are missing.
 	Interrupted bool `json:"interrupted"`
+	// CapsWasted is set if a run may have wasted more time than [Tally.Wasted] can count, and any such
+	// time is stored as the largest int64. Earlier releases stored a wrong time instead.
+	CapsWasted bool `json:"capsWasted,omitempty"`
 	// Points holds the statistics for each combination of the values in Axes. The values of the
 	// last axis vary fastest.
 	Points []Point `json:"points"`
@@ -76,7 +79,18 @@ func (s *Sweep) result(points []point, tallies []Tally) *Result {
 		r.Points = append(r.Points, Point{Settings: p.settings, Exact: p.scenario.exact(), Tally: tallies[i]})
 		r.Points[i].derive()
 	}
+	r.CapsWasted = r.mayOverflow()
 	return r
+}
+
+// mayOverflow reports whether the total run time of a run is unknown, so that it may be too long to count.
+func (r *Result) mayOverflow() bool {
+	return slices.ContainsFunc(r.Points, func(p Point) bool { return p.Runs > 0 && p.RunMillis == nil })
+}
+
+// overflows reports whether a run wasted more time than can be counted.
+func (r *Result) overflows() bool {
+	return slices.ContainsFunc(r.Points, func(p Point) bool { return p.Wasted.Max() == unknownRunTime })
 }
 
 // IsWhole reports whether r covers every run of the sweep: it was not interrupted, and no shard
@@ -201,7 +215,7 @@ func Merge(results ...*Result) (*Result, error) {
 	if len(results) == 0 || slices.Contains(results, nil) {
 		return nil, errors.New("nothing to merge")
 	}
-	sum := &Result{}
+	sum, overflows := &Result{}, slices.ContainsFunc(results, (*Result).overflows)
 	for i, r := range results {
 		name := cmp.Or(r.name, fmt.Sprintf("result %d", i+1))
 		if r.Interrupted {
@@ -214,7 +228,10 @@ func Merge(results ...*Result) (*Result, error) {
 		if what := differ(results[0], r); what != "" {
 			return nil, fmt.Errorf("%s: belongs to a different sweep than the first result: %s", name, what)
 		}
-		sum.Replay = min(sum.Replay, r.Replay)
+		if !r.CapsWasted && r.mayOverflow() && overflows {
+			return nil, fmt.Errorf("%s: shard %d/%d is from an earlier release, which miscounted this sweep's wasted time: run it again", name, r.Have[0], r.Shards)
+		}
+		sum.Replay, sum.CapsWasted = min(sum.Replay, r.Replay), sum.CapsWasted || r.CapsWasted
 		for _, shard := range r.Have {
 			if slices.Contains(sum.Have, shard) {
 				return nil, fmt.Errorf("%s: shard %d/%d is given twice", name, shard, r.Shards)

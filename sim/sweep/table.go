@@ -51,10 +51,10 @@ func (r *Result) WriteTableWidth(w io.Writer, width int) error {
 			row = append(row, legible.Probability(p.Exact))
 		}
 		row = append(row, p.PercentileText(50), p.PercentileText(90), p.PercentileText(99), p.PercentileText(100))
-		row = append(row, counted(&p.Pods, 50), counted(&p.Pods, 99), counted(&p.Restarts, 50), counted(&p.Restarts, 99))
-		row = append(row, lasting(&p.Wasted, 50), lasting(&p.Wasted, 99))
+		row = append(row, p.counted(&p.Pods, 50), p.counted(&p.Pods, 99), p.counted(&p.Restarts, 50), p.counted(&p.Restarts, 99))
+		row = append(row, p.wasted(50), p.wasted(99))
 		if hasHours {
-			row = append(row, hours(p.ContainerHours))
+			row = append(row, lowerBoundIf(p.Unfinished > 0 && p.ContainerHours != nil)+hours(p.ContainerHours))
 		}
 		for _, reason := range reasons {
 			row = append(row, strconv.FormatInt(p.ended(reason), 10))
@@ -203,12 +203,30 @@ func (t *Tally) PercentileText(percent int64) string {
 	return "-"
 }
 
-// lasting formats a percentile of a histogram of durations.
-func lasting(h *Histogram, percentile int64) string {
-	if h.Count() == 0 {
+// wasted formats a percentile of the wasted time.
+func (t *Tally) wasted(percent int64) string {
+	switch d := t.Wasted.Quantile(percent, 100); {
+	case t.Wasted.Count() == 0:
 		return "-"
+	case d == unknownRunTime:
+		return "unknown"
+	default:
+		return lowerBoundIf(t.mayGrow(&t.Wasted, percent)) + legible.Duration(time.Duration(d))
 	}
-	return legible.Duration(time.Duration(h.Quantile(percentile, 100)))
+}
+
+// mayGrow reports whether a percentile of h could be higher if the unfinished runs had gone on. h must
+// not be empty.
+func (t *Tally) mayGrow(h *Histogram, percent int64) bool {
+	rank := max(1, (h.Count()*percent+99)/100)
+	return rank+t.Unfinished > h.Count() || h.atRank(rank+t.Unfinished) > h.atRank(rank)
+}
+
+func lowerBoundIf(isCut bool) string {
+	if isCut {
+		return ">="
+	}
+	return ""
 }
 
 // hours formats container-hours with one decimal, or with three significant digits below 10.
@@ -224,11 +242,11 @@ func hours(h *float64) string {
 	return strconv.FormatFloat(*h, 'f', 1, 64)
 }
 
-func counted(h *Histogram, percentile int64) string {
+func (t *Tally) counted(h *Histogram, percentile int64) string {
 	if h.Count() == 0 {
 		return "-"
 	}
-	return strconv.FormatInt(h.Quantile(percentile, 100), 10)
+	return lowerBoundIf(t.mayGrow(h, percentile)) + strconv.FormatInt(h.Quantile(percentile, 100), 10)
 }
 
 // WriteCSV writes the result as CSV, with a row for each combination of parameter values. Times
@@ -288,7 +306,7 @@ func (p *Point) record(reasons []string) []string {
 	}{{&p.Duration, true}, {&p.CompleteDuration, true}, {&p.Pods, false}, {&p.Restarts, false}, {&p.Wasted, true}} {
 		for _, value := range []int64{h.Quantile(50, 100), h.Quantile(90, 100), h.Quantile(99, 100), h.Max()} {
 			switch {
-			case h.Count() == 0:
+			case h.Count() == 0 || value == unknownRunTime:
 				line = append(line, "")
 			case h.isTime:
 				line = append(line, fmt.Sprintf("%d.%03d", value/1e9, value%1e9/1e6))

@@ -57,7 +57,8 @@ type Tally struct {
 	Pods     Histogram `json:"pods"`
 	Restarts Histogram `json:"restarts"`
 	// Wasted holds, for each simulation, the total time of the container runs that ended with a
-	// nonzero exit code, in nanoseconds; see [sim.Totals.WastedTime].
+	// nonzero exit code, in nanoseconds; see [sim.Totals.WastedTime]. The largest int64 stands
+	// for a time that is too long to count.
 	Wasted Histogram `json:"wasted"`
 	// RunMillis is the total run time of all containers in all simulations, in milliseconds.
 	// ContainerHours is its mean per simulation, in hours. Both are nil if the time of a simulation

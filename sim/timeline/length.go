@@ -12,6 +12,14 @@ var units = []struct {
 	of   time.Duration
 }{{"d", 24 * time.Hour}, {"h", time.Hour}, {"m", time.Minute}, {"s", time.Second}}
 
+// waitLength is like length, but rounds to tenths of a second, as a Job's explanation does.
+func waitLength(d time.Duration) string {
+	if d >= time.Second && d < 100*time.Second {
+		d = d.Round(time.Second / 10)
+	}
+	return length(d)
+}
+
 // length formats a duration without zero components: "40s", "2m", "1h30m", "2d", "1.5s". Like the
 // reports, it rounds durations of 100s or more to whole seconds.
 func length(d time.Duration) string {

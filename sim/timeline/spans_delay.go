@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/internal/history"
@@ -10,9 +11,18 @@ import (
 // delays returns a chart bar for each back-off of the Job controller after a pod failure. If
 // back-off is per index, the bar's Pod field holds the completion index.
 func (b *builder) delays(j *history.Job, pods []*history.Pod) []Span {
+	// The controller counts from a time in whole seconds. As in the Job's explanation, the wait of a
+	// replacement pod begins only at the failure itself.
+	begins := map[history.Phase]time.Time{}
+	for _, r := range j.Replacements(pods) {
+		for _, p := range r.BackOffs {
+			begins[p] = history.Earlier(begins[p], r.Since)
+		}
+	}
 	var spans []Span
 	for _, d := range j.Delays(pods) {
-		took := length(d.Until.Sub(d.From))
+		d.From = history.Later(d.From, begins[history.Phase{Activity: history.BackOff, From: d.From, To: d.Until}])
+		took := waitLength(d.Until.Sub(d.From))
 		span := b.span(Delay, d.From, d.Until, took, "")
 		span.Pod = d.Index
 		switch {

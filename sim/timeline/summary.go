@@ -110,7 +110,7 @@ const fewWaits = 8
 // waits formats the total duration of some delays for a summary, and lists each duration if there
 // are only a few. It returns "" if the total is zero.
 func waits(spans []Span, what string) string {
-	text := length(total(spans)) + " of " + what
+	text := waitLength(total(spans)) + " of " + what
 	switch n := len(spans); {
 	case total(spans) == 0:
 		return ""
@@ -119,7 +119,7 @@ func waits(spans []Span, what string) string {
 	case n > fewWaits:
 		return text + " in " + legible.Count(n, "wait")
 	}
-	return text + " (" + strings.Join(legible.Each(spans, func(s Span) string { return length(s.To - s.From) }), " + ") + ")"
+	return text + " (" + strings.Join(legible.Each(spans, func(s Span) string { return waitLength(s.To - s.From) }), " + ") + ")"
 }
 
 // tally describes how many pods had each result. It adds the number of container runs if there were

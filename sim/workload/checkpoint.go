@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,14 +16,22 @@ import (
 //
 // The run times of w must be fixed. The Job must be Indexed or run one pod at a time; otherwise the
 // cluster stops with an error. A custom workload sets [Outcome.Checkpoint] instead.
-func Checkpoint(every time.Duration, w Workload) Task {
+func Checkpoint(every time.Duration, w Workload) Task { return CheckpointSaving(every, 0, w) }
+
+// CheckpointSaving is like [Checkpoint], but the work pauses for the time saving after each interval.
+// A checkpoint counts only once that pause is over. No checkpoint is saved at the end of the work.
+// If saving is 0, the checkpoints of w keep any cost that they have.
+func CheckpointSaving(every, saving time.Duration, w Workload) Task {
+	if saving < 0 {
+		return invalidf("CheckpointSaving: %v must be 0 or more", saving)
+	}
 	if every <= 0 {
 		return invalidf("Checkpoint: %v must be more than 0", every)
 	}
 	return Task{rewrite(w, func(leaf Workload) Workload {
 		switch leaf := leaf.(type) {
 		case Outcome:
-			leaf.Checkpoint = every
+			leaf.Checkpoint, leaf.Saving = every, cmp.Or(saving, leaf.Saving)
 			return leaf
 		case imageNotFound, invalid:
 			return leaf
@@ -32,6 +41,8 @@ func Checkpoint(every time.Duration, w Workload) Task {
 }
 
 var errCheckpointTime = errors.New(`a checkpoint needs a fixed run time, as in "succeed after 72h checkpoint 1h"`)
+
+var errSavingAlone = errors.New(`"saving" needs a checkpoint, as in "succeed after 72h checkpoint 1h saving 5m"`)
 
 // WithCheckpointInterval returns w with a new interval for each of its checkpoints. An interval of 0
 // removes them. It returns an error if w has no [Checkpoint].

@@ -19,6 +19,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Attempts":               workload.Attempts,
 			"CannotStart":            workload.CannotStart,
 			"PodRejected":            workload.PodRejected,
+			"CheckpointSaving":       workload.CheckpointSaving,
 			"Checkpoint":             workload.Checkpoint,
 			"Until":                  workload.Until,
 			"WithCheckpointInterval": workload.WithCheckpointInterval,

@@ -22,6 +22,9 @@ type Outcome struct {
 	// Checkpoint, if positive, is the interval at which the run saves its work; see [Checkpoint]. The
 	// cluster shortens After by the work that earlier attempts have saved. Next must be nil.
 	Checkpoint time.Duration
+	// Saving is how long the work pauses to save each checkpoint; see [CheckpointSaving]. It has no
+	// effect without Checkpoint. A negative value counts as 0.
+	Saving time.Duration
 	// Log holds the lines that the run writes once After has passed. The cluster copies it.
 	Log []string
 	// Hang means that the run never ends by itself.
@@ -155,6 +158,9 @@ func (o Outcome) String() string {
 	}
 	if o.Checkpoint > 0 {
 		text += " checkpoint " + o.Checkpoint.String()
+		if o.Saving > 0 {
+			text += " saving " + o.Saving.String()
+		}
 	}
 	if o.Next != nil && !o.Hang {
 		text += ", then " + describe(o.Next)

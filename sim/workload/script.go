@@ -58,6 +58,7 @@ const (
 //	after: 1s..2s..9s                             AfterQuantiles([]time.Duration{time.Second, 2*time.Second, 9*time.Second}, …)
 //	after: exponential 10s                        AfterExponential(10*time.Second, …)
 //	checkpoint: 1h                                Checkpoint(time.Hour, …)
+//	  saving: 5m                                  CheckpointSaving(time.Hour, 5*time.Minute, …)
 //	onTerm: {after: 3s, exitCode: 0, log: bye}    OnTerm(Termination{After: 3*time.Second, Log: []string{"bye"}}, …)
 //	onTerm: {ignore: true}                        IgnoreTerm(…)
 //	onProbe: {answersAfter: 40s}                  OnProbe(Health{AnswersAfter: 40*time.Second}, …)
@@ -80,7 +81,8 @@ type Script struct {
 	// container stops the cluster with an [*UnmatchedError]. A document cannot set Else.
 	Else Workload
 
-	words int // number of tokens parsed so far, limited by maxWords
+	words int      // number of tokens parsed so far, limited by maxWords
+	notes []string // remarks about the parsed lines
 }
 
 // maxWords limits the total number of tokens in a Script's one-line workloads, such as "fail x2,
@@ -100,6 +102,7 @@ func (s *Script) Append(other *Script) error {
 		return errTooManyWords
 	}
 	s.Rules, s.words = append(s.Rules, other.Rules...), s.words+other.words
+	s.notes = append(s.notes, other.notes...)
 	return nil
 }
 

@@ -17,6 +17,8 @@ import (
 type scriptDecoder struct {
 	*strict.Decoder
 	words *int // number of tokens parsed in all documents so far, limited by maxWords
+	// notes receives remarks about lines. It is nil if other entries describe the later attempts.
+	notes *[]string
 }
 
 // Each scriptDecoder method that is named after a field decodes that field. The methods record
@@ -27,6 +29,7 @@ func (d scriptDecoder) script(v strict.Value) *Script {
 	d.Constant(doc, "apiVersion", APIVersion)
 	d.Constant(doc, "kind", Kind)
 	s := &Script{}
+	d.notes = &s.notes
 	if metadata := doc.Get("metadata"); metadata.Given() {
 		s.Name = d.OptionalText(d.Object(metadata, "name"), "name")
 	}
@@ -102,7 +105,7 @@ func (d scriptDecoder) entry(v strict.Value, until *time.Duration) Task {
 		names = append(names, form.field)
 		fields = append(append(fields, form.field), form.with...)
 	}
-	o := d.Object(v, append(fields, "after", "observedRuns", "onTerm", "onProbe", "checkpoint", "until")...)
+	o := d.Object(v, append(fields, "after", "observedRuns", "onTerm", "onProbe", "checkpoint", "saving", "until")...)
 	if !o.IsMapping() {
 		return Task{}
 	}
@@ -121,10 +124,20 @@ func (d scriptDecoder) entry(v strict.Value, until *time.Duration) Task {
 // checkpoint wraps t with Checkpoint if the "checkpoint" field is set.
 func (d scriptDecoder) checkpoint(o strict.Object, t Task) Task {
 	every := d.interval(o, "checkpoint")
+	v := o.Get("saving")
+	var saving time.Duration
+	if v.Given() {
+		var ok bool
+		if saving, ok = parseTime(strict.ScalarText(v.Node)); !ok {
+			d.Invalid(v, savingWanted)
+		} else if !o.Get("checkpoint").Given() {
+			d.Forbidden(v, `may only be given together with "checkpoint"`)
+		}
+	}
 	if every == 0 {
 		return t
 	}
-	t = Checkpoint(every, t)
+	t = CheckpointSaving(every, saving, t)
 	one, isOutcome := t.work.(Outcome)
 	if _, err := Start(t); errors.Is(err, errCheckpointTime) || isOutcome && one.After == 0 {
 		d.Invalid(o.Get("checkpoint"), errCheckpointTime.Error())
@@ -203,6 +216,9 @@ func (d scriptDecoder) line(v strict.Value, until *time.Duration) Task {
 		d.Invalid(v, err.Error())
 		return invalidf("noted")
 	}
+	if d.notes != nil {
+		*d.notes = append(*d.notes, countNotes(v.Value)...)
+	}
 	return t
 }
 
@@ -236,6 +252,10 @@ func (d scriptDecoder) sequence(o strict.Object) Task {
 	list := d.List(o, "sequence")
 	entries := make([]Workload, len(list))
 	for i, v := range list {
+		d := d
+		if i < len(list)-1 {
+			d.notes = nil
+		}
 		if i == 0 && len(list) > 1 {
 			entries[i] = d.entry(v, &until)
 		} else {
@@ -258,6 +278,7 @@ func (d scriptDecoder) tries(o strict.Object) Task { return Tries(d.ranges(o, "t
 // ranges decodes the "attempts" or "tries" list, as named by field. Each item has a number range
 // under that same key, and a workload under "run".
 func (d scriptDecoder) ranges(o strict.Object, field string) []Range {
+	d.notes = nil
 	var ranges []Range
 	for _, v := range d.List(o, field) {
 		entry := d.Object(v, field, "run")

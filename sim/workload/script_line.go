@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
@@ -38,6 +39,7 @@ import (
 //	saying "text"               a log line; may be repeated
 //	x3                          the step applies to three attempts
 //	checkpoint 1h               a later attempt resumes the work; see Checkpoint
+//	saving 5m                   each checkpoint takes that long; see CheckpointSaving
 //	until 3m                    the first step applies for that long; see Until
 //
 // "P STEP else STEP" takes the first step with probability P, sampled for each run. A count
@@ -314,6 +316,7 @@ func (p *lineParser) outcome() (Task, error) {
 	var times []span
 	var log []string
 	var every time.Duration
+	var saving *time.Duration
 	for {
 		switch {
 		case p.take("after"):
@@ -331,6 +334,16 @@ func (p *lineParser) outcome() (Task, error) {
 			if err := p.interval("checkpoint", &every); err != nil {
 				return Task{}, err
 			}
+		case p.take("saving"):
+			if saving != nil {
+				return Task{}, errors.New(`"saving": must be given only once`)
+			}
+			text := p.next()
+			d, ok := parseTime(text)
+			if !ok {
+				return Task{}, fmt.Errorf("saving %q: %s", text, savingWanted)
+			}
+			saving = &d
 		case p.take("until"):
 			if err := p.interval("until", &p.until); err != nil {
 				return Task{}, err
@@ -340,13 +353,15 @@ func (p *lineParser) outcome() (Task, error) {
 				return Task{}, err
 			}
 		default:
-			return finish(t, log, times, every)
+			return finish(t, log, times, every, saving)
 		}
 	}
 }
 
 // intervalWanted describes the syntax of "checkpoint" and "until" durations, for error messages.
 const intervalWanted = `must be a single time of more than 0 ("30m")`
+
+const savingWanted = `must be a single time of 0 or more ("5m")`
 
 // interval parses the positive duration after a keyword into *d. It returns an error if *d is
 // already set, which means that the keyword was repeated.
@@ -361,7 +376,7 @@ func (p *lineParser) interval(keyword string, d *time.Duration) error {
 	return nil
 }
 
-func finish(t Task, log []string, times []span, checkpoint time.Duration) (Task, error) {
+func finish(t Task, log []string, times []span, checkpoint time.Duration, saving *time.Duration) (Task, error) {
 	if len(log) > 0 {
 		if _, ok := t.work.(Outcome); !ok {
 			return Task{}, fmt.Errorf("%s: must not say anything, as nothing runs", t)
@@ -371,13 +386,16 @@ func finish(t Task, log []string, times []span, checkpoint time.Duration) (Task,
 	for _, s := range times {
 		t = modify(t, s)
 	}
+	if checkpoint == 0 && saving != nil {
+		return Task{}, errSavingAlone
+	}
 	if checkpoint == 0 {
 		return t, nil
 	}
 	if o, ok := t.work.(Outcome); !ok || o.After == 0 {
 		return Task{}, errCheckpointTime
 	}
-	return Checkpoint(checkpoint, t), nil
+	return CheckpointSaving(checkpoint, field.ValueOr(saving, 0), t), nil
 }
 
 func (p *lineParser) span() (span, error) {

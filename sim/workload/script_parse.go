@@ -22,11 +22,11 @@ func ParseAt(name string, line int, data []byte) (*Script, error) {
 	var script *Script
 	words := 0
 	err := strict.Read(name, line, data, Kind, func(d *strict.Decoder, v strict.Value) string {
-		next := scriptDecoder{d, &words}.script(v)
+		next := scriptDecoder{Decoder: d, words: &words}.script(v)
 		if script == nil {
 			script = next
 		} else {
-			script.Rules = append(script.Rules, next.Rules...)
+			script.Rules, script.notes = append(script.Rules, next.Rules...), append(script.notes, next.notes...)
 		}
 		return next.Name
 	})

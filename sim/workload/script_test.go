@@ -174,7 +174,7 @@ func TestParseRefuses(t *testing.T) {
 		{"a field of another form", inScript("{sequence: [fail], log: x, else: fail}"), []string{
 			`rules[0].run.log: Forbidden: may only be given together with "do"`, `rules[0].run.else: Forbidden: may only be given together with "chance"`,
 		}},
-		{"run of a wrong type", inScript("5"), []string{`rules[0].run: Invalid value: 5: must be a mapping with the fields "do", "log", "reason", "message", "sequence", "attempts", "tries", "containers", "indexes", "chance", "then", "else", "workQueue", "after", "observedRuns", "onTerm", "onProbe", "checkpoint", "until"`}},
+		{"run of a wrong type", inScript("5"), []string{`rules[0].run: Invalid value: 5: must be a mapping with the fields "do", "log", "reason", "message", "sequence", "attempts", "tries", "containers", "indexes", "chance", "then", "else", "workQueue", "after", "observedRuns", "onTerm", "onProbe", "checkpoint", "saving", "until"`}},
 		{"log of many outcomes", inScript("{do: 'fail, succeed', log: x}"), []string{`rules[0].run.log: Forbidden: belongs to a single outcome: put it where the run is one, such as "fail"`}},
 		{"log of numbers", inScript("{do: fail, log: [1, x]}"), []string{`rules[0].run.log[0]: Invalid value: 1: must be a text`}},
 		{"bad probability", inScript("{chance: 1.5, then: succeed, else: fail}"), []string{`rules[0].run.chance: Invalid value: 1.5: ` + probabilityWanted}},

@@ -13,8 +13,9 @@ import (
 
 // progress tracks how much work a container run has done, for a workload that saves checkpoints.
 type progress struct {
-	resumed  time.Duration // the work that earlier runs have saved
-	interval time.Duration
+	resumed time.Duration // the work that earlier runs have saved
+	// interval is the work between two checkpoints. cycle adds the time to save one.
+	interval, cycle time.Duration
 	// start and stop bound the run's work, in virtual time. The work stops when it is complete,
 	// when the run ends, or when another run resumes from the checkpoint.
 	start, stop time.Duration
@@ -32,7 +33,7 @@ func (p *progress) end(now time.Duration) time.Duration {
 		return 0
 	}
 	p.stop = min(p.stop, now)
-	return (p.stop - p.start).Truncate(p.interval)
+	return (p.stop - p.start) / p.cycle * p.interval
 }
 
 // checkCheckpoint returns an error if several pods of the Job could use the same checkpoint at
@@ -48,7 +49,8 @@ func checkCheckpoint(j *store.Job, index int) error {
 	return nil
 }
 
-// resume shortens a new container run by the work that earlier runs have saved in checkpoints.
+// resume shortens a new container run by the work that earlier runs have saved in checkpoints, and
+// adds the time to save its own.
 func (c *container) resume() {
 	before, now := c.progress, c.loop().Elapsed()
 	c.progress = new(progress)
@@ -63,8 +65,13 @@ func (c *container) resume() {
 	if before != nil {
 		saved = before.resumed + before.end(now)
 	}
-	c.outcome.After = max(0, max(0, c.outcome.After)-saved)
-	*c.progress = progress{saved, c.outcome.Checkpoint, now, now + min(c.outcome.After, math.MaxInt64-now)}
+	work, interval := max(0, max(0, c.outcome.After)-saved), c.outcome.Checkpoint
+	saving := min(max(0, c.outcome.Saving), math.MaxInt64-interval)
+	c.outcome.After = math.MaxInt64
+	if saves := max(0, work-1) / interval; saving == 0 || saves <= (math.MaxInt64-work)/saving {
+		c.outcome.After = work + saves*saving
+	}
+	*c.progress = progress{saved, interval, interval + saving, now, now + min(c.outcome.After, math.MaxInt64-now)}
 }
 
 // dropCheckpoints discards a succeeded pod's checkpoints, so the Job's next pod starts from zero.

@@ -291,13 +291,12 @@ func (c *container) exit(code int32, reason, message string) {
 	}
 	run.ExitCode, run.Reason, run.Message = code, reason, message
 	o.Budget.Add(int64(len(message)))
+	var saved time.Duration
 	if wasRunning && c.outcome.Checkpoint > 0 {
-		if saved := c.progress.end(o.Loop.Elapsed()); code != 0 && !c.spec().IsSidecar() {
-			c.worker.kubelets.SavedTime += saved
-		}
+		saved = c.progress.end(o.Loop.Elapsed())
 	}
 	if wasRunning || run.StartFailed {
-		o.OnExit(c.worker.pod, c.index, run, wasRunning)
+		o.OnExit(c.worker.pod, c.index, run, wasRunning, saved)
 	}
 	c.activity = 0
 	c.token++

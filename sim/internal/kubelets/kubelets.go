@@ -63,7 +63,8 @@ type Options struct {
 	OnStart func(r *store.Pod, run *kubelet.Run)
 	// OnExit is called after a running container has exited, and after a failed start. Containers
 	// are numbered as in [pod.Spec.Container].
-	OnExit func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool)
+	// saved is the work that the run has saved in checkpoints.
+	OnExit func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool, saved time.Duration)
 	// OnSuccess is called once for each pod of a Job whose regular containers have all run to exit
 	// code 0, even if the node is lost. An exit that a signal causes does not count.
 	OnSuccess func(j *store.Job, r *store.Pod)
@@ -87,9 +88,8 @@ type Kubelets struct {
 	active   int // stored pods that have a worker
 	// jobs has a value for each Job that has lost a pod to preemption or has checkpoints.
 	jobs store.Attachment[job.Job, jobState]
-	// SavedTime is the time that failed runs have saved in checkpoints, except for sidecars.
 	// KilledTime is the length of the runs that ended without a call of OnExit.
-	SavedTime, KilledTime time.Duration
+	KilledTime time.Duration
 	// afterRestore, if not nil, is called for each container that was restored from its status.
 	afterRestore func(*container, *pod.ContainerStatus)
 }

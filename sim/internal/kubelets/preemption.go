@@ -104,8 +104,8 @@ func (w *podWorker) couldFinish() bool {
 	for i := range w.containers {
 		c := &w.containers[i]
 		left := c.activityEnd - o.Loop.Elapsed()
-		if c.outcome.Checkpoint > 0 {
-			left = min(left, c.outcome.Checkpoint)
+		if c.outcome.Checkpoint > 0 && c.progress != nil {
+			left = min(left, c.progress.cycle)
 		}
 		if c.activity == working && !c.outcome.Hang && left/maxSurvivableIntervals < o.PreemptEvery {
 			return true

@@ -1,0 +1,83 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/share"
+)
+
+func init() { share.LineNotes = countNotes }
+
+// Notes returns remarks for people about parts of the script that are valid but easy to misread,
+// such as a checkpoint that covers only some attempts. The wording may change.
+func (s *Script) Notes() []string {
+	if s == nil {
+		return nil
+	}
+	notes := slices.Clone(s.notes)
+	noteUnsaved(s.choice(), &notes)
+	slices.Sort(notes)
+	return slices.Compact(notes)
+}
+
+// countNotes returns a note if the last step of a valid line has the count x1. Unlike a higher count,
+// it does not imply that later attempts succeed.
+func countNotes(line string) []string {
+	words, _ := splitLine(line)
+	if !slices.Contains(words, word{text: "x1"}) {
+		return nil
+	}
+	p := lineParser{words: words}
+	last, _ := p.step()
+	for p.take(",") {
+		last, _ = p.step()
+	}
+	if p.count != 1 || last.succeeds {
+		return nil
+	}
+	var once strings.Builder
+	for _, w := range words {
+		switch {
+		case w.quoted:
+			once.WriteString(" " + strconv.Quote(w.text))
+		case w.text == ",":
+			once.WriteString(",")
+		case w.text != "x1":
+			once.WriteString(" " + w.text)
+		}
+	}
+	return []string{fmt.Sprintf("in '%s', x1 has no effect: the last entry applies to all later attempts; to use it once, write '%s, succeed'",
+		strings.TrimSpace(line), strings.TrimSpace(once.String()))}
+}
+
+// noteUnsaved adds a note for each branch of w that has no checkpoint, but can outlast the checkpoint
+// interval of another branch for the same work. It returns an interval of w, or 0 if there is none.
+func noteUnsaved(w Workload, notes *[]string) (every time.Duration) {
+	var unsaved []Workload
+	switch w := plain(w).(type) {
+	case Outcome:
+		return w.Checkpoint
+	case composite:
+		for _, p := range w.parts() {
+			interval := noteUnsaved(p.work, notes)
+			if every = cmp.Or(every, interval); interval <= 0 {
+				unsaved = append(unsaved, p.work)
+			}
+		}
+	}
+	if c, ok := plain(w).(*choice); !ok || every <= 0 || slices.Contains([]unit{byRule, byJob, byContainer, byIndex}, c.unit) {
+		return every
+	}
+	for _, branch := range unsaved {
+		if e, err := ExtentOf(branch, Attempt{}); err == nil && e.Longest >= every {
+			*notes = append(*notes, fmt.Sprintf("a checkpoint covers only the branch that names it, so the attempts with (%s) save no work and resume none; "+
+				"if that branch gets a checkpoint too, its run time counts from the start of the whole work", describe(branch)))
+		}
+	}
+	return every
+}

@@ -1,0 +1,35 @@
+package workload_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestNotes(t *testing.T) {
+	const train, unsaved = "succeed after 72h checkpoint 1h", "(exit 137, OOMKilled after 10h0m0s) save no work"
+	for run, want := range map[string]string{
+		"fail x1":                               "write 'fail, succeed'",
+		`hang, exit 3 x1 saying "x1"`:           `write 'hang, exit 3 saying "x1", succeed'`,
+		"{containers: {main: fail x1}}":         "write 'fail, succeed'",
+		"fail x1, succeed":                      "",
+		"succeed x1":                            "",
+		"fail x2":                               "",
+		"{sequence: [fail x1, succeed]}":        "",
+		"50% oomKilled after 10h else " + train: unsaved,
+		"oomKilled after 10h, " + train:         unsaved,
+		"{chance: 0.5, then: oomKilled after 10h, else: " + train + "}": unsaved,
+		"50% oomKilled after 10h checkpoint 1h else " + train:           "",
+		"50% fail after 5s else " + train:                               "",
+		"{containers: {a: succeed after 10h, b: " + train + "}}":        "",
+	} {
+		script, err := parseRule(run)
+		require.NoError(t, err, run)
+		if notes := script.Notes(); want == "" {
+			assert.Empty(t, notes, run)
+		} else if assert.Len(t, notes, 1, run) {
+			assert.Contains(t, notes[0], want, run)
+		}
+	}
+}
