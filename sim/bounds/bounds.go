@@ -247,7 +247,8 @@ func (s *subject) failures() int64 {
 // waits returns the total back-off delay for the given number of consecutive pod failures. The
 // controller takes a second to notice a failure, and then waits for at least another second.
 func (s *subject) waits(failures int64) (total time.Duration) {
-	wait := func(n int) time.Duration { return max(s.controller.ReplaceAfter(n), 2*time.Second) }
+	first := s.controller.ReplaceAfter(1) // may exceed the maximum, and recurs after each success
+	wait := func(n int) time.Duration { return max(s.controller.ReplaceAfter(n), first, 2*time.Second) }
 	for n := range int(min(failures, maxRamp)) {
 		total = plus(total, wait(n+1))
 	}

@@ -65,7 +65,7 @@ func (s *subject) waits() (list []time.Duration) {
 func (s *subject) shortestWaits() (list []time.Duration, note string) {
 	j := s.job
 	inARow, completions := s.waits(), int(field.ValueOr(j.Spec.Completions, 1))
-	if completions <= 1 || j.Spec.BackoffLimitPerIndex != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartNever {
+	if completions <= 1 || !slices.IsSorted(inARow) || j.Spec.BackoffLimitPerIndex != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartNever {
 		return inARow, ""
 	}
 	for n := range inARow {
@@ -190,7 +190,7 @@ func (s *subject) ttlTooShort() *Finding {
 	if d := s.job.Spec.ActiveDeadlineSeconds; d != nil {
 		list = within(list, apitime.Seconds(*d))
 	}
-	if ttl == nil || len(list) == 0 || apitime.Seconds(int64(*ttl)) >= list[len(list)-1] {
+	if ttl == nil || len(list) == 0 || !slices.IsSorted(list) || apitime.Seconds(int64(*ttl)) >= list[len(list)-1] {
 		return nil
 	}
 	longest := list[len(list)-1]
