@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
@@ -395,7 +394,10 @@ func finish(t Task, log []string, times []span, checkpoint time.Duration, saving
 	if o, ok := t.work.(Outcome); !ok || o.After == 0 {
 		return Task{}, errCheckpointTime
 	}
-	return CheckpointSaving(checkpoint, field.ValueOr(saving, 0), t), nil
+	if saving == nil {
+		return Checkpoint(checkpoint, t), nil
+	}
+	return CheckpointSaving(checkpoint, *saving, t), nil
 }
 
 func (p *lineParser) span() (span, error) {
