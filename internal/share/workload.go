@@ -14,6 +14,14 @@ var NewlyFollowed func(*pod.Container) bool
 // document. Package workload sets it.
 var LineNotes func(line string) []string
 
+// CommandCorrected reports whether workload.FromCommand gives the container, or one of its probes,
+// another result than [OldFromCommand] does. Package workload sets it.
+var CommandCorrected func(*pod.Container) bool
+
+// OldFromCommand returns the workload.Workload of stories with "defaults v2". It follows commands
+// by the earlier rules, and assumes that other containers succeed. Package workload sets it.
+var OldFromCommand func() any
+
 // Inspect returns an [Inspector] for a *workload.Instance, which may be nil. Package workload sets
 // it, so that the methods of Inspector stay out of its API.
 var Inspect func(instance any) any

@@ -7,22 +7,24 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 )
 
 // FromCommand returns a workload that does what the container's command says. It understands
-// sleep, exit, true, false, echo and date, run directly or in a script for sh -c, where they may
-// be joined by ;, &&, || and newlines:
+// sleep, exit, true, false, echo, date, exec and set, run directly or in a script for sh -c, where
+// they may be joined by ;, &&, || and newlines:
 //
 //	command: [sh, -c, "echo start && sleep 30 && exit 42"]
 //
-// A command that never ends hangs, even if it also runs other programs. Examples are tail -f, and a
-// while true loop that cannot break or exit. The log has only the output before the loop or the
-// first unknown program.
+// A command that cannot succeed hangs or fails, even if it also runs other programs. Examples are
+// "./setup && tail -f /dev/null" and "./report; exit 1". [CommandAssumption] says what the result
+// depends on. The log has only the output of the commands that were followed.
 //
 // An exec probe with such a command is followed too, unless [OnProbe] says otherwise.
 //
-// The command is parsed, never executed. Variables are not expanded: echo logs them as written.
+// The command is parsed, never executed. $(NAME) and $$ are expanded as by the kubelet. Shell
+// variables are not expanded: echo logs them as written.
 // SIGTERM ends the run at once, unless [OnTerm] says otherwise.
 //
 // A container with any other command, or with no command, uses the [Default] workload. Use
@@ -33,15 +35,28 @@ func FromCommand() Task { return Task{&fromCommand{otherwise: defaultOutcome}} }
 // derives from the command of container c. The Outcome has no log. The boolean is false if
 // FromCommand does not understand the command.
 func CommandOutcome(c *pod.Container) (Outcome, bool) {
-	if t := parseCommand(c); t != nil {
-		return t.total(), true
+	t := parseCommand(c, false)
+	return t.total(), t != nil
+}
+
+// CommandAssumption returns what [FromCommand] assumes in order to follow the command of container
+// c, as in "assuming that /out/app.log exists". It returns "" if FromCommand assumes nothing or does
+// not understand the command.
+func CommandAssumption(c *pod.Container) string {
+	t := parseCommand(c, false)
+	if t == nil || len(t.assumed) == 0 {
+		return ""
 	}
-	return Outcome{}, false
+	if len(t.assumed) > 4 {
+		return "assuming that " + strings.Join(legible.Items(t.assumed, 4), ", ")
+	}
+	return "assuming that " + legible.List(t.assumed)
 }
 
 // fromCommand is a Workload that derives a container's behavior from its command; see FromCommand.
 type fromCommand struct {
 	otherwise Workload
+	old       bool // see parseCommand
 	// parsed caches the latest parsed command for each container name. It is nil until Start copies
 	// the workload for a cluster.
 	parsed map[string]parsedCommand
@@ -55,19 +70,36 @@ type parsedCommand struct {
 
 func init() {
 	share.NewlyFollowed = func(c *pod.Container) bool {
-		t := parseCommand(c)
-		return t != nil && t.isPartial || followsProbe(c)
+		t := parseCommand(c, true)
+		return t != nil && t.isPartial || hasActiveProbe(c, true)
 	}
+	share.CommandCorrected = func(c *pod.Container) bool {
+		return slices.ContainsFunc(append(execProbes(c), c), func(c *pod.Container) bool {
+			return !parseCommand(c, true).sameSteps(parseCommand(c, false))
+		})
+	}
+	share.OldFromCommand = func() any {
+		return &fromCommand{otherwise: Outcome{After: DefaultRunTime, Assumed: true}, old: true}
+	}
+}
+
+// execProbes returns a container with the command of each of c's exec probes.
+func execProbes(c *pod.Container) (list []*pod.Container) {
+	for _, p := range [...]*pod.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe} {
+		if p != nil && p.Exec != nil {
+			list = append(list, &pod.Container{Command: p.Exec.Command})
+		}
+	}
+	return list
 }
 
 // followsProbe reports whether the container has an exec probe that jobsim can interpret and that
 // fails, hangs or takes time.
-func followsProbe(c *pod.Container) bool {
-	return c.HasProbes() && slices.ContainsFunc([]*pod.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe}, func(p *pod.Probe) bool {
-		if p == nil || p.Exec == nil {
-			return false
-		}
-		o, _ := CommandOutcome(&pod.Container{Command: p.Exec.Command})
+func followsProbe(c *pod.Container) bool { return hasActiveProbe(c, false) }
+
+func hasActiveProbe(c *pod.Container, old bool) bool {
+	return c.HasProbes() && slices.ContainsFunc(execProbes(c), func(probe *pod.Container) bool {
+		o := parseCommand(probe, old).total()
 		return o.Hang || o.ExitCode != 0 || o.After > 0
 	})
 }
@@ -79,13 +111,18 @@ func (f *fromCommand) traceOf(c *pod.Container) *trace {
 		return nil
 	}
 	p := f.parsed[c.Name]
-	if old := p.container; old == nil || old.Image != c.Image || !slices.Equal(old.Command, c.Command) || !slices.Equal(old.Args, c.Args) {
-		p = parsedCommand{c, parseCommand(c)}
+	if was := p.container; was == nil || was.Image != c.Image || !slices.Equal(was.Command, c.Command) || !slices.Equal(was.Args, c.Args) ||
+		was.IsSidecar() != c.IsSidecar() || !slices.EqualFunc(was.Env, c.Env, sameValue) {
+		p = parsedCommand{c, parseCommand(c, f.old)}
 		if f.parsed != nil {
 			f.parsed[c.Name] = p
 		}
 	}
 	return p.trace
+}
+
+func sameValue(a, b pod.EnvVar) bool {
+	return a.Name == b.Name && a.Value == b.Value && (a.ValueFrom == nil) == (b.ValueFrom == nil)
 }
 
 func (f *fromCommand) Run(a Attempt) (o Outcome) {
@@ -94,7 +131,7 @@ func (f *fromCommand) Run(a Attempt) (o Outcome) {
 	} else {
 		o = f.otherwise.Run(a)
 	}
-	if o.Health == nil && followsProbe(a.Spec) {
+	if o.Health == nil && hasActiveProbe(a.Spec, f.old) {
 		o.Health = &Health{FollowExec: true}
 	}
 	return o
@@ -103,7 +140,7 @@ func (f *fromCommand) Run(a Attempt) (o Outcome) {
 func (f *fromCommand) parts() []part { return []part{{work: f.otherwise}} }
 
 func (f *fromCommand) begun(parts []part) Workload {
-	return &fromCommand{otherwise: parts[0].work, parsed: map[string]parsedCommand{}}
+	return &fromCommand{otherwise: parts[0].work, old: f.old, parsed: map[string]parsedCommand{}}
 }
 
 func (f *fromCommand) String() string { return "what the command says, else " + describe(f.otherwise) }
@@ -118,6 +155,16 @@ type trace struct {
 	exitCode int32
 	// isPartial is set on the first step if the command runs forever and later steps are omitted.
 	isPartial bool
+	// assumed is set on the first step. Each entry continues the words "assuming that".
+	assumed []string
+}
+
+// sameSteps reports whether two commands take the same steps, apart from their output.
+func (t *trace) sameSteps(u *trace) bool {
+	if t == nil || u == nil {
+		return t == u
+	}
+	return t.sleep == u.sleep && t.hangs == u.hangs && t.exitCode == u.exitCode && t.next.sameSteps(u.next)
 }
 
 // printed is the output of one echo or date. For date, text is the format.

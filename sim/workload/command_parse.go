@@ -1,12 +1,11 @@
 package workload
 
 import (
+	"fmt"
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"mvdan.cc/sh/v3/syntax"
 
@@ -17,44 +16,79 @@ import (
 // recursion.
 const maxScript = 8 << 10
 
+// pipefail stands for the option of that name among a shell's one-letter flags.
+const pipefail = "|"
+
 var (
 	shells = []string{"sh", "bash", "ash", "dash"}
-	// shellOptions maps the names that may follow -o to their one-letter flags. pipefail needs no
-	// flag, because scripts with pipes are not interpreted.
-	shellOptions = map[string]string{"errexit": "e", "nounset": "u", "xtrace": "x", "pipefail": ""}
+	// shellOptions maps the names that may follow -o to their one-letter flags.
+	shellOptions = map[string]string{"errexit": "e", "nounset": "u", "xtrace": "x", "pipefail": pipefail}
 	// baseImages matches images that have no entry point, so that a container's args are its whole
 	// command.
 	baseImages = regexp.MustCompile(`(^|/)(busybox|alpine|debian|ubuntu)([:@][^/]*)?$`)
-	shellFlags = regexp.MustCompile(`^-[celuvx]*o?$`)
+	shellFlags = regexp.MustCompile(`^(-[Eacefluvx]*|\+[eux]*)o?$`)
+	oldFlags   = regexp.MustCompile(`^-[celuvx]*o?$`)
 	variable   = regexp.MustCompile(`^\$(\w+|\{\w+\})$`)
-	sleepTime  = regexp.MustCompile(`^(\d+\.?\d*|\.\d+)([smhd]?)$`)
+	reference  = regexp.MustCompile(`\$\$|\$\([^)]*\)`)
 	// These match backslash escapes outside quotes and inside double quotes.
 	bareEscape   = regexp.MustCompile(`(?s)\\(.)`)
 	quotedEscape = regexp.MustCompile("\\\\([$`\"\\\\])")
 )
 
 // parseCommand returns the steps (sleeps, output and exit) of a container's command, or nil if
-// jobsim cannot interpret the command.
-func parseCommand(c *pod.Container) *trace {
+// jobsim cannot interpret the command. old selects the rules of stories with "defaults v2", which
+// must not change even where they are wrong.
+func parseCommand(c *pod.Container, old bool) *trace {
 	if c == nil || len(c.Command)+len(c.Args) == 0 {
 		return nil
 	}
 	words := slices.Concat(c.Command, c.Args)
-	first := &trace{}
-	sh := shell{last: first}
-	understood := false
-	switch name := programName(words[0]); {
-	case slices.Contains(shells, name):
-		understood = sh.start(words[1:])
-	case name == "exit": // exit is a shell built-in, not a program
-	case len(c.Command) > 0 || baseImages.MatchString(c.Image):
-		understood = sh.call(words) || callFate(words) == neverEnds && words[0] != "exec" && sh.hang()
+	if !old {
+		expandReferences(words, c.Env)
 	}
-	if !understood {
+	first := &trace{}
+	sh := shell{name: programName(words[0]), container: c, first: first, last: first, old: old}
+	understood := false
+	switch {
+	case slices.Contains(shells, sh.name):
+		understood = sh.start(words[1:])
+	case slices.Contains([]string{"exit", "exec", "set", ":"}, sh.name): // these are not programs
+	case len(c.Command) > 0 || baseImages.MatchString(c.Image):
+		understood = sh.call(words) || sh.analysis().call(words) == hangs && sh.hang()
+	}
+	// The unknown programs of a sidecar are assumed to keep running.
+	if !understood || sh.hasGuessed && c.IsSidecar() {
 		return nil
 	}
+	sh.assumeProgram(words[0])
 	sh.last.exitCode, first.isPartial = sh.status, sh.isPartial
 	return first
+}
+
+// expandReferences replaces $$ and $(NAME) in a command, as the kubelet does. It leaves a reference
+// as it is if the manifest does not give the value.
+func expandReferences(words []string, env []pod.EnvVar) {
+	values := map[string]string{"$$": "$"}
+	expand := func(text string) string {
+		if len(text) > maxScript {
+			return text
+		}
+		return reference.ReplaceAllStringFunc(text, func(ref string) string {
+			if value, ok := values[ref]; ok && len(value) <= maxScript {
+				return value
+			}
+			return ref
+		})
+	}
+	for _, v := range env {
+		ref := "$(" + v.Name + ")"
+		if values[ref] = expand(v.Value); v.ValueFrom != nil {
+			delete(values, ref)
+		}
+	}
+	for i, word := range words {
+		words[i] = expand(word)
+	}
 }
 
 // programName returns word without a leading /bin/ or /usr/bin/.
@@ -68,14 +102,20 @@ func programName(word string) string {
 // shell interprets a shell script and records its sleeps, output and exit code as a list of steps.
 // Its methods return false for unsupported syntax or commands.
 type shell struct {
-	script  string
-	last    *trace
-	status  int32 // exit status of the latest command
-	errExit bool  // sh -e
-	ended   bool  // no further command runs
+	name, script string
+	container    *pod.Container
+	old          bool // see parseCommand
+	first, last  *trace
+	status       int32  // exit status of the latest command
+	flags        string // the letters of the options that are on
+	ended        bool   // no further command runs
 	// isPartial is set if the script runs forever and its later steps were not recorded.
 	isPartial bool
+	// mustFail is set if the script fails whatever its unknown commands do; see guess.
+	mustFail, hasGuessed bool
 }
+
+func (sh *shell) has(flag string) bool { return strings.Contains(sh.flags, flag) }
 
 // hang records that the script runs forever from the current step on. It always returns true.
 func (sh *shell) hang() bool {
@@ -83,75 +123,166 @@ func (sh *shell) hang() bool {
 	return true
 }
 
+// options applies the options at the start of args, and returns the other arguments.
+func (sh *shell) options(args []string) []string {
+	for len(args) > 0 && len(args[0]) > 1 && shellFlags.MatchString(args[0]) && (!sh.old || oldFlags.MatchString(args[0])) {
+		on, n := args[0][0] == '-', 1
+		letters, named := strings.CutSuffix(args[0][1:], "o")
+		if named {
+			if len(args) == 1 || shellOptions[args[1]] == "" {
+				break
+			}
+			letters, n = letters+shellOptions[args[1]], 2
+		}
+		sh.assumeOptions(letters)
+		for _, letter := range strings.Split(letters, "") {
+			if sh.flags = strings.ReplaceAll(sh.flags, letter, ""); on {
+				sh.flags += letter
+			}
+		}
+		args = args[n:]
+	}
+	return args
+}
+
+// set interprets the arguments of the built-in set.
+func (sh *shell) set(args []string) bool {
+	return len(sh.options(args)) == 0 && !sh.has("c") && !sh.has("l")
+}
+
 // start interprets the command-line arguments of a shell, including the script given with -c.
 func (sh *shell) start(args []string) bool {
-	flags := ""
-	for ; len(args) > 1 && args[0] != "-" && shellFlags.MatchString(args[0]); args = args[1:] {
-		if flags += args[0]; strings.HasSuffix(flags, "o") {
-			args = args[1:]
-			letter, ok := shellOptions[args[0]]
-			if !ok {
-				return false
-			}
-			flags = strings.TrimSuffix(flags, "o") + letter
-		}
-	}
-	if len(args) > 0 && args[0] == "--" {
+	if args = sh.options(args); len(args) > 0 && args[0] == "--" {
 		args = args[1:]
+	} else if len(args) > 0 && strings.IndexAny(args[0], "-+") == 0 { // an unknown option
+		return false
 	}
 	// The parser ignores a carriage return, but a shell takes it as part of a word.
-	if !strings.Contains(flags, "c") || len(args) == 0 || len(args[0]) > maxScript || strings.Contains(args[0], "\r") {
+	if !sh.has("c") || len(args) == 0 || len(args[0]) > maxScript || strings.Contains(args[0], "\r") {
 		return false
 	}
-	if strings.Contains(flags, "u") && strings.Contains(args[0], "$") { // a variable may be unset
+	if sh.old && sh.has("u") && strings.Contains(args[0], "$") { // a variable may be unset
 		return false
 	}
-	sh.script, sh.errExit = args[0], strings.Contains(flags, "e")
-	file, err := syntax.NewParser().Parse(strings.NewReader(sh.script), "")
+	sh.script, sh.flags = args[0], strings.NewReplacer("c", "", "l", "").Replace(sh.flags)
+	file, err := parseScript(sh.script, syntax.LangBash)
+	if err != nil && !sh.old {
+		file, err = sh.untilSyntaxError(err)
+	}
 	if err != nil {
 		return false
 	}
+	a := sh.analysis()
+	f := a.whole(file.Stmts)
+	sh.mustFail = f == aborts
+	defer sh.assumeImage(file)
 	for _, s := range file.Stmts {
 		if !sh.statement(s, false) {
-			return sh.isEndless(file.Stmts) && sh.hang()
+			if f&aborts != 0 {
+				sh.assume("it does not fail first")
+			}
+			return f&hangs != 0 && sh.hang()
 		}
+	}
+	if sh.mustFail && sh.status == 0 {
+		sh.status = a.code
 	}
 	return true
 }
 
+func parseScript(script string, language syntax.LangVariant) (*syntax.File, error) {
+	return syntax.NewParser(syntax.Variant(language)).Parse(strings.NewReader(script), "")
+}
+
+// lenientSyntax matches the constructs in which a shell accepts more than the parser does.
+var lenientSyntax = regexp.MustCompile("<<|`|\\$\\{\\w*[^\\w}]|\\(\\(|\\[\\[|\\$\\[")
+
+// untilSyntaxError returns what a shell makes of a script with the syntax error err: it runs the
+// complete lines before the error, and exits with 2. It returns err if a shell may accept the script.
+func (sh *shell) untilSyntaxError(err error) (*syntax.File, error) {
+	if _, posix := parseScript(sh.script, syntax.LangPOSIX); posix == nil || lenientSyntax.MatchString(sh.script) {
+		return nil, err
+	}
+	sh.assume("the shell rejects the script at " + err.Error())
+	for {
+		sh.script = sh.script[:max(0, strings.LastIndex(sh.script, "\n"))]
+		if _, err := parseScript(sh.script, syntax.LangBash); err == nil && !strings.HasSuffix(sh.script, `\`) {
+			sh.script += "\nexit 2"
+			return parseScript(sh.script, syntax.LangBash)
+		}
+	}
+}
+
 // statement interprets one shell statement. tested is true if && or || follows the statement, so
-// that its failure does not exit the script under sh -e.
+// that its failure does not exit the script under set -e.
 func (sh *shell) statement(s *syntax.Stmt, tested bool) bool {
-	if s.Negated || s.Background || s.Coprocess || slices.ContainsFunc(s.Redirs, leavesLog) {
-		return false
+	if sh.ended { // the old rules must also understand a statement that does not run
+		return !sh.old || (&shell{script: sh.script, last: &trace{}, old: true}).statement(s, tested)
 	}
-	if sh.ended { // the statement does not run, but it must be understood too
-		return (&shell{script: sh.script, last: &trace{}}).statement(s, tested)
-	}
-	switch cmd := s.Cmd.(type) {
-	case *syntax.BinaryCmd:
-		if cmd.Op != syntax.AndStmt && cmd.Op != syntax.OrStmt || !sh.statement(cmd.X, true) {
+	if cmd, ok := s.Cmd.(*syntax.BinaryCmd); ok && (cmd.Op == syntax.AndStmt || cmd.Op == syntax.OrStmt) && !s.Background {
+		if !sh.statement(cmd.X, true) {
 			return false
 		}
 		if (sh.status == 0) != (cmd.Op == syntax.AndStmt) {
-			return (&shell{script: sh.script, ended: true}).statement(cmd.Y, tested)
+			return (&shell{script: sh.script, ended: true, old: sh.old}).statement(cmd.Y, tested)
 		}
 		return sh.statement(cmd.Y, tested)
-	case *syntax.CallExpr:
-		words := make([]string, len(cmd.Args))
-		for i, arg := range cmd.Args {
-			var ok bool
-			if words[i], ok = sh.unquote(arg.Parts, bareEscape); !ok {
-				return false
-			}
-		}
-		if len(cmd.Assigns) > 0 || !sh.call(words) {
+	}
+	if !sh.simple(s) && !sh.guess(s, tested) {
+		return false
+	}
+	sh.ended = sh.ended || sh.has("e") && !tested && !s.Negated && sh.status != 0
+	return true
+}
+
+// simple interprets a statement that is one simple command.
+func (sh *shell) simple(s *syntax.Stmt) bool {
+	cmd, ok := s.Cmd.(*syntax.CallExpr)
+	if !ok || s.Negated || s.Background || s.Coprocess || len(cmd.Assigns) > 0 || slices.ContainsFunc(s.Redirs, func(r *syntax.Redirect) bool {
+		return leavesLog(r) && (sh.old || r.Op != syntax.RdrOut && r.Op != syntax.AppOut || r.Word.Lit() == "")
+	}) {
+		return false
+	}
+	words := make([]string, len(cmd.Args))
+	for i, arg := range cmd.Args {
+		if words[i], ok = sh.unquote(arg.Parts, bareEscape); !ok {
 			return false
 		}
-		sh.ended = sh.ended || sh.errExit && !tested && sh.status != 0
-		return true
 	}
-	return false
+	if sh.has("x") && !sh.old {
+		sh.echo(append([]string{"+"}, words...))
+	}
+	step, printed := sh.last, len(sh.last.prints)
+	ok = sh.call(words)
+	if slices.ContainsFunc(s.Redirs, hidesOutput) {
+		step.prints = step.prints[:printed]
+	}
+	return ok
+}
+
+// guess stands in for a statement that is not understood, if the script fails in any case. The
+// statement succeeds if it can.
+func (sh *shell) guess(s *syntax.Stmt, tested bool) bool {
+	if !sh.mustFail {
+		return false
+	}
+	if !sh.hasGuessed {
+		sh.hasGuessed = true
+		sh.wait(DefaultRunTime)
+		sh.assume("the parts that jobsim cannot follow take " + DefaultRunTime.String())
+	}
+	a, result := sh.analysis(), " succeeds"
+	f := a.statement(s, tested)
+	if sh.status, sh.flags = 0, a.flags; f&(succeeds|leaves) == 0 {
+		sh.status, sh.ended, result = a.code, f&fails == 0, fmt.Sprint(" exits with ", a.code)
+	}
+	sh.assume(sh.quote(s) + result)
+	return true
+}
+
+// hidesOutput reports whether a redirection sends standard output to a file.
+func hidesOutput(r *syntax.Redirect) bool {
+	return leavesLog(r) && (r.N == nil || r.N.Value == "1") && !strings.HasPrefix(r.Word.Lit(), "/dev/std")
 }
 
 // leavesLog reports whether a shell redirection is anything other than >&2 or 2>&1, the two
@@ -188,97 +319,4 @@ func (sh *shell) unquote(parts []syntax.WordPart, escape *regexp.Regexp) (word s
 // source returns the text of a part of the script.
 func (sh *shell) source(n syntax.Node) string {
 	return sh.script[min(int(n.Pos().Offset()), len(sh.script)):min(int(n.End().Offset()), len(sh.script))]
-}
-
-// call interprets one simple command, such as sleep, and reports whether the command is supported.
-func (sh *shell) call(words []string) bool {
-	previous, args := sh.status, words[1:]
-	sh.status = 0
-	switch programName(words[0]) {
-	case "true":
-	case "false":
-		sh.status = 1
-	case "exit":
-		sh.status, sh.ended = previous, true
-		if len(args) > 0 {
-			code, err := strconv.ParseUint(args[0], 10, 8)
-			sh.status = int32(code)
-			return err == nil && len(args) == 1
-		}
-	case "echo":
-		sh.echo(args)
-	case "date":
-		return sh.date(args)
-	case "sleep":
-		return sh.sleep(args)
-	default:
-		return false
-	}
-	return true
-}
-
-func (sh *shell) echo(args []string) {
-	flags := ""
-	if len(args) > 0 && slices.Contains([]string{"-n", "-e", "-ne", "-en"}, args[0]) {
-		flags, args = args[0], args[1:]
-	}
-	text := strings.Join(args, " ")
-	if strings.Contains(flags, "e") {
-		text = strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\t`, "\t").Replace(text)
-	}
-	if !strings.Contains(flags, "n") {
-		text += "\n"
-	}
-	sh.last.prints = append(sh.last.prints, printed{text: text})
-}
-
-// dateFormats are the flags of date that choose a format.
-var dateFormats = map[string]string{
-	"-R": "%a, %d %b %Y %T +0000",
-	"-I": "%F", "-Is": "%FT%T+00:00", "-Iseconds": "%FT%T+00:00", "--iso-8601=seconds": "%FT%T+00:00",
-}
-
-func (sh *shell) date(args []string) bool {
-	format := "%a %b %e %T %Z %Y"
-	for _, arg := range args {
-		if given, ok := strings.CutPrefix(arg, "+"); ok {
-			format = given
-		} else if named, ok := dateFormats[arg]; ok {
-			format = named
-		} else if arg != "-u" && arg != "--utc" {
-			return false
-		}
-	}
-	sh.last.prints = append(sh.last.prints, printed{text: format + "\n", isDate: true})
-	return true
-}
-
-// sleepUnits are the suffixes of sleep, in seconds.
-var sleepUnits = map[string]float64{"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}
-
-// longestSleep is a hundred years in seconds. A longer sleep is treated as endless.
-const longestSleep = 100 * 365 * 86400
-
-func (sh *shell) sleep(args []string) bool {
-	seconds := 0.0
-	for _, arg := range args {
-		if m := sleepTime.FindStringSubmatch(arg); m != nil {
-			n, _ := strconv.ParseFloat(m[1], 64) // a number that is too large becomes +Inf
-			seconds += float64(n * sleepUnits[m[2]])
-		} else if arg == "infinity" || arg == "inf" {
-			seconds = longestSleep
-		} else {
-			return false
-		}
-	}
-	if seconds >= longestSleep {
-		sh.last.hangs, sh.ended = true, true
-		return true
-	}
-	if len(sh.last.prints) > 0 { // the output so far appears before the sleep
-		sh.last.next = &trace{}
-		sh.last = sh.last.next
-	}
-	sh.last.sleep = addTimes(sh.last.sleep, time.Duration(seconds*1e9).Round(time.Microsecond))
-	return len(args) > 0
 }

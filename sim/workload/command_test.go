@@ -33,21 +33,98 @@ func TestCommandOutcomeOfScripts(t *testing.T) {
 		"echo $HOME ${USER}; exit 7":        "exit 7",
 		"sleep 3; sleep infinity; exit 1":   "hang after 3s",
 		"sleep 99999999999999999999d":       "hang",
+		"set -eu\nfalse\nexit 3":            "exit 1",
+		"set -e; set +e; false; exit 3":     "exit 3",
+		"exit 0; curl x":                    "exit 0",
+		"exit 256":                          "exit 0",
+		"exit 300":                          "exit 44",
+		"exit now":                          "exit 2",
+		"sleep":                             "exit 1",
+		"sleep 1ms":                         "exit 1",
+		"exec sleep 3; exit 1":              "exit 0 after 3s",
+		"sleep 9 >/dev/null; exit 2":        "exit 2 after 9s",
+		"sleep $(N); exit $(M)":             "exit 7 after 7s",
+		"set -u; echo $N":                   "exit 0",
+		"tail -F /log":                      "hang",
+		"tail -f /dev/null | tee":           "hang",
 	} {
-		got, ok := workload.CommandOutcome(shellContainer(script))
-		assert.True(t, ok, script)
-		assert.Equal(t, want, got.String(), script)
+		c := shellContainer(script)
+		c.Env = []pod.EnvVar{{Name: "N", Value: "7"}, {Name: "M", Value: "$(N)"}}
+		assert.Equal(t, want, followed(c), script)
 	}
+}
+
+// followed returns the outcome of c's command and what it assumes, or "" if it is not understood.
+func followed(c *pod.Container) string {
+	o, ok := workload.CommandOutcome(c)
+	if !ok {
+		return ""
+	}
+	return strings.TrimSuffix(o.String()+", "+workload.CommandAssumption(c), ", ")
+}
+
+func TestCommandsStateTheirAssumptions(t *testing.T) {
+	const guess = "assuming that the parts that jobsim cannot follow take 5s"
+	for script, want := range map[string]string{
+		"tail -n 5 -f /log":             "hang, assuming that /log exists (without a file, tail exits with 1)",
+		"set -o pipefail; exit 3":       "exit 3, assuming that sh is a shell with pipefail (Debian 12's exits with 2)",
+		"for ((;;)); do :; done":        "hang, assuming that sh is a shell with bash's syntax",
+		"echo a > /file":                "exit 0, assuming that the redirection >/file works",
+		"set -u; echo $X ${Y}":          "exit 0, assuming that $X is set and $Y is set",
+		"exit -1":                       "exit 255, assuming that sh accepts a negative exit code",
+		"sleep 3\necho 'open":           "exit 2 after 3s, assuming that the shell rejects the script at 2:6: reached EOF without closing quote `'`",
+		"./setup && tail -f /dev/null":  "hang, assuming that it does not fail first",
+		"set -e; while :; do ./a; done": "hang, assuming that it does not fail first",
+		"./x; sleep 30; exit 3":         "exit 3 after 35s, " + guess + " and `./x` succeeds",
+		"./x || exit 2; false":          "exit 1 after 5s, " + guess + " and `./x` succeeds",
+		"(exit 4)":                      "exit 4 after 5s, " + guess + " and `(exit 4)` exits with 4",
+	} {
+		assert.Equal(t, want, followed(shellContainer(script)), script)
+	}
+	assert.Equal(t, "exit 0, assuming that the image has bash", followed(&pod.Container{Image: "alpine:3", Command: []string{"bash", "-c", ":"}}))
+	assert.Contains(t, followed(&pod.Container{Image: "x", Args: []string{"sh", "-c", ":"}}), "entry point")
+
+	sidecar := shellContainer("./proxy; exit 1")
+	sidecar.RestartPolicy = new(pod.RestartAlways)
+	assert.Empty(t, followed(sidecar), "the proxy may run until the pod ends")
+}
+
+func TestCommandsThatCannotSucceed(t *testing.T) {
+	for _, script := range []string{
+		"./a && exit 1", "echo a | false", "! true", "set -o pipefail; false | cat", "if ./a; then exit 1; else exit 2; fi",
+		"set -e; while true; do false; done", "while :; do ./a || exit; done", "while :; do ./a && break; done; exit 1",
+		". ./env && sleep infinity", "main() { ./a; exit 1; }; main", "./a || { echo no; exit 1; }; sleep infinity", "sleep() { false; }; sleep 1",
+	} {
+		got, _ := workload.CommandOutcome(shellContainer(script))
+		assert.True(t, got.Hang || got.ExitCode != 0, script)
+	}
+}
+
+func TestOldRulesStay(t *testing.T) {
+	old := share.OldFromCommand().(workload.Workload)
+	for script, corrected := range map[string]bool{
+		"set -e; exit 3": true, "./x; exit 1": true, "./a && tail -f /log": true, "exit 300": true, "./x": false,
+	} {
+		assert.True(t, old.Run(workload.Attempt{Spec: shellContainer(script)}).Assumed, script)
+		assert.Equal(t, corrected, share.CommandCorrected(shellContainer(script)), script)
+	}
+	assert.True(t, old.Run(workload.Attempt{Spec: shellContainer("sleep() { :; }; sleep infinity")}).Hang)
+	assert.False(t, share.CommandCorrected(shellContainer("echo up; tail -f /log")))
+}
+
+func TestXtraceLogsCommands(t *testing.T) {
+	o := workload.FromCommand().Run(workload.Attempt{Spec: shellContainer("set -x; echo a; echo b >/dev/null; set +x; echo $$HOME")})
+	assert.Equal(t, []string{"+ echo a", "a", "+ echo b", "+ set +x", "$HOME"}, o.Log)
 }
 
 func TestScriptsThatAreNotUnderstood(t *testing.T) {
 	for _, script := range []string{
-		"./migrate", "sleep 1; curl x", "exit 0; curl x", "true || curl x", "./sleep 1", "/bin/exit 1",
-		"sleep $N", "sleep $(N)", "sleep", "sleep -1", "sleep 1ms", "exit $?", "exit 256", "exit 1 2",
-		"echo $(curl x)", "echo `curl x`", "echo ${X:?}", "echo $((1/0))", "echo a > /file", "echo a | false",
+		"./migrate", "sleep 1; curl x", "./sleep 1", "/bin/exit 1",
+		"sleep $N", "sleep $(N)", "sleep 1e3", "exit $?", "exit 1 2",
+		"echo $(curl x)", "echo `curl x`", "echo ${X:?}", "echo $((1/0))",
 		"echo a >&3", "echo a >&-", "echo a 3>&1",
-		"sleep 9 &", "! true", "(exit 1)", "X=1", "X=1 true", "date -s now",
-		"echo 'open", "sleep 1\r\nexit 0", strings.Repeat("(", 1<<20),
+		"sleep 9 &", "X=1", "X=1 true", "date -s now",
+		"trap 'exit 0' EXIT; ./a; exit 1", "./a || exit 1", "exec ./a; exit 1", "cat <<E", "sleep 1\r\nexit 0", strings.Repeat("(", 1<<20),
 	} {
 		_, ok := workload.CommandOutcome(shellContainer(script))
 		assert.False(t, ok, "%.40q", script)
@@ -79,12 +156,12 @@ func TestScriptsThatMayEndDoNotHang(t *testing.T) {
 		"while true; do sleep 1; break; done", "while true; do [ -f /done ] && exit 0; sleep 1; done",
 		"while :; do if ./ready; then break; fi; done", "while :; do ./a || kill $$; done", "while :; do $CMD; done",
 		"while :; do case $X in a) exit;; esac; done", "while :; do eval x; done", "while :; do exec ./a; done",
-		"f() { exit; }; while :; do f; done", "while :; do echo ${X:?}; done", "set -u; while :; do echo $X; done",
-		"set -e; while true; do ./ship; done", "set -o errexit; while true; do false; done", "./a && set -e; while :; do ./b; done",
+		"f() { exit; }; while :; do f; done",
+		"./a && set -e; while :; do ./b; done",
 		"while false; do sleep 1; done", "until true; do sleep 1; done", "until ./ready; do sleep 1; done", `while [ "$X" ]; do :; done`,
 		"while true; do sleep 1; done &", "tail -f /log & ./work", "tail -f /log & ./work & wait $!", "tail -f /log | grep -m1 done",
-		"tail --pid=7 -f /log", "tail -n 5 /log", "timeout 5 tail -f /log", "./a && tail -f /log", "./a || sleep infinity",
-		"exit 0; tail -f /log", "trap exit USR1; while :; do sleep 1; done", "if ./a; then tail -f /log; fi",
+		"tail --pid=7 -f /log", "tail -n 5 /log", "timeout 5 tail -f /log", "./a || sleep infinity",
+		"trap exit USR1; while :; do sleep 1; done", "if ./a; then tail -f /log; fi",
 	} {
 		_, ok := workload.CommandOutcome(shellContainer(script))
 		assert.False(t, ok, script)
@@ -112,12 +189,12 @@ func TestCommandOutcomeOfCommandAndArgs(t *testing.T) {
 		{"x", []string{"bash", "-euo", "pipefail", "-c", "sleep 3; false; exit 2"}, nil, "exit 1 after 3s"},
 		{"x", []string{"bash", "-o", "errexit", "-c", "false; exit 2"}, nil, "exit 1"},
 		{"x", []string{"bash", "-ceu", "exit 2"}, nil, "exit 2"},
-		{"x", []string{"bash", "-cu", "echo $UNSET"}, nil, ""},
+		{"x", []string{"bash", "-cu", "echo $UNSET"}, nil, "exit 0"},
 		{"x", []string{"bash", "-o", "noexec", "-c", "exit 2"}, nil, ""},
 		{"x", []string{"bash", "-c", "-o"}, nil, ""},
 		{"x", []string{"tail", "-f", "/dev/null"}, nil, "hang"},
 		{"x", []string{"sh", "-ec", "while true; do sleep 1; done"}, nil, "hang"},
-		{"x", []string{"sh", "-ec", "while true; do ./ship; done"}, nil, ""},
+		{"x", []string{"sh", "-ec", "while true; do ./ship; done"}, nil, "hang"},
 		{"x", nil, nil, ""},
 	} {
 		got, ok := workload.CommandOutcome(&pod.Container{Image: c.image, Command: c.command, Args: c.args})
