@@ -60,7 +60,8 @@ func (j *exportedJob) withoutWorkload(container string, index int) (workload.Out
 		}
 	}
 	c := j.containers[container]
-	if o, ok := workload.CommandOutcome(&c); ok {
+	// A guess at when the command fails says nothing about a container that is already running.
+	if o, ok := workload.CommandOutcome(&c); ok && (!j.started[container] || o.ExitCode == 0 || workload.CommandAssumption(&c) == "") {
 		return o, fromCommand
 	}
 	if j.started[container] || c.IsSidecar() {

@@ -30,6 +30,8 @@ func TestOrderOfSources(t *testing.T) {
 		"command":           {command: "sleep 10", did: "hang", withoutPods: true, status: job.Complete, want: "follows its command (exit 0 after 10s).\nOn that basis, the Job completes at 00:01:11"},
 		"running command":   {command: "sleep 50; echo; sleep 50", did: "hang", status: job.Complete, want: "completes at 00:01:41"},
 		"failing command":   {command: "sleep 90; exit 3", did: "hang", status: job.Failed, want: "follows its command (exit 3 after 1m30s)"},
+		"assumed file":      {command: "tail -f /log", did: "hang", status: "Running", want: "(hang, assuming that /log exists"},
+		"guessed time":      {command: "./work; exit 1", did: "hang", status: "Running", want: "keep running"},
 		"overdue command":   {command: "sleep 10", did: "hang", status: job.Complete, want: "longer than its command's 10s"},
 		"export first":      {command: "sleep 10", did: "fail after 20s", status: job.Failed, want: "as they have so far"},
 		"rule first":        {command: "exit 1", did: "fail after 20s", work: rule("j"), status: job.Complete, want: "With this workload,"},

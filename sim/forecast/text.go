@@ -282,7 +282,7 @@ func (j *exportedJob) describeSources() (l lines) {
 		case from == fromExport:
 			l.add("Container %s goes on as in the export (usually %s).", c.Name, o)
 		case from == fromCommand:
-			l.add("Container %s follows its command (%s).", c.Name, o)
+			l.add("Container %s follows its command (%s).", c.Name, strings.TrimSuffix(o.String()+", "+workload.CommandAssumption(&c), ", "))
 		case from == assumedToKeepRunning:
 			l.add("Container %s is assumed to keep running, because none of its runs has ended by itself; use --do to say how it ends.", c.Name)
 		default:

@@ -37,7 +37,8 @@ func (s *subject) containers() (list []container) {
 // extent returns the possible run times and outcomes of a container, ignoring its probes. It
 // returns the zero Extent if they are unknown.
 func (s *subject) extent(c container) workload.Extent {
-	if _, ok := workload.CommandOutcome(c.Container); !ok && s.work == nil {
+	o, ok := workload.CommandOutcome(c.Container)
+	if isGuess := o.ExitCode != 0 && workload.CommandAssumption(c.Container) != ""; s.work == nil && (!ok || isGuess) {
 		return workload.Extent{}
 	}
 	unprobed := *c.Container
@@ -63,6 +64,9 @@ func (s *subject) neverExits(c container) *Finding {
 	byCommand, _ := workload.CommandOutcome(c.Container)
 	if byCommand.Hang {
 		found.Field, found.Arithmetic = c.path+".command", "its command runs forever"
+		if assuming := workload.CommandAssumption(c.Container); assuming != "" {
+			found.Arithmetic += ", " + assuming
+		}
 		if len(c.Command) == 0 {
 			found.Field = c.path + ".args"
 		}

@@ -16,7 +16,9 @@ var (
 	// busyBoxImages matches images without bash, whose programs are in /bin.
 	busyBoxImages = regexp.MustCompile(`(^|/)(busybox|alpine)([:@][^/]*)?$`)
 	// setsNounset matches the shell option -u.
-	setsNounset = regexp.MustCompile(`(^|\s)-\w*u|nounset`)
+	setsNounset = regexp.MustCompile(`\bset [^;&\n]*([-+]\w*u|nounset)`)
+	// needsValue matches an expansion that fails under -u if its variable is not set.
+	needsValue = regexp.MustCompile(`^\$\{?#?([A-Za-z1-9_]\w*)($|[}%#/])`)
 	// tailOption matches an option of tail, or its number. tailRetries matches the options with
 	// which tail waits for a missing file.
 	tailOption  = regexp.MustCompile(`^([-+]|[\d.]+$)`)
@@ -91,8 +93,8 @@ func (sh *shell) assumeImage(file *syntax.File) {
 				isSet[n.Name.Value] = true
 			}
 		case *syntax.ParamExp:
-			if name := strings.Trim(sh.source(n), "${}"); needsVariables && variable.MatchString(sh.source(n)) && !isSet[name] {
-				sh.assume("$" + name + " is set")
+			if m := needsValue.FindStringSubmatch(sh.source(n)); needsVariables && m != nil && !isSet[m[1]] {
+				sh.assume("$" + m[1] + " is set")
 			}
 		}
 		return true

@@ -48,11 +48,10 @@ type analysis struct {
 	code      int32 // the latest exit code that is known and not 0
 	jobHangs  bool  // the latest background job never ends
 	trapExits bool  // a trap may replace the exit code
-	functions map[string]fate
 }
 
 func (sh *shell) analysis() *analysis {
-	return &analysis{shell: *sh, latest: succeeds, code: 1, functions: map[string]fate{}}
+	return &analysis{shell: *sh, latest: succeeds, code: 1}
 }
 
 // whole returns the fate of a script: a subset of hangs, aborts and leaves.

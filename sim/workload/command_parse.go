@@ -47,7 +47,7 @@ func parseCommand(c *pod.Container, old bool) *trace {
 		expandReferences(words, c.Env)
 	}
 	first := &trace{}
-	sh := shell{name: programName(words[0]), container: c, first: first, last: first, old: old}
+	sh := shell{name: programName(words[0]), container: c, first: first, last: first, old: old, functions: map[string]fate{}}
 	understood := false
 	switch {
 	case slices.Contains(shells, sh.name):
@@ -109,6 +109,7 @@ type shell struct {
 	status       int32  // exit status of the latest command
 	flags        string // the letters of the options that are on
 	ended        bool   // no further command runs
+	functions    map[string]fate
 	// isPartial is set if the script runs forever and its later steps were not recorded.
 	isPartial bool
 	// mustFail is set if the script fails whatever its unknown commands do; see guess.
@@ -243,11 +244,18 @@ func (sh *shell) simple(s *syntax.Stmt) bool {
 	}) {
 		return false
 	}
-	words := make([]string, len(cmd.Args))
-	for i, arg := range cmd.Args {
+	args := cmd.Args
+	if !sh.old && sh.source(cmd) == "exit $?" {
+		args = args[:1]
+	}
+	words := make([]string, len(args))
+	for i, arg := range args {
 		if words[i], ok = sh.unquote(arg.Parts, bareEscape); !ok {
 			return false
 		}
+	}
+	if sh.functions[words[0]] != 0 {
+		return false
 	}
 	if sh.has("x") && !sh.old {
 		sh.echo(append([]string{"+"}, words...))

@@ -97,7 +97,7 @@ func TestCommandsAgreeWithRealShells(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "sleep"), []byte(recordingSleep), 0o700))
 	kubelet := strings.NewReplacer("$$", "$", "$(CODE)", "7")
-	const scripts = 600
+	const scripts = 1000
 	exact, doomed := 0, 0
 	for seed := range uint64(scripts) {
 		r := workload.NewRand(seed)

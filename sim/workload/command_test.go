@@ -36,6 +36,7 @@ func TestCommandOutcomeOfScripts(t *testing.T) {
 		"set -eu\nfalse\nexit 3":            "exit 1",
 		"set -e; set +e; false; exit 3":     "exit 3",
 		"exit 0; curl x":                    "exit 0",
+		"false; exit $?":                    "exit 1",
 		"exit 256":                          "exit 0",
 		"exit 300":                          "exit 44",
 		"exit now":                          "exit 2",
@@ -120,7 +121,7 @@ func TestXtraceLogsCommands(t *testing.T) {
 func TestScriptsThatAreNotUnderstood(t *testing.T) {
 	for _, script := range []string{
 		"./migrate", "sleep 1; curl x", "./sleep 1", "/bin/exit 1",
-		"sleep $N", "sleep $(N)", "sleep 1e3", "exit $?", "exit 1 2",
+		"sleep $N", "sleep $(N)", "sleep 1e3", "./a; exit $?", "exit 1 2",
 		"echo $(curl x)", "echo `curl x`", "echo ${X:?}", "echo $((1/0))",
 		"echo a >&3", "echo a >&-", "echo a 3>&1",
 		"sleep 9 &", "X=1", "X=1 true", "date -s now",

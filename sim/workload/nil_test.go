@@ -25,6 +25,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"WithCheckpointInterval": workload.WithCheckpointInterval,
 			"Cautious":               workload.Cautious,
 			"Chance":                 workload.Chance,
+			"CommandAssumption":      workload.CommandAssumption,
 			"CommandNotFound":        workload.CommandNotFound,
 			"CommandOutcome":         workload.CommandOutcome,
 			"FromCommand":            workload.FromCommand,
