@@ -3,6 +3,7 @@ package story
 import (
 	"errors"
 
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -42,5 +43,5 @@ func (s *Session) unmatchedWork() workload.Workload {
 	if s.v3 {
 		return (&load.Input{}).Config(sim.Config{}).Workload
 	}
-	return &workload.Script{Else: workload.FromCommand().Else(workload.Outcome{After: workload.DefaultRunTime, Assumed: true})}
+	return &workload.Script{Else: share.OldFromCommand().(workload.Workload)}
 }

@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestCommandsAndTheirAssumptions(t *testing.T) {
+	const (
+		setE     = `[bash, -c, "set -euo pipefail\necho starting\nexit 3"]`
+		tail     = `[sh, -c, "tail -f /out/app.log"]}, {name: work, image: app, command: ["true"]`
+		pipefail = `[sh, -euo, pipefail, -c, "echo hi"]`
+	)
+	t.Chdir(t.TempDir())
+	for _, version := range []string{"v2", "v3"} {
+		require.NoError(t, os.WriteFile(version+".story", []byte("$ defaults "+version+"\n$ kubectl apply -f job.yaml\n$ run 1h\n$ kubectl wait --for condition=Complete job/a\n"), 0o600))
+	}
+	for _, c := range []struct {
+		command, args string
+		status        int
+		want          string
+	}{
+		{setE, "run job.yaml --fail-on-warning", 1, "exited with code 3"},
+		{setE, "play v2.story", 0, "assumed to succeed"},
+		{setE, "play v3.story", 1, ""},
+		{tail, "lint job.yaml", 1, "its command runs forever, assuming that /out/app.log exists"},
+		{tail, "run job.yaml", 3, "hang, assuming that /out/app.log exists"},
+		{pipefail, "run job.yaml --fail-on-warning", 0, "exit 0, assuming that sh is a shell with pipefail"},
+		{pipefail, "play v3.story", 0, "container main of job a: exit 0, assuming that sh is a shell with pipefail"},
+		{pipefail, "play v2.story --fail-on-warning", 0, ""},
+		{`[sh, -c, "./report; exit 1"]`, "sweep job.yaml --runs 2", 0, "exit 1 after 5s, assuming that"},
+	} {
+		job := "{apiVersion: batch/v1, kind: Job, metadata: {name: a}, spec: {template: {spec: {restartPolicy: Never, " +
+			"containers: [{name: main, image: app, command: " + c.command + "}]}}}}"
+		require.NoError(t, os.WriteFile("job.yaml", []byte(job), 0o600))
+		status, stdout, stderr := invoke(strings.Fields(c.args)...)
+		assert.Equal(t, c.status, status, "%s: %s%s", c.args, stdout, stderr)
+		assert.Contains(t, strings.Join(strings.Fields(stdout+stderr), " "), c.want, c.args)
+	}
+}
