@@ -22,6 +22,11 @@ type Assumption struct {
 	Subject string
 	// Detail completes the Kind, as in "exit 1 after 30s" for [AssumedCommand].
 	Detail string
+	// Conditional is true for an [AssumedCommand] whose result depends on more than the manifest. Detail
+	// then ends with the [workload.CommandAssumption].
+	Conditional bool
+
+	corrected bool // see share.CommandCorrected
 
 	job, container string // the names of the Job and container that the assumption is about
 	newlyFollowed  bool   // see share.NewlyFollowed
@@ -86,6 +91,10 @@ func unmatched(objects []jobsim.Object, rules *workload.Script) (list []Assumpti
 			if does, ok := workload.CommandOutcome(&c); ok {
 				a.Kind, a.Detail = AssumedCommand, does.String()
 			}
+			if assuming := workload.CommandAssumption(&c); assuming != "" {
+				a.Detail, a.Conditional = a.Detail+", "+assuming, true
+			}
+			a.corrected = share.CommandCorrected(&c)
 			a.newlyFollowed = share.NewlyFollowed(&c)
 			list = append(list, a)
 		}

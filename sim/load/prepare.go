@@ -64,6 +64,9 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 		if slices.ContainsFunc(list, func(a Assumption) bool { return a.Kind == AssumedCommand }) {
 			r.extendSum("FromCommand")
 		}
+		if slices.ContainsFunc(list, func(a Assumption) bool { return a.corrected }) {
+			r.extendSum("commands that cannot succeed")
+		}
 		if slices.ContainsFunc(list, func(a Assumption) bool { return a.newlyFollowed }) {
 			r.extendSum("endless commands and probes")
 		}

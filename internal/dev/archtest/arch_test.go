@@ -68,7 +68,7 @@ var mayImport = map[string][]string{
 	"sim/bounds":       {".", "internal/share", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible"},
 	"sim/learn":        {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
 	"sim/lint":         {".", "internal/firstrun", "internal/share", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "sim/policy"},
-	"sim/story":        {".", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible", "sim/policy", "sim/setup"},
+	"sim/story":        {".", "internal/share", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible", "sim/policy", "sim/setup"},
 	"sim/sweep":        {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random", "backoff", "internal/k8s/field", "internal/fast", "internal/share"},
 	"examples":         {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
 	"examples/lessons": {},

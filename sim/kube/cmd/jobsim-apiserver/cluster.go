@@ -136,14 +136,14 @@ func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Scr
 }
 
 // assumptions returns the warnings about what is assumed for o. Following a container's command
-// needs no warning.
+// needs no warning, unless its result is conditional.
 func (s *simulation) assumptions(o jobsim.Object) (warnings []string) {
 	run, err := s.inputs.prepare(o)
 	if err != nil {
 		return []string{err.Error()}
 	}
 	for _, a := range run.Assumptions {
-		if a.Kind != load.AssumedCommand {
+		if a.Kind != load.AssumedCommand || a.Conditional {
 			warnings = append(warnings, a.String())
 		}
 	}

@@ -187,6 +187,8 @@ func TestAssumptionsAreWarnings(t *testing.T) {
 	assert.Empty(t, c.apply(cronJobPath, strings.Replace(cronJob, opaque, broken, 1)), "the command is followed")
 	assumed("main of cronjob c", c.apply(cronJobPath, cronJob))
 	assert.Empty(t, c.apply(cronJobPath, cronJob), "the spec is unchanged")
+	tail := c.apply(cronJobPath, strings.Replace(cronJob, opaque, "{name: main, image: app, command: [tail, -f, /log]}", 1))
+	assert.Contains(t, strings.Join(tail, ""), "hang, assuming that /log exists")
 
 	assert.Empty(t, newClient(t, "fail", "", t.Output()).create(jobsPath, job))
 
