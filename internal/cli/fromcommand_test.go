@@ -17,7 +17,8 @@ func TestCommandsAndTheirAssumptions(t *testing.T) {
 	)
 	t.Chdir(t.TempDir())
 	for _, version := range []string{"v2", "v3"} {
-		require.NoError(t, os.WriteFile(version+".story", []byte("$ defaults "+version+"\n$ kubectl apply -f job.yaml\n$ run 1h\n$ kubectl wait --for condition=Complete job/a\n"), 0o600))
+		story := "defaults " + version + "\napply -f job.yaml\nrun 1h\nwait --for condition=Complete job/a\n"
+		require.NoError(t, os.WriteFile(version+".story", []byte(story), 0o600))
 	}
 	for _, c := range []struct {
 		command, args string

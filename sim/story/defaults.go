@@ -32,10 +32,29 @@ func (s *Session) selectDefaults(c *call) (string, error) {
 	if s.cluster != nil {
 		return "", errors.New("defaults must come before every command that uses the cluster")
 	}
-	s.v3 = version == "v3"
+	if s.v3, s.work.onCommand = version == "v3", nil; s.v3 {
+		s.work.onCommand = s.commandWarner()
+	}
 	var err error
 	s.work.fallback, err = workload.Start(s.unmatchedWork())
 	return "", err
+}
+
+// commandWarner returns a function that warns, once for each container, if the result of its
+// command rests on an assumption.
+func (s *Session) commandWarner() func(workload.Attempt) {
+	seen := map[string]bool{}
+	return func(a workload.Attempt) {
+		subject := containerName(a)
+		if seen[subject] {
+			return
+		}
+		seen[subject] = true
+		if assuming := workload.CommandAssumption(a.Spec); assuming != "" {
+			does, _ := workload.CommandOutcome(a.Spec)
+			s.warnOwn(load.Assumption{Kind: load.AssumedCommand, Subject: subject, Detail: does.String() + ", " + assuming}.String())
+		}
+	}
 }
 
 // unmatchedWork returns the workload of containers that no rule matches, after a "defaults" command.

@@ -28,6 +28,8 @@ type work struct {
 	waits map[container]*rule
 	// fallback decides how containers behave if no rule matches. If nil, workload.Default does.
 	fallback *workload.Instance
+	// onCommand, if not nil, is called for each run with a command that no rule matches.
+	onCommand func(workload.Attempt)
 }
 
 // rule is the container behavior that one "do" command or one manifest specifies.
@@ -58,11 +60,22 @@ func (w *work) Run(a workload.Attempt) workload.Outcome {
 		w.assume(a)
 		return workload.Default().Run(a)
 	}
+	if w.onCommand != nil && a.Spec != nil {
+		w.onCommand(a)
+	}
 	outcome := w.fallback.Run(a)
 	if outcome.Assumed {
 		w.assume(a)
 	}
 	return outcome
+}
+
+// containerName names a container in a warning. The Jobs of one CronJob have the same name.
+func containerName(a workload.Attempt) string {
+	if a.Job == "" {
+		return "container " + a.Container + " of pod " + a.Pod
+	}
+	return "container " + a.Container + " of job " + slotMinute.ReplaceAllString(a.Job, "-*")
 }
 
 // slotMinute matches the timestamp suffix that a CronJob adds to the names of its Jobs.
@@ -71,11 +84,7 @@ var slotMinute = regexp.MustCompile(`-\d{8,}$`)
 // assume records that a container got the default behavior because no rule matched it. The Jobs of
 // one CronJob are recorded only once.
 func (w *work) assume(a workload.Attempt) {
-	of := "pod " + a.Pod
-	if a.Job != "" {
-		of = "job " + slotMinute.ReplaceAllString(a.Job, "-*")
-	}
-	of = "container " + a.Container + " of " + of
+	of := containerName(a)
 	if len(w.assumed) < legible.MaxNames && !slices.Contains(w.assumed, of) {
 		w.assumed = append(w.assumed, of)
 	}
