@@ -393,7 +393,8 @@ func (r *cronReport) counts() string {
 	}
 	switch {
 	case r.Overlapping > 0:
-		text += fmt.Sprintf("Overlaps:  %s started while others were unfinished; at most %d were unfinished at once\n", legible.Count(r.Overlapping, "Job"), r.MostAtOnce)
+		text += fmt.Sprintf("Overlaps:  %s started while others were unfinished; at most %d were unfinished at once\n",
+			legible.Count(r.Overlapping, "Job"), r.MostAtOnce)
 	case r.Results[sim.SlotReplaced] > 0:
 		text += "Overlaps:  none, but the pods of a replaced Job keep running while they stop\n"
 	case r.Simulated:

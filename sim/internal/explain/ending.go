@@ -40,9 +40,9 @@ func (r *Record) Stopped(p *pod.Pod, i int, run *kubelet.Run) {
 		return
 	}
 	name := "container " + p.Spec.Container(i).Name
-	text := fmt.Sprintf("%s ended during the grace period of %s", name, duration(grace))
+	text := fmt.Sprintf("%s ended during the grace period of %s,", name, duration(grace))
 	if took >= grace && run.ExitCode == exitKilled {
-		text = fmt.Sprintf("%s did not exit on SIGTERM, and was killed after the grace period of %s", name, duration(grace))
+		text = fmt.Sprintf("%s did not exit on SIGTERM within the grace period of %s, and was killed", name, duration(grace))
 	}
 	e := r.slowStops.add(finding{text: text}, &history.Pod{Common: history.Common{Meta: p.ObjectMeta}}, 1)
 	e.longest = max(e.longest, took)
@@ -55,20 +55,20 @@ const exitKilled = 128 + 9
 func (w *writer) saySlowStops() {
 	if len(w.slowStops) > 0 {
 		e := slices.MaxFunc(w.slowStops, func(a, b entry) int { return cmp.Compare(a.longest, b.longest) })
-		w.say("The Job waited for %s to stop, which took %s%s: %s", e.subject(), pick(e.count, "", "up to "), duration(e.longest), e.text)
+		w.say("The Job waited for %s to stop: %s after %s%s", e.subject(), e.text, pick(e.count, "", "up to "), duration(e.longest))
 	}
 }
 
 // A batch counts the pods that ended at one instant without being deleted.
 type batch struct {
-	at                time.Time
+	ended, reported   time.Time
 	succeeded, failed int
 }
 
-// add counts a pod that has ended. It starts a new batch if the pod ended at another time.
+// add counts a pod that has ended. It starts a new batch if the pod ended, or was seen to end, at another time.
 func (b *batch) add(h *history.Pod) {
-	if !h.Ended.Equal(b.at) {
-		*b = batch{at: h.Ended}
+	if !h.Ended.Equal(b.ended) || !h.Reported.Equal(b.reported) {
+		*b = batch{ended: h.Ended, reported: h.Reported}
 	}
 	switch {
 	case !h.Stopping.IsZero():
@@ -85,9 +85,10 @@ func (w *writer) sayLockstep() {
 	if c == nil {
 		return
 	}
-	needed := diagnosis.Deciders(&w.Job, w.Job.SpecAt(b.at), b.failed)
+	needed := diagnosis.Deciders(&w.Job, w.Job.SpecAt(b.reported), b.failed)
 	if n := b.succeeded + b.failed; needed > 0 && n > needed {
-		w.say("The last %d pods all stay only because they ended in the same instant. Pods that still run when the outcome is decided are deleted with their logs", n)
+		w.say("The last %d pods all stay only because they ended in the same instant. "+
+			"Pods that still run when the outcome is decided are deleted with their logs", n)
 	}
 	if b.succeeded > 0 && b.failed > 0 && c.Type == job.FailureTarget && w.Job.Spec.SuccessPolicy != nil {
 		w.say("The Job controller checks for failures before it checks the successPolicy")

@@ -146,6 +146,8 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p diagnosis.Pod, delete
 			r.lastEnded.add(h)
 		}
 		delete(r.deleted, p.UID)
+	} else if old != nil && r.hasEnded(old) { // a lost node that returns reports restarts late
+		r.countRestarts(h, &old.Status)
 	}
 }
 
@@ -246,11 +248,16 @@ func (r *Record) EvictionRefused(p diagnosis.Pod, err error) {
 	r.protected.add(finding{text: "from " + node + " (" + trimmed(err.Error()) + ")"}, h, 1)
 }
 
-// countDelays counts a pod's container restarts and past startup delays, by cause.
-func (c *causes) countDelays(h *history.Pod, now time.Time) {
+// countRestarts counts a pod's container restarts by cause, except for those that known already shows.
+func (c *causes) countRestarts(h *history.Pod, known *pod.Status) {
 	for i := range h.Containers {
-		// A run that is missing from the history is taken to have ended like the next known one.
 		container, counted := &h.Containers[i], int32(0)
+		for s := range known.AllContainers() {
+			if s.Name == container.Name {
+				counted = s.RestartCount
+			}
+		}
+		// A run that is missing from the history is taken to have ended like the next known one.
 		for _, run := range container.Runs {
 			if restarted := min(run.Number, container.LatestRun()-1); run.End != nil && restarted > counted {
 				if !container.Init || run.End.ExitCode != 0 { // otherwise it only ran again after a reboot
@@ -260,6 +267,11 @@ func (c *causes) countDelays(h *history.Pod, now time.Time) {
 			}
 		}
 	}
+}
+
+// countDelays counts a pod's container restarts and past startup delays, by cause.
+func (c *causes) countDelays(h *history.Pod, now time.Time) {
+	c.countRestarts(h, &pod.Status{})
 	if started := h.FirstStart(); !started.IsZero() || h.Outcome() == history.Failed && !h.Withdrawn {
 		for _, share := range history.Divide(h.Phases(now), h.Created, cmp.Or(started, now)) {
 			if cause, ok := diagnosis.Holdup(h, share.Activity); ok && share.Time >= time.Second {

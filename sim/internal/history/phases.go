@@ -22,7 +22,7 @@ const (
 	Blocked     Activity = "CannotStart" // any other reason why a container cannot start
 	Mounting    Activity = "FailedMount"
 	Starting    Activity = pod.ReasonContainerCreating
-	Ending      Activity = "Ending" // the containers have ended, but the pod's phase does not show it yet
+	Ending      Activity = "Ending" // the regular containers have ended, but the pod's phase does not show it yet
 	Scheduling  Activity = "Scheduling"
 	BackOff     Activity = "PodFailureBackOff"
 	NoPod       Activity = "PodCreation"
@@ -44,7 +44,8 @@ func (f *Pod) Phases(now time.Time) []Phase {
 	over := Earlier(f.Over(), now)
 	end := Later(over, f.Reported)
 	bound := Earlier(f.Bound, end)
-	phases := []Phase{{Scheduling, f.Created, bound}, {Starting, bound, over}, {Ending, over, end}}
+	done := Earlier(f.workEnded(), over)
+	phases := []Phase{{Scheduling, f.Created, bound}, {Starting, bound, done}, {Ending, done, end}}
 	if f.MountFailure != "" {
 		phases = append(phases, Phase{Mounting, bound, Earlier(f.Mounted, over)})
 	}
@@ -81,6 +82,22 @@ func (f *Pod) Phases(now time.Time) []Phase {
 		}
 	}
 	return phases
+}
+
+// workEnded returns when the last regular container ended for good, or zero if one has not. The
+// pod's sidecars are stopped from then on.
+func (f *Pod) workEnded() (t time.Time) {
+	for _, c := range f.Containers {
+		if c.Init || c.Sidecar {
+			continue
+		}
+		n := len(c.Runs) - 1
+		if n < 0 || c.Runs[n].End == nil || c.Runs[n].End.ExitCode != 0 && f.Spec.RestartPolicy != pod.RestartNever {
+			return time.Time{}
+		}
+		t = Later(t, c.Runs[n].Finished)
+	}
+	return t
 }
 
 // Rebooted reports whether the run ended as containerd reports the runs that a reboot ends.
@@ -162,8 +179,12 @@ func (f *Job) Replacements(pods []*Pod) []Replacement {
 	failures := map[string][]Replacement{} // unreplaced failures by index, oldest first; Pod is not set yet
 	for _, p := range pods {
 		open := failures[p.Index()]
-		if len(open) > 0 && !open[0].Since.After(p.Created) {
-			r := open[0]
+		// The Job learns of an end on a lost node only when that node returns.
+		next := slices.IndexFunc(open, func(r Replacement) bool {
+			return r.Since.After(p.Created) || !r.Since.Equal(r.Old.Ended) || !r.Old.Reported.After(p.Created)
+		})
+		if next >= 0 && !open[next].Since.After(p.Created) {
+			r := open[next]
 			r.Pod = p
 			var all []Phase
 			for _, d := range delays {
@@ -176,7 +197,7 @@ func (f *Job) Replacements(pods []*Pod) []Replacement {
 			if r.BackOffs == nil { // if several indexes back off, the controller reports only the delay that ends first
 				r.BackOffs = all
 			}
-			list, open = append(list, r), open[1:]
+			list, open = append(list, r), slices.Delete(open, next, next+1)
 		}
 		if at := f.failedAt(p); !at.IsZero() && !p.Withdrawn {
 			i, _ := slices.BinarySearchFunc(open, at, func(r Replacement, t time.Time) int { return r.Since.Compare(t) })
