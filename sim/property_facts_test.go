@@ -124,6 +124,8 @@ type podFacts struct {
 	*pod.Pod // the latest revision
 	// The times are zero if the event has not happened. exited is when container main last did.
 	created, deleted, ended, exited time.Duration
+	// restarted is when the run before the latest ended. The back-off may count from then.
+	restarted time.Duration
 	// failed is when the pod began to count as failed.
 	failed time.Duration
 	// restarts counts until the outcome is decided.
@@ -183,6 +185,7 @@ func (f *facts) observePod(p *podFacts, o *pod.Pod, at time.Duration) {
 	for _, s := range o.Status.ContainerStatuses {
 		first(&p.exited, s.State.Terminated != nil && (s.State.Terminated.ExitCode == 0 || o.Spec.RestartPolicy == pod.RestartNever))
 		if running, last := s.State.Running, s.LastTerminationState.Terminated; running != nil && last != nil {
+			p.restarted = last.FinishedAt.Sub(sim.DefaultStart)
 			p.restartWaits = append(p.restartWaits, running.StartedAt.Sub(last.FinishedAt))
 		}
 		if f.decision.job == nil {
@@ -197,6 +200,14 @@ func (f *facts) observePod(p *podFacts, o *pod.Pod, at time.Duration) {
 	if o.Status.Phase == pod.Succeeded && o.HasFinalizer(job.TrackingFinalizer) {
 		p.failed = 0
 	}
+}
+
+// firstEnd returns the earliest time from which the back-off after a failed pod may count.
+func (p *podFacts) firstEnd() time.Duration {
+	if p.cutOff {
+		return p.created
+	}
+	return min(p.failed, cmp.Or(p.restarted, p.failed), cmp.Or(p.exited, p.failed), cmp.Or(p.deleted, p.failed))
 }
 
 // count returns the number of pods that satisfy the condition.
@@ -358,7 +369,7 @@ var sentenceChecks = map[*regexp.Regexp]func(f *facts, m []string){
 			d, _ := time.ParseDuration(wait)
 			f.anyPod("back-off of "+wait, func(next *podFacts) bool { // the back-off may be only a part of the time between two pods
 				return f.count(func(p *podFacts) bool {
-					return p.failed > 0 && next.created-cmp.Or(p.deleted, p.exited, p.failed) >= d-time.Second
+					return p.failed > 0 && next.created-p.firstEnd() >= d-time.Second
 				}) > 0
 			})
 		}

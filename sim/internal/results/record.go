@@ -68,8 +68,9 @@ func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 		}
 	}
 	rec.live.Job.Observe(history.Revision{At: rep.opts.Loop.Now(), Exact: true, Deleted: c.Type == store.Deleted, Object: j})
-	if c.Type == store.Added {
-		rec.work.Partial = j.Status.StartTime != nil || rep.opts.Numbering.Pods(c.Row) > 0
+	// An imported Job has pods before it is added, or gets a status that counts pods before it has any.
+	if pods := rep.opts.Numbering.Pods(c.Row); pods > 0 && c.Type == store.Added || pods == 0 && j.Status.Active+j.Status.Succeeded+j.Status.Failed > 0 {
+		rec.work.Partial = true
 	}
 	rec.work.Observe(&j.Spec)
 	if c.Type == store.Added && rep.opts.Numbering.Pods(c.Row) > 0 { // the Job's pods were imported before the Job
