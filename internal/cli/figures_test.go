@@ -72,7 +72,8 @@ func TestFiguresOfCutRunsAreLowerBounds(t *testing.T) {
 }
 
 func TestSavingMakesShortIntervalsCostly(t *testing.T) {
-	points := sweepPoints(t, trainingJob, "--do", "succeed after 72h checkpoint 1h saving 5m", "--preempt-every", "4h", "--runs", "100", "--vary", "checkpoint=10m,1h")
+	points := sweepPoints(t, trainingJob, "--do", "succeed after 72h checkpoint 1h saving 5m", "--preempt-every", "4h",
+		"--runs", "100", "--vary", "checkpoint=10m,1h")
 	// Daly's formula: each interval c takes 4h × (e^((c+5m)/4h) − 1) on average.
 	assert.InDelta(t, 111.4, *points[0].ContainerHours, 0.6)
 	assert.InDelta(t, 89.6, *points[1].ContainerHours, 1.2)

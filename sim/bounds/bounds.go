@@ -248,7 +248,13 @@ func (s *subject) failures() int64 {
 // controller takes a second to notice a failure, and then waits for at least another second.
 func (s *subject) waits(failures int64) (total time.Duration) {
 	first := s.controller.ReplaceAfter(1) // may exceed the maximum, and recurs after each success
-	wait := func(n int) time.Duration { return max(s.controller.ReplaceAfter(n), first, 2*time.Second) }
+	wait := func(n int) time.Duration {
+		d := max(s.controller.ReplaceAfter(n), first, 2*time.Second)
+		if d%time.Second != 0 { // a sync just before the end postpones the next one by a second
+			d = plus(d, time.Second)
+		}
+		return d
+	}
 	for n := range int(min(failures, maxRamp)) {
 		total = plus(total, wait(n+1))
 	}
