@@ -117,6 +117,11 @@ type Config struct {
 	// failure: the component sends the event up to twelve times, ten seconds apart, and holds back
 	// its later events meanwhile.
 	Intercept func(call Call, do func() error) error
+	// DetectEndlessRetries makes a Job count as stuck if its pods can only fail, no limit counts
+	// those failures, and no deadline or CronJob will end it. [Cluster.Run] and [Cluster.Done] then
+	// return an [*IdleError] instead of retrying up to a limit, and [Cluster.JobGoesOn] returns
+	// false. The outcomes of a custom workload, such as a [workload.Func], are never predicted.
+	DetectEndlessRetries bool
 	// MaxTime limits the virtual time since [Config.Start]. A run that would exceed it returns a
 	// [*BoundError]. Zero means [DefaultMaxTime]. Virtual time never advances beyond the year 9699.
 	MaxTime time.Duration

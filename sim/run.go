@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math"
 	"time"
+
+	"github.com/jobsim/jobsim/sim/internal/loop"
 )
 
 // RunFor runs the cluster for d of virtual time. Tasks that are due exactly at the end of that
@@ -93,6 +95,17 @@ func (c *Cluster) Settled() bool {
 		c.ttlController.Busy() || c.garbageCollector.Busy() || c.events.Busy() || c.store.Lagging())
 }
 
+// ChangeDue reports whether a [Cluster.Settled] cluster may still change by the virtual time t,
+// for example because a lost node is marked or the pods of a removed node are deleted.
+func (c *Cluster) ChangeDue(t time.Duration) bool {
+	for e := range c.orZero().loop.Pending {
+		if e.At <= t && e.Prospect() == loop.Unknown && !c.jobController.Owns(e.Task) || e.At <= c.Elapsed() {
+			return true
+		}
+	}
+	return false
+}
+
 // Done reports whether [Cluster.Run] would return now. If Run would fail, Done also returns the
 // error: a [*PanicError] after a panic, an [*EndlessError] if a CronJob keeps scheduling Jobs, or
 // an [*IdleError] if only endless retries are left.
@@ -117,7 +130,7 @@ func (c *Cluster) isOver() (bool, error) {
 			return true, nil
 		}
 	}
-	if c.onlyRepeats() {
+	if c.onlyRepeats() || c.onlyEndlessJobs() {
 		return true, c.idle(true)
 	}
 	return c.guard.Broken() != nil, c.guard.Broken()
@@ -146,7 +159,7 @@ func (c *Cluster) JobGoesOn(namespace, name string) bool {
 	}
 	for e := range c.loop.Pending {
 		if c.jobController.Advances(r, e) || c.scheduler.Advances(r, e) || c.kubelets.Advances(r, e) {
-			return true
+			return !c.retriesForever(r)
 		}
 	}
 	return false

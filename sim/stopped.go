@@ -62,6 +62,9 @@ type IdleError struct {
 	// Repeats reports whether the cluster would keep retrying forever with the same result, for
 	// example by pulling a missing image. If it is false, no scheduled tasks are left at all.
 	Repeats bool
+	// Retrying lists the Jobs whose pods can only fail without any limit counting the failures, as
+	// namespace/name. It is empty unless [Config.DetectEndlessRetries] is set.
+	Retrying []string
 	// Waits describes what each pod that has not terminated or cannot be released is waiting for, and
 	// then each Job whose pods the API server refuses to create. It has at most ten entries.
 	Waits []Wait
@@ -81,7 +84,11 @@ func (e *IdleError) Error() string {
 }
 
 func (c *Cluster) idle(repeats bool) *IdleError {
-	return &IdleError{At: c.loop.Elapsed(), Repeats: repeats, Waits: c.waits(), Going: c.going(), Seed: c.cfg.Seed}
+	e := &IdleError{At: c.loop.Elapsed(), Repeats: repeats, Waits: c.waits(), Going: c.going(), Seed: c.cfg.Seed}
+	for _, j := range c.endlessJobs() {
+		e.Retrying = append(e.Retrying, j.Namespace()+"/"+j.Name())
+	}
+	return e
 }
 
 // EndlessError is returned by [Cluster.Run] when the run would never end because a CronJob keeps

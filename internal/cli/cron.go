@@ -82,7 +82,9 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 			return err
 		}
 	}
-	c, err := sim.New(e.reporting(run))
+	config := e.reporting(run)
+	config.DetectEndlessRetries = true
+	c, err := sim.New(config)
 	if err != nil {
 		return err
 	}

@@ -58,7 +58,7 @@ func (r *cronReport) countPods(c *sim.Cluster) {
 // replayJob runs the scenario again, this time recording causes, until the slot's Job has ended or
 // is stuck. It returns nil if the Job still makes progress at the time end.
 func replayJob(s sweep.Scenario, slot *sim.Slot, end time.Time) *cronTrouble {
-	s.Config.RecordRuns = true
+	s.Config.RecordRuns, s.Config.DetectEndlessRetries = true, true
 	c, err := sim.New(s.Config)
 	if err != nil || c.Create(s.Objects...) != nil {
 		return nil

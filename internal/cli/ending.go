@@ -47,6 +47,10 @@ func (s *simulation) whyStopped(err error) string {
 		return ""
 	case errors.Is(err, errInterrupted):
 		return fmt.Sprintf("interrupted at %s of virtual time", at)
+	case idle != nil && len(idle.Retrying) > 0:
+		const format = "stopped at %s: %s would retry forever: the pods cannot succeed, no limit counts their failures, and no deadline ends them " +
+			"(use --until to keep simulating)%s"
+		return fmt.Sprintf(format, at, "job "+strings.Join(legible.Items(idle.Retrying, legible.MaxNames), ", "), s.stillGoing())
 	case idle != nil && idle.Repeats:
 		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them (use --until to keep simulating)%s%s", at, s.stillGoing(), s.endlessFault(idle))
 	case idle != nil:
@@ -159,10 +163,11 @@ func (s *simulation) refusedAtHorizon() string {
 	return ""
 }
 
-// waitsForRoom reports whether a Job is not suspended and has no active pod on a node.
+// waitsForRoom reports whether a Job is not suspended, wants to run a pod and has none on a node.
 func (s *simulation) waitsForRoom(j *job.Job) bool {
 	isPlaced := func(p *pod.Pod) bool { return !p.IsTerminal() && p.Spec.NodeName != "" }
-	return !j.Status.IsTrue(job.Suspended) && !slices.ContainsFunc(s.cluster.PodsOf(j.Namespace, j.Name), isPlaced)
+	wantsPod := j.Status.Active > 0 || s.cluster.WaitOf(job.Kind, j.Namespace, j.Name).Reason != ""
+	return wantsPod && !j.Status.IsTrue(job.Suspended) && !slices.ContainsFunc(s.cluster.PodsOf(j.Namespace, j.Name), isPlaced)
 }
 
 // isIdle reports whether a run has ended because nothing new is left to happen.

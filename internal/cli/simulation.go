@@ -44,7 +44,9 @@ type simulation struct {
 
 // newSimulation creates a cluster with the objects of the input. It does not advance time.
 func newSimulation(ctx context.Context, o *options, in *load.Input, run *load.Run, e *environment) (*simulation, error) {
-	c, err := sim.New(e.reporting(run))
+	cfg := e.reporting(run)
+	cfg.DetectEndlessRetries = true
+	c, err := sim.New(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -197,13 +199,13 @@ func (s *simulation) follow(limit time.Duration, over func(jobsim.Object) bool) 
 
 // goesOn reports whether the run must continue although the cluster has no work in progress. That
 // is so if a step of the Cluster document is pending or, with --until, if a CronJob or a Job with a
-// TTL exists.
+// TTL exists or another change is due in time.
 func (s *simulation) goesOn() bool {
 	if s.cluster.Planned() > 0 {
 		return true
 	}
 	expires := func(j *job.Job) bool { return j.Spec.TTLSecondsAfterFinished != nil && j.DeletionTimestamp == nil }
-	return s.until > 0 && (s.hasCronJob() || slices.ContainsFunc(s.cluster.Jobs(""), expires))
+	return s.until > 0 && (s.hasCronJob() || slices.ContainsFunc(s.cluster.Jobs(""), expires) || s.cluster.ChangeDue(s.until))
 }
 
 // hasCronJob reports whether the cluster has a CronJob. It is called after most simulation steps,

@@ -41,6 +41,9 @@ type Inspector[Attempt, Outcome any] interface {
 	// rule with a pod pattern, and for a run that cannot start, defines its own probe results or
 	// has several steps.
 	Branches(Attempt) []Branch[Outcome]
+	// Later returns every outcome that the attempt and all later attempts can have, each with its
+	// longest run time. An outcome that cannot be predicted has Err set.
+	Later(Attempt) []Outcome
 }
 
 // End says when and how a container run ends.

@@ -206,6 +206,7 @@ func (s *Session) begin() error {
 	}
 	config.RecordRuns = true
 	config.Workload, config.MaxSteps, config.MaxTime = &s.work, maxSteps, math.MaxInt64
+	config.DetectEndlessRetries = s.v3
 	c, err := sim.New(config)
 	if err != nil {
 		return err

@@ -145,6 +145,9 @@ func (c *Controller) Advances(stored *store.Job, e *loop.Entry) bool {
 	return c.queue.WillProcess(stored.Key(), e)
 }
 
+// Owns reports whether the task is the sync of a Job.
+func (c *Controller) Owns(t loop.Task) bool { return c.queue.Owns(t) }
+
 // failsAgain reports whether the next sync of a Job will fail like the latest two, because its
 // pods or updates are still being rejected.
 func (c *Controller) failsAgain(key store.Key) bool {

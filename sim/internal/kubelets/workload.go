@@ -2,9 +2,11 @@ package kubelets
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/jobsim/jobsim/internal/random"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -21,22 +23,9 @@ func (c *container) prepareOutcome() {
 		c.attempt.Try = c.tries
 		return
 	}
-	r, spec := c.worker.pod, c.spec()
-	c.attempt = workload.Attempt{
-		Namespace: r.Get().Namespace,
-		Pod:       r.Get().Name,
-		Container: spec.Name,
-		Image:     spec.Image,
-		Index:     job.CompletionIndex(r.Get()),
-		Replica:   max(1, int(r.Replica())),
-		Run:       int(c.run().Number) + 1,
-		Try:       c.tries,
-		Start:     c.loop().Now(),
-		Created:   r.Get().CreationTimestamp,
-	}
-	if len(spec.Command)+len(spec.Args) > 0 || isExec(spec.StartupProbe) || isExec(spec.LivenessProbe) || isExec(spec.ReadinessProbe) {
-		c.attempt.Spec = spec
-	}
+	r := c.worker.pod
+	c.attempt = attemptOf(r.Get(), c.index, r.Replica(), c.loop().Now())
+	c.attempt.Run, c.attempt.Try = int(c.run().Number)+1, c.tries
 	if owner := r.Owner(); owner != nil {
 		c.attempt.Job, c.attempt.Created, c.job = owner.Get().Name, owner.Get().CreationTimestamp, owner
 	}
@@ -50,6 +39,27 @@ func (c *container) prepareOutcome() {
 		c.prepared, c.tries = false, 0
 		c.worker.reject(&kubelet.Rejection{Reason: c.outcome.Reason, Message: c.outcome.AdmissionError})
 	}
+}
+
+// attemptOf describes the first run of container i of the pod, without the fields from its Job.
+func attemptOf(p *pod.Pod, i int, replica int32, start time.Time) workload.Attempt {
+	spec := p.Spec.Container(i)
+	a := workload.Attempt{
+		Namespace: p.Namespace,
+		Pod:       p.Name,
+		Container: spec.Name,
+		Image:     spec.Image,
+		Index:     job.CompletionIndex(p),
+		Replica:   max(1, int(replica)),
+		Run:       1,
+		Try:       1,
+		Start:     start,
+		Created:   p.CreationTimestamp,
+	}
+	if len(spec.Command)+len(spec.Args) > 0 || isExec(spec.StartupProbe) || isExec(spec.LivenessProbe) || isExec(spec.ReadinessProbe) {
+		a.Spec = spec
+	}
+	return a
 }
 
 // failsAsBefore asks the workload whether this start of the container will fail like the last.

@@ -21,6 +21,14 @@ type Predictable interface {
 	Prospect(e *Entry) Prospect
 }
 
+// Prospect returns the prospect of a task that was scheduled with a delay.
+func (e *Entry) Prospect() Prospect {
+	if t, ok := e.Task.(Predictable); ok {
+		return t.Prospect(e)
+	}
+	return Unknown
+}
+
 // OnlyRepeats reports whether some pending task is an endless retry and no task can change
 // anything. Its amortized cost is constant per step, because it returns false without a scan for
 // as many steps as the previous scan examined tasks.
@@ -30,11 +38,7 @@ func (l *Loop) OnlyRepeats() bool {
 	}
 	repeats := false
 	for i := range l.queue.heap {
-		e := &l.queue.heap[i]
-		prospect := Unknown
-		if t, ok := e.Task.(Predictable); ok {
-			prospect = t.Prospect(e)
-		}
+		prospect := l.queue.heap[i].Prospect()
 		if prospect == Unknown {
 			l.nextIdleCheck = l.steps + int64(i)
 			return false

@@ -62,6 +62,13 @@ func (c *Counter) ActivePods() int { return c.activePods }
 // Restarts returns the number of container restarts in the Job's pods.
 func (c *Counter) Restarts(j *store.Job) int { return c.jobs.Of(j).restarts }
 
+// HasRetried reports whether a pod of the Job has ended without success or, under restartPolicy
+// OnFailure, a container has restarted.
+func (c *Counter) HasRetried(r *store.Job) bool {
+	j := r.Get()
+	return c.opts.Numbering.Pods(r) > j.Status.Active+j.Status.Succeeded || j.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure && c.Restarts(r) > 0
+}
+
 func (c *Counter) jobChanged(change store.Change[job.Job]) {
 	t, status := &c.Totals, &change.Row.Get().Status
 	if change.Type == store.Added {

@@ -86,7 +86,7 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.Workload = &s.work
+	cfg.Workload, cfg.DetectEndlessRetries = &s.work, true
 	cfg.Start = cmp.Or(cfg.Start, time.Now().UTC().Truncate(time.Second))
 	cfg.EventTTL = cmp.Or(cfg.EventTTL, time.Hour)
 	for i, step := range cfg.Steps {

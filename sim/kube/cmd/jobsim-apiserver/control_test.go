@@ -62,6 +62,7 @@ func TestUntilDone(t *testing.T) {
 		"deadline":      {do: "hang", spec: "activeDeadlineSeconds: 7200,", status: job.Failed, pods: 1},
 		"suspended":     {do: "succeed", spec: "suspend: true,", status: job.Suspended},
 		"no image":      {do: "imageCannotBePulled", status: sim.JobRunning, pods: 1},
+		"endless":       {do: "exit 1 after 1h", spec: ignoreOne, status: sim.JobRunning, pods: 1},
 		"resumed later": {do: "succeed", spec: "suspend: true,", cluster: "steps: [{at: 1h, resume: job/pi}]", status: job.Complete, pods: 1},
 		"lost node":     {do: "hang, succeed", cluster: twoNodes + "steps: [{at: 30m, loseNode: east}]", status: sim.JobRunning, pods: 2},
 	} {
@@ -81,6 +82,18 @@ func TestUntilDone(t *testing.T) {
 			}
 		})
 	}
+}
+
+const ignoreOne = "podFailurePolicy: {rules: [{action: Ignore, onExitCodes: {operator: In, values: [1]}}]},"
+
+// A pod that started under the earlier workload can still end a Job whose later pods only fail.
+func TestRunningPodOutlivesItsWorkload(t *testing.T) {
+	p := serve(t, "--do", "exit 1, succeed after 1h")
+	p.ok("POST "+jobsPath, jobManifest(ignoreOne, opaque))
+	p.advance("for=1m")
+	p.ok("PUT /jobsim/workload", "exit 1")
+	p.advance("until=done")
+	assert.Equal(t, job.Complete, p.result("pi").Status)
 }
 
 func TestNewWorkloadAppliesToLaterRuns(t *testing.T) {

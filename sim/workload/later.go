@@ -1,0 +1,84 @@
+package workload
+
+import (
+	"errors"
+	"slices"
+	"time"
+)
+
+// Later implements [share.Inspector].
+func (i *inspector) Later(a Attempt) []Outcome { return later(i.work, a) }
+
+var errUnpredictable = errors.New("the outcome cannot be predicted")
+
+// later returns the outcomes that w can give the attempt a and all later attempts. It returns nil
+// if w is a Script without a rule for the container.
+func later(w Workload, a Attempt) (list []Outcome) {
+	switch w := w.(type) {
+	case Outcome:
+		return []Outcome{w}
+	case *fromCommand:
+		if t := w.traceOf(a.Spec); t != nil {
+			list = []Outcome{t.total()}
+		} else {
+			list = later(w.otherwise, a)
+		}
+		if followsProbe(a.Spec) {
+			return applyToAll(condition{&Health{FollowExec: true}}, a, list)
+		}
+		return list
+	case *modified:
+		m := w.modifier
+		if _, isSpan := m.(span); isSpan {
+			e := Extent{MayFail: true}
+			m.widen(&e)
+			m = span{points: []time.Duration{e.Longest}}
+		}
+		return applyToAll(m, a, later(w.work, a))
+	case *choice:
+		return w.later(a)
+	case wrapper:
+		inner, changesOutcomes := w.Wrapped()
+		for _, i := range inner {
+			if i != nil && !changesOutcomes && list == nil {
+				list = later(i.work, a)
+			}
+		}
+		if list != nil {
+			return list
+		}
+	}
+	return []Outcome{{Err: errUnpredictable}}
+}
+
+func (c *choice) later(a Attempt) []Outcome {
+	i, stays := c.stays(a, byAttempt)
+	if i < 0 && c.hasElse {
+		i = len(c.list) - 1
+	}
+	switch p := c.picker.(type) {
+	case byChance:
+		if !stays {
+			return slices.Concat(later(c.list[0].work, a), later(c.list[1].work, a))
+		}
+	case byPatterns:
+		parts := c.matching(p, a)
+		if len(parts) == 0 {
+			return nil
+		}
+		stays = len(parts) == 1 // otherwise the pod's name decides
+	case *outage: // a lower bound, because renumber would use up a number
+		a.number = max(1, p.latest[series{a.Namespace, a.Job, "", a.Container, a.Created.Unix(), a.Index}])
+	}
+	if !stays || i < 0 {
+		return []Outcome{{Err: errUnpredictable}}
+	}
+	return later(c.list[i].work, a)
+}
+
+func applyToAll(m modifier, a Attempt, list []Outcome) []Outcome {
+	for i := range list {
+		list[i] = m.apply(a, list[i])
+	}
+	return list
+}
