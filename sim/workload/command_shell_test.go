@@ -34,7 +34,8 @@ var (
 	}
 	otherCommands = []string{
 		"[ -d / ]", "[ -d missing ]", "./missing", "cd missing", "X=1", "X=$(false)", "[[ a == a ]]", "((0))", "echo $((1/0))", "a=(1 2)", "shift",
-		"trap 'exit 0' EXIT", "trap 'echo bye' EXIT", "f", "break", "continue", "return 0", "wait", "eval 'exit 0'", "echo (", "fi", "echo 'open", "cat <<E\nexit 7\nE\n:",
+		"trap 'exit 0' EXIT", "trap 'echo bye' EXIT", "f", "break", "continue", "return 0", "wait", "eval 'exit 0'", "echo (", "fi", "echo 'open",
+		"cat <<E\nexit 7\nE\n:",
 	}
 	// In a compound command, each @ stands for a further command.
 	compounds = []string{
