@@ -3,6 +3,7 @@ package bounds
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -178,6 +179,8 @@ func (s *subject) try(p plan) (*Path, error) {
 	cfg.Kubelet.CrashLoop = s.crashLoop
 	if _, isIgnored := s.culprits[job.ActionIgnore]; isIgnored { // a path may have no end
 		cfg.MaxSteps = 10_000
+	} else if s.restarts && s.limit == math.MaxInt32 && s.deadline == 0 { // nothing ends a crash loop
+		cfg.MaxSteps = 40 * maxRuns
 	}
 	c, err := sim.New(cfg)
 	if err != nil {
