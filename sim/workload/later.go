@@ -23,7 +23,7 @@ func later(w Workload, a Attempt) (list []Outcome) {
 		} else {
 			list = later(w.otherwise, a)
 		}
-		if followsProbe(a.Spec) {
+		if hasActiveProbe(a.Spec, w.old) {
 			return applyToAll(condition{&Health{FollowExec: true}}, a, list)
 		}
 		return list
