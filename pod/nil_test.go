@@ -27,7 +27,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 		Types: []any{
 			(*pod.Container)(nil), (*pod.Pod)(nil), (*pod.Port)(nil), (*pod.Quantity)(nil), (*pod.RawJSON)(nil),
 			(*pod.ResourceList)(nil), (*pod.Spec)(nil), (*pod.Status)(nil), (*pod.Taint)(nil), (*pod.Template)(nil),
-			(*pod.Toleration)(nil),
+			(*pod.Toleration)(nil), (*pod.Neighbor)(nil),
 		},
 	}.Check(t)
 }

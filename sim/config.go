@@ -59,6 +59,9 @@ type Config struct {
 	// Missing lists the objects that pods refer to and that do not exist. Every other object is
 	// assumed to exist. See also [Cluster.SetMissing].
 	Missing []Reference
+	// Neighbors are the Deployments, StatefulSets and DaemonSets whose pods are assumed to run, and
+	// so satisfy required pod affinities. See also [Cluster.SetNeighbor].
+	Neighbors []pod.Neighbor
 
 	// PreemptEvery is the mean time for which a pod runs before it is preempted, as on a spot node.
 	// The time counts from the start of the pod's first container, is exponentially distributed,
@@ -223,6 +226,7 @@ func (cfg Config) withDefaults() (Config, error) {
 	if len(cfg.Nodes) == 0 {
 		cfg.Nodes = defaultNodes
 	}
+	cfg.Neighbors = copyNeighbors(cfg.Neighbors...)
 	cfg.Controller, cfg.CronJobController = ownCopy(cfg.Controller), ownCopy(cfg.CronJobController)
 	if cfg.Reconciler == nil && cfg.Reconcile != nil {
 		cfg.Reconciler = &funcReconciler{reconcile: cfg.Reconcile}

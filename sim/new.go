@@ -103,7 +103,7 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	c.totals = results.NewCounter(results.CounterOptions{Loop: &c.loop, Objects: objects, Numbering: numbering})
 	rules, isBuiltIn := cfg.Reconciler.(job.Controller)
 	c.results = results.New(results.Options{
-		Loop: &c.loop, Objects: objects, Numbering: numbering, Nodes: c.nodes, Totals: c.totals,
+		Loop: &c.loop, Objects: objects, Numbering: numbering, Nodes: c.nodes, Totals: c.totals, Neighbors: &c.cfg.Neighbors,
 		RecordRuns: cfg.RecordRuns, EnforcesLimit: isBuiltIn && !rules.IgnoreBackoffLimit, Why: c.whyJobController, Deletion: c.deletionInProgress,
 	})
 
@@ -154,7 +154,7 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering) {
 	client, source := c.connect(ComponentScheduler, events.Series)
 	c.scheduler = scheduler.New(scheduler.Options{
 		Loop: &c.loop, Pods: pods, Nodes: c.nodes, Classes: &c.classes, Missing: &c.missing, Client: client, Events: source,
-		Latency: cfg.Latency.Schedule, PodLatency: c.schedulingLatency(),
+		Latency: cfg.Latency.Schedule, PodLatency: c.schedulingLatency(), Neighbors: &cfg.Neighbors,
 	})
 	nodeChanged := c.scheduler.NodeChanged
 

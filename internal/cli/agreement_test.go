@@ -47,7 +47,7 @@ func generatedJobSpec(t *rapid.T) string {
 	}
 	pod := "restartPolicy: " + pick(t, "policy", "Never", "OnFailure") + ", containers: [" + container("main") + "]"
 	if pick(t, "init", "no", "no", "yes") == "yes" {
-		pod += ", initContainers: [" + container("init") + "]"
+		pod += ", initContainers: [{" + pick(t, "role", "", "restartPolicy: Always, ") + container("init")[1:] + "]"
 	}
 	pod += pick(t, "selector", "", "", ", nodeSelector: {kubernetes.io/arch: arm64}")
 	return fmt.Sprintf("{backoffLimit: %s, %s%stemplate: {spec: {%s}}}", pick(t, "limit", "0", "2", "4"),

@@ -156,7 +156,7 @@ func (o *boundsOptions) extents(j *job.Job, work workload.Workload) (runs []work
 	for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
 		var r workload.Extent
 		if o.needsWorkload() {
-			a.Container, a.Spec = c.Name, &c
+			a.Container, a.Spec, a.Sidecar = c.Name, &c, j.Spec.Template.Spec.HasSidecar(c.Name)
 			if r, err = workload.ExtentOf(work, a); err != nil {
 				return nil, fmt.Errorf("cannot bound container %s: %w; set --run and --ends", c.Name, err)
 			}

@@ -207,6 +207,7 @@ func (s *simulation) echoAndRunKubectl(args ...string) error {
 func (s *simulation) ask(w io.Writer, args ...string) error {
 	command := kubectl.Command{
 		Cluster: s.cluster, Out: w, ErrOut: s.env.stderr, Namespace: s.namespace, Legacy: s.old, Follow: s.follow, Files: s.manifests,
+		Applied: s.input.All(),
 	}
 	if !s.old && kubectl.NeedsLegacy(args...) {
 		s.env.warn("get -a requires --old-kubectl; you can omit -a, because get lists finished pods by default")

@@ -5,11 +5,13 @@ import (
 	"reflect"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 	"github.com/jobsim/jobsim/sim/policy"
@@ -38,10 +40,28 @@ func (t *tracker) takeEffect(gvr schema.GroupVersionResource, o object, deleted 
 	if n, ok := o.(*corev1.Node); ok && !t.cluster.ownNodes {
 		return t.setNode(n, deleted)
 	}
+	if n, ready := neighborOf(o); n.Kind != "" && !t.dry {
+		return t.locked.SetNeighbor(n, ready > 0 && !deleted)
+	}
 	if ref, missing := t.cluster.declaredMissing(gvr, o); missing && !t.dry {
 		return t.locked.SetMissing(ref, deleted)
 	}
 	return nil
+}
+
+// neighborOf describes a Deployment, StatefulSet or DaemonSet, and returns its number of ready pods.
+// For other objects, n.Kind is empty.
+func neighborOf(o object) (n pod.Neighbor, ready int32) {
+	n.Namespace, n.Name = o.GetNamespace(), o.GetName()
+	switch o := o.(type) {
+	case *appsv1.Deployment:
+		n.Kind, n.Labels, ready = "Deployment", o.Spec.Template.Labels, o.Status.ReadyReplicas
+	case *appsv1.StatefulSet:
+		n.Kind, n.Labels, ready = "StatefulSet", o.Spec.Template.Labels, o.Status.ReadyReplicas
+	case *appsv1.DaemonSet:
+		n.Kind, n.Labels, ready = "DaemonSet", o.Spec.Template.Labels, o.Status.NumberReady
+	}
+	return n, ready
 }
 
 // declaredMissing returns a reference to o, and reports whether Config.Missing names o.

@@ -105,6 +105,9 @@ type Command struct {
 	// Files reads the objects from the file or directory that -f names. The name "-" means standard
 	// input. If Files is nil, -f is an error.
 	Files func(name string, recursive bool) ([]jobsim.Object, error)
+	// Applied lists the manifests of objects that were created without kubectl, but that "apply"
+	// treats as if it had created them.
+	Applied []jobsim.Object
 	// Follow advances virtual time for commands that watch or wait. It must pass each changed
 	// object to its callback, and return when the callback returns true or the time limit has
 	// passed. With a negative limit, it continues until the simulation ends.
@@ -133,6 +136,7 @@ type session struct {
 	*flags
 	cluster     Cluster
 	readFiles   func(string, bool) ([]jobsim.Object, error)
+	applied     []jobsim.Object
 	follow      func(time.Duration, func(jobsim.Object) bool) error
 	out, errOut io.Writer
 	now         time.Time
@@ -252,7 +256,7 @@ func simulatedVerbs() string { return legible.List(Verbs()) }
 func (c *Command) session(f *flags) *session {
 	s := &session{
 		flags: f, cluster: c.Cluster, readFiles: c.Files, follow: c.Follow, out: c.Out, errOut: c.ErrOut,
-		now: c.Cluster.Now(), legacy: c.Legacy,
+		now: c.Cluster.Now(), legacy: c.Legacy, applied: c.Applied,
 		kinds: resources.with(c.Cluster.APIResources()),
 	}
 	if s.errOut == nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"reflect"
+	"slices"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -109,15 +110,10 @@ func (s *session) applyObject(o jobsim.Object, from string) error {
 	if m.Name == "" {
 		return errorf("from %s: cannot use generate name with apply", m.GenerateName)
 	}
-	manifest, err := manifestOf(o)
+	manifest, lastApplied, err := appliedForm(o, m.Namespace)
 	if err != nil {
 		return err
 	}
-	applied, err := json.Marshal(manifest)
-	if err != nil {
-		return err
-	}
-	lastApplied := string(applied) + "\n"
 	current, err := s.stored(o)
 	if err != nil {
 		m.Annotations = field.CopyMap(m.Annotations)
@@ -125,7 +121,38 @@ func (s *session) applyObject(o jobsim.Object, from string) error {
 		return s.createObject(o, from)
 	}
 	asFields(asFields(manifest["metadata"])["annotations"])[lastAppliedAnnotation] = lastApplied
+	if err := s.markApplied(current); err != nil {
+		return err
+	}
 	return s.applyTo(current, manifest, from)
+}
+
+// appliedForm returns the manifest of an object in a namespace, as fields and as the value of
+// lastAppliedAnnotation.
+func appliedForm(o jobsim.Object, namespace string) (map[string]any, string, error) {
+	manifest, err := manifestOf(o)
+	if err != nil {
+		return nil, "", err
+	}
+	if namespace != "" {
+		asFields(manifest["metadata"])["namespace"] = namespace
+	}
+	text, err := json.Marshal(manifest)
+	return manifest, string(text) + "\n", err
+}
+
+// markApplied adds lastAppliedAnnotation to the copy of a stored object, if [Command.Applied] lists it.
+func (s *session) markApplied(current jobsim.Object) (err error) {
+	m := current.GetObjectMeta()
+	i := slices.IndexFunc(s.applied, func(o jobsim.Object) bool {
+		was := o.GetObjectMeta()
+		return s.kinds.of(o) == s.kinds.of(current) && was.Name == m.Name && (m.Namespace == "" || m.Namespace == cmp.Or(was.Namespace, "default"))
+	})
+	if i >= 0 && m.Annotations[lastAppliedAnnotation] == "" {
+		m.Annotations = field.CopyMap(m.Annotations)
+		_, m.Annotations[lastAppliedAnnotation], err = appliedForm(s.applied[i], m.Namespace)
+	}
+	return err
 }
 
 const warningNoLastApplied = "Warning: resource %s/%s is missing the %s annotation which is required by kubectl apply. kubectl apply should only be used on resources created declaratively by either kubectl create --save-config or kubectl apply. The missing annotation will be patched automatically."

@@ -40,6 +40,14 @@ func Creates(args ...string) bool {
 	return f != nil && slices.Contains([]string{"apply", "create", "replace"}, verb) && f.text("dry-run", string(notDry)) == string(notDry)
 }
 
+// Namespace returns the value of -n in a kubectl command line, or "" if there is none.
+func Namespace(args ...string) string {
+	if _, f := flagsOf(args); f != nil {
+		return f.text("namespace", "")
+	}
+	return ""
+}
+
 // PrintsTable reports whether a kubectl command line prints a table: its subcommand is "get" or
 // "events", and its output format is the default or wide.
 func PrintsTable(args ...string) bool {

@@ -36,6 +36,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"JobStatus":     kubectl.JobStatus,
 			"KindNamed":     kubectl.KindNamed,
 			"Attaches":      kubectl.Attaches,
+			"Namespace":     kubectl.Namespace,
 			"NeedsLegacy":   kubectl.NeedsLegacy,
 			"NewWatch":      kubectl.NewWatch,
 			"PrintsTable":   kubectl.PrintsTable,

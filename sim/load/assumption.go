@@ -3,8 +3,9 @@ package load
 import (
 	"errors"
 	"fmt"
+	"math"
+	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/firstrun"
@@ -28,9 +29,12 @@ type Assumption struct {
 
 	corrected bool // see share.CommandCorrected
 
-	job, container string // the names of the Job and container that the assumption is about
-	newlyFollowed  bool   // see share.NewlyFollowed
+	about         containerID
+	newlyFollowed bool // see share.NewlyFollowed
 }
+
+// containerID names a container of a Job, or of a pod that has no Job.
+type containerID struct{ namespace, job, pod, container string }
 
 // AssumptionKind classifies an [Assumption].
 type AssumptionKind string
@@ -42,6 +46,12 @@ const (
 	// AssumedSuccess means that nothing describes a container, so it succeeds after
 	// [workload.DefaultRunTime].
 	AssumedSuccess AssumptionKind = "Success"
+	// AssumedSidecar means that nothing describes a native sidecar, so it runs until its pod ends.
+	// It needs no action.
+	AssumedSidecar AssumptionKind = "Sidecar"
+	// AssumedNeighbor means that the [pod.Neighbor] in Detail satisfies a required pod affinity. It
+	// needs no action.
+	AssumedNeighbor AssumptionKind = "Neighbor"
 	// AssumedPlatform means that no nodes are declared, and that a node of the operating system and
 	// architecture in Detail exists. It needs no action.
 	AssumedPlatform AssumptionKind = "Platform"
@@ -54,6 +64,10 @@ func (a Assumption) String() string {
 	switch a.Kind {
 	case AssumedCommand:
 		return "following the command of " + a.Subject + ": " + a.Detail
+	case AssumedSidecar:
+		return "assuming that a sidecar runs until its pod ends: " + a.Subject
+	case AssumedNeighbor:
+		return "assuming that " + a.Detail + " runs a pod wherever the podAffinity of " + a.Subject + " needs one"
 	case AssumedTopology:
 		return a.Subject + " " + a.Detail
 	case AssumedPlatform:
@@ -62,9 +76,18 @@ func (a Assumption) String() string {
 	return fmt.Sprintf("assumed to succeed after %s: %s; to change that, give a Workload", workload.DefaultRunTime, a.Subject)
 }
 
+// guess returns the assumption about a container run that neither a rule nor a command describes.
+func guess(run workload.Attempt, subject string) Assumption {
+	a := Assumption{Kind: AssumedSuccess, Subject: subject, about: containerID{run.Namespace, run.Job, run.Pod, run.Container}}
+	if run.Sidecar {
+		a.Kind = AssumedSidecar
+	}
+	return a
+}
+
 // unmatched lists the containers whose behavior must be assumed, because no Workload rule matches
-// their first run.
-func unmatched(objects []jobsim.Object, rules *workload.Script) (list []Assumption) {
+// their run in the first pod. If late is true, it checks the highest attempt and index instead.
+func unmatched(objects []jobsim.Object, rules *workload.Script, late bool) (list []Assumption) {
 	work, err := workload.Start(rules)
 	if err != nil { // sim.New reports it
 		return nil
@@ -74,13 +97,19 @@ func unmatched(objects []jobsim.Object, rules *workload.Script) (list []Assumpti
 		if spec == nil {
 			continue
 		}
+		if late {
+			attempt.Replica = math.MaxInt32 - 1
+		}
+		if late && attempt.Index == 0 {
+			attempt.Index = math.MaxInt32
+		}
 		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-			attempt.Container, attempt.Image, attempt.Spec = c.Name, c.Image, &c
+			attempt.Container, attempt.Image, attempt.Spec, attempt.Sidecar = c.Name, c.Image, &c, spec.HasSidecar(c.Name)
 			wrong, ok := errors.AsType[*workload.UnmatchedError](work.Run(attempt).Err)
 			if !ok {
 				continue
 			}
-			a := Assumption{Kind: AssumedSuccess, Subject: fmt.Sprintf("container %s of %s %s", c.Name, kind, firstrun.Name(o)), job: attempt.Job, container: c.Name}
+			a := guess(attempt, fmt.Sprintf("container %s of %s %s", c.Name, kind, firstrun.Name(o)))
 			if len(rules.Rules) > 0 {
 				why := wrong.Reason()
 				if kind == "cronjob" {
@@ -114,14 +143,12 @@ func (r *Run) Reporting(report func(Assumption)) sim.Config {
 	if err != nil || report == nil { // sim.New reports the error
 		return cfg
 	}
-	w := &reporting{work: work, report: report, reported: map[[2]string]bool{}}
+	w := &reporting{work: work, report: report, reported: map[containerID]bool{}, names: map[string]bool{}}
 	for _, o := range r.Objects {
-		if m := o.GetObjectMeta(); m.Name == "" {
-			w.prefixes = append(w.prefixes, m.GenerateName)
-		}
+		w.names[firstrun.Name(o)] = true
 	}
 	for _, a := range r.Assumptions {
-		w.reported[w.key(a.job, a.container)] = true
+		w.reported[w.key(a.about)] = true
 	}
 	cfg.Workload = w
 	return cfg
@@ -132,8 +159,8 @@ func (r *Run) Reporting(report func(Assumption)) sim.Config {
 type reporting struct {
 	work     *workload.Instance
 	report   func(Assumption)
-	reported map[[2]string]bool
-	prefixes []string // the generateName prefixes of the input's objects
+	reported map[containerID]bool
+	names    map[string]bool // the input's objects, as firstrun.Name names them
 }
 
 // Wrapped lets package workload forward the optional methods.
@@ -146,21 +173,31 @@ func (w *reporting) Run(a workload.Attempt) workload.Outcome {
 	if !o.Assumed {
 		return o
 	}
-	if key := w.key(a.Job, a.Container); !w.reported[key] {
+	if key := w.key(containerID{a.Namespace, a.Job, a.Pod, a.Container}); !w.reported[key] {
 		w.reported[key] = true
 		subject := fmt.Sprintf("container %s of pod %s/%s (no rule matches its attempt %d)", a.Container, a.Namespace, legible.Line(a.Pod), a.Number())
-		w.report(Assumption{Kind: AssumedSuccess, Subject: subject})
+		w.report(guess(a, subject))
 	}
 	return o
 }
 
-// key returns the key that deduplicates reports about a container. All Jobs of a CronJob share a
-// key, and so do all Jobs with the same generateName.
-func (w *reporting) key(job, container string) [2]string {
-	for _, prefix := range w.prefixes {
-		if len(job) == len(prefix)+firstrun.GeneratedLength && strings.HasPrefix(job, prefix) {
-			return [2]string{prefix, container}
-		}
+// slotSuffix matches the scheduled time that a CronJob appends to the names of its Jobs.
+var slotSuffix = regexp.MustCompile(`-\d{8,}$`)
+
+// key returns the key that deduplicates reports about a container. All pods of a Job share a key.
+// So do all Jobs of a CronJob, and all objects with the same generateName.
+func (w *reporting) key(id containerID) containerID {
+	name := &id.pod
+	if id.job != "" {
+		name, id.pod = &id.job, ""
 	}
-	return [2]string{strings.TrimRight(job, "0123456789"), container}
+	if w.names[*name] {
+		return id
+	}
+	if prefix := (*name)[:max(0, len(*name)-firstrun.GeneratedLength)]; w.names[prefix+"*"] {
+		*name = prefix + "*"
+	} else {
+		*name = slotSuffix.ReplaceAllString(*name, "-*")
+	}
+	return id
 }

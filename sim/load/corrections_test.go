@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -33,6 +34,10 @@ func TestSumChangesOnlyForCorrectedInputs(t *testing.T) {
 		arm     = "nodeSelector: {kubernetes.io/arch: arm64}, " + plain
 		probed  = `containers: [{name: main, image: x, livenessProbe: {exec: {command: ["%s"]}}}]`
 		second  = `containers: [{name: main, image: x, command: [sleep, "5"]}, {name: b, image: x, command: [%s]}]`
+		sidecar = "initContainers: [{name: proxy, image: x, restartPolicy: Always}], " + plain
+		near    = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: " +
+			"[{labelSelector: {matchLabels: {app: wiki}}, topologyKey: zone}]}}, " + plain
+		wiki    = "---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: wiki}, spec: {template: {metadata: {labels: {app: wiki}}}}}\n"
 		cluster = "---\napiVersion: jobsim.dev/v1alpha1\nkind: Cluster\n"
 		rule    = "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: succeed}]\n"
 	)
@@ -52,6 +57,14 @@ func TestSumChangesOnlyForCorrectedInputs(t *testing.T) {
 		{"securityContext: {runAsNonRoot: true, runAsUser: 1}, " + plain, "", false},
 		{"securityContext: {runAsNonRoot: true, runAsUser: 0}, " + plain, rule, true},
 		{"nodeSelector: {kubernetes.io/arch: amd64, pool: batch}, " + plain, "", false},
+		{sidecar, "", true},
+		{sidecar, rule, false},
+		{sidecar, strings.Replace(rule, "succeed", "{attempts: [{attempts: 1-2, run: fail}]}", 1), true},
+		{strings.Replace(sidecar, ", restartPolicy: Always", "", 1), "", false},
+		{near, "", false},
+		{near, wiki, true},
+		{near, strings.Replace(wiki, "app: wiki", "app: blog", 1), false},
+		{plain, wiki, false},
 		{arm, "", true},
 		{arm, cluster + "steps: [{at: 1m, cordonNode: node-1}]", true},
 		{arm, cluster + "nodes: [{name: a}]", false},

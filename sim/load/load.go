@@ -39,6 +39,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/text/near"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/manifest"
 	"github.com/jobsim/jobsim/sim/policy"
@@ -60,6 +61,8 @@ type Input struct {
 	Policies []policy.Object
 	// PolicyPlaces is parallel to Policies, and says where each came from.
 	PolicyPlaces []manifest.Place
+	// Neighbors describes the Deployments, StatefulSets and DaemonSets; see [sim.Config.Neighbors].
+	Neighbors []pod.Neighbor
 	// Invalid holds the problems of the files and documents that [Loader.Lint] left out.
 	Invalid []*manifest.Error
 	// Workload holds the rules of all Workload documents in the order in which
@@ -105,8 +108,9 @@ type Loader struct {
 	// [manifest.Reader.KeepExports]. If Independent is true, the input may also contain more than
 	// one Cluster document, and [Input.Setup] holds the last one.
 	Independent, KeepExports bool
-	// AllowOnlyPolicies accepts input that has [Input.Policies] but nothing to run.
-	AllowOnlyPolicies bool
+	// AllowOnlyPolicies and AllowOnlyNeighbors accept input that has [Input.Policies] or
+	// [Input.Neighbors], but nothing to run.
+	AllowOnlyPolicies, AllowOnlyNeighbors bool
 	// Lint sets [manifest.Reader.Lint], and implies Independent. A file that is invalid or cannot
 	// be read is then reported in [Input.Invalid], and the other files are still read.
 	Lint bool
@@ -191,7 +195,7 @@ func (l Loader) Files(names ...string) (*Input, error) {
 			errs = append(errs, err)
 		} else {
 			in.Objects, in.Origins, in.Warnings, in.Notes = result.Objects, result.Origins, result.Warnings, result.Notes
-			in.Policies, skipped = result.Policies, append(skipped, result.Skipped...)
+			in.Policies, in.Neighbors, skipped = result.Policies, result.Neighbors, append(skipped, result.Skipped...)
 			in.PolicyPlaces, in.Invalid = result.PolicyPlaces, append(in.Invalid, result.Invalid...)
 		}
 	}
@@ -216,13 +220,16 @@ func (l Loader) Files(names ...string) (*Input, error) {
 			m := o.GetObjectMeta()
 			m.Namespace = cmp.Or(m.Namespace, l.Namespace)
 		}
+		for i, n := range in.Neighbors {
+			in.Neighbors[i].Namespace = cmp.Or(n.Namespace, l.Namespace)
+		}
 	}
 	if l.SkipOtherFiles {
 		skipped = withJobs(skipped, sources)
 		if len(in.Objects) == 0 && found.hasSubdirectory {
 			in.Warnings = append(in.Warnings, manifest.Warning{Text: "no Jobs, CronJobs or Pods were found" + found.recursionHint()})
 		}
-	} else if len(in.Objects)+len(in.Invalid) == 0 && (len(in.Policies) == 0 || !l.AllowOnlyPolicies) {
+	} else if len(in.Objects)+len(in.Invalid) == 0 && (len(in.Policies) == 0 || !l.AllowOnlyPolicies) && (len(in.Neighbors) == 0 || !l.AllowOnlyNeighbors) {
 		text := strings.Join(names, ", ") + ": no Jobs, CronJobs or Pods to run" + found.recursionHint()
 		if len(skipped) > 0 {
 			text += "; " + describeSkipped(skipped)

@@ -11,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -42,8 +43,9 @@ type Run struct {
 //
 // A container does what the first matching Workload rule says. Without a rule it follows its
 // command, if [workload.FromCommand] understands it. Otherwise it is assumed to succeed after
-// [workload.DefaultRunTime], and the Job's explanation says so. If no nodes are declared, the
-// default node has the platform that each pod asks for; see [sim.Config.AssumePlatform].
+// [workload.DefaultRunTime] or, if it is a native sidecar, to run until its pod ends. The Job's
+// explanation says so. If no nodes are declared, the default node has the platform that each pod
+// asks for; see [sim.Config.AssumePlatform]. [Input.Neighbors] satisfy required pod affinities.
 //
 // With o.Strict, Prepare instead returns an error if a container has no rule. A container that
 // turns out to have none during the run stops the cluster with a [workload.UnmatchedError].
@@ -53,14 +55,14 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 	}
 	r := &Run{Config: in.config(o), Objects: in.Objects, Sum: in.Sum}
 	if o.Config.Workload == nil {
-		r.Assumptions = unmatched(in.Objects, in.rules())
+		r.Assumptions = unmatched(in.Objects, in.rules(), false)
 	}
 	if o.Strict && len(r.Assumptions) > 0 {
 		subjects := legible.Each(r.Assumptions, func(a Assumption) string { return a.Subject })
 		return nil, fmt.Errorf("no Workload describes %s", strings.Join(legible.Items(subjects, legible.MaxNames), ", "))
 	}
 	if o.Config.Workload == nil {
-		list := in.mayBeUnmatched()
+		list := in.mayBeUnmatched(false)
 		if slices.ContainsFunc(list, func(a Assumption) bool { return a.Kind == AssumedCommand }) {
 			r.extendSum("FromCommand")
 		}
@@ -70,6 +72,9 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 		if slices.ContainsFunc(list, func(a Assumption) bool { return a.newlyFollowed }) {
 			r.extendSum("endless commands and probes")
 		}
+		if slices.ContainsFunc(slices.Concat(list, in.mayBeUnmatched(true)), func(a Assumption) bool { return a.Kind == AssumedSidecar }) {
+			r.extendSum("sidecars")
+		}
 	}
 	for _, object := range in.Objects {
 		r.checkPods(object)
@@ -78,10 +83,10 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 	return r, nil
 }
 
-// checkPods records any OS or architecture that the nodes are assumed to have for an object's pods.
+// checkPods records the platform and the neighbor that are assumed for an object's pods.
 // It also changes the input's checksum if earlier jobsim releases simulated those pods differently.
 func (r *Run) checkPods(o jobsim.Object) {
-	kind, spec, _ := firstrun.Attempt(o)
+	kind, spec, first := firstrun.Attempt(o)
 	if spec == nil {
 		return
 	}
@@ -91,6 +96,11 @@ func (r *Run) checkPods(o jobsim.Object) {
 	if platform := share.OtherPlatform(spec, sim.DefaultNode); platform != "" && r.Config.AssumePlatform {
 		r.Assumptions = append(r.Assumptions, Assumption{Kind: AssumedPlatform, Subject: kind + " " + firstrun.Name(o), Detail: platform})
 		r.extendSum("AssumePlatform")
+	}
+	p := pod.Pod{ObjectMeta: jobsim.ObjectMeta{Namespace: first.Namespace}, Spec: *spec}
+	if neighbor := share.NeighborOf(&p, r.Config.Neighbors); neighbor != "" {
+		r.Assumptions = append(r.Assumptions, Assumption{Kind: AssumedNeighbor, Subject: kind + " " + firstrun.Name(o), Detail: legible.Line(neighbor)})
+		r.extendSum("Neighbors")
 	}
 }
 
@@ -127,12 +137,15 @@ func (in *Input) config(o Options) sim.Config {
 	default:
 		script := in.rules()
 		if script.Else == nil {
-			script.Else = workload.FromCommand().Else(workload.Outcome{After: workload.DefaultRunTime, Assumed: true})
+			script.Else = workload.FromCommand().Else(workload.IfSidecar(
+				workload.Outcome{Hang: true, Assumed: true},
+				workload.Outcome{After: workload.DefaultRunTime, Assumed: true},
+			))
 		}
 		cfg.Workload = script
 	}
 	cfg.AssumePlatform = cfg.AssumePlatform || len(cfg.Nodes) == 0 && !in.Setup.DeclaresNodes()
-	cfg.Policies = slices.Concat(in.Policies, cfg.Policies)
+	cfg.Policies, cfg.Neighbors = slices.Concat(in.Policies, cfg.Policies), slices.Concat(in.Neighbors, cfg.Neighbors)
 	return in.Setup.Config(cfg)
 }
 
@@ -145,11 +158,11 @@ func (in *Input) rules() *workload.Script {
 	return &script
 }
 
-// mayBeUnmatched lists the containers that, in some pods, may match no Workload rule.
-func (in *Input) mayBeUnmatched() []Assumption {
+// mayBeUnmatched lists the containers that, in some pods, may match no Workload rule; see unmatched.
+func (in *Input) mayBeUnmatched(late bool) []Assumption {
 	certain := in.rules() // a rule with a pod pattern may match only some pods
 	certain.Rules = slices.DeleteFunc(slices.Clone(certain.Rules), func(r workload.ScriptRule) bool { return r.Pod != "" })
-	return unmatched(in.Objects, certain)
+	return unmatched(in.Objects, certain, late)
 }
 
 // extendSum mixes the name of a behavior fix into the input's checksum, so that partial sweep

@@ -52,6 +52,8 @@ type Result struct {
 	Policies []policy.Object
 	// PolicyPlaces is parallel to Policies, and says where each came from.
 	PolicyPlaces []Place
+	// Neighbors describes the Deployments, StatefulSets and DaemonSets, unless they have 0 replicas.
+	Neighbors []pod.Neighbor
 	// Invalid holds the errors that [Reader.Lint] turned into results.
 	Invalid []*Error
 	// Workloads holds jobsim's own documents (API group jobsim.dev), not yet decoded. Despite the

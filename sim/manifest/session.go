@@ -181,6 +181,7 @@ func (s *session) value(v document.Value) {
 	if what == (groupVersionKind{"v1", "Namespace"}) {
 		s.noteNamespace(v.Node)
 	}
+	s.noteNeighbor(what, v.Node)
 	kind := readableOf(what)
 	template := ""
 	if kind == nil && !apikinds.Has(what.apiVersion, what.kind) && !isMistyped(what) {

@@ -21,9 +21,14 @@
 package simtest
 
 import (
+	"cmp"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
@@ -41,11 +46,12 @@ func RunJob(t testing.TB, j *job.Job, w workload.Workload) sim.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
+	logDefault(t, w, j)
 	return r
 }
 
 // New returns a new cluster that contains the objects and has not run yet. It fails the test if cfg
-// or an object is invalid.
+// or an object is invalid. If cfg has no Workload, New logs that every container is assumed to succeed.
 func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 	t.Helper()
 	cfg.RecordRuns = true
@@ -56,8 +62,27 @@ func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
+	logDefault(t, cfg.Workload, objects...)
 	logOnFailure(t, func() (uint64, string) { return c.Seed(), c.Explain() })
 	return c
+}
+
+// logDefault logs that the objects' containers are assumed to succeed, if there is no workload.
+func logDefault(t testing.TB, w workload.Workload, objects ...jobsim.Object) {
+	t.Helper()
+	if w != nil {
+		return
+	}
+	var names []string
+	for _, o := range objects {
+		if kind, spec, _ := firstrun.Attempt(o); spec != nil {
+			for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+				names = append(names, "container "+c.Name+" of "+kind+" "+firstrun.Name(o))
+			}
+		}
+	}
+	subject := cmp.Or(strings.Join(legible.Items(names, legible.MaxNames), ", "), "every container")
+	t.Log("jobsim:", load.Assumption{Kind: load.AssumedSuccess, Subject: subject})
 }
 
 // Load returns a new cluster that contains the objects in the manifest files and has not run yet.

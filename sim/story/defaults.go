@@ -32,17 +32,17 @@ func (s *Session) selectDefaults(c *call) (string, error) {
 	if s.cluster != nil {
 		return "", errors.New("defaults must come before every command that uses the cluster")
 	}
-	if s.v3, s.work.onCommand = version == "v3", nil; s.v3 {
-		s.work.onCommand = s.commandWarner()
+	if s.v3, s.work.onUnmatched = version == "v3", nil; s.v3 {
+		s.work.onUnmatched = s.assumptionWarner()
 	}
 	var err error
 	s.work.fallback, err = workload.Start(s.unmatchedWork())
 	return "", err
 }
 
-// commandWarner returns a function that warns, once for each container, if the result of its
-// command rests on an assumption.
-func (s *Session) commandWarner() func(workload.Attempt) {
+// assumptionWarner returns a function that warns, once for each container, if the result of its
+// command rests on an assumption, or if it is a sidecar whose command is not followed.
+func (s *Session) assumptionWarner() func(workload.Attempt) {
 	seen := map[string]bool{}
 	return func(a workload.Attempt) {
 		subject := containerName(a)
@@ -50,8 +50,9 @@ func (s *Session) commandWarner() func(workload.Attempt) {
 			return
 		}
 		seen[subject] = true
-		if assuming := workload.CommandAssumption(a.Spec); assuming != "" {
-			does, _ := workload.CommandOutcome(a.Spec)
+		if does, followed := workload.CommandOutcome(a.Spec); !followed && a.Sidecar {
+			s.warnOwn(load.Assumption{Kind: load.AssumedSidecar, Subject: subject}.String())
+		} else if assuming := workload.CommandAssumption(a.Spec); assuming != "" {
 			s.warnOwn(load.Assumption{Kind: load.AssumedCommand, Subject: subject, Detail: does.String() + ", " + assuming}.String())
 		}
 	}

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"errors"
 	"path/filepath"
 	"slices"
@@ -47,9 +48,17 @@ func (s *Session) kubectl(c *call) (string, error) {
 		Files: func(name string, recursive bool) ([]jobsim.Object, error) {
 			s.readsBeside = s.readsBeside || name != "-" && !filepath.IsAbs(name)
 			keepsExports := !kubectl.Creates(args...) || slices.Contains(args, "replace") && !slices.Contains(args, "--force")
-			in, err := load.Loader{Dir: s.Dir, Stdin: strings.NewReader(c.text), Recursive: recursive, KeepExports: keepsExports, AllowOnlyPolicies: true}.Files(name)
+			deletes := kubectl.Verb(args...) == "delete" && !strings.Contains(c.line, "--dry-run")
+			setsNeighbors := s.v3 && (kubectl.Creates(args...) || deletes)
+			in, err := load.Loader{
+				Dir: s.Dir, Stdin: strings.NewReader(c.text), Recursive: recursive, KeepExports: keepsExports,
+				AllowOnlyPolicies: true, AllowOnlyNeighbors: setsNeighbors,
+			}.Files(name)
 			if err == nil && !s.checking && kubectl.Creates(args...) {
 				err = s.install(name, in)
+			}
+			if err == nil && setsNeighbors {
+				err = s.setNeighbors(in, args)
 			}
 			if err != nil {
 				return nil, &manifestError{err}
@@ -99,9 +108,11 @@ func (s *Session) install(file string, in *load.Input) error {
 	for _, note := range in.Notes {
 		s.warnOwn(note.String())
 	}
-	if run, err := in.Prepare(load.Options{Config: s.setting.Config}); err == nil && s.work.fallback != nil {
+	cfg := s.setting.Config
+	cfg.Neighbors = s.cluster.Neighbors()
+	if run, err := in.Prepare(load.Options{Config: cfg}); err == nil && s.work.fallback != nil {
 		for _, a := range run.Assumptions { // assumptions about containers are reported later, because a "do" command may follow
-			if a.Kind == load.AssumedTopology {
+			if a.Kind == load.AssumedTopology || a.Kind == load.AssumedNeighbor && s.v3 {
 				s.warnOwn(a.String())
 			}
 		}
@@ -110,6 +121,18 @@ func (s *Session) install(file string, in *load.Input) error {
 		return nil
 	}
 	return s.work.addOf(file, in)
+}
+
+// setNeighbors adds the input's Deployments, StatefulSets and DaemonSets to the cluster, or removes
+// them if the kubectl command deletes.
+func (s *Session) setNeighbors(in *load.Input, args []string) error {
+	for _, n := range in.Neighbors {
+		n.Namespace = cmp.Or(n.Namespace, kubectl.Namespace(args...))
+		if err := s.cluster.SetNeighbor(n, kubectl.Creates(args...)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // longestLog limits how long kubectl logs -f runs if a CronJob keeps the simulation going forever.

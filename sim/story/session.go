@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 )
@@ -198,13 +199,13 @@ func (e *printedError) Unwrap() error { return e.error }
 const maxSteps = 10_000_000
 
 // begin creates a cluster from the session's settings.
-func (s *Session) begin() error {
+func (s *Session) begin(neighbors ...pod.Neighbor) error {
 	config := s.setting.Config
 	if s.work.fallback != nil {
 		config = (&load.Input{}).Config(config)
 		config.AssumePlatform = config.AssumePlatform && !s.setting.declaresNodes
 	}
-	config.RecordRuns = true
+	config.RecordRuns, config.Neighbors = true, neighbors
 	config.Workload, config.MaxSteps, config.MaxTime = &s.work, maxSteps, math.MaxInt64
 	config.DetectEndlessRetries = s.v3
 	c, err := sim.New(config)

@@ -58,7 +58,7 @@ func (s *Session) newCluster(c *call) (string, error) {
 	if err := c.end(); err != nil {
 		return "", err
 	}
-	s.setting, s.work, s.cluster = to, work{assumed: s.work.assumed, fallback: s.work.fallback, onCommand: s.work.onCommand}, nil
+	s.setting, s.work, s.cluster = to, work{assumed: s.work.assumed, fallback: s.work.fallback, onUnmatched: s.work.onUnmatched}, nil
 	return "", nil
 }
 

@@ -35,7 +35,7 @@ func (s *Session) setUp(in *load.Input) error {
 	for _, kind := range []string{policy.KindResourceQuota, policy.KindLimitRange, policy.KindPriorityClass, policy.KindPodDisruptionBudget} {
 		policies = append(policies, s.cluster.Objects(kind, "")...)
 	}
-	if err := s.begin(); err != nil {
+	if err := s.begin(s.cluster.Neighbors()...); err != nil {
 		return err
 	}
 	for _, o := range policies {

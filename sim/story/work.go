@@ -28,8 +28,8 @@ type work struct {
 	waits map[container]*rule
 	// fallback decides how containers behave if no rule matches. If nil, workload.Default does.
 	fallback *workload.Instance
-	// onCommand, if not nil, is called for each run with a command that no rule matches.
-	onCommand func(workload.Attempt)
+	// onUnmatched, if not nil, is called for each run of a command or a sidecar that no rule matches.
+	onUnmatched func(workload.Attempt)
 }
 
 // rule is the container behavior that one "do" command or one manifest specifies.
@@ -60,11 +60,11 @@ func (w *work) Run(a workload.Attempt) workload.Outcome {
 		w.assume(a)
 		return workload.Default().Run(a)
 	}
-	if w.onCommand != nil && a.Spec != nil {
-		w.onCommand(a)
+	if w.onUnmatched != nil && (a.Spec != nil || a.Sidecar) {
+		w.onUnmatched(a)
 	}
 	outcome := w.fallback.Run(a)
-	if outcome.Assumed {
+	if outcome.Assumed && !outcome.Hang {
 		w.assume(a)
 	}
 	return outcome

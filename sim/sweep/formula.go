@@ -119,7 +119,10 @@ func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, 
 
 // extentOf returns the range of run times and outcomes that w can give container c of the Job.
 func extentOf(w workload.Workload, j *job.Job, c *pod.Container) (workload.Extent, error) {
-	return workload.ExtentOf(w, workload.Attempt{Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Job: sampleName(j), Container: c.Name, Image: c.Image, Spec: c})
+	return workload.ExtentOf(w, workload.Attempt{
+		Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Job: sampleName(j),
+		Container: c.Name, Image: c.Image, Spec: c, Sidecar: j.Spec.Template.Spec.HasSidecar(c.Name),
+	})
 }
 
 // sampleName returns the Job's name, or an example of a name built from its generateName.

@@ -42,7 +42,7 @@ var errProbes = fmt.Errorf("%w, because a probe may stop the container", ErrNoEx
 
 // ExtentOf returns the run times and outcomes that workload w can give one container, over all
 // completion indexes, attempts and seeds. The container is identified by a.Namespace, a.Job,
-// a.Container and a.Spec. An error either wraps [ErrNoExtent] or reports that w is invalid.
+// a.Container, a.Spec and a.Sidecar. An error either wraps [ErrNoExtent] or reports that w is invalid.
 func ExtentOf(w Workload, a Attempt) (Extent, error) {
 	if _, err := Start(w); err != nil {
 		return Extent{}, err
@@ -119,6 +119,8 @@ func (c *choice) extent(a Attempt) (Extent, error) {
 				parts = c.list[len(c.list)-1:]
 			}
 		}
+	case bySidecar:
+		parts = []part{c.list[p.pick(a)]}
 	case byPatterns:
 		parts = c.matching(p, a)
 	}

@@ -36,6 +36,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 			"Exit":                   workload.Exit,
 			"Fail":                   workload.Fail,
 			"Hang":                   workload.Hang,
+			"IfSidecar":              workload.IfSidecar,
 			"IgnoreTerm":             workload.IgnoreTerm,
 			"ImageCannotBePulled":    workload.ImageCannotBePulled,
 			"MustParseRun":           func() workload.Task { return workload.MustParseRun("fail") }, // it panics on bad input by design

@@ -56,6 +56,8 @@ type Attempt struct {
 	// Spec is the container's spec if the container sets command or args or has an exec probe, and
 	// nil otherwise. A workload must not modify it.
 	Spec *pod.Container
+	// Sidecar is true for a native sidecar: an init container with restartPolicy Always.
+	Sidecar bool
 	// Index is the completion index of the pod, or -1 if it has none.
 	Index int
 	// Replica numbers the pods of a Job in the order of their creation, starting at 1. In an

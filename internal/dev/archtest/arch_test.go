@@ -64,7 +64,7 @@ var mayImport = map[string][]string{
 	"sim/timeline":     {".", "internal/k8s/field", "pod", "job", "cronjob", "sim", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
 	"sim/load":         {".", "pod", "job", "internal/k8s/field", "internal/share", "internal/text/near", "internal/firstrun", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/k8s/apikinds", "internal/input/bounded", "internal/input/document", "internal/text/legible", "sim/policy"},
 	"sim/setup":        {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/input/document", "internal/text/legible", "internal/input/strict"},
-	"sim/simtest":      {".", "job", "sim", "sim/load", "sim/workload"},
+	"sim/simtest":      {".", "internal/firstrun", "internal/text/legible", "job", "sim", "sim/load", "sim/workload"},
 	"sim/bounds":       {".", "internal/share", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible"},
 	"sim/learn":        {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
 	"sim/lint":         {".", "internal/firstrun", "internal/share", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "sim/policy"},

@@ -164,4 +164,6 @@ type Pod struct {
 	MountFailure string
 	// Platform is the platform that the pod's node is only assumed to have, or "" if there is none.
 	Platform string
+	// Neighbor names the workload that is assumed to satisfy the pod's affinity, or is "" if there is none.
+	Neighbor string
 }

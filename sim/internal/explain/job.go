@@ -151,6 +151,13 @@ func (w *writer) write() {
 			strings.Join(legible.Items(w.assumed, legible.MaxNames), ", "), pick(n, "it succeeds", "they succeed"), duration(w.assumedTime))
 		w.Explanation.causes = append(w.Explanation.causes, "assumed")
 	}
+	if n := len(w.running); n > 0 {
+		w.say("No workload describes %s %s, so jobsim assumed that %s until the pod ends", pick(n, "container", "containers"),
+			strings.Join(legible.Items(w.running, legible.MaxNames), ", "), pick(n, "it runs", "they run"))
+	}
+	if w.neighbor != "" {
+		w.say("%s is not simulated, so jobsim assumed that its pods satisfy the podAffinity", legible.Line(w.neighbor))
+	}
 	if w.platform != "" {
 		w.say("No nodes are declared, so jobsim assumed a %s node", w.platform)
 		w.Explanation.causes = append(w.Explanation.causes, w.platform)

@@ -72,7 +72,16 @@ type Record struct {
 	// assumed names the containers without a workload. They succeed after assumedTime.
 	assumed     []string
 	assumedTime time.Duration
-	platform    string // the node platform that was assumed for a pod, or ""
+	platform    string   // the node platform that was assumed for a pod, or ""
+	neighbor    string   // see diagnosis.Pod.Neighbor
+	running     []string // the containers without a workload that run until their pod ends
+}
+
+// AssumedRunning records that nothing describes a container, so that it runs until its pod ends.
+func (r *Record) AssumedRunning(container string) {
+	if !slices.Contains(r.running, container) {
+		r.running = append(r.running, container)
+	}
 }
 
 // Assumed records that nothing describes a container, so that it succeeds after the given time.
@@ -114,7 +123,7 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p diagnosis.Pod, delete
 		r.stillRefused = false
 		r.follow(p.UID)
 	}
-	r.platform = cmp.Or(p.Platform, r.platform)
+	r.platform, r.neighbor = cmp.Or(p.Platform, r.platform), cmp.Or(p.Neighbor, r.neighbor)
 	r.settle(p.Pod, deleted)
 	if p.NodeLost && !p.IsTerminal() {
 		r.Touched(diagnosis.NodeLost)

@@ -49,6 +49,7 @@ func attemptOf(p *pod.Pod, i int, replica int32, start time.Time) workload.Attem
 		Pod:       p.Name,
 		Container: spec.Name,
 		Image:     spec.Image,
+		Sidecar:   i < len(p.Spec.InitContainers) && spec.IsSidecar(),
 		Index:     job.CompletionIndex(p),
 		Replica:   max(1, int(replica)),
 		Run:       1,

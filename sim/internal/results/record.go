@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
@@ -139,6 +140,7 @@ func (rep *Reporter) withContext(r *store.Pod) diagnosis.Pod {
 	return diagnosis.Pod{
 		Pod: r.Get(), Withdrawn: rep.opts.Deletion() == ByOwner, Drained: rep.Draining, NodeLost: n != nil && n.Lost,
 		NodeShutDown: n != nil && n.NotReady, MountFailure: rep.MountFailure(r), Platform: n.AssumedPlatform(r.Get()),
+		Neighbor: share.NeighborOf(r.Get(), *rep.opts.Neighbors),
 	}
 }
 
@@ -196,7 +198,9 @@ func (rep *Reporter) SurplusSuccesses(j *store.Job) (n int, known bool) {
 
 // Assumed records that the outcome of a container run is a guess.
 func (rep *Reporter) Assumed(j *store.Job, container string, o workload.Outcome) {
-	if rec := rep.liveRecord(j); rec != nil && o.ExitCode == 0 {
+	if rec := rep.liveRecord(j); rec != nil && o.Hang {
+		rec.live.AssumedRunning(container)
+	} else if rec != nil && o.ExitCode == 0 {
 		rec.live.Assumed(container, o.After)
 	}
 }

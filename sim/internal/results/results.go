@@ -36,8 +36,9 @@ type Options struct {
 	Totals    *Counter
 	// Nodes says whether a pod's node is lost.
 	Nodes *nodes.Registry
-	// RecordRuns corresponds to the field of sim.Config.
+	// RecordRuns and Neighbors correspond to the fields of sim.Config.
 	RecordRuns bool
+	Neighbors  *[]pod.Neighbor
 	// EnforcesLimit is set if the Job controller applies backoffLimit as Kubernetes does.
 	EnforcesLimit bool
 	// Why returns the Job controller's reasons for a Job.

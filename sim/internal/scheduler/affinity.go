@@ -6,21 +6,11 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
-
-// namespaceNameLabel is the only label of a simulated namespace.
-const namespaceNameLabel = "kubernetes.io/metadata.name"
-
-// affinityTerms returns the pod's required affinity terms.
-func affinityTerms(p *pod.Pod) []pod.PodAffinityTerm {
-	if a := p.Spec.Affinity; a != nil && a.PodAffinity != nil {
-		return a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution
-	}
-	return nil
-}
 
 // antiAffinityTerms returns the pod's required anti-affinity terms.
 func antiAffinityTerms(p *pod.Pod) []pod.PodAffinityTerm {
@@ -28,25 +18,6 @@ func antiAffinityTerms(p *pod.Pod) []pod.PodAffinityTerm {
 		return a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	}
 	return nil
-}
-
-// selects reports whether an affinity term of the pod owner selects the pod other (upstream:
-// AffinityTerm.Matches). The API server has already merged matchLabelKeys into the selector.
-func selects(t *pod.PodAffinityTerm, owner, other *pod.Pod) bool {
-	switch {
-	case t.LabelSelector == nil || !t.LabelSelector.Matches(other.Labels):
-		return false
-	case slices.Contains(t.Namespaces, other.Namespace):
-		return true
-	case t.NamespaceSelector != nil:
-		return t.NamespaceSelector.Matches(map[string]string{namespaceNameLabel: other.Namespace})
-	}
-	return len(t.Namespaces) == 0 && owner.Namespace == other.Namespace
-}
-
-// attracts reports whether all of p's affinity terms select the other pod.
-func attracts(p, other *pod.Pod) bool {
-	return !slices.ContainsFunc(affinityTerms(p), func(t pod.PodAffinityTerm) bool { return !selects(&t, p, other) })
 }
 
 // A domain is the set of nodes that have the same value for a topology key.
@@ -81,6 +52,8 @@ func (c domainCounts) add(n *nodes.Node, key string, anti bool, delta int) {
 // affinity or anti-affinity (upstream: the preFilterState of InterPodAffinity).
 type neighbors struct {
 	pod *pod.Pod
+	// assumed is true if a pod.Neighbor satisfies this pod's affinity in every domain.
+	assumed bool
 	// wanted counts the pods that this pod's affinity selects, and unwanted counts the pods that
 	// its anti-affinity selects. hostile counts the pods whose anti-affinity selects this pod, and
 	// hostileKeys lists the topology keys of those terms.
@@ -95,6 +68,7 @@ func (s *Scheduler) neighborsOf(p *pod.Pod) *neighbors {
 		return nil
 	}
 	b := &neighbors{pod: p, wanted: domainCounts{}, unwanted: domainCounts{}, hostile: domainCounts{}}
+	b.assumed = share.NeighborOf(p, *s.opts.Neighbors) != ""
 	for _, n := range s.opts.Nodes.All() {
 		for _, r := range n.Placed() {
 			b.count(r.Get(), n, 1)
@@ -109,18 +83,18 @@ func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
 	if b == nil {
 		return
 	}
-	if attracts(b.pod, other) {
-		for _, t := range affinityTerms(b.pod) {
+	if share.Attracts(b.pod, other) {
+		for _, t := range share.AffinityTerms(b.pod) {
 			b.wanted.add(n, t.TopologyKey, false, delta)
 		}
 	}
 	for _, t := range antiAffinityTerms(b.pod) {
-		if selects(&t, b.pod, other) {
+		if share.Selects(&t, b.pod, other) {
 			b.unwanted.add(n, t.TopologyKey, true, delta)
 		}
 	}
 	for _, t := range antiAffinityTerms(other) {
-		if selects(&t, other, b.pod) {
+		if share.Selects(&t, other, b.pod) {
 			b.hostile.add(n, t.TopologyKey, true, delta)
 			if !slices.Contains(b.hostileKeys, t.TopologyKey) {
 				b.hostileKeys = append(b.hostileKeys, t.TopologyKey)
@@ -132,10 +106,10 @@ func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
 // filter returns the first rule that keeps the pod off the node, or 0 if there is none (upstream:
 // InterPodAffinity.Filter).
 func (b *neighbors) filter(n *nodes.Node) unschedulable.Reasons {
-	for _, t := range affinityTerms(b.pod) {
+	for _, t := range share.AffinityTerms(b.pod) {
 		// The first pod of a group with affinity to itself may go to any domain.
 		d, ok := domainOf(n, t.TopologyKey, false)
-		if !ok || b.wanted[d] == 0 && (len(b.wanted) > 0 || !attracts(b.pod, b.pod)) {
+		if !ok || !b.assumed && b.wanted[d] == 0 && (len(b.wanted) > 0 || !share.Attracts(b.pod, b.pod)) {
 			return unschedulable.Affinity
 		}
 	}
@@ -155,7 +129,7 @@ func (b *neighbors) filter(n *nodes.Node) unschedulable.Reasons {
 // noteAffinity records the label keys that a new pod's required affinity and anti-affinity terms
 // select by. The first pod with such terms turns on the affinity checks for all pods.
 func (s *Scheduler) noteAffinity(p *pod.Pod) {
-	for _, t := range slices.Concat(affinityTerms(p), antiAffinityTerms(p)) {
+	for _, t := range slices.Concat(share.AffinityTerms(p), antiAffinityTerms(p)) {
 		s.hasAffinity = true
 		s.opts.Nodes.EnablePriorities() // affinity needs the same list of each node's pods
 		if t.LabelSelector == nil {
@@ -192,6 +166,13 @@ func (s *Scheduler) neighborChanged(c store.Change[pod.Pod]) {
 		}
 	case relabeled && s.waiting.Has(unschedulable.InterPod),
 		(c.Type == store.Added || c.Old.Spec.NodeName == "") && s.waiting.Has(unschedulable.Affinity):
+		s.capacityFreed(nil)
+	}
+}
+
+// NeighborAdded retries the pods that a new pod.Neighbor may help.
+func (s *Scheduler) NeighborAdded() {
+	if s.waiting.Has(unschedulable.Affinity) {
 		s.capacityFreed(nil)
 	}
 }

@@ -35,6 +35,8 @@ type Options struct {
 	Classes *policyrules.Classes
 	// Missing says which PersistentVolumeClaims do not exist.
 	Missing *missing.Set
+	// Neighbors are the pods that only satisfy affinities.
+	Neighbors *[]pod.Neighbor
 	// Client makes the scheduler's requests.
 	Client *apiserver.Client
 	// Events records the scheduler's events.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube"
 	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
@@ -64,8 +65,8 @@ func parseFile[T any](flag, path string, parse func(string, []byte) (*T, error))
 }
 
 // prepare decides how the objects are simulated, as every jobsim command does.
-func (in inputs) prepare(objects ...jobsim.Object) (*load.Run, error) {
-	input := load.Input{Objects: objects, Workload: in.rules, Setup: in.setup}
+func (in inputs) prepare(neighbors []pod.Neighbor, objects ...jobsim.Object) (*load.Run, error) {
+	input := load.Input{Objects: objects, Neighbors: neighbors, Workload: in.rules, Setup: in.setup}
 	return input.Prepare(load.Options{Config: sim.Config{
 		Workload: in.line, Seed: in.seed, RecordRuns: true, MaxTime: maxTime, MaxSteps: math.MaxInt64,
 	}})
@@ -75,8 +76,9 @@ func (in inputs) prepare(objects ...jobsim.Object) (*load.Run, error) {
 type simulation struct {
 	*driver
 	// These fields are guarded by the cluster's lock.
-	inputs inputs
-	work   replaceable
+	inputs    inputs
+	work      replaceable
+	neighbors func() []pod.Neighbor
 }
 
 // newSimulation returns a simulation that starts at the current time, unless in.setup has a start.
@@ -96,6 +98,9 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	if s.cluster, err = kube.New(cfg); err != nil {
 		return nil, err
 	}
+	if err := s.cluster.Do(func(c *sim.Cluster) error { s.neighbors = c.Neighbors; return nil }); err != nil {
+		return nil, err
+	}
 	s.cluster.AssumeReady()
 	api := s.cluster.Handler().(*apiserver.Server)
 	api.Assumptions, api.CompileRules = s.assumptions, celrules.Compile
@@ -110,7 +115,7 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 // use makes the workload of in apply to the runs that start from now on. It returns the
 // configuration of a new cluster for in.
 func (s *simulation) use(in inputs) (sim.Config, error) {
-	run, err := in.prepare()
+	run, err := in.prepare(nil)
 	if err != nil {
 		return sim.Config{}, err
 	}
@@ -138,7 +143,7 @@ func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Scr
 // assumptions returns the warnings about what is assumed for o. Following a container's command
 // needs no warning, unless its result is conditional.
 func (s *simulation) assumptions(o jobsim.Object) (warnings []string) {
-	run, err := s.inputs.prepare(o)
+	run, err := s.inputs.prepare(s.neighbors(), o)
 	if err != nil {
 		return []string{err.Error()}
 	}

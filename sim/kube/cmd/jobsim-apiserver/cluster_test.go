@@ -203,3 +203,44 @@ func TestLaterAssumptionIsLogged(t *testing.T) {
 	require.NoError(t, c.cluster.Run())
 	assert.Regexp(t, "^Warning: assumed to succeed after 5s: container main of pod default/pi-1-.*\n$", stderr.String())
 }
+
+func TestASidecarRunsUntilItsPodEnds(t *testing.T) {
+	c := newClient(t, "", "", t.Output())
+	job := jobManifest("", `{name: main, image: app, command: [sleep, "600"]}], initContainers: [{name: proxy, image: proxy, restartPolicy: Always}`)
+	assert.Equal(t, []string{"assuming that a sidecar runs until its pod ends: container proxy of job pi"}, c.create(jobsPath, job))
+	require.NoError(t, c.cluster.Run())
+	require.NoError(t, c.cluster.Do(func(c *sim.Cluster) error {
+		assert.Zero(t, c.Totals().Restarts)
+		return nil
+	}))
+}
+
+func TestAReadyWorkloadSatisfiesAnAffinity(t *testing.T) {
+	near := func(name string) string {
+		return strings.Replace(jobManifest("", `{name: main, image: app, command: ["true"]}], affinity: {podAffinity: `+
+			`{requiredDuringSchedulingIgnoredDuringExecution: [{labelSelector: {matchLabels: {app: wiki}}, topologyKey: zone}]}}, tolerations: [`),
+			"name: pi", "name: "+name, 1)
+	}
+	for _, kind := range []string{"Deployment", "StatefulSet", "DaemonSet"} {
+		c, path := newClient(t, "", "", t.Output()), "/apis/apps/v1/namespaces/default/"+strings.ToLower(kind)+"s"
+		completed := func(want int) {
+			t.Helper()
+			require.NoError(t, c.cluster.RunFor(time.Minute))
+			require.NoError(t, c.cluster.Do(func(c *sim.Cluster) error {
+				assert.EqualValues(t, want, c.Totals().Complete, kind)
+				return nil
+			}))
+		}
+		assert.Empty(t, c.create(jobsPath, near("before")))
+		completed(0)
+		c.create(path, "{apiVersion: apps/v1, kind: "+kind+", metadata: {name: wiki}, spec: {selector: {matchLabels: {app: wiki}}, "+
+			"template: {metadata: {labels: {app: wiki}}, spec: {containers: [{name: w, image: wiki}]}}}}")
+		completed(1)
+		assert.Equal(t, []string{"assuming that " + kind + " wiki runs a pod wherever the podAffinity of job during needs one"},
+			c.create(jobsPath, near("during")))
+		completed(2)
+		require.NoError(t, c.rest.Delete().AbsPath(path, "wiki").Do(t.Context()).Error())
+		assert.Empty(t, c.create(jobsPath, near("after")))
+		completed(2)
+	}
+}

@@ -1,0 +1,30 @@
+package manifest
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// noteNeighbor adds a Deployment, StatefulSet or DaemonSet that has replicas to the result. It
+// ignores other kinds, and objects whose fields have the wrong types.
+func (s *session) noteNeighbor(what groupVersionKind, n *document.Node) {
+	if what.apiVersion != "apps/v1" || !slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet"}, what.kind) {
+		return
+	}
+	var o struct {
+		Metadata struct{ Namespace, Name string }
+		Spec     struct {
+			Replicas *int
+			Template struct {
+				Metadata struct{ Labels map[string]string }
+			}
+		}
+	}
+	if json.Unmarshal(n.JSON(), &o) == nil && (o.Spec.Replicas == nil || *o.Spec.Replicas > 0) {
+		s.result.Neighbors = append(s.result.Neighbors,
+			pod.Neighbor{Kind: what.kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name, Labels: o.Spec.Template.Metadata.Labels})
+	}
+}

@@ -1,0 +1,37 @@
+package sim
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+// Neighbors returns the cluster's current neighbors; see [Config.Neighbors].
+func (c *Cluster) Neighbors() []pod.Neighbor { return copyNeighbors(c.orZero().cfg.Neighbors...) }
+
+// SetNeighbor declares that the pods of n run or, if runs is false, that they are gone. It replaces
+// any neighbor with the same kind, namespace and name. Pods that already have a node stay there.
+func (c *Cluster) SetNeighbor(n pod.Neighbor, runs bool) error {
+	return c.change(func() error {
+		n = copyNeighbors(n)[0]
+		c.cfg.Neighbors = slices.DeleteFunc(c.cfg.Neighbors, func(old pod.Neighbor) bool {
+			return old.Kind == n.Kind && old.Namespace == n.Namespace && old.Name == n.Name
+		})
+		if runs {
+			c.cfg.Neighbors = append(c.cfg.Neighbors, n)
+			c.scheduler.NeighborAdded()
+		}
+		return nil
+	})
+}
+
+// copyNeighbors returns deep copies that have a namespace.
+func copyNeighbors(list ...pod.Neighbor) (copies []pod.Neighbor) {
+	for _, n := range list {
+		n.Namespace, n.Labels = cmp.Or(n.Namespace, DefaultNamespace), maps.Clone(n.Labels)
+		copies = append(copies, n)
+	}
+	return copies
+}
