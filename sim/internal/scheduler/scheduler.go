@@ -13,6 +13,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/events"
@@ -45,6 +46,8 @@ type Options struct {
 	Latency time.Duration
 	// PodLatency, if not nil, overrides Latency for each pod. Its result must not be negative.
 	PodLatency func(*pod.Pod) time.Duration
+	// External names the schedulers whose pods this Scheduler leaves alone.
+	External []string
 }
 
 // A Scheduler takes pods in the order of their arrival, and binds each to the feasible node with
@@ -96,7 +99,9 @@ func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
 	case p.Spec.NodeName == "" && done:
 		s.waiting.Remove(r)
 	case becameSchedulable(c):
-		s.enqueue(r)
+		if !slices.Contains(s.opts.External, share.SchedulerName(&p.Spec)) {
+			s.enqueue(r)
+		}
 	case c.Type == store.Added, c.Type == store.Modified && c.Old.Spec.NodeName != p.Spec.NodeName:
 		if n := registry.Find(p.Spec.NodeName); n != nil {
 			registry.Place(r, n)
