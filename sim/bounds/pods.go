@@ -180,7 +180,7 @@ func (p *pods) last() (last time.Duration) {
 }
 
 // culprit identifies a failing container and its exit code. The container is -1 if the pod fails
-// because of its deadline.
+// because of its deadline, or if the exit code is a sidecar's.
 type culprit struct {
 	container int
 	code      int32
@@ -207,19 +207,32 @@ func (p *pods) culprits(policy *job.PodFailurePolicy) map[job.PodFailurePolicyAc
 			}
 		}
 	}
-	if p.isCut { // killed containers can have any exit code
-		actions := []job.PodFailurePolicyAction{job.ActionCount}
+	var possible []job.PodFailurePolicyAction // actions without an example that reaches them
+	if p.isCut {                              // killed containers can have any exit code
+		possible = append(possible, job.ActionCount)
 		if policy != nil {
 			for _, rule := range policy.Rules {
 				if rule.OnExitCodes != nil {
-					actions = append(actions, rule.Action)
+					possible = append(possible, rule.Action)
 				}
 			}
 		}
-		for _, action := range actions {
-			if _, ok := found[action]; !ok {
-				found[action] = culprit{container: -1}
-			}
+	}
+	for _, c := range p.containers {
+		if !c.isSidecar || !p.mayFail {
+			continue
+		}
+		codes := []int32{137, 143} // the sidecar of a failed pod is stopped
+		if c.MayFail || c.LongestStop > 0 {
+			codes = append(codes, p.codes(c, policy)...)
+		}
+		for _, code := range codes {
+			possible = append(possible, actionOn(policy, c.name, code))
+		}
+	}
+	for _, action := range possible {
+		if _, ok := found[action]; !ok {
+			found[action] = culprit{container: -1}
 		}
 	}
 	return found

@@ -75,3 +75,17 @@ func TestPods(t *testing.T) {
 	assert.True(t, b.Latest.IsEndless && b.Pods.IsEndless)
 	assert.Contains(t, b.Latest.Why, "the podFailurePolicy ignores failures")
 }
+
+// A failed pod's sidecar exits with 143 when it is stopped, and a podFailurePolicy sees that code.
+func TestSidecarMatchesFailurePolicy(t *testing.T) {
+	j := job.New("pi", "perl").WithBackoffLimit(0)
+	j.Spec.Template.Spec.InitContainers = []pod.Container{{Name: "proxy", Image: "proxy", RestartPolicy: new(pod.RestartPolicyAlways)}}
+	j.Spec.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{
+		{Action: job.ActionIgnore, OnExitCodes: &job.PodFailurePolicyOnExitCodes{Operator: job.ExitCodesIn, Values: []int32{143}}},
+	}}
+	work := workload.PerContainer(map[string]workload.Workload{"proxy": workload.Hang(), "pi": workload.MustParseRun("fail after 5s, succeed after 5s")})
+	require.EqualValues(t, 2, play(t, j, 0, work).pods)
+	b, err := bounds.Of(j, workload.Extent{MayHang: true}, workload.Extent{Shortest: 5 * second, Longest: 5 * second, MaySucceed: true, MayFail: true, ExitCodes: []int32{1}})
+	require.NoError(t, err)
+	assert.True(t, b.Pods.IsEndless)
+}
