@@ -66,13 +66,14 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 		if slices.ContainsFunc(list, func(a Assumption) bool { return a.Kind == AssumedCommand }) {
 			r.extendSum("FromCommand")
 		}
-		if slices.ContainsFunc(list, func(a Assumption) bool { return a.corrected }) {
+		inAnyRun := slices.Concat(list, in.mayBeUnmatched(true))
+		if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.corrected }) {
 			r.extendSum("commands that cannot succeed")
 		}
 		if slices.ContainsFunc(list, func(a Assumption) bool { return a.newlyFollowed }) {
 			r.extendSum("endless commands and probes")
 		}
-		if slices.ContainsFunc(slices.Concat(list, in.mayBeUnmatched(true)), func(a Assumption) bool { return a.Kind == AssumedSidecar }) {
+		if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.Kind == AssumedSidecar }) {
 			r.extendSum("sidecars")
 		}
 	}
