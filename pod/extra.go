@@ -53,7 +53,7 @@ type ExtraSpec struct {
 	EnableServiceLinks *bool       `json:"enableServiceLinks,omitempty"`
 	// SchedulerName, Priority, PreemptionPolicy, RuntimeClassName,
 	// TopologySpreadConstraints, Overhead and Resources affect scheduling in a
-	// real cluster, but not in the simulation.
+	// real cluster, but the simulator's built-in scheduler ignores them.
 	SchedulerName             string                     `json:"schedulerName,omitempty" default:"default-scheduler"`
 	Priority                  *int32                     `json:"priority,omitempty"`
 	PreemptionPolicy          *PreemptionPolicy          `json:"preemptionPolicy,omitempty"`

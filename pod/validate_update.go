@@ -14,7 +14,9 @@ import (
 // first.
 //
 // An update may change labels, annotations, finalizers and owner references,
-// and may remove scheduling gates. Any other change to the spec is an error.
+// and may remove scheduling gates. While the old pod has gates, the update may
+// also narrow the node selector and the node affinity. Any other change to the
+// spec is an error.
 // This is stricter than Kubernetes, which also allows changes to images,
 // activeDeadlineSeconds and tolerations.
 func ValidateUpdate(p, old *Pod) []*jobsim.FieldError {
@@ -26,10 +28,53 @@ func ValidateUpdate(p, old *Pod) []*jobsim.FieldError {
 	validateOnlyDeletedGates(&errs, "spec.schedulingGates", p.Spec.SchedulingGates, old.Spec.SchedulingGates)
 	spec := p.Spec
 	spec.SchedulingGates = old.Spec.SchedulingGates
+	if len(old.Spec.SchedulingGates) > 0 {
+		validateNarrowing(&errs, &spec, &old.Spec)
+		affinity, before := field.ValueOr(spec.Affinity, Affinity{}), field.ValueOr(old.Spec.Affinity, Affinity{})
+		if affinity.NodeAffinity = before.NodeAffinity; field.Equal(affinity, before) {
+			spec.Affinity = old.Spec.Affinity
+		}
+		spec.NodeSelector = old.Spec.NodeSelector
+	}
 	if !field.Equal(spec, old.Spec) {
 		errs.Forbidden("spec", "a change of the spec of a pod is not simulated, but for the removal of schedulingGates")
 	}
 	return errs.List()
+}
+
+// validateNarrowing rejects a node selector or node affinity that could select more nodes than
+// before (upstream: validateNodeSelectorMutation, validateNodeAffinityMutation).
+func validateNarrowing(errs *field.Errors, s, old *Spec) {
+	for key, value := range old.NodeSelector {
+		if now, ok := s.NodeSelector[key]; !ok || now != value {
+			errs.Invalid("spec.nodeSelector", s.NodeSelector, "only additions to spec.nodeSelector are allowed (no mutations or deletions)")
+			break
+		}
+	}
+	errs.Labels("spec.nodeSelector", s.NodeSelector)
+	if !field.Equal(s.Affinity, old.Affinity) {
+		validateAffinity(errs, "spec.affinity", s.Affinity, allowancesOf(&Template{Spec: *old}))
+	}
+	const path field.Path = "spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms"
+	terms, oldTerms := requiredNodeTerms(s), requiredNodeTerms(old)
+	if len(oldTerms) > 0 && len(terms) != len(oldTerms) {
+		errs.Invalid(path, field.Internal{Value: terms}, "no additions/deletions to non-empty NodeSelectorTerms list are allowed")
+		return
+	}
+	extends := func(list, prefix []NodeSelectorRequirement) bool {
+		return len(prefix) == 0 || len(list) >= len(prefix) && field.Equal(list[:len(prefix)], prefix)
+	}
+	isEmpty := func(t NodeSelectorTerm) bool { return len(t.MatchExpressions)+len(t.MatchFields) == 0 } // it selects no node
+	for i, was := range oldTerms {
+		if t := terms[i]; isEmpty(was) && !isEmpty(t) || !extends(t.MatchExpressions, was.MatchExpressions) || !extends(t.MatchFields, was.MatchFields) {
+			errs.Invalid(path.Index(i), field.Internal{Value: t}, "only additions are allowed (no mutations or deletions)")
+		}
+	}
+}
+
+func requiredNodeTerms(s *Spec) []NodeSelectorTerm {
+	affinity := field.ValueOr(field.ValueOr(s.Affinity, Affinity{}).NodeAffinity, NodeAffinity{})
+	return field.ValueOr(affinity.RequiredDuringSchedulingIgnoredDuringExecution, NodeSelector{}).NodeSelectorTerms
 }
 
 // validateOnlyDeletedGates rejects an update that adds a scheduling gate (upstream:

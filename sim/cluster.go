@@ -9,6 +9,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/cronjobcontroller"
 	"github.com/jobsim/jobsim/sim/internal/events"
+	"github.com/jobsim/jobsim/sim/internal/external"
 	"github.com/jobsim/jobsim/sim/internal/gc"
 	"github.com/jobsim/jobsim/sim/internal/jobcontroller"
 	"github.com/jobsim/jobsim/sim/internal/kubelets"
@@ -66,6 +67,8 @@ type Cluster struct {
 	jobController     *jobcontroller.Controller
 	cronJobController *cronjobcontroller.Controller
 	scheduler         *scheduler.Scheduler
+	external          *external.Hub // nil without external schedulers
+	usage             *usageMeter   // nil unless Config.RecordUsage is set
 	kubelets          *kubelets.Kubelets
 	nodeLifecycle     *nodelifecycle.Controller
 	ttlController     *ttl.Controller

@@ -13,6 +13,7 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/policy"
+	"github.com/jobsim/jobsim/sim/sched"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -72,6 +73,14 @@ type Config struct {
 	// Steps are changes to make to the cluster at given times. They are scheduled in order, as if
 	// each were passed to [Cluster.At]. Package sim/setup reads steps from a file.
 	Steps []Step
+	// Schedulers are your own schedulers, by name; see package [sched]. Each places the pods whose
+	// spec.schedulerName is its name, and "default-scheduler" gets the pods without one. All other
+	// pods go to the built-in scheduler. Each function is called once for each cluster, and should
+	// return a new scheduler, so that the Config can be used again, as in a sweep.
+	Schedulers map[string]func() sched.Scheduler
+	// ExternalSchedulers names schedulers that run outside the simulation. Unless Schedulers has the
+	// name too, their pods stay Pending until someone calls [Cluster.Bind].
+	ExternalSchedulers []string
 	// Controller holds the settings of the Job controller.
 	Controller job.Controller
 	// Reconciler, if not nil, replaces the Job controller's logic with your own. The delays set in
@@ -152,6 +161,9 @@ type Config struct {
 	// RecordRuns records the container runs of each Job, including those of deleted pods, so that
 	// [Cluster.Result] can list and explain them. It does not change what happens in the cluster.
 	RecordRuns bool
+	// RecordUsage records the wait of each Job and the requested share of each resource, for
+	// [Cluster.Usage]. It does not change what happens in the cluster.
+	RecordUsage bool
 	// EventTTL is how long an event is kept after its last occurrence, like the API server's
 	// --event-ttl. If it is zero, events are kept forever, and the objects that they refer to stay
 	// in memory. That differs from Kubernetes' default of one hour, so that the events that explain

@@ -60,7 +60,7 @@ func (c *Cluster) retriesForever(r *store.Job) bool {
 	j := r.Get()
 	rules, builtIn := c.cfg.Reconciler.(job.Controller)
 	unlimited := rules.IgnoreBackoffLimit && j.Spec.BackoffLimitPerIndex == nil
-	predictable := builtIn && c.cfg.PodLatency == nil && !c.store.Lagging()
+	predictable := builtIn && c.cfg.PodLatency == nil && c.external == nil && !c.store.Lagging()
 	if !c.cfg.DetectEndlessRetries || !predictable || j.Spec.PodFailurePolicy == nil && !unlimited || c.mayEnd(j) {
 		return false
 	}

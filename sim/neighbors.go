@@ -22,6 +22,7 @@ func (c *Cluster) SetNeighbor(n pod.Neighbor, runs bool) error {
 		if runs {
 			c.cfg.Neighbors = append(c.cfg.Neighbors, n)
 			c.scheduler.NeighborAdded()
+			c.external.AllNodesChanged()
 		}
 		return nil
 	})

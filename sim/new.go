@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/admission"
@@ -115,13 +116,17 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	c.api.AddAdmission(c.quotas.Admit)
 
 	c.startWorkloadControllers(imports)
-	c.startNodeComponents(numbering)
+	externals := slices.Concat(cfg.ExternalSchedulers, field.Keys(cfg.Schedulers))
+	c.startNodeComponents(numbering, externals)
 	c.startCollectors()
+	if cfg.RecordUsage {
+		c.startUsage()
+	}
 
 	for _, q := range cfg.Quotas {
 		c.quotas.Set(cmp.Or(q.Namespace, DefaultNamespace), q.Name, q.Pods)
 	}
-	if err := c.startPolicies(); err != nil {
+	if err := cmp.Or(c.startExternal(externals), c.startPolicies()); err != nil {
 		*c = Cluster{}
 		return err
 	}
@@ -149,14 +154,14 @@ func (c *Cluster) startWorkloadControllers(imports *store.Imports) {
 
 // startNodeComponents starts the scheduler, the kubelets and the node lifecycle controller. The
 // scheduler must come first, because the other two rely on it to record each bound pod's node.
-func (c *Cluster) startNodeComponents(numbering *store.Numbering) {
+func (c *Cluster) startNodeComponents(numbering *store.Numbering, externals []string) {
 	cfg, pods := &c.cfg, &c.store.Pods
 	client, source := c.connect(ComponentScheduler, events.Series)
 	c.scheduler = scheduler.New(scheduler.Options{
 		Loop: &c.loop, Pods: pods, Nodes: c.nodes, Classes: &c.classes, Missing: &c.missing, Client: client, Events: source,
-		Latency: cfg.Latency.Schedule, PodLatency: c.schedulingLatency(), Neighbors: &cfg.Neighbors,
+		Latency: cfg.Latency.Schedule, PodLatency: c.schedulingLatency(), Neighbors: &cfg.Neighbors, External: externals,
 	})
-	nodeChanged := c.scheduler.NodeChanged
+	nodeChanged := c.nodeChanged
 
 	client, source = c.connect(ComponentKubelet, events.PerNode)
 	c.kubelets = kubelets.New(kubelets.Options{
@@ -165,7 +170,10 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering) {
 		Missing: &c.missing, PreemptEvery: cfg.PreemptEvery,
 		OnMount:   c.results.Mounted,
 		OnAssumed: c.results.Assumed,
-		OnStart:   c.totals.ContainerStarted,
+		OnStart: func(r *store.Pod, run *kubelet.Run) {
+			c.totals.ContainerStarted(r, run)
+			c.usage.containerStarted(r)
+		},
 		OnExit: func(r *store.Pod, container int, run *kubelet.Run, wasRunning bool, saved time.Duration) {
 			if wasRunning {
 				c.totals.ContainerExited(r, container, run, saved)

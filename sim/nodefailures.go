@@ -52,7 +52,7 @@ func (c *Cluster) RecoverNode(name string) error {
 		c.nodeLifecycle.TaintsChanged(&before, n)
 		c.kubelets.Reconnect(n)
 		c.nodeLifecycle.NodeRecovered(n) // after the kubelet, which reports the pods that have ended
-		c.scheduler.NodeChanged(&before, n)
+		c.nodeChanged(&before, n)
 		return nil
 	})
 }
@@ -83,7 +83,7 @@ func (c *Cluster) ShutdownNode(name string, grace time.Duration) error {
 		}
 		before := *n
 		n.NotReady = true
-		c.scheduler.NodeChanged(&before, n)
+		c.nodeChanged(&before, n)
 		c.nodeLifecycle.NodeNotReady()
 		c.kubelets.ShutDown(n, cmp.Or(grace, kubelets.DefaultShutdownGrace), func() { c.disconnect(n) })
 		return nil

@@ -89,7 +89,7 @@ func (c *Cluster) AddNode(n Node) error {
 		c.nodes.RecomputeAdded(added)
 		c.nodeLifecycle.ZonesChanged()
 		c.nodeLifecycle.TaintsChanged(nil, added)
-		c.scheduler.NodeChanged(nil, added)
+		c.nodeChanged(nil, added)
 		return nil
 	})
 }
@@ -122,7 +122,7 @@ func (c *Cluster) UpdateNode(name string, edit func(*Node)) error {
 // taintsChanged notifies the components that react to a node's taints.
 func (c *Cluster) taintsChanged(before, n *nodes.Node) {
 	c.nodeLifecycle.TaintsChanged(before, n)
-	c.scheduler.NodeChanged(before, n)
+	c.nodeChanged(before, n)
 	c.podGC.NodeChanged(n)
 }
 
@@ -157,6 +157,8 @@ func (c *Cluster) RemoveNode(name string) error {
 		c.nodes.Remove(n)
 		c.kubelets.NodeRemoved(n)
 		c.scheduler.NodeRemoved(n)
+		c.external.NodeChanged(n)
+		c.usage.nodeChanged(n)
 		c.podGC.NodeRemoved(name)
 		return nil
 	})

@@ -92,7 +92,7 @@ func (c *Cluster) Run() error {
 // expires, pods whose node was removed, and pods in excess of [Config.TerminatedPodGCThreshold].
 func (c *Cluster) Settled() bool {
 	return c.isZero() || !(c.totals.ActivePods() > 0 || c.jobController.Busy() || c.cronJobController.Busy() || c.kubelets.Busy() ||
-		c.ttlController.Busy() || c.garbageCollector.Busy() || c.events.Busy() || c.store.Lagging())
+		c.ttlController.Busy() || c.garbageCollector.Busy() || c.events.Busy() || c.external.Busy() || c.store.Lagging())
 }
 
 // ChangeDue reports whether a [Cluster.Settled] cluster may still change by the virtual time t,
@@ -158,7 +158,7 @@ func (c *Cluster) JobGoesOn(namespace, name string) bool {
 		return false
 	}
 	for e := range c.loop.Pending {
-		if c.jobController.Advances(r, e) || c.scheduler.Advances(r, e) || c.kubelets.Advances(r, e) {
+		if c.jobController.Advances(r, e) || c.scheduler.Advances(r, e) || c.kubelets.Advances(r, e) || c.external.Advances(r, e) {
 			return !c.retriesForever(r)
 		}
 	}

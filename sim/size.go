@@ -14,7 +14,7 @@ import (
 // cluster retains.
 func (c *Cluster) measure() (objects, bytes int64) {
 	var counter memsize.Counter
-	bytes = c.events.Size()
+	bytes = c.events.Size() + c.usage.size()
 	for r := range withRetained(&c.store.Jobs) {
 		objects++
 		bytes += memsize.Object + memsize.JobExtra + memsize.Job(r.Get()) + reasonlog.Size(c.jobController.Why(r)) + reasonlog.Size(c.ttlController.Why(r))

@@ -33,7 +33,8 @@ type decoder struct {
 
 func (d *decoder) cluster(v strict.Value) *Cluster {
 	o := d.Object(v, "apiVersion", "kind", "metadata", "start", "names", "nodes", "priorityClasses", "latency", "quotas",
-		"jobController", "cronJobController", "kubelet", "watchLag", "eventTTL", "terminatedPodGCThreshold", "faults", "steps", "missing", "preemptEvery")
+		"jobController", "cronJobController", "kubelet", "watchLag", "eventTTL", "terminatedPodGCThreshold", "faults", "steps", "missing", "preemptEvery",
+		"externalSchedulers")
 	d.Constant(o, "apiVersion", APIVersion)
 	d.Constant(o, "kind", Kind)
 	c := &Cluster{file: strings.TrimSuffix(document.At(d.file, 0), ": ")}
@@ -52,6 +53,9 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 		Faults:          d.faults(o),
 
 		TerminatedPodGCThreshold: d.podGCThreshold(o),
+	}
+	for _, v := range d.optionalList(o, "externalSchedulers") {
+		c.config.ExternalSchedulers = append(c.config.ExternalSchedulers, d.Text(v))
 	}
 	d.jobController(o, &c.config.Controller)
 	d.cronJobController(o, &c.config)

@@ -35,7 +35,7 @@ var layers = []string{
 	"explain store",
 	"apiserver nodes",
 	"events missing",
-	"admission cronjobcontroller gc jobcontroller kubelets nodelifecycle podgc results scheduler slots ttl",
+	"admission cronjobcontroller external gc jobcontroller kubelets nodelifecycle podgc results scheduler slots ttl",
 }
 
 // layerOf returns the index in layers of the package in dir, or -1 if it is not listed.
@@ -53,9 +53,10 @@ var mayImport = map[string][]string{
 	"pod/kubelet":      {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/share"},
 	"job":              {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/text/legible", "internal/podorder", "internal/k8s/uuid"},
 	"cronjob":          {".", "backoff", "pod", "job", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/k8s/zones"},
-	"sim":              {".", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/gate", "internal/random", "internal/text/legible", "sim/policy", "internal/k8s/field"},
+	"sim":              {".", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/gate", "internal/random", "internal/text/legible", "sim/policy", "sim/sched", "internal/k8s/field"},
 	components:         {".", "internal/input/document", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/k8s/correlate", "internal/k8s/field", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/random", "internal/text/legible", "internal/podorder", "internal/share", "internal/k8s/uuid", "sim/policy"},
 	"sim/workload":     {".", "pod", "internal/input/document", "internal/k8s/image", "internal/random", "internal/text/legible", "internal/input/strict", "internal/share"},
+	"sim/sched":        {"pod", "job", "internal/text/legible"},
 	"sim/policy":       {".", "pod"},
 	"sim/forecast":     {".", "pod", "job", "cronjob", "sim", "sim/learn", "sim/sweep", "sim/timeline", "sim/workload", "internal/k8s/field", "internal/text/legible"},
 	"internal/fast":    {".", "sim/policy", "backoff", "pod", "job", "cronjob", "sim", "sim/workload", "internal/clone", "internal/random", "internal/share", "internal/k8s/apitime", "internal/k8s/field"},
@@ -70,7 +71,7 @@ var mayImport = map[string][]string{
 	"sim/lint":         {".", "internal/firstrun", "internal/share", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "sim/policy"},
 	"sim/story":        {".", "internal/share", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible", "sim/policy", "sim/setup"},
 	"sim/sweep":        {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random", "backoff", "internal/k8s/field", "internal/fast", "internal/share"},
-	"examples":         {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
+	"examples":         {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/sched", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
 	"examples/lessons": {},
 
 	"internal/cli":               {".", "sim/policy", "internal/share", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast"},
@@ -106,7 +107,7 @@ var mayImport = map[string][]string{
 
 // pure lists the groups whose results may depend only on their input.
 var pure = []string{
-	".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/forecast", "sim/learn", "sim/lint", "sim/policy", "sim/setup", "sim/sweep", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/podorder",
+	".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/forecast", "sim/learn", "sim/lint", "sim/policy", "sim/sched", "sim/setup", "sim/sweep", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/podorder",
 	"internal/k8s/correlate", "internal/input/document", "internal/k8s/field", "internal/k8s/image", "internal/text/legible", "internal/k8s/patch", "internal/random", "internal/share", "internal/input/strict",
 	components, "internal/fast", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/k8s/uuid", "internal/k8s/zones",
 }

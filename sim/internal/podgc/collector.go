@@ -77,7 +77,7 @@ func (c *Collector) podChanged(change store.Change[pod.Pod]) {
 		c.checks.AddAfter(struct{}{}, c.untilCheck())
 	}
 	switch node := c.opts.Nodes.NodeOf(r); {
-	case change.Type == store.Added && c.isOrphaned(r.Get()):
+	case (change.Type == store.Added || change.Type == store.Modified && change.Old.Spec.NodeName == "") && c.isOrphaned(r.Get()):
 		c.quarantineNodeOf(r)
 	case change.Type != store.Modified || r.Get().DeletionTimestamp == nil:
 	case node != nil:

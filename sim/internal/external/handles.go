@@ -1,0 +1,116 @@
+package external
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// A Pod is the handle of a pod.
+type Pod struct {
+	hub    *Hub
+	row    *store.Pod
+	demand nodes.Demand
+	owner  *Round // the scheduler that has seen the pod arrive, or nil
+}
+
+// A Node is the handle of a node.
+type Node struct {
+	hub     *Hub
+	node    *nodes.Node
+	removed bool
+}
+
+func (h *Hub) pod(r *store.Pod) *Pod {
+	if h.pods[r] == nil {
+		h.pods[r] = &Pod{hub: h, row: r, demand: h.opts.Nodes.Demand(r.Get())}
+	}
+	return h.pods[r]
+}
+
+// node returns the handle of n, or nil if n is nil.
+func (h *Hub) node(n *nodes.Node) *Node {
+	handle := h.nodes[n]
+	if handle == nil && n != nil {
+		handle = &Node{hub: h, node: n}
+		h.nodes[n] = handle
+	}
+	return handle
+}
+
+// String returns the pod's namespace and name.
+func (p *Pod) String() string { return p.row.Namespace() + "/" + p.row.Name() }
+
+// Row returns the stored pod.
+func (p *Pod) Row() *store.Pod { return p.row }
+
+// Request returns the amount of a resource that the pod requests.
+func (p *Pod) Request(resource string) int64 { return p.demand.Of(resource) }
+
+// Waiting reports whether the pod may be bound.
+func (p *Pod) Waiting() bool { return p.hub.waiting[p.row] && p.hub.opts.Nodes.NodeOf(p.row) == nil }
+
+// Node returns the node on which the pod takes up capacity, or nil if there is none.
+func (p *Pod) Node() *Node { return p.hub.node(p.hub.opts.Nodes.NodeOf(p.row)) }
+
+// Name returns the node's name.
+func (n *Node) Name() string { return n.node.Name }
+
+// State returns the node in the registry, and whether it has been removed.
+func (n *Node) State() (state *nodes.Node, removed bool) { return n.node, n.removed }
+
+// Pods returns the pods that take up capacity on the node.
+func (n *Node) Pods() []*Pod {
+	if n.removed {
+		return nil
+	}
+	return legible.Each(n.node.Placed(), n.hub.pod)
+}
+
+// Fits reports whether the node accepts the pod now.
+func (n *Node) Fits(p *Pod) bool {
+	return p != nil && p.hub == n.hub && !n.removed && n.hub.obstacle(p, n.node) == ""
+}
+
+func (n *Node) whyNot(p *Pod) string {
+	if n.removed {
+		return "the node has been removed"
+	}
+	return strings.Join(slices.Insert(n.node.Shortages(p.demand), 0, n.hub.obstacle(p, n.node)), ": ")
+}
+
+func (h *Hub) firstFit(p *Pod) *nodes.Node {
+	for _, n := range h.opts.Nodes.All() {
+		if h.obstacle(p, n) == "" {
+			return n
+		}
+	}
+	return nil
+}
+
+// obstacle returns the first reason why the node rejects the pod, or "" if there is none.
+func (h *Hub) obstacle(p *Pod, n *nodes.Node) string {
+	if !n.Fits(p.demand) {
+		return "the node is too full"
+	}
+	switch object := p.row.Outline(); {
+	case n.IsCordonedFor(object):
+		return "the node is cordoned"
+	case n.Repels(object):
+		return "the node has an untolerated taint"
+	case !n.Matches(object):
+		return "the node does not match the pod's node selector or affinity"
+	case !h.opts.Affinity.HasAffinity():
+		return ""
+	}
+	if h.filtered != p.row {
+		h.filtered, h.allows = p.row, h.opts.Affinity.AffinityFilter(p.row)
+	}
+	if !h.allows(n) {
+		return "pod affinity or anti-affinity forbids it"
+	}
+	return ""
+}

@@ -1,0 +1,218 @@
+package external
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/events"
+)
+
+// A Round is the state of one scheduler. It must not have exported fields, because sched.Round
+// would have them too. The same holds for Pod and Node.
+type Round struct {
+	hub      *Hub
+	client   *apiserver.Client
+	events   *events.Source
+	schedule func(*Round) error
+
+	// current holds the changes that the running call sees, and next collects later changes.
+	current, next changes
+	listed        map[*Node]bool         // the nodes in next
+	alarms        map[time.Duration]bool // the pending times of WakeAt
+	requested     bool                   // the scheduler is due to be called
+	active        bool                   // the scheduler is being called
+	planning      bool                   // BindGang is choosing nodes
+}
+
+type changes struct {
+	arrived, left []*Pod
+	nodes         []*Node
+	allNodes      bool // every node has changed, even if it is not in nodes
+}
+
+func (r *Round) list(n *Node) {
+	if !r.listed[n] {
+		r.listed[n], r.next.nodes = true, append(r.next.nodes, n)
+	}
+}
+
+func (r *Round) request() {
+	r.requested = true
+	if h := r.hub; !h.due {
+		h.due = true
+		h.opts.Loop.After(0, h, 0)
+	}
+}
+
+func (r *Round) run() (err error) {
+	if r.next.allNodes {
+		for _, n := range r.Nodes() {
+			r.list(n)
+		}
+	}
+	r.next.arrived = slices.DeleteFunc(r.next.arrived, func(p *Pod) bool { return !p.Waiting() })
+	for _, p := range r.next.arrived {
+		p.owner = r
+	}
+	r.current, r.next, r.requested, r.active = r.next, changes{}, false, true
+	for _, n := range r.current.nodes {
+		delete(r.listed, n)
+	}
+	defer func() { r.current, r.active = changes{}, false }()
+	r.hub.opts.Guard.Call("scheduler "+r.client.Name(), func() { err = r.schedule(r) })
+	return err
+}
+
+// Elapsed returns the virtual time since the start.
+func (r *Round) Elapsed() time.Duration { return r.hub.opts.Loop.Elapsed() }
+
+// Changes returns what has changed since the previous call of the scheduler.
+func (r *Round) Changes() (arrived, left []*Pod, nodes []*Node) {
+	return r.current.arrived, r.current.left, r.current.nodes
+}
+
+// Nodes returns all nodes.
+func (r *Round) Nodes() []*Node { return legible.Each(r.hub.opts.Nodes.All(), r.hub.node) }
+
+// FirstFit returns the first node that accepts the pod, or nil if there is none.
+func (r *Round) FirstFit(p *Pod) *Node { return r.hub.node(r.hub.firstFit(p)) }
+
+// check returns an error if the scheduler may not act on the pod now.
+func (r *Round) check(p *Pod) error {
+	switch {
+	case !r.active:
+		return errors.New("the Round is valid only during the call of Schedule")
+	case p == nil || p.hub != r.hub:
+		return errors.New("the pod is nil or belongs to another cluster")
+	}
+	return nil
+}
+
+var errPlanning = errors.New("the function that chooses a gang's nodes must not bind or preempt")
+
+// BindGang binds each pod to the node that choose returns, or binds none if choose returns nil.
+func (r *Round) BindGang(gang []*Pod, choose func(*Pod) *Node) (bool, error) {
+	if r.planning {
+		return false, errPlanning
+	}
+	chosen, err := r.plan(gang, choose)
+	if err != nil || len(chosen) < len(gang) {
+		return false, err
+	}
+	return true, r.hub.opts.Guard.Permit(func() error {
+		for i, p := range gang {
+			if err := Bind(r.client, p.row, chosen[i].Name(), r.hub.opts.Loop.Timestamp()); err != nil {
+				return err
+			}
+			r.record(p, jobsim.EventNormal, "Scheduled", "Successfully assigned "+p.String()+" to "+chosen[i].Name())
+		}
+		return nil
+	})
+}
+
+// plan returns the nodes for as many of the gang's pods as choose finds one. Each pod counts on its
+// node until plan returns.
+func (r *Round) plan(gang []*Pod, choose func(*Pod) *Node) (chosen []*Node, err error) {
+	h := r.hub
+	r.planning = true
+	defer func() {
+		for _, p := range gang[:len(chosen)] {
+			h.opts.Nodes.Unplace(p.row)
+			h.filtered = nil
+		}
+		r.planning = false
+	}()
+	for _, p := range gang {
+		if err := r.check(p); err != nil {
+			return chosen, err
+		}
+		if err := apiserver.CheckBind(p.row); err != nil {
+			return chosen, fmt.Errorf("%w; bind a pod only if its Waiting method returns true", err)
+		}
+		if p.owner != r || p.Node() != nil {
+			return chosen, fmt.Errorf("pod %s belongs to another scheduler or is in the gang twice", p)
+		}
+		n := choose(p)
+		switch {
+		case n == nil:
+			return chosen, nil
+		case n.hub != h:
+			return chosen, errors.New("the node belongs to another cluster")
+		case !n.Fits(p):
+			return chosen, fmt.Errorf("pod %s does not fit node %s (%s); check with Node.Fits first", p, n.Name(), n.whyNot(p))
+		}
+		h.opts.Nodes.Place(p.row, n.node)
+		chosen, h.filtered = append(chosen, n), nil
+	}
+	return chosen, nil
+}
+
+// Preempt marks a pod as disrupted and deletes it.
+func (r *Round) Preempt(p *Pod) error {
+	switch err := r.check(p); {
+	case err != nil:
+		return err
+	case r.planning:
+		return errPlanning
+	case p.Node() == nil:
+		return fmt.Errorf("cannot preempt pod %s: it is not on a node", p)
+	case p.row.Get().DeletionTimestamp != nil:
+		return nil
+	}
+	return r.hub.opts.Guard.Permit(func() error {
+		message := r.client.Name() + ": preempting to accommodate another pod"
+		if err := r.setCondition(p, pod.DisruptionTarget, jobsim.ConditionTrue, "PreemptionByScheduler", message); err != nil {
+			return err
+		}
+		r.record(p, jobsim.EventNormal, "Preempted", "Preempted by scheduler "+r.client.Name()+" on node "+p.Node().Name())
+		return r.client.Delete(p.row, jobsim.DeleteOptions{})
+	})
+}
+
+// SetReason stores why a pod waits, unless it no longer waits or already has that reason.
+func (r *Round) SetReason(p *Pod, reason string) {
+	if err := r.check(p); err != nil {
+		r.fail(fmt.Errorf("SetReason: %w", err))
+		return
+	}
+	if old := p.row.Outline().Status.Condition(pod.Scheduled); !p.Waiting() || old != nil && old.Message == reason {
+		return
+	}
+	r.fail(r.hub.opts.Guard.Permit(func() error {
+		r.record(p, jobsim.EventWarning, "FailedScheduling", reason)
+		return r.setCondition(p, pod.Scheduled, jobsim.ConditionFalse, "Unschedulable", reason)
+	}))
+}
+
+func (r *Round) setCondition(p *Pod, t pod.ConditionType, status jobsim.ConditionStatus, reason, message string) error {
+	return r.client.SetPodCondition(p.row, pod.Condition{
+		Type: t, Status: status, Reason: reason, Message: message,
+		LastTransitionTime: r.hub.opts.Loop.Timestamp(), ObservedGeneration: p.row.Get().Generation,
+	})
+}
+
+func (r *Round) record(p *Pod, t jobsim.EventType, reason, message string) {
+	r.events.Record(p.row, jobsim.EventNote{Type: t, Reason: reason, Message: message})
+}
+
+// WakeAt requests a round at a later time.
+func (r *Round) WakeAt(t time.Duration) {
+	if t <= r.Elapsed() {
+		r.fail(fmt.Errorf("WakeAt(%s): the time is not in the future; it counts from the start of the cluster, so add Round.Elapsed to a delay", t))
+	} else if !r.alarms[t] {
+		r.alarms[t] = true
+		r.hub.opts.Loop.After(t-r.Elapsed(), r, 0)
+	}
+}
+
+// Fire is the task that WakeAt schedules.
+func (r *Round) Fire(uint32) {
+	delete(r.alarms, r.Elapsed())
+	r.request()
+}

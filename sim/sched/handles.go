@@ -1,0 +1,90 @@
+package sched
+
+import (
+	"math"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/external"
+)
+
+// A Pod is a handle that shows the current state of a pod. Each pod has one handle, which you may
+// keep between rounds, compare and use as a map key.
+type Pod external.Pod
+
+func (p *Pod) state() *external.Pod { return (*external.Pod)(p) }
+
+// String returns the pod's namespace and name, as in "default/pi-x7k2p".
+func (p *Pod) String() string { return p.state().String() }
+
+// Object returns the pod as it is now. The caller must not modify it. If the pod belongs to an
+// external scheduler, Spec.Extra.Priority holds the value of its priority class.
+func (p *Pod) Object() *pod.Pod { return p.state().Row().Snapshot() }
+
+// Job returns the Job that controls the pod, or nil if there is none. The caller must not modify it.
+func (p *Pod) Job() *job.Job {
+	if owner := p.state().Row().Owner(); owner != nil {
+		return owner.Snapshot()
+	}
+	return nil
+}
+
+// Request returns how much of a resource the pod requests: millicores for "cpu", bytes for
+// "memory", and units for a resource such as "nvidia.com/gpu".
+func (p *Pod) Request(resource string) int64 { return p.state().Request(resource) }
+
+// Waiting reports whether the pod can be bound. It is false once the pod is bound or deleted.
+func (p *Pod) Waiting() bool { return p.state().Waiting() }
+
+// Node returns the node on which the pod takes up room, or nil if there is none.
+func (p *Pod) Node() *Node { return (*Node)(p.state().Node()) }
+
+// A Node is a handle that shows the current state of a node. Like a [Pod], it may be kept.
+type Node external.Node
+
+func (n *Node) state() *external.Node { return (*external.Node)(n) }
+
+// String returns the node's name.
+func (n *Node) String() string { return n.state().Name() }
+
+// Label returns the value of one of the node's labels, or "" if the node does not have it.
+func (n *Node) Label(key string) string {
+	state, _ := n.state().State()
+	value, _ := state.Label(key)
+	return value
+}
+
+// Removed reports whether the node has been removed from the cluster. No pod fits such a node.
+func (n *Node) Removed() bool {
+	_, removed := n.state().State()
+	return removed
+}
+
+// Free returns how much of a resource no pod has requested, in the units of [Pod.Request]. It
+// returns math.MaxInt64 if the node does not limit the resource.
+func (n *Node) Free(resource string) int64 {
+	state, _ := n.state().State()
+	for _, r := range state.Resources() {
+		if r.Name == resource {
+			return r.Allocatable - r.Requested
+		}
+	}
+	return math.MaxInt64
+}
+
+// Fits reports whether the node accepts the pod now. It checks requests, the limit on pods,
+// cordoning, taints, the node selector, and required node affinity, pod affinity and anti-affinity.
+// It does not check volumes or topology spread.
+func (n *Node) Fits(p *Pod) bool { return n.state().Fits(p.state()) }
+
+// Pods returns the pods of all schedulers that take up room on the node, in the order of binding.
+func (n *Node) Pods() []*Pod { return podHandles(n.state().Pods()) }
+
+func podHandles(list []*external.Pod) []*Pod {
+	return legible.Each(list, func(p *external.Pod) *Pod { return (*Pod)(p) })
+}
+
+func nodeHandles(list []*external.Node) []*Node {
+	return legible.Each(list, func(n *external.Node) *Node { return (*Node)(n) })
+}

@@ -1,0 +1,164 @@
+package sim
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// Usage reports how long Jobs waited and how full the nodes were, under any scheduler. Times are
+// measured from the start of the cluster.
+type Usage struct {
+	// Elapsed is the time of the report.
+	Elapsed time.Duration
+	// Jobs lists all Jobs in the order of their creation, including deleted ones.
+	Jobs []JobWait
+	// Shares holds, for each resource that a node limits, the changes of its requested share in
+	// order of time. The resource "pods" stands for [Node.Pods].
+	Shares map[string][]Share
+}
+
+// A JobWait says how long a Job waited until it first ran.
+type JobWait struct {
+	// Namespace and Name identify the Job, and Created is the time of its creation.
+	Namespace, Name string
+	Created         time.Duration
+	// Ran reports whether the cluster has started a container of the Job. If so, Wait is the time
+	// from the Job's creation to the first start, including suspension and image pulls.
+	Ran  bool
+	Wait time.Duration
+}
+
+// A Share says how much of a resource is requested, until the next Share.
+type Share struct {
+	// At is when the share begins to apply.
+	At time.Duration
+	// Requested is the sum of the requests on the nodes that limit the resource, divided by the sum
+	// of those limits. Cordoned and lost nodes count too.
+	Requested float64
+}
+
+// MeanShare returns the mean requested share of a resource between two times, from 0 to 1.
+func (u Usage) MeanShare(resource string, from, to time.Duration) (mean float64) {
+	end := to
+	for _, s := range slices.Backward(u.Shares[resource]) {
+		if start := max(s.At, from); start < end {
+			mean += float64(s.Requested * (float64(end-start) / float64(to-from))) // the conversion prevents a fused multiply-add
+			end = start
+		}
+	}
+	return mean
+}
+
+// Usage returns the waits and requested shares so far, or an error if [Config.RecordUsage] is not set.
+func (c *Cluster) Usage() (Usage, error) {
+	m := c.orZero().usage
+	if m == nil {
+		return Usage{}, errors.New("sim: Usage: nothing was recorded; set Config.RecordUsage")
+	}
+	u := Usage{Elapsed: c.Elapsed(), Jobs: slices.Clone(m.jobs), Shares: map[string][]Share{}}
+	for name, total := range m.totals {
+		u.Shares[name] = slices.Clone(total.shares)
+	}
+	return u, nil
+}
+
+// A usageMeter records a Usage. A nil usageMeter records nothing.
+type usageMeter struct {
+	loop    *loop.Loop
+	nodes   *nodes.Registry
+	jobs    []JobWait
+	waiting map[*store.Job]int               // the index in jobs of each Job that has not run
+	counted map[*nodes.Node][]nodes.Resource // each node's contribution to totals
+	totals  map[string]*resourceTotal
+}
+
+type resourceTotal struct {
+	requested, allocatable float64
+	shares                 []Share
+}
+
+// startUsage starts the meter. The scheduler must have subscribed to the pods first.
+func (c *Cluster) startUsage() {
+	m := &usageMeter{
+		loop: &c.loop, nodes: c.nodes,
+		waiting: map[*store.Job]int{}, counted: map[*nodes.Node][]nodes.Resource{}, totals: map[string]*resourceTotal{},
+	}
+	c.usage = m
+	c.store.Jobs.Subscribe(func(change store.Change[job.Job]) {
+		if r := change.Row; change.Type == store.Added {
+			m.waiting[r] = len(m.jobs)
+			m.jobs = append(m.jobs, JobWait{Namespace: r.Namespace(), Name: r.Name(), Created: m.loop.Elapsed()})
+		} else if change.Type == store.Deleted {
+			delete(m.waiting, r)
+		}
+	})
+	c.store.Pods.Subscribe(func(change store.Change[pod.Pod]) { m.nodeChanged(m.nodes.Find(change.Row.Get().Spec.NodeName)) })
+	for _, n := range c.nodes.All() {
+		m.nodeChanged(n)
+	}
+}
+
+// size returns the estimated number of bytes that the meter retains.
+func (m *usageMeter) size() (bytes int64) {
+	if m == nil {
+		return 0
+	}
+	for _, t := range m.totals {
+		bytes += 16 * int64(len(t.shares))
+	}
+	return bytes + 100*int64(len(m.jobs))
+}
+
+func (m *usageMeter) containerStarted(r *store.Pod) {
+	if m == nil {
+		return
+	}
+	if i, ok := m.waiting[r.Owner()]; ok {
+		m.jobs[i].Ran, m.jobs[i].Wait = true, m.loop.Elapsed()-m.jobs[i].Created
+		delete(m.waiting, r.Owner())
+	}
+}
+
+// nodeChanged replaces the node's contribution to the totals. n may be nil or removed.
+func (m *usageMeter) nodeChanged(n *nodes.Node) {
+	if m == nil || n == nil {
+		return
+	}
+	var current []nodes.Resource
+	if m.nodes.Find(n.Name) == n {
+		if current = slices.Clone(n.Resources()); n.Pods > 0 {
+			current = append(current, nodes.Resource{Name: "pods", Allocatable: int64(n.Pods), Requested: int64(n.PodCount())})
+		}
+	}
+	if !slices.Equal(current, m.counted[n]) {
+		m.add(m.counted[n], -1)
+		m.add(current, 1)
+		m.counted[n] = current
+	}
+}
+
+// add adds resources to the totals or subtracts them, and records the resulting shares.
+func (m *usageMeter) add(resources []nodes.Resource, sign int64) {
+	for _, r := range resources {
+		if m.totals[r.Name] == nil {
+			m.totals[r.Name] = new(resourceTotal)
+		}
+		t := m.totals[r.Name]
+		t.requested += float64(sign * r.Requested)
+		t.allocatable += float64(sign * r.Allocatable)
+		share := Share{m.loop.Elapsed(), t.requested / max(1, t.allocatable)}
+		if last := len(t.shares) - 1; last >= 0 && t.shares[last].At == share.At {
+			t.shares = t.shares[:last]
+		}
+		if last := len(t.shares) - 1; last < 0 || t.shares[last].Requested != share.Requested {
+			t.shares = append(t.shares, share)
+		}
+	}
+}
