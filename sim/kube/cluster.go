@@ -58,6 +58,8 @@ type Cluster struct {
 	aborted chan struct{}         // closed by abort
 	refused atomic.Int64          // the requests in a bubble that have failed with mistake
 
+	pace pace // used only by the run that is under way
+
 	bubble  bool
 	began   time.Time     // what the clock of the bubble showed at the start
 	touched chan struct{} // receives when a client has changed something
@@ -94,6 +96,7 @@ func New(cfg sim.Config) (*Cluster, error) {
 	k.sim = c
 	k.known.add(scheme.Scheme)
 	k.server = apiserver.New(k.serve)
+	k.server.InBubble = k.bubble
 	c.OnWarning(k.server.Warn)
 	c.Watch(k.changed)
 	return k, nil

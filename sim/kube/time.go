@@ -46,9 +46,10 @@ func inBubble() (in bool) {
 // 30,000, the run and all later calls return an error that names the busiest
 // request. The same applies during [Cluster.Follow].
 //
-// Outside a bubble, Run does not wait for other goroutines, so their reactions
-// take effect at an unpredictable later virtual time. If an operator runs
-// concurrently with the test, use a bubble or [Cluster.Follow].
+// Outside a bubble, Run waits for watching clients only if the cluster comes
+// from simenv.Attach, which describes the wait. Otherwise their reactions take
+// effect at an unpredictable later virtual time, so use a bubble or
+// [Cluster.Follow] if an operator runs concurrently with the test.
 func (k *Cluster) Run() error {
 	if err := k.runToEnd(); err != nil || !k.bubble || !k.connected.Load() {
 		return err
@@ -95,7 +96,11 @@ func (k *Cluster) RunUntil(condition func(*sim.Cluster) bool) error {
 	if condition == nil {
 		return fmt.Errorf("kube: RunUntil: the condition is nil")
 	}
-	return k.run(func(c *sim.Cluster) (bool, error) { return condition(c), nil })
+	met := false // a client's reaction must not undo the condition
+	return k.run(func(c *sim.Cluster) (bool, error) {
+		met = met || condition(c)
+		return met, nil
+	})
 }
 
 // RunFor advances virtual time by d. See [Cluster.Run] for its behavior in a
@@ -129,9 +134,14 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 		return errRunning
 	}
 	defer k.running.Store(false)
+	k.pace.startRun()
 	for {
 		k.wait()
-		next, due, finished, err := k.look(done)
+		now, next, due, finished, err := k.look(done)
+		_, idle := errors.AsType[*sim.IdleError](err)
+		if (idle || err == nil && (finished || !due || next > now)) && k.awaitClients(now) {
+			continue
+		}
 		if finished || err != nil {
 			return err
 		}
@@ -187,20 +197,21 @@ func (k *Cluster) wait() {
 	}
 }
 
-// look returns when the next thing is due, or the present moment if nothing is, and whether
-// the run is over.
-func (k *Cluster) look(done func(*sim.Cluster) (bool, error)) (next time.Duration, due, finished bool, err error) {
+// look returns the current time, the time of the next task (or the current time if no task is due),
+// and whether the run is over.
+func (k *Cluster) look(done func(*sim.Cluster) (bool, error)) (now, next time.Duration, due, finished bool, err error) {
 	if k.driver() != nil {
-		return 0, false, false, errFollowed
+		return 0, 0, false, false, errFollowed
 	}
 	err = k.Do(func(c *sim.Cluster) error {
 		finished, err = done(c)
+		now = c.Elapsed()
 		if next, due = c.Next(); !due {
-			next = c.Elapsed()
+			next = now
 		}
 		return err
 	})
-	return next, due, finished, err
+	return now, next, due, finished, err
 }
 
 // sleepUntil lets the time of the bubble pass until something is due; false: a client

@@ -17,7 +17,9 @@
 package simenv
 
 import (
+	"context"
 	"errors"
+	"net"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
@@ -28,11 +30,25 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/celrules"
 )
 
+// An environment resolves localhost when it starts. The first lookup in a process creates the
+// resolver's channels, and if they belong to a testing/synctest bubble, any lookup outside that bubble
+// kills the process.
+func init() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	_, _ = net.DefaultResolver.LookupHost(ctx, "localhost") // env.Start reports a failure
+}
+
 // Attach creates a cluster and makes env use it, by setting env.Config and env.UseExistingCluster.
 // Call it before env.Start. The cluster needs no cleanup.
 //
 // No controller acts, not even the garbage collector, except during [kube.Cluster.Run], RunFor,
 // RunUntil or Follow, or while time passes in a testing/synctest bubble.
+//
+// Outside a bubble, a run lets clients react to each change that they watch. Before it advances
+// virtual time, it waits until the clients have been silent for 0.1 s of real time, but at most 1 s.
+// Once a run has waited 5 s in total, these times shrink to 2 ms and 20 ms. The clients' own timers
+// stay in real time.
 //
 // If cfg.Start is zero, the cluster's clock starts at the present. The clock stands still between
 // runs, so the creation and deletion timestamps of kinds other than Job, CronJob and Pod then show
@@ -57,6 +73,7 @@ func Attach(env *envtest.Environment, cfg sim.Config) (*kube.Cluster, error) {
 	}
 	server := k.Handler().(*apiserver.Server)
 	server.CompileRules, server.HoldControllers, server.RealTimestamps = celrules.Compile, true, present
+	server.AwaitClients = true
 	env.Config, env.UseExistingCluster = k.RESTConfig(), new(true)
 	return k, nil
 }

@@ -1,13 +1,10 @@
 package apiserver
 
 import (
-	"context"
 	"encoding/base64"
 	"encoding/json"
-	"io"
 	"slices"
 	"strconv"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/internalversion"
@@ -16,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
-	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
@@ -131,117 +127,4 @@ func tooNew(revision, current int64) error {
 	err := apierrors.NewTimeoutError("Too large resource version: "+strconv.FormatInt(revision, 10)+", current: "+strconv.FormatInt(current, 10), 1)
 	err.ErrStatus.Details.Causes = []metav1.StatusCause{{Type: metav1.CauseTypeResourceVersionTooLarge, Message: "Too large resource version"}}
 	return err
-}
-
-// bookmarkPeriod is the time without events after which a watch gets a bookmark.
-const bookmarkPeriod = time.Minute
-
-// watchStream produces the body of a watch.
-type watchStream struct {
-	*request
-	queue     *table.Queue[table.Event]
-	initial   []*table.Row // the existing objects that have not been sent yet
-	synced    int64        // the revision of the bookmark that follows initial, or 0 if none is due
-	bookmarks bool
-	timeout   <-chan time.Time
-}
-
-// watchEvent is the JSON form of an event.
-type watchEvent struct {
-	Type   watch.EventType `json:"type"`
-	Object any             `json:"object"`
-}
-
-// watch starts a watch after a revision, or at the current one if revision is 0.
-func (r *request) watch(opts metav1.ListOptions, selector table.Selector, revision int64) *response {
-	t := r.rows()
-	w := &watchStream{request: r, bookmarks: opts.AllowWatchBookmarks, queue: table.NewQueue(func(e table.Event) table.Event { return e }, true)}
-	if revision > t.Revision() {
-		return watchError(tooNew(revision, t.Revision()))
-	}
-	initial := revision == 0
-	if opts.SendInitialEvents != nil {
-		if initial = *opts.SendInitialEvents; initial && w.bookmarks {
-			w.synced = t.Revision()
-		}
-	}
-	if initial {
-		w.initial = t.List(selector)
-	}
-	if initial || revision == 0 {
-		revision = t.Revision()
-	}
-	if err := t.Watch(selector, revision, w.queue); err != nil {
-		return watchError(err)
-	}
-	if seconds := opts.TimeoutSeconds; seconds != nil && *seconds > 0 {
-		w.timeout = time.After(time.Duration(min(*seconds, 1<<31)) * time.Second)
-	}
-	return &response{next: w.next, stop: w.queue.Stop, dropped: w.queue.Done()}
-}
-
-// watchError returns a watch that consists of one error, as API servers report an expired version.
-func watchError(err error) *response {
-	return &response{value: watchEvent{watch.Error, statusOf(err)}}
-}
-
-func (w *watchStream) next(ctx context.Context) ([]byte, error) {
-	switch {
-	case w.queue.Stopped():
-		return nil, io.EOF
-	case len(w.initial) > 0:
-		row := w.initial[0]
-		w.initial[0], w.initial = nil, w.initial[1:]
-		return w.event(table.Event{Type: watch.Added, Row: row})
-	case w.synced != 0:
-		defer func() { w.synced = 0 }()
-		return w.bookmark(w.synced, map[string]string{metav1.InitialEventsAnnotationKey: "true"})
-	}
-	var quiet, timeout <-chan time.Time
-	if len(w.queue.ResultChan()) == 0 { // a client that is behind might be unable to resume
-		quiet, timeout = time.After(bookmarkPeriod), w.timeout
-	}
-	select {
-	case e, ok := <-w.queue.ResultChan():
-		if ok {
-			return w.event(e)
-		}
-	case <-quiet:
-		return w.progress()
-	case <-timeout:
-	case <-ctx.Done():
-	}
-	return nil, io.EOF
-}
-
-func (w *watchStream) event(e table.Event) ([]byte, error) {
-	if w.view() != asTable {
-		return encode(watchEvent{e.Type, w.present(nil, e.Object())})
-	}
-	event := watchEvent{Type: e.Type}
-	if err := w.server.do(func(s Store) error { event.Object = w.present(s, e.Object()); return nil }); err != nil {
-		return nil, err
-	}
-	return encode(event)
-}
-
-// progress returns a bookmark if the client accepts bookmarks and has received all events.
-func (w *watchStream) progress() (data []byte, err error) {
-	err = w.server.do(func(s Store) (err error) {
-		if revision := s.Table(w.storage).Revision(); w.bookmarks && w.queue.Empty() {
-			data, err = w.bookmark(revision, nil)
-		}
-		return err
-	})
-	return data, err
-}
-
-func (w *watchStream) bookmark(revision int64, annotations map[string]string) ([]byte, error) {
-	o := objects.New(w.gvk)
-	o.SetResourceVersion(strconv.FormatInt(revision, 10))
-	o.SetAnnotations(annotations)
-	if w.view() == asTable {
-		return encode(watchEvent{watch.Bookmark, w.presentList(nil, metav1.ListMeta{ResourceVersion: o.GetResourceVersion()}, nil)})
-	}
-	return encode(watchEvent{watch.Bookmark, w.present(nil, o)})
 }

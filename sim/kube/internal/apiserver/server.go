@@ -62,8 +62,12 @@ type Server struct {
 	// HoldControllers asks the store to collect garbage only while time passes, and RealTimestamps asks
 	// it not to date stored objects before the real time. Set the fields before the first request.
 	HoldControllers, RealTimestamps bool
+	// AwaitClients asks a run outside a testing/synctest bubble to let clients react before time
+	// advances. InBubble keeps writes from waiting for watchers, which would take virtual time.
+	AwaitClients, InBubble bool
 
-	do func(func(Store) error) error
+	do      func(func(Store) error) error
+	traffic traffic
 
 	// These fields are accessed only within do.
 	resources []*resource
@@ -74,6 +78,7 @@ type Server struct {
 	hooksRead int64           // the revision of the webhook configurations in hooks
 	generated int64           // the number of names that were generated for validating webhooks
 	warned    map[string]bool // the warnings that are sent only once
+	watches   []*delivery     // replaced, never modified
 }
 
 // New returns a server. The function do calls its argument with exclusive access to the cluster.
@@ -124,18 +129,26 @@ type response struct {
 // respond carries out a request.
 func (s *Server) respond(r *http.Request) (answer *response) {
 	req := &request{Request: r, server: s, query: r.URL.Query(), verdicts: map[verdictKey]verdict{}}
+	defer s.traffic.countRequest()()
+	var watches []*delivery // nil unless the request is a write that a client watches
 	err := req.readBody()
 	for again := err == nil; again; {
 		err = s.do(func(store Store) (err error) {
 			req.store, s.current = store, req
 			defer func() { s.current = nil }()
-			answer, err = req.route()
+			events := s.traffic.events.Load()
+			if answer, err = req.route(); r.Method != http.MethodGet && s.traffic.events.Load() != events {
+				watches = s.watches
+			}
 			return err
 		})
 		var pending *pendingVerdict
 		if again = errors.As(err, &pending); again {
 			pending.call()
 		}
+	}
+	if len(watches) > 0 && !s.InBubble {
+		flush(watches)
 	}
 	if err != nil {
 		if answer != nil && answer.stop != nil {

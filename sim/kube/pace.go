@@ -1,0 +1,67 @@
+package kube
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+)
+
+// Outside a synctest bubble, nothing tells a run that an operator has finished reacting to a change.
+// The code in this file takes a period without traffic as that sign. The documentation of
+// simenv.Attach states these times.
+const (
+	// silence is the period without traffic, and shortSilence replaces it once a run has waited for
+	// waitBudget. A run waits for at most maxSilences such periods at one virtual time.
+	silence, shortSilence = 100 * time.Millisecond, 2 * time.Millisecond
+	waitBudget            = 5 * time.Second
+	maxSilences           = 10
+	// syncSilences is the number of periods to wait after a new watch. A controller polls twice, every
+	// 0.1 s, for its caches to sync before it reacts to anything.
+	syncSilences = 3
+)
+
+// pace records how runs have waited for clients.
+type pace struct {
+	started bool              // whether any run has waited
+	seen    apiserver.Traffic // the traffic at the end of the latest wait
+
+	waited   time.Duration // the real time for which the current run has waited
+	at       time.Duration // the virtual time of its latest wait, or -1
+	deadline time.Time     // when it stops waiting at that virtual time
+}
+
+func (p *pace) startRun() { p.waited, p.at = 0, -1 }
+
+// awaitClients lets clients react to the watch events since the previous call, and reports whether it
+// has waited. The first call waits even if nobody watches, because an operator may be starting.
+func (k *Cluster) awaitClients(now time.Duration) bool {
+	p, traffic := &k.pace, k.server.Traffic()
+	if k.bubble || !k.server.AwaitClients || p.started && traffic.Events == p.seen.Events && traffic.Watches == p.seen.Watches {
+		return false
+	}
+	began, period := time.Now(), silence
+	if p.waited >= waitBudget {
+		period = shortSilence
+	}
+	if p.at != now {
+		p.at, p.deadline = now, began.Add(maxSilences*period)
+	}
+	if !began.Before(p.deadline) {
+		return false
+	}
+	// Counting ticks makes the silence longer on a loaded machine, where clients are slower too.
+	const tick = time.Millisecond
+	for left := period; left > 0 && time.Now().Before(p.deadline); left -= tick {
+		time.Sleep(tick)
+		switch traffic = k.server.Traffic(); {
+		case traffic.Watches != p.seen.Watches:
+			left = syncSilences * period
+		case traffic != p.seen || traffic.Requests != traffic.Answers:
+			left = max(left, period)
+		}
+		p.seen = traffic
+	}
+	p.started = true
+	p.waited += time.Since(began)
+	return true
+}
