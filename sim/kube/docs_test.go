@@ -15,7 +15,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// TestDocs runs the code that docs/clients.md shows.
+// TestDocs runs the code that docs/operators.md shows.
 func TestDocs(t *testing.T) {
 	ctx, job := context.Background(), exampleJob()
 
