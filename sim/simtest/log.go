@@ -21,6 +21,9 @@ var (
 // maxLogged reports before the failure.
 func logOnFailure(t testing.TB, r report) {
 	t.Helper()
+	if _, ok := t.(*quiet); ok {
+		return
+	}
 	mu.Lock()
 	defer mu.Unlock()
 	kept := latest[t.Name()]

@@ -14,6 +14,9 @@
 //	c := simtest.Run(t, simtest.Load(t, "testdata/flaky.yaml"))
 //	r := c.Result("default", "flaky")
 //
+// [Explore] checks an assertion against every failure at every moment, and reports the smallest
+// history that breaks it.
+//
 // Every function calls t.Fatal if it gets an error. The clusters always have
 // [sim.Config.RecordRuns] set. If the test fails for any reason, simtest logs the seed and an
 // explanation of each Job. If a test runs more than ten simulations, only the last ten before the

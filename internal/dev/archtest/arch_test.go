@@ -53,7 +53,7 @@ var mayImport = map[string][]string{
 	"pod/kubelet":      {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/share"},
 	"job":              {".", "backoff", "pod", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/text/legible", "internal/podorder", "internal/k8s/uuid"},
 	"cronjob":          {".", "backoff", "pod", "job", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "internal/k8s/zones"},
-	"sim":              {".", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/gate", "internal/random", "internal/text/legible", "sim/policy", "sim/sched", "internal/k8s/field"},
+	"sim":              {".", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/gate", "internal/random", "internal/text/legible", "sim/policy", "sim/sched", "internal/k8s/field", "internal/share"},
 	components:         {".", "internal/input/document", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/k8s/correlate", "internal/k8s/field", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/random", "internal/text/legible", "internal/podorder", "internal/share", "internal/k8s/uuid", "sim/policy"},
 	"sim/workload":     {".", "pod", "internal/input/document", "internal/k8s/image", "internal/random", "internal/text/legible", "internal/input/strict", "internal/share"},
 	"sim/sched":        {"pod", "job", "internal/text/legible"},
@@ -65,16 +65,17 @@ var mayImport = map[string][]string{
 	"sim/timeline":     {".", "internal/k8s/field", "pod", "job", "cronjob", "sim", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
 	"sim/load":         {".", "pod", "job", "internal/k8s/field", "internal/share", "internal/text/near", "internal/firstrun", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/k8s/apikinds", "internal/input/bounded", "internal/input/document", "internal/text/legible", "sim/policy"},
 	"sim/setup":        {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/input/document", "internal/text/legible", "internal/input/strict"},
-	"sim/simtest":      {".", "internal/firstrun", "internal/text/legible", "job", "sim", "sim/load", "sim/workload"},
+	"sim/explore":      {".", "pod", "job", "cronjob", "sim", "sim/workload", "internal/share", "internal/text/legible"},
+	"sim/simtest":      {"sim/explore", ".", "internal/firstrun", "internal/text/legible", "job", "sim", "sim/load", "sim/workload"},
 	"sim/bounds":       {".", "internal/share", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible"},
 	"sim/learn":        {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
 	"sim/lint":         {".", "internal/firstrun", "internal/share", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "sim/policy"},
 	"sim/story":        {".", "internal/share", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible", "sim/policy", "sim/setup"},
 	"sim/sweep":        {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random", "backoff", "internal/k8s/field", "internal/fast", "internal/share"},
-	"examples":         {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/sched", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
+	"examples":         {"sim/explore", ".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/sched", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli"},
 	"examples/lessons": {},
 
-	"internal/cli":               {".", "sim/policy", "internal/share", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast"},
+	"internal/cli":               {"sim/explore", "internal/whatif", ".", "sim/policy", "internal/share", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast"},
 	"internal/clone":             {},
 	"internal/conditions":        {"pod"},
 	"internal/dev/archtest":      {},
@@ -103,6 +104,7 @@ var mayImport = map[string][]string{
 	"internal/share":             {".", "pod"},
 	"internal/text/legible":      {},
 	"internal/text/near":         {},
+	"internal/whatif":            {".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/k8s/patch", "internal/text/legible"},
 }
 
 // pure lists the groups whose results may depend only on their input.

@@ -1,0 +1,35 @@
+package sim
+
+import (
+	"fmt"
+
+	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+)
+
+// KillContainer ends the current run of a container now, whatever the workload says. The exit code
+// must be from 1 to 255. The reason, such as OOMKilled, may be empty. The restart policy then
+// applies as after any other failure. If the container is not running, the error is an *[APIError].
+func (c *Cluster) KillContainer(namespace, name, container string, exitCode int32, reason string) error {
+	if exitCode < 1 || exitCode > 255 {
+		return fmt.Errorf("sim: KillContainer: Invalid value: exit code %d: must be from 1 to 255", exitCode)
+	}
+	return c.change(func() error {
+		r := c.store.Pods.Find(namespace, name)
+		if r == nil {
+			return apiserver.NotFound("pods", name)
+		}
+		return c.kubelets.Kill(r, container, exitCode, reason)
+	})
+}
+
+func init() {
+	share.AddSpareNode = func(cluster any, name string) error {
+		c := cluster.(*Cluster)
+		if err := c.AddNode(Node{Name: name}); err != nil {
+			return err
+		}
+		c.nodes.Find(name).AnyPlatform = c.cfg.AssumePlatform
+		return nil
+	}
+}

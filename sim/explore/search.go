@@ -1,0 +1,347 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"runtime"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// A Search describes which cases to try, and how to run one. Only Run is required.
+type Search struct {
+	// Run builds a cluster from the result of [Trial.Config], runs it and judges the outcome. It
+	// returns an error if the case fails. Unless Workers is 1, it must be safe for concurrent use.
+	Run func(*Trial) error
+	// Disruptions are the failures to try. If the list is empty, they are the [Transient] ones.
+	Disruptions []Disruption
+	// Jobs, if not nil, reports whether a Job may be disrupted. It must not modify the Job.
+	Jobs func(*job.Job) bool
+	// Depth is the greatest number of disruptions in one case. Zero means 1. Only cases that pass
+	// get a further disruption.
+	Depth int
+	// Budget is the greatest number of cases, not counting the runs that shrink a failure. Zero means
+	// 1,000, or fewer if the undisturbed run is very large. If there are more cases, Seed selects a
+	// sample that covers the disruptions evenly.
+	Budget int
+	Seed   uint64
+	// Workers is how many cases run at once. Zero means one for each CPU. With 1, Run is called on
+	// the goroutine that called Explore. The report does not depend on Workers.
+	Workers int
+	// Case, if not empty, names the only case to run.
+	Case string
+	// Progress, if not nil, is called after each case with the number of cases so far. The calls do
+	// not overlap.
+	Progress func(done int)
+}
+
+// A Report holds the results of a [Search].
+type Report struct {
+	// Results starts with the undisturbed run. The other cases are ordered by the number of their
+	// disruptions, then as in [Search.Disruptions], then by time. It omits the cases in which a
+	// disruption could not happen. If the undisturbed run fails, no other case is tried.
+	Results []Result
+	// Exhaustive reports whether all cases were run, and not only a sample.
+	Exhaustive bool
+	// Smallest is a failing case with the fewest disruptions, after leaving out each disruption that
+	// the failure does not need. It is nil if no case fails.
+	Smallest *Result
+}
+
+// A Result is the outcome of one case.
+type Result struct {
+	// Case is the name of the case; see [Search.Case].
+	Case string
+	// Disruptions holds the names of its disruptions, in order.
+	Disruptions []string
+	// Description says what happened and when, in sentences.
+	Description string
+	// Err is the result of [Search.Run].
+	Err error
+}
+
+// String says how many cases ran and failed, and describes the smallest failure.
+func (r *Report) String() string {
+	if r == nil {
+		return "No case was run."
+	}
+	failed, cases := 0, fmt.Sprintf("%d cases", len(r.Results))
+	for _, result := range r.Results {
+		if result.Err != nil {
+			failed++
+		}
+	}
+	if r.Exhaustive {
+		cases = "all " + cases
+	} else {
+		cases = "a sample of " + cases
+	}
+	switch {
+	case r.Smallest != nil && len(r.Results) == 1:
+		return fmt.Sprintf("Case %s fails. %s", r.Smallest.Case, r.Smallest.Description)
+	case r.Smallest != nil:
+		return fmt.Sprintf("Ran %s: %d failed. The smallest is %s. %s", cases, failed, r.Smallest.Case, r.Smallest.Description)
+	case len(r.Results) == 1:
+		return fmt.Sprintf("Ran only case %s, which passes.", r.Results[0].Case)
+	}
+	return fmt.Sprintf("Ran %s: none failed.", cases)
+}
+
+// The default budget is at most defaultBudget cases, with about revisionBudget changes of objects in all.
+const (
+	defaultBudget  = 1000
+	revisionBudget = 1_000_000
+)
+
+// explorer holds the state of one call of Explore.
+type explorer struct {
+	Search
+	// byOrdinal is set if the names of the Jobs differ from run to run.
+	byOrdinal bool
+	partial   bool // some cases were left out
+	seen      map[string]bool
+	rand      *workload.Rand
+
+	mu   sync.Mutex
+	done int
+}
+
+// Explore runs the cases. A failing case is not an error. Explore returns an error if the Search is
+// invalid, if a disruption of [Search.Case] cannot happen, or if ctx is canceled.
+func (s Search) Explore(ctx context.Context) (*Report, error) {
+	if len(s.Disruptions) == 0 {
+		s.Disruptions = Transient()
+	}
+	if err := s.check(); err != nil {
+		return nil, err
+	}
+	x := &explorer{Search: s, seen: map[string]bool{}, rand: workload.NewRand(s.Seed, "explore")}
+	h, err := parseHistory(cmp.Or(s.Case, undisturbed), s.Disruptions)
+	if err != nil {
+		return nil, err
+	}
+	first := x.try(h)
+	switch {
+	case !first.configured:
+		return nil, errors.Join(errors.New("explore: Search.Run did not call Trial.Config"), first.err)
+	case !first.applied():
+		return nil, errors.Join(fmt.Errorf("case %q cannot happen: its Job, pod or container is not there at that time", s.Case), first.err)
+	case first.err != nil:
+		return &Report{Results: []Result{first.result()}, Smallest: new(first.result())}, nil
+	case s.Case != "":
+		return &Report{Results: []Result{first.result()}}, nil
+	}
+	trials, err := x.search(ctx, first)
+	if err != nil {
+		return nil, err
+	}
+	report := &Report{Exhaustive: !x.partial}
+	for _, t := range trials {
+		report.Results = append(report.Results, t.result())
+		if t.err != nil && report.Smallest == nil {
+			report.Smallest = new(x.shrink(t).result())
+		}
+	}
+	return report, nil
+}
+
+var validName = regexp.MustCompile(`^[a-z0-9-]+$`)
+
+func (s Search) check() error {
+	if s.Run == nil {
+		return errors.New("explore: Search.Run is nil")
+	}
+	if s.Depth < 0 || s.Budget < 0 || s.Workers < 0 {
+		return errors.New("explore: Search.Depth, Budget and Workers must not be negative")
+	}
+	taken := map[string]bool{undisturbed: true, ignoreSIGTERM: true}
+	for _, d := range s.Disruptions {
+		switch {
+		case d.Do == nil && d.Text == "":
+			return unknownDisruption(d.Name, All())
+		case d.Do == nil || !validName.MatchString(d.Name) || taken[d.Name]:
+			return fmt.Errorf("explore: disruption %q must have a Do function, and a unique name of lower-case letters, digits and hyphens", d.Name)
+		}
+		taken[d.Name] = true
+	}
+	return nil
+}
+
+// try runs one case.
+func (x *explorer) try(h history) *Trial {
+	t := &Trial{history: h, latest: -1}
+	t.err = x.Run(t)
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.done++; x.Progress != nil {
+		x.Progress(x.done)
+	}
+	return t
+}
+
+// search runs the cases of each depth, and returns them in the order of the report.
+func (x *explorer) search(ctx context.Context, baseline *Trial) ([]*Trial, error) {
+	if len(baseline.stems) > 1 {
+		x.byOrdinal = !maps.Equal(baseline.stems, x.try(history{}).stems)
+	}
+	left := cmp.Or(x.Budget, min(defaultBudget, max(2*len(x.Disruptions), revisionBudget/max(1, baseline.revisions)))) - 1
+	all, parents, depths := []*Trial{baseline}, []*Trial{baseline}, max(1, x.Depth)
+	for depth := 1; depth <= depths && len(parents) > 0; depth++ {
+		share := left
+		if depth > 1 {
+			share = (left + depths - depth) / (depths - depth + 1)
+		}
+		queue := x.extend(parents)
+		for parents = nil; len(queue) > 0 && share > 0; {
+			n := min(len(queue), max(1, share*2/3)) // leave room for the cases that ignore SIGTERM
+			trials, err := x.tryAll(ctx, queue[:n], depth < depths)
+			if err != nil {
+				return nil, err
+			}
+			var again []history
+			for _, t := range slices.DeleteFunc(trials, func(t *Trial) bool { return !t.applied() }) {
+				if all = append(all, t); t.err == nil {
+					parents = append(parents, t)
+				}
+				if h := (history{t.strikes, true}); t.signaled && x.isNew(h) {
+					again = append(again, h)
+				}
+			}
+			queue, share, left = append(again, queue[n:]...), share-n, left-n
+		}
+		x.partial = x.partial || len(queue) > 0
+	}
+	slices.SortStableFunc(all, func(a, b *Trial) int {
+		return cmp.Or(cmp.Compare(len(a.strikes), len(b.strikes)), slices.CompareFunc(a.strikes, b.strikes, x.compare))
+	})
+	return all, nil
+}
+
+func (x *explorer) compare(a, b strike) int {
+	rank := func(s strike) int {
+		return slices.IndexFunc(x.Disruptions, func(d Disruption) bool { return d.Name == s.Name })
+	}
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.job, b.job), cmp.Compare(a.nth, b.nth),
+		cmp.Compare(a.at, b.at), cmp.Compare(a.pod, b.pod), cmp.Compare(a.container, b.container))
+}
+
+func (x *explorer) isNew(h history) bool {
+	name := h.String()
+	seen := x.seen[name]
+	x.seen[name] = true
+	return !seen
+}
+
+// tryAll runs the cases. Unless keep is set, it drops their traces, which can be large.
+func (x *explorer) tryAll(ctx context.Context, cases []history, keep bool) ([]*Trial, error) {
+	trials := make([]*Trial, len(cases))
+	workers := cmp.Or(x.Workers, runtime.GOMAXPROCS(0))
+	var group errgroup.Group
+	group.SetLimit(workers)
+	for i := 0; i < len(cases) && ctx.Err() == nil; i++ {
+		run := func() error {
+			if trials[i] = x.try(cases[i]); !keep {
+				trials[i].trace = trace{signaled: trials[i].signaled}
+			}
+			return nil
+		}
+		if workers == 1 {
+			_ = run()
+		} else {
+			group.Go(run)
+		}
+	}
+	return trials, cmp.Or(group.Wait(), ctx.Err())
+}
+
+// extend returns the cases that add one disruption to a parent. Any prefix of the list is a fair
+// sample: the disruptions take turns, and each starts with its first and its last case.
+func (x *explorer) extend(parents []*Trial) []history {
+	groups := make([][]history, len(x.Disruptions))
+	for _, parent := range parents {
+		for _, p := range x.plans(parent) {
+			for i := range x.Disruptions {
+				for _, s := range p.strikes(&x.Disruptions[i]) {
+					groups[i] = append(groups[i], history{append(slices.Clip(parent.strikes), s), parent.ignoreTerm})
+				}
+			}
+		}
+	}
+	var list []history
+	for turn := 0; slices.ContainsFunc(groups, func(g []history) bool { return turn < len(g) }); turn++ {
+		for _, g := range groups {
+			switch {
+			case turn >= len(g):
+				continue
+			case turn == 1:
+				g[1], g[len(g)-1] = g[len(g)-1], g[1]
+			case turn > 1:
+				other := turn + x.rand.IntN(len(g)-turn)
+				g[turn], g[other] = g[other], g[turn]
+			}
+			if x.isNew(g[turn]) {
+				list = append(list, g[turn])
+			}
+		}
+	}
+	return list
+}
+
+// plans returns a plan for each Job of a trial that may be disrupted.
+func (x *explorer) plans(t *Trial) []*plan {
+	var plans []*plan
+	for _, j := range t.jobs {
+		if j.scheduled && j.nth > 0 || x.Jobs != nil && !x.Jobs(j.Job) {
+			continue
+		}
+		aim := strike{job: j.stem, nth: j.nth}
+		if x.byOrdinal || len(t.stems) == 1 {
+			aim = strike{nth: j.ordinal}
+		}
+		p := newPlan(j, aim, t.latest)
+		plans, x.partial = append(plans, p), x.partial || p.partial
+	}
+	return plans
+}
+
+// shrink leaves out parts of a failing case for as long as it still fails.
+func (x *explorer) shrink(t *Trial) *Trial {
+	var smaller []history
+	for i := 0; i < len(t.strikes) && len(t.strikes) > 1; i++ {
+		smaller = append(smaller, history{slices.Delete(slices.Clone(t.strikes), i, i+1), t.ignoreTerm})
+	}
+	if t.ignoreTerm {
+		smaller = append(smaller, history{strikes: t.strikes})
+	}
+	for _, h := range smaller {
+		for _, try := range []func(history) *Trial{x.try, x.tryEarliest} {
+			if s := try(h); s.err != nil && s.applied() {
+				return x.shrink(s)
+			}
+		}
+	}
+	return t
+}
+
+// tryEarliest runs the disruptions of a case, each at the first moment at which it can hit its Job.
+// Without an earlier disruption, the original pod or moment may not exist.
+func (x *explorer) tryEarliest(h history) *Trial {
+	t := x.try(history{ignoreTerm: h.ignoreTerm})
+	for _, s := range h.strikes {
+		for _, p := range x.plans(t) {
+			if list := p.strikes(s.Disruption); p.matches(s) && len(list) > 0 && t.err == nil {
+				t = x.try(history{append(slices.Clip(t.strikes), list[0]), h.ignoreTerm})
+			}
+		}
+	}
+	return t
+}

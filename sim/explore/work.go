@@ -1,0 +1,87 @@
+package explore
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+const forever time.Duration = math.MaxInt64
+
+// disturbed is the workload of a trial. It follows the scenario's workload until a disruption
+// overrides it.
+type disturbed struct {
+	base       *workload.Instance
+	ignoreTerm bool
+	// overrides is the started form of rules, or nil if there are none.
+	rules     []workload.ScriptRule
+	overrides *workload.Instance
+	pulls     []pullOutage
+}
+
+// A pullOutage is a period in which the images of a Job cannot be pulled.
+type pullOutage struct {
+	namespace, job string
+	from           time.Time
+	length         time.Duration
+}
+
+// start starts a workload. Sidecars never ignore SIGTERM, because that would delay every pod.
+func (w *disturbed) start(work workload.Workload) (*workload.Instance, error) {
+	if w.ignoreTerm {
+		work = workload.IfSidecar(work, workload.IgnoreTerm(work))
+	}
+	return workload.Start(work)
+}
+
+// override makes all later runs of the target's container behave like work.
+func (w *disturbed) override(t Target, work workload.Workload) (err error) {
+	w.rules = append(w.rules, workload.ScriptRule{Namespace: t.Namespace, Job: t.Job, Container: t.Container, Run: work})
+	w.overrides, err = w.start(&workload.Script{Rules: w.rules})
+	return err
+}
+
+func (w *disturbed) instanceFor(a workload.Attempt) *workload.Instance {
+	for _, r := range w.rules {
+		if r.Namespace == a.Namespace && r.Job == a.Job && r.Container == a.Container {
+			return w.overrides
+		}
+	}
+	return w.base
+}
+
+// pullOutage returns the length of the longest outage that affects the attempt, or 0 if none does.
+func (w *disturbed) pullOutage(a workload.Attempt) (length time.Duration) {
+	for _, p := range w.pulls {
+		if p.namespace == a.Namespace && p.job == a.Job && a.Start.Sub(p.from) < p.length {
+			length = max(length, p.length)
+		}
+	}
+	return length
+}
+
+// Run implements [workload.Workload]. A pull error has no effect if the node has the image.
+func (w *disturbed) Run(a workload.Attempt) workload.Outcome {
+	o := w.instanceFor(a).Run(a)
+	if length := w.pullOutage(a); length == forever {
+		o.PullError = workload.ImageCannotBePulled().Run(a).PullError
+	} else if length > 0 {
+		o.PullError = fmt.Sprintf("failed to pull and unpack image %q: i/o timeout", a.Image)
+	}
+	return o
+}
+
+// Lasts implements [workload.Lasting].
+func (w *disturbed) Lasts(a workload.Attempt, o workload.Outcome) bool {
+	if length := w.pullOutage(a); length > 0 {
+		return length == forever
+	}
+	return w.instanceFor(a).Lasts(a, o)
+}
+
+// Wrapped lets package workload forward the other optional methods.
+func (w *disturbed) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
+	return []*workload.Instance{w.overrides, w.base}, len(w.pulls) > 0
+}

@@ -1,0 +1,22 @@
+package kubelets
+
+import (
+	"github.com/jobsim/jobsim/pod/kubelet"
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// Kill ends the run of the named container now, as if its process had exited.
+func (k *Kubelets) Kill(r *store.Pod, name string, exitCode int32, reason string) error {
+	if w := k.workers.Get(r); w != nil {
+		for i := range w.containers {
+			if c := &w.containers[i]; c.spec().Name == name && c.run().State == kubelet.Running {
+				c.interrupt()
+				c.exit(exitCode, reason, "")
+				w.sync()
+				return nil
+			}
+		}
+	}
+	return apiserver.BadRequest("container " + name + " of pod " + r.Name() + " is not running")
+}
