@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/jobsim/jobsim/pod"
 )
 
 // A fate is the set of ways in which shell statements may end, whatever the programs that jobsim
@@ -36,6 +38,8 @@ var (
 	// stopSignals are the conditions of trap that occur only when the container is stopped.
 	stopSignals = regexp.MustCompile(`^((SIG)?(TERM|INT|HUP|QUIT)|EXIT|[0-3]|15)$`)
 	exitTrap    = regexp.MustCompile(`(?s)(exit|\$).* (EXIT|0)\b`)
+	// comparison matches a test of two constant words.
+	comparison = regexp.MustCompile(`^(\[ \w+ !?= \w+ \]|test \w+ !?= \w+)$`)
 	// copiesInput matches the commands that read their input to its end.
 	copiesInput = regexp.MustCompile(`^(tee\b|cat$)`)
 )
@@ -125,6 +129,13 @@ func (a *analysis) command(s *syntax.Stmt, tested bool) (f fate, compound bool) 
 	case *syntax.ForClause:
 		if head, ok := cmd.Loop.(*syntax.CStyleLoop); ok && head.Cond == nil {
 			return a.loop(cmd.Do, tested), true
+		}
+		if list, ok := cmd.Loop.(*syntax.WordIter); ok && !a.old && len(list.Items) > 0 && list.Items[0].Lit() != "" {
+			first := *a
+			if first.list(cmd.Do, tested) == aborts { // the body runs at least once
+				a.code = first.code
+				return aborts, true
+			}
 		}
 	case *syntax.IfClause:
 		if a.old {
@@ -253,6 +264,14 @@ func (a *analysis) call(words []string) fate {
 		return hangs
 	case name == ":", name == "[" && len(args) == 2 && args[0] != "" && !strings.Contains(args[0], "$"): // as in [ 1 ]
 		return succeeds
+	case !a.old && len(args) >= 3 && comparison.MatchString(line):
+		if (args[0] == args[2]) == (args[1] == "=") {
+			return succeeds
+		}
+		a.code = 1
+		return fails
+	case !a.old && slices.Contains(shells, name) && !strings.Contains(line, "$") && a.nestedFails(words):
+		return fails
 	case line == "break":
 		return breaks
 	case (line == "exit" || line == "exit $?") && a.latest == fails:
@@ -275,6 +294,16 @@ func (a *analysis) call(words []string) fate {
 		return aborts
 	}
 	return fails
+}
+
+// nestedFails reports whether a call of a shell, such as sh -c 'exit 3', is certain to fail.
+func (a *analysis) nestedFails(words []string) bool {
+	t := parseCommand(&pod.Container{Command: words}, false)
+	if t == nil || t.total().Hang || t.total().ExitCode == 0 || len(t.assumed) > 0 {
+		return false
+	}
+	a.code = t.total().ExitCode
+	return true
 }
 
 // words returns the unquoted name and arguments of a shell command. An argument with a shell

@@ -95,6 +95,7 @@ func TestCommandsThatCannotSucceed(t *testing.T) {
 		"./a && exit 1", "echo a | false", "! true", "set -o pipefail; false | cat", "if ./a; then exit 1; else exit 2; fi",
 		"set -e; while true; do false; done", "while :; do ./a || exit; done", "while :; do ./a && break; done; exit 1",
 		". ./env && sleep infinity", "main() { ./a; exit 1; }; main", "./a || { echo no; exit 1; }; sleep infinity", "sleep() { false; }; sleep 1",
+		"sh -c 'exit 3'", "./a && bash -ec 'false; exit 0'", "for i in 1 2; do exit 3; done", "[ 1 = 2 ]", "test a != a || exit 1",
 	} {
 		got, _ := workload.CommandOutcome(shellContainer(script))
 		assert.True(t, got.Hang || got.ExitCode != 0, script)
