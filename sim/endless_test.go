@@ -127,6 +127,11 @@ func TestRetriesThatEndAreNotEndless(t *testing.T) {
 			assert.NoError(t, r.start(t, sim.Config{DetectEndlessRetries: true}).Run())
 		})
 	}
+	t.Run("a later pod hangs", func(t *testing.T) {
+		c := retryCase{policy: ignoreOne, work: always("90% exit 1 else hang")}.start(t, sim.Config{DetectEndlessRetries: true})
+		assert.Empty(t, retrying(c))
+		assert.Equal(t, 1, c.Result("", "a").Active)
+	})
 	t.Run("another Job waits for room", func(t *testing.T) {
 		c := retryCase{
 			policy: ignoreOne, spec: "completions: 2, parallelism: 2,", containers: cpu, cluster: "nodes: [{name: east, cpu: 1}]",

@@ -168,6 +168,7 @@ func (f *fate) exitCodes(p *pod.Pod, i int, replica int32, w *podWorker) (codes,
 		}
 	}
 	left, known := f.timeToRun(p)
+	hangs := false
 	for _, o := range outcomes {
 		known = known && o.Err == nil && o.Next == nil && o.PullError+o.ConfigError+o.AdmissionError == ""
 		if !o.Hang {
@@ -179,9 +180,12 @@ func (f *fate) exitCodes(p *pod.Pod, i int, replica int32, w *podWorker) (codes,
 			codes = append(codes, term.ExitCode, exitKilled)
 		} else if spec.IsSidecar() || opts.PreemptEvery > 0 {
 			ifStopped = append(ifStopped, term.ExitCode, exitKilled)
+		} else if o.Hang {
+			hangs = true
 		}
 	}
-	return codes, ifStopped, known && len(outcomes) > 0
+	// If a container may either exit or hang, some run hangs in the end, and the retries stop.
+	return codes, ifStopped, known && len(outcomes) > 0 && !(hangs && len(codes) > 0)
 }
 
 // timeToRun returns how long each container can run at least before the pod's own deadline, if it
