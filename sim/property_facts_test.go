@@ -107,6 +107,7 @@ type facts struct {
 	text string
 	// decision and end are the first revisions that decided and that finished the Job.
 	decision, end, latest jobRevision
+	revisions             []jobRevision
 	pods                  map[string]*podFacts
 	lostUntil             map[string]time.Duration // by node
 	// successes holds the index of each run of container main that reached exit code 0 by itself.
@@ -161,6 +162,7 @@ func (f *facts) observe(e sim.WatchEvent) {
 	switch o := e.Object.(type) {
 	case *job.Job:
 		f.latest = jobRevision{e.At, o}
+		f.revisions = append(f.revisions, f.latest)
 		if f.decision.job == nil && len(o.Status.Conditions) > 0 {
 			f.decision = f.latest
 		}
@@ -334,6 +336,22 @@ var sentenceChecks = map[*regexp.Regexp]func(f *facts, m []string){
 	regexp.MustCompile(`^The Job controller deleted (?:the|(\d+)) unfinished pods? with`): func(f *facts, m []string) { f.equal(f.count(f.withdrawn), m[1]) },
 	regexp.MustCompile(`^It was edited after its outcome was decided \((.*)\), which`): func(f *facts, m []string) {
 		f.check(slices.Equal(slices.Sorted(strings.SplitSeq(m[1], ", ")), f.lateEdits()), "edits")
+	},
+	regexp.MustCompile(`^An edit after (\S+) set that limit \((\w+): (\w+) -> (\w+)\)`): func(f *facts, m []string) {
+		limit := func(r jobRevision) string {
+			s := r.job.Spec
+			return map[string]string{
+				"activeDeadlineSeconds": optional(s.ActiveDeadlineSeconds), "backoffLimit": optional(s.BackoffLimit), "maxFailedIndexes": optional(s.MaxFailedIndexes),
+			}[m[2]]
+		}
+		found := false
+		for i, r := range f.revisions[1:] {
+			found = found || near(r.at, m[1]) && r.at <= f.decision.at && limit(f.revisions[i]) == m[3] && limit(r) == m[4]
+		}
+		f.check(found && limit(f.decision) == m[4], "the edit of the limit")
+	},
+	regexp.MustCompile(`^It finished (\S+) after its outcome was decided, because a pod on a lost node`): func(f *facts, m []string) {
+		f.check(near(f.end.at-f.decision.at, m[1]) && len(f.lostUntil) > 0, "the wait for a lost node")
 	},
 	regexp.MustCompile(`^(\d+) pods ran to exit code 0 where (\d+) w\w+ enough, so .* was done (twice|more than once)\.$`): func(f *facts, m []string) {
 		f.equal(len(f.successes), m[1])

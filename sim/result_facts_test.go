@@ -127,3 +127,19 @@ func TestSurplusSuccessesMayBeUnknown(t *testing.T) {
 	_, known = recording.SurplusSuccesses("default", "x")
 	assert.False(t, known, "the Job started elsewhere")
 }
+
+func TestExplanationNamesTheEditThatSetTheLimit(t *testing.T) {
+	c := newCluster(t, sim.Config{RecordRuns: true, Workload: workload.Fail()}, task("x").WithBackoffLimit(10))
+	require.NoError(t, c.RunFor(2*time.Minute))
+	require.NoError(t, c.UpdateJob("default", "x", func(j *job.Job) { j.Spec.BackoffLimit = new(int32(1)) }))
+	require.NoError(t, c.Run())
+	assert.Contains(t, c.Result("default", "x").String(), "backoffLimit of 1.\nAn edit after 2m set that limit (backoffLimit: 10 -> 1).")
+}
+
+func TestExplanationNamesTheWaitForALostNode(t *testing.T) {
+	c := newCluster(t, sim.Config{RecordRuns: true, Workload: workload.Hang()}, task("x").WithActiveDeadlineSeconds(60))
+	c.At(30*time.Second, func(c *sim.Cluster) error { return c.LoseNode(sim.DefaultNode) })
+	c.At(20*time.Minute, func(c *sim.Cluster) error { return c.RecoverNode(sim.DefaultNode) })
+	require.NoError(t, c.Run())
+	assert.Contains(t, c.Result("default", "x").String(), "It finished 19m1s after its outcome was decided, because a pod on a lost node could not end sooner.")
+}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
@@ -28,6 +29,42 @@ func (r *Record) decided() *job.Job {
 func (w *writer) sayLateEdit() {
 	if changes := history.Changes(&w.decided().Spec, &w.Job.Spec); changes != "" {
 		w.say("It was edited after its outcome was decided (%s), which does not change the outcome", changes)
+	}
+}
+
+// sayEditedLimit adds a sentence if an edit set the limit that failed the Job.
+func (w *writer) sayEditedLimit() {
+	c := w.decision()
+	if c == nil {
+		return
+	}
+	limit := func(s *job.Spec) *job.Spec {
+		return map[string]*job.Spec{
+			job.ReasonBackoffLimitExceeded:     {BackoffLimit: s.BackoffLimit},
+			job.ReasonDeadlineExceeded:         {ActiveDeadlineSeconds: s.ActiveDeadlineSeconds},
+			job.ReasonMaxFailedIndexesExceeded: {MaxFailedIndexes: s.MaxFailedIndexes},
+		}[c.Reason]
+	}
+	for _, e := range slices.Backward(w.Job.Edits) {
+		if before := limit(w.Job.SpecAt(e.At.Add(-1))); before != nil && !e.At.After(c.At) {
+			if change := history.Changes(before, limit(&c.Job.Spec)); change != "" {
+				w.say("An edit after %s set that limit (%s)", duration(e.At.Sub(w.Job.Created)), change)
+				return
+			}
+		}
+	}
+}
+
+// sayWaitForLostNode adds a sentence if a pod on a lost node kept the Job from finishing.
+func (w *writer) sayWaitForLostNode() {
+	c := w.decision()
+	if c == nil || w.Outcome == history.NotEnded || w.Outcome == history.Removed {
+		return
+	}
+	isLost := func(e entry) bool { return e.cause.Kind == diagnosis.NodeLost }
+	grace := apitime.Seconds(field.ValueOr(w.Job.Spec.Template.Spec.TerminationGracePeriodSeconds, 0))
+	if wait := w.Job.Over().Sub(c.At); wait > grace+time.Minute && slices.ContainsFunc(w.endedPods(), isLost) {
+		w.say("It finished %s after its outcome was decided, because a pod on a lost node could not end sooner", duration(wait))
 	}
 }
 

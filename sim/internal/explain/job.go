@@ -122,8 +122,10 @@ func (w *writer) write() {
 	w.sayObstacles()
 	w.sayReleaseFailures()
 	w.sayDecision()
+	w.sayEditedLimit()
 	w.sayLockstep()
 	w.saySlowStops()
+	w.sayWaitForLostNode()
 	w.sayLateEdit()
 	switch w.Outcome {
 	case history.Succeeded:
@@ -163,7 +165,7 @@ func (w *writer) write() {
 		w.Explanation.causes = append(w.Explanation.causes, w.platform)
 	}
 	if w.Cut {
-		w.say("The list of runs is cut after %d runs or pods; the counts cover all", MaxRuns)
+		w.say("The list of runs is cut after %d runs or pods; the counts of failures and restarts cover all", MaxRuns)
 	}
 }
 
@@ -227,7 +229,11 @@ func (w *writer) sayObstacles() {
 		w.say("The API server refused to evict %s %s", e.subject(), e)
 	})
 	w.each(w.counted.holdups, 1, func(e *entry) {
-		w.say("%s waited %s%s %s", e.subject(), pick(e.count, "", "up to "), duration(e.longest), e.text)
+		subject := e.subject()
+		if w.Cut && e.count > 1 { // the waits of later pods are not recorded
+			subject = "at least " + subject
+		}
+		w.say("%s waited %s%s %s", subject, pick(e.count, "", "up to "), duration(e.longest), e.text)
 	})
 }
 
