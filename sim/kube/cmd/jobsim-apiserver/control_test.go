@@ -84,6 +84,12 @@ func TestUntilDone(t *testing.T) {
 	}
 }
 
+func TestUntilDoneDoesNotWaitForAPodWithoutAJob(t *testing.T) {
+	p := serve(t, "--do", "succeed after 1m")
+	p.ok("POST "+podsPath, "{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {restartPolicy: Never, containers: ["+opaque+"]}}")
+	assert.Zero(t, p.advance("until=done"))
+}
+
 const ignoreOne = "podFailurePolicy: {rules: [{action: Ignore, onExitCodes: {operator: In, values: [1]}}]},"
 
 // A pod that started under the earlier workload can still end a Job whose later pods only fail.

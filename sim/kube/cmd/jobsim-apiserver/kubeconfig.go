@@ -28,7 +28,7 @@ users:
 // writeKubeconfig creates the kubeconfig of s with mode 0600, and fails if path exists. Readers
 // never see a partial file. The returned function removes the file, unless the file has changed.
 func writeKubeconfig(path string, s *server) (remove func(), err error) {
-	text := fmt.Sprintf(kubeconfigFormat, s.url, base64.StdEncoding.EncodeToString(s.certificate), s.token)
+	text := fmt.Sprintf(kubeconfigFormat, s.url, base64.StdEncoding.EncodeToString(s.authority), s.token)
 	temp, err := os.CreateTemp(filepath.Dir(path), ".jobsim-apiserver-*")
 	if err != nil {
 		return nil, fmt.Errorf("--kubeconfig %s: %w", path, errors.Unwrap(err))

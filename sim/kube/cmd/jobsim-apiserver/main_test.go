@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/client-go/util/cert"
 )
 
 // Module sim/kube/clienttest runs the program with real clients.
@@ -62,6 +64,15 @@ func TestHelp(t *testing.T) {
 	status, output := runCanceled(t, "--help")
 	assert.Zero(t, status)
 	assert.Equal(t, usage, output)
+}
+
+func TestKubeconfigHoldsOnlyTheCA(t *testing.T) {
+	config, err := clientcmd.BuildConfigFromFlags("", serve(t).kubeconfig)
+	require.NoError(t, err)
+	certificates, err := cert.ParseCertsPEM(config.CAData)
+	require.NoError(t, err)
+	require.Len(t, certificates, 1)
+	assert.True(t, certificates[0].IsCA)
 }
 
 func TestExistingFileIsNotReplaced(t *testing.T) {

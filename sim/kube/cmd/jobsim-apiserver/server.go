@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/subtle"
 	"crypto/tls"
+	"encoding/pem"
 	"io"
 	"log"
 	"net"
@@ -21,10 +22,10 @@ const (
 
 // server is a running HTTPS server.
 type server struct {
-	url, token  string
-	certificate []byte     // in PEM format
-	failed      chan error // receives the error that ends the server
-	stop        func()     // ends all requests and closes the port
+	url, token string
+	authority  []byte     // the certificate of the CA, in PEM format
+	failed     chan error // receives the error that ends the server
+	stop       func()     // ends all requests and closes the port
 }
 
 // listen starts to serve api on a free loopback port. It logs connection errors to stderr.
@@ -41,7 +42,8 @@ func listen(api http.Handler, stderr io.Writer) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &server{url: "https://" + listener.Addr().String(), token: rand.Text(), certificate: certificate, failed: make(chan error, 1)}
+	_, authority := pem.Decode(certificate) // the server's own certificate comes first
+	s := &server{url: "https://" + listener.Addr().String(), token: rand.Text(), authority: authority, failed: make(chan error, 1)}
 	requests, endRequests := context.WithCancel(context.Background())
 	https := &http.Server{
 		Handler:           requireToken(s.token, api),
