@@ -161,3 +161,43 @@ func TestPackageKubeWarnsOnceOfRules(t *testing.T) {
 	require.Len(t, *warned, 1)
 	assert.Contains(t, (*warned)[0], "CEL rules (x-kubernetes-validations) of widgets.example.com are not checked")
 }
+
+func TestStricterSchemaToleratesOnlyUnchangedValues(t *testing.T) {
+	const (
+		short = `{type: string, maxLength: 1}`
+		item  = `{type: object, properties: {a: ` + short + `, b: {type: integer}}}`
+		keyed = `{type: array, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [b], items: ` + item + `}`
+	)
+	for _, test := range []struct {
+		schema, old, updated string
+		accepted             bool
+	}{
+		{item, `{a: long}`, `{a: long, b: 1}`, true},
+		{item, `{a: long}`, `{a: other}`, false},
+		{`{type: object, additionalProperties: ` + short + `}`, `{a: long}`, `{a: other}`, false},
+		{`{type: array, maxItems: 1, items: {type: integer}}`, `[1, 2]`, `[3, 4]`, false},
+		{`{type: object, required: [a], properties: {a: {type: string}, b: {type: integer}}}`, `{b: 1}`, `{b: 2}`, false},
+		{`{type: array, items: ` + short + `}`, `[long]`, `[long, a]`, false},
+		{keyed, `[{a: long, b: 1}]`, `[{b: 0}, {a: long, b: 1}]`, true},
+		{keyed, `[{a: long, b: 1}]`, `[{a: long, b: 2}]`, false},
+	} {
+		_, c, _ := attach(t, definition(`{x-kubernetes-preserve-unknown-fields: true}`))
+		w := widget(t, "w", test.old)
+		require.NoError(t, c.Create(ctx, w))
+		require.NoError(t, c.Patch(ctx, parse(t, definition(test.schema)), client.Merge))
+		w.SetLabels(map[string]string{"a": "b"})
+		require.NoError(t, c.Update(ctx, w), test)
+		w.Object["spec"] = widget(t, "w", test.updated).Object["spec"]
+		err := c.Update(ctx, w)
+		assert.Equal(t, !test.accepted, apierrors.IsInvalid(err), "%v: %v", test, err)
+	}
+}
+
+func TestStatusWriteChecksOnlyTheStatus(t *testing.T) {
+	loose := definition(`{type: integer}`)
+	_, c, _ := attach(t, loose)
+	w := widget(t, "w", "null")
+	require.NoError(t, c.Create(ctx, w))
+	require.NoError(t, c.Patch(ctx, parse(t, strings.ReplaceAll(loose, "openAPIV3Schema: {", "openAPIV3Schema: {required: [spec], ")), client.Merge))
+	assert.NoError(t, c.Status().Patch(ctx, w, client.RawPatch(types.MergePatchType, []byte(`{"status": {"phase": "Done"}}`))))
+}

@@ -97,7 +97,11 @@ func (r *request) validateCustom(old, o objects.Object) error {
 		r.normalize(stored)
 		before = objects.WithKind(stored, r.gvk).(*unstructured.Unstructured).Object
 	}
-	errs := d.schemas[r.gvk].Validate(content, before)
+	validate := d.schemas[r.gvk].Validate
+	if r.subresource == "status" {
+		validate = d.schemas[r.gvk].ValidateStatus
+	}
+	errs := validate(content, before)
 	switch {
 	case !d.schemas[r.gvk].HasRules:
 	case r.server.CompileRules == nil:

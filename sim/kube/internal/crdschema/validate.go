@@ -17,27 +17,58 @@ import (
 )
 
 // Validate returns the violations of the schema in a custom resource, which replaces old. old is nil
-// if the resource is new. An update may keep a violation that old already has, so that a stricter
-// schema does not lock existing objects (upstream: validation ratcheting).
+// if the resource is new. An update may keep an invalid value, so that a stricter schema does not lock
+// existing objects (upstream: validation ratcheting). If old has duplicates in a list, Kubernetes
+// does not look for duplicates at all.
 func (s *Schema) Validate(resource, old map[string]any) field.ErrorList {
 	var errs field.ErrorList
-	for _, err := range validate.NewSchemaValidator(&s.root, nil, "", strfmt.Default).Validate(resource).Errors {
+	for _, err := range (ratchet{node: &s.root, old: old}).Validate(resource).Errors {
 		errs = append(errs, fieldError(err))
 	}
-	for name, value := range resource {
-		if name != "metadata" { // the API server's own rules for metadata allow duplicates
-			errs = append(errs, duplicates(value, fieldOf(&s.root, name), field.NewPath(name))...)
-		}
-	}
-	if len(errs) > 0 && old != nil {
-		existing := map[string]*field.Error{}
-		for _, e := range s.Validate(old, nil) {
-			existing[e.Error()] = e
-		}
-		errs = slices.DeleteFunc(errs, func(e *field.Error) bool { return reflect.DeepEqual(e, existing[e.Error()]) })
+	if found := s.duplicates(resource); len(found) > 0 && len(s.duplicates(old)) == 0 {
+		errs = append(errs, found...)
 	}
 	slices.SortStableFunc(errs, func(a, b *field.Error) int { return cmp.Compare(a.Field, b.Field) })
 	return errs
+}
+
+// ValidateStatus is like Validate, but checks only the status.
+func (s *Schema) ValidateStatus(resource, old map[string]any) field.ErrorList {
+	status := Schema{root: spec.Schema{SchemaProps: spec.SchemaProps{Properties: map[string]spec.Schema{"status": s.root.Properties["status"]}}}}
+	return status.Validate(resource, old)
+}
+
+// A ratchet validates a value, unless it equals the value that it replaces.
+type ratchet struct {
+	validate.ValueValidator // nil, because package validate calls only Validate
+	node                    *spec.Schema
+	path                    string
+	old                     any // nil if there is no earlier value
+}
+
+func (r ratchet) Validate(value any) *validate.Result {
+	if r.old != nil && reflect.DeepEqual(value, r.old) {
+		return new(validate.Result)
+	}
+	oldFields, _ := r.old.(map[string]any)
+	oldItems := map[string]any{} // only the items of a list of type map have an earlier value
+	if list, ok := r.old.([]any); ok && r.node.Extensions[listType] == "map" {
+		for _, item := range list {
+			oldItems[identityKey(item, r.node)] = item
+		}
+	}
+	return validate.NewSchemaValidator(r.node, nil, r.path, strfmt.Default, func(o *validate.SchemaValidatorOptions) {
+		o.NewValidatorForField = func(name string, node *spec.Schema, _ any, path string, _ strfmt.Registry, _ ...validate.Option) validate.ValueValidator {
+			return ratchet{node: node, path: path, old: oldFields[name]}
+		}
+		o.NewValidatorForIndex = func(i int, node *spec.Schema, _ any, path string, _ strfmt.Registry, _ ...validate.Option) validate.ValueValidator {
+			item := ratchet{node: node, path: path}
+			if list, ok := value.([]any); ok && len(oldItems) > 0 {
+				item.old = oldItems[identityKey(list[i], r.node)]
+			}
+			return item
+		}
+	}).Validate(value)
 }
 
 // fieldError returns an error of the OpenAPI validator as an API server reports it.
@@ -75,6 +106,16 @@ func fieldError(err error) *field.Error {
 	return field.Invalid(path, value, e.Error())
 }
 
+// duplicates returns an error for each repeated item in the lists of a custom resource.
+func (s *Schema) duplicates(resource map[string]any) (errs field.ErrorList) {
+	for name, value := range resource {
+		if name != "metadata" { // the API server's own rules for metadata allow duplicates
+			errs = append(errs, duplicates(value, fieldOf(&s.root, name), field.NewPath(name))...)
+		}
+	}
+	return errs
+}
+
 // duplicates returns an error for each repeated item in the lists of type set or map within value.
 func duplicates(value any, node *spec.Schema, path *field.Path) (errs field.ErrorList) {
 	if node == nil {
@@ -90,15 +131,20 @@ func duplicates(value any, node *spec.Schema, path *field.Path) (errs field.Erro
 		for i, item := range value {
 			errs = append(errs, duplicates(item, itemsOf(node), path.Index(i))...)
 			if unique {
-				id := identity(item, node)
-				data, _ := json.Marshal(id) // the item was decoded from JSON
-				if seen[string(data)]++; seen[string(data)] == 2 {
-					errs = append(errs, field.Duplicate(path.Index(i), id))
+				key := identityKey(item, node)
+				if seen[key]++; seen[key] == 2 {
+					errs = append(errs, field.Duplicate(path.Index(i), identity(item, node)))
 				}
 			}
 		}
 	}
 	return errs
+}
+
+// identityKey returns the identity of an item as a key for a map.
+func identityKey(item any, list *spec.Schema) string {
+	data, _ := json.Marshal(identity(item, list)) // the item was decoded from JSON
+	return string(data)
 }
 
 // identity returns the keys of an item if the list is of type map, and otherwise the item.
