@@ -51,6 +51,17 @@ func validateLogOptions(opts *corev1.PodLogOptions) error {
 	return invalidOptions("PodLogOptions", errs)
 }
 
+// validateSince makes the checks that the fake clientset skips.
+func validateSince(opts *corev1.PodLogOptions) error {
+	var errs field.ErrorList
+	if n := opts.SinceSeconds; n != nil && opts.SinceTime != nil {
+		errs = append(errs, field.Forbidden(field.NewPath(""), "at most one of `sinceTime` or `sinceSeconds` may be specified"))
+	} else if n != nil && *n < 1 {
+		errs = append(errs, field.Invalid(field.NewPath("sinceSeconds"), *n, "must be greater than 0"))
+	}
+	return invalidOptions("PodLogOptions", errs)
+}
+
 func newLogReader(c *sim.Cluster, key table.Key, opts corev1.PodLogOptions) (*logReader, error) {
 	l := &logReader{pod: key, opts: opts}
 	if opts.SinceSeconds != nil {
@@ -85,22 +96,10 @@ func (l *logReader) read(c *sim.Cluster) (text []byte, err error) {
 	return text, badRequest(err)
 }
 
-// status returns the status of the container, which is zero if the pod or the status is missing.
-func (l *logReader) status(c *sim.Cluster) (status pod.ContainerStatus) {
-	if p := c.Pod(l.pod.Namespace, l.pod.Name); p != nil {
-		for _, s := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
-			if s.Name == cmp.Or(l.opts.Container, p.Spec.Containers[0].Name) {
-				return s
-			}
-		}
-	}
-	return status
-}
-
 func (r *request) log() (*response, error) {
 	var opts corev1.PodLogOptions
 	o, missing := r.existing()
-	if err := cmp.Or(r.logOptions(&opts), validateLogOptions(&opts), missing); err != nil {
+	if err := cmp.Or(r.logOptions(&opts), validateLogOptions(&opts), validateSince(&opts), missing); err != nil {
 		return nil, err
 	}
 	spec := o.(*corev1.Pod).Spec
@@ -115,30 +114,59 @@ func (r *request) log() (*response, error) {
 		return nil, err
 	}
 	text, err := l.read(r.store.Sim())
-	followed := l.status(r.store.Sim())
-	if !opts.Follow || opts.Previous || followed.State.Running == nil {
+	if err != nil || !opts.Follow || opts.Previous {
 		return plain("text/plain", string(text)), err
 	}
-	return &response{contentType: "text/plain", next: func(ctx context.Context) (more []byte, err error) {
-		if more, text = text, nil; len(more) > 0 {
-			return more, nil
+	return r.follow(l, cmp.Or(opts.Container, spec.Containers[0].Name), text), nil
+}
+
+// follow returns a stream of text, and of the lines that the container's current run writes later. It
+// reads the log at each change to the pod, because the run and its log may be gone by the next poll.
+func (r *request) follow(l *logReader, container string, text []byte) *response {
+	c := r.store.Sim()
+	run, _ := c.Pod(l.pod.Namespace, l.pod.Name).LogRun(container, false) // the log has been read, so there is a run
+	ended, end := context.WithCancel(context.Background())
+	collect := func(p *pod.Pod) {
+		latest, _ := p.LogRun(container, false)
+		previous, _ := p.LogRun(container, true)
+		if l.opts.Previous = latest != run; latest == run || previous == run {
+			more, _ := l.read(c) // fails if the pod is deleted and not retained
+			text = append(text, more...)
 		}
+		running := slices.ContainsFunc(slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses),
+			func(s pod.ContainerStatus) bool { return s.Name == container && s.State.Running != nil })
+		if !running || latest != run || l.opts.LimitBytes != nil && l.bytes == *l.opts.LimitBytes {
+			end()
+		}
+	}
+	var unwatch func()
+	unwatch = c.Watch(func(e sim.WatchEvent) {
+		if p, ok := e.Object.(*pod.Pod); ended.Err() != nil {
+			unwatch()
+		} else if ok && p.Namespace == l.pod.Namespace && p.Name == l.pod.Name {
+			if collect(p); e.Type == sim.Deleted {
+				end()
+			}
+		}
+	})
+	var wait time.Duration
+	return &response{contentType: "text/plain", stop: end, next: func(context.Context) (more []byte, err error) {
 		select {
-		case <-time.After(logPoll):
-		case <-ctx.Done():
-			return nil, io.EOF
+		case <-time.After(wait):
+			wait = logPoll
+		case <-ended.Done():
 		}
-		err = r.server.do(func(s Store) error {
-			status := l.status(s.Sim())
-			l.opts.Previous = status.RestartCount > followed.RestartCount
-			more, err = l.read(s.Sim())
-			if err != nil || status.State.Running == nil || l.opts.Previous || opts.LimitBytes != nil && l.bytes == *opts.LimitBytes {
+		err = r.server.do(func(Store) error {
+			if ended.Err() == nil {
+				collect(c.Pod(l.pod.Namespace, l.pod.Name))
+			}
+			if more, text = text, nil; ended.Err() != nil {
 				return io.EOF
 			}
 			return nil
 		})
 		return more, err
-	}}, err
+	}}
 }
 
 // logOptions decodes the query. client-go's scheme cannot, because it has no conversion for it.
