@@ -8,6 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
@@ -41,6 +42,8 @@ func openAPI(resources []*resource, path string) (*response, error) {
 		root := node{"type": "object", "x-kubernetes-preserve-unknown-fields": true}
 		if o := objects.New(r.gvk); objects.IsBuiltin(o) {
 			root = node{"type": "object", "properties": schemas.properties(reflect.TypeOf(o).Elem())}
+		} else { // without a schema, kubectl apply cannot compute such a patch
+			delete(patches, string(types.StrategicMergePatchType))
 		}
 		root[gvkExtension] = []metav1.GroupVersionKind{gvk}
 		schemas[r.gvk.Kind] = root

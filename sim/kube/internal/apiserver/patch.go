@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"reflect"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -22,7 +23,7 @@ import (
 // patchTypes returns the media types of the patches that the resource accepts.
 func (r *resource) patchTypes() []string {
 	accepted := []string{string(types.JSONPatchType), string(types.MergePatchType), string(types.ApplyYAMLPatchType)}
-	if objects.IsBuiltin(objects.New(r.gvk)) {
+	if !r.custom {
 		accepted = append(accepted, string(types.StrategicMergePatchType))
 	}
 	return accepted
@@ -67,7 +68,11 @@ func (r *request) patched(data []byte, patchType types.PatchType) (result []byte
 		result, err = jsonpatch.MergePatch(data, r.body)
 		return result, badRequest(err)
 	case types.StrategicMergePatchType:
-		result, err = strategicpatch.StrategicMergePatch(data, r.body, objects.New(r.gvk))
+		var rules strategicpatch.LookupPatchMeta = untypedRules{root: true}
+		if o := objects.New(r.gvk); objects.IsBuiltin(o) {
+			rules = strategicpatch.PatchMetaFromStruct{T: reflect.TypeOf(o).Elem()}
+		}
+		result, err = strategicpatch.StrategicMergePatchUsingLookupPatchMeta(data, r.body, rules)
 		return result, badRequest(err)
 	}
 	operations, err := jsonpatch.DecodePatch(r.body)
@@ -79,6 +84,23 @@ func (r *request) patched(data []byte, patchType types.PatchType) (result []byte
 	}
 	return result, nil
 }
+
+// untypedRules are the rules of a strategic merge patch for the built-in kinds that client-go has no
+// type for: CustomResourceDefinition and APIService. Only the lists in the metadata are merged.
+type untypedRules struct{ root bool }
+
+func (u untypedRules) LookupPatchMetadataForStruct(key string) (strategicpatch.LookupPatchMeta, strategicpatch.PatchMeta, error) {
+	if u.root && key == "metadata" {
+		return strategicpatch.PatchMetaFromStruct{T: reflect.TypeFor[metav1.ObjectMeta]()}, strategicpatch.PatchMeta{}, nil
+	}
+	return untypedRules{}, strategicpatch.PatchMeta{}, nil
+}
+
+func (untypedRules) LookupPatchMetadataForSlice(string) (strategicpatch.LookupPatchMeta, strategicpatch.PatchMeta, error) {
+	return untypedRules{}, strategicpatch.PatchMeta{}, nil
+}
+
+func (untypedRules) Name() string { return "object" }
 
 // decodePatched decodes the result of a patch.
 func (r *request) decodePatched(data []byte, opts *metav1.PatchOptions) (objects.Object, error) {
