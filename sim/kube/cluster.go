@@ -14,6 +14,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/gate"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
@@ -210,6 +211,11 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	idle := len(k.collector.todo) == 0 && !k.collector.busy
 	if k.collector.observeSimulated(address{kind.gvr, tableKey(m)}, m, deleted); idle && len(k.collector.todo) > 0 {
 		k.collectLater() // a watch must not change the cluster
+	}
+	if p, ok := e.Object.(*pod.Pod); ok && deleted {
+		for _, claim := range claimsOf(p) {
+			k.unprotectLater(claim)
+		}
 	}
 }
 

@@ -158,6 +158,7 @@ func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (
 	if t.serves {
 		t.notifyControllers(at, o, deleted)
 	}
+	k.unprotectLater(at)
 	return objects.Copy(o), nil
 }
 

@@ -148,7 +148,7 @@ func (r *request) ask(v *review, old, o objects.Object) (_ []byte, err error) {
 	}
 	for raw, o := range map[*[]byte]objects.Object{&v.Object.Raw: o, &v.OldObject.Raw: old} {
 		if o != nil {
-			if *raw, err = encode(objects.WithKind(o, schema.GroupVersionKind(v.Kind))); err != nil {
+			if *raw, err = encode(objects.WithKind(shown(o), schema.GroupVersionKind(v.Kind))); err != nil {
 				return nil, err
 			}
 		}

@@ -7,16 +7,27 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// defaultBuiltin sets the defaults of stored built-in kinds that clients depend on. It does not
-// default pod templates.
+// ProtectionFinalizers are the finalizers that new claims and volumes get (upstream: the admission
+// plugin StorageObjectInUseProtection).
+var ProtectionFinalizers = map[schema.GroupVersionResource]string{
+	{Version: "v1", Resource: "persistentvolumeclaims"}: "kubernetes.io/pvc-protection",
+	{Version: "v1", Resource: "persistentvolumes"}:      "kubernetes.io/pv-protection",
+}
+
+// defaultBuiltin sets the defaults of stored built-in kinds that clients depend on.
 func (r *request) defaultBuiltin(o objects.Object) {
+	if f := ProtectionFinalizers[r.storage]; f != "" && r.rows().Get(table.KeyOf(o)) == nil && !slices.Contains(o.GetFinalizers(), f) {
+		o.SetFinalizers(append(o.GetFinalizers(), f))
+	}
 	switch o := o.(type) {
 	case *corev1.Secret:
 		if o.Data = maps.Clone(o.Data); o.Data == nil && len(o.StringData) > 0 {
@@ -38,16 +49,30 @@ func (r *request) defaultBuiltin(o objects.Object) {
 	case *corev1.Service:
 		defaultService(&o.Spec)
 		r.allocate(o)
+	case *corev1.PodTemplate:
+		r.defaultTemplate(&o.Template)
 	case *corev1.ReplicationController:
 		setDefault(&o.Spec.Replicas, new(int32(1)))
+		r.defaultTemplate(o.Spec.Template)
 	case *appsv1.ReplicaSet:
 		setDefault(&o.Spec.Replicas, new(int32(1)))
+		r.defaultTemplate(&o.Spec.Template)
 	case *appsv1.Deployment:
 		defaultDeployment(&o.Spec)
+		r.defaultTemplate(&o.Spec.Template)
 	case *appsv1.StatefulSet:
 		defaultStatefulSet(&o.Spec)
+		r.defaultTemplate(&o.Spec.Template)
 	case *appsv1.DaemonSet:
 		defaultDaemonSet(&o.Spec)
+		r.defaultTemplate(&o.Spec.Template)
+	}
+}
+
+// defaultTemplate gives a pod template, which may be nil, the defaults that it would have in a Job.
+func (r *request) defaultTemplate(t *corev1.PodTemplateSpec) {
+	if t != nil {
+		t.Spec = *simulatedPodSpec(shown(r.store.Defaulted(&batchv1.Job{Spec: batchv1.JobSpec{Template: *t}})))
 	}
 }
 

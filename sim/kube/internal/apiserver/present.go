@@ -44,7 +44,7 @@ func (r *request) present(s Store, o objects.Object) runtime.Object {
 	case asMetadata:
 		return metadataOf(o)
 	}
-	return objects.WithKind(o, r.gvk)
+	return objects.WithKind(shown(o), r.gvk)
 }
 
 func metadataOf(o objects.Object) runtime.Object {
@@ -85,7 +85,7 @@ func (r *request) table(s Store, m metav1.ListMeta, items []objects.Object) *met
 		switch metav1.IncludeObjectPolicy(r.query.Get("includeObject")) {
 		case metav1.IncludeNone:
 		case metav1.IncludeObject:
-			row.Object.Object = objects.WithKind(o, r.gvk)
+			row.Object.Object = objects.WithKind(shown(o), r.gvk)
 		default:
 			row.Object.Object = metadataOf(o)
 		}

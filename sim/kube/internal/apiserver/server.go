@@ -16,6 +16,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -168,6 +169,10 @@ func (r *request) route() (*response, error) {
 	if len(rest) == 0 {
 		return r.discover(resources, gv)
 	}
+	watches := len(rest) > 1 && rest[0] == "watch" // the deprecated form of ?watch=true
+	if watches {
+		rest = rest[1:]
+	}
 	if len(rest) > 2 && rest[0] == "namespaces" && rest[2] != "status" {
 		r.key.Namespace, rest = rest[1], rest[2:]
 	}
@@ -181,6 +186,12 @@ func (r *request) route() (*response, error) {
 	r.store.Describe(r.Method, r.storage, r.key)
 	named, main := r.key.Name != "", r.subresource == ""
 	switch method := r.Method; {
+	case watches && method == http.MethodGet && main && !r.review:
+		if r.query.Set("watch", "true"); named {
+			r.query.Set("fieldSelector", fields.OneTermEqualSelector("metadata.name", r.key.Name).String())
+		}
+		return r.list()
+	case watches:
 	case r.review:
 		return r.answerReview()
 	case r.subresource == "log" && method == http.MethodGet:
@@ -229,7 +240,7 @@ func (r *request) rows() *table.Table { return r.store.Table(r.storage) }
 // existing returns the object that the request names, which must not be modified.
 func (r *request) existing() (objects.Object, error) {
 	if o := r.rows().Get(r.key); o != nil {
-		return o, nil
+		return shown(o), nil
 	}
 	return nil, apierrors.NewNotFound(r.storage.GroupResource(), r.key.Name)
 }

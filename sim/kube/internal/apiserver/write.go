@@ -134,7 +134,7 @@ func (r *request) write(old, o objects.Object, dryRun []string) (objects.Object,
 	if old == nil {
 		return r.store.Create(r.storage, o, dryRun)
 	}
-	return r.store.Update(r.storage, o, r.subresource, dryRun)
+	return r.store.Update(r.storage, unshown(o, r.rows().Get(r.key)), r.subresource, dryRun)
 }
 
 // warnOfAssumptions adds a warning for each assumption about o, if o is a Job, CronJob or Pod.

@@ -96,7 +96,7 @@ func fieldsToSelect(o objects.Object) fields.Set {
 	case *corev1.Pod:
 		set["spec.nodeName"] = o.Spec.NodeName
 		set["spec.restartPolicy"] = string(o.Spec.RestartPolicy)
-		set["spec.schedulerName"] = o.Spec.SchedulerName
+		set["spec.schedulerName"] = cmp.Or(o.Spec.SchedulerName, corev1.DefaultSchedulerName)
 		set["spec.serviceAccountName"] = o.Spec.ServiceAccountName
 		set["spec.hostNetwork"] = strconv.FormatBool(o.Spec.HostNetwork)
 		set["status.phase"] = string(o.Status.Phase)

@@ -1,0 +1,138 @@
+package apiserver
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+
+	"github.com/jobsim/jobsim/sim/kube/internal/objects"
+)
+
+// The simulator leaves some defaults of a pod spec unset, and assigns no container IDs. The server
+// adds both to the objects that it shows, and removes them from the objects that are written back.
+// The simulator and the fake clients therefore do not see them.
+
+const containerIDPrefix = "jobsim://"
+
+// simulatedPodSpec returns the pod spec of a Job, CronJob or Pod, or nil for any other object.
+func simulatedPodSpec(o objects.Object) *corev1.PodSpec {
+	switch o := o.(type) {
+	case *batchv1.Job:
+		return &o.Spec.Template.Spec
+	case *batchv1.CronJob:
+		return &o.Spec.JobTemplate.Spec.Template.Spec
+	case *corev1.Pod:
+		return &o.Spec
+	}
+	return nil
+}
+
+// shown returns o as clients see it. The result shares memory with o, and must not be modified.
+func shown(o objects.Object) objects.Object {
+	if simulatedPodSpec(o) == nil {
+		return o
+	}
+	o = objects.WithKind(o, o.GetObjectKind().GroupVersionKind()) // a shallow copy
+	defaultPodSpec(simulatedPodSpec(o))
+	if p, ok := o.(*corev1.Pod); ok {
+		setDefault(&p.Spec.EnableServiceLinks, new(true))
+		if p.Spec.NodeName != "" { // otherwise a test has written the status
+			p.Status = *p.Status.DeepCopy()
+			addContainerIDs(p)
+		}
+	}
+	return o
+}
+
+// defaultPodSpec sets the defaults that the simulator leaves unset. It copies the lists of containers.
+func defaultPodSpec(s *corev1.PodSpec) {
+	setDefault(&s.DNSPolicy, corev1.DNSClusterFirst)
+	setDefault(&s.SchedulerName, corev1.DefaultSchedulerName)
+	setDefault(&s.SecurityContext, new(corev1.PodSecurityContext))
+	s.InitContainers, s.Containers = slices.Clone(s.InitContainers), slices.Clone(s.Containers)
+	for _, c := range pointersTo(s.InitContainers, s.Containers) {
+		setDefault(&c.TerminationMessagePath, corev1.TerminationMessagePathDefault)
+		setDefault(&c.TerminationMessagePolicy, corev1.TerminationMessageReadFile)
+	}
+}
+
+// addContainerIDs gives an ID to each run in the status of p. The runs are numbered as by
+// [pod.Pod.LogRun].
+func addContainerIDs(p *corev1.Pod) {
+	for _, s := range pointersTo(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
+		id := func(run int32) string {
+			return fmt.Sprintf("%s%x", containerIDPrefix, sha256.Sum256(fmt.Appendf(nil, "%s/%s/%d", p.UID, s.Name, run)))
+		}
+		started, last := s.State.Running != nil || s.State.Terminated != nil, s.LastTerminationState.Terminated
+		if started || last != nil {
+			setDefault(&s.ContainerID, id(s.RestartCount+1))
+		}
+		if s.State.Terminated != nil {
+			setDefault(&s.State.Terminated.ContainerID, s.ContainerID)
+		}
+		if last != nil && started {
+			setDefault(&last.ContainerID, id(s.RestartCount))
+		} else if last != nil {
+			setDefault(&last.ContainerID, s.ContainerID)
+		}
+	}
+}
+
+// unshown returns o, which replaces stored, without the fields that shown adds to stored.
+func unshown(o, stored objects.Object) objects.Object {
+	if simulatedPodSpec(o) == nil {
+		return o
+	}
+	o = objects.Copy(o)
+	s, old, full := simulatedPodSpec(o), simulatedPodSpec(stored), simulatedPodSpec(shown(stored))
+	restore(&s.DNSPolicy, old.DNSPolicy, full.DNSPolicy)
+	restore(&s.SchedulerName, old.SchedulerName, full.SchedulerName)
+	restore(&s.SecurityContext, old.SecurityContext.DeepCopy(), full.SecurityContext)
+	restore(&s.EnableServiceLinks, old.EnableServiceLinks, full.EnableServiceLinks)
+	containers, fullContainers := pointersTo(s.InitContainers, s.Containers), pointersTo(full.InitContainers, full.Containers)
+	for i, c := range pointersTo(old.InitContainers, old.Containers) {
+		if i < len(containers) && containers[i].Name == c.Name {
+			restore(&containers[i].TerminationMessagePath, c.TerminationMessagePath, fullContainers[i].TerminationMessagePath)
+			restore(&containers[i].TerminationMessagePolicy, c.TerminationMessagePolicy, fullContainers[i].TerminationMessagePolicy)
+		}
+	}
+	if p, ok := o.(*corev1.Pod); ok {
+		removeContainerIDs(p)
+	}
+	return o
+}
+
+// restore gives a field its stored value if the client has left the shown value unchanged.
+func restore[T any](field *T, stored, shown T) {
+	if equality.Semantic.DeepEqual(*field, shown) {
+		*field = stored
+	}
+}
+
+// removeContainerIDs undoes addContainerIDs. The kubelet would keep a stored ID for all later runs.
+func removeContainerIDs(p *corev1.Pod) {
+	for _, s := range pointersTo(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
+		none := new(corev1.ContainerStateTerminated)
+		for _, id := range []*string{&s.ContainerID, &cmp.Or(s.State.Terminated, none).ContainerID, &cmp.Or(s.LastTerminationState.Terminated, none).ContainerID} {
+			if strings.HasPrefix(*id, containerIDPrefix) {
+				*id = ""
+			}
+		}
+	}
+}
+
+// pointersTo returns a pointer to each element of the lists.
+func pointersTo[T any](lists ...[]T) (all []*T) {
+	for _, list := range lists {
+		for i := range list {
+			all = append(all, &list[i])
+		}
+	}
+	return all
+}
