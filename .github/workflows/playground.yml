@@ -20,6 +20,7 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: "1.26"
+      - run: .ci/js # builds the editor
       - run: go run ./examples/playground -o "$RUNNER_TEMP/site"
         env:
           GOFLAGS: -trimpath

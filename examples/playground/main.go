@@ -2,6 +2,8 @@
 // With -o DIR it writes the page as a static site instead. Run it in a checkout of jobsim:
 //
 //	go run ./examples/playground
+//
+// The page has a code editor if .ci/js has built one, which needs npm. Otherwise it has a plain text area.
 package main
 
 import (
@@ -24,6 +26,9 @@ import (
 
 //go:embed web
 var web embed.FS
+
+// builtEditor is the file in web that .ci/js writes. Git ignores it.
+const builtEditor = "editor.built.js"
 
 func main() {
 	log.SetFlags(0)
@@ -65,6 +70,12 @@ func build() (fstest.MapFS, error) {
 	for _, page := range pages {
 		data, err := fs.ReadFile(web, "web/"+page.Name())
 		add(page.Name(), data, err)
+	}
+	if editor, ok := site[builtEditor]; ok {
+		site["editor.js"] = editor
+		delete(site, builtEditor)
+	} else {
+		log.Print("The page has a plain text area. For line numbers and colors, run .ci/js first; it needs npm.")
 	}
 	root, rootErr := goTool("env", "GOROOT")
 	if rootErr != nil {

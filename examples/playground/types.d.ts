@@ -1,6 +1,19 @@
 // The JSON forms of cli.PreviewRequest and cli.PreviewReport.
 type Fields = Record<"manifest" | "do" | "seed" | "until", string>;
-type Output = Partial<Record<"error" | "notes" | "explanation" | "tables" | "timeline" | "odds", string>>;
+type Question = { width?: number; study?: string; case?: string };
+type Row = Record<"label" | "text" | "outcome" | "case", string>;
+type Texts = Record<"error" | "notes" | "outcome" | "explanation" | "tables" | "logs" | "timeline" | "summary" | "advice", string>;
+type Output = Partial<Texts & { line: number; complete: number; rows: Row[] }>;
+
+// An editor keeps the text area's value current, and fires its input event.
+type CreateEditor = (textarea: HTMLTextAreaElement) => {
+  /** Shows the text area's new value. */
+  reload(): void;
+  /** Marks the line of an error, or no line if the number is 0. */
+  mark(number: number, message: string): void;
+  /** Selects a line and takes the focus. */
+  select(number: number): void;
+};
 
 // Go comes from wasm_exec.js, and jobsim from wasm/main.go.
 declare class Go {

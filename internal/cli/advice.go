@@ -24,16 +24,18 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
+const setSuspend = "add --set suspend=false"
+
 // suspended returns an error if the named Job, or any Job if the name is empty, is suspended and no
-// step of a Cluster document could resume it.
-func suspended(in *load.Input, name string) error {
+// step of a Cluster document could resume it. fix tells the user how to resume the Job.
+func suspended(in *load.Input, name, fix string) error {
 	if len(in.Config(sim.Config{}).Steps) > 0 {
 		return nil
 	}
 	for _, o := range in.Objects {
 		j, ok := sweep.Single(o).(*job.Job)
 		if ok && j.Spec.Suspend != nil && *j.Spec.Suspend && (name == "" || name == o.GetObjectMeta().Name) {
-			return fmt.Errorf("job %s has spec.suspend: true, so it creates no pods; add --set suspend=false to see it run", firstrun.Name(o))
+			return fmt.Errorf("job %s has spec.suspend: true, so it creates no pods; %s to see it run", firstrun.Name(o), fix)
 		}
 	}
 	return nil
@@ -45,7 +47,7 @@ func checkChoice(in *load.Input, name string) error {
 	if _, err := jobNamed(in, name); err != nil {
 		return err
 	}
-	if err := suspended(in, name); err != nil {
+	if err := suspended(in, name, setSuspend); err != nil {
 		return &statusError{exitFailed, err}
 	}
 	chosen := load.Input{Workload: in.Workload, Objects: slices.DeleteFunc(slices.Clone(in.Objects), func(o jobsim.Object) bool {
@@ -166,7 +168,7 @@ func (in *input) checkAxes(got *load.Input, name string, axes []sweep.Axis, e *e
 		}
 		resumes = resumes || axis.Field == "suspend" || axis.Field == "spec.suspend"
 	}
-	if err := suspended(got, ""); err != nil && !resumes {
+	if err := suspended(got, "", e.either(setSuspend, "remove that line")); err != nil && !resumes {
 		e.warn(err.Error())
 	}
 	return nil
@@ -187,7 +189,7 @@ func (in *input) jobToBound(got *load.Input, name string) (*job.Job, error) {
 	if err != nil {
 		return nil, err
 	}
-	return j, suspended(&load.Input{Objects: got.Objects}, name)
+	return j, suspended(&load.Input{Objects: got.Objects}, name, setSuspend)
 }
 
 const hostnameLabel = "kubernetes.io/hostname"

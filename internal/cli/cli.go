@@ -43,6 +43,15 @@ type environment struct {
 	status           statusLine
 	warnings         int
 	failOnWarning    bool
+	page             bool // the output is for the playground, which has no flags
+}
+
+// either returns the words for the command line or for the playground.
+func (e *environment) either(commandLine, page string) string {
+	if e.page {
+		return page
+	}
+	return commandLine
 }
 
 // warn prints a warning on its own line. After a hundred warnings it only counts them.

@@ -79,7 +79,8 @@ func replayJob(s sweep.Scenario, slot *sim.Slot, end time.Time) *cronTrouble {
 func noteSuspendedCronJobs(in *load.Input, e *environment) {
 	for _, o := range in.Objects {
 		if cj, ok := o.(*cronjob.CronJob); ok && field.ValueOr(cj.Spec.Suspend, false) && len(in.Config(sim.Config{}).Steps) == 0 {
-			e.note(fmt.Sprintf("cronjob %s has spec.suspend: true, so it creates no Jobs; add --once to run one Job from it", cj.Name))
+			fix := e.either("add --once to run one Job from it", "remove that line to see it run")
+			e.note(fmt.Sprintf("cronjob %s has spec.suspend: true, so it creates no Jobs; %s", cj.Name, fix))
 		}
 	}
 }

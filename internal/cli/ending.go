@@ -42,17 +42,17 @@ func (s *simulation) whyStopped(err error) string {
 	at := legible.Duration(s.cluster.Elapsed())
 	bound, bounded := errors.AsType[*sim.BoundError](err)
 	idle, _ := errors.AsType[*sim.IdleError](err)
+	keepGoing := "(use " + s.env.either(untilFlag, untilField) + " to keep simulating)"
 	switch {
 	case idle != nil && s.cluster.Settled():
 		return ""
 	case errors.Is(err, errInterrupted):
 		return fmt.Sprintf("interrupted at %s of virtual time", at)
 	case idle != nil && len(idle.Retrying) > 0:
-		const format = "stopped at %s: %s would retry forever: the pods cannot succeed, no limit counts their failures, and no deadline ends them " +
-			"(use --until to keep simulating)%s"
-		return fmt.Sprintf(format, at, "job "+strings.Join(legible.Items(idle.Retrying, legible.MaxNames), ", "), s.stillGoing())
+		const format = "stopped at %s: %s would retry forever: the pods cannot succeed, no limit counts their failures, and no deadline ends them %s%s"
+		return fmt.Sprintf(format, at, "job "+strings.Join(legible.Items(idle.Retrying, legible.MaxNames), ", "), keepGoing, s.stillGoing())
 	case idle != nil && idle.Repeats:
-		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them (use --until to keep simulating)%s%s", at, s.stillGoing(), s.endlessFault(idle))
+		return fmt.Sprintf("stopped at %s: the same retries would repeat forever, and no deadline ends them %s%s%s", at, keepGoing, s.stillGoing(), s.endlessFault(idle))
 	case idle != nil:
 		return fmt.Sprintf("stopped at %s: nothing more will happen, so the run would wait forever%s", at, listed(idle.Going))
 	case bound == errPictureTooLarge:
@@ -66,8 +66,8 @@ func (s *simulation) whyStopped(err error) string {
 	case bounded:
 		return fmt.Sprintf("stopped at %s: the next event is later than the latest time that jobsim can simulate%s", at, listed(bound.Going))
 	case err == nil && s.cluster.Elapsed() < s.until && s.pilesUp():
-		const format = "stopped at %s: the Jobs of CronJob %s pile up, and the first %d are stuck (use --until to keep simulating)"
-		return fmt.Sprintf(format, at, s.cluster.CronJobs("")[0].Name, s.stuckPile())
+		const format = "stopped at %s: the Jobs of CronJob %s pile up, and the first %d are stuck %s"
+		return fmt.Sprintf(format, at, s.cluster.CronJobs("")[0].Name, s.stuckPile(), keepGoing)
 	case err == nil && s.untilAssumed:
 		return s.stuckAtHorizon()
 	case err == nil && !s.cluster.Settled():

@@ -30,7 +30,7 @@ func (s *simulation) assumeUntil() {
 	if due, ok := s.nextSlot(0); ok && due >= dayOfCronJobs && s.cluster.Totals().Jobs == 0 {
 		end = "its first Job, which is due in " + legible.TrimZeros(legible.Duration(due))
 	}
-	s.env.warn(fmt.Sprintf("a CronJob never ends, so the run stops after %s; set another time with --until", end))
+	s.env.warn(fmt.Sprintf("a CronJob never ends, so the run stops after %s; set another time with %s", end, s.env.either(untilFlag, untilField)))
 }
 
 // nextSlot returns the earliest scheduled time of any CronJob that is later than after. Both times

@@ -109,9 +109,9 @@ func (in *input) read(e *environment) (*load.Input, error) {
 		return nil, err
 	}
 	if in.do != "" {
-		run, err := workload.ParseRun(in.do)
+		run, err := parseDo(in.do)
 		if err != nil {
-			return nil, fmt.Errorf("--do: %s", strings.TrimPrefix(err.Error(), fmt.Sprintf("invalid run %q: ", in.do)))
+			return nil, fmt.Errorf("--do: %w", err)
 		}
 		got.Workload = &workload.Script{Rules: []workload.ScriptRule{{Run: run}}}
 		extendSum(got, in.do)
@@ -139,6 +139,15 @@ func (in *input) read(e *environment) (*load.Input, error) {
 		e.warn(line)
 	}
 	return got, nil
+}
+
+// parseDo parses the value of --do. Its error does not repeat the value.
+func parseDo(text string) (workload.Task, error) {
+	run, err := workload.ParseRun(text)
+	if err != nil {
+		return run, errors.New(strings.TrimPrefix(err.Error(), fmt.Sprintf("invalid run %q: ", text)))
+	}
+	return run, nil
 }
 
 // extendSum adds text to the checksum of the input, so that the shards of a sweep merge only if

@@ -54,7 +54,7 @@ func (e *environment) assume(list ...load.Assumption) {
 	}
 	if len(succeed) > 0 {
 		all := load.Assumption{Kind: load.AssumedSuccess, Subject: strings.Join(legible.Items(succeed, legible.MaxNames), ", ")}
-		e.warn(all.String() + " " + workloadFlags)
+		e.warn(all.String() + e.either(" "+workloadFlags, " or fill in "+doField))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -28,24 +29,48 @@ type PreviewRequest struct {
 	Until string `json:"until"`
 	// Width is the timeline's width in pixels.
 	Width int `json:"width"`
-	// Odds selects jobsim sweep instead of jobsim run.
-	Odds bool `json:"odds"`
+	// Study is "odds" for jobsim sweep, or empty for jobsim run. Case selects one row of the study.
+	Study string `json:"study"`
+	Case  string `json:"case"`
 }
 
 // PreviewReport holds the output of one command in parts, so that a page can arrange them.
 type PreviewReport struct {
-	// Error says why the input was rejected or why the run stopped early.
+	// Error says why the input was rejected or why the run stopped early. Line is its line in the manifest, or 0.
 	Error string `json:"error"`
+	Line  int    `json:"line"`
 	// Notes holds the assumptions and warnings, one on each line.
 	Notes string `json:"notes"`
-	// Explanation and Tables are plain text, and Timeline is an SVG image. They are empty if the
-	// input was rejected or the run was too large.
-	Explanation string `json:"explanation"`
-	Tables      string `json:"tables"`
-	Timeline    string `json:"timeline"`
-	// Odds is the output of the sweep.
-	Odds string `json:"odds"`
+
+	// These describe one run. Timeline is an SVG image. They are empty if the input was rejected or the run was too large.
+	Outcome     outcome `json:"outcome"`
+	Explanation string  `json:"explanation"`
+	Tables      string  `json:"tables"`
+	Logs        string  `json:"logs"`
+	Timeline    string  `json:"timeline"`
+
+	// These describe a study. Complete is the fraction of the seeds that completed.
+	Summary  string       `json:"summary"`
+	Complete *float64     `json:"complete,omitempty"`
+	Rows     []previewRow `json:"rows"`
+	Advice   string       `json:"advice"`
 }
+
+// An outcome selects the color of a result on the page.
+type outcome string
+
+const (
+	outcomeComplete   outcome = "complete"
+	outcomeFailed     outcome = "failed"
+	outcomeUnfinished outcome = "unfinished"
+)
+
+// These are the labels of the form's fields, as messages quote them.
+const (
+	doField    = `"What the containers do"`
+	seedField  = `"Random seed"`
+	untilField = `"Stop after"`
+)
 
 // These limits keep a preview within a few seconds and within the memory of a phone.
 const (
@@ -57,30 +82,33 @@ const (
 func Preview(ctx context.Context, r PreviewRequest) PreviewReport {
 	var report PreviewReport
 	var stdout, stderr strings.Builder
-	e := &environment{stdin: strings.NewReader(r.Manifest), stdout: &stickyWriter{to: &stdout}, stderr: textWriter{&stderr}, terminal: io.Discard}
+	e := &environment{stdin: strings.NewReader(r.Manifest), stdout: &stickyWriter{to: &stdout}, stderr: textWriter{&stderr}, terminal: io.Discard, page: true}
 	var err error
-	if r.Odds {
-		o := &sweepOptions{}
-		if err = r.configure(o, "--quiet"); err == nil {
-			err = o.run(ctx, e)
-		}
-		report.Odds = stdout.String()
+	if r.Study == "odds" {
+		err = r.odds(ctx, e, &stdout, &report)
 	} else {
 		err = r.run(ctx, e, &report)
-		report.Tables = strings.TrimSpace(stdout.String())
 	}
 	if report.Notes = stderr.String(); e.warnings > legible.MaxItems {
 		report.Notes += fmt.Sprintf("Warning: and %d more\n", e.warnings-legible.MaxItems)
 	}
 	if err != nil && err.Error() != "" { // a failed Job is an exit status without a message
-		report.Error = formatError(r.withLines(err))
+		report.Error = strings.TrimPrefix(formatError(r.withLines(err)), "error: ")
 	}
-	report.Error, report.Notes = stdinLine.ReplaceAllString(report.Error, "${1}line $2:"), stdinLine.ReplaceAllString(report.Notes, "${1}line $2:")
+	if first := stdinLine.FindStringSubmatch(report.Error); first != nil {
+		report.Line, _ = strconv.Atoi(first[2])
+	}
+	for _, text := range []*string{&report.Error, &report.Notes} {
+		*text = stdinOther.ReplaceAllString(stdinLine.ReplaceAllString(*text, "${1}line $2"), "$1")
+	}
 	return report
 }
 
-// stdinLine matches the file name and line number at the start of a message about standard input.
-var stdinLine = regexp.MustCompile(`(?m)^(\w+: )?(?:STDIN|-):(\d+):`)
+// The page has no standard input. stdinLine matches a line of it in a message, and stdinOther matches the other mentions.
+var (
+	stdinLine  = regexp.MustCompile(`(?m)(^|[ (])(?:STDIN|-):(\d+)`)
+	stdinOther = regexp.MustCompile(`(?m)(^| )(?:STDIN|-): | \| jobsim run -f -`)
+)
 
 // withLines adds line numbers to validation errors. Like kubectl, jobsim omits them for standard
 // input, so withLines validates the manifest again as a named file.
@@ -101,21 +129,28 @@ func (r PreviewRequest) withLines(err error) error {
 func (r PreviewRequest) configure(o manifestCommand, flags ...string) error {
 	cmd := &cobra.Command{}
 	o.define(cmd)
-	for _, flag := range [][2]string{{"--do", r.Do}, {"--seed", r.Seed}, {"--until", r.Until}} {
-		if value := strings.TrimSpace(flag[1]); value != "" {
-			flags = append(flags, flag[0], value)
+	if err := cmd.ParseFlags(append(flags, "--warnings", warnOfAll)); err != nil {
+		return err
+	}
+	if do := strings.TrimSpace(r.Do); do != "" {
+		if _, err := parseDo(do); err != nil {
+			return fmt.Errorf("%s: %w", doField, err)
 		}
 	}
-	if err := cmd.ParseFlags(flags); err != nil {
-		return err
+	for _, field := range []struct{ flag, label, value, want string }{
+		{"do", doField, r.Do, ""}, {"seed", seedField, r.Seed, "a whole number, such as 7"}, {"until", untilField, r.Until, "a length of time, such as 90s or 2h"},
+	} {
+		if value := strings.TrimSpace(field.value); value != "" && cmd.Flags().Set(field.flag, value) != nil {
+			return fmt.Errorf("%s must be %s", field.label, field.want)
+		}
 	}
 	return o.take(cmd, []string{"-"})
 }
 
-// run simulates one seed. It prints the tables, and stores the explanation and the timeline in report.
-func (r PreviewRequest) run(ctx context.Context, e *environment, report *PreviewReport) error {
+// run simulates one seed, and describes the run in report.
+func (r PreviewRequest) run(ctx context.Context, e *environment, report *PreviewReport, flags ...string) error {
 	o := &options{}
-	if err := r.configure(o); err != nil {
+	if err := r.configure(o, flags...); err != nil {
 		return err
 	}
 	o.timeline, o.maxSteps, o.maxBytes, o.show = "-", previewSteps, previewBytes, []string{"jobs", "pods"}
@@ -125,8 +160,8 @@ func (r PreviewRequest) run(ctx context.Context, e *environment, report *Preview
 	}
 	stopped := s.runToEnd()
 	if bound, ok := errors.AsType[*sim.BoundError](stopped); ok && (bound.Kind == sim.StepBound || bound.Kind == sim.ByteBound) {
-		return fmt.Errorf("stopped at %s%s: this run is too large for the page; use fewer pods or an earlier --until, or use the jobsim program",
-			legible.Duration(s.cluster.Elapsed()), s.podsSoFar())
+		return fmt.Errorf("stopped at %s%s: this run is too large for the page; use fewer pods or an earlier %s, or install jobsim",
+			legible.Duration(s.cluster.Elapsed()), s.podsSoFar(), untilField)
 	}
 	s.cutShort = !s.cluster.Settled() && !isIdle(stopped)
 	end := s.ending(stopped)
@@ -136,10 +171,23 @@ func (r PreviewRequest) run(ctx context.Context, e *environment, report *Preview
 	if s.hasCronJob() {
 		o.show = []string{"cronjobs", "jobs", "pods"}
 	}
-	var image strings.Builder
-	if err := errors.Join(s.printEnd(), s.recorder.Picture().WriteSVG(&image, timeline.SVGOptions{Width: r.Width})); err != nil {
+	var tables, logs, image strings.Builder
+	s.stdout = &tables
+	err = s.printEnd()
+	s.stdout = &logs
+	if err := errors.Join(err, s.printLogs(), s.recorder.Picture().WriteSVG(&image, timeline.SVGOptions{Width: r.Width})); err != nil {
 		return err
 	}
 	report.Explanation, report.Timeline = s.cluster.Explain(), image.String()
+	report.Tables, report.Logs = strings.TrimSpace(tables.String()), strings.TrimSpace(logs.String())
+	switch totals := s.cluster.Totals(); {
+	case totals.Failed > 0:
+		report.Outcome = outcomeFailed
+	case s.hasCronJob(): // it never ends
+	case !s.cluster.Settled():
+		report.Outcome = outcomeUnfinished
+	case totals.Complete > 0:
+		report.Outcome = outcomeComplete
+	}
 	return end
 }

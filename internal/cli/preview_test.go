@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/dev/slow"
 )
@@ -27,9 +29,48 @@ func TestPreview(t *testing.T) {
 	assert.Contains(t, report.Tables, "$ kubectl get pods")
 	assert.Contains(t, report.Timeline, "<svg")
 
-	report = Preview(t.Context(), PreviewRequest{Manifest: previewJob, Odds: true})
-	assert.Contains(t, report.Odds, "100%")
-	assert.Contains(t, report.Notes, "container main of job pi")
+	assert.Equal(t, outcomeFailed, report.Outcome)
+	assert.Empty(t, report.Logs)
+
+	report = Preview(t.Context(), PreviewRequest{Manifest: previewJob, Do: `succeed saying "done"`})
+	assert.Equal(t, outcomeComplete, report.Outcome)
+	assert.Regexp(t, `^\$ kubectl logs pi-\w+\ndone$`, report.Logs)
+}
+
+func TestPreviewOdds(t *testing.T) {
+	request := PreviewRequest{Manifest: previewJob, Do: "50% fail after 5s", Study: "odds"}
+	report := Preview(t.Context(), request)
+	assert.Regexp(t, `^7\d\d of 1000 runs completed.\nThe exact odds are 75%. 2\d\d failed with BackoffLimitExceeded.`, report.Summary)
+	require.NotEmpty(t, report.Rows)
+	assert.Equal(t, "BackoffLimitExceeded after 21s", report.Rows[0].Text)
+	request.Case = report.Rows[0].Case
+	assert.Contains(t, Preview(t.Context(), request).Explanation, "failed after 21s: BackoffLimitExceeded")
+}
+
+func TestPreviewHasNoTextOfTheCommandLine(t *testing.T) {
+	with := func(line string) string { return strings.Replace(previewJob, "backoffLimit: 1", line, 1) }
+	cronJob := contentOf(t, "../../examples/manifests/cron-backup.yaml")
+	for want, request := range map[string]PreviewRequest{
+		"or fill in " + doField:     {Manifest: previewJob},
+		doField + ": ":              {Manifest: previewJob, Do: "explode"},
+		doField + ": no container":  {Manifest: previewJob, Do: "succeed, fail"},
+		seedField + " must be":      {Manifest: previewJob, Seed: "-1"},
+		untilField + " must be":     {Manifest: previewJob, Until: "soon"},
+		"time with " + untilField:   {Manifest: cronJob},
+		untilField + " to keep":     {Manifest: with("podFailurePolicy: {rules: [{action: Ignore, onExitCodes: {operator: In, values: [1]}}]}"), Do: "fail"},
+		"no pods; remove that line": {Manifest: with("suspend: true")},
+		"no Jobs; remove that line": {Manifest: strings.Replace(cronJob, "  schedule:", "  suspend: true\n  schedule:", 1)},
+		"more lines":                {Manifest: with("completions: 50")},
+		"helm template CHART":       {Manifest: with("backoffLimit: {{ .Values.limit }}")},
+		"line 11: ":                 {Manifest: previewJob + "---\n" + strings.Replace(previewJob, "batch/v1", "batch/v9", 1)},
+		"no objects":                {},
+		"pi":                        {Manifest: previewJob + "---\n" + previewJob},
+	} {
+		r := Preview(t.Context(), request)
+		text := r.Error + r.Notes + r.Explanation + r.Tables
+		assert.Contains(t, text, want)
+		assert.NotRegexp(t, `--[a-z]|STDIN|jobsim (run|help)|error: |(^| )-:`, text)
+	}
 }
 
 func TestPreviewErrorsNameTheirLine(t *testing.T) {
@@ -40,7 +81,9 @@ func TestPreviewErrorsNameTheirLine(t *testing.T) {
 		previewJob + "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: explode}]\n": "line 13: ",
 		previewJob + "---\napiVersion: jobsim.dev/v1alpha1\nkind: Cluster\nnodez: []\n":                "line 13: ",
 	} {
-		assert.Regexp(t, "^error: "+want, Preview(t.Context(), PreviewRequest{Manifest: manifest}).Error)
+		report := Preview(t.Context(), PreviewRequest{Manifest: manifest})
+		assert.Regexp(t, "^"+want, report.Error)
+		assert.Contains(t, want, fmt.Sprintf("line %d:", report.Line))
 	}
 }
 

@@ -217,7 +217,7 @@ func (o *options) begin(ctx context.Context, e *environment) (*simulation, error
 		return nil, err
 	}
 	warnOfNodes(in, e)
-	if err := suspended(in, ""); err != nil {
+	if err := suspended(in, "", e.either(setSuspend, "remove that line")); err != nil {
 		e.note(err.Error())
 	}
 	if o.once {

@@ -144,8 +144,8 @@ func try(e *environment, run *load.Run, origins []manifest.Origin, seed uint64) 
 		return nil
 	}
 	if bound, ok := errors.AsType[*sim.BoundError](c.Run()); ok && bound.Kind == sim.StepBound {
-		e.warn(fmt.Sprintf("runs may be slow: the first run is unfinished after %d steps (%s of virtual time, %s); use --until to limit each run",
-			trialSteps, bound.At.Round(time.Second), legible.Count(c.Totals().Pods, "pod")))
+		e.warn(fmt.Sprintf("runs may be slow: the first run is unfinished after %d steps (%s of virtual time, %s); use %s to limit each run",
+			trialSteps, bound.At.Round(time.Second), legible.Count(c.Totals().Pods, "pod"), e.either(untilFlag, untilField)))
 	}
 	return nil // the sweep itself reports any other error
 }

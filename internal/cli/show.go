@@ -104,9 +104,9 @@ func (s *simulation) warnOfUnused() {
 		case s.do == "":
 			s.env.warn("part of the workload was not used: " + line)
 		case strings.HasPrefix(step, "("): // the whole rule is unused
-			s.env.warn("--do was not used: no container started")
+			s.env.warn(s.env.either("--do", doField) + " was not used: no container started")
 		default:
-			s.env.warn("--do: no container reached " + step)
+			s.env.warn(s.env.either("--do", doField) + ": no container reached " + step)
 		}
 	}
 }
@@ -164,7 +164,7 @@ func (s *simulation) printLogs() error {
 			}
 		}
 	}
-	if all.Len() == 0 {
+	if all.Len() == 0 && !s.env.page {
 		all.WriteString("\n# No container has written a log\n")
 	}
 	s.print(s.shorten(all.String()))
@@ -284,6 +284,6 @@ func (s *simulation) shorten(text string) string {
 		return text
 	}
 	return strings.Join(lines[:listFirst], "") +
-		fmt.Sprintf("… %d more lines; --all prints them\n", len(lines)-listFirst-listLast) +
+		fmt.Sprintf("… %d more lines%s\n", len(lines)-listFirst-listLast, s.env.either("; --all prints them", "")) +
 		strings.Join(lines[len(lines)-listLast:], "") + "\n"
 }

@@ -21,7 +21,7 @@ func main() {
 		} else {
 			report = cli.Preview(context.Background(), request)
 		}
-		text, _ := json.Marshal(report) // a report holds only strings
+		text, _ := json.Marshal(report) // a report always has a JSON form
 		return string(text)
 	}))
 	select {}

@@ -20,7 +20,7 @@ ${spec.map((line) => `  ${line}\n`).join("")}  template:
         image: busybox
 ${container.map((line) => `        ${line}\n`).join("")}`;
 
-/** @type {(Partial<Fields> & {id: string, title: string, hint: string})[]} */
+/** @type {(Partial<Fields> & {id: string, title: string, hint: string, view?: string})[]} */
 export const examples = [
   {
     id: "never",
@@ -60,7 +60,7 @@ export const examples = [
   {
     id: "flaky",
     title: "A flaky Job",
-    hint: "Try other seeds, then show the odds and find the backoffLimit that completes 99% of runs.",
+    hint: "Try other seeds, then open Odds and find the backoffLimit that completes 99% of runs.",
     manifest: job("flaky", "Never", ["completions: 5", "backoffLimit: 2"]),
     do: "30% fail after 20s else succeed after 20s",
     seed: "1",
@@ -100,5 +100,12 @@ spec:
 `,
     do: "succeed after 8m",
     until: "42m",
+  },
+  {
+    id: "logs",
+    title: "Logs and exit codes",
+    hint: "jobsim follows simple shell commands: change exit 3 to exit 0, or echo something else.",
+    manifest: job("sync", "Never", ["backoffLimit: 1"], ["command:", "- sh", "- -c", "- |", "  echo connecting", "  sleep 20", "  echo no answer", "  exit 3"]),
+    view: "logs",
   },
 ];

@@ -1,151 +1,167 @@
-// This module connects the form, the address and the result.
-import { examples } from "./examples.js";
+// This module runs the form's input and shows the result in the selected view.
+import { element, setImage, setText } from "./dom.js";
+import { editor, fields, inputs, load, save } from "./form.js";
 import { simulate } from "./simulator.js";
 
-/**
- * Returns the element with an ID, and checks its type.
- * @template {HTMLElement} T
- * @param {string} id
- * @param {new () => T} type
- */
-function element(id, type) {
-  const found = document.getElementById(id);
-  if (!(found instanceof type)) throw new Error(`#${id} is not a ${type.name}`);
-  return found;
-}
-
-const names = /** @type {const} */ (["manifest", "do", "seed", "until"]);
-const inputs = {
-  manifest: element("manifest", HTMLTextAreaElement),
-  do: element("do", HTMLInputElement),
-  seed: element("seed", HTMLInputElement),
-  until: element("until", HTMLInputElement),
-};
-const menu = element("example", HTMLSelectElement);
 const output = element("output", HTMLElement);
 const status = element("status", HTMLElement);
-const timeline = element("timeline", HTMLImageElement);
-const lineButton = element("line", HTMLButtonElement);
+const rows = element("rows", HTMLElement);
+const casePanel = element("case", HTMLElement);
+const buttons = [...element("views", HTMLElement).querySelectorAll("button")];
 
-/** The latest result of a single run. @type {Output | undefined} */
-let result;
-/** The timer that delays a run while the user types. */
-let typing = 0;
-/** The width for which the timeline was drawn. */
+/** The views that need many runs, with their status lines. @type {Record<string, string>} */
+const studies = { odds: "Running 1,000 seeds…", whatif: "Trying every failure at every moment…" };
+
+let view = "timeline";
+/** The open row of the study. @type {Row | undefined} */
+let opened;
+/** The reports for the current input, by request. @type {Map<string, Output>} */
+const reports = new Map();
+/** Counts the calls of update, so that an earlier call can give way. */
+let updates = 0;
+/** The timer that delays a run while the user types or resizes the window. */
+let delay = 0;
+/** The width for which timelines are drawn. */
 let width = 0;
 
-/** @returns {Fields} */
-function fields() {
-  return { manifest: inputs.manifest.value, do: inputs.do.value, seed: inputs.seed.value, until: inputs.until.value };
+/**
+ * Returns the report for the form's input, or undefined if a later update has begun.
+ * @param {Question} question
+ * @param {string} progress the status line
+ */
+async function ask(question, progress) {
+  const [request, update] = [{ ...fields(), ...question }, updates];
+  const key = JSON.stringify(request);
+  if (reports.has(key)) return reports.get(key);
+  if (updates > 1 || question.study) status.textContent = progress; // the first run waits for the simulator to load
+  const report = await simulate(request);
+  if (report) reports.set(key, report);
+  return update === updates ? report : undefined;
 }
 
-function example() {
-  return examples.find(({ id }) => id === menu.value);
+/** Brings the page up to date with the form, the view and the open row. */
+async function update() {
+  clearTimeout(delay);
+  updates++;
+  output.ariaBusy = "true";
+  for (const button of buttons) button.ariaPressed = String(button.value === view);
+  width = element("outcome", HTMLElement).clientWidth;
+  const single = await ask({ width }, "Simulating…");
+  if (!single) return;
+  showRun(single);
+  const progress = studies[view];
+  if (progress && single.timeline) {
+    const study = await ask({ study: view }, progress);
+    if (!study) return;
+    showStudy(study, single);
+    if (opened) {
+      const replay = await ask({ study: view, case: opened.case, width }, "Simulating…");
+      if (!replay) return;
+      setText("case-explanation", replay.explanation || replay.error);
+      setImage("case-timeline", replay.timeline);
+    }
+    casePanel.hidden = !opened;
+  }
+  output.ariaBusy = "false";
+  status.textContent = "";
 }
 
-/** Fills in the form from the address. The address names an example, and the fields that differ from it. */
-function load() {
-  const link = new URLSearchParams(location.hash.slice(1));
-  const chosen = examples.find(({ id }) => id === link.get("example")) ?? (link.has("manifest") ? undefined : examples[0]);
-  menu.value = chosen?.id ?? "";
-  element("hint", HTMLElement).textContent = chosen?.hint ?? "";
-  for (const name of names) inputs[name].value = link.get(name) ?? chosen?.[name] ?? "";
+/** @param {Output} report */
+function showRun(report) {
+  for (const name of /** @type {const} */ (["error", "explanation", "notes", "tables"])) setText(name, report[name]);
+  setText("logs", report.logs || 'No container wrote a log. To add one, try: fail saying "no answer"');
+  setImage("timeline", report.timeline);
+  element("explanation", HTMLElement).className = `card prose ${report.outcome}`;
+  element("details", HTMLElement).hidden = !report.timeline;
+  for (const panel of output.querySelectorAll("[data-view]")) {
+    panel.toggleAttribute("hidden", !panel.getAttribute("data-view")?.includes(view));
+  }
+  const number = report.line ?? 0;
+  const line = inputs.manifest.value.split("\n")[number - 1];
+  editor.mark(number, report.error ?? "");
+  setText("line", line && `Go to line ${number}: ${line.trim()}`);
+  element("line", HTMLElement).onclick = () => editor.select(number);
+}
+
+/** The study that is on the page. @type {Output | undefined} */
+let shown;
+
+/**
+ * @param {Output} study
+ * @param {Output} [single] the single run, whose notes stay
+ */
+function showStudy(study, single) {
+  if (single) setText("notes", [...new Set(`${single.notes}${study.notes ?? ""}`.split("\n"))].filter(Boolean).join("\n"));
+  if (study === shown) return; // keep the open row and the focus
+  [shown, opened, casePanel.hidden] = [study, undefined, true];
+  setText("summary", study.error || study.summary);
+  setText("advice", study.advice);
+  Object.assign(element("share-complete", HTMLMeterElement), { value: study.complete ?? 0, hidden: study.complete === undefined });
+  rows.after(casePanel);
+  rows.replaceChildren(...(study.rows ?? []).map(rowButton));
+}
+
+/**
+ * Returns a button that opens and closes the explanation and timeline of a row.
+ * @param {Row} row
+ */
+function rowButton(row) {
+  const button = Object.assign(document.createElement("button"), { className: row.outcome, ariaExpanded: "false", disabled: !row.case });
+  for (const textContent of [row.label, row.text]) button.append(Object.assign(document.createElement("span"), { textContent }));
+  button.onclick = () => {
+    opened = opened === row ? undefined : row;
+    for (const other of rows.querySelectorAll("button")) other.ariaExpanded = String(other === button && opened === row);
+    casePanel.hidden = true;
+    button.after(casePanel);
+    update();
+  };
+  return button;
+}
+
+/** Updates the page once the user pauses. */
+function updateSoon() {
+  updates++;
+  output.ariaBusy = "true";
+  clearTimeout(delay);
+  delay = setTimeout(() => {
+    save(view);
+    update();
+  }, 200);
+}
+
+function open() {
+  const named = load();
+  view = buttons.find(({ value }) => value === named)?.value ?? "timeline";
+  showStudy({});
   update();
 }
 
-function save() {
-  const chosen = example();
-  const link = new URLSearchParams(chosen && { example: chosen.id });
-  for (const name of names) {
-    if (inputs[name].value !== (chosen && (chosen[name] ?? ""))) link.set(name, inputs[name].value);
-  }
-  history.replaceState(null, "", `#${link}`);
-}
-
-/**
- * Runs a request and shows a status line until it ends.
- * @param {boolean} odds
- */
-async function run(odds) {
-  output.ariaBusy = "true";
-  status.textContent ||= odds ? "Running 1,000 seeds…" : "Simulating…";
-  width = output.clientWidth;
-  const report = await simulate({ ...fields(), width: width - 16, odds }); // leave room for a scroll bar
-  if (report) {
-    output.ariaBusy = "false";
-    status.textContent = "";
-  }
-  return report;
-}
-
-async function update() {
-  clearTimeout(typing);
-  result = undefined;
-  const report = await run(false);
-  if (report) show((result = report));
-}
-
-async function sweep() {
-  if (!result) await update();
-  const single = result;
-  const report = single?.timeline && (await run(true));
-  if (!report || result !== single) return;
-  const notes = new Set(`${single.notes}${report.notes ?? ""}`.split("\n").filter(Boolean));
-  show({ ...single, odds: report.odds, error: report.error || single.error, notes: [...notes].join("\n") });
-  element("odds", HTMLElement).scrollIntoView({ block: "nearest" });
-}
-
-/**
- * Displays a report. Its strings become text or an image, never markup.
- * @param {Output} report
- */
-function show(report) {
-  for (const name of /** @type {const} */ (["error", "explanation", "notes", "odds", "tables"])) {
-    const pre = element(name, HTMLPreElement);
-    pre.textContent = report[name]?.trimEnd() ?? "";
-    pre.hidden = !report[name];
-  }
-  timeline.hidden = !report.timeline;
-  if (report.timeline) timeline.src = `data:image/svg+xml,${encodeURIComponent(report.timeline)}`;
-  showLine(Number(/^error: line (\d+)/.exec(report.error ?? "")?.[1]));
-}
-
-/**
- * Offers a button that selects a line of the manifest, or hides the button if there is no such line.
- * @param {number} number
- */
-function showLine(number) {
-  const lines = inputs.manifest.value.split("\n");
-  const line = lines[number - 1];
-  lineButton.hidden = line === undefined;
-  lineButton.textContent = `Go to line ${number}: ${line?.trim()}`;
-  lineButton.onclick = () => {
-    const start = lines.slice(0, number - 1).reduce((sum, { length }) => sum + length + 1, 0);
-    inputs.manifest.focus();
-    inputs.manifest.setSelectionRange(start, start + (line?.length ?? 0));
-    inputs.manifest.scrollTop = (inputs.manifest.scrollHeight * (number - 3)) / lines.length;
-  };
-}
-
-for (const { id, title } of examples) menu.add(new Option(title, id));
-menu.onchange = () => (location.hash = `example=${menu.value}`); // Back returns to the edited manifest
 for (const input of Object.values(inputs)) {
   input.oninput = () => {
-    result = undefined;
-    output.ariaBusy = "true";
-    clearTimeout(typing);
-    typing = setTimeout(() => {
-      save();
-      update();
-    }, 200);
+    reports.clear();
+    updateSoon();
   };
 }
-element("sweep", HTMLButtonElement).onclick = () => {
-  save();
-  sweep();
+for (const button of buttons) {
+  button.onclick = () => {
+    if (view !== button.value) showStudy({});
+    save((view = button.value));
+    update();
+  };
+}
+const share = element("share", HTMLButtonElement);
+share.onclick = async () => {
+  save(view);
+  try {
+    await navigator.clipboard.writeText(location.href);
+    share.textContent = "Link copied";
+    setTimeout(() => (share.textContent = "Share"), 2000);
+  } catch {
+    prompt("Copy this link:", location.href); // the browser does not allow the page to use the clipboard
+  }
 };
-onhashchange = load;
+onhashchange = open;
 onresize = () => {
-  if (Math.abs(output.clientWidth - width) > 40) update();
+  if (Math.abs(element("outcome", HTMLElement).clientWidth - width) > 20) updateSoon();
 };
-load();
+open();

@@ -15,7 +15,7 @@ let abort;
 
 /**
  * Simulates a request. If a later request replaces it, the result is undefined.
- * @param {Fields & {width: number, odds: boolean}} request
+ * @param {Fields & Question} request
  * @returns {Promise<Output | undefined>}
  */
 export async function simulate(request) {

@@ -55,6 +55,13 @@ func (p playground) open(link string) {
 	p.wait()
 }
 
+// follow changes the fragment of the address. It is faster than open.
+func (p playground) follow(fragment string) {
+	p.Helper()
+	p.do(chromedp.Evaluate(fmt.Sprintf("location.hash = %q", fragment), nil))
+	p.wait()
+}
+
 // replace selects the first occurrence of old in a field, and types new over it.
 func (p playground) replace(field, old, new string) {
 	p.Helper()
@@ -64,6 +71,12 @@ func (p playground) replace(field, old, new string) {
 	press(p.T, p.tab, new)
 }
 
+func (p playground) click(selector string) {
+	p.Helper()
+	p.do(chromedp.Click(selector, chromedp.ByQuery))
+	p.wait()
+}
+
 func (p playground) value(id string) string {
 	return get[string](p.T, p.tab, `document.getElementById("`+id+`").value`)
 }
@@ -71,6 +84,11 @@ func (p playground) value(id string) string {
 // text returns the text of an element, or "" if the element is not visible.
 func (p playground) text(id string) string {
 	return get[string](p.T, p.tab, `(e => e.checkVisibility() ? e.textContent : "")(document.getElementById("`+id+`"))`)
+}
+
+// tables returns kubectl's tables, even if another view is selected.
+func (p playground) tables() string {
+	return get[string](p.T, p.tab, `document.getElementById("tables").textContent`)
 }
 
 // jobsim runs the program with the input that the page shows.
@@ -89,7 +107,7 @@ func (p playground) jobsim(args ...string) (stdout, stderr string) {
 	return out.String(), errOut.String()
 }
 
-// agrees checks that the page shows the program's explanation, tables and warnings.
+// agrees checks that the page shows the program's explanation and tables, and no text of the command line.
 func (p playground) agrees() {
 	p.Helper()
 	p.wait()
@@ -97,12 +115,11 @@ func (p playground) agrees() {
 	_, explanation, _ := strings.Cut(stdout, ")\n\n") // after "# 1m later (seed 0)"
 	require.NotEmpty(p, explanation, stderr)
 	assert.Equal(p, strings.TrimSpace(explanation), p.text("explanation"))
-	warnings, _, _ := strings.Cut(stderr, "error: stopped at") // reaching --until is no error on the page
-	assert.Equal(p, strings.TrimSpace(warnings), p.text("notes"))
+	assert.NotRegexp(p, `--[a-z]|STDIN`, get[string](p.T, p.tab, "document.body.innerText"))
 	assert.Empty(p, p.text("error"))
 	stdout, _ = p.jobsim("run", "--show", "jobs,pods")
 	_, tables, _ := strings.Cut(stdout, "$ kubectl get jobs")
-	assert.Contains(p, p.text("tables"), "$ kubectl get jobs"+strings.TrimRight(tables, "\n"))
+	assert.Contains(p, p.tables(), "$ kubectl get jobs"+strings.TrimRight(tables, "\n"))
 	assert.Positive(p, get[int](p.T, p.tab, `document.getElementById("timeline").naturalWidth`))
 }
 
@@ -111,9 +128,14 @@ func TestPlayground(t *testing.T) {
 	dir, program := t.TempDir(), filepath.Join(t.TempDir(), "jobsim")
 	goCommand(t, "run", "./examples/playground", "-o", filepath.Join(dir, "site"))
 	goCommand(t, "build", "-o", program, "./examples/jobsim")
-	server := httptest.NewServer(http.FileServer(http.Dir(dir)))
+	// GitHub Pages also serves the site below a path. Below /plain/ it is as if the editor had not been built.
+	mux, site := http.NewServeMux(), http.FileServer(http.Dir(filepath.Join(dir, "site")))
+	mux.Handle("/site/", http.StripPrefix("/site", site))
+	mux.Handle("/plain/", http.StripPrefix("/plain", site))
+	mux.Handle("/plain/editor.js", http.StripPrefix("/plain", http.FileServer(http.Dir("../../../examples/playground/web"))))
+	server := httptest.NewServer(mux)
 	defer server.Close()
-	address := server.URL + "/site/" // GitHub Pages also serves it below a path
+	built, plain := server.URL+"/site/", server.URL+"/plain/"
 
 	tab, complaints := openURL(t, "about:blank", "body")
 	var mu sync.Mutex
@@ -126,17 +148,18 @@ func TestPlayground(t *testing.T) {
 		}
 	})
 	for _, test := range []struct {
-		name string
-		run  func(playground)
+		name, address, link string
+		run                 func(playground)
 	}{
-		{"edit and share", testEditAndShare}, {"examples", testExamples}, {"assumptions", testAssumptions},
-		{"invalid input", testInvalidInput}, {"huge Job", testHugeJob}, {"odds", testOdds},
-		{"markup", testMarkup}, {"released links", testReleasedLinks}, {"themes and widths", testThemesAndWidths},
+		{"edit and share", plain, "", testEditAndShare}, {"examples", plain, "", testExamples}, {"assumptions", plain, "", testAssumptions},
+		{"invalid input", plain, "", testInvalidInput}, {"huge Job", plain, "", testHugeJob}, {"odds", plain, "#example=flaky", testOdds},
+		{"markup", built, "", testMarkup}, {"released links", built, "", testReleasedLinks}, {"editor", built, "", testEditor},
+		{"themes and widths", built, "", testThemesAndWidths},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			p := playground{t, tab, address, program}
+			p := playground{t, tab, test.address, program}
 			start := time.Now()
-			p.open(address)
+			p.open(test.address + test.link)
 			t.Logf("first result after %s", time.Since(start).Round(time.Millisecond))
 			test.run(p)
 		})
@@ -144,9 +167,9 @@ func TestPlayground(t *testing.T) {
 	assert.Empty(t, complaints())
 	mu.Lock()
 	defer mu.Unlock()
-	assert.Contains(t, requests, address+"jobsim.wasm.gzip")
+	assert.Contains(t, requests, built+"jobsim.wasm.gzip")
 	for _, request := range requests {
-		assert.True(t, strings.HasPrefix(request, address) || strings.HasPrefix(request, "data:"), request)
+		assert.True(t, strings.HasPrefix(request, built) || strings.HasPrefix(request, plain) || strings.HasPrefix(request, "data:"), request)
 	}
 
 	files, err := os.ReadDir(filepath.Join(dir, "site"))
@@ -158,7 +181,7 @@ func TestPlayground(t *testing.T) {
 		size += info.Size()
 	}
 	t.Logf("the site has %d bytes", size)
-	assert.LessOrEqual(t, size, int64(6_500_000))
+	assert.LessOrEqual(t, size, int64(7_500_000))
 }
 
 func testEditAndShare(p playground) {
@@ -172,10 +195,20 @@ func testEditAndShare(p playground) {
 	assert.Contains(p, p.text("explanation"), "Job report failed")
 	assert.NotEqual(p, before, get[string](p.T, p.tab, picture))
 
-	manifest, tables := p.value("manifest"), p.text("tables")
-	p.open(get[string](p.T, p.tab, "location.href"))
+	manifest, tables := p.value("manifest"), p.tables()
+	p.click(`[value="tables"]`)
+	p.do(chromedp.Evaluate(`navigator.clipboard.writeText = async (text) => { window.copied = text }`, nil))
+	p.click("#share")
+	assert.Equal(p, "Link copied", p.text("share"))
+	p.open(get[string](p.T, p.tab, "copied"))
 	assert.Equal(p, manifest, p.value("manifest"))
-	assert.Equal(p, tables, p.text("tables"))
+	assert.Equal(p, tables, p.text("tables"), "the link keeps the view")
+
+	assert.NotEmpty(p, p.text("hint"))
+	p.replace("manifest", "report", "mine")
+	p.wait()
+	assert.Empty(p, p.text("hint"))
+	assert.Empty(p, p.value("example"))
 }
 
 // testExamples goes through the menu with the keyboard, and follows the advice of each example.
@@ -189,6 +222,7 @@ func testExamples(p playground) {
 		{"Job flaky failed", "manifest", "Limit: 2", "Limit: 9", "completed"},
 		{"Insufficient cpu", "manifest", "cpu: 8", "cpu: 1", "completed"},
 		{"Forbid", "manifest", "Forbid", "Replace", "Replace"},
+		{"Job sync failed", "manifest", "exit 3", "exit 0", "completed"},
 	} {
 		if i > 0 {
 			p.do(chromedp.Focus("#example", chromedp.ByQuery))
@@ -201,7 +235,9 @@ func testExamples(p playground) {
 		p.replace(c.field, c.old, c.new)
 		p.agrees()
 		assert.Contains(p, p.text("explanation"), c.after)
+		assert.NotEmpty(p, p.text("hint"), "following the hint keeps it")
 	}
+	assert.Contains(p, p.text("logs"), "connecting\nno answer")
 }
 
 func testAssumptions(p playground) {
@@ -214,7 +250,7 @@ func testAssumptions(p playground) {
 	p.agrees()
 	assert.Contains(p, p.text("notes"), "following the command")
 
-	p.open(p.address + "#example=forbid&until=")
+	p.follow("#example=forbid&until=")
 	p.replace("manifest", "concurrencyPolicy: Forbid", "timeZone: Asia/Kolkata")
 	p.agrees()
 	assert.Contains(p, p.text("notes"), "stops after 24h")
@@ -228,17 +264,16 @@ func testInvalidInput(p playground) {
 	} {
 		p.replace("manifest", c.old, c.new)
 		p.wait()
-		assert.Regexp(p, "^error: line "+c.line+": .*"+c.cause, p.text("error"))
+		assert.Regexp(p, "^line "+c.line+": .*"+c.cause, p.text("error"))
 		assert.Empty(p, p.text("explanation"), "an outdated result is not shown")
 		require.Contains(p, p.text("line"), "line "+c.line+":")
-		screenshot(p.T, p.tab, "playground-error")
 		p.do(chromedp.Click("#line", chromedp.ByQuery))
 		assert.Contains(p, get[string](p.T, p.tab, `(e => e.value.slice(e.selectionStart, e.selectionEnd))(document.activeElement)`), c.new)
 		p.replace("manifest", c.new, c.old)
 	}
 	p.agrees()
-	for link, want := range map[string]string{"seed=-1": "--seed", "do=explode": "--do", "until=soon": "--until", "manifest=": "error: "} {
-		p.open(p.address + "#" + link)
+	for link, want := range map[string]string{"seed=-1": "Random seed", "do=explode": "containers do", "until=soon": "Stop after", "manifest=": "no objects"} {
+		p.follow("#" + link)
 		assert.Contains(p, p.text("error"), want)
 	}
 }
@@ -260,17 +295,54 @@ func testHugeJob(p playground) {
 }
 
 func testOdds(p playground) {
-	p.open(p.address + "#example=flaky")
-	p.do(chromedp.Focus("#until", chromedp.ByQuery))
-	press(p.T, p.tab, kb.Tab, kb.Enter)
+	p.do(chromedp.Focus(`[value="odds"]`, chromedp.ByQuery))
+	press(p.T, p.tab, kb.Enter)
 	p.wait()
-	stdout, _ := p.jobsim("sweep", "-q")
-	require.NotEmpty(p, stdout)
-	assert.Equal(p, strings.TrimRight(stdout, "\n"), p.text("odds"))
-	screenshot(p.T, p.tab, "playground-odds")
+	summary := p.text("summary")
+	stdout, _ := p.jobsim("sweep", "-q", "-o", "json")
+	complete, _, _ := strings.Cut(summary, " of 1000 runs completed")
+	assert.Regexp(p, `"complete": ?`+complete+",", stdout)
+	p.click("#rows button")
+	assert.Contains(p, p.text("case-explanation"), "Job flaky failed")
+
+	const width = `document.getElementById("case-timeline").naturalWidth`
+	before := get[int](p.T, p.tab, width)
+	p.do(chromedp.EmulateViewport(1000, 900))
+	p.wait()
+	assert.Equal(p, summary, p.text("summary"), "resizing keeps the odds")
+	assert.Less(p, get[int](p.T, p.tab, width), before)
+	p.do(chromedp.EmulateViewport(1200, 900))
+
 	p.replace("manifest", "Limit: 2", "Limit: 3")
 	p.wait()
-	assert.Empty(p, p.text("odds"), "outdated odds are not shown")
+	assert.NotEqual(p, summary, p.text("summary"), "the odds follow an edit")
+	assert.Empty(p, p.text("case-explanation"))
+}
+
+func testEditor(p playground) {
+	if !get[bool](p.T, p.tab, `document.getElementById("editor") !== null`) {
+		require.Empty(p, os.Getenv("CI"), "CI is set, but the editor is not built: run .ci/js")
+		p.Skip("the editor is not built: run .ci/js")
+	}
+	const editor = `document.getElementById("editor").shadowRoot`
+	assert.Contains(p, get[string](p.T, p.tab, editor+`.querySelector(".cm-lineNumbers").textContent`), "123456")
+	assert.Equal(p, "rgb(5, 80, 174)", get[string](p.T, p.tab, `getComputedStyle(`+editor+`.querySelector(".cm-line span")).color`))
+
+	p.do(chromedp.Focus("#example", chromedp.ByQuery))
+	press(p.T, p.tab, kb.Tab, strings.Repeat(kb.ArrowDown, 5), kb.End, "x")
+	p.wait()
+	assert.Contains(p, p.text("error"), "line 6: ")
+	assert.Equal(p, "  backoffLimit: 4x", get[string](p.T, p.tab, editor+`.querySelector(".error").textContent`))
+	screenshot(p.T, p.tab, "playground-error")
+	p.click("#line")
+	press(p.T, p.tab, "  backoffLimit: 2", kb.Tab)
+	assert.Equal(p, "do", get[string](p.T, p.tab, "document.activeElement.id"), "Tab leaves the editor")
+	p.wait()
+	assert.Contains(p, p.text("explanation"), "Job report failed")
+	assert.Zero(p, get[int](p.T, p.tab, editor+`.querySelectorAll(".error").length`))
+
+	p.follow("#example=deadline")
+	assert.Contains(p, get[string](p.T, p.tab, editor+`.querySelector(".cm-content").textContent`), "activeDeadlineSeconds")
 }
 
 // testReleasedLinks opens links that commit 5cc6463d wrote. Never edit testdata/links.txt: each line
@@ -293,22 +365,28 @@ func testMarkup(p playground) {
 		"line":  strings.Replace(manifest, "Never", markup, 1),
 		"error": strings.Replace(manifest, "backoffLimit", markup, 1),
 	} {
-		p.open(p.address + "#" + url.Values{"manifest": {text}, "do": {"fail"}}.Encode())
+		p.follow("#" + url.Values{"manifest": {text}, "do": {"fail"}}.Encode())
 		assert.Contains(p, p.text(id), markup)
 		assert.Zero(p, get[int](p.T, p.tab, `document.querySelectorAll("#marked").length`))
 	}
 }
 
 func testThemesAndWidths(p playground) {
-	for _, c := range []struct {
-		theme, background string
-		width, height     int64
-	}{{"light", "rgb(255, 255, 255)", 1200, 760}, {"dark", "rgb(13, 17, 23)", 390, 1600}} {
-		features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: c.theme}}
-		p.do(emulation.SetEmulatedMedia().WithFeatures(features), chromedp.EmulateViewport(c.width, c.height))
-		p.wait()
-		assert.LessOrEqual(p, get[int64](p.T, p.tab, `document.documentElement.scrollWidth`), c.width)
-		assert.Equal(p, c.background, get[string](p.T, p.tab, `getComputedStyle(document.body).backgroundColor`))
-		screenshot(p.T, p.tab, "playground-"+c.theme)
+	for _, size := range [][2]int64{{1200, 760}, {390, 660}} {
+		p.do(chromedp.EmulateViewport(size[0], size[1]))
+		for _, link := range []string{"example=never", "example=flaky&view=odds"} {
+			p.follow("#" + link)
+			if link != "example=never" {
+				p.click("#rows button")
+			}
+			assert.LessOrEqual(p, get[int64](p.T, p.tab, `document.documentElement.scrollWidth`), size[0])
+			assert.Less(p, get[float64](p.T, p.tab, `scrollY + document.getElementById("explanation").getBoundingClientRect().bottom`), float64(size[1]))
+			for theme, background := range map[string]string{"light": "rgb(255, 255, 255)", "dark": "rgb(13, 17, 23)"} {
+				p.do(emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: theme}}))
+				assert.Equal(p, background, get[string](p.T, p.tab, `getComputedStyle(document.body).backgroundColor`))
+				screenshot(p.T, p.tab, fmt.Sprintf("playground-%s-%s-%d", p.value("example"), theme, size[0]))
+			}
+			p.do(chromedp.Evaluate("scrollTo(0, 0)", nil))
+		}
 	}
 }

@@ -1,0 +1,31 @@
+// This module finds and fills the page's elements. A report's strings become text or an image, never markup.
+
+/**
+ * Returns the element with an ID, and checks its type.
+ * @template {HTMLElement} T
+ * @param {string} id
+ * @param {new () => T} type
+ */
+export function element(id, type) {
+  const found = document.getElementById(id);
+  if (!(found instanceof type)) throw new Error(`#${id} is not a ${type.name}`);
+  return found;
+}
+
+/**
+ * Sets the text of an element, or hides the element if there is no text.
+ * @param {string} id
+ * @param {string | undefined} text
+ */
+export function setText(id, text) {
+  Object.assign(element(id, HTMLElement), { textContent: text?.trimEnd() ?? "", hidden: !text });
+}
+
+/**
+ * Sets the picture of an image, or hides the image if there is no picture.
+ * @param {string} id
+ * @param {string | undefined} svg
+ */
+export function setImage(id, svg) {
+  Object.assign(element(id, HTMLImageElement), { src: `data:image/svg+xml,${encodeURIComponent(svg ?? "")}`, hidden: !svg });
+}

@@ -1,0 +1,58 @@
+// This module keeps the form and the address in step. The address names an example, and the fields that differ from it.
+import { element } from "./dom.js";
+import { createEditor } from "./editor.js";
+import { examples } from "./examples.js";
+
+const names = /** @type {const} */ (["manifest", "do", "seed", "until"]);
+export const inputs = {
+  manifest: element("manifest", HTMLTextAreaElement),
+  do: element("do", HTMLInputElement),
+  seed: element("seed", HTMLInputElement),
+  until: element("until", HTMLInputElement),
+};
+export const editor = createEditor(inputs.manifest);
+const menu = element("example", HTMLSelectElement);
+
+/** The example from which the form started. @type {typeof examples[number] | undefined} */
+let chosen;
+
+/** @returns {Fields} */
+export function fields() {
+  return { manifest: inputs.manifest.value, do: inputs.do.value, seed: inputs.seed.value, until: inputs.until.value };
+}
+
+/** Shows the example's title and hint, unless the manifest has another name or lacks more than three of the example's lines. */
+function showExample() {
+  const lines = new Set(inputs.manifest.value.split("\n"));
+  const lost = chosen?.manifest?.split("\n").filter((line) => !lines.has(line)) ?? [];
+  const example = lost.length > 3 || lost.some((line) => line.startsWith("  name: ")) ? undefined : chosen;
+  menu.value = example?.id ?? "";
+  element("hint", HTMLElement).textContent = example?.hint ?? "";
+}
+
+/** Fills in the form from the address, and returns the view that the address names. */
+export function load() {
+  const link = new URLSearchParams(location.hash.slice(1));
+  chosen = examples.find(({ id }) => id === link.get("example")) ?? (link.has("manifest") ? undefined : examples[0]);
+  for (const name of names) inputs[name].value = link.get(name) ?? chosen?.[name] ?? "";
+  editor.reload();
+  showExample();
+  return link.get("view") ?? chosen?.view;
+}
+
+/**
+ * Writes the form and the view to the address.
+ * @param {string} view
+ */
+export function save(view) {
+  const link = new URLSearchParams(chosen && { example: chosen.id });
+  for (const name of names) {
+    if (inputs[name].value !== (chosen && (chosen[name] ?? ""))) link.set(name, inputs[name].value);
+  }
+  if (view !== (chosen?.view ?? "timeline")) link.set("view", view);
+  history.replaceState(null, "", `#${link}`);
+  showExample();
+}
+
+for (const { id, title } of examples) menu.add(new Option(title, id));
+menu.onchange = () => (location.hash = `example=${menu.value}`); // Back returns to the edited manifest
