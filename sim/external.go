@@ -31,9 +31,9 @@ func (c *Cluster) Bind(namespace, name, node string) error {
 	})
 }
 
-// Unbound returns the number of pods that wait for an external scheduler. ready counts those that
-// the scheduler can be expected to act on: they fit a node, or it has not said why they wait.
-func (c *Cluster) Unbound() (waiting, ready int) { return c.orZero().external.Unbound() }
+// Unbound returns the number of pods that wait for an external scheduler. fitting counts those
+// that fit some node, as [sched.Node.Fits] decides.
+func (c *Cluster) Unbound() (waiting, fitting int) { return c.orZero().external.Unbound() }
 
 // startExternal connects the named external schedulers.
 func (c *Cluster) startExternal(names []string) error {

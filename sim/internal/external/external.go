@@ -107,17 +107,17 @@ func Bind(client *apiserver.Client, r *store.Pod, node string, now time.Time) er
 	return client.Bind(r, node, []pod.Condition{{Type: pod.Scheduled, Status: jobsim.ConditionTrue, LastTransitionTime: now}})
 }
 
-// Unbound counts the waiting pods, and those that have no reason to wait or that fit a node.
-func (h *Hub) Unbound() (waiting, ready int) {
+// Unbound counts the waiting pods, and those that fit a node.
+func (h *Hub) Unbound() (waiting, fitting int) {
 	if h == nil {
 		return 0, 0
 	}
 	for r := range h.waiting {
-		if c := r.Get().Status.Condition(pod.Scheduled); c == nil || c.Reason == "SchedulingGated" || h.firstFit(h.pod(r)) != nil {
-			ready++
+		if h.firstFit(h.pod(r)) != nil {
+			fitting++
 		}
 	}
-	return len(h.waiting), ready
+	return len(h.waiting), fitting
 }
 
 func (h *Hub) podChanged(c store.Change[pod.Pod]) {

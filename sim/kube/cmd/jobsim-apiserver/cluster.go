@@ -101,6 +101,9 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	if err := s.cluster.Do(func(c *sim.Cluster) error { s.neighbors = c.Neighbors; return nil }); err != nil {
 		return nil, err
 	}
+	if len(cfg.ExternalSchedulers) > 0 {
+		_ = s.cluster.Do(func(c *sim.Cluster) error { c.Watch(s.scheduler.observe); return nil }) // a new cluster cannot fail
+	}
 	s.cluster.AssumeReady()
 	api := s.cluster.Handler().(*apiserver.Server)
 	api.Assumptions, api.CompileRules = s.assumptions, celrules.Compile

@@ -45,7 +45,8 @@ type driver struct {
 	now, next time.Duration // the cluster's time, and the time of its next task
 	warned    bool          // whether the cluster has fallen behind before
 	stepError error         // the first failure of a scheduled step that advance has not returned yet
-	failure   error         // the error that has stopped the simulation
+	scheduler schedulerWait
+	failure   error // the error that has stopped the simulation
 }
 
 // A goal returns the virtual time to run to. It is called when the tasks of an instant are done.
@@ -177,9 +178,10 @@ func (d *driver) advance(ctx context.Context, g goal) (err error) {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
+		waits := false
 		d.inTurn(ctx, func() {
 			reached = d.run(time.Now().Add(sliceTime), func(c *sim.Cluster) time.Duration {
-				if d.stepError != nil {
+				if waits = d.awaitsScheduler(c); waits || d.stepError != nil {
 					return 0
 				}
 				return g(c)
@@ -189,6 +191,10 @@ func (d *driver) advance(ctx context.Context, g goal) (err error) {
 			}
 			err, d.stepError = errors.Join(d.stepError, d.failure), nil
 		})
+		if waits {
+			reached = false
+			time.Sleep(pollTime)
+		}
 	}
 	return err
 }

@@ -94,6 +94,8 @@ func resourceList(resources []*resource, gv schema.GroupVersion) metav1.APIResou
 			sub := metav1.APIResource{Name: main.Name + "/" + name, Kind: main.Kind, Namespaced: r.namespaced, Verbs: []string{"get"}}
 			if name == "eviction" {
 				sub.Group, sub.Version, sub.Kind, sub.Verbs = "policy", "v1", "Eviction", []string{"create"}
+			} else if name == "binding" {
+				sub.Kind, sub.Verbs = "Binding", []string{"create"}
 			} else if name == "status" {
 				sub.Verbs = append(sub.Verbs, "patch", "update")
 			}

@@ -36,7 +36,7 @@ func (r *resource) deletesCollections() bool { return r.custom || r.gvk.Kind != 
 // (the category).
 var builtinKinds = [][]string{
 	{"v1",
-		"Pod po /status /log /eviction all", "Service svc /status all", "ReplicationController rc /status all",
+		"Pod po /status /log /eviction /binding all", "Service svc /status all", "ReplicationController rc /status all",
 		"ConfigMap cm", "Secret", "ServiceAccount sa", "Event ev", "Endpoints ep", "PodTemplate", "LimitRange limits",
 		"ResourceQuota quota /status", "PersistentVolumeClaim pvc /status", "PersistentVolume pv /status cluster",
 		"Namespace ns /status cluster", "Node no /status cluster"},
@@ -62,7 +62,7 @@ var builtinKinds = [][]string{
 	{"rbac.authorization.k8s.io/v1", "Role", "RoleBinding", "ClusterRole cluster", "ClusterRoleBinding cluster"},
 	{"resource.k8s.io/v1", "ResourceClaim /status", "ResourceClaimTemplate", "ResourceSlice cluster", "DeviceClass cluster"},
 	{"scheduling.k8s.io/v1", "PriorityClass pc cluster"},
-	{"storage.k8s.io/v1", "StorageClass sc cluster", "CSIDriver cluster"},
+	{"storage.k8s.io/v1", "StorageClass sc cluster", "CSIDriver cluster", "CSINode cluster", "CSIStorageCapacity", "VolumeAttachment /status cluster"},
 }
 
 var builtins = sync.OnceValue(func() (all []*resource) {

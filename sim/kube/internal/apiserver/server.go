@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
@@ -46,6 +47,8 @@ type Store interface {
 	Update(gvr schema.GroupVersionResource, o objects.Object, subresource string, dryRun []string) (objects.Object, error)
 	// Delete deletes an object, or marks it for deletion.
 	Delete(schema.GroupVersionResource, table.Key, metav1.DeleteOptions) error
+	// Bind assigns a pod to a node.
+	Bind(table.Key, *corev1.Binding) error
 	// Evict evicts a pod.
 	Evict(table.Key, metav1.DeleteOptions) error
 }
@@ -198,6 +201,8 @@ func (r *request) route() (*response, error) {
 		return r.log()
 	case r.subresource == "eviction" && method == http.MethodPost:
 		return r.evict()
+	case r.subresource == "binding" && method == http.MethodPost:
+		return r.bind()
 	case !main && r.subresource != "status":
 	case method == http.MethodGet && named:
 		return r.get()

@@ -1,0 +1,63 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// These constants bound the real time for which advance waits for an external scheduler.
+const (
+	// bindTime applies if a waiting pod fits a node. Otherwise preemptTime applies.
+	bindTime    = 3 * time.Second
+	preemptTime = 200 * time.Millisecond
+	pollTime    = 2 * time.Millisecond
+	// maxTimeouts is how often in a row bindTime may pass in vain before advance stops waiting.
+	maxTimeouts = 5
+)
+
+// A schedulerWait holds virtual time back while an external scheduler has pods to place.
+type schedulerWait struct {
+	state    queueState
+	deadline time.Time // zero once the wait for the current state has ended
+	changes  int       // how often a pod has been created or deleted or has terminated
+	timeouts int
+}
+
+type queueState struct{ waiting, fitting, changes int }
+
+// observe must be called for each change in the cluster.
+func (w *schedulerWait) observe(e sim.WatchEvent) {
+	if p, ok := e.Object.(*pod.Pod); ok && (e.Type != sim.Modified || p.IsTerminal()) {
+		w.changes++
+	}
+}
+
+// awaitsScheduler reports whether virtual time must not pass yet.
+func (d *driver) awaitsScheduler(c *sim.Cluster) bool {
+	w := &d.scheduler
+	waiting, fitting := c.Unbound()
+	if waiting < w.state.waiting {
+		w.timeouts = 0
+	}
+	if state := (queueState{waiting, fitting, w.changes}); state != w.state {
+		w.state, w.deadline = state, time.Now().Add(preemptTime)
+		if fitting > 0 {
+			w.deadline = time.Now().Add(bindTime)
+		}
+	}
+	if waiting == 0 || w.deadline.IsZero() || w.timeouts >= maxTimeouts {
+		return false
+	}
+	if time.Now().Before(w.deadline) {
+		return true
+	}
+	if w.deadline = (time.Time{}); fitting > 0 {
+		w.timeouts++
+		fmt.Fprintf(d.stderr, "Warning: at %s, no external scheduler bound a pod within %s, although %d of the waiting pods fit a node; time goes on\n",
+			c.Elapsed(), bindTime, fitting)
+	}
+	return false
+}
