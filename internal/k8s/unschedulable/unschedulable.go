@@ -6,6 +6,7 @@ package unschedulable
 import (
 	"cmp"
 	"slices"
+	"sort"
 )
 
 // Reasons is a bit set of the reasons why nodes reject a pod.
@@ -60,6 +61,7 @@ type Pods[P comparable] struct {
 	mixed   bool
 	refused map[Refusal]*refused
 	taken   int // incremented by each Retry and by each change that could alter a retry's result
+	shifts  int // no pod has moved toward the front by more than this number of places
 }
 
 type waiting[P comparable] struct {
@@ -74,27 +76,30 @@ type refused struct {
 	// repeated is the value of the counter Pods.taken when a retry last failed with this Refusal.
 	// While the two are equal, another retry would fail in the same way.
 	repeated int
+	start    int // start minus Pods.shifts is at most the index of the first of the pods
 }
+
+// Len returns the number of queued pods.
+func (w *Pods[P]) Len() int { return len(w.waiting) }
 
 // Add queues a pod that was refused.
 func (w *Pods[P]) Add(pod P, r Refusal) {
-	i := len(w.waiting)
-	for i > 0 && w.waiting[i-1].Priority < r.Priority {
-		i--
-	}
-	w.waiting = slices.Insert(w.waiting, i, waiting[P]{pod, w.note(r)})
+	i := sort.Search(len(w.waiting), func(i int) bool { return w.waiting[i].Priority < r.Priority })
+	w.waiting = slices.Insert(w.waiting, i, waiting[P]{pod, w.note(r, i)})
 }
 
-func (w *Pods[P]) note(r Refusal) *refused {
+// note counts the i-th pod for a Refusal.
+func (w *Pods[P]) note(r Refusal, i int) *refused {
 	alike := w.refused[r]
 	if alike == nil {
 		if w.refused == nil {
 			w.refused = map[Refusal]*refused{}
 		}
-		alike = &refused{Refusal: r, repeated: -1}
+		alike = &refused{Refusal: r, repeated: -1, start: i + w.shifts}
 		w.refused[r] = alike
 	}
 	alike.pods++
+	alike.start = min(alike.start, i+w.shifts)
 	w.mixed = w.mixed || r.Reasons&Full == 0
 	return alike
 }
@@ -102,6 +107,7 @@ func (w *Pods[P]) note(r Refusal) *refused {
 // forget removes one pod from the count of a Refusal, because the pod stopped waiting or was
 // refused for another reason.
 func (w *Pods[P]) forget(alike *refused) {
+	w.shifts++
 	if alike.pods--; alike.pods == 0 {
 		delete(w.refused, alike.Refusal)
 	}
@@ -155,7 +161,7 @@ func (w *Pods[P]) Wake(concerns func(P, Reasons) bool) (some bool) {
 		if r := one.Refusal; concerns(one.pod, r.Reasons) {
 			r.Reasons |= Full | Woken
 			w.forget(one.refused)
-			w.waiting[i].refused, w.mixed, some = w.note(r), true, true
+			w.waiting[i].refused, w.mixed, some = w.note(r, i), true, true
 		}
 	}
 	return some
@@ -183,36 +189,51 @@ func (w *Pods[P]) Room(takes func(P) bool) []P {
 // Retry calls try, in queue order, for the pods that were refused for lack of capacity. If try
 // refuses a pod, it returns the new Refusal. Otherwise the pod leaves the queue and may have used
 // up capacity. Among pods with the same Refusal, only the first is tried as long as the result does
-// not change.
-func (w *Pods[P]) Retry(try func(P, Refusal) (again Refusal, refused bool)) {
+// not change. If worthwhile is not nil, Retry skips those pods if it returns false for the first of
+// them. The cost then depends on the number of different Refusals, not on the number of pods.
+func (w *Pods[P]) Retry(worthwhile func(P, Refusal) bool, try func(P, Refusal) (again Refusal, refused bool)) {
 	w.taken++
 	w.moveBack()
-	tried, kept := 0, 0
-	for ; tried < len(w.waiting); tried++ {
-		one := w.waiting[tried]
-		if one.repeated == w.taken && len(w.refused) == 1 {
-			break // every remaining pod would be refused too
+	for i := w.next(0, worthwhile); i < len(w.waiting); i = w.next(i, worthwhile) {
+		one, before := w.waiting[i], w.taken
+		again, isRefused := try(one.pod, one.Refusal)
+		if !isRefused {
+			w.take(i)
+			w.taken++
+			continue
 		}
-		if one.Reasons&Full != 0 && one.repeated != w.taken {
-			before := w.taken
-			again, isRefused := try(one.pod, one.Refusal)
-			w.forget(one.refused)
-			if !isRefused {
-				w.taken++
-				continue
-			}
-			one.refused = w.note(again)
-			if w.taken == before {
-				one.repeated = before
-			}
-		}
-		w.waiting[kept] = one
-		kept++
+		w.forget(one.refused)
+		w.waiting[i].refused = w.note(again, i)
+		w.waiting[i].repeated = before
+		i++
 	}
-	gone := tried - kept
-	copy(w.waiting[gone:tried], w.waiting[:kept]) // shift the kept pods, since the untried tail is usually longer
-	clear(w.waiting[:gone])
-	w.waiting = w.waiting[gone:]
+}
+
+// next returns the first index, starting at from, of a pod that Retry must try, or else Len.
+func (w *Pods[P]) next(from int, worthwhile func(P, Refusal) bool) int {
+	isDue := func(alike *refused) bool { return alike.Reasons&Full != 0 && alike.repeated != w.taken }
+	if worthwhile == nil && len(w.refused) > 1 {
+		for from < len(w.waiting) && !isDue(w.waiting[from].refused) {
+			from++
+		}
+		return from
+	}
+	first := len(w.waiting)
+	for _, alike := range w.refused {
+		i := max(0, alike.start-w.shifts)
+		for w.waiting[i].refused != alike {
+			i++
+		}
+		alike.start = i + w.shifts
+		if i < first && isDue(alike) && (worthwhile == nil || worthwhile(w.waiting[i].pod, alike.Refusal)) {
+			i = max(i, from)
+			for i < first && w.waiting[i].refused != alike {
+				i++
+			}
+			first = i
+		}
+	}
+	return first
 }
 
 // moveBack moves the pods that wait for node capacity behind the other pods of the same priority,
@@ -222,6 +243,7 @@ func (w *Pods[P]) moveBack() {
 		return
 	}
 	w.mixed = false
+	w.shifts += len(w.waiting)
 	slices.SortStableFunc(w.waiting, func(a, b waiting[P]) int {
 		return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Reasons&Full, b.Reasons&Full))
 	})

@@ -64,7 +64,7 @@ func TestRetry(t *testing.T) {
 		w.Add("large "+pod, large)
 	}
 	retry := func(room int, words string) (tried []string) {
-		w.Retry(func(pod string, r unschedulable.Refusal) (unschedulable.Refusal, bool) {
+		w.Retry(nil, func(pod string, r unschedulable.Refusal) (unschedulable.Refusal, bool) {
 			tried = append(tried, pod)
 			if r.Of == "1 cpu" && room > 0 {
 				room--
@@ -92,7 +92,7 @@ func TestRetryEndsEarly(t *testing.T) {
 	}
 	for round := range 10 {
 		var tried []int
-		w.Retry(func(pod int, r unschedulable.Refusal) (unschedulable.Refusal, bool) {
+		w.Retry(nil, func(pod int, r unschedulable.Refusal) (unschedulable.Refusal, bool) {
 			tried = append(tried, pod)
 			return r, len(tried) > 1
 		})

@@ -17,6 +17,7 @@ type Resource struct {
 	Name string
 	// Allocatable is the node's capacity, and Requested is the sum of its pods' requests.
 	Allocatable, Requested int64
+	shortage               string // the scheduler's message if too little is free
 }
 
 func amountOf(name string, q pod.Quantity) int64 {
@@ -86,7 +87,7 @@ func (n *Node) Shortages(d Demand) (messages []string) {
 	}
 	for _, r := range n.resources {
 		if d.Exceeds(r) {
-			messages = append(messages, "Insufficient "+r.Name)
+			messages = append(messages, r.shortage)
 		}
 	}
 	return messages

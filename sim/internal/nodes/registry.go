@@ -232,7 +232,7 @@ func (g *Registry) reset(n *Node) {
 		maps.Copy(has, n.Allocatable)
 	}
 	for _, name := range field.Keys(has) {
-		n.resources = append(n.resources, Resource{Name: name, Allocatable: amountOf(name, has[name])})
+		n.resources = append(n.resources, Resource{Name: name, Allocatable: amountOf(name, has[name]), shortage: "Insufficient " + name})
 	}
 	g.limited = g.limited || len(has) > 0
 }
@@ -245,7 +245,7 @@ func (g *Registry) Demand(p *pod.Pod) Demand {
 	}
 	containers := [2]*pod.Container{first(p.Spec.InitContainers), first(p.Spec.Containers)}
 	if g.cached.containers != containers {
-		g.cached.containers, g.cached.demand = containers, nil
+		g.cached.containers, g.cached.demand = containers, Demand{}
 		list := p.Spec.Requests()
 		for _, name := range field.Keys(list) {
 			if amount := amountOf(name, list[name]); amount > 0 {

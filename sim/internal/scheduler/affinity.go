@@ -1,9 +1,9 @@
 package scheduler
 
 import (
-	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 	"github.com/jobsim/jobsim/internal/share"
@@ -144,12 +144,15 @@ func (s *Scheduler) noteAffinity(p *pod.Pod) {
 	}
 }
 
-// affinitySignature encodes the pod's namespace and the labels that affinity terms select by.
+// affinitySignature encodes the facts about the pod that matter only with pod affinity.
 func (s *Scheduler) affinitySignature(p *pod.Pod) string {
-	text := p.Namespace
+	if !s.hasAffinity {
+		return ""
+	}
+	text := " " + p.Namespace + " " + share.NeighborOf(p, *s.opts.Neighbors)
 	for _, key := range s.selectorKeys {
 		value, ok := p.Labels[key]
-		text += fmt.Sprintf(" %s %t %s", key, ok, value)
+		text += " " + key + " " + strconv.FormatBool(ok) + " " + value
 	}
 	return text
 }
@@ -159,6 +162,9 @@ func (s *Scheduler) affinitySignature(p *pod.Pod) string {
 func (s *Scheduler) neighborChanged(c store.Change[pod.Pod]) {
 	r, p := c.Row, c.Row.Get()
 	relabeled := c.Type == store.Modified && !maps.Equal(c.Old.Labels, p.Labels)
+	if relabeled {
+		s.ForgetShapes()
+	}
 	switch {
 	case s.opts.Nodes.NodeOf(r) == nil:
 		if relabeled && s.waiting.Remove(r) {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
@@ -19,7 +20,7 @@ type podInfo struct {
 	demand        nodes.Demand
 	priority      int32
 	neverPreempts bool
-	// neighbors holds the pod affinity counts during a scheduling attempt, or is nil if unneeded.
+	// neighbors holds the pod affinity counts while nodes are checked, or is nil if unneeded.
 	neighbors *neighbors
 }
 
@@ -28,26 +29,32 @@ func (s *Scheduler) podInfo(r *store.Pod) podInfo {
 	if !s.opts.Nodes.PodsDiffer() {
 		return podInfo{Pod: p}
 	}
-	class := s.classOf(r)
-	return podInfo{Pod: p, demand: s.opts.Nodes.Demand(p), priority: class.Value, neverPreempts: class.PreemptionPolicy == pod.PreemptNever}
+	state := s.stateOf(r)
+	return podInfo{Pod: p, demand: state.demand, priority: state.class.Value, neverPreempts: state.class.PreemptionPolicy == pod.PreemptNever}
 }
 
-// startAttempt returns the podInfo for one attempt to schedule the pod.
-func (s *Scheduler) startAttempt(r *store.Pod) podInfo {
-	p := s.podInfo(r)
+// withNeighbors returns p with its pod affinity counts, which check needs.
+func (s *Scheduler) withNeighbors(p podInfo) podInfo {
 	p.neighbors = s.neighborsOf(p.Pod)
 	return p
 }
 
 // signature returns a string that is equal for pods that the same nodes accept.
-func (p podInfo) signature() string {
-	spec := pod.Spec{PriorityClassName: p.Spec.PriorityClassName, NodeSelector: p.Spec.NodeSelector, Affinity: p.Spec.Affinity, Tolerations: p.Spec.Tolerations}
-	text, _ := json.Marshal(&spec) // these fields always encode
-	return fmt.Sprint(p.demand, p.priority, p.neverPreempts) + string(text)
+func (s *Scheduler) signature(r *store.Pod, p podInfo) string {
+	state := s.states.Of(r)
+	if state.signature == "" || state.differed != s.opts.Nodes.PodsDiffer() {
+		state.differed = s.opts.Nodes.PodsDiffer()
+		var text []byte
+		if spec := &p.Spec; spec.NodeSelector != nil || spec.Affinity != nil || spec.Tolerations != nil {
+			text, _ = json.Marshal(&pod.Spec{NodeSelector: spec.NodeSelector, Affinity: spec.Affinity, Tolerations: spec.Tolerations}) // these fields always encode
+		}
+		state.signature = fmt.Sprint(p.demand, p.priority, p.neverPreempts, p.Spec.PriorityClassName, string(text))
+	}
+	return state.signature + s.affinitySignature(p.Pod)
 }
 
 // filter returns the first reason why the node rejects the pod, or 0 if it accepts the pod. Every
-// pod field that filter reads must be part of podInfo.signature.
+// pod field that filter reads must be part of the signature.
 func filter(n *nodes.Node, p podInfo) unschedulable.Reasons {
 	switch {
 	case n.IsCordonedFor(p.Pod):
@@ -103,9 +110,16 @@ var filterMessages = map[unschedulable.Reasons]string{
 // nominated node comes first (upstream: evaluateNominatedNode). Otherwise the best node is the
 // emptiest of the nodes with the fewest untolerated PreferNoSchedule taints.
 func (s *Scheduler) selectNode(r *store.Pod, p podInfo) *nodes.Node {
-	if n := s.nominatedNode(r); n != nil && s.check(n, s.withNominated(n, p), p) == 0 {
+	if n := s.nominatedNode(r); n != nil && s.check(n, s.withNominated(n, p), s.withNeighbors(p)) == 0 {
 		return n
 	}
+	if cached := s.shapes.bySignature; cached != nil && cached[s.signature(r, p)] != nil {
+		if i, fit := s.shapeOf(r, p).best(); fit == fits {
+			return s.opts.Nodes.All()[i]
+		}
+		return nil
+	}
+	p = s.withNeighbors(p)
 	var best *nodes.Node
 	bestTaints := 0
 	s.opts.Nodes.Search(func(n *nodes.Node) bool {
@@ -122,14 +136,14 @@ func (s *Scheduler) selectNode(r *store.Pod, p podInfo) *nodes.Node {
 	return best
 }
 
-// diagnose returns why no node accepts the pod (upstream: framework.FitError). It also attempts
-// preemption, whose outcome is part of the message.
+// diagnose returns why no node accepts the pod. It also attempts preemption, whose
+// outcome is part of the message.
 func (s *Scheduler) diagnose(r *store.Pod, p podInfo) unschedulable.Refusal {
 	all := s.opts.Nodes.All()
 	if len(all) == 0 {
 		return unschedulable.Refusal{Words: "no nodes available to schedule pods"}
 	}
-	refusal, counts := unschedulable.Refusal{Priority: p.priority}, map[string]int{}
+	refusal := unschedulable.Refusal{Priority: p.priority}
 	if claim := s.missingClaim(p.Pod); claim != "" {
 		s.watchClaims()
 		refusal.Reasons = unschedulable.NoClaim
@@ -137,24 +151,8 @@ func (s *Scheduler) diagnose(r *store.Pod, p podInfo) unschedulable.Refusal {
 		refusal.Words = fmt.Sprintf("0/%d nodes are available: persistentvolumeclaim %q not found. not found", len(all), claim)
 		return refusal
 	}
-	for _, n := range all {
-		seen := s.withNominated(n, p)
-		reason := s.check(n, seen, p)
-		refusal.Reasons |= reason
-		for _, m := range rejection(reason, seen, p) {
-			counts[m]++
-		}
-	}
-	if refusal.Reasons&unschedulable.InterPod != 0 {
-		refusal.Reasons |= unschedulable.Full // a pod that leaves may help, as if it freed capacity
-	}
-	refusal.Words = fmt.Sprintf("0/%d nodes are available: %s preemption: %s", len(all), histogram(counts), s.preempt(r, p))
-	if s.opts.Nodes.PodsDiffer() {
-		refusal.Of = p.signature()
-	}
-	if s.hasAffinity {
-		refusal.Of += s.affinitySignature(p.Pod)
-	}
+	h := s.shapeOf(r, p)
+	refusal.Reasons, refusal.Of, refusal.Words = h.allReasons(), h.signature, s.preempt(r, p, h)
 	return refusal
 }
 
@@ -162,7 +160,7 @@ func (s *Scheduler) diagnose(r *store.Pod, p podInfo) unschedulable.Refusal {
 func histogram(counts map[string]int) string {
 	var terms []string
 	for message, n := range counts {
-		terms = append(terms, fmt.Sprintf("%d %s", n, message))
+		terms = append(terms, strconv.Itoa(n)+" "+message)
 	}
 	slices.Sort(terms)
 	return strings.Join(terms, ", ") + "."

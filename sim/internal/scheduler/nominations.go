@@ -31,7 +31,10 @@ func (s *Scheduler) nominatedNode(r *store.Pod) *nodes.Node {
 // nominate sets the pod's nominated node, or clears it if n is nil. Capacity that was reserved on
 // another node becomes available to other pods (upstream: hasNominatedNodeNameChanged).
 func (s *Scheduler) nominate(r *store.Pod, n *nodes.Node, priority int32) {
-	if before := s.nominatedNode(r); before != nil && before != n && r.Get().Spec.NodeName == "" {
+	before := s.nominatedNode(r)
+	s.touch(before)
+	s.touch(n)
+	if before != nil && before != n && r.Get().Spec.NodeName == "" {
 		s.capacityFreed(before)
 	}
 	s.nominations = slices.DeleteFunc(s.nominations, func(m nomination) bool { return m.pod == r })

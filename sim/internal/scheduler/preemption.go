@@ -17,47 +17,34 @@ import (
 // reasonPreempted is the reason of a victim's DisruptionTarget condition.
 const reasonPreempted = "PreemptionByScheduler"
 
-// A candidate is a node together with the pods that would be preempted there. The candidate with
-// the lowest cost wins. The cost compares, in order, the victims' highest priority, the sum of
-// their priorities, their number, and how long the first victim has run (upstream:
-// pickOneNodeForPreemption).
-type candidate struct {
-	node    *nodes.Node
-	victims []*store.Pod
-	cost    [4]int64
-}
+// These are the messages for a node on which preemption is not tried.
+var notHelpful, noVictims = []string{"Preemption is not helpful for scheduling"}, []string{"No preemption victims found for incoming pod"}
 
-// preempt deletes pods of lower priority if that makes room for an unschedulable pod. It returns
-// the scheduler's message about the outcome (upstream: Evaluator.Preempt).
-func (s *Scheduler) preempt(r *store.Pod, p podInfo) string {
+// preempt deletes pods of lower priority if that makes room for an unschedulable pod of shape h. It
+// returns the scheduler's whole message, which ends with the outcome (upstream: Evaluator.Preempt).
+func (s *Scheduler) preempt(r *store.Pod, p podInfo, h *shape) string {
+	message := func(outcome string) string { return h.unavailable(h.rejections) + " preemption: " + outcome }
 	if p.neverPreempts {
-		return "not eligible due to preemptionPolicy=Never."
+		return message("not eligible due to preemptionPolicy=Never.")
 	}
-	if n := s.nominatedNode(r); n != nil && s.awaitsVictims(n, p) {
-		return "not eligible due to a terminating pod on the nominated node."
+	if n := s.nominatedNode(r); n != nil && s.awaitsVictims(n, s.withNeighbors(p)) {
+		return message("not eligible due to a terminating pod on the nominated node.")
 	}
-	var best candidate
-	all, counts := s.opts.Nodes.All(), map[string]int{}
-	for _, n := range all {
-		victims, messages := s.selectVictims(n, p)
-		for _, m := range messages {
-			counts[m]++
-		}
-		if len(victims) == 0 {
-			continue
-		}
-		if cost := s.cost(victims); best.node == nil || slices.Compare(cost[:], best.cost[:]) < 0 {
-			best = candidate{n, victims, cost}
-		}
-	}
-	if best.node == nil {
+	i, fit := h.best()
+	if fit == doesNotFit {
 		s.nominate(r, nil, 0)
-		return fmt.Sprintf("0/%d nodes are available: %s", len(all), histogram(counts))
+		if h.message == "" {
+			h.message = message(h.unavailable(h.noPreemption))
+		}
+		return h.message
 	}
-	if s.preemptOn(best, r, p) != nil {
+	n := s.opts.Nodes.All()[i]
+	victims, _ := s.selectVictims(n, s.withNeighbors(p))
+	words := message(fmt.Sprintf("found a potential placement for pod on node %s, preempting %d victims", n.Name, len(victims)))
+	if s.preemptOn(n, victims, r, p) != nil {
 		s.retryIfWaitingAfter(r, podBackoff.Initial)
 	}
-	return fmt.Sprintf("found a potential placement for pod on node %s, preempting %d victims", best.node.Name, len(best.victims))
+	return words
 }
 
 // awaitsVictims reports whether a preempted pod is still terminating on a node that may then
@@ -73,12 +60,12 @@ func (s *Scheduler) awaitsVictims(n *nodes.Node, p podInfo) bool {
 // preemption would not help, it returns messages that say why (upstream: SelectVictimsOnNode).
 func (s *Scheduler) selectVictims(n *nodes.Node, p podInfo) (victims []*store.Pod, messages []string) {
 	seen := s.withNominated(n, p)
-	if s.isUnresolvable(n, seen, p) {
-		return nil, []string{"Preemption is not helpful for scheduling"}
+	if p.neverPreempts || s.isUnresolvable(n, seen, p) {
+		return nil, notHelpful
 	}
 	lower := s.lowerPriority(n, p)
 	if len(lower) == 0 {
-		return nil, []string{"No preemption victims found for incoming pod"}
+		return nil, noVictims
 	}
 	trial := seen.Hypothetical()
 	count := func(delta int, pods ...*store.Pod) {
@@ -130,28 +117,33 @@ func (s *Scheduler) startTime(r *store.Pod) time.Time {
 	return s.opts.Loop.Timestamp()
 }
 
-func (s *Scheduler) cost(victims []*store.Pod) [4]int64 {
+// rank orders the nodes for preemption. It compares the victims' highest priority, the sum of their
+// priorities, their number, and how long the first victim has run (upstream: pickOneNodeForPreemption).
+func (s *Scheduler) rank(victims []*store.Pod) [5]int64 {
+	if len(victims) == 0 {
+		return [5]int64{doesNotFit}
+	}
 	sum := int64(0)
 	for _, r := range victims {
 		sum += int64(s.podInfo(r).priority) + 1<<31 // the offset keeps a negative priority from lowering the sum
 	}
-	return [4]int64{int64(s.podInfo(victims[0]).priority), sum, int64(len(victims)), -s.startTime(victims[0]).Unix()}
+	return [5]int64{fitsAfterPreemption, int64(s.podInfo(victims[0]).priority), sum, int64(len(victims)), -s.startTime(victims[0]).Unix()}
 }
 
-// preemptOn nominates the pod for the candidate's node and deletes the victims (upstream:
+// preemptOn nominates the pod for node n and deletes the victims (upstream:
 // PreemptPod). Pods of lower priority lose their nomination for that node.
-func (s *Scheduler) preemptOn(c candidate, r *store.Pod, p podInfo) error {
+func (s *Scheduler) preemptOn(n *nodes.Node, victims []*store.Pod, r *store.Pod, p podInfo) error {
 	for _, m := range slices.Clone(s.nominations) {
-		if m.node == c.node && m.priority < p.priority {
+		if m.node == n && m.priority < p.priority {
 			s.nominate(m.pod, nil, 0)
 		}
 	}
-	s.nominate(r, c.node, p.priority)
+	s.nominate(r, n, p.priority)
 	s.waiting.Moved()
 	var errs apiserver.Errors
-	for _, victim := range c.victims {
+	for _, victim := range victims {
 		if victim.Get().DeletionTimestamp == nil {
-			errs.Add(apiserver.IgnoreNotFound(s.deleteVictim(victim, fmt.Sprintf("Preempted by pod %s on node %s", p.UID, c.node.Name))))
+			errs.Add(apiserver.IgnoreNotFound(s.deleteVictim(victim, fmt.Sprintf("Preempted by pod %s on node %s", p.UID, n.Name))))
 		}
 	}
 	return errs.Err()

@@ -89,7 +89,7 @@ func (s *Scheduler) capacityFreed(n *nodes.Node) {
 	switch {
 	case !s.opts.Nodes.PodsDiffer() && !s.wakePending:
 		s.enqueue(s.waiting.Room(func(r *store.Pod) bool { return n != nil && filter(n, s.podInfo(r)) == 0 })...)
-	case s.opts.PodLatency != nil, s.wakePending: // each pod needs its own delay, or its place among the woken pods
+	case s.opts.PodLatency != nil, s.wakePending && !s.retrying: // each pod needs its own delay, or its place among the woken pods
 		s.requeue(unschedulable.Full)
 	case !s.retryPending:
 		s.retryPending = true
@@ -105,9 +105,14 @@ func (t *retryTask) Fire(uint32) { (*Scheduler)(t).retryWaiting() }
 // retryWaiting retries the pods that wait for capacity. It reports a failure only if the message
 // has changed.
 func (s *Scheduler) retryWaiting() {
-	s.retryPending = false
-	s.waiting.Retry(func(r *store.Pod, before unschedulable.Refusal) (again unschedulable.Refusal, refused bool) {
-		p := s.startAttempt(r)
+	s.retryPending, s.retrying = false, true
+	defer func() { s.retrying = false }()
+	var worthwhile func(*store.Pod, unschedulable.Refusal) bool
+	if s.isQuiet() {
+		worthwhile = s.mayDiffer
+	}
+	s.waiting.Retry(worthwhile, func(r *store.Pod, before unschedulable.Refusal) (again unschedulable.Refusal, refused bool) {
+		p := s.podInfo(r)
 		if p.DeletionTimestamp != nil || s.selectNode(r, p) != nil && s.missingClaim(p.Pod) == "" {
 			s.schedule(r)
 			return again, false
@@ -116,7 +121,7 @@ func (s *Scheduler) retryWaiting() {
 		if again.Words != before.Words {
 			s.reportFailure(r, reasonUnschedulable, again.Words)
 		}
-		return again, true
+		return s.quieten(r, again), true
 	})
 }
 
@@ -124,6 +129,7 @@ func (s *Scheduler) retryWaiting() {
 // For a new node, before is nil (upstream: isSchedulableAfterNodeChange of the plugins). Pods that
 // failed because there were no nodes are retried after any change (upstream: isPodWorthRequeuing).
 func (s *Scheduler) NodeChanged(before, after *nodes.Node) {
+	s.ForgetShapes()
 	mayHelp := func(r *store.Pod, reasons unschedulable.Reasons) bool {
 		p := s.podInfo(r)
 		resolved := func(reason unschedulable.Reasons, applies func(*nodes.Node) bool) bool {

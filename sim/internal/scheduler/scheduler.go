@@ -48,6 +48,8 @@ type Options struct {
 	PodLatency func(*pod.Pod) time.Duration
 	// External names the schedulers whose pods this Scheduler leaves alone.
 	External []string
+	// QuietQueue corresponds to the field of sim.Config.
+	QuietQueue bool
 }
 
 // A Scheduler takes pods in the order of their arrival, and binds each to the feasible node with
@@ -57,10 +59,11 @@ type Scheduler struct {
 	attempts    attempts
 	waiting     unschedulable.Pods[*store.Pod]
 	nominations []nomination
-	// classes holds each pod's priority class as it was at admission, if the pod had one.
-	classes store.Attachment[pod.Pod, policyrules.Class]
+	states      store.Attachment[pod.Pod, podState]
+	shapes      shapeCache
 	// retryPending and wakePending are set while a call of retryWaiting or requeueWoken is due.
 	retryPending, wakePending bool
+	retrying                  bool // retryWaiting is iterating over the queue
 	// scheduled is the PodScheduled condition that all pods bound in the same second share.
 	scheduled []pod.Condition
 	// notes caches the content of the Scheduled event for each node.
@@ -77,7 +80,7 @@ type Scheduler struct {
 
 // New returns a Scheduler that is subscribed to the pods.
 func New(opts Options) *Scheduler {
-	s := &Scheduler{opts: opts, classes: store.Attach[policyrules.Class](opts.Pods)}
+	s := &Scheduler{opts: opts, states: store.Attach[podState](opts.Pods)}
 	s.attempts.scheduler = s
 	opts.Pods.Subscribe(s.podChanged)
 	return s
@@ -95,6 +98,12 @@ func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
 		s.noteAffinity(p)
 	}
 	done := c.Type == store.Deleted || p.IsTerminal()
+	if state := s.states.Get(r); done {
+		s.states.Set(r, nil)
+		s.touch(registry.NodeOf(r))
+	} else if state != nil && c.Type == store.Modified && !slices.Equal(c.Old.Spec.Tolerations, p.Spec.Tolerations) {
+		state.signature = ""
+	}
 	switch {
 	case p.Spec.NodeName == "" && done:
 		s.waiting.Remove(r)
@@ -105,6 +114,7 @@ func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
 	case c.Type == store.Added, c.Type == store.Modified && c.Old.Spec.NodeName != p.Spec.NodeName:
 		if n := registry.Find(p.Spec.NodeName); n != nil {
 			registry.Place(r, n)
+			s.touch(n)
 		} else {
 			registry.NoteOrphan(p.Spec.NodeName)
 		}
@@ -130,7 +140,7 @@ func becameSchedulable(c store.Change[pod.Pod]) bool {
 
 // schedule makes one attempt to schedule a pod.
 func (s *Scheduler) schedule(r *store.Pod) {
-	p := s.startAttempt(r)
+	p := s.podInfo(r)
 	n := s.selectNode(r, p)
 	switch {
 	case p.Spec.NodeName != "": // an earlier binding succeeded, but its response was lost
@@ -142,8 +152,12 @@ func (s *Scheduler) schedule(r *store.Pod) {
 		s.release(n)
 	case n == nil || s.missingClaim(p.Pod) != "":
 		refusal := s.diagnose(r, p)
-		s.waiting.Add(r, refusal)
-		s.reportFailure(r, reasonUnschedulable, refusal.Words)
+		queued, state := s.quieten(r, refusal), s.states.Of(r)
+		s.waiting.Add(r, queued)
+		if queued.Words != "" || !state.refused || p.Status.Condition(pod.Scheduled) == nil {
+			state.refused = true
+			s.reportFailure(r, reasonUnschedulable, refusal.Words)
+		}
 		s.release(n)
 	default:
 		if err := s.bind(r, n); err != nil {
@@ -167,5 +181,6 @@ func (s *Scheduler) release(n *nodes.Node) {
 func (s *Scheduler) NodeRemoved(n *nodes.Node) {
 	s.nominations = slices.DeleteFunc(s.nominations, func(m nomination) bool { return m.node == n })
 	delete(s.notes, n)
+	s.ForgetShapes()
 	s.waiting.Outdate()
 }

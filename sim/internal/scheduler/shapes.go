@@ -1,0 +1,170 @@
+package scheduler
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// The cache is emptied when it holds maxVerdicts, or has logged maxChanges changes for each node.
+// Both limits count extraNodes more nodes than there are, for the fixed cost of a shape.
+const maxVerdicts, maxChanges, extraNodes = 1 << 19, 16, 64
+
+// shapeCache holds the shapes of the pods that have been unschedulable. With it, a scheduling
+// attempt evaluates only the nodes that have changed since the previous pod of the same shape.
+type shapeCache struct {
+	bySignature map[string]*shape
+	index       map[*nodes.Node]int // each node's position in Registry.All
+	changes     []int               // a log of the nodes whose pods or nominations have changed
+}
+
+// A shape holds each node's verdict on the pods that have one signature.
+type shape struct {
+	signature string
+	seen      int       // the number of logged changes that the verdicts reflect
+	stale     []int     // the nodes that must be evaluated again even if they have not changed
+	verdicts  []verdict // in the order of Registry.All
+	winners   []int     // a tournament tree of nodes: winners[k] is the better of winners[2k] and winners[2k+1]
+	// These fields count the nodes for each reason and message. They have no zero entries.
+	reasons                  map[unschedulable.Reasons]int
+	rejections, noPreemption map[string]int
+	message                  string // caches the message for a pod that cannot preempt, or is empty
+}
+
+// A verdict is the result of trying a pod on a node.
+type verdict struct {
+	reason unschedulable.Reasons // 0 if the node accepts the pod
+	// rejections say why the node rejects the pod, and noPreemption why preemption would not help.
+	rejections, noPreemption []string
+	// rank orders the nodes, lowest first. Its first element is fits, fitsAfterPreemption or doesNotFit.
+	rank [5]int64
+}
+
+const fits, fitsAfterPreemption, doesNotFit = 0, 1, 2
+
+// ForgetShapes empties the cache. It must be called when a node or a priority class has changed.
+func (s *Scheduler) ForgetShapes() { s.shapes = shapeCache{} }
+
+// touch records that the pods or nominations of node n have changed. n may be nil.
+func (s *Scheduler) touch(n *nodes.Node) {
+	c := &s.shapes
+	switch i, ok := c.index[n]; {
+	case !ok:
+	case s.hasAffinity, len(c.changes) > maxChanges*(len(c.index)+extraNodes):
+		s.ForgetShapes() // with pod affinity, a change on one node affects the others
+	default:
+		c.changes = append(c.changes, i)
+	}
+}
+
+// shapeOf returns the pod's shape with current verdicts. The cluster must have a node.
+func (s *Scheduler) shapeOf(r *store.Pod, p podInfo) *shape {
+	c, all, signature := &s.shapes, s.opts.Nodes.All(), s.signature(r, p)
+	h := c.bySignature[signature]
+	if h == nil {
+		h = s.addShape(signature)
+	}
+	nominated := s.nominatedNode(r)
+	if nominated != nil {
+		h.stale = append(h.stale, c.index[nominated])
+	}
+	stale := append(h.stale, c.changes[h.seen:]...)
+	if len(stale) == 0 {
+		return h
+	}
+	slices.Sort(stale)
+	h.stale, h.seen, p = stale[:0], len(c.changes), s.withNeighbors(p)
+	for _, i := range slices.Compact(stale) {
+		v := s.evaluate(all[i], p)
+		h.set(i, v)
+		// A pod does not compete with its own nomination, and a victim that has not started ranks by the current time.
+		if all[i] == nominated || v.rank[0] == fitsAfterPreemption && slices.ContainsFunc(all[i].Placed(), hasNotStarted) {
+			h.stale = append(h.stale, i)
+		}
+	}
+	return h
+}
+
+func hasNotStarted(r *store.Pod) bool { return r.Get().Status.StartTime == nil }
+
+// addShape adds a shape whose verdicts are all stale.
+func (s *Scheduler) addShape(signature string) *shape {
+	c, all := &s.shapes, s.opts.Nodes.All()
+	if c.index == nil || len(c.bySignature)*(len(all)+extraNodes) >= maxVerdicts {
+		*c = shapeCache{bySignature: map[string]*shape{}, index: make(map[*nodes.Node]int, len(all))}
+		for i, n := range all {
+			c.index[n] = i
+		}
+	}
+	h := &shape{
+		signature: signature, seen: len(c.changes), verdicts: make([]verdict, len(all)), winners: make([]int, 2*len(all)),
+		reasons: map[unschedulable.Reasons]int{0: len(all)}, rejections: map[string]int{}, noPreemption: map[string]int{},
+	}
+	for i := range all {
+		h.stale, h.winners[len(all)+i] = append(h.stale, i), i
+	}
+	c.bySignature[signature] = h
+	return h
+}
+
+// evaluate returns the node's verdict on the pod.
+func (s *Scheduler) evaluate(n *nodes.Node, p podInfo) verdict {
+	seen := s.withNominated(n, p)
+	reason := s.check(n, seen, p)
+	if reason == 0 {
+		return verdict{rank: [5]int64{fits, int64(n.SoftTaints(p.Pod)), int64(n.PodCount())}}
+	}
+	victims, noPreemption := s.selectVictims(n, p)
+	return verdict{reason, rejection(reason, seen, p), noPreemption, s.rank(victims)}
+}
+
+// set replaces the verdict of the i-th node.
+func (h *shape) set(i int, v verdict) {
+	old := h.verdicts[i]
+	h.verdicts[i] = v
+	if old.reason != v.reason || !slices.Equal(old.rejections, v.rejections) || !slices.Equal(old.noPreemption, v.noPreemption) {
+		recount(h.reasons, []unschedulable.Reasons{old.reason}, []unschedulable.Reasons{v.reason})
+		recount(h.rejections, old.rejections, v.rejections)
+		recount(h.noPreemption, old.noPreemption, v.noPreemption)
+		h.message = ""
+	}
+	for k := (len(h.verdicts) + i) / 2; k > 0; k /= 2 {
+		a, b := min(h.winners[2*k], h.winners[2*k+1]), max(h.winners[2*k], h.winners[2*k+1])
+		if h.winners[k] = a; slices.Compare(h.verdicts[b].rank[:], h.verdicts[a].rank[:]) < 0 {
+			h.winners[k] = b
+		}
+	}
+}
+
+func recount[K comparable](counts map[K]int, removed, added []K) {
+	for _, key := range added {
+		counts[key]++
+	}
+	for _, key := range removed {
+		if counts[key]--; counts[key] == 0 {
+			delete(counts, key)
+		}
+	}
+}
+
+// best returns the position of the node with the lowest rank, and whether the pod fits there.
+func (h *shape) best() (i int, fit int64) { return h.winners[1], h.verdicts[h.winners[1]].rank[0] }
+
+// allReasons combines the reasons of all nodes.
+func (h *shape) allReasons() (all unschedulable.Reasons) {
+	for reason := range h.reasons {
+		all |= reason
+	}
+	if all&unschedulable.InterPod != 0 {
+		all |= unschedulable.Full // a pod that leaves may help, as if it freed capacity
+	}
+	return all
+}
+
+// unavailable formats the number of nodes for each message (upstream: framework.FitError).
+func (h *shape) unavailable(counts map[string]int) string {
+	return fmt.Sprintf("0/%d nodes are available: %s", len(h.verdicts), histogram(counts))
+}
