@@ -100,6 +100,12 @@ type Config struct {
 	// period between 12 and 24 hours each time it starts, as kube-controller-manager does
 	// (--min-resync-period). The choice depends on Seed.
 	ResyncPeriod time.Duration
+	// QuietQueue makes a long queue of unschedulable pods cheap to simulate. Kubernetes rewrites each
+	// waiting pod's message, such as "3 Insufficient cpu", whenever a count in it changes. With
+	// QuietQueue, a pod keeps its PodScheduled condition and gets no further FailedScheduling events
+	// while more than 20 pods wait. [Cluster.Result] and [Cluster.WaitOf] still give the current
+	// reason. Pods are placed by the same rules, but a seed may give a different run.
+	QuietQueue bool
 	// Kubelet holds the settings of the nodes' kubelets.
 	Kubelet kubelet.Kubelet
 	// KubeletCadence makes the kubelets as slow to react as real ones: they poll their containers

@@ -159,7 +159,7 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering, externals []st
 	client, source := c.connect(ComponentScheduler, events.Series)
 	c.scheduler = scheduler.New(scheduler.Options{
 		Loop: &c.loop, Pods: pods, Nodes: c.nodes, Classes: &c.classes, Missing: &c.missing, Client: client, Events: source,
-		Latency: cfg.Latency.Schedule, PodLatency: c.schedulingLatency(), Neighbors: &cfg.Neighbors, External: externals,
+		Latency: cfg.Latency.Schedule, PodLatency: c.schedulingLatency(), QuietQueue: cfg.QuietQueue, Neighbors: &cfg.Neighbors, External: externals,
 	})
 	nodeChanged := c.nodeChanged
 

@@ -31,6 +31,7 @@ func (c *Cluster) startPolicies() error {
 func (c *Cluster) notePriorities() {
 	if len(c.classes) > 0 {
 		c.nodes.EnablePriorities()
+		c.scheduler.ForgetShapes()
 	}
 }
 

@@ -58,10 +58,11 @@ type Pods[P comparable] struct {
 	outdated bool
 	// mixed is true if moveBack may have to reorder the queue: a pod that waits for node capacity
 	// may be ahead of a pod that waits for something else.
-	mixed   bool
-	refused map[Refusal]*refused
-	taken   int // incremented by each Retry and by each change that could alter a retry's result
-	shifts  int // no pod has moved toward the front by more than this number of places
+	mixed    bool
+	unsorted bool // a retry has changed the priority of a queued pod
+	refused  map[Refusal]*refused
+	taken    int // incremented by each Retry and by each change that could alter a retry's result
+	shifts   int // no pod has moved toward the front by more than this number of places
 }
 
 type waiting[P comparable] struct {
@@ -85,6 +86,11 @@ func (w *Pods[P]) Len() int { return len(w.waiting) }
 // Add queues a pod that was refused.
 func (w *Pods[P]) Add(pod P, r Refusal) {
 	i := sort.Search(len(w.waiting), func(i int) bool { return w.waiting[i].Priority < r.Priority })
+	if w.unsorted {
+		for i = len(w.waiting); i > 0 && w.waiting[i-1].Priority < r.Priority; {
+			i--
+		}
+	}
 	w.waiting = slices.Insert(w.waiting, i, waiting[P]{pod, w.note(r, i)})
 }
 
@@ -205,6 +211,7 @@ func (w *Pods[P]) Retry(worthwhile func(P, Refusal) bool, try func(P, Refusal) (
 		w.forget(one.refused)
 		w.waiting[i].refused = w.note(again, i)
 		w.waiting[i].repeated = before
+		w.unsorted = w.unsorted || again.Priority != one.Priority
 		i++
 	}
 }

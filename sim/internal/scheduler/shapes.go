@@ -64,7 +64,7 @@ func (s *Scheduler) touch(n *nodes.Node) {
 func (s *Scheduler) shapeOf(r *store.Pod, p podInfo) *shape {
 	c, all, signature := &s.shapes, s.opts.Nodes.All(), s.signature(r, p)
 	h := c.bySignature[signature]
-	if h == nil {
+	if h == nil || len(h.verdicts) != len(all) {
 		h = s.addShape(signature)
 	}
 	nominated := s.nominatedNode(r)
@@ -93,7 +93,7 @@ func hasNotStarted(r *store.Pod) bool { return r.Get().Status.StartTime == nil }
 // addShape adds a shape whose verdicts are all stale.
 func (s *Scheduler) addShape(signature string) *shape {
 	c, all := &s.shapes, s.opts.Nodes.All()
-	if c.index == nil || len(c.bySignature)*(len(all)+extraNodes) >= maxVerdicts {
+	if len(c.index) != len(all) || len(c.bySignature)*(len(all)+extraNodes) >= maxVerdicts {
 		*c = shapeCache{bySignature: map[string]*shape{}, index: make(map[*nodes.Node]int, len(all))}
 		for i, n := range all {
 			c.index[n] = i
