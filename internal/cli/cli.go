@@ -89,7 +89,7 @@ func exit(status int) error {
 
 // commands are the subcommands, in the order in which help lists them.
 var commands = []func(*environment) *cobra.Command{
-	runCommand, playCommand, shellCommand, lessonsCommand, applyCommand, getCommand, describeCommand, eventsCommand,
+	runCommand, whatifCommand, playCommand, shellCommand, lessonsCommand, applyCommand, getCommand, describeCommand, eventsCommand,
 	cronCommand, timelineCommand, sweepCommand, mergeCommand, chooseCommand, boundsCommand,
 	learnCommand, forecastCommand, lintCommand,
 	versionCommand,
@@ -211,6 +211,7 @@ without waiting. It simulates your manifests in virtual time and prints the
 result as kubectl would. Containers do not really run: you say what they do with
 --do or a Workload.`,
 		Example: `  jobsim run job.yaml
+  jobsim whatif job.yaml
   jobsim run job.yaml --do 'fail x3, succeed after 2s' --show pods,why
   jobsim run job.yaml -- kubectl describe job pi
   jobsim sweep job.yaml --do '10% fail' --vary backoffLimit=0..3`,

@@ -31,6 +31,8 @@ type input struct {
 	cluster   clusterFlags
 	// settings holds the values of --set. It is empty if the command has no such flag.
 	settings []sweep.Setting
+	// choosesRunTime is set if the command assumes a run time of its own, and says so itself.
+	choosesRunTime bool
 	// loader holds the manifest loading options, which only jobsim lint sets. Lint drops the
 	// warnings about Pods, which it does not check, and about removed API versions, for which it
 	// has a rule.

@@ -29,7 +29,8 @@ func (in *input) prepare(e *environment, got *load.Input, cfg sim.Config, settin
 	if !in.cluster.defined { // lint and bounds print their own warning about affinities
 		run.Assumptions = slices.DeleteFunc(run.Assumptions, func(a load.Assumption) bool { return a.Kind == load.AssumedTopology })
 	}
-	e.assume(run.Assumptions...)
+	isReplaced := func(a load.Assumption) bool { return in.choosesRunTime && a.Kind == load.AssumedSuccess }
+	e.assume(slices.DeleteFunc(slices.Clone(run.Assumptions), isReplaced)...)
 	return run, nil
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/kubectl"
 	"github.com/jobsim/jobsim/sim/sweep"
 )
@@ -35,6 +36,9 @@ type options struct {
 	maxBytes int64
 	color    string
 	old      bool // imitate kubectl 1.2
+	// whatifCase is the value of --case, and trial is that case while it runs.
+	whatifCase string
+	trial      *explore.Trial
 	// kubectl holds the arguments of a kubectl command to run on the simulated cluster. Its output
 	// replaces the sections in show.
 	kubectl []string
@@ -68,7 +72,8 @@ func (o *options) defineRun(cmd *cobra.Command) {
 	flags.Uint64Var(&o.seed, "seed", 0, "random seed; the same seed gives the same run")
 	flags.Var((*timeValue)(&o.start), "start", "date and time at which the simulation starts")
 	o.defineSet(cmd)
-	flags.StringVar(&o.job, "job", "", "name of the Job that --set changes, if there are several")
+	flags.StringVar(&o.job, "job", "", "name of the Job for --set and --case, if there are several")
+	flags.StringVar(&o.whatifCase, "case", "", "replay a case of jobsim whatif, such as drain@30s, with the same assumptions")
 	flags.BoolVar(&o.once, "once", false, "run a single Job from each CronJob instead of following its schedule")
 	flags.Int64Var(&o.maxSteps, "max-steps", defaultMaxSteps, "stop after this many simulation steps; a step is one task, such as a Job sync or a container exit")
 	flags.Int64Var(&o.maxBytes, "max-bytes", sim.DefaultMaxBytes, "stop when the simulated cluster stores more than this many bytes; the process uses more memory than this")
@@ -191,11 +196,17 @@ func askCommand(e *environment, verb string) *cobra.Command {
 
 // run simulates the input and prints the result.
 func (o *options) run(ctx context.Context, e *environment) error {
+	if o.whatifCase != "" && o.trial == nil {
+		return o.replay(ctx, e)
+	}
 	s, err := o.begin(ctx, e)
 	if err != nil {
 		return err
 	}
-	return s.play()
+	if err = s.play(); err == nil && s.assumedSuccess && o.trial == nil && o.output == "text" && o.kubectl == nil {
+		e.note("to see what happens if something fails: " + strings.Join(slices.Concat([]string{"jobsim whatif"}, o.quotedFiles(), o.quotedFlags()), " "))
+	}
+	return err
 }
 
 // begin reads the input and creates its objects in a new cluster.
@@ -217,15 +228,20 @@ func (o *options) begin(ctx context.Context, e *environment) (*simulation, error
 		return nil, err
 	}
 	warnOfNodes(in, e)
-	if err := suspended(in, "", e.either(setSuspend, "remove that line")); err != nil {
+	if err := suspended(in, "", e.either(setSuspend, "remove that line")); err != nil && o.trial == nil {
 		e.note(err.Error())
 	}
 	if o.once {
 		in.Objects = legible.Each(in.Objects, sweep.Single)
 	}
-	noteSuspendedCronJobs(in, e)
+	if o.trial == nil {
+		noteSuspendedCronJobs(in, e)
+	}
 	cfg := sim.Config{Seed: o.seed, Start: o.start, MaxSteps: o.maxSteps, MaxBytes: o.maxBytes, MaxTime: math.MaxInt64, RecordRuns: true}
 	run, err := o.prepare(e, in, cfg, failure...)
+	if err == nil && o.trial != nil {
+		err = o.disrupt(e, in, run)
+	}
 	if err != nil {
 		return nil, err
 	}

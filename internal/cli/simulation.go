@@ -31,6 +31,8 @@ type simulation struct {
 	drawn    int64     // how many object changes recorder holds
 	stdout   io.Writer // standard output, in color if enabled
 	screen   screen
+	// assumedSuccess is set if the input has a Job or CronJob, and nothing describes some container.
+	assumedSuccess bool
 	// cutShort is set if the run was stopped while work was still pending.
 	cutShort bool
 	// untilAssumed is set if --until was not given and the default end for a run with a CronJob
@@ -51,6 +53,8 @@ func newSimulation(ctx context.Context, o *options, in *load.Input, run *load.Ru
 		return nil, err
 	}
 	s := &simulation{options: o, ctx: ctx, env: e, input: in, cluster: c, stdout: e.stdout, screen: screenOf(e.stdout.to)}
+	s.assumedSuccess = slices.ContainsFunc(run.Assumptions, func(a load.Assumption) bool { return a.Kind == load.AssumedSuccess }) &&
+		len(subjects(in, run, "")) > 0
 	if s.colored() {
 		s.stdout = &painter{to: e.stdout}
 	}

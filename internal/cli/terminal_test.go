@@ -103,6 +103,7 @@ var terminalRuns = map[string][]string{
 		"flaky.yaml --runs 20", "backoff-limit-per-index.yaml --runs 2",
 		"flaky.yaml --runs 2 --vary template.spec.containers[0].resources.requests.cpu=1,2 --vary template.spec.activeDeadlineSeconds=1,60",
 	},
+	"whatif": {"pi-deadline.yaml", "cron-hello.yaml --only hang,drain", "job-oneshot.yaml --case drain@1s"},
 	"merge":  {"SAVED/shard.json"},
 	"choose": {"flaky.yaml --want 0.7 --runs 40", "flaky.yaml --want 0.9 --runs 40 --max-limit 1", "sweep.yaml --want 0.5 --runs 5"},
 	"bounds": {"flaky.yaml", "sweep.yaml -o wide", "pod-failure-policy.yaml"},

@@ -95,7 +95,8 @@ func TestGenerateName(t *testing.T) {
 	status, stdout, stderr := program(t, []string{"--show=jobs"}, strings.Replace(good, "{name: pi}", "{generateName: pi-}", 1))
 	assert.Zero(t, status, stderr)
 	assert.Regexp(t, `^\$ kubectl create -f in.yaml\njob.batch/(pi-.....) created\n`, stdout)
-	assert.Equal(t, "Warning: assumed to succeed after 5s: container main of job pi-*; to change that, give a Workload with --workload FILE, or --do 'fail x3, succeed after 2s'\n", stderr)
+	assert.Equal(t, "Warning: assumed to succeed after 5s: container main of job pi-*; to change that, give a Workload with --workload FILE, or --do 'fail x3, succeed after 2s'\n"+
+		"Note: to see what happens if something fails: jobsim whatif in.yaml\n", stderr)
 }
 
 // What kubectl does and jobsim does not is refused in a sentence that names a way.

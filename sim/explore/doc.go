@@ -8,9 +8,10 @@
 // # Moments
 //
 // The moments come from the undisturbed run. Between each two changes of a Job or its pods, a
-// disruption is tried a second after the first change, halfway, a second before the next change,
-// and in the same instant. If a container got SIGTERM, the case is repeated with containers that
-// ignore the signal. For a further disruption, the moments come from the run with the earlier ones.
+// disruption is tried just after the first change, halfway, just inside the grace period before the
+// next change, a second before that change, and in the same instant. If a container got SIGTERM, the
+// case is repeated with containers that ignore the signal. For a further disruption, the moments
+// come from the run with the earlier ones.
 //
 // In a Job with more than eight pods, the first, middle and last pod represent the others. Of a
 // CronJob, only the first Job is disrupted.

@@ -103,7 +103,7 @@ func TestEachDisruptionHasItsEffect(t *testing.T) {
 func TestMoments(t *testing.T) {
 	r := mustExplore(t, explore.Search{Run: completes(job.New("pay", "pay:1")), Disruptions: explore.Named("drain", "pull")})
 	assert.Equal(t, []string{
-		"none", "drain@1s", "drain@1s+ignore-sigterm", "drain@2s", "drain@2s+ignore-sigterm", "drain@1m", "drain@1m+ignore-sigterm",
+		"none", "drain@1s", "drain@1s+ignore-sigterm", "drain@1m", "drain@1m+ignore-sigterm", "drain@1m31s", "drain@1m31s+ignore-sigterm",
 		"drain@1m59s", "drain@1m59s+ignore-sigterm", "drain@2m", "drain@2m1s", "pull@0s",
 	}, names(r))
 	assert.Equal(t, "Ran all 12 cases: none failed.", r.String())

@@ -3,6 +3,9 @@ package explore
 import (
 	"slices"
 	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // In a Job with more than maxPods pods, three represent the others. Of more than maxChanges
@@ -46,23 +49,22 @@ func newPlan(j *jobTrace, aim strike, after time.Duration) *plan {
 	if n := len(changes); n > 0 && j.ended == forever {
 		changes = append(changes, changes[n-1]+time.Minute)
 	}
+	grace := apitime.Seconds(field.ValueOr(j.spec().TerminationGracePeriodSeconds, 30))
 	for i := 1; i < len(changes); i++ {
-		p.moments = append(p.moments, between(changes[i-1], changes[i])...)
+		from, to := changes[i-1], changes[i]
+		half := from + ((to - from) / 2).Truncate(time.Second)
+		// A strike at the time of a change is requested first, and races with it. A container that
+		// ignores SIGTERM can just finish its work if the signal comes within the grace period.
+		for _, at := range []time.Duration{from + time.Second, half, to - grace + time.Second, to - time.Second, to} {
+			justTried := at == from+time.Second && i > 1 && from-changes[i-2] <= time.Second
+			if from < at && at < to && !justTried || at == to {
+				p.moments = append(p.moments, at)
+			}
+		}
 	}
+	slices.Sort(p.moments)
+	p.moments = slices.Compact(p.moments)
 	return p
-}
-
-// between returns the moments from one change to the next. A strike at the time of a change is
-// requested before that change, and races with it.
-func between(from, to time.Duration) []time.Duration {
-	switch half := (to - from) / 2; {
-	case half <= time.Second/2:
-		return []time.Duration{to}
-	case half <= time.Second:
-		return []time.Duration{from + half, to}
-	default:
-		return slices.Compact([]time.Duration{from + time.Second, from + half.Truncate(time.Second), to - time.Second, to})
-	}
 }
 
 // strikes returns each way in which d can hit the Job, in the order of the pods and then of time.

@@ -65,7 +65,7 @@ var mayImport = map[string][]string{
 	"sim/timeline":     {".", "internal/k8s/field", "pod", "job", "cronjob", "sim", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
 	"sim/load":         {".", "pod", "job", "internal/k8s/field", "internal/share", "internal/text/near", "internal/firstrun", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/k8s/apikinds", "internal/input/bounded", "internal/input/document", "internal/text/legible", "sim/policy"},
 	"sim/setup":        {".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/input/document", "internal/text/legible", "internal/input/strict"},
-	"sim/explore":      {".", "pod", "job", "cronjob", "sim", "sim/workload", "internal/share", "internal/text/legible"},
+	"sim/explore":      {"internal/k8s/apitime", "internal/k8s/field", ".", "pod", "job", "cronjob", "sim", "sim/workload", "internal/share", "internal/text/legible"},
 	"sim/simtest":      {"sim/explore", ".", "internal/firstrun", "internal/text/legible", "job", "sim", "sim/load", "sim/workload"},
 	"sim/bounds":       {".", "internal/share", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible"},
 	"sim/learn":        {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
@@ -104,7 +104,7 @@ var mayImport = map[string][]string{
 	"internal/share":             {".", "pod"},
 	"internal/text/legible":      {},
 	"internal/text/near":         {},
-	"internal/whatif":            {".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/k8s/patch", "internal/text/legible"},
+	"internal/whatif":            {".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible"},
 }
 
 // pure lists the groups whose results may depend only on their input.
