@@ -56,7 +56,7 @@ func (d *driver) awaitsScheduler(c *sim.Cluster) bool {
 	}
 	if w.deadline = (time.Time{}); fitting > 0 {
 		w.timeouts++
-		fmt.Fprintf(d.stderr, "Warning: at %s, no external scheduler bound a pod within %s, although %d of the waiting pods fit a node; time goes on\n",
+		fmt.Fprintf(d.stderr, "Warning: at %s, no external scheduler bound a pod within %s, although %d would fit a node apart from topology spread\n",
 			c.Elapsed(), bindTime, fitting)
 	}
 	return false

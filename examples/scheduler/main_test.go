@@ -1,0 +1,46 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/sim"
+)
+
+func TestBackfillingDoesNotDelayTheFirstGang(t *testing.T) {
+	whole := amounts(1, 1, 8000)
+	tr := trace{
+		nodes: []sim.Node{{Name: "a", Allocatable: amounts(9, 9, 8000)}, {Name: "b", Allocatable: amounts(9, 9, 8000)}},
+		jobs:  []submission{{0, 2 * time.Hour, 1, whole}, {0, time.Hour, 2, whole}, {0, 3 * time.Hour, 1, whole}, {0, time.Hour, 1, whole}},
+	}
+	for depth, want := range map[int][]float64{0: {0, 2, 3, 3}, 100: {0, 2, 3, 0}} {
+		c, err := replay(tr, depth)
+		require.NoError(t, err)
+		u, _ := c.Usage()
+		for i, j := range u.Jobs {
+			assert.Equal(t, want[i], j.Wait.Hours(), "%s at depth %d", j.Name, depth)
+		}
+	}
+}
+
+func TestTraces(t *testing.T) {
+	var out strings.Builder
+	require.NoError(t, compare(&out, generate(200)))
+	assert.Contains(t, out.String(), "Backfilling: 200 of 200 Jobs complete")
+
+	nodes, pods := filepath.Join(t.TempDir(), "nodes.csv"), filepath.Join(t.TempDir(), "pods.csv")
+	require.NoError(t, os.WriteFile(nodes, []byte("sn,cpu_milli,memory_mib,gpu\nx,8000,1024,1\n"), 0o600))
+	require.NoError(t, os.WriteFile(pods, []byte("cpu_milli,memory_mib,num_gpu,gpu_milli,creation_time,deletion_time,scheduled_time\n1,1,1,600,0,7300,100\n1,1,1,600,0,60,\n"), 0o600))
+	tr, err := readAlibaba(nodes, pods, 1, 1)
+	require.NoError(t, err)
+	require.NoError(t, compare(&out, tr))
+	assert.Contains(t, out.String(), "mean 1.00h, 95% within 2.00h")
+	_, err = readAlibaba(pods, nodes, 1, 1)
+	assert.ErrorContains(t, err, "there is no column gpu")
+}
