@@ -175,8 +175,8 @@ func (in *input) checkAxes(got *load.Input, name string, axes []sweep.Axis, e *e
 }
 
 // jobToBound applies --set to the input and returns the Job that jobsim bounds analyzes.
-func (in *input) jobToBound(got *load.Input, name string) (*job.Job, error) {
-	settings, err := in.applySettings(got, name)
+func (in *input) jobToBound(e *environment, got *load.Input, name string) (*job.Job, error) {
+	settings, err := in.applySettings(e, got, name)
 	if len(settings) > 0 && settings[0].Field == sweep.CheckpointField {
 		err = errors.New("--set: bounds cannot allow for checkpoints; use sweep")
 	} else if len(settings) > 0 {

@@ -88,7 +88,7 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 		return err
 	}
 	warnOfCronJobs(in.Objects, e)
-	j, err := o.jobToBound(in, o.job)
+	j, err := o.jobToBound(e, in, o.job)
 	if err != nil {
 		return err
 	}

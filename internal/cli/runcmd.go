@@ -223,7 +223,7 @@ func (o *options) begin(ctx context.Context, e *environment) (*simulation, error
 	if err := (output{path: o.timeline}).spare(pictureFile, in.Files); err != nil {
 		return nil, err
 	}
-	failure, err := o.applySettings(in, o.job)
+	failure, err := o.applySettings(e, in, o.job)
 	if err != nil {
 		return nil, err
 	}

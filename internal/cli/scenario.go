@@ -33,7 +33,7 @@ func (in *input) defineSet(cmd *cobra.Command) {
 
 // applySettings applies --set to the named Job of the input. It returns the remaining settings,
 // which change the workload and not the Job, for the caller to pass to prepare.
-func (in *input) applySettings(got *load.Input, job string) (ofWorkload []sweep.Setting, err error) {
+func (in *input) applySettings(e *environment, got *load.Input, job string) (ofWorkload []sweep.Setting, err error) {
 	if len(in.settings) == 0 {
 		return nil, nil
 	}
@@ -54,6 +54,7 @@ func (in *input) applySettings(got *load.Input, job string) (ofWorkload []sweep.
 	if err != nil {
 		return nil, fmt.Errorf("--set: %w", err)
 	}
+	e.noteUnsimulated(got.Objects, changed.Objects)
 	got.Objects = changed.Objects
 	extendSum(got, fmt.Sprintf("--set %q --job %q", in.settings, job))
 	return ofWorkload, nil
@@ -101,7 +102,7 @@ func (in *input) scenario(e *environment, job string, until time.Duration, seed 
 	if err != nil {
 		return sweep.Scenario{}, nil, err
 	}
-	settings, err := in.applySettings(got, job)
+	settings, err := in.applySettings(e, got, job)
 	if err != nil {
 		return sweep.Scenario{}, nil, err
 	}

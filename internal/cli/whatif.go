@@ -104,7 +104,7 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	settings, err := o.applySettings(got, o.job)
+	settings, err := o.applySettings(e, got, o.job)
 	if err != nil {
 		return err
 	}
