@@ -68,6 +68,21 @@ func TestHelmWaitsForAHookJob(t *testing.T) {
 	})
 }
 
+func TestHelmUpgradesADefinitionAsHelm3Does(t *testing.T) {
+	chart, err := loader.Load("testdata/crdchart")
+	require.NoError(t, err)
+	flags, helm := configFlags(t, newCluster(t, "succeed")), action.NewConfiguration()
+	require.NoError(t, helm.Init(flags, "default", "secret"))
+	install, upgrade := action.NewInstall(helm), action.NewUpgrade(helm)
+	install.ReleaseName, install.Namespace, install.ServerSideApply, install.WaitStrategy = "c", "default", false, helmkube.HookOnlyStrategy
+	upgrade.Namespace, upgrade.ServerSideApply, upgrade.WaitStrategy = "default", "false", helmkube.HookOnlyStrategy
+	_, err = install.RunWithContext(t.Context(), chart, map[string]any{"v": 1})
+	require.NoError(t, err)
+	_, err = upgrade.RunWithContext(t.Context(), "c", chart, map[string]any{"v": 2})
+	require.NoError(t, err)
+	kubectl{t, flags}.expect("get crd -l v=2", "things.example.com")
+}
+
 // installDemo installs the chart of helm create, with the files in testdata/demo added. It uses
 // the settings of helm install --create-namespace --wait.
 func installDemo(t *testing.T, flags *genericclioptions.ConfigFlags, name string, wait helmkube.WaitStrategy, values map[string]any) error {
