@@ -47,7 +47,8 @@
 //
 // Through the API server, changes to Nodes take effect, a deleted namespace
 // waits for its contents, and a new namespace gets its default ServiceAccount
-// once time passes. See also [Cluster.AssumeReady].
+// once time passes. Claims and volumes get a protection finalizer, and pod specs
+// show defaults that the fake clients leave unset. See also [Cluster.AssumeReady].
 //
 // For these kinds the fake clients are more lenient than the API server, so that
 // a test can set up any state. They do not validate metadata. Create and the
