@@ -54,6 +54,14 @@ func TestForecastCauseAsJSON(t *testing.T) {
 	assert.JSONEq(t, `{"kind": "OOMKilled", "pod": "j-abcde", "container": "main", "exitCode": 137, "reason": "OOMKilled"}`, string(f.Jobs[0].Cause))
 }
 
+func TestDiagnoseAnEmptyNamespace(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "input")
+	require.NoError(t, os.WriteFile(file, []byte("kind: List\nitems: []\n"), 0o644))
+	status, stdout, stderr := invoke("diagnose", file, "--all", "--timeline", "-")
+	assert.Zero(t, status, stderr)
+	assert.Contains(t, stdout, "no Jobs")
+}
+
 func TestNotAnExport(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "input")
 	const job = `{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "j", "creationTimestamp": `

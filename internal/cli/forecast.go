@@ -1,22 +1,25 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/sim/forecast"
+	"github.com/jobsim/jobsim/sim/timeline"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const forecastHelp = `Explains why a Job in a real cluster failed or is stuck, and predicts when it
-retries and how it ends. A FILE holds Jobs, pods and events as kubectl get prints
-them with -o yaml or -o json; - is standard input. jobsim does not connect to the
-cluster.
+const forecastHelp = `Explains why a Job in a real cluster failed or is stuck, or why a CronJob did not
+run, and predicts what happens next. A FILE holds CronJobs, Jobs, pods and events
+as kubectl get prints them with -o json or -o yaml; - is standard input. jobsim
+does not connect to the cluster; the plugin kubectl-jobsim does, through kubectl.
 
 A container follows --do, a rule of --workload, its runs in the export, or its
 command, in that order. Otherwise the forecast says what it assumes. Attempts are
@@ -29,13 +32,14 @@ type forecastOptions struct {
 	forecast.Options
 	input                      // only files and do are used
 	workload, output, timeline string
+	all                        bool
 }
 
 func forecastCommand(e *environment) *cobra.Command {
 	o := &forecastOptions{output: "text"}
 	cmd := &cobra.Command{
 		Use: "forecast FILE... [flags]", Aliases: []string{"diagnose"}, Short: "Explains a real Job and predicts what it does next (also: diagnose)", Long: forecastHelp,
-		Example: `  kubectl get jobs,pods,events -o yaml | jobsim diagnose - --now now
+		Example: `  kubectl get cronjobs,jobs,pods,events -o json | jobsim diagnose - --now now
   jobsim forecast export.yaml --do '30% fail after 20s'`,
 	}
 	flags := cmd.Flags()
@@ -43,6 +47,7 @@ func forecastCommand(e *environment) *cobra.Command {
 	flags.Var(funcValue{"TIME", o.setNow}, "now", "the present, such as 2026-01-31T18:30:00Z, or now for this computer's clock (default: the latest time in the input)")
 	flags.StringVar(&o.do, "do", "", "what every container does, such as 'succeed after 2m'")
 	flags.StringVar(&o.workload, "workload", "", "a file that says what the containers do")
+	flags.BoolVar(&o.all, "all", false, "give each Job and CronJob its own paragraph")
 	flags.VarP(choiceValue{&o.output, []string{"text", "json"}}, "output", "o", "the output format")
 	flags.Var(funcValue{"FILE", func(s string) error { o.timeline = s; return checkPicture(s) }}, "timeline", "write a timeline of past and future to FILE.html, FILE.svg or FILE.txt; use - to print it as text")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -95,14 +100,16 @@ func (o *forecastOptions) run(e *environment) error {
 	f, err := readSaved(o.files, e.stdin, func(exports ...io.Reader) (*forecast.Forecast, error) {
 		return forecast.Read(o.Options, exports...)
 	})
-	if err != nil {
+	if errors.Is(err, forecast.ErrNoJobs) {
+		f = &forecast.Forecast{Now: o.Now, Timeline: &timeline.Picture{}}
+	} else if err != nil {
 		return err
 	}
 	screen := screenOf(e.stdout.to)
 	if o.output == "json" {
 		err = writeJSON(e.stdout, f)
 	} else {
-		_, err = io.WriteString(e.stdout, screen.wrap(f.String()+"\n", "  "))
+		_, err = fmt.Fprintln(e.stdout, f.Text(o.all, func(line string) string { return strings.TrimSuffix(screen.wrap(line, "  "), "\n") }))
 	}
 	if err != nil || o.timeline == "" {
 		return err

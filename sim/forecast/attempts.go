@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/learn"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -38,6 +39,43 @@ func usualRuns(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) 
 	return usual, mixed
 }
 
+// learnFrom sets j.earlier from those finished Jobs that ended as the last one did. If their pods
+// are gone, it uses the duration of a last Job that needed only one pod.
+func (j *exportedJob) learnFrom(finished []*exportedJob) {
+	if len(finished) == 0 {
+		return
+	}
+	var pods []*pod.Pod
+	last := &finished[len(finished)-1].seen.Job
+	for _, other := range finished {
+		if other.seen.Job.Outcome() == last.Outcome() {
+			pods = append(pods, other.pods...)
+		}
+	}
+	j.earlier, _ = usualRuns(pods)
+	if j.earlierTook = last.Over().Sub(last.Created); len(pods) == 0 && last.Status.Succeeded == 1 && last.Status.Failed == 0 {
+		for _, c := range last.Spec.Template.Spec.Containers {
+			j.earlier[c.Name] = workload.Outcome{After: j.earlierTook}
+		}
+	}
+}
+
+// repeatEvictions assumes that new pods are evicted too, if at least two pods were, one after the other.
+// It models an eviction as an exit, which only counts the same without restarts and a podFailurePolicy.
+func (j *exportedJob) repeatEvictions() {
+	ended := slices.DeleteFunc(slices.Clone(j.seen.Pods), func(p diagnosis.SavedPod) bool {
+		return p.Status.Phase != pod.Failed || p.History.FirstStart().IsZero() || !diagnosis.Failure(p.History, p.Pod).IsDisruption()
+	})
+	if len(ended) < 2 || j.Spec.PodFailurePolicy != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartNever {
+		return
+	}
+	if last := ended[len(ended)-1].History; !last.Created.Before(ended[0].History.Ended) {
+		for _, c := range last.Spec.Containers {
+			j.usual[-1][c.Name], j.evicted = workload.Outcome{ExitCode: 137, After: last.Ended.Sub(last.FirstStart())}, true
+		}
+	}
+}
+
 // A source says how the forecast predicts a container's behavior, such as from the user's workload
 // or from past runs. The constants are in order of precedence.
 type source int
@@ -51,11 +89,11 @@ const (
 )
 
 // withoutWorkload predicts the outcome of a container that the user's workload does not cover. It
-// prefers past runs with the same completion index, then past runs in the whole Job, then the
-// container's command.
+// prefers past runs with the same completion index, then past runs in the whole Job, then those in
+// earlier Jobs, then the container's command.
 func (j *exportedJob) withoutWorkload(container string, index int) (workload.Outcome, source) {
-	for _, i := range []int{index, -1} {
-		if o, ok := j.usual[i][container]; ok {
+	for _, usual := range []map[string]workload.Outcome{j.usual[index], j.usual[-1], j.earlier} {
+		if o, ok := usual[container]; ok {
 			return o, fromExport
 		}
 	}
@@ -174,10 +212,21 @@ func (w *attempts) Run(a workload.Attempt) workload.Outcome {
 		o, from = j.withoutWorkload(a.Container, a.Index)
 		j.sources[a.Container] = from
 	}
+	// If this run has lasted much longer than earlier Jobs or evicted pods did, they say nothing about it.
+	if _, own := j.usual[-1][a.Container]; from == fromExport && (!own || j.evicted) && elapsed > 2*o.After+time.Minute {
+		j.overran[a.Pod], j.sources[a.Container] = "the "+seconds(o.After)+" of earlier runs", assumedToKeepRunning
+		return workload.Outcome{Hang: true}
+	}
 	if !o.Hang && o.Next == nil && elapsed > o.After+o.After/10+2*time.Second && j.overran[a.Pod] == "" {
-		j.overran[a.Pod] = map[source]string{fromWorkload: "the workload's ", fromExport: "the usual ", fromCommand: "its command's "}[from] + seconds(o.After)
+		whose := map[source]string{fromWorkload: "the workload's ", fromExport: "the usual ", fromCommand: "its command's "}[from]
+		j.overran[a.Pod] = whose + seconds(o.After) + ". The forecast assumes that this attempt ends now"
 	}
 	return o
+}
+
+// endIsUnknown reports whether the forecast had to assume how a container of the Job ends.
+func (j *exportedJob) endIsUnknown() bool {
+	return slices.ContainsFunc(j.Spec.Template.Spec.Containers, func(c pod.Container) bool { return j.sources[c.Name] >= assumedToKeepRunning })
 }
 
 // sample draws an outcome from the user's workload for a container that has already run for

@@ -84,10 +84,10 @@ func TestEvents(t *testing.T) {
 				"FailedMount", "Pod p is not in the input, but its events end with FailedMount: no secret", "without a pod"},
 			"old eviction": {noRetry + podDoc(0, "Failed", killed, "reason: Evicted, message: 'The node was low on resource: memory.'"), "NodePressure", "low on resource", "storage"},
 			"decided": {jobDoc("", `failed: 7, conditions: [{type: FailureTarget, status: "True", reason: BackoffLimitExceeded, lastTransitionTime: `+minute(10)+"}]") + refused,
-				"", "already decided: the Job fails now: BackoffLimitExceeded", "refused"},
+				"", "should have ended 20m0s ago", "refused"},
 			"lost container": {noRetry + strings.Replace(podDoc(0, "Failed", lost, "reason: Evicted, message: 'The node had condition: [DiskPressure].'"), "state:", "restartCount: 1, lastState: {"+lost+"}, state:", 1), "NodePressure", "evicted", "restarted"},
 			"lost node": {active + podDoc(0, "Running", "running: {startedAt: "+minute(1)+"}", `conditions: [{type: Ready, status: "False"}, {type: ContainersReady, status: "True"}]`),
-				"", "node a is lost", "running since"},
+				"NodeLost", "node a is lost", "running since"},
 			"no end time":     {jobDoc("", `conditions: [{type: Failed, status: "True"}]`), "", "finished at an unknown time: Failed.", "0s"},
 			"without the Job": {podDoc(0, "Failed", killed, ""), "Exited", "Job j is not in the input", "gives up"},
 		} {

@@ -2,7 +2,6 @@ package forecast
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -22,7 +21,7 @@ import (
 
 // These strings are used in error messages.
 const (
-	wanted      = "must be the output of kubectl get jobs,pods,events -o yaml or -o json"
+	wanted      = "must be the output of kubectl get cronjobs,jobs,pods,events -o yaml or -o json"
 	command     = "kubectl get jobs,pods,events -o yaml"
 	forManifest = "to simulate a manifest, use jobsim run"
 )
@@ -31,12 +30,13 @@ const (
 // simulated cluster accepts them.
 type export struct {
 	earliest time.Time // when the oldest unfinished Job was created, or zero
-	// latest is the latest timestamp in the Jobs, CronJobs and pods. latestEvent is the latest
-	// timestamp in the Events.
-	latest, latestEvent time.Time
-	jobs                []*exportedJob
-	cronJobs            []*cronjob.CronJob
+	// latest is the latest timestamp in the Jobs, CronJobs and pods, and latestOfJobs leaves out the
+	// pods. latestEvent is the latest timestamp in the Events.
+	latest, latestOfJobs, latestEvent time.Time
+	jobs                              []*exportedJob
+	cronJobs                          []*cronjob.CronJob
 	// unowned holds the pods whose Job is not in the input, by the namespace and name of that Job.
+	// It also has an entry for each Job of which only events are in the input.
 	unowned map[[2]string][]*pod.Pod
 	events  diagnosis.Events
 }
@@ -66,6 +66,10 @@ type exportedJob struct {
 	// name. Key -1 covers the whole Job.
 	usual map[int]map[string]workload.Outcome
 	mixed bool
+	// earlier holds the typical outcome of each container in the earlier Jobs of the same CronJob.
+	earlier     map[string]workload.Outcome
+	earlierTook time.Duration // the duration of the last of those Jobs
+	evicted     bool          // whether usual holds evictions
 	// described is true if the user's workload covers any container of the Job.
 	described bool
 	// containers holds the containers of the Job's template and pods, by name. started is the set
@@ -95,6 +99,9 @@ func readExport(streams []io.Reader, opts Options) (*export, error) {
 		}
 		id := [3]string{v.Object.GetTypeMeta().Kind, m.Namespace, m.Name}
 		objects[id], e.latest = v.Object, history.Later(e.latest, v.At)
+		if id[0] != pod.Kind {
+			e.latestOfJobs = history.Later(e.latestOfJobs, v.At)
+		}
 		if v.Deleted {
 			delete(objects, id)
 		}
@@ -111,6 +118,7 @@ func readExport(streams []io.Reader, opts Options) (*export, error) {
 		case *job.Job:
 			e.jobs = append(e.jobs, &exportedJob{Job: o})
 		case *cronjob.CronJob:
+			o.SetDefaults()
 			unpin(&o.Spec.JobTemplate.Spec.Template.Spec)
 			e.cronJobs = append(e.cronJobs, o)
 		case *pod.Pod:
@@ -122,22 +130,38 @@ func readExport(streams []io.Reader, opts Options) (*export, error) {
 			}
 		}
 	}
-	if len(e.jobs)+len(e.cronJobs)+len(e.unowned) == 0 {
-		return nil, errors.New("the input has no Job or CronJob, and no pod of a Job: it " + wanted)
+	for id := range e.events {
+		if owner := [2]string{id[1], id[2]}; id[0] == job.Kind && objects[id] == nil && e.unowned[owner] == nil {
+			e.unowned[owner] = nil
+		}
 	}
+	finished := map[[2]string][]*exportedJob{} // by the namespace and name of the CronJob
 	for _, j := range e.jobs {
 		if !j.Status.Finished() {
 			e.earliest = history.Earlier(e.earliest, j.CreationTimestamp)
 		}
 		j.described = opts.describes(j.Job)
 		j.adapt(podsOf[[3]string{j.Namespace, j.Name, string(j.UID)}], e.events)
+		if owner := [2]string{j.Namespace, j.cronJobName()}; !j.Status.Finished() {
+			j.learnFrom(finished[owner])
+		} else if owner[1] != "" {
+			finished[owner] = append(finished[owner], j)
+		}
 	}
 	return e, nil
 }
 
+// cronJobName returns the name of the CronJob that controls the Job, or "".
+func (j *exportedJob) cronJobName() string {
+	if ref := j.ControllerOf(); ref != nil && ref.Kind == cronjob.Kind {
+		return ref.Name
+	}
+	return ""
+}
+
 func (j *exportedJob) belongsTo(c *cronjob.CronJob) bool {
 	ref := j.ControllerOf()
-	return ref != nil && ref.UID == c.UID && ref.Name == c.Name
+	return ref != nil && ref.UID == c.UID && ref.Name == c.Name && j.Namespace == c.Namespace
 }
 
 func byCreation(a, b jobsim.Object) int {
@@ -178,10 +202,23 @@ func (j *exportedJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 	}
 	j.missing[-1] = j.seen.Missing.Failed + j.seen.Missing.Succeeded
 	j.usual = map[int]map[string]workload.Outcome{}
+	var succeeded []*pod.Pod
+	failing := 0 // counts the indexes that have only failed
 	for i, pods := range byIndex {
 		j.usual[i], _ = usualRuns(pods)
+		if n := slices.IndexFunc(pods, func(p *pod.Pod) bool { return p.Status.Phase == pod.Succeeded }); n >= 0 {
+			succeeded = append(succeeded, pods[n])
+		} else if len(j.usual[i]) > 0 {
+			failing++
+		}
 	}
 	j.usual[-1], j.mixed = usualRuns(pods)
+	if len(succeeded) >= max(1, failing) { // each index has one vote, however often it was retried
+		j.usual[-1], _ = usualRuns(succeeded)
+	}
+	if len(j.usual[-1]) == 0 {
+		j.repeatEvictions()
+	}
 }
 
 func (j *exportedJob) addContainers(s *pod.Spec) {
@@ -208,11 +245,11 @@ func adaptPod(p *pod.Pod, blocked bool) {
 	}
 }
 
-// unpin removes the pod's node name, node selector, affinity, scheduling gates and spread
+// unpin removes the pod's node name, node selector, affinity, scheduling gates, scheduler and spread
 // constraints, which a simulated cluster could not satisfy.
 func unpin(s *pod.Spec) {
 	s.NodeName, s.NodeSelector, s.Affinity, s.SchedulingGates = "", nil, nil, nil
 	if s.Extra != nil {
-		s.Extra.TopologySpreadConstraints = nil
+		s.Extra.TopologySpreadConstraints, s.Extra.SchedulerName = nil, ""
 	}
 }

@@ -6,12 +6,15 @@ package forecast
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/history"
@@ -33,6 +36,10 @@ type Options struct {
 	// AllowUnmatched treats a container for which Workload has no entry as if Workload were nil.
 	// Otherwise such a container is a [workload.UnmatchedError].
 	AllowUnmatched bool
+	// Job limits the forecast to the Jobs with this name, and CronJob to the CronJobs with this name and their Jobs.
+	Job, CronJob string
+	// Context and Kubeconfig, if not empty, are passed to kubectl in the suggested commands.
+	Context, Kubeconfig string
 }
 
 // Forecast describes the future of the exported Jobs and CronJobs.
@@ -45,8 +52,11 @@ type Forecast struct {
 	CronJobs []CronJob `json:"cronJobs,omitempty"`
 	// MissingJobs describes the Jobs of which only pods are in the input, in order of their names.
 	MissingJobs []MissingJob `json:"missingJobs,omitempty"`
+	// DeletedJobs describes the Jobs of which only events are in the input, unless a CronJob's Runs say as much.
+	DeletedJobs []MissingJob `json:"deletedJobs,omitempty"`
 	// Timeline shows the past and future of the unfinished Jobs.
-	Timeline *timeline.Picture `json:"-"`
+	Timeline *timeline.Picture   `json:"-"`
+	places   map[[3]string]place // by kind, namespace and name
 }
 
 // Job is the forecast for one Job. If the workload is random, Odds comes from many simulations, and
@@ -78,6 +88,12 @@ type Job struct {
 	IfFixed bool `json:"ifFixed,omitempty"`
 	// Explanation holds the forecast as lines of text. Their wording may change between releases.
 	Explanation []string `json:"explanation"`
+	// NextStep is a kubectl command, quoted for a shell, that shows more about a problem. It is empty if there is no problem.
+	NextStep string `json:"nextStep,omitempty"`
+	// Overdue reports whether something should have happened minutes ago. Next and End then assume that it happens now.
+	Overdue bool `json:"overdue,omitempty"`
+	// NotSimulated is the error that kept jobsim from simulating the Job, if any. There is then no prediction.
+	NotSimulated string `json:"notSimulated,omitempty"`
 }
 
 // Cause says why a Job waits or why its attempts failed.
@@ -85,7 +101,7 @@ type Cause struct {
 	// Kind classifies the cause. Examples are Exited, OOMKilled, ProbeFailed, FailedCreate,
 	// Unschedulable, FailedMount and ImagePull. Later releases may add kinds.
 	Kind string `json:"kind"`
-	// Pod is the first pod with this cause, and Container and ExitCode are from that pod. Each is
+	// Pod is a pod with this cause, and Container and ExitCode are from that pod. Each is
 	// zero if it does not apply.
 	Pod       string `json:"pod,omitempty"`
 	Container string `json:"container,omitempty"`
@@ -95,6 +111,8 @@ type Cause struct {
 	Message string `json:"message,omitempty"`
 	// Since is when the pod or the Job began to wait, or zero if the cause is not a wait.
 	Since time.Time `json:"since,omitzero"`
+	// WaitsFor names the scheduler other than the default, the queue of Kueue, or the earlier Job that is awaited.
+	WaitsFor string `json:"waitsFor,omitempty"`
 }
 
 // causeOf converts an internal diagnosis to a Cause, or returns nil if no problem was found.
@@ -102,10 +120,13 @@ func causeOf(f diagnosis.Finding) *Cause {
 	if f.Kind == "" {
 		return nil
 	}
-	return &Cause{string(f.Kind), f.Pod, f.Container, f.ExitCode, f.Reason, f.Message, f.Since}
+	if f.Kind != diagnosis.Unschedulable && f.Kind != diagnosis.Suspended && f.Kind != diagnosis.HeldBack {
+		f.Detail = ""
+	}
+	return &Cause{string(f.Kind), f.Pod, f.Container, f.ExitCode, f.Reason, f.Message, f.Since, f.Detail}
 }
 
-// MissingJob describes the pods of a Job that is not in the input. Its fields are as in [Job].
+// MissingJob describes a Job that is not in the input. Its fields are as in [Job].
 type MissingJob struct {
 	// Namespace and Name identify the Job.
 	Namespace string `json:"namespace"`
@@ -114,6 +135,9 @@ type MissingJob struct {
 	Cause *Cause `json:"cause,omitempty"`
 	// Explanation holds lines of text. Their wording may change between releases.
 	Explanation []string `json:"explanation"`
+	// Status is the outcome, or empty if no event reports it. NextStep is as in [Job].
+	Status   job.ConditionType `json:"status,omitempty"`
+	NextStep string            `json:"nextStep,omitempty"`
 }
 
 // CronJob is the forecast for one CronJob.
@@ -125,45 +149,86 @@ type CronJob struct {
 	// Skipped reports whether that time gets no Job.
 	Scheduled time.Time `json:"scheduled,omitzero"`
 	Skipped   bool      `json:"skipped"`
-	// Next is when the next Job is created, or zero if there is none.
+	// Next is when the next Job is created, or zero if there is none or that is unknown.
 	Next time.Time `json:"next,omitzero"`
 	// Explanation holds the forecast as lines of text. Their wording may change between releases.
 	Explanation []string `json:"explanation"`
+	// Cause is what keeps the CronJob from creating a Job, or nil. Its Kind is AwaitsNextSync if a Job is overdue for no known reason.
+	Cause *Cause `json:"cause,omitempty"`
+	// Runs holds up to 20 recent runs about which the input says something, oldest first.
+	Runs []Run `json:"runs,omitempty"`
+	// NextStep and NotSimulated are as in [Job].
+	NextStep     string `json:"nextStep,omitempty"`
+	NotSimulated string `json:"notSimulated,omitempty"`
 }
+
+// Run describes one past scheduled time of a CronJob.
+type Run struct {
+	// Scheduled is that time.
+	Scheduled time.Time `json:"scheduled"`
+	// Outcome is Complete, Failed or Unfinished. It is Missed if no Job has been created, NoSuccess
+	// if the Job is gone and the CronJob has recorded no success since, and otherwise Unknown.
+	Outcome string `json:"outcome"`
+	// Job is the name of the run's Job, if it is known to have had one.
+	Job string `json:"job,omitempty"`
+	// Holdup is what kept the Job from being created on time, or nil. Its Kind is HeldBack, FailedCreate or MissedDeadline.
+	Holdup *Cause `json:"holdup,omitempty"`
+}
+
+// ErrNoJobs is the error for input that shows no Job or CronJob, or none that [Options] select.
+var ErrNoJobs = errors.New("the input has no Job or CronJob, and no pod or event of a Job")
 
 // maxSkew is how far the cluster's clock may be ahead of [Options.Now].
 const maxSkew = time.Minute
 
 // Read makes a forecast from the output of kubectl get cronjobs,jobs,pods,events with -o yaml or
 // -o json. It ignores other kinds, and pods that belong to no Job. If an object appears twice, the
-// last copy is used. Read returns an error if there is no Job, CronJob or pod of a Job.
+// last copy is used. An object that cannot be simulated is only described. See also [ErrNoJobs].
 func Read(o Options, exports ...io.Reader) (*Forecast, error) {
 	e, err := readExport(exports, o)
 	if err != nil {
 		return nil, err
 	}
 	f := &Forecast{Now: cmp.Or(o.Now, history.Later(e.latest, e.latestEvent).UTC()), NowInferred: o.Now.IsZero()}
-	if ahead := e.latest.Sub(f.Now); ahead > maxSkew {
+	if ahead := e.latest.Sub(f.Now); e.latestOfJobs.Sub(f.Now) > maxSkew { // the wrong clock of one node is no error
 		return nil, fmt.Errorf("the present, %s, is before the latest time in the input, %s", f.Now.Format(time.RFC3339), e.latest.Format(time.RFC3339))
-	} else if ahead > 0 {
+	} else if ahead > 0 && ahead <= maxSkew {
 		f.Now = f.Now.Add(ahead)
 	}
-	s := &simulator{export: e, now: f.Now, workload: o.Workload, allowUnmatched: o.AllowUnmatched}
-	f.CronJobs = make([]CronJob, len(e.cronJobs))
-	for i, c := range e.cronJobs {
-		if f.CronJobs[i], err = s.nextRun(c); err != nil {
+	s := &simulator{export: e, Options: o, now: f.Now, places: map[[3]string]place{}}
+	f.Timeline, f.places = &timeline.Picture{}, s.places
+	for _, cj := range e.cronJobs {
+		if c, err := s.forecastCronJob(cj); err != nil { // this also tells the Jobs when they are replaced
 			return nil, err
+		} else if o.selects("", cj.Name) {
+			f.CronJobs = append(f.CronJobs, c)
 		}
 	}
-	f.Jobs, f.Timeline = make([]Job, len(e.jobs)), &timeline.Picture{}
-	for i, j := range e.jobs {
-		if f.Jobs[i], err = s.forecast(j, f.Timeline); err != nil {
+	for _, j := range slices.DeleteFunc(slices.Clone(e.jobs), func(j *exportedJob) bool { return !o.selects(j.Name, j.cronJobName()) }) {
+		one, err := s.forecast(j, f.Timeline)
+		if err := s.describe(&one, j, err); err != nil {
 			return nil, err
 		}
-		f.Jobs[i].Explanation = s.describe(&f.Jobs[i], j)
+		f.Jobs = append(f.Jobs, one)
 	}
 	for _, id := range slices.SortedFunc(maps.Keys(e.unowned), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
-		f.MissingJobs = append(f.MissingJobs, s.describeMissing(id[0], id[1], diagnosis.NewSnapshot(nil, e.unowned[id], e.events)))
+		owner := strings.TrimSuffix(strings.TrimRight(id[1], "0123456789"), "-") // the Job's CronJob, if it has one
+		_, hasOwner := s.places[[3]string{cronjob.Kind, id[0], owner}]
+		switch j := s.describeMissing(id[0], id[1], owner); {
+		case !o.selects(id[1], owner):
+		case len(e.unowned[id]) > 0:
+			f.MissingJobs = append(f.MissingJobs, j)
+		case !hasOwner || owner == id[1] || j.Cause != nil || o.Job != "":
+			f.DeletedJobs = append(f.DeletedJobs, j)
+		}
+	}
+	if len(f.Jobs)+len(f.CronJobs)+len(f.MissingJobs)+len(f.DeletedJobs) == 0 {
+		return nil, ErrNoJobs
 	}
 	return f, nil
+}
+
+// selects reports whether the forecast covers the named Job of the named CronJob.
+func (o Options) selects(job, cronJob string) bool {
+	return cmp.Or(o.Job, job) == job && cmp.Or(o.CronJob, cronJob) == cronJob
 }

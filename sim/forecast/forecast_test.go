@@ -54,11 +54,11 @@ func TestText(t *testing.T) {
 		"per index":     {object: perIndex, does: fails, seconds: 55, want: []string{"gives up on an index at 3 failed pods", "FailedIndexes (0,1)"}},
 		"mixed":         {object: never.WithCompletions(9), does: "fail after 5s, succeed after 5s", seconds: 35, want: []string{"succeeds after about 5s, as only some have"}},
 		"decided":       {object: never.WithActiveDeadlineSeconds(120), does: fails, seconds: 105, want: []string{"already decided: the Job fails at 00:02:00"}},
-		"no attempt":    {object: never, does: "hang", seconds: 60, want: []string{"No attempt in the input has ended", "keep running, the Job never ends."}},
+		"no attempt":    {object: never, does: "hang", seconds: 60, want: []string{"No attempt in the input has ended", "end is unknown"}},
 		"image":         {object: never, does: "imageCannotBePulled", seconds: 60, want: []string{"could not be pulled (ImagePullBackOff: ", "If nothing changes, the Job never ends."}},
 		"image fixed":   {object: never, does: "imageCannotBePulled", seconds: 60, do: "succeed", want: []string{"completes at 00:01:01", "if that is fixed now"}},
 		"unschedulable": {object: unschedulable, does: "succeed", seconds: 60, want: []string{"Pending for 1m, and is waiting for a node (0/1 nodes", "fails at 00:10:01 (in 9m1s): DeadlineExceeded"}},
-		"suspended":     {object: never.WithSuspend(true), does: fails, seconds: 60, want: []string{"The Job is suspended."}},
+		"suspended":     {object: never.WithSuspend(true), does: fails, seconds: 60, want: []string{"Job j is suspended."}},
 		"finished":      {object: never, does: "succeed", seconds: 60, want: []string{"Job j completed after 1s: 1 pod succeeded.", "It finished at 2026-01-01T00:00:01Z"}},
 		"no limit":      {object: never.WithBackoffLimit(1 << 30), does: fails, seconds: 25, want: []string{"where the simulation stops"}},
 		"deleted pod": {object: never, does: fails, seconds: 105, omit: "j-00001", do: "fail x3, succeed after 1s", want: []string{

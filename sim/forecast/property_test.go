@@ -187,6 +187,8 @@ func TestCauseMatchesTheSimulation(t *testing.T) {
 			assert.Contains(t, exported, simulated[0], about)
 			assert.NotEmpty(t, cause.Kind, about)
 		}
+		assert.False(t, got.Overdue, about)
+		assert.NotRegexp(t, "no back-off|older release", f.String(), about)
 		if got.Finished {
 			assert.Equal(t, result.Explanation[0], got.Explanation[0], about)
 		} else if slices.Contains([]string{"FailedCreate", "FailedMount", "CannotStart", "ImagePull", "Unschedulable"}, cause.Kind) && !got.IfFixed {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
@@ -11,6 +12,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/timeline"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -28,17 +30,17 @@ const (
 // simulator simulates the exported objects from the present time onward.
 type simulator struct {
 	*export
-	now            time.Time
-	workload       workload.Workload // nil to repeat each container's past behavior
-	allowUnmatched bool
+	Options
+	now    time.Time
+	places map[[3]string]place // as in Forecast
 }
 
 // start creates a simulated cluster with its clock at s.now, which may run for at most limit. It
 // imports the given Jobs and, unless owner is nil, their CronJob.
 func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJob, jobs ...*exportedJob) (c *sim.Cluster, w *attempts, err error) {
-	w = &attempts{jobs: jobs, now: s.now, allowUnmatched: s.allowUnmatched, progress: map[string]string{}}
-	if s.workload != nil {
-		if w.given, err = workload.Start(s.workload); err != nil {
+	w = &attempts{jobs: jobs, now: s.now, allowUnmatched: s.AllowUnmatched, progress: map[string]string{}}
+	if s.Workload != nil {
+		if w.given, err = workload.Start(s.Workload); err != nil {
 			return nil, nil, err
 		}
 		if w.given.NeedsHistory() {
@@ -62,20 +64,37 @@ func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJ
 			err = cmp.Or(err, c.SetPodQuota(j.Namespace, "refusal", 0))
 		}
 	}
-	c.Watch(w.observe)
+	if c.Watch(w.observe); err != nil {
+		err = importError{err}
+	}
 	return c, w, err
+}
+
+// An importError means that the simulated cluster refused an exported object.
+type importError struct{ error }
+
+// tolerate records the error of one object's simulation in its message and its text. It returns an error that may come from the user's workload.
+func (s *simulator) tolerate(err error, message *string, text *[]string) error {
+	if _, ok := errors.AsType[importError](err); err == nil || !ok && s.Workload != nil {
+		return err
+	}
+	*message, _, _ = strings.Cut(err.Error(), "\n") // each pod may have the same error
+	(*lines)(text).add("There is no forecast, because jobsim cannot simulate it: %s.", *message)
+	return nil
 }
 
 // forecast predicts how a Job ends, and adds an unfinished Job to the timeline picture.
 func (s *simulator) forecast(j *exportedJob, picture *timeline.Picture) (Job, error) {
-	if j.Status.Finished() {
-		f := Job{Finished: true}
-		f.setOutcome(j.Job)
-		return f, nil
+	known := Job{Finished: j.Status.Finished()}
+	if known.setOutcome(j.Job); known.Finished {
+		return known, nil
 	}
 	f, err := s.run(j, 0, picture)
-	if err != nil || !j.random {
-		return f, err
+	if err != nil {
+		return known, err
+	}
+	if !j.random {
+		return f, nil
 	}
 	runs, complete := min(maxRuns, max(minRuns, attemptBudget/(1+len(j.pods)+f.NewPods+f.NewRestarts))), 0
 	for n := range runs {
@@ -154,32 +173,41 @@ func (s *simulator) draw(picture *timeline.Picture, r *timeline.Recorder) {
 	}
 }
 
-// nextRun simulates a CronJob with its Jobs until it creates another Job.
-func (s *simulator) nextRun(cj *cronjob.CronJob) (CronJob, error) {
-	f := CronJob{Namespace: cj.Namespace, Name: cj.Name}
-	var slot time.Time // the scheduled time of the next Job
-	if schedule, err := (cronjob.Controller{}).Schedule(cj); err == nil && !field.ValueOr(cj.Spec.Suspend, false) {
-		f.Scheduled = schedule.Next(s.now).UTC()
+// nextRun simulates a CronJob with its unfinished Jobs until it creates another Job, and returns
+// the scheduled time of that Job.
+func (s *simulator) nextRun(f *CronJob, seen *diagnosis.CronSnapshot, jobs []*exportedJob) (slot time.Time, err error) {
+	cj, obstacle := *seen.CronJob, seen.Obstacle.Kind
+	if obstacle != diagnosis.Suspended {
+		f.Scheduled = seen.Schedule.Next(s.now).UTC()
 	}
-	jobs := slices.DeleteFunc(slices.Clone(s.jobs), func(j *exportedJob) bool { return j.Status.Finished() || !j.belongsTo(cj) })
-	c, _, err := s.start(0, max(0, f.Scheduled.Sub(s.now))+horizon, cj, jobs...)
-	if err == nil && !f.Scheduled.IsZero() {
-		c.Watch(func(e sim.WatchEvent) {
-			if j, ok := e.Object.(*job.Job); ok && e.Type == sim.Added {
-				f.Next = j.CreationTimestamp
-				slot, _ = cronjob.SlotOf(j.ObjectMeta)
-			}
-		})
-		if err = c.RunUntil(func(*sim.Cluster) bool { return !f.Next.IsZero() }); sim.IsBound(err) {
-			err = nil
+	if f.Scheduled.IsZero() || obstacle != "" && obstacle != diagnosis.HeldBack {
+		f.Skipped = !f.Scheduled.IsZero() && obstacle != diagnosis.AwaitsNextSync
+		return slot, nil
+	}
+	if prefix, rest, _ := strings.Cut(cj.Spec.Schedule, " "); strings.Contains(prefix, "TZ=") { // only a new CronJob is refused for this
+		cj.Spec.Schedule, cj.Spec.TimeZone = strings.TrimSpace(rest), new(seen.Schedule.Location().String())
+	}
+	if seen.OtherZone { // an earlier time in UTC may not be a time of the real schedule
+		cj.Status.LastScheduleTime = &s.now
+	}
+	c, _, err := s.start(0, f.Scheduled.Sub(s.now)+horizon, &cj, jobs...)
+	if err != nil {
+		return slot, err
+	}
+	c.Watch(func(e sim.WatchEvent) {
+		if j, ok := e.Object.(*job.Job); ok && e.Type == sim.Added {
+			f.Next = j.CreationTimestamp
+			slot, _ = cronjob.SlotOf(j.ObjectMeta)
 		}
-		f.Skipped = f.Next.IsZero() || slot.After(f.Scheduled)
+	})
+	if err = c.RunUntil(func(*sim.Cluster) bool { return !f.Next.IsZero() }); err != nil && !sim.IsBound(err) {
+		return slot, err
 	}
+	f.Skipped = f.Next.IsZero() || slot.After(f.Scheduled)
 	for _, j := range jobs {
 		if cj.Spec.ConcurrencyPolicy == cronjob.ReplaceConcurrent {
 			j.replacedAt = f.Next
 		}
 	}
-	f.Explanation = s.describeCronJob(f, cj, slot)
-	return f, err
+	return slot, nil
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
@@ -18,46 +17,6 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 	"github.com/jobsim/jobsim/sim/workload"
 )
-
-// maxListed is how many pods or completed Jobs the text lists.
-const maxListed = 4
-
-// String returns the forecast as text, with a paragraph for each Job and CronJob.
-func (f *Forecast) String() string {
-	if f == nil {
-		return ""
-	}
-	var paragraphs, failed, completed []string
-	for _, j := range f.Jobs {
-		switch text := strings.Join(j.Explanation, "\n"); {
-		case !j.Finished:
-			paragraphs = append(paragraphs, text)
-		case j.Status == job.Complete:
-			completed = append(completed, text)
-		default:
-			failed = append(failed, text)
-		}
-	}
-	for _, j := range f.MissingJobs {
-		paragraphs = append(paragraphs, strings.Join(j.Explanation, "\n"))
-	}
-	for _, c := range f.CronJobs {
-		paragraphs = append(paragraphs, strings.Join(c.Explanation, "\n"))
-	}
-	var last []string
-	if len(paragraphs) > 0 {
-		last = []string{"The forecast is as of " + f.Now.Format(time.RFC3339) + "."}
-		if f.NowInferred {
-			last[0] += " That is the latest time in the input; for the current time, use --now now."
-		}
-	}
-	slices.Reverse(failed)
-	slices.Reverse(completed)
-	if more := len(completed) - maxListed; more > 0 {
-		completed = append(completed[:maxListed], legible.Count(more, "earlier Job")+" completed too.")
-	}
-	return strings.Join(slices.Concat(paragraphs, failed, completed, last), "\n\n")
-}
 
 // lines collects the lines of a forecast's human-readable text.
 type lines []string
@@ -79,40 +38,131 @@ func (s *simulator) at(t time.Time) string {
 	return fmt.Sprintf("at %s (in %s)", s.clock(t), seconds(t.Sub(s.now)))
 }
 
-func seconds(d time.Duration) string { return legible.Duration(d.Truncate(time.Second)) }
+// seconds formats a duration in whole seconds or, if it is long, in whole days.
+func seconds(d time.Duration) string {
+	if days := int(d.Hours() / 24); days > 2 {
+		return legible.Count(days, "day")
+	}
+	return legible.Duration(d.Truncate(time.Second))
+}
 
 // name returns an object's name, with its namespace unless that is the default one.
 func name(namespace, name string) string {
 	return strings.TrimPrefix(namespace+"/"+name, sim.DefaultNamespace+"/")
 }
 
-// describe returns text about a Job's history, current state and forecast. It also sets f.Cause.
-func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
-	past, cause := explain.Snapshot(j.seen, s.now)
-	if f.Cause = causeOf(cause); f.Finished {
-		if f.End.IsZero() {
-			l.add("Job %s has finished at an unknown time: %s.", name(j.Namespace, j.Name), strings.TrimSuffix(fmt.Sprintf("%s (%s)", f.Status, f.Reason), " ()"))
-			l = append(l, past[1:]...)
-		} else {
-			l = append(past, "It finished at "+f.End.In(s.now.Location()).Format(time.RFC3339)+".")
+// describe explains a Job's history, current state and forecast in f, and gives the Job its place in the text.
+// err is the error of its simulation, which describe returns unless it can be tolerated.
+func (s *simulator) describe(f *Job, j *exportedJob, err error) error {
+	past, cause := s.describePast(j.seen)
+	p, overdue := place{rank: ongoing, at: j.CreationTimestamp}, j.seen.Overdue(s.now)
+	if f.Overdue = overdue.Kind != "" && !f.Finished; !f.Finished {
+		f.Explanation = s.describeUnfinished(f, j, past, overdue, err == nil)
+	}
+	switch waits := diagnosis.Unfinished(diagnosis.Job{Job: &j.seen.Job}).Kind; {
+	case f.Finished:
+		f.Explanation = s.describeFinished(f, j, past, cause)
+		p.rank, p.at = s.rankOfEnd(f.Status, j.Namespace, j.cronJobName(), j.CreationTimestamp), f.End
+	case overdue.Kind == diagnosis.Finalizer:
+		cause = overdue
+	case f.Overdue:
+	case waits == diagnosis.Suspended:
+		p.rank, cause = notable, diagnosis.Finding{Cause: diagnosis.Cause{Kind: waits, Detail: j.Labels[diagnosis.KueueLabel]}}
+	case cause.Kind != "" || len(j.overran) > 0 || j.Status.Failed > 0:
+	case j.described || err != nil || waits != diagnosis.AwaitsNextSync && waits != diagnosis.Decided || f.Status != job.Complete && !j.endIsUnknown():
+		p.rank = notable
+	case len(j.earlier) > 0 && f.Status == job.Complete:
+		p.rank, p.brief = running, " (ends after about "+seconds(j.earlierTook)+", as earlier Jobs did)"
+	default:
+		p.rank, p.brief = running, " (for "+seconds(s.now.Sub(j.CreationTimestamp))+")"
+	}
+	if f.Cause = causeOf(cause); f.Overdue {
+		cause = overdue
+	}
+	if p.cause = causeKey(cause.Cause); cause.Kind == diagnosis.Exited { // an exit code means something else in each program
+		p.cause += j.containers[cause.Container].Image
+	}
+	if p.rank <= failed || p.rank == notable && (f.Finished || cause.Detail != "") {
+		f.NextStep = s.nextStep(j.Namespace, "job/"+j.Name, j.pods, cause)
+	}
+	s.places[[3]string{job.Kind, j.Namespace, j.Name}] = p
+	return s.tolerate(err, &f.NotSimulated, &f.Explanation)
+}
+
+// describePast returns what has happened to a Job's pods, and the most important cause. If that is
+// the exit of a container, the cause is from the latest pod that shows it.
+func (s *simulator) describePast(seen *diagnosis.Snapshot) (l lines, cause diagnosis.Finding) {
+	l, cause = explain.Snapshot(seen, s.now)
+	for _, p := range seen.Pods {
+		switch kind := p.State.Kind; {
+		case cause.Kind != "":
+		case kind == diagnosis.CrashLoop:
+			cause = diagnosis.Finding{Cause: p.State.Parts[0], Pod: p.Name}
+		case kind == diagnosis.Lingering || p.NodeLost:
+			cause = p.State
 		}
-		if n := j.seen.Missing.Failed; n > 0 {
-			l.add("Note: The status counts %s that the input does not have, so the cause may be missing here. %s", legible.Count(n, "failed pod"), whereToLook(j.seen))
+		if status := failedRun(p.Pod.Pod, cause.Cause); status != nil {
+			cause.Pod, cause.Message = p.Name, lastExit(status).Message
 		}
+	}
+	if last := cause.Gist(); last != "" && (cause.Kind == diagnosis.Exited || cause.Kind == diagnosis.OOMKilled) {
+		l.add("The termination message of container %s ends with: %s", cause.Container, legible.Short(last, 300))
+	}
+	return l, cause
+}
+
+// rankOfEnd returns the rank of a Job that has finished. A failure is old news if a later Job of its CronJob has completed.
+func (s *simulator) rankOfEnd(status job.ConditionType, namespace, cronJob string, at time.Time) rank {
+	recovered := func(j *exportedJob) bool {
+		return j.Namespace == namespace && j.cronJobName() == cronJob && j.CreationTimestamp.After(at) && j.Status.IsTrue(job.Complete)
+	}
+	if status == job.Complete {
+		return completed
+	} else if cronJob != "" && slices.ContainsFunc(s.jobs, recovered) {
+		return notable
+	}
+	return failed
+}
+
+func (s *simulator) describeFinished(f *Job, j *exportedJob, past lines, cause diagnosis.Finding) (l lines) {
+	if f.End.IsZero() {
+		l.add("Job %s has finished at an unknown time: %s.", name(j.Namespace, j.Name), strings.TrimSuffix(fmt.Sprintf("%s (%s)", f.Status, f.Reason), " ()"))
+		l = append(l, past[1:]...)
+	} else {
+		l = append(past, "It finished at "+f.End.In(s.now.Location()).Format(time.RFC3339)+".")
+	}
+	if n := j.seen.Missing.Failed; n > len(j.seen.Gone) {
+		l.add("Note: The status counts %s that the input does not have, so the cause may be missing here. Unless they were deleted, %s exports them.",
+			legible.Count(n, "failed pod"), command)
+	} else if f.Status == job.Failed && len(j.pods) == 0 && cause.Kind == "" {
+		l.add("The input has no pods or events to tell why.")
+	}
+	return l
+}
+
+func (s *simulator) describeUnfinished(f *Job, j *exportedJob, past lines, overdue diagnosis.Finding, simulated bool) (l lines) {
+	blocked, waits := j.obstacle.Kind != "", diagnosis.Unfinished(diagnosis.Job{Job: &j.seen.Job}).Kind
+	subject, queue := "Job "+name(j.Namespace, j.Name), j.Labels[diagnosis.KueueLabel]
+	switch {
+	case waits == diagnosis.Suspended && queue != "":
+		l.add("%s waits for Kueue, in queue %s. Kueue keeps it suspended until the queue has quota for it.", subject, queue)
+	case waits == diagnosis.Suspended:
+		l.add("%s is suspended. It creates no pods until spec.suspend is set to false.", subject)
+	case overdue.Kind != "":
+		l.add("%s is overdue.", subject)
+	case blocked && !slices.ContainsFunc(j.seen.Pods, func(p diagnosis.SavedPod) bool { return !p.State.Blocks() }):
+		l.add("%s is stuck.", subject)
+	default:
+		l.add("%s %s.", subject, j.progress(s.now))
+	}
+	pods, certain := s.describePods(j.seen, j.overran)
+	l = slices.Concat(l, past, pods, s.describeOverdue(overdue, j.seen))
+	if !simulated || waits == diagnosis.Suspended {
 		return l
 	}
-	l.add("Job %s %s.", name(j.Namespace, j.Name), j.progress(s.now))
-	pods, certain := s.describePods(j.seen, j.overran)
-	l = slices.Concat(l, past, pods)
-	switch diagnosis.Unfinished(diagnosis.Job{Job: &j.seen.Job}).Kind {
-	case diagnosis.Suspended:
-		l.add("The Job is suspended. It creates no pods until spec.suspend is set to false.")
-		return l
-	case diagnosis.NoParallelism:
+	if waits == diagnosis.NoParallelism {
 		l.add("Its parallelism is 0, so it creates no pods.")
 	}
-	overdue, blocked := j.seen.Overdue(s.now), j.obstacle.Kind != ""
-	l = append(l, s.describeOverdue(overdue, j.seen)...)
 	f.IfFixed = j.ifFixed || overdue.Kind != ""
 
 	hasNext := !f.Next.IsZero() && (len(j.pods) > 0 || j.seen.Missing == history.PodCounts{}) && !blocked && overdue.Kind == ""
@@ -127,6 +177,8 @@ func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
 	l = append(l, sources...)
 	var premise string
 	switch o := f.Odds; {
+	case decided && overdue.Kind != "":
+		return append(l, s.notes(j)...)
 	case decided:
 		premise = "The outcome is already decided:"
 	case o != nil:
@@ -134,6 +186,9 @@ func (s *simulator) describe(f *Job, j *exportedJob) (l lines) {
 		premise = "In one of the simulations,"
 	case blocked && !j.ifFixed:
 		premise = "If nothing changes,"
+	case len(sources) == 0 && j.endIsUnknown() && f.End.IsZero() && j.cutAt.IsZero():
+		l.add("No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.")
+		return append(l, s.notes(j)...)
 	case len(sources) > 0:
 		premise = j.ifRemoved(f, "On that basis,")
 	case j.described:
@@ -162,21 +217,33 @@ func (j *exportedJob) ifRemoved(f *Job, premise string) string {
 	return premise + " and if that is fixed now,"
 }
 
-// describeMissing returns the report for a Job that is absent from the input but has pods in it.
-func (s *simulator) describeMissing(namespace, jobName string, seen *diagnosis.Snapshot) MissingJob {
+// describeMissing describes a Job of which only pods or events are in the input. cronJob may be the name of its CronJob.
+func (s *simulator) describeMissing(namespace, jobName, cronJob string) MissingJob {
 	var l lines
-	succeeded := 0
-	for _, p := range seen.Pods {
-		if p.Status.Phase == pod.Succeeded {
-			succeeded++
-		}
+	own, trace := s.unowned[[2]string{namespace, jobName}], s.events.Trace(namespace, jobName)
+	seen, p := diagnosis.NewSnapshot(nil, own, s.events), place{rank: notable, at: trace.Ended}
+	if trace.Outcome == "" {
+		l.add("Job %s is not in the input, so its limits and outcome are unknown.", name(namespace, jobName))
+	} else {
+		end := map[job.ConditionType]string{job.Complete: "completed", job.Failed: "failed (" + trace.Reason + ")"}[trace.Outcome]
+		l.add("Job %s %s at %s, and was deleted or not exported.", name(namespace, jobName), end, s.clock(trace.Ended))
+		p.rank = completed
 	}
-	l.add("Job %s is not in the input, so its limits and outcome are unknown. The input has %s of it; %d succeeded.", name(namespace, jobName), legible.Count(len(seen.Pods), "pod"), succeeded)
-	past, cause := explain.Snapshot(seen, s.now)
+	past, cause := s.describePast(seen)
 	pods, _ := s.describePods(seen, nil)
-	l = slices.Concat(l, past, pods, s.describeOverdue(seen.Overdue(s.now), seen))
-	l.add("Note: If the Job still exists, export it too: %s.", command)
-	return MissingJob{namespace, jobName, causeOf(cause), l}
+	if l = slices.Concat(l, past, pods, s.describeOverdue(seen.Overdue(s.now), seen)); len(own) > 0 {
+		succeeded := slices.DeleteFunc(slices.Clone(own), func(p *pod.Pod) bool { return p.Status.Phase != pod.Succeeded })
+		l.add("The input has %s of it; %d succeeded. If the Job still exists, export it too: %s.", legible.Count(len(own), "pod"), len(succeeded), command)
+	} else if cause = trace.Gone; cause.Kind != "" {
+		l = append(l, explain.Gone(cause))
+	}
+	j := MissingJob{Namespace: namespace, Name: jobName, Cause: causeOf(cause), Explanation: l, Status: trace.Outcome}
+	if trace.Outcome == job.Failed || trace.Outcome == "" && cause.Kind != "" {
+		j.NextStep, p.rank = s.nextStep(namespace, jobName, own, cause), s.rankOfEnd(job.Failed, namespace, cronJob, trace.Ended)
+	}
+	p.cause = cmp.Or(causeKey(cause.Cause), cronJob+trace.Reason)
+	s.places[[3]string{job.Kind, namespace, jobName}] = p
+	return j
 }
 
 // describePods returns a line for each unfinished pod, with blocked pods first. certain is true if
@@ -189,7 +256,7 @@ func (s *simulator) describePods(seen *diagnosis.Snapshot, overran map[string]st
 		certain = certain && (kind == "" || kind == diagnosis.Terminating || kind == diagnosis.CrashLoop && p.RunningSince.IsZero())
 		switch {
 		case kind == diagnosis.Running && overran[p.Name] != "":
-			others.add("Pod %s has been running since %s (%s), longer than %s. The forecast ends this attempt now.", p.Name, s.clock(p.RunningSince), seconds(s.now.Sub(p.RunningSince)), overran[p.Name])
+			others.add("Pod %s has been running since %s (%s), longer than %s.", p.Name, s.clock(p.RunningSince), seconds(s.now.Sub(p.RunningSince)), overran[p.Name])
 		case kind == diagnosis.Running:
 			others.add("Pod %s has been running since %s.", p.Name, s.clock(p.RunningSince))
 		case p.State.Blocks():
@@ -204,12 +271,22 @@ func (s *simulator) describePods(seen *diagnosis.Snapshot, overran map[string]st
 // describeOverdue returns a warning line if a pod has waited unusually long, or if the Job has
 // lacked a pod for too long.
 func (s *simulator) describeOverdue(wait diagnosis.Finding, seen *diagnosis.Snapshot) (l lines) {
-	if wait.Kind == "" {
+	const blocked = "The Job controller may be down, or an admission policy or webhook may block its writes, unless the export is old."
+	ago := seconds(s.now.Sub(wait.Since))
+	switch wait.Kind {
+	case "":
 		return nil
+	case diagnosis.Finalizer:
+		l.add("Pod %s %s %s ago, but keeps its finalizer %s, so the Job cannot count it.", wait.Pod, strings.ToLower(wait.Reason), ago, wait.Detail)
+		return append(l, blocked)
+	case diagnosis.Decided:
+		return lines{"It should have ended " + ago + " ago. " + blocked}
 	}
 	what, advice := "Pod "+wait.Pod+" has waited unusually long", "Its events give no reason."
 	if wait.Pod == "" {
-		what = "The Job has lacked a pod for " + seconds(s.now.Sub(wait.Since)) + ". That is overdue"
+		what, advice = "The Job has lacked a pod for "+ago+". That is overdue", advice+" The Job controller may be down or blocked."
+	} else if wait.Kind == diagnosis.Unschedulable {
+		advice += " The scheduler may be down."
 	}
 	if wait.Reason != "" {
 		advice = "Its last event is " + strings.TrimRight(wait.Reason+": "+wait.Message, ":. ") + "."
@@ -219,14 +296,6 @@ func (s *simulator) describeOverdue(wait diagnosis.Finding, seen *diagnosis.Snap
 	}
 	l.add("%s, unless the export is old. %s", what, advice)
 	return l
-}
-
-// whereToLook tells the user how to find failed pods that are missing from the input.
-func whereToLook(seen *diagnosis.Snapshot) string {
-	if seen.HasEvents {
-		return "Such pods were deleted or not exported."
-	}
-	return "Unless they were deleted, " + command + " exports them; events are usually kept for an hour."
 }
 
 // progress describes the Job's completions so far and how much of its backoff limit it has used.
@@ -284,7 +353,7 @@ func (j *exportedJob) describeSources() (l lines) {
 		case from == fromCommand:
 			l.add("Container %s follows its command (%s).", c.Name, strings.TrimSuffix(o.String()+", "+workload.CommandAssumption(&c), ", "))
 		case from == assumedToKeepRunning:
-			l.add("Container %s is assumed to keep running, because none of its runs has ended by itself; use --do to say how it ends.", c.Name)
+			l.add("Container %s is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.", c.Name)
 		default:
 			l.add("Container %s is assumed to succeed after %s; use --do to say how it ends.", c.Name, o.After)
 		}
@@ -303,26 +372,31 @@ func (j *exportedJob) describeSources() (l lines) {
 // user gave no workload. It describes the first container that usually fails, or else the slowest.
 func (j *exportedJob) assumption() string {
 	spec := &j.Spec.Template.Spec
-	usual := workload.Outcome{Hang: true}
+	usual, share := workload.Outcome{Hang: true}, "they have so far"
 	for i, c := range slices.Concat(spec.InitContainers, spec.Containers) {
 		o, from := j.withoutWorkload(c.Name, -1)
-		if from == fromExport && usual.ExitCode == 0 && (o.ExitCode != 0 || i >= len(spec.InitContainers) && o.After >= usual.After) {
+		known := from == fromExport && j.sources[c.Name] != assumedToKeepRunning
+		if known && usual.ExitCode == 0 && (o.ExitCode != 0 || i >= len(spec.InitContainers) && o.After >= usual.After) {
 			usual = o
 		}
 	}
-	verb, share := "succeeds", "they have"
+	verb := "succeeds"
 	if usual.ExitCode != 0 {
 		verb = strings.TrimSuffix(fmt.Sprintf("fails with exit code %d (%s)", usual.ExitCode, usual.Reason), " ()")
 	}
 	switch {
+	case j.evicted && !usual.Hang:
+		verb = "is evicted"
 	case usual.Hang:
-		return "No attempt in the input has ended by itself; use --do to say how they end. If the containers keep running,"
+		return "The input does not show how long its containers take; use --do to say how they end. If the containers keep running,"
 	case j.mixed && field.ValueOr(j.Spec.CompletionMode, "") == job.Indexed:
 		return "If each index goes on as it has, and new indexes do as most have,"
 	case j.mixed:
-		share = "only some have"
+		share = "only some have so far"
+	case len(j.usual[-1]) == 0:
+		share = "in the earlier Jobs of its CronJob"
 	}
-	return fmt.Sprintf("If every attempt %s after about %s, as %s so far,", verb, seconds(usual.After), share)
+	return fmt.Sprintf("If every attempt %s after about %s, as %s,", verb, seconds(usual.After), share)
 }
 
 // ending says how and when the Job ends.
@@ -346,6 +420,9 @@ func (s *simulator) ending(f *Job, j *exportedJob) string {
 
 // notes returns caveats about the forecast, such as pods that are missing from the input.
 func (s *simulator) notes(j *exportedJob) (l lines) {
+	if j.seen.SkippedBackOff() {
+		l.add("Note: Retries so far had no back-off, so the times may be wrong. The cluster may run an older release, or its controller was restarted.")
+	}
 	if n := j.missing[-1]; n > 0 {
 		l.add("Note: The status counts %s that the input does not have, so the current back-off may be wrong.", legible.Count(n, "finished pod"))
 	}
@@ -367,36 +444,8 @@ func (s *simulator) notes(j *exportedJob) (l lines) {
 	if j.DeletionTimestamp != nil {
 		l.add("Note: The Job is being deleted. The forecast shows what would happen otherwise.")
 	}
-	if ref := j.ControllerOf(); ref != nil && ref.Kind == cronjob.Kind && !slices.ContainsFunc(s.cronJobs, j.belongsTo) {
-		l.add("Note: CronJob %s is not in the input, so the forecast ignores its next run.", ref.Name)
-	}
-	return l
-}
-
-// describeCronJob says when the CronJob creates its next Job, whose scheduled time is slot.
-func (s *simulator) describeCronJob(f CronJob, cj *cronjob.CronJob, slot time.Time) (l lines) {
-	subject, why := "CronJob "+name(f.Namespace, f.Name), ""
-	if cj.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent && len(cj.Status.Active) > 0 {
-		why = ", because concurrencyPolicy is Forbid and its Job is not expected to end in time"
-	}
-	switch {
-	case field.ValueOr(cj.Spec.Suspend, false):
-		l.add("%s is suspended, so it has no next run.", subject)
-	case f.Scheduled.IsZero():
-		l.add("%s has no next run.", subject)
-	case f.Skipped:
-		l.add("%s skips its run %s%s.", subject, s.at(f.Scheduled), why)
-		subject, why = "It", ""
-	}
-	if f.Next.Sub(slot) > time.Second {
-		l.add("%s starts its next Job %s, late for the run of %s%s.", subject, s.at(f.Next), s.clock(slot), why)
-	} else if !f.Next.IsZero() {
-		l.add("%s starts its next Job %s.", subject, s.at(f.Next))
-	}
-	for _, ref := range cj.Status.Active {
-		if named(s.jobs, cj.Namespace, ref.Name) == nil {
-			l.add("Note: Its active Job %s is not in the input, so the forecast assumes that it has ended.", ref.Name)
-		}
+	if owner := j.cronJobName(); owner != "" && !slices.ContainsFunc(s.cronJobs, j.belongsTo) {
+		l.add("Note: CronJob %s is not in the input, so the forecast ignores its next run.", owner)
 	}
 	return l
 }

@@ -76,7 +76,7 @@ const (
 
 // These kinds say what a pod that has not ended is doing.
 const (
-	Unschedulable Kind = "Unschedulable" // Message is empty if the scheduler has not tried yet
+	Unschedulable Kind = "Unschedulable" // Message is empty if the scheduler has not tried yet; Detail names a scheduler other than the default
 	FailedMount   Kind = "FailedMount"
 	Gated         Kind = "SchedulingGated" // Detail is the first gate
 	FailedSandbox Kind = "FailedSandbox"   // the kubelet cannot set up the sandbox, network or devices
@@ -113,11 +113,18 @@ const (
 	AwaitsItsPods Kind = "AwaitsItsPods"
 )
 
+// These kinds say why a CronJob creates no Job. FailedCreate, Suspended and BeingDeleted apply too.
+const (
+	HeldBack        Kind = "HeldBack"       // by concurrencyPolicy Forbid; Detail is the unfinished Job, if it is known
+	MissedDeadline  Kind = "MissedDeadline" // startingDeadlineSeconds has passed, or is 0
+	InvalidSchedule Kind = "InvalidSchedule"
+)
+
 // Blocks reports whether the cause keeps a pod from starting, and time alone may not fix it.
 func (c Cause) Blocks() bool {
 	switch c.Kind {
 	case Unschedulable:
-		return c.Reason != "" || c.Message != ""
+		return c.Reason != "" || c.Message != "" || c.Detail != ""
 	case Gated, FailedMount, FailedSandbox, ImagePull, CannotStart, FailedCreate:
 		return true
 	}

@@ -5,8 +5,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
@@ -33,6 +35,35 @@ func (all Events) on(kind string, m *jobsim.ObjectMeta) []*jobsim.Event {
 	})
 	slices.SortStableFunc(list, func(a, b *jobsim.Event) int { return a.LastTimestamp.Compare(b.LastTimestamp) })
 	return list
+}
+
+// A Trace is what events show of a Job that is not in the export. Outcome is empty if they do not show its end.
+type Trace struct {
+	Outcome job.ConditionType
+	Reason  string
+	Ended   time.Time
+	Gone    Finding // the latest pod whose events end with a problem
+}
+
+// Trace returns what events show of the latest Job with the given name.
+func (all Events) Trace(namespace, name string) (t Trace) {
+	for _, e := range all.on(job.Kind, &jobsim.ObjectMeta{Namespace: namespace, Name: name}) {
+		switch e.Reason {
+		case "Completed":
+			t.Outcome, t.Reason, t.Ended = job.Complete, "", e.LastTimestamp
+		case job.ReasonBackoffLimitExceeded, job.ReasonDeadlineExceeded, job.ReasonPodFailurePolicy, job.ReasonFailedIndexes, job.ReasonMaxFailedIndexesExceeded:
+			t.Outcome, t.Reason, t.Ended = job.Failed, e.Reason, e.LastTimestamp
+		}
+		if name, ok := createdPod(e); ok {
+			if t.Outcome != "" && e.LastTimestamp.After(t.Ended) { // the Job was created again
+				t = Trace{}
+			}
+			if c := lastProblem(all.on(pod.Kind, &jobsim.ObjectMeta{Namespace: namespace, Name: name})); c.Kind != "" {
+				t.Gone = Finding{Cause: c, Pod: name}
+			}
+		}
+	}
+	return t
 }
 
 // A stage is one step of a pod's startup. An event of a later stage shows that the earlier stages
@@ -83,14 +114,18 @@ func isPullSummary(e *jobsim.Event) bool {
 	return history.IsPull(strings.TrimPrefix(e.Message, "Error: "))
 }
 
-// lastProblem returns the latest startup problem that a pod's events report. The result's Kind is
-// empty if the pod got past all of its problems.
+// lastProblem returns the preemption, the eviction or else the latest startup problem that a pod's
+// events report. The result's Kind is empty if the pod got past all of its problems.
 func lastProblem(events []*jobsim.Event) (c Cause) {
 	var last *jobsim.Event
 	reached := scheduling
 	for _, e := range events {
 		stage, kind := stageOf(e)
 		switch {
+		case e.Reason == "Preempted":
+			return Cause{Kind: Preempted, Reason: e.Reason, Message: e.Message}
+		case e.Reason == "Evicted" && blamesNode(e.Message):
+			return Cause{Kind: NodePressure, Reason: e.Reason, Message: e.Message}
 		case stage < reached:
 		case stage == reached && c.Kind != "" && kind == "" && (e.Reason == "Scheduled" || e.LastTimestamp.Equal(last.LastTimestamp)):
 		case c.Kind == ImagePull && isPullSummary(e):

@@ -77,3 +77,30 @@ func reasonOfTermination(message string) string {
 	}
 	return "Evicted"
 }
+
+var jobEvent = regexp.MustCompile(`(?:Created job|Deleted job|Saw completed job:|Active job went missing:) ([^\s,]+)(?:, \w+: (Complete|Failed))?`)
+
+// jobOfEvent returns the Job that the message of a CronJob's event shows to have existed, and how that Job
+// ended. Each is empty if the message does not say.
+func jobOfEvent(message string) (name, outcome string) {
+	if m := jobEvent.FindStringSubmatch(message); m != nil {
+		return m[1], m[2]
+	}
+	return "", ""
+}
+
+// Gist returns the part of the cause's message that is the same for all objects with that cause.
+// For a container that has ended, it is the last line of the termination message.
+func (c Cause) Gist() string {
+	if _, after, ok := strings.Cut(c.Message, " is forbidden: "); ok && c.Kind == FailedCreate {
+		return after
+	}
+	if c.IsDisruption() {
+		return ""
+	}
+	message := strings.TrimSpace(c.Message)
+	return strings.TrimSpace(message[strings.LastIndexAny(message, "\r\n")+1:])
+}
+
+// BlamesQuota reports whether the message of a refusal names a ResourceQuota.
+func (c Cause) BlamesQuota() bool { return strings.Contains(c.Message, " quota: ") }

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -30,6 +32,8 @@ type Snapshot struct {
 	LacksPodsSince time.Time
 	// HasEvents is set if the export has an event of the Job or of one of its pods.
 	HasEvents bool
+	// endDue is when the Job's outcome was decided, or will be without any further change, or zero.
+	endDue time.Time
 }
 
 // A Finding is a cause in an export. Its Kind is empty if nothing was found.
@@ -111,6 +115,9 @@ func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 		if c := p.Status.Condition(pod.Scheduled); c != nil {
 			state.Reason = c.Reason
 		}
+		if extra := p.Spec.Extra; extra != nil && extra.SchedulerName != "default-scheduler" {
+			state.Detail = extra.SchedulerName
+		}
 	case state.Kind == Starting && h.FirstStart().IsZero() && (problem.Kind == FailedMount || problem.Kind == FailedSandbox):
 		if c := p.Status.Condition("PodReadyToStartContainers"); c == nil || c.Status != jobsim.ConditionTrue {
 			state = problem
@@ -154,6 +161,9 @@ func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 	} else if done > 0 {
 		wanted = 0
 	}
+	if s.endDue = s.deadline(); found.FinishedCondition != nil || Decision(&s.Job) != nil {
+		s.endDue = history.Later(changed, field.ValueOr(Decision(&s.Job), history.Condition{}).At)
+	}
 	waits := Unfinished(Job{Job: &s.Job}).Kind == AwaitsNextSync && found.FinishedCondition == nil
 	if active >= wanted || !waits && !s.pastDeadline() {
 		return
@@ -168,6 +178,20 @@ func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 			s.Refusal = Finding{Cause: Cause{Kind: FailedCreate, Reason: e.Reason, Message: message}, Since: since}
 		}
 	}
+}
+
+// deadline returns when the Job reaches its activeDeadlineSeconds, or zero if it does not.
+func (s *Snapshot) deadline() time.Time {
+	seconds, start := s.Job.Spec.ActiveDeadlineSeconds, s.Job.Status.StartTime
+	if seconds == nil || start == nil || field.ValueOr(s.Job.Spec.Suspend, false) {
+		return time.Time{}
+	}
+	return start.Add(apitime.Seconds(*seconds))
+}
+
+// FailedEarly reports whether the Job failed for its deadline although today's spec gives it more time.
+func (s *Snapshot) FailedEarly() bool {
+	return s.pastDeadline() && (s.Job.Spec.ActiveDeadlineSeconds == nil || s.deadline().Sub(Decision(&s.Job).At) > time.Second)
 }
 
 func (s *Snapshot) pastDeadline() bool {
@@ -190,54 +214,83 @@ func (s *Snapshot) Obstacle() Finding {
 	return s.Refusal
 }
 
-// A wait is unusually long if it exceeds these limits. longStart applies to starting or stopping a
-// pod, and longCreation to creating the first pod. longBackOff applies to creating a replacement
-// pod, and allows for the longest default back-off.
-const longStart, longCreation, longBackOff = 5 * time.Minute, time.Minute, 11 * time.Minute
+// A wait is unusually long if it exceeds these limits. longStart applies to a kubelet that starts or
+// stops a pod, and longCreation to a controller or the scheduler.
+const longStart, longCreation = 5 * time.Minute, time.Minute
 
 // Overdue returns a wait that has lasted unusually long although the export shows no reason for it.
-// For a pod, the reason and message are from its latest event.
+// For a pod, the reason and message are from its latest event. The kind is Finalizer for a pod that the
+// controller has not released, Decided for a Job that should have ended, and AwaitsNextSync for a Job that lacks a pod.
 func (s *Snapshot) Overdue(now time.Time) Finding {
-	if Decision(&s.Job) != nil || s.Obstacle().Kind != "" {
+	if field.ValueOr(s.Job.Spec.ManagedBy, builtInController) != builtInController {
 		return Finding{}
 	}
-	limit := longCreation
+	decided, blocked := Decision(&s.Job) != nil, s.Obstacle().Kind != ""
+	failures, stopping := 0, false
 	for _, p := range s.Pods {
-		slowStart := (p.State.Kind == Starting || p.State.Kind == Unschedulable) && p.History.FirstStart().IsZero() && p.Status.Phase != pod.Running && now.Sub(p.History.Created) > longStart
+		isNew, age := !blocked && !decided && p.History.FirstStart().IsZero() && p.Status.Phase != pod.Running, now.Sub(p.History.Created)
+		slowStart := isNew && (p.State.Kind == Starting && age > longStart || p.State.Kind == Unschedulable && age > longCreation)
+		slowRestart := p.State.Kind == CrashLoop && now.Sub(history.LatestTime(p.Pod.Pod)) > backoff.DefaultCrashLoopMax+longStart
 		slowStop := p.State.Kind == Terminating && now.Sub(*p.DeletionTimestamp) > longStart
-		if slowStart || slowStop {
+		if slowStart || slowRestart || slowStop {
 			wait := p.State
 			wait.Reason, wait.Message = p.LastEvent.Reason, p.LastEvent.Message
 			return wait
 		}
-		if p.Status.Phase == pod.Failed || p.DeletionTimestamp != nil || s.Job.Status.Failed > 0 {
-			limit = longBackOff
+		// With a limit per index, a failed pod keeps its finalizer until it is replaced.
+		held := p.IsTerminal() && p.HasFinalizer(job.TrackingFinalizer) && (p.Status.Phase == pod.Succeeded || decided || !s.Job.PerIndex())
+		if since := history.Later(p.History.Ended, history.LatestTime(p.Pod.Pod)); held && now.Sub(since) > longCreation {
+			return Finding{Cause: Cause{Kind: Finalizer, Reason: string(p.Status.Phase), Detail: job.TrackingFinalizer}, Pod: p.Name, Since: since}
 		}
+		if p.Status.Phase == pod.Failed || p.DeletionTimestamp != nil {
+			failures++
+		}
+		stopping = stopping || !p.IsTerminal() && p.DeletionTimestamp != nil
+	}
+	if !s.endDue.IsZero() && now.Sub(s.endDue) > longCreation && !stopping && field.ValueOr(s.Job.Status.Terminating, 0) == 0 {
+		return Finding{Cause: Cause{Kind: Decided}, Since: s.endDue}
 	}
 	// A pod that is missing may have ended a moment ago.
-	if s.Missing != (history.PodCounts{}) || s.LacksPodsSince.IsZero() || now.Sub(s.LacksPodsSince) <= limit {
+	limit := longCreation + backoff.PodFailure().After(max(failures, len(s.Gone)))
+	if blocked || s.Missing != (history.PodCounts{}) || s.LacksPodsSince.IsZero() || now.Sub(s.LacksPodsSince) <= limit {
 		return Finding{}
 	}
 	return Finding{Cause: Cause{Kind: AwaitsNextSync}, Since: s.LacksPodsSince}
 }
 
 // LimitReached is like the function [LimitReached], but infers its answer from the Job's status.
-// failures is how many pods had failed; it is 0 if restarts used up the limit.
-func (s *Snapshot) LimitReached() (failures int, byRestarts bool) {
+// failures is how many pods had failed, which need not exceed today's limit. ok is false if the limit did not end the Job.
+func (s *Snapshot) LimitReached() (failures int, byRestarts, ok bool) {
 	if c := Decision(&s.Job); c == nil || c.Reason != job.ReasonBackoffLimitExceeded {
-		return 0, false
+		return 0, false, false
 	}
 	for _, p := range s.Pods {
 		if !p.Withdrawn && (p.Status.Phase == pod.Failed || p.DeletionTimestamp != nil) {
 			failures++
 		}
 	}
-	limit := int(*s.Job.Spec.BackoffLimit)
-	if s.Job.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure && failures <= limit {
-		return 0, true
+	limit, counted := int(*s.Job.Spec.BackoffLimit), int(s.Job.Status.Failed)
+	if uncounted := s.Job.Status.UncountedTerminatedPods; uncounted != nil {
+		counted += len(uncounted.Failed)
 	}
-	// The status also counts the pods that were deleted when the Job failed, and leaves out ignored failures.
-	return max(limit+1, min(failures, int(s.Job.Status.Failed))), false
+	if s.Job.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure && failures <= limit {
+		return 0, true, true
+	}
+	if min(failures, counted) > limit { // the status also counts the pods that were deleted when the Job failed, and leaves out ignored failures
+		return min(failures, counted), false, true
+	}
+	return max(failures, counted), false, true
+}
+
+// SkippedBackOff reports whether a failed pod was replaced much sooner than today's shortest back-off allows.
+func (s *Snapshot) SkippedBackOff() bool {
+	for i := 1; i < len(s.Pods) && field.ValueOr(s.Job.Spec.Parallelism, 1) == 1 && !s.Job.PerIndex(); i++ {
+		old, wait := s.Pods[i-1].History, s.Pods[i].History.Created.Sub(s.Pods[i-1].History.Ended)
+		if old.Outcome() == history.Failed && old.Stopping.IsZero() && wait >= 0 && wait < backoff.PodFailure().Initial/2 {
+			return true
+		}
+	}
+	return false
 }
 
 // LacksRuns reports whether a container has had runs that the export no longer shows.

@@ -98,10 +98,14 @@ func state(c diagnosis.Cause) string {
 func holdup(c diagnosis.Cause) string {
 	switch c.Kind {
 	case diagnosis.Unschedulable:
-		if c.Message == "" {
-			return "for a node"
+		text := "for a node"
+		if c.Detail != "" {
+			text += ": the scheduler " + c.Detail + " has not placed it"
 		}
-		return "for a node (" + trimmed(c.Message) + ")"
+		if c.Message == "" {
+			return text
+		}
+		return text + " (" + trimmed(c.Message) + ")"
 	case diagnosis.FailedMount:
 		return "in ContainerCreating for a volume (" + quoted(c) + ")"
 	case diagnosis.Gated:

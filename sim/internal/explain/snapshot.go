@@ -37,17 +37,24 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 	var gone diagnosis.Finding
 	if c := s.Unexported; c.Kind != "" && !finished {
 		w.say("Pod %s, created %s ago, is not in the input, but its events end with %s", c.Pod, duration(now.Sub(c.Since).Truncate(time.Second)), quoted(c.Cause))
-	} else if n := len(s.Gone); n > 0 && s.Missing.Failed > 0 {
+	} else if n := len(s.Gone); n > 0 && (s.Missing.Failed > 0 || s.Gone[n-1].IsDisruption()) {
 		gone = s.Gone[n-1]
-		w.say("Pod %s is not in the input, but its events end with %s", gone.Pod, quoted(gone.Cause))
+		w.Lines = append(w.Lines, Gone(gone))
 	}
-	limit := field.ValueOr(r.Job.Spec.BackoffLimit, 0)
-	if failures, byRestarts := s.LimitReached(); byRestarts {
-		w.say("Restarts of its containers used up its backoffLimit of %d. With restartPolicy: OnFailure, the Job controller then deletes the pods with their logs", limit)
-	} else if failures > 0 {
-		w.say("With %s, the Job exceeded its backoffLimit of %d", legible.Count(failures, "failed pod"), limit)
+	const changed = "The spec may have been edited since, or the cluster may run an older release with other rules"
+	switch failures, byRestarts, ok := s.LimitReached(); {
+	case !ok:
+	case byRestarts:
+		w.say("Restarts of its containers used up its backoffLimit of %d. With restartPolicy: OnFailure, the Job controller then deletes the pods with their logs",
+			*r.Job.Spec.BackoffLimit)
+	case failures > int(*r.Job.Spec.BackoffLimit):
+		w.say("With %s, the Job exceeded its backoffLimit of %d", legible.Count(failures, "failed pod"), *r.Job.Spec.BackoffLimit)
+	default:
+		w.say("The input shows %s, which does not exceed today's backoffLimit of %d. %s", legible.Count(failures, "failed pod"), *r.Job.Spec.BackoffLimit, changed)
 	}
-	if failed := field.ValueOr(r.Job.Status.FailedIndexes, ""); r.decision() != nil {
+	if failed := field.ValueOr(r.Job.Status.FailedIndexes, ""); s.FailedEarly() {
+		w.say("By today's spec, the Job had not reached an activeDeadlineSeconds. %s", changed)
+	} else if r.decision() != nil {
 		w.sayDecision()
 	} else if failed != "" && r.Job.Spec.SuccessPolicy == nil {
 		w.say("%s failed for good, so the Job cannot complete", indexes(failed))
@@ -60,10 +67,19 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 	return w.Lines, *cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), r.withdrawn.first(), &gone)
 }
 
+// Gone says what events show of a pod that is not in the input.
+func Gone(f diagnosis.Finding) string {
+	if f.Kind == diagnosis.Preempted {
+		return sentence("The scheduler preempted pod %s to make room for a pod of higher priority (%s)", f.Pod, trimmed(f.Message))
+	}
+	return sentence("Pod %s is not in the input, but its events end with %s", f.Pod, quoted(f.Cause))
+}
+
 // recordOf builds a Record from a Job and its pods as exported from a cluster.
 func recordOf(s *diagnosis.Snapshot, now time.Time) *Record {
 	// Times that depend on all runs would be wrong if some are missing.
 	r := &Record{Job: s.Job, Cut: s.Missing != history.PodCounts{} || s.LacksRuns() || len(s.Pods) > MaxRuns}
+	r.Cut = r.Cut || len(s.Pods) == 0 && s.Refusal.Kind == ""
 	for _, p := range s.Pods {
 		h := p.History
 		r.Pods = append(r.Pods, h)

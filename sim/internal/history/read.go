@@ -148,6 +148,9 @@ func (r *Reader) read(stream io.Reader) error {
 	if err != nil {
 		return err
 	}
+	if len(data) > yamldoc.MaxBytes {
+		return fmt.Errorf("YAML is limited to %d MiB; export with -o json instead, which may be larger", yamldoc.MaxBytes>>20)
+	}
 	for value, bad := range yamldoc.Read(data) {
 		if bad != nil {
 			return cmp.Or(r.wrongFormat(bad.Document.Head()), fmt.Errorf("line %d: %s", bad.Line, bad.Problem()))

@@ -1,0 +1,163 @@
+package forecast
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+)
+
+// forecastCronJob describes a CronJob's recent runs, and predicts the next.
+func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (f CronJob, err error) {
+	jobs := slices.DeleteFunc(slices.Clone(s.jobs), func(j *exportedJob) bool { return !j.belongsTo(cj) })
+	seen := diagnosis.NewCronSnapshot(cj, legible.Each(jobs, func(j *exportedJob) *job.Job { return j.Job }), s.events, s.now)
+	f = CronJob{Namespace: cj.Namespace, Name: cj.Name, Cause: causeOf(diagnosis.Finding{Cause: seen.Obstacle})}
+	jobs = slices.DeleteFunc(jobs, func(j *exportedJob) bool { return j.Status.Finished() })
+	slot, err := s.nextRun(&f, seen, jobs)
+	var latest diagnosis.Run
+	for _, latest = range seen.Runs {
+		f.Runs = append(f.Runs, Run{latest.Scheduled, latest.Outcome, latest.Job, causeOf(diagnosis.Finding{Cause: latest.Holdup})})
+	}
+
+	kind, past, unsure := seen.Obstacle.Kind, s.describeRuns(seen), slices.ContainsFunc(jobs, (*exportedJob).endIsUnknown)
+	l := slices.Concat(s.describeObstacle(seen), past, s.describeNextRun(f, seen, slot, unsure))
+	for _, ref := range cj.Status.Active {
+		if named(s.jobs, cj.Namespace, ref.Name) == nil {
+			l.add("has an active Job, %s, that is not in the input, so the forecast assumes that it has ended", ref.Name)
+		}
+	}
+	p := place{rank: notable, at: seen.Last, cause: causeKey(seen.Obstacle)}
+	switch {
+	case kind == diagnosis.Suspended || kind == diagnosis.BeingDeleted:
+	case kind != "" || latest.Outcome == diagnosis.RunMissed:
+		p.rank = ongoing
+	case !latest.Exported && (latest.Outcome == string(job.Failed) || latest.Outcome == diagnosis.RunNoSuccess):
+		p.rank = failed
+	case len(l) == 1 && !f.Scheduled.IsZero() && (!f.Skipped || unsure):
+		p.rank, p.brief = scheduled, " (next at "+s.clock(f.Scheduled)+")"
+	}
+	if s.places[[3]string{cronjob.Kind, cj.Namespace, cj.Name}] = p; p.rank <= failed || len(past) > 0 {
+		f.NextStep = s.nextStep(cj.Namespace, "cronjob/"+cj.Name, nil, diagnosis.Finding{Cause: seen.Obstacle})
+	}
+	subject := "CronJob " + name(cj.Namespace, cj.Name)
+	for _, phrase := range l {
+		f.Explanation, subject = append(f.Explanation, legible.Line(subject)+" "+phrase+"."), "It"
+	}
+	return f, s.tolerate(err, &f.NotSimulated, &f.Explanation)
+}
+
+// describeObstacle says why a CronJob creates no Job. Like the following functions, it returns phrases whose subject is the CronJob.
+func (s *simulator) describeObstacle(seen *diagnosis.CronSnapshot) (l lines) {
+	switch c := seen.Obstacle; c.Kind {
+	case diagnosis.BeingDeleted:
+		l.add("is being deleted, so it has no next run")
+	case diagnosis.Suspended:
+		l.add("is suspended, so it has no next run")
+	case diagnosis.InvalidSchedule:
+		if seen.Schedule.Never() && seen.Schedule.String() != "" {
+			c.Message = fmt.Sprintf("its schedule is %q, and there is no such date", seen.Spec.Schedule)
+		}
+		l.add("never runs: %s", c.Message)
+	case diagnosis.MissedDeadline:
+		l.add("never runs: its startingDeadlineSeconds is 0, so every run is too late to start")
+	case diagnosis.FailedCreate:
+		l.add("cannot create Jobs (FailedCreate: %s)", c.Message)
+	case diagnosis.HeldBack:
+		l.add("is held back until its Job %s finishes or is deleted, because concurrencyPolicy is Forbid", c.Detail)
+	case diagnosis.AwaitsNextSync:
+		l.add("is overdue on its schedule %q, and the input does not say why. The controller may be down or blocked, the API server may refuse "+
+			"its Jobs, the schedule may have been edited, or the export may be old", seen.Spec.Schedule)
+	}
+	if since := cmp.Or(seen.Last, seen.CreationTimestamp); len(l) > 0 {
+		l.add("has started no run for %s, since %s", seconds(s.now.Sub(since)), s.clock(since))
+	}
+	if seen.OtherZone {
+		l.add("last ran at %s, which is not on its schedule in UTC. Unless the schedule was edited, the controller uses another time zone, "+
+			"and the next time is wrong", s.clock(seen.Last))
+	}
+	return l
+}
+
+// describeRuns returns a phrase for each series of recent runs with the same trouble, latest first.
+func (s *simulator) describeRuns(seen *diagnosis.CronSnapshot) (l lines) {
+	var times []string
+	for i, r := range seen.Runs {
+		verb, rest := runWords(r, seen)
+		if times = append(times, s.clock(r.Scheduled)); i+1 < len(seen.Runs) {
+			if nextVerb, nextRest := runWords(seen.Runs[i+1], seen); nextVerb == verb && nextRest == rest {
+				continue
+			}
+		}
+		if n := len(times); verb != "" && n > 1 {
+			l.add("%s the %d runs from %s to %s%s", verb, n, times[0], times[n-1], rest)
+		} else if verb != "" {
+			l.add("%s the run of %s%s", verb, times[0], rest)
+		}
+		times = nil
+	}
+	slices.Reverse(l)
+	return l[:min(len(l), maxListed)]
+}
+
+// runWords returns the words before and after "the run of 03:00", or nothing if there is no trouble to report.
+func runWords(r diagnosis.Run, seen *diagnosis.CronSnapshot) (verb, rest string) {
+	unexplained := "the controller may have been down"
+	if seen.Generation != 1 {
+		unexplained += ", or the CronJob suspended or on another schedule"
+	}
+	why := map[diagnosis.Kind]string{
+		diagnosis.HeldBack:       ": concurrencyPolicy is Forbid, and " + strings.TrimSpace("the earlier Job "+r.Holdup.Detail) + " had not finished",
+		diagnosis.FailedCreate:   ": the API server refused the Job (" + r.Holdup.Gist() + ")",
+		diagnosis.MissedDeadline: ", which is past its startingDeadlineSeconds. The input does not say why; " + unexplained,
+	}[r.Holdup.Kind]
+	switch reason := strings.TrimSuffix(" ("+r.Reason+")", " ()"); {
+	case r.Outcome == diagnosis.RunMissed && seen.Obstacle.Kind != "": // the obstacle covers this run
+	case r.Outcome == diagnosis.RunMissed || r.Job == "" && r.Holdup.Detail != "":
+		return "missed", why
+	case r.Job == "":
+		return "has no Job in the input for", cmp.Or(why, ". The Job may have been deleted, or "+unexplained)
+	case r.Outcome == string(job.Failed) && r.Exported:
+		return "failed in", reason
+	case r.Outcome == string(job.Failed):
+		return "failed in", reason + ", and the Job was deleted or not exported"
+	case r.Outcome == diagnosis.RunNoSuccess && seen.Spec.ConcurrencyPolicy == cronjob.ReplaceConcurrent:
+		return "recorded no success for", ". With concurrencyPolicy Replace, a Job that has not finished by the next run is deleted"
+	case r.Outcome == diagnosis.RunNoSuccess:
+		return "recorded no success for", ", and the Job was deleted or not exported"
+	case why != "" || r.Created.Sub(r.Scheduled) > time.Minute:
+		return "was late for", why
+	}
+	return "", ""
+}
+
+// describeNextRun says when the CronJob creates its next Job, whose scheduled time is slot. unsure is
+// set if the input does not show when its current Job ends.
+func (s *simulator) describeNextRun(f CronJob, seen *diagnosis.CronSnapshot, slot time.Time, unsure bool) (l lines) {
+	why := ""
+	if seen.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent && len(seen.Status.Active) > 0 {
+		why = ", because concurrencyPolicy is Forbid and its Job is not expected to end in time"
+	}
+	switch {
+	case f.Cause != nil && (unsure || f.Next.Sub(s.now) < time.Minute):
+		return nil
+	case f.Skipped && why != "" && unsure:
+		return lines{"starts its next Job " + s.at(f.Scheduled) + " if its current Job has finished by then (concurrencyPolicy: Forbid)"}
+	case f.Skipped:
+		l.add("skips its run %s%s", s.at(f.Scheduled), why)
+		why = ""
+	case f.Next.IsZero():
+		l.add("has the schedule %q", seen.Spec.Schedule)
+	}
+	if f.Next.Sub(slot) > time.Second {
+		l.add("starts its next Job %s, late for the run of %s%s", s.at(f.Next), s.clock(slot), why)
+	} else if !f.Next.IsZero() {
+		l.add("starts its next Job %s", s.at(f.Next))
+	}
+	return l
+}

@@ -1,0 +1,170 @@
+package forecast
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+)
+
+// maxListed is how many pods, Jobs or runs the text lists.
+const maxListed = 4
+
+// A rank is the position of a paragraph in the text.
+type rank int
+
+const (
+	ongoing rank = iota // trouble that still lasts
+	failed
+	notable // earlier trouble, or a state that may be intended
+	running // this and the following ranks are healthy
+	scheduled
+	completed
+)
+
+var healthyWords = map[rank]string{running: "Jobs are running without a failure", scheduled: "CronJobs are on schedule", completed: "Jobs completed"}
+
+// A place says where the text shows a Job or CronJob.
+type place struct {
+	rank  rank
+	at    time.Time // orders the objects of one rank, latest first
+	cause string    // if not empty, objects of one kind and rank with this cause share a paragraph
+	brief string    // follows the name in a list of healthy objects
+}
+
+func causeKey(c diagnosis.Cause) string {
+	if c.Kind == "" {
+		return ""
+	}
+	return fmt.Sprintln(c.Kind, c.ExitCode, c.Container, c.Detail, c.Gist())
+}
+
+type paragraph struct {
+	place
+	kind, nextStep string
+	names, lines   []string
+}
+
+// String returns the text of the forecast, as Text(false, nil) does.
+func (f *Forecast) String() string { return f.Text(false, nil) }
+
+// Text returns the forecast for people, with trouble first. Unless all is set, objects with the same cause share a paragraph,
+// and healthy objects share a line. wrap, if not nil, is applied to every line except the commands, which must stay whole.
+func (f *Forecast) Text(all bool, wrap func(line string) string) string {
+	if f == nil {
+		return ""
+	}
+	var texts []string
+	for _, p := range f.paragraphs(all) {
+		l := lines(slices.Clone(p.lines))
+		if n := len(p.names); n > 1 && p.rank >= running {
+			l = nil
+			l.add("%d %s: %s.", n, healthyWords[p.rank], strings.Join(legible.Items(p.names, maxListed), ", "))
+		} else if n > 1 {
+			l.add("The same cause affects %s: %s.", legible.Count(n-1, "more "+p.kind), strings.Join(legible.Items(p.names[1:], 2*maxListed), ", "))
+		}
+		if wrap != nil {
+			l = legible.Each(l, wrap)
+		}
+		texts = append(texts, strings.TrimSuffix(strings.Join(l, "\n")+"\nNext: "+p.nextStep, "\nNext: "))
+	}
+	return cmp.Or(strings.Join(texts, "\n\n"), "There are no Jobs or CronJobs in the input.")
+}
+
+func (f *Forecast) paragraphs(all bool) (list []paragraph) {
+	var each []paragraph
+	add := func(kind, namespace, object, nextStep string, l lines) {
+		p := f.places[[3]string{kind, namespace, object}]
+		each = append(each, paragraph{p, kind, nextStep, []string{name(namespace, object) + p.brief}, l})
+	}
+	for _, j := range f.Jobs {
+		add(job.Kind, j.Namespace, j.Name, j.NextStep, j.Explanation)
+	}
+	for _, j := range slices.Concat(f.MissingJobs, f.DeletedJobs) {
+		add(job.Kind, j.Namespace, j.Name, j.NextStep, j.Explanation)
+	}
+	for _, c := range f.CronJobs {
+		add(cronjob.Kind, c.Namespace, c.Name, c.NextStep, c.Explanation)
+	}
+	slices.SortStableFunc(each, func(a, b paragraph) int { return cmp.Or(cmp.Compare(a.rank, b.rank), b.at.Compare(a.at)) })
+	for _, p := range each {
+		shares := func(q paragraph) bool {
+			return q.rank == p.rank && q.kind == p.kind && (p.rank >= running || p.cause != "" && q.cause == p.cause)
+		}
+		if i := slices.IndexFunc(list, shares); i >= 0 && !all {
+			list[i].names = append(list[i].names, p.names...)
+		} else {
+			list = append(list, p)
+		}
+	}
+	if len(f.CronJobs)+len(f.MissingJobs) > 0 || slices.ContainsFunc(f.Jobs, func(j Job) bool { return !j.Finished }) {
+		last := "The forecast is as of " + f.Now.Format(time.RFC3339) + "."
+		if f.NowInferred {
+			last += " That is the latest time in the input; for the current time, use --now now."
+		}
+		list = append(list, paragraph{lines: []string{last}})
+	}
+	return list
+}
+
+// nextStep returns a command that shows more about the cause of an object's trouble. object is a kind and a name, such
+// as job/pi, or only a name if the object is gone. pods are its pods.
+func (s *simulator) nextStep(namespace, object string, pods []*pod.Pod, c diagnosis.Finding) string {
+	args := []string{"describe", object}
+	switch i := slices.IndexFunc(pods, func(p *pod.Pod) bool { return p.Name == c.Pod }); {
+	case c.Kind == diagnosis.Finalizer || c.Kind == diagnosis.Decided || c.Kind == diagnosis.AwaitsNextSync:
+		args, namespace = []string{"logs", "-l", "component=kube-controller-manager", "--tail=100"}, "kube-system"
+	case c.Kind == diagnosis.FailedCreate && c.BlamesQuota():
+		args[1] = "resourcequota"
+	case c.Kind == diagnosis.Suspended && c.Detail != "":
+		args[1] = "localqueue/" + c.Detail
+	case c.Kind == diagnosis.HeldBack:
+		args = []string{"logs", "job/" + c.Detail}
+	case i < 0 && (c.Pod != "" || !strings.Contains(object, "/")):
+		args = []string{"get", "events", "--field-selector", "involvedObject.name=" + cmp.Or(c.Pod, object)}
+	case c.Kind == "" && slices.ContainsFunc(pods, (*pod.Pod).IsActive):
+		args[0] = "logs"
+	case i >= 0:
+		args[1] = "pod/" + c.Pod
+		if status := failedRun(pods[i], c.Cause); status != nil {
+			if args = []string{"logs", args[1], "-c", c.Container}; status.State.Terminated == nil {
+				args = append(args, "--previous")
+			}
+		}
+	}
+	for _, flag := range [][]string{{"-n", namespace}, {"--context", s.Context}, {"--kubeconfig", s.Kubeconfig}} {
+		if flag[1] != "" {
+			args = append(args, flag...)
+		}
+	}
+	return "kubectl " + strings.Join(legible.Each(args, shellWord), " ")
+}
+
+// failedRun returns the status of the pod's container if its latest exit matches the cause and has a log, or else nil.
+func failedRun(p *pod.Pod, c diagnosis.Cause) *pod.ContainerStatus {
+	hasLog := c.Kind == diagnosis.Exited || c.Kind == diagnosis.OOMKilled || c.Kind == diagnosis.ProbeFailed
+	for s := range p.Status.AllContainers() {
+		if t := lastExit(s); hasLog && s.Name == c.Container && t != nil && t.ExitCode == c.ExitCode {
+			return s
+		}
+	}
+	return nil
+}
+
+var plainWord = regexp.MustCompile(`^[\w./-][\w./:=@-]*$`)
+
+// shellWord quotes a word for a shell, and makes it safe to print. It also escapes backslashes, which fish reads between quotes.
+func shellWord(word string) string {
+	if plainWord.MatchString(word) {
+		return word
+	}
+	return "'" + strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`).Replace(legible.Line(word)) + "'"
+}
