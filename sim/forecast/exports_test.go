@@ -68,7 +68,7 @@ func TestExports(t *testing.T) {
 		"deadline raised": {file: "deadline-no-evidence", edit: []string{"activeDeadlineSeconds: 600", "activeDeadlineSeconds: 900"},
 			want: "had not reached an activeDeadlineSeconds", not: "900"},
 		"deadline passed": {file: "other-scheduler", now: "17:30:00", edit: []string{"backoffLimit: 6", "activeDeadlineSeconds: 60"},
-			want: "should have ended 21m32s ago", not: "fails now"},
+			want: "should have ended 21m32s ago", not: "fails"},
 		"retry overdue":    {file: "evicted-never-ends", now: "17:09:00", want: "lacked a pod for 3m52s. That is overdue", not: "due now"},
 		"no scheduler":     {file: "other-scheduler", now: "17:09:19", edit: []string{"volcano", "default-scheduler"}, want: "The scheduler may be down", not: "stuck"},
 		"invalid Job":      {file: "cron-tz-aborts", edit: []string{"backoffLimit: 6", "backoffLimit: -1"}, want: `(?s)secret "db".*cannot simulate it.*legacy starts`, not: "never"},

@@ -177,7 +177,7 @@ func (s *simulator) describeUnfinished(f *Job, j *exportedJob, past lines, overd
 	l = append(l, sources...)
 	var premise string
 	switch o := f.Odds; {
-	case decided && overdue.Kind != "":
+	case overdue.Kind == diagnosis.Decided || overdue.Kind == diagnosis.Finalizer && decided:
 		return append(l, s.notes(j)...)
 	case decided:
 		premise = "The outcome is already decided:"

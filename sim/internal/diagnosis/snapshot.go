@@ -230,7 +230,7 @@ func (s *Snapshot) Overdue(now time.Time) Finding {
 	for _, p := range s.Pods {
 		isNew, age := !blocked && !decided && p.History.FirstStart().IsZero() && p.Status.Phase != pod.Running, now.Sub(p.History.Created)
 		slowStart := isNew && (p.State.Kind == Starting && age > longStart || p.State.Kind == Unschedulable && age > longCreation)
-		slowRestart := p.State.Kind == CrashLoop && now.Sub(history.LatestTime(p.Pod.Pod)) > backoff.DefaultCrashLoopMax+longStart
+		slowRestart := p.State.Kind == CrashLoop && now.Sub(history.LatestTime(p.Pod.Pod)) > backoff.CrashLoop{}.Delays().After(int(p.Status.Restarts())+1)+2*longCreation
 		slowStop := p.State.Kind == Terminating && now.Sub(*p.DeletionTimestamp) > longStart
 		if slowStart || slowRestart || slowStop {
 			wait := p.State
