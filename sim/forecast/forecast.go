@@ -101,7 +101,7 @@ type Cause struct {
 	// Kind classifies the cause. Examples are Exited, OOMKilled, ProbeFailed, FailedCreate,
 	// Unschedulable, FailedMount and ImagePull. Later releases may add kinds.
 	Kind string `json:"kind"`
-	// Pod is a pod with this cause, and Container and ExitCode are from that pod. Each is
+	// Pod is the first pod with this cause, and Container and ExitCode are from that pod. Each is
 	// zero if it does not apply.
 	Pod       string `json:"pod,omitempty"`
 	Container string `json:"container,omitempty"`

@@ -119,7 +119,8 @@ func (f *Forecast) paragraphs(all bool) (list []paragraph) {
 // as job/pi, or only a name if the object is gone. pods are its pods.
 func (s *simulator) nextStep(namespace, object string, pods []*pod.Pod, c diagnosis.Finding) string {
 	args := []string{"describe", object}
-	switch i := slices.IndexFunc(pods, func(p *pod.Pod) bool { return p.Name == c.Pod }); {
+	exported := slices.ContainsFunc(pods, func(p *pod.Pod) bool { return p.Name == c.Pod })
+	switch failedPod, status := failedRun(pods, c.Cause); {
 	case c.Kind == diagnosis.Finalizer || c.Kind == diagnosis.Decided || c.Kind == diagnosis.AwaitsNextSync:
 		args, namespace = []string{"logs", "-l", "component=kube-controller-manager", "--tail=100"}, "kube-system"
 	case c.Kind == diagnosis.FailedCreate && c.BlamesQuota():
@@ -128,17 +129,16 @@ func (s *simulator) nextStep(namespace, object string, pods []*pod.Pod, c diagno
 		args[1] = "localqueue/" + c.Detail
 	case c.Kind == diagnosis.HeldBack:
 		args = []string{"logs", "job/" + c.Detail}
-	case i < 0 && (c.Pod != "" || !strings.Contains(object, "/")):
+	case !exported && (c.Pod != "" || !strings.Contains(object, "/")):
 		args = []string{"get", "events", "--field-selector", "involvedObject.name=" + cmp.Or(c.Pod, object)}
 	case c.Kind == "" && slices.ContainsFunc(pods, (*pod.Pod).IsActive):
 		args[0] = "logs"
-	case i >= 0:
-		args[1] = "pod/" + c.Pod
-		if status := failedRun(pods[i], c.Cause); status != nil {
-			if args = []string{"logs", args[1], "-c", c.Container}; status.State.Terminated == nil {
-				args = append(args, "--previous")
-			}
+	case status != nil:
+		if args = []string{"logs", "pod/" + failedPod, "-c", c.Container}; status.State.Terminated == nil {
+			args = append(args, "--previous")
 		}
+	case exported:
+		args[1] = "pod/" + c.Pod
 	}
 	for _, flag := range [][]string{{"-n", namespace}, {"--context", s.Context}, {"--kubeconfig", s.Kubeconfig}} {
 		if flag[1] != "" {
@@ -148,15 +148,17 @@ func (s *simulator) nextStep(namespace, object string, pods []*pod.Pod, c diagno
 	return "kubectl " + strings.Join(legible.Each(args, shellWord), " ")
 }
 
-// failedRun returns the status of the pod's container if its latest exit matches the cause and has a log, or else nil.
-func failedRun(p *pod.Pod, c diagnosis.Cause) *pod.ContainerStatus {
+// failedRun returns the latest pod in which a container has exited as the cause says and left a log, and that container's status, or nil.
+func failedRun(pods []*pod.Pod, c diagnosis.Cause) (podName string, status *pod.ContainerStatus) {
 	hasLog := c.Kind == diagnosis.Exited || c.Kind == diagnosis.OOMKilled || c.Kind == diagnosis.ProbeFailed
-	for s := range p.Status.AllContainers() {
-		if t := lastExit(s); hasLog && s.Name == c.Container && t != nil && t.ExitCode == c.ExitCode {
-			return s
+	for _, p := range pods {
+		for s := range p.Status.AllContainers() {
+			if t := lastExit(s); hasLog && s.Name == c.Container && t != nil && t.ExitCode == c.ExitCode && t.Reason == c.Reason {
+				podName, status = p.Name, s
+			}
 		}
 	}
-	return nil
+	return podName, status
 }
 
 var plainWord = regexp.MustCompile(`^[\w./-][\w./:=@-]*$`)

@@ -54,7 +54,7 @@ func name(namespace, name string) string {
 // describe explains a Job's history, current state and forecast in f, and gives the Job its place in the text.
 // err is the error of its simulation, which describe returns unless it can be tolerated.
 func (s *simulator) describe(f *Job, j *exportedJob, err error) error {
-	past, cause := s.describePast(j.seen)
+	past, cause := s.describePast(j.seen, j.pods)
 	p, overdue := place{rank: ongoing, at: j.CreationTimestamp}, j.seen.Overdue(s.now)
 	if f.Overdue = overdue.Kind != "" && !f.Finished; !f.Finished {
 		f.Explanation = s.describeUnfinished(f, j, past, overdue, err == nil)
@@ -89,9 +89,8 @@ func (s *simulator) describe(f *Job, j *exportedJob, err error) error {
 	return s.tolerate(err, &f.NotSimulated, &f.Explanation)
 }
 
-// describePast returns what has happened to a Job's pods, and the most important cause. If that is
-// the exit of a container, the cause is from the latest pod that shows it.
-func (s *simulator) describePast(seen *diagnosis.Snapshot) (l lines, cause diagnosis.Finding) {
+// describePast returns what has happened to a Job's pods, and the most important cause.
+func (s *simulator) describePast(seen *diagnosis.Snapshot, pods []*pod.Pod) (l lines, cause diagnosis.Finding) {
 	l, cause = explain.Snapshot(seen, s.now)
 	for _, p := range seen.Pods {
 		switch kind := p.State.Kind; {
@@ -101,11 +100,9 @@ func (s *simulator) describePast(seen *diagnosis.Snapshot) (l lines, cause diagn
 		case kind == diagnosis.Lingering || p.NodeLost:
 			cause = p.State
 		}
-		if status := failedRun(p.Pod.Pod, cause.Cause); status != nil {
-			cause.Pod, cause.Message = p.Name, lastExit(status).Message
-		}
 	}
-	if last := cause.Gist(); last != "" && (cause.Kind == diagnosis.Exited || cause.Kind == diagnosis.OOMKilled) {
+	if _, status := failedRun(pods, cause.Cause); status != nil && lastExit(status).Message != "" {
+		last := diagnosis.Cause{Message: lastExit(status).Message}.Gist()
 		l.add("The termination message of container %s ends with: %s", cause.Container, legible.Short(last, 300))
 	}
 	return l, cause
@@ -229,7 +226,7 @@ func (s *simulator) describeMissing(namespace, jobName, cronJob string) MissingJ
 		l.add("Job %s %s at %s, and was deleted or not exported.", name(namespace, jobName), end, s.clock(trace.Ended))
 		p.rank = completed
 	}
-	past, cause := s.describePast(seen)
+	past, cause := s.describePast(seen, own)
 	pods, _ := s.describePods(seen, nil)
 	if l = slices.Concat(l, past, pods, s.describeOverdue(seen.Overdue(s.now), seen)); len(own) > 0 {
 		succeeded := slices.DeleteFunc(slices.Clone(own), func(p *pod.Pod) bool { return p.Status.Phase != pod.Succeeded })
