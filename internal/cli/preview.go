@@ -29,7 +29,7 @@ type PreviewRequest struct {
 	Until string `json:"until"`
 	// Width is the timeline's width in pixels.
 	Width int `json:"width"`
-	// Study is "odds" for jobsim sweep, or empty for jobsim run. Case selects one row of the study.
+	// Study is "odds", "whatif", or empty for one run. Case selects one row of the study.
 	Study string `json:"study"`
 	Case  string `json:"case"`
 }
@@ -84,9 +84,12 @@ func Preview(ctx context.Context, r PreviewRequest) PreviewReport {
 	var stdout, stderr strings.Builder
 	e := &environment{stdin: strings.NewReader(r.Manifest), stdout: &stickyWriter{to: &stdout}, stderr: textWriter{&stderr}, terminal: io.Discard, page: true}
 	var err error
-	if r.Study == "odds" {
+	switch r.Study {
+	case "odds":
 		err = r.odds(ctx, e, &stdout, &report)
-	} else {
+	case "whatif":
+		err = r.whatif(ctx, e, &report)
+	default:
 		err = r.run(ctx, e, &report)
 	}
 	if report.Notes = stderr.String(); e.warnings > legible.MaxItems {

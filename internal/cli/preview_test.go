@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -45,6 +46,23 @@ func TestPreviewOdds(t *testing.T) {
 	assert.Equal(t, "BackoffLimitExceeded after 21s", report.Rows[0].Text)
 	request.Case = report.Rows[0].Case
 	assert.Contains(t, Preview(t.Context(), request).Explanation, "failed after 21s: BackoffLimitExceeded")
+}
+
+func TestPreviewWhatif(t *testing.T) {
+	both := strings.Replace(previewJob, "name: pi", "name: first", 1) + "---\n" + strings.Replace(previewJob, "Limit: 1", "Limit: 0", 1)
+	request := PreviewRequest{Manifest: both, Do: "succeed after 1m", Until: "1s", Study: "whatif"}
+	report := Preview(t.Context(), request)
+	require.Empty(t, report.Error)
+	assert.Contains(t, report.Advice, "activeDeadlineSeconds")
+	assert.NotRegexp(t, `--[a-z]|-o json`, report.Summary+report.Advice+report.Notes)
+	i := slices.IndexFunc(report.Rows, func(r previewRow) bool {
+		return strings.HasSuffix(r.Label, "(drain)") && strings.HasSuffix(r.Case, " pi")
+	})
+	require.Positive(t, i, report.Rows)
+	request.Case = report.Rows[i].Case
+	report = Preview(t.Context(), request)
+	assert.Regexp(t, `(?s)drained.*Job pi failed`, report.Explanation)
+	assert.Contains(t, report.Timeline, "Job pi")
 }
 
 func TestPreviewHasNoTextOfTheCommandLine(t *testing.T) {

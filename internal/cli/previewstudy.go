@@ -10,7 +10,9 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/timeline"
 )
 
 // A previewRow is one line of a study. Case is the [PreviewRequest.Case] that shows its run.
@@ -59,4 +61,59 @@ func (r PreviewRequest) odds(ctx context.Context, e *environment, stdout *string
 		})
 	}
 	return nil
+}
+
+// whatif tries every failure, or the one case that r.Case names as "CASE JOB".
+func (r PreviewRequest) whatif(ctx context.Context, e *environment, report *PreviewReport) error {
+	o := &whatifOptions{}
+	r.Until = "" // each case runs to its end
+	oneCase, job, _ := strings.Cut(r.Case, " ")
+	if err := r.configure(o, "--budget=300", "--case", oneCase, "--job", job); err != nil {
+		return err
+	}
+	var image strings.Builder
+	o.each = func(w *whatif.Report, picture *timeline.Picture) {
+		if picture == nil {
+			report.addFailures(w)
+			return
+		}
+		report.Explanation = w.Cases[0].Description + "\n" + strings.Join(w.Cases[0].Explanation, "\n")
+		_ = picture.WriteSVG(&image, timeline.SVGOptions{Width: r.Width}) // a strings.Builder does not fail
+		report.Timeline = image.String()
+	}
+	return o.run(ctx, e)
+}
+
+// addFailures adds the whatif report about one Job or CronJob.
+func (report *PreviewReport) addFailures(w *whatif.Report) {
+	name := w.Kind + " " + w.Name
+	switch {
+	case len(w.Failures) == 0:
+		report.Summary += fmt.Sprintf("No failure was tried, because %s does not complete even without one.\n", name)
+	case w.Exhaustive:
+		report.Summary += fmt.Sprintf("The worst that happens to %s, in all %d cases:\n", name, len(w.Cases))
+	default:
+		report.Summary += fmt.Sprintf("The worst that happens to %s, in a sample of %d cases:\n", name, len(w.Cases))
+	}
+	if len(w.Assumptions) > 0 {
+		report.Advice += "For " + name + ", jobsim assumed that " + strings.Join(w.Assumptions, "; ") + ".\n\n"
+	}
+	add := func(label, text, oneCase string, harm []whatif.Consequence) {
+		row := previewRow{Label: label, Text: text}
+		if oneCase != "" {
+			row.Case, row.Outcome = oneCase+" "+w.Name, outcomeComplete
+		}
+		if len(harm) > 0 {
+			row.Outcome = outcomeFailed
+		}
+		report.Rows = append(report.Rows, row)
+	}
+	add(name+", undisturbed", w.Cases[0].Summary, w.Cases[0].Case, w.Cases[0].Consequences)
+	for _, f := range w.Failures {
+		add(f.Text+" ("+f.Name+")", f.Summary, f.Worst, f.Consequences)
+	}
+	for _, p := range w.Proposals {
+		report.Advice += "Try " + p.Change + "\n" + effectsOf(p) + "\n\n"
+	}
+	report.Advice += beyondFields(w)
 }

@@ -42,6 +42,7 @@ type whatifOptions struct {
 	search              explore.Search
 	only, skip, require []string
 	job, output         string
+	each                func(*whatif.Report, *timeline.Picture) // if set, it receives the report about each Job
 }
 
 func whatifCommand(e *environment) *cobra.Command {
@@ -145,7 +146,9 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 		if reports = append(reports, r); len(r.Broken) > 0 {
 			status = exitFailed
 		}
-		if o.output == "text" {
+		if o.each != nil {
+			o.each(r, picture)
+		} else if o.output == "text" {
 			io.WriteString(e.stdout, strings.Repeat("\n", min(i, 1))+o.report(r, len(got.Objects) > 1)) // stdout records write errors
 		}
 	}
@@ -161,7 +164,7 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 func (e *environment) progress(line string) {
 	if e.status.to != nil {
 		e.status.set(line)
-	} else {
+	} else if !e.page {
 		fmt.Fprintln(e.stderr, line)
 	}
 }

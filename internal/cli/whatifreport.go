@@ -57,17 +57,22 @@ func proposals(r *whatif.Report, lines int) string {
 	}
 	text := "\nChanges that help, each checked on its own by running the cases again:\n"
 	for i, p := range r.Proposals {
-		effects := describeEffects(p.Fixes, func(c whatif.Consequence) string { return remedies[c] })
-		if effects = strings.ToUpper(effects[:1]) + effects[1:]; len(p.Worsens) > 0 {
-			effects += " But: " + describeEffects(p.Worsens, whatif.Consequence.Words)
-		}
-		next := page.wrap("  "+p.Change, "      ") + page.wrap("    "+effects, "    ")
+		next := page.wrap("  "+p.Change, "      ") + page.wrap("    "+effectsOf(p), "    ")
 		if left := len(r.Proposals) - i; i > 0 && strings.Count(text+next, "\n")+min(1, left-1) > lines {
 			return text + fmt.Sprintf("  and %d more; see -o json\n", left)
 		}
 		text += next
 	}
 	return text
+}
+
+// effectsOf says what a proposal fixes and what it makes worse.
+func effectsOf(p whatif.Proposal) string {
+	effects := describeEffects(p.Fixes, func(c whatif.Consequence) string { return remedies[c] })
+	if effects = strings.ToUpper(effects[:1]) + effects[1:]; len(p.Worsens) > 0 {
+		effects += " But: " + describeEffects(p.Worsens, whatif.Consequence.Words)
+	}
+	return effects
 }
 
 // remedies says that a consequence is gone.

@@ -108,4 +108,12 @@ spec:
     manifest: job("sync", "Never", ["backoffLimit: 1"], ["command:", "- sh", "- -c", "- |", "  echo connecting", "  sleep 20", "  echo no answer", "  exit 3"]),
     view: "logs",
   },
+  {
+    id: "whatif",
+    title: "What if a node fails?",
+    hint: "This Job works until something disturbs it. Open a row to see how, then raise backoffLimit to 2.",
+    manifest: job("invoices", "Never", ["backoffLimit: 0"]),
+    do: "succeed after 5m",
+    view: "whatif",
+  },
 ];

@@ -147,20 +147,25 @@ func TestPlayground(t *testing.T) {
 			requests = append(requests, e.Request.URL)
 		}
 	})
-	for _, test := range []struct {
-		name, address, link string
-		run                 func(playground)
+	var loaded string
+	for i, test := range []struct {
+		name, address, example string
+		run                    func(playground)
 	}{
 		{"edit and share", plain, "", testEditAndShare}, {"examples", plain, "", testExamples}, {"assumptions", plain, "", testAssumptions},
-		{"invalid input", plain, "", testInvalidInput}, {"huge Job", plain, "", testHugeJob}, {"odds", plain, "#example=flaky", testOdds},
+		{"invalid input", plain, "", testInvalidInput}, {"huge Job", plain, "", testHugeJob}, {"odds", plain, "flaky", testOdds},
 		{"markup", built, "", testMarkup}, {"released links", built, "", testReleasedLinks}, {"editor", built, "", testEditor},
-		{"themes and widths", built, "", testThemesAndWidths},
+		{"what if", built, "", testWhatif}, {"themes and widths", built, "", testThemesAndWidths},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			p := playground{t, tab, test.address, program}
 			start := time.Now()
-			p.open(test.address + test.link)
-			t.Logf("first result after %s", time.Since(start).Round(time.Millisecond))
+			if test.address != loaded { // loading compiles the simulator, which is slow
+				p.open(test.address)
+				t.Logf("first result after %s", time.Since(start).Round(time.Millisecond))
+				loaded = test.address
+			}
+			p.follow(fmt.Sprintf("#example=%s&test=%d", test.example, i))
 			test.run(p)
 		})
 	}
@@ -244,7 +249,7 @@ func testAssumptions(p playground) {
 	p.replace("do", p.value("do"), kb.Backspace)
 	p.agrees()
 	assert.Contains(p, p.text("notes"), "container main of job report")
-	p.open(get[string](p.T, p.tab, "location.href"))
+	p.follow(get[string](p.T, p.tab, "location.hash") + "&again")
 	assert.Empty(p, p.value("do"), "a link keeps an emptied field")
 	p.replace("manifest", "busybox", "busybox\r        command: [sh, -c, sleep 7; exit 3]")
 	p.agrees()
@@ -304,6 +309,7 @@ func testOdds(p playground) {
 	assert.Regexp(p, `"complete": ?`+complete+",", stdout)
 	p.click("#rows button")
 	assert.Contains(p, p.text("case-explanation"), "Job flaky failed")
+	screenshot(p.T, p.tab, "playground-odds")
 
 	const width = `document.getElementById("case-timeline").naturalWidth`
 	before := get[int](p.T, p.tab, width)
@@ -316,6 +322,19 @@ func testOdds(p playground) {
 	p.replace("manifest", "Limit: 2", "Limit: 3")
 	p.wait()
 	assert.NotEqual(p, summary, p.text("summary"), "the odds follow an edit")
+	assert.Empty(p, p.text("case-explanation"))
+}
+
+func testWhatif(p playground) {
+	p.follow("#example=whatif&view=timeline")
+	p.click(`[value="whatif"]`)
+	assert.Contains(p, p.text("rows"), "(drain)fails: BackoffLimitExceeded")
+	assert.Contains(p, p.text("advice"), "podFailurePolicy")
+	p.do(chromedp.Click(`//button[contains(., "(drain)")]`))
+	p.wait()
+	assert.Regexp(p, `(?s)drained.*Job invoices failed`, p.text("case-explanation"))
+	assert.Positive(p, get[int](p.T, p.tab, `document.getElementById("case-timeline").naturalWidth`))
+	p.click(`#rows [aria-expanded="true"]`)
 	assert.Empty(p, p.text("case-explanation"))
 }
 
@@ -352,7 +371,7 @@ func testReleasedLinks(p playground) {
 	require.NoError(p, err)
 	for line := range strings.Lines(string(text)) {
 		link, want, _ := strings.Cut(strings.TrimSpace(line), " ")
-		p.open(p.address + link)
+		p.follow(link)
 		assert.Contains(p, p.text("explanation"), want, link)
 	}
 }
@@ -374,10 +393,10 @@ func testMarkup(p playground) {
 func testThemesAndWidths(p playground) {
 	for _, size := range [][2]int64{{1200, 760}, {390, 660}} {
 		p.do(chromedp.EmulateViewport(size[0], size[1]))
-		for _, link := range []string{"example=never", "example=flaky&view=odds"} {
+		for _, link := range []string{"example=never", "example=whatif"} {
 			p.follow("#" + link)
 			if link != "example=never" {
-				p.click("#rows button")
+				p.click("#rows button:nth-of-type(2)")
 			}
 			assert.LessOrEqual(p, get[int64](p.T, p.tab, `document.documentElement.scrollWidth`), size[0])
 			assert.Less(p, get[float64](p.T, p.tab, `scrollY + document.getElementById("explanation").getBoundingClientRect().bottom`), float64(size[1]))
