@@ -49,3 +49,6 @@ func (c *Cluster) Archived(batch int) (pods int) {
 func (c *Cluster) OnRefusedStatus(f func(jobsim.Object, []*jobsim.FieldError)) {
 	c.api.OnInvalidStatus(f)
 }
+
+// ForgetShapes empties the scheduler's cache.
+func (c *Cluster) ForgetShapes() { c.scheduler.ForgetShapes() }

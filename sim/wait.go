@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"cmp"
+
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -68,6 +70,7 @@ func (c *Cluster) isWaiting(r *store.Pod) bool {
 func (c *Cluster) waitOf(r *store.Pod) Wait {
 	p := r.Get()
 	cause := diagnosis.Wait(&p.Status, c.results.MountFailure(r))
+	cause.Message = cmp.Or(c.scheduler.CurrentMessage(r), cause.Message)
 	if held, ok := c.results.Held(r); ok {
 		cause = held
 		cause.Message = "the finalizer " + held.Detail + " cannot be removed: " + held.Message

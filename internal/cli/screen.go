@@ -226,13 +226,15 @@ type runProgress struct {
 	until time.Duration
 	steps int64
 	next  time.Time
+	queue slowQueue
 }
 
 // stepsBetween is the number of simulation steps between checks for a due progress update.
 const stepsBetween = 4096
 
 func newRunProgress(e *environment, until time.Duration) *runProgress {
-	return &runProgress{statusLine: &e.status, until: until, next: time.Now().Add(progressEvery)}
+	now := time.Now()
+	return &runProgress{statusLine: &e.status, until: until, next: now.Add(progressEvery), queue: slowQueue{note: e.note, next: now.Add(sampleEvery)}}
 }
 
 // step counts one simulation step, and updates the progress line if an update is due.
@@ -240,7 +242,11 @@ func (p *runProgress) step(c *sim.Cluster) { p.passed(c, 1) }
 
 // passed is like step, but counts several simulation steps. steps must divide stepsBetween.
 func (p *runProgress) passed(c *sim.Cluster, steps int64) {
-	if p.steps += steps; p.steps%stepsBetween == 0 && p.isDue() {
+	if p.steps += steps; p.steps%stepsBetween != 0 {
+		return
+	}
+	p.queue.check(c)
+	if p.isDue() {
 		p.show(c, fmt.Sprintf("%d steps, %s", p.steps, legible.Count(c.Totals().Pods, "pod")))
 	}
 }

@@ -42,7 +42,8 @@ func Relevant(cfg sim.Config, objects []jobsim.Object) *sim.Config {
 	if !mayRefuse {
 		cfg.PriorityClasses = nil
 	}
-	cfg.Neighbors = nil // they matter only to a required pod affinity, which no allow-list covers
+	cfg.QuietQueue = false // it changes only messages
+	cfg.Neighbors = nil    // they matter only to a required pod affinity, which no allow-list covers
 	cfg.Quotas = slices.DeleteFunc(slices.Clone(cfg.Quotas), func(q sim.PodQuota) bool { return isUnused(q.Namespace) })
 	cfg.Missing = slices.DeleteFunc(slices.Clone(cfg.Missing), func(r sim.Reference) bool { return r.Namespace != "" && isUnused(r.Namespace) })
 	cfg.Policies = slices.DeleteFunc(slices.Clone(cfg.Policies), func(p policy.Object) bool {

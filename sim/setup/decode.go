@@ -34,7 +34,7 @@ type decoder struct {
 func (d *decoder) cluster(v strict.Value) *Cluster {
 	o := d.Object(v, "apiVersion", "kind", "metadata", "start", "names", "nodes", "priorityClasses", "latency", "quotas",
 		"jobController", "cronJobController", "kubelet", "watchLag", "eventTTL", "terminatedPodGCThreshold", "faults", "steps", "missing", "preemptEvery",
-		"externalSchedulers")
+		"externalSchedulers", "quietQueue")
 	d.Constant(o, "apiVersion", APIVersion)
 	d.Constant(o, "kind", Kind)
 	c := &Cluster{file: strings.TrimSuffix(document.At(d.file, 0), ": ")}
@@ -50,6 +50,7 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 		Quotas:          d.quotas(o),
 		WatchLag:        d.watchLag(o),
 		EventTTL:        d.positiveDuration(o, "eventTTL"),
+		QuietQueue:      d.Boolean(o, "quietQueue"),
 		Faults:          d.faults(o),
 
 		TerminatedPodGCThreshold: d.podGCThreshold(o),
