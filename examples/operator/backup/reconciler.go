@@ -1,11 +1,13 @@
 // Package backup is an example operator that runs a Job for each Backup
-// resource. If the Job's pod is OOM-killed, the operator creates another Job
-// with twice the memory. Any other failure fails the Backup.
+// resource. If the Job's pod is OOM-killed, evicted or deleted, the operator creates
+// another Job with twice the memory. An error of the container fails the Backup.
 package backup
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -17,24 +19,28 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
+// keep is a label and a finalizer. It keeps a Job until its result is in the Backup's status.
+const keep = "example.com/backup"
+
 // Reconciler is called whenever a Backup, or a Job that it owns, has changed.
 type Reconciler struct{ client.Client }
 
 // Reconcile brings one Backup a step further.
 func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	var b Backup
-	if err := r.Get(ctx, req.NamespacedName, &b); err != nil {
-		return reconcile.Result{}, client.IgnoreNotFound(err)
+	err := r.Get(ctx, req.NamespacedName, &b)
+	if client.IgnoreNotFound(err) != nil {
+		return reconcile.Result{}, err
 	}
-	if b.Status.Phase == Done || b.Status.Phase == Failed {
-		return reconcile.Result{}, nil
+	if err != nil || b.DeletionTimestamp != nil || b.Status.Phase == Done || b.Status.Phase == Failed {
+		return reconcile.Result{}, r.release(ctx, req)
 	}
 	if b.Status.Job == 0 {
 		b.Status = Status{Job: 1, Phase: Running}
 		return reconcile.Result{}, r.Status().Update(ctx, &b)
 	}
 	var j batchv1.Job
-	err := r.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: b.jobName()}, &j)
+	err = r.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: b.jobName()}, &j)
 	switch {
 	case apierrors.IsNotFound(err):
 		return reconcile.Result{}, r.start(ctx, &b)
@@ -54,11 +60,23 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 
 func (b *Backup) jobName() string { return fmt.Sprintf("%s-%d", b.Name, b.Status.Job) }
 
+// release lets the Jobs of a finished or deleted Backup be deleted.
+func (r *Reconciler) release(ctx context.Context, req reconcile.Request) error {
+	var jobs batchv1.JobList
+	err := r.List(ctx, &jobs, client.InNamespace(req.Namespace), client.MatchingLabels{keep: req.Name})
+	for _, j := range jobs.Items {
+		if controllerutil.RemoveFinalizer(&j, keep) {
+			err = errors.Join(err, r.Update(ctx, &j))
+		}
+	}
+	return err
+}
+
 // start creates the Job that the status names.
 func (r *Reconciler) start(ctx context.Context, b *Backup) error {
 	memory := resource.NewQuantity(b.Spec.MemoryMiB<<(20+b.Status.Job-1), resource.BinarySI)
 	j := &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Namespace: b.Namespace, Name: b.jobName()},
+		ObjectMeta: metav1.ObjectMeta{Namespace: b.Namespace, Name: b.jobName(), Labels: map[string]string{keep: b.Name}, Finalizers: []string{keep}},
 		Spec: batchv1.JobSpec{BackoffLimit: new(int32(0)), Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			RestartPolicy: corev1.RestartPolicyNever,
 			Containers: []corev1.Container{{
@@ -79,21 +97,21 @@ func (r *Reconciler) failed(ctx context.Context, b *Backup, j *batchv1.Job) erro
 	if err := r.List(ctx, &pods, client.InNamespace(j.Namespace), client.MatchingLabels{batchv1.JobNameLabel: j.Name}); err != nil {
 		return err
 	}
+	retry, message := true, "the pod is gone"
 	for _, p := range pods.Items {
+		disrupted := slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.DisruptionTarget })
 		for _, c := range p.Status.ContainerStatuses {
-			end := c.State.Terminated
-			switch {
-			case end == nil || end.ExitCode == 0:
-			case end.Reason == "OOMKilled" && b.Status.Job < b.Spec.Jobs:
-				b.Status.Job++
-				return nil
-			default:
-				b.Status.Phase, b.Status.Message = Failed, fmt.Sprintf("%s: %s (exit code %d)", p.Name, end.Reason, end.ExitCode)
-				return nil
+			if end := c.State.Terminated; end != nil && end.ExitCode != 0 {
+				retry = end.Reason == "OOMKilled" || disrupted || p.DeletionTimestamp != nil
+				message = fmt.Sprintf("%s: %s (exit code %d)", p.Name, end.Reason, end.ExitCode)
 			}
 		}
 	}
-	b.Status.Phase, b.Status.Message = Failed, "the pod is gone"
+	if retry && b.Status.Job < b.Spec.Jobs {
+		b.Status.Job++
+	} else {
+		b.Status.Phase, b.Status.Message = Failed, message
+	}
 	return nil
 }
 

@@ -12,6 +12,8 @@
 //
 // All controllers then act on all objects, including the objects that earlier tests have left.
 //
+// [Explore] runs an operator against every way in which its Jobs can fail.
+//
 // Unlike package kube, this package checks the CEL rules of custom resources. It imports
 // k8s.io/apiextensions-apiserver to do so.
 package simenv

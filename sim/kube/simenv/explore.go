@@ -1,0 +1,112 @@
+package simenv
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	_ "github.com/jobsim/jobsim/sim/simtest" // declares the flag -jobsim.case
+)
+
+// A Scenario describes a test of an operator for [Explore]. Only Start is required.
+type Scenario struct {
+	// Env supplies the CustomResourceDefinitions and the Scheme. It is neither started nor changed.
+	// Its webhooks are not installed, because a bubble cannot serve them.
+	Env *envtest.Environment
+	// Config configures each case's cluster, including what its containers do.
+	Config sim.Config
+	// Start starts the operator with t.Context, creates the custom resource and returns. The operator
+	// must not open a port, as for metrics, because that would stop the bubble's time.
+	Start func(t testing.TB, c *Case)
+	// Check makes assertions about the end state.
+	Check func(t testing.TB, c *Case)
+	// For is how much virtual time passes before Check. If it is zero, a case ends once no Job can
+	// make progress and no Job or pod has changed for 30 minutes, which must happen within a day.
+	For time.Duration
+	// Search selects the cases. Its Run and Workers are ignored. The default disruptions are the
+	// [explore.Transient] ones and "ttl", which sets ttlSecondsAfterFinished to 0. [explore.Named] also
+	// accepts that name here. Unless such a Job has a finalizer, watches report only its deletion.
+	Search explore.Search
+}
+
+// Explore runs an operator undisturbed, and then with each disruption at each moment of each Job that
+// it creates. The cases run one at a time, each with a new cluster in a testing/synctest bubble of
+// its own. Do not call Explore inside a bubble or in a parallel test.
+//
+// A case fails if an assertion fails, or in any of these situations:
+//
+//   - A client writes one object 50 times, less than a second apart, while no pod changes.
+//   - Within five minutes of a finished Job's deletion, a Job with the same containers and the same
+//     name or generateName is created. A failed Job counts only if its ttlSecondsAfterFinished was 0.
+//   - At the end, a Job is neither finished nor suspended, and can make no progress.
+//
+// Explore prints a table of the results, and describes the smallest failing case. An operator's
+// goroutines are not deterministic, so it repeats one failing case of each row, and says if that
+// case fails only sometimes. With "go test -args -jobsim.case=NAME", it runs only the named case.
+func Explore(t *testing.T, s Scenario) {
+	t.Helper()
+	report, failed, err := s.explore(t)
+	switch {
+	case err != nil:
+		t.Fatal("simenv: Explore: ", err)
+	case failed:
+		t.Error(report)
+	default:
+		t.Log(report)
+	}
+}
+
+func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
+	if s.Start == nil || s.For < 0 {
+		return "", false, errors.New("the Scenario must have a Start function, and For must not be negative")
+	}
+	s.Env = cmp.Or(s.Env, new(envtest.Environment))
+	crds := envtest.CRDInstallOptions{
+		Paths: slices.Concat(s.Env.CRDInstallOptions.Paths, s.Env.CRDDirectoryPaths), ErrorIfPathMissing: s.Env.ErrorIfCRDPathMissing,
+		CRDs: slices.Concat(s.Env.CRDInstallOptions.CRDs, s.Env.CRDs),
+	}
+	if err := envtest.ReadCRDFiles(&crds); err != nil {
+		return "", false, fmt.Errorf("reading the CustomResourceDefinitions: %w", err)
+	}
+	// One of these handlers remembers the time of the latest error, and sleeps until that time if a new
+	// bubble has set the clock back.
+	defer func(handlers []utilruntime.ErrorHandler) { utilruntime.ErrorHandlers = handlers }(utilruntime.ErrorHandlers)
+	utilruntime.ErrorHandlers = nil
+
+	s.Search.Run = func(trial *explore.Trial) error { return s.run(t, trial, crds) }
+	s.Search.Workers, s.Search.Disruptions = 1, withTTL(s.Search.Disruptions)
+	s.Search.Case = cmp.Or(flag.Lookup("jobsim.case").Value.String(), s.Search.Case)
+	report, err := s.Search.Explore(t.Context())
+	if err != nil {
+		return "", false, err
+	}
+	if report.Smallest == nil && len(report.Results) == 1 && s.Search.Case == "" {
+		return "", false, errors.New("nothing could be disrupted: the operator must create a Job")
+	}
+	return s.describe(t, report), report.Smallest != nil, nil
+}
+
+// withTTL returns the disruptions to try, with "ttl" defined.
+func withTTL(chosen []explore.Disruption) []explore.Disruption {
+	list := slices.Clone(chosen)
+	if len(list) == 0 {
+		list = append(explore.Transient(), explore.Named("ttl")...)
+	}
+	if i := slices.IndexFunc(list, func(d explore.Disruption) bool { return d.Name == "ttl" && d.Do == nil }); i >= 0 {
+		list[i].Text, list[i].On = "a Job gets ttlSecondsAfterFinished: 0", explore.BeforeEachPod
+		list[i].Do = func(c *sim.Cluster, t explore.Target) error {
+			return c.UpdateJob(t.Namespace, t.Job, func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = new(int32(0)) })
+		}
+	}
+	return list
+}

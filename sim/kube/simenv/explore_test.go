@@ -1,0 +1,160 @@
+package simenv
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes"
+	typedbatch "k8s.io/client-go/kubernetes/typed/batch/v1"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+func payJob() *batchv1.Job {
+	j := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Name: "pay"}}
+	j.Spec.Template.Spec = corev1.PodSpec{RestartPolicy: "Never", Containers: []corev1.Container{{Name: "c", Image: "i"}}}
+	return j
+}
+
+// A reaction is an operator's response to a watch event of its Job.
+type reaction func(ctx context.Context, jobs typedbatch.JobInterface, event watch.EventType, j *batchv1.Job)
+
+func ignore(context.Context, typedbatch.JobInterface, watch.EventType, *batchv1.Job) {}
+
+// scenario returns a test of an operator that creates one Job.
+func scenario(react reaction, disruptions ...string) *Scenario {
+	return &Scenario{
+		Config: sim.Config{Workload: workload.MustParseRun("succeed after 2m")},
+		Search: explore.Search{Disruptions: explore.Named(disruptions...)},
+		Start: func(t testing.TB, c *Case) {
+			jobs := kubernetes.NewForConfigOrDie(c.Config).BatchV1().Jobs("default")
+			w, err := jobs.Watch(t.Context(), metav1.ListOptions{})
+			require.NoError(t, err)
+			t.Cleanup(w.Stop)
+			go func() {
+				for e := range w.ResultChan() {
+					if j, ok := e.Object.(*batchv1.Job); ok {
+						react(t.Context(), jobs, e.Type, j)
+					}
+				}
+			}()
+			_, err = jobs.Create(t.Context(), payJob(), metav1.CreateOptions{})
+			require.NoError(t, err)
+		},
+	}
+}
+
+// findings returns the report of a scenario that must fail.
+func findings(t *testing.T, s *Scenario) string {
+	t.Helper()
+	report, failed, err := s.explore(t)
+	require.NoError(t, err)
+	t.Log(report)
+	assert.True(t, failed)
+	return report
+}
+
+func TestExploreCatchesAFailedPodTakenForAFailedJob(t *testing.T) {
+	var phase string
+	s := scenario(func(_ context.Context, _ typedbatch.JobInterface, event watch.EventType, j *batchv1.Job) {
+		switch {
+		case event == watch.Added:
+			phase = "Running"
+		case phase != "Running":
+		case j.Status.Failed > 0: // the bug
+			phase = "Failed"
+		case j.Status.Succeeded > 0:
+			phase = "Done"
+		}
+	}, "oom", "pull")
+	s.Check = func(t testing.TB, _ *Case) { require.Equal(t, "Done", phase) }
+	report := findings(t, s)
+	assert.Regexp(t, `none +1 +passes\noom +5 +the test fails, as in oom@1s\npull +1 +passes\n`, report)
+	assert.Contains(t, report, `actual  : "Failed"`)
+	assert.Contains(t, report, "Job pay completed")
+	assert.Contains(t, report, "go test -run '^"+t.Name()+"$' -args -jobsim.case=oom@1s")
+}
+
+func TestExploreFindsAWriteLoop(t *testing.T) {
+	report := findings(t, scenario(func(ctx context.Context, jobs typedbatch.JobInterface, _ watch.EventType, j *batchv1.Job) {
+		if j.Status.Active == 0 && j.Status.Succeeded == 0 { // also before the first pod, but only briefly
+			j.Annotations = map[string]string{"seen": j.ResourceVersion}
+			_, _ = jobs.Update(ctx, j, metav1.UpdateOptions{})
+		}
+	}, "suspend"))
+	assert.Regexp(t, `none +1 +passes\nsuspend +\d+ +write loop`, report)
+	assert.Contains(t, report, "PUT /apis/batch/v1/namespaces/default/jobs/pay")
+}
+
+func TestExploreFindsAJobThatIsCreatedAgain(t *testing.T) {
+	done := false
+	report := findings(t, scenario(func(ctx context.Context, jobs typedbatch.JobInterface, event watch.EventType, j *batchv1.Job) {
+		if event != watch.Deleted {
+			done = j.Status.CompletionTime != nil
+		} else if !done {
+			_, _ = jobs.Create(ctx, payJob(), metav1.CreateOptions{})
+		}
+	}, "ttl"))
+	assert.Regexp(t, `ttl +1 +Job created again, as in ttl@0s\n`, report)
+}
+
+func TestExploreFindsAJobThatIsLeftRunning(t *testing.T) {
+	assert.Regexp(t, `hang +1 +Job left running`, findings(t, scenario(ignore, "hang")))
+}
+
+func TestExploreSaysThatACaseFailsOnlySometimes(t *testing.T) {
+	s, checks := scenario(ignore, "pull"), 0
+	s.Check = func(t testing.TB, _ *Case) {
+		checks++
+		assert.NotContains(t, []int{2, 4}, checks)
+	}
+	assert.Contains(t, findings(t, s), "as in pull@0s (only sometimes: 2 of 5 runs)")
+}
+
+func TestExploreAcceptsALongJobAndALeakedGoroutine(t *testing.T) {
+	s := scenario(func(context.Context, typedbatch.JobInterface, watch.EventType, *batchv1.Job) { select {} }, "no-room", "ttl")
+	s.Config.Workload = workload.MustParseRun("succeed after 3h")
+	checks := 0
+	s.Check = func(t testing.TB, c *Case) {
+		checks++
+		assert.NoError(t, c.Cluster.Do(func(c *sim.Cluster) error {
+			assert.EqualValues(t, 1, c.Totals().Complete)
+			return nil
+		}))
+	}
+	Explore(t, *s)
+	assert.Equal(t, 3, checks)
+}
+
+func TestExploreNamesMistakes(t *testing.T) {
+	idle := func(testing.TB, *Case) {}
+	slow := scenario(ignore)
+	slow.Config.Workload = workload.MustParseRun("succeed after 48h")
+	for want, s := range map[string]*Scenario{
+		"must have a Start function": {},
+		"must not be negative":       {Start: idle, For: -time.Second},
+		"must create a Job":          {Start: idle},
+		"absent":                     {Start: idle, Env: &envtest.Environment{CRDDirectoryPaths: []string{"absent"}, ErrorIfCRDPathMissing: true}},
+		`unknown failure "tll"`:      scenario(ignore, "tll"),
+		"Start has not returned":     {Start: func(t testing.TB, _ *Case) { <-t.Context().Done() }},
+		"panic: oops":                {Start: func(testing.TB, *Case) { panic("oops") }},
+		"in the cleanup":             {Start: func(t testing.TB, _ *Case) { t.Cleanup(func() { t.Fatal("in the cleanup") }) }},
+		"set Scenario.For":           slow,
+	} {
+		if report, _, err := s.explore(t); err != nil {
+			assert.ErrorContains(t, err, want)
+		} else {
+			assert.Contains(t, report, want)
+		}
+	}
+}

@@ -1,0 +1,188 @@
+package simenv
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// The documentation of Explore and Scenario states these limits.
+const (
+	loopWrites     = 50
+	recreateWindow = 5 * time.Minute
+	quietPeriod    = 30 * time.Minute
+	maxTime        = 24 * time.Hour
+)
+
+// A monitor follows the cluster and the operator's requests during one case. It finds the failures
+// that need no assertion.
+type monitor struct {
+	stop  func() // stops the operator
+	found atomic.Pointer[failure]
+
+	// These fields are used only while the cluster is locked.
+	changed  time.Duration    // when a Job or pod last changed
+	deleted  []sim.WatchEvent // the deletions of Jobs that must not be created again
+	over     bool             // whether the case has reached its end state
+	outcomes string           // what has happened to the first Jobs
+
+	mu     sync.Mutex
+	writes map[string]streak // by the path of the request
+}
+
+// A streak counts writes that are less than a second apart.
+type streak struct {
+	n    int
+	last time.Time
+}
+
+// fail ends the case, unless it already has a failure.
+func (m *monitor) fail(verdict, format string, args ...any) {
+	m.found.CompareAndSwap(nil, &failure{verdict, fmt.Sprintf(format, args...)})
+	m.stop()
+}
+
+func (m *monitor) watch(c *sim.Cluster) error {
+	c.Watch(func(e sim.WatchEvent) {
+		m.changed = e.At
+		switch o := e.Object.(type) {
+		case *job.Job:
+			m.observeJob(e, o)
+		case *pod.Pod:
+			m.mu.Lock()
+			defer m.mu.Unlock()
+			maps.DeleteFunc(m.writes, func(path string, _ streak) bool { return !strings.Contains(path, "/pods/"+o.Name) })
+		}
+	})
+	return nil
+}
+
+func (m *monitor) observeJob(e sim.WatchEvent, j *job.Job) {
+	switch {
+	case e.Type == sim.Added:
+		for _, d := range m.deleted {
+			if old := d.Object.(*job.Job); e.At-d.At <= recreateWindow && isRepeat(old, j) {
+				m.fail("Job created again", "Job %s had finished and was deleted at %s. It was created again at %s.", old.Name, d.At, e.At)
+			}
+		}
+	case e.Type == sim.Deleted && (j.Status.IsTrue(job.Complete) || hasExpired(j)):
+		m.deleted = append(m.deleted, e)
+	}
+}
+
+func hasExpired(j *job.Job) bool {
+	return j.Status.Finished() && j.Spec.TTLSecondsAfterFinished != nil && *j.Spec.TTLSecondsAfterFinished == 0
+}
+
+// isRepeat reports whether j does the same work as old, under the same name or generateName.
+func isRepeat(old, j *job.Job) bool {
+	return old.Namespace == j.Namespace && cmp.Or(old.GenerateName, old.Name) == cmp.Or(j.GenerateName, j.Name) &&
+		reflect.DeepEqual(old.Spec.Template.Spec.Containers, j.Spec.Template.Spec.Containers)
+}
+
+func (m *monitor) checkOver(c *sim.Cluster) error {
+	goesOn := func(j *job.Job) bool { return c.JobGoesOn(j.Namespace, j.Name) }
+	m.over = c.Elapsed()-m.changed >= quietPeriod && !slices.ContainsFunc(c.Jobs(""), goesOn)
+	if !m.over && c.Elapsed() >= maxTime {
+		return errors.New("the operator's Jobs have not come to rest after a day: set Scenario.For")
+	}
+	return nil
+}
+
+// finish records the outcomes of the first Jobs, and looks for a Job that is left running.
+func (m *monitor) finish(c *sim.Cluster) error {
+	for i, j := range c.Jobs("") {
+		r := c.Result(j.Namespace, j.Name)
+		if r.Status == sim.JobRunning && !c.JobGoesOn(j.Namespace, j.Name) {
+			m.fail("Job left running", "Job %s is left running at %s.", j.Name, c.Elapsed())
+		}
+		if i < 5 {
+			m.outcomes += "\n" + r.String()
+		}
+	}
+	return nil
+}
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// wrap returns the operator's transport.
+func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
+	return roundTripper(func(r *http.Request) (*http.Response, error) {
+		if r.Method != http.MethodGet && !strings.Contains(r.URL.Path, "/events") {
+			m.countWrite(r)
+		}
+		response, err := server.RoundTrip(r)
+		if err == nil && r.URL.Query().Get("watch") == "true" && strings.HasSuffix(r.URL.Path, "/jobs") {
+			response.Body = &jobWatch{Closer: response.Body, events: bufio.NewReader(response.Body)}
+		}
+		return response, err
+	})
+}
+
+// countWrite looks for a write loop. It slows a streak to 20 writes a second, because time stands
+// still while a client is busy, and the cluster may be about to end the loop.
+func (m *monitor) countWrite(r *http.Request) {
+	m.mu.Lock()
+	s := m.writes[r.URL.Path]
+	if time.Since(s.last) >= time.Second {
+		s.n = 0
+	}
+	s = streak{s.n + 1, time.Now()}
+	m.writes[r.URL.Path] = s
+	m.mu.Unlock()
+
+	limit := loopWrites
+	if r.Method == http.MethodPost {
+		limit = 1_000 // each request may create another object
+	}
+	if s.n == limit {
+		m.fail("write loop", "A client writes in a loop. It sent %d writes in a row while no pod changed: %s %s", limit, r.Method, r.URL.Path)
+	}
+	if s.n > 10 {
+		time.Sleep(time.Second / 20)
+	}
+}
+
+// jobWatch is the body of a watch of Jobs. It leaves out the last updates of a Job with a TTL of 0, which a
+// busy operator would not read in time. A finalizer gives the operator that time.
+type jobWatch struct {
+	io.Closer
+	events *bufio.Reader
+	unread []byte
+}
+
+func (w *jobWatch) Read(p []byte) (n int, err error) {
+	for len(w.unread) == 0 {
+		if w.unread, err = w.events.ReadBytes('\n'); err != nil {
+			return 0, err
+		}
+		var e struct {
+			Type   string
+			Object job.Job
+		}
+		holds := func(finalizer string) bool { return finalizer != "foregroundDeletion" }
+		if json.Unmarshal(w.unread, &e) == nil && e.Type == "MODIFIED" && hasExpired(&e.Object) && !slices.ContainsFunc(e.Object.Finalizers, holds) {
+			w.unread = nil
+		}
+	}
+	n = copy(p, w.unread)
+	w.unread = w.unread[n:]
+	return n, nil
+}

@@ -1,0 +1,89 @@
+package simenv
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"text/tabwriter"
+
+	"github.com/jobsim/jobsim/sim/explore"
+)
+
+// A failure is the error of a failing case.
+type failure struct {
+	verdict string // a few words for the table
+	text    string
+}
+
+func (f *failure) Error() string { return f.text }
+
+// A row of the table stands for the cases that have the same disruptions and verdict.
+type row struct{ disruptions, verdict string }
+
+func rowOf(r explore.Result) row {
+	w := row{cmp.Or(strings.Join(r.Disruptions, "+"), "none"), "passes"}
+	if f, ok := errors.AsType[*failure](r.Err); ok {
+		w.verdict = f.verdict
+	}
+	return w
+}
+
+// describe returns the table, followed by the details of the smallest failure and of one failure for
+// each other verdict.
+func (s *Scenario) describe(t *testing.T, report *explore.Report) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "jobsim: %v\n\n", report)
+	var shown []explore.Result
+	if report.Smallest != nil {
+		shown = append(shown, *report.Smallest)
+	}
+	cases := map[row]int{}
+	for _, r := range report.Results {
+		cases[rowOf(r)]++
+	}
+	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "FAILURE\tCASES\tRESULT")
+	for _, r := range report.Results {
+		w, example := rowOf(r), ""
+		if cases[w] == 0 {
+			continue
+		}
+		if r.Err != nil {
+			example = ", as in " + r.Case + s.repeat(t, r.Case)
+			if !slices.ContainsFunc(shown, func(other explore.Result) bool { return rowOf(other).verdict == w.verdict }) {
+				shown = append(shown, r)
+			}
+		}
+		fmt.Fprintf(table, "%s\t%d\t%s%s\n", w.disruptions, cases[w], w.verdict, example)
+		delete(cases, w)
+	}
+	_ = table.Flush() // a strings.Builder does not fail
+	if hooks := s.Env.WebhookInstallOptions; len(hooks.Paths)+len(hooks.MutatingWebhooks)+len(hooks.ValidatingWebhooks) > 0 {
+		b.WriteString("The environment's webhooks were not installed.\n")
+	}
+	pattern := strings.NewReplacer("/", "$/^", "'", `'\''`).Replace(regexp.QuoteMeta(t.Name()))
+	for _, r := range shown {
+		fmt.Fprintf(&b, "\nCase %s: %s\n%v\nReplay it with: go test -run '^%s$' -args -jobsim.case=%[1]s\n", r.Case, r.Description, r.Err, pattern)
+	}
+	return b.String()
+}
+
+// repeat runs a failing case again, and returns a remark if it does not always fail.
+func (s *Scenario) repeat(t *testing.T, name string) string {
+	const runs = 5
+	search, failed := s.Search, 1
+	search.Case = name
+	for range runs - 1 {
+		if report, err := search.Explore(t.Context()); err == nil && report.Smallest != nil {
+			failed++
+		}
+	}
+	if failed == runs {
+		return ""
+	}
+	return fmt.Sprintf(" (only sometimes: %d of %d runs)", failed, runs)
+}
