@@ -30,8 +30,6 @@ type pace struct {
 	deadline time.Time     // when it stops waiting at that virtual time
 }
 
-func (p *pace) startRun() { p.waited, p.at = 0, -1 }
-
 // awaitClients lets clients react to the watch events since the previous call, and reports whether it
 // has waited. The first call waits even if nobody watches, because an operator may be starting.
 func (k *Cluster) awaitClients(now time.Duration) bool {

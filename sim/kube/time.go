@@ -134,7 +134,7 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 		return errRunning
 	}
 	defer k.running.Store(false)
-	k.pace.startRun()
+	k.pace.waited, k.pace.at = 0, -1
 	for {
 		k.wait()
 		now, next, due, finished, err := k.look(done)

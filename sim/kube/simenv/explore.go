@@ -47,7 +47,7 @@ type Scenario struct {
 //
 //   - A client writes one object 50 times, less than a second apart, while no pod changes.
 //   - Within five minutes of a finished Job's deletion, a Job with the same containers and the same
-//     name or generateName is created. A failed Job counts only if its ttlSecondsAfterFinished was 0.
+//     name or generateName is created. A failed Job counts only if its TTL was 0.
 //   - At the end, a Job is neither finished nor suspended, and can make no progress.
 //
 // Explore prints a table of the results, and describes the smallest failing case. An operator's

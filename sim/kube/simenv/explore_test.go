@@ -59,8 +59,7 @@ func findings(t *testing.T, s *Scenario) string {
 	t.Helper()
 	report, failed, err := s.explore(t)
 	require.NoError(t, err)
-	t.Log(report)
-	assert.True(t, failed)
+	assert.True(t, failed, report)
 	return report
 }
 
@@ -86,12 +85,14 @@ func TestExploreCatchesAFailedPodTakenForAFailedJob(t *testing.T) {
 }
 
 func TestExploreFindsAWriteLoop(t *testing.T) {
-	report := findings(t, scenario(func(ctx context.Context, jobs typedbatch.JobInterface, _ watch.EventType, j *batchv1.Job) {
+	s := scenario(func(ctx context.Context, jobs typedbatch.JobInterface, _ watch.EventType, j *batchv1.Job) {
 		if j.Status.Active == 0 && j.Status.Succeeded == 0 { // also before the first pod, but only briefly
 			j.Annotations = map[string]string{"seen": j.ResourceVersion}
 			_, _ = jobs.Update(ctx, j, metav1.UpdateOptions{})
 		}
-	}, "suspend"))
+	}, "suspend")
+	s.Search.Budget = 2
+	report := findings(t, s)
 	assert.Regexp(t, `none +1 +passes\nsuspend +\d+ +write loop`, report)
 	assert.Contains(t, report, "PUT /apis/batch/v1/namespaces/default/jobs/pay")
 }
