@@ -15,8 +15,6 @@ import (
 // Usage reports how long Jobs waited and how full the nodes were, under any scheduler. Times are
 // measured from the start of the cluster.
 type Usage struct {
-	// Elapsed is the time of the report.
-	Elapsed time.Duration
 	// Jobs lists all Jobs in the order of their creation, including deleted ones.
 	Jobs []JobWait
 	// Shares holds, for each resource that a node limits, the changes of its requested share in
@@ -62,7 +60,7 @@ func (c *Cluster) Usage() (Usage, error) {
 	if m == nil {
 		return Usage{}, errors.New("sim: Usage: nothing was recorded; set Config.RecordUsage")
 	}
-	u := Usage{Elapsed: c.Elapsed(), Jobs: slices.Clone(m.jobs), Shares: map[string][]Share{}}
+	u := Usage{Jobs: slices.Clone(m.jobs), Shares: map[string][]Share{}}
 	for name, total := range m.totals {
 		u.Shares[name] = slices.Clone(total.shares)
 	}

@@ -56,7 +56,7 @@ func Example() {
 	for _, j := range usage.Jobs {
 		fmt.Println(j.Name, "waited", j.Wait)
 	}
-	fmt.Printf("%.0f%% full for %s\n", 100*usage.MeanShare("pods", 0, usage.Elapsed), usage.Elapsed)
+	fmt.Printf("%.0f%% full for %s\n", 100*usage.MeanShare("pods", 0, c.Elapsed()), c.Elapsed())
 	// Output:
 	// a waited 0s
 	// b waited 0s

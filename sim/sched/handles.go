@@ -46,26 +46,21 @@ type Node external.Node
 func (n *Node) state() *external.Node { return (*external.Node)(n) }
 
 // String returns the node's name.
-func (n *Node) String() string { return n.state().Name() }
+func (n *Node) String() string { return n.state().Entry().Name }
 
 // Label returns the value of one of the node's labels, or "" if the node does not have it.
 func (n *Node) Label(key string) string {
-	state, _ := n.state().State()
-	value, _ := state.Label(key)
+	value, _ := n.state().Entry().Label(key)
 	return value
 }
 
 // Removed reports whether the node has been removed from the cluster. No pod fits such a node.
-func (n *Node) Removed() bool {
-	_, removed := n.state().State()
-	return removed
-}
+func (n *Node) Removed() bool { return n.state().Removed() }
 
 // Free returns how much of a resource no pod has requested, in the units of [Pod.Request]. It
 // returns math.MaxInt64 if the node does not limit the resource.
 func (n *Node) Free(resource string) int64 {
-	state, _ := n.state().State()
-	for _, r := range state.Resources() {
+	for _, r := range n.state().Entry().Resources() {
 		if r.Name == resource {
 			return r.Allocatable - r.Requested
 		}

@@ -1,9 +1,6 @@
 package external
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -41,7 +38,6 @@ func (h *Hub) node(n *nodes.Node) *Node {
 	return handle
 }
 
-// String returns the pod's namespace and name.
 func (p *Pod) String() string { return p.row.Namespace() + "/" + p.row.Name() }
 
 // Row returns the stored pod.
@@ -56,11 +52,11 @@ func (p *Pod) Waiting() bool { return p.hub.waiting[p.row] && p.hub.opts.Nodes.N
 // Node returns the node on which the pod takes up capacity, or nil if there is none.
 func (p *Pod) Node() *Node { return p.hub.node(p.hub.opts.Nodes.NodeOf(p.row)) }
 
-// Name returns the node's name.
-func (n *Node) Name() string { return n.node.Name }
+// Entry returns the node's entry in the registry.
+func (n *Node) Entry() *nodes.Node { return n.node }
 
-// State returns the node in the registry, and whether it has been removed.
-func (n *Node) State() (state *nodes.Node, removed bool) { return n.node, n.removed }
+// Removed reports whether the node has been removed from the registry.
+func (n *Node) Removed() bool { return n.removed }
 
 // Pods returns the pods that take up capacity on the node.
 func (n *Node) Pods() []*Pod {
@@ -71,16 +67,7 @@ func (n *Node) Pods() []*Pod {
 }
 
 // Fits reports whether the node accepts the pod now.
-func (n *Node) Fits(p *Pod) bool {
-	return p != nil && p.hub == n.hub && !n.removed && n.hub.obstacle(p, n.node) == ""
-}
-
-func (n *Node) whyNot(p *Pod) string {
-	if n.removed {
-		return "the node has been removed"
-	}
-	return strings.Join(slices.Insert(n.node.Shortages(p.demand), 0, n.hub.obstacle(p, n.node)), ": ")
-}
+func (n *Node) Fits(p *Pod) bool { return !n.removed && n.hub.obstacle(p, n.node) == "" }
 
 func (h *Hub) firstFit(p *Pod) *nodes.Node {
 	for _, n := range h.opts.Nodes.All() {
@@ -94,7 +81,7 @@ func (h *Hub) firstFit(p *Pod) *nodes.Node {
 // obstacle returns the first reason why the node rejects the pod, or "" if there is none.
 func (h *Hub) obstacle(p *Pod, n *nodes.Node) string {
 	if !n.Fits(p.demand) {
-		return "the node is too full"
+		return "the node has too little room"
 	}
 	switch object := p.row.Outline(); {
 	case n.IsCordonedFor(object):

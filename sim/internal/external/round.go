@@ -107,10 +107,10 @@ func (r *Round) BindGang(gang []*Pod, choose func(*Pod) *Node) (bool, error) {
 	}
 	return true, r.hub.opts.Guard.Permit(func() error {
 		for i, p := range gang {
-			if err := Bind(r.client, p.row, chosen[i].Name(), r.hub.opts.Loop.Timestamp()); err != nil {
+			if err := Bind(r.client, p.row, chosen[i].node.Name, r.hub.opts.Loop.Timestamp()); err != nil {
 				return err
 			}
-			r.record(p, jobsim.EventNormal, "Scheduled", "Successfully assigned "+p.String()+" to "+chosen[i].Name())
+			r.record(p, jobsim.EventNormal, "Scheduled", "Successfully assigned "+p.String()+" to "+chosen[i].node.Name)
 		}
 		return nil
 	})
@@ -142,10 +142,10 @@ func (r *Round) plan(gang []*Pod, choose func(*Pod) *Node) (chosen []*Node, err 
 		switch {
 		case n == nil:
 			return chosen, nil
-		case n.hub != h:
-			return chosen, errors.New("the node belongs to another cluster")
+		case n.hub != h || n.removed:
+			return chosen, fmt.Errorf("node %s has been removed or belongs to another cluster", n.node.Name)
 		case !n.Fits(p):
-			return chosen, fmt.Errorf("pod %s does not fit node %s (%s); check with Node.Fits first", p, n.Name(), n.whyNot(p))
+			return chosen, fmt.Errorf("pod %s does not fit node %s (%s); check with Node.Fits first", p, n.node.Name, h.obstacle(p, n.node))
 		}
 		h.opts.Nodes.Place(p.row, n.node)
 		chosen, h.filtered = append(chosen, n), nil
@@ -170,7 +170,7 @@ func (r *Round) Preempt(p *Pod) error {
 		if err := r.setCondition(p, pod.DisruptionTarget, jobsim.ConditionTrue, "PreemptionByScheduler", message); err != nil {
 			return err
 		}
-		r.record(p, jobsim.EventNormal, "Preempted", "Preempted by scheduler "+r.client.Name()+" on node "+p.Node().Name())
+		r.record(p, jobsim.EventNormal, "Preempted", "Preempted by scheduler "+r.client.Name()+" on node "+p.Node().node.Name)
 		return r.client.Delete(p.row, jobsim.DeleteOptions{})
 	})
 }
