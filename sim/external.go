@@ -1,11 +1,14 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/events"
 	"github.com/jobsim/jobsim/sim/internal/external"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
@@ -59,6 +62,19 @@ func (c *Cluster) startExternal(names []string) error {
 		c.external.Add(client, c.events.Source(client, events.Plain), func(r *external.Round) error { return s.Schedule((*sched.Round)(r)) })
 	}
 	return nil
+}
+
+func (c *Cluster) schedulerOf(p *pod.Pod) string { return c.external.SchedulerOf(p) }
+
+// externalWait returns why a pod waits for an external scheduler, and whether it does.
+func (c *Cluster) externalWait(p *pod.Pod) (diagnosis.Cause, bool) {
+	cause, ok := diagnosis.External(p, c.schedulerOf(p))
+	reason := "it has given no reason"
+	if c.cfg.Schedulers[cause.Detail] == nil {
+		reason = "it is external, and not part of the simulation"
+	}
+	cause.Message = "the scheduler " + cause.Detail + " has not placed the pod: " + cmp.Or(cause.Message, reason)
+	return cause, ok
 }
 
 // nodeChanged tells all schedulers of a change to a node. For a new node, before is nil.

@@ -86,6 +86,6 @@ func TestMeanWaitAgreesWithErlangC(t *testing.T) {
 		}
 		t.Logf("%s: mean wait %.1fs, Erlang C %.1fs", name, mean, want)
 		assert.InEpsilon(t, want, mean, 25/math.Sqrt(float64(jobs)), name) // about three standard errors
-		assert.InEpsilon(t, load/slots, u.MeanShare("pods", 0, c.Elapsed()), 0.02, name)
+		assert.InEpsilon(t, load/slots, u.MeanShare("pods", 0, c.Elapsed()), 4/math.Sqrt(float64(jobs)), name)
 	}
 }

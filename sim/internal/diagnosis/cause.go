@@ -56,7 +56,7 @@ const (
 const (
 	Drained         Kind = "Drained"
 	EvictedByAPI    Kind = "EvictedByAPI"
-	Preempted       Kind = "Preempted"
+	Preempted       Kind = "Preempted" // Message is set if the reason may be other than priority
 	SpotPreempted   Kind = "SpotPreempted"
 	NodeShutDown    Kind = "NodeShutDown"
 	NodeLostEvicted Kind = "NodeLostEvicted"
@@ -76,7 +76,7 @@ const (
 
 // These kinds say what a pod that has not ended is doing.
 const (
-	Unschedulable Kind = "Unschedulable" // Message is empty if the scheduler has not tried yet; Detail names a scheduler other than the default
+	Unschedulable Kind = "Unschedulable" // Message is empty if the scheduler has not tried yet; Detail names a scheduler other than the built-in one
 	FailedMount   Kind = "FailedMount"
 	Gated         Kind = "SchedulingGated" // Detail is the first gate
 	FailedSandbox Kind = "FailedSandbox"   // the kubelet cannot set up the sandbox, network or devices
@@ -169,6 +169,8 @@ type Pod struct {
 	NodeShutDown bool
 	// MountFailure says why the kubelet cannot mount the pod's volumes. It is empty if it can.
 	MountFailure string
+	// Scheduler names the pod's external scheduler, or is "" if it has none.
+	Scheduler string
 	// Platform is the platform that the pod's node is only assumed to have, or "" if there is none.
 	Platform string
 	// Neighbor names the workload that is assumed to satisfy the pod's affinity, or is "" if there is none.

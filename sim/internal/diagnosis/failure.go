@@ -48,7 +48,7 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 	case target == "EvictionByEvictionAPI":
 		c.Kind = EvictedByAPI
 	case target == "PreemptionByScheduler":
-		c.Kind = Preempted
+		c.Kind, c.Message = Preempted, otherThanPriority(status.Condition(pod.DisruptionTarget).Message)
 	case status.Reason == "Terminated" && p.NodeShutDown:
 		c.Kind = NodeShutDown
 	case status.Reason == "Terminated":

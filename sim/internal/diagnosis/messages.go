@@ -36,6 +36,14 @@ func schedulerVerdict(message string) string {
 	return strings.Replace(message, " not found. not found", " not found", 1) // the scheduler repeats this for a claim
 }
 
+// otherThanPriority returns the message of a preemption, or "" if it is kube-scheduler's.
+func otherThanPriority(message string) string {
+	if strings.Contains(message, "higher priority") {
+		return ""
+	}
+	return message
+}
+
 // rootOfPullError returns the innermost error of the runtime's message, or "" if the message only
 // announces a back-off.
 func rootOfPullError(message string) string {

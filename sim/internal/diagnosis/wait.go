@@ -68,6 +68,9 @@ func State(h *history.Pod, p Pod) Cause {
 	case p.NodeLost:
 		return Cause{Kind: NodeLost}
 	case p.Spec.NodeName == "":
+		if c, ok := External(p.Pod, p.Scheduler); ok {
+			return c
+		}
 		return unschedulable(h)
 	case p.MountFailure != "":
 		return mount(p.MountFailure)
@@ -132,6 +135,16 @@ func Holdup(h *history.Pod, activity history.Activity) (Cause, bool) {
 		}
 	}
 	return Cause{}, false
+}
+
+// External returns why a pod waits for the named external scheduler. It returns false if the name is
+// empty, or if the pod has a node or scheduling gates.
+func External(p *pod.Pod, scheduler string) (Cause, bool) {
+	cause := Cause{Kind: Unschedulable, Reason: "Unschedulable", Detail: scheduler}
+	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Reason != string(Gated) {
+		cause.Message = schedulerVerdict(c.Message)
+	}
+	return cause, scheduler != "" && p.Spec.NodeName == "" && len(p.Spec.SchedulingGates) == 0
 }
 
 func unschedulable(h *history.Pod) Cause {

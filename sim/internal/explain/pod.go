@@ -45,6 +45,10 @@ func failure(c diagnosis.Cause) string {
 			text += ", because " + legible.List(legible.Each(c.Parts, containerName)) + " kept running after the others had ended"
 		}
 		return text
+	case diagnosis.Preempted:
+		if c.Message != "" {
+			return "the scheduler preempted the pod on " + node + " (" + trimmed(c.Message) + ")"
+		}
 	case diagnosis.NodePressure:
 		return "the kubelet evicted the pod from " + node + " (" + trimmed(c.Message) + ")"
 	case diagnosis.StorageLimit:

@@ -39,6 +39,8 @@ type Options struct {
 	// RecordRuns and Neighbors correspond to the fields of sim.Config.
 	RecordRuns bool
 	Neighbors  *[]pod.Neighbor
+	// SchedulerOf returns the name of a pod's external scheduler, or "" if it has none.
+	SchedulerOf func(*pod.Pod) string
 	// EnforcesLimit is set if the Job controller applies backoffLimit as Kubernetes does.
 	EnforcesLimit bool
 	// Why returns the Job controller's reasons for a Job.
