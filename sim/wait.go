@@ -71,6 +71,9 @@ func (c *Cluster) waitOf(r *store.Pod) Wait {
 	p := r.Get()
 	cause := diagnosis.Wait(&p.Status, c.results.MountFailure(r))
 	cause.Message = cmp.Or(c.scheduler.CurrentMessage(r), cause.Message)
+	if external, ok := c.externalWait(p); ok {
+		cause = external
+	}
 	if held, ok := c.results.Held(r); ok {
 		cause = held
 		cause.Message = "the finalizer " + held.Detail + " cannot be removed: " + held.Message
