@@ -11,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // forecastCronJob describes a CronJob's recent runs, and predicts the next.
@@ -29,7 +30,7 @@ func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (f CronJob, err error) 
 	l := slices.Concat(s.describeObstacle(seen), past, s.describeNextRun(f, seen, slot, unsure))
 	for _, ref := range cj.Status.Active {
 		if named(s.jobs, cj.Namespace, ref.Name) == nil {
-			l.add("has an active Job, %s, that is not in the input, so the forecast assumes that it has ended", ref.Name)
+			l.add("lists an active Job, %s, that is not in the input. Any time given for its next Job assumes that it has ended", ref.Name)
 		}
 	}
 	p := place{rank: notable, at: seen.Last, cause: causeKey(seen.Obstacle)}
@@ -40,7 +41,7 @@ func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (f CronJob, err error) 
 	case !latest.Exported && (latest.Outcome == string(job.Failed) || latest.Outcome == diagnosis.RunNoSuccess):
 		p.rank = failed
 	case len(l) == 1 && !f.Scheduled.IsZero() && (!f.Skipped || unsure):
-		p.rank, p.brief = scheduled, " (next at "+s.clock(f.Scheduled)+")"
+		p.rank, p.brief = scheduled, " (next at "+s.clock(history.Earlier(f.Next, f.Scheduled))+")"
 	}
 	if s.places[[3]string{cronjob.Kind, cj.Namespace, cj.Name}] = p; p.rank <= failed || len(past) > 0 {
 		f.NextStep = s.nextStep(cj.Namespace, "cronjob/"+cj.Name, nil, diagnosis.Finding{Cause: seen.Obstacle})
@@ -74,7 +75,7 @@ func (s *simulator) describeObstacle(seen *diagnosis.CronSnapshot) (l lines) {
 		l.add("is overdue on its schedule %q, and the input does not say why. The controller may be down or blocked, the API server may refuse "+
 			"its Jobs, the schedule may have been edited, or the export may be old", seen.Spec.Schedule)
 	}
-	if since := cmp.Or(seen.Last, seen.CreationTimestamp); len(l) > 0 {
+	if since, n := cmp.Or(seen.Last, seen.CreationTimestamp), len(seen.Runs); len(l) > 0 || n > 1 && seen.Runs[n-2].Outcome == diagnosis.RunMissed {
 		l.add("has started no run for %s, since %s", seconds(s.now.Sub(since)), s.clock(since))
 	}
 	if seen.OtherZone {
@@ -114,7 +115,7 @@ func runWords(r diagnosis.Run, seen *diagnosis.CronSnapshot) (verb, rest string)
 	why := map[diagnosis.Kind]string{
 		diagnosis.HeldBack:       ": concurrencyPolicy is Forbid, and " + strings.TrimSpace("the earlier Job "+r.Holdup.Detail) + " had not finished",
 		diagnosis.FailedCreate:   ": the API server refused the Job (" + r.Holdup.Gist() + ")",
-		diagnosis.MissedDeadline: ", which is past its startingDeadlineSeconds. The input does not say why; " + unexplained,
+		diagnosis.MissedDeadline: ", and the starting deadline has passed. The input does not say why; " + unexplained,
 	}[r.Holdup.Kind]
 	switch reason := strings.TrimSuffix(" ("+r.Reason+")", " ()"); {
 	case r.Outcome == diagnosis.RunMissed && seen.Obstacle.Kind != "": // the obstacle covers this run

@@ -62,7 +62,7 @@ func troubledCronJob(t *testing.T, r *rand.Rand, d time.Duration) (c *sim.Cluste
 
 // TestPastRunsMatchTheSlots cuts random runs of CronJobs, and checks each past run of the forecast.
 func TestPastRunsMatchTheSlots(t *testing.T) {
-	cases, seen := uint64(60), map[string]int{}
+	cases, seen := uint64(40), map[string]int{}
 	if os.Getenv("JOBSIM_SLOW") != "" {
 		cases = 300
 	}

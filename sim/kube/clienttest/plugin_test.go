@@ -52,7 +52,7 @@ func testPlugin(t *testing.T, server string) {
 	p := startProgram(t, server, "--do", "oomKilled after 5s", "--speed", "600")
 	p.expect("apply -f testdata/job.yaml", "pi created")
 	p.expect("wait --for=condition=Failed job/pi --timeout=1m", "condition met")
-	const failed = `Job pi failed after (?s:.*)ran out of memory(?s:.*)\nNext: kubectl logs pod/pi-\w+ -c pi -n default --kubeconfig \S+\n$`
+	const failed = `Job pi failed after (?s:.*)ran out of memory(?s:.*)\nNext: kubectl logs pod/pi-\w+ -c main -n default --kubeconfig \S+\n$`
 	for _, test := range []struct {
 		args, forbidden, want string
 		status                int

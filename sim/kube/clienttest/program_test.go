@@ -52,6 +52,8 @@ func TestProgram(t *testing.T) {
 	output, err := exec.Command("go", "build", "-ldflags=-s", "-o", path, "github.com/jobsim/jobsim/sim/kube/cmd/jobsim-apiserver").CombinedOutput()
 	require.NoError(t, err, "%s", output)
 
+	t.Run("is diagnosed by the kubectl plugin", func(t *testing.T) { testPlugin(t, path) })
+
 	t.Run("serves until a signal", func(t *testing.T) {
 		ctx := t.Context()
 		p := startProgram(t, path, "--do", "fail x2, succeed after 1m", "--speed", "600", "--crds", "testdata/crds")
