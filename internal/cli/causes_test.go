@@ -22,7 +22,7 @@ func TestExplanationsNameTheCause(t *testing.T) {
 		{"finalizer-denied", "run --do succeed", exitBound, []string{"cannot remove the finalizer batch.kubernetes.io/job-tracking from its pod", "cannot be removed: pods", "denied by a webhook"}},
 		{"overlap", "run", exitComplete, []string{"both ran from 1m10s to 1m25s; podReplacementPolicy: Failed prevents that"}},
 		{"evicted-exit0", "run", exitComplete, []string{"evicted from node-1 through the Eviction API after 10m", "the work may be unfinished"}},
-		{"node-returns", "run --timeline -", exitComplete, []string{"5m50s ↯ node east is found to be unreachable", "it counted as failed", "8 succeeded (2 counted as failed"}},
+		{"node-returns", "run --timeline -", exitComplete, []string{"5m50s ↯ Node east was found to be unreachable", "It counted as failed", "8 succeeded (2 counted as failed"}},
 		{"node-returns", "run -o json", exitComplete, []string{`"retry": true`}},
 		{"dom-dow", "cron", exitComplete, []string{"day of month 1-7 or day of week MON"}},
 		{"dom-dow", "run", exitComplete, []string{"fires on every day that matches either"}},

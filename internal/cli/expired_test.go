@@ -29,7 +29,7 @@ func TestOutputsOfAnExpiredJob(t *testing.T) {
 	require.NoError(t, os.WriteFile("end.json", []byte(stdout), 0o600))
 	status, stdout, _ := invoke("timeline", "end.json")
 	assert.Zero(t, status)
-	assert.Contains(t, stdout, "Failed at 1s (BackoffLimitExceeded)")
+	assert.Contains(t, stdout, "The Job failed, because it had no retries left")
 
 	status, stdout, stderr := program(t, []string{"--do", "fail", "--", "kubectl", "get", "job", "pi"}, withTTL(good, 0))
 	assert.Equal(t, exitFailed, status)

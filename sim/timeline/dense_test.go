@@ -62,7 +62,7 @@ func TestBusyCronJob(t *testing.T) {
 	require.NoError(t, p.WriteSVG(&image, timeline.SVGOptions{}))
 	for _, picture := range []string{page.String(), image.String()} {
 		assert.Contains(t, picture, "179 lanes are counted")
-		assert.Contains(t, picture, "the slot of 2026-01-01T00:01:00Z has come: creating Job poll-29453761, 100ms later", "the first slot says why")
+		assert.Contains(t, picture, "Job poll-29453761 was created 100ms after its scheduled time, Jan 1 00:01 UTC.", "the first slot says why")
 	}
 	assert.Less(t, bytes.Count(page.Bytes(), []byte(`<g class="it" tabindex`)), 150)
 }

@@ -46,7 +46,7 @@ func (b *builder) disruptionMarks(j *history.Job, pods []*history.Pod) (marks []
 	losses := map[Mark]bool{}
 	for _, p := range pods {
 		d := b.recorder.disruptions[p]
-		loss := Mark{Kind: MarkDisruption, At: b.on(d.lostAt), Label: "node lost", Why: "node " + p.Spec.NodeName + " is found to be unreachable"}
+		loss := Mark{Kind: MarkDisruption, At: b.on(d.lostAt), Label: "node lost", Why: "Node " + p.Spec.NodeName + " was found to be unreachable."}
 		if !d.lostAt.IsZero() && !losses[loss] {
 			losses[loss], marks = true, append(marks, loss)
 		}
@@ -58,9 +58,9 @@ func (b *builder) disruptionMarks(j *history.Job, pods []*history.Pod) (marks []
 		if c.Kind == diagnosis.SpotPreempted { // a pod does not show whether its whole node went down
 			text = cmp.Or(c.Message, text)
 		}
-		why := fmt.Sprintf("pod %s: %s", p.Meta.Name, text)
+		why := fmt.Sprintf("Pod %s was disrupted: %s.", p.Meta.Name, strings.TrimSuffix(text, "."))
 		if j.CountedAsFailed(p) {
-			why += "; it counted as failed"
+			why += " It counted as failed."
 		}
 		marks = append(marks, Mark{Kind: MarkDisruption, At: b.on(at), Label: "disrupted", Pod: b.name(&p.Meta), Why: why})
 	}

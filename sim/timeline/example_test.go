@@ -39,9 +39,7 @@ func Example() {
 	// pi-cwk8l  #x                                                      failed, exit 1
 	// pi-89v8s                    #x                                    failed, exit 1
 	// pi-nb985                                                      +   succeeded
-	//        33s  + Complete at 33s (CompletionsReached): Reached expected number of
-	//               succeeded pods; spec.completions: 1 success of 1 wanted, and no
-	//               pod is active
+	//        33s  + The Job completed, because enough pods succeeded.
 	//
 	// #+ a run that exits with 0, #x a run that ends in failure, - the controller
 	// waits before the next pod (back-off)

@@ -119,7 +119,7 @@ func TestWaits(t *testing.T) {
 		s := one(t, p, timeline.Suspended)
 		assert.Equal(t, [2]time.Duration{0, time.Minute}, [2]time.Duration{s.From, s.To})
 		assert.Equal(t, timeline.MarkEdit, p.Groups[0].Own.Marks[0].Kind)
-		assert.Equal(t, "spec is changed: suspend: true -> false", p.Groups[0].Own.Marks[0].Why)
+		assert.Equal(t, "The spec was changed (suspend: true -> false).", p.Groups[0].Own.Marks[0].Why)
 	})
 	t.Run("a grace period", func(t *testing.T) {
 		j := oneJob()
@@ -183,7 +183,7 @@ func TestCrowds(t *testing.T) {
 func TestTheFlakyJobAnswers(t *testing.T) {
 	var b bytes.Buffer
 	require.NoError(t, play(t, "flaky", 0).WriteText(&b, timeline.TextOptions{}))
-	for _, answer := range []string{"5 pods: 1 succeeded, 4 failed", "╌10s╌", "╌20s╌", "╌40s╌", "╌1m20s╌", "spec.completions: 1 success of 1 wanted"} {
+	for _, answer := range []string{"5 pods: 1 succeeded, 4 failed", "╌10s╌", "╌20s╌", "╌40s╌", "╌1m20s╌", "The Job completed, because enough pods succeeded."} {
 		assert.Contains(t, b.String(), answer)
 	}
 }
@@ -208,8 +208,8 @@ func TestSlots(t *testing.T) {
 		kind timeline.MarkKind
 		why  string
 	}{
-		cronjob.ReplaceConcurrent: {timeline.MarkSlot, `^spec.concurrencyPolicy: Job c-\d+ is still active: it is deleted; spec.schedule: .* creating Job c-\d+, 100ms later$`},
-		cronjob.ForbidConcurrent:  {timeline.MarkSkipped, `^spec.concurrencyPolicy: Job c-\d+ is active: none is created for the slot of \S+:02:00Z$`},
+		cronjob.ReplaceConcurrent: {timeline.MarkSlot, `^Job c-\d+ was created 100ms after its scheduled time, .*\. It replaced Job c-\d+, which was still active\.$`},
+		cronjob.ForbidConcurrent:  {timeline.MarkSkipped, `^No Job was created for Jan 1 00:02 UTC, because Job c-\d+ was still active`},
 	} {
 		c := simtest.New(t, sim.Config{Workload: workload.Hang()})
 		require.NoError(t, c.Create(&cronjob.CronJob{ObjectMeta: jobsim.ObjectMeta{Name: "c"}, Spec: cronjob.Spec{
@@ -232,7 +232,7 @@ func TestRemovedTogether(t *testing.T) {
 	require.Len(t, lane.Marks, 2, "%+v", lane.Marks)
 	assert.Equal(t, timeline.MarkComplete, lane.Marks[0].Kind)
 	assert.Equal(t, timeline.MarkRemoved, lane.Marks[1].Kind)
-	assert.Regexp(t, `^the Job is removed from the API server; pod hello-\S+ is removed from the API server`, lane.Marks[1].Why)
+	assert.Regexp(t, `^The Job was removed from the API server. Pod hello-\S+ was removed from the API server`, lane.Marks[1].Why)
 }
 
 // A wait that is over before its time says what ended it.

@@ -80,7 +80,7 @@ func (b *builder) indexLanes(j *history.Job, pods []*history.Pod, delays []Span)
 			lane.Note = fmt.Sprintf("%d pods; %s", n, lane.Note)
 		}
 		if n := indexNumber(i); n != noIndex && failed.Contains(int(n)) {
-			why := fmt.Sprintf("index %s failed for good and is not retried", i)
+			why := fmt.Sprintf("Index %s failed for good and is not retried.", i)
 			lane.Marks = append(lane.Marks, Mark{Kind: MarkFailed, At: lane.Pods[len(lane.Pods)-1].To, Label: "failed", Why: why})
 			sortMarks(lane.Marks)
 		}
@@ -148,12 +148,12 @@ func joined(marks []Mark) []Mark {
 		}
 		list[i].Pod = ""
 		if counts[i]++; counts[i] <= mostJoined {
-			list[i].Why = sentence(list[i].Why, m.Why)
+			list[i].Why += " " + m.Why
 		}
 	}
 	for i, n := range counts {
 		if n > mostJoined {
-			list[i].Why = sentence(list[i].Why, fmt.Sprintf("and %d more", n-mostJoined))
+			list[i].Why += fmt.Sprintf(" And %d more.", n-mostJoined)
 		}
 	}
 	return list

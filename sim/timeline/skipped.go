@@ -16,9 +16,10 @@ const mostSkipped = 100_000
 // covers only the watched period: in a snapshot, history limits may have deleted the Job.
 func (b *builder) skippedMarks(f *family, late []Span) []Mark {
 	var refusals []Mark
+	var clauses []string // the reason for each refusal
 	for _, r := range f.cron.Why {
-		if r.Standing && isSlotRefusal(r.Rule().Name) {
-			refusals = append(refusals, b.skipped(r.At, r.String()))
+		if because := refusal(r); r.Standing && because != "" {
+			refusals, clauses = append(refusals, b.skipped(r.At, "No Job was created"+because+".")), append(clauses, because)
 		}
 	}
 	var marks []Mark
@@ -40,14 +41,14 @@ func (b *builder) skippedMarks(f *family, late []Span) []Mark {
 			})
 		}
 		for _, slot := range slots {
-			m := b.skipped(slot, "no Job was created for the slot of "+slot.In(schedule.Location()).Format(time.RFC3339))
-			i := sort.Search(len(refusals), func(i int) bool { return refusals[i].At >= m.At })
+			why := "No Job was created for " + slot.In(schedule.Location()).Format(slotLayout)
+			i := sort.Search(len(refusals), func(i int) bool { return refusals[i].At >= b.on(slot) })
 			if p.Suspended() {
-				m.Why += ": the CronJob was suspended"
+				why += whileSuspended
 			} else if i < len(refusals) && refusals[i].At < b.on(schedule.Next(slot)) {
-				m.Why = refusals[i].Why
+				why += clauses[i]
 			}
-			marks = append(marks, m)
+			marks = append(marks, b.skipped(slot, why+"."))
 		}
 	}
 	return marks
@@ -78,13 +79,4 @@ func slotsWithoutJob(schedule cronjob.Schedule, from, to time.Time, jobs []*hist
 		}
 	}
 	return slots, len(unmatched) == 0
-}
-
-// isSlotRefusal reports whether rule names a CronJob field that can cause a run to be skipped.
-func isSlotRefusal(rule string) bool {
-	switch rule {
-	case "spec.concurrencyPolicy", "spec.startingDeadlineSeconds", "spec.suspend":
-		return true
-	}
-	return false
 }

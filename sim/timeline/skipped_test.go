@@ -38,13 +38,13 @@ func TestSkippedAndLateSlots(t *testing.T) {
 		skipped, late []int // minutes
 		why           string
 	}{
-		{"Forbid", sim.Config{}, halfHourly, []int{60, 120}, []int{90, 150}, "is active: none is created for the slot of 2026-01-01T01:00:00Z"},
-		{"starting deadline", sim.Config{}, halfHourly.WithStartingDeadlineSeconds(60), []int{60, 90, 150}, nil, "spec.concurrencyPolicy"},
-		{"deadline of zero", sim.Config{}, halfHourly.WithStartingDeadlineSeconds(0), []int{30, 60, 90, 120, 150}, nil, "spec.startingDeadlineSeconds"},
+		{"Forbid", sim.Config{}, halfHourly, []int{60, 120}, []int{90, 150}, "for Jan 1 01:00 UTC, because Job sync-29453790 was still active"},
+		{"starting deadline", sim.Config{}, halfHourly.WithStartingDeadlineSeconds(60), []int{60, 90, 150}, nil, "concurrencyPolicy: Forbid"},
+		{"deadline of zero", sim.Config{}, halfHourly.WithStartingDeadlineSeconds(0), []int{30, 60, 90, 120, 150}, nil, "startingDeadlineSeconds"},
 		{"suspended", sim.Config{}, halfHourly.WithSuspend(true), []int{30, 60, 90, 120, 150}, nil, "the CronJob was suspended"},
 		{"Allow", sim.Config{}, halfHourly.WithConcurrencyPolicy(cronjob.AllowConcurrent), nil, nil, ""},
-		{"time zone", sim.Config{}, halfHourly.WithTimeZone("Asia/Kathmandu"), []int{45, 105, 165}, []int{75, 135}, "spec.concurrencyPolicy"},
-		{"time zone of the controller", kathmandu, halfHourly, []int{45, 105, 165}, []int{75, 135}, "spec.concurrencyPolicy"},
+		{"time zone", sim.Config{}, halfHourly.WithTimeZone("Asia/Kathmandu"), []int{45, 105, 165}, []int{75, 135}, "concurrencyPolicy: Forbid"},
+		{"time zone of the controller", kathmandu, halfHourly, []int{45, 105, 165}, []int{75, 135}, "concurrencyPolicy: Forbid"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			p := slowJobs(t, test.cfg, test.cronJob, 175*time.Minute)

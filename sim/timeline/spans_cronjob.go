@@ -1,9 +1,7 @@
 package timeline
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -20,15 +18,16 @@ const lateAfter = 2 * time.Second
 // a Job, and shows the delay of each late Job.
 func (b *builder) cronJobLane(f *family) Lane {
 	lane := Lane{Name: "cronjob", Rows: 1}
+	zone := time.UTC
+	if schedule, err := (cronjob.Controller{}).Schedule(&cronjob.CronJob{Spec: f.cron.Spec}); err == nil {
+		zone = schedule.Location()
+	}
 	for _, j := range f.jobs {
 		slot, ok := cronjob.SlotOf(j.Meta)
 		if !ok {
 			continue
 		}
-		acts := slices.DeleteFunc(f.cron.Why.Acts(j.Created), func(s string) bool { return strings.HasPrefix(s, "history limits:") })
-		why := cmp.Or(sentence(acts...), fmt.Sprintf("the slot of %s has come: Job %s is created", slot.UTC().Format(time.RFC3339), j.Meta.Name))
-		why += fmt.Sprintf(", %s later", length(max(0, j.Created.Sub(slot))))
-		lane.Marks = append(lane.Marks, Mark{Kind: MarkSlot, At: b.on(slot), Label: "slot", Why: why})
+		lane.Marks = append(lane.Marks, Mark{Kind: MarkSlot, At: b.on(slot), Label: "slot", Why: slotCaption(f.cron, j, slot.In(zone))})
 		if wait := j.Created.Sub(slot); wait > lateAfter {
 			why := fmt.Sprintf("Job %s was created %s after its slot at %s", j.Meta.Name, length(wait), length(b.on(slot)))
 			lane.Spans = append(lane.Spans, b.span(Late, slot, j.Created, length(wait.Truncate(time.Second)), why))
@@ -36,7 +35,7 @@ func (b *builder) cronJobLane(f *family) Lane {
 	}
 	lane.Marks = append(lane.Marks, b.skippedMarks(f, lane.Spans)...)
 	if !f.cron.Removed.IsZero() {
-		lane.Marks = append(lane.Marks, Mark{Kind: MarkRemoved, At: b.on(f.cron.Removed), Label: "removed", Why: "the CronJob is removed from the API server"})
+		lane.Marks = append(lane.Marks, Mark{Kind: MarkRemoved, At: b.on(f.cron.Removed), Label: "removed", Why: "The CronJob was removed from the API server."})
 	}
 	sortMarks(lane.Marks)
 	return lane

@@ -21,7 +21,7 @@ func (b *builder) jobLane(j *history.Job) Lane {
 			continue
 		}
 		if !announces(j, c) {
-			lane.Marks = append(lane.Marks, b.conditionMark(j, c))
+			lane.Marks = append(lane.Marks, b.conditionMark(c))
 		}
 	}
 	if c := j.Condition(job.FailureTarget, job.SuccessCriteriaMet); c != nil {
@@ -33,13 +33,13 @@ func (b *builder) jobLane(j *history.Job) Lane {
 		}
 	}
 	for _, e := range j.Edits {
-		lane.Marks = append(lane.Marks, Mark{Kind: MarkEdit, At: b.on(e.At), Label: "edit", Why: "spec is changed: " + e.Text})
+		lane.Marks = append(lane.Marks, Mark{Kind: MarkEdit, At: b.on(e.At), Label: "edit", Why: "The spec was changed (" + e.Text + ")."})
 	}
 	if m, ok := b.deadline(j); ok {
 		lane.Marks = append(lane.Marks, m)
 	}
 	if !j.Removed.IsZero() {
-		lane.Marks = append(lane.Marks, Mark{Kind: MarkRemoved, At: b.on(j.Removed), Label: "removed", Why: "the Job is removed from the API server"})
+		lane.Marks = append(lane.Marks, Mark{Kind: MarkRemoved, At: b.on(j.Removed), Label: "removed", Why: "The Job was removed from the API server."})
 	}
 	sortSpans(lane.Spans)
 	sortMarks(lane.Marks)
@@ -62,22 +62,13 @@ func (b *builder) span(kind Kind, from, to time.Time, label, why string) Span {
 
 var conditionMarks = map[job.ConditionType]MarkKind{job.Complete: MarkComplete, job.Failed: MarkFailed}
 
-// conditionMark returns the chart marker for a Job condition that became True. Its text has the
-// condition's reason and message, and the simulator's explanation of that controller sync.
-func (b *builder) conditionMark(j *history.Job, c *history.Condition) Mark {
+// conditionMark returns the chart marker for a Job condition that became True.
+func (b *builder) conditionMark(c *history.Condition) Mark {
 	kind, ok := conditionMarks[c.Type]
 	if !ok {
 		kind = MarkCondition
 	}
-	why := fmt.Sprintf("%s at %s", c.Type, length(b.on(c.At)))
-	if c.Reason != "" {
-		why += " (" + c.Reason + ")"
-	}
-	if c.Message != "" {
-		why += ": " + c.Message
-	}
-	parts := append([]string{why}, j.Why.At(c.At, "tracking finalizers")...)
-	return Mark{Kind: kind, At: b.on(c.At), Label: string(c.Type), Why: sentence(parts...)}
+	return Mark{Kind: kind, At: b.on(c.At), Label: string(c.Type), Why: conditionCaption(c)}
 }
 
 // deadline returns the chart marker for the expiry of the Job's activeDeadlineSeconds. It returns
@@ -92,5 +83,5 @@ func (b *builder) deadline(j *history.Job) (Mark, bool) {
 		return Mark{}, false
 	}
 	return Mark{Kind: MarkDeadline, At: b.on(at), Label: "deadline", Why: fmt.Sprintf(
-		"activeDeadlineSeconds: %s after the start of the Job at %s", length(limit), length(b.on(*j.Status.StartTime)))}, true
+		"The deadline passed: activeDeadlineSeconds allows %s, counted from %s.", length(limit), length(b.on(*j.Status.StartTime)))}, true
 }

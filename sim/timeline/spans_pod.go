@@ -276,15 +276,16 @@ func (b *builder) podMarks(f *history.Pod) []Mark {
 	if d := f.Spec.ActiveDeadlineSeconds; d != nil && f.Status.StartTime != nil {
 		at := f.Status.StartTime.Add(apitime.Seconds(*d))
 		if !at.After(b.end) && !at.After(b.orEnd(f.Over()).Add(time.Second)) {
-			marks = append(marks, Mark{Kind: MarkDeadline, At: b.on(at), Label: "deadline", Pod: b.name(&f.Meta), Why: fmt.Sprintf("activeDeadlineSeconds of pod %s: %d after it began on its node", f.Meta.Name, *d)})
+			why := fmt.Sprintf("The deadline of pod %s passed, %ds after it started on its node (activeDeadlineSeconds).", f.Meta.Name, *d)
+			marks = append(marks, Mark{Kind: MarkDeadline, At: b.on(at), Label: "deadline", Pod: b.name(&f.Meta), Why: why})
 		}
 	}
 	if !f.Removed.IsZero() && f.Exact {
-		why := fmt.Sprintf("pod %s is removed from the API server, its logs with it", f.Meta.Name)
+		why := fmt.Sprintf("Pod %s was removed from the API server, and its logs with it", f.Meta.Name)
 		if len(f.Why) > 0 && f.Ended.IsZero() {
 			why = sentence(append([]string{why}, f.Why.At(f.Removed)...)...)
 		}
-		marks = append(marks, Mark{Kind: MarkRemoved, At: b.on(f.Removed), Label: "removed", Pod: b.name(&f.Meta), Why: why})
+		marks = append(marks, Mark{Kind: MarkRemoved, At: b.on(f.Removed), Label: "removed", Pod: b.name(&f.Meta), Why: why + "."})
 	}
 	return marks
 }

@@ -99,11 +99,11 @@ func TestSlotsAreCounted(t *testing.T) {
 	assert.Equal(t, []int{11, 12, 12}, few[:3], "those of an hour")
 	press(t, tab, kb.Tab) // the page has the focus from now on
 	require.NoError(t, chromedp.Run(tab, chromedp.Evaluate(`document.querySelector('.lane').querySelectorAll('.it:not(.under)')[1].focus()`, nil)))
-	assert.Contains(t, get[string](t, tab, why), "12 times from 1h to 1h55m; the first: spec.schedule: the slot of 2026-01-01T01:00:00Z has come")
+	assert.Contains(t, get[string](t, tab, why), "12 times from 1h to 1h55m; the first: Job ")
 	press(t, tab, "+", "+", "+")
 	assert.Len(t, get[[]int](t, tab, numbers), 287)
 	press(t, tab, kb.ArrowRight)
-	assert.Contains(t, get[string](t, tab, why), "the slot of 2026-01-01T01:05:00Z has come")
+	assert.Contains(t, get[string](t, tab, why), "scheduled time, Jan 1 01:05 UTC")
 	press(t, tab, "0")
 	assert.Contains(t, get[string](t, tab, why), "12 times from 1h", "the focus goes to the mark that stands for it")
 	assert.Empty(t, complaints())

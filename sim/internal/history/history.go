@@ -104,19 +104,10 @@ type Reason struct {
 
 // At returns the reasons recorded at one time as sentences. It omits the named rules.
 func (list Reasons) At(t time.Time, except ...string) []string {
-	return list.sentences(t, func(r *jobsim.Reason) bool { return !slices.Contains(except, r.Rule().Name) })
-}
-
-// Acts returns the reasons for the actions of one moment as sentences.
-func (list Reasons) Acts(t time.Time) []string {
-	return list.sentences(t, func(r *jobsim.Reason) bool { return !r.Standing })
-}
-
-func (list Reasons) sentences(t time.Time, wanted func(*jobsim.Reason) bool) []string {
 	i, _ := slices.BinarySearchFunc(list, t, func(r Reason, t time.Time) int { return r.At.Compare(t) })
 	var texts []string
 	for ; i < len(list) && list[i].At.Equal(t); i++ {
-		if r := &list[i].Reason; wanted(r) {
+		if r := &list[i].Reason; !slices.Contains(except, r.Rule().Name) {
 			texts = append(texts, r.String())
 		}
 	}
