@@ -106,7 +106,8 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	c.results = results.New(results.Options{
 		Loop: &c.loop, Objects: objects, Numbering: numbering, Nodes: c.nodes, Totals: c.totals, Neighbors: &c.cfg.Neighbors,
 		RecordRuns: cfg.RecordRuns, EnforcesLimit: isBuiltIn && !rules.IgnoreBackoffLimit, Why: c.whyJobController, Deletion: c.deletionInProgress,
-		SchedulerOf: c.schedulerOf,
+		Unschedulable: func(r *store.Pod) string { return c.scheduler.CurrentMessage(r) },
+		SchedulerOf:   c.schedulerOf,
 	})
 
 	c.quotas = admission.NewQuotas(admission.QuotaOptions{Loop: &c.loop, Objects: objects})

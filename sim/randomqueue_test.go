@@ -25,7 +25,7 @@ func pickOne[T any](g *randomQueue, values ...T) T { return values[g.IntN(len(va
 // newRandomQueue returns a cluster to which the Jobs and changes arrive within ten minutes.
 func newRandomQueue(seed uint64, jobs int, cfg sim.Config) (*sim.Cluster, error) {
 	g := &randomQueue{Rand: rand.New(rand.NewPCG(seed, 0))}
-	g.nodes, g.limited, g.affinity = 1+g.IntN(9), g.IntN(6) > 0, g.IntN(4) == 0
+	g.nodes, g.limited, g.affinity = 1+g.IntN(9), g.IntN(6) > 0, g.IntN(3) == 0
 	cfg.Seed = seed
 	cfg.Workload = workload.OnTerm(workload.Termination{After: pickOne(g, 0, 20*time.Second)}, workload.MustParseRun("succeed after 1m..5m"))
 	cfg.Latency.Schedule = pickOne(g, 0, 0, time.Second)
@@ -36,8 +36,8 @@ func newRandomQueue(seed uint64, jobs int, cfg sim.Config) (*sim.Cluster, error)
 	if g.IntN(3) > 0 {
 		cfg.PriorityClasses = classes
 	}
-	if g.IntN(5) == 0 {
-		cfg.Faults = []sim.Fault{{Component: pickOne(g, sim.ComponentScheduler, sim.ComponentKubelet), From: 2 * time.Minute, Until: 4 * time.Minute}}
+	if g.IntN(3) == 0 {
+		cfg.Faults = []sim.Fault{{Component: pickOne(g, sim.ComponentScheduler, sim.ComponentKubelet), From: time.Minute, Until: 6 * time.Minute}}
 	}
 	c, err := sim.New(cfg)
 	if err != nil {
@@ -90,9 +90,9 @@ func (g *randomQueue) job(i int) *job.Job {
 		spec.NodeSelector = map[string]string{"zone": "a"}
 	case kind == 1:
 		spec.Tolerations = []pod.Toleration{{Key: "special", Operator: pod.TolerationExists}}
-	case kind == 2 && g.affinity:
+	case kind <= 3 && g.affinity:
 		spec.Affinity = &pod.Affinity{PodAffinity: &pod.PodAffinity{RequiredDuringSchedulingIgnoredDuringExecution: terms}}
-	case kind == 3 && g.affinity:
+	case kind <= 6 && g.affinity:
 		spec.Affinity = &pod.Affinity{PodAntiAffinity: &pod.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: terms}}
 	}
 	return j

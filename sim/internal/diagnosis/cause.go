@@ -171,6 +171,8 @@ type Pod struct {
 	MountFailure string
 	// Scheduler names the pod's external scheduler, or is "" if it has none.
 	Scheduler string
+	// Unschedulable, if not empty, is the scheduler's current message, which overrides the stored one.
+	Unschedulable string
 	// Platform is the platform that the pod's node is only assumed to have, or "" if there is none.
 	Platform string
 	// Neighbor names the workload that is assumed to satisfy the pod's affinity, or is "" if there is none.

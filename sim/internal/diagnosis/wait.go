@@ -67,6 +67,8 @@ func State(h *history.Pod, p Pod) Cause {
 		return Cause{Kind: Orphaned}
 	case p.NodeLost:
 		return Cause{Kind: NodeLost}
+	case p.Unschedulable != "":
+		return Cause{Kind: Unschedulable, Message: p.Unschedulable}
 	case p.Spec.NodeName == "":
 		if c, ok := External(p.Pod, p.Scheduler); ok {
 			return c

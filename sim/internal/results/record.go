@@ -140,7 +140,7 @@ func (rep *Reporter) withContext(r *store.Pod) diagnosis.Pod {
 	return diagnosis.Pod{
 		Pod: r.Get(), Withdrawn: rep.opts.Deletion() == ByOwner, Drained: rep.Draining, NodeLost: n != nil && n.Lost,
 		NodeShutDown: n != nil && n.NotReady, MountFailure: rep.MountFailure(r), Platform: n.AssumedPlatform(r.Get()),
-		Neighbor: share.NeighborOf(r.Get(), *rep.opts.Neighbors), Scheduler: rep.opts.SchedulerOf(r.Get()),
+		Neighbor: share.NeighborOf(r.Get(), *rep.opts.Neighbors), Scheduler: rep.opts.SchedulerOf(r.Get()), Unschedulable: rep.opts.Unschedulable(r),
 	}
 }
 

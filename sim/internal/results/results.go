@@ -45,6 +45,8 @@ type Options struct {
 	EnforcesLimit bool
 	// Why returns the Job controller's reasons for a Job.
 	Why func(*store.Job) []reasonlog.Explanation
+	// Unschedulable returns the scheduler's current message for a pod, or "" if the stored one holds.
+	Unschedulable func(*store.Pod) string
 	// Deletion says who is responsible for the change in progress, if that is a deletion.
 	Deletion func() Deletion
 }
