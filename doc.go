@@ -1,90 +1,38 @@
 // Package jobsim simulates Kubernetes Jobs and CronJobs in virtual time,
-// without a cluster. It answers three questions about a Job:
+// without a cluster. It says what a Job will do, why, and how likely that is.
+// This package only holds the types that the others share. Start from your use:
 //
-//   - What will happen? It shows every pod, status, condition and event with
-//     its time.
-//   - Why? It names the rule behind each decision, with the numbers involved.
-//   - How likely is it? It repeats the simulation with many random seeds.
+//   - Test a Job: [github.com/jobsim/jobsim/sim/simtest]. Build the Job with
+//     job.New, say what its containers do with workload.MustParseRun, and call
+//     simtest.RunJob. See the [table test].
+//   - Embed the simulator: [github.com/jobsim/jobsim/sim] is the cluster, and
+//     [github.com/jobsim/jobsim/sim/sched] lets your scheduler place its pods.
+//     See the [scheduler].
+//   - Explore failures: [github.com/jobsim/jobsim/sim/explore] tries every
+//     failure at every moment. In a test, call simtest.Explore. See the [search].
+//   - Teach: [github.com/jobsim/jobsim/sim/timeline] draws a run, and
+//     [github.com/jobsim/jobsim/sim/story] replays a lesson. See the [playground].
 //
-// This package only holds the types that the other packages share, such as
-// [ObjectMeta], [Event], [InvalidError] and [Reason].
+// To examine a manifest without writing Go, run the command
+// [github.com/jobsim/jobsim/examples/jobsim].
 //
-// # Where to start
+// # Other packages
 //
-//   - To see what a manifest will do, run the command
-//     [github.com/jobsim/jobsim/examples/jobsim].
-//   - To test a Job from Go, build it with job.New and call simtest.RunJob. For
-//     more control, create a cluster with sim.New and a workload, add a Job
-//     with Create, advance time with Run, RunFor or RunUntil, and read the
-//     Jobs, Pods and Events.
-//   - To test an operator, use package simenv, kube or fakeclient.
-//   - To use the Job controller's logic in your own scheduler, see package job.
-//
-// # Packages
-//
-// To run a simulation:
-//
-//   - [github.com/jobsim/jobsim/sim/simtest] has helpers that make a Go test of
-//     a Job a few lines long.
-//   - [github.com/jobsim/jobsim/sim] is the simulated cluster: API server,
-//     controllers, scheduler, nodes and kubelets.
-//   - [github.com/jobsim/jobsim/sim/workload] describes what containers do,
-//     such as how long they run and when they fail.
-//   - [github.com/jobsim/jobsim/sim/policy] has the ResourceQuotas, LimitRanges,
-//     PriorityClasses and PodDisruptionBudgets that a cluster enforces.
-//
-// To read input files:
-//
-//   - [github.com/jobsim/jobsim/sim/load] loads manifests together with their
-//     Workload and Cluster files.
-//   - [github.com/jobsim/jobsim/sim/manifest] parses Jobs, CronJobs and Pods
-//     from YAML or JSON.
-//   - [github.com/jobsim/jobsim/sim/setup] parses a Cluster file, which
-//     describes nodes, settings and incidents.
-//   - [github.com/jobsim/jobsim/sim/learn] derives a workload from pods that
-//     ran in a real cluster.
-//
-// To analyze a Job:
-//
-//   - [github.com/jobsim/jobsim/sim/sweep] runs a scenario with many seeds and
-//     reports the odds of each outcome.
-//   - [github.com/jobsim/jobsim/sim/bounds] computes the earliest and latest
-//     time at which a Job can finish.
-//   - [github.com/jobsim/jobsim/sim/lint] finds Jobs that will misbehave.
-//   - [github.com/jobsim/jobsim/sim/forecast] explains a Job from a real cluster
-//     and predicts what it will do next.
-//
-// To show a run:
-//
-//   - [github.com/jobsim/jobsim/sim/kubectl] runs kubectl commands against a
-//     simulated cluster and prints kubectl's output.
-//   - [github.com/jobsim/jobsim/sim/timeline] draws a run as a timeline.
-//   - [github.com/jobsim/jobsim/sim/story] replays a transcript of commands and
-//     checks their output.
-//
-// To work with Kubernetes clients, use the separate module sim/kube. The root
-// module does not depend on k8s.io.
-//
-//   - [github.com/jobsim/jobsim/sim/kube] serves a simulated cluster through an
-//     in-memory API server or client-go's fake clientset.
-//   - [github.com/jobsim/jobsim/sim/kube/simenv] runs an envtest suite on that
-//     API server.
-//   - [github.com/jobsim/jobsim/sim/kube/fakeclient] backs controller-runtime's
-//     fake client with a simulated cluster.
-//   - [github.com/jobsim/jobsim/sim/kube/controller] runs Job and CronJob
-//     controllers against a real API server, such as envtest's.
-//
-// To build objects, or to use Kubernetes' logic without a simulated cluster:
-//
-//   - [github.com/jobsim/jobsim/job] has the Job API types, defaults,
-//     validation and controller logic.
-//   - [github.com/jobsim/jobsim/cronjob] has the same for CronJobs, and lists
-//     the times at which a schedule fires.
-//   - [github.com/jobsim/jobsim/pod] has the Pod API types, defaults and
-//     validation.
-//   - [github.com/jobsim/jobsim/pod/kubelet] decides which containers of a pod
-//     to start and stop, and computes the pod's status.
-//   - [github.com/jobsim/jobsim/backoff] computes retry delays.
+//   - job, cronjob and pod have the API types, with their defaults and
+//     validation. With pod/kubelet and backoff, they also hold Kubernetes'
+//     decision logic, which works without a simulated cluster.
+//   - sim/workload describes what containers do, and sim/learn derives that from
+//     real pods. sim/policy has quotas, limit ranges, priorities and disruption budgets.
+//   - sim/load reads manifests with their Workload and Cluster documents. It uses
+//     sim/manifest and sim/setup.
+//   - sim/sweep reports the odds over many seeds, and sim/bounds the earliest and
+//     latest end. sim/lint finds Jobs that will misbehave. sim/forecast explains a
+//     Job from a real cluster, and predicts what it will do.
+//   - sim/kubectl runs kubectl commands against a simulated cluster.
+//   - sim/kube tests operators, through an in-memory API server or client-go's fake
+//     clientset. Below it, simenv runs an envtest suite, fakeclient backs
+//     controller-runtime's fake client, and controller runs Jobs on a real API
+//     server. It is a separate module, so the root module does not depend on k8s.io.
 //
 // # How the simulation works
 //
@@ -115,6 +63,11 @@
 // jobsim follows the release named by [KubernetesVersion], and statements about
 // Kubernetes in this documentation refer to that release. A note such as
 // "(upstream: syncJob)" names the Kubernetes code that a declaration follows.
+//
+// [table test]: https://github.com/jobsim/jobsim/tree/main/examples/tabletest
+// [scheduler]: https://github.com/jobsim/jobsim/tree/main/examples/scheduler
+// [search]: https://pkg.go.dev/github.com/jobsim/jobsim/sim/explore#example-package
+// [playground]: https://github.com/jobsim/jobsim/tree/main/examples/playground
 package jobsim
 
 // KubernetesVersion is the Kubernetes release that jobsim follows and is tested

@@ -1,5 +1,6 @@
 package cronjob
 
-// CronJobScheduledTimestampAnnotation is an alias for
-// [ScheduledTimestampAnnotation], named as in k8s.io/api/batch/v1.
+// CronJobScheduledTimestampAnnotation is named as in k8s.io/api/batch/v1.
+//
+// Deprecated: Use [ScheduledTimestampAnnotation].
 const CronJobScheduledTimestampAnnotation = ScheduledTimestampAnnotation

@@ -1,6 +1,8 @@
 package job
 
 import (
+	"maps"
+
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -10,6 +12,33 @@ func (j *Job) with(change func(*Spec)) *Job {
 	j = clone.Of(j)
 	change(&j.Spec)
 	return j
+}
+
+// WithNamespace returns a copy of j in the given namespace.
+func (j *Job) WithNamespace(namespace string) *Job {
+	j = clone.Of(j)
+	j.Namespace = namespace
+	return j
+}
+
+// WithRequests returns a copy of j whose first container has the given resource requests, such
+// as pod.ResourceList{"cpu": "500m", "memory": "1Gi"}. It has no effect if j has no container.
+func (j *Job) WithRequests(requests pod.ResourceList) *Job {
+	return j.with(func(s *Spec) {
+		if containers := s.Template.Spec.Containers; len(containers) > 0 {
+			containers[0].Resources.Requests = maps.Clone(requests)
+		}
+	})
+}
+
+// WithPodFailurePolicy returns a copy of j that handles a failed pod by the first rule that matches.
+func (j *Job) WithPodFailurePolicy(rules ...PodFailurePolicyRule) *Job {
+	return j.with(func(s *Spec) { s.PodFailurePolicy = clone.Of(&PodFailurePolicy{Rules: rules}) })
+}
+
+// WithPodReplacementPolicy returns a copy of j with the given policy, such as [ReplaceFailed].
+func (j *Job) WithPodReplacementPolicy(policy PodReplacementPolicy) *Job {
+	return j.with(func(s *Spec) { s.PodReplacementPolicy = &policy })
 }
 
 // WithRestartPolicy returns a copy of j whose pods have the given restartPolicy.

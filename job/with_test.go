@@ -31,6 +31,21 @@ func TestWithSetsFieldsOnACopy(t *testing.T) {
 	assert.Equal(t, job.New("pi", "perl"), base)
 }
 
+func TestWithKeepsNoArgument(t *testing.T) {
+	base, requests := job.New("pi", "perl").WithContainer("b", "busybox"), pod.ResourceList{"cpu": "2"}
+	codes := &job.PodFailurePolicyOnExitCodes{Operator: job.ExitCodesIn, Values: []int32{42}}
+	j := base.WithPodFailurePolicy(job.PodFailurePolicyRule{Action: job.ActionFailJob, OnExitCodes: codes})
+	codes.Values[0] = 1
+	j = j.WithPodReplacementPolicy(job.ReplaceFailed).WithRequests(requests)
+	requests["cpu"] = "3"
+	assert.Equal(t, []int32{42}, j.Spec.PodFailurePolicy.Rules[0].OnExitCodes.Values)
+	assert.Equal(t, job.ReplaceFailed, *j.Spec.PodReplacementPolicy)
+	assert.Equal(t, pod.ResourceList{"cpu": "2"}, j.Spec.Template.Spec.Containers[0].Resources.Requests)
+	assert.Empty(t, j.Spec.Template.Spec.Containers[1].Resources.Requests)
+	assert.Equal(t, "team", base.WithNamespace("team").Namespace)
+	assert.Empty(t, base.Namespace)
+}
+
 func ExampleNew() {
 	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(4)
 	fmt.Println(j)

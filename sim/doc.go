@@ -33,16 +33,29 @@
 //	err = c.Run() // until every Job has finished
 //	fmt.Println(c.Result("default", "pi"))
 //
-// [Cluster.Job], [Cluster.Pods], [Cluster.Events] and [Cluster.Logs] return what kubectl would
-// show. A CronJob never finishes, so run it with [Cluster.RunFor] or [Cluster.RunUntil], or use
-// [Cluster.Slots] to see what happens at each scheduled time. To run a cluster in step with a real
-// or mock clock, use [Follow].
+// # The methods of Cluster, by task
 //
-// # Evicting a pod
+//   - Create: [Cluster.Create] is enough unless you need the stored objects, which the function
+//     [Create] and [Cluster.CreateAll] return. [Cluster.Check] only validates.
+//   - Advance time: [Cluster.Run], [Cluster.RunFor], [Cluster.RunUntil]. A CronJob never finishes,
+//     so it needs one of the last two, or [Cluster.Slots]. [Cluster.At] plans a change.
+//   - Judge: [Cluster.Result], [Cluster.Explain], [Cluster.WhyJob], [Cluster.Totals], [Cluster.Usage].
+//   - Read what kubectl would show: [Cluster.Job], [Cluster.PodsOf], [Cluster.Events],
+//     [Cluster.Logs]. [Cluster.Watch] reports each change.
+//   - Change: [Cluster.UpdateJob], which also suspends and resumes, and [Cluster.DeleteJob].
+//   - Disrupt a pod: [Cluster.DeletePod], [Cluster.KillContainer], [Cluster.EvictByAPI] as kubectl
+//     drain does, or [Cluster.EvictPod] as a node does that is short of memory or disk.
+//   - Disrupt the cluster: [Cluster.DrainNode], [Cluster.LoseNode], [Cluster.RecoverNode],
+//     [Cluster.ShutdownNode], [Cluster.RestartJobController], [Cluster.SetMissing].
+//   - Limit capacity: [Cluster.AddNode], [Cluster.Cordon]. For a quota, put a policy.ResourceQuota
+//     into [Config.Policies]. [Config.Quotas] and, during a run, [Cluster.SetPodQuota] are short
+//     forms for a quota that only counts pods.
 //
-// Use [Cluster.EvictByAPI] for an eviction such as kubectl drain makes, or [Cluster.Evict] to give
-// that eviction its own options. Use [Cluster.EvictPod] if the node runs out of memory or disk, and
-// [Cluster.EvictPodOverLimit] if the pod exceeds its own storage limit.
+// Only adapters, such as an API server or a shell, need the methods that take any kind (Object,
+// Objects, EachObject, Update, Delete, Why, WaitOf, Kinds, APIResources), imitate a request (Bind,
+// Evict, CheckEviction, DryRunCreate, DryRunUpdate, UpdateStatus, UpdateStatusAndMetadata) or drive
+// the clock (Step, Next, Done, Settled, ChangeDue, Planned, JobGoesOn). [Follow] ties a cluster to
+// a real or mock clock.
 //
 // # Guarantees
 //

@@ -20,7 +20,8 @@ const (
 // EvictPod simulates a node-pressure eviction: the pod's node runs out of the resource, and the
 // kubelet evicts the pod (upstream: the kubelet's eviction manager). The containers get 2s to stop
 // before they are killed. The pod is not deleted. It becomes Failed with reason Evicted, or
-// Succeeded if all its containers exit with code 0.
+// Succeeded if all its containers exit with code 0. This is not the eviction of kubectl drain, which
+// is [Cluster.EvictByAPI].
 //
 // The kubelet does not evict a pod that has terminated or is being deleted, or a critical pod
 // (priority class system-node-critical or system-cluster-critical).

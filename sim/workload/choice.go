@@ -86,7 +86,7 @@ func (r Range) String() string {
 }
 
 // PerContainer returns a workload that looks up each container's name in the map and uses the
-// workload found there. Use [Task.Else] to set a fallback for containers that are not in the map.
+// workload found there. "*" is no wildcard: use [Task.Else] for containers that are not in the map.
 //
 //	workload.PerContainer(map[string]workload.Workload{"main": workload.Exit(3)}).Else(workload.Hang())
 func PerContainer(containers map[string]Workload) Task { return named(byContainer, containers) }

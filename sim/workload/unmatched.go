@@ -2,6 +2,7 @@ package workload
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -75,7 +76,11 @@ func (e *UnmatchedError) Error() string {
 	if e.Namespace != "" {
 		pod = e.Namespace + "/" + pod
 	}
-	return fmt.Sprintf("pod %s, container %s: %s", pod, e.Container, e.Reason())
+	text := fmt.Sprintf("pod %s, container %s: %s", pod, e.Container, e.Reason())
+	if slices.Contains(e.Keys, `"*"`) {
+		return text + `; "*" is no wildcard in Go: use Task.Else for all the others`
+	}
+	return text
 }
 
 // Reason returns the message without the pod and the container.

@@ -369,7 +369,7 @@ func TestUnmatched(t *testing.T) {
 		want string
 	}{
 		{"a container", PerContainer(map[string]Workload{"mian": Fail()}), `no entry for container "main": there is only "mian"`},
-		{"a star in Go", PerContainer(map[string]Workload{"*": Fail()}), `no entry for container "main": there is only "*"`},
+		{"a star in Go", PerContainer(map[string]Workload{"*": Fail()}), `no entry for container "main": there is only "*"; "*" is no wildcard in Go: use Task.Else for all the others`},
 		{"an empty PerContainer", PerContainer(nil), `no entry for container "main": there are none`},
 		{"a job", PerJob(map[string]Workload{"e": Fail(), "phi": Fail()}), `no entry for job "pi": there are "e", "phi"`},
 		{"PerIndex for a pod without an index", PerIndex(map[int]Workload{0: Fail(), 10: Fail(), 9: Fail()}), "no entry for a pod without index: there are 0, 9, 10"},
