@@ -12,8 +12,8 @@ import (
 
 func TestWithSetsFieldsOnACopy(t *testing.T) {
 	base := job.New("pi", "perl")
-	j := base.WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(1).WithCompletions(2).WithParallelism(3).
-		WithActiveDeadlineSeconds(4).WithCompletionMode(job.IndexedCompletion).WithBackoffLimitPerIndex(5).
+	j := base.WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(1).WithCompletions(2).WithParallelism(3).
+		WithActiveDeadlineSeconds(4).WithCompletionMode(job.Indexed).WithBackoffLimitPerIndex(5).
 		WithMaxFailedIndexes(6).WithSuspend(true).WithTTLSecondsAfterFinished(7).
 		WithContainer("b", "busybox", "true").WithInitContainer("setup", "alpine").WithSidecar("proxy", "envoy")
 	assert.Equal(t, job.Spec{
@@ -47,7 +47,7 @@ func TestWithKeepsNoArgument(t *testing.T) {
 }
 
 func ExampleNew() {
-	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(4)
+	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(4)
 	fmt.Println(j)
 	// Output:
 	// {"kind":"Job","apiVersion":"batch/v1","metadata":{"name":"pi"},"spec":{"backoffLimit":4,"template":{"spec":{"containers":[{"name":"pi","image":"perl:5.34"}],"restartPolicy":"OnFailure"}}}}

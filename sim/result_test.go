@@ -18,7 +18,7 @@ import (
 // The explanations themselves are tested by the stories in testdata/e.
 
 func ExampleRunJob() {
-	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartPolicyOnFailure)
+	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartOnFailure)
 	r, err := sim.RunJob(j, workload.CommandNotFound("perl1"))
 	if err != nil {
 		panic(err)
@@ -55,7 +55,7 @@ func TestResultIsAPlainValue(t *testing.T) {
 }
 
 func TestResultHasRunsThatNoRevisionShows(t *testing.T) {
-	j := job.New("pi", "perl").WithRestartPolicy(pod.RestartPolicyOnFailure)
+	j := job.New("pi", "perl").WithRestartPolicy(pod.RestartOnFailure)
 	for _, cadence := range []bool{false, true} {
 		work := workload.MustParseRun("exit 1 after 0s, exit 2 after 0s, exit 3 after 0s, succeed after 0s")
 		r := simtest.Run(t, simtest.New(t, sim.Config{Workload: work, KubeletCadence: cadence}, j)).Result("", "pi")
@@ -93,14 +93,14 @@ func TestWaitCauses(t *testing.T) {
 		assert.Equal(t, test.cause, last.WaitCause)
 		assert.Positive(t, last.Wait, test.cause)
 	}
-	r := simtest.RunJob(t, job.New("pi", "perl").WithRestartPolicy(pod.RestartPolicyOnFailure), workload.MustParseRun("fail x2 after 1s, succeed"))
+	r := simtest.RunJob(t, job.New("pi", "perl").WithRestartPolicy(pod.RestartOnFailure), workload.MustParseRun("fail x2 after 1s, succeed"))
 	assert.Equal(t, sim.WaitCrashLoop, r.Runs[2].WaitCause)
 }
 
 func TestResultWithoutRecordRuns(t *testing.T) {
 	c, err := sim.New(sim.Config{Workload: workload.MustParseRun("fail after 1s")})
 	require.NoError(t, err)
-	require.NoError(t, c.Create(job.New("pi", "perl").WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(2)))
+	require.NoError(t, c.Create(job.New("pi", "perl").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(2)))
 	require.NoError(t, c.Run())
 	r := c.Result("", "pi")
 	assert.Equal(t, sim.Result{
@@ -120,7 +120,7 @@ func TestACutResultStillNamesTheCause(t *testing.T) {
 	assert.Contains(t, r.String(), "100 pods failed: container wide ran out of memory")
 	assert.Contains(t, r.String(), "The list of runs is cut")
 
-	r = simtest.RunJob(t, job.New("loop", "perl").WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(1200), workload.MustParseRun("fail after 1s"))
+	r = simtest.RunJob(t, job.New("loop", "perl").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(1200), workload.MustParseRun("fail after 1s"))
 	assert.True(t, r.RunsCut)
 	assert.Len(t, r.Runs, sim.MaxRecordedRuns)
 	assert.Contains(t, r.String(), "was restarted 1200 times, which is the backoffLimit")

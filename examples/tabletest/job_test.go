@@ -15,7 +15,7 @@ import (
 
 func TestJob(t *testing.T) {
 	pi := func() *job.Job { return job.New("pi", "perl:5.34") }
-	onFailure := func() *job.Job { return pi().WithRestartPolicy(pod.RestartPolicyOnFailure) }
+	onFailure := func() *job.Job { return pi().WithRestartPolicy(pod.RestartOnFailure) }
 	for _, test := range []struct {
 		name               string
 		job                *job.Job

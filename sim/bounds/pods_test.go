@@ -79,7 +79,7 @@ func TestPods(t *testing.T) {
 // A failed pod's sidecar exits with 143 when it is stopped, and a podFailurePolicy sees that code.
 func TestSidecarMatchesFailurePolicy(t *testing.T) {
 	j := job.New("pi", "perl").WithBackoffLimit(0)
-	j.Spec.Template.Spec.InitContainers = []pod.Container{{Name: "proxy", Image: "proxy", RestartPolicy: new(pod.RestartPolicyAlways)}}
+	j.Spec.Template.Spec.InitContainers = []pod.Container{{Name: "proxy", Image: "proxy", RestartPolicy: new(pod.RestartAlways)}}
 	j.Spec.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{
 		{Action: job.ActionIgnore, OnExitCodes: &job.PodFailurePolicyOnExitCodes{Operator: job.ExitCodesIn, Values: []int32{143}}},
 	}}

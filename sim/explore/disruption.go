@@ -185,7 +185,7 @@ func evict(c *sim.Cluster, t Target) error {
 func cordonAll(c *sim.Cluster, t Target) error {
 	spec := &c.Job(t.Namespace, t.Job).Spec.Template.Spec
 	tolerates := func(t pod.Toleration) bool {
-		return t.Tolerates("node.kubernetes.io/unschedulable", "", pod.TaintEffectNoSchedule)
+		return t.Tolerates("node.kubernetes.io/unschedulable", "", pod.NoSchedule)
 	}
 	if spec.NodeName != "" || slices.ContainsFunc(spec.Tolerations, tolerates) {
 		return errNoTarget

@@ -81,7 +81,7 @@ func TestMistakesEndTheTest(t *testing.T) {
 }
 
 func TestCrashLoop(t *testing.T) {
-	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(4)
+	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(4)
 	r := simtest.RunJob(t, j, workload.MustParseRun("fail after 1s"))
 
 	assert.Equal(t, job.ReasonBackoffLimitExceeded, r.Reason, r)

@@ -31,7 +31,7 @@ func TestRunsThatAPodNoLongerShows(t *testing.T) {
 		{"between two snapshots", []time.Duration{45 * time.Second, time.Hour}, 40 * time.Second, 150 * time.Second, "2 earlier runs"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			j := job.New("of", "bash:5").WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(9)
+			j := job.New("of", "bash:5").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(9)
 			run, err := workload.ParseRun("fail x5 after 20s, succeed after 20s")
 			require.NoError(t, err)
 			c := simtest.New(t, sim.Config{Workload: run}, j)

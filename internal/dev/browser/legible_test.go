@@ -89,7 +89,7 @@ func TestForbidShowsInOneDay(t *testing.T) {
 }
 
 func TestEarlierRunsAreMarked(t *testing.T) {
-	j := job.New("of", "bash:5").WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(9)
+	j := job.New("of", "bash:5").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(9)
 	run, err := workload.ParseRun("fail x5 after 20s, succeed after 20s")
 	require.NoError(t, err)
 	c := simtest.New(t, sim.Config{Workload: run}, j)

@@ -87,7 +87,7 @@ func State(h *history.Pod, p Pod) Cause {
 		if w := s.State.Waiting; w != nil {
 			waits = KindOfWait(w.Reason, w.Message)
 		}
-		failed := end != nil && end.ExitCode != 0 && p.Spec.RestartPolicy == pod.RestartPolicyOnFailure
+		failed := end != nil && end.ExitCode != 0 && p.Spec.RestartPolicy == pod.RestartOnFailure
 		switch {
 		case waits == ImagePull:
 			return pull(h, i)

@@ -60,7 +60,7 @@ func (f *Pod) Phases(now time.Time) []Phase {
 			}
 			if n+1 < len(c.Runs) {
 				phases = append(phases, Phase{CrashLoop, r.Finished, c.Runs[n+1].Started})
-			} else if c.WaitsAfter(&r) || r.End.ExitCode != 0 && f.Spec.RestartPolicy == pod.RestartPolicyOnFailure {
+			} else if c.WaitsAfter(&r) || r.End.ExitCode != 0 && f.Spec.RestartPolicy == pod.RestartOnFailure {
 				phases = append(phases, Phase{CrashLoop, r.Finished, end})
 			}
 		}
