@@ -30,7 +30,8 @@ func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (f CronJob, err error) 
 	l := slices.Concat(s.describeObstacle(seen), past, s.describeNextRun(f, seen, slot, unsure))
 	for _, ref := range cj.Status.Active {
 		if named(s.jobs, cj.Namespace, ref.Name) == nil {
-			l.add("lists an active Job, %s, that is not in the input. Any time given for its next Job assumes that it has ended", ref.Name)
+			l.add("lists an active Job, %s, that is not in the input. The forecast assumes that it has ended; if not, concurrencyPolicy %s applies",
+				ref.Name, cj.Spec.ConcurrencyPolicy)
 		}
 	}
 	p := place{rank: notable, at: seen.Last, cause: causeKey(seen.Obstacle)}

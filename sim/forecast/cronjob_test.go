@@ -119,7 +119,7 @@ func checkRun(t *testing.T, run forecast.Run, slots []sim.Slot, interrupted bool
 	case "Unfinished":
 		assert.Equal(t, sim.SlotUnfinished, s.Result, about)
 	case "NoSuccess":
-		assert.Contains(t, []sim.SlotResult{sim.SlotFailed, sim.SlotReplaced}, s.Result, about)
+		assert.Contains(t, []sim.SlotResult{sim.SlotFailed, sim.SlotReplaced, sim.SlotDeleted}, s.Result, about)
 	}
 	if run.Holdup == nil {
 		return
@@ -132,7 +132,7 @@ func checkRun(t *testing.T, run forecast.Run, slots []sim.Slot, interrupted bool
 		want := map[string][]cronjob.SlotOutcome{
 			"HeldBack":       {cronjob.SlotIsForbidden, cronjob.SlotMissesDeadline, cronjob.SlotFails},
 			"FailedCreate":   {cronjob.SlotFails, cronjob.SlotMissesDeadline, cronjob.SlotIsForbidden},
-			"MissedDeadline": {cronjob.SlotMissesDeadline, cronjob.SlotFails, cronjob.SlotIsForbidden, sim.SlotIsUnseen},
+			"MissedDeadline": {cronjob.SlotMissesDeadline, cronjob.SlotFails, cronjob.SlotIsForbidden, cronjob.SlotIsSuperseded, sim.SlotIsUnseen},
 		}
 		assert.Contains(t, want[run.Holdup.Kind], s.Outcome, about)
 	}

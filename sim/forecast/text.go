@@ -68,7 +68,9 @@ func (s *simulator) describe(f *Job, j *exportedJob, err error) error {
 	case f.Overdue:
 	case waits == diagnosis.Suspended:
 		p.rank, cause = notable, diagnosis.Finding{Cause: diagnosis.Cause{Kind: waits, Detail: j.Labels[diagnosis.KueueLabel]}}
-	case cause.Kind != "" || len(j.overran) > 0 || j.Status.Failed > 0:
+	case cause.Kind != "" || j.Status.Failed > 0 || len(j.overran) > 0 && (len(j.earlier) == 0 || j.endIsUnknown()):
+	case len(j.overran) > 0: // only a little slower than earlier Jobs
+		p.rank = notable
 	case j.described || err != nil || waits != diagnosis.AwaitsNextSync && waits != diagnosis.Decided || f.Status != job.Complete && !j.endIsUnknown():
 		p.rank = notable
 	case len(j.earlier) > 0 && f.Status == job.Complete:

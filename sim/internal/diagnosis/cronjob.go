@@ -93,12 +93,12 @@ func (s *CronSnapshot) addJobs(jobs []*job.Job, events []*jobsim.Event) {
 	s.Last = field.ValueOr(s.Status.LastScheduleTime, time.Time{})
 	s.runOf(s.JobName(s.Last))
 	for _, ref := range s.Status.Active {
-		s.runOf(ref.Name).Outcome = RunUnfinished
+		s.runOf(ref.Name).Outcome = RunUnknown // a controller that is down keeps listing a Job that has ended
 	}
 	for _, e := range events {
 		name, outcome := jobOfEvent(e.Message)
 		if r := s.runOf(name); outcome != "" {
-			r.Outcome, r.Ended = outcome, e.LastTimestamp
+			r.Outcome = outcome // the controller may have seen the end much later
 		} else if e.Reason == "SuccessfulCreate" {
 			r.Created = e.LastTimestamp
 		}
