@@ -36,7 +36,8 @@ func TestTraces(t *testing.T) {
 
 	nodes, pods := filepath.Join(t.TempDir(), "nodes.csv"), filepath.Join(t.TempDir(), "pods.csv")
 	require.NoError(t, os.WriteFile(nodes, []byte("sn,cpu_milli,memory_mib,gpu\nx,8000,1024,1\n"), 0o600))
-	require.NoError(t, os.WriteFile(pods, []byte("cpu_milli,memory_mib,num_gpu,gpu_milli,creation_time,deletion_time,scheduled_time\n1,1,1,600,0,7300,100\n1,1,1,600,0,60,\n"), 0o600))
+	const header = "cpu_milli,memory_mib,num_gpu,gpu_milli,creation_time,deletion_time,scheduled_time\n"
+	require.NoError(t, os.WriteFile(pods, []byte(header+"1,1,1,600,0,7300,100\n1,1,1,600,0,60,\n"), 0o600))
 	tr, err := readAlibaba(nodes, pods, 1, 1)
 	require.NoError(t, err)
 	require.NoError(t, compare(&out, tr))

@@ -35,7 +35,9 @@ type submission struct {
 }
 
 func amounts(milliCPU, memoryMiB, milliGPU int) pod.ResourceList {
-	return pod.ResourceList{"cpu": pod.Quantity(fmt.Sprint(milliCPU, "m")), "memory": pod.Quantity(fmt.Sprint(memoryMiB, "Mi")), gpu: pod.Quantity(fmt.Sprint(milliGPU))}
+	return pod.ResourceList{
+		"cpu": pod.Quantity(fmt.Sprint(milliCPU, "m")), "memory": pod.Quantity(fmt.Sprint(memoryMiB, "Mi")), gpu: pod.Quantity(fmt.Sprint(milliGPU)),
+	}
 }
 
 // generate returns 16 nodes of 8 GPUs, and Jobs of about an hour. One in five is a gang of whole nodes.

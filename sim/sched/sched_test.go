@@ -106,9 +106,10 @@ func TestHandles(t *testing.T) {
 
 func TestGangs(t *testing.T) {
 	spread := newJob("spread", "100m", 3)
-	spread.Spec.Template.Spec.Affinity = &pod.Affinity{PodAntiAffinity: &pod.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []pod.PodAffinityTerm{{
+	terms := []pod.PodAffinityTerm{{
 		TopologyKey: "kubernetes.io/hostname", LabelSelector: &jobsim.LabelSelector{MatchLabels: map[string]string{"job-name": "spread"}},
-	}}}}
+	}}
+	spread.Spec.Template.Spec.Affinity = &pod.Affinity{PodAntiAffinity: &pod.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: terms}}
 	for _, j := range []*job.Job{newJob("large", "2", 3), spread} {
 		var gang []*sched.Pod
 		c := start(t, config(schedule(func(r *sched.Round) error {

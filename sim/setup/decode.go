@@ -56,6 +56,9 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 		TerminatedPodGCThreshold: d.podGCThreshold(o),
 	}
 	for _, v := range d.optionalList(o, "externalSchedulers") {
+		if v.IsEmpty() {
+			d.Invalid(v, "must be the name of a scheduler, such as default-scheduler")
+		}
 		c.config.ExternalSchedulers = append(c.config.ExternalSchedulers, d.Text(v))
 	}
 	d.jobController(o, &c.config.Controller)

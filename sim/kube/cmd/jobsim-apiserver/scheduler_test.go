@@ -21,7 +21,8 @@ func binding(pod, node string) string {
 
 func TestAdvanceWaitsForAnExternalScheduler(t *testing.T) {
 	p := serve(t, "--do", "fail after 1m, succeed after 1m")
-	p.ok("POST /jobsim/reset", clusterDocument("externalSchedulers: [default-scheduler]\nnames: numbered\npriorityClasses: [{name: usual, value: 7, globalDefault: true}]"))
+	const classes = "priorityClasses: [{name: usual, value: 7, globalDefault: true}]"
+	p.ok("POST /jobsim/reset", clusterDocument("externalSchedulers: [default-scheduler]\nnames: numbered\n"+classes))
 	p.ok("POST "+jobsPath, jobManifest("", opaque))
 	var pod corev1.Pod
 	require.NoError(t, json.Unmarshal([]byte(p.ok("GET "+podsPath+"/pi-00001", "")), &pod))
