@@ -32,23 +32,19 @@ type observer struct {
 	uid jobsim.UID
 
 	first        *job.Job
-	ended, still time.Duration            // when first ended, and since when it has stood still
+	ended, still time.Duration            // when first ended, and when it last changed or was disrupted
 	jobs         map[jobsim.UID]time.Time // the subject's Jobs, with their scheduled times
 	width        int32
-	runs         map[runKey]run
-	logs         map[jobsim.UID]bool // whether each unsuccessful pod that ran outlives the first Job
+	runs         map[run]time.Duration // until when each is known to have run
+	logs         map[jobsim.UID]bool   // whether each unsuccessful pod that ran outlives the first Job
 }
 
-type runKey struct {
+// A run identifies one run of a regular container.
+type run struct {
 	pod       jobsim.UID
 	container string
-	restarts  int32
-}
-
-// A run is the time in which a regular container is known to have run.
-type run struct {
-	index      int
-	start, end time.Duration
+	index     int
+	start     time.Duration
 }
 
 // belongs reports whether j is the object with that UID, or one of its Jobs.
@@ -56,28 +52,36 @@ func belongs(j *job.Job, uid jobsim.UID) bool {
 	return j.UID == uid || j.ControllerOf() != nil && j.ControllerOf().UID == uid
 }
 
-// observe creates the objects in c, runs it, and returns what happened to the subject.
-func (s *Subject) observe(c *sim.Cluster) (*Case, error) {
+// observe creates the objects in c, and starts to follow the subject.
+func (s *Subject) observe(c *sim.Cluster) (*observer, error) {
 	created, err := c.CreateAll(s.Objects...)
 	if err != nil {
 		return nil, err
 	}
 	o := &observer{
-		Subject: s, c: c, uid: created[s.Index].GetObjectMeta().UID, ended: never, still: never,
-		jobs: map[jobsim.UID]time.Time{}, runs: map[runKey]run{}, logs: map[jobsim.UID]bool{},
+		Subject: s, c: c, uid: created[s.Index].GetObjectMeta().UID, ended: never,
+		jobs: map[jobsim.UID]time.Time{}, runs: map[run]time.Duration{}, logs: map[jobsim.UID]bool{},
 	}
 	o.see(sim.WatchEvent{Object: created[s.Index]})
 	c.Watch(o.see)
+	return o, nil
+}
+
+// finish runs the cluster, and returns what happened to the subject.
+func (o *observer) finish() (_ *Case, err error) {
 	for err == nil {
 		var done bool
-		done, err = c.Done()
+		done, err = o.c.Done()
 		if _, endless := errors.AsType[*sim.EndlessError](err); endless {
 			done, err = o.isOver(), nil
 		}
 		if done {
 			break
 		}
-		err = c.Step()
+		planned := o.c.Planned()
+		if err = o.c.Step(); planned > 0 {
+			o.still = o.c.Elapsed()
+		}
 	}
 	if err != nil && !sim.IsBound(err) {
 		return nil, err
@@ -96,7 +100,10 @@ func (o *observer) see(e sim.WatchEvent) {
 			o.jobs[object.UID], _ = time.Parse(time.RFC3339, object.Annotations[cronjob.ScheduledTimestampAnnotation])
 		}
 		o.first, o.width = cmp.Or(o.first, object), max(o.width, width(&object.Spec))
-		if object.UID == o.first.UID && (object.Status.Finished() || e.Type == sim.Deleted) {
+		if object.UID != o.first.UID {
+			return
+		}
+		if o.still = e.At; object.Status.Finished() || e.Type == sim.Deleted {
 			o.ended = min(o.ended, e.At)
 		}
 	case *pod.Pod:
@@ -109,28 +116,30 @@ func (o *observer) see(e sim.WatchEvent) {
 }
 
 func (o *observer) seePod(p *pod.Pod, e sim.WatchEvent, tracksLogs bool) {
-	_, ran := o.logs[p.UID]
+	ran := false // whether a container has started and has not succeeded
+	since := func(t time.Time) time.Duration { return t.Sub(o.c.Start()) }
 	for i, s := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
-		r := run{index: job.CompletionIndex(p)}
-		if end := s.State.Terminated; end != nil && end.StartedAt.After(time.Unix(0, 0)) {
-			r.start, r.end, ran = end.StartedAt.Sub(o.c.Start()), end.FinishedAt.Sub(o.c.Start()), true
-		} else if s.State.Running != nil {
-			if ran = true; p.IsActive() && p.IsReady() { // on a lost node, the container may have ended
-				r.start, r.end = s.State.Running.StartedAt.Sub(o.c.Start()), never
+		isRegular := i < len(p.Status.ContainerStatuses)
+		for _, state := range []pod.ContainerState{s.LastTerminationState, s.State} {
+			var start, end time.Duration
+			switch {
+			case state.Terminated != nil && !state.Terminated.StartedAt.Before(o.c.Start()):
+				start, end = since(state.Terminated.StartedAt), since(state.Terminated.FinishedAt)
+			case state.Running != nil && p.IsActive() && p.IsReady():
+				start, end = since(state.Running.StartedAt), never
+			case state.Running != nil: // on a lost node, the container may have ended
+				start, end = since(state.Running.StartedAt), since(state.Running.StartedAt)
+			default:
+				continue
 			}
-		} else if last := s.LastTerminationState.Terminated; last != nil {
-			r.start, r.end, ran = last.StartedAt.Sub(o.c.Start()), last.FinishedAt.Sub(o.c.Start()), true
-		}
-		if i < len(p.Status.ContainerStatuses) {
-			o.runs[runKey{p.UID, s.Name, s.RestartCount}] = r
-			if last := s.LastTerminationState.Terminated; last != nil && s.State.Waiting == nil { // an instant restart
-				delete(o.runs, runKey{p.UID, s.Name, s.RestartCount - 1})
+			if ran = ran || state.Terminated == nil || state.Terminated.ExitCode != 0; isRegular {
+				o.runs[run{p.UID, s.Name, job.CompletionIndex(p), start}] = end
 			}
 		}
 	}
-	if p.Status.Phase == pod.Succeeded {
+	if p.Status.Phase == pod.Succeeded || !ran {
 		delete(o.logs, p.UID)
-	} else if ran && tracksLogs {
+	} else if tracksLogs {
 		o.logs[p.UID] = p.DeletionTimestamp == nil && e.Type != sim.Deleted
 	}
 }
@@ -145,14 +154,12 @@ func (o *observer) isOver() bool {
 	case o.ended != never:
 		return next-o.ended-cleanUp > apitime.Seconds(field.ValueOr(template.TerminationGracePeriodSeconds, 30))
 	case o.first != nil && o.c.JobGoesOn(o.first.Namespace, o.first.Name):
-		o.still = never
 		return false
 	}
 	var tolerated time.Duration
 	for _, t := range template.Tolerations {
 		tolerated = max(tolerated, apitime.Seconds(field.ValueOr(t.TolerationSeconds, 0)))
 	}
-	o.still = min(o.still, now)
 	return now-o.still-patience > tolerated && (o.cron == nil || len(o.scheduled(o.still, now-time.Minute, 1)) > 0) && !o.waitsItsTurn()
 }
 
@@ -175,8 +182,8 @@ func (o *observer) overlaps() bool {
 		index     int
 	}
 	var edges []edge
-	for key, r := range o.runs {
-		edges = append(edges, edge{r.start, 1, key.container, r.index}, edge{r.end, -1, key.container, r.index})
+	for r, end := range o.runs {
+		edges = append(edges, edge{r.start, 1, r.container, r.index}, edge{end, -1, r.container, r.index})
 	}
 	slices.SortFunc(edges, func(a, b edge) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.step, b.step)) })
 	running := map[edge]int32{}

@@ -92,10 +92,10 @@ func (c *Case) compareTo(baseline *Case) {
 		case c == baseline:
 			words = append(words, "completes after "+Duration(c.took))
 		case c.Has(WorkRepeated):
-		case c.Has(PodsOverlap):
-			words = append(words, "completes")
 		case delay == 0:
 			words = append(words, "completes on time")
+		case c.Has(PodsOverlap): // other cases of the failure may be later still
+			words = append(words, "completes late")
 		default:
 			words = append(words, "completes "+Duration(delay)+" later")
 		}
@@ -156,6 +156,26 @@ type Report struct {
 	subject *Subject
 }
 
+// run runs one case. baseline is nil for the undisturbed case.
+func (s *Subject) run(trial *explore.Trial, baseline *Case, watch func(*sim.Cluster)) (*Case, error) {
+	cfg := s.ConfigFor(trial)
+	if baseline != nil { // stop endless retries that the simulator cannot prove to be endless
+		cfg.MaxSteps = 50_000 + 500*baseline.pods
+	}
+	c, err := sim.New(cfg)
+	if err != nil {
+		return nil, err
+	}
+	if watch != nil {
+		watch(c)
+	}
+	o, err := s.observe(c)
+	if err != nil {
+		return nil, err
+	}
+	return o.finish()
+}
+
 var errHarm = errors.New("the case does harm")
 
 // Explore runs the cases of a search, whose Run and Jobs it sets. If watch is not nil, it is called
@@ -168,21 +188,10 @@ func (in Input) Explore(ctx context.Context, search explore.Search, watch func(*
 	cases := map[string]*Case{}
 	search.Jobs = func(j *job.Job) bool { return belongs(j, baseline.uid) }
 	search.Run = func(trial *explore.Trial) error {
-		cfg := s.ConfigFor(trial)
-		if baseline != nil { // stop endless retries that the simulator cannot prove to be endless
-			cfg.MaxSteps = 50_000 + 500*baseline.pods
-		}
-		var outcome *Case
-		c, err := sim.New(cfg)
-		if err == nil && watch != nil {
-			watch(c)
-		}
-		if err == nil {
-			outcome, err = s.observe(c)
-		}
+		outcome, err := s.run(trial, baseline, watch)
 		mu.Lock()
 		defer mu.Unlock()
-		if cases[trial.Case()], failure = outcome, cmp.Or(failure, err); baseline == nil {
+		if cases[trial.Case()], failure = cmp.Or(cases[trial.Case()], outcome), cmp.Or(failure, err); baseline == nil {
 			baseline = outcome
 		}
 		if err != nil || !outcome.completes() || outcome.Has(WorkRepeated) && !baseline.Has(WorkRepeated) {

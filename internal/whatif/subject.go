@@ -139,13 +139,13 @@ func (s *Subject) assumedTime(o workload.Outcome) (time.Duration, bool) {
 	return min(instantRunTime, s.runTime), o.After == 0 && !s.HasWorkload
 }
 
-// scheduled returns at most n of the CronJob's scheduled times between two virtual times.
+// scheduled returns at most n of the CronJob's scheduled times after the virtual time from, up to to.
 func (s *Subject) scheduled(from, to time.Duration, n int) (times []time.Time) {
 	start := s.Config.Start
 	if start.IsZero() {
 		start = sim.DefaultStart
 	}
-	slots, err := s.Config.CronJobController.Slots(s.cron, cronjob.Interval{From: start.Add(from), To: start.Add(to)})
+	slots, err := s.Config.CronJobController.Slots(s.cron, cronjob.Interval{From: start.Add(from + 1), To: start.Add(to)})
 	if err != nil { // there is no CronJob, or it never fires
 		return nil
 	}

@@ -32,10 +32,8 @@ type strike struct {
 	container string // empty for the first regular container
 }
 
-func duration(d time.Duration) string { return legible.TrimZeros(d.String()) }
-
 func (s strike) String() string {
-	text := s.Name + "@" + duration(s.at)
+	text := s.Name + "@" + legible.TrimZeros(s.at.String())
 	if s.job != "" {
 		text += ":job=" + s.job
 	}

@@ -11,7 +11,7 @@
 // disruption is tried just after the first change, halfway, just inside the grace period before the
 // next change, a second before that change, and in the same instant. If a container got SIGTERM, the
 // case is repeated with containers that ignore the signal. For a further disruption, the moments
-// come from the run with the earlier ones.
+// come from the run with the earlier ones. Nothing is tried between two changes of one instant.
 //
 // In a Job with more than eight pods, the first, middle and last pod represent the others. Of a
 // CronJob, only the first Job is disrupted.

@@ -37,8 +37,12 @@ func newPlan(j *jobTrace, aim strike, after time.Duration) *plan {
 		}
 	}
 	for _, i := range p.chosen {
+		var last podState
 		for _, s := range j.pods[i].states {
-			changes = append(changes, s.since)
+			if changes = append(changes, s.since); len(last.running) > 0 && s.since-last.since <= time.Second {
+				p.moments = append(p.moments, (last.since+s.since)/2) // in a very short run
+			}
+			last = s
 		}
 	}
 	changes = slices.DeleteFunc(append(changes, after), func(at time.Duration) bool { return at < max(after, j.created) || at > j.ended })
@@ -52,15 +56,14 @@ func newPlan(j *jobTrace, aim strike, after time.Duration) *plan {
 	grace := apitime.Seconds(field.ValueOr(j.spec().TerminationGracePeriodSeconds, 30))
 	for i := 1; i < len(changes); i++ {
 		from, to := changes[i-1], changes[i]
-		half := from + ((to - from) / 2).Truncate(time.Second)
-		// A strike at the time of a change is requested first, and races with it. A container that
-		// ignores SIGTERM can just finish its work if the signal comes within the grace period.
-		for _, at := range []time.Duration{from + time.Second, half, to - grace + time.Second, to - time.Second, to} {
-			justTried := at == from+time.Second && i > 1 && from-changes[i-2] <= time.Second
-			if from < at && at < to && !justTried || at == to {
+		// A container that ignores SIGTERM can just finish its work if the signal comes within the grace period.
+		for n, at := range []time.Duration{from + time.Second, from + (to-from)/2, to - grace + time.Second, to - time.Second} {
+			justTried := n == 0 && i > 1 && from-changes[i-2] <= time.Second
+			if at = j.created + (at - j.created).Truncate(time.Second); from < at && at < to && !justTried {
 				p.moments = append(p.moments, at)
 			}
 		}
+		p.moments = append(p.moments, to) // the strike is requested first, and races with the change
 	}
 	slices.Sort(p.moments)
 	p.moments = slices.Compact(p.moments)

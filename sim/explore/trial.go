@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -76,7 +77,7 @@ func (t *Trial) strike(c *sim.Cluster, s strike, j *jobTrace) error {
 		return nil
 	}
 	t.latest = c.Elapsed()
-	t.happened = append(t.happened, fmt.Sprintf("At %s, %s%s.", duration(c.Elapsed()), s.Text, target.details()))
+	t.happened = append(t.happened, fmt.Sprintf("At %s, %s%s.", legible.TrimZeros(legible.Duration(c.Elapsed())), s.Text, target.details()))
 	return err
 }
 

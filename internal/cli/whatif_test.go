@@ -1,0 +1,201 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	jsonpatch "gopkg.in/evanphx/json-patch.v4"
+	"sigs.k8s.io/yaml"
+
+	"github.com/jobsim/jobsim/internal/dev/cputime"
+	"github.com/jobsim/jobsim/internal/dev/slow"
+	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+)
+
+const payPod = "template: {spec: {restartPolicy: Never, containers: [{name: main, image: x}]}}"
+
+func payJob(fields string) string {
+	return "apiVersion: batch/v1\nkind: Job\nmetadata: {name: pay}\nspec: {" + fields + payPod + "}\n"
+}
+
+func payCronJob(cron, fields string) string {
+	return "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: pay}\nspec: {schedule: '*/5 * * * *', " + cron + "jobTemplate: {spec: {" + fields + payPod + "}}}\n"
+}
+
+func twoNodes(steps string) string {
+	return "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, nodes: [{name: a}, {name: b}], steps: [" + steps + "]}\n"
+}
+
+func onFailure(manifest string) string { return strings.Replace(manifest, "Never", "OnFailure", 1) }
+
+func whatifReports(t *testing.T, manifest string, flags ...string) []*whatif.Report {
+	t.Helper()
+	inDirectory(t, manifest)
+	status, stdout, stderr := invoke(append([]string{"whatif", "in.yaml", "-o", "json"}, flags...)...)
+	require.Zero(t, status, stderr)
+	var out struct{ Jobs []*whatif.Report }
+	require.NoError(t, json.Unmarshal([]byte(stdout), &out))
+	return out.Jobs
+}
+
+func TestWhatifFinds(t *testing.T) {
+	forbid := payCronJob("concurrencyPolicy: Forbid, ", "activeDeadlineSeconds: 240, ")
+	for _, c := range []struct{ manifest, flags, want string }{
+		{payJob("backoffLimit: 0, "), "--only drain", "a node is drained            fails: BackoffLimitExceeded; logs lost\n"},
+		{payJob("backoffLimit: 0, "), "--only drain", "DisruptionTarget}]}]}\n    No longer fails (drain).\n"},
+		{payJob("backoffLimit: 1, "), "--only fail --depth 2", "several      fail, then fail              fails: BackoffLimitExceeded\n"},
+		{onFailure(payJob("")), "--only fail-always", "fails: BackoffLimitExceeded; logs lost\n"},
+		{onFailure(payJob("")), "--only fail-always", "restartPolicy: Never\n    Keeps the logs (fail-always).\n"},
+		{payJob("ttlSecondsAfterFinished: 0, "), "--only fail-always", "ttlSecondsAfterFinished: 3600\n    Keeps the logs"},
+		{payJob(""), "--only lose-node", "keep the work idempotent"},
+		{payJob(""), "--only hang", "activeDeadlineSeconds: 1200\n    Now ends (hang). But: logs lost (hang).\n"},
+		{payJob("") + twoNodes("{at: 1m, loseNode: a}, {at: 10m, recoverNode: a}"), "--only restart", "undisturbed: completes after 10m1s; does its work twice."},
+		{payJob("suspend: true, activeDeadlineSeconds: 60, "), "--only restart", "succeeds after 15s"},
+		{payJob("podFailurePolicy: {rules: [{action: Ignore, onExitCodes: {operator: In, values: [1]}}]}, "), "--only fail-always", "always fails     never ends\n"},
+		{payJob("completions: 3, parallelism: 3, completionMode: Indexed, "), "--only oom", "OOM-killed    completes 2m1s later\n"},
+		{payJob(""), "--do fail", "No failure was tried"},
+		{payJob(""), "--do succeed --only oom", "not tried: there is no moment for it"},
+		{strings.Replace(payJob(""), "image: x", "image: x, command: [sleep, '1']", 1), "--only evict --set backoffLimit=0", "fails: BackoffLimitExceeded"},
+		{strings.Replace(payJob(""), "image: x", "image: x, command: [date]", 1), "--only oom", "container main succeeds after 2s"},
+		{forbid, "--only node-gone", "never ends; blocks all later runs\n"},
+		{forbid, "--only node-gone", "spec.concurrencyPolicy: Replace\n"},
+		{forbid + twoNodes("{at: 5m30s, loseNode: a}"), "", "undisturbed: never ends; blocks all later runs."},
+		{payCronJob("", ""), "--only bad-image,restart", "controller restarts  completes on time\nbad-image    an image can't be pulled     never ends\n"},
+		{payCronJob("", ""), "--only hang", "never ends; pods overlap\n"},
+		{payCronJob("", ""), "--only cron-down", "down 5m   1 run skipped\n"},
+		{payCronJob("concurrencyPolicy: Replace, ", ""), "--only hang", "is deleted unfinished; pods overlap\n"},
+		{payJob(""), "--case drain@30s", "At 30s, a node is drained (pod pay-"},
+		{payJob(""), "--only lose-node --case lose-node", "█✓ a run that exits with 0"},
+	} {
+		inDirectory(t, c.manifest)
+		status, stdout, stderr := invoke(append([]string{"whatif", "in.yaml"}, strings.Fields(c.flags)...)...)
+		assert.Zero(t, status, stderr)
+		assert.Contains(t, stdout, c.want, c.flags)
+	}
+}
+
+func TestWhatifRequire(t *testing.T) {
+	resilient := readText(t, "../../examples/manifests/resilient.yaml")
+	for _, c := range []struct {
+		manifest, flags string
+		status          int
+		want            string
+	}{
+		{resilient, "--require ends,completes", 0, "These cases meet the requirements: ends, completes."},
+		{resilient, "--require ends --only node-gone", 1, `Requirement "ends" is not met: see --case node-gone@1s`},
+		{payJob("backoffLimit: 0, "), "--require completes --only hang,drain", 1, "see --case drain@1s"},
+		{payJob(""), "--require ends --require completes --only hang", 1, `"ends" is not met: see --case hang@0s`},
+		{payJob(""), "--require once --only lose-node", 1, `"once" is not met`},
+		{payJob(""), "--require once --only oom", 0, "meet"},
+		{payJob(""), "--require completes --do fail", 1, "see --case none"},
+		{payJob(""), "--only drian", 2, `Unsupported value: "drian"`},
+		{payJob(""), "--only hang --skip hang", 2, "leave no failure"},
+		{payJob(""), "--case drain@1h", 2, "cannot happen"},
+		{payJob(""), "--only oom --case drian", 2, `no case of "drian"`},
+		{payJob(""), "--job other", 2, "there is no Job other"},
+	} {
+		inDirectory(t, c.manifest)
+		status, stdout, stderr := invoke(append([]string{"whatif", "in.yaml"}, strings.Fields(c.flags)...)...)
+		assert.Equal(t, c.status, status, c.flags)
+		assert.Contains(t, stdout+stderr, c.want, c.flags)
+	}
+}
+
+var whatifInputs = []string{
+	payJob("backoffLimit: 0, activeDeadlineSeconds: 300, "),
+	onFailure(payCronJob("concurrencyPolicy: Forbid, startingDeadlineSeconds: 10, successfulJobsHistoryLimit: 99, ", "backoffLimit: 1, ")),
+	strings.Replace(payJob("suspend: true, completions: 2, completionMode: Indexed, backoffLimitPerIndex: 0, "), "name: pay", "generateName: pay-", 1) +
+		"---\n" + payJob(""),
+}
+
+func TestWhatifCasesReplay(t *testing.T) {
+	slow.Test(t)
+	for _, manifest := range whatifInputs {
+		for _, c := range whatifReports(t, manifest, "--budget", "30")[0].Cases {
+			_, stdout, stderr := invoke(append(strings.Fields(strings.ReplaceAll(c.Replay, "'", ""))[1:], "-o", "json")...)
+			var out struct {
+				Results []struct {
+					Status, Reason string
+					Explanation    []string
+				}
+			}
+			require.NoError(t, json.Unmarshal([]byte(stdout), &out), stderr)
+			r := out.Results[0]
+			assert.Contains(t, strings.Join(strings.Fields(stderr), " "), c.Description)
+			assert.Equal(t, c.Has(whatif.Fails), r.Status == string(job.Failed), c.Replay)
+			if assert.Equal(t, c.Has(whatif.NeverEnds), r.Status == string(sim.JobRunning), c.Replay); !c.Has(whatif.NeverEnds) {
+				assert.Equal(t, c.Explanation, r.Explanation, c.Replay)
+			}
+		}
+	}
+}
+
+func TestWhatifProposalsKeepTheirPromises(t *testing.T) {
+	slow.Test(t)
+	for _, manifest := range whatifInputs[:2] {
+		flags := []string{"--only", "fail,drain,lose-node,cron-down,fail-always,hang", "--budget", "20"}
+		proposals := whatifReports(t, manifest, flags...)[0].Proposals
+		assert.Greater(t, len(proposals), 1)
+		for _, p := range proposals {
+			text, err := yaml.YAMLToJSON([]byte(manifest))
+			require.NoError(t, err)
+			text, err = jsonpatch.MergePatch(text, p.Patch)
+			require.NoError(t, err)
+			after := whatifReports(t, string(text), flags...)[0]
+			for i, e := range slices.Concat(p.Fixes, p.Worsens) {
+				for _, name := range e.Failures {
+					if e.Consequence != whatif.Later {
+						assert.Equal(t, i >= len(p.Fixes), slices.Contains(after.Failure(name).Consequences, e.Consequence), "%s: %v", p.Change, e)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestWhatifFitsAScreen(t *testing.T) {
+	slow.Test(t)
+	for _, manifest := range whatifInputs[:2] {
+		inDirectory(t, manifest)
+		_, stdout, _ := invoke("whatif", "in.yaml", "--require", "ends,completes,once")
+		assert.LessOrEqual(t, strings.Count(stdout, "\n"), 40, stdout)
+		assert.NotRegexp(t, `(?m)^.{81}`, stdout)
+	}
+}
+
+func TestWhatifShowsProgressAndKeepsItsBudget(t *testing.T) {
+	defer func(was time.Duration) { progressEvery = was }(progressEvery)
+	progressEvery = -1
+	inDirectory(t, payJob("completions: 50, parallelism: 50, "))
+	_, stdout, stderr := invoke("whatif", "in.yaml", "--only", "oom", "--budget", "4")
+	assert.Contains(t, stdout, "Ran a sample of 4 cases.")
+	assert.Contains(t, stderr, "Job 1 of 1: 4 cases so far")
+}
+
+// BenchmarkWhatif reports the processor time of whatif for a one-pod Job, as a multiple of run's.
+func BenchmarkWhatif(b *testing.B) {
+	b.Chdir(b.TempDir())
+	require.NoError(b, os.WriteFile("in.yaml", []byte(payJob("")), 0o600))
+	used := map[string]time.Duration{}
+	for b.Loop() {
+		for command, times := range map[string]int{"run": 50, "whatif": 1} {
+			before := cputime.Used()
+			for range times {
+				if status, _, stderr := invoke(command, "in.yaml"); status != 0 {
+					b.Fatal(fmt.Sprint(status, stderr))
+				}
+			}
+			used[command] += (cputime.Used() - before) / time.Duration(times)
+		}
+	}
+	b.ReportMetric(float64(used["whatif"])/float64(used["run"]), "runs/whatif")
+}
