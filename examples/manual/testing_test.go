@@ -11,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/simtest"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -72,4 +73,17 @@ func TestLostNode(t *testing.T) {
 	assert.Equal(t, 1, c.Result("default", "pi").Succeeded)
 	require.NoError(t, c.RecoverNode("a"))
 	assert.Equal(t, job.Complete, simtest.Run(t, c).Result("default", "pi").Status)
+}
+
+func TestEveryFailure(t *testing.T) {
+	j := job.New("pay", "pay:1").WithBackoffLimit(1)
+	simtest.Explore(t, j, workload.MustParseRun("succeed after 2m"), func(t testing.TB, r sim.Result) {
+		assert.Equal(t, job.Complete, r.Status)
+	})
+
+	search := explore.Search{Disruptions: explore.Named("drain", "hang"), Depth: 2, Budget: 50}
+	simtest.Search(t, search, func(t testing.TB, trial *explore.Trial) {
+		config := trial.Config(sim.Config{Workload: workload.MustParseRun("succeed after 2m")})
+		simtest.Run(t, simtest.New(t, config, j.WithActiveDeadlineSeconds(3600))) // fails if the Job never ends
+	})
 }

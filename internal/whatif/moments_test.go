@@ -72,15 +72,26 @@ func targets(c *sim.Cluster, on explore.Scope, t explore.Target) (list []explore
 	return list
 }
 
-// bruteForce applies d to every target after every step of the simulator, at three times between
+// points are the places in a pause between two steps.
+var points = []func(pause time.Duration) time.Duration{
+	func(time.Duration) time.Duration { return 0 },
+	func(pause time.Duration) time.Duration { return pause / 3 },
+	func(pause time.Duration) time.Duration { return pause * 2 / 3 },
+	func(pause time.Duration) time.Duration { return pause - 20*time.Second },
+	func(pause time.Duration) time.Duration { return pause - 3*time.Second },
+	func(pause time.Duration) time.Duration { return pause - 1500*time.Millisecond },
+	func(pause time.Duration) time.Duration { return pause - time.Millisecond },
+}
+
+// bruteForce applies d to every target after every step of the simulator, at several times between
 // two steps, and as the first step of each instant. It returns the kinds of harm, each with one place where it occurs.
 func bruteForce(t *testing.T, in Input, d explore.Disruption, suffix string) map[string]string {
 	found := map[string]string{}
 	var aim explore.Target
 	capture := explore.Disruption{Name: "capture", Text: "-", On: explore.BeforeEachPod, Do: func(_ *sim.Cluster, t explore.Target) error { aim = t; return nil }}
-	var next time.Duration // the time of the step after those of the latest try
+	var now, next time.Duration // the times of the latest try's last step, and of the step after it
 	// try reports whether the undisturbed run has that step, and whether it then has that target.
-	try := func(steps, quarter, target int) (hasStep, hasTarget bool) {
+	try := func(steps, point, target int) (hasStep, hasTarget bool) {
 		_, err := explore.Search{Disruptions: []explore.Disruption{capture}, Case: "capture@0s" + suffix, Run: func(trial *explore.Trial) error {
 			s := in.Subject()
 			c, err := sim.New(s.ConfigFor(trial))
@@ -95,17 +106,18 @@ func bruteForce(t *testing.T, in Input, d explore.Disruption, suffix string) map
 				at, hasTarget = c.Elapsed(), target < len(all) && d.Do(c, all[target]) == nil
 				return nil
 			}
-			if hasStep = true; quarter == 4 {
+			if hasStep = true; point == len(points) {
 				c.At(next, hit)
 			} else {
 				for i := 0; i < steps && !c.Settled(); i++ {
 					require.NoError(t, c.Step())
 				}
+				now = c.Elapsed()
 				next, _ = c.Next()
-				if hasStep = !c.Settled(); !hasStep || quarter > 0 && next == c.Elapsed() {
+				if hasStep = !c.Settled(); !hasStep || point > 0 && next == c.Elapsed() {
 					return nil
-				} else if quarter > 0 {
-					require.NoError(t, c.RunFor((next-c.Elapsed())*time.Duration(quarter)/4))
+				} else if point > 0 {
+					require.NoError(t, c.RunFor(max(0, points[point](next-c.Elapsed()))))
 				}
 				_ = hit(c)
 			}
@@ -122,9 +134,12 @@ func bruteForce(t *testing.T, in Input, d explore.Disruption, suffix string) map
 		return hasStep, hasTarget
 	}
 	for steps, hasStep := 0, true; hasStep; steps++ {
-		for quarter := 0; quarter <= 4 && hasStep; quarter++ {
+		for point := 0; point <= len(points) && hasStep; point++ {
 			for target, hasTarget := 0, true; hasTarget; target++ {
-				hasStep, hasTarget = try(steps, quarter, target)
+				hasStep, hasTarget = try(steps, point, target)
+			}
+			if point == 0 && next == now {
+				break
 			}
 		}
 	}
