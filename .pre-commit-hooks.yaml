@@ -5,3 +5,4 @@
   language: golang
   files: \.(ya?ml|json)$
   require_serial: true
+  verbose: true

@@ -27,8 +27,22 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// invalidManifest is the rule under which the command reports input that it cannot lint.
-const invalidManifest lint.Rule = "invalid-manifest"
+// These are the rules under which the command reports input that it cannot lint.
+const (
+	invalidManifest lint.Rule = "invalid-manifest"
+	notChecked      lint.Rule = "not-checked"
+)
+
+// optionalRules are the rules that --ignore accepts.
+var optionalRules = append(slices.Clip(lint.Rules), notChecked)
+
+// skipAdvice says why a Job was not checked, and how to check it.
+var skipAdvice = map[manifest.Reason]string{
+	manifest.ReasonTemplate:    "this file is a template; render it first, for Helm with: helm template CHART | jobsim lint -",
+	manifest.ReasonPlaceholder: "the Job cannot be read without the values of its placeholders; fill them in, and pipe the result into jobsim lint -",
+	manifest.ReasonPatch:       "this file is a patch; to check the patched Job: kubectl kustomize DIR | jobsim lint -",
+	manifest.ReasonEncrypted:   "this file is encrypted; to check it: sops decrypt FILE | jobsim lint -",
+}
 
 // ruleSummaries describe the rules in the help and in SARIF.
 var ruleSummaries = map[lint.Rule]string{
@@ -49,6 +63,11 @@ var ruleSummaries = map[lint.Rule]string{
 	lint.EitherDay:        "the schedule has both a day of the month and a day of the week",
 	lint.ClockChange:      "a clock change skips or repeats a scheduled time",
 	lint.UnsupportedField: "the release in --kubernetes drops or refuses a field",
+	lint.BrokenCommand:    "a command cannot work as it is written",
+	lint.UnevenStep:       `a step such as "*/35" does not divide the hour or the day`,
+	lint.NoFailedHistory:  "failedJobsHistoryLimit: 0 deletes a failed Job and its logs",
+	lint.NotASidecar:      "restartPolicy: Always on a regular container makes no sidecar",
+	notChecked:            "a Job is in a template, a patch or an encrypted file",
 	invalidManifest:       "a file cannot be read, or the API server would refuse an object",
 }
 
@@ -59,7 +78,7 @@ separately, with the quotas of its folder or the nearest one above it.
 
 Rules:
 `
-	for _, rule := range lint.Rules {
+	for _, rule := range optionalRules {
 		text += fmt.Sprintf("  %-19s %s\n", rule, ruleSummaries[rule])
 	}
 	return text + `
@@ -68,7 +87,7 @@ Container run times come from a Workload, --do, or commands such as sleep 600.
 To silence rules, use --ignore, or annotate the object:
   jobsim.dev/lint-ignore: logs-vanish,ttl-too-short
 
-Exit status: 0 on success, 1 if an error is found (or a note, with --fail-on note), 2 for bad
+Exit status: 0 on success, 1 if an error is found (or what --fail-on names), 2 for bad
 flags or an invalid file (the other files are still checked), 3 if interrupted.`
 }
 
@@ -77,7 +96,7 @@ type lintOptions struct {
 	input
 	ignore  []string
 	output  string
-	failOn  string
+	failOn  []string
 	release int // the minor version in --kubernetes, or 0
 }
 
@@ -91,10 +110,10 @@ type finding struct {
 }
 
 func (o *lintOptions) define(cmd *cobra.Command) {
-	*o = lintOptions{input: input{loader: load.Loader{Lint: true}}, output: "text", failOn: string(lint.Error)}
+	*o = lintOptions{input: input{loader: load.Loader{Lint: true}}, output: "text", failOn: []string{string(lint.Error)}}
 	o.input.define(cmd)
 	flags := cmd.Flags()
-	rules := legible.Each(lint.Rules, func(r lint.Rule) string { return string(r) })
+	rules := legible.Each(optionalRules, func(r lint.Rule) string { return string(r) })
 	flags.Var(funcValue{"LIST", func(s string) error {
 		words := strings.Split(s, ",")
 		o.ignore = append(o.ignore, words...)
@@ -106,7 +125,8 @@ func (o *lintOptions) define(cmd *cobra.Command) {
 	}}, "exclude", "files or folders to leave out, such as 'charts/**' or '*.tmpl.yaml'; may be repeated")
 	flags.BoolVar(&o.loader.SkipOtherFiles, "skip-other-files", false, "skip named files that are not manifests, and succeed if there is no Job")
 	flags.Var(funcValue{"RELEASE", o.setRelease}, "kubernetes", "report the fields that this release, such as 1.30, drops or refuses")
-	flags.Var(choiceValue{&o.failOn, []string{string(lint.Error), string(lint.Note)}}, "fail-on", "the lowest severity that gives exit status 1")
+	flags.Var(choiceListValue{&o.failOn, []string{string(lint.Error), string(lint.Note), string(notChecked)}}, "fail-on",
+		"what gives exit status 1 besides an error: note, not-checked, or both")
 	flags.VarP(choiceValue{&o.output, []string{"text", "json", "sarif", "github"}}, "output", "o", "the output format")
 }
 
@@ -150,8 +170,7 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	case err != nil:
 		return err
 	}
-	// The details of invalid input go to standard error, unless the report has just shown them to
-	// the user.
+	// The details of invalid input go to standard error, unless a report for people has them.
 	invalid := errors.Join(legible.Each(in.Invalid, func(e *manifest.Error) error { return e })...)
 	switch {
 	case o.output == "json":
@@ -161,17 +180,26 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	case o.output == "github":
 		_, err = io.WriteString(e.stdout, annotations(findings))
 		invalid = invalidSummary(in.Invalid)
-	case checked > 0 || invalid == nil:
-		s := screenOf(e.stdout.to)
-		_, err = io.WriteString(e.stdout, lintReport(findings, checked, s))
-		if s.terminal {
-			invalid = invalidSummary(in.Invalid)
-		}
+	case checked > 0 || len(findings) > len(in.Invalid):
+		_, err = io.WriteString(e.stdout, lintReport(findings, checked, screenOf(e.stdout.to)))
+		invalid = invalidSummary(in.Invalid)
 	}
-	if err = cmp.Or(err, invalid); err == nil && slices.ContainsFunc(findings, func(f finding) bool { return f.Severity == lint.Error || string(f.Severity) == o.failOn }) {
+	if err != nil {
+		return err
+	}
+	io.WriteString(e.stderr, coverage(in, checked)) // there is nowhere to report an error
+	if invalid == nil && slices.ContainsFunc(findings, o.fails) {
 		return exit(exitFailed)
 	}
-	return err
+	return invalid
+}
+
+// fails reports whether the finding gives exit status 1.
+func (o *lintOptions) fails(f finding) bool {
+	if f.Rule == notChecked {
+		return slices.Contains(o.failOn, string(notChecked))
+	}
+	return f.Severity == lint.Error || slices.Contains(o.failOn, string(f.Severity))
 }
 
 // invalidSummary returns an error that names the invalid files, or nil if there are none.
@@ -224,6 +252,12 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 		f := lint.Finding{Rule: invalidManifest, Severity: lint.Error, Kind: kind, Name: name, Field: e.Field, Message: message}
 		findings = append(findings, finding{f, e.File, e.Line, e.Line, name})
 	}
+	for _, s := range in.Skipped {
+		if s.JobLine > 0 && !slices.Contains(o.ignore, string(notChecked)) {
+			f := lint.Finding{Rule: notChecked, Severity: lint.Note, Message: cmp.Or(skipAdvice[s.Reason], ruleSummaries[notChecked])}
+			findings = append(findings, finding{f, s.File, s.JobLine, s.JobLine, ""})
+		}
+	}
 	cfg := in.Config(sim.Config{})
 	checker, scopes := lint.Checker{Workload: work, Kubernetes: o.release, Controller: cfg.Controller, CrashLoop: cfg.Kubelet.CrashLoop}, policyScopes(in)
 	for i, object := range in.Objects {
@@ -243,7 +277,7 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 				f.Message += "; see " + strings.Join(legible.Items(slices.Compact(slices.Clone(policies.files)), legible.MaxNames), ", ")
 			}
 			if !slices.Contains(o.ignore, string(f.Rule)) {
-				findings = append(findings, finding{f, origin.File, origin.Line, origin.LineOf(f.Field), firstrun.Name(object)})
+				findings = append(findings, finding{f, origin.File, origin.Line, origin.LineOf(f.Field), cmp.Or(f.Name, firstrun.Name(object))})
 			}
 		}
 	}

@@ -13,8 +13,6 @@ import (
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/jobsim/jobsim/sim/lint"
 )
 
 // lintJSON runs lint, and returns "file:fieldLine rule" for each finding.
@@ -62,7 +60,7 @@ func TestLintCases(t *testing.T) {
 			status, got, stderr := lintJSON(t, c.args)
 			assert.Equal(t, c.status, status, stderr)
 			assert.Equal(t, c.want, got)
-			assert.Equal(t, c.status == exitUsage, stderr != "", stderr)
+			assert.Equal(t, c.status == exitUsage, strings.Contains(stderr, "error: "), stderr)
 
 			status, text, _ := invoke(strings.Fields("lint " + c.args)...)
 			assert.Equal(t, c.status, status)
@@ -147,7 +145,7 @@ func TestLintSkipOtherFiles(t *testing.T) {
 	const others = "--skip-other-files README.md empty.yaml ci.yaml crd.yaml prod/kustomization.yaml "
 	status, got, stderr := lintJSON(t, others)
 	assert.Zero(t, status)
-	assert.Empty(t, got+stderr)
+	assert.Equal(t, "0 Jobs checked, 2 files skipped.\n", got+stderr)
 
 	status, got, _ = lintJSON(t, others+"job.yaml typo.yaml")
 	assert.Equal(t, exitUsage, status)
@@ -177,7 +175,7 @@ func TestLintWarnsOnlyOfNamespacesWithJobs(t *testing.T) {
 		"---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: web}, spec: {scopes: [BestEffort], hard: {pods: 1}}}\n" +
 		"---\n{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: web}, spec: {containers: [{name: c, image: app}]}}\n"})
 	_, _, stderr := lintJSON(t, ".")
-	assert.Empty(t, stderr)
+	assert.NotContains(t, stderr, "Warning")
 	_, _, stderr = lintJSON(t, ". -n web")
 	assert.Contains(t, stderr, "Pod Security")
 	assert.Contains(t, stderr, "spec.scopes")
@@ -260,7 +258,7 @@ func TestLintAnnotations(t *testing.T) {
 
 func TestEveryRuleIsDescribed(t *testing.T) {
 	page := readText(t, "../../docs/lint.md")
-	for _, rule := range lint.Rules {
+	for _, rule := range optionalRules {
 		assert.NotEmpty(t, ruleSummaries[rule], rule)
 		assert.Contains(t, page, "| `"+string(rule)+"` |")
 	}

@@ -3,13 +3,17 @@ package cli
 import (
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/lint"
+	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 
@@ -18,13 +22,17 @@ func (f finding) title() string {
 	if f.Kind == "" {
 		return string(f.Rule)
 	}
-	object := strings.ToLower(f.Kind) + " " + strings.TrimPrefix(f.Namespace+"/"+f.name, "/")
-	return legible.Line(strings.TrimSpace(object)) + ": " + string(f.Rule)
+	return f.object() + ": " + string(f.Rule)
+}
+
+// object returns the kind and name of the finding's object, or "" if they are not known.
+func (f finding) object() string {
+	return legible.Line(strings.TrimSpace(strings.ToLower(f.Kind) + " " + strings.TrimPrefix(f.Namespace+"/"+f.name, "/")))
 }
 
 // details returns the lines that explain the finding.
 func (f finding) details() []string {
-	if f.Rule == invalidManifest { // the message names the field
+	if f.Rule == invalidManifest || f.Rule == notChecked { // the message says it all
 		return []string{f.Message}
 	}
 	return legible.Each([]string{f.Field + ": " + f.Message, f.Arithmetic}, legible.Line)
@@ -55,21 +63,60 @@ func lintReport(findings []finding, checked int, s screen) string {
 	var body strings.Builder
 	var counts []string
 	for _, severity := range []lint.Severity{lint.Error, lint.Note} {
-		count := 0
-		for _, f := range findings {
-			if f.Severity != severity {
-				continue
+		list := slices.DeleteFunc(slices.Clone(findings), func(f finding) bool { return f.Severity != severity })
+		counts = append(counts, legible.Count(len(list), string(severity)))
+		var common strings.Builder
+		for _, rule := range optionalRules {
+			if text := commonNote(list, rule, s); severity == lint.Note && text != "" {
+				common.WriteString(text)
+				list = slices.DeleteFunc(list, func(f finding) bool { return f.Rule == rule })
 			}
-			count++
+		}
+		for _, f := range list {
 			body.WriteString("\n" + s.wrap(fmt.Sprintf("%s%s: %s\n", manifest.Place{File: f.File, Line: f.FieldLine}, severity, f.title()), "  "))
 			body.WriteString(s.wrap("  "+strings.Join(f.details(), "\n  ")+"\n", "    "))
 		}
-		counts = append(counts, legible.Count(count, string(severity)))
+		body.WriteString(common.String())
 	}
-	if slices.ContainsFunc(findings, func(f finding) bool { return f.Rule != invalidManifest }) {
+	if slices.ContainsFunc(findings, func(f finding) bool { return slices.Contains(lint.Rules, f.Rule) }) {
 		body.WriteString(s.wrap(fmt.Sprintf("\nTo silence a rule, use --ignore RULE or the annotation %s: RULE.\n", lint.IgnoreAnnotation), ""))
 	}
 	return s.wrap(fmt.Sprintf("%s in %s.\n", strings.Join(counts, " and "), legible.Count(checked, "manifest")), "") + body.String()
+}
+
+// commonNote formats a rule's notes as one: each message once, with its places. It returns "" unless
+// they apply to more than three objects.
+func commonNote(notes []finding, rule lint.Rule, s screen) string {
+	objects, places := map[string]bool{}, map[string][]string{}
+	for _, f := range notes {
+		if f.Rule == rule {
+			objects[placeName(f.File, f.Line)+f.object()] = true
+			places[f.Message] = append(places[f.Message], strings.TrimSuffix(placeName(f.File, f.FieldLine)+": "+f.object(), ": "))
+		}
+	}
+	if len(objects) <= 3 {
+		return ""
+	}
+	text := fmt.Sprintf("\nnote: %s, in %d manifests\n", rule, len(objects))
+	for _, message := range slices.Sorted(maps.Keys(places)) {
+		text += s.wrap("  "+legible.Line(message)+"\n", "  ") + "    " + strings.Join(places[message], "\n    ") + "\n"
+	}
+	return text
+}
+
+// coverage returns the line that says how many Jobs and CronJobs were checked, and how many files were not.
+func coverage(in *load.Input, checked int) string {
+	partly := slices.DeleteFunc(slices.Clone(in.Objects), func(o jobsim.Object) bool { return share.Placeholders(o.GetObjectMeta()) == nil })
+	withJobs := slices.DeleteFunc(slices.Clone(in.Skipped), func(s manifest.Skip) bool { return s.JobLine == 0 })
+	text := legible.Count(checked, "Job") + " checked"
+	if len(partly) > 0 {
+		text += fmt.Sprintf(" (%d around placeholders)", len(partly))
+	}
+	text += ", " + legible.Count(len(in.Skipped), "file") + " skipped"
+	if len(withJobs) > 0 {
+		text += fmt.Sprintf(" (%d with a Job)", len(withJobs))
+	}
+	return text + ".\n"
 }
 
 var (

@@ -80,6 +80,8 @@ func (s *subject) neverExits(c container) *Finding {
 		found.Message = fmt.Sprintf("container %s never exits, so the Job never completes; make it a native sidecar: move it to initContainers and set restartPolicy: Always on it", c.Name)
 		if e := field.ValueOr(spec.Extra, pod.ExtraSpec{}); e.HostPID || field.ValueOr(e.ShareProcessNamespace, false) {
 			found.Severity, found.Arithmetic = Note, found.Arithmetic+", unless another container stops it through the shared process namespace"
+		} else if !slices.ContainsFunc(s.containers(), func(other container) bool { return !other.isInit && !s.hangs(other) && !mayHang(other) }) {
+			found.Severity = Note
 		}
 	case byCommand.Hang:
 		found.Severity = Note
@@ -88,6 +90,34 @@ func (s *subject) neverExits(c container) *Finding {
 		return nil
 	}
 	return found
+}
+
+// brokenCommand reports a mistake in how a container's command is written.
+func (s *subject) brokenCommand(c container) *Finding {
+	f := share.FaultOfCommand(c.Container)
+	if f.Problem == "" {
+		return nil
+	}
+	found := &Finding{Field: c.path + ".command", Message: f.Problem, Arithmetic: f.Evidence}
+	if f.Word >= len(c.Command) {
+		found.Field = c.path + ".args"
+	}
+	if !f.IsCertain {
+		found.Severity = Note
+	}
+	return found
+}
+
+// notASidecar reports a regular container with restartPolicy Always.
+func (s *subject) notASidecar(c container) *Finding {
+	if c.isInit || !c.IsSidecar() {
+		return nil
+	}
+	return &Finding{
+		Field:      c.path + ".restartPolicy",
+		Message:    "Always does not make a regular container a sidecar, so the Job never completes; move the container to initContainers",
+		Arithmetic: fmt.Sprintf("the kubelet restarts container %s whenever it exits, and a pod ends only when all its regular containers have ended", c.Name),
+	}
 }
 
 // rootUser finds the first container that has both runAsNonRoot and runAsUser 0.

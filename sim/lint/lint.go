@@ -29,6 +29,7 @@ import (
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/policy"
@@ -109,6 +110,15 @@ const (
 	ClockChange Rule = "clock-change"
 	// UnsupportedField reports each field that the release in [Checker.Kubernetes] drops or refuses.
 	UnsupportedField Rule = "unsupported-field"
+	// BrokenCommand reports a command that cannot work, such as a script that no shell can parse. It
+	// is a note if the mistake is only likely, such as && without a shell.
+	BrokenCommand Rule = "broken-command"
+	// UnevenStep reports a step of minutes or hours that does not divide its range, as in "*/35 * * * *".
+	UnevenStep Rule = "uneven-step"
+	// NoFailedHistory reports a failedJobsHistoryLimit of 0, which deletes a failed Job and its logs at once.
+	NoFailedHistory Rule = "no-failed-history"
+	// NotASidecar reports restartPolicy Always on a regular container. Only an init container can be a sidecar.
+	NotASidecar Rule = "not-a-sidecar"
 )
 
 // Severity says how serious a finding is.
@@ -125,7 +135,7 @@ const (
 // Rules lists all lint rules, in the order in which [Check] reports them.
 var Rules = []Rule{
 	LimitUnreachable, DeadlineTooShort, LogsVanish, UncountedLimit, TTLTooShort, ForbidStarves, NeverFires, EveryMinute, ForbidNoDeadline, RemovedAPI, PodsRefused,
-	NeverExits, RootUser, ProbeFails, EitherDay, ClockChange, UnsupportedField,
+	NeverExits, RootUser, ProbeFails, EitherDay, ClockChange, UnsupportedField, BrokenCommand, UnevenStep, NoFailedHistory, NotASidecar,
 }
 
 // Finding describes one problem that a rule found in a Job or CronJob.
@@ -200,6 +210,7 @@ func (c Checker) Check(ctx context.Context, objects []jobsim.Object) ([]Finding,
 			continue
 		}
 		s.written, s.policies = *o.GetTypeMeta(), policies[namespaceOf(&s.meta)]
+		s.unknown = share.Placeholders(&s.meta)
 		s.job.SetDefaults()
 		found, err := s.check()
 		if err != nil {
@@ -224,10 +235,11 @@ type subject struct {
 	written     jobsim.TypeMeta
 	writtenSpec *job.Spec // the Job spec as written in the manifest, without defaults
 	meta        jobsim.ObjectMeta
-	prefix      string           // path prefix of the Job's fields in the manifest
-	cronJob     *cronjob.CronJob // nil for a Job
-	job         *job.Job         // for a CronJob, the Job from its template
-	trials      *sweep.Tally     // cached results of simulating the Job; nil until run is called
+	unknown     map[string]string // the placeholders of the manifest, by the paths of their fields
+	prefix      string            // path prefix of the Job's fields in the manifest
+	cronJob     *cronjob.CronJob  // nil for a Job
+	job         *job.Job          // for a CronJob, the Job from its template
+	trials      *sweep.Tally      // cached results of simulating the Job; nil until run is called
 }
 
 // check runs every lint rule on the object, except the rules that its IgnoreAnnotation lists.
@@ -235,7 +247,7 @@ func (s *subject) check() ([]Finding, error) {
 	ignored := strings.FieldsFunc(s.meta.Annotations[IgnoreAnnotation], func(r rune) bool { return r == ',' || r == ' ' })
 	var findings []Finding
 	for _, c := range checks {
-		if slices.Contains(ignored, string(c.rule)) || c.needsBuiltIn && s.job.ManagedByExternalController() {
+		if slices.Contains(ignored, string(c.rule)) || c.needsBuiltIn && (s.job.ManagedByExternalController() || s.isUnknown("spec.managedBy")) {
 			continue
 		}
 		if c.rule == ForbidNoDeadline && slices.ContainsFunc(findings, func(f Finding) bool { return f.Rule == ForbidStarves }) {
@@ -246,9 +258,11 @@ func (s *subject) check() ([]Finding, error) {
 			return nil, err
 		}
 		for _, f := range found {
-			f.Rule, f.Kind, f.Name, f.Namespace = c.rule, s.kind, s.meta.Name, namespaceOf(&s.meta)
-			f.Severity = cmp.Or(f.Severity, c.severity)
-			findings = append(findings, f)
+			f.Rule, f.Kind, f.Severity = c.rule, s.kind, cmp.Or(f.Severity, c.severity)
+			f.Name, f.Namespace = cmp.Or(s.unknown["metadata.name"], s.meta.Name), cmp.Or(s.unknown["metadata.namespace"], namespaceOf(&s.meta))
+			if !s.dependsOnPlaceholder(f) {
+				findings = append(findings, f)
+			}
 		}
 	}
 	return findings, nil
@@ -282,6 +296,10 @@ var checks = []struct {
 	{EitherDay, Note, false, one((*subject).eitherDay)},
 	{ClockChange, Note, false, one((*subject).clockChange)},
 	{UnsupportedField, Error, false, (*subject).unsupportedFields},
+	{BrokenCommand, Error, false, perContainer((*subject).brokenCommand)},
+	{UnevenStep, Note, false, one((*subject).unevenStep)},
+	{NoFailedHistory, Note, false, one((*subject).noFailedHistory)},
+	{NotASidecar, Note, false, perContainer((*subject).notASidecar)},
 }
 
 // simulated adapts a lint check that can fail, and returns at most one Finding, to the finder type.

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 )
 
@@ -34,6 +37,56 @@ func (s *subject) everyMinute() *Finding {
 	}
 }
 
+// wholeStep matches a field of a schedule that steps through all minutes or hours.
+var wholeStep = regexp.MustCompile(`^(?:[*?]|(\d+)(?:-(\d+))?)/(\d+)$`)
+
+// unevenStep finds a step that does not divide the hour or the day. Cron starts counting again in each.
+func (s *subject) unevenStep() *Finding {
+	fields := s.scheduleFields()
+	if len(fields) != 5 {
+		return nil
+	}
+	for i, unit := range []struct {
+		size         int
+		name, period string
+	}{{60, "minute", "hour"}, {24, "hour", "day"}} {
+		m := wholeStep.FindStringSubmatch(fields[i])
+		if m == nil || m[2] != "" && m[2] != strconv.Itoa(unit.size-1) {
+			continue
+		}
+		first, _ := strconv.Atoi(m[1])
+		step, _ := strconv.Atoi(m[3])
+		if first >= step || unit.size%step == 0 {
+			continue
+		}
+		last := unit.size - 1 - (unit.size-1-first)%step
+		found := &Finding{Field: "spec.schedule", Message: fmt.Sprintf("the schedule does not fire every %d %ss: the step starts again each %s", step, unit.name, unit.period)}
+		found.Arithmetic = fmt.Sprintf("with %s, the gaps are %d and %s", fields[i], step, legible.Count(unit.size-last+first, unit.name))
+		if first == last {
+			found.Arithmetic = fmt.Sprintf("%s matches only %s %d of the %s", fields[i], unit.name, first, unit.period)
+		} else if _, err := strconv.Atoi(fields[1]); err == nil {
+			continue // in a single hour, the gaps are even
+		}
+		return found
+	}
+	return nil
+}
+
+// noFailedHistory finds a CronJob that keeps no failed Job.
+func (s *subject) noFailedHistory() *Finding {
+	if s.cronJob == nil || field.ValueOr(s.cronJob.Spec.FailedJobsHistoryLimit, 1) != 0 {
+		return nil
+	}
+	return &Finding{
+		Field:      "spec.failedJobsHistoryLimit",
+		Message:    "a failed Job and its logs are deleted at once; keep at least 1 to see why it failed",
+		Arithmetic: "the limit is 0, and a Job's pods are deleted with it",
+	}
+}
+
+// deadlineCaveat follows the advice to give a CronJob with Forbid a deadline.
+const deadlineCaveat = ". A deadline ends a hang, but not a pod on a lost node, which blocks until the node returns or is removed; see jobsim whatif"
+
 // forbidNoDeadline finds a CronJob with concurrencyPolicy Forbid and no deadline to end a hung Job.
 func (s *subject) forbidNoDeadline() *Finding {
 	if s.cronJob == nil || s.cronJob.Spec.ConcurrencyPolicy != cronjob.ForbidConcurrent ||
@@ -42,7 +95,7 @@ func (s *subject) forbidNoDeadline() *Finding {
 	}
 	return &Finding{
 		Field:      "spec.concurrencyPolicy",
-		Message:    "with Forbid, one Job that hangs blocks all later runs; set spec.jobTemplate.spec.activeDeadlineSeconds",
+		Message:    "with Forbid, one Job that hangs blocks all later runs; set spec.jobTemplate.spec.activeDeadlineSeconds" + deadlineCaveat,
 		Arithmetic: "neither the Job nor its pods have activeDeadlineSeconds, and startingDeadlineSeconds never ends a Job",
 	}
 }

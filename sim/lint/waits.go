@@ -133,11 +133,11 @@ func (s *subject) limitUnreachable() *Finding {
 		reachable++ // the restart that reaches the limit does not run
 	}
 	limit, name := serialLimit(spec)
-	message := fmt.Sprintf("a %s of %d is never reached: activeDeadlineSeconds ends the Job first", name, limit)
+	message := fmt.Sprintf("a %s of %d is never reached: activeDeadlineSeconds ends the Job ", name, limit)
 	if int(limit) > reachable {
-		message += fmt.Sprintf("; a limit above %d makes no difference", reachable)
+		message += fmt.Sprintf("first; a limit above %d makes no difference", reachable)
 	} else {
-		message += " the restart that would reach it"
+		message += "before the restart that would reach it"
 	}
 	return &Finding{
 		Field:      s.prefix + "spec." + name,
@@ -155,8 +155,11 @@ func (s *subject) logsVanish() *Finding {
 	}
 	limit, deadline := field.ValueOr(spec.BackoffLimit, 6), spec.ActiveDeadlineSeconds
 	setting, arithmetic := "spec.backoffLimit", fmt.Sprintf("the limit is %d, and it counts restarts: the pod is deleted at restart %d", limit, max(1, limit))
+	if s.isUnknown(setting) {
+		arithmetic = "the limit counts restarts, and the pod is deleted when they reach it"
+	}
 	if limit == math.MaxInt32 { // no limit, which is the default with backoffLimitPerIndex
-		if deadline == nil {
+		if deadline == nil || s.isUnknown("spec.activeDeadlineSeconds") {
 			return nil
 		}
 		setting, arithmetic = "spec.activeDeadlineSeconds", fmt.Sprintf("no limit counts restarts, and the pods are deleted after %s", apitime.Seconds(*deadline))

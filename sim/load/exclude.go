@@ -36,8 +36,20 @@ func parseExclusions(globs []string) (list exclusions, err error) {
 	return list, nil
 }
 
-// match reports whether a pattern matches the path or one of its directories.
-func (e exclusions) match(name string) bool {
-	name = filepath.ToSlash(filepath.Clean(name))
-	return name != "." && slices.ContainsFunc(e, func(re *regexp.Regexp) bool { return re.MatchString(name) })
+// match reports whether a pattern matches a part of the path that is below the directory root.
+func (e exclusions) match(root, name string) bool {
+	below, _ := filepath.Rel(root, name)
+	return slices.ContainsFunc(e, func(re *regexp.Regexp) bool {
+		matches := func(name string) bool { return name != "." && re.MatchString(filepath.ToSlash(filepath.Clean(name))) }
+		return matches(below) || matches(name) && !matches(root)
+	})
+}
+
+// matchNamed reports whether a pattern matches a named file or directory. The directories above it
+// count only for a file in the working directory, as a pre-commit hook names it.
+func (e exclusions) matchNamed(name string, isDir bool) bool {
+	if !isDir && filepath.IsLocal(name) {
+		return e.match(".", name)
+	}
+	return e.match(filepath.Dir(filepath.Clean(name)), name)
 }

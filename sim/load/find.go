@@ -15,10 +15,11 @@ import (
 // extensions lists the file extensions of manifests, as in kubectl.
 var extensions = []string{".json", ".yaml", ".yml"}
 
-// These are the file name suffixes of Workload files and Cluster files.
+// These are the file name suffixes of Workload files, Cluster files and templates.
 var (
 	workloadEndings = []string{".workload.yaml", ".workload.yml"}
 	clusterEndings  = []string{".cluster.yaml", ".cluster.yml"}
+	templateEndings = []string{".j2", ".jinja", ".jinja2", ".tpl", ".tmpl", ".gotmpl", "template", ".envsubst", ".erb"}
 )
 
 func endsIn(name string, endings []string) bool {
@@ -28,6 +29,7 @@ func endsIn(name string, endings []string) bool {
 // files collects the names of the files to read, without duplicates.
 type files struct {
 	manifests, workloads []string
+	templates            []string        // only lint reads them, to report the Jobs that it cannot check
 	seen                 []os.FileInfo   // workload files added so far, to detect duplicates
 	inDirectory          map[string]bool // manifests found by listing a directory, rather than named by the user
 	hasSubdirectory      bool            // a directory was left out because the search is not recursive
@@ -64,9 +66,9 @@ func (l Loader) find(names []string) (*files, error) {
 	var named []string
 	for _, name := range names {
 		info, err := os.Stat(f.path(name))
-		switch {
-		case name != bounded.Stdin && excluded.match(name):
-		case name != bounded.Stdin && err == nil && info.IsDir():
+		switch isDir := err == nil && info.IsDir(); {
+		case name != bounded.Stdin && (!isDir || len(names) > 1) && excluded.matchNamed(name, isDir):
+		case name != bounded.Stdin && isDir:
 			f.addDirectory(name, l)
 		case name != bounded.Stdin && err == nil && l.SkipOtherFiles && info.Mode().IsRegular():
 			f.addFound(name)
@@ -99,10 +101,11 @@ func (f *files) addDirectory(dir string, l Loader) {
 		case err != nil:
 			f.failed = append(f.failed, failedDirectory{name, err})
 		case path == root:
-		case f.excluded.match(name) || f.excluded.match(below):
+		case f.excluded.match(dir, name):
 			if d.IsDir() {
 				return fs.SkipDir
 			}
+		case l.SkipOtherFiles && d.Type() == fs.ModeSymlink && !isFile(path):
 		case !d.IsDir():
 			f.addFound(name)
 		case !l.Recursive:
@@ -117,14 +120,21 @@ func (f *files) addDirectory(dir string, l Loader) {
 	}
 }
 
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
 // addFound adds a file from a directory listing as a Workload or Cluster file or as a possible
-// manifest, depending on its suffix. It ignores files with other suffixes.
+// manifest, depending on its suffix. It notes templates, and ignores files with other suffixes.
 func (f *files) addFound(name string) {
 	switch {
 	case endsIn(name, workloadEndings), endsIn(name, clusterEndings):
 		f.addWorkload(name)
 	case slices.Contains(extensions, filepath.Ext(name)):
 		f.manifests, f.inDirectory[name] = append(f.manifests, name), true
+	case endsIn(name, templateEndings) && isFile(f.path(name)):
+		f.templates = append(f.templates, name)
 	}
 }
 
@@ -145,7 +155,7 @@ func (f *files) addBeside(name string) {
 	}
 	for _, ending := range slices.Concat(workloadEndings, clusterEndings) {
 		beside := strings.TrimSuffix(name, filepath.Ext(name)) + ending
-		if _, err := os.Stat(f.path(beside)); !errors.Is(err, fs.ErrNotExist) && !f.excluded.match(beside) {
+		if _, err := os.Stat(f.path(beside)); !errors.Is(err, fs.ErrNotExist) && !f.excluded.match(filepath.Dir(beside), beside) {
 			f.addWorkload(beside)
 		}
 	}

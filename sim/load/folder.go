@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -41,51 +42,47 @@ func (l Loader) kustomizationsAbove(sources []manifest.Source) []manifest.Source
 
 var jobKind = regexp.MustCompile(`(?m)^kind:\s*["']?(Cron)?Job\b|"kind":\s*"(Cron)?Job"`)
 
-// withJobs returns the skipped files that mention the kind Job or CronJob.
-func withJobs(skipped []manifest.Skip, sources []manifest.Source) []manifest.Skip {
-	hasJob := map[string]bool{}
-	for _, s := range sources {
-		hasJob[s.Name] = jobKind.Match(s.Data)
+// skipWhole returns the Skip for a file that is not decoded at all.
+func skipWhole(s manifest.Source, reason manifest.Reason) manifest.Skip {
+	skip := manifest.Skip{File: s.Name, Reason: reason}
+	if m := jobKind.FindIndex(s.Data); m != nil {
+		skip.JobLine = document.Value{Line: 1, Data: s.Data}.LineAt(m[0])
 	}
-	return slices.DeleteFunc(skipped, func(s manifest.Skip) bool { return !hasJob[s.File] })
+	return skip
 }
 
 // withoutKustomize removes the kustomizations that were found in directories, and the patches that
-// they name.
-func (l Loader) withoutKustomize(sources []manifest.Source, found *files) (kept []manifest.Source, skipped []manifest.Skip) {
-	patches := map[string]bool{}
+// they name. It also returns the names of the sources that they list as resources.
+func (l Loader) withoutKustomize(sources []manifest.Source, found *files) (kept []manifest.Source, skipped []manifest.Skip, resources map[string]bool) {
+	patches, resources := map[string]bool{}, map[string]bool{}
 	for _, s := range slices.Concat(sources, l.kustomizationsAbove(sources)) {
 		if isKustomization(s.Name) {
-			for _, name := range patchesOf(s.Data) {
-				patches[filepath.Join(filepath.Dir(s.Name), name)] = true
-			}
+			addListed(patches, s, "patches", "patchesStrategicMerge")
+			addListed(resources, s, "resources")
 		}
 	}
 	for _, s := range sources {
-		if found.inDirectory[s.Name] && (isKustomization(s.Name) || patches[filepath.Clean(s.Name)]) {
-			skipped = append(skipped, manifest.Skip{File: s.Name, Reason: manifest.ReasonPatch})
+		resources[s.Name] = resources[filepath.Clean(s.Name)]
+		if found.inDirectory[s.Name] && (isKustomization(s.Name) || patches[filepath.Clean(s.Name)] && !resources[s.Name]) {
+			skipped = append(skipped, skipWhole(s, manifest.ReasonPatch))
 		} else {
 			kept = append(kept, s)
 		}
 	}
-	return kept, skipped
+	return kept, skipped, resources
 }
 
-// patchesOf returns the names of the patch files of a kustomization.
-func patchesOf(kustomization []byte) (names []string) {
-	for value, err := range document.Read(kustomization) {
-		if err != nil {
-			continue
-		}
-		for _, field := range []string{"patches", "patchesStrategicMerge"} {
-			if list := value.Node.Get(field); list != nil {
-				for _, item := range list.Items {
-					names = append(names, item.Value, item.GetText("path"))
+// addListed adds to set the files that a kustomization lists in the given fields.
+func addListed(set map[string]bool, kustomization manifest.Source, fields ...string) {
+	for value, err := range document.Read(kustomization.Data) {
+		for _, field := range fields {
+			if err == nil && value.Node.Get(field) != nil {
+				for _, item := range value.Node.Get(field).Items {
+					set[filepath.Join(filepath.Dir(kustomization.Name), cmp.Or(item.Value, item.GetText("path")))] = true
 				}
 			}
 		}
 	}
-	return names
 }
 
 // filesNamed is the most skipped files that a message lists by name.

@@ -65,6 +65,8 @@ type Input struct {
 	Neighbors []pod.Neighbor
 	// Invalid holds the problems of the files and documents that [Loader.Lint] left out.
 	Invalid []*manifest.Error
+	// Skipped lists, for [Loader.Lint], the files that were left out in whole or in part.
+	Skipped []manifest.Skip
 	// Workload holds the rules of all Workload documents in the order in which
 	// they were read. It is nil if there was no Workload document.
 	Workload *workload.Script
@@ -114,12 +116,13 @@ type Loader struct {
 	// Lint sets [manifest.Reader.Lint], and implies Independent. A file that is invalid or cannot
 	// be read is then reported in [Input.Invalid], and the other files are still read.
 	Lint bool
-	// Exclude lists glob patterns for files and directories to leave out, even if they are named.
+	// Exclude lists glob patterns for files and directories to leave out. They apply below a named
+	// directory, and to a named file or one of several named directories.
 	// A pattern without a slash matches a name at any depth. A pattern with a slash matches a path
 	// from Dir or from a named directory, and ** in it matches any number of directories.
 	Exclude []string
 	// SkipOtherFiles treats named files like files found in a directory, and accepts input without
-	// any object. It warns of a skipped file only if the file mentions the kind Job or CronJob.
+	// any object. It warns of a skipped file only if a Job or CronJob was skipped.
 	SkipOtherFiles bool
 }
 
@@ -181,14 +184,14 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	if err != nil {
 		return nil, err
 	}
+	sources := l.readAll(found.manifests, fail)
+	manifests, skipped, resources := l.withoutKustomize(sources, found)
 	reader := manifest.Reader{
 		Check:    func(o jobsim.Object) error { return errors.Join(l.checkNamespace(o), checker.Check(o)) },
 		Workload: func(raw manifest.Raw) error { return in.addDocument(raw, l.Independent) },
 		Optional: found.inDirectory, Independent: l.Independent, KeepExports: l.KeepExports,
-		Lint: l.Lint, Namespace: l.Namespace,
+		Lint: l.Lint, Namespace: l.Namespace, Resources: resources,
 	}
-	sources := l.readAll(found.manifests, fail)
-	manifests, skipped := l.withoutKustomize(sources, found)
 	if len(manifests) > 0 {
 		result, err := reader.Read(manifests...)
 		if err != nil {
@@ -224,8 +227,14 @@ func (l Loader) Files(names ...string) (*Input, error) {
 			in.Neighbors[i].Namespace = cmp.Or(n.Namespace, l.Namespace)
 		}
 	}
+	if l.Lint {
+		in.Skipped = slices.Clone(skipped)
+		for _, s := range l.readAll(found.templates, func(string, error) {}) {
+			in.Skipped = append(in.Skipped, skipWhole(s, manifest.ReasonTemplate))
+		}
+	}
 	if l.SkipOtherFiles {
-		skipped = withJobs(skipped, sources)
+		skipped = slices.DeleteFunc(skipped, func(s manifest.Skip) bool { return s.JobLine == 0 })
 		if len(in.Objects) == 0 && found.hasSubdirectory {
 			in.Warnings = append(in.Warnings, manifest.Warning{Text: "no Jobs, CronJobs or Pods were found" + found.recursionHint()})
 		}

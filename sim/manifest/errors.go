@@ -46,6 +46,8 @@ const (
 	// ReasonPatch means that a file is a kustomization or a patch, not a
 	// complete manifest.
 	ReasonPatch Reason = "Patch"
+	// ReasonEncrypted means that a document is encrypted with SOPS.
+	ReasonEncrypted Reason = "Encrypted"
 	// ReasonNotSimulated means that a field is known to Kubernetes, but jobsim leaves it out.
 	ReasonNotSimulated Reason = "NotSimulated"
 	// ReasonRemovedAPI means that an object uses an API version that Kubernetes

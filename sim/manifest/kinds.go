@@ -28,8 +28,7 @@ type readable struct {
 
 // form describes how to validate and decode the objects of a kind.
 type form struct {
-	// known is the type's name in the embedded Kubernetes API schema, such as "v1.Job". It is empty
-	// for a kind outside that API, whose fields are defined by its Go type.
+	// known is the type's name in the embedded Kubernetes API schema, such as "v1.Job".
 	known string
 	// simulated is the Go type to decode into. Fields that it lacks are dropped.
 	simulated reflect.Type
@@ -67,14 +66,6 @@ func oldCronJob(known string) form {
 		return object, err
 	}
 	return f
-}
-
-// own returns a decoder into a T, for a kind outside the Kubernetes API.
-func own[T any, P interface {
-	*T
-	jobsim.Object
-}]() form {
-	return as[T, P]("")
 }
 
 // readableOf returns how to decode an apiVersion and kind, or nil if they are not supported.

@@ -15,6 +15,12 @@ import (
 // policy decodes a policy document, such as a ResourceQuota, into the empty object o and adds it to
 // the result.
 func (s *session) policy(o policy.Object, n *document.Node) {
+	if meta := n.Get("metadata"); s.Lint && meta != nil && placeholder.Match(n.JSON()) {
+		if *meta = *meta.Without("labels", "annotations"); placeholder.Match(n.JSON()) {
+			s.leaveOut(ReasonPlaceholder, n.Line, document.Value{Node: n})
+			return
+		}
+	}
 	if findings := check(known()["v1."+o.APIResource().Kind], n); len(findings) > 0 {
 		s.failObject(n, findings...)
 		return

@@ -137,6 +137,9 @@ type Reader struct {
 	// and unrelated documents in these files are not errors. Instead, the files
 	// are listed in [Result.Skipped].
 	Optional map[string]bool
+	// Resources is the set of source names that a kustomization lists as resources. They are not
+	// taken for patches because of their names.
+	Resources map[string]bool
 	// Independent indicates that the objects will not be created in the same cluster, for example
 	// because they are only linted. If it is true, several objects may have the same name. Also,
 	// an invalid Pod in a file named in [Reader.Optional] is skipped instead of being an error.
@@ -148,6 +151,8 @@ type Reader struct {
 	//
 	//   - It implies Independent, and a policy replaces only a policy from the same directory.
 	//   - An invalid document is left out and reported in [Result.Invalid].
+	//   - In a Job or CronJob, placeholders such as ${NAME} get valid values, for which Check may be
+	//     called several times. An annotation tells package lint which fields are unknown.
 	//   - Origins keep the lines of their fields.
 	//   - There are no warnings about skipped kinds, or about a namespace without a Job or CronJob.
 	Lint bool

@@ -115,6 +115,11 @@ func (s *session) source(source Source) {
 			return
 		}
 		before := s.progress()
+		if err != nil && s.Lint {
+			if v := withoutBraces(err.Document); v.Node != nil && (holdsJob(v) || apikinds.Has(v.Node.GetText("apiVersion"), v.Node.GetText("kind"))) {
+				value, err = v, nil
+			}
+		}
 		if err != nil {
 			s.fail(err.Line, ReasonSyntax, err.Err.Error(), "")
 			if value = err.Document; value.Data == nil {
@@ -159,7 +164,11 @@ func (s *session) belowErrorLimit() bool {
 
 // value reads one object, which may be a list of objects.
 func (s *session) value(v document.Value) {
-	if v.Node.Kind == document.Null {
+	if v.Node.Kind == document.Null || s.Lint && s.aroundPlaceholders(v.Node) {
+		return
+	}
+	if hiddenKind.MatchString(v.Node.GetText("kind")) && holdsJob(v) {
+		s.leaveOut(ReasonPlaceholder, v.Node.LineOf("kind"), v)
 		return
 	}
 	what, ok := s.whatIs(v.Node)
@@ -296,7 +305,7 @@ func (s *session) list(what groupVersionKind, t *knownType, n *document.Node) {
 
 // object validates, prunes and decodes an object of a supported kind.
 func (s *session) object(kind *readable, n *document.Node) {
-	if findings := check(kind.schema(), n); len(findings) > 0 {
+	if findings := check(known()[kind.known], n); len(findings) > 0 {
 		s.failObject(n, findings...)
 		return
 	}

@@ -24,6 +24,11 @@ func TestRead_SkipsOtherKinds(t *testing.T) {
 	assert.Equal(t, "a.yaml:1: ConfigMap settings, ServiceAccount x/robot (b.yaml:4), Deployment (b.yaml:5), ServiceMonitor m (b.yaml:6): not simulated; skipped", r.Warnings[0].String())
 }
 
+func TestSupportedKindsHint(t *testing.T) {
+	assert.Equal(t, "jobsim simulates Job (batch/v1, extensions/v1beta1), Pod (v1), CronJob (batch/v1, batch/v1beta1, batch/v2alpha1) "+
+		"and ScheduledJob (batch/v2alpha1)", supportedKindsHint(readables))
+}
+
 // A value in the wrong case gets the hint that the names of fields get.
 func TestSuggestValue(t *testing.T) {
 	for _, c := range []struct {

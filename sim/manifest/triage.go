@@ -2,13 +2,16 @@ package manifest
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"path/filepath"
 	"regexp"
 	"slices"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/job"
 )
 
 // Skip identifies a file in which the [Reader] skipped at least one document, such as a Helm
@@ -17,22 +20,30 @@ type Skip struct {
 	// File is the [Source.Name] of the file.
 	File string
 	// Reason says why the document was skipped: ReasonTemplate,
-	// ReasonPlaceholder, ReasonPatch, ReasonRefused for an invalid Pod, or
+	// ReasonPlaceholder, ReasonPatch, ReasonEncrypted, ReasonRefused for an invalid Pod, or
 	// ReasonNoKind for any other document.
 	Reason Reason
+	// JobLine is the line of the first skipped document that holds a Job or CronJob, or 0 if there is none.
+	JobLine int
 }
 
 var (
 	// helmAction matches a Helm template expression, such as {{ .Values.image }}.
 	helmAction = regexp.MustCompile(`\{\{[^}\n]*\.(Values|Release|Chart)\b`)
-	// bareAction matches "{{" or "{%" at the start of a line or value, where it breaks YAML.
-	bareAction = regexp.MustCompile(`(?m)^[ -]*([\w./-]+: +)?\{[{%][^{]`)
+	// bareAction matches "{{" or "{%" at the start of a line or value, or a variable in place of a key, which break YAML.
+	bareAction = regexp.MustCompile(`(?m)^[ -]*([\w./-]+: +)?\{[{%][^{]|^ *\$\{\w+\}\s*$`)
 	anyAction  = regexp.MustCompile(`\{\{[^{}]+\}\}`)
-	// placeholder matches a line whose value is one word with a variable, as for envsubst.
-	placeholder = regexp.MustCompile(`^[ -]*[\w./-]+: +\S*\$[{(]?[A-Za-z_]\S*\s*(#.*\s*)?$`)
-	// ownKind matches raw text that declares a Job, a CronJob or one of jobsim's own kinds.
-	ownKind = regexp.MustCompile(`(?mi)^[^\P{Zs} ]*(kind:[\s\p{Zs}]*["']?(Cron)?Job\b|apiVersion:[\s\p{Zs}]*["']?(batch|jobsim\.dev)/)|"kind":\s*"(Cron)?Job"`)
-	podKind = regexp.MustCompile(`(?m)^kind:\s*["']?Pod\b|"kind":\s*"Pod"`)
+	// variableLine matches a line whose value is one word with a variable, as for envsubst.
+	variableLine = regexp.MustCompile(`^[ -]*[\w./-]+: +\S*\$[{(]?[A-Za-z_]\S*\s*(#.*\s*)?$`)
+	// ownVersion matches raw text that declares the API group of Jobs or of jobsim's own kinds.
+	ownVersion = regexp.MustCompile(`(?mi)^[^\P{Zs} ]*apiVersion:[\s\p{Zs}]*["']?(batch|jobsim\.dev)/`)
+	// jobText matches raw text that declares a Job or CronJob, also in a list or in braces.
+	jobText = regexp.MustCompile(`(?ms)^kind:\s*["']?(Cron)?Job(List)?\b|(^items:|\A\s*\{[^{%]).*\bkind"?:\s*["']?(Cron)?Job(List)?\b.*containers`)
+	// hiddenKind matches a kind that is encrypted or a placeholder. jobFields then tells a Job by its fields.
+	hiddenKind = regexp.MustCompile(`^ENC\[|[${]`)
+	jobFields  = regexp.MustCompile(`\b(jobTemplate|backoffLimit|template\b(?s:.*)restartPolicy)"?:`)
+	podKind    = regexp.MustCompile(`(?m)^kind:\s*["']?Pod\b|"kind":\s*"Pod"`)
+	patchKey   = regexp.MustCompile(`"\$(patch|retainKeys|setElementOrder/\w+)":`)
 	// patchName matches the path of a file whose name or directory suggests a kustomize patch.
 	patchName = regexp.MustCompile(`(^|[^a-z])patch(es)?([^a-z/][^/]*)?$|(^|/)patch(es)?/[^/]*$`)
 )
@@ -54,53 +65,87 @@ func (s *session) undo(p progress) {
 	s.entries, s.result.Warnings = s.entries[:p.entries], s.result.Warnings[:p.warnings]
 }
 
-// triage handles a document that caused errors after the checkpoint p. If the file is optional and
-// the document is not a usable manifest, triage skips it. Otherwise it adds advice about the cause
-// to the errors. doc.Node is nil if the document could not be parsed.
+// triage handles a document that caused errors after the checkpoint p. If the document is not a
+// usable manifest, triage leaves it out. Otherwise it adds advice about the cause to the errors.
+// doc.Node is nil if the document could not be parsed.
 func (s *session) triage(doc document.Value, p progress) {
 	doc.Data = doc.Head()
-	reason, line := templateLine(doc, s.errs[p.errs:])
-	if s.Optional[s.file] {
-		if reason == "" {
-			reason = s.foreign(doc)
-		}
-		if reason != "" {
-			s.undo(p)
-			if n := len(s.result.Skipped); n == 0 || s.result.Skipped[n-1].File != s.file {
-				s.result.Skipped = append(s.result.Skipped, Skip{s.file, reason})
-			}
-			return
-		}
+	reason, line := markedAs(doc.Node), doc.Line
+	if reason == "" && (!s.Lint || doc.Node == nil || !holdsJob(doc)) { // lint has looked at a Job's placeholders
+		reason, line = templateLine(doc, s.errs[p.errs:])
 	}
-	switch reason {
-	case ReasonTemplate:
-		s.undo(p)
-		if s.template != s.file {
-			s.template = s.file
-			s.fail(line, reason, "this is a template, not a manifest", "render it first, for Helm with: helm template CHART | jobsim run -f -")
-		}
-	case ReasonPlaceholder:
-		s.fail(line, reason, "this line has a placeholder", "fill it in first, for example with: envsubst <FILE | jobsim run -f -")
-	default:
+	if reason == "" && s.Optional[s.file] {
+		reason = s.foreign(doc, s.errs[p.errs])
+	}
+	if reason == "" {
 		if hint := doc.SpaceHint(); hint != "" && doc.Node != nil { // a syntax error has the hint already
 			s.fail(0, ReasonSyntax, hint, "")
 		}
+		return
+	}
+	if s.Optional[s.file] || reason != ReasonPlaceholder {
+		s.undo(p)
+	}
+	s.leaveOut(reason, line, doc)
+}
+
+// leaveOut skips a document in an optional file. In another file, it records an error at the line.
+func (s *session) leaveOut(reason Reason, line int, doc document.Value) {
+	switch reason = cmp.Or(markedAs(doc.Node), reason); {
+	case s.Optional[s.file]:
+		if n := len(s.result.Skipped); n == 0 || s.result.Skipped[n-1].File != s.file {
+			s.result.Skipped = append(s.result.Skipped, Skip{File: s.file, Reason: reason})
+		}
+		if last := &s.result.Skipped[len(s.result.Skipped)-1]; last.JobLine == 0 && holdsJob(doc) {
+			last.Reason, last.JobLine = reason, doc.Line
+		}
+	case reason == ReasonPlaceholder:
+		s.fail(line, reason, "this line has a placeholder", "fill it in first, for example with: envsubst <FILE | jobsim run -f -")
+	case reason == ReasonEncrypted:
+		s.fail(line, reason, "this document is encrypted", "decrypt it first, with: sops decrypt FILE | jobsim run -f -")
+	case reason == ReasonPatch:
+		s.fail(line, reason, "this is a patch, not a manifest", "apply it first, with: kubectl kustomize DIR | jobsim run -f -")
+	case s.template != s.file:
+		s.template = s.file
+		s.fail(line, reason, "this is a template, not a manifest", "render it first, for Helm with: helm template CHART | jobsim run -f -")
 	}
 }
 
-// foreign returns the reason to skip an invalid document, or "" if the document is meant for jobsim
-// and its errors should be reported.
-func (s *session) foreign(doc document.Value) Reason {
-	kind := ""
-	if doc.Node != nil {
-		kind = doc.Node.GetText("kind")
-	}
-	isPod := kind == "Pod" || doc.Node == nil && podKind.Match(doc.Data)
-	isOwn := kind != "" && doc.Node.GetText("apiVersion") != "" || ownKind.Match(doc.Data)
+// markedAs returns the reason to skip a document that has the keys of SOPS or of a strategic merge
+// patch, or "" if it has none.
+func markedAs(n *document.Node) Reason {
 	switch {
-	case !isPod && !isOwn:
+	case n == nil || n.GetText("kind") == "" || n.Get("items") != nil:
+	case n.Get("sops") != nil:
+		return ReasonEncrypted
+	case patchKey.Match(n.JSON()):
+		return ReasonPatch
+	}
+	return ""
+}
+
+// holdsJob reports whether a document, which may be invalid, is a Job or CronJob or a list with one.
+func holdsJob(doc document.Value) bool {
+	n := doc.Node
+	if n == nil || n.Get("items") != nil && n.Get("apiVersion") != nil {
+		return jobText.Match(doc.Head())
+	}
+	kind := n.GetText("kind")
+	isJob := kind == job.Kind || kind == cronjob.Kind || hiddenKind.MatchString(kind) && jobFields.Match(doc.Head())
+	return isJob && (n.Get("metadata") != nil || n.Get("spec") != nil)
+}
+
+// foreign returns the reason to skip an invalid document, or "" if the document is meant for jobsim
+// and its errors should be reported. first is its first error.
+func (s *session) foreign(doc document.Value, first error) Reason {
+	e, _ := errors.AsType[*Error](first)
+	hasKind := doc.Node != nil && (e == nil || e.Reason != ReasonNoKind)
+	isPod := doc.Node != nil && doc.Node.GetText("kind") == "Pod" || doc.Node == nil && podKind.Match(doc.Data)
+	isComplete := bytes.Contains(doc.Data, []byte("restartPolicy")) && bytes.Contains(doc.Data, []byte("image"))
+	switch {
+	case !hasKind && !isPod && !holdsJob(doc) && !ownVersion.Match(doc.Data):
 		return ReasonNoKind
-	case patchName.MatchString(filepath.ToSlash(s.file)) && doc.Node != nil:
+	case doc.Node != nil && !isComplete && !s.Resources[s.file] && patchName.MatchString(filepath.ToSlash(s.file)):
 		return ReasonPatch
 	case isPod && s.Independent:
 		return ReasonRefused
@@ -124,7 +169,7 @@ func templateLine(doc document.Value, errs []error) (Reason, int) {
 		case !slices.Contains(wrong, number):
 		case anyAction.Match(line):
 			return ReasonTemplate, number
-		case placeholder.Match(line):
+		case variableLine.Match(line):
 			return ReasonPlaceholder, number
 		}
 		number++

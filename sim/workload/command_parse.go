@@ -151,15 +151,24 @@ func (sh *shell) set(args []string) bool {
 	return len(sh.options(args)) == 0 && !sh.has("c") && !sh.has("l")
 }
 
-// start interprets the command-line arguments of a shell, including the script given with -c.
-func (sh *shell) start(args []string) bool {
+// fromScript applies the options on a shell's command line. It returns the script of -c and the
+// words after it, or nil if there is no script that jobsim can parse.
+func (sh *shell) fromScript(args []string) []string {
 	if args = sh.options(args); len(args) > 0 && args[0] == "--" {
 		args = args[1:]
 	} else if len(args) > 0 && strings.IndexAny(args[0], "-+") == 0 { // an unknown option
-		return false
+		return nil
 	}
 	// The parser ignores a carriage return, but a shell takes it as part of a word.
 	if !sh.has("c") || len(args) == 0 || len(args[0]) > maxScript || strings.Contains(args[0], "\r") {
+		return nil
+	}
+	return args
+}
+
+// start interprets the command-line arguments of a shell, including the script given with -c.
+func (sh *shell) start(args []string) bool {
+	if args = sh.fromScript(args); args == nil {
 		return false
 	}
 	if sh.old && sh.has("u") && strings.Contains(args[0], "$") { // a variable may be unset

@@ -64,7 +64,7 @@ func Read(data []byte) iter.Seq2[Value, *SyntaxError] {
 			yield(Value{}, &SyntaxError{Err: errTooLarge})
 			return
 		}
-		stretches, bad := split(plainText(data))
+		stretches, bad := split(withLineFeeds(plainText(data)))
 		if len(stretches) > maxDocuments {
 			yield(Value{}, &SyntaxError{Err: errTooSplit})
 			return
@@ -95,6 +95,14 @@ func Read(data []byte) iter.Seq2[Value, *SyntaxError] {
 			}
 		}
 	}
+}
+
+// Parse returns the one value in text, which starts at the given line, or nil if that is not what text holds.
+func Parse(text []byte, line int) *Node {
+	if values, _ := parse(stretch{line: line, data: text, aliases: new(len(text))}); len(values) == 1 {
+		return values[0].Node
+	}
+	return nil
 }
 
 // At returns the beginning of a message about a line of a file: "flaky.yaml:7: ".

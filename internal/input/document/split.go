@@ -59,6 +59,14 @@ func split(data []byte) (all []stretch, bad []*SyntaxError) {
 	return all, bad
 }
 
+// withLineFeeds replaces each carriage return that ends a line by itself, as YAML allows.
+func withLineFeeds(data []byte) []byte {
+	if bytes.Count(data, []byte("\r")) == bytes.Count(data, []byte("\r\n")) {
+		return data
+	}
+	return bytes.ReplaceAll(bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
+}
+
 // plainText converts a file to UTF-8 without a byte order mark. As in kubectl, the mark selects the
 // encoding. This matters because Windows PowerShell writes redirected output as UTF-16.
 func plainText(data []byte) []byte {

@@ -1,0 +1,190 @@
+package cli
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestLintSaysWhatItChecked(t *testing.T) {
+	const one, none = "1 Job checked, 0 files skipped.", "0 Jobs checked, 1 file skipped"
+	for _, c := range []struct {
+		dir            string
+		status         int
+		want, coverage string
+		says           string
+	}{
+		{"nothing-checked-silent", 0, "", "0 Jobs checked, 0 files skipped.", ""},
+		{"placeholder-hides-all", 2, "job.yaml:8 invalid-manifest, cronjob.yaml:8 never-fires, cronjob.yaml:6 every-minute",
+			"1 Job checked (1 around placeholders)", "job ${APP}-init: invalid-manifest\n  spec.template.spec.restartPolicy"},
+		{"placeholder-in-label", 0, "", "4 Jobs checked (4 around placeholders), 0 files skipped.", ""},
+		{"patch-in-file-name", 2, "os-patch-job.yaml:6 invalid-manifest", none, `unknown field "spec.backofLimit"`},
+		{"json-fixture", 0, "", "1 Job checked, 2 files skipped.", ""},
+		{"sops-job", 0, "job.sops.yaml:1 not-checked", none + " (1 with a Job).", "sops decrypt"},
+		{"broken-commands", 1, "jobs.yaml:12 broken-command, jobs.yaml:25 broken-command, jobs.yaml:38 broken-command, jobs.yaml:51 broken-command",
+			"4 Jobs checked", "2 errors and 2 notes"},
+		{"silent", 0, "always.yaml:9 not-a-sidecar, oneword.yaml:9 broken-command", "2 Jobs checked", "0 errors and 2 notes"},
+		{"uneven-step", 0, "cronjob.yaml:6 uneven-step", one, "the gaps are 35 and 25 minutes"},
+		{"history-zero", 0, "cronjob.yaml:7 no-failed-history", one, "a failed Job and its logs are deleted at once"},
+		{"garbled", 1, "job.yaml:5 limit-unreachable, job.yaml:9 logs-vanish", one, "ends the Job before the restart that would reach it"},
+		{"duplicate-errors", 2, "bad.yaml:10 invalid-manifest", one, "image: Required value"},
+	} {
+		t.Run(c.dir, func(t *testing.T) {
+			t.Chdir(filepath.Join("testdata", "lint", c.dir))
+			status, got, stderr := lintJSON(t, "-R . --skip-other-files")
+			assert.Equal(t, c.status, status, stderr)
+			assert.Equal(t, c.want, got)
+
+			_, stdout, stderr := invoke("lint", "-R", ".", "--skip-other-files")
+			assert.Contains(t, stderr, c.coverage)
+			if c.says == "" {
+				assert.Empty(t, stdout)
+				assert.Equal(t, c.coverage+"\n", stderr)
+			} else {
+				assert.Equal(t, 1, strings.Count(stdout+stderr, c.says), stdout+stderr)
+			}
+		})
+	}
+}
+
+func TestLintDecidesWhatAFileIs(t *testing.T) {
+	const (
+		partial = "apiVersion: batch/v1\nkind: Job\nmetadata: {name: a}\nspec: {backoffLimit: 1}\n"
+		skipped = "not-checked"
+		invalid = "invalid-manifest"
+		checked = "limit-unreachable"
+	)
+	edit := func(old, replacement string) string { return strings.Replace(hurried, old, replacement, 1) }
+	for _, c := range []struct{ name, text, kustomization, want string }{
+		{"a.yaml", "{{- if .Values.on }}\n" + hurried + "{{- end }}\n", "", skipped},
+		{"a.yaml", hurried + "  {% include 'more' %}\n", "", skipped},
+		{"a.yaml", hurried + "  ${MORE}\n", "", skipped},
+		{"a.yaml", edit("[{name: main, image: app}]", "{{ toJson .containers }}"), "", skipped},
+		{"a.yaml", edit("kind: Job", "kind: ${KIND}"), "", skipped},
+		{"a.yaml", edit("kind: Job", "kind: ENC[AES256_GCM,data:AA/A]") + "sops: {}\n", "", skipped},
+		{"a.yaml", edit("name: main", "name: main, $patch: replace"), "resources: [a.yaml]", skipped},
+		{"a.yaml.j2", hurried, "", skipped},
+		{"a.yaml", partial, "patches: [{path: a.yaml}]", skipped},
+		{"patch.yaml", partial, "", skipped},
+		{"patch.yaml", partial, "resources: [./patch.yaml]", invalid},
+		{"patch.yaml", edit("Never", "never"), "", invalid},
+		{"a.yaml", edit("{name: short}", "{name: a, labels: {a: '${A}', b: '-'}}"), "", invalid},
+		{"a.yaml", edit("image: app", "image: ${IMAGE}, imagePullPolicy: never"), "", invalid},
+		{"a.yaml", edit("batch/v1", `{{ include "api/batch/version" . }}`), "", checked},
+		{"a.yaml", edit("{name: short}", `{name: "{{ template "name" . }}", labels: {${KEY}: a}}`), "", checked},
+		{"a.yaml", edit("image: app", "image: app, resources: {{ toJson .resources }}"), "", checked},
+		{"a.yaml", "apiVersion: v1\nkind: Secret\n{{ toYaml .x }}\n---\n" + hurried, "", checked},
+		{"a.yaml", "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, labels: {a: '${A}'}}, spec: {hard: {pods: '${N}'}}}", "", ""},
+		{"a.yaml", "apiVersion: ENC[a/b/c]\nkind: ENC[a]\ndata: {}\nsops: {}\n", "", ""},
+		{"values.yaml", "kind: CronJob\nschedule: '@daily'\n", "", ""},
+		{"a.json", `{"apiVersion": "v1", "kind": "List", "items": [{"kind": "Job", "name": "a"}]}`, "", ""},
+		{"a.json", `{"owner": {"kind": "Job"}, /* a comment */}`, "", ""},
+	} {
+		inRepository(t, map[string]string{c.name: c.text, "kustomization.yaml": c.kustomization})
+		_, got, _ := lintJSON(t, ". --skip-other-files")
+		assert.Regexp(t, `^(\S+ `+c.want+`(, )?)*$`, got, c.text)
+		assert.Equal(t, c.want == "", got == "", c.text)
+	}
+}
+
+func TestLintNotChecked(t *testing.T) {
+	inRepository(t, map[string]string{"chart.yaml": "{{- if .Values.on }}\n" + hurried, "note.yaml": strings.Replace(good, "Never", "OnFailure", 1)})
+	require.NoError(t, os.Symlink("nowhere", "dangling.yaml"))
+	for args, want := range map[string]int{
+		"chart.yaml":                                        0,
+		"chart.yaml --fail-on note":                         0,
+		"chart.yaml --fail-on not-checked":                  exitFailed,
+		"chart.yaml --fail-on-warning":                      exitUsage,
+		"note.yaml --fail-on not-checked":                   0,
+		". --fail-on not-checked --ignore not-checked":      0,
+		". --fail-on note,not-checked --ignore not-checked": exitFailed,
+	} {
+		status, _, stderr := lintJSON(t, "--skip-other-files "+args)
+		assert.Equal(t, want, status, "%s: %s", args, stderr)
+	}
+	for format, want := range map[string]string{"text": "chart.yaml:1: note: not-checked", "github": "::notice file=chart.yaml", "sarif": `"ruleId": "not-checked"`} {
+		_, stdout, stderr := invoke("lint", "--skip-other-files", "chart.yaml", "-o", format)
+		assert.Contains(t, stdout, want)
+		assert.Contains(t, stderr, "0 Jobs checked, 1 file skipped (1 with a Job).\n")
+	}
+}
+
+func TestPreCommitShowsWhatWasChecked(t *testing.T) {
+	assert.Contains(t, readText(t, "../../.pre-commit-hooks.yaml"), "\n  verbose: true\n")
+}
+
+func TestLintPrintsACommonNoteOnce(t *testing.T) {
+	noted := strings.Replace(good, "Never", "OnFailure", 1)
+	inRepository(t, map[string]string{"a.yaml": noted, "b.yaml": noted, "c.yaml": noted, "d.yaml": noted})
+	_, stdout, _ := invoke("lint", ".", "--exclude", "d.yaml")
+	assert.Equal(t, 3, strings.Count(stdout, "with OnFailure"))
+	_, stdout, _ = invoke("lint", ".")
+	assert.Equal(t, 1, strings.Count(stdout, "with OnFailure"))
+	assert.Contains(t, stdout, "0 errors and 4 notes")
+	assert.Contains(t, stdout, "    c.yaml:9: job default/pi\n    d.yaml:9: job default/pi\n")
+}
+
+func TestForbidAdviceIsTrue(t *testing.T) {
+	const cronJob = `{apiVersion: batch/v1, kind: CronJob, metadata: {name: c}, spec: {schedule: "*/5 * * * *", concurrencyPolicy: Forbid,
+  jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: app}]}}}}}}
+`
+	_, stdout, _ := onFile(t, cronJob, "lint")
+	assert.Regexp(t, "A deadline ends a hang, but not a pod on a lost node.*jobsim whatif", stdout)
+
+	advised := strings.Replace(cronJob, "{template:", "{activeDeadlineSeconds: 240, template:", 1)
+	_, stdout, _ = onFile(t, advised, "run", "--do", "hang", "--until", "1h")
+	assert.Regexp(t, "created 1[12] Jobs", stdout)
+	lost := "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, nodes: [{name: a}, {name: b}], steps: [{at: 5m30s, loseNode: a}]}"
+	_, stdout, _ = onFile(t, advised+lost, "run", "--do", "succeed after 1m", "--until", "1h")
+	assert.Contains(t, stdout, "skipped")
+}
+
+func TestCarriageReturnsEndLines(t *testing.T) {
+	status, _, stderr := onFile(t, strings.ReplaceAll("---\n# nightly\n"+good, "\n", "\r"), "run", "--do", "succeed")
+	assert.Zero(t, status, stderr)
+
+	inDirectory(t, strings.ReplaceAll(good+"---\n"+hurried, "\n", "\r"))
+	_, got, _ := lintJSON(t, "in.yaml")
+	inDirectory(t, good+"---\n"+hurried)
+	_, want, _ := lintJSON(t, "in.yaml")
+	assert.Equal(t, want, got)
+}
+
+func TestLintExcludesOnlyBelowTheNamedFolder(t *testing.T) {
+	inRepository(t, map[string]string{"build/repo/a.yaml": hurried, "build/repo/build/b.yaml": hurried, "other/c.yaml": hurried})
+	repo, err := filepath.Abs("build/repo")
+	require.NoError(t, err)
+	for args, want := range map[string]int{
+		repo + " --exclude build":                1,
+		repo + " --exclude **/build/**":          1,
+		repo + " --exclude repo":                 2,
+		repo + "/a.yaml --exclude build":         1,
+		"build/repo --exclude build/repo/a.yaml": 1,
+		"build/repo other --exclude build":       2,
+		"build other --exclude build":            1,
+	} {
+		_, got, _ := lintJSON(t, "-R --skip-other-files "+args)
+		assert.Equal(t, want, strings.Count(got, "limit-unreachable"), args)
+	}
+}
+
+func TestSARIFHasWhatGitHubRequires(t *testing.T) {
+	sarifFor := func(text string) sarifRun {
+		_, stdout, _ := onFile(t, text, "lint", "-o", "sarif")
+		var log sarifLog
+		require.NoError(t, json.Unmarshal([]byte(stdout), &log))
+		assert.NotRegexp(t, `: (""|0|null),?\n`, stdout)
+		for _, name := range []string{"fullDescription", "help", "primaryLocationLineHash", "startColumn", "endLine", "endColumn"} {
+			assert.Contains(t, stdout, `"`+name+`":`)
+		}
+		return log.Runs[0]
+	}
+	twice := sarifFor(hurried + "---\n" + hurried).Results
+	assert.NotEqual(t, twice[0].PartialFingerprints, twice[1].PartialFingerprints)
+	assert.Equal(t, twice[0].PartialFingerprints, sarifFor("# moved\n" + hurried).Results[0].PartialFingerprints)
+}
