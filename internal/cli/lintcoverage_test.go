@@ -107,7 +107,9 @@ func TestLintNotChecked(t *testing.T) {
 		status, _, stderr := lintJSON(t, "--skip-other-files "+args)
 		assert.Equal(t, want, status, "%s: %s", args, stderr)
 	}
-	for format, want := range map[string]string{"text": "chart.yaml:1: note: not-checked", "github": "::notice file=chart.yaml", "sarif": `"ruleId": "not-checked"`} {
+	for format, want := range map[string]string{
+		"text": "chart.yaml:1: note: not-checked", "github": "::notice file=chart.yaml", "sarif": `"ruleId": "not-checked"`,
+	} {
 		_, stdout, stderr := invoke("lint", "--skip-other-files", "chart.yaml", "-o", format)
 		assert.Contains(t, stdout, want)
 		assert.Contains(t, stderr, "0 Jobs checked, 1 file skipped (1 with a Job).\n")

@@ -18,9 +18,12 @@ func Placeholders(m *jobsim.ObjectMeta) (written map[string]string) {
 
 // A CommandFault is a mistake in a container's command. The zero value means that none was found.
 type CommandFault struct {
-	Word              int // an index into the command followed by the args
+	// Word is the index of the offending word in the command followed by the args.
+	Word int
+	// Problem says what is wrong and how to fix it, and Evidence quotes the place.
 	Problem, Evidence string
-	IsCertain         bool
+	// IsCertain is false if the command may work nevertheless.
+	IsCertain bool
 }
 
 // FaultOfCommand returns the first mistake in a container's command. Package workload sets it.

@@ -14,6 +14,9 @@
 // one pod at a time or that set backoffLimitPerIndex. [LimitUnreachable] and
 // [TTLTooShort] apply only to those Jobs.
 //
+// If the objects were read with manifest.Reader.Lint, findings that depend on a
+// placeholder such as ${NAME} are withheld.
+//
 // To silence rules for a Job or CronJob, list them in an annotation:
 //
 //	jobsim.dev/lint-ignore: logs-vanish,ttl-too-short

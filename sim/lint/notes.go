@@ -60,8 +60,11 @@ func (s *subject) unevenStep() *Finding {
 			continue
 		}
 		last := unit.size - 1 - (unit.size-1-first)%step
-		found := &Finding{Field: "spec.schedule", Message: fmt.Sprintf("the schedule does not fire every %d %ss: the step starts again each %s", step, unit.name, unit.period)}
-		found.Arithmetic = fmt.Sprintf("with %s, the gaps are %d and %s", fields[i], step, legible.Count(unit.size-last+first, unit.name))
+		found := &Finding{
+			Field:      "spec.schedule",
+			Message:    fmt.Sprintf("the schedule does not fire every %d %ss: the step starts again each %s", step, unit.name, unit.period),
+			Arithmetic: fmt.Sprintf("with %s, the gaps are %d and %s", fields[i], step, legible.Count(unit.size-last+first, unit.name)),
+		}
 		if first == last {
 			found.Arithmetic = fmt.Sprintf("%s matches only %s %d of the %s", fields[i], unit.name, first, unit.period)
 		} else if _, err := strconv.Atoi(fields[1]); err == nil {

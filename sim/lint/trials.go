@@ -103,7 +103,8 @@ func (s *subject) forbidStarves() (*Finding, error) {
 	}
 	found := &Finding{Field: "spec.concurrencyPolicy"}
 	if t.Unfinished > 0 && s.work != nil {
-		found.Message = "a Job may hang, and Forbid then skips all later runs; set an activeDeadlineSeconds that is shorter than the schedule's interval" + deadlineCaveat
+		found.Message = "a Job may hang, and Forbid then skips all later runs; " +
+			"set an activeDeadlineSeconds that is shorter than the schedule's interval" + deadlineCaveat
 		found.Arithmetic = fmt.Sprintf("%d of %d trial runs without a deadline did not end, and scheduled runs are %s apart", t.Unfinished, Trials, gap)
 		return found, nil
 	}

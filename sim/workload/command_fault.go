@@ -27,7 +27,8 @@ var (
 	// scriptName matches a word that is only there to be $0.
 	scriptName = regexp.MustCompile(`^(|-|--|_|(\S*/)?(ba)?sh)$`)
 	// plainExpansion matches the uses of lenientSyntax on which the parser and the shells agree, and placeholders.
-	plainExpansion = regexp.MustCompile(`\$\{\w+([-:=?+#%/][-:=?+#%/\w .*]*)?\}|\[\[ ([-\w $=!./*]|"[-\w ${}./]*")+ \]\]|\$\(\([-\w $+*/%]+\)\)|\{\{ *[.$][ .\w|]+\}\}`)
+	plainExpansion = regexp.MustCompile(`\$\{\w+([-:=?+#%/][-:=?+#%/\w .*]*)?\}` +
+		`|\[\[ ([-\w $=!./*]|"[-\w ${}./]*")+ \]\]|\$\(\([-\w $+*/%]+\)\)|\{\{ *[.$][ .\w|]+\}\}`)
 	// leavesEarly matches a line after which a shell reads no more.
 	leavesEarly = regexp.MustCompile(`(?m)^(exit\b|exec [^\d<>&]).*\n.*\S`)
 )
