@@ -217,7 +217,7 @@ func (o *options) replay(ctx context.Context, e *environment) error {
 		return nil
 	}}.Explore(ctx)
 	if _, ran := errors.AsType[*statusError](ended); err != nil && (ran || ended == nil) {
-		return fmt.Errorf("--case: %w", err)
+		return err
 	} else if err == nil {
 		e.note(report.Results[0].Description)
 	}

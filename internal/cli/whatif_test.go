@@ -62,6 +62,8 @@ func TestWhatifFinds(t *testing.T) {
 		{payJob("suspend: true, activeDeadlineSeconds: 60, "), "--only restart", "succeeds after 15s"},
 		{payJob("podFailurePolicy: {rules: [{action: Ignore, onExitCodes: {operator: In, values: [1]}}]}, "), "--only fail-always", "always fails     never ends\n"},
 		{payJob("completions: 3, parallelism: 3, completionMode: Indexed, "), "--only oom", "OOM-killed    completes 2m1s later\n"},
+		{payJob("parallelism: 2, "), "--only lose-node", "lost for 10m       completes "},
+		{forbid, "--only node-gone,hang", "But: is deleted unfinished"},
 		{payJob(""), "--do fail", "No failure was tried"},
 		{payJob(""), "--do succeed --only oom", "not tried: there is no moment for it"},
 		{strings.Replace(payJob(""), "image: x", "image: x, command: [sleep, '1']", 1), "--only evict --set backoffLimit=0", "fails: BackoffLimitExceeded"},

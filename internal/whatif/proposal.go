@@ -123,8 +123,8 @@ func (p *Proposal) apply(object *jobsim.Object) (err error) {
 	return errors.Join(err, json.Unmarshal(text, *object))
 }
 
-// compare sets the effects. Harm that has only given way to a worse end is not fixed, and an end
-// that replaces a worse one is not new harm.
+// compare sets the effects. Harm that has only given way to another bad end is not fixed, and
+// failing instead of never ending is not new harm.
 func (p *Proposal) compare(before, after *Report) {
 	for _, harm := range append(slices.Clip(bySeverity), Later) {
 		fixes, worsens := Effect{Consequence: harm}, Effect{Consequence: harm}
@@ -135,9 +135,9 @@ func (p *Proposal) compare(before, after *Report) {
 			}
 			was, is := slices.Contains(f.Consequences, harm), slices.Contains(g.Consequences, harm)
 			switch ends := g.worstEnd() - f.worstEnd(); {
-			case was && !is && ends >= 0 && (harm != LogsLost || ends == 0):
+			case was && !is && ends >= 0 && (harm != LogsLost || slices.Contains(g.Consequences, Fails)) && (harm != Fails || ends > 0):
 				fixes.Failures = append(fixes.Failures, f.Name)
-			case is && !was && (ends <= 0 || harm != Fails && harm != Deleted), harm == Later && ends == 0 && g.delay > f.delay+60:
+			case is && !was && (ends <= 0 || harm != Fails), harm == Later && ends == 0 && g.delay > f.delay+60:
 				worsens.Failures = append(worsens.Failures, f.Name)
 			}
 		}

@@ -69,6 +69,9 @@ func (in Input) Subject() *Subject {
 		s.assume("there is one node and a spare")
 	}
 	s.assume("SIGTERM may be ignored")
+	if s.isWorkQueue() {
+		s.assume("its pods share a work queue that hands out no item twice")
+	}
 	if slices.ContainsFunc(template.Containers, func(c pod.Container) bool { return c.LivenessProbe != nil }) {
 		s.assume("a hung container passes its probes")
 	}
@@ -91,6 +94,9 @@ func (s *Subject) resume(suspend *bool) {
 		s.assume("it is not suspended")
 	}
 }
+
+// isWorkQueue reports whether the pods divide the work themselves, so that an extra pod repeats none.
+func (s *Subject) isWorkQueue() bool { return s.spec.Completions == nil && width(s.spec) > 1 }
 
 // width returns how many pods the Job runs at once.
 func width(spec *job.Spec) int32 {
