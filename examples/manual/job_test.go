@@ -1,8 +1,9 @@
 package demo
 
 import (
-	"fmt"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -13,7 +14,8 @@ import (
 func TestCrashLoop(t *testing.T) {
 	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartPolicyOnFailure).WithBackoffLimit(4)
 	r := simtest.RunJob(t, j, workload.MustParseRun("fail after 1s"))
-	if r.Reason != job.ReasonBackoffLimitExceeded || fmt.Sprint(r.Waits()) != "[0s 10s 20s 40s]" {
+	waits := []time.Duration{0, 10 * time.Second, 20 * time.Second, 40 * time.Second}
+	if r.Reason != job.ReasonBackoffLimitExceeded || !slices.Equal(r.Waits(), waits) {
 		t.Error(r)
 	}
 }

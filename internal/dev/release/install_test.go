@@ -40,12 +40,14 @@ func install(t *testing.T, source, version string, env ...string) {
 	// With -trimpath, the build cache serves a module wherever it is unpacked.
 	env = append(env, "GOWORK=off", "GOSUMDB=off", "GOBIN="+bin, "GOFLAGS="+os.Getenv("GOFLAGS")+" -modcacherw -trimpath")
 
-	readme, err := os.ReadFile(filepath.Join(source, "README.md"))
+	page, err := os.ReadFile(filepath.Join(source, "README.md"))
 	require.NoError(t, err)
+	_, readme, found := strings.Cut(string(page), "## Start with a test")
+	require.True(t, found)
 	user := shell{t.TempDir(), env}
-	require.NoError(t, os.WriteFile(filepath.Join(user.dir, "job_test.go"), []byte(firstBlock(string(readme), "go")), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(user.dir, "job_test.go"), []byte(firstBlock(readme, "go")), 0o644))
 	var output string
-	for command := range strings.Lines(strings.ReplaceAll(firstBlock(string(readme), "console"), "@main", "@"+version)) {
+	for command := range strings.Lines(strings.ReplaceAll(firstBlock(readme, "console"), "@main", "@"+version)) {
 		words := strings.Fields(command)
 		output += user.run(t, words[1], words[2:]...)
 	}
