@@ -32,7 +32,9 @@ func newRandomQueue(seed uint64, jobs int, cfg sim.Config) (*sim.Cluster, error)
 	for i := range g.nodes {
 		cfg.Nodes = append(cfg.Nodes, g.node(i))
 	}
-	classes := []sim.PriorityClass{{Name: "p0", Value: -5}, {Name: "p1", Value: 10}, {Name: "p2", Value: 20}, {Name: "p3", Value: 30, PreemptionPolicy: pod.PreemptNever}}
+	classes := []sim.PriorityClass{
+		{Name: "p0", Value: -5}, {Name: "p1", Value: 10}, {Name: "p2", Value: 20}, {Name: "p3", Value: 30, PreemptionPolicy: pod.PreemptNever},
+	}
 	if g.IntN(3) > 0 {
 		cfg.PriorityClasses = classes
 	}
