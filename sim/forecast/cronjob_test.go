@@ -28,8 +28,8 @@ func troubledCronJob(t *testing.T, r *rand.Rand, d time.Duration) (c *sim.Cluste
 	if r.IntN(5) == 0 {
 		j.Spec.TTLSecondsAfterFinished = new(100 * r.Int32N(2))
 	}
-	cj := cronjob.New("c", []string{"* * * * *", "*/5 * * * *", "1,4,30 * * * *"}[r.IntN(3)], j).
-		WithConcurrencyPolicy([]cronjob.ConcurrencyPolicy{cronjob.AllowConcurrent, cronjob.ForbidConcurrent, cronjob.ForbidConcurrent, cronjob.ReplaceConcurrent}[r.IntN(4)])
+	policies := []cronjob.ConcurrencyPolicy{cronjob.AllowConcurrent, cronjob.ForbidConcurrent, cronjob.ForbidConcurrent, cronjob.ReplaceConcurrent}
+	cj := cronjob.New("c", []string{"* * * * *", "*/5 * * * *", "1,4,30 * * * *"}[r.IntN(3)], j).WithConcurrencyPolicy(policies[r.IntN(4)])
 	cj.Spec.FailedJobsHistoryLimit, cj.Spec.SuccessfulJobsHistoryLimit = new(r.Int32N(2)), new(r.Int32N(4))
 	if r.IntN(2) == 0 {
 		cj.Spec.StartingDeadlineSeconds = new(10 * r.Int64N(20))

@@ -118,8 +118,8 @@ func (s *CronSnapshot) addScheduledTimes(events []*jobsim.Event) {
 	isOff := func(r *Run) bool { return !s.Schedule.Next(r.Scheduled.Add(-time.Second)).Equal(r.Scheduled) }
 	from, until := s.CreationTimestamp, s.now
 	if slices.ContainsFunc(slices.Collect(maps.Values(s.byJob)), isOff) {
-		from = s.Last
-		s.OtherZone = isOff(&Run{Scheduled: s.Last}) && s.Spec.TimeZone == nil && !strings.Contains(s.Spec.Schedule, "TZ=") && !strings.Contains(s.Spec.Schedule, "@every")
+		isLocal := s.Spec.TimeZone == nil && !strings.Contains(s.Spec.Schedule, "TZ=") && !strings.Contains(s.Spec.Schedule, "@every")
+		from, s.OtherZone = s.Last, isLocal && isOff(&Run{Scheduled: s.Last})
 	}
 	showsHoldup := func(e *jobsim.Event) bool { return cronHoldups[e.Reason] != "" && e.LastTimestamp.After(s.Last) }
 	if s.OtherZone && !slices.ContainsFunc(events, showsHoldup) { // keep only the times that were missed in any zone

@@ -230,9 +230,9 @@ func (s *Snapshot) Overdue(now time.Time) Finding {
 	for _, p := range s.Pods {
 		isNew, age := !blocked && !decided && p.History.FirstStart().IsZero() && p.Status.Phase != pod.Running, now.Sub(p.History.Created)
 		slowStart := isNew && (p.State.Kind == Starting && age > longStart || p.State.Kind == Unschedulable && age > longCreation)
-		slowRestart := p.State.Kind == CrashLoop && now.Sub(history.LatestTime(p.Pod.Pod)) > backoff.CrashLoop{}.Delays().After(int(p.Status.Restarts())+1)+2*longCreation
+		restartDue := history.LatestTime(p.Pod.Pod).Add(backoff.CrashLoop{}.Delays().After(int(p.Status.Restarts()) + 1))
 		slowStop := p.State.Kind == Terminating && now.Sub(*p.DeletionTimestamp) > longStart
-		if slowStart || slowRestart || slowStop {
+		if slowStart || slowStop || p.State.Kind == CrashLoop && now.Sub(restartDue) > 2*longCreation {
 			wait := p.State
 			wait.Reason, wait.Message = p.LastEvent.Reason, p.LastEvent.Message
 			return wait
@@ -286,7 +286,8 @@ func (s *Snapshot) LimitReached() (failures int, byRestarts, ok bool) {
 func (s *Snapshot) SkippedBackOff() bool {
 	for i := 1; i < len(s.Pods) && field.ValueOr(s.Job.Spec.Parallelism, 1) == 1 && !s.Job.PerIndex(); i++ {
 		old, wait := s.Pods[i-1].History, s.Pods[i].History.Created.Sub(s.Pods[i-1].History.Ended)
-		if old.Outcome() == history.Failed && old.Stopping.IsZero() && wait >= 0 && wait < backoff.PodFailure().Initial/2 {
+		// If a regular container never ran, the controller counts the back-off from an earlier time.
+		if c := Failure(old, s.Pods[i-1].Pod); c.Role == Regular && wait >= 0 && wait < backoff.PodFailure().Initial/2 {
 			return true
 		}
 	}

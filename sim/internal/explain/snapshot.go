@@ -42,15 +42,15 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 		w.Lines = append(w.Lines, Gone(gone))
 	}
 	const changed = "The spec may have been edited since, or the cluster may run an older release with other rules"
+	limit := field.ValueOr(r.Job.Spec.BackoffLimit, 0)
 	switch failures, byRestarts, ok := s.LimitReached(); {
 	case !ok:
 	case byRestarts:
-		w.say("Restarts of its containers used up its backoffLimit of %d. With restartPolicy: OnFailure, the Job controller then deletes the pods with their logs",
-			*r.Job.Spec.BackoffLimit)
-	case failures > int(*r.Job.Spec.BackoffLimit):
-		w.say("With %s, the Job exceeded its backoffLimit of %d", legible.Count(failures, "failed pod"), *r.Job.Spec.BackoffLimit)
+		w.say("Restarts of its containers used up its backoffLimit of %d. With restartPolicy: OnFailure, the Job controller then deletes the pods with their logs", limit)
+	case failures > int(limit):
+		w.say("With %s, the Job exceeded its backoffLimit of %d", legible.Count(failures, "failed pod"), limit)
 	default:
-		w.say("The input shows %s, which does not exceed today's backoffLimit of %d. %s", legible.Count(failures, "failed pod"), *r.Job.Spec.BackoffLimit, changed)
+		w.say("The input shows %s, which does not exceed today's backoffLimit of %d. %s", legible.Count(failures, "failed pod"), limit, changed)
 	}
 	if failed := field.ValueOr(r.Job.Status.FailedIndexes, ""); s.FailedEarly() {
 		w.say("By today's spec, the Job had not reached an activeDeadlineSeconds. %s", changed)
