@@ -283,7 +283,7 @@ func (s *simulator) describeOverdue(wait diagnosis.Finding, seen *diagnosis.Snap
 	}
 	what, advice := "Pod "+wait.Pod+" has waited unusually long", "Its events give no reason."
 	if wait.Pod == "" {
-		what, advice = "The Job has lacked a pod for "+ago+". That is overdue", advice+" The Job controller may be down or blocked."
+		what, advice = "The Job has lacked a pod for "+ago+". That is overdue", advice+" The controller may be down, or its pods refused."
 	} else if wait.Kind == diagnosis.Unschedulable {
 		advice += " The scheduler may be down."
 	}

@@ -136,6 +136,7 @@ func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 	changed, active, known := field.ValueOr(j.Status.StartTime, j.CreationTimestamp), s.Missing.Active, map[string]bool{}
 	for _, p := range s.Pods {
 		changed, known[p.Name] = history.Later(changed, history.Later(p.History.Created, p.History.Ended)), true
+		s.endDue = history.Later(s.endDue, history.LatestTime(p.Pod.Pod)) // a restart can decide the outcome too
 		if !p.IsTerminal() && !p.Withdrawn {
 			active++
 		}
@@ -161,8 +162,9 @@ func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 	} else if done > 0 {
 		wanted = 0
 	}
-	if s.endDue = s.deadline(); found.FinishedCondition != nil || Decision(&s.Job) != nil {
-		s.endDue = history.Later(changed, field.ValueOr(Decision(&s.Job), history.Condition{}).At)
+	s.endDue = history.Later(s.endDue, history.Later(changed, field.ValueOr(Decision(&s.Job), history.Condition{}).At))
+	if found.FinishedCondition == nil && Decision(&s.Job) == nil {
+		s.endDue = s.deadline()
 	}
 	waits := Unfinished(Job{Job: &s.Job}).Kind == AwaitsNextSync && found.FinishedCondition == nil
 	if active >= wanted || !waits && !s.pastDeadline() {
