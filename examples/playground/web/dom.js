@@ -22,6 +22,18 @@ export function setText(id, text) {
 }
 
 /**
+ * Is like setText, but makes the first line bold.
+ * @param {string} id
+ * @param {string | undefined} text
+ */
+export function setProse(id, text) {
+  const [first = ""] = text?.split("\n") ?? [];
+  setText(id, text);
+  const target = element(id, HTMLElement);
+  target.replaceChildren(Object.assign(document.createElement("strong"), { textContent: first }), target.textContent.slice(first.length));
+}
+
+/**
  * Sets the picture of an image, or hides the image if there is no picture.
  * @param {string} id
  * @param {string | undefined} svg

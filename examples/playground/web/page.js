@@ -1,5 +1,5 @@
 // This module runs the form's input and shows the result in the selected view.
-import { element, setImage, setText } from "./dom.js";
+import { element, setImage, setProse, setText } from "./dom.js";
 import { editor, fields, inputs, load, save } from "./form.js";
 import { simulate } from "./simulator.js";
 
@@ -21,6 +21,8 @@ const reports = new Map();
 let updates = 0;
 /** The timer that delays a run while the user types or resizes the window. */
 let delay = 0;
+/** The timer that delays a change of the address. */
+let saving = 0;
 /** The width for which timelines are drawn. */
 let width = 0;
 
@@ -68,7 +70,8 @@ async function update() {
 
 /** @param {Output} report */
 function showRun(report) {
-  for (const name of /** @type {const} */ (["error", "explanation", "notes", "tables"])) setText(name, report[name]);
+  for (const name of /** @type {const} */ (["error", "notes", "tables"])) setText(name, report[name]);
+  setProse("explanation", report.explanation);
   setText("logs", report.logs || 'No container wrote a log. To add one, try: fail saying "no answer"');
   setImage("timeline", report.timeline);
   element("explanation", HTMLElement).className = `card prose ${report.outcome}`;
@@ -94,7 +97,7 @@ function showStudy(study, single) {
   if (single) setText("notes", [...new Set(`${single.notes}${study.notes ?? ""}`.split("\n"))].filter(Boolean).join("\n"));
   if (study === shown) return; // keep the open row and the focus
   [shown, opened, casePanel.hidden] = [study, undefined, true];
-  setText("summary", study.error || study.summary);
+  setProse("summary", study.error || study.summary);
   setText("advice", study.advice);
   Object.assign(element("share-complete", HTMLMeterElement), { value: study.complete ?? 0, hidden: study.complete === undefined });
   rows.after(casePanel);
@@ -123,10 +126,7 @@ function updateSoon() {
   updates++;
   output.ariaBusy = "true";
   clearTimeout(delay);
-  delay = setTimeout(() => {
-    save(view);
-    update();
-  }, 200);
+  delay = setTimeout(update, 200);
 }
 
 function open() {
@@ -139,6 +139,8 @@ function open() {
 for (const input of Object.values(inputs)) {
   input.oninput = () => {
     reports.clear();
+    clearTimeout(saving);
+    saving = setTimeout(() => save(view), 200);
     updateSoon();
   };
 }

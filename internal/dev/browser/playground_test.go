@@ -201,7 +201,7 @@ func testEditAndShare(p playground) {
 	assert.NotEqual(p, before, get[string](p.T, p.tab, picture))
 
 	manifest, tables := p.value("manifest"), p.tables()
-	p.click(`[value="tables"]`)
+	p.click(`#views [value="tables"]`)
 	p.do(chromedp.Evaluate(`navigator.clipboard.writeText = async (text) => { window.copied = text }`, nil))
 	p.click("#share")
 	assert.Equal(p, "Link copied", p.text("share"))
@@ -300,7 +300,7 @@ func testHugeJob(p playground) {
 }
 
 func testOdds(p playground) {
-	p.do(chromedp.Focus(`[value="odds"]`, chromedp.ByQuery))
+	p.do(chromedp.Focus(`#views [value="odds"]`, chromedp.ByQuery))
 	press(p.T, p.tab, kb.Enter)
 	p.wait()
 	summary := p.text("summary")
@@ -327,10 +327,10 @@ func testOdds(p playground) {
 
 func testWhatif(p playground) {
 	p.follow("#example=whatif&view=timeline")
-	p.click(`[value="whatif"]`)
+	p.click(`#views [value="whatif"]`)
 	assert.Contains(p, p.text("rows"), "(drain)fails: BackoffLimitExceeded")
 	assert.Contains(p, p.text("advice"), "podFailurePolicy")
-	p.do(chromedp.Click(`//button[contains(., "(drain)")]`))
+	p.do(chromedp.Evaluate(`[...document.querySelectorAll("#rows button")].find((b) => b.textContent.includes("(drain)")).click()`, nil))
 	p.wait()
 	assert.Regexp(p, `(?s)drained.*Job invoices failed`, p.text("case-explanation"))
 	assert.Positive(p, get[int](p.T, p.tab, `document.getElementById("case-timeline").naturalWidth`))
