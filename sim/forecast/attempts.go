@@ -42,9 +42,6 @@ func usualRuns(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) 
 // learnFrom sets j.earlier from those finished Jobs that ended as the last one did. If their pods
 // are gone, it uses the duration of a last Job that needed only one pod.
 func (j *exportedJob) learnFrom(finished []*exportedJob) {
-	if len(finished) == 0 {
-		return
-	}
 	var pods []*pod.Pod
 	last := &finished[len(finished)-1].seen.Job
 	for _, other := range finished {

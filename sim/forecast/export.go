@@ -142,9 +142,9 @@ func readExport(streams []io.Reader, opts Options) (*export, error) {
 		}
 		j.described = opts.describes(j.Job)
 		j.adapt(podsOf[[3]string{j.Namespace, j.Name, string(j.UID)}], e.events)
-		if owner := [2]string{j.Namespace, j.cronJobName()}; !j.Status.Finished() {
+		if owner := [2]string{j.Namespace, j.cronJobName()}; !j.Status.Finished() && len(finished[owner]) > 0 {
 			j.learnFrom(finished[owner])
-		} else if owner[1] != "" {
+		} else if j.Status.Finished() && owner[1] != "" {
 			finished[owner] = append(finished[owner], j)
 		}
 	}

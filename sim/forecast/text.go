@@ -56,8 +56,8 @@ func name(namespace, name string) string {
 func (s *simulator) describe(f *Job, j *exportedJob, err error) error {
 	past, cause := s.describePast(j.seen, j.pods)
 	p, overdue := place{rank: ongoing, at: j.CreationTimestamp}, j.seen.Overdue(s.now)
-	if f.Overdue = overdue.Kind != "" && !f.Finished; !f.Finished {
-		f.Explanation = s.describeUnfinished(f, j, past, overdue, err == nil)
+	if !f.Finished {
+		f.Overdue, f.Explanation = overdue.Kind != "", s.describeUnfinished(f, j, past, overdue, err == nil)
 	}
 	switch waits := diagnosis.Unfinished(diagnosis.Job{Job: &j.seen.Job}).Kind; {
 	case f.Finished:
@@ -69,9 +69,8 @@ func (s *simulator) describe(f *Job, j *exportedJob, err error) error {
 	case waits == diagnosis.Suspended:
 		p.rank, cause = notable, diagnosis.Finding{Cause: diagnosis.Cause{Kind: waits, Detail: j.Labels[diagnosis.KueueLabel]}}
 	case cause.Kind != "" || j.Status.Failed > 0 || len(j.overran) > 0 && (len(j.earlier) == 0 || j.endIsUnknown()):
-	case len(j.overran) > 0: // only a little slower than earlier Jobs
-		p.rank = notable
-	case j.described || err != nil || waits != diagnosis.AwaitsNextSync && waits != diagnosis.Decided || f.Status != job.Complete && !j.endIsUnknown():
+	case len(j.overran) > 0, j.described, err != nil,
+		waits != diagnosis.AwaitsNextSync && waits != diagnosis.Decided, f.Status != job.Complete && !j.endIsUnknown():
 		p.rank = notable
 	case len(j.earlier) > 0 && f.Status == job.Complete:
 		p.rank, p.brief = running, " (ends after about "+seconds(j.earlierTook)+", as earlier Jobs did)"
