@@ -106,6 +106,9 @@ func (s *Scheduler) addShape(signature string) *shape {
 	for i := range all {
 		h.stale, h.winners[len(all)+i] = append(h.stale, i), i
 	}
+	for k := len(all) - 1; k > 0; k-- { // all ranks are equal so far
+		h.winners[k] = min(h.winners[2*k], h.winners[2*k+1])
+	}
 	c.bySignature[signature] = h
 	return h
 }
@@ -131,7 +134,7 @@ func (h *shape) set(i int, v verdict) {
 		recount(h.noPreemption, old.noPreemption, v.noPreemption)
 		h.message = ""
 	}
-	for k := (len(h.verdicts) + i) / 2; k > 0; k /= 2 {
+	for k := (len(h.verdicts) + i) / 2; k > 0 && old.rank != v.rank; k /= 2 {
 		a, b := min(h.winners[2*k], h.winners[2*k+1]), max(h.winners[2*k], h.winners[2*k+1])
 		if h.winners[k] = a; slices.Compare(h.verdicts[b].rank[:], h.verdicts[a].rank[:]) < 0 {
 			h.winners[k] = b
