@@ -58,13 +58,13 @@ func laughs() string {
 	return text
 }
 
-// The table at the end of docs/input.md shows what the program does.
+// The table in testdata/badinput.md, to which docs/input.md links, shows what the program does.
 func TestBadInputTable(t *testing.T) {
 	slow.Test(t)
 	if _, err := os.Stat("/dev/zero"); err != nil {
 		t.Skip(err)
 	}
-	const page = "../../docs/input.md"
+	const page = "testdata/badinput.md"
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)
 	prose, table, found := strings.Cut(string(text), "| Input | Exit status")
