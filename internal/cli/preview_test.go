@@ -41,7 +41,7 @@ func TestPreview(t *testing.T) {
 func TestPreviewOdds(t *testing.T) {
 	request := PreviewRequest{Manifest: previewJob, Do: "50% fail after 5s", Study: "odds"}
 	report := Preview(t.Context(), request)
-	assert.Regexp(t, `^7\d\d of 1000 runs completed.\nThe exact odds are 75%. 2\d\d failed with BackoffLimitExceeded.`, report.Summary)
+	assert.Regexp(t, `^7\d\d of 1000 runs completed, and 2\d\d failed with BackoffLimitExceeded.\nThe exact odds are 75%.`, report.Summary)
 	require.NotEmpty(t, report.Rows)
 	assert.Equal(t, "BackoffLimitExceeded after 21s", report.Rows[0].Text)
 	request.Case = report.Rows[0].Case

@@ -45,15 +45,16 @@ func (r PreviewRequest) odds(ctx context.Context, e *environment, stdout *string
 	if p.Exact != nil {
 		odds = fmt.Sprintf("The exact odds are %s.", legible.Probability(p.Exact))
 	}
+	var others string
 	for _, reason := range slices.Sorted(maps.Keys(p.Failed)) {
-		odds += fmt.Sprintf(" %d failed with %s.", p.Failed[reason], reason)
+		others += fmt.Sprintf(", and %d failed with %s", p.Failed[reason], reason)
 	}
 	if p.Unfinished > 0 {
-		odds += fmt.Sprintf(" %d did not end.", p.Unfinished)
+		others += fmt.Sprintf(", and %d did not end", p.Unfinished)
 	}
 	report.Complete = &p.Odds.P
-	report.Summary = fmt.Sprintf("%d of %d runs completed.\n%s\nThe median duration is %s, and the 99th percentile is %s.",
-		p.Complete, p.Runs, odds, p.PercentileText(50), p.PercentileText(99))
+	report.Summary = fmt.Sprintf("%d of %d runs completed%s.\n%s\nThe median duration is %s, and the 99th percentile is %s.",
+		p.Complete, p.Runs, others, odds, p.PercentileText(50), p.PercentileText(99))
 	for i, ran := range p.Worst {
 		report.Rows = append(report.Rows, previewRow{
 			Label: fmt.Sprintf("Worst run %d", i+1), Text: ran.End + " after " + legible.Duration(ran.Took), Case: strconv.FormatUint(ran.Seed, 10),
