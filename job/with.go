@@ -1,6 +1,7 @@
 package job
 
 import (
+	"cmp"
 	"maps"
 
 	"github.com/jobsim/jobsim/internal/clone"
@@ -29,6 +30,19 @@ func (j *Job) WithRequests(requests pod.ResourceList) *Job {
 			containers[0].Resources.Requests = maps.Clone(requests)
 		}
 	})
+}
+
+// WithSchedulerName returns a copy of j whose pods ask for the named scheduler.
+func (j *Job) WithSchedulerName(name string) *Job {
+	return j.with(func(s *Spec) {
+		s.Template.Spec.Extra = cmp.Or(s.Template.Spec.Extra, new(pod.ExtraSpec))
+		s.Template.Spec.Extra.SchedulerName = name
+	})
+}
+
+// WithPriorityClassName returns a copy of j whose pods have the named PriorityClass.
+func (j *Job) WithPriorityClassName(name string) *Job {
+	return j.with(func(s *Spec) { s.Template.Spec.PriorityClassName = name })
 }
 
 // WithPodFailurePolicy returns a copy of j that handles a failed pod by the first rule that matches.

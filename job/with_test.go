@@ -46,6 +46,15 @@ func TestWithKeepsNoArgument(t *testing.T) {
 	assert.Empty(t, base.Namespace)
 }
 
+func TestWithScheduling(t *testing.T) {
+	base := job.New("pi", "perl").WithSchedulerName("mine")
+	base.Spec.Template.Spec.Extra.Subdomain = "kept"
+	spec := base.WithSchedulerName("yours").WithPriorityClassName("high").Spec.Template.Spec
+	assert.Equal(t, &pod.ExtraSpec{SchedulerName: "yours", Subdomain: "kept"}, spec.Extra)
+	assert.Equal(t, "high", spec.PriorityClassName)
+	assert.Equal(t, "mine", base.Spec.Template.Spec.Extra.SchedulerName)
+}
+
 func ExampleNew() {
 	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(4)
 	fmt.Println(j)

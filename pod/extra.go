@@ -54,6 +54,7 @@ type ExtraSpec struct {
 	// SchedulerName, Priority, PreemptionPolicy, RuntimeClassName,
 	// TopologySpreadConstraints, Overhead and Resources affect scheduling in a
 	// real cluster, but the simulator's built-in scheduler ignores them.
+	// SchedulerName can select an external scheduler; see sim.Config.Schedulers.
 	SchedulerName             string                     `json:"schedulerName,omitempty" default:"default-scheduler"`
 	Priority                  *int32                     `json:"priority,omitempty"`
 	PreemptionPolicy          *PreemptionPolicy          `json:"preemptionPolicy,omitempty"`

@@ -90,10 +90,9 @@ type Spec struct {
 	// SchedulingGates keep the pod from being scheduled until all of them have
 	// been removed (KEP-3521).
 	SchedulingGates []SchedulingGate `json:"schedulingGates,omitempty"`
-	// Extra holds the pod spec fields that have no effect on the simulation,
-	// such as volumes. It is nil if none of them is set. The pods of a Job
-	// share one ExtraSpec with the Job's template, so copy it before changing
-	// it.
+	// Extra holds the pod spec fields that rarely affect the simulation, such as
+	// volumes and schedulerName. It is nil if none of them is set. The pods of a
+	// Job share one ExtraSpec with the Job's template, so copy it before changing it.
 	Extra *ExtraSpec `json:"-" inline:"true" default:"{}"`
 }
 

@@ -75,8 +75,9 @@ type Config struct {
 	Steps []Step
 	// Schedulers are your own schedulers, by name; see package [sched]. Each places the pods whose
 	// spec.schedulerName is its name, and "default-scheduler" gets the pods without one. All other
-	// pods go to the built-in scheduler. Each function is called once for each cluster, and should
-	// return a new scheduler, so that the Config can be used again, as in a sweep.
+	// pods go to the built-in scheduler, so a scheduler that no pod names places nothing, and no
+	// error says so; see [job.Job.WithSchedulerName]. Each function is called once for each cluster,
+	// and should return a new scheduler, so that the Config can be used again, as in a sweep.
 	Schedulers map[string]func() sched.Scheduler
 	// ExternalSchedulers names schedulers that run outside the simulation. Unless Schedulers has the
 	// name too, their pods stay Pending until someone calls [Cluster.Bind].

@@ -42,7 +42,8 @@ type Share struct {
 	Requested float64
 }
 
-// MeanShare returns the mean requested share of a resource between two times, from 0 to 1.
+// MeanShare returns the mean requested share of a resource between two times, from 0 to 1. It
+// returns 0 for a resource that is not in Shares, because it is misspelled or no node limits it.
 func (u Usage) MeanShare(resource string, from, to time.Duration) (mean float64) {
 	end := to
 	for _, s := range slices.Backward(u.Shares[resource]) {

@@ -54,7 +54,7 @@ func (in *input) applySettings(e *environment, got *load.Input, job string) (ofW
 	if err != nil {
 		return nil, fmt.Errorf("--set: %w", err)
 	}
-	e.noteUnsimulated(got.Objects, changed.Objects)
+	e.noteUnsimulated(got, changed.Objects)
 	got.Objects = changed.Objects
 	extendSum(got, fmt.Sprintf("--set %q --job %q", in.settings, job))
 	return ofWorkload, nil

@@ -18,3 +18,21 @@ func TestSetNotesAnUnsimulatedField(t *testing.T) {
 	assert.Contains(t, stderr, "schedulerName is not simulated")
 	assert.NotContains(t, stderr, "Note: --set", "the manifest's own warning is not repeated")
 }
+
+func TestAnExternalSchedulerIsSimulated(t *testing.T) {
+	const cluster = "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, externalSchedulers: [mine]}\n"
+	const remark = "schedulerName is not simulated"
+	for name, want := range map[string]int{"mine": 0, "mien": 1} {
+		for _, command := range []string{"run", "whatif"} {
+			_, _, stderr := onFile(t, jobWith("", "schedulerName: "+name+",", "")+cluster, command, "--do", "succeed")
+			assert.Equal(t, want, strings.Count(stderr, remark), stderr)
+		}
+		_, _, stderr := onFile(t, jobWith("", "", "")+cluster, "run", "--set", "template.spec.schedulerName="+name)
+		assert.Equal(t, want, strings.Count(stderr, remark), stderr)
+	}
+
+	namesake := strings.Replace(jobWith("", "schedulerName: mine,", ""), "name: pi", "name: pi, namespace: other", 1)
+	_, _, stderr := onFile(t, jobWith("", "schedulerName: volcano,", "")+"---\n"+namesake+cluster, "run")
+	assert.Equal(t, 1, strings.Count(stderr, remark), stderr)
+	assert.Contains(t, stderr, "in.yaml:4: ")
+}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 )
@@ -69,11 +70,11 @@ var boundedFields = podFields{
 var trialFields = podFields{boundedFields.spec, boundedFields.container + " RestartPolicyRules LivenessProbe"}
 
 // BeyondBounds returns the fields of an object's pod spec that package bounds does not account for.
-func BeyondBounds(o jobsim.Object) []string { return boundedFields.beyond(podSpecOf(o)) }
+func BeyondBounds(o jobsim.Object) []string { return boundedFields.beyond(firstrun.PodSpec(o)) }
 
 // BeyondTrial returns the fields of an object's pod spec whose effect may be missed if one Job is
 // simulated alone in the default cluster.
-func BeyondTrial(o jobsim.Object) []string { return trialFields.beyond(podSpecOf(o)) }
+func BeyondTrial(o jobsim.Object) []string { return trialFields.beyond(firstrun.PodSpec(o)) }
 
 func (f podFields) beyond(s *pod.Spec) []string {
 	found := slices.Concat(beyond(s, f.spec), beyond(s.Extra, f.spec), beyond(s.Affinity, "NodeAffinity PodAffinity PodAntiAffinity"))

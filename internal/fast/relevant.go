@@ -7,8 +7,8 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/policy"
@@ -32,7 +32,7 @@ func Relevant(cfg sim.Config, objects []jobsim.Object) *sim.Config {
 	// priority.
 	namespaces, mayRefuse := map[string]bool{}, false
 	for _, o := range objects {
-		if s := podSpecOf(o); s != nil {
+		if s := firstrun.PodSpec(o); s != nil {
 			namespaces[cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace)] = true
 			extra := field.ValueOr(s.Extra, pod.ExtraSpec{})
 			mayRefuse = mayRefuse || !classes[s.PriorityClassName] || extra.Priority != nil || extra.PreemptionPolicy != nil
@@ -77,24 +77,11 @@ func limitsOtherKinds(q *policy.ResourceQuota) bool {
 // IsBystander reports whether o is a Job or Pod that cannot affect the CronJobs among the objects,
 // in a cluster that has the default settings.
 func IsBystander(o jobsim.Object, objects []jobsim.Object) bool {
-	if _, ok := o.(*cronjob.CronJob); ok || podSpecOf(o) == nil || len(BeyondTrial(o)) > 0 || !only(o.GetObjectMeta(), coveredMeta) {
+	if _, ok := o.(*cronjob.CronJob); ok || firstrun.PodSpec(o) == nil || len(BeyondTrial(o)) > 0 || !only(o.GetObjectMeta(), coveredMeta) {
 		return false
 	}
 	return !slices.ContainsFunc(objects, func(other jobsim.Object) bool { // o may take the name of a scheduled Job
 		c, _ := other.(*cronjob.CronJob)
 		return c != nil && strings.HasPrefix(o.GetObjectMeta().Name, c.Name+"-") && strings.Trim(o.GetObjectMeta().Name[len(c.Name)+1:], "0123456789") == ""
 	})
-}
-
-// podSpecOf returns the spec of an object's pods, or nil if it has none.
-func podSpecOf(o jobsim.Object) *pod.Spec {
-	switch o := o.(type) {
-	case *pod.Pod:
-		return &o.Spec
-	case *job.Job:
-		return &o.Spec.Template.Spec
-	case *cronjob.CronJob:
-		return &o.Spec.JobTemplate.Spec.Template.Spec
-	}
-	return nil
 }

@@ -26,6 +26,19 @@ func Name(o jobsim.Object) string {
 	return m.Name
 }
 
+// PodSpec returns the spec of the object's pods, or nil if it has none.
+func PodSpec(o jobsim.Object) *pod.Spec {
+	switch o := o.(type) {
+	case *pod.Pod:
+		return &o.Spec
+	case *job.Job:
+		return &o.Spec.Template.Spec
+	case *cronjob.CronJob:
+		return &o.Spec.JobTemplate.Spec.Template.Spec
+	}
+	return nil
+}
+
 // Attempt returns the object's kind in lower case, the spec of its pods, and the first run in its
 // first pod. The caller fills in the container. The spec is nil if the object has no pods.
 func Attempt(o jobsim.Object) (kind string, spec *pod.Spec, a workload.Attempt) {

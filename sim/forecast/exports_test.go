@@ -60,7 +60,7 @@ func TestExports(t *testing.T) {
 			want: `ends with: OperationalError: password authentication failed for user app\n.*\nNext: kubectl logs pod/msg-clzn2 -c main -n msg$`},
 		"preempted-event":       {now: "17:08:19", want: "The scheduler preempted pod low-hzg9s", not: "may be missing"},
 		"events-only-helm-hook": {now: "17:06:18", want: `^Job helm2/gone-migrate failed \(BackoffLimitExceeded\) at 17:04:39, and was deleted`, not: "unknown"},
-		"other-scheduler":       {now: "17:08:19", want: "the scheduler volcano has not placed it", not: "completes"},
+		"other-scheduler":       {now: "17:08:19", want: "for a node from the scheduler volcano", not: "completes"},
 		"kueue-suspended":       {now: "17:08:19", want: "waits for Kueue, in queue team-a", not: "spec.suspend"},
 		"busy-namespace-order": {now: "17:08:19", not: "(?s)ok-.*never ends",
 			want: `^Job busy/z-secret (.+\n){4}\nJob busy/z-oom (.+\n){6}\n3 Jobs are running .*\n\n3 Jobs completed.*\n\n.*$`},

@@ -35,8 +35,10 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/text/near"
 	"github.com/jobsim/jobsim/pod"
@@ -124,6 +126,9 @@ type Loader struct {
 	// SkipOtherFiles treats named files like files found in a directory, and accepts input without
 	// any object. It warns of a skipped file only if a Job or CronJob was skipped.
 	SkipOtherFiles bool
+	// Schedulers names external schedulers besides those of the Cluster document, such as the keys
+	// of [sim.Config.Schedulers]. A pod that names an external scheduler causes no warning.
+	Schedulers []string
 }
 
 // Files reads the named manifest files and directories. The name "-" means
@@ -249,6 +254,7 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		in.Warnings = append(in.Warnings, manifest.Warning{Text: describeSkipped(skipped)})
 	}
 	in.warnOfRemovedAPIs()
+	in.acceptSchedulers(slices.Concat(l.Schedulers, in.Setup.Config(sim.Config{}).ExternalSchedulers))
 	if in.Setup != nil {
 		in.Setup.Namespace = l.Namespace
 	}
@@ -267,6 +273,22 @@ func (in *Input) warnOfRemovedAPIs() {
 		if release := apikinds.RemovedIn(o.APIVersion, o.Kind); release != "" {
 			text := fmt.Sprintf("%s %s was removed in Kubernetes %s; jobsim reads it as batch/v1", o.APIVersion, o.Kind, release)
 			in.Warnings = append(in.Warnings, manifest.Warning{Place: o.Place, Text: text, Reason: manifest.ReasonRemovedAPI})
+		}
+	}
+}
+
+// acceptSchedulers removes the warning about the schedulerName of each object that has one of the names.
+func (in *Input) acceptSchedulers(names []string) {
+	for i, o := range in.Objects {
+		name, place := share.SchedulerName(firstrun.PodSpec(o)), in.Origins[i].Place
+		if name == string(sim.ComponentScheduler) || !slices.Contains(names, name) {
+			continue
+		}
+		k := slices.IndexFunc(in.Warnings, func(w manifest.Warning) bool {
+			return w.File == place.File && w.Object == place.Object && w.Line >= place.Line && strings.HasSuffix(w.Field, "spec.schedulerName")
+		})
+		if k >= 0 {
+			in.Warnings = slices.Delete(in.Warnings, k, k+1)
 		}
 	}
 }

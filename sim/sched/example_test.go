@@ -32,19 +32,22 @@ func (f *fifo) Schedule(r *sched.Round) error {
 	return nil
 }
 
-// Three Jobs of ten minutes share a node that has room for two pods.
+// Three Jobs of ten minutes share a node that has room for two pods. Each Job must name the
+// scheduler: otherwise the built-in scheduler places its pods, and no error says so.
 func Example() {
 	c, err := sim.New(sim.Config{
 		Nodes:       []sim.Node{{Name: "small", Pods: 2}},
 		Workload:    workload.MustParseRun("succeed after 10m"),
-		Schedulers:  map[string]func() sched.Scheduler{"default-scheduler": func() sched.Scheduler { return new(fifo) }},
+		Schedulers:  map[string]func() sched.Scheduler{"fifo": func() sched.Scheduler { return new(fifo) }},
 		RecordUsage: true,
 	})
 	if err != nil {
 		log.Fatal(err)
 	}
-	if err := c.Create(job.New("a", "busybox"), job.New("b", "busybox"), job.New("c", "busybox")); err != nil {
-		log.Fatal(err)
+	for _, name := range []string{"a", "b", "c"} {
+		if err := c.Create(job.New(name, "busybox").WithSchedulerName("fifo")); err != nil {
+			log.Fatal(err)
+		}
 	}
 	if err := c.Run(); err != nil {
 		log.Fatal(err)

@@ -18,8 +18,7 @@ func (p *Pod) state() *external.Pod { return (*external.Pod)(p) }
 // String returns the pod's namespace and name, as in "default/pi-x7k2p".
 func (p *Pod) String() string { return p.state().String() }
 
-// Object returns the pod as it is now. The caller must not modify it. If the pod belongs to an
-// external scheduler, Spec.Extra.Priority holds the value of its priority class.
+// Object returns the pod as it is now. The caller must not modify it.
 func (p *Pod) Object() *pod.Pod { return p.state().Row().Snapshot() }
 
 // Job returns the Job that controls the pod, or nil if there is none. The caller must not modify it.
@@ -33,6 +32,9 @@ func (p *Pod) Job() *job.Job {
 // Request returns how much of a resource the pod requests: millicores for "cpu", bytes for
 // "memory", and units for a resource such as "nvidia.com/gpu".
 func (p *Pod) Request(resource string) int64 { return p.state().Request(resource) }
+
+// Priority returns the value of the pod's PriorityClass, or 0 if it has none.
+func (p *Pod) Priority() int32 { return p.state().Priority() }
 
 // Waiting reports whether the pod can be bound. It is false once the pod is bound or deleted.
 func (p *Pod) Waiting() bool { return p.state().Waiting() }

@@ -2,7 +2,8 @@
 // and back off as in Kubernetes, and the scheduler decides where and when each pod runs.
 //
 // Implement [Scheduler], and put it into sim.Config.Schedulers under the name that your pods have
-// in spec.schedulerName. Pods without a schedulerName belong to "default-scheduler":
+// in spec.schedulerName (see job.Job.WithSchedulerName). If no pod has that name, the built-in
+// scheduler places all pods, without an error. Pods without a name belong to "default-scheduler":
 //
 //	c, err := sim.New(sim.Config{
 //		Nodes:       nodes,
@@ -65,24 +66,15 @@ func (r *Round) Elapsed() time.Duration { return r.state().Elapsed() }
 
 // Arrived returns the pods that have begun to wait for this scheduler, oldest first. Each pod
 // arrives once. A pod with scheduling gates arrives when its last gate is removed.
-func (r *Round) Arrived() []*Pod {
-	arrived, _, _ := r.state().Changes()
-	return podHandles(arrived)
-}
+func (r *Round) Arrived() []*Pod { return podHandles(r.state().Changes().Arrived) }
 
 // Left returns the pods that arrived earlier and have now terminated or been deleted. The
 // replacement of a failed pod is a new pod, which arrives after the Job's back-off.
-func (r *Round) Left() []*Pod {
-	_, left, _ := r.state().Changes()
-	return podHandles(left)
-}
+func (r *Round) Left() []*Pod { return podHandles(r.state().Changes().Left) }
 
 // Changed returns the nodes that were added, changed or removed, or have gained room. A pod that
 // fitted no node before can now fit only one of these. In the first round, all nodes are listed.
-func (r *Round) Changed() []*Node {
-	_, _, nodes := r.state().Changes()
-	return nodeHandles(nodes)
-}
+func (r *Round) Changed() []*Node { return nodeHandles(r.state().Changes().Nodes) }
 
 // Nodes returns all nodes in the order in which they were added.
 func (r *Round) Nodes() []*Node { return nodeHandles(r.state().Nodes()) }

@@ -38,10 +38,7 @@ func config(s sched.Scheduler) sim.Config {
 }
 
 func newJob(name, cpu string, pods int32) *job.Job {
-	j := job.New(name, "busybox").WithParallelism(pods).WithCompletions(pods)
-	j.Spec.Template.Spec.Extra = &pod.ExtraSpec{SchedulerName: "mine"}
-	j.Spec.Template.Spec.Containers[0].Resources.Requests = cpus(cpu)
-	return j
+	return job.New(name, "busybox").WithParallelism(pods).WithCompletions(pods).WithSchedulerName("mine").WithRequests(cpus(cpu))
 }
 
 func start(t *testing.T, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
@@ -162,7 +159,7 @@ func TestMisuse(t *testing.T) {
 		"does not fit node a (the node has too little room)": func(r *sched.Round, p, q *sched.Pod, n *sched.Node) error {
 			return gang(r.BindGang([]*sched.Pod{p, q}, func(*sched.Pod) *sched.Node { return n }))
 		},
-		"in the gang twice": func(r *sched.Round, p, _ *sched.Pod, _ *sched.Node) error {
+		"pod default/x-00001 is in the gang twice": func(r *sched.Round, p, _ *sched.Pod, _ *sched.Node) error {
 			return gang(r.BindGang([]*sched.Pod{p, p}, r.FirstFit))
 		},
 		"must not bind or preempt": func(r *sched.Round, p, q *sched.Pod, n *sched.Node) (err error) {
@@ -213,7 +210,7 @@ func TestStaleHandles(t *testing.T) {
 func TestAStuckRunNamesTheScheduler(t *testing.T) {
 	c := start(t, config(new(fifo)), newJob("x", "3", 1))
 	assert.ErrorContains(t, c.Run(), "pod default/x-00001: Pending, the scheduler mine has not placed the pod: no node has room")
-	assert.Contains(t, c.Result("", "x").String(), "waiting for a node: the scheduler mine has not placed it (no node has room)")
+	assert.Contains(t, c.Result("", "x").String(), "waiting for a node from the scheduler mine (no node has room)")
 
 	gated := newJob("x", "1", 1)
 	gated.Spec.Template.Spec.SchedulingGates = []pod.SchedulingGate{{Name: "quota"}}
@@ -221,7 +218,72 @@ func TestAStuckRunNamesTheScheduler(t *testing.T) {
 	assert.ErrorContains(t, c.Run(), "scheduling gates")
 	require.NoError(t, updatePod(c, func(p *pod.Pod) { p.Spec.SchedulingGates = nil }))
 	assert.ErrorContains(t, c.Run(), "the scheduler mine has not placed the pod: it is external, and not part of the simulation")
-	assert.Contains(t, c.Result("", "x").String(), "waiting for a node: the scheduler mine has not placed it.")
+	assert.Contains(t, c.Result("", "x").String(), "waiting for a node from the scheduler mine.")
+}
+
+func TestAWaitWithoutAReasonIsExplained(t *testing.T) {
+	var gang []*sched.Pod
+	c := start(t, config(schedule(func(r *sched.Round) error {
+		if r.Elapsed() == 0 {
+			gang = r.Arrived()
+			r.WakeAt(9 * time.Minute)
+		} else if r.Elapsed() == 9*time.Minute {
+			_, err := r.BindGang(gang, r.FirstFit)
+			return err
+		}
+		return nil
+	})), newJob("x", "1", 2))
+	require.NoError(t, c.RunFor(time.Minute))
+	assert.Contains(t, c.Result("", "x").String(), "2 pods are waiting for a node from the scheduler mine.")
+	require.NoError(t, c.Run())
+	assert.Contains(t, c.Result("", "x").String(), "waited up to 9m for a node from the scheduler mine.")
+
+	c = start(t, config(new(fifo)), newJob("x", "1", 2))
+	require.NoError(t, c.Run())
+	assert.NotContains(t, c.Result("", "x").String(), "waited")
+}
+
+func TestAPodOfTheBuiltInScheduler(t *testing.T) {
+	var priorities []int32
+	cfg := config(schedule(func(r *sched.Round) error {
+		for _, n := range r.Nodes() {
+			for _, p := range n.Pods() {
+				priorities = append(priorities, p.Priority())
+				assert.Error(t, r.Bind(p, n))
+			}
+		}
+		for _, p := range r.Arrived() {
+			priorities = append(priorities, p.Priority())
+		}
+		return nil
+	}))
+	cfg.PriorityClasses = []sim.PriorityClass{{Name: "low", Value: 1}, {Name: "high", Value: 9}}
+	c := start(t, cfg, job.New("other", "busybox").WithPriorityClassName("low"))
+	require.NoError(t, c.RunFor(time.Minute))
+	priorities = nil
+	require.NoError(t, c.Create(newJob("x", "1", 1).WithPriorityClassName("high"), newJob("y", "1", 1)))
+	require.NoError(t, c.RunFor(time.Minute))
+	assert.Equal(t, []int32{1, 9, 0}, priorities)
+}
+
+func TestAPodOfAnotherExternalScheduler(t *testing.T) {
+	var theirs []*sched.Pod
+	cfg := config(schedule(func(r *sched.Round) error { return r.Bind(theirs[0], r.Nodes()[0]) }))
+	cfg.Schedulers["first"] = func() sched.Scheduler {
+		return schedule(func(r *sched.Round) error { theirs = r.Arrived(); return nil })
+	}
+	err := start(t, cfg, newJob("x", "1", 1), newJob("y", "1", 1).WithSchedulerName("first")).Run()
+	assert.EqualError(t, err, "sim: at 0s: scheduler mine: pod default/y-00001 belongs to another scheduler")
+}
+
+func TestMeanShareOfAnUnlimitedResource(t *testing.T) {
+	c := start(t, config(new(fifo)), newJob("x", "1", 1))
+	require.NoError(t, c.Run())
+	u, err := c.Usage()
+	require.NoError(t, err)
+	for resource, want := range map[string]float64{"cpu": 0.25, "cpus": 0, "memory": 0} {
+		assert.Equal(t, want, u.MeanShare(resource, 0, time.Minute), resource)
+	}
 }
 
 func TestBindFromOutside(t *testing.T) {

@@ -6,11 +6,9 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/strict"
-	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/internal/missing"
 )
@@ -65,7 +63,7 @@ func (c *Cluster) Warnings(objects []jobsim.Object) (warnings []string) {
 	}
 	var used []missing.Ref
 	for _, o := range objects {
-		if spec := podSpecOf(o); spec != nil {
+		if spec := firstrun.PodSpec(o); spec != nil {
 			used = append(used, missing.References(cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace), spec)...)
 		}
 	}
@@ -90,17 +88,4 @@ func (c *Cluster) Warnings(objects []jobsim.Object) (warnings []string) {
 		}
 	}
 	return warnings
-}
-
-// podSpecOf returns the spec of the object's pods, or nil if it has none.
-func podSpecOf(o jobsim.Object) *pod.Spec {
-	switch o := o.(type) {
-	case *pod.Pod:
-		return &o.Spec
-	case *job.Job:
-		return &o.Spec.Template.Spec
-	case *cronjob.CronJob:
-		return &o.Spec.JobTemplate.Spec.Template.Spec
-	}
-	return nil
 }

@@ -25,6 +25,7 @@ package simtest
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -101,7 +102,7 @@ func Load(t testing.TB, files ...string) *sim.Cluster {
 // LoadInto is like [Load], but creates the cluster with the given Config.
 func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 	t.Helper()
-	in, err := load.Files(files...)
+	in, err := load.Loader{Schedulers: slices.Concat(cfg.ExternalSchedulers, slices.Collect(maps.Keys(cfg.Schedulers)))}.Files(files...)
 	if err != nil {
 		t.Fatal(err)
 	}

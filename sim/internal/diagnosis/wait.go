@@ -119,7 +119,7 @@ func State(h *history.Pod, p Pod) Cause {
 
 // Holdup says what a pod waited for during an activity. It returns false if nothing was wrong.
 func Holdup(h *history.Pod, activity history.Activity) (Cause, bool) {
-	if activity == history.Scheduling && h.Unschedulable != "" {
+	if activity == history.Scheduling && (h.Unschedulable != "" || h.Scheduler != "") {
 		return unschedulable(h), true
 	}
 	if activity == history.Mounting {
@@ -150,7 +150,7 @@ func External(p *pod.Pod, scheduler string) (Cause, bool) {
 }
 
 func unschedulable(h *history.Pod) Cause {
-	return Cause{Kind: Unschedulable, Message: schedulerVerdict(h.Unschedulable)}
+	return Cause{Kind: Unschedulable, Message: schedulerVerdict(h.Unschedulable), Detail: h.Scheduler}
 }
 
 func mount(message string) Cause {

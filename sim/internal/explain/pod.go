@@ -104,7 +104,7 @@ func holdup(c diagnosis.Cause) string {
 	case diagnosis.Unschedulable:
 		text := "for a node"
 		if c.Detail != "" {
-			text += ": the scheduler " + c.Detail + " has not placed it"
+			text += " from the scheduler " + c.Detail
 		}
 		if c.Message == "" {
 			return text

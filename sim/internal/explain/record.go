@@ -134,6 +134,7 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p diagnosis.Pod, delete
 		return
 	}
 	h = cmp.Or(h, &history.Pod{})
+	h.Scheduler = p.Scheduler
 	before := runsOf(h)
 	h.Observe(history.Revision{At: now, Exact: true, Deleted: deleted, Object: p.Pod})
 	r.countRuns(h, before)

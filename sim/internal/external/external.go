@@ -129,7 +129,7 @@ func (h *Hub) podChanged(c store.Change[pod.Pod]) {
 	case waits && !h.waiting[r]:
 		h.waiting[r] = true
 		if owner != nil {
-			owner.next.arrived = append(owner.next.arrived, h.pod(r))
+			owner.next.Arrived = append(owner.next.Arrived, h.pod(r))
 			owner.request()
 		}
 	case !waits && h.waiting[r]:
@@ -141,7 +141,7 @@ func (h *Hub) podChanged(c store.Change[pod.Pod]) {
 	if handle := h.pods[r]; gone && handle != nil {
 		delete(h.pods, r)
 		if owner := handle.owner; owner != nil {
-			owner.next.left = append(owner.next.left, handle)
+			owner.next.Left = append(owner.next.Left, handle)
 			owner.request()
 		}
 	}

@@ -8,10 +8,11 @@ import (
 
 // A Pod is the handle of a pod.
 type Pod struct {
-	hub    *Hub
-	row    *store.Pod
-	demand nodes.Demand
-	owner  *Round // the scheduler that has seen the pod arrive, or nil
+	hub      *Hub
+	row      *store.Pod
+	demand   nodes.Demand
+	priority int32
+	owner    *Round // the scheduler that has seen the pod arrive, or nil
 }
 
 // A Node is the handle of a node.
@@ -23,7 +24,8 @@ type Node struct {
 
 func (h *Hub) pod(r *store.Pod) *Pod {
 	if h.pods[r] == nil {
-		h.pods[r] = &Pod{hub: h, row: r, demand: h.opts.Nodes.Demand(r.Get())}
+		class, _ := h.opts.Classes.Of(r.Get())
+		h.pods[r] = &Pod{hub: h, row: r, demand: h.opts.Nodes.Demand(r.Get()), priority: class.Value}
 	}
 	return h.pods[r]
 }
@@ -45,6 +47,9 @@ func (p *Pod) Row() *store.Pod { return p.row }
 
 // Request returns the amount of a resource that the pod requests.
 func (p *Pod) Request(resource string) int64 { return p.demand.Of(resource) }
+
+// Priority returns the value of the pod's class.
+func (p *Pod) Priority() int32 { return p.priority }
 
 // Waiting reports whether the pod may be bound.
 func (p *Pod) Waiting() bool { return p.hub.waiting[p.row] && p.hub.opts.Nodes.NodeOf(p.row) == nil }

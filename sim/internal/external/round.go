@@ -22,7 +22,7 @@ type Round struct {
 	schedule func(*Round) error
 
 	// current holds the changes that the running call sees, and next collects later changes.
-	current, next changes
+	current, next Changes
 	listed        map[*Node]bool         // the nodes in next
 	alarms        map[time.Duration]bool // the pending times of WakeAt
 	requested     bool                   // the scheduler is due to be called
@@ -30,15 +30,16 @@ type Round struct {
 	planning      bool                   // BindGang is choosing nodes
 }
 
-type changes struct {
-	arrived, left []*Pod
-	nodes         []*Node
-	allNodes      bool // every node has changed, even if it is not in nodes
+// Changes are what a scheduler learns in one round.
+type Changes struct {
+	Arrived, Left []*Pod
+	Nodes         []*Node
+	allNodes      bool // every node has changed, even if it is not in Nodes
 }
 
 func (r *Round) list(n *Node) {
 	if !r.listed[n] {
-		r.listed[n], r.next.nodes = true, append(r.next.nodes, n)
+		r.listed[n], r.next.Nodes = true, append(r.next.Nodes, n)
 	}
 }
 
@@ -56,15 +57,15 @@ func (r *Round) run() (err error) {
 			r.list(n)
 		}
 	}
-	r.next.arrived = slices.DeleteFunc(r.next.arrived, func(p *Pod) bool { return !p.Waiting() })
-	for _, p := range r.next.arrived {
+	r.next.Arrived = slices.DeleteFunc(r.next.Arrived, func(p *Pod) bool { return !p.Waiting() })
+	for _, p := range r.next.Arrived {
 		p.owner = r
 	}
-	r.current, r.next, r.requested, r.active = r.next, changes{}, false, true
-	for _, n := range r.current.nodes {
+	r.current, r.next, r.requested, r.active = r.next, Changes{}, false, true
+	for _, n := range r.current.Nodes {
 		delete(r.listed, n)
 	}
-	defer func() { r.current, r.active = changes{}, false }()
+	defer func() { r.current, r.active = Changes{}, false }()
 	r.hub.opts.Guard.Call("scheduler "+r.client.Name(), func() { err = r.schedule(r) })
 	return err
 }
@@ -73,9 +74,7 @@ func (r *Round) run() (err error) {
 func (r *Round) Elapsed() time.Duration { return r.hub.opts.Loop.Elapsed() }
 
 // Changes returns what has changed since the previous call of the scheduler.
-func (r *Round) Changes() (arrived, left []*Pod, nodes []*Node) {
-	return r.current.arrived, r.current.left, r.current.nodes
-}
+func (r *Round) Changes() Changes { return r.current }
 
 // Nodes returns all nodes.
 func (r *Round) Nodes() []*Node { return legible.Each(r.hub.opts.Nodes.All(), r.hub.node) }
@@ -135,8 +134,11 @@ func (r *Round) plan(gang []*Pod, choose func(*Pod) *Node) (chosen []*Node, err 
 		if err := apiserver.CheckBind(p.row); err != nil {
 			return chosen, fmt.Errorf("%w; bind a pod only if its Waiting method returns true", err)
 		}
-		if p.owner != r || p.Node() != nil {
-			return chosen, fmt.Errorf("pod %s belongs to another scheduler or is in the gang twice", p)
+		if p.owner != r {
+			return chosen, fmt.Errorf("pod %s belongs to another scheduler", p)
+		}
+		if p.Node() != nil {
+			return chosen, fmt.Errorf("pod %s is in the gang twice", p)
 		}
 		n := choose(p)
 		switch {

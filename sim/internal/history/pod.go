@@ -21,6 +21,8 @@ type Pod struct {
 	Bound time.Time
 	// Unschedulable is the scheduler's latest message about why the pod had no node.
 	Unschedulable string
+	// Scheduler names the pod's external scheduler, or is "" if it has none. The caller sets it.
+	Scheduler string
 	// MountFailure is the kubelet's latest message about a volume that it could not mount, and
 	// Mounted is when it succeeded after all. The caller sets both, because revisions show neither.
 	MountFailure string
