@@ -41,7 +41,7 @@ func usualRuns(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) 
 
 // learnFrom sets j.earlier from those finished Jobs that ended as the last one did. If their pods
 // are gone, it uses the duration of a last Job that needed only one pod.
-func (j *exportedJob) learnFrom(finished []*exportedJob) {
+func (j *exportedJob) learnFrom(finished []*exportedJob, now time.Time) {
 	var pods []*pod.Pod
 	last := &finished[len(finished)-1].seen.Job
 	for _, other := range finished {
@@ -55,7 +55,12 @@ func (j *exportedJob) learnFrom(finished []*exportedJob) {
 			j.earlier[c.Name] = workload.Outcome{After: j.earlierTook}
 		}
 	}
+	if j.seen.Missing.Active > 0 && muchLonger(now.Sub(field.ValueOr(j.Status.StartTime, now)), j.earlierTook) && len(j.earlier) > 0 {
+		j.earlier, j.outlasted = nil, true
+	}
 }
+
+func muchLonger(d, usual time.Duration) bool { return d > 2*usual+time.Minute }
 
 // repeatEvictions assumes that new pods are evicted too, if at least two pods were, one after the other.
 // It models an eviction as an exit, which only counts the same without restarts and a podFailurePolicy.
@@ -99,7 +104,7 @@ func (j *exportedJob) withoutWorkload(container string, index int) (workload.Out
 	if o, ok := workload.CommandOutcome(&c); ok && (!j.started[container] || o.ExitCode == 0 || workload.CommandAssumption(&c) == "") {
 		return o, fromCommand
 	}
-	if j.started[container] || c.IsSidecar() {
+	if j.started[container] || j.outlasted || c.IsSidecar() {
 		return workload.Outcome{Hang: true}, assumedToKeepRunning
 	}
 	return workload.Outcome{After: workload.DefaultRunTime}, assumedToSucceed
@@ -210,7 +215,7 @@ func (w *attempts) Run(a workload.Attempt) workload.Outcome {
 		j.sources[a.Container] = from
 	}
 	// If this run has lasted much longer than earlier Jobs or evicted pods did, they say nothing about it.
-	if _, own := j.usual[-1][a.Container]; from == fromExport && (!own || j.evicted) && elapsed > 2*o.After+time.Minute {
+	if _, own := j.usual[-1][a.Container]; from == fromExport && (!own || j.evicted) && muchLonger(elapsed, o.After) {
 		j.overran[a.Pod], j.sources[a.Container] = "the "+seconds(o.After)+" of earlier runs", assumedToKeepRunning
 		return workload.Outcome{Hang: true}
 	}

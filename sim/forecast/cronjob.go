@@ -39,7 +39,7 @@ func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (f CronJob, err error) 
 	case kind == diagnosis.Suspended || kind == diagnosis.BeingDeleted:
 	case kind != "" || latest.Outcome == diagnosis.RunMissed:
 		p.rank = ongoing
-	case !latest.Exported && (latest.Outcome == string(job.Failed) || latest.Outcome == diagnosis.RunNoSuccess):
+	case !seen.NoSuccessSince.IsZero(), !latest.Exported && (latest.Outcome == string(job.Failed) || latest.Outcome == diagnosis.RunNoSuccess):
 		p.rank = failed
 	case len(l) == 1 && !f.Scheduled.IsZero() && (!f.Skipped || unsure):
 		p.rank, p.brief = scheduled, " (next at "+s.clock(history.Earlier(f.Next, f.Scheduled))+")"
@@ -86,7 +86,7 @@ func (s *simulator) describeObstacle(seen *diagnosis.CronSnapshot) (l lines) {
 	return l
 }
 
-// describeRuns returns a phrase for each series of recent runs with the same trouble, latest first.
+// describeRuns returns a phrase for each series of recent runs with the same trouble, latest first, and for an old last success.
 func (s *simulator) describeRuns(seen *diagnosis.CronSnapshot) (l lines) {
 	var times []string
 	for i, r := range seen.Runs {
@@ -96,7 +96,9 @@ func (s *simulator) describeRuns(seen *diagnosis.CronSnapshot) (l lines) {
 				continue
 			}
 		}
-		if n := len(times); verb != "" && n > 1 {
+		if n := len(times); n == i+1 && !seen.GapStart.IsZero() && r.Job == "" && r.Outcome == diagnosis.RunUnknown && r.Holdup.Kind == "" {
+			l.add("%s the runs from %s to %s%s", verb, s.clock(seen.GapStart), times[n-1], rest)
+		} else if verb != "" && n > 1 {
 			l.add("%s the %d runs from %s to %s%s", verb, n, times[0], times[n-1], rest)
 		} else if verb != "" {
 			l.add("%s the run of %s%s", verb, times[0], rest)
@@ -104,7 +106,11 @@ func (s *simulator) describeRuns(seen *diagnosis.CronSnapshot) (l lines) {
 		times = nil
 	}
 	slices.Reverse(l)
-	return l[:min(len(l), maxListed)]
+	l = l[:min(len(l), maxListed)]
+	if since := seen.NoSuccessSince; !since.IsZero() {
+		l.add("has recorded no success for %s, since %s", seconds(s.now.Sub(since)), s.clock(since))
+	}
+	return l
 }
 
 // runWords returns the words before and after "the run of 03:00", or nothing if there is no trouble to report.
@@ -123,7 +129,11 @@ func runWords(r diagnosis.Run, seen *diagnosis.CronSnapshot) (verb, rest string)
 	case r.Outcome == diagnosis.RunMissed || r.Job == "" && r.Holdup.Detail != "":
 		return "missed", why
 	case r.Job == "":
-		return "has no Job in the input for", cmp.Or(why, ". The Job may have been deleted, or "+unexplained)
+		failedLater := func(o diagnosis.Run) bool { return o.Outcome == string(job.Failed) && o.Scheduled.After(r.Scheduled) }
+		if *seen.Spec.FailedJobsHistoryLimit == 0 || slices.ContainsFunc(seen.Runs, failedLater) { // history limits delete the oldest Jobs first
+			unexplained = "failedJobsHistoryLimit may have removed it after a failure, or " + unexplained
+		}
+		return "has no Job in the input for", cmp.Or(why, ". Each Job may have been refused or deleted, or "+unexplained)
 	case r.Outcome == string(job.Failed) && r.Exported:
 		return "failed in", reason
 	case r.Outcome == string(job.Failed):

@@ -25,12 +25,14 @@ const (
 	ongoing rank = iota // trouble that still lasts
 	failed
 	notable // earlier trouble, or a state that may be intended
-	running // this and the following ranks are healthy
+	unseen  // the input has no pods of the Job; from here on, the objects of a rank share a line
+	running
 	scheduled
 	completed
 )
 
-var healthyWords = map[rank]string{running: "Jobs are running without a failure", scheduled: "CronJobs are on schedule", completed: "Jobs completed"}
+var sharedWords = map[rank]string{running: "Jobs are running without a failure", scheduled: "CronJobs are on schedule", completed: "Jobs completed",
+	unseen: "Jobs may be running or stuck, and the input has no pods to tell which (use " + command + ")"}
 
 // A place says where the text shows a Job or CronJob.
 type place struct {
@@ -65,9 +67,9 @@ func (f *Forecast) Text(all bool, wrap func(line string) string) string {
 	var texts []string
 	for _, p := range f.paragraphs(all) {
 		l := lines(slices.Clone(p.lines))
-		if n := len(p.names); n > 1 && p.rank >= running {
+		if n := len(p.names); n > 1 && p.rank >= unseen {
 			l = nil
-			l.add("%d %s: %s.", n, healthyWords[p.rank], strings.Join(legible.Items(p.names, maxListed), ", "))
+			l.add("%d %s: %s.", n, sharedWords[p.rank], strings.Join(legible.Items(p.names, maxListed), ", "))
 		} else if n > 1 {
 			l.add("The same cause affects %s: %s.", legible.Count(n-1, "more "+p.kind), strings.Join(legible.Items(p.names[1:], 2*maxListed), ", "))
 		}
@@ -97,7 +99,7 @@ func (f *Forecast) paragraphs(all bool) (list []paragraph) {
 	slices.SortStableFunc(each, func(a, b paragraph) int { return cmp.Or(cmp.Compare(a.rank, b.rank), b.at.Compare(a.at)) })
 	for _, p := range each {
 		shares := func(q paragraph) bool {
-			return q.rank == p.rank && q.kind == p.kind && (p.rank >= running || p.cause != "" && q.cause == p.cause)
+			return q.rank == p.rank && q.kind == p.kind && (p.rank >= unseen || p.cause != "" && q.cause == p.cause)
 		}
 		if i := slices.IndexFunc(list, shares); i >= 0 && !all {
 			list[i].names = append(list[i].names, p.names...)

@@ -67,11 +67,13 @@ func (s *simulator) describe(f *Job, j *exportedJob, err error) error {
 		cause = overdue
 	case f.Overdue:
 	case waits == diagnosis.Suspended:
-		p.rank, cause = notable, diagnosis.Finding{Cause: diagnosis.Cause{Kind: waits, Detail: j.Labels[diagnosis.KueueLabel]}}
-	case cause.Kind != "" || j.Status.Failed > 0 || len(j.overran) > 0 && (len(j.earlier) == 0 || j.endIsUnknown()):
-	case len(j.overran) > 0, j.described, err != nil,
+		p.rank, cause = notable, diagnosis.Finding{Cause: j.seen.Suspension}
+	case cause.Kind != "" || j.Status.Failed > 0 || j.outlasted || len(j.overran) > 0 && (len(j.earlier) == 0 || j.endIsUnknown()):
+	case len(j.overran) > 0, j.described, err != nil, len(j.pods) > 0 && j.seen.Missing.Active > 0,
 		waits != diagnosis.AwaitsNextSync && waits != diagnosis.Decided, f.Status != job.Complete && !j.endIsUnknown():
 		p.rank = notable
+	case len(j.pods) == 0:
+		p.rank, p.brief = unseen, " (for "+seconds(s.now.Sub(j.CreationTimestamp))+")"
 	case len(j.earlier) > 0 && f.Status == job.Complete:
 		p.rank, p.brief = running, " (ends after about "+seconds(j.earlierTook)+", as earlier Jobs did)"
 	default:
@@ -140,10 +142,11 @@ func (s *simulator) describeFinished(f *Job, j *exportedJob, past lines, cause d
 
 func (s *simulator) describeUnfinished(f *Job, j *exportedJob, past lines, overdue diagnosis.Finding, simulated bool) (l lines) {
 	blocked, waits := j.obstacle.Kind != "", diagnosis.Unfinished(diagnosis.Job{Job: &j.seen.Job}).Kind
-	subject, queue := "Job "+name(j.Namespace, j.Name), j.Labels[diagnosis.KueueLabel]
-	switch {
-	case waits == diagnosis.Suspended && queue != "":
-		l.add("%s waits for Kueue, in queue %s. Kueue keeps it suspended until the queue has quota for it.", subject, queue)
+	switch subject, c := "Job "+name(j.Namespace, j.Name), j.seen.Suspension; {
+	case waits == diagnosis.Suspended && c.Reason != "":
+		l.add("%s is suspended, in Kueue's queue %s. It has the event %s: %s.", subject, c.Detail, c.Reason, strings.TrimRight(c.Message, ". "))
+	case waits == diagnosis.Suspended && c.Detail != "":
+		l.add("%s waits for Kueue, in queue %s. The input does not say why; the status of its Kueue Workload may.", subject, c.Detail)
 	case waits == diagnosis.Suspended:
 		l.add("%s is suspended. It creates no pods until spec.suspend is set to false.", subject)
 	case overdue.Kind != "":
@@ -157,6 +160,12 @@ func (s *simulator) describeUnfinished(f *Job, j *exportedJob, past lines, overd
 	l = slices.Concat(l, past, pods, s.describeOverdue(overdue, j.seen))
 	if !simulated || waits == diagnosis.Suspended {
 		return l
+	}
+	if j.outlasted {
+		l.add("It started %s ago, but the last finished Job of its CronJob took %s.", seconds(s.now.Sub(*j.Status.StartTime)), seconds(j.earlierTook))
+	}
+	if len(j.pods) == 0 && !blocked && overdue.Kind == "" && waits == diagnosis.AwaitsNextSync {
+		l.add("The input has no pods of this Job, so it may be stuck.")
 	}
 	if waits == diagnosis.NoParallelism {
 		l.add("Its parallelism is 0, so it creates no pods.")

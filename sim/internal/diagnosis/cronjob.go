@@ -36,6 +36,9 @@ type CronSnapshot struct {
 	Schedule cronjob.Schedule // has no times if the schedule is invalid
 	Runs     []Run            // the latest runs about which the export says something, oldest first
 	Last     time.Time        // the latest scheduled time that got a Job, or zero
+	// GapStart is the scheduled time after the last Job that precedes Runs, if an earlier successful Job is still kept.
+	// NoSuccessSince is the last known success or else the creation, if at least two runs were due between then and Last.
+	GapStart, NoSuccessSince time.Time
 	// OtherZone is set if Last suggests that the controller does not read the schedule in UTC.
 	OtherZone bool
 	// Obstacle is what keeps the CronJob from creating a Job. Its Kind is AwaitsNextSync if a Job is overdue for no known reason.
@@ -56,7 +59,8 @@ func NewCronSnapshot(c *cronjob.CronJob, jobs []*job.Job, all Events, now time.T
 	known := slices.SortedFunc(maps.Values(s.byJob), func(a, b *Run) int { return a.Scheduled.Compare(b.Scheduled) })
 	// History limits delete the oldest Jobs first, so a run that has no Job is worth a mention if an earlier run has one.
 	afterKept, ttl := false, field.ValueOr(c.Spec.JobTemplate.Spec.TTLSecondsAfterFinished, 1)
-	for _, r := range known[max(0, len(known)-maxRuns):] {
+	success := field.ValueOr(c.Status.LastSuccessfulTime, c.CreationTimestamp)
+	for i, r := range known {
 		switch trace := all.Trace(c.Namespace, c.JobName(r.Scheduled)); {
 		case r.Exported:
 		case r.Scheduled.After(s.Last):
@@ -66,12 +70,23 @@ func NewCronSnapshot(c *cronjob.CronJob, jobs []*job.Job, all Events, now time.T
 		case r.Outcome == "" && r.Job != "" && ttl > 0 && field.ValueOr(c.Status.LastSuccessfulTime, time.Time{}).Before(r.Scheduled):
 			r.Outcome = RunNoSuccess // with a TTL of 0, the controller may not see a success
 		}
+		if r.Outcome == string(job.Complete) {
+			success, afterKept = history.Later(success, history.Later(r.Scheduled, r.Ended)), afterKept || r.Exported
+		}
+		if i < len(known)-maxRuns {
+			if afterKept && r.Job != "" {
+				s.GapStart = s.Schedule.Next(r.Scheduled)
+			}
+			continue
+		}
 		r.Outcome, r.Holdup = cmp.Or(r.Outcome, RunUnknown), s.holdup(r, known, events)
 		isDue := r.Outcome == RunMissed && now.Sub(r.Scheduled) <= longCreation // its Job may be on the way
 		if r.Job != "" || r.Holdup.Kind != "" || !isDue && (r.Outcome == RunMissed || afterKept) {
 			s.Runs = append(s.Runs, *r)
 		}
-		afterKept = afterKept || r.Exported && r.Outcome == string(job.Complete)
+	}
+	if second := s.Schedule.Next(s.Schedule.Next(success)); ttl > 0 && second.After(success) && !second.After(s.Last) {
+		s.NoSuccessSince = success
 	}
 	s.Obstacle = s.obstacle()
 	return s

@@ -31,7 +31,8 @@ type Snapshot struct {
 	// wants. Otherwise it is zero.
 	LacksPodsSince time.Time
 	// HasEvents is set if the export has an event of the Job or of one of its pods.
-	HasEvents bool
+	HasEvents  bool
+	Suspension Cause // applies if the Job is suspended; has Kueue's queue, and any event that says why
 	// endDue is when the Job's outcome was decided, or will be without any further change, or zero.
 	endDue time.Time
 }
@@ -142,8 +143,14 @@ func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 		}
 	}
 	events := all.on(job.Kind, &j.ObjectMeta)
+	s.Suspension = Cause{Kind: Suspended, Detail: j.Labels[KueueLabel]}
 	for _, e := range events {
 		s.HasEvents = true
+		if e.Reason == "Started" {
+			s.Suspension.Reason, s.Suspension.Message = "", ""
+		} else if s.Suspension.Detail != "" && (e.Reason == "Stopped" || e.Type == jobsim.EventWarning && e.Reason != "FailedCreate") {
+			s.Suspension.Reason, s.Suspension.Message = e.Reason, e.Message
+		}
 		if name, ok := createdPod(e); ok {
 			changed, s.Unexported = history.Later(changed, e.LastTimestamp), Finding{}
 			if c := lastProblem(all.on(pod.Kind, &jobsim.ObjectMeta{Namespace: j.Namespace, Name: name})); !known[name] && c.Kind != "" {
