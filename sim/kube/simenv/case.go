@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
@@ -31,7 +32,8 @@ type Case struct {
 }
 
 // run runs one case in a bubble, and returns a *failure if it fails.
-func (s *Scenario) run(t *testing.T, trial *explore.Trial, crds envtest.CRDInstallOptions) (err error) {
+func (s *Scenario) run(t *testing.T, m *monitor, trial *explore.Trial, crds envtest.CRDInstallOptions) (err error) {
+	defer func(handlers []func(context.Context, any)) { utilruntime.PanicHandlers = handlers }(utilruntime.PanicHandlers)
 	ended := false
 	defer func() {
 		if ended {
@@ -40,7 +42,11 @@ func (s *Scenario) run(t *testing.T, trial *explore.Trial, crds envtest.CRDInsta
 	}()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
-		r, m := &recorder{TB: t, ctx: ctx}, &monitor{stop: cancel, writes: map[string]streak{}}
+		r := &recorder{TB: t, ctx: ctx}
+		m.stop = cancel
+		utilruntime.PanicHandlers = []func(context.Context, any){
+			func(_ context.Context, p any) { m.fail("panic", "The operator panicked: %v\n%s", p, debug.Stack()) },
+		}
 		t.Cleanup(func() { // runs after the case's own functions
 			if r.Failed() {
 				m.fail("the test fails", "%s", strings.Join(r.lines, "\n"))
@@ -76,8 +82,10 @@ func (s *Scenario) play(t *recorder, m *monitor, cfg sim.Config, crds envtest.CR
 	t.must(envtest.CreateCRDs(env.Config, env.CRDs))
 
 	blocked := time.AfterFunc(time.Hour, func() { m.fail("the test fails", "Start has not returned: start the operator in a goroutine.") })
+	m.inStart = true
 	s.Start(t, c)
 	blocked.Stop()
+	m.inStart = t.Failed()
 	t.must(k.RunFor(s.For))
 	for s.For == 0 && !m.over && t.ctx.Err() == nil {
 		t.must(k.RunFor(quietPeriod / 3))

@@ -12,6 +12,7 @@ import (
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -43,12 +44,12 @@ type Scenario struct {
 // it creates. The cases run one at a time, each with a new cluster in a testing/synctest bubble of
 // its own. Do not call Explore inside a bubble or in a parallel test.
 //
-// A case fails if an assertion fails, or in any of these situations:
+// A case fails if an assertion fails, if Reconcile panics, or in any of these situations:
 //
 //   - A client writes one object 50 times, less than a second apart, while no pod changes.
-//   - Within five minutes of a finished Job's deletion, a Job with the same containers and the same
-//     name or generateName is created. A failed Job counts only if its TTL was 0.
-//   - At the end, a Job is neither finished nor suspended, and can make no progress.
+//   - Within five minutes of a finished Job's deletion, a Job is created with the same spec, labels,
+//     and name or generateName. A failed Job counts only if its TTL was 0.
+//   - At the end, a Job is neither finished nor suspended, and nothing pending could let it progress.
 //
 // Explore prints a table of the results, and describes the smallest failing case. An operator's
 // goroutines are not deterministic, so it repeats one failing case of each row, and says if that
@@ -83,17 +84,35 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	defer func(handlers []utilruntime.ErrorHandler) { utilruntime.ErrorHandlers = handlers }(utilruntime.ErrorHandlers)
 	utilruntime.ErrorHandlers = nil
 
-	s.Search.Run = func(trial *explore.Trial) error { return s.run(t, trial, crds) }
+	// The search leaves out a case whose disruption does not happen, even if the case has failed.
+	var inStart, first error
+	var m *monitor
+	s.Search.Run = func(trial *explore.Trial) error {
+		m = &monitor{writes: map[string]streak{}, work: map[jobsim.UID]string{}, deleted: map[string]sim.WatchEvent{}}
+		err := s.run(t, m, trial, crds)
+		if err != nil && m.inStart {
+			inStart = cmp.Or(inStart, fmt.Errorf("the Start function, which is called once for each case, failed:\n%w", err))
+		} else if err != nil {
+			first = cmp.Or(first, fmt.Errorf("a case that had passed failed in a later run:\n%w", err))
+		}
+		return err
+	}
 	s.Search.Workers, s.Search.Disruptions = 1, withTTL(s.Search.Disruptions)
 	s.Search.Case = cmp.Or(flag.Lookup("jobsim.case").Value.String(), s.Search.Case)
 	report, err := s.Search.Explore(t.Context())
-	if err != nil {
-		return "", false, err
+	switch {
+	case err != nil && slices.ContainsFunc(s.Search.Disruptions, func(d explore.Disruption) bool { return d.Do == nil }):
+		return "", false, fmt.Errorf("%w; for operators, also ttl", err)
+	case inStart != nil || err != nil:
+		return "", false, cmp.Or(inStart, err)
+	case report.Smallest == nil && first != nil:
+		return "", false, first
+	case report.Smallest != nil || len(report.Results) > 1 || s.Search.Case != "":
+		return s.describe(t, report), report.Smallest != nil, nil
+	case len(m.work) == 0:
+		return "", false, errors.New("nothing could be disrupted: the operator must create a Job that the API server accepts" + m.outcomes)
 	}
-	if report.Smallest == nil && len(report.Results) == 1 && s.Search.Case == "" {
-		return "", false, errors.New("nothing could be disrupted: the operator must create a Job")
-	}
-	return s.describe(t, report), report.Smallest != nil, nil
+	return "", false, errors.New("nothing could be disrupted: Scenario.Search selects no failure that applies to the operator's Jobs")
 }
 
 // withTTL returns the disruptions to try, with "ttl" defined.

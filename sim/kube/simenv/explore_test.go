@@ -10,6 +10,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	typedbatch "k8s.io/client-go/kubernetes/typed/batch/v1"
@@ -110,7 +111,78 @@ func TestExploreFindsAJobThatIsCreatedAgain(t *testing.T) {
 }
 
 func TestExploreFindsAJobThatIsLeftRunning(t *testing.T) {
-	assert.Regexp(t, `hang +1 +Job left running`, findings(t, scenario(ignore, "hang")))
+	s := scenario(ignore, "hang")
+	assert.Regexp(t, `(?s)hang +1 +Job left running.*changed for 30 minutes.*set Scenario.For`, findings(t, s))
+	s.For = 4 * time.Minute
+	report := findings(t, s)
+	assert.Regexp(t, `hang +1 +Job left running`, report)
+	assert.NotContains(t, report, "Scenario.For")
+}
+
+func TestExploreNamesAJobThatRetriesForever(t *testing.T) {
+	s := scenario(ignore, "bad-image")
+	s.Search.Case = "bad-image@0s"
+	report := findings(t, s)
+	assert.Contains(t, report, "Job pay is left running")
+	assert.NotContains(t, report, "Scenario.For")
+}
+
+func TestExploreAcceptsAJobThatCanStillProgress(t *testing.T) {
+	for name, d := range map[string]time.Duration{"no-room@0s": 4 * time.Minute, "lose-node@90s": 11 * time.Minute, "node-gone@1s": 4 * time.Minute} {
+		s := scenario(ignore, "no-room", "lose-node", "node-gone")
+		s.Search.Case, s.For = name, d
+		Explore(t, *s)
+	}
+}
+
+func TestExploreComparesTheWholeJob(t *testing.T) {
+	for name, change := range map[string]func(*batchv1.Job){
+		"same":   func(*batchv1.Job) {},
+		"label":  func(j *batchv1.Job) { j.Labels = map[string]string{"step": "2"} },
+		"volume": func(j *batchv1.Job) { j.Spec.Template.Spec.Volumes[0].PersistentVolumeClaim.ClaimName = "other" },
+	} {
+		s := scenario(ignore, "ttl")
+		s.Search.Case = "ttl@0s"
+		s.Start = func(t testing.TB, c *Case) {
+			j := payJob()
+			j.Name, j.GenerateName, j.Namespace = "", "pay-", "default"
+			claim := &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "in"}
+			j.Spec.Template.Spec.Volumes = []corev1.Volume{{Name: "v", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: claim}}}
+			require.NoError(t, c.Client.Create(t.Context(), j.DeepCopy()))
+			change(j)
+			time.AfterFunc(3*time.Minute, func() { assert.NoError(t, c.Client.Create(t.Context(), j)) })
+		}
+		report, failed, err := s.explore(t)
+		require.NoError(t, err)
+		assert.Equal(t, name == "same", failed, "%s: %s", name, report)
+	}
+}
+
+func TestExploreReportsARecoveredPanic(t *testing.T) {
+	report := findings(t, scenario(func(ctx context.Context, _ typedbatch.JobInterface, _ watch.EventType, j *batchv1.Job) {
+		if j.Status.Succeeded > 0 {
+			for _, handle := range utilruntime.PanicHandlers { // as controller-runtime does
+				handle(ctx, "oops")
+			}
+		}
+	}))
+	assert.Regexp(t, `(?s)none +1 +panic.*The operator panicked: oops`, report)
+}
+
+func TestExploreShowsAFailureBeforeTheDisruption(t *testing.T) {
+	for want, fail := range map[string]func(testing.TB){
+		"Start function, which is called once for each case, failed:\ntaken": func(t testing.TB) { t.Fatal("taken") },
+		"failed in a later run:\ntaken":                                      func(t testing.TB) { time.AfterFunc(time.Second, func() { t.Error("taken") }) },
+	} {
+		s := scenario(ignore, "pull")
+		start := s.Start
+		s.Start = func(t testing.TB, c *Case) {
+			start(t, c)
+			start = func(t testing.TB, _ *Case) { fail(t) }
+		}
+		_, _, err := s.explore(t)
+		assert.ErrorContains(t, err, want)
+	}
 }
 
 func TestExploreSaysThatACaseFailsOnlySometimes(t *testing.T) {
@@ -147,6 +219,8 @@ func TestExploreNamesMistakes(t *testing.T) {
 		"must create a Job":          {Start: idle},
 		"absent":                     {Start: idle, Env: &envtest.Environment{CRDDirectoryPaths: []string{"absent"}, ErrorIfCRDPathMissing: true}},
 		`unknown failure "tll"`:      scenario(ignore, "tll"),
+		"also ttl":                   scenario(ignore, "evcit"),
+		"no failure that applies":    scenario(ignore, "cron-down"),
 		"Start has not returned":     {Start: func(t testing.TB, _ *Case) { <-t.Context().Done() }},
 		"panic: oops":                {Start: func(testing.TB, *Case) { panic("oops") }},
 		"in the cleanup":             {Start: func(t testing.TB, _ *Case) { t.Cleanup(func() { t.Fatal("in the cleanup") }) }},

@@ -9,13 +9,13 @@ import (
 	"io"
 	"maps"
 	"net/http"
-	"reflect"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -32,14 +32,16 @@ const (
 // A monitor follows the cluster and the operator's requests during one case. It finds the failures
 // that need no assertion.
 type monitor struct {
-	stop  func() // stops the operator
-	found atomic.Pointer[failure]
+	stop    func() // stops the operator
+	found   atomic.Pointer[failure]
+	inStart bool // whether Start is running or has failed
 
 	// These fields are used only while the cluster is locked.
-	changed  time.Duration    // when a Job or pod last changed
-	deleted  []sim.WatchEvent // the deletions of Jobs that must not be created again
-	over     bool             // whether the case has reached its end state
-	outcomes string           // what has happened to the first Jobs
+	changed  time.Duration             // when a Job or pod last changed
+	work     map[jobsim.UID]string     // the workOf each Job when it was created
+	deleted  map[string]sim.WatchEvent // by work, the deletions of Jobs that must not be created again
+	over     bool                      // whether the case has reached its end state
+	outcomes string                    // what has happened to the first Jobs, and why the case ended
 
 	mu     sync.Mutex
 	writes map[string]streak // by the path of the request
@@ -75,13 +77,12 @@ func (m *monitor) watch(c *sim.Cluster) error {
 func (m *monitor) observeJob(e sim.WatchEvent, j *job.Job) {
 	switch {
 	case e.Type == sim.Added:
-		for _, d := range m.deleted {
-			if old := d.Object.(*job.Job); e.At-d.At <= recreateWindow && isRepeat(old, j) {
-				m.fail("Job created again", "Job %s had finished and was deleted at %s. It was created again at %s.", old.Name, d.At, e.At)
-			}
+		m.work[j.UID] = workOf(j)
+		if d, ok := m.deleted[m.work[j.UID]]; ok && e.At-d.At <= recreateWindow {
+			m.fail("Job created again", "Job %s had finished and was deleted at %s. It was created again at %s.", d.Object.GetObjectMeta().Name, d.At, e.At)
 		}
 	case e.Type == sim.Deleted && (j.Status.IsTrue(job.Complete) || hasExpired(j)):
-		m.deleted = append(m.deleted, e)
+		m.deleted[m.work[j.UID]] = e
 	}
 }
 
@@ -89,15 +90,22 @@ func hasExpired(j *job.Job) bool {
 	return j.Status.Finished() && j.Spec.TTLSecondsAfterFinished != nil && *j.Spec.TTLSecondsAfterFinished == 0
 }
 
-// isRepeat reports whether j does the same work as old, under the same name or generateName.
-func isRepeat(old, j *job.Job) bool {
-	return old.Namespace == j.Namespace && cmp.Or(old.GenerateName, old.Name) == cmp.Or(j.GenerateName, j.Name) &&
-		reflect.DeepEqual(old.Spec.Template.Spec.Containers, j.Spec.Template.Spec.Containers)
+// workOf returns a key that is equal for Jobs that differ only in their generated name and UID.
+func workOf(j *job.Job) string {
+	spec, _ := json.Marshal(j.Spec) // a stored Job can be encoded
+	work := fmt.Sprintf("%s/%s %q %s", j.Namespace, cmp.Or(j.GenerateName, j.Name), j.Labels, spec)
+	return strings.NewReplacer(string(j.UID), "", `"`+j.Name+`"`, "").Replace(work)
+}
+
+// isIdle reports whether no Job can make progress, and no step such as the end of a disruption is pending.
+func isIdle(c *sim.Cluster) bool {
+	return c.Planned() == 0 && !slices.ContainsFunc(c.Jobs(""), func(j *job.Job) bool { return c.JobGoesOn(j.Namespace, j.Name) })
 }
 
 func (m *monitor) checkOver(c *sim.Cluster) error {
-	goesOn := func(j *job.Job) bool { return c.JobGoesOn(j.Namespace, j.Name) }
-	m.over = c.Elapsed()-m.changed >= quietPeriod && !slices.ContainsFunc(c.Jobs(""), goesOn)
+	runs := func(j *job.Job) bool { return c.Result(j.Namespace, j.Name).Status == sim.JobRunning }
+	retries := c.Elapsed() >= maxTime && slices.ContainsFunc(c.Jobs(""), runs) // endless retries keep changing a stuck Job's pods
+	m.over = isIdle(c) && (c.Elapsed()-m.changed >= quietPeriod || retries)
 	if !m.over && c.Elapsed() >= maxTime {
 		return errors.New("the operator's Jobs have not come to rest after a day: set Scenario.For")
 	}
@@ -106,14 +114,18 @@ func (m *monitor) checkOver(c *sim.Cluster) error {
 
 // finish records the outcomes of the first Jobs, and looks for a Job that is left running.
 func (m *monitor) finish(c *sim.Cluster) error {
+	stuck := m.over || isIdle(c) && !c.ChangeDue(c.Elapsed()+quietPeriod)
 	for i, j := range c.Jobs("") {
 		r := c.Result(j.Namespace, j.Name)
-		if r.Status == sim.JobRunning && !c.JobGoesOn(j.Namespace, j.Name) {
+		if r.Status == sim.JobRunning && stuck {
 			m.fail("Job left running", "Job %s is left running at %s.", j.Name, c.Elapsed())
 		}
 		if i < 5 {
 			m.outcomes += "\n" + r.String()
 		}
+	}
+	if m.over && c.Elapsed()-m.changed >= quietPeriod {
+		m.outcomes += "\nThe case ended because no Job or pod had changed for 30 minutes. If the operator waits longer, set Scenario.For."
 	}
 	return nil
 }
