@@ -106,7 +106,7 @@ func TestRestartPolicyHasOneError(t *testing.T) {
 		for _, command := range []string{"run", "lint", "sweep", "choose --want 0.5", "bounds", "cron"} {
 			status, _, stderr := invoke(strings.Fields(command + " in.yaml")...)
 			assert.Equal(t, exitUsage, status, command)
-			assert.Regexp(t, `^(0 Jobs checked.*\n)?error: .*restartPolicy: Unsupported value: "never": supported values: "OnFailure", "Never"; did you mean Never\?\n$`, stderr, command)
+			assert.Regexp(t, `^(1 Job checked.*\n)?error: .*restartPolicy: Unsupported value: "never": supported values: "OnFailure", "Never"; did you mean Never\?\n$`, stderr, command)
 		}
 	}
 	inDirectory(t, good)

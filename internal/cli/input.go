@@ -108,7 +108,7 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	l.Workloads, l.Namespace, l.Recursive, l.Stdin = in.workloads, in.namespace, in.recursive, e.stdin
 	got, err := l.Files(in.files...)
 	if err != nil {
-		return nil, err
+		return got, err
 	}
 	if in.do != "" {
 		run, err := parseDo(in.do)

@@ -41,6 +41,7 @@ var skipAdvice = map[manifest.Reason]string{
 	manifest.ReasonTemplate:    "this file is a template; render it first, for Helm with: helm template CHART | jobsim lint -",
 	manifest.ReasonPlaceholder: "the Job cannot be read without the values of its placeholders; fill them in, and pipe the result into jobsim lint -",
 	manifest.ReasonPatch:       "this file is a patch; to check the patched Job: kubectl kustomize DIR | jobsim lint -",
+	manifest.ReasonUnknownKind: "a Job is inside this document; render or extract the Job, and pipe it into jobsim lint -",
 	manifest.ReasonEncrypted:   "this file is encrypted; to check it: sops decrypt FILE | jobsim lint -",
 }
 
@@ -67,7 +68,7 @@ var ruleSummaries = map[lint.Rule]string{
 	lint.UnevenStep:       `a step such as "*/35" does not divide the hour or the day`,
 	lint.NoFailedHistory:  "failedJobsHistoryLimit: 0 deletes a failed Job and its logs",
 	lint.NotASidecar:      "restartPolicy: Always on a regular container makes no sidecar",
-	notChecked:            "a Job is in a template, a patch or an encrypted file",
+	notChecked:            "a Job is in a template, patch, encrypted file or other object",
 	invalidManifest:       "a file cannot be read, or the API server would refuse an object",
 }
 
@@ -155,6 +156,9 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	}
 	in, err := o.read(e)
 	if err != nil {
+		if in != nil { // there is nothing to lint
+			io.WriteString(e.stderr, coverage(in, 0))
+		}
 		return err
 	}
 	work, err := o.trialWorkload(e, in)
@@ -243,7 +247,7 @@ func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Wo
 	return run.Config.Workload, nil
 }
 
-// check returns the findings that are not ignored, and the number of Jobs and CronJobs.
+// check returns the findings that are not ignored, and the number of valid Jobs and CronJobs.
 func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.Workload) (findings []finding, checked int, err error) {
 	findings = []finding{} // encode as [], not null
 	for _, e := range in.Invalid {
@@ -254,7 +258,7 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 	}
 	for _, s := range in.Skipped {
 		if s.JobLine > 0 && !slices.Contains(o.ignore, string(notChecked)) {
-			f := lint.Finding{Rule: notChecked, Severity: lint.Note, Message: cmp.Or(skipAdvice[s.Reason], ruleSummaries[notChecked])}
+			f := lint.Finding{Rule: notChecked, Severity: lint.Note, Message: cmp.Or(skipAdvice[s.Reason], skipAdvice[manifest.ReasonUnknownKind])}
 			findings = append(findings, finding{f, s.File, s.JobLine, s.JobLine, ""})
 		}
 	}

@@ -21,9 +21,9 @@ func TestLintSaysWhatItChecked(t *testing.T) {
 	}{
 		{"nothing-checked-silent", 0, "", "0 Jobs checked, 0 files skipped.", ""},
 		{"placeholder-hides-all", 2, "job.yaml:8 invalid-manifest, cronjob.yaml:8 never-fires, cronjob.yaml:6 every-minute",
-			"1 Job checked (1 around placeholders)", "job ${APP}-init: invalid-manifest\n  spec.template.spec.restartPolicy"},
+			"2 Jobs checked (1 around placeholders)", "job ${APP}-init: invalid-manifest\n  spec.template.spec.restartPolicy"},
 		{"placeholder-in-label", 0, "", "4 Jobs checked (4 around placeholders), 0 files skipped.", ""},
-		{"patch-in-file-name", 2, "os-patch-job.yaml:6 invalid-manifest", none, `unknown field "spec.backofLimit"`},
+		{"patch-in-file-name", 2, "os-patch-job.yaml:6 invalid-manifest", "1 Job checked, 1 file skipped.", `unknown field "spec.backofLimit"`},
 		{"json-fixture", 0, "", "1 Job checked, 2 files skipped.", ""},
 		{"sops-job", 0, "job.sops.yaml:1 not-checked", none + " (1 with a Job).", "sops decrypt"},
 		{"broken-commands", 1, "jobs.yaml:12 broken-command, jobs.yaml:25 broken-command, jobs.yaml:38 broken-command, jobs.yaml:51 broken-command",
@@ -32,7 +32,7 @@ func TestLintSaysWhatItChecked(t *testing.T) {
 		{"uneven-step", 0, "cronjob.yaml:6 uneven-step", one, "the gaps are 35 and 25 minutes"},
 		{"history-zero", 0, "cronjob.yaml:7 no-failed-history", one, "a failed Job and its logs are deleted at once"},
 		{"garbled", 1, "job.yaml:5 limit-unreachable, job.yaml:9 logs-vanish", one, "ends the Job before the restart that would reach it"},
-		{"duplicate-errors", 2, "bad.yaml:10 invalid-manifest", one, "image: Required value"},
+		{"duplicate-errors", 2, "bad.yaml:10 invalid-manifest", "2 Jobs checked", "1 error and 0 notes in 2 manifests."},
 	} {
 		t.Run(c.dir, func(t *testing.T) {
 			t.Chdir(filepath.Join("testdata", "lint", c.dir))
@@ -60,6 +60,8 @@ func TestLintDecidesWhatAFileIs(t *testing.T) {
 		checked = "limit-unreachable"
 	)
 	edit := func(old, replacement string) string { return strings.Replace(hurried, old, replacement, 1) }
+	const wrapper, templated = "apiVersion: template.openshift.io/v1\nkind: Template\nmetadata: {name: t}\n", "{{- if .Values.on }}\n"
+	nested := strings.ReplaceAll("\n"+hurried, "\n", "\n    ") + "\n"
 	for _, c := range []struct{ name, text, kustomization, want string }{
 		{"a.yaml", "{{- if .Values.on }}\n" + hurried + "{{- end }}\n", "", skipped},
 		{"a.yaml", hurried + "  {% include 'more' %}\n", "", skipped},
@@ -68,6 +70,17 @@ func TestLintDecidesWhatAFileIs(t *testing.T) {
 		{"a.yaml", edit("kind: Job", "kind: ${KIND}"), "", skipped},
 		{"a.yaml", edit("kind: Job", "kind: ENC[AES256_GCM,data:AA/A]") + "sops: {}\n", "", skipped},
 		{"a.yaml", edit("name: main", "name: main, $patch: replace"), "resources: [a.yaml]", skipped},
+		{"a.yaml", wrapper + "objects:\n  -" + nested, "", skipped},
+		{"a.yaml", templated + wrapper + "objects:\n  -" + nested, "", skipped},
+		{"a.yaml", "apiVersion: v1\nkind: ConfigMap\ndata:\n  job: |" + nested, "", skipped},
+		{"values.yaml", "extraObjects:\n  -" + nested, "", skipped},
+		{"a.yaml", templated + edit("kind: Job", "kind: {{ if .c }}CronJob{{ else }}Job{{ end }}"), "", skipped},
+		{"a.tpl", edit("kind: Job", "kind: {{ .kind }}"), "", skipped},
+		{"a.yaml", wrapper + "target: {apiVersion: batch/v1, kind: Job, metadata: {name: a}}\nmatch: {kinds: [Job]}\n", "", ""},
+		{"a.yaml", templated + "kind: Pod\nmetadata:\n  ownerReferences:\n  - kind: Job\nspec: {restartPolicy: Never}\n", "", ""},
+		{"a.yaml", edit("image: app", "image: app, imagePulPolicy: '${P}'"), "", invalid},
+		{"a.yaml", edit("[{name: main, image: app}]", "'${C}'") + "sepc: {}\n", "", invalid},
+		{"a.yaml", edit("image: app", "image: {{ .i }}, command: [sh, -c, '{{ .open }}; done']"), "", checked},
 		{"a.yaml.j2", hurried, "", skipped},
 		{"a.yaml", partial, "patches: [{path: a.yaml}]", skipped},
 		{"patch.yaml", partial, "", skipped},
@@ -114,6 +127,18 @@ func TestLintNotChecked(t *testing.T) {
 		assert.Contains(t, stdout, want)
 		assert.Contains(t, stderr, "0 Jobs checked, 1 file skipped (1 with a Job).\n")
 	}
+}
+
+func TestLintCountsWithoutAJob(t *testing.T) {
+	inRepository(t, map[string]string{"chart.yaml": "{{- if .Values.on }}\n" + hurried})
+	status, _, stderr := invoke("lint", ".")
+	assert.Equal(t, exitUsage, status)
+	assert.Contains(t, stderr, "0 Jobs checked, 1 file skipped (1 with a Job).\n")
+
+	inRepository(t, map[string]string{"a.yaml": "apiVersion: a.example/v1\nkind: A\njob:" + strings.ReplaceAll("\n"+hurried, "\n", "\n  ")})
+	status, stdout, stderr := invoke("lint", ".", "--skip-other-files", "--fail-on-warning")
+	assert.Zero(t, status, stderr)
+	assert.Contains(t, stdout, "0 errors and 1 note in 1 manifest.")
 }
 
 func TestPreCommitShowsWhatWasChecked(t *testing.T) {

@@ -60,6 +60,8 @@ func lintReport(findings []finding, checked int, s screen) string {
 	if len(findings) == 0 {
 		return ""
 	}
+	unread := slices.DeleteFunc(slices.Clone(findings), func(f finding) bool { return slices.Contains(lint.Rules, f.Rule) })
+	unread = slices.CompactFunc(unread, func(a, b finding) bool { return a.File == b.File && a.Name == b.Name })
 	var body strings.Builder
 	var counts []string
 	for _, severity := range []lint.Severity{lint.Error, lint.Note} {
@@ -81,7 +83,7 @@ func lintReport(findings []finding, checked int, s screen) string {
 	if slices.ContainsFunc(findings, func(f finding) bool { return slices.Contains(lint.Rules, f.Rule) }) {
 		body.WriteString(s.wrap(fmt.Sprintf("\nTo silence a rule, use --ignore RULE or the annotation %s: RULE.\n", lint.IgnoreAnnotation), ""))
 	}
-	return s.wrap(fmt.Sprintf("%s in %s.\n", strings.Join(counts, " and "), legible.Count(checked, "manifest")), "") + body.String()
+	return s.wrap(fmt.Sprintf("%s in %s.\n", strings.Join(counts, " and "), legible.Count(checked+len(unread), "manifest")), "") + body.String()
 }
 
 // commonNote formats a rule's notes as one: each message once, with its places. It returns "" unless
@@ -108,7 +110,11 @@ func commonNote(notes []finding, rule lint.Rule, s screen) string {
 func coverage(in *load.Input, checked int) string {
 	partly := slices.DeleteFunc(slices.Clone(in.Objects), func(o jobsim.Object) bool { return share.Placeholders(o.GetObjectMeta()) == nil })
 	withJobs := slices.DeleteFunc(slices.Clone(in.Skipped), func(s manifest.Skip) bool { return s.JobLine == 0 })
-	text := legible.Count(checked, "Job") + " checked"
+	invalid := slices.Compact(legible.Each(in.Invalid, func(e *manifest.Error) manifest.Place { return manifest.Place{File: e.File, Object: e.Object} }))
+	invalid = slices.DeleteFunc(invalid, func(p manifest.Place) bool {
+		return !strings.HasPrefix(strings.TrimPrefix(p.Object, "Cron")+" ", "Job ")
+	})
+	text := legible.Count(checked+len(invalid), "Job") + " checked"
 	if len(partly) > 0 {
 		text += fmt.Sprintf(" (%d around placeholders)", len(partly))
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/manifest"
 )
@@ -40,7 +41,7 @@ func (l Loader) kustomizationsAbove(sources []manifest.Source) []manifest.Source
 	return l.readAll(names, func(string, error) {}) // most do not exist
 }
 
-var jobKind = regexp.MustCompile(`(?m)^kind:\s*["']?(Cron)?Job\b|"kind":\s*"(Cron)?Job"`)
+var jobKind = regexp.MustCompile(apikinds.JobInTemplate.String() + `|"kind":\s*"(Cron)?Job"`)
 
 // skipWhole returns the Skip for a file that is not decoded at all.
 func skipWhole(s manifest.Source, reason manifest.Reason) manifest.Skip {

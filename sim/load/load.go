@@ -116,7 +116,8 @@ type Loader struct {
 	// [Input.Neighbors], but nothing to run.
 	AllowOnlyPolicies, AllowOnlyNeighbors bool
 	// Lint sets [manifest.Reader.Lint], and implies Independent. A file that is invalid or cannot
-	// be read is then reported in [Input.Invalid], and the other files are still read.
+	// be read is then reported in [Input.Invalid], and the other files are still read. If there is
+	// nothing to lint, Files returns the Input along with the error.
 	Lint bool
 	// Exclude lists glob patterns for files and directories to leave out. They apply below a named
 	// directory, and to a named file or one of several named directories.
@@ -238,8 +239,10 @@ func (l Loader) Files(names ...string) (*Input, error) {
 			in.Skipped = append(in.Skipped, skipWhole(s, manifest.ReasonTemplate))
 		}
 	}
+	skipped = slices.DeleteFunc(skipped, func(s manifest.Skip) bool { // a Job inside another document gets no warning
+		return s.Reason == manifest.ReasonUnknownKind || l.SkipOtherFiles && (s.JobLine == 0 || s.Reason == manifest.ReasonNoKind)
+	})
 	if l.SkipOtherFiles {
-		skipped = slices.DeleteFunc(skipped, func(s manifest.Skip) bool { return s.JobLine == 0 })
 		if len(in.Objects) == 0 && found.hasSubdirectory {
 			in.Warnings = append(in.Warnings, manifest.Warning{Text: "no Jobs, CronJobs or Pods were found" + found.recursionHint()})
 		}
@@ -247,6 +250,9 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		text := strings.Join(names, ", ") + ": no Jobs, CronJobs or Pods to run" + found.recursionHint()
 		if len(skipped) > 0 {
 			text += "; " + describeSkipped(skipped)
+		}
+		if l.Lint {
+			return &in, errors.New(text)
 		}
 		return nil, errors.New(text)
 	}

@@ -25,6 +25,7 @@ var (
 	// essential matches the paths of fields without which a Job cannot be checked.
 	essential = regexp.MustCompile(`^(metadata|(spec\.jobTemplate\.?)?(spec(\.template(\.spec(\.containers(\[\d+\])?)?)?)?)?)$|/lint-ignore$`)
 	nonWord   = regexp.MustCompile(`[\W_]+`)
+	masked    = regexp.MustCompile(regexp.QuoteMeta(maskedAction) + `(\w+)`)
 	dotted    = strings.NewReplacer("[", ".", "]", "")
 	// usualValues satisfy, between them, the fields that accept few values. "" stands for null.
 	usualValues = []string{
@@ -34,7 +35,8 @@ var (
 )
 
 // maskedEnd stands for {{ end }}, which shows that a template chooses among the parts of a script.
-const maskedEnd = "$__end"
+// maskedAction starts the name that stands for any other action.
+const maskedEnd, maskedAction = "$__end", "$_0"
 
 // withoutBraces parses a document again with its placeholders written as $NAME, because their braces
 // may be what breaks YAML. The result has no Node if that fails, or if the structure is a template.
@@ -45,6 +47,8 @@ func withoutBraces(v document.Value) document.Value {
 				return text
 			} else if nameFor(string(text)) == "end" {
 				return []byte(maskedEnd)
+			} else if text[len(text)-2] == '}' {
+				return []byte(maskedAction + nameFor(string(text)))
 			}
 			return []byte("$" + nameFor(string(text)))
 		}), v.Line)
@@ -81,16 +85,17 @@ func (s *session) aroundPlaceholders(n *document.Node) bool {
 	if kind == nil || kind.kind == pod.Kind || markedAs(n) != "" {
 		return false
 	}
-	before, object, f := s.progress(), describe(n), filler{values: slices.Clone(usualValues)}
+	before, object, f := s.progress(), strings.ReplaceAll(describe(n), maskedAction, "$"), filler{values: slices.Clone(usualValues)}
 	if f.fill(known()[kind.known], n, ""); len(f.blanks) == 0 {
 		return false
 	}
 	written := map[string]string{}
 	for _, b := range f.blanks {
-		written[b.path] = b.written
+		written[b.path] = strings.ReplaceAll(b.written, maskedAction, "$")
 	}
-	if !slices.ContainsFunc(f.blanks, func(b blank) bool { return essential.MatchString(b.path) }) {
-		if len(f.blanks)*len(n.JSON()) < 1<<20 && len(check(known()[kind.known], n)) == 0 { // the product bounds the time
+	isMalformed := len(check(known()[kind.known], n)) > 0
+	if isMalformed || !slices.ContainsFunc(f.blanks, func(b blank) bool { return essential.MatchString(b.path) }) {
+		if !isMalformed && len(f.blanks)*len(n.JSON()) < 1<<20 { // the product bounds the time
 			f.search(func() int {
 				defer s.undo(before)
 				s.object(kind, n)
@@ -102,7 +107,8 @@ func (s *session) aroundPlaceholders(n *document.Node) bool {
 	found := Locate(errors.Join(s.errs[before.errs:]...), Place{File: s.file})
 	s.errs = s.errs[:before.errs]
 	for _, e := range found {
-		if !slices.ContainsFunc(f.blanks, func(b blank) bool { return strings.HasPrefix(dotted.Replace(e.Field)+".", dotted.Replace(b.path)+".") }) {
+		hides := func(b blank) bool { return strings.HasPrefix(dotted.Replace(e.Field)+".", dotted.Replace(b.path)+".") }
+		if e.Reason == ReasonUnknownField || !slices.ContainsFunc(f.blanks, hides) {
 			e.Object, s.errs = object, append(s.errs, e)
 		}
 	}
@@ -137,6 +143,7 @@ func (f *filler) fill(t *knownType, n *document.Node, path string) {
 	case freeText.MatchString(path) && (structure.MatchString(n.Value) || strings.Contains(n.Value, maskedEnd)):
 		n.Value = "$script"
 	case freeText.MatchString(path):
+		n.Value = masked.ReplaceAllString(n.Value, "{{ .$1 }}") // not a variable of the shell
 		return
 	case !placeholder.MatchString(n.Value):
 		if len(f.values) < 200 && !slices.Contains(f.values, n.Value) {

@@ -67,7 +67,7 @@ type Result struct {
 	// exported Job will run as a new Job.
 	Notes []Warning
 	// Skipped lists the files in which a document was skipped instead of being reported as an
-	// error. Only files named in [Reader.Optional] can appear here.
+	// error. Only files named in [Reader.Optional] can appear here, unless [Reader.Lint] is set.
 	Skipped []Skip
 
 	// Jobs are the Jobs among Objects.

@@ -192,6 +192,9 @@ func (s *session) value(v document.Value) {
 	}
 	s.noteNeighbor(what, v.Node)
 	kind := readableOf(what)
+	if kind == nil && s.Lint && !isMistyped(what) && wrapsJob(v.Node) {
+		s.skip(ReasonUnknownKind, v)
+	}
 	template := ""
 	if kind == nil && !apikinds.Has(what.apiVersion, what.kind) && !isMistyped(what) {
 		template = templateHint(v.Node)

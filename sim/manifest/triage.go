@@ -7,10 +7,12 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/job"
 )
 
@@ -20,8 +22,8 @@ type Skip struct {
 	// File is the [Source.Name] of the file.
 	File string
 	// Reason says why the document was skipped: ReasonTemplate,
-	// ReasonPlaceholder, ReasonPatch, ReasonEncrypted, ReasonRefused for an invalid Pod, or
-	// ReasonNoKind for any other document.
+	// ReasonPlaceholder, ReasonPatch, ReasonEncrypted, ReasonRefused for an invalid Pod,
+	// ReasonUnknownKind for an object with a Job inside it, or ReasonNoKind for any other document.
 	Reason Reason
 	// JobLine is the line of the first skipped document that holds a Job or CronJob, or 0 if there is none.
 	JobLine int
@@ -93,12 +95,7 @@ func (s *session) triage(doc document.Value, p progress) {
 func (s *session) leaveOut(reason Reason, line int, doc document.Value) {
 	switch reason = cmp.Or(markedAs(doc.Node), reason); {
 	case s.Optional[s.file]:
-		if n := len(s.result.Skipped); n == 0 || s.result.Skipped[n-1].File != s.file {
-			s.result.Skipped = append(s.result.Skipped, Skip{File: s.file, Reason: reason})
-		}
-		if last := &s.result.Skipped[len(s.result.Skipped)-1]; last.JobLine == 0 && holdsJob(doc) {
-			last.Reason, last.JobLine = reason, doc.Line
-		}
+		s.skip(reason, doc)
 	case reason == ReasonPlaceholder:
 		s.fail(line, reason, "this line has a placeholder", "fill it in first, for example with: envsubst <FILE | jobsim run -f -")
 	case reason == ReasonEncrypted:
@@ -109,6 +106,27 @@ func (s *session) leaveOut(reason Reason, line int, doc document.Value) {
 		s.template = s.file
 		s.fail(line, reason, "this is a template, not a manifest", "render it first, for Helm with: helm template CHART | jobsim run -f -")
 	}
+}
+
+// skip adds the current file to Result.Skipped.
+func (s *session) skip(reason Reason, doc document.Value) {
+	if n := len(s.result.Skipped); n == 0 || s.result.Skipped[n-1].File != s.file {
+		s.result.Skipped = append(s.result.Skipped, Skip{File: s.file, Reason: reason})
+	}
+	isNested := s.Lint && (doc.Node == nil && apikinds.JobInTemplate.Match(doc.Head()) || wrapsJob(doc.Node))
+	if last := &s.result.Skipped[len(s.result.Skipped)-1]; last.JobLine == 0 && (holdsJob(doc) || isNested) {
+		last.Reason, last.JobLine = reason, doc.Line
+	}
+}
+
+// wrapsJob reports whether n has a whole Job or CronJob at any depth, as an object or as text.
+func wrapsJob(n *document.Node) bool {
+	if n == nil { // an item of a list that has been read
+		return false
+	}
+	return n.Get("metadata") != nil && holdsJob(document.Value{Node: n}) && bytes.Contains(n.JSON(), []byte(`"containers"`)) ||
+		strings.Contains(n.Value, "restartPolicy") && apikinds.JobInTemplate.MatchString(n.Value) ||
+		slices.ContainsFunc(n.Items, wrapsJob) || slices.ContainsFunc(n.Fields, func(f document.Field) bool { return wrapsJob(f.Value) })
 }
 
 // markedAs returns the reason to skip a document that has the keys of SOPS or of a strategic merge
