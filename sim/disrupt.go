@@ -5,6 +5,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
 )
 
 // KillContainer ends the current run of a container now, whatever the workload says. The exit code
@@ -31,5 +32,14 @@ func init() {
 		}
 		c.nodes.Find(name).AnyPlatform = c.cfg.AssumePlatform
 		return nil
+	}
+	share.SetNodeFull = func(cluster any, name string, full bool) error {
+		c := cluster.(*Cluster)
+		return c.changeNode(name, func(n *nodes.Node) error {
+			before := *n
+			n.Full = full
+			c.nodeChanged(&before, n)
+			return nil
+		})
 	}
 }

@@ -91,6 +91,7 @@ func (report *PreviewReport) addFailures(w *whatif.Report) {
 	switch {
 	case len(w.Failures) == 0:
 		report.Summary += fmt.Sprintf("No failure was tried, because %s does not complete even without one.\n", name)
+		report.Advice += strings.Join(w.Cases[0].Explanation, "\n") + "\n\n"
 	case w.Exhaustive:
 		report.Summary += fmt.Sprintf("The worst that happens to %s, in all %d cases:\n", name, len(w.Cases))
 	default:
@@ -111,6 +112,9 @@ func (report *PreviewReport) addFailures(w *whatif.Report) {
 	}
 	add(name+", undisturbed", w.Cases[0].Summary, w.Cases[0].Case, w.Cases[0].Consequences)
 	for _, f := range w.Failures {
+		if f.NeedsIgnoredSIGTERM {
+			f.Summary += " (only if a container ignores SIGTERM)"
+		}
 		add(f.Text+" ("+f.Name+")", f.Summary, f.Worst, f.Consequences)
 	}
 	for _, p := range w.Proposals {

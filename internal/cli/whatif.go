@@ -84,6 +84,8 @@ func (o *whatifOptions) take(cmd *cobra.Command, args []string) error {
 		return usageError(cmd, "--only and --skip leave no failure to try")
 	case o.search.Depth < 1 || o.search.Budget < 0:
 		return usageError(cmd, "--depth and --budget must be 1 or more")
+	case o.search.Budget > 0 && o.search.Budget <= len(o.search.Disruptions):
+		return usageError(cmd, fmt.Sprintf("--budget must be at least %d to try each failure; raise it, or choose fewer with --only", len(o.search.Disruptions)+1))
 	case o.search.Case != "" && len(o.require) > 0:
 		return usageError(cmd, "--case cannot be combined with --require, which needs all cases")
 	}
@@ -123,11 +125,14 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 	defer stop()
 	var reports []*whatif.Report
 	var picture *timeline.Picture
-	status, done, due := exitComplete, 0, time.Now().Add(progressEvery)
+	status, done, pause, due := exitComplete, 0, progressEvery, time.Now().Add(progressEvery)
 	for i, in := range inputs {
 		o.search.Progress = func(int) {
 			if done++; time.Now().After(due) {
-				due = time.Now().Add(progressEvery)
+				if e.status.to == nil { // each line stays in the log
+					pause = min(10*pause, time.Minute)
+				}
+				due = time.Now().Add(pause)
 				e.progress(fmt.Sprintf("Job %d of %d: %d cases so far", i+1, len(inputs), done))
 			}
 		}

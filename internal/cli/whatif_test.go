@@ -35,6 +35,12 @@ func twoNodes(steps string) string {
 	return "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, nodes: [{name: a}, {name: b}], steps: [" + steps + "]}\n"
 }
 
+const besideWiki = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {matchLabels: {app: wiki}}}]}}"
+
+func podWith(manifest, field string) string {
+	return strings.Replace(manifest, "restartPolicy:", field+", restartPolicy:", 1)
+}
+
 func onFailure(manifest string) string { return strings.Replace(manifest, "Never", "OnFailure", 1) }
 
 func whatifReports(t *testing.T, manifest string, flags ...string) []*whatif.Report {
@@ -75,6 +81,15 @@ func TestWhatifFinds(t *testing.T) {
 		{payCronJob("", ""), "--only hang", "never ends; pods overlap\n"},
 		{payCronJob("", ""), "--only cron-down", "down 5m   1 run skipped\n"},
 		{payCronJob("concurrencyPolicy: Replace, ", ""), "--only hang", "is deleted unfinished; pods overlap\n"},
+		{podWith(payJob("activeDeadlineSeconds: 60, "), "tolerations: [{operator: Exists}]"), "--only no-room", "room for 5m      fails: DeadlineExceeded"},
+		{podWith(payJob(""), "tolerations: [{operator: Exists}]"), "--only no-room", "room for 5m      completes 5m later"},
+		{podWith(payJob("backoffLimit: 1, "), "nodeName: a") + twoNodes("{at: 1h, loseNode: b}"), "--only no-room", "room for 5m      fails: BackoffLimitExceeded"},
+		{podWith(payJob(""), besideWiki), "", "Nothing in the input satisfies its required pod affinity."},
+		{podWith(payCronJob("", "activeDeadlineSeconds: 60, "), besideWiki), "", "Nothing in the input satisfies"},
+		{payJob("activeDeadlineSeconds: 120, "), "--only no-room,suspend", "1200\n    No longer fails (no-room).\n"},
+		{payJob(""), "--only drain,lose-node", "pods overlap *\nlose-node    a node is lost for 10m       does its work twice\n* Only if a container ignores SIGTERM.\n"},
+		{payJob(""), "--only cron-down", "not tried: it needs a CronJob\n"},
+		{payCronJob("", ""), "--only no-room", "completes 5m later; pods overlap\n"},
 		{payJob(""), "--case drain@30s", "At 30s, a node is drained (pod pay-"},
 		{payJob(""), "--only lose-node --case lose-node", "█✓ a run that exits with 0"},
 	} {
@@ -99,6 +114,11 @@ func TestWhatifRequire(t *testing.T) {
 		{payJob(""), "--require once --only lose-node", 1, `"once" is not met`},
 		{payJob(""), "--require once --only oom", 0, "meet"},
 		{payJob(""), "--require completes --do fail", 1, "see --case none"},
+		{payJob(""), "--require ends --budget 10", 2, "--budget must be at least 17"},
+		{payJob(""), "--require ends --budget 17", 1, "see --case hang@0s"},
+		{payJob(""), "--require ends --budget 4 --only drain,delete,hang", 1, "see --case hang@0s"},
+		{payJob(""), "--require completes --only cron-down", 0, "--case none\nNone of these failures applies"},
+		{whatifInputs[2], "--require ends --only hang", 1, "see --job pay --case hang@0s"},
 		{payJob(""), "--only drian", 2, `Unsupported value: "drian"`},
 		{payJob(""), "--only hang --skip hang", 2, "leave no failure"},
 		{payJob(""), "--case drain@1h", 2, "cannot happen"},
@@ -152,7 +172,10 @@ func TestWhatifProposalsKeepTheirPromises(t *testing.T) {
 			require.NoError(t, err)
 			text, err = jsonpatch.MergePatch(text, p.Patch)
 			require.NoError(t, err)
+			flags := append(slices.Clip(flags), "--do", "succeed after 75s") // the assumed run time
 			after := whatifReports(t, string(text), flags...)[0]
+			set := whatifReports(t, manifest, append(flags, "--set", strings.Replace(p.Change, ": ", "=", 1))...)[0]
+			assert.Equal(t, after.Failures, set.Failures, p.Change)
 			for i, e := range slices.Concat(p.Fixes, p.Worsens) {
 				for _, name := range e.Failures {
 					if e.Consequence != whatif.Later {
@@ -162,6 +185,36 @@ func TestWhatifProposalsKeepTheirPromises(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestSetTakesThePathsOfACronJob(t *testing.T) {
+	inDirectory(t, payCronJob("", ""))
+	for flags, want := range map[string]string{
+		"--set spec.jobTemplate.spec.activeDeadlineSeconds=20": "DeadlineExceeded",
+		"--set spec.activeDeadlineSeconds=20":                  "DeadlineExceeded",
+		"--set spec.concurrencyPolicy=Forbid":                  "concurrencyPolicy: Forbid",
+		"--set spec.suspend=true":                              "Suspended",
+		"--set podFailurePolicy={rulez:[]}":                    "Invalid value",
+	} {
+		_, stdout, stderr := invoke(append([]string{"run", "in.yaml", "--do", "hang", "--until", "12m"}, strings.Fields(flags)...)...)
+		assert.Contains(t, stdout+stderr, want, flags)
+	}
+}
+
+func TestAPodThatNeverStartedOverlapsNothing(t *testing.T) {
+	inDirectory(t, podWith(payJob(""), "tolerations: [{effect: NoSchedule, operator: Exists}]"))
+	_, stdout, _ := invoke("whatif", "in.yaml", "--case", "preempt@2m", "--do", "succeed after 2m")
+	assert.Contains(t, stdout, "was lost (unreachable)")
+	assert.NotContains(t, stdout, "both ran")
+}
+
+func TestWhatifLogsLittleProgress(t *testing.T) {
+	defer func(was time.Duration) { progressEvery = was }(progressEvery)
+	progressEvery = time.Microsecond
+	inDirectory(t, payJob(""))
+	_, _, stderr := invoke("whatif", "in.yaml", "--only", "drain,oom")
+	assert.Contains(t, stderr, "so far")
+	assert.Less(t, strings.Count(stderr, "so far"), 10)
 }
 
 func TestWhatifFitsAScreen(t *testing.T) {

@@ -28,12 +28,15 @@ func (o *whatifOptions) report(r *whatif.Report, several bool) string {
 	if len(r.Failures) == 0 {
 		head = page.fit(head + "\n" + legible.Escape(strings.Join(first.Explanation, "\n"), "\n") + "\n\n")
 		if o.search.Case == "" {
-			return head + "No failure was tried, because it does not complete even without one.\n" + o.verdict(r)
+			return head + "No failure was tried, because it does not complete even without one.\n" + o.verdict(r, several)
 		}
 		return head + page.command("Replay it:", first.Replay) + "\n"
 	}
-	rows, example := [][]string{{"FAILURE", "WHAT IF", "AT WORST"}}, r.Failures[0]
+	rows, example, footnote := [][]string{{"FAILURE", "WHAT IF", "AT WORST"}}, whatif.Failure{Name: first.Case}, ""
 	for _, f := range r.Failures {
+		if f.NeedsIgnoredSIGTERM {
+			f.Summary, footnote = f.Summary+" *", "* Only if a container ignores SIGTERM.\n"
+		}
 		if rows = append(rows, []string{f.Name, f.Text, f.Summary}); len(example.Consequences) == 0 && f.Worst != "" {
 			example = f
 		}
@@ -46,7 +49,8 @@ func (o *whatifOptions) report(r *whatif.Report, several bool) string {
 	if !r.Exhaustive {
 		count = "Ran a sample of %d cases. To see one:"
 	}
-	foot := "\n" + page.fit(beyondFields(r)) + page.command(fmt.Sprintf(count, len(r.Cases)), o.command("whatif", r, several, example.Name)) + o.verdict(r)
+	head += footnote
+	foot := "\n" + page.fit(beyondFields(r)) + page.command(fmt.Sprintf(count, len(r.Cases)), o.command("whatif", r, several, example.Name)) + o.verdict(r, several)
 	return head + proposals(r, reportHeight-strings.Count(head+foot, "\n")) + foot
 }
 
@@ -106,11 +110,17 @@ func beyondFields(r *whatif.Report) (text string) {
 }
 
 // verdict returns the lines about --require.
-func (o *whatifOptions) verdict(r *whatif.Report) (text string) {
-	for _, requirement := range slices.Sorted(maps.Keys(r.Broken)) {
-		text += page.fit(fmt.Sprintf("Requirement %q is not met: see --case %s\n", requirement, r.Broken[requirement]))
+func (o *whatifOptions) verdict(r *whatif.Report, several bool) (text string) {
+	flag := "--case"
+	if several {
+		flag = "--job " + quote(r.Name) + " --case"
 	}
-	if len(o.require) > 0 && text == "" {
+	for _, requirement := range slices.Sorted(maps.Keys(r.Broken)) {
+		text += page.fit(fmt.Sprintf("Requirement %q is not met: see %s %s\n", requirement, flag, r.Broken[requirement]))
+	}
+	if len(o.require) > 0 && text == "" && len(r.Cases) == 1 {
+		text = "None of these failures applies, so the requirements were not tested.\n"
+	} else if len(o.require) > 0 && text == "" {
 		text = "These cases meet the requirements: " + strings.Join(o.require, ", ") + ".\n"
 	}
 	return text

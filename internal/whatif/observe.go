@@ -11,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -32,6 +33,7 @@ type observer struct {
 	uid jobsim.UID
 
 	first        *job.Job
+	latestPod    *pod.Pod
 	ended, still time.Duration            // when first ended, and when it last changed or was disrupted
 	jobs         map[jobsim.UID]time.Time // the subject's Jobs, with their scheduled times
 	width        int32
@@ -109,6 +111,7 @@ func (o *observer) see(e sim.WatchEvent) {
 	case *pod.Pod:
 		if owner := object.ControllerOf(); owner != nil {
 			if _, mine := o.jobs[owner.UID]; mine {
+				o.latestPod = object
 				o.seePod(object, e, owner.UID == o.first.UID && e.At-cleanUp <= o.ended)
 			}
 		}
@@ -171,6 +174,13 @@ func (o *observer) waitsItsTurn() bool {
 	waits := o.c.WaitOf(job.Kind, o.first.Namespace, o.first.Name).Reason != "" ||
 		slices.ContainsFunc(o.c.PodsOf(o.first.Namespace, o.first.Name), func(p *pod.Pod) bool { return p.Spec.NodeName == "" })
 	return waits && slices.ContainsFunc(o.c.Jobs(""), func(j *job.Job) bool { return o.c.JobGoesOn(j.Namespace, j.Name) })
+}
+
+// lacksNeighbor reports whether a pod got no node, and nothing satisfies its required pod affinity.
+func (o *observer) lacksNeighbor() bool {
+	p := o.latestPod
+	return p != nil && p.Spec.NodeName == "" && share.NeighborOf(p, o.Config.Neighbors) == "" &&
+		!slices.ContainsFunc(append(o.c.Pods(""), p), func(other *pod.Pod) bool { return share.Attracts(p, other) })
 }
 
 // overlaps reports whether a container ever ran in more pods at once than the Job asks for.

@@ -80,14 +80,14 @@ func (r *Report) candidates() (list []string) {
 }
 
 // Propose runs the search again with each candidate change to the input, and adds the changes that
-// help to r.Proposals.
+// help to r.Proposals. The assumed run time stays the same, even if a deadline changes.
 func (r *Report) Propose(ctx context.Context, in Input, search explore.Search) error {
 	if len(r.Failures) == 0 {
 		return nil
 	}
 	for _, change := range r.candidates() {
 		p, changed := Proposal{Change: change}, in
-		changed.Objects = slices.Clone(in.Objects)
+		changed.Objects, changed.runTime = slices.Clone(in.Objects), r.subject.runTime
 		if err := p.apply(&changed.Objects[in.Index]); err != nil {
 			return err
 		}

@@ -94,8 +94,6 @@ func (c *Case) compareTo(baseline *Case) {
 		case c.Has(WorkRepeated):
 		case delay == 0:
 			words = append(words, "completes on time")
-		case c.Has(PodsOverlap): // other cases of the failure may be later still
-			words = append(words, "completes late")
 		default:
 			words = append(words, "completes "+Duration(delay)+" later")
 		}
@@ -131,6 +129,8 @@ type Failure struct {
 	Worst   string `json:"worst,omitempty"`
 	// Consequences holds those of all cases.
 	Consequences []Consequence `json:"consequences"`
+	// NeedsIgnoredSIGTERM is set if the worst consequence, or else the longest delay, occurs only if containers ignore SIGTERM.
+	NeedsIgnoredSIGTERM bool `json:"needsIgnoredSigterm,omitempty"`
 
 	delay float64 // the longest
 }
@@ -173,7 +173,12 @@ func (s *Subject) run(trial *explore.Trial, baseline *Case, watch func(*sim.Clus
 	if err != nil {
 		return nil, err
 	}
-	return o.finish()
+	outcome, err := o.finish()
+	if err == nil && baseline == nil && !outcome.completes() && o.lacksNeighbor() {
+		outcome.Explanation = append(outcome.Explanation, "Nothing in the input satisfies its required pod affinity. "+
+			"Also pass the manifest of the application that it must run beside, such as a Deployment.")
+	}
+	return outcome, err
 }
 
 var errHarm = errors.New("the case does harm")
@@ -235,6 +240,13 @@ func (r *Report) sumUp(disruptions []explore.Disruption) {
 			worst := slices.MaxFunc(cases, compareHarm)
 			f.Summary, f.Worst = worst.Summary, worst.Case
 			f.delay = slices.MaxFunc(cases, func(a, b *Case) int { return cmp.Compare(a.DelaySeconds, b.DelaySeconds) }).DelaySeconds
+			f.NeedsIgnoredSIGTERM = !slices.ContainsFunc(cases, func(c *Case) bool {
+				isAsBad := compareHarm(c, worst) == 0 || len(worst.Consequences) > 0 && c.Has(worst.Consequences[0])
+				return isAsBad && !strings.HasSuffix(c.Case, "+ignore-sigterm")
+			})
+			if worst.completes() && !worst.Has(WorkRepeated) && f.delay > worst.DelaySeconds {
+				f.Summary += "; or completes " + Duration(time.Duration(f.delay)*time.Second) + " later"
+			}
 			for _, harm := range bySeverity {
 				if slices.ContainsFunc(cases, func(c *Case) bool { return c.Has(harm) }) {
 					if f.Consequences = append(f.Consequences, harm); !worst.Has(harm) {
@@ -243,9 +255,12 @@ func (r *Report) sumUp(disruptions []explore.Disruption) {
 				}
 			}
 		}
-		if d.Name != "cron-down" || r.subject.cron != nil {
-			r.Failures = append(r.Failures, f)
+		if d.Name == "cron-down" && r.subject.cron == nil {
+			if f.Summary = "not tried: it needs a CronJob"; len(disruptions) > 1 {
+				continue
+			}
 		}
+		r.Failures = append(r.Failures, f)
 	}
 	var several *Case
 	for _, c := range r.Cases {
@@ -255,7 +270,7 @@ func (r *Report) sumUp(disruptions []explore.Disruption) {
 		}
 	}
 	if c := several; c != nil {
-		r.Failures = append(r.Failures, Failure{"several", strings.Join(c.Failures, ", then "), c.Summary, c.Case, c.Consequences, c.DelaySeconds})
+		r.Failures = append(r.Failures, Failure{"several", strings.Join(c.Failures, ", then "), c.Summary, c.Case, c.Consequences, false, c.DelaySeconds})
 	}
 }
 

@@ -30,6 +30,8 @@ type Input struct {
 	Index int
 	// HasWorkload is set if the user has said what containers do.
 	HasWorkload bool
+
+	runTime time.Duration // the assumed one; if it is zero, Subject chooses it
 }
 
 // A Subject is an Input with the assumptions of whatif applied.
@@ -38,9 +40,8 @@ type Subject struct {
 	// Assumptions are clauses that complete "Assuming that".
 	Assumptions []string
 
-	cron    *cronjob.CronJob // nil for a Job
-	spec    *job.Spec
-	runTime time.Duration
+	cron *cronjob.CronJob // nil for a Job
+	spec *job.Spec
 }
 
 // These are the assumed run times of a container that nothing describes, and of an instant command.
@@ -63,7 +64,9 @@ func (in Input) Subject() *Subject {
 		s.resume(s.cron.Spec.Suspend)
 	}
 	s.resume(s.spec.Suspend)
-	s.assumeRunTime()
+	if s.runTime == 0 {
+		s.assumeRunTime()
+	}
 	template := &s.spec.Template.Spec
 	if len(in.Config.Nodes) == 0 {
 		s.assume("there is one node and a spare")

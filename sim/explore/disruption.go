@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -82,7 +83,7 @@ func Transient() []Disruption {
 		{"fail", "a container fails once", EachContainer, kill(1, "")},
 		{"oom", "a container is OOM-killed", EachContainer, kill(137, pod.ReasonOOMKilled)},
 		{"pull", "image pulls fail for 5m", BeforeEachPod, failPulls(outage)},
-		{"no-room", "no node has room for 5m", BeforeEachPod, cordonAll},
+		{"no-room", "no node has room for 5m", BeforeEachPod, fillNodes},
 		{"drain", "a node is drained", EachPod, failNode((*sim.Cluster).DrainNode, (*sim.Cluster).Uncordon)},
 		{"evict", "a node runs low on memory", EachPod, evict},
 		{"preempt", "a spot node is reclaimed", EachPod, failNode(shutDown, (*sim.Cluster).RecoverNode)},
@@ -181,15 +182,13 @@ func evict(c *sim.Cluster, t Target) error {
 	return errors.Join(t.trial.addSpare(c), c.EvictPod(t.Namespace, t.Pod, sim.Memory))
 }
 
-// cordonAll stands for a full cluster. It does not apply to pods that a cordon cannot keep out.
-func cordonAll(c *sim.Cluster, t Target) error {
+// fillNodes stands for a full cluster. It cordons the nodes, which any scheduler can see. If that
+// would not keep the Job's pods out, it also takes away the nodes' room.
+func fillNodes(c *sim.Cluster, t Target) error {
 	spec := &c.Job(t.Namespace, t.Job).Spec.Template.Spec
-	tolerates := func(t pod.Toleration) bool {
+	passesCordon := spec.NodeName != "" || slices.ContainsFunc(spec.Tolerations, func(t pod.Toleration) bool {
 		return t.Tolerates("node.kubernetes.io/unschedulable", "", pod.NoSchedule)
-	}
-	if spec.NodeName != "" || slices.ContainsFunc(spec.Tolerations, tolerates) {
-		return errNoTarget
-	}
+	})
 	for node := range c.EachObject("Node", "") {
 		name := node.GetObjectMeta().Name
 		err := c.UpdateNode(name, func(n *sim.Node) {
@@ -198,6 +197,10 @@ func cordonAll(c *sim.Cluster, t Target) error {
 			}
 			n.Unschedulable = true
 		})
+		if err == nil && passesCordon {
+			after(c, outage, func(c *sim.Cluster) error { return share.SetNodeFull(c, name, false) })
+			err = share.SetNodeFull(c, name, true)
+		}
 		if err != nil {
 			return err
 		}

@@ -31,7 +31,7 @@ type Search struct {
 	Depth int
 	// Budget is the greatest number of cases, not counting the runs that shrink a failure. Zero means
 	// 1,000, or fewer if the undisturbed run is very large. If there are more cases, Seed selects a
-	// sample that covers the disruptions evenly.
+	// sample that covers the disruptions evenly. It has a case of each one if Budget exceeds their number.
 	Budget int
 	Seed   uint64
 	// Workers is how many cases run at once. Zero means one for each CPU. With 1, Run is called on
@@ -195,6 +195,7 @@ func (x *explorer) search(ctx context.Context, baseline *Trial) ([]*Trial, error
 	}
 	left := cmp.Or(x.Budget, min(defaultBudget, max(2*len(x.Disruptions), revisionBudget/max(1, baseline.revisions)))) - 1
 	all, parents, depths := []*Trial{baseline}, []*Trial{baseline}, max(1, x.Depth)
+	tried := map[*Disruption]int{} // 1 for each disruption that has happened
 	for depth := 1; depth <= depths && len(parents) > 0; depth++ {
 		share := left
 		if depth > 1 {
@@ -208,7 +209,12 @@ func (x *explorer) search(ctx context.Context, baseline *Trial) ([]*Trial, error
 				return nil, err
 			}
 			var again []history
-			for _, t := range slices.DeleteFunc(trials, func(t *Trial) bool { return !t.applied() }) {
+			queue, trials = queue[n:], slices.DeleteFunc(trials, func(t *Trial) bool { return !t.applied() })
+			if depth == 1 { // a disruption that could not happen leaves its place to a later moment
+				n = len(trials)
+			}
+			for _, t := range trials {
+				tried[t.strikes[0].Disruption] = 1
 				if all = append(all, t); t.err == nil {
 					parents = append(parents, t)
 				}
@@ -216,7 +222,8 @@ func (x *explorer) search(ctx context.Context, baseline *Trial) ([]*Trial, error
 					again = append(again, h)
 				}
 			}
-			queue, share, left = append(again, queue[n:]...), share-n, left-n
+			queue, share, left = append(again, queue...), share-n, left-n
+			slices.SortStableFunc(queue, func(a, b history) int { return tried[a.strikes[0].Disruption] - tried[b.strikes[0].Disruption] })
 		}
 		x.partial = x.partial || len(queue) > 0
 	}

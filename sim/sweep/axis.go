@@ -134,7 +134,7 @@ func checkAxes(axes []Axis) error {
 		if len(a.Values) == 0 {
 			return fmt.Errorf("%s: must have at least one value", legible.Line(a.Field))
 		}
-		if i > 0 && fullPath(a.Field) == fullPath(axes[0].Field) {
+		if i > 0 && jobPath(a.Field) == jobPath(axes[0].Field) {
 			return fmt.Errorf("%s: is given twice", legible.Line(a.Field))
 		}
 		points *= min(len(a.Values), maxPoints+1)

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -67,6 +69,19 @@ func fullPath(path string) string {
 		return path
 	}
 	return "spec." + cmp.Or(shortNames[path], path)
+}
+
+// jobPath is like fullPath, but also accepts the path of a Job's field in a CronJob.
+func jobPath(path string) string { return strings.TrimPrefix(fullPath(path), "spec.jobTemplate.") }
+
+// rootOf returns the object at which a path starts. A field that both kinds have, such as suspend, is the Job's.
+func (f *form) rootOf(path string) any {
+	if steps := strings.Split(fullPath(path), "."); f.cron != nil && steps[0] == "spec" && len(steps) > 1 && steps[1] != "suspend" {
+		if field, _ := childOf(reflect.ValueOf(&f.cron.Spec).Elem(), steps[1]); field.IsValid() {
+			return f.cron
+		}
+	}
+	return f.root
 }
 
 // splitStep splits a path element such as containers[0] into its name and index.
@@ -141,8 +156,13 @@ func setScalar(v reflect.Value, path, text string) error {
 		v.SetBool(text == "true")
 	case v.Kind() == reflect.String && v.Type() != reflect.TypeFor[pod.RawJSON]():
 		v.SetString(text)
+	case strings.HasPrefix(text, "{") || strings.HasPrefix(text, "["):
+		v.SetZero()
+		if err := yaml.UnmarshalStrict([]byte(text), v.Addr().Interface()); err != nil {
+			return fmt.Errorf("%s: Invalid value: %q: %w", path, text, err)
+		}
 	default:
-		return fmt.Errorf("%s: Invalid value: %q: only number, string and boolean fields can be set", path, text)
+		return fmt.Errorf("%s: Invalid value: %q: only number, string and boolean fields take a plain value; write {...} or [...] in YAML", path, text)
 	}
 	return nil
 }

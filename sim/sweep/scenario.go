@@ -81,7 +81,7 @@ func (s Scenario) startOn(c *sim.Cluster, seed uint64) error {
 }
 
 // With returns a copy of the scenario in which each setting has been applied. If the target is a
-// CronJob, the settings change its jobTemplate.
+// CronJob, the settings change its jobTemplate, except for the fields of spec that only a CronJob has.
 func (s Scenario) With(settings ...Setting) (Scenario, error) {
 	var target *form
 	for _, setting := range settings {
@@ -99,7 +99,7 @@ func (s Scenario) With(settings ...Setting) (Scenario, error) {
 				return s, err
 			}
 		}
-		if err := setField(target.root, setting.Field, setting.Value); err != nil {
+		if err := setField(target.rootOf(setting.Field), setting.Field, setting.Value); err != nil {
 			return s, err
 		}
 	}
@@ -110,7 +110,8 @@ func (s Scenario) With(settings ...Setting) (Scenario, error) {
 type form struct {
 	root any // pointer to the Job or the Job template
 	spec *job.Spec
-	path string // path of spec in the manifest
+	path string           // path of spec in the manifest
+	cron *cronjob.CronJob // nil for a Job
 }
 
 // formOf returns a deep copy of a Job or CronJob, and pointers for editing the copy's Job spec. For
@@ -120,12 +121,12 @@ func formOf(o jobsim.Object) (jobsim.Object, *form) {
 	case *job.Job:
 		if o != nil {
 			o = clone.Of(o)
-			return o, &form{o, &o.Spec, "spec"}
+			return o, &form{o, &o.Spec, "spec", nil}
 		}
 	case *cronjob.CronJob:
 		if o != nil {
 			o = clone.Of(o)
-			return o, &form{&o.Spec.JobTemplate, &o.Spec.JobTemplate.Spec, "spec.jobTemplate.spec"}
+			return o, &form{&o.Spec.JobTemplate, &o.Spec.JobTemplate.Spec, "spec.jobTemplate.spec", o}
 		}
 	}
 	return o, nil

@@ -104,7 +104,7 @@ var mayImport = map[string][]string{
 	"internal/share":             {".", "pod"},
 	"internal/text/legible":      {},
 	"internal/text/near":         {},
-	"internal/whatif":            {".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible"},
+	"internal/whatif":            {".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/share", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible"},
 }
 
 // pure lists the groups whose results may depend only on their input.

@@ -81,7 +81,7 @@ const KueueLabel = "kueue.x-k8s.io/queue-name"
 // An Overlap is a time in which a terminating pod and its replacement both ran.
 type Overlap struct {
 	Old *history.Pod
-	// From is when the replacement started. Until is zero if the end of the old pod is not known.
+	// From is when both had started. Until is zero if the end of the old pod is not known.
 	From, Until time.Time
 }
 
@@ -92,8 +92,10 @@ func Overlaps(j *history.Job, pods []*history.Pod) (list []Overlap) {
 		if from.IsZero() || r.Old.FirstStart().IsZero() || r.Old.Stopping.IsZero() {
 			continue
 		}
-		if over := r.Old.Over(); until.After(from) {
-			list = append(list, Overlap{r.Old, from, history.Earlier(until, r.Pod.LatestFinishOfAll())})
+		// A container that never started has a run of no length, at the time when its pod ended.
+		shared := Overlap{r.Old, history.Later(from, r.Old.FirstStart()), history.Earlier(until, r.Pod.LatestFinishOfAll())}
+		if over := r.Old.Over(); !until.IsZero() && shared.Until.After(shared.From) {
+			list = append(list, shared)
 		} else if until.IsZero() && (over.IsZero() || over.After(from)) {
 			list = append(list, Overlap{r.Old, from, until})
 		}

@@ -77,12 +77,12 @@ func (n *Node) request(d Demand, delta int64) {
 
 // Fits reports whether the node has capacity for another pod (upstream: fitsRequest).
 func (n *Node) Fits(d Demand) bool {
-	return (n.Pods == 0 || n.podCount < n.Pods) && (len(n.resources) == 0 || !slices.ContainsFunc(n.resources, d.Exceeds))
+	return !n.Full && (n.Pods == 0 || n.podCount < n.Pods) && (len(n.resources) == 0 || !slices.ContainsFunc(n.resources, d.Exceeds))
 }
 
 // Shortages returns the scheduler's messages for the reasons why a pod does not fit.
 func (n *Node) Shortages(d Demand) (messages []string) {
-	if n.Pods != 0 && n.podCount >= n.Pods {
+	if n.Full || n.Pods != 0 && n.podCount >= n.Pods {
 		messages = append(messages, "Too many pods")
 	}
 	for _, r := range n.resources {
@@ -101,7 +101,7 @@ func (n *Node) IsTooSmall(d Demand) bool {
 // IsOvercommitted reports whether the node's pods request more than it has. Pods that set nodeName
 // can cause that.
 func (n *Node) IsOvercommitted() bool {
-	return n.Pods > 0 && n.podCount > n.Pods ||
+	return n.Full || n.Pods > 0 && n.podCount > n.Pods ||
 		slices.ContainsFunc(n.resources, func(r Resource) bool { return r.Requested > r.Allocatable })
 }
 
@@ -112,7 +112,7 @@ func (n *Node) HasGrown(before *Node, d Demand) bool {
 	if n.IsTooSmall(d) {
 		return false
 	}
-	return before == nil || before.Pods > 0 && (n.Pods == 0 || n.Pods > before.Pods) ||
+	return before == nil || before.Full && !n.Full || before.Pods > 0 && (n.Pods == 0 || n.Pods > before.Pods) ||
 		slices.ContainsFunc(d, func(r request) bool { return n.allocatable(r.name) > before.allocatable(r.name) })
 }
 

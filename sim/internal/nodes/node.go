@@ -27,6 +27,8 @@ type Node struct {
 	// AnyPlatform is set if the node is assumed to have any operating system and architecture that
 	// a pod requires, as long as [Node.AssumesLabels] is true.
 	AnyPlatform bool
+	// Full is set while pods that are not simulated take all the room that is left.
+	Full bool
 	// Lost is set while the node is disconnected from the API server.
 	Lost bool
 	// Unreachable is set once the control plane has noticed that the node is lost. The node then
