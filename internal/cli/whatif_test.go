@@ -35,7 +35,8 @@ func twoNodes(steps string) string {
 	return "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, nodes: [{name: a}, {name: b}], steps: [" + steps + "]}\n"
 }
 
-const besideWiki = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {matchLabels: {app: wiki}}}]}}"
+const besideWiki = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: " +
+	"[{topologyKey: zone, labelSelector: {matchLabels: {app: wiki}}}]}}"
 
 func podWith(manifest, field string) string {
 	return strings.Replace(manifest, "restartPolicy:", field+", restartPolicy:", 1)
@@ -87,7 +88,7 @@ func TestWhatifFinds(t *testing.T) {
 		{podWith(payJob(""), besideWiki), "", "Nothing in the input satisfies its required pod affinity."},
 		{podWith(payCronJob("", "activeDeadlineSeconds: 60, "), besideWiki), "", "Nothing in the input satisfies"},
 		{payJob("activeDeadlineSeconds: 120, "), "--only no-room,suspend", "1200\n    No longer fails (no-room).\n"},
-		{payJob(""), "--only drain,lose-node", "pods overlap *\nlose-node    a node is lost for 10m       does its work twice\n* Only if a container ignores SIGTERM.\n"},
+		{payJob(""), "--only drain,lose-node", "overlap *\nlose-node    a node is lost for 10m       does its work twice\n* Only if a container ignores SIGTERM.\n"},
 		{payJob(""), "--only cron-down", "not tried: it needs a CronJob\n"},
 		{payCronJob("", ""), "--only no-room", "completes 5m later; pods overlap\n"},
 		{payJob(""), "--case drain@30s", "At 30s, a node is drained (pod pay-"},

@@ -49,8 +49,8 @@ func (o *whatifOptions) report(r *whatif.Report, several bool) string {
 	if !r.Exhaustive {
 		count = "Ran a sample of %d cases. To see one:"
 	}
-	head += footnote
-	foot := "\n" + page.fit(beyondFields(r)) + page.command(fmt.Sprintf(count, len(r.Cases)), o.command("whatif", r, several, example.Name)) + o.verdict(r, several)
+	foot := "\n" + page.fit(beyondFields(r)) + page.command(fmt.Sprintf(count, len(r.Cases)), o.command("whatif", r, several, example.Name))
+	head, foot = head+footnote, foot+o.verdict(r, several)
 	return head + proposals(r, reportHeight-strings.Count(head+foot, "\n")) + foot
 }
 

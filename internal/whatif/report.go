@@ -238,14 +238,14 @@ func (r *Report) sumUp(disruptions []explore.Disruption) {
 		cases := slices.DeleteFunc(slices.Clone(r.Cases), func(c *Case) bool { return !slices.Equal(c.Failures, []string{d.Name}) })
 		if len(cases) > 0 {
 			worst := slices.MaxFunc(cases, compareHarm)
-			f.Summary, f.Worst = worst.Summary, worst.Case
-			f.delay = slices.MaxFunc(cases, func(a, b *Case) int { return cmp.Compare(a.DelaySeconds, b.DelaySeconds) }).DelaySeconds
+			slowest := slices.MaxFunc(cases, func(a, b *Case) int { return cmp.Compare(a.DelaySeconds, b.DelaySeconds) })
+			f.Summary, f.Worst, f.delay = worst.Summary, worst.Case, slowest.DelaySeconds
 			f.NeedsIgnoredSIGTERM = !slices.ContainsFunc(cases, func(c *Case) bool {
 				isAsBad := compareHarm(c, worst) == 0 || len(worst.Consequences) > 0 && c.Has(worst.Consequences[0])
 				return isAsBad && !strings.HasSuffix(c.Case, "+ignore-sigterm")
 			})
 			if worst.completes() && !worst.Has(WorkRepeated) && f.delay > worst.DelaySeconds {
-				f.Summary += "; or completes " + Duration(time.Duration(f.delay)*time.Second) + " later"
+				f.Summary += "; or completes " + Duration((slowest.ended - r.Cases[0].ended).Round(time.Second)) + " later"
 			}
 			for _, harm := range bySeverity {
 				if slices.ContainsFunc(cases, func(c *Case) bool { return c.Has(harm) }) {

@@ -106,11 +106,8 @@ func checkPressure(pressure nodes.Pressure, p *pod.Pod) *kubelet.Rejection {
 // resources that the node does not list (upstream: removeMissingExtendedResources).
 func (k *Kubelets) checkCapacity(n *nodes.Node, p *pod.Pod) *kubelet.Rejection {
 	want, admitted := k.opts.Nodes.Demand(p), k.stateOf(n).admitted
-	if n.Full {
-		return &kubelet.Rejection{Reason: "OutOfpods", Message: "Node didn't have enough resource: pods"}
-	}
-	if n.Pods > 0 && len(admitted) >= n.Pods {
-		return outOf("pods", 1, int64(len(admitted)), int64(n.Pods))
+	if n.Full || n.Pods > 0 && len(admitted) >= n.Pods {
+		return outOf("pods", 1, int64(len(admitted)), int64(min(n.Pods, len(admitted))))
 	}
 	resources := slices.Clone(n.Resources())
 	for i := range resources {
