@@ -18,8 +18,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// perform carries out an action of the scenario, and records it where the API
-// server refuses it.
+// perform performs a scenario action. If the API server rejects the action, perform records the error.
 func (c *cluster) perform(a scenario.Action) {
 	defer func() { c.actions++ }()
 	if a.Verb == scenario.Create {
@@ -33,8 +32,7 @@ func (c *cluster) perform(a scenario.Action) {
 	}
 }
 
-// createJob creates a Job as a user would, and records it where the API server
-// refuses it.
+// createJob creates a Job as a user would. If the API server rejects the Job, createJob records the error.
 func (c *cluster) createJob(j *job.Job) {
 	_, err := c.server.Client.BatchV1().Jobs(j.Namespace).
 		Create(context.Background(), wire.Over[job.Job, batchv1.Job](j), metav1.CreateOptions{})
@@ -45,7 +43,7 @@ func (c *cluster) createJob(j *job.Job) {
 	}
 }
 
-// refusal lists what an object was refused for, or is the refusal as a whole.
+// refusal returns the rejected object's kind and name and err's causes, or err's message if it has no causes.
 func refusal(err error) []string {
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) || status.Status().Details == nil || len(status.Status().Details.Causes) == 0 {
@@ -62,7 +60,7 @@ func refusal(err error) []string {
 	return list
 }
 
-// act carries out an action. The error is a refusal by the API server.
+// act performs an action and returns the API server's error, if any.
 func (c *cluster) act(a scenario.Action) error {
 	if done, err := c.actOnCronJob(a); done {
 		return err
@@ -110,14 +108,14 @@ func (c *cluster) act(a scenario.Action) error {
 	return nil
 }
 
-// propagations are the verbs that delete a Job, with what becomes of its pods.
+// propagations maps each verb that deletes a Job to its propagation policy.
 var propagations = map[scenario.Verb]metav1.DeletionPropagation{
 	scenario.DeleteBackground: metav1.DeletePropagationBackground,
 	scenario.DeleteForeground: metav1.DeletePropagationForeground,
 	scenario.DeleteOrphan:     metav1.DeletePropagationOrphan,
 }
 
-// editJob changes the Job of the n-th manifest.
+// editJob applies a merge patch to the Job of the n-th manifest.
 func (c *cluster) editJob(n int, patch string) error {
 	manifest := c.scenario.Manifest(n)
 	jobs := c.server.Client.BatchV1().Jobs(manifest.Namespace)
@@ -130,7 +128,7 @@ func (c *cluster) editJob(n int, patch string) error {
 	return err
 }
 
-// key is that of the pod that an action is about; ok: there ever was one.
+// key returns the key of the pod that the action targets. ok is false if that pod was never created.
 func (c *cluster) key(a scenario.Action) (k key, ok bool) {
 	k, ok = c.keys[c.scenario.Pod(a)]
 	return k, ok
@@ -153,7 +151,7 @@ func (c *cluster) editPod(a scenario.Action) error {
 	return err
 }
 
-// selector is that of the n-th manifest's Job; nil: there is none.
+// selector returns the labels that the n-th manifest's Job selects, or nil if the Job does not exist.
 func (c *cluster) selector(n int) map[string]string {
 	manifest := c.scenario.Manifest(n)
 	j, err := c.server.jobs.get(key{Namespace: manifest.Namespace, Name: manifest.Name})
@@ -174,7 +172,7 @@ func (c *cluster) deletePod(a scenario.Action, grace *int64) error {
 	return c.server.deletePod(k, grace, nil)
 }
 
-// setCondition sets a condition of a pod, as a client does through its status.
+// setCondition sets a pod condition through the status subresource.
 func (c *cluster) setCondition(a scenario.Action) error {
 	c.server.mu.Lock()
 	defer c.server.mu.Unlock()
@@ -200,7 +198,7 @@ func (c *cluster) evictByAPI(a scenario.Action) error {
 	return c.server.evictPod(k)
 }
 
-// createStray creates a pod by hand.
+// createStray creates a pod directly, as a user would, instead of through a Job.
 func (c *cluster) createStray(a scenario.Action) error {
 	c.server.mu.Lock()
 	defer c.server.mu.Unlock()
@@ -209,7 +207,7 @@ func (c *cluster) createStray(a scenario.Action) error {
 	return err
 }
 
-// evict lets the node evict a pod.
+// evict makes the kubelet evict the pod that the action targets.
 func (c *cluster) evict(a scenario.Action) {
 	c.server.mu.Lock()
 	var w *worker

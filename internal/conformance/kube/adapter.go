@@ -20,7 +20,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
 
-// jobControllerOf returns what runs the Job controller of the Plan.
+// jobControllerOf returns a function that starts the Job controller selected by p.
 func (c *cluster) jobControllerOf(p Plan) func(*fake.Clientset) (stop func()) {
 	return func(client *fake.Clientset) func() {
 		if p.Adapter == nil {
@@ -30,7 +30,7 @@ func (c *cluster) jobControllerOf(p Plan) func(*fake.Clientset) (stop func()) {
 	}
 }
 
-// startAdapter is startController for jobsim's controller of API servers.
+// startAdapter is like startController, but runs jobsim's controller (sim/kube/controller).
 func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Controller) (stop func()) {
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
 	jobs, pods := informers.NewSharedInformerFactory(client, 0), informers.NewSharedInformerFactory(client, 0)
@@ -40,14 +40,14 @@ func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Contro
 	pods.Core().V1().Pods().Informer()
 	jobs.Start(ctx.Done())
 	pods.Start(ctx.Done())
-	synctest.Wait() // with full caches the controller starts at once
+	synctest.Wait() // fill the caches first, so that the controller starts without delay
 	return running(ctx, cancel, func(ctx context.Context, workers int) {
 		adapter.Workers = workers
 		must(adapter.RunJobs(ctx, podInformer{pods.Core().V1().Pods(), c.choices, c.order}, jobs.Batch().V1().Jobs()))
 	}, jobs, pods)
 }
 
-// newQueue makes the work queues of the adapter, with gates.
+// newQueue creates a work queue for the adapter and registers the queue's gate with c.turns.
 func (c *cluster) newQueue(name string, limiter workqueue.TypedRateLimiter[string]) workqueue.TypedRateLimitingInterface[string] {
 	g, queue := newGate(limiter, c.agenda)
 	if name == "job" {
@@ -59,8 +59,8 @@ func (c *cluster) newQueue(name string, limiter workqueue.TypedRateLimiter[strin
 	return queue
 }
 
-// namedPods is a gate for the keys of the adapter's orphans: the name of a pod or, behind a
-// question mark, a selector.
+// namedPods adapts the adapter's orphan queue to the orphanQueue interface. Its keys have the form
+// "namespace/pod-name" or "namespace/?selector".
 type namedPods struct{ *gate[string] }
 
 func (n namedPods) waiting() []orphanKey {
@@ -78,10 +78,9 @@ func (n namedPods) waiting() []orphanKey {
 
 func (n namedPods) next(k orphanKey) bool { return n.gate.next(k.namespace + "/" + k.value) }
 
-// ordered are the rules for pods in the order in which they came, as jobsim has them: informers list
-// them in any. Before them come those that the other side's trace shows as let go of or deleted at
-// this moment, since the rules choose the first among equals; and where a sync counts few pods, those that
-// the other side counts.
+// ordered wraps a Reconciler and sorts its pods, which informers list in any order, by creation as jobsim
+// does. The Reconciler picks the first of equal pods, so pods that jobsim released or deleted at this instant
+// go to the front. If MaxUncountedPods is set, the pods that jobsim counted go to the front instead.
 type ordered struct {
 	job.Reconciler
 	choices *choices

@@ -6,49 +6,48 @@ import (
 	"time"
 )
 
-// agenda is what is to be done at which time. What is due at one moment is
-// done in the order in which it was put in, unless it is postponed.
+// agenda is a queue of tasks ordered by due time. Tasks due at the same instant run in the order in which
+// they were added, unless they are postponed.
 type agenda struct {
 	mu    sync.Mutex
 	tasks taskHeap
 	count int
-	wake  chan struct{} // notified when a task is put in
+	wake  chan struct{} // signaled when a task is added
 }
 
 type task struct {
 	at    time.Time
 	order int
-	// follows: it follows at once from another, and a controller that has something to
-	// do may go before it.
+	// follows marks an immediate consequence of another task. A controller with pending work may run first.
 	follows bool
-	// isAhead: it comes before those that were put in earlier.
+	// isAhead makes the task run before tasks that were added earlier for the same instant.
 	isAhead bool
-	// of is the worker whose pod a kubelet looks at; nil: it is no such look, and is never postponed.
+	// of is the pod worker that this kubelet task belongs to. If it is nil, the task is never postponed.
 	of *worker
-	// changes: it is a change of one of that pod's containers.
+	// changes is true if the task changes the state of one of the pod's containers.
 	changes bool
 	do      func()
 }
 
 func newAgenda() *agenda { return &agenda{wake: make(chan struct{}, 1)} }
 
-// after puts in a task for d from now. It may be called by any goroutine.
+// after schedules a task to run after d. It is safe for concurrent use.
 func (a *agenda) after(d time.Duration, do func()) { a.put(d, task{follows: d <= 0, do: do}) }
 
-// change puts in a change of a container for d from now.
+// change schedules a task that changes a container of the worker's pod after d.
 func (a *agenda) change(d time.Duration, of *worker, do func()) {
 	a.put(d, task{of: of, changes: true, do: do})
 }
 
-// requeue puts in another look of a kubelet at a pod for d from now.
+// requeue schedules another kubelet sync of the worker's pod after d.
 func (a *agenda) requeue(d time.Duration, of *worker, do func()) { a.put(d, task{of: of, do: do}) }
 
-// then puts in a task for this moment that controllers wait for, such as what a
-// kubelet does when it sees a pod. The worker is that pod's; nil: it is not about a single one.
+// then schedules a task for the current instant and makes the controllers wait for it. An example is the
+// kubelet's reaction to a new pod. The worker is nil if the task is not about a single pod.
 func (a *agenda) then(of *worker, do func()) { a.put(0, task{of: of, do: do}) }
 
-// ahead puts in a task for this moment that comes before all others, but not before a
-// controller that has something to do.
+// ahead schedules a task for the current instant, before all other tasks. A controller with pending work
+// still runs first.
 func (a *agenda) ahead(do func()) { a.put(0, task{follows: true, isAhead: true, do: do}) }
 
 func (a *agenda) put(d time.Duration, t task) {
@@ -63,7 +62,7 @@ func (a *agenda) put(d time.Duration, t task) {
 	a.alert()
 }
 
-// alert ends a wait: there is something to be done.
+// alert wakes up a call of wait, because there is new work.
 func (a *agenda) alert() {
 	select {
 	case a.wake <- struct{}{}:
@@ -71,7 +70,7 @@ func (a *agenda) alert() {
 	}
 }
 
-// due takes out a task whose time has come.
+// due removes and returns the next task that is due, if there is one.
 func (a *agenda) due() (do func(), ok bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -81,7 +80,7 @@ func (a *agenda) due() (do func(), ok bool) {
 	return heap.Pop(&a.tasks).(task).do, true
 }
 
-// postpone puts the looks at some pods that are due behind all else that is due.
+// postpone moves a worker's due tasks to the end of the current instant if waits returns true for the worker.
 func (a *agenda) postpone(waits func(*worker) bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -98,26 +97,24 @@ func (a *agenda) postpone(waits func(*worker) bool) {
 	}
 }
 
-// isDue reports whether something is to be done at this moment.
+// isDue reports whether a task is due now. The caller must hold a.mu.
 func (a *agenda) isDue() bool { return len(a.tasks) > 0 && !a.tasks[0].at.After(time.Now()) }
 
-// changesNext reports whether the next thing to be done is a change of another container
-// of the worker, at this moment.
+// changesNext reports whether the next task is due now and changes a container of the worker's pod.
 func (a *agenda) changesNext(of *worker) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.isDue() && a.tasks[0].changes && a.tasks[0].of == of
 }
 
-// hasDue is isDue for others.
+// hasDue is like isDue, but takes the lock itself.
 func (a *agenda) hasDue() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.isDue()
 }
 
-// goesFirst reports whether something is to be done at this moment that controllers
-// wait for.
+// goesFirst reports whether a task is due that must run before any controller does.
 func (a *agenda) goesFirst() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -130,8 +127,8 @@ func (a *agenda) goesFirst() bool {
 	return false
 }
 
-// wait sleeps until the next task is due, another is put in, or the end has
-// come; it reports whether that is still ahead.
+// wait sleeps until the next task is due, a task is added, or the clock reaches end. It reports whether end
+// is still in the future.
 func (a *agenda) wait(end time.Time) bool {
 	a.mu.Lock()
 	next := end

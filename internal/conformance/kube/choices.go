@@ -18,70 +18,64 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// choices decides what the real controller leaves to the order of a Go map. Its
-// informer lists a Job's pods in such an order. The controller sorts those that
-// are active before it deletes surplus ones (controller.ActivePods), but leaves
-// pods of the same rank in the order in which they came, and it takes the
-// first so many of the ended ones that it has to count. Any order of the list
-// may occur in a cluster. Here it is:
+// choices makes the real controller pick the same pods as jobsim wherever its choice depends on Go map order.
+// The informer lists a Job's pods in map order, so any order is valid. The controller sorts active pods
+// before it deletes surplus ones (controller.ActivePods), but keeps pods of equal rank in list order. It also
+// counts ended pods in list order, up to a limit. choices sorts the list by these keys:
 //
-//   - first the pod for which the other side fails the Job by its podFailurePolicy; where
-//     a sync counts few pods, one that is not counted yet comes first in its turn;
-//   - then the pods that the other side's trace shows as let go of at this
-//     moment, those last that are counted with it (a sync ends with the pod with
-//     which it has counted enough), then those that it lists as uncounted since
-//     before: it is they that are counted in this sync;
-//   - ended pods before active ones before those that are being deleted;
-//   - active pods by the controller's own rank, so that its sort leaves them as
-//     they are (that of package sort is not stable beyond 12 elements);
-//   - then the pods that the other side's trace shows as deleted at this moment, or for which
-//     a call failed, then those that it let go of, then those without the tracking finalizer;
-//   - then the older pod.
+//   - The pod that fails the Job through podFailurePolicy in jobsim comes first. If MaxUncountedPods is set
+//     and that pod is not counted yet, it only comes first among the pods with the same counting priority.
+//   - Next come the pods that this sync must count: those that jobsim released at this instant, then those
+//     that it listed as uncounted at this instant (a sync stops at the pod that reaches the limit), then
+//     those that it listed as uncounted earlier.
+//   - Ended pods come before active pods, and active pods before terminating pods.
+//   - Active pods follow the controller's own ranking, so that its sort, which is unstable above 12 elements,
+//     does not move them.
+//   - Pods that jobsim deleted at this instant, or for which a call failed, come before pods that it
+//     released. Pods without the tracking finalizer come next.
+//   - Older pods come before newer pods.
 //
-// So wherever the controller is free to choose it chooses as jobsim did, and
-// both sides go on with the same pods. Where it is not free the list's order
-// makes no difference, and a wrong choice of jobsim's shows.
+// Both runs thus continue with the same pods. If the controller has no choice, the list order has no effect,
+// so a wrong choice by jobsim still shows up as a difference.
 //
-// A trace does not show each choice, such as which of two failed pods is the last one of its index
-// (upstream: getPodsWithDelayedDeletionPerIndex). So the Plan may ask for the other side's own order instead.
+// A trace does not reveal every choice, such as which of two failed pods is the last of its index (upstream:
+// getPodsWithDelayedDeletionPerIndex). For those cases, Plan.AsListed uses jobsim's own list order.
 type choices struct {
 	now func() time.Duration
-	// identities are those of all pods that were created.
+	// identities identifies every pod created so far.
 	identities *scenario.Identities
-	// countsFew: a sync counts fewer pods than there may be.
+	// countsFew is true if the scenario sets MaxUncountedPods, so that a sync may not count every ended pod.
 	countsFew bool
-	// listed, if it is not nil, are the pods that the other side listed for the sync that runs.
+	// listed, if not nil, returns the pods that jobsim listed for the current sync.
 	listed func() []scenario.Identity
-	// free: none are made.
+	// free disables the sorting, for benchmarks.
 	free bool
-	// indexed has the UID of each Indexed Job that there was.
+	// indexed is the set of the UIDs of all Indexed Jobs seen so far.
 	indexed sync.Map
-	// removed are the labels of the pods that were let go of or deleted at a moment on the
-	// other side, or for which that was tried.
+	// removed holds, per instant, the labels of the pods that jobsim released or deleted, or tried to.
 	removed map[time.Duration]map[string]bool
-	// surplus are those of them that were not only let go of.
+	// surplus is the subset of removed that jobsim deleted, or for which an API call failed.
 	surplus map[time.Duration]map[string]bool
-	// released are those of which the controller let go.
+	// released is the subset of removed whose tracking finalizer jobsim removed, or tried to remove.
 	released map[time.Duration]map[string]bool
-	// orphaned are those that lost their owner before they were released: if that was at the same
-	// moment, it was as orphans, unless they were counted.
+	// orphaned holds, per instant, the pods that lost their owner before being released. If such a pod was
+	// released at the same instant and not counted, it was released as an orphan.
 	orphaned map[time.Duration]map[string]bool
-	// uncounted are those that the statuses of each Job list as uncounted, in the
-	// order of time.
+	// uncounted holds, for each Job, the uncounted pods of each of its statuses in chronological order.
 	uncounted map[string][]uncountedPods
-	// synced are the keys of the Jobs that were synced at a moment, in their order.
+	// synced holds, per instant, the keys of the Jobs that jobsim synced, in order.
 	synced map[time.Duration][]string
-	// blamed are the pods for which a Job was failed by its policy.
+	// blamed holds, per instant, the pods that made a Job fail through its podFailurePolicy.
 	blamed map[time.Duration]map[string]bool
 }
 
-// uncountedPods are the pods that a status lists as uncounted.
+// uncountedPods holds the uncountedTerminatedPods of one Job status, and the time of that status.
 type uncountedPods struct {
 	at   time.Duration
 	pods []string
 }
 
-// alike notes what the other side did when.
+// alike indexes the syncs and pod changes in jobsim's trace by time. The trace may be nil.
 func (c *choices) alike(other *scenario.Trace) {
 	c.removed, c.released = map[time.Duration]map[string]bool{}, map[time.Duration]map[string]bool{}
 	c.surplus = map[time.Duration]map[string]bool{}
@@ -127,8 +121,7 @@ func (c *choices) alike(other *scenario.Trace) {
 	}
 }
 
-// firstJob is the Job that was synced first at this moment on the other side, or the
-// first of the list.
+// firstJob returns the key in due that jobsim synced first at this instant, or due[0] if it synced none.
 func (c *choices) firstJob(due []string) string {
 	for _, key := range c.synced[c.now()] {
 		if slices.Contains(due, key) {
@@ -145,7 +138,7 @@ func note(pods map[time.Duration]map[string]bool, at time.Duration, label string
 	pods[at][label] = true
 }
 
-// The turns of pods to be counted.
+// Counting priorities. The controller is made to count pods with lower values first.
 const (
 	blamedNow = iota
 	releasedNow
@@ -154,8 +147,8 @@ const (
 	notCounted
 )
 
-// counting are the turns of the pods that the controller has let go of at this
-// moment on the other side, or would have.
+// counting returns the counting priority, by label, of each pod that jobsim released at this instant or
+// listed as uncounted.
 func (c *choices) counting() map[string]int {
 	now := c.now()
 	turns := map[string]int{}
@@ -167,7 +160,7 @@ func (c *choices) counting() map[string]int {
 	for _, statuses := range c.uncounted {
 		later := sort.Search(len(statuses), func(i int) bool { return statuses[i].at > now })
 		for _, s := range slices.Backward(statuses[:later]) {
-			if s.at < now { // the latest of before
+			if s.at < now { // the last status before this instant
 				s.list(turns, countedBefore)
 				break
 			}
@@ -182,15 +175,15 @@ func (c *choices) counting() map[string]int {
 	return turns
 }
 
-// list gives the pods a turn.
+// list sets the counting priority of all pods in s to turn.
 func (s uncountedPods) list(turns map[string]int, turn int) {
 	for _, label := range s.pods {
 		turns[label] = turn
 	}
 }
 
-// turnOf is that of a pod among those to be counted. The one for which the other side's Job
-// fails comes first, unless a sync counts few and has not counted it yet.
+// turnOf returns a pod's counting priority. The pod that fails the Job in jobsim comes first, unless
+// MaxUncountedPods is set and the pod has to wait to be counted.
 func (c *choices) turnOf(label string, p *corev1.Pod, counting map[string]int) int {
 	if c.blamed[c.now()][label] && (!c.countsFew || !slices.Contains(p.Finalizers, job.TrackingFinalizer) || isCountedWithAnother(counting, label)) {
 		return blamedNow
@@ -198,7 +191,7 @@ func (c *choices) turnOf(label string, p *corev1.Pod, counting map[string]int) i
 	return turn(counting, label)
 }
 
-// isCountedWithAnother reports whether a pod is counted now and need not be the last one of its sync.
+// isCountedWithAnother reports whether the pod and at least one other are counted at this instant.
 func isCountedWithAnother(counting map[string]int, label string) bool {
 	for other, turn := range counting {
 		if other != label && turn == countedNow {
@@ -215,28 +208,27 @@ func turn(counting map[string]int, label string) int {
 	return notCounted
 }
 
-// sortKey is a pod with what it is sorted by.
+// sortKey holds a pod and the values that compareKeys sorts it by.
 type sortKey struct {
 	pod    *corev1.Pod
-	index  int  // by which the controller sorts the pods of an Indexed Job
-	turn   int  // among those to be counted
-	spared bool // the Job does not fail because of it
+	index  int  // completion index, by which the controller sorts an Indexed Job's pods
+	turn   int  // counting priority
+	spared bool // the pod did not trigger the Job's podFailurePolicy failure
 	class  int
-	late   int // how many kinds of pods are to be chosen before it
+	late   int // deletion priority; see lateness
 	age    int
 }
 
-// The classes of pods in a list.
+// Pod classes, in sort order.
 const (
 	ended = iota
 	active
 	terminating
 )
 
-// order puts a list of pods into an order that is right for a Go map, and that
-// is the same each time. Many of an Indexed Job are in the order of their indexes: what is
-// sorted already the controller's own sort, which is not stable beyond 12, leaves as it is.
-// The owner is the Job that asks, and may adopt them; empty: none does.
+// order sorts pods deterministically, as described at choices. If an Indexed Job has more than 12 pods, they
+// are sorted by index, because the controller's unstable sort leaves only a sorted list unchanged. owner is
+// the Job that lists the pods and may adopt them, or "" if the list is not for a Job.
 func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 	if c.free {
 		return
@@ -262,11 +254,11 @@ func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 	}
 }
 
-// stableUpTo is the length up to which package sort leaves equal elements in their order.
+// stableUpTo is the longest slice for which package sort keeps equal elements in order.
 const stableUpTo = 12
 
-// sortsStably reports whether the controller sorts no more than that of the pods: all of an
-// Indexed Job, the active ones of another.
+// sortsStably reports whether the controller will sort at most stableUpTo pods. It sorts all pods of an
+// Indexed Job, and only the active pods of any other Job.
 func (c *choices) sortsStably(owner types.UID, pods []*corev1.Pod) bool {
 	if _, isIndexed := c.indexed.Load(owner); !isIndexed {
 		pods = activeOf(pods)
@@ -278,8 +270,8 @@ func activeOf(pods []*corev1.Pod) []*corev1.Pod {
 	return slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool { return classOf(p) != active })
 }
 
-// asListed puts pods in the order in which the other side listed them, and those that it left out behind.
-// jobsim's sorts are stable. So where the controller's would not be, the list comes sorted.
+// asListed sorts pods into the order in which jobsim listed them, with unlisted pods last. jobsim's sorts are
+// stable, so if the controller's sort would be unstable, asListed also presorts the list.
 func (c *choices) asListed(pods []*corev1.Pod, isIndexed bool) {
 	other := c.listed()
 	sortByPlace(pods, func(p *corev1.Pod) int {
@@ -304,12 +296,12 @@ func (c *choices) asListed(pods []*corev1.Pod, isIndexed bool) {
 	}
 }
 
-// lateness is how many kinds of pods are to be deleted as surplus before this one.
+// lateness returns the pod's priority for deletion as a surplus pod. Lower values are deleted first.
 func (c *choices) lateness(label string, p *corev1.Pod) int {
 	switch {
 	case c.surplus[c.now()][label] && classOf(p) == active:
 		return 0
-	case c.removed[c.now()][label]: // perhaps as an orphan, and adopted since
+	case c.removed[c.now()][label]: // it may have been released as an orphan and adopted since
 		return 1
 	case !slices.Contains(p.Finalizers, job.TrackingFinalizer):
 		return 2
@@ -317,7 +309,7 @@ func (c *choices) lateness(label string, p *corev1.Pod) int {
 	return 3
 }
 
-// isOfIndexed reports whether the pod is that of an Indexed Job: others may have indexes too.
+// isOfIndexed reports whether an Indexed Job controls p. Other pods may have an index annotation too.
 func (c *choices) isOfIndexed(p *corev1.Pod) bool {
 	by := metav1.GetControllerOf(p)
 	if by == nil {
@@ -339,14 +331,14 @@ func classOf(p *corev1.Pod) int {
 
 func compareKeys(a, b sortKey) int {
 	rank := 0
-	if a.class == active && b.class == active && a.index >= 0 { // without an index all are surplus, in the order of the list
+	if a.class == active && b.class == active && a.index >= 0 { // pods without an index are all deleted, in list order
 		rank = compareRank(a.pod, b.pod)
 	}
 	return cmp.Or(podorder.FalseFirst(a.turn != blamedNow, b.turn != blamedNow), cmp.Compare(a.index, b.index), cmp.Compare(a.turn, b.turn),
 		podorder.FalseFirst(a.spared, b.spared), cmp.Compare(a.class, b.class), rank, cmp.Compare(a.late, b.late), cmp.Compare(a.age, b.age))
 }
 
-// compareRank is the controller's own order of active pods.
+// compareRank compares two active pods by the controller's deletion order.
 func compareRank(a, b *corev1.Pod) int {
 	pair := controller.ActivePods{a, b}
 	switch {

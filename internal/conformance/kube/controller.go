@@ -18,14 +18,13 @@ import (
 )
 
 func init() {
-	// The controller reports each API error to these, on top of retrying.
+	// Discard the API errors that the controller reports to these handlers. It still retries them.
 	utilruntime.ErrorHandlers = nil
 	quiet.Queues()
 }
 
-// startController runs Kubernetes' Job controller with the client until stop is
-// called. A controller that is started again begins with empty caches and
-// queues.
+// startController runs Kubernetes' Job controller until stop is called. A restarted controller begins with
+// empty caches and queues.
 func startController(client *fake.Clientset, t *turns, c *choices, order *podCalls) (stop func()) {
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
 	jobs, pods := informers.NewSharedInformerFactory(client, 0), informers.NewSharedInformerFactory(client, 0)
@@ -42,13 +41,13 @@ func startController(client *fake.Clientset, t *turns, c *choices, order *podCal
 		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.agenda)
 	t.jobs.delays.isBefore = t.isBefore(scenario.SyncJob)
 	jobs.Start(ctx.Done())
-	synctest.Wait() // so that the Job of each pod is known when the pod is listed
+	synctest.Wait() // fill the Job cache first, so that each pod's Job is known when the pod is listed
 	pods.Start(ctx.Done())
-	synctest.Wait() // with full caches the controller starts at once
+	synctest.Wait() // fill the caches first, so that the controller starts without delay
 	return running(ctx, cancel, controller.Run, jobs, pods)
 }
 
-// running runs a controller, and returns what stops it and its informers.
+// running starts a controller with one worker, and returns a function that stops it and its informers.
 func running(ctx context.Context, cancel context.CancelFunc, run func(context.Context, int), caches ...informers.SharedInformerFactory) (stop func()) {
 	done := make(chan struct{})
 	go func() {

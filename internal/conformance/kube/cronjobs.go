@@ -29,8 +29,7 @@ func cronJobOf(c *batchv1.CronJob) *cronjob.CronJob {
 	return wire.Over[batchv1.CronJob, cronjob.CronJob](c)
 }
 
-// startCronJobController runs Kubernetes' CronJob controller until
-// stop is called.
+// startCronJobController runs Kubernetes' CronJob controller until stop is called.
 func (c *cluster) startCronJobController(client *fake.Clientset) (stop func()) {
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
 	factory := informers.NewSharedInformerFactory(client, scenario.ResyncPeriod)
@@ -40,12 +39,11 @@ func (c *cluster) startCronJobController(client *fake.Clientset) (stop func()) {
 	c.turns.cronJobs = gated(controller, "queue", workqueue.DefaultTypedControllerRateLimiter[string](), c.agenda)
 	c.turns.cronJobs.delays.isBefore = c.turns.isBefore(scenario.SyncCronJob)
 	factory.Start(ctx.Done())
-	synctest.Wait() // with full caches the controller starts at once
+	synctest.Wait() // fill the caches first, so that the controller starts without delay
 	return running(ctx, cancel, controller.Run, factory)
 }
 
-// oldestFirst puts Jobs into the order in which they were created, those that are gone
-// first.
+// oldestFirst sorts jobs by creation order. Jobs that no longer exist come first.
 func (s *Server) oldestFirst(jobs []*batchv1.Job) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -55,28 +53,27 @@ func (s *Server) oldestFirst(jobs []*batchv1.Job) {
 	})
 }
 
-// createCronJob stores a new CronJob.
 func (s *Server) createCronJob(namespace string, c *batchv1.CronJob) (object, error) {
-	return s.answer(s.cronJobs)(s.registries.cronJobs.Create(registry.CronJobs.Request(namespace, ""), given(c), rest.ValidateAllObjectFunc, &metav1.CreateOptions{}))
+	return s.answer(s.cronJobs)(s.registries.cronJobs.Create(registry.CronJobs.Request(namespace, ""), given(c),
+		rest.ValidateAllObjectFunc, &metav1.CreateOptions{}))
 }
 
-// updateCronJob replaces a CronJob, but for its status, or the status.
+// updateCronJob replaces the CronJob's status if subresource is "status", and everything else otherwise.
 func (s *Server) updateCronJob(c *batchv1.CronJob, subresource string) (object, error) {
 	if subresource == "status" {
-		return s.updated(s.cronJobs)(s.registries.cronJobStatus.Update(registry.CronJobs.Request(c.Namespace, "status"), c.Name, rest.DefaultUpdatedObjectInfo(given(c)),
-			rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{}))
+		return s.updated(s.cronJobs)(s.registries.cronJobStatus.Update(registry.CronJobs.Request(c.Namespace, "status"), c.Name,
+			rest.DefaultUpdatedObjectInfo(given(c)), rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{}))
 	}
 	return s.updated(s.cronJobs)(s.registries.cronJobs.Update(registry.CronJobs.Request(c.Namespace, ""), c.Name, rest.DefaultUpdatedObjectInfo(given(c)),
 		rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{}))
 }
 
-// deleteCronJob deletes a CronJob.
 func (s *Server) deleteCronJob(k key, options *metav1.DeleteOptions) error {
 	_, _, err := s.registries.cronJobs.Delete(registry.CronJobs.Request(k.Namespace, ""), k.Name, rest.ValidateAllObjectFunc, options.DeepCopy())
 	return err
 }
 
-// releaseCronJob takes a finalizer off a CronJob, as garbage collection does.
+// releaseCronJob removes a finalizer from a CronJob, as the garbage collector does.
 func (s *Server) releaseCronJob(k key, finalizer string) error {
 	release := func(_ context.Context, _, stored runtime.Object) (runtime.Object, error) {
 		c := stored.DeepCopyObject().(*batch.CronJob)
@@ -88,15 +85,14 @@ func (s *Server) releaseCronJob(k key, finalizer string) error {
 	return err
 }
 
-// cronPropagations are the verbs that delete the CronJob.
+// cronPropagations maps each verb that deletes the CronJob to its propagation policy.
 var cronPropagations = map[scenario.Verb]metav1.DeletionPropagation{
 	scenario.DeleteCronBackground: metav1.DeletePropagationBackground,
 	scenario.DeleteCronForeground: metav1.DeletePropagationForeground,
 	scenario.DeleteCronOrphan:     metav1.DeletePropagationOrphan,
 }
 
-// actOnCronJob carries out an action about the CronJob; false: it is another
-// one.
+// actOnCronJob performs the action if it concerns the CronJob, and reports whether it did.
 func (c *cluster) actOnCronJob(a scenario.Action) (bool, error) {
 	if c.scenario.CronJob == nil {
 		return false, nil
@@ -106,37 +102,41 @@ func (c *cluster) actOnCronJob(a scenario.Action) (bool, error) {
 	if policy := cronPropagations[a.Verb]; policy != "" {
 		return true, cronJobs.Delete(ctx, name, metav1.DeleteOptions{PropagationPolicy: &policy})
 	}
-	var err error
 	switch a.Verb {
 	case scenario.CreateCronJob:
-		_, err = cronJobs.Create(ctx, wire.Over[cronjob.CronJob, batchv1.CronJob](c.scenario.CronJob), metav1.CreateOptions{})
+		_, err := cronJobs.Create(ctx, wire.Over[cronjob.CronJob, batchv1.CronJob](c.scenario.CronJob), metav1.CreateOptions{})
+		return true, err
 	case scenario.EditCronJob:
-		var stored *batchv1.CronJob
-		if stored, err = cronJobs.Get(ctx, name, metav1.GetOptions{}); err == nil {
-			must(scenario.MergePatch(stored, a.Patch))
-			_, err = cronJobs.Update(ctx, stored, metav1.UpdateOptions{})
+		stored, err := cronJobs.Get(ctx, name, metav1.GetOptions{})
+		if err != nil {
+			return true, err
 		}
+		must(scenario.MergePatch(stored, a.Patch))
+		_, err = cronJobs.Update(ctx, stored, metav1.UpdateOptions{})
+		return true, err
 	case scenario.StopCronJobs:
 		c.cronJobController.stop()
 	case scenario.StartCronJobs:
 		c.cronJobController.restart()
 	case scenario.CreateFromCronJob:
-		var stored *batchv1.CronJob
-		if stored, err = cronJobs.Get(ctx, name, metav1.GetOptions{}); err == nil {
-			_, err = jobs.Create(ctx, wire.Over[job.Job, batchv1.Job](a.FromCronJob(cronJobOf(stored))), metav1.CreateOptions{})
+		stored, err := cronJobs.Get(ctx, name, metav1.GetOptions{})
+		if err != nil {
+			return true, err
 		}
+		_, err = jobs.Create(ctx, wire.Over[job.Job, batchv1.Job](a.FromCronJob(cronJobOf(stored))), metav1.CreateOptions{})
+		return true, err
 	case scenario.DeleteLatestJob:
 		if latest := c.latestJob(); latest != "" {
 			background := metav1.DeletePropagationBackground
-			err = jobs.Delete(ctx, latest, metav1.DeleteOptions{PropagationPolicy: &background})
+			return true, jobs.Delete(ctx, latest, metav1.DeleteOptions{PropagationPolicy: &background})
 		}
 	default:
 		return false, nil
 	}
-	return true, err
+	return true, nil
 }
 
-// latestJob is the name of the Job that was created last; empty: there is none.
+// latestJob returns the name of the newest existing Job, or "" if there is none.
 func (c *cluster) latestJob() (latest string) {
 	c.server.mu.Lock()
 	defer c.server.mu.Unlock()
@@ -146,7 +146,7 @@ func (c *cluster) latestJob() (latest string) {
 	return latest
 }
 
-// observeCronJob looks at each revision of a CronJob.
+// observeCronJob schedules garbage collection for the Jobs of a CronJob that is deleted or being deleted.
 func (g *garbageCollector) observeCronJob(deleted bool, c *batchv1.CronJob) {
 	switch {
 	case deleted:
@@ -158,7 +158,7 @@ func (g *garbageCollector) observeCronJob(deleted bool, c *batchv1.CronJob) {
 	}
 }
 
-// jobsOf are the Jobs that refer to the CronJob.
+// jobsOf returns the Jobs that have an owner reference to c.
 func (g *garbageCollector) jobsOf(c *batchv1.CronJob) []*batchv1.Job {
 	var found []*batchv1.Job
 	for o := range g.server.jobs.all() {
@@ -170,7 +170,7 @@ func (g *garbageCollector) jobsOf(c *batchv1.CronJob) []*batchv1.Job {
 	return found
 }
 
-// blockingJobs are those for which a deletion in the foreground waits.
+// blockingJobs returns the Jobs that block the foreground deletion of c.
 func (g *garbageCollector) blockingJobs(c *batchv1.CronJob) []*batchv1.Job {
 	return slices.DeleteFunc(g.jobsOf(c), func(j *batchv1.Job) bool {
 		return !slices.ContainsFunc(j.OwnerReferences, func(r metav1.OwnerReference) bool {
@@ -179,7 +179,7 @@ func (g *garbageCollector) blockingJobs(c *batchv1.CronJob) []*batchv1.Job {
 	})
 }
 
-// deleteJobs deletes those that are not being deleted already.
+// deleteJobs deletes the Jobs of c that are not already being deleted.
 func (g *garbageCollector) deleteJobs(c *batchv1.CronJob, policy metav1.DeletionPropagation) {
 	g.server.mu.Lock()
 	defer g.server.mu.Unlock()
@@ -190,8 +190,8 @@ func (g *garbageCollector) deleteJobs(c *batchv1.CronJob, policy metav1.Deletion
 	}
 }
 
-// foregroundJobs deletes the Jobs of a CronJob that waits for them; those with
-// pods wait for these in turn (upstream: attemptToDeleteItem).
+// foregroundJobs deletes the Jobs of a CronJob that is under foreground deletion. A Job that has pods is
+// itself deleted in the foreground (upstream: attemptToDeleteItem).
 func (g *garbageCollector) foregroundJobs(c *batchv1.CronJob) {
 	g.server.mu.Lock()
 	for _, j := range g.jobsOf(c) {
@@ -212,7 +212,7 @@ func (g *garbageCollector) foregroundJobs(c *batchv1.CronJob) {
 	g.waiting = c
 }
 
-// orphanJobs takes the reference to the CronJob off its Jobs.
+// orphanJobs removes the owner reference to c from its Jobs, and then removes c's orphan finalizer.
 func (g *garbageCollector) orphanJobs(c *batchv1.CronJob) {
 	g.server.mu.Lock()
 	for _, j := range g.jobsOf(c) {
@@ -235,8 +235,8 @@ func (g *garbageCollector) releaseCronJob(c *batchv1.CronJob, finalizer string) 
 	must(g.server.releaseCronJob(keyOf(c), finalizer))
 }
 
-// jobGone goes on with a CronJob that waits for its Jobs, once it has none or one
-// that is not being deleted.
+// jobGone is called when a Job is removed. It resumes a CronJob's foreground deletion if no blocking Job is
+// left, or if a blocking Job still has to be deleted.
 func (g *garbageCollector) jobGone() {
 	if c := g.waiting; c != nil {
 		if jobs := g.blockingJobs(c); len(jobs) > 0 && !slices.ContainsFunc(jobs, func(j *batchv1.Job) bool { return j.DeletionTimestamp == nil }) {

@@ -13,8 +13,7 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 )
 
-// startRecorder runs client-go's recorder of events for a kubelet, as the
-// controller runs one of its own.
+// startRecorder starts a client-go event recorder for the kubelet of the named node.
 func startRecorder(s *Server, node string) (recorder record.EventRecorder, stop func()) {
 	broadcaster := record.NewBroadcaster()
 	broadcaster.StartRecordingToSink(&typedcorev1.EventSinkImpl{Interface: s.Client.CoreV1().Events("")})
@@ -22,16 +21,16 @@ func startRecorder(s *Server, node string) (recorder record.EventRecorder, stop 
 	return broadcaster.NewRecorder(legacyscheme.Scheme, source), broadcaster.Shutdown
 }
 
-// reference is a part of a pod as the object of an event.
+// reference returns an event's reference to the pod, or to the part of the pod at fieldPath.
 func reference(p *corev1.Pod, fieldPath string) *corev1.ObjectReference {
 	return &corev1.ObjectReference{
 		APIVersion: "v1", Kind: "Pod", Namespace: p.Namespace, Name: p.Name, UID: p.UID, FieldPath: fieldPath,
 	}
 }
 
-// createEvent stores an event that a recorder of client-go sends. The
-// recorder names events by the nanosecond, which in a bubble several share. The
-// later ones get another name, as a real clock would have given them.
+// createEvent stores an event from a client-go recorder. The recorder names events by the nanosecond, so
+// names can collide in virtual time. A later event then gets a suffix, since a real clock would have made it
+// unique.
 func (s *Server) createEvent(given *corev1.Event) object {
 	e := given.DeepCopy()
 	if s.events.rows[keyOf(e)] != nil {
@@ -43,22 +42,21 @@ func (s *Server) createEvent(given *corev1.Event) object {
 	return s.put(s.events, e)
 }
 
-// combined is how the message of an event begins that stands for several. To
-// update such an event the recorder uses the name that it sent, not the one
-// that it got back.
+// combined is the message prefix of an event that aggregates similar events. To update such an event, the
+// recorder uses the name that it sent, not the name that the server returned.
 const combined = "(combined from similar events): "
 
-// subject is the first word of what an event stands for that stands for several:
-// two of one nanosecond differ in it. Empty: it stands for itself.
+// subject returns the first word after the combined prefix, or "" if text has no such prefix. The word tells
+// apart two combined events from the same nanosecond.
 func subject(text string) string {
 	_, what, _ := strings.Cut(text, combined)
 	word, _, _ := strings.Cut(what, " ")
 	return word
 }
 
-// patchEvent stores a repeat of an event. The recorder counts also those that it
-// does not send, of which the first may be one: then another of the same nanosecond
-// may have its name, which is not found then.
+// patchEvent stores a repeat of an event. The recorder also counts events that it drops, so the first
+// occurrence may never have been stored. If another event from the same nanosecond has the name, patchEvent
+// returns NotFound.
 func (s *Server) patchEvent(k key, patch []byte) (object, error) {
 	repeat := &corev1.Event{}
 	must(json.Unmarshal(patch, repeat))

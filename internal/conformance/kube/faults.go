@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// jobCalls, cronJobCalls and ttlCalls are the API calls of the controllers that
-// may fail, by verb and resource.
+// jobCalls, cronJobCalls and ttlCalls list the API calls that a scenario can make fail, keyed by "verb
+// resource".
 var (
 	jobCalls = map[string]scenario.Call{
 		"create pods":        scenario.CreatePod,
@@ -33,7 +33,7 @@ var (
 	}
 )
 
-// faulty serves the calls of a controller, and lets those fail that the scenario says.
+// faulty returns a reactor that serves a controller's API calls and injects the scenario's faults.
 func (c *cluster) faulty(calls map[string]scenario.Call) clienttesting.ReactionFunc {
 	next := func(call scenario.Call) *scenario.Fault {
 		c.server.mu.Lock()
@@ -62,7 +62,7 @@ func callOf(a clienttesting.Action) string {
 	return a.GetVerb() + " " + resource
 }
 
-// codes are the HTTP statuses of the reasons.
+// codes maps a fault's reason to its HTTP status code.
 var codes = map[string]int32{
 	"Conflict": http.StatusConflict, "Timeout": http.StatusGatewayTimeout,
 	"InternalError": http.StatusInternalServerError, "Forbidden": http.StatusForbidden,

@@ -12,31 +12,30 @@ import (
 	"k8s.io/kubernetes/pkg/apis/core"
 )
 
-// garbageCollector deletes or disowns the pods of a Job that is deleted. It
-// acts at the same moment, after the Job controller has seen the deletion: in a
-// cluster the two race, so some order has to be chosen.
+// garbageCollector deletes or orphans the pods of a deleted Job. In a real cluster it races with the Job
+// controller. Here it runs at the instant of the deletion, after the Job controller has seen the deletion.
 type garbageCollector struct {
 	server *Server
 	agenda *agenda
-	// isFirst is Plan.CollectorFirst.
+	// isFirst makes the collector check a foreground deletion before the Job is synced (Plan.CollectorFirst).
 	isFirst bool
-	// owners are the Jobs that are held, with the finalizers that do it.
+	// owners holds the deleted Jobs that finalizers keep from being removed.
 	owners map[types.UID]held
-	// gone is what was removed. A controller that sees that late still makes dependents of it.
+	// gone holds the removed objects, because a lagging controller may still create dependents for them.
 	gone map[types.UID]object
-	// owned are the references of each pod.
+	// owned holds each pod's owner references.
 	owned map[types.UID][]metav1.OwnerReference
-	// waiting is the CronJob that is held until its Jobs are gone; nil: none.
+	// waiting is the CronJob whose foreground deletion is waiting for its Jobs, or nil if there is none.
 	waiting *batchv1.CronJob
 }
 
-// held is a Job that is being deleted and still there.
+// held identifies a Job that is being deleted, and lists its remaining finalizers.
 type held struct {
 	key        key
 	finalizers string
 }
 
-// observe looks at each revision.
+// observe schedules any garbage collection that a new revision of o requires.
 func (g *garbageCollector) observe(kind watch.EventType, o object) {
 	if kind == watch.Deleted {
 		g.gone[o.GetUID()] = o
@@ -63,25 +62,27 @@ func (g *garbageCollector) observe(kind watch.EventType, o object) {
 		g.observeCronJob(kind == watch.Deleted, o)
 	case *corev1.Pod:
 		before := g.owned[o.UID]
-		if g.owned[o.UID] = o.OwnerReferences; kind == watch.Deleted {
+		g.owned[o.UID] = o.OwnerReferences
+		if kind == watch.Deleted {
 			delete(g.owned, o.UID)
 		}
 		for _, ref := range before {
-			if g.owners[ref.UID].key.Name != "" && !slices.ContainsFunc(g.owned[o.UID], func(r metav1.OwnerReference) bool { return r.UID == ref.UID }) && g.hasWork(ref.UID) {
+			stillOwned := slices.ContainsFunc(g.owned[o.UID], func(r metav1.OwnerReference) bool { return r.UID == ref.UID })
+			if g.owners[ref.UID].key.Name != "" && !stillOwned && g.hasWork(ref.UID) {
 				g.agenda.after(0, func() { g.finalize(ref.UID) })
 			}
 		}
 	}
 }
 
-// hasWork reports whether an owner may go, or has a pod to be deleted. That is asked when one has left it, before
-// the sync that let go of it creates another.
+// hasWork reports whether the owner has no pods left, or has a pod that still needs deleting. It is called as
+// soon as a pod leaves the owner, before the sync that released the pod can create another.
 func (g *garbageCollector) hasWork(owner types.UID) bool {
 	left := g.dependents(owner)
 	return len(left) == 0 || slices.ContainsFunc(left, func(p *corev1.Pod) bool { return p.DeletionTimestamp == nil })
 }
 
-// dependents are the pods that name the owner.
+// dependents returns the pods that have an owner reference to owner.
 func (g *garbageCollector) dependents(owner types.UID) []*corev1.Pod {
 	var found []*corev1.Pod
 	for o := range g.server.pods.all() {
@@ -93,7 +94,7 @@ func (g *garbageCollector) dependents(owner types.UID) []*corev1.Pod {
 	return found
 }
 
-// deleteDependents deletes those that are not being deleted already.
+// deleteDependents deletes the owner's pods that are not already being deleted.
 func (g *garbageCollector) deleteDependents(owner types.UID) {
 	g.server.mu.Lock()
 	defer g.server.mu.Unlock()
@@ -104,8 +105,7 @@ func (g *garbageCollector) deleteDependents(owner types.UID) {
 	}
 }
 
-// finalize does what the Job's finalizer asks for, and takes it off when that
-// is done.
+// finalize orphans or deletes the Job's pods, as its finalizer requires, and then removes the finalizer.
 func (g *garbageCollector) finalize(owner types.UID) {
 	g.server.mu.Lock()
 	stored, err := g.server.jobs.get(g.owners[owner].key)
@@ -116,15 +116,15 @@ func (g *garbageCollector) finalize(owner types.UID) {
 	switch j := stored.(*batchv1.Job); {
 	case slices.Contains(j.Finalizers, metav1.FinalizerOrphanDependents):
 		g.orphanDependents(owner)
-		// The controller sees the pods go before the Job, whose informer is another.
+		// Jobs and pods have separate informers. Defer this so that the controller sees the pods change first.
 		g.agenda.after(0, func() { g.release(j, metav1.FinalizerOrphanDependents) })
 	case slices.Contains(j.Finalizers, metav1.FinalizerDeleteDependents):
 		g.deleteDependents(owner)
 		g.server.mu.Lock()
 		left := len(g.dependents(owner))
 		g.server.mu.Unlock()
-		if left == 0 { // otherwise it comes again when they are gone
-			// The controllers see the pods go before the Job, whose informer is another.
+		if left == 0 { // otherwise finalize runs again when the pods are gone
+			// Jobs and pods have separate informers. Defer this so that controllers see the pods go first.
 			g.agenda.ahead(func() { g.release(j, metav1.FinalizerDeleteDependents) })
 		}
 	}
@@ -141,13 +141,12 @@ func (g *garbageCollector) orphanDependents(owner types.UID) {
 	}
 }
 
-// release takes the finalizer off the Job, which removes the Job if it was the
-// last.
+// release removes a finalizer from the Job. Removing the last finalizer also removes the Job.
 func (g *garbageCollector) release(j *batchv1.Job, finalizer string) {
 	g.server.mu.Lock()
 	defer g.server.mu.Unlock()
 	if stored, err := g.server.jobs.get(keyOf(j)); err != nil || stored.GetUID() != j.UID {
-		return // another look was first
+		return // an earlier task already removed the Job
 	}
 	must(g.server.releaseJob(keyOf(j), finalizer))
 }

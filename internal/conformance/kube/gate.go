@@ -11,12 +11,10 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// gate is the work queue of a controller, of client-go's own parts, but it gives
-// out a key only when it is the controller's turn: when all else has come to rest.
-// So a key that is queued several times at one moment is synced once, and the
-// caches show what the controller wrote before. Which of several keys comes first
-// is chosen too: a controller has several workers, so any may. In a cluster
-// other orders may occur.
+// gate is a client-go work queue that hands out a key only when the test allows it, after all other
+// goroutines have blocked. A key queued several times at one instant is therefore synced once, and the caches
+// already show the controller's earlier writes. The test also picks which key comes next, which is valid
+// because a real controller has several workers. A real cluster may use other orders.
 type gate[K comparable] struct {
 	workqueue.TypedInterface[K]
 	added   func()
@@ -36,11 +34,10 @@ func (g *gate[K]) Add(key K) {
 // Done implements workqueue.TypedInterface.
 func (g *gate[K]) Done(key K) {
 	g.TypedInterface.Done(key)
-	g.added() // it may have been meanwhile
+	g.added() // Done requeues the key if it was added while being processed
 }
 
-// Get implements workqueue.TypedInterface. A controller that is stopped gets no
-// key any more: its process is gone.
+// Get implements workqueue.TypedInterface. A stopped controller gets no more keys, as if it had exited.
 func (g *gate[K]) Get() (key K, shutdown bool) {
 	select {
 	case <-g.turn:
@@ -56,7 +53,7 @@ func (g *gate[K]) ShutDown() {
 	g.TypedInterface.ShutDown()
 }
 
-// waiting are the keys that wait for their turn, in the order in which they came.
+// waiting returns the queued keys in the order in which they were added.
 func (g *gate[K]) waiting() []K {
 	if g == nil {
 		return nil
@@ -64,7 +61,7 @@ func (g *gate[K]) waiting() []K {
 	return g.keys.list()
 }
 
-// next lets the controller take its turn, with the key; false: it has stopped.
+// next hands key to the controller. It returns false if the controller has stopped.
 func (g *gate[K]) next(key K) bool {
 	g.keys.choose(key)
 	g.delays.begun(key)
@@ -76,14 +73,14 @@ func (g *gate[K]) next(key K) bool {
 	}
 }
 
-// serve lets the controller take its turn with the key that came first; false:
-// there is none, or it has stopped.
+// serve hands the oldest key to the controller. It returns false if the queue is empty or the controller has
+// stopped.
 func (g *gate[K]) serve() bool {
 	waiting := g.waiting()
 	return len(waiting) > 0 && g.next(waiting[0])
 }
 
-// keys are what is in a work queue. The next one is chosen from outside.
+// keys is the storage of a work queue. The choose method selects the key that Pop returns next.
 type keys[K comparable] struct {
 	mu   sync.Mutex
 	here []K
@@ -117,7 +114,7 @@ func (k *keys[K]) list() []K {
 	return slices.Clone(k.here)
 }
 
-// choose puts a key in front.
+// choose moves key to the front of the queue.
 func (k *keys[K]) choose(key K) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -125,22 +122,20 @@ func (k *keys[K]) choose(key K) {
 	k.here = slices.Insert(slices.Delete(k.here, i, i+1), 0, key)
 }
 
-// delays are those of a queue, of client-go's own.
+// delays wraps client-go's delaying queue and tracks when each key's delay expires.
 type delays[K comparable] struct {
 	workqueue.TypedDelayingInterface[K]
-	// isBefore says which of two things came first that are due at one moment: a call of
-	// AddAfter, whose delay ends at the given time, or the end of an earlier delay of the
-	// key. It is true for the call; nil: never.
+	// isBefore breaks the tie if AddAfter is called at the instant when an earlier delay of key expires. It
+	// reports whether the call came first; end is when the new delay would expire. If nil, the expiry is first.
 	isBefore func(key K, end time.Time) bool
 
 	mu    sync.Mutex
-	ready map[K]time.Time // when the delay of a key ends, or has ended
+	ready map[K]time.Time // when each key's delay expires or expired
 }
 
-// AddAfter implements workqueue.TypedDelayingInterface. A call that comes before the end
-// of an earlier delay changes nothing, since of two delays the one counts that ends
-// first. Where that end is at this very moment, and the key has had no turn since, the
-// call may have come before it.
+// AddAfter implements workqueue.TypedDelayingInterface. Of two pending delays, only the one that expires
+// first counts. If the earlier delay expires at this instant and the key has not been processed since,
+// isBefore decides whether that delay was still pending, in which case the call has no effect.
 func (q *delays[K]) AddAfter(key K, d time.Duration) {
 	if d > 0 && q.isJoined(key, time.Now(), d) {
 		return
@@ -161,7 +156,7 @@ func (q *delays[K]) isJoined(key K, now time.Time, d time.Duration) bool {
 	return false
 }
 
-// begun notes that the work for a key begins.
+// begun forgets a delay of key that expired at this instant, because the key is now being processed.
 func (q *delays[K]) begun(key K) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -170,21 +165,20 @@ func (q *delays[K]) begun(key K) {
 	}
 }
 
-// gated gives a controller a gate with the delays of client-go's queues in the
-// place of a field. It panics where there is no such field, so that another
-// release of Kubernetes is noticed. K is the type of the queue's keys, or one with
-// the same fields where that is the controller's own.
+// gated replaces the work queue in the named field of controller with a gated queue, and returns the gate. It
+// panics if the field does not exist, so that a change in Kubernetes is noticed. K is the queue's key type
+// or, if that type is unexported, a type with the same fields.
 func gated[K comparable](controller any, field string, limiter workqueue.TypedRateLimiter[K], a *agenda) *gate[K] {
 	g, limited := newGate(limiter, a)
 	queue := unexported(reflect.ValueOf(controller).Elem().FieldByName(field))
 	queue.MethodByName("ShutDown").Call(nil)
 	sameKeys(queue.Type(), reflect.TypeFor[K]())
-	// To Go the two types of queues are the same but for the name of the key's type.
+	// The cast is safe because the two queue types differ only in the name of the key type.
 	*(*workqueue.TypedRateLimitingInterface[K])(queue.Addr().UnsafePointer()) = limited
 	return g
 }
 
-// newGate returns a gate, and the work queue whose keys it gives out.
+// newGate returns a new gate and the rate-limiting work queue built on it.
 func newGate[K comparable](limiter workqueue.TypedRateLimiter[K], a *agenda) (*gate[K], workqueue.TypedRateLimitingInterface[K]) {
 	k := &keys[K]{}
 	g := &gate[K]{
@@ -198,7 +192,7 @@ func newGate[K comparable](limiter workqueue.TypedRateLimiter[K], a *agenda) (*g
 	return g, workqueue.NewTypedRateLimitingQueueWithConfig(limiter, workqueue.TypedRateLimitingQueueConfig[K]{DelayingQueue: g.delays})
 }
 
-// sameKeys panics unless the keys of a queue's type have the fields of another type.
+// sameKeys panics unless the key type of queue has the same kind and fields as ours.
 func sameKeys(queue, ours reflect.Type) {
 	get, ok := queue.MethodByName("Get")
 	if !ok {
@@ -217,15 +211,14 @@ func sameKeys(queue, ours reflect.Type) {
 	}
 }
 
-// unexported is a field that the package of its type keeps to itself.
+// unexported returns a usable reflect.Value for an unexported struct field.
 func unexported(field reflect.Value) reflect.Value {
 	return reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem()
 }
 
-// noHeartbeat is the clock of a work queue without the look at its waiting keys
-// every ten seconds, which is insurance against clocks that jump (upstream:
-// delayingType.heartbeat). In days of virtual time the look was a third of the
-// work, and it never found a key: each has its timer.
+// noHeartbeat is a clock that disables the work queue's ten-second poll of delayed keys, which guards against
+// clock jumps (upstream: delayingType.heartbeat). Over days of virtual time the poll took a third of the work
+// and never found a key, because each key has its own timer.
 type noHeartbeat struct{ clock.RealClock }
 
 // NewTicker implements clock.WithTicker.

@@ -21,10 +21,9 @@ import (
 	"github.com/jobsim/jobsim/internal/podorder"
 )
 
-// The controllers get client-go's informers with one addition: what they list is in
-// an order that does not change from run to run.
+// The types in this file wrap client-go's informers so that they list objects in a deterministic order.
 
-// jobInformer is an informer of Jobs.
+// jobInformer is a Job informer whose GetPodJobs results are sorted by name.
 type jobInformer struct {
 	batchinformers.JobInformer
 }
@@ -36,15 +35,14 @@ type jobLister struct {
 	batchlisters.JobLister
 }
 
-// GetPodJobs implements batchlisters.JobLister. The Jobs that may adopt a pod
-// are listed by name.
+// GetPodJobs implements batchlisters.JobLister. It sorts the Jobs that may adopt p by name.
 func (l jobLister) GetPodJobs(p *corev1.Pod) ([]batchv1.Job, error) {
 	jobs, err := l.JobLister.GetPodJobs(p)
 	slices.SortFunc(jobs, func(a, b batchv1.Job) int { return cmp.Compare(a.Name, b.Name) })
 	return jobs, err
 }
 
-// ownedJobInformer is an informer of Jobs that lists those of a CronJob in an order.
+// ownedJobInformer is a Job informer whose index lists a CronJob's Jobs in a fixed order.
 type ownedJobInformer struct {
 	batchinformers.JobInformer
 	order func([]*batchv1.Job)
@@ -55,7 +53,7 @@ func (i ownedJobInformer) Informer() cache.SharedIndexInformer {
 	return orderedInformer[*batchv1.Job]{i.JobInformer.Informer(), i.order}
 }
 
-// podInformer is an informer of pods.
+// podInformer is a pod informer that lists pods in the order that reproduces jobsim's choices.
 type podInformer struct {
 	coreinformers.PodInformer
 	choices *choices
@@ -72,18 +70,18 @@ func (i podInformer) Informer() cache.SharedIndexInformer {
 	}}
 }
 
-// ownedFirst puts the pods without a controller behind those of the Job. That is not left to a Go map (upstream:
-// FilterPodsByOwner).
+// ownedFirst moves pods without a controller after the Job's own pods. Upstream always lists them in that
+// order (FilterPodsByOwner).
 func ownedFirst(pods []*corev1.Pod) {
 	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int {
 		return podorder.FalseFirst(metav1.GetControllerOf(a) == nil, metav1.GetControllerOf(b) == nil)
 	})
 }
 
-// joinedInformer is an informer of pods whose index lists those without a controller
-// together with those of a Job. The Job controller asks for the two one after the other, and
-// sorts what it got of both. Where it sorts more than stableUpTo, only what is sorted already
-// stays as it is: there, and only there, the two are mixed, which in a cluster they are not.
+// joinedInformer is a pod informer whose index returns a Job's pods and the unowned pods as one list. The Job
+// controller looks up the two groups in turn and sorts them together. Above stableUpTo pods, that sort
+// preserves only a presorted list, so in that case alone the groups are interleaved, unlike in a real
+// cluster.
 type joinedInformer struct {
 	cache.SharedIndexInformer
 	order func(owner types.UID, pods []*corev1.Pod)
@@ -106,7 +104,7 @@ func (i joinedIndexer) ByIndex(index, value string) ([]any, error) {
 	case index != controller.PodControllerIndex:
 		return i.Indexer.ByIndex(index, value)
 	case !isOwned:
-		return nil, nil // they came with those of the Job
+		return nil, nil // the lookup of the Job's pods already returned the unowned pods
 	}
 	owned, err := i.Indexer.ByIndex(index, value)
 	if err != nil {
@@ -144,7 +142,7 @@ func (l podNamespaceLister) List(selector labels.Selector) ([]*corev1.Pod, error
 	return pods, err
 }
 
-// orderedInformer is an informer of which an index lists objects in an order.
+// orderedInformer is an informer whose index lookups are sorted by the order function.
 type orderedInformer[T any] struct {
 	cache.SharedIndexInformer
 	order func([]T)

@@ -13,34 +13,32 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/registry"
 )
 
-// What the API server does with a Job is done by its own registry. So a status
-// that it would refuse is refused here, and the controller has to cope with it.
+// Jobs go through the real registry, so a status that a real API server would reject is rejected here too.
 
-// createJob stores a new Job. The CronJob controller names the namespace in the
-// request alone.
+// createJob stores a new Job. It takes the namespace separately because the CronJob controller sets it only
+// on the request.
 func (s *Server) createJob(namespace string, j *batchv1.Job) (object, error) {
-	return s.answer(s.jobs)(s.registries.jobs.Job.Create(registry.Jobs.Request(namespace, ""), given(j), rest.ValidateAllObjectFunc, &metav1.CreateOptions{}))
+	return s.answer(s.jobs)(s.registries.jobs.Job.Create(registry.Jobs.Request(namespace, ""), given(j),
+		rest.ValidateAllObjectFunc, &metav1.CreateOptions{}))
 }
 
-// updateJob replaces a Job, but for its status.
+// updateJob replaces a Job, except for its status.
 func (s *Server) updateJob(j *batchv1.Job) (object, error) {
 	return s.updated(s.jobs)(s.registries.jobs.Job.Update(registry.Jobs.Request(j.Namespace, ""), j.Name, rest.DefaultUpdatedObjectInfo(given(j)),
 		rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{}))
 }
 
-// updateJobStatus replaces the status of a Job.
 func (s *Server) updateJobStatus(j *batchv1.Job) (object, error) {
 	return s.updated(s.jobs)(s.registries.jobs.Status.Update(registry.Jobs.Request(j.Namespace, "status"), j.Name, rest.DefaultUpdatedObjectInfo(given(j)),
 		rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{}))
 }
 
-// deleteJob deletes a Job.
 func (s *Server) deleteJob(k key, options *metav1.DeleteOptions) error {
 	_, _, err := s.registries.jobs.Job.Delete(registry.Jobs.Request(k.Namespace, ""), k.Name, rest.ValidateAllObjectFunc, options.DeepCopy())
 	return err
 }
 
-// releaseJob takes a finalizer off a Job, as garbage collection does.
+// releaseJob removes a finalizer from a Job, as the garbage collector does.
 func (s *Server) releaseJob(k key, finalizer string) error {
 	release := func(_ context.Context, _, stored runtime.Object) (runtime.Object, error) {
 		j := stored.DeepCopyObject().(*batch.Job)
@@ -52,7 +50,7 @@ func (s *Server) releaseJob(k key, finalizer string) error {
 	return err
 }
 
-// answer makes an object of the wire of what a registry returns.
+// answer returns a function that converts the result of a registry's Create to a v1 object.
 func (*Server) answer(t *table) func(runtime.Object, error) (object, error) {
 	return func(o runtime.Object, err error) (object, error) {
 		if err != nil {
@@ -62,7 +60,7 @@ func (*Server) answer(t *table) func(runtime.Object, error) (object, error) {
 	}
 }
 
-// updated is answer for an update.
+// updated is like answer, but for the result of a registry's Update.
 func (s *Server) updated(t *table) func(runtime.Object, bool, error) (object, error) {
 	return func(o runtime.Object, _ bool, err error) (object, error) { return s.answer(t)(o, err) }
 }

@@ -20,10 +20,9 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 
-// nodes are the part of the cluster that is not compared: the scheduler, the
-// kubelets, and the controllers that look after nodes. The kubelets decide by
-// jobsim's own kubelet.Kubelet, so that the two sides differ in the Job controller
-// alone. The containers do what the scenario's Behaviors say.
+// nodes simulates the parts of the cluster that are not under test: the scheduler, the kubelets and the node
+// controllers. The kubelets use jobsim's kubelet.Kubelet, so that the two runs differ only in the Job
+// controller. Containers behave as the scenario's Behaviors specify.
 type nodes struct {
 	server   *Server
 	agenda   *agenda
@@ -32,56 +31,53 @@ type nodes struct {
 	all      []*node
 	zones    outage.Zones
 	waiting  unschedulable.Pods[*worker]
-	swept    []*worker // whose pods the pod garbage collector will find when it looks next
+	swept    []*worker // pods that the next run of the pod garbage collector will fail
 	workers  map[types.UID]*worker
 	start    time.Time
 }
 
-// worker looks after one pod.
+// worker holds the scheduler and kubelet state of one pod.
 type worker struct {
 	nodes     *nodes
-	node      *node // nil: the pod is on none
-	isRoom    bool  // the pod takes room on its node: it has not ended
-	queued    bool  // it had its first turn with the scheduler, or is to have it
+	node      *node // nil until the pod is bound to a node
+	isRoom    bool  // the pod has not ended and counts against its node's capacity
+	queued    bool  // the pod's first scheduling attempt has been queued
 	key       key
-	label     string // of the pod in a trace
+	label     string // the pod's label in traces
 	uid       types.UID
 	spec      *corev1.PodSpec
-	seen      *pod.Pod // the latest revision
+	seen      *pod.Pod // the pod's latest revision
 	latency   scenario.Latency
-	behaviors []scenario.Behavior // of each container, like runs
+	behaviors []scenario.Behavior // one per container, in the same order as runs
 	runs      []kubelet.Run
-	tries     []tries // of each container, like runs
-	planned   int     // attempts to create containers
-	// asked is the grace period of the deletion that the kubelet has seen; nil:
-	// none.
+	tries     []tries // one per container, in the same order as runs
+	planned   int     // number of container creation retries scheduled so far
+	// asked is the deletion grace period that the kubelet last saw, or nil if it has seen no deletion.
 	asked *int64
-	// eviction is that of the pod; nil: it was not evicted.
+	// eviction is the kubelet's eviction of the pod, or nil if the pod was not evicted.
 	eviction *kubelet.Eviction
-	// admitted: the kubelet has looked whether it runs the pod. rejection is why it does not; nil: it does.
+	// admitted is true once kubelet admission has run. rejection is the failure, or nil if the pod passed.
 	admitted  bool
 	rejection *kubelet.Rejection
-	restarts  int  // of the kubelet
-	rebooted  bool // and the kubelet has not looked since
-	swept     bool // the pod garbage collector is to come
-	unseen    bool // a container has changed since the latest look
-	alarm     int  // invalidates requeues that a later sync overtook
+	restarts  int  // number of kubelet restarts
+	rebooted  bool // the node rebooted and the kubelet has not synced the pod since
+	swept     bool // the pod is queued for the pod garbage collector
+	unseen    bool // a container has changed since the last sync
+	alarm     int  // incremented by each sync to cancel earlier requeues
 
-	// What the kubelet has not reported: offline, it is cut off, and sees the pod as
-	// it was before; held, the status is still to be stored. Copy is the pod as it
-	// sees it then.
+	// offline is true while the node is cut off from the API server. held is true while a status update is
+	// waiting to be sent. In both cases, copy is the kubelet's local version of the pod.
 	offline, held bool
 	copy          pod.Pod
 }
 
-// mayWaitFor reports whether the pod can be left as it is until these entries have come about: none is about it.
-// A kubelet looks at its pods in any order, once it has admitted them.
+// mayWaitFor reports whether the pod's sync can be postponed until the given trace entries have occurred. It
+// can if the pod is admitted and no entry is about it, because a kubelet syncs admitted pods in any order.
 func (w *worker) mayWaitFor(entries []scenario.Entry) bool {
 	return w.admitted && !slices.ContainsFunc(entries, func(e scenario.Entry) bool { return e.Pod == w.label })
 }
 
-// observe looks at each revision of a pod. It is called with the server's lock
-// held, so it only makes plans.
+// observe handles each pod revision. The server's lock is held, so it schedules API calls for later.
 func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id scenario.Identity) {
 	w := n.workers[p.UID]
 	n.server.usage.observe(kind, p)
@@ -110,26 +106,25 @@ func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id s
 		n.agenda.then(w, w.sync)
 	case w != nil && unscheduledTerminating(p) && len(p.Finalizers) > 0 && !w.swept:
 		w.swept = true
-		if n.swept = append(n.swept, w); len(n.swept) == 1 {
-			// What is deleted at the moment of a look is found by it, as in jobsim.
+		n.swept = append(n.swept, w)
+		if len(n.swept) == 1 {
+			// As in jobsim, a collector run also finds pods that are deleted at the same instant.
 			n.agenda.after(podGCPeriod-time.Since(n.start)%podGCPeriod, func() { n.agenda.then(nil, n.sweep) })
 		}
 	}
 }
 
-// podGCPeriod is how often the pod garbage collector looks (upstream: podgc's
-// gcCheckPeriod).
+// podGCPeriod is how often the pod garbage collector runs (upstream: podgc's gcCheckPeriod).
 const podGCPeriod = 20 * time.Second
 
-// unscheduledTerminating reports whether no kubelet will ever report the end of
-// the pod. The pod garbage collector then does (upstream:
-// gcUnscheduledTerminating).
+// unscheduledTerminating reports whether p is being deleted, has no node and has not ended. No kubelet will
+// end such a pod, so the pod garbage collector does (upstream: gcUnscheduledTerminating).
 func unscheduledTerminating(p *corev1.Pod) bool {
 	return p.DeletionTimestamp != nil && p.Spec.NodeName == "" &&
 		p.Status.Phase != corev1.PodFailed && p.Status.Phase != corev1.PodSucceeded
 }
 
-// sweep is a look of the pod garbage collector.
+// sweep runs the pod garbage collector once.
 func (n *nodes) sweep() {
 	n.server.mu.Lock()
 	found := n.swept
@@ -140,7 +135,7 @@ func (n *nodes) sweep() {
 	}
 }
 
-// fail marks a pod as Failed that is being deleted and on no node.
+// fail sets the pod's phase to Failed if the pod is being deleted and has no node.
 func (w *worker) fail() {
 	w.call(func(s *Server, p *corev1.Pod) error {
 		if !unscheduledTerminating(p) {
@@ -153,7 +148,7 @@ func (w *worker) fail() {
 	})
 }
 
-// findImages lets the containers know of the images that are on the node by now.
+// findImages marks a container's image as present if the node has it and the pull policy is not Always.
 func (w *worker) findImages() {
 	for i := range w.runs {
 		c := w.container(i)
@@ -164,14 +159,14 @@ func (w *worker) findImages() {
 	}
 }
 
-// arrival is when an image came to a node, and for which pod. Another pod that starts at the
-// same moment does not find it yet.
+// arrival records when an image was pulled to a node, and for which pod. Other pods that start at the same
+// instant do not see the image yet.
 type arrival struct {
 	at time.Time
 	by *worker
 }
 
-// container is the i-th container of the pod, first the init containers.
+// container returns the pod's i-th container. Init containers are counted first.
 func (w *worker) container(i int) *corev1.Container {
 	if n := len(w.spec.InitContainers); i >= n {
 		return &w.spec.Containers[i-n]
@@ -179,7 +174,7 @@ func (w *worker) container(i int) *corev1.Container {
 	return &w.spec.InitContainers[i]
 }
 
-// call makes a request about the pod, if it is still there.
+// call runs request with the server's lock held, unless the pod no longer exists.
 func (w *worker) call(request func(*Server, *corev1.Pod) error) {
 	s := w.nodes.server
 	s.mu.Lock()
@@ -189,7 +184,7 @@ func (w *worker) call(request func(*Server, *corev1.Pod) error) {
 	}
 }
 
-// view is the pod as the kubelet sees it; nil: gone, or on no node.
+// view returns the pod as the kubelet sees it, or nil if the pod is gone or has no node.
 func (w *worker) view() *pod.Pod {
 	var p *pod.Pod
 	w.call(func(_ *Server, stored *corev1.Pod) error {
@@ -210,8 +205,7 @@ func (w *worker) view() *pod.Pod {
 	return p
 }
 
-// sync lets the kubelet decide, and carries that out. As long as something
-// takes effect at once, it decides again before it stores the status.
+// sync runs one kubelet sync of the pod, including admission if the pod is new to the kubelet.
 func (w *worker) sync() {
 	w.unseen = false
 	if p := w.view(); p != nil {
@@ -225,20 +219,21 @@ func (w *worker) sync() {
 	}
 }
 
-// admit rejects a pod that the kubelet does not run.
+// admit runs kubelet admission for the pod, and records an event if the pod is rejected.
 func (w *worker) admit(p *pod.Pod) {
 	w.admitted = true
 	if p.IsTerminal() {
 		return
 	}
-	if w.rejection = w.objection(p); w.rejection != nil {
+	w.rejection = w.objection(p)
+	if w.rejection != nil {
 		w.report([]jobsim.EventNote{{Type: jobsim.EventWarning, Reason: w.rejection.Reason, Message: w.rejection.Message}})
 	}
 }
 
-// objection is why the kubelet does not run a pod: the node has run out of memory, and the pod requests nothing, or there is no
-// place. The scheduler has looked at both, too, but the node may have changed since. No pod of a scenario tolerates the
-// taint of such a node.
+// objection returns the reason to reject p, or nil. The kubelet rejects a BestEffort pod under memory
+// pressure, and any pod if the node is full. The scheduler checks both too, but the node may have changed
+// since. No scenario pod tolerates the memory-pressure taint.
 func (w *worker) objection(p *pod.Pod) *kubelet.Rejection {
 	if !w.node.short.IsZero() && p.Spec.QOSClass() == pod.QOSBestEffort {
 		return &kubelet.Rejection{Reason: "Evicted", Message: "The node had condition: [MemoryPressure]. "}
@@ -260,10 +255,11 @@ func (w *worker) objection(p *pod.Pod) *kubelet.Rejection {
 	}
 }
 
-// hold keeps a status that is to be stored.
+// hold saves s until inform sends it to the API server.
 func (w *worker) hold(s *pod.Status) { w.copy.Status, w.held = *s, true }
 
-// decide goes on from the pod's status.
+// decide calls Kubelet.Sync and carries out its actions until none takes effect immediately. It then reports
+// the status and schedules the next sync.
 func (w *worker) decide(p *pod.Pod) {
 	for {
 		now := time.Now()
@@ -271,7 +267,8 @@ func (w *worker) decide(p *pod.Pod) {
 		d := w.nodes.kubelet.Sync(kubelet.Observation{Now: now, Pod: p, Runs: w.runs, Eviction: w.eviction, Rejection: w.rejection, Rebooted: w.rebooted})
 		w.rebooted = false
 		w.report(d.Events)
-		if p.Status = d.Status; d.StatusChanged {
+		p.Status = d.Status
+		if d.StatusChanged {
 			w.hold(&p.Status)
 		}
 		if w.carryOut(d.Actions, now) {
@@ -280,7 +277,8 @@ func (w *worker) decide(p *pod.Pod) {
 		if !w.offline {
 			w.inform(d.Remove)
 		}
-		if w.alarm++; d.RequeueAfter > 0 {
+		w.alarm++
+		if d.RequeueAfter > 0 {
 			alarm := w.alarm
 			w.nodes.agenda.requeue(d.RequeueAfter, w, func() {
 				if alarm == w.alarm {
@@ -292,7 +290,7 @@ func (w *worker) decide(p *pod.Pod) {
 	}
 }
 
-// inform brings what the kubelet knows to the API server.
+// inform sends any pending status to the API server, and deletes the pod if remove is true.
 func (w *worker) inform(remove bool) {
 	if w.held {
 		w.held = false
@@ -303,8 +301,7 @@ func (w *worker) inform(remove bool) {
 	}
 }
 
-// evict stops the containers of a pod that has not ended and fails it (upstream: the
-// kubelet's eviction manager).
+// evict stops a running pod's containers and fails the pod (upstream: the kubelet's eviction manager).
 func (w *worker) evict() {
 	p := w.view()
 	if p == nil || p.IsTerminal() || w.node.lost {
@@ -328,7 +325,7 @@ func (w *worker) evict() {
 // evictionTimeout is how long an eviction may take (upstream: killPodNow).
 const evictionTimeout = 10 * time.Second
 
-// exceed reports that a pod has not ended although its eviction should be over.
+// exceed records an ExceededGracePeriod event if an evicted pod has still not ended.
 func (w *worker) exceed() {
 	if p := w.view(); p != nil && !p.IsTerminal() {
 		w.report([]jobsim.EventNote{{
@@ -337,7 +334,7 @@ func (w *worker) exceed() {
 	}
 }
 
-// report records events of the pod. Those of a node that is cut off do not arrive.
+// report records events for the pod. The events are lost if the node is offline.
 func (w *worker) report(events []jobsim.EventNote) {
 	if w.offline {
 		return
@@ -350,7 +347,7 @@ func (w *worker) report(events []jobsim.EventNote) {
 	})
 }
 
-// store writes the status. The conditions of others stay as they are stored.
+// store writes the pod's status, and keeps the conditions that other components have set.
 func (w *worker) store(status *pod.Status) {
 	w.call(func(s *Server, _ *corev1.Pod) error {
 		merged := *status
@@ -362,15 +359,14 @@ func (w *worker) store(status *pod.Status) {
 	})
 }
 
-// remove asks the API server to drop a deleted pod whose containers have ended.
-// That is no news to the kubelet, so it does not look again.
+// remove deletes a terminating pod from the API server once its containers have ended. It sets w.asked first,
+// so that the deletion does not trigger another sync.
 func (w *worker) remove() {
 	w.asked = new(int64)
 	w.call(func(s *Server, p *corev1.Pod) error { return s.deletePod(w.key, new(int64), &p.UID) })
 }
 
-// carryOut does what the kubelet ordered and reports whether any of it took
-// effect at once.
+// carryOut performs the kubelet's actions and reports whether any of them took effect immediately.
 func (w *worker) carryOut(actions []kubelet.Action, now time.Time) (again bool) {
 	for _, a := range actions {
 		r, behavior := &w.runs[a.Container], w.behaviors[a.Container]
@@ -400,21 +396,20 @@ func (w *worker) carryOut(actions []kubelet.Action, now time.Time) (again bool) 
 	return again
 }
 
-// tries is what a kubelet knows of the attempts to start the next run of a
-// container.
+// tries tracks the attempts to start a container's next run.
 type tries struct {
 	n    int  // attempts so far
-	made bool // the n-th attempt has the image and goes on to the creation
-	next int  // the number of the attempt to create the container that is planned, of all for the pod
+	made bool // the n-th attempt has its image and proceeds to create the container
+	next int  // ID of the scheduled creation retry, taken from worker.planned
 }
 
-// next makes the next attempt, and returns why it fails.
+// next counts a new start attempt and returns its pull error and config error, which may be empty.
 func (w *worker) next(container int) (pull, config string) {
 	w.tries[container].n++
 	return w.behaviors[container].Run(int(w.runs[container].Number) + 1).Try(w.tries[container].n)
 }
 
-// pull gets the image of a container, or fails to.
+// pull simulates one attempt to pull the container's image.
 func (w *worker) pull(container int) {
 	r := &w.runs[container]
 	failure, _ := w.next(container)
@@ -427,12 +422,10 @@ func (w *worker) pull(container int) {
 	w.node.images[w.container(container).Image] = arrival{time.Now(), w}
 }
 
-// configRetry is how long the kubelet waits before it tries again to create a
-// container.
+// configRetry is how long the kubelet waits before it retries creating a container.
 const configRetry = 10 * time.Second
 
-// lacksConfig reports whether the container cannot be created yet, and then
-// arranges for the next attempt.
+// lacksConfig reports whether a config error prevents creating the container. If so, it schedules a retry.
 func (w *worker) lacksConfig(container int) bool {
 	t, r := &w.tries[container], &w.runs[container]
 	if !t.made {
@@ -447,7 +440,7 @@ func (w *worker) lacksConfig(container int) bool {
 	return true
 }
 
-// tryConfigAfter plans the next attempt to create a container, in the place of the one that was planned.
+// tryConfigAfter schedules a retry of the container's creation after d, replacing any earlier retry.
 func (w *worker) tryConfigAfter(d time.Duration, container int) {
 	w.planned++
 	number := w.planned
@@ -472,14 +465,13 @@ func (w *worker) tryConfig(container int) {
 	if r.ConfigError != "" {
 		w.tryConfigAfter(configRetry, container)
 	}
-	if r.ConfigError != before { // otherwise there is nothing to report, and a pod that is stopped is not looked at
+	if r.ConfigError != before { // sync only if the error changed, so that a stopping pod gets no extra sync
 		w.unseen = true
 	}
 }
 
-// later lets something happen to a run after d, unless the run is over by then
-// or was ordered to stop in between, and then syncs. With no delay it happens at
-// once, and later reports so.
+// later applies happen to r after d and then syncs the pod. It skips happen if the run has ended or was told
+// to stop in the meantime. If d is 0, later calls happen immediately and returns true.
 func (w *worker) later(d time.Duration, r *kubelet.Run, happen func(*kubelet.Run)) bool {
 	if d == 0 {
 		happen(r)
@@ -496,7 +488,7 @@ func (w *worker) later(d time.Duration, r *kubelet.Run, happen func(*kubelet.Run
 	return false
 }
 
-// look syncs after a change of a container. What containers do at one moment the kubelet sees at one look.
+// look syncs the pod if a container has changed. Changes at the same instant share one sync.
 func (w *worker) look() {
 	if w.unseen && !w.nodes.agenda.changesNext(w) {
 		w.sync()
@@ -512,8 +504,8 @@ func (w *worker) started(r *kubelet.Run, behavior scenario.Behavior) {
 	w.later(max(run.After, 1), r, func(r *kubelet.Run) { w.exit(r, run.ExitCode) })
 }
 
-// killed ends a run that was ordered to stop: by SIGTERM, or by SIGKILL if it
-// took longer than its grace.
+// killed ends a run that was told to stop. The run dies of SIGKILL if it needs longer than grace to stop, and
+// of SIGTERM otherwise.
 func (w *worker) killed(r *kubelet.Run, behavior scenario.Behavior, grace time.Duration) {
 	if behavior.Stop > grace {
 		w.exit(r, 128+9)

@@ -9,12 +9,11 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// limitsLock keeps plays apart that want other values of upstream's variables,
-// which are those of the whole process: plays with the defaults go side by side,
-// any other is alone.
+// limitsLock guards the Job controller's package variables, which the whole process shares. Runs with the
+// default values may be concurrent. A run that changes the values holds the lock exclusively.
 var limitsLock sync.RWMutex
 
-// useLimits sets upstream's variables until release is called.
+// useLimits sets the Job controller's package variables to l until release is called.
 func useLimits(l scenario.Limits) (release func()) {
 	if l == (scenario.Limits{}) {
 		limitsLock.RLock()
@@ -31,13 +30,13 @@ func useLimits(l scenario.Limits) (release func()) {
 	}
 }
 
-// limits are the values of upstream's variables.
+// limits holds values for the Job controller's package variables.
 type limits struct {
 	createDelete, uncounted          int
 	backOff, maxBackOff, batchPeriod time.Duration
 }
 
-// setLimits sets the variables that are not zero and returns what all were.
+// setLimits sets a package variable for each non-zero field of l, and returns all previous values.
 func setLimits(l limits) (before limits) {
 	return limits{
 		set(&jobcontroller.MaxPodCreateDeletePerSync, l.createDelete),

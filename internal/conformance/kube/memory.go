@@ -14,29 +14,26 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 )
 
-// memory is what a registry of the API server stores its objects in, in the
-// place of etcd and of the watch cache: one table of the store. Objects are
-// kept as they are on the wire, and what is read is decoded with defaults, as
-// the API server does it; so times come out in whole seconds, and a write that
-// changes no byte makes no revision.
+// memory implements a registry's storage with one table of the store, replacing etcd and the watch cache.
+// Like the real API server, it stores objects serialized and applies defaults when it reads them. Times are
+// therefore truncated to seconds, and a write that changes no bytes creates no revision.
 //
-// The registries read and write by key; lists and watches go past them, to the
-// table itself. The store's lock is held whenever a registry is called.
+// Registries only read and write by key. Lists and watches use the table directly. The store's lock is held
+// whenever a registry is called.
 type memory struct {
-	storage.Interface // of which nothing else is called
+	storage.Interface // nil; the methods that memory does not define are never called
 	store             *store
 	table             *table
 }
 
-// row is one object as it is stored, and as it is read: by the registry, and by
-// clients.
+// row holds one object in three forms: serialized, internal (for registries) and v1 (for clients).
 type row struct {
 	bytes    []byte
 	internal runtime.Object
 	object   object
 }
 
-// keyIn is the namespace and the name at the end of a registry's key.
+// keyIn returns the namespace and name at the end of a registry's storage key.
 func keyIn(registryKey string) key {
 	namespace, name := path.Split(registryKey)
 	return key{Namespace: path.Base(namespace), Name: name}
@@ -97,8 +94,7 @@ func (m memory) GuaranteedUpdate(_ context.Context, key string, out runtime.Obje
 	return nil
 }
 
-// Delete implements storage.Interface. The last that watchers see of an object
-// is what was stored before, as the revision of its removal.
+// Delete implements storage.Interface. Watchers get the last stored object with a new resourceVersion.
 func (m memory) Delete(ctx context.Context, key string, out runtime.Object, conditions *storage.Preconditions,
 	validate storage.ValidateObjectFunc, _ runtime.Object, _ storage.DeleteOptions) error {
 	name := keyIn(key)
@@ -119,8 +115,7 @@ func (m memory) Delete(ctx context.Context, key string, out runtime.Object, cond
 	return nil
 }
 
-// encode is the object as it is stored: in the version of the wire, without a
-// resourceVersion.
+// encode serializes o for storage, in its v1 form and without a resourceVersion.
 func (m memory) encode(o runtime.Object) []byte {
 	must(m.Versioner().PrepareObjectForStorage(o))
 	external := m.table.empty()
@@ -128,7 +123,7 @@ func (m memory) encode(o runtime.Object) []byte {
 	return bytesOf(external)
 }
 
-// read decodes an object as the store's next revision.
+// read decodes a stored object and assigns it the store's next resourceVersion.
 func (m memory) read(stored []byte) *row {
 	decoded := m.table.empty()
 	must(decoded.Unmarshal(stored))
@@ -140,28 +135,27 @@ func (m memory) read(stored []byte) *row {
 	return r
 }
 
-// copyTo lets a registry have an object, for its own use.
+// copyTo deep-copies the internal form of the object into out.
 func (r *row) copyTo(out runtime.Object) {
 	reflect.ValueOf(out).Elem().Set(reflect.ValueOf(r.internal.DeepCopyObject()).Elem())
 }
 
-// internal makes of an object of the wire one of the version that registries
-// work with. What the two have in common they share, as where the API server
-// decodes a request: defaults that made one map of two have an effect later.
+// internal converts a v1 object to the internal version that registries use. The result shares memory with o,
+// as in the real API server. This matters if defaulting has made two fields share one map.
 func internal(o runtime.Object) runtime.Object {
 	converted, err := legacyscheme.Scheme.UnsafeConvertToVersion(o, runtime.InternalGroupVersioner)
 	must(err)
 	return converted
 }
 
-// given is an object of a request, as the API server reads it: with defaults.
+// given returns a defaulted, internal copy of o, as the API server would decode it from a request.
 func given(o object) runtime.Object {
 	read := o.DeepCopyObject()
 	legacyscheme.Scheme.Default(read)
 	return internal(read)
 }
 
-// asObject is what a registry answered, as the client sees it.
+// asObject converts an internal object from a registry to the v1 form that clients see.
 func asObject(t *table, answer runtime.Object) object {
 	o := t.empty()
 	if err := legacyscheme.Scheme.Convert(answer, o, nil); err != nil {

@@ -17,25 +17,25 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 
-// node is a machine.
+// node is the state of one simulated node.
 type node struct {
 	name   string
-	room   int                // for how many pods that have not ended; 0: for any number
-	pods   int                // that have not ended
-	images map[string]arrival // that are on it
+	room   int                // pod capacity; 0 means unlimited
+	pods   int                // number of pods on the node that have not ended
+	images map[string]arrival // pulled images, by name
 	events record.EventRecorder
-	stop   func() // ends the recorder
-	lost   bool   // it is cut off
-	losses int    // how often it was lost: what was planned for an earlier loss is void
-	// unreachable: the control plane has noticed that, and the node takes no new pods.
-	// tainted: those that are there are to be evicted.
+	stop   func() // stops the event recorder
+	lost   bool   // the node is cut off from the API server
+	losses int    // number of times the node was lost; used to ignore stale timers
+	// unreachable is true once the control plane has noticed the loss; the node then gets no new pods. tainted
+	// is true while the node has the taint that evicts its pods.
 	unreachable, tainted bool
-	short                time.Time // until when its kubelet says that memory has run out
-	pressed              bool      // the API server knows that: the node takes no new pods
-	taints               int       // how often it was tainted: what was planned for an earlier taint is void
+	short                time.Time // when the kubelet stops reporting memory pressure; zero if there is none
+	pressed              bool      // the API server knows of the memory pressure, so the node gets no new pods
+	taints               int       // number of changes to tainted; used to ignore stale timers
 }
 
-// startAll makes the nodes of the scenario and starts their recorders of events.
+// startAll creates the scenario's nodes and starts their event recorders.
 func (n *nodes) startAll() (stop func()) {
 	for i, room := range n.scenario.Rooms() {
 		one := &node{name: scenario.NodeName(i), room: room, images: map[string]arrival{}}
@@ -49,13 +49,13 @@ func (n *nodes) startAll() (stop func()) {
 	}
 }
 
-// named is the node of that name.
+// named returns the node with the given name.
 func (n *nodes) named(name string) *node {
 	return n.all[slices.IndexFunc(n.all, func(one *node) bool { return one.name == name })]
 }
 
-// count notes on which node a pod is, and whether it takes room there. One that is gone or has ended
-// waits for no node (upstream: deletePodFromSchedulingQueue).
+// count updates the pod's node and that node's pod count. If an unscheduled pod has ended or is gone, count
+// removes it from the scheduling queue (upstream: deletePodFromSchedulingQueue).
 func (n *nodes) count(w *worker, kind watch.EventType, p *corev1.Pod) {
 	switch {
 	case p.Spec.NodeName == "" && (kind == watch.Deleted || isTerminal(p)):
@@ -75,7 +75,7 @@ func isTerminal(p *corev1.Pod) bool {
 	return p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded
 }
 
-// on lists the pods on a node, oldest first, with those that have ended.
+// on returns the workers of all pods on a node, oldest first, including pods that have ended.
 func (n *nodes) on(one *node) []*worker {
 	n.server.mu.Lock()
 	defer n.server.mu.Unlock()
@@ -88,16 +88,15 @@ func (n *nodes) on(one *node) []*worker {
 	return workers
 }
 
-// How the control plane treats a node that does not answer: when its pods count as
-// not ready (kube-controller-manager: --node-monitor-grace-period), and how long
-// they are left alone then (admission plugin DefaultTolerationSeconds).
+// nodeMonitorGrace is how long a node may be silent before its pods become not ready
+// (--node-monitor-grace-period). notReadyToleration is how long pods then tolerate the taint (admission
+// plugin DefaultTolerationSeconds).
 const (
 	nodeMonitorGrace   = 50 * time.Second
 	notReadyToleration = 300 * time.Second
 )
 
-// lose cuts a node off: its containers run on, and nothing of them reaches the API
-// server.
+// lose cuts a node off. Its containers keep running, but no updates reach the API server.
 func (n *nodes) lose(one *node) {
 	if one.lost {
 		return
@@ -122,8 +121,8 @@ func (n *nodes) lose(one *node) {
 	})
 }
 
-// taint gives the taint that evicts pods to the nodes that are to have it, and takes it off
-// the others. Which these are is said by jobsim's own rule, which package cluster judges.
+// taint adds or removes the NoExecute taint on each node, and schedules the evictions. It uses jobsim's own
+// rule (outage.Zones), which package cluster tests against Kubernetes.
 func (n *nodes) taint() {
 	now, nodes := time.Since(n.start), make([]outage.Node, len(n.all))
 	for i, one := range n.all {
@@ -139,7 +138,7 @@ func (n *nodes) taint() {
 		n.change(one, func() { one.tainted = nodes[i].Tainted })
 		one.taints++
 		if taint := one.taints; one.tainted {
-			// After the garbage collector, which may have something to do at the same moment.
+			// The inner after(0) lets garbage collection that is due at the same instant run first.
 			n.agenda.after(notReadyToleration, func() {
 				if one.taints == taint {
 					n.agenda.after(0, func() { n.evictAll(one) })
@@ -155,8 +154,7 @@ func (n *nodes) evictAll(one *node) {
 	}
 }
 
-// recover brings a node back: its kubelet reports what has happened, and stops what
-// was to be deleted.
+// recover reconnects a node. Its kubelet reports the pods' statuses and stops pods deleted in the meantime.
 func (n *nodes) recover(one *node) {
 	for _, w := range n.on(one) {
 		if w.isRoom {
@@ -164,15 +162,15 @@ func (n *nodes) recover(one *node) {
 			n.agenda.then(w, w.sync)
 		}
 	}
-	n.agenda.after(0, n.taint) // a pod that is to be evicted at this moment is
+	n.agenda.after(0, n.taint) // deferred, so that an eviction due at this instant still happens
 	n.change(one, func() { one.lost, one.unreachable = false, false })
 }
 
-// pressureTransition is how long a node shows that it has run out of memory (KubeletConfiguration:
+// pressureTransition is how long a node keeps reporting memory pressure (KubeletConfiguration:
 // evictionPressureTransitionPeriod).
 const pressureTransition = 5 * time.Minute
 
-// runOut has a node show that it has run out of memory.
+// runOut puts a node under memory pressure for pressureTransition.
 func (n *nodes) runOut(one *node) {
 	until := time.Now().Add(pressureTransition)
 	n.change(one, func() { one.short = until })
@@ -186,10 +184,12 @@ func (n *nodes) runOut(one *node) {
 // keepsAway reports whether the node has a taint that keeps new pods away.
 func (n *node) keepsAway() bool { return n.unreachable || n.pressed }
 
-// change changes a node. If that takes off the last such taint, the pods have another turn which a taint has kept away.
+// change applies a change to a node. If the node then accepts pods again, pods blocked by a taint are
+// retried.
 func (n *nodes) change(one *node, do func()) {
 	keptAway := one.keepsAway()
-	if do(); !one.lost {
+	do()
+	if !one.lost {
 		one.pressed = !one.short.IsZero()
 	}
 	if keptAway && !one.keepsAway() {
@@ -199,11 +199,10 @@ func (n *nodes) change(one *node, do func()) {
 	}
 }
 
-// reboot reboots the machine of a node that is not lost: its containers have ended, and the kubelet
-// has forgotten how often they failed, which events there were, and that memory has run out. It tries again at once, if it still
-// runs the pod.
+// reboot reboots a node that is not lost. Its containers exit, and the kubelet forgets their back-off, its
+// event history and any memory pressure. The kubelet immediately retries each pod that it admits again.
 func (n *nodes) reboot(one *node) {
-	before := one.stop // its last events may be on their way
+	before := one.stop // keep the old recorder running: it may still have events to send
 	events, stop := startRecorder(n.server, one.name)
 	one.events, one.stop = events, func() { before(); stop() }
 	for _, w := range n.on(one) {
@@ -225,7 +224,7 @@ func (n *nodes) reboot(one *node) {
 		w.rebooted, w.admitted = true, false
 		w.eviction, w.restarts = nil, w.restarts+1
 		n.agenda.then(w, func() {
-			if w.rebooted { // otherwise it has looked, because a container could be created
+			if w.rebooted { // false if a container creation retry has already synced the pod
 				w.sync()
 			}
 		})
@@ -235,8 +234,8 @@ func (n *nodes) reboot(one *node) {
 	}
 }
 
-// resize changes for how many pods a node has room. Those that are there stay. Pods that it had no
-// room for have another turn if it has grown (upstream: haveAnyRequestedResourcesIncreased).
+// resize changes a node's pod capacity without removing pods. If the capacity grows, pods that did not fit
+// are retried (upstream: haveAnyRequestedResourcesIncreased).
 func (n *nodes) resize(one *node, room int) {
 	var gone unschedulable.Reasons
 	if one.room > 0 && (room == 0 || room > one.room) {
@@ -246,7 +245,7 @@ func (n *nodes) resize(one *node, room int) {
 	n.changed(gone)
 }
 
-// goOffline is the moment at which the pod's node is cut off.
+// goOffline saves the kubelet's local copy of the pod when the node is cut off.
 func (w *worker) goOffline() {
 	status := w.copy.Status
 	w.copy = *w.seen
@@ -256,7 +255,7 @@ func (w *worker) goOffline() {
 	w.offline = true
 }
 
-// markNotReady makes a pod of a silent node count as not ready (upstream: the node
+// markNotReady sets the pod's Ready condition to False because its node is unreachable (upstream: the node
 // lifecycle controller's MarkPodsNotReady).
 func (w *worker) markNotReady() {
 	w.call(func(s *Server, p *corev1.Pod) error {
@@ -274,7 +273,7 @@ func (w *worker) markNotReady() {
 	})
 }
 
-// evictedByTaint is the reason of the condition of a pod that is evicted by a taint.
+// evictedByTaint is the DisruptionTarget reason for a pod that a taint evicts.
 const evictedByTaint = "DeletionByTaintManager"
 
 // evictByTaint marks a pod as disrupted and deletes it (upstream: the taint
@@ -301,5 +300,5 @@ func (w *worker) evictByTaint() {
 	})
 }
 
-// second is the present moment as conditions show it.
+// second returns the current time truncated to seconds, the precision of condition timestamps.
 func (w *worker) second() metav1.Time { return metav1.NewTime(time.Now()).Rfc3339Copy() }

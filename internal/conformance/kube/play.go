@@ -23,31 +23,28 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
 
-// Plan says which of the ways a run takes where Kubernetes leaves it open.
+// Plan selects how a run behaves where Kubernetes leaves the behavior unspecified.
 type Plan struct {
-	// Like is a trace of the same scenario. Where the controller is free to
-	// choose among pods it chooses those that changed there at that moment; nil:
-	// the older ones. Where the trace says what the controllers did in which order,
-	// the real ones do it in that order.
+	// Like is jobsim's trace of the same scenario. If the controller may choose among pods, it chooses the pods
+	// that changed in Like at that instant, or the older pods if Like is nil. If Like records the order of the
+	// controllers' work, the real controllers follow that order.
 	Like *scenario.Trace
-	// ActionsSync says that what was synced there at the moment of an action was synced because of that
-	// alone. Otherwise it was because a delay had ended: the trace does not say which.
+	// ActionsSync assumes that a sync in Like at the instant of an action was caused by the action alone, and
+	// not by the end of a requeue delay. The trace does not record the cause.
 	ActionsSync bool
-	// AsListed lists the pods for a sync as they were listed for it there, and not by what became of them.
+	// AsListed lists the pods for each sync in the order recorded in Like, instead of sorting them by outcome.
 	AsListed bool
-	// CollectorFirst says that the garbage collector looked at a Job that is deleted in the foreground before it was
-	// synced at that moment. Where it found nothing to do, the trace does not show that.
+	// CollectorFirst assumes that the garbage collector checked a Job under foreground deletion before the Job
+	// was synced at that instant. The trace does not show a check that found nothing to do.
 	CollectorFirst bool
-	// Adapter is jobsim's controller for API servers, which runs in the place of
-	// Kubernetes' own Job controller; nil: that runs.
+	// Adapter, if not nil, is jobsim's controller for API servers, which replaces Kubernetes' Job controller.
 	Adapter *controller.Controller
-	// Count, for a benchmark, is where the pods are counted that succeed. Nothing is recorded then, and
-	// no choice is made for the controller.
+	// Count, if not nil, receives the number of succeeded pods. It is for benchmarks: no trace is recorded and
+	// the controller's choices are not forced.
 	Count *int
 }
 
-// Play plays the scenario and returns what could be seen. The same scenario with
-// the same Plan goes the same way.
+// Play runs the scenario and returns its trace. The same scenario and Plan give the same trace.
 func Play(t *testing.T, s *scenario.Scenario, p Plan) *scenario.Trace {
 	defer useLimits(s.Limits)()
 	var trace *scenario.Trace
@@ -55,7 +52,7 @@ func Play(t *testing.T, s *scenario.Scenario, p Plan) *scenario.Trace {
 	return trace
 }
 
-// cluster is one run of a scenario.
+// cluster holds the state of one run of a scenario against the real controllers.
 type cluster struct {
 	scenario *scenario.Scenario
 	start    time.Time
@@ -67,20 +64,19 @@ type cluster struct {
 	nodes    *nodes
 	garbage  *garbageCollector
 	recorder *scenario.Recorder
-	count    *int                      // that of the Plan
-	actions  int                       // how many have been done
-	keys     map[scenario.Identity]key // of pods
-	uids     map[key]jobsim.UID        // of the newest pod of each key
+	count    *int                      // Plan.Count
+	actions  int                       // number of scenario actions performed so far
+	keys     map[scenario.Identity]key // namespace and name of each pod
+	uids     map[key]jobsim.UID        // UID of the newest pod with each name
 	faults   *scenario.Faults
-	// interrupts are the tasks that come before all others: a late revision arrives, a process ends.
+	// interrupts holds the tasks that run before all others: delayed watch events and controller crashes.
 	interrupts *agenda
-	// jobController runs in each scenario, cronJobController in those with a CronJob.
+	// jobController runs in every scenario. cronJobController runs only if the scenario has a CronJob.
 	jobController, cronJobController *process
 }
 
-// printsAsReference reports whether this release of Kubernetes prints the spec of
-// a pod, where it refuses one, as jobsim does: its own type of specs, in JSON,
-// has had the fields of the API's since 1.37.
+// printsAsReference is true if this Kubernetes release prints a pod spec in validation errors as jobsim does.
+// Since 1.37, the internal PodSpec type has the same JSON fields as the v1 type.
 var _, printsAsReference = reflect.TypeFor[core.PodSpec]().FieldByName("DeprecatedServiceAccount")
 
 func play(s *scenario.Scenario, p Plan) *scenario.Trace {
@@ -136,7 +132,7 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	for _, a := range s.Actions {
 		c.agenda.after(a.At, func() { c.perform(a) })
 	}
-	c.run(c.start.Add(s.Until + 1)) // the last moment included
+	c.run(c.start.Add(s.Until + 1)) // +1ns so that tasks due exactly at Until still run
 	if p.Count != nil {
 		return nil
 	}
@@ -146,20 +142,20 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	return &c.recorder.Trace
 }
 
-// podAt is the newest pod of a key, and how many were created before it.
+// podAt returns the identity of the newest pod named k, and the number of pods created before it.
 func (c *cluster) podAt(k key) (id scenario.Identity, age int) {
 	id, age, _ = c.recorder.Identities.Known(c.uids[k])
 	return id, age
 }
 
-// missing returns the entries that the other side had when a piece of work began, and that this one lacks.
-// It is early for the work as long as an entry or an action is missing.
+// missing returns the trace entries that jobsim had recorded when it began w and that this run still lacks.
+// isEarly is true if w should wait because an entry or a scenario action is still missing.
 func (c *cluster) missing(w scenario.Work) (entries []scenario.Entry, isEarly bool) {
 	entries = c.recorder.Trace.Lacks(w.At, w.Seen)
 	return entries, len(entries) > 0 || c.actions < w.Actions
 }
 
-// run lets time pass. All comes to rest after each task.
+// run executes tasks until the clock reaches end. After each task it waits for all goroutines to block.
 func (c *cluster) run(end time.Time) {
 	for {
 		synctest.Wait()
@@ -180,7 +176,7 @@ func (c *cluster) run(end time.Time) {
 	}
 }
 
-// now is the time since the start.
+// now returns the virtual time since the run started.
 func (c *cluster) now() time.Duration { return time.Since(c.start) }
 
 // observe is called for each revision, with the server's lock held.
@@ -217,7 +213,7 @@ func (c *cluster) observe(kind watch.EventType, o object) {
 	c.garbage.observe(kind, o)
 }
 
-// onlyCount stands for observe in a benchmark.
+// onlyCount replaces observe in benchmarks. It counts succeeded pods and records no trace.
 func (c *cluster) onlyCount(kind watch.EventType, o object) {
 	switch o := o.(type) {
 	case *batchv1.Job:

@@ -17,31 +17,31 @@ import (
 	"github.com/jobsim/jobsim/internal/podorder"
 )
 
-// podCalls puts the calls for pods in order that the Job controller makes at once. It
-// has a goroutine for each pod, so that any order may occur in a cluster. The order decides which
-// of them a quota or a fault refuses, and which events are combined or dropped. Here pods are
-// created by their indexes, and changed and deleted as on the other side, or else by their age.
+// podCalls serializes the pod API calls that the Job controller makes concurrently, one goroutine per pod.
+// Any order is valid, but the order decides which calls hit a quota or a fault, and which events are combined
+// or dropped. Creations run in index order. Patches and deletions run in jobsim's order, or else oldest pod
+// first.
 type podCalls struct {
 	agenda *agenda
 	now    func() time.Duration
-	// pod is the newest pod of a key, and how many were created before it.
+	// pod returns the identity of the newest pod with a key, and the number of pods created before it.
 	pod func(key) (id scenario.Identity, age int)
-	// like are the calls of the other side that are still to be made here.
+	// like holds, per instant, jobsim's calls that this run has not made yet.
 	like map[time.Duration][]scenario.PodCall
 
 	mu   sync.Mutex
 	held []heldCall
 }
 
-// heldCall is one that waits for its turn.
+// heldCall is an API call that is blocked until podCalls.next releases it.
 type heldCall struct {
 	call  scenario.Call
-	index int           // of a pod that is created
-	pod   key           // that is changed or deleted
-	turn  chan struct{} // closed when it may go on
+	index int           // completion index of the pod to create
+	pod   key           // pod to patch or delete
+	turn  chan struct{} // closed when the call may proceed
 }
 
-// alike notes the calls of the other side.
+// alike indexes the pod calls in jobsim's trace by time. The trace may be nil.
 func (c *podCalls) alike(other *scenario.Trace) {
 	c.like = map[time.Duration][]scenario.PodCall{}
 	if other == nil {
@@ -52,7 +52,7 @@ func (c *podCalls) alike(other *scenario.Trace) {
 	}
 }
 
-// hold returns when it is the turn of the call.
+// hold blocks until next releases the call or ctx is done.
 func (c *podCalls) hold(ctx context.Context, h heldCall) error {
 	h.turn = make(chan struct{})
 	c.mu.Lock()
@@ -67,7 +67,7 @@ func (c *podCalls) hold(ctx context.Context, h heldCall) error {
 	}
 }
 
-// next lets one call go on, once all are held that are made at once. It reports whether there was one.
+// next releases one held call and reports whether there was one. All concurrent calls must be held by then.
 func (c *podCalls) next() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -83,7 +83,8 @@ func (c *podCalls) next() bool {
 	return true
 }
 
-// followed takes the other side's first call of this moment that is held, and returns where; -1: none is.
+// followed consumes jobsim's first call at this instant that matches a held call. It returns the index of the
+// match in c.held, or -1 if there is none.
 func (c *podCalls) followed() int {
 	now := c.now()
 	held := map[scenario.PodCall]int{}
@@ -100,8 +101,8 @@ func (c *podCalls) followed() int {
 	return -1
 }
 
-// asPatched puts pods in the order in which the other side patches them next at this moment, and
-// the others behind. It is for orphans, which the controller releases one by one.
+// asPatched sorts pods into the order in which jobsim patches them at this instant, with all other pods last.
+// The order matters for orphans, which the controller releases one at a time.
 func (c *podCalls) asPatched(pods []*corev1.Pod) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -113,7 +114,7 @@ func (c *podCalls) asPatched(pods []*corev1.Pod) {
 	sortByPlace(pods, place)
 }
 
-// sortByPlace sorts pods by their places in a list, and those behind that have none: -1.
+// sortByPlace sorts pods by the position that place returns. Pods with position -1 go last.
 func sortByPlace(pods []*corev1.Pod, place func(*corev1.Pod) int) {
 	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int {
 		i, j := place(a), place(b)
@@ -121,8 +122,8 @@ func sortByPlace(pods []*corev1.Pod, place func(*corev1.Pod) int) {
 	})
 }
 
-// asClaimed is asPatched for the pods of a sync that fails at one of them as it adopts and orphans
-// them, one by one. Nothing else of such a sync depends on their order. It reports whether the sync is one.
+// asClaimed reports whether jobsim failed to adopt or orphan one of pods at this instant. If so, it sorts
+// pods with asPatched. The failure ends the sync, so nothing else in the sync depends on the order.
 func (c *podCalls) asClaimed(pods []*corev1.Pod) (fails bool) {
 	c.mu.Lock()
 	fails = slices.ContainsFunc(c.like[c.now()], func(call scenario.PodCall) bool {
@@ -141,7 +142,7 @@ func (c *podCalls) compare(a, b heldCall) int {
 	return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(age, than))
 }
 
-// orderedClient is a client whose calls for pods have an order.
+// orderedClient is a client whose pod creations, patches and deletions are serialized by podCalls.
 type orderedClient struct {
 	kubernetes.Interface
 	calls *podCalls

@@ -20,13 +20,12 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// createPod stores a new pod in the namespace of the request, if the quota has room
-// for it.
+// createPod stores a new pod in namespace, if the quota allows it.
 func (s *Server) createPod(namespace string, p *corev1.Pod) (object, error) {
 	return s.answer(s.pods)(s.registries.pods.Pod.Create(registry.Pods.Request(namespace, ""), given(p), s.checkQuota, &metav1.CreateOptions{}))
 }
 
-// setQuota limits the pods of a namespace; negative: it lifts the limit.
+// setQuota limits the number of pods in a namespace. A negative number removes the limit.
 func (s *Server) setQuota(namespace string, pods int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -37,7 +36,7 @@ func (s *Server) setQuota(namespace string, pods int64) {
 	}
 }
 
-// checkQuota refuses a pod as the admission plugin ResourceQuota does.
+// checkQuota rejects a pod that exceeds the quota, as the ResourceQuota admission plugin does.
 func (s *Server) checkQuota(_ context.Context, o runtime.Object) error {
 	asked := o.(*core.Pod)
 	limit, ok := s.quotas[asked.Namespace]
@@ -52,32 +51,32 @@ func (s *Server) checkQuota(_ context.Context, o runtime.Object) error {
 		scenario.QuotaName, used, limit))
 }
 
-// updatePod stores what change makes of a pod, but for its status.
+// updatePod applies change to the stored pod. Changes to the status are ignored.
 func (s *Server) updatePod(k key, change func(*core.Pod)) (object, error) {
 	return s.updated(s.pods)(s.registries.pods.Pod.Update(registry.Pods.Request(k.Namespace, ""), k.Name, changed(change),
 		rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{}))
 }
 
-// replacePod stores a pod, but for its status, if what is stored is still at the revision.
+// replacePod replaces the stored pod, except for its status. It fails if p's resourceVersion is stale.
 func (s *Server) replacePod(p *corev1.Pod) (object, error) {
 	return s.updated(s.pods)(s.registries.pods.Pod.Update(registry.Pods.Request(p.Namespace, ""), p.Name, rest.DefaultUpdatedObjectInfo(given(p)),
 		rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{}))
 }
 
-// updatePodStatus stores the status that change makes of a pod.
+// updatePodStatus applies change to the stored pod and saves only the status.
 func (s *Server) updatePodStatus(k key, change func(*core.Pod)) error {
 	_, _, err := s.registries.pods.Status.Update(registry.Pods.Request(k.Namespace, "status"), k.Name, changed(change),
 		rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{})
 	return err
 }
 
-// replacePodStatus stores the status of a pod, if that is still at the revision.
+// replacePodStatus replaces the stored pod's status. It fails if p's resourceVersion is stale.
 func (s *Server) replacePodStatus(p *corev1.Pod) (object, error) {
 	return s.updated(s.pods)(s.registries.pods.Status.Update(registry.Pods.Request(p.Namespace, "status"), p.Name, rest.DefaultUpdatedObjectInfo(given(p)),
 		rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{}))
 }
 
-// changed is an update by a function over what is stored, as a patch is.
+// changed returns an update that applies change to a copy of the stored pod, like a patch.
 func changed(change func(*core.Pod)) rest.UpdatedObjectInfo {
 	return rest.DefaultUpdatedObjectInfo(nil, func(_ context.Context, _, stored runtime.Object) (runtime.Object, error) {
 		p := stored.DeepCopyObject().(*core.Pod)
@@ -86,25 +85,27 @@ func changed(change func(*core.Pod)) rest.UpdatedObjectInfo {
 	})
 }
 
-// bindPod gives a pod to a node.
+// bindPod binds p to the named node.
 func (s *Server) bindPod(p *corev1.Pod, node string) error {
 	binding := &core.Binding{
 		ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name, UID: p.UID},
 		Target:     core.ObjectReference{Kind: "Node", Name: node},
 	}
-	_, err := s.registries.pods.Binding.Create(registry.Pods.Request(p.Namespace, "binding"), p.Name, binding, rest.ValidateAllObjectFunc, &metav1.CreateOptions{})
+	_, err := s.registries.pods.Binding.Create(registry.Pods.Request(p.Namespace, "binding"), p.Name, binding,
+		rest.ValidateAllObjectFunc, &metav1.CreateOptions{})
 	return err
 }
 
-// evictPod evicts a pod by the eviction API.
+// evictPod evicts a pod through the Eviction API.
 func (s *Server) evictPod(k key) error {
 	eviction := &policy.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: k.Namespace, Name: k.Name}}
-	_, err := s.registries.pods.Eviction.Create(registry.Pods.Request(k.Namespace, "eviction"), k.Name, eviction, rest.ValidateAllObjectFunc, &metav1.CreateOptions{})
+	_, err := s.registries.pods.Eviction.Create(registry.Pods.Request(k.Namespace, "eviction"), k.Name, eviction,
+		rest.ValidateAllObjectFunc, &metav1.CreateOptions{})
 	return err
 }
 
-// patchPod applies a strategic merge patch. The one that the controller sends
-// all the time, to take a finalizer off, is done without a detour over JSON.
+// patchPod applies a strategic merge patch. The controller's most frequent patch, which removes a finalizer,
+// is applied without converting the pod to JSON.
 func (s *Server) patchPod(k key, patch []byte) (object, error) {
 	var removal struct {
 		Metadata map[string]json.RawMessage `json:"metadata"`
@@ -126,7 +127,7 @@ func (s *Server) patchPodStatus(k key, patch []byte) error {
 	return s.updatePodStatus(k, patchedBy(patch))
 }
 
-// patchedBy makes of a pod what a strategic merge patch does.
+// patchedBy returns a function that applies the strategic merge patch to a pod.
 func patchedBy(patch []byte) func(*core.Pod) {
 	return func(p *core.Pod) {
 		stored := &corev1.Pod{}
@@ -135,7 +136,7 @@ func patchedBy(patch []byte) func(*core.Pod) {
 	}
 }
 
-// deletePod deletes a pod, of that UID where one is given.
+// deletePod deletes a pod. If uid is not nil, the pod must have that UID.
 func (s *Server) deletePod(k key, grace *int64, uid *types.UID) error {
 	options := &metav1.DeleteOptions{GracePeriodSeconds: grace}
 	if uid != nil {

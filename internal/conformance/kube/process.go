@@ -14,8 +14,7 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// process is a controller that is stopped and started, sees changes late, and crashes, as
-// a scenario says.
+// process runs a controller, with the restarts, watch lag and crash that the scenario specifies.
 type process struct {
 	cluster *cluster
 	scenario.Process
@@ -23,15 +22,15 @@ type process struct {
 	serve clienttesting.ReactionFunc
 	run   func(*fake.Clientset) (stop func())
 
-	end       func() // ends the controller that runs; nil: none does
-	isStopped bool   // by the user
-	isDown    bool   // after a crash
+	end       func() // stops the running controller; nil if none is running
+	isStopped bool   // a scenario action stopped the controller
+	isDown    bool   // the controller crashed and has not been replaced yet
 
-	matched int           // calls that the Crash is for
-	crashed chan struct{} // is there from the crash on, and closed when the process has ended
+	matched int           // number of calls so far that match Crash.Call
+	crashed chan struct{} // created when the crash is triggered, closed when the process exits
 }
 
-// startProcess starts a controller, which is run with a new client each time.
+// startProcess starts a controller by calling run. Each restart calls run again with a new client.
 func (c *cluster) startProcess(as scenario.Process, calls map[string]scenario.Call, run func(*fake.Clientset) (stop func())) *process {
 	p := &process{cluster: c, Process: as, calls: calls, serve: c.faulty(calls), run: run}
 	p.restart()
@@ -44,13 +43,13 @@ func (p *process) stop() {
 	p.update()
 }
 
-// restart replaces the controller by a new one. After a crash that has to wait for the lease.
+// restart replaces the controller with a new one. After a crash, the new one starts only after Crash.Down.
 func (p *process) restart() {
 	p.isStopped = false
 	p.update()
 }
 
-// update ends the controller, and runs another one if there is to be one.
+// update stops the running controller, and starts a new one unless the process is stopped or down.
 func (p *process) update() {
 	if p.end != nil {
 		p.end()
@@ -65,11 +64,11 @@ func (p *process) update() {
 	p.end = p.run(client)
 }
 
-// errCrashed is an answer after which client-go does not send an event again.
+// errCrashed is returned to a crashed controller. client-go does not retry an event after this error.
 var errCrashed = apierrors.NewInternalError(errors.New("the process has ended"))
 
-// react passes a call on, unless the controller has crashed. From the crash on its calls hang until
-// all has come to rest: the events that it has recorded before are on their way.
+// react forwards an API call to the server unless the controller has crashed. After a crash, calls block
+// until all goroutines are idle, so that events recorded before the crash still reach the server.
 func (p *process) react(client sync.Locker, a clienttesting.Action) (bool, runtime.Object, error) {
 	crashed, passes := p.admit(a)
 	var o runtime.Object
@@ -78,7 +77,7 @@ func (p *process) react(client sync.Locker, a clienttesting.Action) (bool, runti
 		_, o, err = p.serve(a)
 	}
 	if crashed != nil {
-		client.Unlock() // a fake client makes one call at a time
+		client.Unlock() // the fake client holds its lock during a call, which would block other calls
 		<-crashed
 		client.Lock()
 		return true, nil, errCrashed
@@ -86,7 +85,8 @@ func (p *process) react(client sync.Locker, a clienttesting.Action) (bool, runti
 	return true, o, err
 }
 
-// admit says whether a call reaches the server, and, if it gets no answer, how long it hangs.
+// admit reports whether a call reaches the server, and triggers the scenario's crash at the matching call. If
+// crashed is not nil, the call must block until crashed is closed and then fail.
 func (p *process) admit(a clienttesting.Action) (crashed chan struct{}, passes bool) {
 	switch {
 	case a.GetResource().Resource == "events" && !p.isDown:
@@ -96,7 +96,8 @@ func (p *process) admit(a clienttesting.Action) (crashed chan struct{}, passes b
 	case p.Crash == nil || p.calls[callOf(a)] != p.Crash.Call:
 		return nil, true
 	}
-	if p.matched++; p.matched != p.Crash.Number {
+	p.matched++
+	if p.matched != p.Crash.Number {
 		return nil, true
 	}
 	p.crashed = make(chan struct{})
@@ -104,7 +105,7 @@ func (p *process) admit(a clienttesting.Action) (crashed chan struct{}, passes b
 	return p.crashed, p.Crash.After
 }
 
-// crash ends the process, and plans its successor.
+// crash stops the controller and schedules its replacement.
 func (p *process) crash() {
 	p.isDown = true
 	close(p.crashed)
@@ -115,7 +116,7 @@ func (p *process) crash() {
 	})
 }
 
-// watch starts a watch of the controller, which brings each revision after the Lag.
+// watch starts a watch for the controller that delivers each event after p.Lag.
 func (p *process) watch(a clienttesting.Action) (bool, watch.Interface, error) {
 	w := newWatcher()
 	send := w.send
@@ -126,7 +127,7 @@ func (p *process) watch(a clienttesting.Action) (bool, watch.Interface, error) {
 	return true, w, nil
 }
 
-// interrupt does something after d, before anything else of that moment.
+// interrupt schedules a task to run after d, before all other tasks of that instant.
 func (c *cluster) interrupt(d time.Duration, do func()) {
 	c.interrupts.after(d, do)
 	time.AfterFunc(d, c.agenda.alert)

@@ -17,9 +17,9 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/core/install"  // and pods
 )
 
-// registries are the API server's own registries of Jobs, CronJobs and pods, over a store
-// in memory: defaults, strategies, validation, generated names, conflicts,
-// graceful deletion, finalizers, binding, evictions and the words of refusals are theirs.
+// registries holds the real API server's registries for Jobs, CronJobs and pods, backed by memory. They
+// handle defaults, strategies, validation, generated names, conflicts, graceful deletion, finalizers,
+// binding, evictions and error messages.
 type registries struct {
 	jobs          jobstorage.JobStorage
 	cronJobs      *cronjobstorage.REST
@@ -27,19 +27,19 @@ type registries struct {
 	pods          podstorage.PodStorage
 }
 
-// newRegistries opens the registries over the tables of the store.
+// newRegistries creates the registries on top of the tables in s.
 func newRegistries(s *store) registries {
 	jobs, err := jobstorage.NewStorage(restOptions{s})
 	must(err)
 	cronJobs, cronJobStatus, err := cronjobstorage.NewREST(restOptions{s})
 	must(err)
-	noBudgets := (&fake.Clientset{}).PolicyV1() // there is no PodDisruptionBudget
+	noBudgets := (&fake.Clientset{}).PolicyV1() // scenarios have no PodDisruptionBudgets
 	pods, err := podstorage.NewStorage(restOptions{s}, nil, nil, noBudgets, nil)
 	must(err)
 	return registries{jobs, cronJobs, cronJobStatus, pods}
 }
 
-// restOptions says for each registry where to store its objects.
+// restOptions tells each registry to keep its objects in the in-memory store.
 type restOptions struct{ store *store }
 
 // GetRESTOptions implements generic.RESTOptionsGetter.

@@ -12,8 +12,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 )
 
-// queue gives a pod its first turn with the scheduler, once it has no scheduling
-// gates.
+// queue schedules the pod's first scheduling attempt once the pod has no scheduling gates.
 func (n *nodes) queue(w *worker, p *corev1.Pod) {
 	if !w.queued && p.Spec.NodeName == "" && len(p.Spec.SchedulingGates) == 0 {
 		w.queued = true
@@ -21,8 +20,8 @@ func (n *nodes) queue(w *worker, p *corev1.Pod) {
 	}
 }
 
-// schedule gives the pod to the node with the fewest pods among those that have
-// room, unless it is being deleted. One for which there is no room waits.
+// schedule binds the pod to the available node with the fewest pods, unless the pod is being deleted. If no
+// node is available, the pod waits as unschedulable.
 func (w *worker) schedule() {
 	n := w.nodes
 	chosen, taken := n.choose(), false
@@ -38,16 +37,16 @@ func (w *worker) schedule() {
 		return s.bindPod(p, chosen.name)
 	})
 	switch {
-	case taken && chosen.lost: // the kubelet sees it when the node is back
+	case taken && chosen.lost: // the kubelet sees the pod only when the node recovers
 		w.goOffline()
-	case taken: // the kubelet, another component, sees it after the Job controller may have
+	case taken: // the kubelet is a separate component, so the Job controller may see the binding first
 		n.agenda.then(w, w.sync)
-	case chosen != nil: // the room was meant for this one
+	case chosen != nil: // this pod no longer needs the free capacity, so offer it to others
 		n.offer(chosen)
 	}
 }
 
-// choose returns the node with room that has the fewest pods; nil: none has room.
+// choose returns the node with the fewest pods among those that can take a pod, or nil if none can.
 func (n *nodes) choose() (best *node) {
 	for _, one := range n.all {
 		if one.hasRoom() && (best == nil || one.pods < best.pods) {
@@ -59,7 +58,7 @@ func (n *nodes) choose() (best *node) {
 
 func (n *node) hasRoom() bool { return !n.keepsAway() && (n.room == 0 || n.pods < n.room) }
 
-// reasons are those of the nodes for not taking a pod.
+// reasons returns why the nodes reject a pod. It assumes that none of them can take one.
 func (n *nodes) reasons() unschedulable.Reasons {
 	var all unschedulable.Reasons
 	for _, one := range n.all {
@@ -72,7 +71,7 @@ func (n *nodes) reasons() unschedulable.Reasons {
 	return all
 }
 
-// refuse notes on the pod that there is no room for it, unless it says so already.
+// refuse marks the pod as Unschedulable, unless its condition already has the same message.
 func (w *worker) refuse(p *corev1.Pod) error {
 	message := w.nodes.noRoom()
 	isSaid := func(c corev1.PodCondition) bool { return c.Type == corev1.PodScheduled && c.Message == message }
@@ -87,7 +86,7 @@ func (w *worker) refuse(p *corev1.Pod) error {
 	})
 }
 
-// noRoom is the scheduler's sentence for a pod that fits nowhere.
+// noRoom returns the scheduler's message for a pod that fits on no node.
 func (n *nodes) noRoom() string {
 	tainted := 0
 	for _, one := range n.all {
@@ -101,13 +100,13 @@ func (n *nodes) noRoom() string {
 		sentence(term{full, "No preemption victims found for incoming pod"}, term{tainted, "Preemption is not helpful for scheduling"}))
 }
 
-// term is a reason and how many nodes have it.
+// term is a reason for rejecting a pod, with the number of nodes that it applies to.
 type term struct {
 	n      int
 	reason string
 }
 
-// sentence lists those reasons that some node has, in the order of the text.
+// sentence formats the terms that apply to at least one node as a sorted, comma-separated list.
 func sentence(terms ...term) string {
 	var texts []string
 	for _, t := range terms {
@@ -119,13 +118,13 @@ func sentence(terms ...term) string {
 	return strings.Join(texts, ", ") + "."
 }
 
-// offer gives the pods another turn that may have room on a node for one more. Which these are is
-// said by jobsim's own rule, which package cluster judges.
+// offer retries the unschedulable pods that may fit now that the node has free capacity. It selects them with
+// jobsim's own rule, which package cluster tests against Kubernetes.
 func (n *nodes) offer(one *node) {
 	n.tryAgain(n.waiting.Room(func(*worker) bool { return one.hasRoom() }))
 }
 
-// changed gives the pods another turn that a node has refused for a reason which is gone.
+// changed retries, after a node change, the pods that were rejected for a reason that no longer applies.
 func (n *nodes) changed(gone unschedulable.Reasons) {
 	n.tryAgain(n.waiting.Again(func(_ *worker, reasons unschedulable.Reasons) bool { return reasons&gone != 0 }))
 	n.waiting.Outdate()

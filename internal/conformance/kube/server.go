@@ -20,10 +20,9 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// Server is an API server over a store in memory, for Jobs, CronJobs, Pods and
-// Events of any namespace: that one exists is taken for granted. All but the Events
-// go through the registries of the real one; what lies around these, from HTTP to admission, is left out, but for a quota.
-// Clients reach it through Client.
+// Server is an in-memory API server for Jobs, CronJobs, Pods and Events. It assumes that every namespace
+// exists. All resources except Events go through the real API server's registries. There is no HTTP layer,
+// and no admission except for a pod quota. Clients reach it through Client.
 type Server struct {
 	store
 	registries registries
@@ -31,13 +30,11 @@ type Server struct {
 	jobs, pods *table
 	cronJobs   *table
 	events     *table
-	// combined holds the names of events that stand for several, by the name that
-	// was sent and their subject.
+	// combined maps the name that the recorder sent, plus the subject, to a combined event's stored name.
 	combined map[string]string
-	// refused is called when a status of a Job is refused.
+	// refused is called when a Job status update fails validation.
 	refused func(error)
-	// quotas are how many pods that have not ended a namespace may have; one that has
-	// none may have any number.
+	// quotas holds each namespace's limit on pods that have not ended. A missing entry means no limit.
 	quotas map[string]int64
 	usage  usage
 }
@@ -58,7 +55,7 @@ func NewServer(observe func(watch.EventType, object)) *Server {
 	return s
 }
 
-// newClient returns one more client.
+// newClient returns a new fake client that is served by s.
 func (s *Server) newClient() *fake.Clientset {
 	client := &fake.Clientset{}
 	client.AddReactor("*", "*", s.react)
@@ -72,15 +69,14 @@ func (s *Server) table(group, resource string, empty func() object) *table {
 	return t
 }
 
-// watch starts a client's watch. The client has listed just before, in the
-// same breath as far as virtual time goes, so nothing has to be replayed.
+// watch starts a client's watch. The client listed at the same virtual instant, so no events need replaying.
 func (s *Server) watch(action clienttesting.Action) (bool, watch.Interface, error) {
 	w := newWatcher()
 	s.subscribe(action, w.send)
 	return true, w, nil
 }
 
-// subscribe has each revision of the resource of a call sent.
+// subscribe registers send to receive every later revision of the action's resource.
 func (s *Server) subscribe(action clienttesting.Action, send func(watch.Event)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -106,7 +102,7 @@ func (s *Server) react(action clienttesting.Action) (bool, runtime.Object, error
 	return true, o.DeepCopyObject(), nil
 }
 
-// serve carries out a call that is about one object.
+// serve handles an API call for a single object.
 func (s *Server) serve(t *table, action clienttesting.Action) (object, error) {
 	named := func(name string) key { return key{Namespace: action.GetNamespace(), Name: name} }
 	switch a := action.(type) {
@@ -177,7 +173,7 @@ func (s *Server) update(a clienttesting.UpdateActionImpl) (object, error) {
 	return s.updateJob(j)
 }
 
-// patchObject changes a Job, a CronJob or a pod, but for its status.
+// patchObject patches a Job, a CronJob or a pod. Changes to the status are ignored.
 func (s *Server) patchObject(t *table, k key, kind types.PatchType, patch []byte) (object, error) {
 	stored, err := t.get(k)
 	if err != nil {
@@ -192,7 +188,7 @@ func (s *Server) patchObject(t *table, k key, kind types.PatchType, patch []byte
 	return s.replacePod(patched(stored.(*corev1.Pod), kind, patch))
 }
 
-// patched is what a patch makes of an object.
+// patched returns a copy of o with the patch applied.
 func patched[T any](o *T, kind types.PatchType, patch []byte) *T {
 	o = new(*o)
 	if kind == types.MergePatchType {

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// object is what the store keeps.
+// object is an API object in the store.
 type object = Object
 
 // Object is an API object of a group's v1 version.
@@ -40,7 +40,7 @@ type table struct {
 	resource schema.GroupResource
 	empty    func() object
 	rows     map[key]*row
-	keys     []key // of all rows, in the order of creation
+	keys     []key // keys of all rows, in creation order
 	watchers []func(watch.Event)
 }
 
@@ -57,7 +57,7 @@ func (t *table) get(k key) (object, error) {
 	return nil, apierrors.NewNotFound(t.resource, k.Name)
 }
 
-// set puts a row in place, behind the others if it is new.
+// set adds or replaces the row for k. A new row goes last.
 func (t *table) set(k key, r *row) {
 	if t.rows[k] == nil {
 		t.keys = append(t.keys, k)
@@ -65,13 +65,12 @@ func (t *table) set(k key, r *row) {
 	t.rows[k] = r
 }
 
-// remove takes a row out.
 func (t *table) remove(k key) {
 	delete(t.rows, k)
 	t.keys = slices.DeleteFunc(t.keys, func(other key) bool { return other == k })
 }
 
-// all are the objects in the order of creation, as they are now.
+// all iterates over the table's objects in creation order.
 func (t *table) all() iter.Seq[object] {
 	return func(yield func(object) bool) {
 		for _, k := range t.keys {
@@ -110,15 +109,14 @@ func (s *store) notify(t *table, kind watch.EventType, o object) {
 	}
 }
 
-// must is for what cannot fail, such as decoding what was just encoded.
+// must panics if err is not nil. It is for calls that cannot fail, such as decoding what was just encoded.
 func must(err error) {
 	if err != nil {
 		panic(err)
 	}
 }
 
-// watcher is one client's watch. Its buffer is wide enough for the bursts of
-// small Jobs; beyond that the writer waits for the reader.
+// watcher is one client's watch. Its buffer holds a small Job's burst of events. If it fills, send blocks.
 type watcher struct {
 	events chan watch.Event
 	done   chan struct{}

@@ -12,15 +12,14 @@ import (
 	"k8s.io/kubernetes/pkg/controller/ttlafterfinished"
 )
 
-// startTTLController runs Kubernetes' controller of ttlSecondsAfterFinished until
-// stop is called. Its turn comes when all else has come to rest, and before the
-// garbage collector's.
+// startTTLController runs Kubernetes' ttlSecondsAfterFinished controller until stop is called. The controller
+// runs after the other controllers are idle and before the garbage collector.
 func (c *cluster) startTTLController(client *fake.Clientset) (stop func()) {
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
 	factory := informers.NewSharedInformerFactory(client, 0)
 	controller := ttlafterfinished.New(ctx, factory.Batch().V1().Jobs(), client)
 	c.turns.expired = gated(controller, "queue", workqueue.DefaultTypedControllerRateLimiter[string](), c.agenda)
 	factory.Start(ctx.Done())
-	synctest.Wait() // with full caches the controller starts at once
+	synctest.Wait() // fill the caches first, so that the controller starts without delay
 	return running(ctx, cancel, controller.Run, factory)
 }

@@ -7,67 +7,65 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// turns says which controller begins something, and when. At one moment pods change,
-// users act and the garbage collector deletes, and a sync may begin before, between or
-// after: any of these may occur in a cluster. Controllers begin something when the gates
-// of their queues give out a key, and only while all else rests. So a run goes the same
-// way each time it is played.
+// turns decides which controller runs next, and when. In a real cluster, a sync may start before, between or
+// after the pod changes, user actions and garbage collection of the same instant. Here a controller starts
+// work only when its queue's gate hands out a key, which happens only while all other goroutines are blocked.
+// That makes runs deterministic.
 //
-// By default controllers wait for what was planned for the moment, and go before what
-// follows from it, such as what the garbage collector does when a Job is deleted. Or
-// they follow those of jobsim, see follow.
+// By default, controllers run after the tasks scheduled for an instant and before the consequences of those
+// tasks, such as garbage collection after a Job is deleted. After a call of follow, they run in jobsim's
+// order.
 type turns struct {
 	agenda *agenda
 	start  time.Time
-	// jobs and orphans are the queues of the Job controller that runs, cronJobs that of
-	// the CronJob controller, nil: it never ran, and expired that of the TTL controller.
+	// jobs and orphans are the queues of the current Job controller. cronJobs is the CronJob controller's queue,
+	// or nil if that controller never ran. expired is the TTL controller's queue.
 	jobs     *gate[string]
 	orphans  orphanQueue
 	cronJobs *gate[string]
 	expired  *gate[string]
-	// first chooses among Jobs that are due, at least one.
+	// first picks the Job to sync next from a non-empty list of queued keys.
 	first func([]string) string
 
-	// work is what is still to be followed, and syncs when each object was synced there;
-	// nil: nothing is followed.
+	// work is the part of jobsim's recorded work that has not been replayed yet. syncs is the set of all syncs
+	// in the recording. Both are nil unless follow was called.
 	work  []scenario.Work
 	syncs map[syncing]bool
-	// isActed reports whether an action was the cause of what was synced at a moment.
+	// isActed reports whether the syncs at the given time are assumed to be caused by a scenario action.
 	isActed func(time.Duration) bool
-	// missing is cluster.missing.
+	// missing reports what must still happen before a piece of work may start. See cluster.missing.
 	missing func(scenario.Work) (entries []scenario.Entry, isEarly bool)
-	// listed are the pods that were listed there for the sync that runs; nil: it follows none.
+	// listed holds the pods that jobsim listed for the current sync, or nil if the sync is not a replay.
 	listed []scenario.Identity
-	// pod is the key of a pod.
+	// pod returns the namespace and name of the pod with the given identity.
 	pod func(scenario.Identity) key
 }
 
-// orphanKey is a key of the queue of orphans, with the fields of upstream's type
-// orphanPodKey.
+// orphanKey is a key in the Job controller's orphan queue. It mirrors upstream's orphanPodKey.
 type orphanKey struct {
-	kind             int // 0: value is the name of a pod; 1: a selector
+	kind             int // 0 if value is a pod name, 1 if it is a selector
 	namespace, value string
 }
 
 func (k orphanKey) isSelector() bool { return k.kind != 0 }
 
-// orphanQueue is a gate of the queue of orphans.
+// orphanQueue is the gate of the Job controller's queue of orphaned pods.
 type orphanQueue interface {
 	waiting() []orphanKey
 	next(orphanKey) bool
 	serve() bool
 }
 
-// syncing is the sync of an object at a moment.
+// syncing identifies one sync by its time, the kind of object and the object's key.
 type syncing struct {
 	at  time.Duration
 	of  scenario.Sort
 	key string
 }
 
-// follow makes the controllers do their work in the order in which those of jobsim did
-// it. Work waits for what had happened there when it began, and for no pod that changed only
-// afterwards. What was not done there at that moment, they do last.
+// follow makes the controllers work in the order that jobsim recorded. Each piece of work waits for the
+// changes that preceded it in jobsim, but not for later pod changes. Work that jobsim did not do at that
+// instant runs last.
 func (t *turns) follow(work []scenario.Work) {
 	t.work, t.syncs = work, map[syncing]bool{}
 	for _, w := range work {
@@ -75,8 +73,9 @@ func (t *turns) follow(work []scenario.Work) {
 	}
 }
 
-// isBefore returns a function that reports whether no delay of an object of the sort ended
-// at a moment: it was not synced then, or for another reason; nil: nothing is followed.
+// isBefore returns the delays.isBefore function for a queue, or nil if follow was not called. The function
+// reports whether jobsim had no requeue delay for key that expired at end: either jobsim did not sync key at
+// that time, or a scenario action caused the sync.
 func (t *turns) isBefore(of scenario.Sort) func(string, time.Time) bool {
 	if t.syncs == nil {
 		return nil
@@ -87,7 +86,7 @@ func (t *turns) isBefore(of scenario.Sort) func(string, time.Time) bool {
 	}
 }
 
-// next lets a controller begin something, if it is its turn. It reports whether one did.
+// next lets a controller process one key if it is that controller's turn. It reports whether any did.
 func (t *turns) next() bool {
 	if t.syncs != nil && t.isWaiting() {
 		return t.nextOfWork()
@@ -101,12 +100,12 @@ func (t *turns) next() bool {
 	return t.orphans.serve() || t.cronJobs.serve() || t.expired.serve()
 }
 
-// isWaiting reports whether a controller that follows another has something to do.
+// isWaiting reports whether the Job controller or the CronJob controller has a queued key.
 func (t *turns) isWaiting() bool {
 	return len(t.jobs.waiting())+len(t.orphans.waiting())+len(t.cronJobs.waiting()) > 0
 }
 
-// nextOfWork is next for controllers that follow others.
+// nextOfWork implements next when the controllers replay jobsim's recorded work.
 func (t *turns) nextOfWork() bool {
 	now, isMore := time.Since(t.start), t.agenda.hasDue() || len(t.expired.waiting()) > 0
 	for ; len(t.work) > 0 && t.work[0].At <= now; t.work = t.work[1:] {
@@ -124,7 +123,7 @@ func (t *turns) nextOfWork() bool {
 		case t.begin(w):
 			t.work = t.work[1:]
 			return true
-		case isMore: // it may be asked for yet
+		case isMore: // a remaining task may still queue the key for w
 			return t.expire()
 		}
 	}
@@ -137,15 +136,15 @@ func (t *turns) nextOfWork() bool {
 	return t.orphans.serve() || t.cronJobs.serve()
 }
 
-// sync lets the Job controller take up a key, for which the other side listed these pods.
+// sync lets the Job controller sync key. listed holds the pods that jobsim listed for the same sync.
 func (t *turns) sync(key string, listed []scenario.Identity) bool {
 	t.listed = listed
 	return t.jobs.next(key)
 }
 
-// syncWhatIsGone lets the Job controller take up the key of a Job whose pods are about to be released by
-// its selector, if the other side made no plan for it. There the key came first, too, but a sync that finds no Job
-// is not noted. After the releases it would fail, since the cache does not show them yet.
+// syncWhatIsGone syncs a deleted Job before its pods are released by selector, and reports whether it did.
+// jobsim uses the same order, but does not record a sync that finds no Job, so this picks a queued key that
+// has no recorded sync. After the releases the sync would fail, because the cache does not show them yet.
 func (t *turns) syncWhatIsGone(now time.Duration) bool {
 	if !slices.ContainsFunc(t.orphans.waiting(), orphanKey.isSelector) {
 		return false
@@ -155,10 +154,10 @@ func (t *turns) syncWhatIsGone(now time.Duration) bool {
 	return i >= 0 && t.sync(waiting[i], nil)
 }
 
-// expire lets the TTL controller go on, which follows no other.
+// expire lets the TTL controller process a key, unless a task must run first. TTL work is not replayed.
 func (t *turns) expire() bool { return !t.agenda.goesFirst() && t.expired.serve() }
 
-// begin lets a controller begin a piece of work, if that waits.
+// begin starts w if its key is queued, and reports whether it did.
 func (t *turns) begin(w scenario.Work) bool {
 	switch w.Sort {
 	case scenario.SyncJob:

@@ -9,16 +9,16 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// usage stands in for the quota controller. A pod counts from its creation until the usage is
-// worked out anew and finds that it does not. The end of a pod that was overdue is no reason for that.
+// usage simulates the quota controller. A pod counts from its creation until a recount finds that it no
+// longer should. If a terminating pod is already overdue (see countsForQuota), its end triggers no recount.
 type usage struct {
 	counted map[types.UID]*corev1.Pod
-	synced  time.Time // the latest of the periodic times
+	synced  time.Time // time of the last periodic recount
 }
 
 func newUsage() usage { return usage{counted: map[types.UID]*corev1.Pod{}, synced: time.Now()} }
 
-// observe looks at each revision of a pod.
+// observe updates the usage for a pod revision.
 func (u *usage) observe(kind watch.EventType, p *corev1.Pod) {
 	u.catchUp()
 	switch old, now := u.counted[p.UID], time.Now(); {
@@ -32,13 +32,14 @@ func (u *usage) observe(kind watch.EventType, p *corev1.Pod) {
 	}
 }
 
-// recount works out the usage of a namespace anew.
+// recount drops the pods in namespace that no longer count against the quota.
 func (u *usage) recount(namespace string) {
 	now := time.Now()
 	maps.DeleteFunc(u.counted, func(_ types.UID, p *corev1.Pod) bool { return p.Namespace == namespace && !countsForQuota(p, now) })
 }
 
-// catchUp does what the latest of the periodic times has done: no pod has changed since.
+// catchUp runs the latest periodic recount if it is overdue. Running it late is safe because observe calls
+// catchUp before every pod change.
 func (u *usage) catchUp() {
 	if passed := time.Since(u.synced).Truncate(quotaSyncPeriod); passed > 0 {
 		u.synced = u.synced.Add(passed)
@@ -46,7 +47,7 @@ func (u *usage) catchUp() {
 	}
 }
 
-// of is how many pods count in a namespace.
+// of returns the number of pods that count against the namespace's quota.
 func (u *usage) of(namespace string) (pods int64) {
 	u.catchUp()
 	for _, p := range u.counted {
@@ -57,14 +58,14 @@ func (u *usage) of(namespace string) (pods int64) {
 	return pods
 }
 
-// quotaSyncPeriod is how often the usage of all quotas is worked out anew
-// (kube-controller-manager: --resource-quota-sync-period).
+// quotaSyncPeriod is how often all quotas are recounted (kube-controller-manager:
+// --resource-quota-sync-period).
 const quotaSyncPeriod = 5 * time.Minute
 
-// countsForQuota reports whether a pod counts (upstream: QuotaV1Pod, a package with too many
-// others behind it): one that is being deleted does until it should have been gone, for a
-// second grace period. At the moment itself it no longer does, since the quota controller
-// always looks a little later.
+// countsForQuota reports whether p counts against a quota. It follows upstream's QuotaV1Pod, whose package
+// has too many dependencies to import. A terminating pod counts until one more grace period after its
+// deletionTimestamp. At that exact time it no longer counts, because the quota controller always runs
+// slightly later.
 func countsForQuota(p *corev1.Pod, now time.Time) bool {
 	return !isTerminal(p) && (p.DeletionTimestamp == nil || now.Before(p.DeletionTimestamp.Add(time.Duration(*p.DeletionGracePeriodSeconds)*time.Second)))
 }

@@ -8,15 +8,14 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// cronPropagations are the verbs that delete the CronJob.
+// cronPropagations maps each verb that deletes the CronJob to its propagation policy.
 var cronPropagations = map[scenario.Verb]jobsim.DeletionPropagation{
 	scenario.DeleteCronBackground: jobsim.PropagateBackground,
 	scenario.DeleteCronForeground: jobsim.PropagateForeground,
 	scenario.DeleteCronOrphan:     jobsim.PropagateOrphan,
 }
 
-// actOnCronJob does what an action about the CronJob says; false: it is another
-// one.
+// actOnCronJob performs the action if it concerns the CronJob, and reports whether it did.
 func (p *player) actOnCronJob(a scenario.Action) (bool, error) {
 	if p.scenario.CronJob == nil {
 		return false, nil
@@ -50,8 +49,7 @@ func (p *player) actOnCronJob(a scenario.Action) (bool, error) {
 	return false, nil
 }
 
-// latest is the name of the Job that was created last of those that are there;
-// empty: there is none.
+// latest returns the name of the newest existing Job, or "" if there is none.
 func (p *player) latest() (latest string) {
 	for _, name := range p.created {
 		if p.cluster.Job(scenario.Namespace, name) != nil {

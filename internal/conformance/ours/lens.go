@@ -7,9 +7,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Lens changes what can be seen of jobsim, as if it stored objects or worded
-// refusals wrongly. It is for tests of the comparison. A nil function changes
-// nothing; objects are copies, all the way down.
+// Lens alters jobsim's trace, as if jobsim stored objects or worded errors wrongly. It is for testing the
+// comparison. A nil function changes nothing. The functions receive deep copies.
 type Lens struct {
 	// Job and Pod change a revision of an object.
 	Job func(*job.Job)

@@ -12,8 +12,8 @@ import (
 
 func init() { scenario.Probe = moments }
 
-// moments plays a scenario as far as it is drawn and returns when things happen
-// in it. One that jobsim cannot play to its end has those up to there.
+// moments runs a partly generated scenario and returns the times at which things happen in it. If the run
+// fails, moments returns the times up to the failure.
 func moments(s *scenario.Scenario) []scenario.Moment {
 	ahead := *s
 	ahead.Actions = append([]scenario.Action(nil), s.Actions...)
@@ -24,7 +24,7 @@ func moments(s *scenario.Scenario) []scenario.Moment {
 	return o.moments
 }
 
-// observer finds the moments of a run.
+// observer collects the times of notable Job and pod changes during a run.
 type observer struct {
 	moments  []scenario.Moment
 	phases   map[string]pod.Phase
@@ -50,7 +50,7 @@ func (o *observer) job(e sim.WatchEvent, j *job.Job) {
 	}
 	o.add(e.At, scenario.JobSynced)
 	if seconds := j.Spec.ActiveDeadlineSeconds; seconds != nil && j.Status.StartTime != nil {
-		// status.startTime has whole seconds, as the start of a run has.
+		// status.startTime and the start of a run are both whole seconds.
 		begun := j.Status.StartTime.Sub(start)
 		o.add(begun+time.Duration(*seconds)*time.Second, scenario.Deadline)
 	}

@@ -1,5 +1,4 @@
-// Package ours plays a scenario in jobsim. No other package of the judge calls
-// the simulator.
+// Package ours runs a conformance scenario in jobsim and records its trace, for comparison with package kube.
 package ours
 
 import (
@@ -19,18 +18,16 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// maxSteps is far more than a scenario takes; a run that reaches it goes in
-// circles.
+// maxSteps is far more steps than any scenario needs. A run that reaches it is in an endless loop.
 const maxSteps = 200_000
 
-// Play plays the scenario with a Job controller, nil for jobsim's, and returns
-// what could be seen. With a controller the trace also says what that did in which
-// order.
+// Play runs the scenario and returns its trace. If reconciler is not nil, it replaces jobsim's Job
+// controller, and the trace also records the order of the controllers' work.
 func Play(s *scenario.Scenario, reconciler job.Reconciler) (*scenario.Trace, error) {
 	return PlayThrough(Lens{}, s, reconciler)
 }
 
-// PlayThrough is Play, but what can be seen is changed by a Lens.
+// PlayThrough is like Play, but alters the trace with l.
 func PlayThrough(l Lens, s *scenario.Scenario, reconciler job.Reconciler) (*scenario.Trace, error) {
 	return trace(l, s, reconcilers{job: reconciler})
 }
@@ -40,23 +37,23 @@ func PlayCron(s *scenario.Scenario, reconciler cronjob.Reconciler) (*scenario.Tr
 	return trace(Lens{}, s, reconcilers{cronJob: reconciler})
 }
 
-// PlayWatched is Play with jobsim's controllers, and the trace also says what they did
-// in which order.
+// PlayWatched is like Play with jobsim's controllers, but also records the order of their work.
 func PlayWatched(s *scenario.Scenario) (*scenario.Trace, error) {
 	return trace(Lens{}, s, reconcilers{job: Controller(s.Limits)})
 }
 
-// reconcilers are those of a run; nil: jobsim's. If one is given, both are watched.
+// reconcilers holds a run's controllers; nil selects jobsim's. If either is set, the syncs of both are
+// recorded.
 type reconcilers struct {
 	job     job.Reconciler
 	cronJob cronjob.Reconciler
 }
 
-// start is when a run begins.
+// start is the base time of every run. Scenario.Begin is added to it.
 var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// trace is Play. A pod may by chance get the name of one that is gone, as in a cluster, and then a trace
-// cannot distinguish the two: other names are drawn.
+// trace implements Play. A new pod may by chance get the name of a deleted pod, and a trace cannot tell the
+// two apart. In that case, trace runs the scenario again with different random names.
 func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error) {
 	played, err := play(l, s, r, nil)
 	if err != nil || !played.HasNamesakes {
@@ -67,8 +64,7 @@ func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error)
 	return play(l, &other, r, nil)
 }
 
-// play plays a scenario once. With an observer the trace stays empty: the revisions are for the
-// observer alone.
+// play runs a scenario once. If observe is not nil, revisions go to observe instead of the trace.
 func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEvent)) (*scenario.Trace, error) {
 	p := &player{scenario: s, lens: l, names: map[scenario.Identity]string{}, identities: map[string]scenario.Identity{}}
 	if r.job != nil || r.cronJob != nil {
@@ -122,11 +118,10 @@ func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEve
 	return &p.recorder.Trace, nil
 }
 
-// ofNodes are the components whose events are not compared: on the other side they
-// are a few lines of the test.
+// ofNodes lists the components whose events are not compared, because package kube only has stubs for them.
 var ofNodes = []sim.Component{sim.ComponentScheduler, sim.ComponentNodeController, sim.ComponentTaintEviction}
 
-// nodes are those of the scenario.
+// nodes returns the scenario's nodes.
 func nodes(s *scenario.Scenario) []sim.Node {
 	var all []sim.Node
 	for i, room := range s.Rooms() {
@@ -135,26 +130,26 @@ func nodes(s *scenario.Scenario) []sim.Node {
 	return all
 }
 
-// player is one run of a scenario.
+// player holds the state of one run of a scenario in jobsim.
 type player struct {
 	lens     Lens
 	scenario *scenario.Scenario
 	cluster  *sim.Cluster
 	recorder *scenario.Recorder
-	names    map[scenario.Identity]string // of pods
-	// identities are those of the pods, of one name that of the newest.
+	names    map[scenario.Identity]string // pod names
+	// identities maps "namespace/name" to the identity of the newest pod with that name.
 	identities map[string]scenario.Identity
-	created    []string // names of Jobs
-	work       *work    // of the controllers; nil: they are not watched
+	created    []string // Job names, in creation order
+	work       *work    // nil unless the controllers' work is recorded
 }
 
-// latency is how long the cluster takes for a pod.
+// latency returns the pod's scheduling and start delays.
 func (p *player) latency(o *pod.Pod) sim.Latency {
 	l := p.scenario.LatencyOf(p.recorder.Identities.Of(o))
 	return sim.Latency{Schedule: l.Schedule, Start: l.Start}
 }
 
-// workload makes the containers do what the scenario's Behaviors say.
+// workload returns a Workload that makes containers follow the scenario's Behaviors.
 func (p *player) workload() workload.Workload {
 	return workload.Func(func(a workload.Attempt) workload.Outcome {
 		behavior := p.scenario.Behavior(p.identities[a.Namespace+"/"+a.Pod], p.scenario.Container(a.Container))
@@ -175,7 +170,7 @@ type call struct {
 	kind      string
 }
 
-// calls are the API calls that may fail.
+// calls lists the API calls that a scenario can make fail.
 var calls = map[call]scenario.Call{
 	{sim.ComponentJobController, sim.VerbCreate, pod.Kind}:               scenario.CreatePod,
 	{sim.ComponentJobController, sim.VerbPatch, pod.Kind}:                scenario.PatchPod,
@@ -190,14 +185,17 @@ var calls = map[call]scenario.Call{
 	{sim.ComponentTTLAfterFinished, sim.VerbDelete, job.Kind}:            scenario.RemoveExpired,
 }
 
-// crashes are the faults by which processes crash.
+// crashes converts the scenario's controller crashes to sim faults.
 func crashes(processes ...scenario.Process) (faults []sim.Fault) {
 	for _, p := range processes {
 		for c, which := range calls {
 			if p.Crash == nil || p.Crash.Call != which {
 				continue
 			}
-			f := sim.Fault{Component: c.component, Verb: c.verb, Kind: c.kind, First: p.Crash.Number, Last: p.Crash.Number, Down: p.Crash.Down, Failure: sim.Crash}
+			f := sim.Fault{
+				Component: c.component, Verb: c.verb, Kind: c.kind,
+				First: p.Crash.Number, Last: p.Crash.Number, Down: p.Crash.Down, Failure: sim.Crash,
+			}
 			if p.Crash.After {
 				f.Failure = sim.LateCrash
 			}
@@ -207,14 +205,14 @@ func crashes(processes ...scenario.Process) (faults []sim.Fault) {
 	return faults
 }
 
-// intercept lets the calls fail that the scenario says, and records which status
-// of a Job is refused.
+// intercept returns a Config.Intercept hook that injects the scenario's faults and records rejected Job
+// statuses.
 func (p *player) intercept() func(sim.Call, func() error) error {
 	faults := p.scenario.NewFaults()
 	return func(c sim.Call, do func() error) error {
 		which, injected := calls[call{c.Component, c.Verb, c.Kind}]
 		if !injected {
-			return nil // the real side lets it pass too
+			return nil // package kube injects no faults into this call either
 		}
 		p.synced(c)
 		p.released(c)
@@ -233,8 +231,7 @@ func (p *player) intercept() func(sim.Call, func() error) error {
 	}
 }
 
-// synced notes for which Job the Job controller makes a call: the pods of a Job have
-// its name in front.
+// synced records which Job a Job controller call is for. It matches pods to Jobs by name prefix.
 func (p *player) synced(c sim.Call) {
 	if c.Component != sim.ComponentJobController {
 		return
@@ -248,7 +245,7 @@ func (p *player) synced(c sim.Call) {
 	}
 }
 
-// called notes a call that changes or deletes a pod.
+// called records a call that patches or deletes a pod.
 func (p *player) called(which scenario.Call, c sim.Call, failed bool) {
 	if which == scenario.PatchPod || which == scenario.RemovePod {
 		t := &p.recorder.Trace
@@ -259,7 +256,7 @@ func (p *player) called(which scenario.Call, c sim.Call, failed bool) {
 	}
 }
 
-// isToBeClaimed reports whether a pod has no controller, or a Job whose selector does not match it.
+// isToBeClaimed reports whether a pod has no controller, or no longer matches its Job's selector.
 func (p *player) isToBeClaimed(namespace, name string) bool {
 	o := p.cluster.Pod(namespace, name)
 	if o == nil || o.ControllerOf() == nil {
@@ -269,7 +266,7 @@ func (p *player) isToBeClaimed(namespace, name string) bool {
 	return j != nil && !j.Spec.Selector.Matches(o.Labels)
 }
 
-// count notes which pod is which.
+// count records the name of each new Job, and the name and identity of each new pod.
 func (p *player) count(e sim.WatchEvent) {
 	if j, ok := e.Object.(*job.Job); ok && e.Type == sim.Added {
 		p.created = append(p.created, j.Name)
@@ -283,7 +280,7 @@ func (p *player) count(e sim.WatchEvent) {
 	}
 }
 
-// record records a revision.
+// record adds a revision of a Job, a CronJob or a pod to the trace.
 func (p *player) record(e sim.WatchEvent) {
 	switch o := e.Object.(type) {
 	case *job.Job:
@@ -315,7 +312,7 @@ var propagations = map[scenario.Verb]jobsim.DeletionPropagation{
 	scenario.DeleteOrphan:     jobsim.PropagateOrphan,
 }
 
-// perform does what an action says, and records it where it is refused.
+// perform performs a scenario action. If the API server rejects the action, perform records the error.
 func (p *player) perform(a scenario.Action) error {
 	defer p.work.acted()
 	if a.Verb == scenario.Create {
@@ -330,14 +327,14 @@ func (p *player) perform(a scenario.Action) error {
 	return nil
 }
 
-// createJob creates a Job as a user would, and records it where it is refused.
+// createJob creates a Job as a user would. If the API server rejects the Job, createJob records the error.
 func (p *player) createJob(j *job.Job) {
 	if err := p.cluster.Create(j); err != nil {
 		p.refused(err, func(why []string) { p.recorder.JobRefused(p.cluster.Elapsed(), why) })
 	}
 }
 
-// statusRefused records the refusal of a status for what is in it.
+// statusRefused records err if it is a validation error from a Job status update.
 func (p *player) statusRefused(err error) {
 	var invalid *jobsim.InvalidError
 	if errors.As(err, &invalid) {
@@ -345,14 +342,14 @@ func (p *player) statusRefused(err error) {
 	}
 }
 
-// refused records a refusal, unless the Lens hides it.
+// refused passes the causes of err to record, unless the Lens drops them.
 func (p *player) refused(err error, record func(why []string)) {
 	if why := p.lens.refusal(refusal(err)); why != nil {
 		record(why)
 	}
 }
 
-// refusal lists what an object was refused for, or is the refusal as a whole.
+// refusal returns the invalid object's kind and name and its field errors, or the message of any other error.
 func refusal(err error) []string {
 	var invalid *jobsim.InvalidError
 	if !errors.As(err, &invalid) {
@@ -367,7 +364,7 @@ func refusal(err error) []string {
 
 var errUnknownVerb = errors.New("unknown verb")
 
-// act does what an action says. The error is a refusal by the API server.
+// act performs an action and returns the API server's error, if any.
 func (p *player) act(a scenario.Action) error {
 	if done, err := p.actOnCronJob(a); done {
 		return err
@@ -401,7 +398,7 @@ func (p *player) act(a scenario.Action) error {
 	return p.actOnPod(a, manifest)
 }
 
-// actOnPod does what an action says about a pod of a Job, if there is one.
+// actOnPod performs an action on one of the Job's pods. It does nothing if that pod was never created.
 func (p *player) actOnPod(a scenario.Action, manifest *job.Job) error {
 	namespace, name := manifest.Namespace, p.names[p.scenario.Pod(a)]
 	if name == "" {
@@ -422,14 +419,14 @@ func (p *player) actOnPod(a scenario.Action, manifest *job.Job) error {
 		t, status := a.Condition()
 		condition := pod.Condition{Type: pod.ConditionType(t), Status: jobsim.ConditionStatus(status)}
 		return p.cluster.SetPodCondition(namespace, name, condition)
-	case scenario.Evict: // a node that does not have the pod says so, not the API server
+	case scenario.Evict: // ignore the error: it comes from the node, not from the API server
 		_ = p.cluster.EvictPod(namespace, name, "memory")
 		return nil
 	}
 	return fmt.Errorf("%w %q", errUnknownVerb, a.Verb)
 }
 
-// selector is that of the Job of a manifest; nil: there is none.
+// selector returns the labels that the manifest's Job selects, or nil if the Job does not exist.
 func (p *player) selector(manifest *job.Job) map[string]string {
 	j := p.cluster.Job(manifest.Namespace, manifest.Name)
 	if j == nil {
@@ -450,7 +447,7 @@ func Controller(l scenario.Limits) job.Controller {
 	return c
 }
 
-// must is for what cannot fail, such as a patch that the generator wrote.
+// must panics if err is not nil. It is for calls that cannot fail, such as applying a generated patch.
 func must(err error) {
 	if err != nil {
 		panic(err)

@@ -11,21 +11,21 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// work finds out what the controllers of Jobs and CronJobs do in which order. A run does
-// one thing a step: a step in which a controller makes a plan is a sync.
+// work holds the counters used to record the order of the Job and CronJob controllers' work. The simulator
+// does one thing per step, so a step in which a controller calls Plan is one sync.
 type work struct {
-	steps, noted int // how many steps there were, and the last one that is noted
-	actions      int // how many were done
+	steps, noted int // number of steps so far, and the last step recorded in the trace
+	actions      int // number of scenario actions performed so far
 }
 
-// acted notes an action.
+// acted counts a scenario action. It does nothing if w is nil.
 func (w *work) acted() {
 	if w != nil {
 		w.actions++
 	}
 }
 
-// watchedJobs is a Job controller whose syncs are noted.
+// watchedJobs wraps a Job controller and records its syncs in the trace.
 type watchedJobs struct {
 	job.Reconciler
 	player *player
@@ -42,7 +42,7 @@ func (w watchedJobs) Plan(o job.Observation) job.Plan {
 	return w.Reconciler.Plan(o)
 }
 
-// watchedCronJobs is a CronJob controller whose syncs are noted.
+// watchedCronJobs wraps a CronJob controller and records its syncs in the trace.
 type watchedCronJobs struct {
 	cronjob.Reconciler
 	player *player
@@ -54,7 +54,7 @@ func (w watchedCronJobs) Plan(o cronjob.Observation) cronjob.Plan {
 	return w.Reconciler.Plan(o)
 }
 
-// watch makes the reconcilers note their syncs.
+// watch wraps both reconcilers so that their syncs are recorded in the trace.
 func (p *player) watch(r reconcilers) reconcilers {
 	p.work = &work{}
 	if r.job == nil {
@@ -66,8 +66,8 @@ func (p *player) watch(r reconcilers) reconcilers {
 	return reconcilers{job: watchedJobs{r.job, p}, cronJob: watchedCronJobs{r.cronJob, p}}
 }
 
-// released notes that the Job controller releases a pod outside of a sync: one that was
-// queued by its name, or those that it finds with the selector of a Job that is gone.
+// released records c if the Job controller is releasing an orphaned pod outside a sync. Such a pod was either
+// queued by name or found through the selector of a deleted Job.
 func (p *player) released(c sim.Call) {
 	if p.work == nil || c.Component != sim.ComponentJobController || c.Kind != pod.Kind || c.Verb != sim.VerbPatch {
 		return
@@ -82,7 +82,7 @@ func (p *player) released(c sim.Call) {
 	}
 }
 
-// note notes what a controller does in this step, once.
+// note adds w to the trace, unless work has already been recorded for the current step.
 func (p *player) note(w scenario.Work) {
 	if p.work == nil || p.work.noted == p.work.steps {
 		return
@@ -98,12 +98,12 @@ func (p *player) note(w scenario.Work) {
 	p.recorder.Trace.Work = append(p.recorder.Trace.Work, w)
 }
 
-// run lets time pass, step by step if the controllers are watched.
+// run advances the cluster to the time d. It goes step by step if the controllers' work is recorded.
 func (p *player) run(d time.Duration) error {
 	if p.work == nil {
 		return p.cluster.RunFor(d - p.cluster.Elapsed())
 	}
-	p.cluster.At(d, func(*sim.Cluster) error { return nil }) // with something due at the end, each resync is a step too
+	p.cluster.At(d, func(*sim.Cluster) error { return nil }) // a pending task at d makes each resync a step of its own
 	for at, ok := p.cluster.Next(); ok && at <= d; at, ok = p.cluster.Next() {
 		p.work.steps++
 		if err := p.cluster.Step(); err != nil {

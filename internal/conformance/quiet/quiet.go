@@ -1,6 +1,5 @@
-// Package quiet keeps the work queues of Kubernetes' controllers from measuring
-// themselves: each would wake up twice a second, and in virtual time days take as
-// long as there are wake-ups.
+// Package quiet turns off the metrics of Kubernetes' work queues. With metrics, each queue wakes up twice a
+// second, which makes days of virtual time slow to run.
 package quiet
 
 import (
@@ -13,13 +12,12 @@ import (
 //go:linkname globalMetricsProvider k8s.io/client-go/util/workqueue.globalMetricsProvider
 var globalMetricsProvider workqueue.MetricsProvider
 
-// noMetrics is the provider that a program begins with. Packages are initialized
-// in the order of their paths where imports leave it open, and so this one comes
-// before the package that sets another provider.
+// noMetrics saves client-go's initial no-op provider. Go initializes independent packages in import path
+// order, so this runs before the package that installs the real provider.
 var noMetrics = globalMetricsProvider
 
-// Queues has the queues that are made from now on measure nothing.
+// Queues turns off metrics for work queues that are created after the call.
 func Queues() { globalMetricsProvider = noMetrics }
 
-// Provider is the type of what measures the queues that are made from now on.
+// Provider returns the type name of the metrics provider that new work queues use.
 func Provider() string { return fmt.Sprintf("%T", globalMetricsProvider) }

@@ -18,10 +18,9 @@ var (
 // Resource is a resource as clients call it.
 type Resource struct{ Group, Version, Name string }
 
-// Request returns the context of a call about an object of the resource, or
-// about a subresource of it such as "status"; empty: the object itself. Since
-// 1.37 the strategies also validate by what the types are tagged with, and ask
-// the context in which version to do so.
+// Request returns the context for a call on the resource or, if subresource is not empty, on a subresource
+// such as "status". Since 1.37, strategies also run declarative validation, and read the API version from the
+// context.
 func (r Resource) Request(namespace, subresource string) context.Context {
 	ctx := genericapirequest.WithNamespace(context.Background(), namespace)
 	return genericapirequest.WithRequestInfo(ctx, &genericapirequest.RequestInfo{

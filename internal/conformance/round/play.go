@@ -9,10 +9,10 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Play has a subtest judge what is drawn from each of n seeds of a kind. The first that fails
-// ends the test, which then says how to repeat it. With the flag -red the others are played, too.
+// Play calls judge in a subtest for each of n seeds of the given kind. It logs how to repeat a failure, and
+// stops at the first one unless the -red flag is set.
 func Play(t *testing.T, kind string, n int, judge func(t *testing.T, seed uint64)) {
-	dir, err := os.Getwd() // go test runs a test in the folder of its package
+	dir, err := os.Getwd() // go test runs each test in its package's directory
 	require.NoError(t, err)
 	for _, seed := range Seeds(kind, n) {
 		if t.Run(Name(seed), func(t *testing.T) { judge(t, seed) }) {

@@ -48,7 +48,7 @@ func init() {
 	flag.Var(&only, "scenario", "the `seeds` of single scenarios, specs or worlds to play instead of a run, separated by commas")
 }
 
-// seedList is a flag with seeds in it.
+// seedList is a flag.Value that holds comma-separated seeds.
 type seedList []uint64
 
 // String implements flag.Value.

@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A flag is understood by the tests of all packages, or go test ./... fails with it.
+// Every package with tests must import round. Otherwise, go test ./... fails when given one of its flags.
 func TestAllTestsHaveTheFlags(t *testing.T) {
-	hasFlags := map[string]bool{} // by folder
+	hasFlags := map[string]bool{} // by directory
 	require.NoError(t, filepath.WalkDir("..", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, "_test.go") {
 			return err

@@ -11,19 +11,19 @@ import (
 	"strings"
 )
 
-// suites are the controllers that are replaced, whose tests are run.
+// suites names the upstream controller packages that are replaced and whose integration tests are run.
 var suites = []string{"job", "cronjob"}
 
 const kubernetes = "k8s.io/kubernetes"
 
-// workplace is a directory with a module of its own, in which the tests are built. The
-// build cache goes by its path, so that it is always the same.
+// workplace is the directory of the generated module in which the tests are built. Its path is fixed, because
+// the build cache depends on the path.
 type workplace struct{ dir, controller string }
 
-// isTheirs reports whether Kubernetes' own controllers run, which are not replaced then.
+// isTheirs reports whether the tests run against Kubernetes' own controllers instead of jobsim's.
 func (w workplace) isTheirs() bool { return w.controller == "kubernetes" }
 
-// program is the test program of a suite.
+// program returns the path of a suite's test binary.
 func (w workplace) program(suite string) string {
 	if w.isTheirs() {
 		suite += "-kubernetes"
@@ -31,8 +31,8 @@ func (w workplace) program(suite string) string {
 	return filepath.Join(w.dir, suite+".test")
 }
 
-// prepare makes the module: that of the judge, with jobsim from this checkout, and with
-// Kubernetes through a link, because go build replaces no files in the module cache.
+// prepare creates a copy of the conformance module's go.mod that uses jobsim from this checkout, and builds
+// etcd. Kubernetes is reached through a symlink, because go build cannot overlay files in the module cache.
 func prepare(ctx context.Context, controller string) (w workplace, err error) {
 	w.controller = controller
 	cache, err := os.UserCacheDir()
@@ -73,7 +73,7 @@ func prepare(ctx context.Context, controller string) (w workplace, err error) {
 	return w, w.goCommand(ctx, "build", "-mod=mod", "-o", "etcd", "go.etcd.io/etcd/server/v3")
 }
 
-// overlay writes the file by which go build takes our packages for Kubernetes' controllers.
+// overlay writes the go build -overlay file that replaces Kubernetes' controller packages with jobsim's.
 func (w workplace) overlay(here, link string) error {
 	replace := map[string]string{}
 	for _, suite := range suites {
@@ -108,7 +108,7 @@ func (w workplace) build(ctx context.Context, suite string) error {
 	return w.goCommand(ctx, append(args, kubernetes+"/test/integration/"+suite)...)
 }
 
-// goCommand runs the go command in the workplace.
+// goCommand runs the go command in w.dir.
 func (w workplace) goCommand(ctx context.Context, args ...string) error {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = w.dir, os.Stderr, os.Stderr
@@ -119,7 +119,7 @@ func (w workplace) goCommand(ctx context.Context, args ...string) error {
 	return nil
 }
 
-// list asks the go command for something about a module of the judge's build.
+// list returns the output of go list -m -f format for a module in the conformance module's build list.
 func list(ctx context.Context, format, module string) (string, error) {
 	output, err := exec.CommandContext(ctx, "go", "list", "-m", "-f", format, module).Output()
 	if err != nil {

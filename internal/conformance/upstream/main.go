@@ -46,7 +46,7 @@ func main() {
 	}
 }
 
-// play builds the tests and runs those that match, as many at once as it may.
+// play builds the test suites and runs the tests that match the regexp run, up to parallel at a time.
 func play(ctx context.Context, run string, parallel, attempts int, controller string) ([]result, error) {
 	wanted, err := regexp.Compile(run)
 	if err != nil {
@@ -87,7 +87,7 @@ func (w workplace) list(ctx context.Context, suite string) ([]string, error) {
 	return slices.DeleteFunc(strings.Fields(string(names)), func(name string) bool { return !strings.HasPrefix(name, "Test") }), nil
 }
 
-// testAll runs the tests that apply, and those that fail again, up to so many attempts.
+// testAll runs every applicable test in all. A failing test is run up to attempts times.
 func (w workplace) testAll(ctx context.Context, all []result, parallel, attempts int) {
 	var working sync.WaitGroup
 	next := make(chan *result)
@@ -109,13 +109,12 @@ func (w workplace) testAll(ctx context.Context, all []result, parallel, attempts
 	working.Wait()
 }
 
-// test runs one test in a process, and with an etcd, of its own. It reports whether it has
-// passed.
+// test runs one test in its own process, with its own etcd, and reports whether it passed.
 func (w workplace) test(ctx context.Context, r *result) bool {
 	cmd := w.command(ctx, r.suite, "-test.run", "^"+r.test+"$", "-test.v", "-test.timeout", "15m")
 	output, err := cmd.CombinedOutput()
 	if err != nil && cmd.Process != nil {
-		_ = cmd.Cancel() // a test that ends in a panic leaves its etcd behind
+		_ = cmd.Cancel() // a test that panics leaves its etcd running
 	}
 	r.passed, r.log = err == nil, filepath.Join(w.dir, fmt.Sprintf("%s.%d.log", r.test, r.attempts))
 	if err := os.WriteFile(r.log, output, 0o644); err != nil {
@@ -124,14 +123,13 @@ func (w workplace) test(ctx context.Context, r *result) bool {
 	return r.passed
 }
 
-// command is a call of the test program of a suite, which starts the etcd that lies beside
-// it.
+// command returns a command that runs a suite's test binary, using the etcd binary in w.dir.
 func (w workplace) command(ctx context.Context, suite string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, w.program(suite), args...)
 	cmd.Dir = w.dir
 	cmd.Env = append(os.Environ(),
 		"PATH="+w.dir+string(filepath.ListSeparator)+os.Getenv("PATH"),
-		"KUBE_INTEGRATION_ETCD_URL=http://127.0.0.1:1", // not one that happens to run here
+		"KUBE_INTEGRATION_ETCD_URL=http://127.0.0.1:1", // a dead address, so that the test starts its own etcd
 		"JOBSIM_CONTROLLER="+w.controller,
 	)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

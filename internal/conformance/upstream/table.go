@@ -5,12 +5,12 @@ import (
 	"strings"
 )
 
-// result is what became of a test.
+// result is the outcome of one upstream test.
 type result struct {
 	suite, test string
 	passed      bool
-	attempts    int    // how often it was run
-	log         string // the file with its output
+	attempts    int    // number of times the test was run
+	log         string // path of the file with the test's output
 }
 
 type finding string
@@ -27,15 +27,15 @@ const (
 	noWorkloadAPI = "it needs the Workload API, which jobsim does not have"
 )
 
-// empty are the tests that say nothing about a controller: go run ./upstream -controller idle
-// finds them.
+// empty lists the tests that pass even with a controller that does nothing. To find them, use go run
+// ./upstream -controller idle.
 var empty = map[string]bool{
 	"TestManagedBy_UsingReservedJobFinalizers":                     true,
 	"TestMutableSchedulingDirectivesForSuspendedJobsNotYetStarted": true,
 	"TestMutablePodResourcesForSuspendedJobsNotYetStarted":         true,
 }
 
-// workloads are the tests of Jobs whose pods are scheduled together.
+// workloads lists the gang scheduling tests, which need the Workload API and are skipped.
 var workloads = map[string]bool{
 	"TestJobGangScheduling":               true,
 	"TestJobGangSchedulingElasticScaling": true,
@@ -55,7 +55,7 @@ func (r result) finding() finding {
 	return passed
 }
 
-// why is what there is to say about the finding.
+// why returns the explanation that follows the finding in the table.
 func (r result) why() string {
 	text := map[finding]string{provesNothing: ": " + noController, notApplicable: ": " + noWorkloadAPI, failed: ": see " + r.log}[r.finding()]
 	if r.passed && r.attempts > 1 {
@@ -64,7 +64,7 @@ func (r result) why() string {
 	return text
 }
 
-// table is the results in Markdown, with their sum.
+// table formats the results as a Markdown table, followed by the totals.
 func table(all []result) string {
 	var b strings.Builder
 	sum := map[finding]int{}

@@ -1,5 +1,5 @@
-// Package wire gives an object of jobsim's types to Kubernetes' code and back:
-// what two programs would know of each other that share only the API's JSON.
+// Package wire converts objects between jobsim's types and Kubernetes' types, with the same result as
+// encoding and decoding the API's JSON.
 package wire
 
 import (
@@ -15,22 +15,20 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Over makes To of a From: the fields that both have by the same name in JSON
-// have the same value, as if one had written the object and the other had read
-// it. It copies field by field, since most of the judge's time went into JSON
-// before; a test compares it with JSON.
+// Over converts a From to a To by copying the fields that have the same JSON name in both types. It uses
+// reflection because a JSON round trip dominated the tests' run time. A test checks that the results match.
 func Over[From, To any](from *From) *To {
 	to := new(To)
 	copierOf(reflect.TypeFor[To](), reflect.TypeFor[From]())(reflect.ValueOf(to).Elem(), reflect.ValueOf(from).Elem())
 	return to
 }
 
-// copier sets to what from is. Both can be addressed, and to is zero.
+// copier copies from into to. Both values must be addressable, and to must be zero.
 type copier func(to, from reflect.Value)
 
 type typePair struct{ to, from reflect.Type }
 
-// copiers are those that were made so far, by typePair.
+// copiers caches the copier for each typePair.
 var copiers sync.Map
 
 func copierOf(to, from reflect.Type) copier {
@@ -89,7 +87,7 @@ func writesItself(t reflect.Type) bool {
 	return reflect.PointerTo(t).Implements(reflect.TypeFor[json.Marshaler]())
 }
 
-// byJSON copies what has a form of its own in JSON.
+// byJSON copies a value by marshaling and unmarshaling it.
 func byJSON(to, from reflect.Value) {
 	raw, err := json.Marshal(from.Addr().Interface())
 	if err == nil {
@@ -111,7 +109,7 @@ func pointerCopier(to, from reflect.Type) copier {
 	}
 }
 
-// isNull reports whether JSON writes null for a value that is there.
+// isNull reports whether v is a zero metav1.Time, which JSON encodes as null.
 func isNull(v reflect.Value) bool { return v.Type() == metaTimeType && v.IsZero() }
 
 func sliceCopier(to, from reflect.Type) copier {
@@ -140,7 +138,7 @@ func mapCopier(to, from reflect.Type) copier {
 	}
 }
 
-// copied copies a value that has no address, as those of a map.
+// copied returns a converted copy of an unaddressable value, such as a map key or element.
 func copied(c copier, to reflect.Type, from reflect.Value) reflect.Value {
 	addressed := reflect.New(from.Type()).Elem()
 	addressed.Set(from)
@@ -149,14 +147,13 @@ func copied(c copier, to reflect.Type, from reflect.Value) reflect.Value {
 	return v
 }
 
-// lazy is the copier of a pair of types that may contain itself: it is made when it
-// is first used.
+// lazy returns a copier that is built on first use, so that recursive types do not recurse forever.
 func lazy(to, from reflect.Type) copier {
 	made := sync.OnceValue(func() copier { return copierOf(to, from) })
 	return func(t, f reflect.Value) { made()(t, f) }
 }
 
-// structCopier copies the fields that both types have.
+// structCopier returns a copier for the fields that both struct types have.
 func structCopier(to, from reflect.Type) copier {
 	type pair struct {
 		to, from  []int
@@ -185,15 +182,14 @@ func isEmpty(v reflect.Value) bool {
 	return (v.Kind() == reflect.Slice || v.Kind() == reflect.Map) && v.Len() == 0
 }
 
-// field is a field of a struct as JSON sees it.
+// field describes a struct field that appears in JSON.
 type field struct {
 	index     []int
 	typ       reflect.Type
 	omitEmpty bool
 }
 
-// fields are the fields of a struct type by their names in JSON, with those of
-// embedded types.
+// fields returns the fields of struct type t by JSON name, including the fields of embedded structs.
 func fields(t reflect.Type) map[string]field {
 	found := map[string]field{}
 	for i := range t.NumField() {

@@ -6,8 +6,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// newWorkload draws the outcome of each run. The probability of a success is
-// drawn once for a world.
+// newWorkload returns a workload with random outcomes. Its success rate is chosen once per world.
 func newWorkload(r *random) workload.Workload {
 	succeeds := []int{20, 50, 90, 100}[r.IntN(4)]
 	slowest := []time.Duration{10 * time.Second, time.Minute, 15 * time.Minute}[r.IntN(3)]
@@ -23,7 +22,7 @@ func newWorkload(r *random) workload.Workload {
 	})
 }
 
-// failures are the ways not to succeed; the plain one is the most usual.
+// failures lists the ways a container can fail. A plain failure is repeated to make it the most likely.
 var failures = []workload.Workload{
 	workload.Fail(), workload.Fail(), workload.Fail(), workload.Exit(42), workload.OOMKilled(), workload.OOMKilledChild(), workload.Hang(),
 	workload.CommandNotFound("perl1"), workload.ConfigMapMissing("settings"),
@@ -32,7 +31,7 @@ var failures = []workload.Workload{
 	workload.Outcome{ExitCode: 3, Reason: "DeadlineExceeded"},
 }
 
-// terminations are what a process does when it is ordered to stop.
+// terminations lists the ways a process can react to SIGTERM.
 var terminations = []*workload.Termination{
 	nil, {}, {Ignore: true}, {After: 5 * time.Second, ExitCode: 143}, {After: time.Hour},
 }

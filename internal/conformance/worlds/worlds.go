@@ -52,12 +52,12 @@ func New(seed uint64, observers ...func(sim.WatchEvent)) (*sim.Cluster, error) {
 
 var names = []string{"pi", "e", "a-long-job-name-here"}
 
-// random draws what worlds are made of.
+// random generates the random parts of a world.
 type random struct{ *rand.Rand }
 
 func (r *random) percent(n int) bool { return r.IntN(100) < n }
 
-// upTo draws a duration of up to n seconds; half of them are short.
+// upTo returns a random duration below n seconds. Half of the time, it also stays below 20 seconds.
 func (r *random) upTo(n int64) time.Duration {
 	if r.IntN(2) == 0 {
 		n = min(n, 20)
@@ -81,7 +81,7 @@ func (r *random) job(name string) *job.Job {
 	return j
 }
 
-// features is all that Jobs are drawn from: a new field is a new line.
+// features lists the settings that a random Job may get, each with its probability. Add new Job fields here.
 var features = []struct {
 	name    string
 	percent int
@@ -124,8 +124,7 @@ var features = []struct {
 	{"pod deadline", 10, func(r *random, j *job.Job) { j.Spec.Template.Spec.ActiveDeadlineSeconds = new(1 + r.Int64N(60)) }},
 }
 
-// deeds are the things that may happen to a world: each at some moment, to some
-// Job.
+// deeds lists the disturbances that a world may get. Each is applied at a random time, to a random Job.
 var deeds = []struct {
 	name    string
 	percent int
@@ -157,7 +156,7 @@ func edit(change func(s *job.Spec, n int)) func(*sim.Cluster, string, int) error
 	}
 }
 
-// toPod does something to the n-th pod that there is.
+// toPod returns a disturbance that acts on the n-th existing pod, modulo the number of pods.
 func toPod(do func(c *sim.Cluster, pod string) error) func(*sim.Cluster, string, int) error {
 	return func(c *sim.Cluster, _ string, n int) error {
 		pods := c.Pods(sim.DefaultNamespace)
@@ -172,7 +171,7 @@ func remove(how jobsim.DeletionPropagation) func(*sim.Cluster, string, int) erro
 	return func(c *sim.Cluster, name string, _ int) error { return c.DeleteJob(sim.DefaultNamespace, name, how) }
 }
 
-// room gives a node room for that many pods; -1: it takes none, 0: any number.
+// room sets the pod capacity of the node minikube. A capacity of 0 is unlimited, and -1 cordons the node.
 func room(c *sim.Cluster, pods int) error {
 	if pods < 0 {
 		return c.Cordon("minikube")

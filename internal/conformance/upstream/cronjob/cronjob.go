@@ -20,7 +20,8 @@ type ControllerV2 struct {
 }
 
 // NewControllerV2 returns a controller that has registered its informers.
-func NewControllerV2(_ context.Context, jobs batchinformers.JobInformer, cronJobs batchinformers.CronJobInformer, client kubernetes.Interface) (*ControllerV2, error) {
+func NewControllerV2(_ context.Context, jobs batchinformers.JobInformer, cronJobs batchinformers.CronJobInformer,
+	client kubernetes.Interface) (*ControllerV2, error) {
 	jobs.Informer()
 	cronJobs.Informer()
 	return &ControllerV2{controller.Controller{Client: client}, jobs, cronJobs}, nil

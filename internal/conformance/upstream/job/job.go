@@ -78,7 +78,7 @@ type idle struct{}
 func (idle) Plan(job.Observation) (p job.Plan)                               { return p }
 func (idle) Settle(job.Observation, job.Plan, job.Results) (out job.Outcome) { return out }
 
-// keeper is one that removes the finalizer from no pod.
+// keeper is a controller that never removes a pod's tracking finalizer.
 type keeper struct{ job.Controller }
 
 func (k keeper) Settle(o job.Observation, p job.Plan, r job.Results) job.Outcome {

@@ -13,8 +13,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// The tests look at the metrics of the real controller. Those that follow from what
-// the API server stores are counted from the informers.
+// The upstream tests check the real controller's metrics. This file emulates them, using informers for the
+// metrics that can be derived from stored objects.
 
 func count(of *basemetrics.CounterVec, n int, labels ...string) {
 	if n > 0 {
@@ -22,8 +22,8 @@ func count(of *basemetrics.CounterVec, n int, labels ...string) {
 	}
 }
 
-// observe counts what the informers show. With managedBy the Jobs of other controllers are
-// counted as such.
+// observe registers informer handlers that update the metrics. If managedBy is true, it also counts the Jobs
+// that an external controller manages.
 func observe(pods, jobs cache.SharedIndexInformer, managedBy bool) error {
 	metrics.Register()
 	_, err := pods.AddEventHandler(cache.ResourceEventHandlerFuncs{
@@ -45,8 +45,7 @@ func observe(pods, jobs cache.SharedIndexInformer, managedBy bool) error {
 	return err
 }
 
-// countHeld counts the pods that have ended and carry the tracking finalizer, as they come
-// and go.
+// countHeld updates the metric of terminated pods that still have the tracking finalizer.
 func countHeld(was, is any) {
 	held := func(o any) bool {
 		p, ok := o.(*corev1.Pod)
@@ -60,7 +59,7 @@ func countHeld(was, is any) {
 	}
 }
 
-// countStatus counts what is new in the status of a Job.
+// countStatus updates the metrics for a change in a Job's status.
 func countStatus(was, is *batchv1.Job) {
 	mode := string(batchv1.NonIndexedCompletion)
 	succeeded := int(is.Status.Succeeded - was.Status.Succeeded)
@@ -84,10 +83,10 @@ func countStatus(was, is *batchv1.Job) {
 	}
 }
 
-// newIndexes is how many indexes of the Job are in one list more than in another.
+// newIndexes returns how many of the Job's indexes were added between two versions of an index list.
 func newIndexes(j *batchv1.Job, was, is string) int {
 	n := 0
-	before, _ := job.ParseIndexes(was) // both are what the controller has written
+	before, _ := job.ParseIndexes(was) // the controller wrote both lists, so they are valid
 	after, _ := job.ParseIndexes(is)
 	for i := range int(*j.Spec.Completions) {
 		if after.Contains(i) && !before.Contains(i) {
@@ -104,13 +103,13 @@ func text(s *string) string {
 	return *s
 }
 
-// measured counts what only the decisions say.
+// measured wraps the controller to update the metrics that depend on its decisions, not on stored objects.
 type measured struct{ job.Controller }
 
 func (m measured) Settle(o job.Observation, p job.Plan, r job.Results) job.Outcome {
 	out := m.Controller.Settle(o, p, r)
 	if r.Release != nil {
-		return out // it was called before, and has counted
+		return out // the first Settle call of this sync already updated the metrics
 	}
 	for _, f := range p.Findings.Finished {
 		if f.Counts == pod.Failed && f.Action != "" && slices.Contains(out.Release, f.Pod) {
