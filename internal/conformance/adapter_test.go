@@ -9,12 +9,11 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
 
-// adapterShare is how many scenarios of TestJobs there are for one of TestAdapter.
+// adapterShare is the ratio of TestJobs scenarios to TestAdapter scenarios.
 const adapterShare = 10
 
-// TestAdapter plays random scenarios with jobsim's controller for API servers
-// (sim/kube/controller) in the place of Kubernetes' own: it gets as far through clients,
-// informers and a real registry as the simulated cluster does without them.
+// TestAdapter runs random scenarios with sim/kube/controller in place of Kubernetes' Job controller. Working
+// through clients, informers and a real registry, it must produce the same trace as the simulated cluster.
 func TestAdapter(t *testing.T) {
 	playAll(t, round.Seeds("adapter", *round.Scenarios/adapterShare), maxFailures, func(t *testing.T, seed uint64) bool {
 		compare := func(s *scenario.Scenario) string {

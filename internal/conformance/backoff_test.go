@@ -12,9 +12,8 @@ import (
 	"github.com/jobsim/jobsim/backoff"
 )
 
-// TestCrashLoop holds backoff.CrashLoop against client-go's Backoff, used as
-// the kubelet uses it (doBackOff): a container ends, and after some time the
-// kubelet looks whether it may restart it.
+// TestCrashLoop compares backoff.CrashLoop with client-go's Backoff, used as in the kubelet's doBackOff: a
+// container exits, and some time later the kubelet checks whether it may restart the container.
 func TestCrashLoop(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		initial := duration(time.Millisecond, time.Minute).Draw(t, "initial")
@@ -46,15 +45,13 @@ func TestCrashLoop(t *testing.T) {
 	})
 }
 
-// kubeletForgets is what the kubelet sets for its containers (kubelet.go,
-// crashLoopBackOff).
+// kubeletForgets is the expiry function of the kubelet's crashLoopBackOff (upstream: kubelet.go).
 func kubeletForgets(eventTime, lastUpdate time.Time, _ time.Duration) bool {
 	return eventTime.Sub(lastUpdate) > 600*time.Second
 }
 
-// TestPodFailureDelay holds backoff.Exponential against the arithmetic that
-// getRemainingTimeForFailuresCount documents, written out here the slow way.
-// What the controller itself makes of it, the scenarios show.
+// TestPodFailureDelay compares backoff.Exponential with a naive version of the formula documented at
+// getRemainingTimeForFailuresCount. The random scenarios cover how the controller uses the delay.
 func TestPodFailureDelay(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		initial := duration(time.Second, time.Minute).Draw(t, "initial")
@@ -77,7 +74,7 @@ func TestPodFailureDelay(t *testing.T) {
 	})
 }
 
-// duration draws a duration, in milliseconds.
+// duration returns a generator of durations between least and most, in whole milliseconds.
 func duration(least, most time.Duration) *rapid.Generator[time.Duration] {
 	return rapid.Map(rapid.Int64Range(int64(least/time.Millisecond), int64(most/time.Millisecond)),
 		func(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond })

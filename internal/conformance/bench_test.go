@@ -18,9 +18,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// BenchmarkBoth runs one Job on both sides, pods of 5 s of which every tenth
-// fails, and reports how many times the processor time a pod takes in the real controller with the
-// real registries. Nothing is recorded on either side.
+// BenchmarkBoth runs the same Job in jobsim and in the real controller with the real registries, and reports
+// the ratio of processor time per pod. Pods run for 5 s, and every tenth fails. No trace is recorded.
 func BenchmarkBoth(b *testing.B) {
 	const pods = 1000
 	for _, parallelism := range []int32{20, 100} {
@@ -44,8 +43,8 @@ func BenchmarkBoth(b *testing.B) {
 	}
 }
 
-// runReal runs the Job in Kubernetes. A bubble of virtual time needs a
-// *testing.T, which a benchmark does not have.
+// runReal runs the Job in Kubernetes. It uses RunTests because synctest needs a *testing.T, which a
+// benchmark does not have.
 func runReal(_ *testing.B, s *scenario.Scenario) (succeeded int) {
 	everything := func(string, string) (bool, error) { return true, nil }
 	testing.RunTests(everything, []testing.InternalTest{{
@@ -58,7 +57,7 @@ func runReal(_ *testing.B, s *scenario.Scenario) (succeeded int) {
 	return succeeded
 }
 
-// runSimulated runs it in jobsim.
+// runSimulated runs the Job in jobsim.
 func runSimulated(b *testing.B, s *scenario.Scenario) (succeeded int) {
 	c, err := sim.New(sim.Config{Latency: sim.Latency{Start: s.Latency.Start}, Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
 		run := s.Behaviors[(a.Replica-1)%len(s.Behaviors)].Runs[0]
@@ -70,7 +69,7 @@ func runSimulated(b *testing.B, s *scenario.Scenario) (succeeded int) {
 	return int(c.Job(s.Job.Namespace, s.Job.Name).Status.Succeeded)
 }
 
-// large is a Job of so many pods.
+// large returns a scenario whose Job creates the given number of pods.
 func large(pods, parallelism int32) *scenario.Scenario {
 	completions, limit := pods-pods/10, pods
 	s := &scenario.Scenario{

@@ -12,20 +12,18 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
 
-// compare plays a scenario on both sides and returns the real trace and the
-// difference. Where Kubernetes is free to choose, it is made to choose as jobsim
-// did: among pods of equal rank at once, and, where the sides differ, in which order
-// the controllers do what is due at one moment (kube.Plan.Like). So jobsim has to do
-// from beginning to end what Kubernetes can do.
+// compare runs a scenario in jobsim and in Kubernetes, and returns the Kubernetes trace and the diff.
+// If Kubernetes leaves a choice open, the test forces jobsim's choice (kube.Plan.Like): always among
+// equally ranked pods, and, if the traces differ, also for the order of simultaneous work. So jobsim's
+// whole run must be one that Kubernetes can produce.
 func compare(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler) (*scenario.Trace, string) {
 	return compareWith(t, s, reconciler, nil)
 }
 
-// guesses are the ways to follow jobsim in what its trace does not say.
+// guesses are the plans that compareWith tries for the orderings that jobsim's trace does not record.
 var guesses = []kube.Plan{{}, {ActionsSync: true}, {CollectorFirst: true}, {AsListed: true}}
 
-// compareWith is compare with an adapter in the place of Kubernetes' own Job controller;
-// nil: with that.
+// compareWith is like compare, but if adapter is not nil, it replaces Kubernetes' own Job controller.
 func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, adapter *controller.Controller) (*scenario.Trace, string) {
 	played, err := ours.Play(s, reconciler)
 	if err != nil {
@@ -43,7 +41,8 @@ func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, 
 	for _, guess := range guesses {
 		guess.Like, guess.Adapter = watched, adapter
 		raced, left := playLike(t, s, guess)
-		if raced.Raced = true; left == "" {
+		raced.Raced = true
+		if left == "" {
 			return raced, ""
 		}
 		diff = cmp.Or(diff, left)
@@ -51,7 +50,7 @@ func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, 
 	return real, diff
 }
 
-// withWork is the trace that was played, with what the controllers did in which order.
+// withWork returns a version of played that has Trace.Work filled in, rerunning the scenario if necessary.
 func withWork(s *scenario.Scenario, played, real *scenario.Trace) (*scenario.Trace, error) {
 	if len(played.Work) > 0 {
 		return played, nil
@@ -60,15 +59,15 @@ func withWork(s *scenario.Scenario, played, real *scenario.Trace) (*scenario.Tra
 	if err != nil {
 		return nil, err
 	}
-	played.OtherWords = real.OtherWords // what it leaves out is left out of played by now
+	played.OtherWords = real.OtherWords // played has already lost its printed specs; drop them from watched too
 	if diff := scenario.Diff(played, watched); diff != "" {
 		return nil, fmt.Errorf("a controller that is only watched does something else:\n%s", diff)
 	}
 	return watched, nil
 }
 
-// playLike plays a scenario in Kubernetes until it is like the plan's trace, or differs by more than chance.
-// That events are alike only in their number is enough where no play comes nearer.
+// playLike runs a scenario in Kubernetes until the trace matches p.Like or differs by more than chance.
+// If no run matches exactly, it accepts a run in which combined events match only by count.
 func playLike(t *testing.T, s *scenario.Scenario, p kube.Plan) (real *scenario.Trace, diff string) {
 	var nearest *scenario.Trace
 	for range 21 {

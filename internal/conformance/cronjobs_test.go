@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// TestCronJobs plays random scenarios with a CronJob, of several days, in jobsim
-// and in Kubernetes, where the CronJob controller and the Job controller run.
+// TestCronJobs runs random CronJob scenarios of several days in jobsim, and under Kubernetes' CronJob
+// and Job controllers.
 func TestCronJobs(t *testing.T) {
 	total := &coverage{counts: map[string]int{}}
 	for _, name := range append(scenario.CronFeatureNames(), scenario.CronOutcomeNames()...) {
@@ -20,8 +20,7 @@ func TestCronJobs(t *testing.T) {
 	t.Log(total.table())
 }
 
-// judgeCron plays a scenario with a CronJob on both sides and reports whether
-// they agree.
+// judgeCron runs a CronJob scenario in jobsim and in Kubernetes, and reports whether the traces match.
 func judgeCron(t *testing.T, s *scenario.Scenario, total *coverage) bool {
 	real, diff := compare(t, s, nil)
 	total.addNames(real, append(s.Features, real.CronOutcomes()...))

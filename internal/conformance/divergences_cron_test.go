@@ -12,8 +12,7 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// cronDivergences are scenarios with a CronJob on which the sides once differed,
-// cut down.
+// cronDivergences are minimized CronJob scenarios on which jobsim once differed from Kubernetes.
 var cronDivergences = []struct {
 	name  string
 	build func(s *scenario.Scenario)
@@ -31,9 +30,9 @@ var cronDivergences = []struct {
 		s.Until = 30 * time.Hour
 		s.Actions = []scenario.Action{{At: 130 * time.Minute, Verb: scenario.CreateFromCronJob, N: 1}}
 	}},
-	// While no status can be stored, a Job ends, another one is deleted and a third
-	// created at one moment: looks before and after the Job controller fail three
-	// times, one after it twice, and the retries of the next hour show it.
+	// While status updates fail, one Job ends, a second is deleted and a third is created at the same
+	// time. The CronJob controller fails three times if it syncs both before and after the Job controller,
+	// but twice if it syncs only after. The retry times in the next hour reveal the difference.
 	{"how often the CronJob controller fails at the moment of the Job controller", func(s *scenario.Scenario) {
 		s.CronJob.Spec.ConcurrencyPolicy = cronjob.ForbidConcurrent
 		s.Behaviors[0].Runs[0].After = 173 * time.Minute
@@ -57,7 +56,6 @@ var cronDivergences = []struct {
 	}},
 }
 
-// TestCronDivergences plays those.
 func TestCronDivergences(t *testing.T) {
 	for _, d := range cronDivergences {
 		t.Run(d.name, func(t *testing.T) {
@@ -69,7 +67,7 @@ func TestCronDivergences(t *testing.T) {
 	}
 }
 
-// cronSituations are what people ask about a CronJob, one of each.
+// cronSituations has one scenario for each common question about CronJobs.
 var cronSituations = []struct {
 	name  string
 	build func(s *scenario.Scenario)
@@ -182,7 +180,6 @@ var cronSituations = []struct {
 	}},
 }
 
-// TestCronSituations plays those.
 func TestCronSituations(t *testing.T) {
 	for _, d := range cronSituations {
 		t.Run(d.name, func(t *testing.T) {
@@ -194,7 +191,7 @@ func TestCronSituations(t *testing.T) {
 	}
 }
 
-// editedAt edits the CronJob.
+// editedAt returns a function that makes a scenario patch the CronJob just after the given time.
 func editedAt(at time.Duration, patch string) func(*scenario.Scenario) {
 	return func(s *scenario.Scenario) {
 		s.Actions = append(s.Actions, scenario.Action{At: at + odd, Verb: scenario.EditCronJob, Patch: patch})
@@ -209,7 +206,7 @@ func outage(from, to time.Duration) func(*scenario.Scenario) {
 	}
 }
 
-// inNewYork has the schedule on that day and the next two in New York.
+// inNewYork runs the schedule in New York's time zone for 60 hours, starting on the given day.
 func inNewYork(day time.Time, schedule string) func(*scenario.Scenario) {
 	return func(s *scenario.Scenario) {
 		s.CronJob.Spec.TimeZone, s.CronJob.Spec.Schedule = to("America/New_York"), schedule
@@ -217,8 +214,8 @@ func inNewYork(day time.Time, schedule string) func(*scenario.Scenario) {
 	}
 }
 
-// suspended is a CronJob that is suspended for two of its slots and the start of a
-// third, with that deadline.
+// suspended sets the CronJob's starting deadline, and suspends the CronJob until 20 minutes after its
+// third missed run.
 func suspended(deadline *int64) func(*scenario.Scenario) {
 	return func(s *scenario.Scenario) {
 		s.CronJob.Spec.StartingDeadlineSeconds = deadline
@@ -227,8 +224,7 @@ func suspended(deadline *int64) func(*scenario.Scenario) {
 	}
 }
 
-// hourly is an hourly CronJob over half a day, whose Jobs have one pod that runs
-// for five seconds.
+// hourly returns a 12-hour scenario with an hourly CronJob. Each Job has one pod that runs for five seconds.
 func hourly() *scenario.Scenario {
 	s := simple()
 	s.Until = 12 * time.Hour

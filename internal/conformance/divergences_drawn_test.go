@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// drawnDivergences are differences that show only with the very latencies and moments that were drawn. What
-// a feature draws depends on the seed and its own name, so new features leave these as they are.
+// drawnDivergences are past differences that reproduce only with the exact generated times. A feature's
+// random values depend only on the seed and its name, so new features do not change these scenarios.
 var drawnDivergences = []struct {
 	seed           uint64
 	features, name string
@@ -55,7 +55,7 @@ func TestDrawnDivergences(t *testing.T) {
 	}
 }
 
-// TestDrawnCronDivergences plays the random CronJob scenarios on which the two sides once differed.
+// TestDrawnCronDivergences reruns the random CronJob scenarios on which jobsim once differed from Kubernetes.
 func TestDrawnCronDivergences(t *testing.T) {
 	for name, seed := range map[string]uint64{
 		"SuccessfulDelete before a crash, with an edited CronJob": 0xa46fff58ca6b1dd9,

@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// indexCases are scenarios with indexes and policies: those on which the two sides
-// once differed, cut down, and one case of each rule.
+// indexCases are scenarios for Indexed Jobs and for failure and success policies. They include
+// minimized past differences from Kubernetes, and one case for each rule.
 var indexCases = []struct {
 	name  string
 	build func(s *scenario.Scenario)
@@ -118,7 +118,7 @@ var indexCases = []struct {
 	})},
 }
 
-// indexed is a Job with so many indexes.
+// indexed makes the Job an Indexed Job with the given completions and parallelism.
 func indexed(completions, parallelism int32) func(*scenario.Scenario) {
 	return func(s *scenario.Scenario) {
 		s.Job.Spec.CompletionMode = to(job.Indexed)
@@ -126,12 +126,12 @@ func indexed(completions, parallelism int32) func(*scenario.Scenario) {
 	}
 }
 
-// perIndex gives each of them a limit.
+// perIndex is like indexed but also sets backoffLimitPerIndex.
 func perIndex(completions, parallelism, limit int32) func(*scenario.Scenario) {
 	return with(indexed(completions, parallelism), func(s *scenario.Scenario) { s.Job.Spec.BackoffLimitPerIndex = &limit })
 }
 
-// with is one change after another.
+// with combines two scenario changes into one that applies both in order.
 func with(first, then func(*scenario.Scenario)) func(*scenario.Scenario) {
 	return func(s *scenario.Scenario) {
 		first(s)
@@ -139,7 +139,7 @@ func with(first, then func(*scenario.Scenario)) func(*scenario.Scenario) {
 	}
 }
 
-// failing makes every other pod fail, with a code.
+// failing makes every second pod exit with the given code.
 func failing(code int32) func(*scenario.Scenario) {
 	return func(s *scenario.Scenario) {
 		s.Behaviors[0].Runs[0] = scenario.Run{After: 2 * time.Second, ExitCode: code}
@@ -147,7 +147,7 @@ func failing(code int32) func(*scenario.Scenario) {
 	}
 }
 
-// exitPolicy has a rule for one exit code, and a pod that ends with another.
+// exitPolicy adds a pod failure policy for the exit code rule, and makes every second pod exit with code.
 func exitPolicy(action job.PodFailurePolicyAction, rule, code int32) func(*scenario.Scenario) {
 	return func(s *scenario.Scenario) {
 		s.Job.Spec.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{{
@@ -157,14 +157,13 @@ func exitPolicy(action job.PodFailurePolicyAction, rule, code int32) func(*scena
 	}
 }
 
-// onCondition has a rule for a condition that a user may set.
+// onCondition adds a pod failure policy that matches the pod condition example.com/Broken.
 func onCondition(s *scenario.Scenario, action job.PodFailurePolicyAction) {
 	s.Job.Spec.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{{
 		Action: action, OnPodConditions: []job.PodFailurePolicyOnPodCondition{{Type: "example.com/Broken"}},
 	}}}
 }
 
-// TestIndexesAndPolicies plays these scenarios.
 func TestIndexesAndPolicies(t *testing.T) {
 	for _, d := range indexCases {
 		t.Run(d.name, func(t *testing.T) {

@@ -12,9 +12,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// otherDivergences are differences that scenarios with several Jobs, edited pods
-// or failing API calls have found, cut down; and one case of each kind of call
-// that fails, of each setting, and of each edit of a deadline.
+// otherDivergences are minimized past differences from scenarios with several Jobs, edited pods or failing
+// API calls. They also include one case for each kind of failing call, each setting and each deadline edit.
 var otherDivergences = []struct {
 	name  string
 	build func(s *scenario.Scenario)
@@ -99,12 +98,12 @@ var otherDivergences = []struct {
 		}
 	}},
 	{"a Job is not synced because it let go of a pod that is being deleted", func(s *scenario.Scenario) {
-		s.Job.Spec.Template.Finalizers = []string{"example.com/hold"} // the first pod stays
+		s.Job.Spec.Template.Finalizers = []string{"example.com/hold"} // keeps the first pod from being removed
 		s.Latency.Start = 6 * time.Second
 		s.Actions = []scenario.Action{
 			{At: odd, Verb: scenario.Suspend},
 			{At: time.Second, Verb: scenario.Resume},
-			// It is let go of a second later, half a second before the new one is ready.
+			// The Job orphans the pod a second later, half a second before the new pod is ready.
 			{At: 5500 * time.Millisecond, Verb: scenario.ReleasePod},
 		}
 	}},
@@ -130,7 +129,7 @@ var otherDivergences = []struct {
 			{At: 5*time.Second + odd, Verb: scenario.CreateStray, N: 1, Job: 1},
 			{At: 6*time.Second + odd, Verb: scenario.Scale, N: 3, Job: 1},
 			{At: 7*time.Second + odd, Verb: scenario.DeletePod, Job: 1},
-			// The first Job is not synced for it, half a second after its pod has ended.
+			// This pod must not trigger a sync of the first Job, whose own pod ended half a second earlier.
 			{At: 9500 * time.Millisecond, Verb: scenario.CreateStray, Job: 1},
 		}
 	}},
@@ -364,8 +363,8 @@ var otherDivergences = []struct {
 	}},
 }
 
-// editDeadline gives a Job that runs for long a deadline in seconds, 0: none, and
-// changes it after ten.
+// editDeadline gives a long-running Job a deadline in seconds, or none if deadline is 0. After ten
+// seconds it changes the deadline with the given verb and value.
 func editDeadline(s *scenario.Scenario, deadline int64, verb scenario.Verb, seconds int64) {
 	if deadline > 0 {
 		s.Job.Spec.ActiveDeadlineSeconds = to(deadline)
@@ -374,7 +373,6 @@ func editDeadline(s *scenario.Scenario, deadline int64, verb scenario.Verb, seco
 	s.Actions = []scenario.Action{{At: 10*time.Second + odd, Verb: verb, N: seconds}}
 }
 
-// TestOtherDivergences plays these scenarios.
 func TestOtherDivergences(t *testing.T) {
 	for _, d := range otherDivergences {
 		t.Run(d.name, func(t *testing.T) {

@@ -12,8 +12,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// namedCases are situations that people ask about: one for each rule that is easily
-// got wrong.
+// namedCases are situations that users ask about, with one case for each rule that is easy to get wrong.
 var namedCases = []struct {
 	name  string
 	build func(s *scenario.Scenario)
@@ -128,8 +127,7 @@ var namedCases = []struct {
 	}},
 }
 
-// success is an Indexed Job that has succeeded when its first index has; the others
-// hang.
+// success makes the Job an Indexed Job that succeeds as soon as one index does. Every second pod hangs.
 func success(completions int32) func(*scenario.Scenario) {
 	return with(indexed(completions, completions), func(s *scenario.Scenario) {
 		s.Job.Spec.SuccessPolicy = &job.SuccessPolicy{Rules: []job.SuccessPolicyRule{{SucceededCount: to(int32(1))}}}
@@ -145,7 +143,6 @@ func stubborn(s *scenario.Scenario) {
 	s.Actions = []scenario.Action{{At: 2*time.Second + odd, Verb: scenario.DeletePod}}
 }
 
-// TestNamed plays these scenarios.
 func TestNamed(t *testing.T) {
 	for _, d := range namedCases {
 		t.Run(d.name, func(t *testing.T) {

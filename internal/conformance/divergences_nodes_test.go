@@ -12,8 +12,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// nodeDivergences are what happens to pods on nodes that are full or lost, and
-// differences that such nodes have shown.
+// nodeDivergences are scenarios with full or lost nodes, including past differences from Kubernetes.
 var nodeDivergences = []struct {
 	name  string
 	build func(s *scenario.Scenario)
@@ -112,7 +111,6 @@ var nodeDivergences = []struct {
 	}},
 }
 
-// TestNodeDivergences plays the named scenarios of nodes.
 func TestNodeDivergences(t *testing.T) {
 	for _, d := range nodeDivergences {
 		t.Run(d.name, func(t *testing.T) {

@@ -10,9 +10,8 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// orders are scenarios in which it matters what the controller does first of what is due
-// at one moment. Random ones like these were red while the judge could not make
-// Kubernetes take each order that jobsim may take.
+// orders are scenarios whose result depends on the order in which the controller handles simultaneous
+// work. They pass only if the test can force Kubernetes into every order that jobsim may take.
 var orders = []struct {
 	name  string
 	build func(s *scenario.Scenario)
@@ -49,7 +48,7 @@ var orders = []struct {
 		const edit = `{"metadata":{"labels":{"note":"%d"}}}`
 		s.Behaviors[0].Runs[0].After = 2200 * time.Millisecond
 		s.Actions = []scenario.Action{
-			{At: time.Second - 1, Verb: scenario.SetDeadline, N: 60}, // so that the sync after it finds nothing new
+			{At: time.Second - 1, Verb: scenario.SetDeadline, N: 60}, // so that the next sync has nothing to update
 			{At: time.Second, Verb: scenario.EditPod, Patch: fmt.Sprintf(edit, 1)},
 			{At: time.Second + 5*odd, Verb: scenario.EditPod, Patch: fmt.Sprintf(edit, 2)},
 			{At: 2 * time.Second, Verb: scenario.SetDeadline, N: 61},
@@ -67,10 +66,9 @@ var orders = []struct {
 	}},
 }
 
-// podEnds is when the pod of simple ends.
+// podEnds is the time at which the pod of the simple scenario exits.
 const podEnds = 11*time.Millisecond + 53*time.Millisecond + 5*time.Second
 
-// TestOrders plays these scenarios.
 func TestOrders(t *testing.T) {
 	for _, d := range orders {
 		t.Run(d.name, func(t *testing.T) {

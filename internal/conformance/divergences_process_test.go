@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
 
-// TestLateControllers plays scenarios on which a controller of jobsim that sees changes late once differed
-// from that of Kubernetes: the simulated one, or the one for API servers.
+// TestLateControllers runs scenarios in which the Job controller sees changes late and jobsim once
+// differed from Kubernetes. It tests both the simulated controller and sim/kube/controller.
 func TestLateControllers(t *testing.T) {
 	for _, test := range []struct {
 		name  string

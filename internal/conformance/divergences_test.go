@@ -12,7 +12,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// divergences are scenarios on which jobsim and Kubernetes once differed, cut down.
+// divergences are minimized scenarios on which jobsim once differed from Kubernetes.
 var divergences = []struct {
 	name  string
 	build func(s *scenario.Scenario)
@@ -41,7 +41,7 @@ var divergences = []struct {
 		s.Actions = []scenario.Action{
 			{At: 2*time.Second + odd, Verb: scenario.CreateStray},
 			{At: 20*time.Second + odd, Verb: scenario.Restart},
-			// Within the second in which a sync would be due.
+			// This falls within the one-second batch period after the restart.
 			{At: 20*time.Second + 2*odd, Verb: scenario.CreateStray, N: 1},
 		}
 	}},
@@ -62,8 +62,8 @@ var divergences = []struct {
 	{name: "a pod that is adopted after the success is deleted and does not count", build: func(s *scenario.Scenario) {
 		adopting(s)
 		s.Job.Spec.Parallelism = new(int32(2))
-		// The first pod succeeds; the second is deleted when the Job is
-		// suspended, and while it stops the Job only awaits its end.
+		// The first pod succeeds. The second is deleted when the Job is suspended, and the Job then only
+		// waits for it to terminate.
 		hangs := scenario.Behavior{Runs: []scenario.Run{{Hang: true}}, Stop: 10*time.Second + odd}
 		s.Behaviors = append(s.Behaviors, hangs, hangs)
 		s.Actions = []scenario.Action{
@@ -98,8 +98,8 @@ var divergences = []struct {
 		s.Job.Spec.BackoffLimit = new(int32)
 		s.Job.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
 		s.Job.Spec.Template.Spec.Containers = append(s.Job.Spec.Template.Spec.Containers, pod.Container{Name: "second", Image: "busybox"})
-		// The first container restarts while the Job is being suspended, and
-		// the restart shows while the second one still stops.
+		// The first container restarts while the Job is being suspended. The restart appears in the status
+		// while the second container is still stopping.
 		s.Latency.Start = 3*time.Second + odd
 		fails := scenario.Behavior{Runs: []scenario.Run{{After: time.Second, ExitCode: 1}}}
 		s.Behaviors = []scenario.Behavior{fails, fails, {Runs: []scenario.Run{{Hang: true}}, Stop: 5 * time.Second}}
@@ -107,10 +107,9 @@ var divergences = []struct {
 	}},
 }
 
-// odd keeps what is done away from the moments at which the controller syncs.
+// odd is an offset that keeps actions from coinciding with the controller's syncs.
 const odd = 137 * time.Millisecond
 
-// TestDivergences plays the named scenarios.
 func TestDivergences(t *testing.T) {
 	for _, d := range divergences {
 		t.Run(d.name, func(t *testing.T) {
@@ -130,7 +129,7 @@ func adopting(s *scenario.Scenario) {
 	spec.Selector = &jobsim.LabelSelector{MatchLabels: spec.Template.Labels}
 }
 
-// simple is a Job of one pod that runs for five seconds.
+// simple returns a scenario with a Job of one pod that runs for five seconds.
 func simple() *scenario.Scenario {
 	j := &job.Job{}
 	j.APIVersion, j.Kind = job.APIVersion, job.Kind

@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// maxFailures is how many divergences one worker shows before it stops; with the
-// flag -red, which is for a program, maxRed.
+// maxFailures is the number of differences after which a worker stops. maxRed replaces it under the
+// -red flag, whose output is read by a program.
 const maxFailures, maxRed = 3, 20
 
 // TestJobs plays random scenarios in jobsim and in Kubernetes.
@@ -30,7 +30,7 @@ func TestJobs(t *testing.T) {
 	total.checkLeniency(t)
 }
 
-// judge plays a scenario on both sides and reports whether they agree.
+// judge runs a scenario in jobsim and in Kubernetes, and reports whether the traces match.
 func judge(t *testing.T, s *scenario.Scenario, total *coverage) bool {
 	real, diff := compare(t, s, nil)
 	total.add(s, real)
@@ -42,7 +42,7 @@ func judge(t *testing.T, s *scenario.Scenario, total *coverage) bool {
 	return false
 }
 
-// coverage counts what the scenarios touched.
+// coverage counts how many scenarios had each feature and each outcome.
 type coverage struct {
 	mu     sync.Mutex
 	played int
@@ -53,7 +53,7 @@ type coverage struct {
 func newCoverage() *coverage {
 	c := &coverage{counts: map[string]int{}}
 	for _, name := range append(scenario.FeatureNames(), scenario.OutcomeNames()...) {
-		c.counts[name] = 0 // so that an untouched one shows
+		c.counts[name] = 0 // list it in the table even if no scenario has it
 	}
 	return c
 }
@@ -62,7 +62,7 @@ func (c *coverage) add(s *scenario.Scenario, real *scenario.Trace) {
 	c.addNames(real, append(s.Features, real.Outcomes()...))
 }
 
-// addNames counts a scenario by what it touched.
+// addNames counts one scenario with the given features and outcomes.
 func (c *coverage) addNames(real *scenario.Trace, names []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -73,13 +73,13 @@ func (c *coverage) addNames(real *scenario.Trace, names []string) {
 	}
 }
 
-// A round in which features are counted has as many scenarios at least, and each
-// feature in at least so many of a thousand: each is drawn in 70, so that chance
-// alone makes none too rare (40 are five standard deviations less). So it is with
-// more than ten pods, which a third has.
+// Feature coverage is checked only in runs of at least countedFrom scenarios. Of every 1,000 scenarios,
+// at least rarest must have each feature. About 70 are expected, and 40 is five standard deviations
+// lower, so chance alone does not fail the check. Likewise, at least rarestLarge must have more than
+// ten pods, which a third of all scenarios do.
 const countedFrom, rarest, rarestLarge = 2000, 40, 280
 
-// checkFeatures fails where a feature is in too few scenarios.
+// checkFeatures fails the test if a feature appears in too few scenarios.
 func (c *coverage) checkFeatures(t *testing.T) {
 	if c.played < countedFrom || len(round.LeftOut())+len(round.Drawn()) > 0 {
 		return
@@ -96,8 +96,8 @@ func (c *coverage) checkFeatures(t *testing.T) {
 	}
 }
 
-// lenient are the ways in which a scenario passes other than at once and whole, and in how many of a
-// thousand each may be taken.
+// lenient lists the relaxed comparisons by which a scenario may pass, each with the maximum number of
+// uses per 1,000 scenarios.
 var lenient = []struct {
 	outcome string
 	most    int
@@ -106,8 +106,8 @@ var lenient = []struct {
 	{scenario.Raced, 50},
 }
 
-// checkLeniency fails where one of these is taken too often. A round of fewer than countedFrom
-// scenarios is allowed as many as one of that length.
+// checkLeniency fails the test if a relaxed comparison was used too often. A run of fewer than
+// countedFrom scenarios gets the same allowance as a run of countedFrom.
 func (c *coverage) checkLeniency(t *testing.T) {
 	if len(round.Drawn()) > 0 {
 		return

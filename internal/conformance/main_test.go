@@ -9,9 +9,8 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/zoneinfo"
 )
 
-// TestMain lets memory grow to several times what is in use, which is little:
-// the judge makes garbage all the time, and a sixth of its time went into
-// collecting it.
+// TestMain raises the garbage collection target. The tests have a small live heap but allocate
+// constantly, and with the default target they spend a sixth of their time in the collector.
 func TestMain(m *testing.M) {
 	if err := zoneinfo.Use(); err != nil {
 		log.Fatal(err)

@@ -18,15 +18,14 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// withinCronScenarios is how many scenarios with a CronJob the judge may need to
-// see a wrong rule.
+// withinCronScenarios is the number of CronJob scenarios within which each mutation must be detected.
 const withinCronScenarios = 200
 
-// cronMutation is a CronJob controller with a wrong rule, see mutation.
+// cronMutation is a CronJob controller with a deliberate bug. See mutation.
 type cronMutation struct {
 	rule   string
 	right  cronjob.Controller
-	spec   func(*cronjob.Spec) // changes what the controller sees of the spec; nil: nothing
+	spec   func(*cronjob.Spec) // if not nil, changes the spec that the controller sees
 	replan func(cronjob.Observation, *cronjob.Plan)
 	change func(cronjob.Observation, *cronjob.Outcome)
 }
@@ -129,10 +128,9 @@ var cronMutations = []cronMutation{
 	{rule: "a sync that failed is not tried again", change: func(_ cronjob.Observation, out *cronjob.Outcome) { out.Failed = false }},
 }
 
-// TestCronMutations puts each wrong rule into jobsim's CronJob controller and sees
-// that the judge notices. The real side is played once for all of them, and once
-// more where one makes a difference, so that it chooses as that one did; which of
-// two things comes first at one moment is not tried out.
+// TestCronMutations injects each bug into jobsim's CronJob controller and checks that the comparison
+// detects it. Kubernetes runs once per scenario, and again for each mutation whose trace differs, this
+// time making the mutation's choices. The test does not try other orders of simultaneous work.
 func TestCronMutations(t *testing.T) {
 	left := slices.Clone(cronMutations)
 	for i := 0; i < withinCronScenarios && len(left) > 0; i++ {
@@ -153,7 +151,7 @@ func TestCronMutations(t *testing.T) {
 	}
 }
 
-// policy puts one policy into the place of another.
+// policy returns a spec change that replaces one concurrency policy with another.
 func policy(from, by cronjob.ConcurrencyPolicy) func(*cronjob.Spec) {
 	return func(s *cronjob.Spec) {
 		if s.ConcurrencyPolicy == from {
@@ -162,7 +160,7 @@ func policy(from, by cronjob.ConcurrencyPolicy) func(*cronjob.Spec) {
 	}
 }
 
-// created changes the Job that is created.
+// created returns a replan function that calls f if the plan creates a Job.
 func created(f func(*cronjob.Plan)) func(cronjob.Observation, *cronjob.Plan) {
 	return func(_ cronjob.Observation, p *cronjob.Plan) {
 		if p.Create != nil {
@@ -171,7 +169,7 @@ func created(f func(*cronjob.Plan)) func(cronjob.Observation, *cronjob.Plan) {
 	}
 }
 
-// stored changes the status that is stored.
+// stored returns a change function that calls f on the new status, if there is one.
 func stored(f func(cronjob.Observation, *cronjob.Status)) func(cronjob.Observation, *cronjob.Outcome) {
 	return func(o cronjob.Observation, out *cronjob.Outcome) {
 		if out.Status != nil {
@@ -180,14 +178,14 @@ func stored(f func(cronjob.Observation, *cronjob.Status)) func(cronjob.Observati
 	}
 }
 
-// without leaves out the events of a reason.
+// without returns a change function that drops the events with the given reason.
 func without(reason string) func(cronjob.Observation, *cronjob.Outcome) {
 	return func(_ cronjob.Observation, out *cronjob.Outcome) {
 		out.Events = slices.DeleteFunc(slices.Clone(out.Events), func(e jobsim.EventNote) bool { return e.Reason == reason })
 	}
 }
 
-// newest is the i-th newest of the Jobs that ended as one did.
+// newest returns the i-th newest of the finished Jobs that have the same result as like.
 func newest(jobs []*job.Job, like *job.Job, i int) *job.Job {
 	var same []*job.Job
 	for _, j := range jobs {

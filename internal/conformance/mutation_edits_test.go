@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// editMutations are wrong rules for what follows from a change of the spec.
+// editMutations are deliberate bugs in how the controller handles a change of the spec.
 var editMutations = []mutation{
 	{rule: "a change of the spec is synced a second late", start: editsLate},
 	{rule: "surplus pods keep their finalizer", replan: func(_ job.Observation, p *job.Plan) {
@@ -28,7 +28,7 @@ var editMutations = []mutation{
 	{rule: "a suspension is not reported", change: withoutEvent("Suspended")},
 }
 
-// withoutEvent leaves out the events of a reason.
+// withoutEvent returns a change function that drops the events with the given reason.
 func withoutEvent(reason string) func(job.Observation, *job.Outcome) {
 	return func(_ job.Observation, out *job.Outcome) {
 		is := func(e jobsim.EventNote) bool { return e.Reason == reason }
@@ -36,7 +36,7 @@ func withoutEvent(reason string) func(job.Observation, *job.Outcome) {
 	}
 }
 
-// eachStatus changes copies of the statuses that follow.
+// eachStatus replaces each status in out with a copy that change has modified.
 func eachStatus(out *job.Outcome, change func(*job.Status)) {
 	for _, s := range []**job.Status{&out.Status, &out.Final} {
 		if *s != nil {

@@ -17,14 +17,13 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// objectMutations are ways to store or to show an object wrongly. They do not
-// change what happens, so the right jobsim and the real one are played once for
-// all of them.
+// objectMutations are deliberate bugs in how an object is stored or shown. They do not affect the
+// course of a scenario, so one Kubernetes run per scenario serves for all of them.
 var objectMutations = []struct {
 	rule string
 	lens ours.Lens
 }{
-	// What a pod gets of its template and its Job.
+	// Fields that a pod inherits from its template and its Job.
 	{"annotations of the template are lost on pods", ofPods(func(p *pod.Pod) { p.Annotations = nil })},
 	{"labels of pods are cut to those of the selector", ofPods(func(p *pod.Pod) {
 		for name := range p.Labels {
@@ -52,7 +51,7 @@ var objectMutations = []struct {
 		}
 	})},
 
-	// The spec of a pod, and what is filled in.
+	// The spec of a pod, and its defaults.
 	{"terminationGracePeriodSeconds of pods has no default", ofPods(func(p *pod.Pod) {
 		if *p.Spec.TerminationGracePeriodSeconds == pod.DefaultTerminationGracePeriodSeconds {
 			p.Spec.TerminationGracePeriodSeconds = nil
@@ -201,7 +200,7 @@ var objectMutations = []struct {
 		}
 	})},
 
-	// Refusals.
+	// Rejected requests.
 	{"refused edits pass in silence", ours.Lens{Refusal: func([]string) []string { return nil }}},
 	{"words of a refusal are wrong", ofRefusals("field is immutable", "field may not be changed")},
 	{"a required value is called an invalid one", ofRefusals("FieldValueRequired", "FieldValueInvalid")},
@@ -273,8 +272,8 @@ func ofEndings(change func(*pod.ContainerStateTerminated)) ours.Lens {
 	})
 }
 
-// TestObjectMutations shows jobsim's objects wrongly, in one way after the
-// other, and sees that the judge notices.
+// TestObjectMutations applies each of the objectMutations to jobsim's trace and checks that the
+// comparison detects it.
 func TestObjectMutations(t *testing.T) {
 	left := map[string]ours.Lens{}
 	for _, m := range objectMutations {

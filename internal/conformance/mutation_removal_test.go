@@ -14,9 +14,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// ranks are the steps by which surplus pods are ranked for removal, the first
-// that differs decides (upstream: controller.ActivePods). They are written once
-// more here so that one of them can be wrong.
+// ranks are the criteria that order surplus pods for deletion. The first criterion that differs decides
+// (upstream: controller.ActivePods). They are duplicated here so that a mutation can break one of them.
 var ranks = []struct {
 	name    string
 	compare func(a, b *pod.Pod) int
@@ -40,7 +39,7 @@ func count(b bool) int {
 	return 0
 }
 
-// seconds is a time as a number; 0 for none.
+// seconds returns t as Unix seconds, or 0 for the zero time.
 func seconds(t time.Time) int {
 	if t.IsZero() {
 		return 0
@@ -63,8 +62,8 @@ func restarts(p *pod.Pod) int {
 	return int(most)
 }
 
-// removalMutations are wrong orders of removal: each step the other way round,
-// and left out.
+// removalMutations returns two mutations for each criterion in ranks: one reverses the criterion, and
+// one omits it.
 func removalMutations() []mutation {
 	var all []mutation
 	for i, r := range ranks {
@@ -80,8 +79,8 @@ func removalMutations() []mutation {
 	return all
 }
 
-// removeBy chooses the surplus pods anew. Those of an Indexed Job go by their
-// indexes first, which the steps know nothing of.
+// removeBy returns a replan function that picks the surplus pods again, ordered by steps. It skips
+// Indexed Jobs, whose pods are ranked by index first.
 func removeBy(steps []func(a, b *pod.Pod) int) func(job.Observation, *job.Plan) {
 	return func(o job.Observation, p *job.Plan) {
 		indexed := o.Job.Spec.CompletionMode != nil && *o.Job.Spec.CompletionMode == job.Indexed
@@ -110,8 +109,8 @@ func removeBy(steps []func(a, b *pod.Pod) int) func(job.Observation, *job.Plan) 
 	}
 }
 
-// TestMutationsOfNothing sees that a mutation is noticed for its wrong rule, and
-// not for how it is put in.
+// TestMutationsOfNothing checks that harmless mutations pass, which shows that the comparison detects
+// the injected bugs and not the injection itself.
 func TestMutationsOfNothing(t *testing.T) {
 	var right []func(a, b *pod.Pod) int
 	for _, r := range ranks {

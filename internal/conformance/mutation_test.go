@@ -16,28 +16,25 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// withinScenarios is how many scenarios the judge may need to see a wrong rule.
+// withinScenarios is the number of scenarios within which each mutation must be detected.
 const withinScenarios = 500
 
-// mutationSeed is not that of the rounds: whether so many scenarios meet a rule is a matter of chance, and
-// a miss is no divergence.
+// mutationSeed is independent of the -seed flag. With an arbitrary seed the scenarios might miss a
+// mutation by chance, and that would not be a bug in jobsim.
 var mutationSeed = flag.Uint64("mutation-seed", 1, "the `seed` of the scenarios that have to catch the wrong rules")
 
-// mutation is a controller with a wrong rule: it looks at something else than
-// what is there, or changes what follows. The zero mutation has none.
+// mutation is a Job controller with a deliberate bug. It wraps the correct controller and alters its
+// input or its output. The zero mutation has no bug.
 type mutation struct {
 	rule string
-	// right is the controller with the settings of the scenario, whose rules are
-	// right.
+	// right is the correct controller, configured with the scenario's limits.
 	right job.Controller
-	// observe changes what the controller sees, planSees what it sees before it
-	// makes its plan only; nil: nothing.
+	// observe, if not nil, alters the input of both Plan and Settle. planSees alters only the input of Plan.
 	observe, planSees func(*job.Observation)
-	// replan changes the plan, and change what follows; nil: nothing.
+	// replan, if not nil, alters the result of Plan. change alters the result of Settle.
 	replan func(job.Observation, *job.Plan)
 	change func(job.Observation, *job.Outcome)
-	// start returns the mutation for one scenario, for one that remembers
-	// something; nil: it does not.
+	// start, if not nil, returns a fresh instance of a stateful mutation for each scenario.
 	start func() mutation
 }
 
@@ -74,13 +71,13 @@ func (m mutation) seen(o job.Observation) job.Observation {
 	return o
 }
 
-// caughtBy returns the number of the first scenario, from 1, of the run with the
-// seed by which the judge notices; 0: none of the first n.
+// caughtBy tries up to n scenarios from the seed run. It returns the 1-based number of the first
+// scenario that detects the mutation, or 0 if none does.
 func (m mutation) caughtBy(t *testing.T, run uint64, n int) int {
 	for i := range n {
 		s := scenario.Generate(round.SeedOf(run, "scenario", i))
 		if i >= 50 && !m.changes(s) {
-			continue // TestJobs plays it; that the judge is not red without a reason the first ones show
+			continue // the mutation has no effect here, and the first 50 scenarios already check for false alarms
 		}
 		if _, diff := compare(t, s, m.of(s)); diff != "" {
 			return i + 1
@@ -89,7 +86,7 @@ func (m mutation) caughtBy(t *testing.T, run uint64, n int) int {
 	return 0
 }
 
-// of returns the wrong controller for one run of a scenario.
+// of returns the mutated controller for one run of a scenario.
 func (m mutation) of(s *scenario.Scenario) mutation {
 	if m.start != nil {
 		m = m.start()
@@ -98,14 +95,14 @@ func (m mutation) of(s *scenario.Scenario) mutation {
 	return m
 }
 
-// changes reports whether jobsim does anything else in the scenario with the wrong rule.
+// changes reports whether the mutation changes jobsim's trace of the scenario.
 func (m mutation) changes(s *scenario.Scenario) bool {
 	right, err := ours.Play(s, nil)
 	wrong, wrongErr := ours.Play(s, m.of(s))
 	return err != nil || wrongErr != nil || !scenario.Same(right, wrong)
 }
 
-// original is the observed pod of which p may be a changed copy.
+// original returns the observed pod with p's UID, since p may be a modified copy.
 func original(o job.Observation, p *pod.Pod) *pod.Pod {
 	for _, q := range o.Pods {
 		if q.UID == p.UID {
@@ -115,7 +112,7 @@ func original(o job.Observation, p *pod.Pod) *pod.Pod {
 	return p
 }
 
-// mutations are wrong rules.
+// mutations are deliberate bugs in the Job controller's basic rules.
 var mutations = []mutation{
 	{rule: "the limit is one too high", observe: limitOf(func(_ *job.Observation, limit int32) int32 { return limit + 1 })},
 	{rule: "the limit is one too low", observe: limitOf(func(_ *job.Observation, limit int32) int32 { return max(0, limit-1) })},
@@ -136,8 +133,7 @@ var mutations = []mutation{
 	}},
 }
 
-// TestMutations puts each wrong rule into jobsim and sees that the judge
-// notices.
+// TestMutations injects each bug into jobsim's Job controller and checks that the comparison detects it.
 func TestMutations(t *testing.T) {
 	for _, m := range slices.Concat(mutations, editMutations, removalMutations()) {
 		t.Run(m.rule, func(t *testing.T) {
@@ -149,7 +145,7 @@ func TestMutations(t *testing.T) {
 	}
 }
 
-// limitOf makes the controller see a Job with another limit.
+// limitOf returns an observe function that makes the controller see a different backoffLimit.
 func limitOf(limit func(*job.Observation, int32) int32) func(*job.Observation) {
 	return func(o *job.Observation) {
 		j := *o.Job
@@ -193,8 +189,8 @@ func eachFailure(pods []*pod.Pod, f func(*pod.ContainerStateTerminated)) {
 	}
 }
 
-// deadlineFirst makes a Job that fails by the limit fail by the deadline, if that
-// has passed too.
+// deadlineFirst changes the reason BackoffLimitExceeded to DeadlineExceeded if the Job's deadline has
+// also passed.
 func deadlineFirst(o job.Observation, out *job.Outcome) {
 	deadline, start := o.Job.Spec.ActiveDeadlineSeconds, o.Job.Status.StartTime
 	if deadline == nil || start == nil || o.Now.Sub(*start) < time.Duration(*deadline)*time.Second {
@@ -226,7 +222,7 @@ func succeeded(o *job.Observation) int32 {
 	return n
 }
 
-// wanted is how many successes end the Job.
+// wanted returns the number of successful pods that complete the Job.
 func wanted(j *job.Job) int32 {
 	if j.Spec.Completions == nil {
 		return 1

@@ -23,9 +23,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// TestPods runs Jobs on the real registries with jobsim's controller and its Kubelet for API
-// servers without nodes: pods end as the workload says, and one that is deleted is stopped
-// in its time.
+// TestPods runs Jobs on the real registries with sim/kube's controller and Kubelet, without any nodes. It
+// checks that pods end as the workload specifies, and that a deleted pod stops after its grace period.
 func TestPods(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := real.NewServer(func(watch.EventType, real.Object) {}).Client

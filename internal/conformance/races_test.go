@@ -15,12 +15,11 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// raceShare is how many scenarios of TestJobs there are for one of TestRaces,
-// and twiceShare for one of TestTheRealSideIsDeterminate.
+// raceShare is the ratio of TestJobs scenarios to TestRaces scenarios. twiceShare is the same ratio for
+// TestTheRealSideIsDeterminate.
 const raceShare, twiceShare = 5, 20
 
-// TestRaces plays random scenarios whose actions fall on the moments at which the
-// controller syncs, or a nanosecond to either side of them.
+// TestRaces runs random scenarios whose actions happen within a nanosecond of a controller sync.
 func TestRaces(t *testing.T) {
 	played, others := 0, 0
 	for _, seed := range round.Seeds("race", *round.Scenarios/raceShare) {
@@ -38,9 +37,8 @@ func TestRaces(t *testing.T) {
 	t.Logf("%d scenarios; in %d the controller took another turn than the usual one", played, others)
 }
 
-// ontoSyncs moves the actions of a scenario onto the moments at which the status
-// changed before they were moved, or a second later, when it is looked at again.
-// It reports whether there are any.
+// ontoSyncs moves each action to a time at which the original scenario's Job status changed, or to the
+// sync one second later. It reports whether it moved any action.
 func ontoSyncs(t *testing.T, s *scenario.Scenario) bool {
 	played, err := ours.Play(s, nil)
 	require.NoError(t, err)
@@ -62,8 +60,8 @@ func ontoSyncs(t *testing.T, s *scenario.Scenario) bool {
 	return true
 }
 
-// TestTheRealSideIsDeterminate plays scenarios twice in Kubernetes: what is
-// compared of them has to be the same, or a red judge might mean nothing.
+// TestTheRealSideIsDeterminate runs each scenario twice in Kubernetes and checks that the traces match.
+// Otherwise a difference from jobsim would prove nothing.
 func TestTheRealSideIsDeterminate(t *testing.T) {
 	for _, seed := range round.Seeds("twice", *round.Scenarios/twiceShare) {
 		s := scenario.Generate(seed, round.LeftOut()...)

@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// playAll judges the scenarios of all seeds, with a worker for each processor;
-// each stops after so many failures.
+// playAll calls judge for each seed, with one worker per processor. A worker stops when its number of
+// failures reaches enough.
 func playAll(t *testing.T, seeds []uint64, enough int, judge func(t *testing.T, seed uint64) bool) {
 	t.Run("play", func(t *testing.T) {
 		workers := runtime.GOMAXPROCS(0)
@@ -29,15 +29,14 @@ func playAll(t *testing.T, seeds []uint64, enough int, judge func(t *testing.T, 
 	})
 }
 
-// showSmall fails the test with the smallest scenario found on which the two
-// sides differ, and the line that repeats it. test is the name of the test, and compare
-// returns the difference.
+// showSmall shrinks a failing scenario, then fails the test with the result and a command that reproduces it.
+// test is the name of the test. compare returns the diff for a scenario, or "" if it passes.
 func showSmall(t *testing.T, test string, s *scenario.Scenario, diff string, compare func(*scenario.Scenario) string) {
 	t.Logf("scenario %s differs; looking for a smaller one", round.Name(s.Seed))
 	small := scenario.Shrink(s, func(s *scenario.Scenario) bool { return compare(s) != "" })
 	if again := compare(small); again != "" {
 		diff = again
-	} else { // it does not go the same way each time, which it should
+	} else { // the failure is not reproducible, so show the original scenario
 		small = s
 	}
 	repeat := fmt.Sprintf("go test -run %s -scenario %s -without %q", test, round.Name(small.Seed), strings.Join(small.Without, ";"))

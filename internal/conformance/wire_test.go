@@ -21,12 +21,12 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// wireRounds is how many random objects of each kind go over the wire.
+// wireRounds is the number of random objects of each kind that TestWireTypes converts.
 const wireRounds = 2000
 
-// TestWireTypes sends random objects over the wire in both directions: ours
-// have no field that Kubernetes does not know or reads differently, and read
-// each field that they have as Kubernetes writes it.
+// TestWireTypes converts random objects through JSON in both directions. It checks that jobsim's types
+// have no field that Kubernetes lacks or reads differently, and that they read each of their fields as
+// Kubernetes writes it.
 func TestWireTypes(t *testing.T) {
 	t.Run("Job", func(t *testing.T) { roundTrip[job.Job, batchv1.Job](t) })
 	t.Run("Pod", func(t *testing.T) { roundTrip[pod.Pod, corev1.Pod](t) })
@@ -78,8 +78,7 @@ func dropExtra(object any) {
 	}
 }
 
-// filler fills objects at random, with times in whole seconds and values that
-// exist.
+// filler returns a generator of random objects whose times are whole seconds and whose quantities are valid.
 func filler(seed int64) *randfill.Filler {
 	return randfill.NewWithSeed(seed).NilChance(0.4).NumElements(0, 3).MaxDepth(20).Funcs(
 		func(t *time.Time, c randfill.Continue) { *t = time.Unix(c.Int63n(4e9)+1, 0).UTC() },
@@ -89,12 +88,12 @@ func filler(seed int64) *randfill.Filler {
 			*q = *resource.NewQuantity(c.Int63n(1000), resource.DecimalSI)
 		},
 		func(q *pod.Quantity, _ randfill.Continue) { *q = "1" },
-		func(claims *[]pod.ResourceClaim, c randfill.Continue) { // never empty, which is the same as none
+		func(claims *[]pod.ResourceClaim, c randfill.Continue) { // never empty: JSON turns an empty list into nil
 			if c.Bool() {
 				*claims = []pod.ResourceClaim{{Name: c.String(10), Request: c.String(10)}}
 			}
 		},
-		func(l *pod.ResourceList, c randfill.Continue) { // an empty one is none
+		func(l *pod.ResourceList, c randfill.Continue) { // never empty: JSON turns an empty map into nil
 			if c.Bool() {
 				*l = pod.ResourceList{c.String(10): "1", "cpu": "500m"}
 			}
@@ -116,8 +115,8 @@ func generic(t *testing.T, v any) any {
 	return tree
 }
 
-// contains reports where part says something else than whole. What part leaves
-// out does not matter.
+// contains returns an error if a value in part differs from the same value in whole. It ignores the
+// fields that part lacks.
 func contains(path string, whole, part any) error {
 	switch p := part.(type) {
 	case map[string]any:
@@ -149,7 +148,7 @@ func contains(path string, whole, part any) error {
 	return nil
 }
 
-// isEmpty reports whether a value says no more than one that is left out.
+// isEmpty reports whether a decoded JSON value is equivalent to an omitted field.
 func isEmpty(v any) bool {
 	switch v := v.(type) {
 	case nil:

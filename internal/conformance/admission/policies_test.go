@@ -258,7 +258,8 @@ func TestLimitRange(t *testing.T) {
 			message = `Pod "p" is invalid: ` + causes
 		}
 		require.Equal(t, unordered(messageOf(wantErr)), unordered(message), "seed %d", seed)
-		if messages = append(messages, message); err != nil {
+		messages = append(messages, message)
+		if err != nil {
 			continue
 		}
 		got := convert[corev1.Pod](t, stored)

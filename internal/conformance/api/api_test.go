@@ -33,28 +33,28 @@ func init() { klog.SetLogger(logr.Discard()) }
 // maxFailures is how many differences one test shows before it stops.
 const maxFailures = 3
 
-// answer is what a side says to a request.
+// answer is the response of jobsim or Kubernetes to a request.
 type answer struct {
 	object string   // as JSON, with the fields that jobsim knows
 	errs   []string // type, field, value, detail
-	// warnings are what the API server warns of where it accepts.
+	// warnings are the API server's warnings about an accepted object.
 	warnings []string
-	// panics is set where the real API server would crash.
+	// panics is the panic message if the real API server's code panicked.
 	panics string
 }
 
-// count is what became of the requests of a test.
+// count tallies the results of a test's requests.
 type count struct{ accepted, refused, panicked int }
 
-// request is what both sides are asked.
+// request is a random request, with functions that send it to Kubernetes and to jobsim.
 type request struct {
-	drawn      any // what was drawn, to be shown
+	drawn      any // the generated input, shown on failure
 	real, ours func() answer
-	// crashes is set where the real API server is known to.
+	// crashes is set if the real API server is known to panic on this request.
 	crashes bool
 }
 
-// compareAll draws requests and asks both sides.
+// compareAll generates a request for each seed and compares the answers of jobsim and Kubernetes.
 func compareAll(t *testing.T, draw func(*random) request) {
 	var n count
 	failures := 0
@@ -89,16 +89,16 @@ func (n *count) add(a answer) {
 	}
 }
 
-// crashes reports whether the real API server crashes on such a Job:
-// validateSuccessPolicy reads completions, which an Indexed Job lacks that only
-// has a parallelism. jobsim says that they are required.
+// crashes reports whether the real API server panics on the Job. Its validateSuccessPolicy dereferences
+// completions, which is nil in an Indexed Job that sets only parallelism. jobsim reports that
+// completions is required.
 func crashes(raw []byte) bool {
 	s := read[job.Job](raw).Spec
 	return s.SuccessPolicy != nil && s.Completions == nil && s.CompletionMode != nil && *s.CompletionMode == job.Indexed
 }
 
-// byField orders the errors about the same map: those about its keys come in
-// the order of a Go map there, and of the keys here.
+// byField sorts consecutive errors about the same field. Kubernetes reports errors about a map's keys
+// in Go map order, and jobsim in key order.
 func byField(errs []string) []string {
 	ordered := slices.Clone(errs)
 	for start := 0; start < len(ordered); {
@@ -112,9 +112,8 @@ func byField(errs []string) []string {
 	return ordered
 }
 
-// fieldOf is the field of an error; for one value of a map it is the map, and for
-// the limits and requests of a container the resources, since errors about both
-// mix.
+// fieldOf returns the field by which byField groups an error. For an annotation that is the whole map.
+// For a container's limits and requests it is resources, because their errors are interleaved.
 func fieldOf(err string) string {
 	_, rest, _ := strings.Cut(err, "|")
 	for _, of := range []string{"annotations[", ".resources.", ".resources:"} {
@@ -140,13 +139,12 @@ func text(v any) string { return string(marshal(v)) }
 func marshal(v any) []byte {
 	b, err := json.Marshal(v)
 	if err != nil {
-		panic(err) // what is drawn here can be written
+		panic(err) // generated objects always marshal
 	}
 	return b
 }
 
-// read reads an object as the side with type T does. What is drawn here is of
-// the right types.
+// read decodes JSON into a T. It panics on an error, because generated objects always have the right types.
 func read[T any](raw []byte) *T {
 	var object T
 	if err := json.Unmarshal(raw, &object); err != nil {
@@ -155,8 +153,8 @@ func read[T any](raw []byte) *T {
 	return &object
 }
 
-// common writes an object with the fields that both sides have, so that
-// objects of both can be compared.
+// common encodes an object as JSON with only the fields that both Ours and Theirs have, so that
+// jobsim's and Kubernetes' objects can be compared.
 func common[Ours, Theirs any](object any) string {
 	return unsetDefaults.Replace(text(read[Theirs](marshal(read[Ours](marshal(object))))))
 }
@@ -169,7 +167,7 @@ var unsetDefaults = strings.NewReplacer(
 
 func commonJob(object any) string { return common[job.Job, batchv1.Job](object) }
 
-// commonPod leaves out the status, which neither side touches.
+// commonPod is common for a pod. It omits the status, which these tests do not compare.
 func commonPod(object any) string {
 	p := read[pod.Pod](marshal(object))
 	p.Status = pod.Status{}
@@ -183,7 +181,7 @@ func commonPod(object any) string {
 	return common[pod.Pod, corev1.Pod](p)
 }
 
-// oursSays is jobsim's answer. The API server warns of what it accepts.
+// oursSays builds jobsim's answer. Like the API server, it includes warnings only if there are no errors.
 func oursSays(object string, errs []*jobsim.FieldError, warnings func() []string) answer {
 	a := answer{object: object, errs: said(errs)}
 	if len(errs) == 0 {
@@ -192,7 +190,7 @@ func oursSays(object string, errs []*jobsim.FieldError, warnings func() []string
 	return a
 }
 
-// said lists errors of ours.
+// said formats jobsim's validation errors for comparison.
 func said(errs []*jobsim.FieldError) []string {
 	var list []string
 	for _, e := range errs {
@@ -216,8 +214,8 @@ func TestCreateJob(t *testing.T) {
 	})
 }
 
-// identify gives a drawn object what the API server gives it before it checks
-// it: a UID, and a name if only the start of one was drawn.
+// identify sets the fields that the API server fills in before validation: a UID, and a name if the
+// object has only a generateName.
 func identify(drawn object) {
 	meta := drawn["metadata"].(object)
 	meta["uid"] = "u-1"
@@ -258,8 +256,7 @@ func TestCreatePod(t *testing.T) {
 	})
 }
 
-// TestImages compares the default of imagePullPolicy, which depends on how the
-// name of the image is read.
+// TestImages compares the default of imagePullPolicy, which depends on how the image name is parsed.
 func TestImages(t *testing.T) {
 	compareAll(t, func(r *random) request {
 		drawn := object{"metadata": object{"name": "pi", "namespace": "default", "uid": "u-1"}, "spec": object{"containers": []any{object{"name": "main", "image": r.imageName()}}}}

@@ -16,7 +16,7 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/zoneinfo"
 )
 
-// TestMain has Kubernetes read the time zones that jobsim has.
+// TestMain makes Kubernetes' code use jobsim's time zone database.
 func TestMain(m *testing.M) {
 	if err := zoneinfo.Use(); err != nil {
 		log.Fatal(err)
@@ -57,7 +57,7 @@ func TestUpdateCronJob(t *testing.T) {
 
 func commonCronJob(object any) string { return common[cronjob.CronJob, batchv1.CronJob](object) }
 
-// templateCrashes is crashes for the Jobs of a CronJob.
+// templateCrashes reports whether the real API server panics on a CronJob's Job template. See crashes.
 func templateCrashes(raw []byte) bool {
 	return crashes(marshal(object{"spec": read[cronjob.CronJob](raw).Spec.JobTemplate.Spec}))
 }
@@ -82,7 +82,7 @@ func realUpdateCronJob(raw, stored []byte) (a answer) {
 
 func realCronJob(raw []byte) *batch.CronJob { return internal[batch.CronJob, batchv1.CronJob](raw) }
 
-// cronJobFields are those of a spec but the template.
+// cronJobFields generates the fields of a CronJob spec, except jobTemplate.
 var cronJobFields = []drawn{
 	{"schedule", 98, either(of("0 * * * *", "*/15 8-18 * * mon-fri", "@daily", "@every 90m", "0 0 31 2 *"),
 		of("", "x", "TZ=0", "TZ", "TZ=UTC 0 0 * * *", "CRON_TZ=Asia/Tokyo @daily", "TZ=Mars/B * * * * *", "TZ=Local @daily", "@every x",
@@ -96,7 +96,7 @@ var cronJobFields = []drawn{
 	{"failedJobsHistoryLimit", 30, either(of(0, 1, 7), int32s)},
 }
 
-// cronJob draws a CronJob to be created.
+// cronJob returns a random CronJob for a create request.
 func (r *random) cronJob() object {
 	spec := r.object(cronJobFields)
 	spec["jobTemplate"] = r.jobTemplate()
@@ -107,7 +107,7 @@ func (r *random) cronJob() object {
 	return object{"metadata": meta, "spec": spec}
 }
 
-// jobTemplate draws a Job to be made; its selector is generated later.
+// jobTemplate returns a random Job template. In careful mode it has no selector, which is generated per Job.
 func (r *random) jobTemplate() object {
 	template := r.job()
 	spec := template["spec"].(object)
@@ -121,7 +121,7 @@ func (r *random) jobTemplate() object {
 	return template
 }
 
-// updateCronJob draws a CronJob as it is stored, and one that is to replace it.
+// updateCronJob returns a random stored CronJob and an updated version of it.
 func (r *random) updateCronJob() (stored, updated object) {
 	stored = r.cronJob()
 	identify(stored)
@@ -135,7 +135,7 @@ func (r *random) updateCronJob() (stored, updated object) {
 		stored["status"] = object{"lastScheduleTime": "2020-01-01T00:00:00Z"}
 	}
 	spec := stored["spec"].(object)
-	if !strings.Contains(text(spec["schedule"]), "TZ") && r.percent(20) { // from before 1.22, when it was allowed
+	if !strings.Contains(text(spec["schedule"]), "TZ") && r.percent(20) { // a CronJob stored before 1.22, when TZ was allowed
 		spec["schedule"] = of("TZ=UTC 0 0 * * *", "CRON_TZ=Asia/Tokyo @daily")(r)
 	}
 	updated = copyOf(marshal(stored))

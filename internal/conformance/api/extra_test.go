@@ -12,8 +12,8 @@ import (
 
 func init() { capabilities.Initialize(capabilities.Capabilities{AllowPrivileged: true}) }
 
-// TestExtraFields compares the defaults and the validation of the fields that the simulation does not
-// act on. It does not compare warnings, because jobsim does not give the API server's for these fields.
+// TestExtraFields compares the defaults and validation of the fields that the simulation does not act on. It
+// does not compare warnings, because jobsim does not implement the API server's warnings for these fields.
 func TestExtraFields(t *testing.T) {
 	meta := object{"name": "pi", "namespace": "default", "uid": "u-1", "labels": object{"app": "pi"}}
 	quiet := func(a answer) answer { a.warnings = nil; return a }
@@ -192,7 +192,7 @@ var volumeFields = []drawn{
 	{"gitRepo", 2, one(drawn{"repository", 60, of("r")})},
 }
 
-// An ephemeral volume is drawn for Jobs only: in a Pod, the API server also checks the name of the claim.
+// ephemeralVolume is used only in Jobs, because for a Pod the API server also validates the claim's name.
 var ephemeralVolume = one(drawn{"volumeClaimTemplate", 90, one(
 	drawn{"metadata", 20, of(object{"name": "c"}, object{"labels": object{"a b": "c"}}, object{"labels": object{"a": "c"}})},
 	drawn{"spec", 95, one(

@@ -2,7 +2,7 @@ package api
 
 import "strings"
 
-// All that specs are drawn from. A new field is a new line.
+// The tables in this file generate the random specs. To cover a new field, add a line to its table.
 
 var (
 	small   = either(of(0, 1, 2, 3, 5), of(-1, 10))
@@ -31,7 +31,7 @@ var jobFields = []drawn{
 	{"successPolicy", 20, nested([]drawn{{"rules", 100, list(2, 21, nested(successRuleFields))}})},
 }
 
-// failureRule has one of the two conditions, as it should, or any of them.
+// failureRule returns a random pod failure policy rule. In careful mode it has at most one matcher.
 func failureRule(r *random) any {
 	rule := r.object(failureRuleFields)
 	if r.careful {
@@ -75,7 +75,7 @@ var statusFields = []drawn{
 	{"conditions", 30, list(1, 1, nested([]drawn{{"type", 100, of("Suspended")}, {"status", 100, of("True", "False")}}))},
 }
 
-// templateFields are those of a template but its spec.
+// templateFields generates the fields of a pod template, except spec.
 var templateFields = []drawn{
 	{"metadata", 60, nested([]drawn{
 		{"labels", 70, labels},
@@ -98,10 +98,10 @@ var podFields = append(schedulingFields, []drawn{
 	{"hostname", 10, name},
 }...)
 
-// containers has mostly a container in order first.
+// containers returns a random list of containers, whose first element is usually valid.
 func containers(r *random) any {
 	first := object{"name": "main", "image": image(r)}
-	if r.percent(20) { // some hide others of their name
+	if r.percent(20) { // variables that may shadow others with the same name
 		first["env"] = list(4, 4, nested([]drawn{{"name", 100, of("A", "B")}, {"value", 80, of("v", "$(A)", "$(B)", "$(A)/x", "$(B)$(A)")},
 			{"valueFrom", 15, of(object{"fieldRef": object{"fieldPath": "metadata.name"}})}}))(r)
 	}

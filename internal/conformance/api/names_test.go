@@ -23,7 +23,7 @@ var annotations = either(
 		stringMap(2, label, of(strings.Repeat("x", 256*1024+1)))),
 )
 
-// annotation is one that is validated.
+// annotation generates an annotation key, often a key whose value the API server validates.
 var annotation = either(label, of(
 	"kubernetes.io/config.mirror", "controller.kubernetes.io/pod-deletion-cost",
 	"seccomp.security.alpha.kubernetes.io/pod", "container.seccomp.security.alpha.kubernetes.io/main",
@@ -31,8 +31,7 @@ var annotation = either(label, of(
 
 var image = either(of("busybox", "busybox:1", "perl:5.34"), of(images...))
 
-// images are names of images in all the ways in which a name can be right or
-// wrong.
+// images lists valid and invalid image names that cover each rule of the syntax.
 var images = []any{
 	"busybox", "", "busybox:1", "busybox:latest", "Foo", "Foo/bar", "foo/Bar", "a.b/c", "a.b:5000/c", "a.b:5000/c:latest",
 	"c:latest@sha256:" + letters(64), "c@sha256:" + letters(64), "c@sha256:" + strings.Repeat("A", 64), "c@sha256:abc", "c@md5:" + letters(32),
@@ -43,7 +42,7 @@ var images = []any{
 	"latest", "x/y/z/w:latest", "É/x", "a@b/c:latest",
 }
 
-// imageParts are what imageName puts names together from.
+// imageParts generates the fragments that imageName concatenates.
 var imageParts = of("a", "b0", "A", ".", "..", "_", "__", "___", "-", "--", ":", ":latest", ":v1", "/", "//",
 	"@", "@sha256:"+letters(64), "@sha512:"+strings.Repeat("0", 128), "@sha384:"+strings.Repeat("f", 96), "@sha256:"+letters(63),
 	"@sha512:"+letters(64), "@foo:"+letters(64), "localhost", "docker.io", "index.docker.io", "library/", "[::1]", "[a", "]", "5000",

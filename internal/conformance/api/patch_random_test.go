@@ -28,7 +28,7 @@ func TestRandomPatches(t *testing.T) {
 		want, refused := strategicpatch.StrategicMergePatch(current, change, corev1.Pod{})
 		got, err := patch.Types["strategic"](copyOf(current), change)
 		if refused != nil && strings.Contains(refused.Error(), "no elements in any") {
-			continue // an order for an empty list, which no tool sends
+			continue // $setElementOrder for an empty list, which no tool sends
 		}
 		if refused != nil {
 			assert.Error(t, err, "%s: %s\nand %s: %s", round.Name(seed), current, change, refused)
@@ -47,8 +47,8 @@ func TestRandomPatches(t *testing.T) {
 	t.Logf("%d patches were applied", applied)
 }
 
-// TestRandomApplies does what kubectl apply does on both sides: with a manifest, the one that
-// was applied last, and a pod that others have changed.
+// TestRandomApplies compares the three-way merge of kubectl apply in jobsim and Kubernetes. Its inputs
+// are a random manifest, the last applied manifest, and a pod that others have changed.
 func TestRandomApplies(t *testing.T) {
 	schema, err := strategicpatch.NewPatchMetaFromStruct(corev1.Pod{})
 	require.NoError(t, err)
@@ -71,11 +71,11 @@ func TestRandomApplies(t *testing.T) {
 	}
 }
 
-// sorted leaves the order of the finalizers out: kubectl apply does not send it where nothing
-// else of them differs.
+// sorted sorts a pod's finalizers so that their order is ignored. kubectl apply does not send the order
+// if nothing else about them differs.
 func sorted(p *pod.Pod) { slices.Sort(p.Finalizers) }
 
-// podOf is the pod that the fields are, without those that it does not have.
+// podOf normalizes a pod's JSON. It drops the fields that pod.Pod lacks and applies the edits.
 func podOf(t *testing.T, text []byte, edits ...func(*pod.Pod)) string {
 	var p pod.Pod
 	require.NoError(t, json.Unmarshal(text, &p), "%s", text)
@@ -87,7 +87,7 @@ func podOf(t *testing.T, text []byte, edits ...func(*pod.Pod)) string {
 	return string(fields)
 }
 
-// podFields draws the fields of a pod that a patch merges in one way or another, or a patch.
+// podFields returns random pod fields that cover each merge strategy. If isPatch is set, it returns a patch.
 func (r *random) podFields(isPatch bool) object {
 	metadata, spec := object{"labels": r.texts(isPatch)}, object{"nodeSelector": r.texts(isPatch), "hostname": "h"}
 	finalizers, others := r.subset("a/a", "a/b", "a/c", "a/d")
@@ -117,14 +117,14 @@ func (r *random) podFields(isPatch bool) object {
 	return object{"metadata": metadata, "spec": spec}
 }
 
-// subset draws some of the texts, in any order, and the others.
+// subset shuffles texts and splits it in two at a random position.
 func (r *random) subset(texts ...any) (some, others []any) {
 	r.Shuffle(len(texts), func(i, j int) { texts[i], texts[j] = texts[j], texts[i] })
 	n := r.IntN(len(texts) + 1)
 	return append([]any{}, texts[:n]...), append([]any{}, texts[n:]...)
 }
 
-// texts draws a map of texts, of a patch now and then with a null or a directive.
+// texts returns a random string map. If isPatch is set, the map may contain nulls or a $patch directive.
 func (r *random) texts(isPatch bool) object {
 	o := object{}
 	keys, _ := r.subset("k", "l", "m")
@@ -140,7 +140,7 @@ func (r *random) texts(isPatch bool) object {
 	return o
 }
 
-// named draws a list of objects with names, of a patch some of them with directives.
+// named returns a random list of named objects. If isPatch is set, the list may contain $patch directives.
 func (r *random) named(isPatch bool, fill func(object)) []any {
 	names, _ := r.subset("a", "b", "c", "d")
 	items := []any{}
@@ -162,8 +162,8 @@ func (r *random) named(isPatch bool, fill func(object)) []any {
 	return items
 }
 
-// order adds the order that kubectl edit sends along with a list: all items that it is to have,
-// now and then in another order than the patch.
+// order adds the $setElementOrder directive that kubectl edit sends with a list. The directive names
+// all items of the resulting list, sometimes in a different order than the patch.
 func (r *random) order(o object, name string) {
 	items, ok := o[name].([]any)
 	if !ok || name == "tolerations" {

@@ -21,8 +21,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// TestMergedLists compares which lists a strategic merge patch merges, and by which key, with
-// what the types of Kubernetes say, for each list that jobsim knows.
+// TestMergedLists checks, for each list that jobsim knows, that jobsim's patch strategy and merge key
+// match the struct tags of Kubernetes' types.
 func TestMergedLists(t *testing.T) {
 	tags := map[string]string{}
 	seen := map[reflect.Type]bool{}
@@ -42,11 +42,11 @@ func TestMergedLists(t *testing.T) {
 	assert.Equal(t, merged, patch.MergedLists)
 }
 
-// replaced stands for a list that is not merged.
+// replaced is the merge key recorded for a list that a patch replaces instead of merging.
 const replaced = "-"
 
-// collect notes the merge keys of the lists in a struct, by the name of their field: those that
-// are there on both sides. A name must mean the same everywhere.
+// collect records in tags the merge key of each list that both struct types have, by field name. It
+// fails the test if two lists with the same name have different merge keys.
 func collect(t *testing.T, ours, theirs reflect.Type, seen map[reflect.Type]bool, tags map[string]string) {
 	ours, theirs = element(ours), element(theirs)
 	if ours.Kind() != reflect.Struct || theirs.Kind() != reflect.Struct || seen[theirs] {
@@ -82,7 +82,7 @@ func nameOf(f reflect.StructField) string {
 	return name
 }
 
-// element is what a pointer, a list or a map is made of.
+// element returns the innermost element type of a pointer, slice or map type.
 func element(t reflect.Type) reflect.Type {
 	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map {
 		t = t.Elem()
@@ -90,7 +90,7 @@ func element(t reflect.Type) reflect.Type {
 	return t
 }
 
-// TestPatches plays the cases of internal/k8s/patch with the code that the API server has for them.
+// TestPatches runs the test cases of internal/k8s/patch through the API server's patch libraries.
 func TestPatches(t *testing.T) {
 	text, err := os.ReadFile("../../k8s/patch/testdata/cases.json")
 	require.NoError(t, err)
@@ -113,7 +113,7 @@ func TestPatches(t *testing.T) {
 func patched(kind, of string, current, change []byte) ([]byte, error) {
 	switch kind {
 	case "merge":
-		var object map[string]any // what the API server decodes first
+		var object map[string]any // the API server first checks that the patch is an object
 		if err := json.Unmarshal(change, &object); err != nil {
 			return nil, err
 		}

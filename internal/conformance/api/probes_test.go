@@ -1,6 +1,6 @@
 package api
 
-// probeFields are those of a probe, which mostly has one way to ask.
+// probeFields generates the fields of a probe. Most generated probes have exactly one handler.
 var probeFields = []drawn{
 	{"exec", 20, nested([]drawn{{"command", 90, either(of([]any{"ls", "-l"}), of([]any{}, nil))}})},
 	{"httpGet", 70, nested([]drawn{

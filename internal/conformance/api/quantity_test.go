@@ -33,7 +33,7 @@ func TestQuantities(t *testing.T) {
 		require.Equal(t, have, again, "%q is written as it is read", text)
 		if more, err := resource.ParseQuantity(other); err == nil {
 			read++
-			// One that is too large for any suffix loses its power when it is written.
+			// Compare the stored forms: a quantity too large for any suffix loses its exponent when formatted.
 			want, more = stored(want), stored(more)
 			require.Equal(t, want.Cmp(more), have.Cmp(pod.Quantity(more.String())), "%q, %q", text, other)
 			require.Equal(t, want.Cmp(more) == 0, have.IsSame(more.String()), "%q, %q", text, other)
@@ -42,10 +42,10 @@ func TestQuantities(t *testing.T) {
 	require.Positive(t, read)
 }
 
-// stored is a quantity as it is read again.
+// stored returns q after formatting and parsing it again.
 func stored(q resource.Quantity) resource.Quantity { return resource.MustParse(q.String()) }
 
-// quantityText draws a text that is a quantity, or nearly.
+// quantityText returns a random string that is a valid or nearly valid quantity.
 func quantityText(r *rand.Rand) string {
 	var b strings.Builder
 	pick := func(from ...string) { b.WriteString(from[r.IntN(len(from))]) }

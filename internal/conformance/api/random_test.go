@@ -7,11 +7,11 @@ import (
 	"slices"
 )
 
-// random draws specs.
+// random generates random specs.
 type random struct {
 	*rand.Rand
-	// careful draws values in order only: half of the specs are drawn so, and
-	// most of those are valid. In the others anything can be wrong.
+	// careful restricts each field to valid values. It is set for half of the specs, most of which are
+	// then valid as a whole. In the other specs any field can be invalid.
 	careful bool
 }
 
@@ -23,18 +23,18 @@ func newRandom(seed uint64) *random {
 
 func (r *random) percent(n int) bool { return r.IntN(100) < n }
 
-// object is an object as JSON has it.
+// object is a decoded JSON object.
 type object = map[string]any
 
-// drawn is a field of an object: how often of a hundred it is given, and what
-// it is then.
+// drawn describes how to generate one field: its name, the percentage of objects that have it, and a
+// generator for its value.
 type drawn struct {
 	name    string
 	percent int
 	draw    func(*random) any
 }
 
-// object draws an object from its fields.
+// object generates an object from the given field descriptions.
 func (r *random) object(fields []drawn) object {
 	o := object{}
 	for _, f := range fields {
@@ -45,12 +45,12 @@ func (r *random) object(fields []drawn) object {
 	return o
 }
 
-// of draws one of the values.
+// of returns a generator that picks one of the values.
 func of(values ...any) func(*random) any {
 	return func(r *random) any { return values[r.IntN(len(values))] }
 }
 
-// either draws a value in order, or one that may be wrong.
+// either returns a generator that uses right in careful mode, and otherwise right or wrong at random.
 func either(right, wrong func(*random) any) func(*random) any {
 	return func(r *random) any {
 		if r.careful || r.percent(60) {
@@ -60,12 +60,12 @@ func either(right, wrong func(*random) any) func(*random) any {
 	}
 }
 
-// nested draws an object.
+// nested returns a generator of objects with the given fields.
 func nested(fields []drawn) func(*random) any {
 	return func(r *random) any { return r.object(fields) }
 }
 
-// list draws up to most elements; now and then it is empty, null or too long.
+// list returns a generator of lists of 1 to most elements, or, if not careful, also null, empty or too long.
 func list(most, tooLong int, element func(*random) any) func(*random) any {
 	return func(r *random) any {
 		n := 1 + r.IntN(most)
@@ -87,7 +87,7 @@ func list(most, tooLong int, element func(*random) any) func(*random) any {
 	}
 }
 
-// stringMap draws a map of up to most entries.
+// stringMap returns a generator of maps with up to most entries.
 func stringMap(most int, key, value func(*random) any) func(*random) any {
 	return func(r *random) any {
 		m := object{}
@@ -98,18 +98,18 @@ func stringMap(most int, key, value func(*random) any) func(*random) any {
 	}
 }
 
-// copyOf is a deep copy, in which numbers keep all their digits.
+// copyOf decodes a JSON object, keeping the full precision of numbers.
 func copyOf(raw []byte) object {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.UseNumber()
 	var o object
 	if err := d.Decode(&o); err != nil {
-		panic(err) // what is drawn here can be read
+		panic(err) // generated objects always decode
 	}
 	return o
 }
 
-// redraw draws some fields of an object again.
+// redraw regenerates each of the given fields of o with the given probability.
 func (r *random) redraw(o object, fields []drawn, percent int) {
 	for _, f := range fields {
 		if !r.percent(percent) {
@@ -122,7 +122,7 @@ func (r *random) redraw(o object, fields []drawn, percent int) {
 	}
 }
 
-// job draws a Job to be created.
+// job returns a random Job for a create request.
 func (r *random) job() object {
 	spec := r.object(jobFields)
 	if r.careful {
@@ -131,7 +131,7 @@ func (r *random) job() object {
 	return object{"metadata": r.object(metaFields), "spec": spec}
 }
 
-// reconcile makes fields agree that depend on each other.
+// reconcile adjusts the fields of a Job spec that depend on each other, so that they are consistent.
 func (r *random) reconcile(spec object) {
 	if spec["completionMode"] == "Indexed" {
 		spec["completions"] = 5
@@ -157,7 +157,7 @@ func (r *random) reconcile(spec object) {
 	}
 }
 
-// update draws a Job as it is stored, and one that is to replace it.
+// update returns a random stored Job and an updated version of it.
 func (r *random) update() (stored, updated object) {
 	stored = r.job()
 	identify(stored)
@@ -173,7 +173,7 @@ func (r *random) update() (stored, updated object) {
 	return stored, updated
 }
 
-// edit changes a Job.
+// edit makes random changes to a Job.
 func (r *random) edit(job object) {
 	spec := job["spec"].(object)
 	r.redraw(spec, slices.DeleteFunc(slices.Clone(jobFields), func(f drawn) bool {

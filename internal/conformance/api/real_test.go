@@ -24,7 +24,7 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/registry"
 )
 
-// realCreate creates a Job in the real code.
+// realCreate runs Kubernetes' defaulting and validation for the creation of a Job.
 func realCreate(raw []byte) (a answer) {
 	defer caught(&a)
 	j := realJob(raw)
@@ -33,7 +33,7 @@ func realCreate(raw []byte) (a answer) {
 	return realSays(commonJob(external[batchv1.Job](j)), err, w)
 }
 
-// realUpdate replaces a stored Job in the real code.
+// realUpdate runs Kubernetes' defaulting and validation for an update of a stored Job.
 func realUpdate(raw, stored []byte) (a answer) {
 	defer caught(&a)
 	j, old := realJob(raw), realJob(stored)
@@ -42,7 +42,7 @@ func realUpdate(raw, stored []byte) (a answer) {
 	return realSays(commonJob(external[batchv1.Job](j)), err, w)
 }
 
-// realPod creates a Pod in the real code.
+// realPod runs Kubernetes' defaulting and validation for the creation of a Pod.
 func realPod(raw []byte) (a answer) {
 	defer caught(&a)
 	p := internal[core.Pod, corev1.Pod](raw)
@@ -51,8 +51,8 @@ func realPod(raw []byte) (a answer) {
 	return realSays(commonPod(external[corev1.Pod](p)), err, w)
 }
 
-// realSays is the answer of the real code. What it warns of while it refuses is
-// left out: some of it comes before the refusal, and none is shown by jobsim.
+// realSays builds Kubernetes' answer. It drops the warnings of a rejected request, because Kubernetes
+// emits some of them before it rejects the request, and jobsim emits none.
 func realSays(object string, err error, w warnings) answer {
 	if err != nil {
 		w.texts = nil
@@ -60,19 +60,19 @@ func realSays(object string, err error, w warnings) answer {
 	return answer{object: object, errs: causes(err), warnings: w.texts}
 }
 
-// warnings collects what the API server warns of.
+// warnings collects the API server's warnings.
 type warnings struct{ texts []string }
 
 func (w *warnings) AddWarning(_, text string) { w.texts = append(w.texts, text) }
 
-// of is the context of a request whose warnings are collected.
+// of returns a request context that sends its warnings to w.
 func (w *warnings) of(r registry.Resource, namespace string) context.Context {
 	return warning.WithWarningRecorder(r.Request(namespace, ""), w)
 }
 
-// beforeCreate does what the API server does with an object before it is
-// stored. The object has the UID that was drawn, and has it back afterwards as
-// drawn otherwise: the time of its creation is not compared.
+// beforeCreate runs the API server's preparation and validation of a new object, which must already
+// have a UID. It sets the creation timestamp that this requires and restores the old value afterwards,
+// because creation times are not compared.
 func beforeCreate(ctx context.Context, strategy rest.RESTCreateStrategy, o metav1.Object) error {
 	drawn := o.GetCreationTimestamp()
 	o.SetCreationTimestamp(metav1.Now())
@@ -80,7 +80,7 @@ func beforeCreate(ctx context.Context, strategy rest.RESTCreateStrategy, o metav
 	return rest.BeforeCreate(strategy, ctx, o.(runtime.Object))
 }
 
-// caught turns a crash into an answer.
+// caught recovers from a panic and records it in a. It must be deferred.
 func caught(a *answer) {
 	if r := recover(); r != nil {
 		*a = answer{panics: fmt.Sprint(r)}
@@ -89,8 +89,8 @@ func caught(a *answer) {
 
 func realJob(raw []byte) *batch.Job { return internal[batch.Job, batchv1.Job](raw) }
 
-// internal reads an object of a versioned type, sets its defaults and converts
-// it to the internal type, as the API server does with all that it reads.
+// internal decodes an object of a versioned type, sets its defaults and converts it to the internal
+// type, as the API server does with every object that it reads.
 func internal[Internal, Versioned any](raw []byte) *Internal {
 	versioned := read[Versioned](raw)
 	legacyscheme.Scheme.Default(any(versioned).(runtime.Object))
@@ -112,8 +112,7 @@ func convert(from, to any) {
 	}
 }
 
-// causes lists the errors of which a refusal consists. What is there twice,
-// word for word, is listed once, as jobsim does.
+// causes returns the field errors of a validation error. Like jobsim, it lists duplicates only once.
 func causes(err error) []string {
 	if err == nil {
 		return nil

@@ -1,7 +1,6 @@
 package api
 
-// The fields of a pod spec that say where the pod runs and what it gets, and the
-// sources of variables.
+// schedulingFields generates the pod spec fields that control where and when the pod is scheduled.
 
 var schedulingFields = []drawn{
 	{"affinity", 25, nested(affinityFields)},
@@ -47,8 +46,7 @@ var podTermFields = []drawn{
 	{"mismatchLabelKeys", 15, list(2, 2, either(of("tier", "b"), of("a", "app", "")))},
 }
 
-// termSelectorFields are those of a selector whose keys meet those of
-// matchLabelKeys.
+// termSelectorFields generates a label selector whose keys often overlap with matchLabelKeys.
 var termSelectorFields = []drawn{
 	{"matchLabels", 60, stringMap(2, either(of("app", "web"), label), either(of("x", ""), labelValue))},
 	{"matchExpressions", 40, list(2, 3, nested([]drawn{
@@ -58,7 +56,7 @@ var termSelectorFields = []drawn{
 	}))},
 }
 
-// toleration is mostly one of those that make sense.
+// toleration returns a random toleration, which is usually valid.
 func toleration(r *random) any {
 	if r.careful || r.percent(60) {
 		return of(
@@ -89,8 +87,8 @@ var resourceList = stringMap(3,
 			"requests.example.com/a", "kubernetes.io/b", "a b", "", "<", "requests.hugepages-2Mi", letters(60)+"/x", "x/"+letters(60))),
 	either(of("1", "500m", "2", "64Mi", "1Gi", "4Mi", 1, 2), quantity))
 
-// quantity draws one in many forms. All can be read: what cannot is refused before
-// it comes to validation; see TestQuantities.
+// quantity generates quantities in many notations. All of them parse, because an unparsable quantity is
+// rejected before validation. TestQuantities covers that case.
 var quantity = of("0", 0, "1500m", "1.5", "0.1m", "100u", "1n", "0.00000000001", "-1", "-5Mi", "3Mi", "2097152", "1e3", "1E3", "12e-2", "1025Ki", "1024Ki",
 	"+1", "00.50", "1.", ".5", "1k", "1000k", "1.5Gi", "0.5Ki", "10000000", 1.5, 0.25, "1e9", "2048Mi", "1024Mi")
 
@@ -108,8 +106,8 @@ var envFields = []drawn{
 	})}})},
 }
 
-// editPod changes the spec of a template: most often what may change while the Job
-// is suspended.
+// editPod makes random changes to a pod template's spec, mostly to the fields that are mutable while
+// the Job is suspended.
 func (r *random) editPod(pod object) {
 	if r.percent(70) {
 		r.redraw(pod, schedulingFields, 40)

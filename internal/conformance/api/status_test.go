@@ -18,12 +18,11 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// specsPerWorld is how many specs the other tests compare for a world of
-// TestStatus.
+// specsPerWorld is the ratio of the -specs flag to the number of simulations that TestStatus runs.
 const specsPerWorld = 6
 
-// TestStatus has the API server validate each status that jobsim's controller
-// stores in random worlds, as an update of the one before it.
+// TestStatus runs random simulations and checks that the real API server would accept each Job status
+// that jobsim's controller stores, as an update of the previous status.
 func TestStatus(t *testing.T) {
 	updates, finished, failures := 0, 0, 0
 	for _, seed := range round.Seeds("status", max(1, *round.Specs/specsPerWorld)) {
@@ -46,14 +45,14 @@ func TestStatus(t *testing.T) {
 	t.Logf("%d updates of a status, %d jobs finished", updates, finished)
 }
 
-// statusJudge watches the Jobs of a cluster.
+// statusJudge watches a cluster and validates each update of a Job's status.
 type statusJudge struct {
 	last    map[string]*ours.Job
 	updates int
 	refused []refusal
 }
 
-// refusal is an update that the API server does not take.
+// refusal is a status update that the API server rejects.
 type refusal struct {
 	at       time.Duration
 	old, new *ours.Job

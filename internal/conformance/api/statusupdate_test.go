@@ -10,8 +10,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// TestStatusUpdate compares which statuses may replace which, in both sides'
-// words.
+// TestStatusUpdate compares which status updates jobsim and Kubernetes reject, and with which messages.
 func TestStatusUpdate(t *testing.T) {
 	compareAll(t, func(r *random) request {
 		stored, updated := r.statusUpdate()
@@ -32,7 +31,7 @@ func TestStatusUpdate(t *testing.T) {
 	})
 }
 
-// statusUpdate draws a Job, and one that differs in its status.
+// statusUpdate returns a random Job and a copy with a changed status.
 func (r *random) statusUpdate() (stored, updated object) {
 	spec := r.object(specsOfStatuses)
 	spec["template"] = object{"spec": object{"restartPolicy": "Never", "containers": []any{object{"name": "main", "image": "busybox"}}}}
@@ -49,7 +48,7 @@ func (r *random) statusUpdate() (stored, updated object) {
 	return stored, updated
 }
 
-// specsOfStatuses are the fields of a spec that a status is checked with.
+// specsOfStatuses generates the spec fields that affect the validation of a status.
 var specsOfStatuses = []drawn{
 	{"completionMode", 70, of("Indexed", "Indexed", "NonIndexed")},
 	{"completions", 80, of(0, 5, 5, 5)},

@@ -23,8 +23,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// TestAdmission gives pods to a node that was not asked, and has its kubelet look at them again after the node has changed.
-// Which pods are rejected, and in which words, is held against what the real kubelet has for that.
+// TestAdmission binds pods directly to a node, then changes the node and restarts its kubelet. It compares
+// which pods jobsim rejects, and with which messages, against the real kubelet's admission handler.
 func TestAdmission(t *testing.T) {
 	reasons := map[string]int{}
 	for n := range 500 {
@@ -71,18 +71,18 @@ func TestAdmission(t *testing.T) {
 	assert.Greater(t, len(reasons), 4, "%v", reasons)
 }
 
-// nodeLike is the node as the API server has it.
+// nodeLike returns the Node object that the API server stores for like.
 func nodeLike(t *testing.T, like sim.Node) *corev1.Node {
 	client, _ := newClient(newTrace())
 	require.NoError(t, createNode(client, like, false))
 	node, err := client.CoreV1().Nodes().Get(context.Background(), like.Name, metav1.GetOptions{})
 	require.NoError(t, err)
-	node.Labels["beta."+corev1.LabelOSStable] = node.Labels[corev1.LabelOSStable] // a controller does so
+	node.Labels["beta."+corev1.LabelOSStable] = node.Labels[corev1.LabelOSStable] // a controller adds this label
 	return node
 }
 
-// admit gives pods to a real kubelet's admission, one after the other, and returns what is said of those that it
-// rejects.
+// admit passes the pods in order to the real kubelet's admission handler, and returns a message for
+// each rejected pod.
 func admit(node *corev1.Node, pods []*pod.Pod) (rejected []string) {
 	handler := lifecycle.NewPredicateAdmitHandler(
 		func(context.Context, bool) (*corev1.Node, error) { return node, nil },

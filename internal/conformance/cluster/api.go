@@ -33,8 +33,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// newClient returns a client of an API server whose pods are kept by the real registry.
-// Nodes, and what else the controllers look at, are kept by client-go's own fake.
+// newClient returns a client for an API server that stores pods in the real registry. It also returns
+// the fake client-go tracker that stores nodes and the other objects that the controllers read.
 func newClient(trace *Trace) (*fake.Clientset, clienttesting.ObjectTracker) {
 	server := kube.NewServer(func(kind watch.EventType, o kube.Object) {
 		if kind == watch.Deleted {
@@ -61,12 +61,13 @@ func newClient(trace *Trace) (*fake.Clientset, clienttesting.ObjectTracker) {
 	return server.Client, others
 }
 
-// createNode registers a node that is ready. In a cluster that is uniform it has nothing but places for pods.
+// createNode registers a ready node. If uniform is set, it copies only the name and pod capacity from like.
 func createNode(client *fake.Clientset, like sim.Node, uniform bool) error {
 	now, name := metav1.Now(), like.Name
+	ready := corev1.NodeCondition{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastHeartbeatTime: now, LastTransitionTime: now}
 	node := &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID("of " + name)},
-		Status:     corev1.NodeStatus{Allocatable: room(like.Pods), Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastHeartbeatTime: now, LastTransitionTime: now}}},
+		Status:     corev1.NodeStatus{Allocatable: room(like.Pods), Conditions: []corev1.NodeCondition{ready}},
 	}
 	if !uniform {
 		makeLike(node, like)
@@ -81,11 +82,11 @@ func createNode(client *fake.Clientset, like sim.Node, uniform bool) error {
 	return err
 }
 
-// ownPrefix begins the keys of Kubernetes' own taints; outOfService is one of them.
+// ownPrefix is the key prefix of Kubernetes' built-in taints, such as outOfService.
 const ownPrefix, outOfService = "node.kubernetes.io/", corev1.TaintNodeOutOfService
 
-// makeLike gives a node labels, taints and resources. What the controllers have added stays: taints, and the old
-// names of two labels.
+// makeLike copies the labels, taints and resources of like to node. It keeps the built-in taints and
+// the beta.kubernetes.io labels that the controllers added.
 func makeLike(node *corev1.Node, like sim.Node) {
 	before := node.Labels
 	maps.DeleteFunc(before, func(key, _ string) bool { return !strings.HasPrefix(key, "beta.kubernetes.io/") })
@@ -96,13 +97,13 @@ func makeLike(node *corev1.Node, like sim.Node) {
 	for _, t := range like.Taints {
 		taints = append(taints, corev1.Taint{Key: t.Key, Value: t.Value, Effect: corev1.TaintEffect(t.Effect)})
 	}
-	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(t corev1.Taint) bool { // another order would count as a change
+	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(t corev1.Taint) bool { // keep the order: reordering counts as a change
 		return !strings.HasPrefix(t.Key, ownPrefix) && !slices.Contains(taints, t)
 	})
 	node.Spec.Taints = append(node.Spec.Taints, slices.DeleteFunc(taints, func(t corev1.Taint) bool { return slices.Contains(node.Spec.Taints, t) })...)
 	allocatable := corev1.ResourceList{corev1.ResourcePods: node.Status.Allocatable[corev1.ResourcePods]}
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
-		allocatable[name] = resource.MustParse("1P") // more than all pods ask for
+		allocatable[name] = resource.MustParse("1P") // more than all pods together request
 	}
 	for name, q := range like.Allocatable {
 		allocatable[corev1.ResourceName(name)] = resource.MustParse(string(q))
@@ -110,7 +111,7 @@ func makeLike(node *corev1.Node, like sim.Node) {
 	node.Status.Allocatable = allocatable
 }
 
-// changeNode changes a node as a user does.
+// changeNode reads the named node, applies change to it, and updates it.
 func changeNode(client *fake.Clientset, name string, change func(*corev1.Node)) error {
 	ctx, nodes := context.Background(), client.CoreV1().Nodes()
 	node, err := nodes.Get(ctx, name, metav1.GetOptions{})
@@ -123,7 +124,7 @@ func changeNode(client *fake.Clientset, name string, change func(*corev1.Node)) 
 	return err
 }
 
-// prioritize does what the admission plugin Priority does for a pod.
+// prioritize sets a pod's priority and preemption policy, as the Priority admission plugin does.
 func prioritize(p *corev1.Pod) {
 	class := sim.PriorityClass{}
 	if i := slices.IndexFunc(classes, func(c sim.PriorityClass) bool { return c.Name == p.Spec.PriorityClassName }); i >= 0 {
@@ -133,7 +134,7 @@ func prioritize(p *corev1.Pod) {
 	p.Spec.PreemptionPolicy = new(corev1.PreemptionPolicy(cmp.Or(class.PreemptionPolicy, pod.PreemptLowerPriority)))
 }
 
-// podAdmission is the admission of new pods.
+// podAdmission holds the admission plugins that run on new pods.
 type podAdmission struct {
 	tolerations *defaulttolerationseconds.Plugin
 	quotas      *resourcequota.QuotaAdmission
@@ -145,7 +146,7 @@ func newPodAdmission(quotas *resourcequota.QuotaAdmission) podAdmission {
 	return podAdmission{tolerations, quotas}
 }
 
-// admit returns what the plugins make of a new pod, or why they refuse it.
+// admit runs the admission plugins on a new pod. It returns the mutated pod, or the error that rejects it.
 func (a podAdmission) admit(p *corev1.Pod) (*corev1.Pod, error) {
 	given, ctx := new(core.Pod), context.Background()
 	if err := legacyscheme.Scheme.Convert(p, given, nil); err != nil {

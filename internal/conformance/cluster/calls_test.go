@@ -16,8 +16,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// TestFailedCallsOfTheScheduler compares what becomes of a pod that cannot be bound, or of which its status cannot
-// be stored. The waits of a real scheduler within an attempt are a little longer, by chance.
+// TestFailedCallsOfTheScheduler compares what happens to a pod when its binding or status update fails. Times
+// are compared with a tolerance, because the real scheduler adds jitter to its waits within an attempt.
 func TestFailedCallsOfTheScheduler(t *testing.T) {
 	fail := func(verb sim.Verb, last int, how sim.Failure) sim.Fault {
 		return sim.Fault{Component: sim.ComponentScheduler, Verb: verb, Kind: pod.Kind, Last: last, Failure: how, Until: time.Hour}
@@ -54,7 +54,7 @@ func TestFailedCallsOfTheScheduler(t *testing.T) {
 	}
 }
 
-// scheduling is what the scheduler has made of the pod: each change with its time, and then its events.
+// scheduling returns the first pod's scheduling changes and then the scheduler's events, with their times.
 func (t *Trace) scheduling() (whats []string, whens []time.Duration) {
 	before := ""
 	for _, s := range t.objects[podName(0)] {

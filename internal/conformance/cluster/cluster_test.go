@@ -25,12 +25,12 @@ var show = flag.Bool("show", false, "print what could be seen of the real side")
 func TestMain(m *testing.M) {
 	utilruntime.ErrorHandlers = nil
 	klog.SetLogger(discard)
-	signal.Notify(make(chan os.Signal, 1), syscall.SIGUSR2) // the scheduler's first would start a goroutine in a bubble
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGUSR2) // otherwise the scheduler's call starts the signal goroutine in a bubble
 	os.Exit(m.Run())
 }
 
-// judge plays a scenario on both sides and compares all that could be seen. The garbage collector takes the
-// dependents of an owner in the order of a map, and the taint manager races with itself: what jobsim does has to be one of the ways.
+// judge runs a scenario in jobsim and in Kubernetes and compares the traces. The garbage collector visits
+// dependents in map order and the taint manager has races, so Kubernetes gets several tries to match jobsim.
 func judge(t *testing.T, s *Scenario) {
 	t.Helper()
 	o, err := playOurs(s)
@@ -51,13 +51,13 @@ func judge(t *testing.T, s *Scenario) {
 	assert.Equal(t, real.String(), o.String(), "%+v", s)
 }
 
-// TestClusters plays random clusters. Every change of a pod has to be the same, field by
-// field and at the same moment, and every event of the controllers that are judged.
+// TestClusters runs random cluster scenarios. Every pod change must match in its fields and time, and
+// so must every event from the controllers under test.
 func TestClusters(t *testing.T) {
 	round.Play(t, "cluster", *round.Clusters, func(t *testing.T, seed uint64) { judge(t, generate(seed)) })
 }
 
-// inZones are nodes in these zones.
+// inZones returns one node in each of the named zones.
 func inZones(names ...string) (nodes []sim.Node) {
 	for _, name := range names {
 		nodes = append(nodes, sim.Node{Labels: map[string]string{zoneLabel: name}})
@@ -65,7 +65,7 @@ func inZones(names ...string) (nodes []sim.Node) {
 	return nodes
 }
 
-// TestDivergences plays what jobsim once did otherwise, and what a reader may look for.
+// TestDivergences runs scenarios that jobsim once got wrong, and scenarios that document notable behavior.
 func TestDivergences(t *testing.T) {
 	const moment = 10*time.Second + 300*time.Millisecond
 	lose := func(node int) Action { return Action{At: moment, Verb: Lose, Of: node} }
@@ -176,7 +176,7 @@ func TestDivergences(t *testing.T) {
 	}
 }
 
-// TestClustersThatDiffered plays random clusters in which jobsim once did otherwise, where that takes many things at once.
+// TestClustersThatDiffered reruns complex random scenarios that jobsim once got wrong.
 func TestClustersThatDiffered(t *testing.T) {
 	for name, seed := range map[string]uint64{
 		"a pod that was tried again for room goes behind one that was not":             0x21a24a48d76c5518,

@@ -18,17 +18,17 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// verbs are the calls of the controllers that may fail.
+// verbs maps each controller request that can fail, as "verb resource subresource", to its jobsim verb.
 var verbs = map[string]sim.Verb{"patch pods status": sim.VerbUpdateStatus, "delete pods ": sim.VerbDelete, "create pods binding": sim.VerbBind}
 
-// faults are the rules by which calls fail, and how many calls each was for.
+// faults holds the fault injection rules and the number of calls that each rule has matched.
 type faults struct {
 	mu    sync.Mutex
 	rules []sim.Fault
 	calls []int
 }
 
-// next is how a call fails that is made now; empty: it does not.
+// next counts a call made now and returns the failure to inject, or "" if the call should succeed.
 func (f *faults) next(who sim.Component, verb sim.Verb) (how sim.Failure) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -45,7 +45,7 @@ func (f *faults) next(who sim.Component, verb sim.Verb) (how sim.Failure) {
 	return how
 }
 
-// clientOf is the client of a controller, some of whose calls fail.
+// clientOf returns a client for the given controller that injects the scenario's faults.
 func (p *play) clientOf(who sim.Component) *fake.Clientset {
 	client := &fake.Clientset{}
 	client.AddReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -72,7 +72,7 @@ var timeout = &apierrors.StatusError{ErrStatus: metav1.Status{
 	Message: "the server was unable to return a response in the time allotted, but may still be processing the request",
 }}
 
-// failures are the errors of calls that fail.
+// failures maps each kind of injected failure to the error that the call returns.
 var failures = map[sim.Failure]error{
 	sim.ConnectionRefused: &os.SyscallError{Syscall: "connect", Err: syscall.ECONNREFUSED},
 	sim.Conflict:          apierrors.NewConflict(resources["Pod"].GroupResource(), "pod", errors.New("the object has been modified")),

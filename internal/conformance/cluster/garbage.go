@@ -20,7 +20,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// resources are those of the kinds that are collected.
+// resources maps each garbage-collected kind to its API resource.
 var resources = map[string]schema.GroupVersionResource{
 	pod.Kind:     corev1.SchemeGroupVersion.WithResource("pods"),
 	job.Kind:     batchv1.SchemeGroupVersion.WithResource("jobs"),
@@ -35,7 +35,7 @@ func collected() map[schema.GroupVersionResource]struct{} {
 	return all
 }
 
-// newMetadataClient returns a client that sees of the objects of another one the metadata.
+// newMetadataClient returns a metadata-only client that forwards its requests to client.
 func newMetadataClient(client *fake.Clientset) metadata.Interface {
 	c := &metadatafake.FakeMetadataClient{}
 	c.AddReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -52,7 +52,7 @@ func newMetadataClient(client *fake.Clientset) metadata.Interface {
 	return c
 }
 
-// mapper knows the resources of the kinds that are collected.
+// mapper is a RESTMapper for the garbage-collected kinds.
 type mapper struct{ meta.RESTMapper }
 
 // Reset implements meta.ResettableRESTMapper.
@@ -66,7 +66,9 @@ func newMapper() mapper {
 	return mapper{m}
 }
 
-func newGarbageCollector(ctx context.Context, client *fake.Clientset, objects metadata.Interface, factory informers.SharedInformerFactory) (*garbagecollector.GarbageCollector, error) {
+func newGarbageCollector(
+	ctx context.Context, client *fake.Clientset, objects metadata.Interface, factory informers.SharedInformerFactory,
+) (*garbagecollector.GarbageCollector, error) {
 	started := make(chan struct{})
 	close(started)
 	return garbagecollector.NewGarbageCollector(ctx, client, objects, newMapper(), nil, factory, started)

@@ -11,7 +11,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// generate draws a scenario.
+// generate returns the random scenario for a seed. Each optional step at the end has its own random
+// source, so that adding a step does not change the choices of the other steps.
 func generate(seed uint64) *Scenario {
 	r := random{rand.New(rand.NewPCG(seed, 0))}
 	s := &Scenario{Nodes: 1 + r.IntN(6), Until: 30 * time.Minute}
@@ -59,7 +60,7 @@ func generate(seed uint64) *Scenario {
 	return s
 }
 
-// isOfNode reports whether the action is one of that node.
+// isOfNode reports whether the action targets the given node.
 func (a Action) isOfNode(node int) bool {
 	switch a.Verb {
 	case DeletePod, ReleasePod, DeleteOwner, ReleaseOwner, SetQuota, EvictPod:
@@ -68,7 +69,7 @@ func (a Action) isOfNode(node int) bool {
 	return a.Of == node
 }
 
-// switchOff says of some nodes that are lost that their machines are off. It is drawn apart, too.
+// switchOff marks some of the lost nodes as out of service.
 func (r random) switchOff(s *Scenario) {
 	for _, lost := range slices.Clone(s.Actions) {
 		if lost.Verb != Lose || !r.percent(25) {
@@ -82,8 +83,8 @@ func (r random) switchOff(s *Scenario) {
 	}
 }
 
-// misplace has some pods name a node that is not there, but none that a finalizer holds: as long as there is one
-// the real collector looks for such a node every 40 s, whenever the next pod comes. It is drawn apart, too.
+// misplace binds some pods to a node that does not exist. It skips pods with a finalizer: while such a pod
+// exists, the real pod garbage collector rechecks the node every 40 s, no matter when the next pod arrives.
 func (r random) misplace(s *Scenario) {
 	for i := range s.Pods {
 		if r.percent(8) && !s.Pods[i].Held {
@@ -92,7 +93,7 @@ func (r random) misplace(s *Scenario) {
 	}
 }
 
-// starve has nodes of some clusters run out of memory. It is drawn apart, too.
+// starve makes nodes in some scenarios run out of memory and evict pods.
 func (r random) starve(s *Scenario) {
 	if !r.percent(30) {
 		return
@@ -102,8 +103,8 @@ func (r random) starve(s *Scenario) {
 	}
 }
 
-// remove removes nodes of some clusters, with all that was to happen to them later. Another one of the name may
-// come. The first node stays: without any a scheduler tries its pods again and again. It is drawn apart, too.
+// remove deletes nodes in some scenarios and drops their later actions. It may add a new node with the
+// same name. It keeps the first node, because a scheduler without any nodes retries its pods endlessly.
 func (r random) remove(s *Scenario) {
 	if s.Nodes == 1 || !r.percent(50) {
 		return
@@ -121,8 +122,7 @@ func (r random) remove(s *Scenario) {
 	}
 }
 
-// narrow leaves some clusters little room, and cordons some nodes. It is drawn apart, so that
-// the other clusters stay as they are.
+// narrow gives the nodes of some scenarios a small pod capacity, and cordons some of the nodes.
 func (r random) narrow(s *Scenario) {
 	if !r.percent(40) {
 		return
@@ -139,8 +139,7 @@ func (r random) narrow(s *Scenario) {
 	}
 }
 
-// resize changes for how many pods some nodes have room, and adds others, of which some are lost
-// later. It is drawn apart, too.
+// resize changes the pod capacity of some nodes. It also adds nodes, some of which are lost later.
 func (r random) resize(s *Scenario) {
 	if !r.percent(40) {
 		return
@@ -163,8 +162,8 @@ func (r random) resize(s *Scenario) {
 	}
 }
 
-// vary makes the nodes of some clusters different, and the pods ask for some of them. It is drawn
-// apart, too.
+// vary gives the nodes of some scenarios different resources, labels and taints, and gives the pods
+// scheduling constraints.
 func (r random) vary(s *Scenario) {
 	if !r.percent(50) {
 		return
@@ -179,14 +178,14 @@ func (r random) vary(s *Scenario) {
 		r.ask(&s.Pods[i])
 	}
 	if s.allNodes() > 1 || r.percent(30) {
-		return // which of several nodes is cleared for a pod may be left to chance
+		return // with several nodes, the choice of node for preemption can be random
 	}
 	for i := range s.Pods {
 		s.Pods[i].Class = pick(r, "", "low", "high", "higher", "patient")
 	}
 }
 
-// divide puts the nodes of some clusters into zones, in which they stay. It is drawn apart, too.
+// divide assigns the nodes of some scenarios to zones. A node never changes its zone.
 func (r random) divide(s *Scenario) {
 	if !r.percent(60) {
 		return
@@ -204,7 +203,7 @@ func (r random) divide(s *Scenario) {
 
 const zoneLabel = "topology.kubernetes.io/zone"
 
-// ask draws which nodes a pod may be on.
+// ask gives a pod random resource requests, node selectors and tolerations.
 func (r random) ask(p *Pod) {
 	p.Requests = r.resources("250m", "1", "2500m", "4")
 	if r.percent(30) {
@@ -222,8 +221,8 @@ func (r random) ask(p *Pod) {
 	}
 }
 
-// like draws what a node is like. Each has a label, and the first says how many dongles it has, so that
-// jobsim takes neither for granted.
+// like returns a node with random resources, labels and taints. Every node has labels, and node 0 always
+// declares its number of dongles, so that jobsim does not assume that the nodes satisfy every request.
 func (r random) like(node int) sim.Node {
 	n := sim.Node{Allocatable: r.resources("1", "2", "4", "8"), Labels: map[string]string{"disk": pick(r, "fast", "fast", "slow"), "cores": pick(r, "4", "8")}}
 	if r.percent(30) {
@@ -235,7 +234,7 @@ func (r random) like(node int) sim.Node {
 	return n
 }
 
-// resources draws amounts of resources: of cpu one of these, or none.
+// resources returns a random resource list. Its CPU amount, if any, is one of the given quantities.
 func (r random) resources(cpu ...pod.Quantity) pod.ResourceList {
 	list := pod.ResourceList{}
 	if r.percent(70) {
@@ -259,13 +258,13 @@ func (r random) requirement() pod.NodeSelectorRequirement {
 		pod.NodeSelectorRequirement{Key: "gpu", Operator: pod.NodeSelectorDoesNotExist})
 }
 
-// random draws what scenarios are made of.
+// random generates the random values of a scenario.
 type random struct{ *rand.Rand }
 
 func (r random) percent(n int) bool { return r.IntN(100) < n }
 
-// upTo draws a duration of up to n seconds, mostly a short one, which is no multiple of a
-// second. It is at least a second: the controllers need a moment to start.
+// upTo returns a random duration of up to about n seconds, usually short and never a whole number of
+// seconds. It is at least one second, because the controllers need time to start.
 func (r random) upTo(n int64) time.Duration {
 	if r.percent(60) {
 		n = min(n, 20)
@@ -275,14 +274,14 @@ func (r random) upTo(n int64) time.Duration {
 
 func pick[T any](r random, from ...T) T { return from[r.IntN(len(from))] }
 
-// grace draws a grace period; nil: the default.
+// grace returns a random grace period, or nil for the default.
 func (r random) grace() *int64 { return pick(r, nil, nil, new(int64(0)), new(r.Int64N(100))) }
 
 func (r random) policy() jobsim.DeletionPropagation {
 	return pick(r, "", jobsim.PropagateBackground, jobsim.PropagateForeground, jobsim.PropagateOrphan)
 }
 
-// refs draws references to some of the first owners.
+// refs returns references to a random subset of the owners numbered 0 to owners-1.
 func (r random) refs(owners int) []Ref {
 	var refs []Ref
 	for i := range owners {
@@ -320,8 +319,8 @@ func (r random) toleration() pod.Toleration {
 	return t
 }
 
-// outages draws when a node is lost, once or twice, and when it is back: before it is
-// missed, before its pods are evicted, or later; or never.
+// outages returns actions that disconnect a node once or twice. The node recovers before it is marked
+// not ready, before its pods are evicted, after that, or never.
 func (r random) outages(node int) []Action {
 	var actions []Action
 	at := time.Duration(0)
@@ -337,8 +336,8 @@ func (r random) outages(node int) []Action {
 	return actions
 }
 
-// forget keeps only some of the pods that have ended in some clusters. Of two that were created in one second the first to go is the one
-// whose name comes first, where jobsim takes the older one. It is drawn apart, too.
+// forget limits the number of terminated pods that some scenarios keep. It skips scenarios in which two
+// pods are created in the same second: Kubernetes would delete those by name, but jobsim by age.
 func (r random) forget(s *Scenario) {
 	seconds := map[time.Duration]bool{}
 	for _, p := range s.Pods {
@@ -349,9 +348,10 @@ func (r random) forget(s *Scenario) {
 	}
 }
 
-// fail lets calls of the controllers that delete pods fail in some clusters. It is drawn apart, too. Which of several pods
-// comes first at a moment is left to chance, so that only where there is one the calls are counted; and the
-// garbage collector of pods deletes again and again what a finalizer holds.
+// fail injects faults into the calls of the taint eviction controller and the pod garbage collector. A
+// fault counts calls only for taint eviction with a single pod, and otherwise lasts for a period. The
+// reasons are that pods due at the same time are handled in random order, and that the collector keeps
+// deleting a pod that has a finalizer.
 func (r random) fail(s *Scenario) {
 	if !r.percent(40) {
 		return

@@ -11,10 +11,9 @@ import (
 	"k8s.io/kubernetes/pkg/controller/nodelifecycle"
 )
 
-// What the node lifecycle controller does every five seconds, and ten times a second, and
-// how the garbage collector gets to know of the kinds that there are. The
-// compiler does not compare the signatures with these, so they hold for the release in
-// go.mod alone; TestLinks asks for a new look at another.
+// These declarations link to unexported upstream functions: the node lifecycle controller's workers and
+// periodic passes, and the garbage collector's resource discovery. The compiler does not check their
+// signatures, so they are valid only for the release in go.mod. TestLinks fails if that release changes.
 
 //go:linkname monitorNodeHealth k8s.io/kubernetes/pkg/controller/nodelifecycle.(*Controller).monitorNodeHealth
 func monitorNodeHealth(*nodelifecycle.Controller, context.Context) error
@@ -31,7 +30,7 @@ func doPodProcessingWorker(*nodelifecycle.Controller, context.Context)
 //go:linkname resyncMonitors k8s.io/kubernetes/pkg/controller/garbagecollector.(*GarbageCollector).resyncMonitors
 func resyncMonitors(*garbagecollector.GarbageCollector, klog.Logger, map[schema.GroupVersionResource]struct{}) error
 
-// field is a field of a controller, which may be one of its own.
+// field returns a pointer to the named field of a controller, even if the field is unexported.
 func field[T any](controller any, name string) *T {
 	f := reflect.ValueOf(controller).Elem().FieldByName(name)
 	if f.Type() != reflect.TypeFor[T]() {

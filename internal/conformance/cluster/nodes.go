@@ -22,8 +22,8 @@ import (
 	"k8s.io/kubernetes/pkg/controller/tainteviction"
 )
 
-// What kube-controller-manager starts the node lifecycle controller with. A real look at the
-// nodes takes some time, so that ten of them are longer than the grace period.
+// These are kube-controller-manager's settings for the node lifecycle controller. In a real cluster each node
+// check takes some time, so ten periods exceed the grace period. Subtracting evenLess has the same effect.
 const (
 	monitorPeriod     = 5 * time.Second
 	startupGrace      = time.Minute
@@ -33,26 +33,27 @@ const (
 	largeCluster      = 50
 	unhealthyZone     = 0.55
 	evenLess          = time.Microsecond
-	taintsAtOneMoment = 10 * time.Second // the time between two, by evictionRate
+	taintsAtOneMoment = 10 * time.Second // the interval between two node taints at evictionRate
 )
 
-// What the pod garbage collector is made with (upstream: NewPodGC). Each of its looks takes some time, so that
-// two of them are longer than a node is in quarantine.
+// These are the pod garbage collector's settings (upstream: NewPodGC). In a real cluster each pass
+// takes some time, so two periods exceed a node's quarantine.
 const (
 	podGCPeriod = 20 * time.Second
 	quarantine  = 40 * time.Second
 )
 
-// nodeControllers are those that look after nodes, and what the kubelets of these send to
-// show that they are there.
+// nodeControllers drives the node lifecycle controller and simulates the kubelets' heartbeats.
 type nodeControllers struct {
 	client    *fake.Clientset
 	lifecycle *nodelifecycle.Controller
 	lost      map[string]bool
-	starved   map[string]time.Time // when a node ran out of memory
+	starved   map[string]time.Time // when each node last ran out of memory
 }
 
-func newNodeControllers(ctx context.Context, client, evicting *fake.Clientset, factory informers.SharedInformerFactory, trace *Trace) (*nodeControllers, *tainteviction.Controller, error) {
+func newNodeControllers(
+	ctx context.Context, client, evicting *fake.Clientset, factory informers.SharedInformerFactory, trace *Trace,
+) (*nodeControllers, *tainteviction.Controller, error) {
 	pods, nodes := factory.Core().V1().Pods(), factory.Core().V1().Nodes()
 	lifecycle, err := nodelifecycle.NewNodeLifecycleController(ctx, factory.Coordination().V1().Leases(), pods, nodes, factory.Apps().V1().DaemonSets(), client,
 		monitorPeriod, startupGrace, monitorGrace-evenLess, evictionRate, secondaryRate, largeCluster, unhealthyZone)
@@ -63,7 +64,7 @@ func newNodeControllers(ctx context.Context, client, evicting *fake.Clientset, f
 	*field[int](lifecycle, "nodeUpdateWorkerSize") = 1
 	*field[corelisters.NodeLister](lifecycle, "nodeLister") = inOrder{nodes.Lister()}
 	*field[func() metav1.Time](lifecycle, "now") = func() metav1.Time {
-		time.Sleep(time.Nanosecond) // so that nodes wait for their taint in the order in which they are looked at
+		time.Sleep(time.Nanosecond) // queue nodes for tainting in the order in which they are checked
 		return metav1.Now()
 	}
 	evictions, err := tainteviction.New(ctx, evicting, pods, nodes, "taint-eviction-controller")
@@ -74,7 +75,7 @@ func newNodeControllers(ctx context.Context, client, evicting *fake.Clientset, f
 	return &nodeControllers{client: client, lifecycle: lifecycle, lost: map[string]bool{}, starved: map[string]time.Time{}}, evictions, nil
 }
 
-// inOrder lists nodes by name. In a cluster the order is that of a map.
+// inOrder is a NodeLister that sorts nodes by name. The real lister returns them in map order.
 type inOrder struct{ corelisters.NodeLister }
 
 // List implements corelisters.NodeLister.
@@ -99,7 +100,7 @@ func (r *recorder) Event(about runtime.Object, kind, reason, message string) {
 		name = o.Name
 	case *corev1.ObjectReference:
 		if o.Kind == "Node" {
-			return // jobsim has no nodes as objects
+			return // jobsim has no Node objects, and so no events about them
 		}
 		name = o.Name
 	}
@@ -108,8 +109,8 @@ func (r *recorder) Event(about runtime.Object, kind, reason, message string) {
 	case strings.HasPrefix(message, "Marking for deletion"):
 		r.marked.Store(name, now)
 	case strings.HasPrefix(message, "Cancelling deletion"):
-		// The controller races with itself where a pod is gone at once: it may see that before
-		// its request has returned, and cancels what it has just done.
+		// If a pod is deleted immediately, the controller may see the deletion before its own request
+		// returns, and then cancels the eviction that it just performed. Ignore the event from that race.
 		if at, ok := r.marked.Load(name); ok && now.Equal(at.(time.Time)) {
 			return
 		}
@@ -127,7 +128,7 @@ func (r *recorder) AnnotatedEventf(about runtime.Object, _ map[string]string, ki
 	r.Eventf(about, kind, reason, format, args...)
 }
 
-// renew is what the kubelet of a node does to show that it is there.
+// renew renews a node's lease, as its kubelet does for each heartbeat.
 func (n *nodeControllers) renew(name string) error {
 	ctx, leases := context.Background(), n.client.CoordinationV1().Leases(corev1.NamespaceNodeLease)
 	lease, err := leases.Get(ctx, name, metav1.GetOptions{})
@@ -140,7 +141,7 @@ func (n *nodeControllers) renew(name string) error {
 	return err
 }
 
-// recover is what a kubelet does that can reach the API server again.
+// recover renews a node's lease and marks it ready, as its kubelet does after reconnecting.
 func (n *nodeControllers) recover(name string) error {
 	delete(n.lost, name)
 	if err := n.renew(name); err != nil {
@@ -155,7 +156,7 @@ func (n *nodeControllers) recover(name string) error {
 	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(t corev1.Taint) bool { return t.Key == outOfService && t.Value == switchedOff })
 	for i := range node.Status.Conditions {
 		if c := &node.Status.Conditions[i]; c.Type == corev1.NodeReady {
-			c.LastHeartbeatTime = metav1.Unix(time.Now().Unix(), 0) // as the next patch leaves it, which else counts as a heartbeat
+			c.LastHeartbeatTime = metav1.Unix(time.Now().Unix(), 0) // truncate now, or the next patch would look like a heartbeat
 			if c.Status != corev1.ConditionTrue {
 				c.Status, c.Reason, c.Message, c.LastTransitionTime = corev1.ConditionTrue, "KubeletReady", "", metav1.Now()
 			}
@@ -166,19 +167,19 @@ func (n *nodeControllers) recover(name string) error {
 	return err
 }
 
-// switchedOff is the value of the taint that goes when the node is back.
+// switchedOff is the value of an out-of-service taint that is removed when the node recovers.
 const switchedOff = "nodeshutdown"
 
-// pressureTransition is how long a kubelet shows that its node has run out of memory.
+// pressureTransition is how long a kubelet reports MemoryPressure after its node runs out of memory.
 const pressureTransition = 5 * time.Minute
 
-// starve is what a kubelet does whose node has run out of memory.
+// starve records that a node has run out of memory, and reports MemoryPressure as its kubelet would.
 func (n *nodeControllers) starve(name string) error {
 	n.starved[name] = time.Now()
 	return n.showMemory(name)
 }
 
-// showMemory is what a kubelet does when its node may have enough memory again.
+// showMemory updates a node's MemoryPressure condition, unless the node is lost or never ran out of memory.
 func (n *nodeControllers) showMemory(name string) error {
 	if _, ever := n.starved[name]; !ever || n.lost[name] {
 		return nil
@@ -186,7 +187,7 @@ func (n *nodeControllers) showMemory(name string) error {
 	return changeNode(n.client, name, n.setMemory)
 }
 
-// setMemory sets the condition that says whether the node has run out of memory of late, if it ever has.
+// setMemory sets the node's MemoryPressure condition. It does nothing if the node never ran out of memory.
 func (n *nodeControllers) setMemory(node *corev1.Node) {
 	at, ever := n.starved[node.Name]
 	if !ever {
@@ -199,7 +200,7 @@ func (n *nodeControllers) setMemory(node *corev1.Node) {
 	node.Status.Conditions = append(slices.DeleteFunc(node.Status.Conditions, func(old corev1.NodeCondition) bool { return old.Type == c.Type }), c)
 }
 
-// remove removes a node, with its lease.
+// remove deletes a node and its lease.
 func (n *nodeControllers) remove(name string) error {
 	delete(n.lost, name)
 	delete(n.starved, name)
@@ -210,7 +211,7 @@ func (n *nodeControllers) remove(name string) error {
 	return n.client.CoreV1().Nodes().Delete(ctx, name, metav1.DeleteOptions{})
 }
 
-// look has the lifecycle controller look at the nodes, and taint one that is silent.
+// look renews the leases of the reachable nodes, then runs one health check and one tainting pass.
 func (n *nodeControllers) look() error {
 	nodes, err := n.client.CoreV1().Nodes().List(context.Background(), metav1.ListOptions{})
 	if err != nil {

@@ -12,18 +12,18 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// ours is a run of a scenario in jobsim.
+// ours is the result of running a scenario in jobsim.
 type ours struct {
 	*Trace
-	// calls are those that the kubelets made, in order.
+	// calls lists the kubelets' API calls, in order.
 	calls []call
-	// nodes are where the pods were bound to, by name.
+	// nodes maps each pod's name to the node that it was bound to.
 	nodes map[string]string
-	// starved are the nodes that have run out of memory.
+	// starved lists each time that a node ran out of memory.
 	starved []starved
 }
 
-// starved is a node that has run out of memory, and when.
+// starved records that a node ran out of memory at a given time.
 type starved struct {
 	at   time.Duration
 	node string
@@ -36,7 +36,7 @@ type call struct {
 	before, after *pod.Pod
 }
 
-// isJudged reports whether the real component runs on the other side.
+// isJudged reports whether the test runs the real Kubernetes version of the component.
 func isJudged(who sim.Component) bool {
 	switch who {
 	case sim.ComponentScheduler, sim.ComponentNodeController, sim.ComponentTaintEviction, sim.ComponentPodGC, sim.ComponentGarbageCollector:
@@ -45,11 +45,11 @@ func isJudged(who sim.Component) bool {
 	return false
 }
 
-// scheduling is how long a pod is without a node: the garbage collector, which may want to
-// delete it at once, is faster.
+// scheduling is the time that the scheduler takes to bind a pod. It is not zero, so that the garbage
+// collector acts first if it deletes a new pod immediately.
 const scheduling = time.Millisecond
 
-// playOurs plays the scenario in jobsim.
+// playOurs runs the scenario in jobsim.
 func playOurs(s *Scenario) (*ours, error) {
 	o := &ours{Trace: newTrace(), nodes: map[string]string{}}
 	var caller *sim.Call
@@ -117,7 +117,7 @@ func playOurs(s *Scenario) (*ours, error) {
 	return o, nil
 }
 
-// evict has the node of a pod evict it, if it can.
+// evict makes the pod's kubelet evict it for lack of memory, if possible.
 func (o *ours) evict(c *sim.Cluster, name string) {
 	p := c.Pod(sim.DefaultNamespace, name)
 	if p == nil {
@@ -132,7 +132,7 @@ func (o *ours) evict(c *sim.Cluster, name string) {
 		return n
 	}
 	before := evictions()
-	_ = c.EvictPod(sim.DefaultNamespace, name, sim.Memory) // a pod may be on no node that answers
+	_ = c.EvictPod(sim.DefaultNamespace, name, sim.Memory) // fails if the pod is not on a reachable node
 	if evictions() > before {
 		o.starved = append(o.starved, starved{c.Elapsed(), p.Spec.NodeName})
 	}
@@ -146,7 +146,7 @@ func (s *Scenario) nodes() []sim.Node {
 	return nodes
 }
 
-// find is the object of that name; nil: there is none.
+// find returns the object with the given kind and name, or nil if there is none.
 func find(c *sim.Cluster, kind, name string) jobsim.Object {
 	all := c.Objects(kind, sim.DefaultNamespace)
 	i := slices.IndexFunc(all, func(o jobsim.Object) bool { return o.GetObjectMeta().Name == name })
@@ -156,7 +156,7 @@ func find(c *sim.Cluster, kind, name string) jobsim.Object {
 	return all[i]
 }
 
-// act carries an action out in jobsim. What it is about may be gone.
+// act performs an action in jobsim. It does nothing if the target pod or owner no longer exists.
 func (s *Scenario) act(c *sim.Cluster, a Action) error {
 	kind, name := pod.Kind, podName(a.Of)
 	switch a.Verb {
@@ -204,7 +204,7 @@ func (s *Scenario) act(c *sim.Cluster, a Action) error {
 	})
 }
 
-// workload makes the containers do what the scenario says.
+// workload returns a Workload that makes the containers behave as the scenario specifies.
 func (s *Scenario) workload() workload.Workload {
 	does := map[string]*Pod{}
 	for i := range s.Pods {

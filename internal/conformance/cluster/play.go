@@ -41,7 +41,7 @@ type play struct {
 	agenda    []task
 }
 
-// task is something to do at a moment.
+// task is a function scheduled to run at a given time.
 type task struct {
 	at time.Duration
 	do func() error
@@ -49,14 +49,17 @@ type task struct {
 
 func (p *play) plan(at time.Duration, do func() error) { p.agenda = append(p.agenda, task{at, do}) }
 
-// playReal plays the scenario with the real controllers, and returns what could be seen. It
-// has to be called in a synctest bubble. What others do is done as in ours.
+// playReal runs the scenario with the real controllers and returns the trace. It replays the kubelets'
+// calls from o, the jobsim run. It must be called in a synctest bubble.
 func playReal(s *Scenario, o *ours) (*Trace, error) {
 	trace := newTrace()
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), discard))
 	defer cancel()
 	client, others := newClient(trace)
-	p := &play{scenario: s, trace: trace, client: client, metadata: newMetadataClient(client), faults: faults{rules: s.Faults, calls: make([]int, len(s.Faults))}}
+	p := &play{
+		scenario: s, trace: trace, client: client, metadata: newMetadataClient(client),
+		faults: faults{rules: s.Faults, calls: make([]int, len(s.Faults))},
+	}
 	for i := range s.Nodes {
 		if err := createNode(p.client, s.node(i), s.isUniform()); err != nil {
 			return nil, err
@@ -68,7 +71,8 @@ func playReal(s *Scenario, o *ours) (*Trace, error) {
 		return nil, err
 	}
 	p.nodes = nodes
-	collector := podgc.NewPodGCInternal(ctx, p.clientOf(sim.ComponentPodGC), factory.Core().V1().Pods(), factory.Core().V1().Nodes(), s.Keeps, podGCPeriod, quarantine-evenLess)
+	collector := podgc.NewPodGCInternal(ctx, p.clientOf(sim.ComponentPodGC), factory.Core().V1().Pods(), factory.Core().V1().Nodes(),
+		s.Keeps, podGCPeriod, quarantine-evenLess)
 	garbage, err := newGarbageCollector(ctx, p.client, p.metadata, factory)
 	if err != nil {
 		return nil, err
@@ -107,7 +111,7 @@ func playReal(s *Scenario, o *ours) (*Trace, error) {
 	return trace, err
 }
 
-// run does all that is to be done, moment by moment.
+// run schedules all of the scenario's tasks and performs them in time order.
 func (p *play) run(o *ours) error {
 	s := p.scenario
 	for i := range s.Owners {
@@ -124,7 +128,7 @@ func (p *play) run(o *ours) error {
 			if err := p.call(c); apierrors.ReasonForError(err) == metav1.StatusReasonUnknown {
 				return err
 			}
-			return nil // what has become of it shows in the pod
+			return nil // the effect of an API error shows in the pod's trace
 		})
 	}
 	for _, one := range o.starved {
@@ -148,9 +152,9 @@ func (p *play) run(o *ours) error {
 	return nil
 }
 
-// planLooks has the node lifecycle controller look at the nodes every five seconds, and at
-// the moments at which there is something to see: when a node was lost or is back, when its
-// grace period is over, and when the next node may have its taint.
+// planLooks schedules a node health check every five seconds. It adds checks at the exact times when
+// the result may change: when a node is lost or recovers, when its grace period ends, and when the rate
+// limit allows the next node to be tainted.
 func (p *play) planLooks() {
 	look := func() error { return p.nodes.look() }
 	for at := time.Duration(0); at <= p.scenario.Until; at += monitorPeriod {
@@ -167,7 +171,7 @@ func (p *play) planLooks() {
 
 func (p *play) pods() typedcorev1.PodInterface { return p.client.CoreV1().Pods(sim.DefaultNamespace) }
 
-// object returns the object of a name; nil: there is none.
+// object returns the object with the given kind and name, or nil if there is none.
 func (p *play) object(kind, name string) metav1.Object {
 	var o metav1.Object
 	var err error
@@ -193,7 +197,7 @@ func (p *play) uid(kind, name string) jobsim.UID {
 	return ""
 }
 
-// createPod creates the i-th pod as a user does.
+// createPod runs admission on the scenario's i-th pod and creates it.
 func (p *play) createPod(i int) error {
 	admitted, err := p.admission.admit(wire.Over[pod.Pod, corev1.Pod](p.scenario.pod(i, p.uid)))
 	if apierrors.IsForbidden(err) {
@@ -207,7 +211,7 @@ func (p *play) createPod(i int) error {
 	return err
 }
 
-// createOwner creates the i-th owner as a user does.
+// createOwner creates the scenario's i-th owner, a Job or a CronJob.
 func (p *play) createOwner(i int) error {
 	ctx, batch := context.Background(), p.client.BatchV1()
 	var err error
@@ -220,7 +224,7 @@ func (p *play) createOwner(i int) error {
 	return err
 }
 
-// act carries out an action.
+// act performs an action on the real API server.
 func (p *play) act(a Action) error {
 	kind, name := pod.Kind, podName(a.Of)
 	switch a.Verb {
@@ -250,7 +254,7 @@ func (p *play) act(a Action) error {
 			}
 		})
 	case EvictPod:
-		return nil // that is the kubelet's
+		return nil // the eviction is replayed with the kubelets' calls
 	case Change:
 		return changeNode(p.client, nodeName(a.Of), func(n *corev1.Node) { makeLike(n, a.Like) })
 	case SetQuota:
@@ -278,7 +282,7 @@ func (p *play) act(a Action) error {
 	return err
 }
 
-// call makes a call as a kubelet made it.
+// call replays an API call that a kubelet made in jobsim.
 func (p *play) call(c call) error {
 	ctx, name := context.Background(), c.after.Name
 	switch c.verb {

@@ -22,13 +22,15 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// quotaSyncPeriod is how often all usage is worked out anew (kube-controller-manager:
+// quotaSyncPeriod is how often all quota usage is recalculated (kube-controller-manager's
 // --resource-quota-sync-period).
 const quotaSyncPeriod = 5 * time.Minute
 
-// newQuotas returns the controller that works out how much of a quota is used, and the
-// admission plugin that refuses what exceeds it.
-func newQuotas(ctx context.Context, client *fake.Clientset, factory informers.SharedInformerFactory) (*quotacontroller.Controller, *resourcequota.QuotaAdmission, error) {
+// newQuotas returns the controller that calculates quota usage, and the admission plugin that rejects
+// pods that exceed a quota.
+func newQuotas(
+	ctx context.Context, client *fake.Clientset, factory informers.SharedInformerFactory,
+) (*quotacontroller.Controller, *resourcequota.QuotaAdmission, error) {
 	pods := []quota.Evaluator{core.NewPodEvaluator(generic.ListerFuncForResourceFunc(factory.ForResource), clock.RealClock{})}
 	plugin, err := resourcequota.NewResourceQuota(nil, 1)
 	if err != nil {
@@ -56,7 +58,7 @@ func newQuotas(ctx context.Context, client *fake.Clientset, factory informers.Sh
 	return controller, plugin, err
 }
 
-// setQuota lets the namespace have so many pods; a negative number: any number.
+// setQuota sets the namespace's pod quota, or removes the quota if pods is negative.
 func setQuota(client *fake.Clientset, pods int) error {
 	ctx, quotas := context.Background(), client.CoreV1().ResourceQuotas(sim.DefaultNamespace)
 	if pods < 0 {

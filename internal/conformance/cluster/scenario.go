@@ -124,7 +124,7 @@ const (
 	EvictPod Verb = "evict pod"
 )
 
-// node is the i-th as it is at first.
+// node returns the initial configuration of the i-th node.
 func (s *Scenario) node(i int) sim.Node {
 	var n sim.Node
 	if i < len(s.Like) {
@@ -137,7 +137,7 @@ func (s *Scenario) node(i int) sim.Node {
 	return n
 }
 
-// allNodes is how many nodes there are in the end.
+// allNodes returns the number of initial nodes plus the number of nodes added later.
 func (s *Scenario) allNodes() int {
 	all := s.Nodes
 	for _, a := range s.Actions {
@@ -148,13 +148,13 @@ func (s *Scenario) allNodes() int {
 	return all
 }
 
-// failsScheduling reports whether calls of the scheduler fail.
+// failsScheduling reports whether the scenario injects faults into the scheduler's API calls.
 func (s *Scenario) failsScheduling() bool {
 	return slices.ContainsFunc(s.Faults, func(f sim.Fault) bool { return f.Component == sim.ComponentScheduler })
 }
 
-// isUniform reports whether all nodes are alike to all pods but for the places that they have: then
-// the scheduler has no other reason to prefer one than how many pods are there.
+// isUniform reports whether the nodes differ only in pod capacity. If so, the scheduler ranks nodes
+// only by the number of pods on them.
 func (s *Scenario) isUniform() bool { return len(s.Like) == 0 }
 
 func nodeName(i int) string { return fmt.Sprintf("node-%d", i) }
@@ -163,7 +163,7 @@ func podName(i int) string { return fmt.Sprintf("p%d", i) }
 
 func ownerName(i int) string { return fmt.Sprintf("o%d", i) }
 
-// kind is that of an owner.
+// kind returns the owner's API kind, Job or CronJob.
 func (o *Owner) kind() string {
 	if o.IsCronJob {
 		return cronjob.Kind
@@ -171,7 +171,7 @@ func (o *Owner) kind() string {
 	return job.Kind
 }
 
-// classes are those that pods may have, and those of the scenario: none, if no pod has one.
+// classes returns the scenario's priority classes, or nil if no pod uses one.
 func (s *Scenario) classes() []sim.PriorityClass {
 	if slices.ContainsFunc(s.Pods, func(p Pod) bool { return p.Class != "" }) {
 		return classes
@@ -183,21 +183,20 @@ var classes = []sim.PriorityClass{
 	{Name: "low", Value: -5}, {Name: "high", Value: 10}, {Name: "higher", Value: 20}, {Name: "patient", Value: 15, PreemptionPolicy: pod.PreemptNever},
 }
 
-// dongle is a resource that not every node has.
+// dongle is an extended resource that only some nodes have.
 const dongle = "example.com/dongle"
 
-// quotaName is the name of the quota.
 const quotaName = "team"
 
 const finalizer = "example.com/held"
 
-// uidOf returns the UID of an owner; empty: there is none.
+// uidOf returns the UID of an owner, or "" if the owner does not exist.
 type uidOf func(kind, name string) jobsim.UID
 
-// gone is how the UID of an owner begins that is not there any more.
+// gone is the UID prefix used in a reference to an owner that does not exist.
 const gone = "gone-"
 
-// meta is the metadata of an object as the user creates it.
+// meta returns the metadata for a new object. If held is set, the object gets a finalizer.
 func (s *Scenario) meta(name string, refs []Ref, held bool, uid uidOf) jobsim.ObjectMeta {
 	m := jobsim.ObjectMeta{Name: name, Namespace: sim.DefaultNamespace}
 	if held {
@@ -213,7 +212,7 @@ func (s *Scenario) meta(name string, refs []Ref, held bool, uid uidOf) jobsim.Ob
 	return m
 }
 
-// pod is the i-th pod as the user creates it.
+// pod returns the manifest of the i-th pod.
 func (s *Scenario) pod(i int, uid uidOf) *pod.Pod {
 	p := &s.Pods[i]
 	var affinity *pod.Affinity
@@ -221,7 +220,7 @@ func (s *Scenario) pod(i int, uid uidOf) *pod.Pod {
 		affinity = &pod.Affinity{NodeAffinity: &pod.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: p.Affinity}}
 	}
 	limits := pod.ResourceList{}
-	if dongles, ok := p.Requests[dongle]; ok { // there may be no more of it than is requested
+	if dongles, ok := p.Requests[dongle]; ok { // an extended resource needs a limit equal to its request
 		limits[dongle] = dongles
 	}
 	return &pod.Pod{
@@ -234,7 +233,7 @@ func (s *Scenario) pod(i int, uid uidOf) *pod.Pod {
 	}
 }
 
-// owner is the i-th owner as the user creates it.
+// owner returns the manifest of the i-th owner.
 func (s *Scenario) owner(i int, uid uidOf) jobsim.Object {
 	o := &s.Owners[i]
 	j := job.New(ownerName(i), "busybox:1.37")

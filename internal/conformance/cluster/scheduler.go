@@ -26,15 +26,17 @@ import (
 	frameworkruntime "k8s.io/kubernetes/pkg/scheduler/framework/runtime"
 )
 
-// attempts is the time for those of one moment. Each takes a nanosecond, so that no two pods are
-// refused at the same time: their order in the queue would be left to chance.
+// attempts is the time reserved for scheduling attempts that are due together. Each attempt takes a
+// nanosecond, so that no two pods are rejected at the same time, which would make their queue order random.
 const attempts = 100 * time.Nanosecond
 
-// newScheduler returns the scheduler, and what it knows of the cluster. It tries a pod again
-// as soon as something has changed for it, and takes as long for each as jobsim's. Where it is
-// free to choose between nodes, it takes jobsim's way. That is between equals alone in a cluster that is
-// uniform, and else between all nodes that take the pod. Where its calls fail it waits as in a cluster.
-func newScheduler(ctx context.Context, server *fake.Clientset, others clienttesting.ObjectTracker, trace *Trace, o *ours, scenario *Scenario) (*scheduler.Scheduler, informers.SharedInformerFactory, error) {
+// newScheduler returns the real scheduler and its informer factory. The scheduler takes as long per pod
+// as jobsim's, and retries a pod without back-off unless the scenario makes its calls fail. If several
+// nodes are possible, it picks the node that jobsim picked: among the best-scoring nodes in a uniform
+// cluster, and among all feasible nodes otherwise.
+func newScheduler(
+	ctx context.Context, server *fake.Clientset, others clienttesting.ObjectTracker, trace *Trace, o *ours, scenario *Scenario,
+) (*scheduler.Scheduler, informers.SharedInformerFactory, error) {
 	settings, err := latest.Default()
 	if err != nil {
 		return nil, nil, err
@@ -52,9 +54,9 @@ func newScheduler(ctx context.Context, server *fake.Clientset, others clienttest
 	factory := scheduler.NewInformerFactory(client, 0, nil)
 	initialBackOff, maxBackOff, longest := int64(0), int64(0), time.Duration(math.MaxInt64)
 	if scenario.failsScheduling() {
-		initialBackOff, maxBackOff, longest = 1, 10, 10*time.Millisecond // no notification when a back-off is over
+		initialBackOff, maxBackOff, longest = 1, 10, 10*time.Millisecond // poll, since the end of a back-off is not signaled
 	}
-	// What is to end with the context are its metrics, which would take most of the time.
+	// Canceling this context stops the scheduler's metrics, which would take most of the test's time.
 	unmeasured, cancel := context.WithCancel(ctx)
 	defer cancel()
 	s, err := scheduler.New(unmeasured, client, factory, nil,
@@ -77,7 +79,7 @@ func newScheduler(ctx context.Context, server *fake.Clientset, others clienttest
 			}
 			select {
 			case <-changed:
-				time.Sleep(time.Nanosecond) // until the queue is notified, too
+				time.Sleep(time.Nanosecond) // let the scheduling queue see the change too
 			case <-time.After(min(wait, longest)):
 			case <-ctx.Done():
 				return nil, nil
@@ -89,10 +91,10 @@ func newScheduler(ctx context.Context, server *fake.Clientset, others clienttest
 	return s, factory, nil
 }
 
-// turns are when the pods have their turn that the scheduler is to try.
+// turns maps each pod in the active queue to the time at which the scheduler may try it.
 type turns map[types.UID]time.Time
 
-// next is how long it is until the first of the pods has its turn.
+// next updates t to hold the given pods and returns the time until the first of them is due.
 func (t turns) next(pods []*corev1.Pod) time.Duration {
 	now, wait := time.Now(), time.Duration(math.MaxInt64)
 	waiting := turns{}
@@ -108,7 +110,7 @@ func (t turns) next(pods []*corev1.Pod) time.Duration {
 	return wait
 }
 
-// notified returns a channel that has an element when a pod or a node has changed.
+// notified returns a channel that receives a value when a pod or a node changes.
 func notified(factory informers.SharedInformerFactory) <-chan struct{} {
 	changed := make(chan struct{}, 1)
 	notify := func() {
@@ -120,12 +122,12 @@ func notified(factory informers.SharedInformerFactory) <-chan struct{} {
 	for _, informer := range []cache.SharedIndexInformer{factory.Core().V1().Pods().Informer(), factory.Core().V1().Nodes().Informer()} {
 		_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 			AddFunc: func(any) { notify() }, UpdateFunc: func(any, any) { notify() }, DeleteFunc: func(any) { notify() },
-		}) // an error says that the informer has stopped
+		}) // fails only if the informer has stopped
 	}
 	return changed
 }
 
-// asInJobsim is a plugin that prefers the node to which jobsim has bound the pod, by its name.
+// asInJobsim is a scoring plugin that prefers the node that jobsim chose. nodes is keyed by pod name.
 type asInJobsim struct{ nodes map[string]string }
 
 // Name implements fwk.Plugin.
@@ -153,8 +155,8 @@ func (r schedulerEvents) Eventf(about, _ runtime.Object, kind, reason, _, note s
 // WithLogger implements events.EventRecorderLogger.
 func (r schedulerEvents) WithLogger(klog.Logger) events.EventRecorderLogger { return r }
 
-// newSchedulerClient returns a client that sees only pods which have not ended, as the
-// scheduler asks for. All that the API server does not have is kept by others.
+// newSchedulerClient returns a client whose pod watch omits terminated pods, as the scheduler's field
+// selector requests. Pod requests go to server, and all other requests go to others.
 func newSchedulerClient(server *fake.Clientset, others clienttesting.ObjectTracker) *fake.Clientset {
 	client := &fake.Clientset{}
 	client.AddReactor("*", "pods", func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -176,8 +178,8 @@ func newSchedulerClient(server *fake.Clientset, others clienttesting.ObjectTrack
 	return client
 }
 
-// watchActive passes on what another watch sees of pods. One that has ended is gone, and what becomes of
-// it then is not seen.
+// watchActive filters a pod watch. It reports a pod as deleted when the pod succeeds or fails, and
+// drops the pod's later events.
 func watchActive(all watch.Interface) watch.Interface {
 	events := make(chan watch.Event)
 	active := watch.NewProxyWatcher(events)
@@ -209,8 +211,8 @@ func watchActive(all watch.Interface) watch.Interface {
 	return active
 }
 
-// room is what a node has for pods: so many, 0 for any number. Each takes one in a hundred of
-// the rest, so that the node with the fewest pods is the one with the most room.
+// room returns the allocatable resources of a node for the given number of pods, or for any number if pods is
+// 0. A pod counts as 1% of the CPU and memory, so the scheduler prefers the node with the fewest pods.
 func room(pods int) corev1.ResourceList {
 	if pods == 0 {
 		pods = math.MaxInt32

@@ -23,14 +23,14 @@ type Trace struct {
 	events  map[string]occurrences
 }
 
-// occurrences are when an event occurred, in whole seconds, and how often.
+// occurrences holds an event's count and its first and last times, in whole seconds.
 type occurrences struct {
 	first, last time.Duration
 	count       int
 }
 
-// state is what is true of an object from a moment on, by the path of each field; nil: it
-// is gone.
+// state is a snapshot of an object at a given time. fields maps each field's path to its value, and is
+// nil if the object was removed.
 type state struct {
 	at     time.Duration
 	fields map[string]string
@@ -40,16 +40,16 @@ func newTrace() *Trace {
 	return &Trace{objects: map[string][]state{}, events: map[string]occurrences{}}
 }
 
-// start is when both sides begin: that is when the clock of a synctest bubble does.
+// start is the start time of both runs. It equals the initial time of a synctest bubble.
 var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// moment is a time as the trace has it. Some calls of the real controllers take a
-// nanosecond.
+// moment converts t to a trace time. It rounds to microseconds, because some calls of the real
+// controllers take a nanosecond.
 func moment(t time.Time) time.Duration { return t.Sub(start).Round(time.Microsecond) }
 
-// object records how an object is now. Left out is what it has of the one side alone:
-// identities, also as labels, and the tolerations that an admission plugin adds. Of Jobs and CronJobs only
-// the metadata is recorded.
+// object records the current state of an object. It omits fields that always differ between jobsim and
+// Kubernetes: UIDs, resource versions, labels (which hold UIDs) and the tolerations added by admission.
+// For Jobs and CronJobs it records only the metadata.
 func (t *Trace) object(now time.Time, o jobsim.Object) {
 	seen := pod.Pod{ObjectMeta: *o.GetObjectMeta()}
 	seen.UID, seen.ResourceVersion, seen.Labels = "", "", nil
@@ -66,7 +66,7 @@ func (t *Trace) object(now time.Time, o jobsim.Object) {
 // removed records that an object is gone.
 func (t *Trace) removed(now time.Time, name string) { t.add(now, name, nil) }
 
-// refused records in which words a pod is refused.
+// refused records the error with which a pod was rejected.
 func (t *Trace) refused(now time.Time, name string, err error) {
 	t.add(now, name, map[string]string{"refused": err.Error()})
 }
@@ -81,12 +81,12 @@ func (t *Trace) add(now time.Time, name string, fields map[string]string) {
 	t.objects[name] = append(states, state{at, fields})
 }
 
-// event records that an event of a controller that is judged occurred, for the first and
-// the last time. The scheduler repeats itself at each try, and jobsim's only says what is new.
+// event records the occurrences of an event from a controller under test. For the scheduler only the first
+// occurrence counts, because the real scheduler repeats an event on every attempt and jobsim does not.
 func (t *Trace) event(first, last time.Time, count int, component, kind, reason, about, message string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if reason == "Preempted" { // it names the other pod by its UID
+	if reason == "Preempted" { // drop the preemptor's UID from the message
 		_, on, _ := strings.Cut(message, " on ")
 		message = "on " + on
 	}
@@ -133,7 +133,7 @@ func (t *Trace) String() string {
 	return b.String()
 }
 
-// changes lists the fields that are not as they were.
+// changes formats the fields that differ between two snapshots.
 func changes(before, after map[string]string) string {
 	if after == nil {
 		return " removed"
@@ -152,7 +152,7 @@ func changes(before, after map[string]string) string {
 	return b.String()
 }
 
-// fieldsOf lists the fields of an object by their paths in JSON.
+// fieldsOf flattens an object into a map from JSON path to value.
 func fieldsOf(o any) map[string]string {
 	text, err := json.Marshal(o)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// What a pod requests is what the scheduler makes of its containers.
+// TestRequests compares a pod's total resource requests with the scheduler's calculation.
 func TestRequests(t *testing.T) {
 	r := random{rand.New(rand.NewPCG(*round.Seed, 3))}
 	quantity := func() pod.Quantity {
@@ -46,7 +46,7 @@ func TestRequests(t *testing.T) {
 	}
 }
 
-// Which nodes a pod selects is said by Kubernetes' own selectors.
+// TestSelectsNode compares Spec.SelectsNode with Kubernetes' node affinity matching.
 func TestSelectsNode(t *testing.T) {
 	r := random{rand.New(rand.NewPCG(*round.Seed, 4))}
 	operators := []pod.NodeSelectorOperator{pod.NodeSelectorIn, pod.NodeSelectorNotIn, pod.NodeSelectorExists, pod.NodeSelectorDoesNotExist, pod.NodeSelectorGt, pod.NodeSelectorLt}

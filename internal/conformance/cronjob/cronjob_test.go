@@ -39,18 +39,18 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// patience is how long a case may take; most take less than a millisecond.
+// patience is the time limit for one case. Most cases take less than a millisecond.
 const patience = 60 * time.Second
 
 // maxFailures is how many differences one test shows before it stops.
 const maxFailures = 3
 
-// compared is what the two sides did, and what they did it with.
+// compared holds the input of a case, Kubernetes' result (want) and jobsim's result (have).
 type compared struct {
 	drawn, want, have string
 }
 
-// compareAll draws cases, each from a seed of its own, and compares.
+// compareAll calls compare once for each seed and reports the cases whose results differ.
 func compareAll(t *testing.T, compare func(*random) compared) {
 	failures := 0
 	for _, seed := range round.Seeds(t.Name(), *round.Draws) {
@@ -71,7 +71,7 @@ func compareAll(t *testing.T, compare func(*random) compared) {
 // count is how often something was seen, by name.
 type count map[string]int
 
-// require fails for what a round of this length ought to have seen.
+// require fails the test if one of the names was never counted. It skips the check in short runs.
 func (c count) require(t *testing.T, names ...string) {
 	t.Log(c)
 	if *round.Draws < 1000 {
@@ -87,17 +87,17 @@ func (c count) require(t *testing.T, names ...string) {
 func marshal(v any) []byte {
 	b, err := json.Marshal(v)
 	if err != nil {
-		panic(fmt.Errorf("writing %T: %w", v, err)) // what is drawn here can be written
+		panic(fmt.Errorf("writing %T: %w", v, err)) // generated objects always marshal
 	}
 	return b
 }
 
-// convert turns an object of one side into one of the other.
+// convert converts between a jobsim type and the matching Kubernetes type through JSON.
 func convert[To any](from any) *To {
 	var to To
 	raw := marshal(from)
 	if err := json.Unmarshal(raw, &to); err != nil {
-		panic(fmt.Errorf("%w: %s", err, raw)) // both sides have the same fields
+		panic(fmt.Errorf("%w: %s", err, raw)) // the two types have the same fields
 	}
 	return &to
 }

@@ -24,11 +24,10 @@ const (
 	uid       = "the CronJob's"
 )
 
-// spans are how long after the latest slot, or its creation, a CronJob is
-// looked at.
+// spans are upper bounds for the random age of a CronJob at the time of the sync.
 var spans = []time.Duration{time.Minute, time.Hour, 6 * time.Hour, 48 * time.Hour, 30 * 24 * time.Hour, 400 * 24 * time.Hour}
 
-// world draws a world without Jobs: a CronJob at some time.
+// world returns a random world with a CronJob and no Jobs, for which the real controller's sync terminates.
 func (r *random) world() *world {
 	for {
 		w := r.anyWorld()
@@ -50,7 +49,7 @@ func (r *random) anyWorld() *world {
 	now := r.moment(z)
 	created := now.Add(-r.upTo(of(r, spans...))).Truncate(time.Second)
 	if r.percent(50) {
-		now = now.Add(100 * time.Millisecond) // when the controller looks
+		now = now.Add(100 * time.Millisecond) // the controller syncs 100 ms after a scheduled time
 	}
 	w := &world{Now: now, Zone: machine, Jobs: map[string]*batchv1.Job{}, Fails: map[string]failure{}}
 	w.CronJob = &batchv1.CronJob{
@@ -93,17 +92,16 @@ func (r *random) deadline() *int64 {
 	case n < 50:
 		return ptr.To(r.Int64N(200_000))
 	case n < 52:
-		return ptr.To(r.Int64N(math.MaxInt64)) // more than a Duration holds
+		return ptr.To(r.Int64N(math.MaxInt64)) // overflows a Duration
 	case n < 54:
-		return ptr.To(int64(1) << 54) // as a Duration it is its own negative, and every slot too late
+		return ptr.To(int64(1) << 54) // overflows to a negative Duration, so every run is too late
 	}
 	return nil
 }
 
-// returns reports whether the real controller returns. Where the library has no
-// next slot within five years (as after a 29 February that is a Sunday, or where
-// a clock change has it pass over months), or stands still at one, it may look
-// for the next one without end (mostRecentScheduleTime).
+// returns reports whether the real controller's sync terminates. Its mostRecentScheduleTime can loop forever
+// in two cases. The cron library may find no run within five years, as after a 29 February that is a Sunday,
+// or when a clock change makes it skip months. Or the library may return a next time that is not later.
 func returns(w *world, cj *batchv1.CronJob) (yes bool) {
 	inZone(w.Zone, func() {
 		cj := received(cj)
@@ -114,7 +112,7 @@ func returns(w *world, cj *batchv1.CronJob) (yes bool) {
 	return yes
 }
 
-// moments are those from which the controller may look for slots, and others.
+// moments returns a superset of the times from which the controller may search for scheduled runs.
 func moments(w *world, cj *batchv1.CronJob) []time.Time {
 	now, created := w.Now.Local(), cj.CreationTimestamp.Time
 	list := []time.Time{now, created}
@@ -130,7 +128,7 @@ func moments(w *world, cj *batchv1.CronJob) []time.Time {
 	return list
 }
 
-// hasSlots reports whether a schedule has a slot after all moments or never.
+// hasSlots reports whether the schedule either has a run after each of the moments, or never runs at all.
 func hasSlots(s *cron.SpecSchedule, moments []time.Time) bool {
 	some, none := !s.Next(time.Time{}).IsZero(), false
 	for _, m := range moments {
@@ -139,8 +137,7 @@ func hasSlots(s *cron.SpecSchedule, moments []time.Time) bool {
 	return !(some && none)
 }
 
-// standsStill reports whether a slot has no later next one where the clocks are
-// put back.
+// standsStill reports whether s.Next fails to advance near a time at which the clocks are set back.
 func standsStill(s *cron.SpecSchedule, from, until time.Time) bool {
 	from, until = from.AddDate(-1, 0, 0).In(s.Location), until.Add(time.Hour)
 	for at, by := zones.NextShift(from, until); by != 0; at, by = zones.NextShift(at, until) {
@@ -158,8 +155,7 @@ func standsStill(s *cron.SpecSchedule, from, until time.Time) bool {
 	return false
 }
 
-// worldWithJobs draws a world with Jobs, of which the caches may be behind, and
-// with calls that fail.
+// worldWithJobs returns a random world with Jobs, possibly stale caches, and failing API calls.
 func (r *random) worldWithJobs() *world {
 	w := r.world()
 	s := &w.CronJob.Spec
@@ -188,11 +184,10 @@ func (r *random) limit() *int32 {
 	return ptr.To(int32(r.IntN(3)))
 }
 
-// addJob adds a Job: the API server, the cache and status.active have it, or
-// one of them lacks it.
+// addJob adds a random Job to the API server, the cache and status.active. Each of the three may miss it.
 func (r *random) addJob(w *world, i int) {
 	name := fmt.Sprintf("j%d", i)
-	if r.percent(20) { // that of a slot
+	if r.percent(20) { // use the name of a scheduled run's Job
 		name = fmt.Sprintf("c-%d", w.Now.Unix()/60-r.Int64N(3))
 	}
 	if w.hasJob(name) {
@@ -249,8 +244,8 @@ func (r *random) addReference(w *world, j *batchv1.Job) {
 	})
 }
 
-// splitStored has the API server's CronJob differ from the cached one, whose
-// status may be behind.
+// splitStored gives the API server its own copy of the CronJob, and sometimes makes that copy newer
+// than the cached one.
 func (r *random) splitStored(w *world) {
 	w.Stored = w.CronJob.DeepCopy()
 	if r.percent(75) {

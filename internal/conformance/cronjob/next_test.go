@@ -13,13 +13,12 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
-// horizon is how far the walk goes.
+// horizon is the longest period that TestNext compares.
 const horizon = 8 * 24 * time.Hour
 
-// TestNext compares the next slots of a week with a walk from minute to minute.
-// Near a clock change at midnight, by more than an hour back, or by which the
-// clocks do not show the same minute of the hour, the library that Kubernetes uses
-// may find other slots; there TestMissedSlots compares with the library.
+// TestNext compares the scheduled times of up to eight days with a naive minute-by-minute search. It skips
+// clock changes that happen at midnight, go back by more than an hour, or change the minute of the hour. Near
+// those, Kubernetes' cron library may find other times, and TestMissedSlots compares with that library.
 func TestNext(t *testing.T) {
 	n := count{}
 	compareAll(t, func(r *random) compared {
@@ -43,8 +42,7 @@ func TestNext(t *testing.T) {
 	n.require(t, "slots", "odd clock change")
 }
 
-// isOdd reports whether a zone has a clock change of the sort that TestNext
-// leaves out.
+// isOdd reports whether the zone has a clock change between from and until of a kind that TestNext skips.
 func isOdd(z *zones.Zone, from, until time.Time) bool {
 	from = from.In(z.Location)
 	for at, by := zones.NextShift(from, until); by != 0; at, by = zones.NextShift(at, until) {
@@ -56,10 +54,9 @@ func isOdd(z *zones.Zone, from, until time.Time) bool {
 	return false
 }
 
-// startsOddly reports whether the month of a moment begins with such a clock change.
-// The library looks for another month from the beginning of this one: where that is
-// a time which the clocks do not show, it may pass over the whole of the next, as
-// over November 2023 in Asuncion.
+// startsOddly reports whether t's month begins with a clock change that isOdd reports. The cron library
+// advances by months from the start of the current month. If that local time does not exist, the
+// library may skip the whole next month, as it skips November 2023 in Asuncion.
 func startsOddly(z *zones.Zone, t time.Time) bool {
 	t = t.In(z.Location)
 	first := time.Date(t.Year(), t.Month(), 1, 0, 0, 0, 0, z.Location)
@@ -81,7 +78,7 @@ func listed(slots []time.Time) string {
 	return b.String()
 }
 
-// walkSlots looks at the clocks each minute.
+// walkSlots finds a schedule's times by testing every minute between from and until.
 func walkSlots(text string, from, until time.Time) (slots []time.Time) {
 	w := newWants(text)
 	for at := from.Truncate(time.Minute).Add(time.Minute); at.Before(until); at = at.Add(time.Minute) {
@@ -92,8 +89,7 @@ func walkSlots(text string, from, until time.Time) (slots []time.Time) {
 	return slots
 }
 
-// wants is what a schedule asks for: sets of numbers, and whether a field of a
-// day has a star.
+// wants is a parsed schedule: the allowed values of each field, and whether each day field is a wildcard.
 type wants struct {
 	minute, hour, day, month, weekday [64]bool
 	anyDay, anyWeekday                bool
@@ -121,8 +117,8 @@ func (w *wants) at(t time.Time) bool {
 	return day || weekday
 }
 
-// numbers reads a field: the numbers that it lists, and whether a part of it is a
-// star without a step.
+// numbers parses one field of a schedule. It returns the allowed values, and whether the field contains
+// a wildcard without a step.
 func numbers(field string, low, high int, names string) (listed [64]bool, star bool) {
 	number := func(text string) int {
 		if i := strings.Index(names, strings.ToLower(text)); len(text) == 3 && i >= 0 {
@@ -130,7 +126,7 @@ func numbers(field string, low, high int, names string) (listed [64]bool, star b
 		}
 		n, err := strconv.Atoi(text)
 		if err != nil {
-			panic(err) // what is drawn here can be read
+			panic(err) // generated schedules always parse
 		}
 		return n
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
-// random draws cases.
+// random generates random test cases.
 type random struct{ *rand.Rand }
 
 func newRandom(seed uint64) *random { return &random{rand.New(rand.NewPCG(seed, 0))} }
@@ -20,12 +20,12 @@ func (r *random) percent(n int) bool { return r.IntN(100) < n }
 
 func of[T any](r *random, values ...T) T { return values[r.IntN(len(values))] }
 
-// upTo draws a duration before the limit.
+// upTo returns a random duration less than limit.
 func (r *random) upTo(limit time.Duration) time.Duration {
 	return time.Duration(r.Int64N(int64(max(1, limit))))
 }
 
-// zoneNames are all zones; oddZones those with clock changes that are unusual.
+// zoneNames lists all time zones. oddZones lists zones with unusual clock changes.
 var (
 	zoneNames = func() []string {
 		names := zones.Names()
@@ -45,8 +45,8 @@ func (r *random) zone() string {
 	return of(r, zoneNames...)
 }
 
-// moment draws a time from 2013, after the last day that a zone left out, to
-// 2037; half of them are within hours of a clock change of the zone.
+// moment returns a random time between 2013 and 2037. No zone skips a whole day in that period. Half
+// the times are within 30 hours of one of the zone's clock changes.
 func (r *random) moment(z *zones.Zone) time.Time {
 	first := time.Date(2013, 1, 1, 0, 0, 0, 0, time.UTC)
 	end := time.Date(2037, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -62,7 +62,7 @@ func (r *random) moment(z *zones.Zone) time.Time {
 	return at.UTC()
 }
 
-// fields draws a schedule of five fields.
+// fields returns a random schedule with five fields.
 func (r *random) fields() string {
 	day, month, weekday := "*", "*", "*"
 	if r.percent(30) {
@@ -103,8 +103,8 @@ func (r *random) part(low, high int, names []string) string {
 	return strconv.Itoa(n)
 }
 
-// knownSchedules are macros, intervals, schedules that are sparse, uneven or
-// never fire, with a zone of their own, or broken.
+// knownSchedules are hand-picked schedules: macros, intervals, sparse and irregular schedules,
+// schedules that never fire, schedules with a time zone prefix, and invalid schedules.
 var knownSchedules = []string{
 	"* * * * *", "*/5 * * * *", "0 * * * *", "30 2 * * *", "0 */6 * * *", "0 0 * * 0", "0,1 0 1 1 *", "* 0 * * *", "0 0 31 2 *", "* * , * *",
 	"0 0 29 2 *", "@hourly", "@daily", "@midnight", "@weekly", "@monthly", "@yearly", "@annually", "@every 90m", "@every 1h", "@every 45s",

@@ -16,7 +16,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// inZone runs a function in a process whose zone is that one.
+// inZone calls run with time.Local set to the named zone.
 func inZone(name string, run func()) {
 	location, err := time.LoadLocation(name)
 	if err != nil {
@@ -28,7 +28,7 @@ func inZone(name string, run func()) {
 	run()
 }
 
-// cronJobAPI is the API as the real controller calls it for CronJobs.
+// cronJobAPI adapts api to the interface through which the real controller accesses CronJobs.
 type cronJobAPI struct{ *api }
 
 func (a cronJobAPI) GetCronJob(context.Context, string, string) (*batchv1.CronJob, error) {
@@ -36,13 +36,12 @@ func (a cronJobAPI) GetCronJob(context.Context, string, string) (*batchv1.CronJo
 	return received(stored), err
 }
 
-// UpdateStatus is not called: it is for the part of a sync that upstream.Sync
-// leaves to its caller.
+// UpdateStatus is never called, because upstream.Sync leaves storing the status to its caller.
 func (a cronJobAPI) UpdateStatus(context.Context, *batchv1.CronJob) (*batchv1.CronJob, error) {
 	panic("UpdateStatus was called")
 }
 
-// realSync has the real controller sync a world.
+// realSync runs one sync of the real controller on a world.
 func realSync(w *world) (done report) {
 	a := newAPI(w)
 	recorder := record.NewFakeRecorder(1000)
@@ -56,7 +55,7 @@ func realSync(w *world) (done report) {
 		result := c.Sync(context.Background(), cj, jobs)
 		done.failed = result.Err != nil
 		if result.RequeueAfter != nil {
-			done.requeueAfter = max(1, *result.RequeueAfter) // the queue does not wait for less
+			done.requeueAfter = max(1, *result.RequeueAfter) // a delay of 0 or less means immediately, not never
 		}
 		if result.UpdateStatus {
 			done.status = &cj.Status
@@ -69,9 +68,8 @@ func realSync(w *world) (done report) {
 	return done
 }
 
-// received is a copy of an object as a client receives it: its times are in the
-// zone of the process. The library reads a schedule without a zone in that of
-// the time that it is given.
+// received returns a copy of an object as a client would receive it, with its times in the local zone. That
+// matters because the cron library evaluates a schedule without a zone in the zone of the time passed to it.
 func received[T any](object *T) *T {
 	if object == nil {
 		return nil
@@ -79,8 +77,7 @@ func received[T any](object *T) *T {
 	return convert[T](object)
 }
 
-// ourSync has jobsim's controller sync a world, as a caller of package cronjob
-// does.
+// ourSync runs one sync of jobsim's controller on a world, through the public API of package cronjob.
 func ourSync(w *world) (done report) {
 	a := newAPI(w)
 	c := cronjob.Controller{TimeZone: w.Zone}
@@ -97,7 +94,7 @@ func ourSync(w *world) (done report) {
 	return done
 }
 
-// observe reads what the caches have, and past them what they lack.
+// observe builds the controller's Observation from the caches, and reads from the API what they lack.
 func observe(w *world, a *api) cronjob.Observation {
 	o := cronjob.Observation{Now: w.Now, CronJob: convert[cronjob.CronJob](w.CronJob)}
 	for _, j := range w.Cached {
@@ -121,7 +118,7 @@ func observe(w *world, a *api) cronjob.Observation {
 	return o
 }
 
-// carryOut makes the calls of a plan.
+// carryOut makes the API calls that a plan asks for.
 func carryOut(p *cronjob.Plan, a *api) (r cronjob.Results) {
 	for _, j := range p.Delete {
 		r.Delete = append(r.Delete, a.DeleteJob(j.Namespace, j.Name))
@@ -166,9 +163,9 @@ func create(j *job.Job, a *api) (*job.Job, error) {
 	return convert[job.Job](existing), err
 }
 
-// compareSyncs has both sides sync a world.
+// compareSyncs runs one sync in jobsim and in Kubernetes. It returns both results and Kubernetes' report.
 func compareSyncs(w *world) (compared, report) {
-	have := ourSync(w) // first, so that it is seen to change nothing
+	have := ourSync(w) // run first, so that any change it makes to w shows up as a difference
 	want := realSync(w)
 	return compared{drawn: w.String(), want: want.String(), have: have.String()}, want
 }

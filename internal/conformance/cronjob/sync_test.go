@@ -36,8 +36,8 @@ func TestMissedSlots(t *testing.T) {
 	n.require(t, "create", "MissSchedule", "TooManyMissedTimes", "UnparseableSchedule", "InvalidSchedule")
 }
 
-// TestEdited compares when the controller looks at a CronJob after an edit of
-// the schedule or the zone (upstream: updateCronJob).
+// TestEdited compares when the controller next syncs a CronJob after an edit of its schedule or time
+// zone (upstream: updateCronJob).
 func TestEdited(t *testing.T) {
 	n := count{}
 	compareAll(t, func(r *random) compared {
@@ -61,8 +61,8 @@ func TestEdited(t *testing.T) {
 	n.require(t, "parsed", "unparseable")
 }
 
-// realLook is how long after an edit the real controller looks. A work queue
-// does not wait for less than nothing.
+// realLook returns the delay between an edit and the real controller's next sync. Like a work queue, it
+// treats a negative delay as zero.
 func realLook(w *world) (time.Duration, error) {
 	schedule, err := parsers.ParseCronScheduleWithPanicRecovery(upstream.FormatSchedule(w.CronJob))
 	if err != nil {

@@ -14,23 +14,23 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// world is what a sync finds.
+// world is the state of the cluster at the start of a sync.
 type world struct {
 	Now time.Time
 	// Zone is the zone of the controller's process.
 	Zone string
-	// CronJob and Cached are what the caches have: the CronJob, and the Jobs whose
-	// controller it is.
+	// CronJob and Cached are the contents of the controller's caches: the CronJob, and the Jobs that it
+	// controls.
 	CronJob *batchv1.CronJob
 	Cached  []*batchv1.Job
-	// Stored and Jobs are what the API server has.
+	// Stored and Jobs are the CronJob and the Jobs in the API server.
 	Stored *batchv1.CronJob
 	Jobs   map[string]*batchv1.Job
-	// Fails are the answers to the calls that fail.
+	// Fails maps each API call that should fail to its error.
 	Fails map[string]failure
 }
 
-// failure is what the API server answers.
+// failure is a kind of error that the API server returns.
 type failure string
 
 const (
@@ -53,7 +53,7 @@ func (f failure) error(call string) error {
 
 var jobsResource = schema.GroupResource{Group: "batch", Resource: "jobs"}
 
-// api is the API server of a world. It notes the calls that change something.
+// api is a fake API server for a world. It records the create and delete calls.
 type api struct {
 	world *world
 	jobs  map[string]*batchv1.Job
@@ -83,7 +83,7 @@ func (a *api) GetJob(_, name string) (*batchv1.Job, error) {
 
 func (a *api) CreateJob(namespace string, j *batchv1.Job) (*batchv1.Job, error) {
 	stored := j.DeepCopy()
-	stored.TypeMeta, stored.Namespace, stored.CreationTimestamp = metav1.TypeMeta{}, namespace, metav1.Time{} // as in any request
+	stored.TypeMeta, stored.Namespace, stored.CreationTimestamp = metav1.TypeMeta{}, namespace, metav1.Time{} // fields that a request body does not set
 	a.note("create %s", marshal(stored))
 	if err := a.fail("create", "a Job"); err != nil {
 		return nil, err
@@ -120,12 +120,12 @@ func (a *api) note(format string, args ...any) {
 	a.calls = append(a.calls, fmt.Sprintf(format, args...))
 }
 
-// report is what became of a sync.
+// report is the result of a sync.
 type report struct {
 	calls, events []string
-	status        *batchv1.CronJobStatus // nil: unchanged
+	status        *batchv1.CronJobStatus // nil if the status is unchanged
 	failed        bool
-	requeueAfter  time.Duration // 0: not asked for
+	requeueAfter  time.Duration // 0 if no requeue was requested
 }
 
 func (r report) String() string {
@@ -142,7 +142,7 @@ func (r report) String() string {
 	return b.String()
 }
 
-// seen is what a report has, for the count.
+// seen returns the distinct event reasons and API verbs in the report, for the coverage count.
 func (r report) seen() []string {
 	var names []string
 	for _, e := range r.events {

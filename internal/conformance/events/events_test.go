@@ -28,15 +28,15 @@ import (
 )
 
 func init() {
-	if err := flag.Set("rapid.checks", "1000"); err != nil { // unless the command line says otherwise
+	if err := flag.Set("rapid.checks", "1000"); err != nil { // a default that the command line can override
 		panic(err)
 	}
 }
 
-// start is when the histories begin, in whole seconds.
+// start is the start time of every history. It is a whole number of seconds.
 var start = time.Unix(1_000_000_000, 0).UTC()
 
-// written is an event as the API server has it. Times are in whole seconds.
+// written is an event as stored in the API server. Its times are whole seconds.
 type written struct {
 	Object, Source, Reporting, Type, Reason, FieldPath, Message string
 	Count                                                       int32
@@ -80,8 +80,8 @@ type report struct {
 	object, source, kind, reason, fieldPath, message string
 }
 
-// real is client-go's side: its correlator, and what recordToSink makes of its
-// answers.
+// real is the reference implementation: client-go's correlator, and the writes that recordToSink makes
+// for its results.
 type real struct {
 	correlator *record.EventCorrelator
 	clock      *testingclock.FakePassiveClock
@@ -89,7 +89,7 @@ type real struct {
 	stored     map[string]*corev1.Event
 }
 
-// report carries a report to the server and says whether it was written.
+// report passes r through the correlator and reports whether an event was written.
 func (s *real) report(t *rapid.T, r report) bool {
 	now := metav1.NewTime(s.clock.Now())
 	result, err := s.correlator.EventCorrelate(&corev1.Event{
@@ -108,8 +108,8 @@ func (s *real) report(t *rapid.T, r report) bool {
 	return true
 }
 
-// write patches an event that the correlator takes for a known one, and
-// creates it where the server does not have it, as recordEvent does.
+// write patches the event if the correlator found a repeat and the server has the event. Otherwise it
+// creates the event, as client-go's recordEvent does.
 func (s *real) write(t *rapid.T, result *record.EventCorrelateResult) *corev1.Event {
 	event := result.Event
 	if s.stored == nil {
@@ -153,7 +153,7 @@ func (s *real) list() []written {
 	return list
 }
 
-// ours is jobsim's side: package correlate, and what a recorder does with it.
+// ours is jobsim's implementation: package correlate, and the writes that a recorder makes for its results.
 type ours struct {
 	objects map[string]*correlate.Object
 	written []written
@@ -177,9 +177,8 @@ func (s *ours) report(r report) {
 	e.Message, e.Count, e.Last = entry.Message, entry.Count, whole(entry.Last)
 }
 
-// create writes an event for the first time. A repeat changes neither its
-// field path nor its reporting controller; a combined event has none of the
-// latter.
+// create writes a new event. Later repeats do not change its field path or its reporting controller. A
+// combined event has no reporting controller.
 func (s *ours) create(r report, entry *correlate.Entry) {
 	e := written{
 		Object: r.object, Source: r.source, Reporting: r.source, Type: r.kind, Reason: r.reason, FieldPath: r.fieldPath,

@@ -9,30 +9,29 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
-// history draws report after report. It keeps clear of the two differences
-// that package correlate documents: there are far fewer keys than the 4,096
-// that client-go remembers, and see group.
+// history generates a random sequence of reports. It avoids the two differences that package correlate
+// documents: it uses far fewer keys than the 4,096 that client-go remembers, and it limits repeats (see
+// group).
 type history struct {
 	at     time.Duration
 	groups map[string]*group
 	fresh  int
 }
 
-// group is what has been said of one object, source, type and reason. Once ten
-// messages are known, client-go forgets one of them at random, so that whether
-// one of the ten is known when it comes again is not determined. From there on
-// a group has only new things to say, until client-go has forgotten all.
+// group holds the messages reported for one object, source, type and reason. Once client-go knows ten
+// messages, it forgets one at random, so its handling of a repeat becomes unpredictable. From then on
+// the group gets only new messages, until client-go has forgotten them all.
 type group struct {
 	said map[string]bool
 	last time.Duration
 }
 
-// tick is the resolution of histories. It is coarse because client-go's bucket
-// fills at float32(1/300) tokens a second, 7 µs early each time.
+// tick is the time resolution of a history. It is coarse because client-go's token bucket refills at
+// float32(1/300) tokens a second, which makes each token 7 µs early.
 const tick = 100 * time.Millisecond
 
-// gap draws the time between two reports: mostly short, so that limits are
-// reached, and else often at an edge.
+// gap returns a random time between two reports. It is usually short, so that rate limits are reached,
+// and otherwise often close to one of the correlator's time limits.
 func gap(t *rapid.T) time.Duration {
 	if rapid.IntRange(0, 19).Draw(t, "pause") < 19 {
 		return ticks(tick, time.Second).Draw(t, "gap")
@@ -54,7 +53,7 @@ func ticks(least, most time.Duration) *rapid.Generator[time.Duration] {
 
 func around(d time.Duration) *rapid.Generator[time.Duration] { return ticks(d-tick, d+tick) }
 
-// next draws the next report.
+// next generates the next report.
 func (h *history) next(t *rapid.T) report {
 	h.at += gap(t)
 	r := report{
@@ -69,7 +68,7 @@ func (h *history) next(t *rapid.T) report {
 	return r
 }
 
-// mostly draws the first of two, so that much happens to the same object.
+// mostly returns usual seven times out of eight, so that many reports fall into the same group.
 func mostly(t *rapid.T, label, usual, other string) string {
 	if rapid.IntRange(0, 7).Draw(t, label) < 7 {
 		return usual
@@ -77,7 +76,7 @@ func mostly(t *rapid.T, label, usual, other string) string {
 	return other
 }
 
-// message draws what a group says next.
+// message returns the next random message for the group with the given key.
 func (h *history) message(t *rapid.T, key string) string {
 	g := h.groups[key]
 	if g == nil || h.at-g.last > correlate.Window {

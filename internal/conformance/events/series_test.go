@@ -21,8 +21,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
-// TestSeries holds correlate.Series against the recorder of the scheduler: what it says of a pod that changes now and then,
-// and what the API server has of that a moment after each report.
+// TestSeries compares correlate.Series with the scheduler's event recorder. It reports events about a
+// pod that changes occasionally, and compares the stored events just after each report.
 func TestSeries(t *testing.T) {
 	repeats := 0
 	for seed := range uint64(200) {
@@ -61,14 +61,14 @@ func TestSeries(t *testing.T) {
 	require.NotZero(t, repeats)
 }
 
-// noted is an event as the API server has it.
+// noted is an event as stored in the API server.
 type noted struct {
 	note        string
 	first, last time.Duration
 	count       int32
 }
 
-// eventServer takes the events of the real recorder.
+// eventServer is a fake API server that stores the real recorder's events.
 type eventServer struct {
 	began   time.Time
 	names   []string
@@ -101,7 +101,7 @@ func (s *eventServer) Patch(_ context.Context, e *eventsv1.Event, data []byte) (
 	return e, nil
 }
 
-// series is jobsim's side, with what a cluster does for it.
+// series drives correlate.Series the way a simulated cluster does, and stores the resulting events.
 type series struct {
 	object  correlate.Object
 	written []noted
@@ -122,7 +122,7 @@ func (s *series) report(at time.Duration, revision, note string) {
 	}
 }
 
-// wait writes what is due until then.
+// wait performs the delayed writes that are due by the given time.
 func (s *series) wait(until time.Duration) {
 	for one, at := range s.planned {
 		for ; at <= until && one.Wait(at) > 0; at += one.Wait(at) {

@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// templates are of the kinds that people write, good and bad.
+// templates are typical JSONPath templates, both valid and invalid.
 var templates = []string{
 	`{.items[*].metadata.name}`,
 	`{.items[0].metadata.name}{"\n"}`,
@@ -42,7 +42,7 @@ var templates = []string{
 	`{.kind[0]}`, `{.items[3:1].kind}`, `{.items[a]}`, `{.items[0}`, `{"open}`, `{.items`, `{end}`, `{.items[?(@.kind==1)].kind}`, `{#}`,
 }
 
-// TestJSONPath compares -o jsonpath with the real templates on the same objects.
+// TestJSONPath compares jobsim's -o jsonpath with client-go's JSONPath on the same objects.
 func TestJSONPath(t *testing.T) {
 	eachWorld(t, func(j *judge, seed uint64) {
 		c, err := worlds.New(seed)
@@ -71,8 +71,8 @@ func realJSONPath(template string, list any) (string, error) {
 	return b.String(), err
 }
 
-// outcome is what was printed, or that it was refused: the real refusals quote all objects.
-// What ".." finds is in no order, as it goes through maps.
+// outcome normalizes a result for comparison. Any error becomes "refused", because the real errors
+// quote all objects. The output of ".." is sorted, because it follows map order.
 func outcome(template, text string, err error) string {
 	if err != nil {
 		return "refused"

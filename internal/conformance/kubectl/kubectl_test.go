@@ -34,12 +34,12 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-func init() { time.Local = time.UTC } // describe writes local time, and sim/kubectl UTC
+func init() { time.Local = time.UTC } // kubectl describe prints local time, but sim/kubectl prints UTC
 
 // maxFailures is how many differences one test shows before it stops.
 const maxFailures = 3
 
-// eachWorld calls f with a seed after the other, each in a bubble of its own.
+// eachWorld calls f for each seed, each time in a new synctest bubble.
 func eachWorld(t *testing.T, f func(j *judge, seed uint64)) {
 	pages, failures := 0, 0
 	seeds := round.Seeds("world", *round.Worlds)
@@ -57,7 +57,7 @@ func eachWorld(t *testing.T, f func(j *judge, seed uint64)) {
 	t.Logf("%d worlds, %d pages compared", len(seeds), pages)
 }
 
-// TestSimulations looks at random simulations at three random moments.
+// TestSimulations compares kubectl's output for random simulations, each at three random times.
 func TestSimulations(t *testing.T) {
 	eachWorld(t, func(j *judge, seed uint64) {
 		c, err := worlds.New(seed)
@@ -69,15 +69,14 @@ func TestSimulations(t *testing.T) {
 	})
 }
 
-// TestMadeUp looks at objects that are made to be difficult.
+// TestMadeUp compares kubectl's output for generated objects that are hard to print.
 func TestMadeUp(t *testing.T) {
 	eachWorld(t, func(j *judge, _ uint64) {
 		j.all(makeUp(&random{j.Rand, time.Now().Add(20 * 365 * 24 * time.Hour)}))
 	})
 }
 
-// TestWatch looks at every revision of the pods and Jobs of a simulation as it
-// comes, as get -w does.
+// TestWatch compares the output of get -w for every revision of a simulation's pods and Jobs.
 func TestWatch(t *testing.T) {
 	eachWorld(t, func(j *judge, seed uint64) {
 		jobs, pods := newWatch(j.options()), newWatch(j.options())
@@ -100,10 +99,10 @@ func TestWatch(t *testing.T) {
 	})
 }
 
-// moveClock lets the time of the bubble pass.
+// moveClock advances the synctest bubble's clock to the given time.
 func moveClock(to time.Time) { time.Sleep(time.Until(to)) }
 
-// judge compares the pages of one world.
+// judge compares the outputs of the real kubectl and sim/kubectl for one seed.
 type judge struct {
 	*rand.Rand
 	t               *testing.T
@@ -121,13 +120,12 @@ func (j *judge) same(what, want, have string) {
 	assert.Equal(j.t, want, have, "kubectl %s\nto repeat: go test ./kubectl -run '^%s$' -scenario %s", what, name, round.Name(j.seed))
 }
 
-// sortedInPlace is up to how many elements sort.Sort keeps equal ones in order.
+// sortedInPlace is the largest number of elements for which sort.Sort is stable.
 const sortedInPlace = 12
 
-// settled brings events that are shown with the same age in a fixed order,
-// for an object that may have more than sortedInPlace. kubectl describe sorts events by their last second with
-// sort.Sort, which does not keep those of the same second in the order in which
-// the API server lists them; jobsim keeps it.
+// settled sorts the event rows that show the same age. It is needed for more than sortedInPlace events:
+// kubectl describe orders events by their last timestamp with the unstable sort.Sort, while jobsim
+// keeps events of the same second in the API server's order.
 func settled(page string) string {
 	lines := strings.Split(strings.TrimSuffix(page, "\n"), "\n")
 	title := slices.Index(lines, "Events:")
@@ -147,7 +145,7 @@ func settled(page string) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// cluster is what both sides look at.
+// cluster is the source of the objects that both kubectl implementations print.
 type cluster interface {
 	kubectl.Cluster
 	Jobs(namespace string) []*job.Job
@@ -156,7 +154,7 @@ type cluster interface {
 	Events(namespace string) []jobsim.Event
 }
 
-// all compares all pages about a cluster.
+// all compares the output of get, describe and events for all objects of a cluster.
 func (j *judge) all(c cluster) {
 	moveClock(c.Now())
 	jobs, pods, cronJobs, events := c.Jobs(""), c.Pods(""), c.CronJobs(""), c.Events("")
@@ -204,7 +202,7 @@ func (j *judge) tables(c cluster, jobs []*job.Job, pods []*pod.Pod, cronJobs []*
 	}
 }
 
-// options draws the flags of a table.
+// options returns random flags for kubectl get.
 func (j *judge) options() kubectl.TableOptions {
 	o := kubectl.TableOptions{
 		Wide: j.IntN(2) == 0, NoHeaders: j.IntN(5) == 0, WithNamespace: j.IntN(3) == 0,
@@ -216,14 +214,14 @@ func (j *judge) options() kubectl.TableOptions {
 	return o
 }
 
-// run returns what our kubectl prints.
+// run returns the output of sim/kubectl for the given arguments.
 func (j *judge) run(c kubectl.Cluster, args ...string) string {
 	var b bytes.Buffer
 	require.NoError(j.t, kubectl.Run(c, &b, args...), args)
 	return b.String()
 }
 
-// watch is the same get -w on both sides.
+// watch holds the real printer and jobsim's printer for the same kubectl get -w.
 type watch struct {
 	real *printer
 	ours *kubectl.Watch

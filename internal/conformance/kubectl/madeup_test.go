@@ -17,7 +17,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// madeUp is a cluster of made-up objects. It stands still.
+// madeUp is a static cluster of randomly generated objects.
 type madeUp struct {
 	now      time.Time
 	jobs     []*job.Job
@@ -54,7 +54,7 @@ func inNamespace[T any](all []T, namespace string, of func(T) string) []T {
 	return list
 }
 
-// Objects makes it a kubectl.Cluster.
+// Objects implements kubectl.Cluster.
 func (m *madeUp) Objects(kind, namespace string) []jobsim.Object {
 	var list []jobsim.Object
 	switch kind {
@@ -85,13 +85,13 @@ func (m *madeUp) CreateAll(o ...jobsim.Object) ([]jobsim.Object, error) { return
 func (m *madeUp) Update(_, _, _ string, _ func(jobsim.Object)) error    { return nil }
 func (m *madeUp) Delete(_, _, _ string, _ jobsim.DeleteOptions) error   { return nil }
 
-// random draws objects as they look at a moment, be they possible or not.
+// random generates objects as of the time now, including states that a real cluster cannot reach.
 type random struct {
 	*rand.Rand
 	now time.Time
 }
 
-// makeUp draws a cluster. Objects have names of their own.
+// makeUp returns a random cluster whose objects all have distinct names.
 func makeUp(r *random) *madeUp {
 	m := &madeUp{now: r.now}
 	var involved []corev1.ObjectReference
@@ -120,7 +120,7 @@ func of[T any](r *random, values ...T) T { return values[r.IntN(len(values))] }
 
 func (r *random) percent(n int) bool { return r.IntN(100) < n }
 
-// maybe draws a pointer to one of the values, or nil.
+// maybe returns a pointer to one of the values with the given probability, and nil otherwise.
 func maybe[T any](r *random, percent int, values ...T) *T {
 	if !r.percent(percent) {
 		return nil
@@ -129,7 +129,7 @@ func maybe[T any](r *random, percent int, values ...T) *T {
 	return &value
 }
 
-// ages are at and around the edges at which the words for a duration change.
+// ages lists durations in seconds at and near the boundaries where kubectl changes its format for an age.
 var ages = []int{
 	0, 0, 1, 2, 5, 59, 60, 61, 119, 120, 121, 150, 599, 600, 601, 3600, 10799, 10800, 12000, 28799, 28800, 86400,
 	172799, 172800, 180000, 691199, 691200, 5000000, 63071999, 63072000, 70000000, 252288000, 300000000,
@@ -207,7 +207,7 @@ func (r *random) podSpec() corev1.PodSpec {
 	return s
 }
 
-// resources draws those of a container, often the same limits and requests.
+// resources returns random resources for a container. Half the time, limits and requests are equal.
 func (r *random) resources() corev1.ResourceRequirements {
 	list := func() corev1.ResourceList {
 		l := corev1.ResourceList{}
@@ -265,7 +265,7 @@ func (r *random) job(name string) *batchv1.Job {
 	return j
 }
 
-// rarerFields draws those of which kubectl says nothing.
+// rarerFields sets random values for the spec fields that kubectl does not print.
 func (r *random) rarerFields(s *batchv1.JobSpec) {
 	s.BackoffLimitPerIndex, s.MaxFailedIndexes = maybe[int32](r, 20, 0, 1), maybe[int32](r, 20, 0, 5)
 	s.PodReplacementPolicy = maybe(r, 30, batchv1.Failed, batchv1.TerminatingOrFailed)

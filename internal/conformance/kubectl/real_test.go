@@ -26,7 +26,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// converted is an object of the other side that reads the same.
+// converted converts between a jobsim type and the matching Kubernetes type through JSON.
 func converted[To any](from any) *To {
 	raw, err := json.Marshal(from)
 	if err != nil {
@@ -39,7 +39,7 @@ func converted[To any](from any) *To {
 	return &to
 }
 
-// objects are real objects of one kind.
+// objects is a list of Kubernetes objects of one kind.
 type objects struct {
 	kind  schema.GroupVersionKind
 	items []runtime.Object
@@ -61,8 +61,8 @@ func realCronJobs(list []*cronjob.CronJob) objects {
 	return realObjects[batchv1.CronJob](batchv1.SchemeGroupVersion.WithKind("CronJob"), list)
 }
 
-// realPods are pods as the kubelet leaves them: it lists the IP of a pod as the
-// first of several too, of which jobsim knows no second one.
+// realPods converts pods to Kubernetes' type. Like a kubelet, it copies status.podIP into
+// status.podIPs, a list that jobsim does not have.
 func realPods(list []*pod.Pod) objects {
 	pods := realObjects[corev1.Pod](corev1.SchemeGroupVersion.WithKind("Pod"), list)
 	for _, o := range pods.items {
@@ -81,13 +81,12 @@ func realNodes(list []jobsim.Object) objects {
 	return realObjects[corev1.Node](corev1.SchemeGroupVersion.WithKind("Node"), list)
 }
 
-// internal is the API server's own version of an object.
+// internal converts an object to the API server's internal version.
 func internal(kind schema.GroupVersionKind, o runtime.Object) runtime.Object {
 	return as(schema.GroupVersion{Group: kind.Group, Version: runtime.APIVersionInternal}, o)
 }
 
-// served is an object as the API server hands it out, once its own version of
-// it.
+// served returns an object as the API server would serve it, after a round trip through the internal version.
 func served(kind schema.GroupVersionKind, o runtime.Object) runtime.Object {
 	return as(kind.GroupVersion(), internal(kind, o))
 }
@@ -100,8 +99,8 @@ func as(version schema.GroupVersion, o runtime.Object) runtime.Object {
 	return converted
 }
 
-// printer is the real kubectl get: the API server makes tables, and kubectl
-// writes them.
+// printer implements kubectl get with the real code: the API server's table generator and kubectl's
+// table printer.
 type printer struct {
 	bytes.Buffer
 	server  *printers.HumanReadableGenerator
@@ -116,7 +115,7 @@ func newPrinter(o kubectl.TableOptions) *printer {
 	return p
 }
 
-// print writes the objects as one table, or as more rows of the one before.
+// print writes the objects as a table. Later calls add rows to the same table.
 func (p *printer) print(o objects) {
 	if len(o.items) == 0 {
 		return
@@ -137,11 +136,10 @@ func (p *printer) print(o objects) {
 	if err := p.writer.PrintObj(table, p.tabs); err != nil {
 		panic(fmt.Errorf("printing: %w", err))
 	}
-	_ = p.tabs.Flush() // to a buffer
+	_ = p.tabs.Flush() // writing to a buffer cannot fail
 }
 
-// table is what the API server makes of one object: it prints its internal
-// version, with all columns.
+// table returns the API server's table for one object, generated from its internal version with all columns.
 func (p *printer) table(kind schema.GroupVersionKind, o runtime.Object) *metav1.Table {
 	table, err := p.server.GenerateTable(internal(kind, o), printers.GenerateOptions{Wide: true})
 	if err != nil {

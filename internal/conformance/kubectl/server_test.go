@@ -28,8 +28,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// server answers what describe asks of an API server: one object, or the
-// events that a field selector picks.
+// server is a fake API server for kubectl describe. It serves single objects, and events filtered by a
+// field selector.
 type server struct {
 	objects map[string]any // by path
 	list    []corev1.Event // in the order in which the API server lists them
@@ -58,13 +58,13 @@ func newServer(jobs []*job.Job, pods []*pod.Pod, cronJobs []*cronjob.CronJob, li
 	})
 	client, err := kubernetes.NewForConfig(&rest.Config{Host: "http://server", Transport: s, QPS: -1})
 	if err != nil {
-		panic(err) // the address is a good one
+		panic(err) // the configuration is constant and valid
 	}
 	s.client = client
 	return s
 }
 
-// RoundTrip is the server's side of a request, without a network.
+// RoundTrip serves a request in memory, without a network.
 func (s *server) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, found := s.objects[r.URL.Path]
 	if strings.HasSuffix(r.URL.Path, "/events") {
@@ -121,10 +121,10 @@ func (s *server) describePod(t *testing.T, m *jobsim.ObjectMeta) string {
 	return page
 }
 
-// events is the command kubectl events.
+// events returns the output of the real kubectl events.
 func (s *server) events(t *testing.T, allNamespaces bool) string {
 	list := &corev1.EventList{Items: slices.Clone(s.list)}
-	sort.Stable(events.SortableEvents(list.Items)) // kubectl's sort.Sort leaves equal ones in no order
+	sort.Stable(events.SortableEvents(list.Items)) // kubectl uses sort.Sort, whose order for ties is unspecified
 	var b bytes.Buffer
 	w := cliprinters.GetNewTabWriter(&b)
 	require.NoError(t, events.NewEventPrinter(false, allNamespaces).PrintObj(list, w))

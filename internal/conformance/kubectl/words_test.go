@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// What made-up objects say: texts that printers cut, escape or fold.
+// The values in this file give generated objects strings that printers must truncate, escape or wrap.
 
 var commands = [][]string{
 	nil, {"perl", "-Mbignum=bpi", "-wle", "print bpi(2000)"}, {"sh", "-c", "echo hi\nsleep 5\n"}, {"a\tb", "x\x1b[31my\r"},
@@ -35,7 +35,7 @@ var selectors = []*metav1.LabelSelector{
 	}},
 }
 
-// indexes are lists around the length at which describe cuts them.
+// indexes are index lists near the length at which kubectl describe truncates them.
 var indexes = []string{
 	"", "", "0-3", "0,2,4,6,8,10,12,14,16,18,20,22,24,26,28,30,32,34,36,38,40", "0-" + strings.Repeat("10", 25),
 	"0,2,4,6,8,10,12,14,16,18,20,22,24,26,28,30,32,34,36-99", strings.Repeat("1", 50), strings.Repeat("1", 50) + ",1",

@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// rejects has the kubelet look whether it runs the pod, if that asks for a node, and reports so if it does not.
-// Which pods are rejected is for package cluster to judge.
+// rejects runs the kubelet's admission check if the pod has a node selector, and reports whether the pod was
+// rejected. If so, it also sends the pod's status. Package cluster tests which pods are rejected.
 func (n *node) rejects(ctx context.Context) bool {
 	p := n.api.get()
 	if p == nil || p.Spec.NodeSelector == nil {
@@ -34,7 +34,7 @@ func (n *node) rejects(ctx context.Context) bool {
 	if admitted {
 		return false
 	}
-	n.workers.SyncKnownPods(klog.FromContext(ctx), []*corev1.Pod{p}) // it knows then that nothing of it runs
+	n.workers.SyncKnownPods(klog.FromContext(ctx), []*corev1.Pod{p}) // tell the workers that the pod is not running
 	rejectPod(n.Kubelet, ctx, p, reason, message)
 	syncBatch(within(n.statuses), ctx, false)
 	return true

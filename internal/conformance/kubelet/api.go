@@ -17,26 +17,25 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// apiServer keeps the pod. It takes the statuses that the kubelet sends, and records
-// them.
+// apiServer is a fake API server that stores a single pod and records the statuses that the kubelet sends.
 type apiServer struct {
 	client *fake.Clientset
 	trace  *Trace
 
 	mu  sync.Mutex
-	pod *corev1.Pod // nil: removed
+	pod *corev1.Pod // nil after the pod is removed
 	// notify, if set, is called with each change of the pod.
 	notify func(kubetypes.PodOperation, *corev1.Pod)
 }
 
-// subscribe has notify called with each later change of the pod; nil ends that.
+// subscribe registers notify to be called for each later change of the pod. A nil notify unsubscribes.
 func (s *apiServer) subscribe(notify func(kubetypes.PodOperation, *corev1.Pod)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.notify = notify
 }
 
-// store keeps the pod as it is now; nil: it is gone.
+// store replaces the stored pod and notifies the subscriber. A nil p removes the pod.
 func (s *apiServer) store(op kubetypes.PodOperation, p *corev1.Pod) {
 	before := s.pod
 	s.pod = p
@@ -58,15 +57,15 @@ func newAPIServer(p *corev1.Pod, trace *Trace) *apiServer {
 	return s
 }
 
-// get returns the pod as it is stored; nil: it was removed.
+// get returns a copy of the stored pod, or nil if the pod was removed.
 func (s *apiServer) get() *corev1.Pod {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.pod.DeepCopy()
 }
 
-// delete is the request of a user: the pod is to go, and is like by then. Without a grace
-// period it is gone at once, as one that has ended always is.
+// delete handles a user's request to delete the pod, copying the deletion fields from by. It removes
+// the pod immediately if the grace period is zero or the pod has terminated.
 func (s *apiServer) delete(by *pod.Pod) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -16,10 +16,10 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// moments are when the status of a pod first showed something.
+// moments maps each milestone of a pod to the time at which its status first showed it.
 type moments map[string]time.Duration
 
-// momentsOf are those of the end of the pod, of its removal, and of the stages of each run.
+// momentsOf returns the times of the pod's termination, its removal, and the stages of each container run.
 func momentsOf(t *Trace) moments {
 	m := moments{}
 	for _, seen := range t.statuses {
@@ -33,7 +33,7 @@ func momentsOf(t *Trace) moments {
 	return m
 }
 
-// addPulls adds each time that a container begins to show ErrImagePull or ImagePullBackOff, and not only for an instant.
+// addPulls adds each change of a container to ErrImagePull or ImagePullBackOff that lasts at least 1 ms.
 func (m moments) addPulls(t *Trace) {
 	shown, times := map[string]string{}, map[string]int{}
 	for i, seen := range t.statuses {
@@ -68,10 +68,10 @@ func shownBy(s *pod.Status) []string {
 	return shown
 }
 
-// stages are those of a run. A status that shows one shows that the earlier ones were reached.
+// stages lists the stages of a container run, in order. Reaching a stage implies the earlier stages.
 var stages = []string{"has started", "has ended", "is shown to wait"}
 
-// stageOf is how many of them the newest run has reached.
+// stageOf returns the number of stages that the container's latest run has reached.
 func stageOf(c *pod.ContainerStatus) int {
 	switch {
 	case c.State.Running != nil:
@@ -84,12 +84,12 @@ func stageOf(c *pod.ContainerStatus) int {
 	return 0
 }
 
-// tick is by how much a moment may lie outside: a real kubelet has two clocks that tick once a second,
-// that of its relists and that of its retries, and jobsim has one; and it waits for a relist before it removes a pod.
+// tick is the tolerance for a real time outside jobsim's range. A real kubelet has separate one-second timers
+// for relists and retries, while jobsim has one. It also waits for a relist before it removes a pod.
 const tick = time.Second + time.Millisecond
 
-// outside returns the real moments that are not between the earliest and the latest that jobsim
-// comes to with the kubelet's cadence. It plays seed after seed until there are none.
+// outside returns the real kubelet's milestones whose times are outside the range that jobsim produces
+// with KubeletCadence. It tries up to 2000 seeds, and stops as soon as all times are in range.
 func outside(t *testing.T, s *Scenario, real moments) moments {
 	const seeds = 2000
 	early, late := maps.Clone(real), maps.Clone(real)
@@ -115,7 +115,7 @@ func withCadence(t *testing.T, s *Scenario, seed uint64) moments {
 	return momentsOf(o.Trace)
 }
 
-// playWhole plays a scenario under a kubelet with all its loops.
+// playWhole runs a scenario under a real kubelet with all its loops.
 func playWhole(t *testing.T, s *Scenario, o *ours) (trace *Trace) {
 	synctest.Test(t, func(t *testing.T) {
 		var err error
@@ -125,8 +125,8 @@ func playWhole(t *testing.T, s *Scenario, o *ours) (trace *Trace) {
 	return trace
 }
 
-// judgeCadence requires the times of the whole kubelet to lie inside jobsim's. One real run in some
-// thousand is more extreme by luck than all that jobsim has drawn: it is played again.
+// judgeCadence checks that the real kubelet's times are within jobsim's range. About one real run in
+// several thousand is more extreme than all of jobsim's samples, so it retries the real run twice.
 func judgeCadence(t *testing.T, s *Scenario, o *ours, real *Trace) {
 	t.Helper()
 	for range 2 {
@@ -138,8 +138,8 @@ func judgeCadence(t *testing.T, s *Scenario, o *ours, real *Trace) {
 	assert.Empty(t, outside(t, s, momentsOf(real)), "with seed 0 jobsim has %v", withCadence(t, s, 0))
 }
 
-// TestCadenceOnAverage: jobsim's times are not merely wide enough. In a crash loop they are those of the
-// whole kubelet on average.
+// TestCadenceOnAverage checks that in a crash loop jobsim's mean times match the real kubelet's. A
+// range that is merely wide enough would fail this test.
 func TestCadenceOnAverage(t *testing.T) {
 	s := &Scenario{Spec: podOf(pod.RestartOnFailure, 0, 0, 1), Containers: []Container{thenEnds(4500*time.Millisecond, 1, 5)}, Until: 5 * time.Minute}
 	ideal, err := playOurs(s)
@@ -162,7 +162,7 @@ func TestCadenceOnAverage(t *testing.T) {
 	}
 }
 
-// TestCadence plays what unhurried leaves out of random pods, where it comes to the same end at any pace.
+// TestCadence covers timing-independent cases that unhurried removes from the random pods.
 func TestCadence(t *testing.T) {
 	for name, s := range map[string]*Scenario{
 		"a pod whose container ends just before its deadline has failed": {

@@ -10,7 +10,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// generate draws a scenario.
+// generate returns the random scenario for a seed. Each optional step at the end has its own random
+// source, so that adding a step does not change the choices of the other steps.
 func generate(seed uint64) *Scenario {
 	r := random{rand.New(rand.NewPCG(seed, 0))}
 	s := &Scenario{Until: time.Hour}
@@ -26,8 +27,8 @@ func generate(seed uint64) *Scenario {
 			c.RestartPolicy = new(pod.RestartAlways)
 		}
 	}
-	// A kubelet tries again to create a container whenever it looks at the pod, and shows
-	// an error until then: only where nothing else happens in the pod is that when jobsim does.
+	// A real kubelet retries a failed container creation on every sync, and shows the error until then.
+	// Its retry times match jobsim's only if no other container can trigger a sync.
 	alone := len(spec.Containers) == 1 && !slices.ContainsFunc(spec.InitContainers, func(c pod.Container) bool { return c.IsSidecar() })
 	for range len(spec.InitContainers) + len(spec.Containers) {
 		s.Containers = append(s.Containers, r.container(alone))
@@ -51,12 +52,11 @@ func generate(seed uint64) *Scenario {
 	random{rand.New(rand.NewPCG(seed, 3))}.reboot(s)
 	random{rand.New(rand.NewPCG(seed, 4))}.restart(s)
 	random{rand.New(rand.NewPCG(seed, 5))}.preStop(s)
-	s.Until += 500 * time.Microsecond // probes are made at whole seconds, and on the other side a nanosecond later
+	s.Until += 500 * time.Microsecond // end between probes, which run on whole seconds (1 ns later in the real kubelet)
 	return s
 }
 
-// restartRules gives the containers of some pods restart policies of their own, and rules.
-// They are drawn apart, so that the other pods stay as they are.
+// restartRules gives the containers of some pods their own restart policies and restart rules.
 func (r random) restartRules(s *Scenario) {
 	if !r.percent(30) {
 		return
@@ -82,23 +82,23 @@ func (r random) restartRules(s *Scenario) {
 		}
 	}
 	if s.Spec.AllContainersCouldRestart() {
-		s.Until = 10 * time.Minute // there is no back-off
+		s.Until = 10 * time.Minute // restarting all containers has no back-off
 		for _, c := range s.Containers {
-			s.Until = min(s.Until, 150*c.Run(len(c.Runs)).After) // the nanoseconds of all starts are less than a microsecond
+			s.Until = min(s.Until, 150*c.Run(len(c.Runs)).After) // keep the 1 ns delays of all starts below 1 µs in total
 			for i := range c.Runs {
-				c.Runs[i].StartFails = false // jobsim waits a second then, as a real kubelet does for its next look
+				c.Runs[i].StartFails = false // after a failed start, jobsim waits 1 s, like a real kubelet's relist
 			}
 		}
 	}
 }
 
-// random draws what scenarios are made of.
+// random generates the random values of a scenario.
 type random struct{ *rand.Rand }
 
 func (r random) percent(n int) bool { return r.IntN(100) < n }
 
-// upTo draws a duration of up to n seconds, mostly a short one. It is no multiple of a second, nor are
-// hundreds of them together: a deadline is, and what comes first at one nanosecond is left to chance.
+// upTo returns a random duration of up to n seconds, usually short. Even a sum of hundreds of them is never a
+// whole number of seconds, so it cannot tie with a deadline. The order in a tie would be random.
 func (r random) upTo(n int64) time.Duration {
 	if r.percent(60) {
 		n = min(n, 20)
@@ -108,10 +108,9 @@ func (r random) upTo(n int64) time.Duration {
 
 func pick[T any](r random, from ...T) T { return from[r.IntN(len(from))] }
 
-// container draws what a container does: some runs that may be of any sort, and then
-// the same for ever. Only before the first run may a pull or a creation fail: a kubelet
-// counts each attempt at a restart as a step of the crash loop, and jobsim only those that
-// come to a start.
+// container returns a random container behavior: a few runs, the last of which repeats forever. An
+// image pull or container creation can fail only before the first run, because a real kubelet raises
+// the crash-loop back-off on every restart attempt, but jobsim only on attempts that reach a start.
 func (r random) container(mayFail bool) Container {
 	c := Container{Stop: r.upTo(50), StopsWell: r.percent(20)}
 	for n := range 1 + r.IntN(4) {
@@ -138,8 +137,8 @@ func (r random) run(mayFail bool) Run {
 	return run
 }
 
-// probes gives the containers of some pods probes, and what these find. They are drawn apart,
-// too. Where two may be stopped because of them it matters in which order, each time that they fail together.
+// probes gives the containers of some pods probes and probe results. If probes can kill two containers, the
+// scenario is shortened, because the order of the kills matters each time both probes fail together.
 func (r random) probes(s *Scenario) {
 	if !r.percent(35) || s.Spec.AllContainersCouldRestart() {
 		return
@@ -150,13 +149,14 @@ func (r random) probes(s *Scenario) {
 		if i < len(s.Spec.InitContainers) && !c.IsSidecar() {
 			continue
 		}
-		// A sidecar that stops because its pod is being deleted, or past its deadline, may pass its startupProbe yet, and whether the pod counts
-		// as initialized then depends on which revision the kubelet has; and if it ends, a kubelet reports it as not
-		// ready before the others have ended, and jobsim does not.
+		// A sidecar that is stopped by a deletion, eviction or deadline gets no startup or readiness probe. If it
+		// passed its startupProbe while stopping, Initialized would depend on which pod revision the kubelet has.
+		// And a real kubelet, unlike jobsim, reports it as not ready before the other containers exit.
 		stopsLate := (s.Delete+s.Evict > 0 || s.Spec.ActiveDeadlineSeconds != nil) && c.IsSidecar()
 		if r.percent(30) {
-			if c.StartupProbe = r.probe("startup"); stopsLate {
-				c.StartupProbe = nil
+			startup := r.probe("startup") // generate it even if unused, so that later random values stay the same
+			if !stopsLate {
+				c.StartupProbe = startup
 			}
 		}
 		if r.percent(40) {
@@ -169,12 +169,12 @@ func (r random) probes(s *Scenario) {
 		if r.percent(40) && !stopsLate {
 			c.ReadinessProbe = r.probe("readiness")
 			c.ReadinessProbe.TerminationGracePeriodSeconds = nil
-			if len(s.Containers) == 1 { // else it matters how often the kubelet looks in one moment, as it does for 3
+			if len(s.Containers) == 1 { // with more containers, the number of syncs per instant matters, as with a threshold of 3
 				c.ReadinessProbe.SuccessThreshold = pick[int32](r, 0, 1, 2, 2)
 			}
 		}
-		// Where a container is killed, that is whole seconds after a probe, and so may be another one:
-		// which comes first is up to goroutines.
+		// Stop well within the grace period. A SIGKILL comes whole seconds after a probe, so it could tie
+		// with another probe, and goroutine scheduling would decide the order.
 		s.Containers[i].Health, s.Containers[i].Stop = r.health(), time.Duration(1+r.IntN(1999))*time.Millisecond
 	}
 	if stopped > 1 {
@@ -182,18 +182,19 @@ func (r random) probes(s *Scenario) {
 	}
 }
 
-// keepSandbox takes the rules off a container with which a pod of several would get another sandbox after a failed
-// probe. There a sidecar in its crash loop starts as soon as a kubelet looks again, and jobsim has it wait;
-// and a container that has ended for good runs again, which the API server refuses and that of this judge does not.
+// keepSandbox removes c's restart rules if a failed probe would otherwise give a multi-container pod a new
+// sandbox. There, a real kubelet starts a crash-looping sidecar on its next sync, but jobsim waits. It also
+// reruns finished containers, a status that a real API server rejects but this test's server accepts.
 func (s *Scenario) keepSandbox(c *pod.Container) {
 	if len(s.Containers) > 1 && s.Spec.RestartPolicy != pod.RestartNever && s.Spec.RestartPolicyOf(c) == pod.RestartNever {
 		c.RestartPolicyRules = nil
 	}
 }
 
-// preStop gives containers of some pods a hook that sleeps. There are no probes in them: where a container ends by itself
-// while it is stopped because of one, a kubelet waits for the hook, and jobsim does not. Nor is there a reboot, in which
-// the kubelet of the other side would sleep on.
+// preStop gives the containers of some pods a preStop hook that sleeps. It skips pods with probes: if a
+// container exits while a failed probe is stopping it, a real kubelet waits for the hook, but jobsim
+// does not. It also skips scenarios with a reboot, because the real kubelet would keep sleeping through
+// the simulated reboot.
 func (r random) preStop(s *Scenario) {
 	grace := int64(pod.DefaultTerminationGracePeriodSeconds)
 	if own := s.Spec.TerminationGracePeriodSeconds; own != nil {
@@ -238,10 +239,10 @@ func (r random) health() (h workload.Health) {
 	return h
 }
 
-// reboot reboots the machine of some pods to which nothing else happens, and whose containers can be
-// started: the other side knows of failed attempts what a kubelet forgets. Containers have restart policies of
-// their own only where there are no init containers, and none has ended for good: the API server would
-// refuse the status of one that runs again.
+// reboot adds a node reboot to some scenarios that have no deletion, eviction, probes or restart rules. It
+// skips containers that fail to start, because the test remembers failed attempts that a kubelet would
+// forget. It allows per-container restart policies only if there are no init containers and no container has
+// finished for good, because the API server would reject the status of a finished container that runs again.
 func (r random) reboot(s *Scenario) {
 	hasMore := func(c pod.Container) bool {
 		return c.HasProbes() || len(c.RestartPolicyRules) > 0 || c.RestartPolicy != nil && !c.IsSidecar() && len(s.Spec.InitContainers) > 0
@@ -262,9 +263,9 @@ func (r random) reboot(s *Scenario) {
 	}
 }
 
-// restart restarts the kubelet of some pods. Their probes do not depend on one another, since it is left to
-// goroutines then which is made first, and they are not made in a pod that is being stopped. The deadline of a pod is not
-// over: one that has ended before, for another reason, is reported to have exceeded it then, and not by jobsim.
+// restart adds a kubelet restart to some scenarios. It skips probes that depend on each other, which would
+// run in random order, and probes in a stopping pod. It also skips pods past their deadline: a restarted
+// kubelet, unlike jobsim, reports DeadlineExceeded even for a pod that ended earlier for another reason.
 func (r random) restart(s *Scenario) {
 	at := r.upTo(300)
 	deadline := s.Spec.ActiveDeadlineSeconds

@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// knownDifferences are those that jobsim is known to have, in about one random pod of a thousand. docs/limits.md
-// has them among the limits. What the generator does not draw at all it says itself.
+// knownDifferences lists jobsim's known deviations from the real kubelet (see docs/limits.md). They
+// affect about one random pod in a thousand. generate.go documents the cases that it avoids.
 var knownDifferences = []struct {
 	why      string
 	explains func(s *Scenario, real, ours *Trace) bool
@@ -60,10 +60,10 @@ var knownDifferences = []struct {
 	},
 }
 
-// onePodIn is how many pods of a round there are at least for each further one that has one of them.
+// onePodIn limits known differences: a test run may excuse one for every onePodIn pods.
 const onePodIn = 500
 
-// known returns why two traces differ; empty: that is not known.
+// known returns the known reason why two traces differ, or "" if there is none.
 func known(s *Scenario, real, ours *Trace) string {
 	for _, d := range knownDifferences {
 		if d.explains(s, real, ours) {
@@ -73,7 +73,7 @@ func known(s *Scenario, real, ours *Trace) string {
 	return ""
 }
 
-// firstDifference is the first moment at which two traces differ.
+// firstDifference returns the first time at which two traces differ.
 func firstDifference(a, b *Trace) time.Duration {
 	for i := range min(len(a.entries), len(b.entries)) {
 		if a.entries[i] != b.entries[i] {
@@ -83,7 +83,7 @@ func firstDifference(a, b *Trace) time.Duration {
 	return math.MaxInt64
 }
 
-// sidecarAt is how often an init container that runs at a moment has been restarted; -1: it does not run.
+// sidecarAt returns the restart count of init container i at the given time, or -1 if it is not running.
 func (t *Trace) sidecarAt(i int, at time.Duration) int32 {
 	for _, seen := range slices.Backward(t.statuses) {
 		if seen.at > at || seen.status == nil || i >= len(seen.status.InitContainerStatuses) {
@@ -97,7 +97,7 @@ func (t *Trace) sidecarAt(i int, at time.Duration) int32 {
 	return -1
 }
 
-// Parts of the text of a status. What is in parentheses stays.
+// These patterns match parts of a formatted status. Trace.without removes each match except its first group.
 var (
 	generations    = regexp.MustCompile(`generation=\d+ `)
 	readySince     = regexp.MustCompile(`(Ready=.*) since=\S+`)
@@ -107,7 +107,7 @@ var (
 	initialization = regexp.MustCompile(`Initialized=.*|.*(?:PodInitializing|when the pod was terminated).*`)
 )
 
-// without is the record without some parts of each status, and without the statuses in which nothing else is new.
+// without formats the trace with the given patterns removed, dropping statuses that then repeat the last one.
 func (t *Trace) without(parts ...*regexp.Regexp) string {
 	var b strings.Builder
 	last := ""

@@ -22,22 +22,22 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// The handlers of before read the clock when the package is initialized, and sleep for
-	// years in a bubble, whose clock is behind.
+	// The default error handlers read the real clock at package initialization. In a synctest bubble,
+	// whose clock is years earlier, they would sleep for years.
 	utilruntime.ErrorHandlers = nil
 	klog.SetLogger(logr.Discard())
 	os.Exit(m.Run())
 }
 
-// judge plays a scenario on both sides and compares all that could be seen.
+// judge runs a scenario in jobsim and under the real kubelet, and compares the traces.
 func judge(t *testing.T, s *Scenario) {
 	t.Helper()
 	real, o := playBoth(t, s)
 	compare(t, s, real, o)
 }
 
-// playBoth plays a scenario on both sides. Where a map decides which of several containers is stopped first, a kubelet may do
-// it otherwise the next time: what jobsim does has to be one of the ways.
+// playBoth runs a scenario in jobsim and under the real kubelet. The real kubelet may stop containers
+// in map order, so it gets several tries to match jobsim.
 func playBoth(t *testing.T, s *Scenario) (real *Trace, o *ours) {
 	o, err := playOurs(s)
 	require.NoError(t, err)
@@ -60,14 +60,14 @@ func compare(t *testing.T, s *Scenario, real *Trace, o *ours) {
 	}
 }
 
-// ways is how often the other side is played at most.
+// ways is the maximum number of times that playBoth runs the real kubelet.
 const ways = 20
 
-// text is the record, without the generations of a pod whose containers may all begin anew:
-// after that its kubelet looks again at the pod as it was before, and reports the generation
-// that it had then also if its deletion has been asked for since (upstream: SyncPod). So it is
-// with what probes find in a pod that stops. Since when a pod is ready is left out if its kubelet was restarted: for a moment
-// that takes a container for ready which has just started, whatever its probes have found (upstream: UpdatePodStatus).
+// text formats a trace for comparison. It omits generations if the pod can restart all its containers
+// or has probes: after such a restart, or a probe result in a stopping pod, the kubelet syncs an old
+// copy of the pod and reports its generation even after a deletion (upstream: SyncPod). If the kubelet
+// also restarts, text omits the Ready transition times, because a new kubelet briefly treats a
+// just-started container as ready regardless of its probes (upstream: UpdatePodStatus).
 func (s *Scenario) text(t *Trace) string {
 	hasProbes := func(c pod.Container) bool { return c.HasProbes() }
 	if !s.Spec.AllContainersCouldRestart() && !slices.ContainsFunc(s.Spec.Containers, hasProbes) && !slices.ContainsFunc(s.Spec.InitContainers, hasProbes) {
@@ -79,8 +79,8 @@ func (s *Scenario) text(t *Trace) string {
 	return t.without(generations, readySince)
 }
 
-// TestPods plays random pods. Every status has to be the same, field by field and at the
-// same nanosecond, and every event; but see knownDifferences.
+// TestPods runs random pods. Every status and every event must match in its fields and time, except as
+// listed in knownDifferences.
 func TestPods(t *testing.T) {
 	played, statuses, excused := 0, 0, 0
 	round.Play(t, "pod", *round.Pods, func(t *testing.T, seed uint64) {
@@ -98,8 +98,8 @@ func TestPods(t *testing.T) {
 	t.Logf("%d pods had %d statuses; %d of them had a known difference", played, statuses, excused)
 }
 
-// withoutLateRestart leaves the kubelet running if the pod has ended by then while a container waited. A new one works its status out
-// again, and shows how that had ended, in the place of ContainerStatusUnknown. In jobsim such a pod stays as it is.
+// withoutLateRestart drops the kubelet restart if, by then, the pod has ended while a container was waiting.
+// A new kubelet would replace ContainerStatusUnknown with the container's last exit, but jobsim would not.
 func withoutLateRestart(t *testing.T, s *Scenario) *Scenario {
 	if s.Restart == 0 {
 		return s
@@ -112,7 +112,7 @@ func withoutLateRestart(t *testing.T, s *Scenario) *Scenario {
 	return s
 }
 
-// podOf is the spec of a pod with so many sidecars, init containers and containers.
+// podOf returns a pod spec with the given numbers of sidecars, init containers and main containers.
 func podOf(policy pod.RestartPolicy, sidecars, inits, mains int) pod.Spec {
 	s := pod.Spec{RestartPolicy: policy, InitContainers: make([]pod.Container, sidecars+inits), Containers: make([]pod.Container, mains)}
 	for i := range sidecars + inits + mains {
@@ -130,13 +130,13 @@ func withDeadline(s pod.Spec, seconds int64) pod.Spec {
 	return s
 }
 
-// elsewhere gives a pod to a node that it does not select.
+// elsewhere binds a pod to a node that does not match its node selector.
 func elsewhere(s pod.Spec) pod.Spec {
 	s.NodeName, s.NodeSelector = sim.DefaultNode, map[string]string{"kubernetes.io/arch": "arm64"}
 	return s
 }
 
-// withRule gives a container a rule for the exit code 42.
+// withRule gives a container a restart rule for exit code 42.
 func withRule(s pod.Spec, container int, action pod.ContainerRestartRuleAction) pod.Spec {
 	c := s.Container(container)
 	c.RestartPolicy = cmp.Or(c.RestartPolicy, new(pod.RestartNever))
@@ -159,7 +159,7 @@ func withProbe(s pod.Spec, container int, period int32) pod.Spec {
 	return s
 }
 
-// withStartup gives a container a startupProbe, and withReadiness a readinessProbe.
+// withStartup gives a container a startupProbe.
 func withStartup(s pod.Spec, container int) pod.Spec {
 	s.Container(container).StartupProbe = probe("startup", pod.Probe{PeriodSeconds: 7, FailureThreshold: 10})
 	return s
@@ -178,12 +178,12 @@ func unhealthyAfter(after, stop time.Duration) Container {
 	return Container{Runs: []Run{{Hang: true}}, Stop: stop, Health: workload.Health{UnhealthyAfter: after}}
 }
 
-// thenEnds ends so often with the exit code, and then with 0.
+// thenEnds returns a container that exits with code the given number of times, and then exits with 0.
 func thenEnds(after time.Duration, code int32, times int) Container {
 	return Container{Runs: append(slices.Repeat([]Run{{After: after, ExitCode: code}}, times), Run{After: after})}
 }
 
-// TestDivergences plays what jobsim once did otherwise, and what a reader may look for.
+// TestDivergences runs scenarios that jobsim once got wrong, and scenarios that document notable behavior.
 func TestDivergences(t *testing.T) {
 	again := func(after time.Duration, code int32) Container {
 		return Container{Runs: []Run{{After: after, ExitCode: code}}}
@@ -304,7 +304,7 @@ func TestDivergences(t *testing.T) {
 	}
 }
 
-// TestPodsThatDiffered plays random pods with which jobsim once did otherwise, where that takes many things at once.
+// TestPodsThatDiffered reruns random pods that jobsim once got wrong and that are hard to write by hand.
 func TestPodsThatDiffered(t *testing.T) {
 	for name, seed := range map[string]uint64{
 		"the readinessProbe of a container that has not started has the others probed":        0x15a94b6224009be6,

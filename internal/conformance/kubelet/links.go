@@ -20,9 +20,9 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// The functions of the kubelet's package that it keeps to itself. The compiler does
-// not compare their signatures with these, so they hold for the release in go.mod
-// alone; TestLinks asks for a new look at another.
+// These declarations link to unexported functions of the upstream kubelet package. The compiler does
+// not check their signatures, so they are valid only for the release in go.mod. TestLinks fails if that
+// release changes.
 
 //go:linkname newPodWorkers k8s.io/kubernetes/pkg/kubelet.newPodWorkers
 func newPodWorkers(podSyncer, record.EventRecorder, queue.WorkQueue, time.Duration, time.Duration, kubecontainer.ROCache, allocation.Manager) kubelet.PodWorkers
@@ -45,7 +45,7 @@ func shouldEvict(*deadlineHandler, *corev1.Pod) lifecycle.ShouldEvictResponse
 //go:linkname shouldSync k8s.io/kubernetes/pkg/kubelet.(*activeDeadlineHandler).ShouldSync
 func shouldSync(*deadlineHandler, *corev1.Pod) bool
 
-// deadlineHandler stands for the kubelet's activeDeadlineHandler.
+// deadlineHandler is an opaque stand-in for the kubelet's unexported activeDeadlineHandler type.
 type deadlineHandler struct{ _ [64]byte }
 
 // ShouldEvict reports whether the deadline of the pod has passed.
@@ -53,7 +53,7 @@ func (h *deadlineHandler) ShouldEvict(p *corev1.Pod) lifecycle.ShouldEvictRespon
 	return shouldEvict(h, p)
 }
 
-// ShouldSync reports whether a kubelet with all its loops is to look at the pod for that.
+// ShouldSync reports whether the kubelet's sync loop should sync the pod because its deadline has passed.
 func (h *deadlineHandler) ShouldSync(p *corev1.Pod) bool { return shouldSync(h, p) }
 
 //go:linkname newRuntimeState k8s.io/kubernetes/pkg/kubelet.newRuntimeState
@@ -68,16 +68,16 @@ func setRuntimeSync(*runtimeState, time.Time)
 //go:linkname syncLoop k8s.io/kubernetes/pkg/kubelet.(*Kubelet).syncLoop
 func syncLoop(*kubelet.Kubelet, context.Context, <-chan kubetypes.PodUpdate, kubelet.SyncHandler)
 
-// containerDeletor stands for the kubelet's podContainerDeletor.
+// containerDeletor has the same layout as the kubelet's unexported podContainerDeletor type.
 type containerDeletor struct {
 	worker           chan<- kubecontainer.ContainerID
 	containersToKeep int
 }
 
-// runtimeState stands for the kubelet's type of that name.
+// runtimeState is an opaque stand-in for the kubelet's unexported runtimeState type.
 type runtimeState struct{ _ [64]byte }
 
-// podSyncer has the methods of the kubelet's interface of that name.
+// podSyncer is a copy of the kubelet's unexported podSyncer interface.
 type podSyncer interface {
 	SyncPod(context.Context, kubetypes.SyncPodType, *corev1.Pod, *corev1.Pod, *kubecontainer.PodStatus) (bool, func(), error)
 	SyncTerminatingPod(context.Context, *corev1.Pod, *kubecontainer.PodStatus, *int64, func(*corev1.PodStatus)) error
@@ -85,7 +85,7 @@ type podSyncer interface {
 	SyncTerminatedPod(context.Context, *corev1.Pod, *kubecontainer.PodStatus) error
 }
 
-// set sets a field of the kubelet, which may be one of its own.
+// set sets the named field of the kubelet, even if the field is unexported.
 func set(kl *kubelet.Kubelet, field string, value any) {
 	f := reflect.ValueOf(kl).Elem().FieldByName(field)
 	f = reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()
@@ -96,7 +96,7 @@ func set(kl *kubelet.Kubelet, field string, value any) {
 	f.Set(v)
 }
 
-// setNew sets a field of the kubelet, which is a pointer, to a zero value.
+// setNew points the named pointer field of the kubelet at a new zero value.
 func setNew(kl *kubelet.Kubelet, field string) {
 	f := reflect.ValueOf(kl).Elem().FieldByName(field)
 	reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem().Set(reflect.New(f.Type().Elem()))

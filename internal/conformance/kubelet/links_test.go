@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Whoever changes the release compares the signatures in links.go with those of its source.
+// TestLinks fails when the Kubernetes release changes, as a reminder to recheck the signatures in links.go.
 func TestLinks(t *testing.T) {
 	module, err := os.ReadFile("../go.mod")
 	require.NoError(t, err)

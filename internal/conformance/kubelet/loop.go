@@ -18,9 +18,9 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// loop has the kubelet work as on a node, with its own loops: it is notified of the pod by the API
-// server, asks the container runtime once a second what has changed, tries again with its jitter,
-// and reports when its status manager does.
+// loop runs the kubelet with its real loops until the given time. As on a real node, the kubelet
+// receives pod updates from the API server, polls the container runtime once a second, retries with
+// jitter, and sends statuses through its status manager.
 func (n *node) loop(until time.Duration) {
 	ctx, uid := context.Background(), n.api.get().UID
 	updates, cache := make(chan kubetypes.PodUpdate, 1000), kubecontainer.NewCache()
@@ -51,15 +51,15 @@ func (n *node) loop(until time.Duration) {
 	close(updates)
 	n.probes.end()
 	close(n.probes.stop)
-	time.Sleep(time.Minute) // the sync that goes on may wait for containers to stop
+	time.Sleep(time.Minute) // a sync in progress may be waiting for containers to stop
 	cleanupPodUpdates(within(n.workers), uid)
 	events.(*pleg.GenericPLEG).Stop()
 	n.pods.stopped.Store(true)
-	time.Sleep(time.Minute) // until the status manager looks at all pods
+	time.Sleep(time.Minute) // the status manager exits on its next periodic sync
 }
 
-// slowRuntime takes a moment to list. A kubelet asks whether a list is newer than its latest sync, and in a
-// bubble both would be of one instant.
+// slowRuntime adds a tiny delay to listing pods. The kubelet checks that a listing is newer than its
+// last sync, and in a synctest bubble both would otherwise have the same timestamp.
 type slowRuntime struct{ kubecontainer.Runtime }
 
 // GetPods implements kubecontainer.Runtime.
@@ -74,13 +74,13 @@ func (r slowRuntime) GetPod(ctx context.Context, uid types.UID) (*kubecontainer.
 	return r.Runtime.GetPod(ctx, uid)
 }
 
-// handler is the kubelet without its housekeeping, which looks for what earlier pods have left.
+// handler wraps the kubelet and disables its housekeeping, which cleans up after earlier pods.
 type handler struct{ *kubelet.Kubelet }
 
 // HandlePodCleanups implements kubelet.SyncHandler.
 func (handler) HandlePodCleanups(context.Context) error { return nil }
 
-// podManager ends the status manager, which has no other end, when it asks for the pods.
+// podManager ends the status manager's goroutine once stopped is set. The goroutine has no other way to exit.
 type podManager struct {
 	kubepod.Manager
 	stopped atomic.Bool

@@ -34,18 +34,17 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// node is a Kubernetes kubelet with one pod: its pod workers, syncs, status manager
-// and container runtime manager are the real ones. It looks at its containers when
-// they change, and not once a second, and tries again when a back-off is over and not
-// a moment later, as jobsim's does.
+// node is a Kubernetes kubelet with one pod. Its pod workers, sync code, status manager and runtime
+// manager are real. Like jobsim's kubelet, it syncs as soon as a container changes instead of polling
+// once a second, and it retries exactly when a back-off ends.
 type node struct {
 	*kubelet.Kubelet
 	uid      types.UID // of the pod
 	api      *apiServer
 	scenario *Scenario
 	attempts *attempts
-	wake     chan struct{} // there is something to look at
-	synced   chan struct{} // a sync has ended, there may be something to report
+	wake     chan struct{} // signals that the pod needs a sync
+	synced   chan struct{} // signals that a sync has ended, so there may be a status to send
 
 	events      *recorder
 	statuses    status.Manager
@@ -58,7 +57,7 @@ type node struct {
 	imagePulls  *flowcontrol.Backoff
 }
 
-// What NewMainKubelet sets (upstream: kubelet.go).
+// These are the values that NewMainKubelet uses (upstream: kubelet.go).
 const (
 	minBackOff     = 10 * time.Second
 	maxBackOff     = 300 * time.Second
@@ -67,7 +66,7 @@ const (
 	resyncInterval = time.Minute
 )
 
-// machine is what a kubelet finds when it is restarted.
+// machine holds the node state that survives a kubelet restart.
 type machine struct {
 	attempts   *attempts
 	containers *containers
@@ -122,7 +121,7 @@ func newNode(ctx context.Context, m *machine, api *apiServer, dir string) (*node
 	}
 	network := newRuntimeState(time.Minute)
 	setNetworkState(network, nil)
-	setRuntimeSync(network, time.Now().AddDate(1, 0, 0)) // it is never asked again whether it works
+	setRuntimeSync(network, time.Now().AddDate(1, 0, 0)) // the runtime health check never runs, so keep its result fresh
 	for field, value := range map[string]any{
 		"tracer": noop.NewTracerProvider().Tracer(""), "clock": clock.RealClock{}, "rootDirectory": dir,
 		"statusManager": n.statuses, "podManager": n.pods, "podWorkers": n.workers, "containerRuntime": n.runtime,
@@ -139,10 +138,10 @@ func newNode(ctx context.Context, m *machine, api *apiServer, dir string) (*node
 	return n, nil
 }
 
-// look has the kubelet look at the pod.
+// look requests a sync of the pod.
 func (n *node) look() { signal(n.wake) }
 
-// Get returns what the pod is like now; the kubelet keeps that in a cache.
+// Get returns the pod's current status from the container runtime. It replaces the kubelet's status cache.
 func (n *node) Get(uid types.UID) (*kubecontainer.PodStatus, error) {
 	if n.events.isGone() {
 		return nil, errGone
@@ -155,13 +154,13 @@ func (n *node) Get(uid types.UID) (*kubecontainer.PodStatus, error) {
 	return n.runtime.GetPodStatus(ctx, running)
 }
 
-// GetNewerThan is Get, since that is always new.
+// GetNewerThan calls Get, whose result is always current.
 func (n *node) GetNewerThan(uid types.UID, _ time.Time) (*kubecontainer.PodStatus, error) {
 	return n.Get(uid)
 }
 
-// temporary makes a directory for a kubelet, in memory where that is possible: it
-// waits for each file to be written.
+// temporary creates a directory for a kubelet. It prefers an in-memory file system, because the kubelet
+// waits for each file to reach the disk.
 func temporary() (string, error) {
 	if dir, err := os.MkdirTemp("/dev/shm", "kubelet"); err == nil {
 		return dir, nil

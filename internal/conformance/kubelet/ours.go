@@ -1,7 +1,6 @@
 package kubelet
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/jobsim/jobsim/pod"
@@ -9,28 +8,28 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// start is when both sides begin: that is when the clock of a synctest bubble does.
+// start is the start time of both runs. It equals the initial time of a synctest bubble.
 var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// ours is a run of a scenario in jobsim.
+// ours is the result of running a scenario in jobsim.
 type ours struct {
 	*Trace
-	// bound is the pod when the scheduler gave it to the node, and deleting is what it was
-	// first like at each moment since its deletion was asked for.
+	// bound is the pod as it was when it was bound to the node. deleting holds the pod's first revision at
+	// each time since its deletion was requested.
 	bound    *pod.Pod
 	deleting map[time.Duration]*pod.Pod
-	// reported counts the events, with repeats.
+	// reported is the number of events, including repeats.
 	reported int
 }
 
-// manyEvents is from how many events on one object client-go drops some, for minutes
-// (EventSourceObjectSpamFilter). The other side has no such filter.
+// manyEvents is the number of events on one object after which client-go drops events for several
+// minutes (EventSourceObjectSpamFilter). This test runs the real kubelet without that filter.
 const manyEvents = 25
 
-// playOurs plays the scenario in jobsim.
+// playOurs runs the scenario in jobsim.
 func playOurs(s *Scenario) (*ours, error) { return playOursOn(sim.Config{}, s) }
 
-// playOursOn is playOurs with other settings.
+// playOursOn is like playOurs but starts from the given configuration.
 func playOursOn(cfg sim.Config, s *Scenario) (*ours, error) {
 	cfg.Start, cfg.Workload = start, s.workload()
 	o := &ours{Trace: newTrace(), deleting: map[time.Duration]*pod.Pod{}}
@@ -79,7 +78,10 @@ func (s *Scenario) restart(c *sim.Cluster) error {
 	if !s.Elsewhere {
 		return c.RestartKubelet(sim.DefaultNode)
 	}
-	return cmp.Or(c.RemoveNode(sim.DefaultNode), c.AddNode(sim.Node{Name: sim.DefaultNode}))
+	if err := c.RemoveNode(sim.DefaultNode); err != nil {
+		return err
+	}
+	return c.AddNode(sim.Node{Name: sim.DefaultNode})
 }
 
 func (o *ours) see(at time.Time, kind sim.WatchType, p *pod.Pod) {
@@ -98,7 +100,7 @@ func (o *ours) see(at time.Time, kind sim.WatchType, p *pod.Pod) {
 	o.status(at, &p.Status)
 }
 
-// workload makes the containers do what the scenario says.
+// workload returns a Workload that makes the containers behave as the scenario specifies.
 func (s *Scenario) workload() workload.Workload {
 	return workload.Func(func(a workload.Attempt) workload.Outcome {
 		c := &s.Containers[s.index(a.Container)]

@@ -20,9 +20,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// playReal plays the scenario with a real kubelet, and returns what could be seen. It
-// has to be called in a synctest bubble. What others do to the pod is done as in ours.
-// Run lets the kubelet work until then: run, or loop.
+// playReal runs the scenario with a real kubelet and returns the trace. It copies the pod's binding and
+// deletions from o, the jobsim run. run drives the kubelet and is (*node).run or (*node).loop. playReal
+// must be called in a synctest bubble.
 func playReal(s *Scenario, o *ours, run func(n *node, until time.Duration)) (*Trace, error) {
 	dir, err := temporary()
 	if err != nil {
@@ -68,24 +68,24 @@ func playReal(s *Scenario, o *ours, run func(n *node, until time.Duration)) (*Tr
 	return trace, nil
 }
 
-// run has the kubelet look at the pod at the very moments at which there is something to see, as
-// jobsim's does.
+// run drives the kubelet until the given time and then shuts it down. Like jobsim's kubelet, it syncs
+// the pod exactly when something changes.
 func (n *node) run(until time.Duration) {
 	n.work(until)
 	n.api.trace.end()
-	time.Sleep(time.Minute) // the sync that goes on may wait for containers to stop
+	time.Sleep(time.Minute) // a sync in progress may be waiting for containers to stop
 	n.probes.end()
-	time.Sleep(time.Minute) // a probe may be on its way
+	time.Sleep(time.Minute) // let a probe in flight finish
 	n.end()
 }
 
-// end ends the kubelet, which has nothing to do.
+// end stops the goroutines of an idle kubelet.
 func (n *node) end() {
 	close(n.probes.stop)
 	cleanupPodUpdates(within(n.workers), n.uid)
 }
 
-// work is run, without an end.
+// work drives the kubelet like run, but does not shut it down afterwards.
 func (n *node) work(until time.Duration) {
 	ctx := context.Background()
 	if n.rejects(ctx) {
@@ -108,7 +108,8 @@ func (n *node) work(until time.Duration) {
 		default:
 		}
 		syncBatch(within(n.statuses), ctx, false)
-		if p = n.api.get(); p == nil {
+		p = n.api.get()
+		if p == nil {
 			return
 		}
 		left := until - time.Since(start)
@@ -129,12 +130,12 @@ func (n *node) work(until time.Duration) {
 	}
 }
 
-// errorShown is how long after a failed pull or start the kubelet looks again, which then
-// shows the back-off (upstream: the relist period of its event generator).
+// errorShown is the delay between a failed pull or start and the next sync, which reports the back-off
+// (upstream: the relist period of the pod lifecycle event generator).
 const errorShown = time.Second
 
-// next is how long it is until there is something for the kubelet to do, if nothing
-// happens: a back-off is over, or the deadline of the pod.
+// next returns the time until the kubelet's next timed sync, such as the end of a back-off or the pod's
+// deadline.
 func (n *node) next(p *corev1.Pod) time.Duration {
 	now := time.Now()
 	var moments []time.Time
@@ -164,12 +165,12 @@ func (n *node) next(p *corev1.Pod) time.Duration {
 	return next
 }
 
-// isDone reports whether an init container has succeeded, which only a reboot runs again.
+// isDone reports whether container i is an init container that has succeeded and that no reboot can rerun.
 func (n *node) isDone(i int, last *kubecontainer.Status) bool {
 	return i < len(n.scenario.Spec.InitContainers) && !n.scenario.Spec.Container(i).IsSidecar() && last.ExitCode == 0 && n.scenario.Reboot == 0
 }
 
-// container is the i-th container of the pod, first the init containers.
+// container returns the pod's i-th container, counting init containers first.
 func container(p *corev1.Pod, i int) *corev1.Container {
 	if n := len(p.Spec.InitContainers); i >= n {
 		return &p.Spec.Containers[i-n]
@@ -177,9 +178,9 @@ func container(p *corev1.Pod, i int) *corev1.Container {
 	return &p.Spec.InitContainers[i]
 }
 
-// SyncPod is the kubelet's. Afterwards the status shows what has come of it, which a
-// real kubelet leaves to its next look. There is none if a kubelet that was restarted has found nothing to do: each look at a
-// container that is not ready probes it once more.
+// SyncPod calls the kubelet's SyncPod and publishes the resulting status, which a real kubelet does on
+// its next sync. It skips that step if a restarted kubelet found nothing to do, because each status
+// update probes unready containers again.
 func (n *node) SyncPod(ctx context.Context, kind kubetypes.SyncPodType, p, mirror *corev1.Pod, seen *kubecontainer.PodStatus) (bool, func(), error) {
 	ended, _, err := n.Kubelet.SyncPod(ctx, kind, p, mirror, seen)
 	if ended {
@@ -192,7 +193,7 @@ func (n *node) SyncPod(ctx context.Context, kind kubetypes.SyncPodType, p, mirro
 	for i := range n.scenario.Containers {
 		failed := n.attempts.of(i).startFailed
 		if failed.Equal(time.Now()) && !n.crashLoop.IsInBackOffSince(kuberuntime.GetBackoffKey(p, container(p, i)), failed) {
-			n.look() // it is started again at once
+			n.look() // no back-off applies, so restart the container immediately
 		}
 	}
 	if isFirst := time.Since(n.probes.began) < time.Microsecond; !isFirst || err != nil || !reflect.DeepEqual(seen.ContainerStatuses, now.ContainerStatuses) {
@@ -201,8 +202,7 @@ func (n *node) SyncPod(ctx context.Context, kind kubetypes.SyncPodType, p, mirro
 	return false, nil, err
 }
 
-// evict is what the eviction manager does with a pod for which the node has no memory
-// (upstream: evictPod).
+// evict evicts the pod as the eviction manager does when the node is out of memory (upstream: evictPod).
 func (n *node) evict() {
 	const message = "The node was low on resource: memory. "
 	p := n.api.get()
@@ -220,11 +220,11 @@ func (n *node) evict() {
 	})
 }
 
-// workQueue takes the place of the queue by which a pod worker has the kubelet look again
-// at some moment after a sync: node.run chooses the moments.
+// workQueue replaces the queue in which a pod worker schedules its next sync. It ignores the requested
+// delay, because node.run decides when to sync.
 type workQueue struct{ synced chan struct{} }
 
-// GetWork is not called: it is for the kubelet's loop.
+// GetWork is unused, because only the kubelet's own sync loop calls it.
 func (workQueue) GetWork() []types.UID { return nil }
 
 // Enqueue is called after each sync of a pod.

@@ -19,15 +19,15 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// probes are the probes of the pod: what they find is for the scenario to say, and what has
-// changed is handed on as the kubelet's loop does.
+// probes wraps the real probe manager. The scenario determines the probe results, and node.follow
+// passes them to the kubelet.
 type probes struct {
 	prober.Manager
 	containers           *containers
 	live, ready, started results.Manager
 	stop                 chan struct{}
 	ended                atomic.Bool // set by end
-	// began is when the kubelet has started, as far as probes are concerned, and start is what the Manager has of it.
+	// began is the kubelet's start time for the purposes of probing. start points to the Manager's copy of it.
 	began time.Time
 	start *time.Time
 }
@@ -50,20 +50,20 @@ func (p *probes) add(ctx context.Context, pod *corev1.Pod) {
 	}
 }
 
-// probeOutput is what a probe says that fails.
+// probeOutput is the output of a failed probe.
 const probeOutput = "unwell"
 
-// probe is a probe that runs a command: the kind of the probe.
+// probe returns an exec probe with the settings in more. Its command is kind, such as "liveness".
 func probe(kind string, more pod.Probe) *pod.Probe {
 	more.Exec = &pod.ExecAction{Command: []string{kind}}
 	return &more
 }
 
-// errEnded is what comes of a probe of a container that has ended.
+// errEnded is the error for a probe of a container that has exited.
 var errEnded = errors.New("the container is not running")
 
-// RunInContainer makes a probe. One of a container that has ended, which the kubelet may not have seen while it
-// stops others, comes to nothing.
+// RunInContainer runs an exec probe. It returns errEnded if the container has exited, which the kubelet
+// may not have noticed while it is stopping other containers.
 func (p *probes) RunInContainer(_ context.Context, id kubecontainer.ContainerID, command []string, timeout time.Duration) ([]byte, error) {
 	if !p.containers.isRunning(id.ID) {
 		return nil, errEnded
@@ -80,8 +80,8 @@ func (p *probes) RunInContainer(_ context.Context, id kubecontainer.ContainerID,
 	return nil, nil
 }
 
-// follow does what the kubelet's loop does when a probe has changed something (upstream:
-// syncLoopIteration), until the channel is closed.
+// follow passes changed probe results to the kubelet, as its sync loop does (upstream:
+// syncLoopIteration). It returns when n.probes.stop is closed.
 func (n *node) follow() {
 	for {
 		select {
@@ -101,16 +101,16 @@ func (n *node) follow() {
 	}
 }
 
-// changed has the kubelet look at the pod, unless the container has ended. Where it is not
-// restarted, each look makes another probe worker, which reports a result and ends, so that
-// a real kubelet looks again and again.
+// changed requests a sync after a probe result changes, unless the container has exited. For an exited
+// container that is not restarted, each sync starts a new probe worker that reports a result and exits,
+// so a real kubelet syncs endlessly.
 func (n *node) changed(u results.Update) {
 	if n.probes.containers.isRunning(u.ContainerID.ID) {
 		n.look()
 	}
 }
 
-// health is what probes of a container find.
+// health returns the container's probe behavior for jobsim, or nil if the scenario sets none.
 func (c *Container) health() *workload.Health {
 	if c.Health == (workload.Health{}) {
 		return nil

@@ -8,8 +8,8 @@ import (
 	"k8s.io/kubernetes/pkg/kubelet/kuberuntime"
 )
 
-// reboot is what a kubelet finds after its machine was rebooted: no sandbox is ready, the
-// containers have ended in a way that containerd does not know, and it remembers no crash loop.
+// reboot simulates a reboot of the node: all sandboxes become not ready, running containers exit with
+// an unknown status, and the kubelet forgets its back-offs.
 func (n *node) reboot() {
 	p := n.api.get()
 	if p == nil {

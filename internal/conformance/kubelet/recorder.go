@@ -11,7 +11,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// recorder records the events of a kubelet, until that has gone.
+// recorder records a kubelet's events until gone is closed.
 type recorder struct {
 	trace *Trace
 	gone  chan struct{}
@@ -47,5 +47,5 @@ func (r *recorder) AnnotatedEventf(about runtime.Object, _ map[string]string, ki
 
 func (r *recorder) WithLogger(klog.Logger) record.EventRecorderLogger { return r }
 
-// discard is a logger without a trace.
+// discard is a logger that drops all output.
 var discard = logr.Discard()

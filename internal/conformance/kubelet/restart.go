@@ -12,10 +12,10 @@ import (
 	"k8s.io/kubernetes/pkg/kubelet/status"
 )
 
-// errGone is what a kubelet gets from its container runtime that is not there any more.
+// errGone is the error that the container runtime returns to a kubelet that has been shut down.
 var errGone = errors.New("the kubelet has ended")
 
-// leave ends the kubelet, whatever it is doing.
+// leave shuts the kubelet down immediately, even in the middle of a sync.
 func (n *node) leave() {
 	close(n.events.gone)
 	n.probes.end()
@@ -23,14 +23,14 @@ func (n *node) leave() {
 	n.probes.containers.release()
 }
 
-// restarted has the probes begin as those of a kubelet that has just started.
+// restarted makes the probe manager behave as if the kubelet had just started.
 func (p *probes) restarted() {
 	p.began = time.Now()
 	*p.start = p.began
 }
 
-// connection is that of one kubelet to the container runtime. One that has ended stops nothing any more: it may have been
-// carrying out a preStop hook, or waiting for containers to end.
+// connection is one kubelet's connection to the container runtime. It rejects stop requests after that
+// kubelet is shut down, which may happen while it runs a preStop hook or waits for containers.
 type connection struct {
 	*containers
 	events *recorder
@@ -50,8 +50,8 @@ func (c connection) StopPodSandbox(ctx context.Context, id string) error {
 	return c.containers.StopPodSandbox(ctx, id)
 }
 
-// release lets go of a kubelet that has ended: a container that it was stopping is not killed, but
-// has got its SIGTERM (containerd: StopContainer).
+// release aborts the StopContainer calls of a kubelet that was shut down. Their containers have
+// received SIGTERM but are not killed (containerd: StopContainer).
 func (c *containers) release() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -59,8 +59,8 @@ func (c *containers) release() {
 	c.released = make(chan struct{})
 }
 
-// AddPod begins the probes of a pod. Those of a kubelet that has just started wait for a random time first; here
-// they begin at once, since the manager has started long ago until all of them have.
+// AddPod starts the pod's probe workers. A newly started kubelet delays its probes by a random time. To
+// avoid that delay, AddPod backdates the manager's start time until all workers have started.
 func (p *probes) AddPod(ctx context.Context, pod *corev1.Pod) {
 	if time.Since(p.began) > longRun/2 {
 		p.add(ctx, pod)
@@ -72,13 +72,13 @@ func (p *probes) AddPod(ctx context.Context, pod *corev1.Pod) {
 	*p.start = p.began
 }
 
-// probedStatuses is where probes look at the pod before anything else.
+// probedStatuses wraps the status manager to intercept GetPodStatus, the first call that each probe makes.
 type probedStatuses struct {
 	status.Manager
 	probes *probes
 }
 
-// GetPodStatus waits until all probes that begin at this moment are here.
+// GetPodStatus waits for all new probe workers to call it, then undoes the backdating by AddPod.
 func (s *probedStatuses) GetPodStatus(uid types.UID) (corev1.PodStatus, bool) {
 	if p := s.probes; !p.start.Equal(p.began) {
 		time.Sleep(time.Nanosecond)
@@ -87,10 +87,10 @@ func (s *probedStatuses) GetPodStatus(uid types.UID) (corev1.PodStatus, bool) {
 	return s.Manager.GetPodStatus(uid)
 }
 
-// longRun is how long a kubelet has run whose probes begin at once.
+// longRun is a kubelet uptime long enough for probes to start without a random delay.
 const longRun = 24 * time.Hour
 
-// startOf is when a probe manager has started.
+// startOf returns a pointer to the probe manager's unexported start time.
 func startOf(m prober.Manager) *time.Time {
 	return (*time.Time)(reflect.ValueOf(m).Elem().FieldByName("start").Addr().UnsafePointer())
 }

@@ -15,8 +15,8 @@ import (
 	containertesting "k8s.io/kubernetes/pkg/kubelet/container/testing"
 )
 
-// containers is the container runtime of the node: they do what the scenario says,
-// and the kubelet is notified at once when one has started or ended.
+// containers is the node's fake container runtime. Its containers behave as the scenario specifies, and
+// it notifies the kubelet as soon as one starts or exits.
 type containers struct {
 	*critesting.FakeRuntimeService
 	scenario *Scenario
@@ -24,12 +24,11 @@ type containers struct {
 	changed  func()
 
 	mu sync.Mutex
-	// ends are the timers that end the runs which do not hang, by the ID of the
-	// container.
+	// ends maps a container ID to the timer that ends its run. A run that hangs has no timer.
 	ends map[string]*time.Timer
-	// signalled is when a container got its first SIGTERM.
+	// signalled maps a container ID to the time of its first SIGTERM.
 	signalled map[string]time.Time
-	// down is closed when the machine goes down, and released when the kubelet has ended.
+	// down is closed when the machine reboots. released is closed when the kubelet is shut down.
 	down, released chan struct{}
 }
 
@@ -41,9 +40,11 @@ func newContainers(s *Scenario, tried *attempts) *containers {
 	}
 }
 
-// CreateContainer creates a container, and its log: by the logs the kubelet knows how many
-// runs there were, where no other trace of them is left.
-func (c *containers) CreateContainer(ctx context.Context, sandbox string, config *runtimeapi.ContainerConfig, sandboxConfig *runtimeapi.PodSandboxConfig) (string, error) {
+// CreateContainer creates a container and its log file. The kubelet derives the restart count from the
+// log files if no earlier container is left.
+func (c *containers) CreateContainer(
+	ctx context.Context, sandbox string, config *runtimeapi.ContainerConfig, sandboxConfig *runtimeapi.PodSandboxConfig,
+) (string, error) {
 	path := filepath.Join(sandboxConfig.LogDirectory, config.LogPath)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return "", err
@@ -54,9 +55,9 @@ func (c *containers) CreateContainer(ctx context.Context, sandbox string, config
 	return c.FakeRuntimeService.CreateContainer(ctx, sandbox, config, sandboxConfig)
 }
 
-// StartContainer starts a run, or fails to as containerd does.
+// StartContainer starts a container, or fails as containerd does if the scenario says so.
 func (c *containers) StartContainer(ctx context.Context, id string) error {
-	time.Sleep(time.Nanosecond) // so that no two containers are created at one nanosecond; their order would be that of a map
+	time.Sleep(time.Nanosecond) // give containers distinct creation times, or they would sort in map order
 	i := c.scenario.index(c.name(id))
 	run := c.attempts.started(i)
 	if run.StartFails {
@@ -76,7 +77,7 @@ func (c *containers) StartContainer(ctx context.Context, id string) error {
 	return nil
 }
 
-// StopContainer sends SIGTERM, and SIGKILL after the timeout, and waits for the end.
+// StopContainer simulates SIGTERM, then SIGKILL after the timeout, and waits for the container to exit.
 func (c *containers) StopContainer(ctx context.Context, id string, timeout int64) error {
 	c.mu.Lock()
 	if end := c.ends[id]; end != nil {
@@ -119,7 +120,7 @@ func (c *containers) isRunning(id string) (is bool) {
 	return is
 }
 
-// startedAt is when a container has started.
+// startedAt returns the container's start time.
 func (c *containers) startedAt(id string) (at time.Time) {
 	c.set(id, func(s *runtimeapi.ContainerStatus) { at = time.Unix(0, s.StartedAt) })
 	return at
@@ -139,11 +140,11 @@ func (c *containers) exit(id string, code int32) {
 	c.changed()
 }
 
-// set changes, or reads, what the runtime says of a container.
+// set calls change on the container's status while holding the lock. Callers also use it to read the status.
 func (c *containers) set(id string, change func(*runtimeapi.ContainerStatus)) {
 	c.Lock()
 	defer c.Unlock()
-	if one := c.Containers[id]; one != nil { // otherwise it was removed
+	if one := c.Containers[id]; one != nil { // nil if the container was removed
 		change(&one.ContainerStatus)
 	}
 }
@@ -154,8 +155,8 @@ func (c *containers) name(id string) string {
 	return c.Containers[id].Metadata.Name
 }
 
-// attempts counts what the kubelet tried for each container. What fails, and when, is
-// for the scenario to say.
+// attempts counts the kubelet's pulls, creations and starts of each container. The scenario determines
+// which of them fail.
 type attempts struct {
 	scenario *Scenario
 
@@ -164,14 +165,14 @@ type attempts struct {
 }
 
 type attempt struct {
-	runs           int // that were started
+	runs           int // number of runs started
 	pulls, creates int // since the last start
-	// These are when the latest pull or creation since then failed, or the latest start;
-	// zero: it did not.
+	// These are the times of the last failed pull, creation and start. Each is zero if there was no such
+	// failure, and every start resets them.
 	pullFailed, createFailed, startFailed time.Time
 }
 
-// next is what the scenario says of the next run of a container.
+// next returns the scenario's description of the next run of container i.
 func (a *attempts) next(i int) Run { return a.scenario.Containers[i].Run(a.all[i].runs + 1) }
 
 func (a *attempts) started(i int) Run {
@@ -190,7 +191,8 @@ func (a *attempts) pull(i int) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	one := &a.all[i]
-	if one.pulls++; one.pulls > a.next(i).PullFailures {
+	one.pulls++
+	if one.pulls > a.next(i).PullFailures {
 		return nil
 	}
 	one.pullFailed = time.Now()
@@ -202,7 +204,8 @@ func (a *attempts) create(i int) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	one := &a.all[i]
-	if one.creates++; one.creates > a.next(i).ConfigFailures {
+	one.creates++
+	if one.creates > a.next(i).ConfigFailures {
 		return nil
 	}
 	one.createFailed = time.Now()
@@ -230,7 +233,7 @@ func (s *images) PullImage(ctx context.Context, spec *runtimeapi.ImageSpec, auth
 	return s.FakeImageService.PullImage(ctx, spec, auth, sandbox)
 }
 
-// configuration is what the kubelet looks up to create a container.
+// configuration is the runtime helper that supplies a container's configuration when the kubelet creates it.
 type configuration struct {
 	containertesting.FakeRuntimeHelper
 	scenario *Scenario
@@ -238,7 +241,9 @@ type configuration struct {
 }
 
 // GenerateRunContainerOptions fails where the scenario says that a ConfigMap is missing.
-func (c *configuration) GenerateRunContainerOptions(ctx context.Context, p *corev1.Pod, container *corev1.Container, ip string, ips []string, volumes kubecontainer.ImageVolumes) (*kubecontainer.RunContainerOptions, func(), error) {
+func (c *configuration) GenerateRunContainerOptions(
+	ctx context.Context, p *corev1.Pod, container *corev1.Container, ip string, ips []string, volumes kubecontainer.ImageVolumes,
+) (*kubecontainer.RunContainerOptions, func(), error) {
 	if err := c.attempts.create(c.scenario.index(container.Name)); err != nil {
 		return nil, nil, err
 	}

@@ -35,7 +35,7 @@ type Scenario struct {
 	Until time.Duration
 }
 
-// deletion is a request for the deletion of the pod.
+// deletion is a request to delete the pod.
 type deletion struct {
 	at    time.Duration
 	grace *int64
@@ -79,8 +79,8 @@ type Run struct {
 // Run returns what the n-th run does, from 1.
 func (c Container) Run(n int) Run { return c.Runs[min(n, len(c.Runs))-1] }
 
-// The words of a container runtime and a kubelet for a run that cannot start, and the
-// exit code and the reason that containerd gives for it.
+// These are the error messages for a container that cannot start, followed by containerd's exit code
+// and reason for a failed start.
 const (
 	pullError        = "failed to resolve image"
 	configError      = `configmap "settings" not found`
@@ -89,7 +89,7 @@ const (
 	startErrorReason = "StartError"
 )
 
-// stopCode is the exit code after SIGTERM.
+// stopCode returns the container's exit code after SIGTERM.
 func (c Container) stopCode() int32 {
 	if c.StopsWell {
 		return 0
@@ -103,11 +103,11 @@ const (
 	exitKilled     = 128 + 9
 )
 
-// image is that of the i-th container. Each has its own, so that a pull shows which
-// container it is for.
+// image returns the image name of the i-th container. Each container has its own image, so that a pull
+// identifies the container.
 func image(i int) string { return fmt.Sprintf("image-%d:1", i) }
 
-// index is which container has the name, and imageOf which one has the image.
+// index returns the position of the named container, counting init containers first.
 func (s *Scenario) index(name string) int {
 	return s.find(func(c *pod.Container) bool { return c.Name == name })
 }
@@ -125,7 +125,7 @@ func (s *Scenario) find(is func(*pod.Container) bool) int {
 	panic("the scenario has no such container")
 }
 
-// manifest is the pod as a user creates it.
+// manifest returns the pod that the scenario creates.
 func (s *Scenario) manifest() *pod.Pod {
 	return &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "judged", Namespace: "default"}, Spec: s.Spec}
 }

@@ -20,16 +20,16 @@ func newTrace() *Trace { return &Trace{start: start, events: map[string]time.Dur
 type Trace struct {
 	start   time.Time
 	entries []entry
-	// statuses are all that there were, in order.
+	// statuses holds every recorded status, in order.
 	statuses []seen
-	// events are when an event first occurred, in whole seconds, by its text. How often it
-	// is repeated is left out.
+	// mu guards the trace. events maps each event's text to the time of its first occurrence, in whole
+	// seconds. Repeats are not recorded.
 	mu     sync.Mutex
 	events map[string]time.Duration
-	over   bool // nothing is recorded any more
+	over   bool // set by end to stop recording
 }
 
-// seen is a status at its moment; nil: the pod is gone.
+// seen is a pod status and its time. status is nil if the pod was removed.
 type seen struct {
 	at     time.Duration
 	status *pod.Status
@@ -40,22 +40,22 @@ type entry struct {
 	text string
 }
 
-// status records a status. Identities that jobsim does not have are left out.
+// status records a pod status, omitting identifiers that jobsim does not have, such as container IDs.
 func (t *Trace) status(at time.Time, s *pod.Status) {
 	t.add(at, s, statusText(s))
 }
 
 func (t *Trace) removed(at time.Time) { t.add(at, nil, "removed") }
 
-// add records what is true from now on. Of one moment only the last counts, and what
-// is as it was is not recorded again.
+// add records a status. In entries, it replaces an earlier status with the same time, and skips a
+// status that is unchanged.
 func (t *Trace) add(now time.Time, status *pod.Status, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.over {
 		return
 	}
-	at := now.Sub(t.start).Truncate(100 * time.Microsecond) // the real kubelet takes a nanosecond for each start
+	at := now.Sub(t.start).Truncate(100 * time.Microsecond) // hide the nanosecond that each real container start takes
 	t.statuses = append(t.statuses, seen{at, status})
 	if n := len(t.entries); n > 0 && t.entries[n-1].at == at && text != "removed" {
 		t.entries = t.entries[:n-1]
@@ -68,7 +68,7 @@ func (t *Trace) add(now time.Time, status *pod.Status, text string) {
 func (t *Trace) event(now time.Time, kind, reason, path, message string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.over || strings.Contains(message, errEnded.Error()) { // jobsim makes no probe of what has ended
+	if t.over || strings.Contains(message, errEnded.Error()) { // jobsim does not probe exited containers
 		return
 	}
 	text := fmt.Sprintf("%s %s %s: %s", kind, reason, path, message)
@@ -77,7 +77,7 @@ func (t *Trace) event(now time.Time, kind, reason, path, message string) {
 	}
 }
 
-// end ends the record.
+// end stops the recording.
 func (t *Trace) end() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -103,7 +103,7 @@ func (t *Trace) Events() string {
 	return b.String()
 }
 
-// reasons are those of the events, each once.
+// reasons returns the distinct reasons of the recorded events, sorted.
 func (t *Trace) reasons() []string {
 	var reasons []string
 	for text := range t.events {
@@ -113,7 +113,7 @@ func (t *Trace) reasons() []string {
 	return slices.Compact(reasons)
 }
 
-// statusText writes a status, a line for each container and each condition.
+// statusText formats a pod status, with separate lines for each container and each condition.
 func statusText(s *pod.Status) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %q %q generation=%d start=%s", s.Phase, s.Reason, s.Message, s.ObservedGeneration, clockTime(s.StartTime))
@@ -124,7 +124,8 @@ func statusText(s *pod.Status) string {
 		}
 	}
 	for _, c := range s.Conditions {
-		fmt.Fprintf(&b, "\n    %s=%s %q %q generation=%d since=%s", c.Type, c.Status, c.Reason, c.Message, c.ObservedGeneration, clockTime(&c.LastTransitionTime))
+		fmt.Fprintf(&b, "\n    %s=%s %q %q generation=%d since=%s",
+			c.Type, c.Status, c.Reason, c.Message, c.ObservedGeneration, clockTime(&c.LastTransitionTime))
 	}
 	return b.String()
 }

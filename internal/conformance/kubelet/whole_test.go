@@ -14,10 +14,10 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// TestWholeKubelet plays random pods under a kubelet with all its loops. It sees what happens up to
-// a second late, and waits up to half as long again as a back-off says: so of jobsim's ideal kubelet the
-// order of the phases is compared, how each run has ended, the reasons of the events, and how long it took at most.
-// The moments have to lie inside those that jobsim has with sim.Config.KubeletCadence.
+// TestWholeKubelet runs random pods under a real kubelet with all its loops. That kubelet notices
+// changes up to a second late and extends back-offs by up to half. So the test compares only the order
+// of phases, each run's exit, the event reasons and a bound on the duration with jobsim's ideal
+// kubelet. The real times must be within the range that jobsim produces with sim.Config.KubeletCadence.
 func TestWholeKubelet(t *testing.T) {
 	played, ended := 0, 0
 	round.Play(t, "whole", *round.Whole, func(t *testing.T, seed uint64) {
@@ -37,15 +37,14 @@ func TestWholeKubeletEndsDuringASync(t *testing.T) {
 	assert.Equal(t, []pod.Phase{pod.Pending}, courseOf(s, playWhole(t, s, o)).phases)
 }
 
-// unhurried makes a scenario of one in which nothing depends on what a container has come to at some
-// moment. Left out are
-//   - rules by which all containers begin anew: how far the others are then depends on when the kubelet looks;
-//   - a deadline beside a deletion or an eviction, which may come first;
-//   - probes, whose answers depend on when the first is asked for, but for one livenessProbe that fails halfway
-//     between two; that too where something else ends the pod;
-//   - ConfigMaps that are missing, since a kubelet tries to create the container whenever it looks;
-//   - a deletion without a grace period: a kubelet has the event Killing for a pod that is gone, and jobsim has not;
-//   - reboots, and restarts of the kubelet: node.run alone can do them.
+// unhurried changes a scenario so that its outcome does not depend on exact timing. It removes:
+//   - rules that restart all containers, because the other containers' progress depends on the sync time;
+//   - a deadline combined with a deletion or an eviction, because either may come first;
+//   - probes, whose results depend on when the first one runs (it keeps one livenessProbe that starts to
+//     fail halfway between two checks, unless something else ends the pod);
+//   - missing ConfigMaps, because a kubelet retries the container's creation on every sync;
+//   - a zero grace period, because a real kubelet reports Killing for a removed pod and jobsim does not;
+//   - reboots and kubelet restarts, which only node.run supports.
 func unhurried(s *Scenario) *Scenario {
 	s.Until, s.Reboot, s.Restart = 10*time.Minute, 0, 0
 	if grace := s.Spec.TerminationGracePeriodSeconds; grace != nil {
@@ -55,7 +54,7 @@ func unhurried(s *Scenario) *Scenario {
 	if isEnded {
 		s.Spec.ActiveDeadlineSeconds = nil
 	}
-	// When the pod is ended all containers have started.
+	// Delay the deletion or eviction until all containers have started.
 	for _, end := range []*time.Duration{&s.Delete, &s.Evict} {
 		if *end > 0 {
 			*end += time.Minute
@@ -71,7 +70,8 @@ func unhurried(s *Scenario) *Scenario {
 		c.RestartPolicyRules = slices.DeleteFunc(c.RestartPolicyRules, func(r pod.ContainerRestartRule) bool { return r.Action == pod.ActionRestartAllContainers })
 		does.Runs[0].ConfigFailures, does.Health = 0, workload.Health{}
 		hangs := isEnded || c.IsSidecar()
-		if c.StartupProbe, c.ReadinessProbe = nil, nil; hangs || isProbed {
+		c.StartupProbe, c.ReadinessProbe = nil, nil
+		if hangs || isProbed {
 			c.LivenessProbe = nil
 		}
 		if c.LivenessProbe != nil {
@@ -86,10 +86,10 @@ func unhurried(s *Scenario) *Scenario {
 	return s
 }
 
-// backOff is the reason of an event that a kubelet reports only if it looks while it waits.
+// backOff is the reason of an event that a kubelet reports only if it syncs during a back-off.
 const backOff = "BackOff"
 
-// judgeWhole returns 1 where the pod came to its end on both sides.
+// judgeWhole compares jobsim with a real kubelet and all its loops. It returns 1 if the pod ended, else 0.
 func judgeWhole(t *testing.T, s *Scenario) (ended int) {
 	t.Helper()
 	o, err := playOurs(s)
@@ -99,7 +99,7 @@ func judgeWhole(t *testing.T, s *Scenario) (ended int) {
 	real, ours := courseOf(s, trace), courseOf(s, o.Trace)
 	late := ours.over + ours.over/2 + 5*time.Second*time.Duration(len(s.Containers)+len(ours.ends))
 	isOver := ours.over > 0 && late < s.Until
-	// jobsim starts a process that cannot start again at once, and shows the second attempt alone.
+	// jobsim retries a failed start immediately and shows only the second attempt, so iterate over its runs.
 	for run, end := range ours.ends {
 		if seen, known := real.ends[run]; known || isOver {
 			assert.Equal(t, seen, end, run)
@@ -125,13 +125,12 @@ func judgeWhole(t *testing.T, s *Scenario) (ended int) {
 	return ended
 }
 
-// course is what becomes of a pod.
+// course summarizes a pod's life.
 type course struct {
 	phases []pod.Phase
-	// ends are how the runs of each container have ended. Those of sidecars are left out: how many
-	// there are depends on the time.
+	// ends records how each container run exited. It omits sidecars, whose number of runs depends on timing.
 	ends map[string]string
-	// over is when the pod had ended, or was gone; 0: it goes on.
+	// over is the time at which the pod terminated or was removed, or 0 if it is still active.
 	over time.Duration
 }
 
@@ -159,7 +158,7 @@ func courseOf(s *Scenario, t *Trace) course {
 	return c
 }
 
-// end notes the ends that a status shows.
+// end records the container exits that a status shows.
 func (c *course) end(s *pod.ContainerStatus) {
 	last := s.RestartCount
 	if s.State.Waiting == nil {
@@ -172,7 +171,7 @@ func (c *course) end(s *pod.ContainerStatus) {
 	}
 }
 
-// isWithin reports whether all of some are among the others, in their order.
+// isWithin reports whether some is a subsequence of others.
 func isWithin(some, others []pod.Phase) bool {
 	for _, phase := range others {
 		if len(some) > 0 && some[0] == phase {

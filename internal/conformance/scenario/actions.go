@@ -72,7 +72,7 @@ const (
 	DeleteCronOrphan     Verb = "delete cronjob, orphan"
 )
 
-// jobPatches are the verbs that change a Job, with the patch that does it.
+// jobPatches maps each verb that changes a Job to its JSON merge patch.
 var jobPatches = map[Verb]string{
 	Suspend:        `{"spec":{"suspend":true}}`,
 	Resume:         `{"spec":{"suspend":false}}`,
@@ -96,7 +96,7 @@ func (a Action) JobPatch() string {
 	return text
 }
 
-// elsewhere is the value of a label that no selector of a scenario picks.
+// elsewhere is the label value that ReleasePod sets to take a pod out of its Job's selector.
 const elsewhere = "elsewhere"
 
 // SelectedLabels returns the labels that the actions on a pod change, for a selector with
@@ -123,7 +123,7 @@ func (a Action) PodPatch(selector map[string]string) string {
 	}
 	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"labels": labels}})
 	if err != nil {
-		panic(err) // a map of strings can be written
+		panic(err) // a map of strings always marshals
 	}
 	return string(patch)
 }
@@ -154,7 +154,7 @@ func MergePatch[T any](o *T, patch string) error {
 	return nil
 }
 
-// decode reads JSON and keeps numbers as they are written.
+// decode unmarshals JSON and keeps numbers as json.Number, so that they lose no precision.
 func decode(text []byte, into any) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
@@ -190,8 +190,7 @@ func (s *Scenario) Pod(a Action) Identity {
 	return id
 }
 
-// indexesOfActions is how many indexes of a Job the actions are about, those from
-// 0 on.
+// indexesOfActions is the number of completion indexes, starting at 0, that an action on a pod can target.
 const indexesOfActions = 3
 
 // Condition is the type and the status that SetCondition sets.

@@ -12,16 +12,15 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// changes lists what two revisions of an object differ in, each as path=value
-// with the new value, in the order of the fields. "-" is a field that is not
-// there any more. Where all of a struct is new, each of its fields is listed.
+// changes collects the differences between two revisions of an object, in field order. Each difference
+// has the form path=value with the new value, or path=- for a removed field. For a new struct, every
+// field is listed.
 //
-// Paths are those of the API. An element of a list is found by its name or type
-// where it has one, so that one more at the front does not change all others;
-// the order of such a list is then a value of its own.
+// Paths use the API's field names. A list element is identified by its name or type if it has one, so that an
+// insertion at the front does not change the other elements. The list's order is then recorded separately.
 type changes struct {
 	recorder *Recorder
-	// without are the paths that are left out.
+	// without lists the paths that are not compared.
 	without []string
 	found   []string
 }
@@ -31,7 +30,7 @@ var (
 	typeMeta = reflect.TypeFor[jobsim.TypeMeta]()
 )
 
-// compare looks for changes between two values of one type.
+// compare records the differences between two values of the same type.
 func (c *changes) compare(path string, old, now reflect.Value) {
 	switch {
 	case slices.Contains(c.without, path):
@@ -69,8 +68,8 @@ func (c *changes) compareFields(path string, old, now reflect.Value) {
 	}
 }
 
-// isUntouched reports whether two values are the same at a glance: most of a
-// revision is, and to write out its path would be most of the work.
+// isUntouched reports whether two values are equal, without following pointers. It is a fast path: most
+// fields do not change between revisions, and building their paths would dominate the cost.
 func isUntouched(old, now reflect.Value) bool {
 	switch now.Kind() {
 	case reflect.Struct:
@@ -90,11 +89,10 @@ func isUntouched(old, now reflect.Value) bool {
 	return old.Equal(now)
 }
 
-// cachedFields keeps what fieldsOf has found, by type.
+// cachedFields caches the results of fieldsOf by struct type.
 var cachedFields sync.Map
 
-// fieldsOf returns the name that each field of a struct has in the API; empty:
-// it is not compared.
+// fieldsOf returns the JSON name of each field of a struct, or "" for a field that is not compared.
 func fieldsOf(t reflect.Type) []string {
 	if names, ok := cachedFields.Load(t); ok {
 		return names.([]string)
@@ -116,8 +114,8 @@ func join(path, field string) string {
 	return path + "." + field
 }
 
-// comparePointers follows pointers. Some mean something although what they
-// point to is empty.
+// comparePointers compares two pointers. A change from nil is recorded even if the new value is empty,
+// because the API distinguishes unset from empty.
 func (c *changes) comparePointers(path string, old, now reflect.Value) {
 	switch {
 	case old.UnsafePointer() == now.UnsafePointer():
@@ -135,7 +133,7 @@ func (c *changes) comparePointers(path string, old, now reflect.Value) {
 	}
 }
 
-// all lists a struct that was not there before.
+// all records every non-zero field of a newly added struct, or {} if there is none.
 func (c *changes) all(path string, now reflect.Value) {
 	before := len(c.found)
 	c.compare(path, reflect.Zero(now.Type()), now)
@@ -168,8 +166,7 @@ func sortedKeys(maps ...reflect.Value) []reflect.Value {
 	return slices.CompactFunc(keys, func(a, b reflect.Value) bool { return a.String() == b.String() })
 }
 
-// compareLists compares lists of structs element by element, and all others as
-// one value.
+// compareLists compares a list of structs element by element, and any other list as a single value.
 func (c *changes) compareLists(path string, old, now reflect.Value) {
 	switch {
 	case old.Len() == now.Len() && (now.Len() == 0 || old.UnsafePointer() == now.UnsafePointer()):
@@ -194,13 +191,13 @@ func (c *changes) compareElements(path string, old, now reflect.Value) {
 		from := len(c.found)
 		c.all(at, now.Index(i))
 		if from < len(c.found) && (c.found[from] == at+".name="+name || c.found[from] == at+".type="+name) {
-			c.found = slices.Delete(c.found, from, from+1) // it is in the path
+			c.found = slices.Delete(c.found, from, from+1) // the path already contains the name
 		}
 	}
 }
 
-// namesOf returns what distinguishes the elements of a list: their name or type,
-// or where they have neither, their place.
+// namesOf returns a key for each element of a list: its Name or Type field, or its position if it has
+// neither.
 func namesOf(list reflect.Value) []string {
 	names := make([]string, list.Len())
 	for i := range names {
@@ -217,8 +214,8 @@ func namesOf(list reflect.Value) []string {
 	return names
 }
 
-// text writes a value, with the names of pods replaced by their labels. Texts
-// of more than a word are quoted.
+// text formats a value, replacing pod names with their trace labels. It quotes a string that is empty
+// or contains white space or quotes.
 func (c *changes) text(v reflect.Value) string {
 	switch v.Kind() {
 	case reflect.String:

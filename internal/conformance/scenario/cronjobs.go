@@ -12,8 +12,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// notOfCronJobs are the fields of a CronJob that the Recorder does not compare,
-// see notOfJobs.
+// notOfCronJobs lists the CronJob fields that the Recorder does not compare. See notOfJobs for the reasons.
 var notOfCronJobs = []string{"metadata.name", "metadata.namespace", "metadata.uid", "metadata.resourceVersion", "status"}
 
 // CronJob records what a revision of a CronJob changed.
@@ -41,8 +40,7 @@ func (r *Recorder) CronJobRemoved(at time.Duration, c *cronjob.CronJob) {
 	delete(r.cronJobs, c.UID)
 }
 
-// cronJobStatus writes a status in one line, but for the resourceVersions of the
-// active Jobs.
+// cronJobStatus formats a CronJob's status as one line, omitting the resourceVersions of the active Jobs.
 func (r *Recorder) cronJobStatus(s *cronjob.Status) string {
 	active := ""
 	for _, ref := range s.Active {

@@ -45,8 +45,8 @@ type Fault struct {
 	Reason string
 }
 
-// messages are what the API server says, by reason. They name no object, since
-// names differ between the sides.
+// messages maps a fault's reason to the API server's error message. The messages name no object,
+// because object names differ between jobsim and Kubernetes.
 var messages = map[string]string{
 	"Conflict":      "Operation cannot be fulfilled: the object has been modified; please apply your changes to the latest version and try again",
 	"Timeout":       "Timeout: request did not complete within requested timeout - context deadline exceeded",

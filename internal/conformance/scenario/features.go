@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// feature is one thing that a scenario may have, and how often of a hundred.
+// feature is an optional part of a random scenario. percent is the chance that a scenario includes it.
 type feature struct {
 	name    string
 	percent int
@@ -25,20 +25,21 @@ func FeatureNames() []string {
 	return names
 }
 
-// features is all that scenarios are drawn from, in this order: the Job, what its
-// containers do, the cluster, other Jobs, what happens to them all, and what should not. A new
-// field is a new line. (The tables are joined in init: they call what looks at
-// them.)
+// features lists every feature of a Job scenario in the order of application: the Job, its containers,
+// the cluster, other Jobs, actions, and user mistakes. To cover a new field, add a line to one of the
+// tables. The tables are joined in init to avoid an initialization cycle.
 var features []feature
 
 func init() {
-	for _, table := range [][]feature{calmFeatures, jobFeatures, indexFeatures, containerFeatures, clusterFeatures, nodeFeatures, otherJobFeatures, actionFeatures, oddFeatures} {
+	for _, table := range [][]feature{
+		calmFeatures, jobFeatures, indexFeatures, containerFeatures, clusterFeatures, nodeFeatures, otherJobFeatures, actionFeatures, oddFeatures,
+	} {
 		features = append(features, table...)
 	}
 }
 
-// calmFeatures are situations that most other features would end before they matter.
-// A scenario that has one has few others.
+// calmFeatures set up situations that most other features would cut short. A scenario with a calm
+// feature therefore gets few other features.
 var calmFeatures = []feature{
 	{"surplus among pods of all phases", 10, func(r *random, s *Scenario) {
 		s.calm = true
@@ -50,10 +51,10 @@ var calmFeatures = []feature{
 	}},
 }
 
-// calmPercent is how many of a hundred features are left in a calm scenario.
+// calmPercent is the percentage of the other features that a calm scenario keeps.
 const calmPercent = 10
 
-// jobFeatures are what the manifest asks for.
+// jobFeatures set fields of the Job's manifest.
 var jobFeatures = []feature{
 	{"parallelism", 70, func(r *random, s *Scenario) { s.Job.Spec.Parallelism = r.int32(1, 4) }},
 	{"completions", 70, func(r *random, s *Scenario) { s.Job.Spec.Completions = r.int32(1, 6) }},
@@ -108,7 +109,9 @@ var jobFeatures = []feature{
 	{"imagePullPolicy", 10, func(_ *random, s *Scenario) { s.template().Containers[0].ImagePullPolicy = pod.PullIfNotPresent }},
 	{"nodeSelector", 8, func(_ *random, s *Scenario) { s.template().NodeSelector = map[string]string{"disk": "fast"} }},
 	{"scheduling directives", 8, func(_ *random, s *Scenario) {
-		term := pod.PodAffinityTerm{TopologyKey: "zone", LabelSelector: &jobsim.LabelSelector{}, MatchLabelKeys: []string{job.NameLabel, job.CompletionIndexAnnotation}}
+		term := pod.PodAffinityTerm{
+			TopologyKey: "zone", LabelSelector: &jobsim.LabelSelector{}, MatchLabelKeys: []string{job.NameLabel, job.CompletionIndexAnnotation},
+		}
 		s.template().Affinity = &pod.Affinity{PodAntiAffinity: &pod.PodAntiAffinity{
 			PreferredDuringSchedulingIgnoredDuringExecution: []pod.WeightedPodAffinityTerm{{Weight: 1, PodAffinityTerm: term}},
 		}}
@@ -135,7 +138,7 @@ var jobFeatures = []feature{
 	{"sidecar", 12, sidecar},
 }
 
-// containerFeatures are what the containers do.
+// containerFeatures set how the containers behave.
 var containerFeatures = []feature{
 	{"failing pods", 55, func(r *random, s *Scenario) { r.some(s, func(b *Behavior) { b.fail(r) }) }},
 	{"pods that always fail", 10, func(r *random, s *Scenario) { s.each(func(b *Behavior) { b.fail(r) }) }},
@@ -165,7 +168,7 @@ var containerFeatures = []feature{
 	{"limit and completions in one sync", 8, limitAtCompletions},
 }
 
-// clusterFeatures are how fast the cluster is and what its controller may do.
+// clusterFeatures set the cluster's latencies and the Job controller's limits.
 var clusterFeatures = []feature{
 	{"slow start", 20, func(r *random, s *Scenario) { s.Latency.Start = r.upTo(15) }},
 	{"uneven nodes", 30, func(r *random, s *Scenario) { s.Latency.Spread = r.upTo(8) }},
@@ -181,8 +184,8 @@ var clusterFeatures = []feature{
 	{"other batch period", 8, func(r *random, s *Scenario) { s.Limits.SyncJobBatchPeriod = r.below(3 * time.Second) }},
 }
 
-// upAndDown has the Job make more pods once or twice, and soon after delete some
-// of those that it has: they differ in age, and in how far they have come.
+// upAndDown raises the Job's parallelism once or twice and then lowers it, so that the controller must
+// choose which pods to delete among pods of different ages and phases.
 func upAndDown(r *random, s *Scenario) {
 	s.Job.Spec.Completions = r.int32(8, 12)
 	at := r.below(10 * time.Second)
@@ -192,9 +195,9 @@ func upAndDown(r *random, s *Scenario) {
 	}
 }
 
-// surplusOfAllPhases has the Job delete some of its pods: while some of them have
-// not started yet, some run and some wait to be restarted, or when they have all
-// become ready, in another order than they were created in.
+// surplusOfAllPhases scales the Job down so that the controller must choose which pods to delete.
+// Either the pods are a mix of pending, running and waiting for a restart, or they are all ready but
+// became ready in a different order than they were created.
 func surplusOfAllPhases(r *random, s *Scenario) {
 	if r.percent(40) {
 		surplusBesideCrashLoops(r, s)
@@ -215,8 +218,8 @@ func surplusOfAllPhases(r *random, s *Scenario) {
 	s.act(Action{At: at + more + fewer, Verb: Scale, N: *r.int64(1, 5)})
 }
 
-// surplusBesideCrashLoops has the Job delete some of its pods when the older ones wait to
-// be restarted for the second time, and the younger ones have not started yet.
+// surplusBesideCrashLoops scales the Job down while the older pods wait for their second restart and
+// the newer pods have not started yet.
 func surplusBesideCrashLoops(r *random, s *Scenario) {
 	s.Job.Spec.PodFailurePolicy, s.template().RestartPolicy = nil, pod.RestartOnFailure
 	s.Job.Spec.BackoffLimit = to(int32(100))
@@ -226,14 +229,14 @@ func surplusBesideCrashLoops(r *random, s *Scenario) {
 		failure := Run{After: r.below(time.Second), ExitCode: 1}
 		b.Runs = []Run{failure, failure, {After: r.upTo(15)}}
 	})
-	// Two starts and runs take between 4 and 9 seconds, and then the wait is 10.
+	// Two starts and runs take 4 to 9 seconds. The back-off that follows lasts 10 seconds.
 	more := 9*time.Second + r.below(3*time.Second)
 	s.act(Action{At: more, Verb: Scale, N: *r.int64(5, 8)})
 	s.act(Action{At: more + 200*time.Millisecond + r.below(1500*time.Millisecond), Verb: Scale, N: *r.int64(1, 4)})
 }
 
-// surplusByRestarts has the Job delete some of its pods when they differ in nothing but how often they
-// were restarted: all wait, some after three runs of some seconds, the others after four short ones.
+// surplusByRestarts scales the Job down while its pods differ only in restart count. All pods are in
+// back-off: half of them after three runs of several seconds, and the others after four short runs.
 func surplusByRestarts(r *random, s *Scenario) {
 	s.template().RestartPolicy, s.Job.Spec.BackoffLimit = pod.RestartOnFailure, to(int32(100))
 	s.Job.Spec.Parallelism, s.Job.Spec.Completions = r.int32(6, 12), r.int32(12, 14)
@@ -246,15 +249,14 @@ func surplusByRestarts(r *random, s *Scenario) {
 		isLong = !isLong
 		b.Runs = []Run{failure, failure, failure, failure, {After: r.upTo(15)}}
 	})
-	// The waits are 0, 10, 20 and 40 seconds: the first kind waits from 35 to 51 at least, the other to 70.
+	// Back-offs last 0, 10, 20 and 40 s, so long-running pods wait from 35 s to 51 s or later, others to 70 s.
 	s.act(Action{At: 37*time.Second + r.below(12*time.Second), Verb: Scale, N: *r.int64(2, 4)})
 }
 
-// restarting makes the first containers restart, so that pods differ in how often
-// they did.
+// restarting makes some containers crash repeatedly, so that pods differ in restart count.
 func restarting(r *random, s *Scenario) {
 	if s.Job.Spec.PodFailurePolicy != nil {
-		return // it goes with restartPolicy Never alone
+		return // a podFailurePolicy requires restartPolicy Never
 	}
 	s.template().RestartPolicy = pod.RestartOnFailure
 	s.Job.Spec.BackoffLimit = to(int32(100))
@@ -265,8 +267,8 @@ func restarting(r *random, s *Scenario) {
 	})
 }
 
-// suspendedForAWhile suspends the Job and resumes it soon, often with a deadline
-// that counts anew from then on.
+// suspendedForAWhile suspends the Job and resumes it soon after. Half the time it also sets a deadline,
+// whose timer restarts when the Job resumes.
 func suspendedForAWhile(r *random, s *Scenario) {
 	at := r.below(10 * time.Second)
 	s.Actions = append(s.Actions, Action{At: at, Verb: Suspend}, Action{At: at + r.upTo(15), Verb: Resume})
@@ -294,14 +296,14 @@ func (s *Scenario) each(f func(*Behavior)) {
 	}
 }
 
-// fail makes the first runs fail, one at least.
+// fail makes the first n runs fail, for a random n of at least 1.
 func (b *Behavior) fail(r *random) {
 	for i := range 1 + r.IntN(len(b.Runs)) {
 		b.Runs[i].ExitCode = 1 + r.Int32N(3)
 	}
 }
 
-// endSometime gives most Jobs that may wait for ever a deadline.
+// endSometime usually gives the Job a deadline if it has none, because the Job might otherwise wait forever.
 func (s *Scenario) endSometime(r *random) {
 	if s.Job.Spec.ActiveDeadlineSeconds == nil && r.percent(80) {
 		s.Job.Spec.ActiveDeadlineSeconds = r.int64(60, 900)
@@ -316,7 +318,7 @@ func sidecar(_ *random, s *Scenario) {
 	s.template().InitContainers = append(s.template().InitContainers, c)
 }
 
-// sidecarThatEnds has a sidecar restarted a few times, which counts for the limit under OnFailure.
+// sidecarThatEnds makes a sidecar exit a few times. Under OnFailure, its restarts count toward backoffLimit.
 func sidecarThatEnds(r *random, s *Scenario) {
 	if !s.template().HasSidecar("sidecar") {
 		sidecar(r, s)
@@ -329,7 +331,7 @@ func sidecarThatEnds(r *random, s *Scenario) {
 	}
 }
 
-// selectByHand gives a Job a selector of the user's.
+// selectByHand gives a Job a manual selector and matching pod labels.
 func selectByHand(j *job.Job, app string) {
 	labels := map[string]string{"app": app}
 	j.Spec.ManualSelector = to(true)
@@ -337,8 +339,8 @@ func selectByHand(j *job.Job, app string) {
 	j.Spec.Template.Labels = labels
 }
 
-// expressions are requirements of selectors that all hold for the pods of a Job that is
-// selected by hand, and mostly for others, too.
+// expressions are alternative matchExpressions for a Job's selector. Each matches the pods of a Job set
+// up by selectByHand, and most match other pods too.
 var expressions = [][]jobsim.LabelSelectorRequirement{
 	{{Key: "app", Operator: jobsim.SelectorIn, Values: []string{"judged", elsewhere}}},
 	{{Key: "app", Operator: jobsim.SelectorIn, Values: []string{"judged"}}},
@@ -346,8 +348,8 @@ var expressions = [][]jobsim.LabelSelectorRequirement{
 	{{Key: "app", Operator: jobsim.SelectorNotIn, Values: []string{elsewhere}}, {Key: "note", Operator: jobsim.SelectorDoesNotExist}},
 }
 
-// manyPods is a Job with more pods than the other features give it, that mostly
-// has them all: it forgives as many failures.
+// manyPods gives the Job more pods than the other features do. It usually raises backoffLimit as well,
+// so that the Job does not fail before it has created them all.
 func manyPods(r *random, s *Scenario) {
 	s.Job.Spec.Parallelism = r.int32(2, 12)
 	s.Job.Spec.Completions = r.int32(11, 24)
@@ -356,8 +358,7 @@ func manyPods(r *random, s *Scenario) {
 	}
 }
 
-// manyFailures makes so many pods fail in a row that the delay after failures
-// reaches its maximum, and then one succeed.
+// manyFailures makes enough pods fail in a row for the back-off to reach its maximum. The next pod succeeds.
 func manyFailures(r *random, s *Scenario) {
 	n := 7 + r.IntN(4)
 	s.Job.Spec.Parallelism, s.Job.Spec.BackoffLimit = r.int32(1, 2), r.int32(6, int32(n)+2)
@@ -379,15 +380,15 @@ func with(m map[string]string, key, value string) map[string]string {
 	return m
 }
 
-// systemFields gives the Job what only the API server sets.
+// systemFields sets fields of the Job that only the API server should set.
 func systemFields(_ *random, s *Scenario) {
 	s.Job.Generation = 7
 	s.Job.Status = job.Status{Active: 3, Failed: 2}
 	s.Job.Spec.Template.Name, s.Job.Spec.Template.Generation = "ignored", 5
 }
 
-// limitAtDeadline makes the first pod fail a moment before the deadline, so that
-// one sync sees both.
+// limitAtDeadline makes the first pod fail just before the Job's deadline, so that a single sync finds
+// both backoffLimit and the deadline exceeded.
 func limitAtDeadline(_ *random, s *Scenario) {
 	s.Job.Spec.BackoffLimit = new(int32)
 	s.Behaviors[0].Runs[0].ExitCode = 1
@@ -396,12 +397,12 @@ func limitAtDeadline(_ *random, s *Scenario) {
 	s.Job.Spec.ActiveDeadlineSeconds = to(int64(fails/time.Second) + 1)
 }
 
-// limitAtCompletions makes the success that ends a work queue and a failure too
-// many end within a second, so that one sync sees both.
+// limitAtCompletions makes one pod of a work-queue Job succeed and another fail within a second, so
+// that a single sync finds the Job both complete and over its backoffLimit.
 func limitAtCompletions(r *random, s *Scenario) {
 	spec := &s.Job.Spec
 	if isIndexed(s.Job) {
-		return // it is no work queue
+		return // an Indexed Job cannot be a work queue
 	}
 	spec.BackoffLimit, spec.Completions, spec.Parallelism = new(int32), nil, to(int32(2))
 	first, second := r.below(500*time.Millisecond), r.below(500*time.Millisecond)

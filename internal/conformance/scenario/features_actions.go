@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// actionFeatures are what happens to the Jobs, their pods, and the cluster.
+// actionFeatures add actions and faults that affect the Jobs, their pods and the cluster.
 var actionFeatures = []feature{
 	{"suspended later", 13, func(r *random, s *Scenario) {
 		at := r.when(s)
@@ -143,23 +143,23 @@ var actionFeatures = []feature{
 	}},
 }
 
-// act is the feature of an action at some moment, with a number in a range, on
-// one of the Jobs.
+// act returns a feature function that adds an action on one of the Jobs at a random time. The action's
+// N is between least and most.
 func act(verb Verb, least, most int64) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.act(Action{At: r.when(s), Verb: verb, N: *r.int64(least, most), Job: r.whichJob(s)})
 	}
 }
 
-// edit is the feature of one of these changes of a Job.
+// edit returns a feature function that applies one of the patches to a Job at a random time.
 func edit(patches ...string) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.act(Action{At: r.when(s), Verb: Edit, Patch: oneOf(r, patches...), Job: r.whichJob(s)})
 	}
 }
 
-// fault is the feature of API calls that fail: from a sync on that makes such
-// calls, or at any time.
+// fault returns a feature function that makes API calls of the given kind fail for a while, starting at
+// a random time or at the beginning of the scenario.
 func fault(call Call) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		f := Fault{
@@ -176,7 +176,7 @@ func fault(call Call) func(*random, *Scenario) {
 	}
 }
 
-// someCallsFail lets some of the changes or deletions of pods fail that a sync makes at once, and others pass.
+// someCallsFail makes only some of the pod patches or deletions that a sync sends in parallel fail.
 func someCallsFail(r *random, s *Scenario) {
 	s.Faults = append(s.Faults, Fault{
 		Call: oneOf(r, PatchPod, RemovePod), For: 2 * time.Hour, Skip: r.IntN(oneOf(r, 3, 12)), Count: 1 + r.IntN(3),
@@ -184,7 +184,7 @@ func someCallsFail(r *random, s *Scenario) {
 	})
 }
 
-// whichJob draws which Job an action is about; mostly the first.
+// whichJob picks the Job that an action targets, usually the first.
 func (r *random) whichJob(s *Scenario) int {
 	if r.percent(70) {
 		return 0
@@ -192,7 +192,7 @@ func (r *random) whichJob(s *Scenario) int {
 	return r.IntN(1 + len(s.More))
 }
 
-// gap draws how long after an action the one comes that undoes it.
+// gap returns a random delay between an action and the action that undoes it.
 func (r *random) gap() time.Duration {
 	return oneOf(r, r.below(2*time.Second), r.upTo(30), r.upTo(30), r.upTo(300))
 }

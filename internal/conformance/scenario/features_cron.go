@@ -13,7 +13,7 @@ import (
 // CronJobName is the name of the CronJob that a scenario has.
 const CronJobName = "tick"
 
-// day is a day without a clock change.
+// day is the length of a day without a daylight saving change.
 const day = 24 * time.Hour
 
 // GenerateCron draws a scenario of several days with a CronJob, as Generate does
@@ -33,8 +33,8 @@ func CronFeatureNames() []string {
 	return names
 }
 
-// cronBase is the scenario without any feature: a CronJob every third hour whose Jobs
-// have one pod that succeeds.
+// cronBase returns the CronJob scenario without any features. The CronJob runs every three hours, and
+// each of its Jobs has one pod that succeeds.
 func cronBase(seed uint64) *Scenario {
 	s := base(seed)
 	r := &random{rand.New(rand.NewPCG(seed, 1))}
@@ -48,8 +48,7 @@ func cronBase(seed uint64) *Scenario {
 	return s
 }
 
-// clockChanges are moments of the year 2000 at which the clocks of a zone were
-// changed.
+// clockChanges lists daylight saving transitions of several time zones in the year 2000.
 var clockChanges = []struct {
 	zone string
 	at   time.Time
@@ -64,8 +63,8 @@ var clockChanges = []struct {
 	{"America/Sao_Paulo", time.Date(2000, 10, 8, 3, 0, 0, 0, time.UTC)},
 }
 
-// cronSchedules have some 20 slots in three days, at the mean: most of the judge's time
-// goes into the Jobs. Those with many in an hour are for what is missed together.
+// cronSchedules average about 20 runs in three days, because running the Jobs takes most of the test's
+// time. The schedules that fire several times in an hour test missing several runs at once.
 var cronSchedules = []string{
 	"*/30 */4 * * *", "*/20 */6 * * *", "*/10 8 * * *", "30 2 * * *", "30 1 * * *", "0 */6 * * *", "0 0 * * *", "15 3 * * *", "@daily",
 	"@hourly", "0 9-17/2 * * 1-5", "0 12 * * sun", "5,50 */8 * * *", "0 0 1 * *", "* 4,5 */3 * *", "@every 90m", "@every 5h", "@every 4h0m30s",
@@ -76,9 +75,9 @@ var cronZones = []string{"UTC", "Asia/Tokyo", "Asia/Kathmandu", "America/Los_Ang
 
 func (s *Scenario) cron() *cronjob.Spec { return &s.CronJob.Spec }
 
-// sometime draws when an action happens: half of them near the start of an hour, when
-// most schedules have a slot. That is before the slot, between it and the look of
-// the controller, 100 ms later, or while a quick Job runs.
+// sometime returns a random time for an action. Half the times are near the start of an hour, when most
+// schedules fire: just before the scheduled time, between that time and the controller's sync 100 ms
+// later, or while a short Job runs.
 func (r *random) sometime(s *Scenario) time.Duration {
 	at := r.below(s.Until)
 	if r.percent(50) {
@@ -88,14 +87,14 @@ func (r *random) sometime(s *Scenario) time.Duration {
 	return max(1, hour+oneOf(r, -r.below(time.Second), r.below(100*time.Millisecond), r.below(time.Second), r.below(20*time.Second)))
 }
 
-// jobSlow makes the first run of some Jobs take that long.
+// jobSlow returns a feature function that makes some containers' first run last up to longest.
 func jobSlow(longest time.Duration) func(r *random, s *Scenario) {
 	return func(r *random, s *Scenario) {
 		r.some(s, func(b *Behavior) { b.Runs[0].After = r.below(longest) })
 	}
 }
 
-// edit changes the CronJob at some time.
+// editCron returns a feature function that applies one or two of the patches to the CronJob at random times.
 func editCron(patches ...string) func(r *random, s *Scenario) {
 	return func(r *random, s *Scenario) {
 		for range 1 + r.IntN(2) {
@@ -208,13 +207,13 @@ var cronFeatures = []feature{
 		}
 	}},
 	{"reads of jobs fail", 15, readsFail(ReadJob, 3)},
-	// Upstream reads the CronJob for each Job that its status does not name, jobsim
-	// once in a sync: so it is the first read that fails.
+	// Kubernetes reads the CronJob once for each Job missing from its status, but jobsim reads it once per
+	// sync. To keep the two comparable, the failures start with the first read.
 	{"reads of the cronjob fail", 10, readsFail(ReadCronJob, 1)},
 }
 
-// readsFail lets some of the reads past the cache fail, of which there are few:
-// fewer than skip pass first.
+// readsFail returns a feature function that makes some uncached reads fail. Such reads are rare, so
+// fewer than skip of them succeed first.
 func readsFail(call Call, skip int) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.Faults = append(s.Faults, Fault{
@@ -224,27 +223,26 @@ func readsFail(call Call, skip int) func(*random, *Scenario) {
 	}
 }
 
-// cronFault lets calls fail for a while, or some of them at any time.
+// cronFault returns a feature function that makes calls fail, either for a period or a set number of times.
 func cronFault(call Call) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		f := Fault{
 			Call: call, From: r.below(s.Until), For: oneOf(r, time.Minute, r.below(3*time.Hour), r.below(day)),
 			After: r.percent(30), Reason: oneOf(r, "Conflict", "Timeout", "InternalError", "Forbidden"),
 		}
-		if r.percent(70) { // some at any time
+		if r.percent(70) { // fail a set number of calls, whenever they occur
 			f.From, f.For, f.Skip, f.Count = 0, s.Until, r.IntN(20), 1+r.IntN(12)
 		}
 		if call == UpdateCronJobStatus && f.Count == 0 {
-			// While none is stored, a CronJob that keeps no finished Jobs runs the same slot
-			// again and again, every few seconds.
+			// Limit the failures: while its status cannot be stored, a CronJob that keeps no finished Jobs
+			// repeats the same scheduled run every few seconds.
 			f.Count = 200
 		}
 		s.Faults = append(s.Faults, f)
 	}
 }
 
-// cronOutcomes are what the trace of a scenario with a CronJob may show, see
-// outcomes.
+// cronOutcomes is the equivalent of outcomes for scenarios with a CronJob.
 var cronOutcomes = []struct{ name, text string }{
 	{"→ job created", "job created"}, {"→ job removed", "job removed"}, {"→ Complete", "[Complete=True"}, {"→ Failed", "[Failed=True"},
 	{"→ cronjob removed", "cronjob removed"}, {"→ request refused", "refused: "},

@@ -8,8 +8,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// indexFeatures are the indexes of a Job, and the policies for its failures and
-// its success.
+// indexFeatures cover Indexed Jobs, pod failure policies and success policies.
 var indexFeatures = []feature{
 	{"completionMode NonIndexed", 8, func(_ *random, s *Scenario) { s.Job.Spec.CompletionMode = to(job.NonIndexed) }},
 	{"completionMode Indexed", 15, indexed},
@@ -53,7 +52,7 @@ func isIndexed(j *job.Job) bool {
 	return j.Spec.CompletionMode != nil && *j.Spec.CompletionMode == job.Indexed
 }
 
-// indexed gives the pods of the Job indexes.
+// indexed makes the Job an Indexed Job.
 func indexed(r *random, s *Scenario) {
 	s.Job.Spec.CompletionMode = to(job.Indexed)
 	if s.Job.Spec.Completions == nil {
@@ -61,8 +60,8 @@ func indexed(r *random, s *Scenario) {
 	}
 }
 
-// noCompletions is a Job that wants nothing. Half of them are to get indexes before
-// they may begin.
+// noCompletions sets the Job's completions to 0. Half the time the Job is also Indexed and suspended,
+// and is scaled up before it resumes.
 func noCompletions(r *random, s *Scenario) {
 	s.Job.Spec.Completions = new(int32)
 	if r.percent(50) {
@@ -74,7 +73,7 @@ func noCompletions(r *random, s *Scenario) {
 	s.act(Action{At: at + oneOf(r, 0, 1, r.upTo(10)), Verb: Resume})
 }
 
-// limitPerIndex gives each index a limit of its own.
+// limitPerIndex makes the Job Indexed and sets backoffLimitPerIndex.
 func limitPerIndex(r *random, s *Scenario) {
 	indexed(r, s)
 	s.Job.Spec.BackoffLimitPerIndex = r.int32(0, 3)
@@ -83,15 +82,14 @@ func limitPerIndex(r *random, s *Scenario) {
 	}
 }
 
-// conditions are those that a user sets on a pod and that the rules of a policy
-// look at.
+// conditions lists pod conditions that a user may set. Pod failure policy rules match on them.
 var conditions = []string{
 	"example.com/Broken=True", "example.com/Broken=True", "example.com/Broken=False", "example.com/Broken=Unknown",
 	"DisruptionTarget=True", "DisruptionTarget=False", "not a type=True",
 }
 
-// failurePolicy gives the Job rules for its failures, and some of its pods failures;
-// often it also sets a condition on one of them.
+// failurePolicy gives the Job a podFailurePolicy and usually makes some of its pods fail. It often sets
+// a condition on one pod too.
 func failurePolicy(r *random, s *Scenario) {
 	spec := &s.Job.Spec
 	if r.percent(35) {
@@ -123,7 +121,7 @@ func failureRule(r *random, s *Scenario) job.PodFailurePolicyRule {
 		if r.percent(30) {
 			rule.OnPodConditions[0].Status = oneOf(r, jobsim.ConditionTrue, jobsim.ConditionFalse)
 		}
-		if r.percent(30) { // which holds for most pods that have failed
+		if r.percent(30) { // Ready=False matches most failed pods
 			rule.OnPodConditions = append(rule.OnPodConditions, job.PodFailurePolicyOnPodCondition{Type: pod.Ready, Status: jobsim.ConditionFalse})
 		}
 		return rule
@@ -139,7 +137,7 @@ func failureRule(r *random, s *Scenario) job.PodFailurePolicyRule {
 	return rule
 }
 
-// successPolicy gives the Job rules for an early success.
+// successPolicy makes the Job Indexed and gives it a random successPolicy.
 func successPolicy(r *random, s *Scenario) {
 	indexed(r, s)
 	n := max(1, *s.Job.Spec.Completions)
@@ -162,8 +160,7 @@ func successPolicy(r *random, s *Scenario) {
 	}
 }
 
-// resized changes the number of indexes and how many pods may run at once, in one
-// edit.
+// resized changes the completions and parallelism of an Indexed Job in a single edit.
 func resized(r *random, s *Scenario) {
 	indexed(r, s)
 	n := r.IntN(9)

@@ -6,7 +6,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// otherJobFeatures are the Jobs besides the first, in time or in place.
+// otherJobFeatures add more Jobs, which run beside the first Job or replace it.
 var otherJobFeatures = []feature{
 	{"managedBy another controller", 8, managedElsewhere},
 	{"refused at first", 8, refusedAtFirst},
@@ -45,12 +45,11 @@ var otherJobFeatures = []feature{
 	}},
 }
 
-// main is which manifest is that of the Job that the scenario is about, without a
-// mistake.
+// main returns the index of the main Job's valid manifest, for use with Manifest.
 func (s *Scenario) main() int { return s.corrected }
 
-// another adds a small Job with the pod template of the first, after change; nil:
-// none.
+// another adds a small Job with the main Job's pod template. If change is not nil, it is applied to the
+// new Job's manifest.
 func (s *Scenario) another(r *random, change func(*job.Job)) {
 	j := manifest(OtherJobName)
 	j.Spec.Template = *copyTemplate(&s.Manifest(s.main()).Spec.Template)
@@ -63,8 +62,8 @@ func (s *Scenario) another(r *random, change func(*job.Job)) {
 	s.act(Action{At: r.when(s), Verb: Create, N: int64(len(s.More)), Job: len(s.More)})
 }
 
-// managedElsewhere is a Job that the built-in controller leaves alone, mostly
-// beside one that it does not.
+// managedElsewhere sets managedBy so that the built-in controller ignores the Job. It usually adds a
+// second Job that the built-in controller does manage.
 func managedElsewhere(r *random, s *Scenario) {
 	s.Job.Spec.ManagedBy = to("example.com/other")
 	if r.percent(70) {
@@ -78,7 +77,7 @@ func copyTemplate(t *pod.Template) *pod.Template {
 	return &c
 }
 
-// refusals are changes of a Job that make the API server refuse it.
+// refusals are changes to a Job that make the API server reject it.
 var refusals = []func(*job.Job){
 	func(j *job.Job) { j.Spec.Parallelism = to(int32(-1)) },
 	func(j *job.Job) { j.Spec.Completions = to(int32(-2)) },
@@ -107,7 +106,7 @@ var refusals = []func(*job.Job){
 	},
 }
 
-// refusedAtFirst is a manifest with a mistake, and soon after the corrected one.
+// refusedAtFirst makes the first manifest invalid, and creates the corrected Job soon after.
 func refusedAtFirst(r *random, s *Scenario) {
 	corrected, wrong := s.Job, *s.Job
 	oneOf(r, refusals...)(&wrong)

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// nodeFeatures are nodes that are full, lost, drained or rebooted.
+// nodeFeatures make nodes full, lost, drained or rebooted.
 var nodeFeatures = []feature{
 	{"full node", 9, func(r *random, s *Scenario) {
 		s.Nodes = []int{1 + r.IntN(3)}
@@ -34,9 +34,9 @@ var nodeFeatures = []feature{
 	}},
 }
 
-// loseNode cuts a node off while pods are on it, mostly for a while: shorter than
-// until its pods count as not ready, than until they are evicted, or longer. Where it is the
-// only node, they are not evicted.
+// loseNode disconnects a node and usually reconnects it later: before its pods are marked not ready,
+// before they are evicted, or after that. It usually adds a node if there is only one, because pods are
+// not evicted when every node is lost.
 func loseNode(r *random, s *Scenario) {
 	if rooms := s.Rooms(); len(rooms) == 1 && r.percent(80) {
 		s.Nodes = append(rooms, r.IntN(4))

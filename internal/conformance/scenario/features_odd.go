@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// oddFeatures are mistakes: a template with what the Job controller writes into
-// its pods, and users and tools that edit what is the system's.
+// oddFeatures are user mistakes, such as a pod template with fields that the Job controller sets
+// itself, or edits to fields that belong to the system.
 var oddFeatures = []feature{
 	{"annotations of indexes in the template", 8, func(r *random, s *Scenario) {
 		name := oneOf(r, job.CompletionIndexAnnotation, job.IndexFailureCountAnnotation, job.IndexIgnoredFailureCountAnnotation)
@@ -52,7 +52,7 @@ var oddFeatures = []feature{
 	}},
 }
 
-// jobEdits are merge patches of a Job. The API server refuses some of them, or some at times.
+// jobEdits are merge patches for a Job. The API server rejects some always, and some only for certain Jobs.
 var jobEdits = []string{
 	`{"spec":{"podFailurePolicy":null}}`, `{"spec":{"successPolicy":null}}`, `{"spec":{"backoffLimitPerIndex":5}}`,
 	`{"spec":{"parallelism":null}}`, `{"spec":{"backoffLimit":null}}`, `{"spec":{"suspend":null}}`,
@@ -74,7 +74,7 @@ var podEdits = []string{
 	`{"metadata":{"annotations":{"batch.kubernetes.io/job-index-ignored-failure-count":"5"}}}`,
 }
 
-// strayPods are what pods have that a user makes by hand.
+// strayPods are patches for the pods that a user creates by hand.
 var strayPods = []string{
 	`{"metadata":{"annotations":{"batch.kubernetes.io/job-completion-index":"0"}}}`,
 	`{"metadata":{"annotations":{"batch.kubernetes.io/job-completion-index":"9"}}}`,

@@ -8,7 +8,7 @@ import (
 	_ "github.com/jobsim/jobsim/internal/conformance/round" // the flags of all tests
 )
 
-// A round fails where a feature is in too few of its scenarios.
+// A test run fails if a feature appears in too few scenarios, so every feature needs a minimum probability.
 func TestFeaturesAreDrawnOftenEnoughToBeCounted(t *testing.T) {
 	for _, f := range features {
 		require.GreaterOrEqual(t, f.percent, 8, f.name)

@@ -11,12 +11,12 @@ import (
 // of no scenario.
 type Figures struct {
 	pods     []int
-	ended    int // the first Job finished, or was removed
+	ended    int // number of scenarios in which a Job finished or was removed
 	longest  []time.Duration
 	withMany int
 }
 
-// manyCreated is from how many pods on a scenario counts as one with many.
+// manyCreated is the smallest number of created pods for which a scenario counts in withMany.
 const manyCreated = 11
 
 // Add takes a real trace into account.
@@ -39,7 +39,7 @@ func (f *Figures) Add(t *Trace) {
 // WithMany is how many scenarios made more than ten pods.
 func (f *Figures) WithMany() int { return f.withMany }
 
-// ends reports whether an entry shows the end of a Job.
+// ends reports whether the entry records that a Job completed, failed or was removed.
 func ends(e Entry) bool {
 	return strings.Contains(e.Text, "[Complete=True") || strings.Contains(e.Text, "[Failed=True") || strings.Contains(e.Text, "job removed")
 }

@@ -28,7 +28,7 @@ func GenerateWith(seed uint64, with []string, without ...string) *Scenario {
 	return draw(s, features, without)
 }
 
-// again draws the scenario again, with other features left out.
+// again regenerates the scenario from its seed, leaving out the named features.
 func (s *Scenario) again(without []string) *Scenario {
 	if s.CronJob != nil {
 		return GenerateCron(s.Seed, s.With, without...)
@@ -52,8 +52,9 @@ func draw(s *Scenario, features []feature, without []string) *Scenario {
 	return s
 }
 
-// endBeforeThousandsOfPods has a scenario end soon after its last action, if a policy may ignore failures
-// for ever and the back-off is short: the real controller looks at all pods in each sync, which would take minutes.
+// endBeforeThousandsOfPods ends the scenario soon after its last action if a pod failure policy could
+// ignore failures forever with a short back-off. The real controller reads every pod in each sync, so
+// thousands of pods would take minutes.
 func (s *Scenario) endBeforeThousandsOfPods() {
 	if s.Limits.MaxPodFailureBackOff == 0 || s.Job.Spec.PodFailurePolicy == nil {
 		return
@@ -71,7 +72,7 @@ func hash(name string) uint64 {
 	return h.Sum64()
 }
 
-// base is the scenario without any feature: one pod that succeeds.
+// base returns the scenario without any features: a Job with one pod that succeeds.
 func base(seed uint64) *Scenario {
 	r := &random{rand.New(rand.NewPCG(seed, 0))}
 	s := &Scenario{
@@ -89,7 +90,7 @@ func base(seed uint64) *Scenario {
 	return s
 }
 
-// manifest is a Job that asks for nothing in particular.
+// manifest returns a minimal Job with the given name.
 func manifest(name string) *job.Job {
 	return &job.Job{
 		TypeMeta:   jobsim.TypeMeta{APIVersion: job.APIVersion, Kind: job.Kind},
@@ -101,15 +102,14 @@ func manifest(name string) *job.Job {
 	}
 }
 
-// random draws what scenarios are made of.
+// random generates the random values of a scenario.
 type random struct{ *rand.Rand }
 
-// below draws a duration of less than d. It has a fraction of a second to the
-// nanosecond, so that two moments that have nothing to do with each other do
-// not coincide.
+// below returns a random positive duration less than d. It has nanosecond resolution, so that unrelated
+// events do not happen at the same time.
 func (r *random) below(d time.Duration) time.Duration { return time.Duration(r.Int64N(int64(d-1))) + 1 }
 
-// upTo draws a duration of up to n seconds; half of them are short.
+// upTo returns a random duration of up to n seconds. Half the time, the limit is at most 3 seconds.
 func (r *random) upTo(n int64) time.Duration {
 	if r.IntN(2) == 0 {
 		n = min(n, 3)
@@ -127,13 +127,13 @@ func (r *random) int64(least, most int64) *int64 {
 	return &n
 }
 
-// percent reports true that often of a hundred.
+// percent returns true with a probability of n percent.
 func (r *random) percent(n int) bool { return r.IntN(100) < n }
 
-// oneOf draws an element of the list.
+// oneOf returns a random element of list.
 func oneOf[T any](r *random, list ...T) T { return list[r.IntN(len(list))] }
 
-// some calls f for each of a random part of the Behaviors.
+// some calls f for a random subset of the scenario's Behaviors.
 func (r *random) some(s *Scenario, f func(*Behavior)) {
 	for i := range s.Behaviors {
 		if r.IntN(2) == 0 {

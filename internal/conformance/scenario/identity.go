@@ -44,7 +44,7 @@ func (id Identity) String() string {
 	return fmt.Sprintf("%s%s#%d", owner, index, id.Replica)
 }
 
-// ofTheJob reports whether the Job made it that each scenario has.
+// ofTheJob reports whether the pod was created by the scenario's main Job.
 func (id Identity) ofTheJob() bool { return id.Owner == JobName }
 
 // Identities knows the Identity of each pod of a run. It may be used by several
@@ -52,7 +52,7 @@ func (id Identity) ofTheJob() bool { return id.Owner == JobName }
 type Identities struct {
 	mu    sync.Mutex
 	known map[jobsim.UID]seenIdentity
-	next  map[Identity]int // by an Identity without its Replica
+	next  map[Identity]int // next Replica number, keyed by the Identity with Replica 0
 }
 
 type seenIdentity struct {
@@ -84,7 +84,7 @@ func (all *Identities) Of(p *pod.Pod) Identity {
 	return id
 }
 
-// owner is the Owner of a namespace and a name.
+// owner returns the Identity.Owner string for a namespace and a name.
 func owner(namespace, name string) string {
 	if namespace == Namespace {
 		return name

@@ -31,16 +31,16 @@ const (
 // Package ours sets it: it imports this package.
 var Probe func(*Scenario) []Moment
 
-// probe is what is known of how the scenario goes so far.
+// probe caches the result of running the partly generated scenario in jobsim.
 type probe struct {
 	moments []Moment
-	actions int // how many actions it took into account
+	actions int // number of actions and faults that the scenario had in that run
 }
 
-// stale is how many actions may be added before the scenario is played again.
+// stale is the number of new actions and faults after which the cached probe is refreshed.
 const stale = 2
 
-// moments plays the scenario, unless what is known is good enough.
+// moments returns the times at which things happen in the scenario. It runs Probe if the cache is stale.
 func (s *Scenario) moments() []Moment {
 	if p := s.probe; p.moments == nil || len(s.Actions)+len(s.Faults) >= p.actions+stale {
 		s.probe = probe{Probe(s), len(s.Actions) + len(s.Faults)}
@@ -48,9 +48,8 @@ func (s *Scenario) moments() []Moment {
 	return s.probe.moments
 }
 
-// when draws when an action happens: at a moment at which something else
-// happens, or a nanosecond before or after it; when another action does; or at
-// any time.
+// when returns a random time for an action. The time is within a nanosecond of another action, within a
+// nanosecond of something that happens in the scenario, or unrelated to either.
 func (r *random) when(s *Scenario) time.Duration {
 	switch n := r.IntN(100); {
 	case n < 12 && len(s.Actions) > 0:
@@ -63,13 +62,13 @@ func (r *random) when(s *Scenario) time.Duration {
 	return r.anyTime()
 }
 
-// beside draws a moment, or the one before or after it.
+// beside returns at, or the nanosecond before or after it, at random.
 func (r *random) beside(at time.Duration) time.Duration {
 	return max(1, at+time.Duration(r.IntN(3)-1))
 }
 
-// happening draws when something happens, all sorts alike; mostly early, for
-// that is when most of it is still to come.
+// happening returns the time of a random Moment of the scenario, or false if there is none. Each kind of
+// Happening is equally likely. Early times are preferred, because an early action affects more of the run.
 func (r *random) happening(s *Scenario) (time.Duration, bool) {
 	moments := s.moments()
 	var sorts []Happening
@@ -98,11 +97,10 @@ func (r *random) happening(s *Scenario) (time.Duration, bool) {
 	return at, true
 }
 
-// batched is how long after a change of a pod the sync comes that it causes
-// (upstream: SyncJobBatchPeriod).
+// batched is the delay between a pod change and the sync that it triggers (upstream: SyncJobBatchPeriod).
 const batched = time.Second
 
-// anyTime draws any moment, mostly early.
+// anyTime returns a random time in the first three minutes, preferring early times.
 func (r *random) anyTime() time.Duration {
 	return r.below([]time.Duration{5 * time.Second, 30 * time.Second, 3 * time.Minute}[r.IntN(3)])
 }

@@ -2,8 +2,8 @@ package scenario
 
 import "strings"
 
-// outcomes are what a trace may show, and the text by which an entry does; "…" stands for
-// anything in between.
+// outcomes lists the results that the coverage table counts, each with the text that identifies it in a
+// trace entry. In the text, "…" matches any characters.
 var outcomes = []struct{ name, text string }{
 	{"→ Complete", "[Complete=True"},
 	{"→ BackoffLimitExceeded", "[Failed=True BackoffLimitExceeded"},
@@ -51,13 +51,14 @@ func OutcomeNames() []string {
 	return names
 }
 
-// shows reports whether a text has all parts of another in their order.
+// shows reports whether text contains the "…"-separated substrings of parts, in order.
 func shows(text, parts string) bool {
 	for part := range strings.SplitSeq(parts, "…") {
-		var found bool
-		if _, text, found = strings.Cut(text, part); !found {
+		_, rest, found := strings.Cut(text, part)
+		if !found {
 			return false
 		}
+		text = rest
 	}
 	return true
 }

@@ -53,8 +53,8 @@ type Scenario struct {
 	Until time.Duration
 
 	probe     probe
-	calm      bool // few features are still to come
-	corrected int  // the manifest without a mistake, if Job has one
+	calm      bool // a calm feature was applied, so most later features are skipped
+	corrected int  // index of the valid manifest if Job is invalid, otherwise 0
 }
 
 // Behavior is what the container of one pod does, run after run; the last run

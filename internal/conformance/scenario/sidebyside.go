@@ -5,17 +5,15 @@ import (
 	"strings"
 )
 
-// mostAligned is how many lines of either side are aligned: the table for that
-// grows with the product of both. What comes after is shown one side after the
-// other.
+// mostAligned is the maximum number of lines per trace that align matches up, because its table grows
+// with the product of both lengths. The remaining lines are printed one trace after the other.
 const mostAligned = 3000
 
-// contextLines are how many lines that both have are shown before and after a
-// difference.
+// contextLines is the number of common lines shown before and after a difference.
 const contextLines = 200
 
-// sideBySide aligns the two lists along their longest common subsequence. An
-// entry of several lines is taken apart, so that only what differs is marked.
+// sideBySide returns a diff of two lists of entries, based on their longest common subsequence. It
+// splits multi-line entries into lines, so that only the differing lines are marked.
 func sideBySide(a, b []string) string {
 	a, b = strings.Split(strings.Join(a, "\n"), "\n"), strings.Split(strings.Join(b, "\n"), "\n")
 	begin, end := 0, 0
@@ -39,7 +37,7 @@ func marked(mark string, lines []string) []string {
 	return all
 }
 
-// align marks the lines of two lists.
+// align merges two lists of lines, marking each line as common, Kubernetes-only or jobsim-only.
 func align(a, b []string) []string {
 	var restA, restB []string
 	if len(a) > mostAligned {
@@ -78,10 +76,10 @@ func align(a, b []string) []string {
 	return append(append(out, marked("- kubernetes ", restA)...), marked("+ jobsim     ", restB)...)
 }
 
-// shortened leaves out what is far from a difference.
+// shortened drops the common lines that are more than contextLines away from any difference.
 func shortened(lines []string) []string {
 	near := make([]bool, len(lines))
-	until := 0 // what comes before is looked at
+	until := 0 // lines before this index have been handled
 	for i, line := range lines {
 		if line[0] == ' ' {
 			continue

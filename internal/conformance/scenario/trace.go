@@ -32,8 +32,8 @@ type Trace struct {
 	// OtherWords is set on a release of Kubernetes that prints specs otherwise
 	// than jobsim's reference does: what a refusal prints of them is then left out.
 	OtherWords bool
-	leavesOut  bool // there was something to leave out
-	// onlyCounted is set where some of its events were like the other side's only in their number; see equal.
+	leavesOut  bool // leaveOutSpecs found a message to shorten
+	// onlyCounted is set if some events matched the other trace's events only by count. See equal.
 	onlyCounted bool
 }
 
@@ -180,19 +180,18 @@ func (e Entry) JobKey() string {
 
 func (e Entry) String() string { return fmt.Sprintf("%16.9f %s", e.At.Seconds(), e.Text) }
 
-// canonical puts the entries of one moment into an order that both sides
-// share. It is the only definition of what is compared as a set.
+// canonical sorts entries with equal times into an order that is the same for jobsim and Kubernetes. It
+// alone defines which orderings the comparison ignores:
 //
-//   - Revisions of a Job and of its status keep their order: one worker at a time
-//     writes them. Those of two Jobs have none: the controller has several workers.
-//   - Revisions of a pod keep their order. Those of two pods have none: the real
-//     controller has a goroutine for each pod, and so has a kubelet.
-//   - Events are a set, as they are at the end.
-//   - Statuses and pods are not ordered against each other: they are
-//     watched through two watches, which have no common order.
-//   - The UIDs in uncountedTerminatedPods are a set (see Recorder): the
-//     controller lists its pods in the order of a Go map. That it sorts those of an
-//     Indexed Job, and puts new UIDs behind old ones, is not compared.
+//   - Revisions of one Job and its status keep their order, because one worker at a time writes them.
+//     Revisions of different Jobs are unordered, because the controller has several workers.
+//   - Revisions of one pod keep their order. Revisions of different pods are unordered, because the real
+//     controller and the kubelet use a goroutine for each pod.
+//   - Events are compared as a set, in their final state.
+//   - Job statuses and pods are unordered relative to each other, because they arrive on separate watches.
+//   - The UIDs in uncountedTerminatedPods are a set (see Recorder), because the controller lists its pods
+//     in Go map order. The comparison ignores that it sorts the UIDs of an Indexed Job and appends new
+//     UIDs after old ones.
 func (t *Trace) canonical() {
 	sort.SliceStable(t.Entries, func(i, j int) bool {
 		a, b := t.Entries[i], t.Entries[j]
@@ -210,7 +209,7 @@ func (t *Trace) canonical() {
 	})
 }
 
-// prepare makes two traces comparable.
+// prepare normalizes two traces so that they can be compared.
 func prepare(real, ours *Trace) {
 	for _, t := range []*Trace{real, ours} {
 		if real.OtherWords {
@@ -220,14 +219,14 @@ func prepare(real, ours *Trace) {
 	}
 }
 
-// printedSpec is a spec in the words of a refusal.
+// printedSpec matches a validation error that prints the spec of an immutable field.
 var printedSpec = regexp.MustCompile(`(?m)Invalid value: \{.*\}: field is immutable$`)
 
-// notGenerated is a reason to refuse an edit that 1.37 no longer has: the
-// selector is immutable, which is another reason.
+// notGenerated matches a validation error that Kubernetes 1.37 no longer reports. The edit is rejected
+// anyway, because the selector is immutable.
 var notGenerated = regexp.MustCompile("(?m)\n.*`selector` not auto-generated$")
 
-// leaveOutSpecs leaves out what refusals print of specs.
+// leaveOutSpecs removes the printed specs from the validation errors in the trace.
 func (t *Trace) leaveOutSpecs() {
 	for i := range t.Entries {
 		if e := &t.Entries[i]; strings.Contains(e.Text, "field is immutable") {
@@ -244,9 +243,9 @@ func Same(real, ours *Trace) bool {
 	return equal(real, ours)
 }
 
-// equal compares two prepared traces. Whether a message that comes again is combined with similar ones is left
-// to chance by client-go (EventAggregator forgets any of ten). Where that is all that differs, such
-// events are only counted, and the trace says so: a round fails if that is not rare.
+// equal reports whether two prepared traces match. client-go decides at random whether to combine a repeated
+// message with similar ones (EventAggregator evicts any one of ten). If only such events differ, equal
+// compares their counts and sets real.onlyCounted. The test run fails if that happens often.
 func equal(real, ours *Trace) bool {
 	if slices.Equal(real.lines(), ours.lines()) {
 		return true
@@ -258,12 +257,14 @@ func equal(real, ours *Trace) bool {
 // IsOnlyCounted reports whether the trace was like another only where some events were counted.
 func (t *Trace) IsOnlyCounted() bool { return t.onlyCounted }
 
-// isByChance reports whether the event stands for several, of which one may have come again. An object is created once.
+// isByChance reports whether e is a combined event that may include a repeated message, so that its form
+// depends on chance. SuccessfulCreate messages never repeat, because an object is created only once.
 func (e Event) isByChance() bool {
 	return strings.HasPrefix(e.Message, correlate.CombinedPrefix) && e.Kind != "Normal SuccessfulCreate"
 }
 
-// withCombinedCounted is the trace with one event for all of an object and a kind that chance may have combined.
+// withCombinedCounted returns a copy of the trace in which events that client-go may have combined at
+// random are replaced by one total for each object and kind of event.
 func (t *Trace) withCombinedCounted() *Trace {
 	similar := func(e Event) Event { return Event{Object: e.Object, Kind: e.Kind} }
 	counts := map[Event]int32{}
@@ -303,7 +304,7 @@ func Diff(real, ours *Trace) string {
 	return sideBySide(real.lines(), ours.lines())
 }
 
-// lines writes out what is compared.
+// lines returns the entries and events of the trace as the lines that are compared.
 func (t *Trace) lines() []string {
 	var lines []string
 	for _, e := range t.Entries {

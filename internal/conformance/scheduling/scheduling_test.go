@@ -112,7 +112,7 @@ func newPod(name string) *pod.Pod {
 	}
 }
 
-// schedule creates the pod, and returns it after its first scheduling attempt. It then deletes it.
+// schedule creates the pod, lets the scheduler try it, deletes it, and returns its state before the deletion.
 func schedule(t *testing.T, c *sim.Cluster, p *pod.Pod) *pod.Pod {
 	require.NoError(t, c.Create(p))
 	require.NoError(t, c.RunFor(time.Minute))
@@ -210,7 +210,7 @@ func TestPodAffinity(t *testing.T) {
 	}
 }
 
-// The whole scheduler runs here, because two plugins contribute to the message.
+// TestMissingClaim runs the whole scheduler, because two plugins contribute to the message.
 func TestMissingClaim(t *testing.T) {
 	p := newPod("build")
 	p.Spec.Extra = &pod.ExtraSpec{Volumes: []pod.Volume{{Name: "cache", PersistentVolumeClaim: &pod.ClaimVolume{ClaimName: "cache"}}}}

@@ -21,7 +21,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// roots are the kinds that a manifest may hold. The rest follows from them.
+// roots are the kinds that a manifest may contain. All other types in the table are reachable from them.
 var roots = []reflect.Type{
 	reflect.TypeFor[batchv1.Job](),
 	reflect.TypeFor[batchv1.JobList](),

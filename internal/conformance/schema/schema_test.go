@@ -33,9 +33,8 @@ func TestTableIsUpToDate(t *testing.T) {
 	assert.Equal(t, rest, haveRest, "run: go run ./schema >../../sim/manifest/known/kubernetes.txt")
 }
 
-// TestMessages holds what package manifest says about a fault against what the
-// API server's decoder says about it. There is one fault a line, because the
-// API server stops at the first value of a wrong type.
+// TestMessages compares package manifest's error for an invalid document with the error of the API server's
+// decoder. Each input has one mistake, because the API server stops at the first value of a wrong type.
 func TestMessages(t *testing.T) {
 	scheme := runtime.NewScheme()
 	require.NoError(t, batchv1.AddToScheme(scheme))
@@ -107,8 +106,8 @@ func TestMessages(t *testing.T) {
 	}
 }
 
-// TestQuantities: what the API server takes in a field that is not simulated
-// is no error here either.
+// TestQuantities checks that jobsim accepts the same quantities as the API server in a field that is
+// not simulated.
 func TestQuantities(t *testing.T) {
 	for _, quantity := range []string{
 		`1`, `0.5`, `"1"`, `" 1 "`, `100m`, `1Ki`, `1.5Gi`, `1e3`, `"1E3"`, `"1e-3"`, `+1`, `-1`, `"."`, `k`, `"0"`, `1n`, `1u`, `12E`, `12Ei`,
@@ -127,8 +126,8 @@ func TestQuantities(t *testing.T) {
 
 var nonSpecificTag = regexp.MustCompile(`!(\s|$)`)
 
-// FuzzYAML holds the reading of YAML against sigs.k8s.io/yaml: what both take
-// must be the same JSON.
+// FuzzYAML compares jobsim's YAML parsing with sigs.k8s.io/yaml. If both accept an input, they must
+// produce the same JSON.
 func FuzzYAML(f *testing.F) {
 	for _, s := range []string{
 		"yes", "No", "y", "on", "~", "", "null", "Null", "nULL", "true", "'true'", `"5"`, "5", "+5", "-5", "05", "010", "08", "0x1F", "0o17", "0b101", "-0b11",

@@ -15,8 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// special are the types that decode themselves. The word on the right names
-// what they accept; sim/manifest has a check of that name.
+// special maps each type with custom JSON decoding to the kind of value that it accepts. Package
+// sim/manifest has a check for each of these kinds.
 var special = map[reflect.Type]string{
 	reflect.TypeFor[resource.Quantity]():    "quantity",
 	reflect.TypeFor[intstr.IntOrString]():   "intOrString",
@@ -28,7 +28,7 @@ var special = map[reflect.Type]string{
 // table collects one line for each named type.
 type table struct {
 	lines map[string]string       // by the name of the type
-	types map[string]reflect.Type // whose line that is
+	types map[string]reflect.Type // the type that each name refers to
 }
 
 // write prints the table, sorted by the names of the types.
@@ -49,9 +49,8 @@ func write(w io.Writer) error {
 	return out.Flush()
 }
 
-// expression returns how the table writes a type, and sees to it that all
-// types that the expression names have their line. It spells types as Go does,
-// because the API server's messages do.
+// expression returns a type's name in the table, and adds a line for each named type that it mentions.
+// It uses Go's type syntax, because the API server's error messages do.
 func (t *table) expression(typ reflect.Type) (string, error) {
 	if typ.Kind() == reflect.Pointer {
 		return t.expression(typ.Elem())
@@ -62,8 +61,8 @@ func (t *table) expression(typ reflect.Type) (string, error) {
 	return t.shape(typ)
 }
 
-// named adds the line of a named type, unless it is there. Two types of one
-// name would make the table ambiguous, so they are an error.
+// named adds the line for a named type if the table lacks it. It returns an error if two different
+// types have the same name, because the table would be ambiguous.
 func (t *table) named(typ reflect.Type) error {
 	name := typ.String()
 	if have, ok := t.types[name]; ok {
@@ -72,7 +71,7 @@ func (t *table) named(typ reflect.Type) error {
 		}
 		return nil
 	}
-	t.types[name] = typ // before the fields, for types that contain themselves
+	t.types[name] = typ // register the type before its fields, because it may be recursive
 	if kind, ok := special[typ]; ok {
 		t.lines[name] = name + " = " + kind
 		return nil
@@ -87,8 +86,7 @@ func (t *table) named(typ reflect.Type) error {
 	return err
 }
 
-// shape writes what values of an unnamed type look like, or those underneath
-// a named one.
+// shape returns the table's notation for an unnamed type, or for the underlying type of a named type.
 func (t *table) shape(typ reflect.Type) (string, error) {
 	switch typ.Kind() {
 	case reflect.String, reflect.Bool, reflect.Int32, reflect.Int64:
@@ -103,8 +101,7 @@ func (t *table) shape(typ reflect.Type) (string, error) {
 	return "", fmt.Errorf("no word for values of %s (%s)", typ, typ.Kind())
 }
 
-// fields writes the fields of a struct in the order of its declaration, those
-// of inlined structs in their place.
+// fields returns a struct's fields as name:type strings in declaration order, expanding inlined structs.
 func (t *table) fields(typ reflect.Type, prefix string) ([]string, error) {
 	var fields []string
 	for f := range typ.Fields() {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// archive is jobsim's time zone database in its repository.
+// archive is the path of jobsim's time zone database, relative to the repository root.
 const archive = "internal/k8s/zones/zoneinfo.zip"
 
 // Use makes package time read jobsim's database, and UTC the zone of the
@@ -25,7 +25,7 @@ func Use() error {
 	return os.Setenv("ZONEINFO", path)
 }
 
-// find looks for a file of the repository from the working directory upwards.
+// find searches the working directory and its parents for the named file, and returns its path.
 func find(name string) (string, error) {
 	dir, err := os.Getwd()
 	if err != nil {

@@ -64,8 +64,8 @@ func (c Controller) real() *cronjob.ControllerV2 {
 	return jm
 }
 
-// set sets a field that is not exported. It panics where there is none of that
-// name and type, so that another release of Kubernetes is noticed.
+// set sets an unexported field of the controller. It panics if there is no field with that name and
+// type, so that a change in a new Kubernetes release is noticed.
 func set(jm *cronjob.ControllerV2, name string, value any) {
 	field := reflect.ValueOf(jm).Elem().FieldByName(name)
 	reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem().Set(reflect.ValueOf(value))
@@ -81,8 +81,7 @@ func NextScheduleTimeDuration(cj *batchv1.CronJob, now time.Time, schedule cron.
 // parsed.
 func FormatSchedule(cj *batchv1.CronJob) string { return formatSchedule(cj, nil) }
 
-// The compiler does not compare these with the functions that they name:
-// TestLinked does.
+// The compiler does not check these signatures against the linked upstream functions. TestLinked does.
 
 //go:linkname syncCronJob k8s.io/kubernetes/pkg/controller/cronjob.(*ControllerV2).syncCronJob
 func syncCronJob(jm *cronjob.ControllerV2, ctx context.Context, cj *batchv1.CronJob, jobs []*batchv1.Job) (*time.Duration, bool, error)

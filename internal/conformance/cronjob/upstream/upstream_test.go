@@ -16,8 +16,8 @@ import (
 	_ "github.com/jobsim/jobsim/internal/conformance/round" // its flags
 )
 
-// TestLinked holds the declarations of linked functions against the functions
-// in the source of the release that go.mod names.
+// TestLinked checks the signatures of the linked functions against the source of the Kubernetes release
+// in go.mod.
 func TestLinked(t *testing.T) {
 	found := functions(t, "k8s.io/kubernetes/pkg/controller/cronjob")
 	for name, want := range map[string]string{
@@ -30,7 +30,7 @@ func TestLinked(t *testing.T) {
 	}
 }
 
-// functions are the receivers and types of the functions of a package, by name.
+// functions returns the receiver and signature of each function in a package, keyed by name.
 func functions(t *testing.T, path string) map[string]string {
 	list, err := exec.Command("go", "list", "-f", `{{$dir := .Dir}}{{range .GoFiles}}{{$dir}}/{{.}}{{"\n"}}{{end}}`, path).Output()
 	require.NoError(t, err)
