@@ -3,7 +3,7 @@ package sim
 import (
 	"fmt"
 
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 )
@@ -24,22 +24,26 @@ func (c *Cluster) KillContainer(namespace, name, container string, exitCode int3
 	})
 }
 
-func init() {
-	share.AddSpareNode = func(cluster any, name string) error {
-		c := cluster.(*Cluster)
-		if err := c.AddNode(Node{Name: name}); err != nil {
-			return err
-		}
-		c.nodes.Find(name).AnyPlatform = c.cfg.AssumePlatform
+// disruptions gives package explore access to a disrupter.
+type disruptions = hidden.Field[nodes.Disrupter]
+
+type disrupter Cluster
+
+func (d *disrupter) AddSpare(name string) error {
+	c := (*Cluster)(d)
+	if err := c.AddNode(Node{Name: name}); err != nil {
+		return err
+	}
+	c.nodes.Find(name).AnyPlatform = c.cfg.AssumePlatform
+	return nil
+}
+
+func (d *disrupter) SetFull(name string, full bool) error {
+	c := (*Cluster)(d)
+	return c.changeNode(name, func(n *nodes.Node) error {
+		before := *n
+		n.Full = full
+		c.nodeChanged(&before, n)
 		return nil
-	}
-	share.SetNodeFull = func(cluster any, name string, full bool) error {
-		c := cluster.(*Cluster)
-		return c.changeNode(name, func(n *nodes.Node) error {
-			before := *n
-			n.Full = full
-			c.nodeChanged(&before, n)
-			return nil
-		})
-	}
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod/kubelet"
@@ -73,6 +74,7 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 		return err
 	}
 	c.cfg, c.workload, c.pool, c.archiveBatch = cfg, work, pool, store.ArchiveBatch
+	c.disruptions = hidden.New[nodes.Disrupter]((*disrupter)(c))
 
 	c.loop.Start, c.loop.MaxSteps = cfg.Start, cfg.MaxSteps
 	c.guard.PanicError = c.panicError

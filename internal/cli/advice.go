@@ -14,7 +14,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -243,7 +243,7 @@ func warnOfNodes(in *load.Input, e *environment) {
 // platform.
 func fitsDefaultNode(spec *pod.Spec) bool {
 	const name = sim.DefaultNode
-	return cmp.Or(spec.NodeName, name) == name && (share.MaySelect(spec, name, share.NodeLabels(name, nil)) || share.OtherPlatform(spec, name) != "")
+	return cmp.Or(spec.NodeName, name) == name && (podrules.MaySelect(spec, name, podrules.NodeLabels(name, nil)) || podrules.OtherPlatform(spec, name) != "")
 }
 
 // mostNodesSuggested limits the number of nodes in the document that warnOfNodes prints.

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -11,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
@@ -110,7 +110,11 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	if err != nil {
 		return got, err
 	}
+	described := got.Workload
 	if in.do != "" {
+		// Only a document has notes about its lines. If it is invalid, parseDo gives the error.
+		line, _ := json.Marshal(in.do)
+		described, _ = workload.Parse("--do", fmt.Appendf(nil, "{apiVersion: %s, kind: %s, rules: [{run: %s}]}", workload.APIVersion, workload.Kind, line))
 		run, err := parseDo(in.do)
 		if err != nil {
 			return nil, fmt.Errorf("--do: %w", err)
@@ -118,7 +122,7 @@ func (in *input) read(e *environment) (*load.Input, error) {
 		got.Workload = &workload.Script{Rules: []workload.ScriptRule{{Run: run}}}
 		extendSum(got, in.do)
 	}
-	for _, note := range legible.Items(append(share.LineNotes(in.do), got.Workload.Notes()...), legible.MaxNames) {
+	for _, note := range legible.Items(described.Notes(), legible.MaxNames) {
 		e.note(note)
 	}
 	for _, s := range in.settings {

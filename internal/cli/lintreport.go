@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/lint"
 	"github.com/jobsim/jobsim/sim/load"
@@ -108,7 +108,7 @@ func commonNote(notes []finding, rule lint.Rule, s screen) string {
 
 // coverage returns the line that says how many Jobs and CronJobs were checked, and how many files were not.
 func coverage(in *load.Input, checked int) string {
-	partly := slices.DeleteFunc(slices.Clone(in.Objects), func(o jobsim.Object) bool { return share.Placeholders(o.GetObjectMeta()) == nil })
+	partly := slices.DeleteFunc(slices.Clone(in.Objects), func(o jobsim.Object) bool { return placeholders.Of(o.GetObjectMeta()) == nil })
 	withJobs := slices.DeleteFunc(slices.Clone(in.Skipped), func(s manifest.Skip) bool { return s.JobLine == 0 })
 	invalid := slices.Compact(legible.Each(in.Invalid, func(e *manifest.Error) manifest.Place { return manifest.Place{File: e.File, Object: e.Object} }))
 	invalid = slices.DeleteFunc(invalid, func(p manifest.Place) bool {

@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/fast"
 	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -74,7 +74,7 @@ func (e *environment) warnOfIgnored(format string, names []string) {
 func (e *environment) warnOfPod(shortcut string, o jobsim.Object, fields []string, cfg sim.Config) {
 	kind, spec, attempt := firstrun.Attempt(o)
 	e.warnOfIgnored(fmt.Sprintf("%s %s: %s does not account for %%s", kind, firstrun.Name(o), shortcut), fields)
-	if share.AnyBreaksNonRoot(spec) { // bounds refuses such a pod, and lint has a rule for it
+	if podrules.AnyBreaksNonRoot(spec) { // bounds refuses such a pod, and lint has a rule for it
 		return
 	}
 	cfg.Policies = nil

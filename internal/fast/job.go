@@ -6,8 +6,9 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/inspect"
 	"github.com/jobsim/jobsim/internal/random"
-	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -40,14 +41,19 @@ const (
 type Workload interface {
 	// End returns when and how a container run ends, or false if only package sim can simulate the
 	// run.
-	End(*workload.Attempt) (share.End, bool)
+	End(*workload.Attempt) (inspect.End, bool)
 }
 
 // An Inspector describes the container runs of a workload.
-type Inspector = share.Inspector[workload.Attempt, workload.Outcome]
+type Inspector = inspect.Inspector[workload.Attempt, workload.Outcome]
 
 // Inspect returns the Inspector of a workload. If i is nil, the Inspector can describe no run.
-func Inspect(i *workload.Instance) Inspector { return share.Inspect(i).(Inspector) }
+func Inspect(i *workload.Instance) Inspector {
+	if i == nil {
+		i, _ = workload.Start(workload.Func(func(workload.Attempt) workload.Outcome { return workload.Outcome{} }))
+	}
+	return hidden.Of[Inspector](i)
+}
 
 // A Job simulates runs of one Job. It is not safe for concurrent use.
 type Job struct {

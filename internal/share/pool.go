@@ -1,6 +1,5 @@
 // Package share lets pods share the equal parts of their statuses and events instead of each
-// holding a copy. This saves memory, because in a Job with many pods most parts are equal. The
-// package also holds helpers and hooks that several packages need but that are not public API.
+// holding a copy. This saves memory, because in a Job with many pods most parts are equal.
 package share
 
 import (

@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -179,8 +179,8 @@ func (o *observer) waitsItsTurn() bool {
 // lacksNeighbor reports whether a pod got no node, and nothing satisfies its required pod affinity.
 func (o *observer) lacksNeighbor() bool {
 	p := o.latestPod
-	return p != nil && p.Spec.NodeName == "" && share.NeighborOf(p, o.Config.Neighbors) == "" &&
-		!slices.ContainsFunc(append(o.c.Pods(""), p), func(other *pod.Pod) bool { return share.Attracts(p, other) })
+	return p != nil && p.Spec.NodeName == "" && podrules.NeighborOf(p, o.Config.Neighbors) == "" &&
+		!slices.ContainsFunc(append(o.c.Pods(""), p), func(other *pod.Pod) bool { return podrules.Attracts(p, other) })
 }
 
 // overlaps reports whether a container ever ran in more pods at once than the Job asks for.

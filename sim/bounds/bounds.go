@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -198,7 +198,7 @@ var unsupported = []struct {
 		return slices.ContainsFunc(s.Template.Spec.InitContainers, isOdd)
 	}},
 	{"spec.template.spec.securityContext.runAsUser", "must not be 0 in a container with runAsNonRoot: the container is never created", func(s *job.Spec) bool {
-		return share.AnyBreaksNonRoot(&s.Template.Spec)
+		return podrules.AnyBreaksNonRoot(&s.Template.Spec)
 	}},
 	{"spec.template.spec.schedulingGates", "a pod waits until somebody removes them", func(s *job.Spec) bool { return len(s.Template.Spec.SchedulingGates) > 0 }},
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -198,8 +197,8 @@ func fillNodes(c *sim.Cluster, t Target) error {
 			n.Unschedulable = true
 		})
 		if err == nil && passesCordon {
-			after(c, outage, func(c *sim.Cluster) error { return share.SetNodeFull(c, name, false) })
-			err = share.SetNodeFull(c, name, true)
+			after(c, outage, func(c *sim.Cluster) error { return disrupterOf(c).SetFull(name, false) })
+			err = disrupterOf(c).SetFull(name, true)
 		}
 		if err != nil {
 			return err

@@ -7,9 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -128,7 +129,7 @@ func (t *Trial) addSpare(c *sim.Cluster) error {
 		return nil
 	}
 	t.spares++
-	return share.AddSpareNode(c, fmt.Sprintf("spare-%d", t.spares))
+	return disrupterOf(c).AddSpare(fmt.Sprintf("spare-%d", t.spares))
 }
 
 // applied reports whether every disruption of the case has happened.
@@ -144,3 +145,5 @@ func (t *Trial) result() Result {
 	}
 	return r
 }
+
+func disrupterOf(c *sim.Cluster) nodes.Disrupter { return hidden.Of[nodes.Disrupter](c) }

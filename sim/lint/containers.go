@@ -8,7 +8,8 @@ import (
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
+	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -94,7 +95,7 @@ func (s *subject) neverExits(c container) *Finding {
 
 // brokenCommand reports a mistake in how a container's command is written.
 func (s *subject) brokenCommand(c container) *Finding {
-	f := share.FaultOfCommand(c.Container)
+	f := shell.FaultOf(c.Container)
 	if f.Problem == "" {
 		return nil
 	}
@@ -123,7 +124,7 @@ func (s *subject) notASidecar(c container) *Finding {
 // rootUser finds the first container that has both runAsNonRoot and runAsUser 0.
 func (s *subject) rootUser() *Finding {
 	for _, c := range s.containers() {
-		if !share.BreaksNonRoot(&s.job.Spec.Template.Spec, c.Container) {
+		if !podrules.BreaksNonRoot(&s.job.Spec.Template.Spec, c.Container) {
 			continue
 		}
 		path := s.prefix + "spec.template.spec"

@@ -32,7 +32,7 @@ import (
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/policy"
@@ -213,7 +213,7 @@ func (c Checker) Check(ctx context.Context, objects []jobsim.Object) ([]Finding,
 			continue
 		}
 		s.written, s.policies = *o.GetTypeMeta(), policies[namespaceOf(&s.meta)]
-		s.unknown = share.Placeholders(&s.meta)
+		s.unknown = placeholders.Of(&s.meta)
 		s.job.SetDefaults()
 		found, err := s.check()
 		if err != nil {

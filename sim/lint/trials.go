@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/sweep"
@@ -31,7 +31,7 @@ func HasTrials(o jobsim.Object) bool {
 // run simulates trial runs of the Job without its deadline, each for at most a year. It returns nil
 // if the containers' behavior is unknown or they cannot start.
 func (s *subject) run() (*sweep.Tally, error) {
-	if s.trials != nil || s.work == nil && !s.commandsSucceed() || share.AnyBreaksNonRoot(&s.job.Spec.Template.Spec) {
+	if s.trials != nil || s.work == nil && !s.commandsSucceed() || podrules.AnyBreaksNonRoot(&s.job.Spec.Template.Spec) {
 		return s.trials, nil
 	}
 	j := s.withoutDeadline()

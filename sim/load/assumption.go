@@ -9,7 +9,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -27,10 +27,10 @@ type Assumption struct {
 	// then ends with the [workload.CommandAssumption].
 	Conditional bool
 
-	corrected bool // see share.CommandCorrected
+	corrected bool // see shell.Corrected
 
 	about         containerID
-	newlyFollowed bool // see share.NewlyFollowed
+	newlyFollowed bool // see shell.NewlyFollowed
 }
 
 // containerID names a container of a Job, or of a pod that has no Job.
@@ -123,8 +123,8 @@ func unmatched(objects []jobsim.Object, rules *workload.Script, late bool) (list
 			if assuming := workload.CommandAssumption(&c); assuming != "" {
 				a.Detail, a.Conditional = a.Detail+", "+assuming, true
 			}
-			a.corrected = share.CommandCorrected(&c)
-			a.newlyFollowed = share.NewlyFollowed(&c)
+			a.corrected = shell.Corrected(&c)
+			a.newlyFollowed = shell.NewlyFollowed(&c)
 			list = append(list, a)
 		}
 	}

@@ -38,7 +38,7 @@ import (
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/text/near"
 	"github.com/jobsim/jobsim/pod"
@@ -286,7 +286,7 @@ func (in *Input) warnOfRemovedAPIs() {
 // acceptSchedulers removes the warning about the schedulerName of each object that has one of the names.
 func (in *Input) acceptSchedulers(names []string) {
 	for i, o := range in.Objects {
-		name, place := share.SchedulerName(firstrun.PodSpec(o)), in.Origins[i].Place
+		name, place := podrules.SchedulerName(firstrun.PodSpec(o)), in.Origins[i].Place
 		if name == string(sim.ComponentScheduler) || !slices.Contains(names, name) {
 			continue
 		}

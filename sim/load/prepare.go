@@ -9,7 +9,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -91,15 +91,15 @@ func (r *Run) checkPods(o jobsim.Object) {
 	if spec == nil {
 		return
 	}
-	if share.AnyBreaksNonRoot(spec) {
+	if podrules.AnyBreaksNonRoot(spec) {
 		r.extendSum("runAsNonRoot")
 	}
-	if platform := share.OtherPlatform(spec, sim.DefaultNode); platform != "" && r.Config.AssumePlatform {
+	if platform := podrules.OtherPlatform(spec, sim.DefaultNode); platform != "" && r.Config.AssumePlatform {
 		r.Assumptions = append(r.Assumptions, Assumption{Kind: AssumedPlatform, Subject: kind + " " + firstrun.Name(o), Detail: platform})
 		r.extendSum("AssumePlatform")
 	}
 	p := pod.Pod{ObjectMeta: jobsim.ObjectMeta{Namespace: first.Namespace}, Spec: *spec}
-	if neighbor := share.NeighborOf(&p, r.Config.Neighbors); neighbor != "" {
+	if neighbor := podrules.NeighborOf(&p, r.Config.Neighbors); neighbor != "" {
 		r.Assumptions = append(r.Assumptions, Assumption{Kind: AssumedNeighbor, Subject: kind + " " + firstrun.Name(o), Detail: legible.Line(neighbor)})
 		r.extendSum("Neighbors")
 	}

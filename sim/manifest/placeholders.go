@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/input/document"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -118,7 +118,7 @@ func (s *session) aroundPlaceholders(n *document.Node) bool {
 		if meta.Annotations == nil {
 			meta.Annotations = map[string]string{}
 		}
-		meta.Annotations[share.PlaceholdersAnnotation] = string(text)
+		meta.Annotations[placeholders.Annotation] = string(text)
 	} else if len(s.errs) == before.errs {
 		s.leaveOut(ReasonPlaceholder, f.blanks[0].node.Line, document.Value{Line: n.Line, Node: n})
 	}

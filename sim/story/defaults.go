@@ -3,7 +3,6 @@ package story
 import (
 	"errors"
 
-	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -63,5 +62,10 @@ func (s *Session) unmatchedWork() workload.Workload {
 	if s.v3 {
 		return (&load.Input{}).Config(sim.Config{}).Workload
 	}
-	return &workload.Script{Else: share.OldFromCommand().(workload.Workload)}
+	return &workload.Script{Else: workload.FromCommand().Else(v2Rules{workload.Outcome{After: workload.DefaultRunTime, Assumed: true}})}
 }
+
+// v2Rules makes workload.FromCommand follow commands as it did when "defaults v2" was current.
+type v2Rules struct{ workload.Outcome }
+
+func (r v2Rules) WithOldCommandRules() workload.Workload { return r.Outcome }

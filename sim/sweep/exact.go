@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim/internal/fast"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/inspect"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -58,7 +58,7 @@ func (s *Scenario) byEnumeration(j *job.Job) (complete float64, ok bool) {
 	leaf.Config.Workload = workload.Func(func(a workload.Attempt) workload.Outcome {
 		branches := fast.Inspect(work).Branches(a)
 		if runs++; branches == nil || runs > maxEnumerated ||
-			slices.ContainsFunc(branches, func(b share.Branch[workload.Outcome]) bool { return b.Longest != b.Outcome.After }) {
+			slices.ContainsFunc(branches, func(b inspect.Branch[workload.Outcome]) bool { return b.Longest != b.Outcome.After }) {
 			return workload.Outcome{Err: errNotEnumerable}
 		}
 		if len(branches) == 1 {

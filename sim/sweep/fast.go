@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/fast"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/inspect"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
@@ -72,12 +72,12 @@ type fastFailing struct {
 	inner fast.Workload
 }
 
-func (f *fastFailing) End(a *workload.Attempt) (share.End, bool) {
+func (f *fastFailing) End(a *workload.Attempt) (inspect.End, bool) {
 	unused := *a.Rand
 	if _, ok := f.inner.End(a); !ok {
-		return share.End{}, false
+		return inspect.End{}, false
 	}
 	*a.Rand = unused
 	o := f.Run(*a)
-	return share.End{After: max(0, o.After), ExitCode: o.ExitCode, Hangs: o.Hang}, o.Err == nil && o.Next == nil && o.Term == nil && o.Health == nil
+	return inspect.End{After: max(0, o.After), ExitCode: o.ExitCode, Hangs: o.Hang}, o.Err == nil && o.Next == nil && o.Term == nil && o.Health == nil
 }

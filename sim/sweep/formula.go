@@ -9,8 +9,9 @@ import (
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/inspect"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -107,7 +108,7 @@ func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, 
 			all = append(all, c)
 			continue
 		}
-		if e.MaySucceed || e.MayFail || c.ImagePullPolicy == pod.PullNever || share.BreaksNonRoot(spec, &c) {
+		if e.MaySucceed || e.MayFail || c.ImagePullPolicy == pod.PullNever || podrules.BreaksNonRoot(spec, &c) {
 			return j, 0 // the next container may never start
 		}
 		probe := field.ValueOr(c.StartupProbe, pod.Probe{})
@@ -213,7 +214,7 @@ func (f *formula) runOdds(a workload.Attempt, c int) (odds attemptOdds) {
 
 // survival returns the probability that a run ends before it is preempted. The time to preemption
 // is exponentially distributed, so each part of the run time contributes an independent factor.
-func survival(b *share.Branch[workload.Outcome], every time.Duration) float64 {
+func survival(b *inspect.Branch[workload.Outcome], every time.Duration) float64 {
 	means := func(d time.Duration) float64 { return float64(d) / float64(every) }
 	p := math.Exp(-means(b.Outcome.After))
 	for _, span := range b.Spans {

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -102,16 +102,20 @@ func TestCommandsThatCannotSucceed(t *testing.T) {
 	}
 }
 
+type v2Rules struct{ workload.Outcome }
+
+func (v2Rules) WithOldCommandRules() workload.Workload { return workload.Outcome{Assumed: true} }
+
 func TestOldRulesStay(t *testing.T) {
-	old := share.OldFromCommand().(workload.Workload)
+	old := workload.FromCommand().Else(v2Rules{})
 	for script, corrected := range map[string]bool{
 		"set -e; exit 3": true, "./x; exit 1": true, "./a && tail -f /log": true, "exit 300": true, "./x": false,
 	} {
 		assert.True(t, old.Run(workload.Attempt{Spec: shellContainer(script)}).Assumed, script)
-		assert.Equal(t, corrected, share.CommandCorrected(shellContainer(script)), script)
+		assert.Equal(t, corrected, shell.Corrected(shellContainer(script)), script)
 	}
 	assert.True(t, old.Run(workload.Attempt{Spec: shellContainer("sleep() { :; }; sleep infinity")}).Hang)
-	assert.False(t, share.CommandCorrected(shellContainer("echo up; tail -f /log")))
+	assert.False(t, shell.Corrected(shellContainer("echo up; tail -f /log")))
 }
 
 func TestXtraceLogsCommands(t *testing.T) {
@@ -145,9 +149,9 @@ func TestEndlessScriptsHang(t *testing.T) {
 	} {
 		got, ok := workload.CommandOutcome(shellContainer(script))
 		assert.True(t, ok && got.Hang, script)
-		assert.True(t, share.NewlyFollowed(shellContainer(script)), script)
+		assert.True(t, shell.NewlyFollowed(shellContainer(script)), script)
 	}
-	assert.False(t, share.NewlyFollowed(shellContainer("sleep infinity")))
+	assert.False(t, shell.NewlyFollowed(shellContainer("sleep infinity")))
 
 	first := workload.FromCommand().Run(workload.Attempt{Spec: shellContainer("sleep 3; echo up; tail -f /dev/null")})
 	assert.Equal(t, workload.Outcome{After: 3 * time.Second, Log: []string{"up"}, Hang: true}, first)

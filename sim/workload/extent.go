@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/jobsim/jobsim/internal/shell"
 )
 
 // Extent describes the possible run times and outcomes of a container.
@@ -71,7 +73,7 @@ func extentOf(w Workload, a Attempt) (Extent, error) {
 	case *Script:
 		return w.choice().extent(a)
 	case *fromCommand:
-		if followsProbe(a.Spec) {
+		if shell.HasActiveProbe(a.Spec, false) {
 			return Extent{}, errProbes
 		}
 		if t := w.traceOf(a.Spec); t != nil {

@@ -3,30 +3,23 @@ package workload
 import (
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/inspect"
+	"github.com/jobsim/jobsim/internal/shell"
 )
 
-func init() {
-	share.Inspect = func(instance any) any {
-		if i := instance.(*Instance); i != nil {
-			return &inspector{i.work, i.needsHistory}
-		}
-		return &inspector{}
-	}
-}
-
-// inspector implements [share.Inspector]. It supports only the workload types that have no state
+// inspector implements [inspect.Inspector]. It supports only the workload types that have no state
 // and call no user function.
-type inspector struct {
-	work         Workload
-	needsHistory bool
-}
+type inspector Instance
 
-type branch = share.Branch[Outcome]
+// inspection gives this module's packages the inspector of an Instance.
+type inspection = hidden.Field[inspect.Inspector[Attempt, Outcome]]
 
-func (i *inspector) End(a *Attempt) (share.End, bool) {
+type branch = inspect.Branch[Outcome]
+
+func (i *inspector) End(a *Attempt) (inspect.End, bool) {
 	if i.needsHistory {
-		return share.End{}, false
+		return inspect.End{}, false
 	}
 	return endOf(i.work, a)
 }
@@ -40,7 +33,7 @@ func (i *inspector) Branches(a Attempt) []branch {
 	return branchesOf(i.work, &a)
 }
 
-func endOf(w Workload, a *Attempt) (share.End, bool) {
+func endOf(w Workload, a *Attempt) (inspect.End, bool) {
 	switch w := w.(type) {
 	case *choice:
 		if coin, ok := w.picker.(byChance); ok {
@@ -67,21 +60,22 @@ func endOf(w Workload, a *Attempt) (share.End, bool) {
 		if t == nil {
 			return endOf(w.otherwise, a)
 		}
-		o, last := t.total(), t
-		for last.next != nil {
-			last = last.next
+		first := (*shell.Trace)(t)
+		o, last := t.total(), first
+		for last.Next() != nil {
+			last = last.Next()
 		}
 		// The steps of a command can change the order of simultaneous events. That order does not
 		// matter if the last step takes time and succeeds.
 		e := endFor(&o)
-		e.HasSteps = last != t
-		return e, last == t || o.Hang || last.sleep > 0 && o.ExitCode == 0
+		e.HasSteps = last != first
+		return e, last == first || o.Hang || last.First().After > 0 && o.ExitCode == 0
 	}
-	return share.End{}, false
+	return inspect.End{}, false
 }
 
-func endFor(o *Outcome) share.End {
-	return share.End{After: max(0, o.After), ExitCode: o.ExitCode, Hangs: o.Hang}
+func endFor(o *Outcome) inspect.End {
+	return inspect.End{After: max(0, o.After), ExitCode: o.ExitCode, Hangs: o.Hang}
 }
 
 // entryForAnyPod returns the alternative workload that handles the attempt. It returns nil if none
@@ -133,7 +127,7 @@ func branchesOf(w Workload, a *Attempt) []branch {
 				m.widen(&e)
 				b.Outcome.After, b.Longest = e.Shortest, e.Longest
 				if !m.isFixed() {
-					b.Spans = append(b.Spans, share.Span{Points: m.points, Mean: m.mean})
+					b.Spans = append(b.Spans, inspect.Span{Points: m.points, Mean: m.mean})
 				}
 			case log, observed, answer:
 				b.Outcome = m.apply(*a, b.Outcome)

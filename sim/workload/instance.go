@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/inspect"
 )
 
 // Instance is a workload together with its state in one cluster: the items left in each
@@ -20,6 +23,7 @@ type Instance struct {
 	rejecters *[]Workload
 
 	needsHistory bool
+	inspection
 }
 
 // A wrapper is a custom workload of this module that runs other workloads. This package asks the
@@ -41,7 +45,9 @@ func Start(w Workload) (*Instance, error) {
 	if len(b.errs) > 0 {
 		return nil, fmt.Errorf("workload: %w", errors.Join(b.errs...))
 	}
-	return new(b.Instance), nil
+	i := new(b.Instance)
+	i.inspection = hidden.New[inspect.Inspector[Attempt, Outcome]]((*inspector)(i))
+	return i, nil
 }
 
 // NeedsHistory reports whether a run may depend on the times of earlier runs, because the workload

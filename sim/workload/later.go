@@ -4,9 +4,11 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"github.com/jobsim/jobsim/internal/shell"
 )
 
-// Later implements [share.Inspector].
+// Later implements [inspect.Inspector].
 func (i *inspector) Later(a Attempt) []Outcome { return later(i.work, a) }
 
 var errUnpredictable = errors.New("the outcome cannot be predicted")
@@ -23,7 +25,7 @@ func later(w Workload, a Attempt) (list []Outcome) {
 		} else {
 			list = later(w.otherwise, a)
 		}
-		if hasActiveProbe(a.Spec, w.old) {
+		if shell.HasActiveProbe(a.Spec, w.old) {
 			return applyToAll(condition{&Health{FollowExec: true}}, a, list)
 		}
 		return list

@@ -7,11 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/jobsim/jobsim/internal/share"
 )
-
-func init() { share.LineNotes = countNotes }
 
 // Notes returns remarks for people about parts of the script that are valid but easy to misread,
 // such as a checkpoint that covers only some attempts. The wording may change.

@@ -160,6 +160,9 @@ func (t Task) Else(w Workload) Task {
 	case *modified:
 		return Task{&modified{of.modifier, Task{of.work}.Else(w).work}}
 	case *fromCommand:
+		if old, ok := w.(oldRules); ok {
+			return Task{&fromCommand{otherwise: old.WithOldCommandRules(), old: true}}
+		}
 		return Task{&fromCommand{otherwise: plain(w)}}
 	case *choice:
 		if of.unit != "" {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/events"
@@ -75,7 +75,7 @@ func (h *Hub) Add(client *apiserver.Client, source *events.Source, schedule func
 
 // SchedulerOf returns the name of the pod's external scheduler, or "" if it has none.
 func (h *Hub) SchedulerOf(p *pod.Pod) string {
-	if name := share.SchedulerName(&p.Spec); h != nil && slices.Contains(h.opts.Names, name) {
+	if name := podrules.SchedulerName(&p.Spec); h != nil && slices.Contains(h.opts.Names, name) {
 		return name
 	}
 	return ""
@@ -157,7 +157,7 @@ func (h *Hub) podChanged(c store.Change[pod.Pod]) {
 // roundOf returns the Round of the pod's scheduler, or nil if that scheduler is not written in Go.
 func (h *Hub) roundOf(p *pod.Pod) *Round {
 	for _, r := range h.rounds {
-		if r.client.Name() == share.SchedulerName(&p.Spec) {
+		if r.client.Name() == podrules.SchedulerName(&p.Spec) {
 			return r
 		}
 	}

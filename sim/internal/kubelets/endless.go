@@ -5,9 +5,10 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/inspect"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
@@ -160,7 +161,7 @@ func (f *fate) exitCodes(p *pod.Pod, i int, replica int32, w *podWorker) (codes,
 	opts, spec := &f.kubelets.opts, p.Spec.Container(i)
 	a := attemptOf(p, i, replica, opts.Loop.Now())
 	a.Job, a.Created = f.job.Name, f.job.CreationTimestamp
-	outcomes := share.Inspect(opts.Workload).(share.Inspector[workload.Attempt, workload.Outcome]).Later(a)
+	outcomes := hidden.Of[inspect.Inspector[workload.Attempt, workload.Outcome]](opts.Workload).Later(a)
 	if w != nil && (w.containers[i].prepared || w.runs[i].Number > 0) { // the workload may have been replaced since
 		outcomes = append(outcomes, w.containers[i].outcome)
 		if w.runs[i].State == kubelet.Exited {

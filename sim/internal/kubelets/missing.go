@@ -8,7 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
@@ -68,7 +68,7 @@ func (c *container) specError() string {
 }
 
 func (c *container) breaksNonRoot() bool {
-	return share.BreaksNonRoot(&c.worker.pod.Get().Spec, c.spec())
+	return podrules.BreaksNonRoot(&c.worker.pod.Get().Spec, c.spec())
 }
 
 // awaitSpec reports whether the container's spec prevents its creation, and if so retries later.

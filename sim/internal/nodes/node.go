@@ -3,7 +3,7 @@ package nodes
 import (
 	"time"
 
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -65,7 +65,7 @@ func (n *Node) PodCount() int { return n.podCount }
 func (n *Node) Placed() []*store.Pod { return n.placed }
 
 // labels returns all labels of the node, including the defaults.
-func (n *Node) labels() map[string]string { return share.NodeLabels(n.Name, n.Labels) }
+func (n *Node) labels() map[string]string { return podrules.NodeLabels(n.Name, n.Labels) }
 
 func (n *Node) cacheLabels() {
 	if n.allLabels == nil {
@@ -107,7 +107,7 @@ func (n *Node) Matches(p *pod.Pod) bool {
 	}
 	n.cacheLabels()
 	if !n.labelsCount {
-		return share.MaySelect(spec, n.Name, n.allLabels) || n.AssumedPlatform(p) != ""
+		return podrules.MaySelect(spec, n.Name, n.allLabels) || n.AssumedPlatform(p) != ""
 	}
 	return spec.SelectsNode(n.Name, n.allLabels)
 }
@@ -118,5 +118,5 @@ func (n *Node) AssumedPlatform(p *pod.Pod) string {
 	if n == nil || !n.AnyPlatform || n.labelsCount {
 		return ""
 	}
-	return share.OtherPlatform(&p.Spec, n.Name)
+	return podrules.OtherPlatform(&p.Spec, n.Name)
 }

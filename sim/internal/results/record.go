@@ -8,7 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
@@ -140,7 +140,7 @@ func (rep *Reporter) withContext(r *store.Pod) diagnosis.Pod {
 	return diagnosis.Pod{
 		Pod: r.Get(), Withdrawn: rep.opts.Deletion() == ByOwner, Drained: rep.Draining, NodeLost: n != nil && n.Lost,
 		NodeShutDown: n != nil && n.NotReady, MountFailure: rep.MountFailure(r), Platform: n.AssumedPlatform(r.Get()),
-		Neighbor: share.NeighborOf(r.Get(), *rep.opts.Neighbors), Scheduler: rep.opts.SchedulerOf(r.Get()), Unschedulable: rep.opts.Unschedulable(r),
+		Neighbor: podrules.NeighborOf(r.Get(), *rep.opts.Neighbors), Scheduler: rep.opts.SchedulerOf(r.Get()), Unschedulable: rep.opts.Unschedulable(r),
 	}
 }
 

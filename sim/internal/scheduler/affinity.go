@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
-	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -68,7 +68,7 @@ func (s *Scheduler) neighborsOf(p *pod.Pod) *neighbors {
 		return nil
 	}
 	b := &neighbors{pod: p, wanted: domainCounts{}, unwanted: domainCounts{}, hostile: domainCounts{}}
-	b.assumed = share.NeighborOf(p, *s.opts.Neighbors) != ""
+	b.assumed = podrules.NeighborOf(p, *s.opts.Neighbors) != ""
 	for _, n := range s.opts.Nodes.All() {
 		for _, r := range n.Placed() {
 			b.count(r.Get(), n, 1)
@@ -83,18 +83,18 @@ func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
 	if b == nil {
 		return
 	}
-	if share.Attracts(b.pod, other) {
-		for _, t := range share.AffinityTerms(b.pod) {
+	if podrules.Attracts(b.pod, other) {
+		for _, t := range podrules.AffinityTerms(b.pod) {
 			b.wanted.add(n, t.TopologyKey, false, delta)
 		}
 	}
 	for _, t := range antiAffinityTerms(b.pod) {
-		if share.Selects(&t, b.pod, other) {
+		if podrules.Selects(&t, b.pod, other) {
 			b.unwanted.add(n, t.TopologyKey, true, delta)
 		}
 	}
 	for _, t := range antiAffinityTerms(other) {
-		if share.Selects(&t, other, b.pod) {
+		if podrules.Selects(&t, other, b.pod) {
 			b.hostile.add(n, t.TopologyKey, true, delta)
 			if !slices.Contains(b.hostileKeys, t.TopologyKey) {
 				b.hostileKeys = append(b.hostileKeys, t.TopologyKey)
@@ -106,10 +106,10 @@ func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
 // filter returns the first rule that keeps the pod off the node, or 0 if there is none (upstream:
 // InterPodAffinity.Filter).
 func (b *neighbors) filter(n *nodes.Node) unschedulable.Reasons {
-	for _, t := range share.AffinityTerms(b.pod) {
+	for _, t := range podrules.AffinityTerms(b.pod) {
 		// The first pod of a group with affinity to itself may go to any domain.
 		d, ok := domainOf(n, t.TopologyKey, false)
-		if !ok || !b.assumed && b.wanted[d] == 0 && (len(b.wanted) > 0 || !share.Attracts(b.pod, b.pod)) {
+		if !ok || !b.assumed && b.wanted[d] == 0 && (len(b.wanted) > 0 || !podrules.Attracts(b.pod, b.pod)) {
 			return unschedulable.Affinity
 		}
 	}
@@ -129,7 +129,7 @@ func (b *neighbors) filter(n *nodes.Node) unschedulable.Reasons {
 // noteAffinity records the label keys that a new pod's required affinity and anti-affinity terms
 // select by. The first pod with such terms turns on the affinity checks for all pods.
 func (s *Scheduler) noteAffinity(p *pod.Pod) {
-	for _, t := range slices.Concat(share.AffinityTerms(p), antiAffinityTerms(p)) {
+	for _, t := range slices.Concat(podrules.AffinityTerms(p), antiAffinityTerms(p)) {
 		s.hasAffinity = true
 		s.opts.Nodes.EnablePriorities() // affinity needs the same list of each node's pods
 		if t.LabelSelector == nil {
@@ -149,7 +149,7 @@ func (s *Scheduler) affinitySignature(p *pod.Pod) string {
 	if !s.hasAffinity {
 		return ""
 	}
-	text := " " + p.Namespace + " " + share.NeighborOf(p, *s.opts.Neighbors)
+	text := " " + p.Namespace + " " + podrules.NeighborOf(p, *s.opts.Neighbors)
 	for _, key := range s.selectorKeys {
 		value, ok := p.Labels[key]
 		text += " " + key + " " + strconv.FormatBool(ok) + " " + value

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
-	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/events"
@@ -108,7 +108,7 @@ func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
 	case p.Spec.NodeName == "" && done:
 		s.waiting.Remove(r)
 	case becameSchedulable(c):
-		if !slices.Contains(s.opts.External, share.SchedulerName(&p.Spec)) {
+		if !slices.Contains(s.opts.External, podrules.SchedulerName(&p.Spec)) {
 			s.enqueue(r)
 		}
 	case c.Type == store.Added, c.Type == store.Modified && c.Old.Spec.NodeName != p.Spec.NodeName:

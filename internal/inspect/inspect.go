@@ -1,30 +1,7 @@
-package share
+// Package inspect declares the queries about a workload that the shortcuts of this module need.
+package inspect
 
-import (
-	"time"
-
-	"github.com/jobsim/jobsim/pod"
-)
-
-// NewlyFollowed reports whether the container has a command or probe that workload.FromCommand
-// interprets now but ignored in its first release. Package workload sets it.
-var NewlyFollowed func(*pod.Container) bool
-
-// LineNotes returns the remarks that workload.Script.Notes has about a valid one-line workload in a
-// document. Package workload sets it.
-var LineNotes func(line string) []string
-
-// CommandCorrected reports whether workload.FromCommand gives the container, or one of its probes,
-// another result than [OldFromCommand] does. Package workload sets it.
-var CommandCorrected func(*pod.Container) bool
-
-// OldFromCommand returns the workload.Workload of stories with "defaults v2". It follows commands
-// by the earlier rules, and assumes that other containers succeed. Package workload sets it.
-var OldFromCommand func() any
-
-// Inspect returns an [Inspector] for a *workload.Instance, which may be nil. Package workload sets
-// it, so that the methods of Inspector stay out of its API.
-var Inspect func(instance any) any
+import "time"
 
 // An Inspector describes container runs without changing the state of a workload. Its type arguments
 // are workload.Attempt and workload.Outcome.

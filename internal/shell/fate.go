@@ -1,4 +1,4 @@
-package workload
+package shell
 
 import (
 	"regexp"
@@ -250,7 +250,7 @@ func (a *analysis) call(words []string) fate {
 		return f
 	}
 	alone := a.shell
-	alone.last, alone.status, alone.ended = &trace{}, 0, false
+	alone.last, alone.status, alone.ended = &Trace{}, 0, false
 	switch {
 	case name == "exec" && len(args) > 0 && a.call(args) == hangs:
 		return hangs
@@ -298,11 +298,11 @@ func (a *analysis) call(words []string) fate {
 
 // nestedFails reports whether a call of a shell, such as sh -c 'exit 3', is certain to fail.
 func (a *analysis) nestedFails(words []string) bool {
-	t := parseCommand(&pod.Container{Command: words}, false)
-	if t == nil || t.total().Hang || t.total().ExitCode == 0 || len(t.assumed) > 0 {
+	t := Parse(&pod.Container{Command: words}, false)
+	if t == nil || t.Total().Hang || t.Total().ExitCode == 0 || len(t.assumed) > 0 {
 		return false
 	}
-	a.code = t.total().ExitCode
+	a.code = t.Total().ExitCode
 	return true
 }
 

@@ -1,4 +1,4 @@
-package workload
+package shell
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"mvdan.cc/sh/v3/syntax"
 
@@ -15,6 +16,9 @@ import (
 // maxScript is the length in bytes of the longest script that is parsed. It bounds the parser's
 // recursion.
 const maxScript = 8 << 10
+
+// guessedTime is the assumed run time of unknown programs. It equals workload.DefaultRunTime.
+const guessedTime = 5 * time.Second
 
 // pipefail stands for the option of that name among a shell's one-letter flags.
 const pipefail = "|"
@@ -35,10 +39,10 @@ var (
 	quotedEscape = regexp.MustCompile("\\\\([$`\"\\\\])")
 )
 
-// parseCommand returns the steps (sleeps, output and exit) of a container's command, or nil if
+// Parse returns the steps (sleeps, output and exit) of a container's command, or nil if
 // jobsim cannot interpret the command. old selects the rules of stories with "defaults v2", which
 // must not change even where they are wrong.
-func parseCommand(c *pod.Container, old bool) *trace {
+func Parse(c *pod.Container, old bool) *Trace {
 	if c == nil || len(c.Command)+len(c.Args) == 0 {
 		return nil
 	}
@@ -46,7 +50,7 @@ func parseCommand(c *pod.Container, old bool) *trace {
 	if !old {
 		expandReferences(words, c.Env)
 	}
-	first := &trace{}
+	first := &Trace{}
 	sh := shell{name: programName(words[0]), container: c, first: first, last: first, old: old, functions: map[string]fate{}}
 	understood := false
 	switch {
@@ -104,8 +108,8 @@ func programName(word string) string {
 type shell struct {
 	name, script string
 	container    *pod.Container
-	old          bool // see parseCommand
-	first, last  *trace
+	old          bool // see Parse
+	first, last  *Trace
 	status       int32  // exit status of the latest command
 	flags        string // the letters of the options that are on
 	ended        bool   // no further command runs
@@ -227,7 +231,7 @@ func (sh *shell) untilSyntaxError(err error) (*syntax.File, error) {
 // that its failure does not exit the script under set -e.
 func (sh *shell) statement(s *syntax.Stmt, tested bool) bool {
 	if sh.ended { // the old rules must also understand a statement that does not run
-		return !sh.old || (&shell{script: sh.script, last: &trace{}, old: true}).statement(s, tested)
+		return !sh.old || (&shell{script: sh.script, last: &Trace{}, old: true}).statement(s, tested)
 	}
 	if cmd, ok := s.Cmd.(*syntax.BinaryCmd); ok && (cmd.Op == syntax.AndStmt || cmd.Op == syntax.OrStmt) && !s.Background {
 		if !sh.statement(cmd.X, true) {
@@ -285,8 +289,8 @@ func (sh *shell) guess(s *syntax.Stmt, tested bool) bool {
 	}
 	if !sh.hasGuessed {
 		sh.hasGuessed = true
-		sh.wait(DefaultRunTime)
-		sh.assume("the parts that jobsim cannot follow take " + DefaultRunTime.String())
+		sh.wait(guessedTime)
+		sh.assume("the parts that jobsim cannot follow take " + guessedTime.String())
 	}
 	a, result := sh.analysis(), " succeeds"
 	f := a.statement(s, tested)

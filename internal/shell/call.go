@@ -1,4 +1,4 @@
-package workload
+package shell
 
 import (
 	"regexp"
@@ -143,7 +143,7 @@ func (sh *shell) sleep(args []string) bool {
 // wait adds d to the run time.
 func (sh *shell) wait(d time.Duration) {
 	if len(sh.last.prints) > 0 { // the output so far appears before the sleep
-		sh.last.next = &trace{}
+		sh.last.next = &Trace{}
 		sh.last = sh.last.next
 	}
 	sh.last.sleep = addTimes(sh.last.sleep, d)

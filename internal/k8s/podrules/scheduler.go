@@ -1,4 +1,4 @@
-package share
+package podrules
 
 import "github.com/jobsim/jobsim/pod"
 

@@ -1,4 +1,6 @@
-package share
+// Package podrules holds Kubernetes' rules about a pod's spec that the simulator and its tools share:
+// security contexts, platforms and pod affinity.
+package podrules
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-package workload
+package shell
 
 import (
 	"errors"
@@ -9,7 +9,6 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
-	"github.com/jobsim/jobsim/internal/share"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -37,21 +36,30 @@ var (
 	leavesEarly = regexp.MustCompile(`(?m)^(exit\b|exec [^\d<>&]).*\n.*\S`)
 )
 
-func init() { share.FaultOfCommand = faultOfCommand }
+// A Fault is a mistake in a container's command. The zero value means that none was found.
+type Fault struct {
+	// Word is the index of the offending word in the command followed by the args.
+	Word int
+	// Problem says what is wrong and how to fix it, and Evidence quotes the place.
+	Problem, Evidence string
+	// IsCertain is false if the command may work nevertheless.
+	IsCertain bool
+}
 
-func faultOfCommand(c *pod.Container) share.CommandFault {
+// FaultOf returns the first mistake in a container's command.
+func FaultOf(c *pod.Container) Fault {
 	words := slices.Concat(c.Command, c.Args)
 	expandReferences(words, c.Env)
 	at := slices.IndexFunc(words, func(word string) bool { return !launcher.MatchString(word) })
 	if at < 0 {
-		return share.CommandFault{}
+		return Fault{}
 	}
 	isWhole := len(c.Command) > 0 || baseImages.MatchString(c.Image) // otherwise an entry point may get the words
-	fault := func(word int, isCertain bool, problem, evidence string) share.CommandFault {
-		return share.CommandFault{Word: word, Problem: problem, Evidence: fmt.Sprintf(evidence, words[word]), IsCertain: isCertain && isWhole}
+	fault := func(word int, isCertain bool, problem, evidence string) Fault {
+		return Fault{Word: word, Problem: problem, Evidence: fmt.Sprintf(evidence, words[word]), IsCertain: isCertain && isWhole}
 	}
 	const oneWord = "a shell, each of its flags and its script must be separate items of the list"
-	sh, isShell := &shell{first: &trace{}}, shellName.MatchString(words[at])
+	sh, isShell := &shell{first: &Trace{}}, shellName.MatchString(words[at])
 	operands := sh.options(words[at+1:])
 	switch {
 	case isWhole && shellWithFlag.MatchString(words[at]):
@@ -69,7 +77,7 @@ func faultOfCommand(c *pod.Container) share.CommandFault {
 		at = len(words) - len(rest)
 		isKnown := !hasOpenReference(rest[0], c)
 		if where, isCertain := syntaxError(rest[0]); where != "" {
-			return share.CommandFault{Word: at, Problem: "the script has a syntax error", Evidence: where, IsCertain: isCertain && isWhole && isKnown}
+			return Fault{Word: at, Problem: "the script has a syntax error", Evidence: where, IsCertain: isCertain && isWhole && isKnown}
 		}
 		unread := slices.IndexFunc(rest[1:], func(word string) bool { return !scriptName.MatchString(word) })
 		if unread >= 0 && isKnown && !readsArguments.MatchString(rest[0]) {
@@ -78,7 +86,7 @@ func faultOfCommand(c *pod.Container) share.CommandFault {
 	} else if i := indexOperator(words); i >= 0 && !slices.ContainsFunc(words[:i], ownSyntax.MatchString) {
 		return fault(i, false, "no shell interprets this command; to use its syntax, write one script for sh -c", "the program gets %q as an argument")
 	}
-	return share.CommandFault{}
+	return Fault{}
 }
 
 // indexOperator returns the index of the first word that seems meant for a shell, or -1 if there is none.

@@ -1,0 +1,152 @@
+// Package shell predicts what a container's command does, and finds mistakes in it. It parses
+// commands and never executes them.
+package shell
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// A Trace is a linked list of the steps of a command. Each step sleeps, prints, and then either
+// continues with next or ends the command.
+type Trace struct {
+	sleep    time.Duration
+	prints   []printed
+	next     *Trace
+	hangs    bool
+	exitCode int32
+	// isPartial is set on the first step if the command runs forever and later steps are omitted.
+	isPartial bool
+	// assumed is set on the first step. Each entry continues the words "assuming that".
+	assumed []string
+}
+
+// sameSteps reports whether two commands take the same steps, apart from their output.
+func (t *Trace) sameSteps(u *Trace) bool {
+	if t == nil || u == nil {
+		return t == u
+	}
+	return t.sleep == u.sleep && t.hangs == u.hangs && t.exitCode == u.exitCode && t.next.sameSteps(u.next)
+}
+
+// printed is the output of one echo or date. For date, text is the format.
+type printed struct {
+	text   string
+	isDate bool
+}
+
+// A Step says how long a command, or a part of one, runs and how it ends.
+type Step struct {
+	After    time.Duration
+	Hang     bool
+	ExitCode int32
+}
+
+// First returns the first step.
+func (t *Trace) First() Step { return Step{t.sleep, t.hangs, t.exitCode} }
+
+// Next returns the steps after the first, or nil if there are none.
+func (t *Trace) Next() *Trace { return t.next }
+
+// Total returns all steps as one. For a nil Trace it returns the zero Step.
+func (t *Trace) Total() (s Step) {
+	for ; t != nil; t = t.next {
+		s = Step{addTimes(s.After, t.sleep), t.hangs, t.exitCode}
+	}
+	return s
+}
+
+// addTimes adds two durations that are not negative, without overflow.
+func addTimes(x, y time.Duration) time.Duration { return x + min(y, math.MaxInt64-x) }
+
+// Log returns the lines that the first step prints if it starts at the given time.
+func (t *Trace) Log(start time.Time) (lines []string) {
+	var output strings.Builder
+	for _, p := range t.prints {
+		if p.isDate {
+			p.text = formatDate(p.text, start.Add(t.sleep).UTC())
+		}
+		output.WriteString(p.text)
+	}
+	for line := range strings.Lines(output.String()) {
+		lines = append(lines, strings.TrimSuffix(line, "\n"))
+	}
+	return lines
+}
+
+// Assumption returns a clause that starts with "assuming that", or "" if t is nil or assumes nothing.
+func (t *Trace) Assumption() string {
+	if t == nil || len(t.assumed) == 0 {
+		return ""
+	}
+	if len(t.assumed) > 4 {
+		return "assuming that " + strings.Join(legible.Items(t.assumed, 4), ", ")
+	}
+	return "assuming that " + legible.List(t.assumed)
+}
+
+// NewlyFollowed reports whether the container has a command or probe that the old rules of [Parse]
+// interpret, but that jobsim's first release ignored.
+func NewlyFollowed(c *pod.Container) bool {
+	t := Parse(c, true)
+	return t != nil && t.isPartial || HasActiveProbe(c, true)
+}
+
+// Corrected reports whether the old and the current rules of [Parse] disagree about the container
+// or one of its probes.
+func Corrected(c *pod.Container) bool {
+	return slices.ContainsFunc(append(execProbes(c), c), func(c *pod.Container) bool {
+		return !Parse(c, true).sameSteps(Parse(c, false))
+	})
+}
+
+// HasActiveProbe reports whether the container has an exec probe that [Parse] can interpret and that
+// fails, hangs or takes time.
+func HasActiveProbe(c *pod.Container, old bool) bool {
+	return c.HasProbes() && slices.ContainsFunc(execProbes(c), func(probe *pod.Container) bool {
+		return Parse(probe, old).Total() != Step{}
+	})
+}
+
+// execProbes returns a container with the command of each of c's exec probes.
+func execProbes(c *pod.Container) (list []*pod.Container) {
+	for _, p := range [...]*pod.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe} {
+		if p != nil && p.Exec != nil {
+			list = append(list, &pod.Container{Command: p.Exec.Command})
+		}
+	}
+	return list
+}
+
+// dateLayouts are Go's layouts for the conversions of date(1).
+var dateLayouts = map[byte]string{
+	'a': "Mon", 'b': "Jan", 'd': "02", 'e': "_2", 'm': "01", 'Y': "2006", 'F': time.DateOnly,
+	'H': "15", 'M': "04", 'S': "05", 'T': time.TimeOnly, 'Z': "MST",
+}
+
+// formatDate formats a time as date(1) does. It leaves unknown conversions as they are.
+func formatDate(format string, t time.Time) string {
+	var b strings.Builder
+	for {
+		before, after, _ := strings.Cut(format, "%")
+		b.WriteString(before)
+		if after == "" {
+			return b.String()
+		}
+		switch layout, ok := dateLayouts[after[0]]; {
+		case ok:
+			b.WriteString(t.Format(layout))
+		case after[0] == 's':
+			b.WriteString(strconv.FormatInt(t.Unix(), 10))
+		default:
+			b.WriteString("%" + after[:1])
+		}
+		format = after[1:]
+	}
+}
