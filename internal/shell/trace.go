@@ -43,6 +43,7 @@ type printed struct {
 
 // A Step says how long a command, or a part of one, runs and how it ends.
 type Step struct {
+	// These fields have the same meaning as in workload.Outcome.
 	After    time.Duration
 	Hang     bool
 	ExitCode int32
