@@ -39,10 +39,10 @@ func checkNoControllerManager(ctx context.Context, client kubernetes.Interface) 
 	return errors.New("the cluster has a kube-controller-manager, whose Job controller would create the same pods: stop it, " + wayOut)
 }
 
-// checkNoNodes returns an error unless the cluster is known to have no Nodes. A Node that only
-// stands for the simulated node, and that no kubelet has registered, is allowed.
+// checkNoNodes returns an error unless the cluster is known to have no real Nodes. It allows a
+// placeholder Node that has the simulated node's name and that no kubelet has registered.
 func checkNoNodes(ctx context.Context, client kubernetes.Interface) error {
-	nodes, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{Limit: 2}) // at most one is allowed
+	nodes, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{Limit: 2}) // two are enough, because at most one Node is allowed
 	if err != nil {
 		return fmt.Errorf("cannot tell whether the cluster has real Nodes: %w: make sure that Nodes can be listed, or leave out --pods", err)
 	}

@@ -46,7 +46,7 @@ func main() {
 	managedBy := flag.String("managed-by", "", "look after the Jobs with this spec.managedBy, beside the real controller, and not in its place")
 	pods := flag.String("pods", "", "run the pods, too, whose containers do what this `line` says, such as 'succeed after 2s'; refused if the cluster has real Nodes")
 	flag.Parse()
-	if flag.NArg() > 0 { // the flags after it, such as --kubeconfig, were not read
+	if flag.NArg() > 0 { // parsing stops at an argument, so later flags such as --kubeconfig would be ignored
 		fmt.Fprintf(os.Stderr, "controller: unexpected argument %q: the program takes only flags; see --help\n", flag.Arg(0))
 		os.Exit(2)
 	}
@@ -63,7 +63,7 @@ func run(ctx context.Context, log io.Writer, kubeconfig, managedBy, pods string)
 	if err != nil {
 		return err
 	}
-	config.QPS, config.Burst = 50, 100 // a Job of many pods makes many calls
+	config.QPS, config.Burst = 50, 100 // a Job with many pods needs many requests
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		return err

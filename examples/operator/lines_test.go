@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// README.md says how long each test is, with jobsim and by hand.
+// The line counts in README.md match the tests, both with jobsim and by hand.
 func TestLines(t *testing.T) {
 	page, err := os.ReadFile("README.md")
 	require.NoError(t, err)

@@ -7,9 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// Add puts an object in with its UID, its age and its status: a list is one of objects. With
-// t.fills, one of a simulated kind that has a resourceVersion is filled with what was stored, so
-// that it can be updated.
+// Add stores an object, or each item of a list, and keeps its UID, creationTimestamp and status. If
+// t.fills is set and o is a Job, CronJob or Pod with a resourceVersion, Add overwrites o with the
+// stored object, so that the caller can update it.
 func (t *tracker) Add(o runtime.Object) error {
 	if meta.IsListType(o) {
 		return meta.EachListItem(o, t.Add)
@@ -28,7 +28,7 @@ func (t *tracker) Add(o runtime.Object) error {
 	})
 }
 
-// add creates an object, and deletes it if it was being deleted.
+// add creates an object. If the object has a deletionTimestamp, add then starts its deletion.
 func (t *tracker) add(k *kind, given runtime.Object) (object, error) {
 	o, err := k.typed(given)
 	if err != nil {

@@ -27,21 +27,21 @@ import (
 // The clients and [Cluster.Do] are safe for concurrent use. Only one call of
 // Run, RunFor, RunUntil or Follow may be active at a time.
 type Cluster struct {
-	// mu guards all that follows, unless live is there: then whoever is in Live.Do
-	// may touch it.
+	// mu guards the fields up to and including mirrors. While the cluster follows a clock, the lock
+	// that Live.Do holds guards them instead.
 	mu   gate.Mutex
 	live atomic.Pointer[drive]
 
 	sim     *sim.Cluster
-	bases   map[key]object // what the simulation has no fields for, of each object
+	bases   map[key]object // each object's base: a client-side copy that keeps the fields that are not simulated
 	pending object         // the base of the object that is being created
 	// tables hold the objects as clients see them. The simulated kinds share simRevision, and all
 	// other kinds share storedRevision.
 	tables                      map[schema.GroupVersionResource]*table.Table
 	simRevision, storedRevision int64
-	identified                  int64 // the number of UIDs given to stored objects
+	identified                  int64 // the number of UIDs generated for stored objects
 	collector                   collector
-	served                      bool // whether the API server has had a request
+	served                      bool // whether the API server has received a request
 	polling                     polling
 	mirrors
 
@@ -54,19 +54,19 @@ type Cluster struct {
 	connected    atomic.Bool // whether RESTConfig or Handler has been called
 	assumesReady atomic.Bool // whether AssumeReady has been called
 
-	running atomic.Bool           // a run is under way
-	mistake atomic.Pointer[error] // that of the caller which ends all; nil: none
+	running atomic.Bool           // whether a run is in progress
+	mistake atomic.Pointer[error] // the usage error that fails all later calls, or nil if there is none
 	aborted chan struct{}         // closed by abort
-	refused atomic.Int64          // the requests in a bubble that have failed with mistake
+	refused atomic.Int64          // the number of requests in a bubble that have failed with the error in mistake
 
-	pace pace // used only by the run that is under way
+	pace pace // used only by the run in progress
 
 	bubble  bool
-	began   time.Time     // what the clock of the bubble showed at the start
-	touched chan struct{} // receives when a client has changed something
+	began   time.Time     // the bubble's time when the cluster was created
+	touched chan struct{} // signals that a client has changed the cluster
 }
 
-// key names a stored object.
+// key identifies an object of a simulated kind.
 type key struct{ kind, namespace, name string }
 
 func keyOfMeta(kind string, m *jobsim.ObjectMeta) key { return key{kind, m.Namespace, m.Name} }
@@ -122,7 +122,7 @@ func (k *Cluster) Do(f func(*sim.Cluster) error) error {
 	})
 }
 
-// do is Do for a function that is none of the user's.
+// do is like Do, but for this package's own functions: it neither marks f as a callback nor polls the nodes.
 func (k *Cluster) do(f func(*sim.Cluster) error) error {
 	if mistake := k.mistake.Load(); mistake != nil {
 		return *mistake
@@ -130,7 +130,7 @@ func (k *Cluster) do(f func(*sim.Cluster) error) error {
 	if err := k.enter(); err != nil {
 		return err
 	}
-	if live := k.driver(); live != nil { // it has a lock of its own
+	if live := k.driver(); live != nil { // the Live has its own lock
 		k.mu.Unlock()
 		return live.Do(f)
 	}
@@ -141,7 +141,7 @@ func (k *Cluster) do(f func(*sim.Cluster) error) error {
 	return f(k.sim)
 }
 
-// touch lets a run look again at what is due next.
+// touch wakes a sleeping run, so that it checks again when the next task is due.
 func (k *Cluster) touch() {
 	select {
 	case k.touched <- struct{}{}:
@@ -190,8 +190,8 @@ func (k *Cluster) Clientset() *fake.Clientset {
 	return c
 }
 
-// changed keeps the mirror of the simulation up to date: it is called at each
-// revision.
+// changed copies a change in the simulation to the tables that clients read, and tells the garbage
+// collector. The simulation calls it for each revision.
 func (k *Cluster) changed(e sim.WatchEvent) {
 	kind := kindNamed(e.Object.GetTypeMeta().Kind)
 	if kind == nil {
@@ -210,7 +210,7 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	k.table(kind.gvr).Put(tableKey(m), func() object { return kind.toClient(e.Object, base) }, deleted)
 	idle := len(k.collector.todo) == 0 && !k.collector.busy
 	if k.collector.observeSimulated(address{kind.gvr, tableKey(m)}, m, deleted); idle && len(k.collector.todo) > 0 {
-		k.collectLater() // a watch must not change the cluster
+		k.collectLater() // a watch callback must not change the cluster
 	}
 	if p, ok := e.Object.(*pod.Pod); ok && deleted {
 		for _, claim := range claimsOf(p) {
@@ -219,8 +219,8 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	}
 }
 
-// baseOf is what a new object has that the simulation has no fields for: what its
-// creator gave or, for an object of a controller, what its owner's template has.
+// baseOf returns the object that supplies the unsimulated fields of a new object: the object that the
+// client sent or, if a controller created it, the owner's template. It returns nil if there is neither.
 func (k *Cluster) baseOf(m *jobsim.ObjectMeta) object {
 	if k.pending != nil {
 		return k.pending

@@ -29,8 +29,8 @@ func (a address) compare(b address) int {
 	return cmp.Or(cmp.Compare(a.gvr.String(), b.gvr.String()), table.Compare(a.Key, b.Key))
 }
 
-// collector is the garbage collector for the owner references that the simulation does not follow:
-// those from or to a stored kind. It ignores references to owners that have never existed.
+// collector is the garbage collector for owner references from or to a stored kind, which the
+// simulation does not follow. It ignores references to owners that have never existed.
 type collector struct {
 	owners      map[address][]metav1.OwnerReference
 	dependents  map[types.UID]map[address]bool
@@ -38,7 +38,7 @@ type collector struct {
 	waiting     map[types.UID]address // stored objects that are being deleted in the foreground
 	terminating map[string]bool       // namespaces that wait for their contents to be deleted
 	todo        []func(*tracker) error
-	busy        bool // whether a write is in progress, after which todo is done
+	busy        bool // whether a write is in progress; the work in todo runs after that write
 }
 
 func newCollector() collector {
@@ -48,7 +48,7 @@ func newCollector() collector {
 	}
 }
 
-// observeSimulated is observe for an object of a simulated kind.
+// observeSimulated is like observe for an object of a simulated kind.
 func (g *collector) observeSimulated(at address, m *jobsim.ObjectMeta, deleted bool) {
 	o := &metav1.ObjectMeta{UID: types.UID(m.UID), Finalizers: m.Finalizers}
 	if m.DeletionTimestamp != nil {
@@ -62,14 +62,14 @@ func (g *collector) observeSimulated(at address, m *jobsim.ObjectMeta, deleted b
 	g.observe(at, o, deleted)
 }
 
-// observe notes a change to an object, and queues the work that follows from it.
+// observe records a change to an object, and queues the garbage collection that the change requires.
 func (g *collector) observe(at address, o metav1.Object, deleted bool) {
 	g.index(at, o, deleted)
 	uid, stored := o.GetUID(), kindOf(at.gvr) == nil
 	finalizing := func(name string) bool {
 		return o.GetDeletionTimestamp() != nil && slices.Contains(o.GetFinalizers(), name)
 	}
-	delete(g.gone, uid) // a fixture can return with its UID
+	delete(g.gone, uid) // a test may add a deleted object again with the same UID
 	delete(g.waiting, uid)
 	switch {
 	case deleted:
@@ -138,8 +138,8 @@ func (g *collector) finishWaiting(owner types.UID) {
 	})
 }
 
-// collectAfter calls write and then does the collector's queued work. If the controllers are held, it
-// leaves that work until time passes. The tracker must be locked.
+// collectAfter calls write and then runs the collector's queued work. If HoldControllers is set,
+// that work is postponed until virtual time advances. The tracker must be locked.
 func (t *tracker) collectAfter(write func() error) error {
 	k := t.cluster
 	if !k.server.HoldControllers || k.collector.busy {
@@ -155,14 +155,14 @@ func (t *tracker) collectAfter(write func() error) error {
 	return write()
 }
 
-// collectLater makes the collector's queued work a task of the simulation.
+// collectLater schedules the collector's queued work as a task of the simulation.
 func (k *Cluster) collectLater() {
 	k.sim.At(k.sim.Elapsed(), func(c *sim.Cluster) error {
 		return (&tracker{cluster: k, locked: c}).collectNow(func() error { return nil })
 	})
 }
 
-// collectNow is like collectAfter, but never leaves work for later.
+// collectNow is like collectAfter, but never postpones the work.
 func (t *tracker) collectNow(write func() error) error {
 	g, plain := &t.cluster.collector, &tracker{cluster: t.cluster, locked: t.locked, serves: t.cluster.served}
 	if g.busy {
@@ -214,7 +214,7 @@ func (t *tracker) disown(at address, owner types.UID, policy metav1.DeletionProp
 	return t.deleteIn(at.gvr, at.Key, metav1.DeleteOptions{PropagationPolicy: &policy})
 }
 
-// deleteContents deletes the objects in a namespace, or the custom resources of a definition.
+// deleteContents deletes the objects in a namespace, or the custom resources of a CustomResourceDefinition.
 func (t *tracker) deleteContents(of address) error {
 	var contents []address
 	for gvr, all := range t.cluster.tables {

@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// notifyControllers schedules the work that follows from a change to a stored object through the
-// API server. The work is done only when time passes, so a test can create any state before that.
+// notifyControllers schedules the controllers' reactions to an API server write of a stored object.
+// They run only when virtual time advances, so a test can set up any state first.
 func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 	switch {
 	case at.gvr == namespacesResource && !deleted:
@@ -25,7 +25,7 @@ func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 	if t.cluster.assumesReady.Load() && hasReadiness(o) {
 		t.after(readinessDelay, func(t *tracker) error { return t.reportReady(at) })
 	}
-	// The collector does not remember deleted Jobs and pods, because there can be millions.
+	// Check that simulated owners exist. The collector forgets deleted Jobs and pods, as there can be millions.
 	for _, ref := range o.GetOwnerReferences() {
 		k := kindNamed(ref.Kind)
 		if k == nil || k.gvk.GroupVersion().String() != ref.APIVersion || at.Namespace == "" {
@@ -40,7 +40,7 @@ func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 	}
 }
 
-// after schedules work for a controller.
+// after schedules a controller's work to run after d of virtual time.
 func (t *tracker) after(d time.Duration, work func(*tracker) error) {
 	k := t.cluster
 	t.locked.At(t.locked.Elapsed()+d, func(c *sim.Cluster) error {

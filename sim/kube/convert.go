@@ -43,7 +43,7 @@ func ToCronJob(c *cronjob.CronJob, like *batchv1.CronJob) *batchv1.CronJob {
 	return over(c, like.DeepCopy())
 }
 
-// over lays from over onto, which may be nil, and returns that; nil for nil.
+// over copies the fields of from to onto (see lay) and returns onto. A nil onto is allocated; a nil from gives nil.
 func over[From, Onto any](from *From, onto *Onto) *Onto {
 	if from == nil {
 		return nil

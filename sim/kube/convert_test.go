@@ -19,8 +19,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// filler makes objects as the API could hold them: times in whole seconds, of an
-// object's lists no two elements of a name, and canonical quantities.
+// filler generates random objects that the API could store: times are whole seconds, names within a
+// list are unique, and quantities are canonical.
 func filler(seed int64) *randfill.Filler {
 	return randfill.NewWithSeed(seed).NilChance(0.3).NumElements(1, 1).MaxDepth(14).Funcs(
 		func(t *metav1.Time, c randfill.Continue) { t.Time = time.Unix(1+c.Int63n(1<<31), 0).Local() },
@@ -32,7 +32,7 @@ func filler(seed int64) *randfill.Filler {
 	)
 }
 
-// Whatever an object has is there again after the way to jobsim's types and back.
+// Converting an object to jobsim's types and back loses nothing.
 func TestNothingIsLost(t *testing.T) {
 	for seed := range int64(300) {
 		var j batchv1.Job
@@ -52,8 +52,7 @@ func sameAgain(t *testing.T, want, have any) {
 	require.Empty(t, cmp.Diff(want, have, cmp.Comparer(func(a, b resource.Quantity) bool { return a.Cmp(b) == 0 })))
 }
 
-// Every field of jobsim's types is one of k8s.io/api's, of a type to which it can be
-// copied.
+// Every field of jobsim's types has a counterpart in k8s.io/api with a compatible type.
 func TestEveryFieldHasItsPair(t *testing.T) {
 	for _, k := range kinds {
 		known := map[[2]reflect.Type]bool{}
@@ -63,13 +62,13 @@ func TestEveryFieldHasItsPair(t *testing.T) {
 	walk(t, "Event", reflect.TypeFor[corev1.Event](), reflect.TypeFor[jobsim.Event](), map[[2]reflect.Type]bool{})
 }
 
-// special are the types that have one of their own on the other side.
+// special maps jobsim's types that need a special conversion to their counterparts in k8s.io/api.
 var special = map[reflect.Type]reflect.Type{
 	reflect.TypeFor[time.Time]():    reflect.TypeFor[metav1.Time](),
 	reflect.TypeFor[pod.Quantity](): reflect.TypeFor[resource.Quantity](),
 }
 
-// extras are the types that hold further fields of a struct.
+// extras maps a struct to the type of its Extra field, which holds more fields.
 var extras = map[reflect.Type]reflect.Type{
 	reflect.TypeFor[pod.Spec]():      reflect.TypeFor[pod.ExtraSpec](),
 	reflect.TypeFor[pod.Container](): reflect.TypeFor[pod.ExtraContainer](),

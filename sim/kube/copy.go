@@ -14,9 +14,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// lay gives dst the value of src in all that both types have by the same names in
-// JSON. What only dst has stays as it is. dst shares nothing with src afterwards.
-// Both can be addressed.
+// lay deep-copies src into dst, which may have a different type. It matches struct fields by their
+// JSON names, and leaves the fields that only dst has unchanged. Both values must be addressable.
 func lay(dst, src reflect.Value) {
 	if layRaw(dst, src) || dst.Kind() != src.Kind() && layOptional(dst, src) || layLeaf(dst, src) {
 		return
@@ -61,7 +60,7 @@ func layIfSet[T any](dst reflect.Value, extra *T) {
 	}
 }
 
-// extraOf returns the fields of src that T has, or nil if none is set.
+// extraOf copies the matching fields of src into a new T. It returns nil if they are all zero.
 func extraOf[T any](src reflect.Value) *T {
 	extra := new(T)
 	v := reflect.ValueOf(extra).Elem()
@@ -71,8 +70,8 @@ func extraOf[T any](src reflect.Value) *T {
 	return extra
 }
 
-// layRaw copies a field that is a [pod.RawJSON] on one side, and reports whether it is one. JSON that
-// does not fit the field is dropped.
+// layRaw copies src through JSON if dst or src is a [pod.RawJSON], and reports whether that is the
+// case. If the JSON does not fit dst, dst is cleared.
 func layRaw(dst, src reflect.Value) bool {
 	if raw := reflect.TypeFor[pod.RawJSON](); dst.Type() != raw && src.Type() != raw {
 		return false
@@ -86,8 +85,8 @@ func layRaw(dst, src reflect.Value) bool {
 	return true
 }
 
-// layLeaf copies what has a type of its own on either side: a time, which the API
-// keeps in whole seconds, a quantity, and a port.
+// layLeaf converts a time, a quantity or a port, for which jobsim and k8s.io/api have different types,
+// and reports whether src is one of these. Times from the API are truncated to whole seconds.
 func layLeaf(dst, src reflect.Value) bool {
 	switch from := src.Addr().Interface().(type) {
 	case *metav1.Time:
@@ -120,8 +119,8 @@ func layLeaf(dst, src reflect.Value) bool {
 	return true
 }
 
-// layOptional copies a time that is a pointer on one side only, such as the
-// lastProbeTime of a condition: nil there is zero here.
+// layOptional copies a value that is a pointer in only one of the two types, such as a condition's
+// lastProbeTime, and reports whether that is the case. A nil pointer corresponds to the zero value.
 func layOptional(dst, src reflect.Value) bool {
 	switch {
 	case dst.Kind() == reflect.Pointer && src.IsZero():
@@ -150,12 +149,11 @@ func layPointer(dst, src reflect.Value) {
 	lay(dst.Elem(), src.Elem())
 }
 
-// isNull reports whether JSON writes null for a value that is there.
+// isNull reports whether v is a zero metav1.Time, which is encoded as null in JSON.
 func isNull(v reflect.Value) bool { return v.Type() == reflect.TypeFor[metav1.Time]() && v.IsZero() }
 
-// laySlice makes a list of the elements of src. Each is laid over the element of
-// dst that has its key, the n-th of a key over the n-th, or, where elements have none,
-// its place.
+// laySlice replaces dst with a copy of src. Each element is copied over the matching element of the
+// old dst (see place), so that it keeps the fields that only dst's element type has.
 func laySlice(dst, src reflect.Value) {
 	if src.IsNil() {
 		dst.SetZero()
@@ -172,8 +170,8 @@ func laySlice(dst, src reflect.Value) {
 	dst.Set(list)
 }
 
-// place is the index of the element of list over which the i-th of src is to be laid;
-// -1: there is none.
+// place returns the index of the element of list that matches src[i], or -1 if there is none.
+// Elements match by key, with duplicates paired in order. If key is nil, they match by position.
 func place(list, src reflect.Value, i int, key *pair) int {
 	if key == nil {
 		if i < list.Len() {
@@ -199,8 +197,8 @@ func place(list, src reflect.Value, i int, key *pair) int {
 	return -1
 }
 
-// keyOf is the field by which the elements of a list are distinguished; nil: they have
-// none.
+// keyOf returns the field that identifies the elements of a list (uid, name or type), or nil if the
+// element types share no such field.
 func keyOf(dst, src reflect.Type) *pair {
 	if src.Kind() != reflect.Struct || dst.Kind() != reflect.Struct {
 		return nil
@@ -235,13 +233,13 @@ func layMap(dst, src reflect.Value) {
 	dst.Set(made)
 }
 
-// pair is a field that two struct types have by the same name in JSON.
+// pair holds the indexes of a field that has the same JSON name in two struct types.
 type pair struct {
 	name     string
 	dst, src []int
 }
 
-// pairs are those that were looked up so far, by [2]reflect.Type.
+// pairs caches the results of pairsOf. Its keys have the type [2]reflect.Type.
 var pairs sync.Map
 
 func pairsOf(dst, src reflect.Type) []pair {
@@ -260,8 +258,8 @@ func pairsOf(dst, src reflect.Type) []pair {
 	return found
 }
 
-// fieldsOf are the fields of a struct type by their names in JSON, with those of
-// embedded types.
+// fieldsOf returns the indexes of a struct's fields by JSON name, including the fields of embedded
+// structs.
 func fieldsOf(t reflect.Type) map[string][]int {
 	found := map[string][]int{}
 	for i := range t.NumField() {

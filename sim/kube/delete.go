@@ -62,15 +62,15 @@ func (t *tracker) evict(ns, name string, o *metav1.DeleteOptions) error {
 	return t.delete(kindNamed(pod.Kind), ns, name, valueOf(o), true)
 }
 
-// isCalledBy reports whether a function of controller-runtime's fake client is among the callers.
-// That client hands some other requests to a tracker as deletions, and only the stack shows
-// which. It looks at the stack itself to find the patch of a status.
+// isCalledBy reports whether the named function of controller-runtime's fake client is on the call
+// stack. That client passes some other requests to a tracker as deletions, and only the stack tells
+// them apart. The fake client itself detects status patches in the same way.
 func isCalledBy(function string) bool {
 	return bytes.Contains(debug.Stack(), []byte("sigs.k8s.io/controller-runtime/pkg/client/fake."+function+"("))
 }
 
-// release is an update that leaves a terminating object without finalizers. Nothing else is
-// known of the update, so it is refused where there were none.
+// release removes all finalizers from a terminating object, for an update that the fake client has passed on as
+// a deletion. The update's other changes are unknown, so release fails if the object has no finalizers.
 func (t *tracker) release(k *kind, ns, name string) error {
 	return t.write(func(c *sim.Cluster) error {
 		if o := c.Object(k.gvk.Kind, ns, name); o != nil && len(o.GetObjectMeta().Finalizers) == 0 {

@@ -15,9 +15,9 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
 
-// A dry run answers as the request would, and stores nothing. A status is not checked.
+// A dry run returns the same response as the real request, but stores nothing. It does not validate a status.
 
-// asked returns the tracker for a request with that option.
+// asked returns a dry-run copy of t if the request's dryRun option is set, and otherwise t.
 func (t *tracker) asked(dryRun []string) *tracker {
 	if !isDry(dryRun) {
 		return t
@@ -27,7 +27,7 @@ func (t *tracker) asked(dryRun []string) *tracker {
 	return &dry
 }
 
-// checkCreate is create for a dry run.
+// checkCreate is the dry-run version of create.
 func (t *tracker) checkCreate(k *kind, s jobsim.Object, o object) (created object, err error) {
 	err = t.do(func(c *sim.Cluster) error {
 		would, err := c.DryRunCreate(s)
@@ -43,7 +43,7 @@ func (t *tracker) checkCreate(k *kind, s jobsim.Object, o object) (created objec
 	return created, nil
 }
 
-// checkUpdate is update for a dry run.
+// checkUpdate is the dry-run version of update.
 func (t *tracker) checkUpdate(k *kind, o object) (updated object, err error) {
 	err = t.do(func(c *sim.Cluster) error {
 		if err := t.cluster.checkImmutable(c, k, o); err != nil {
@@ -85,7 +85,7 @@ func (k *Cluster) warnOfDryRun(o, old jobsim.Object) {
 	}
 }
 
-// checkStatus is updateStatus for a dry run.
+// checkStatus is the dry-run version of updateStatus.
 func (t *tracker) checkStatus(k *kind, o object) (updated object, err error) {
 	err = t.do(func(c *sim.Cluster) error {
 		stored, err := t.cluster.get(c, k, o.GetNamespace(), o.GetName())

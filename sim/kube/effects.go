@@ -17,7 +17,7 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// referenceKinds are the core resources that pods refer to, and that can be missing.
+// referenceKinds maps the core resources that pods refer to, and that Config.Missing can name, to their kinds.
 var referenceKinds = map[string]string{
 	"secrets": "Secret", "configmaps": "ConfigMap", "serviceaccounts": "ServiceAccount", "persistentvolumeclaims": "PersistentVolumeClaim",
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// enter locks the cluster, but for a function that it calls.
+// enter locks the cluster. It returns an error instead if the caller is a callback that already runs under the lock.
 func (k *Cluster) enter() error {
 	if !k.mu.Enter() {
 		return errInside

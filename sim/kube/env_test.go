@@ -13,8 +13,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube"
 )
 
-// Variables from Secrets and ConfigMaps, and a name that is there twice, come back as
-// they were given, and are on the pods.
+// Environment variables from Secrets and ConfigMaps, and duplicate names, are returned unchanged
+// and are passed on to the pods.
 func TestVariablesFromElsewhere(t *testing.T) {
 	secret := func(key string) *corev1.EnvVarSource {
 		return &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{

@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// codes are the HTTP codes of the API server's reasons.
+// codes maps the reason in a Status to its HTTP status code.
 var codes = map[metav1.StatusReason]int32{
 	metav1.StatusReasonNotFound:      http.StatusNotFound,
 	metav1.StatusReasonAlreadyExists: http.StatusConflict,
@@ -26,8 +26,8 @@ var codes = map[metav1.StatusReason]int32{
 	metav1.StatusReasonTooManyRequests: http.StatusTooManyRequests,
 }
 
-// apiError makes a refusal by the simulated API server one that the functions of
-// package apierrors know. Other errors stay as they are.
+// apiError converts an error from the simulated API server to a StatusError, which package
+// apierrors recognizes. It returns other errors unchanged.
 func (k *kind) apiError(name string, err error) error {
 	var refused *sim.APIError
 	var invalid *jobsim.InvalidError
@@ -47,14 +47,14 @@ func (k *kind) apiError(name string, err error) error {
 func (k *kind) status(name string, reason metav1.StatusReason, message string, causes []metav1.StatusCause) error {
 	details := &metav1.StatusDetails{Group: k.gvr.Group, Kind: k.gvr.Resource, Name: name, Causes: causes}
 	if reason == metav1.StatusReasonInvalid {
-		details.Kind = k.gvk.Kind // as apierrors.NewInvalid has it
+		details.Kind = k.gvk.Kind // apierrors.NewInvalid also uses the kind, not the resource
 	}
 	return &apierrors.StatusError{ErrStatus: metav1.Status{
 		Status: metav1.StatusFailure, Code: cmp.Or(codes[reason], http.StatusInternalServerError), Reason: reason, Message: message, Details: details,
 	}}
 }
 
-// invalidMessage is the sentence of apierrors.NewInvalid.
+// invalidMessage formats e with the same wording as apierrors.NewInvalid.
 func (k *kind) invalidMessage(e *jobsim.InvalidError) string {
 	texts := make([]string, len(e.Errs))
 	for i, err := range e.Errs {

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// The API server shows each event in two API groups, which have a table each.
+// The API server shows each event in two API groups. Each group has its own table.
 var (
 	eventsResource   = corev1.SchemeGroupVersion.WithResource("events")
 	eventsV1Resource = eventsv1.SchemeGroupVersion.WithResource("events")
@@ -19,7 +19,7 @@ func isEvents(gvr schema.GroupVersionResource) bool {
 	return gvr == eventsResource || gvr == eventsV1Resource
 }
 
-// mirrorEventsV1 brings the table of events.k8s.io up to date. Copying starts with the first call.
+// mirrorEventsV1 updates the table of events.k8s.io. Events are copied to that table only after the first call.
 func (k *Cluster) mirrorEventsV1() {
 	core := k.currentTable(eventsResource)
 	if k.copiesEvents {

@@ -15,8 +15,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A watch that follows a list comes to what a later list has: the events of the simulation, their
-// repeats, and those of clients. It may receive more than 100 of them late.
+// A list followed by a watch yields the same events as a later list: simulated events, their
+// repeats and clients' events. This holds even if the reader is more than 100 events behind.
 func TestWatchOfEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := newCluster(t, nil)
@@ -57,7 +57,7 @@ func TestWatchOfEvents(t *testing.T) {
 	})
 }
 
-// A watch goes on from the resourceVersion of any event, also of a repeat, as a RetryWatcher does.
+// A watch can resume from the resourceVersion of any event, including a repeated one, as a RetryWatcher does.
 func TestVersionsOfEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := newCluster(t, workload.ImageCannotBePulled())

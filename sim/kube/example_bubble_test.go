@@ -14,12 +14,12 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// watchInABubble is the test of code that waits for its Job on a watch.
+// watchInABubble tests code that uses a watch to wait for its Job.
 func watchInABubble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, err := kube.New(sim.Config{Workload: workload.After(time.Hour, workload.Succeed())})
 		require.NoError(t, err)
-		defer k.Follow(sim.RealClock{})() // without it nothing happens while the code waits
+		defer k.Follow(sim.RealClock{})() // without Follow, the cluster would not advance while the code waits
 		jobs, began := k.Clientset().BatchV1().Jobs("default"), time.Now()
 
 		w, err := jobs.Watch(t.Context(), metav1.ListOptions{})
@@ -36,8 +36,8 @@ func watchInABubble(t *testing.T) {
 	})
 }
 
-// In a bubble of testing/synctest an hour's wait takes no time. A bubble needs a *testing.T,
-// which an Example does not have: TestWatchInABubble runs the function that is shown here.
+// In a testing/synctest bubble, waiting for an hour takes no real time. A bubble needs a
+// *testing.T, which an Example does not have, so TestWatchInABubble runs the function shown here.
 func Example_bubble() {
 	_ = watchInABubble
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// What the code under test does: it creates a Job.
+// exampleJob returns the Job that the code under test creates.
 func exampleJob() *batchv1.Job {
 	return &batchv1.Job{
 		ObjectMeta: metav1.ObjectMeta{Name: "pi", Namespace: "default"},
@@ -60,7 +60,7 @@ func ExampleCluster_Clientset() {
 	// failed: 1 succeeded: 1
 }
 
-// The same with controller-runtime's fake client.
+// A Job whose first pod fails, with controller-runtime's fake client.
 func ExampleCluster_Tracker() {
 	ctx := context.Background()
 	k, err := kube.New(sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())})
@@ -85,7 +85,7 @@ func ExampleCluster_Tracker() {
 	// failed: 1 succeeded: 1
 }
 
-// A test that has a clock of its own, here that of k8s.io/utils, drives the cluster with it.
+// A test can drive the cluster with its own mock clock, here from k8s.io/utils.
 func ExampleCluster_Follow() {
 	ctx := context.Background()
 	k, err := kube.New(sim.Config{Workload: workload.After(time.Hour, workload.Succeed())})

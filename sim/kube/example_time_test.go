@@ -15,7 +15,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// withJob returns a cluster in which the Job of exampleJob was created.
+// withJob returns a cluster that contains exampleJob.
 func withJob(w workload.Workload) *kube.Cluster {
 	k, err := kube.New(sim.Config{Workload: w})
 	if err != nil {
@@ -27,7 +27,7 @@ func withJob(w workload.Workload) *kube.Cluster {
 	return k
 }
 
-// status is what has become of the Job.
+// status returns the current status of the example Job.
 func status(k *kube.Cluster) batchv1.JobStatus {
 	j, err := k.Clientset().BatchV1().Jobs("default").Get(context.Background(), "pi", metav1.GetOptions{})
 	if err != nil {
@@ -36,7 +36,7 @@ func status(k *kube.Cluster) batchv1.JobStatus {
 	return j.Status
 }
 
-// A test looks at a Job while it runs.
+// A test can inspect a Job while it runs.
 func ExampleCluster_RunFor() {
 	k := withJob(workload.After(time.Hour, workload.Succeed()))
 	for range 2 {
@@ -50,7 +50,7 @@ func ExampleCluster_RunFor() {
 	// active: 0 succeeded: 1
 }
 
-// A test goes on at the moment at which something has happened.
+// A test can stop the simulation at the moment when a condition becomes true.
 func ExampleCluster_RunUntil() {
 	k := withJob(workload.After(time.Minute, workload.Fail()))
 	if err := k.RunUntil(func(c *sim.Cluster) bool { return c.Job("default", "pi").Status.Failed == 2 }); err != nil {
@@ -61,7 +61,7 @@ func ExampleCluster_RunUntil() {
 	// active: 0 failed: 2
 }
 
-// In real time a test may poll, as those of envtest do.
+// In real time, a test can poll for a condition, as envtest suites do.
 func ExampleCluster_Follow_realTime() {
 	k := withJob(workload.Succeed())
 	defer k.Follow(sim.RealClock{})()
@@ -73,7 +73,7 @@ func ExampleCluster_Follow_realTime() {
 	// succeeded: 1
 }
 
-// The clock of the test is one of jonboulle/clockwork.
+// A test can drive the cluster with a jonboulle/clockwork clock.
 func ExampleCluster_Follow_clockwork() {
 	k := withJob(workload.After(time.Hour, workload.Succeed()))
 	fake := clockwork.NewFakeClock()
@@ -84,7 +84,7 @@ func ExampleCluster_Follow_clockwork() {
 	// succeeded: 1
 }
 
-// The clock of the test is one of benbjohnson/clock.
+// A test can drive the cluster with a benbjohnson/clock clock.
 func ExampleCluster_Follow_benbjohnson() {
 	k := withJob(workload.After(time.Hour, workload.Succeed()))
 	mock := clock.NewMock()
@@ -95,8 +95,8 @@ func ExampleCluster_Follow_benbjohnson() {
 	// succeeded: 1
 }
 
-// An operator creates the next Job when one has failed. Outside a bubble it takes turns with the
-// cluster; TestOperatorInABubble has one that runs beside it, on an informer.
+// An operator creates a new Job whenever one fails. Outside a bubble, the operator and the cluster
+// take turns. TestOperatorInABubble shows an operator that runs concurrently and uses an informer.
 func Example_operator() {
 	k, err := kube.New(sim.Config{Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
 		if a.Job == "pi-3" {

@@ -10,27 +10,27 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// checkImmutable refuses an update of immutable fields that the simulation does not have.
+// checkImmutable returns an error if o changes an immutable field that the simulation does not model.
 func (k *Cluster) checkImmutable(c *sim.Cluster, of *kind, o object) error {
 	at := key{of.gvk.Kind, o.GetNamespace(), o.GetName()}
 	stored := c.Object(at.kind, at.namespace, at.name)
 	if stored == nil || of.immutable == nil {
 		return nil
 	}
-	// Both have the stored value in all that is simulated, so they differ in the rest only.
+	// Both objects take their simulated fields from stored, so they can differ only in the other fields.
 	before, _ := of.immutable(of.toClient(stored, k.bases[at]))
 	after, refusal := of.immutable(of.toClient(stored, o))
 	if equality.Semantic.DeepEqual(before, after) {
 		return nil
 	}
 	if _, err := c.DryRunUpdate(at.kind, at.namespace, at.name, of.replace(o)); err != nil {
-		return err // a conflict comes first
+		return err // a conflict takes precedence over the immutability error
 	}
 	return apierrors.NewInvalid(of.gvk.GroupKind(), at.name, field.ErrorList{refusal})
 }
 
-// immutableOfJob is the spec of the template, but for the resources while the Job is suspended
-// (upstream: validatePodTemplateUpdate).
+// immutableOfJob returns the pod spec of the Job's template. It omits the containers' resources if
+// the Job is suspended, because they may change then (upstream: validatePodTemplateUpdate).
 func immutableOfJob(o object) (any, *field.Error) {
 	j := o.(*batchv1.Job)
 	spec, path := &j.Spec.Template.Spec, field.NewPath("spec", "template")
@@ -48,7 +48,7 @@ func dropResources(containers []corev1.Container) {
 	}
 }
 
-// immutableOfPod is the spec: all that may change in it is simulated (upstream: ValidatePodUpdate).
+// immutableOfPod returns the whole spec, because all its mutable fields are simulated (upstream: ValidatePodUpdate).
 func immutableOfPod(o object) (any, *field.Error) {
 	return &o.(*corev1.Pod).Spec, field.Forbidden(field.NewPath("spec"),
 		"pod updates may not change fields other than images, activeDeadlineSeconds, tolerations and terminationGracePeriodSeconds")

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// What is not simulated of a Job's template, and of a pod's spec, is as immutable as the rest.
+// The unsimulated fields of a Job's template and of a pod's spec are immutable too.
 func TestImmutable(t *testing.T) {
 	k := newCluster(t, nil)
 	jobs, pods := k.Clientset().BatchV1().Jobs("default"), k.Clientset().CoreV1().Pods("default")

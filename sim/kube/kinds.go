@@ -19,19 +19,19 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
 
-// kind is a kind of objects that the simulated cluster stores, with its types on
-// either side.
+// kind describes a simulated kind (Job, CronJob or Pod), with its Go types in k8s.io/api and in
+// jobsim.
 type kind struct {
 	gvr schema.GroupVersionResource
 	gvk schema.GroupVersionKind
-	// new and newSim return empty ones.
+	// new and newSim return an empty object of the k8s.io/api type and of the jobsim type.
 	new    func() object
 	newSim func() jobsim.Object
-	// template is that of the pods or Jobs which an object of the kind controls, as
-	// one of them; nil: it controls none.
+	// template returns the Pod or Job that the object's template describes. It is nil if the kind
+	// has no template.
 	template func(object) object
-	// immutable returns the part of an object in which nothing may change that the simulation
-	// has no field for, and the error for a change. It may edit the object. nil: there is none.
+	// immutable returns the part of an object whose unsimulated fields must not change, and the
+	// error to report if they do. It may modify the object. It is nil if the kind has no such part.
 	immutable func(object) (any, *field.Error)
 }
 
@@ -70,7 +70,7 @@ func jobOf(o object) object {
 	return &batchv1.Job{Spec: template.Spec}
 }
 
-// kindOf returns the kind of a resource; nil: it is not simulated.
+// kindOf returns the kind of a resource, or nil if the resource is not simulated.
 func kindOf(gvr schema.GroupVersionResource) *kind {
 	for _, k := range kinds {
 		if k.gvr == gvr {
@@ -80,7 +80,7 @@ func kindOf(gvr schema.GroupVersionResource) *kind {
 	return nil
 }
 
-// kindNamed returns the kind of that name; nil: it is not simulated.
+// kindNamed returns the kind with the given name, or nil if that kind is not simulated.
 func kindNamed(name string) *kind {
 	for _, k := range kinds {
 		if k.gvk.Kind == name {
@@ -90,7 +90,7 @@ func kindNamed(name string) *kind {
 	return nil
 }
 
-// kindOfObject returns the kind of an object, also of an unstructured or a partial one; nil: it is not simulated.
+// kindOfObject returns the kind of a typed, unstructured or metadata-only object, or nil if it is not simulated.
 func kindOfObject(o runtime.Object) *kind {
 	for _, k := range kinds {
 		if reflect.TypeOf(o) == reflect.TypeOf(k.new()) || o != nil && o.GetObjectKind().GroupVersionKind() == k.gvk {
@@ -109,7 +109,7 @@ func ResourceOf(o runtime.Object) (resource schema.GroupVersionResource, simulat
 	return resource, false
 }
 
-// typed returns a copy of an object that has the Go type of the kind.
+// typed returns a copy of o, converted to the kind's k8s.io/api type.
 func (k *kind) typed(o runtime.Object) (object, error) {
 	typed := k.new()
 	if reflect.TypeOf(o) == reflect.TypeOf(typed) {
@@ -128,21 +128,21 @@ func (k *kind) typed(o runtime.Object) (object, error) {
 	return typed, nil
 }
 
-// toSim returns what is simulated of an object.
+// toSim converts o to the jobsim type, and drops the fields that are not simulated.
 func (k *kind) toSim(o object) jobsim.Object {
 	s := k.newSim()
 	lay(reflect.ValueOf(s).Elem(), reflect.ValueOf(o).Elem())
 	return s
 }
 
-// replace is an edit that makes an object what is simulated of another.
+// replace returns a function that overwrites a simulated object with the simulated fields of by.
 func (k *kind) replace(by object) func(jobsim.Object) {
 	s := k.toSim(by)
 	s.GetObjectMeta().ResourceVersion = inner(by.GetResourceVersion())
 	return func(o jobsim.Object) { reflect.ValueOf(o).Elem().Set(reflect.ValueOf(s).Elem()) }
 }
 
-// toClient returns a stored object as clients see it: with what base has besides.
+// toClient converts s to the k8s.io/api type. The fields that are not simulated come from base, which may be nil.
 func (k *kind) toClient(s jobsim.Object, base object) object {
 	o := k.new()
 	if base != nil {
@@ -150,14 +150,14 @@ func (k *kind) toClient(s jobsim.Object, base object) object {
 	}
 	lay(reflect.ValueOf(o).Elem(), reflect.ValueOf(s).Elem())
 	o.SetResourceVersion(outer(s.GetObjectMeta().ResourceVersion))
-	o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // as typed clients return it
+	o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // typed clients return objects without a kind
 	return o
 }
 
-// setStatus gives an object the status of another of its kind.
+// setStatus copies the status of from to o.
 func (k *kind) setStatus(o, from object) {
 	reflect.ValueOf(o).Elem().FieldByName("Status").Set(reflect.ValueOf(from).Elem().FieldByName("Status"))
 }
 
-// statusOf is the status of an object.
+// statusOf returns the Status field of o.
 func statusOf(o object) reflect.Value { return reflect.ValueOf(o).Elem().FieldByName("Status") }

@@ -25,7 +25,7 @@ import (
 
 var ctx = context.Background()
 
-// pi is a Job with fields that are not simulated.
+// pi returns a Job that has some fields that are not simulated.
 func pi() *batchv1.Job {
 	return &batchv1.Job{
 		ObjectMeta: metav1.ObjectMeta{Name: "pi", Namespace: "default", Labels: map[string]string{"app": "pi"}},
@@ -62,8 +62,8 @@ func newCluster(t *testing.T, w workload.Workload) *kube.Cluster {
 	return k
 }
 
-// The five lines, with client-go's fake. What is not simulated comes back with the Job
-// and is on its pods.
+// A Job runs through client-go's fake clientset. Its unsimulated fields are returned unchanged and
+// are passed on to its pods.
 func TestClientset(t *testing.T) {
 	k := newCluster(t, workload.Sequence(workload.Fail(), workload.Succeed()))
 	c := k.Clientset()
@@ -92,8 +92,8 @@ func TestClientset(t *testing.T) {
 	assert.Equal(t, want.Containers[0].EnvFrom, have.Containers[0].EnvFrom)
 }
 
-// The same with controller-runtime's fake client, and updates of the object that was
-// just created or updated, which need its resourceVersion.
+// A Job runs through controller-runtime's fake client. An object can be updated right after a
+// write, because the write fills in its resourceVersion.
 func TestControllerRuntime(t *testing.T) {
 	k := newCluster(t, workload.Sequence(workload.Fail(), workload.Succeed()))
 	c := crfake.NewClientBuilder().WithObjectTracker(k.Tracker()).Build()
@@ -140,8 +140,8 @@ func TestErrors(t *testing.T) {
 	assert.True(t, apierrors.IsBadRequest(err), "%v", err)
 }
 
-// An Update ignores the status, UpdateStatus ignores the spec, and a stale
-// UpdateStatus cannot turn a status back.
+// Update ignores the status, UpdateStatus ignores the spec, and a stale UpdateStatus cannot revert
+// the status.
 func TestStatusIsASubresource(t *testing.T) {
 	k := newCluster(t, nil)
 	jobs := k.Clientset().BatchV1().Jobs("default")
@@ -170,7 +170,7 @@ func TestStatusIsASubresource(t *testing.T) {
 	assert.Equal(t, int32(1), j.Status.Succeeded)
 }
 
-// The status of a Job that another controller manages is what that controller writes.
+// If another controller manages a Job, only that controller writes the Job's status.
 func TestManagedBy(t *testing.T) {
 	k := newCluster(t, nil)
 	jobs := k.Clientset().BatchV1().Jobs("default")
@@ -216,7 +216,7 @@ func TestDeletion(t *testing.T) {
 	assert.Empty(t, list.Items)
 }
 
-// What is not simulated is in a stock tracker, for every client of the cluster.
+// Objects of kinds that are not simulated are stored, and all clients of the cluster see them.
 func TestOtherKinds(t *testing.T) {
 	k := newCluster(t, nil)
 	_, err := k.Clientset().CoreV1().ConfigMaps("default").Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "settings"}}, metav1.CreateOptions{})
@@ -225,7 +225,7 @@ func TestOtherKinds(t *testing.T) {
 	assert.NoError(t, err)
 }
 
-// Events of the simulation are listed with those of clients, and each can be read.
+// A list of events includes both simulated events and clients' events, and Get finds each of them.
 func TestEvents(t *testing.T) {
 	k := newCluster(t, nil)
 	c := k.Clientset()
@@ -259,7 +259,7 @@ func TestEvents(t *testing.T) {
 	assert.True(t, apierrors.IsNotFound(err), "%v", err)
 }
 
-// A dry run is checked and answered, and nothing is stored.
+// A dry run is validated and gets a response, but stores nothing.
 func TestDryRun(t *testing.T) {
 	k := newCluster(t, nil)
 	c := k.Clientset()

@@ -58,7 +58,7 @@ func (l Kubelet) Run(ctx context.Context) error {
 	cfg := l.Config
 	cfg.Reconciler = noJobs{}
 	cfg.Start = cmp.Or(cfg.Start, time.Now())
-	cfg.EventTTL, cfg.KeepRemoved = cmp.Or(cfg.EventTTL, time.Hour), cmp.Or(cfg.KeepRemoved, -1) // no client reads them
+	cfg.EventTTL, cfg.KeepRemoved = cmp.Or(cfg.EventTTL, time.Hour), cmp.Or(cfg.KeepRemoved, -1) // no client reads this cluster's events or removed objects
 	c, err := sim.New(cfg)
 	if err != nil {
 		return err
@@ -94,18 +94,18 @@ type noJobs struct{}
 func (noJobs) Plan(job.Observation) job.Plan                                 { return job.Plan{} }
 func (noJobs) Settle(job.Observation, job.Plan, job.Results) (o job.Outcome) { return o }
 
-// copies are those of an API server's pods, which run in a simulated cluster, and of their Jobs.
+// copies runs a copy of each of an API server's pods in a simulated cluster. It also copies the pods' Jobs.
 type copies struct {
 	server kubernetes.Interface
-	pods   corelisters.PodLister // what the API server has
+	pods   corelisters.PodLister // the informer's cache of the API server's pods
 	jobs   batchlisters.JobLister
-	live   *sim.Live // the cluster
+	live   *sim.Live // the simulated cluster
 	queue  workqueue.TypedRateLimitingInterface[key]
 
 	managedBy string // see Kubelet.ManagedBy
 }
 
-// observe queues what changes on either side.
+// observe queues the key of each object that changes in the simulated cluster or in the API server.
 func (n *copies) observe(c *sim.Cluster, server informers.SharedInformerFactory) error {
 	c.Watch(func(e sim.WatchEvent) { n.queue.Add(keyOfMeta(e.Object.GetTypeMeta().Kind, e.Object.GetObjectMeta())) })
 	_, err := server.Core().V1().Pods().Informer().AddEventHandler(n.handler(pod.Kind))
@@ -116,7 +116,7 @@ func (n *copies) observe(c *sim.Cluster, server informers.SharedInformerFactory)
 	return err
 }
 
-// handler queues objects of a kind.
+// handler returns an event handler that queues the keys of objects of the given kind.
 func (n *copies) handler(kind string) cache.ResourceEventHandler {
 	add := func(o any) {
 		if name, err := cache.DeletionHandlingObjectToName(o); err == nil {
@@ -126,7 +126,7 @@ func (n *copies) handler(kind string) cache.ResourceEventHandler {
 	return cache.ResourceEventHandlerFuncs{AddFunc: add, UpdateFunc: func(_, o any) { add(o) }, DeleteFunc: add}
 }
 
-// serve does what is queued until the context is done.
+// serve processes the queue until ctx is done.
 func (n *copies) serve(ctx context.Context) {
 	var workers sync.WaitGroup
 	for range 5 {
@@ -176,8 +176,8 @@ func (n *copies) sync(ctx context.Context, at key) error {
 	return nil
 }
 
-// syncPod makes one step towards a pod and its copy being alike. The changes that it makes queue
-// the pod again.
+// syncPod takes one step to bring a pod and its copy into agreement. Each change that it makes
+// queues the pod again.
 func (n *copies) syncPod(ctx context.Context, at key) error {
 	p, err := n.pods.Pods(at.namespace).Get(at.name)
 	if apierrors.IsNotFound(err) {
@@ -197,7 +197,7 @@ func (n *copies) syncPod(ctx context.Context, at key) error {
 	}
 	switch {
 	case foreign:
-		return n.forget(at) // there is a copy if another scheduler bound the pod first
+		return n.forget(at) // a copy exists if another scheduler bound the pod before this Kubelet could
 	case run == nil:
 		return n.begin(ctx, p)
 	case string(run.UID) != string(p.UID):
@@ -222,15 +222,15 @@ func isOnForeignNode(c *sim.Cluster, p *corev1.Pod, run *pod.Pod) bool {
 
 var errNamesake = errors.New("the copy of another object has the name")
 
-// isToStopSooner reports whether a pod is being deleted and its copy is not, or with a longer
-// grace period.
+// isToStopSooner reports whether p is being deleted, and its copy run either is not being deleted
+// or has a longer grace period.
 func isToStopSooner(p *corev1.Pod, run *pod.Pod) bool {
 	asked := p.DeletionGracePeriodSeconds
 	return p.DeletionTimestamp != nil && (run.DeletionTimestamp == nil || asked != nil && *asked < *run.DeletionGracePeriodSeconds)
 }
 
-// syncJob deletes the copy of a Job that the API server no longer has. As long as there are
-// pods of it, a workload may distinguish them by it.
+// syncJob deletes the copy of a Job that the API server no longer has. The copy stays while it has
+// pods, because a workload may select pods by their Job.
 func (n *copies) syncJob(at key) error {
 	j, err := n.jobs.Jobs(at.namespace).Get(at.name)
 	if err != nil && !apierrors.IsNotFound(err) {
@@ -245,11 +245,11 @@ func (n *copies) syncJob(at key) error {
 	})
 }
 
-// copied is a finalizer of the copies: they stay until their pods are gone.
+// copied is the finalizer that keeps a pod's copy until the pod is gone from the API server.
 const copied = "jobsim.dev/copy"
 
-// begin lets a copy of a pod run, unless the pod is excluded by managedBy, has ended or may not be
-// scheduled yet.
+// begin starts a copy of p in the simulated cluster, unless p is excluded by managedBy, has
+// terminated or has scheduling gates.
 func (n *copies) begin(ctx context.Context, p *corev1.Pod) error {
 	owner, err := n.jobOf(ctx, p)
 	if err != nil {
@@ -279,14 +279,14 @@ func (n *copies) begin(ctx context.Context, p *corev1.Pod) error {
 	})
 }
 
-// jobOf returns a copy of the Job that controls a pod; nil: there is none.
+// jobOf returns a copy of the Job that controls p, or nil if there is none.
 func (n *copies) jobOf(ctx context.Context, p *corev1.Pod) (*job.Job, error) {
 	ref := metav1.GetControllerOfNoCopy(p)
 	if ref == nil || ref.Kind != job.Kind {
 		return nil, nil
 	}
 	j, err := n.jobs.Jobs(p.Namespace).Get(ref.Name)
-	if err != nil || j.UID != ref.UID { // the informer may be behind
+	if err != nil || j.UID != ref.UID { // the informer's cache may be stale
 		j, err = n.server.BatchV1().Jobs(p.Namespace).Get(ctx, ref.Name, metav1.GetOptions{})
 	}
 	if apierrors.IsNotFound(err) || err == nil && j.UID != ref.UID {
@@ -300,14 +300,14 @@ func (n *copies) jobOf(ctx context.Context, p *corev1.Pod) (*job.Job, error) {
 	return run, nil
 }
 
-// addJob puts the copy of a Job into the cluster, unless it is there.
+// addJob adds the copy of a Job to the cluster, unless the cluster already has it.
 func addJob(c *sim.Cluster, j *job.Job) error {
 	there := c.Job(j.Namespace, j.Name)
 	switch {
 	case there == nil:
 		_, err := sim.Import(c, j)
 		return err
-	case there.UID != j.UID: // an earlier one of the name, whose pods may still run
+	case there.UID != j.UID: // an earlier Job of the same name, whose pods may still be running
 		return errors.Join(c.DeleteJob(j.Namespace, j.Name, jobsim.PropagateOrphan), errNamesake)
 	}
 	return nil
@@ -330,7 +330,7 @@ func (n *copies) forget(at key) error {
 	})
 }
 
-// report makes of a pod what has become of its copy.
+// report writes the state of run, the copy of p, to the API server: it binds p, updates its status or removes it.
 func (n *copies) report(ctx context.Context, p *corev1.Pod, run *pod.Pod) error {
 	pods := n.server.CoreV1().Pods(p.Namespace)
 	if p.Spec.NodeName == "" && run.Spec.NodeName != "" {
@@ -351,17 +351,17 @@ func (n *copies) report(ctx context.Context, p *corev1.Pod, run *pod.Pod) error 
 	return nil
 }
 
-// statusFor is the status of a pod by that of its copy: what others have written, such as the
-// condition DisruptionTarget, stays (upstream: mergePodStatus).
+// statusFor returns the status that p should have, given its copy run. It keeps the parts that
+// other clients have written, such as the DisruptionTarget condition (upstream: mergePodStatus).
 func statusFor(p *corev1.Pod, run *pod.Pod) corev1.PodStatus {
 	stored := &corev1.Pod{Status: p.Status}
 	status := run.Status
 	status.Conditions = conditions.Merge(FromPod(stored).Status.Conditions, status.Conditions)
-	status.QOSClass = string(p.Status.QOSClass) // the API server's
+	status.QOSClass = string(p.Status.QOSClass) // the API server sets this field
 	return ToPod(&pod.Pod{Status: status}, stored).Status
 }
 
-// remove removes a pod that is being deleted, and of which nothing runs any more.
+// remove completes the deletion of a terminating pod whose containers have all stopped.
 func (n *copies) remove(ctx context.Context, p *corev1.Pod) error {
 	if p.DeletionTimestamp == nil || isStopped(p.DeletionGracePeriodSeconds) {
 		return nil
@@ -371,6 +371,6 @@ func (n *copies) remove(ctx context.Context, p *corev1.Pod) error {
 	})
 }
 
-// isStopped reports whether nothing of a pod that is being deleted runs any more, by its grace
-// period.
+// isStopped reports whether a terminating pod's grace period is zero, which means that its
+// containers have stopped.
 func isStopped(grace *int64) bool { return grace != nil && *grace == 0 }

@@ -26,8 +26,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// server is an API server without nodes, as far as client-go's tracker is one: it removes at
-// once what is deleted. Unlike fake.NewClientset it has no managed fields, which take long.
+// server returns a fake API server without nodes. It is backed by client-go's tracker, so deletions
+// take effect at once. Unlike fake.NewClientset, it does not track managed fields, which is slow.
 func server(objects ...kruntime.Object) *fake.Clientset {
 	stored := clienttesting.NewObjectTracker(scheme.Scheme, scheme.Codecs.UniversalDecoder())
 	for _, o := range objects {
@@ -65,7 +65,7 @@ func piPod() *corev1.Pod {
 	}
 }
 
-// start lets a Kubelet run the pods until the end of the test.
+// start runs a Kubelet until the test ends.
 func start(t *testing.T, c *fake.Clientset, cfg sim.Config) {
 	t.Helper()
 	go func() { assert.NoError(t, kube.Kubelet{Client: c, Config: cfg}.Run(t.Context())) }()
@@ -79,8 +79,8 @@ func get(t *testing.T, c *fake.Clientset) *corev1.Pod {
 	return p
 }
 
-// What others have written to the status of a pod stays: a podFailurePolicy looks at the
-// condition DisruptionTarget once the pod has failed.
+// The Kubelet keeps the parts of a pod's status that other clients wrote, because a
+// podFailurePolicy checks the DisruptionTarget condition after the pod has failed.
 func TestKubeletKeepsWhatOthersWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := server(piPod())
@@ -103,7 +103,7 @@ func TestKubeletKeepsWhatOthersWrite(t *testing.T) {
 	})
 }
 
-// A pod with scheduling gates runs once they are gone.
+// A pod with scheduling gates runs once the gates are removed.
 func TestKubeletWaitsForGates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gated := piPod()
@@ -121,7 +121,7 @@ func TestKubeletWaitsForGates(t *testing.T) {
 	})
 }
 
-// A Kubelet whose cluster has ended says why.
+// If the simulated cluster fails, Kubelet.Run returns the cause.
 func TestKubeletEndsWithItsCluster(t *testing.T) {
 	for want, cfg := range map[string]sim.Config{
 		"no such file":                     {Workload: workload.After(time.Minute, workload.Func(func(workload.Attempt) workload.Outcome { panic("no such file") }))},
@@ -136,7 +136,7 @@ func TestKubeletEndsWithItsCluster(t *testing.T) {
 	}
 }
 
-// A Kubelet keeps little more than the names of Jobs and pods that are gone.
+// A Kubelet retains little more than the names of deleted Jobs and pods.
 func TestKubeletForgets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := server()
@@ -160,7 +160,7 @@ func TestKubeletForgets(t *testing.T) {
 				require.NoError(t, pods.Delete(t.Context(), p.Name, metav1.DeleteOptions{}))
 				synctest.Wait()
 			}
-			time.Sleep(2 * time.Hour) // events are there for one
+			time.Sleep(2 * time.Hour) // events expire after one hour
 			c.ClearActions()
 			runtime.GC()
 			runtime.GC()
@@ -175,7 +175,7 @@ func TestKubeletForgets(t *testing.T) {
 	})
 }
 
-// A second deletion shortens the grace period of the copy, too.
+// A second deletion with a shorter grace period also applies to the pod's simulated copy.
 func TestKubeletShortensTheGracePeriod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var seen []int64
@@ -198,7 +198,7 @@ func TestKubeletShortensTheGracePeriod(t *testing.T) {
 	})
 }
 
-// A pod whose last Kubelet has stored its end, but not removed it, is removed by the next.
+// A new Kubelet removes a terminating pod that an earlier Kubelet marked as finished but did not remove.
 func TestKubeletRemovesWhatHasEnded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := piPod()

@@ -22,10 +22,10 @@ import (
 
 var manyJobs = flag.Int("jobs", 1000, "how many Jobs TestManyJobs runs")
 
-// seen is what an informer has handed on.
+// seen records the events that an informer has delivered.
 type seen struct {
 	mu        sync.Mutex
-	revisions []string // in the order in which they came
+	revisions []string // in order of delivery
 	complete  int
 }
 
@@ -45,8 +45,8 @@ func (s *seen) completed() int {
 	return s.complete
 }
 
-// An informer hands on every revision of many Jobs, in order and however late it comes, and
-// leaves no goroutine behind. The full figure, with the race detector:
+// An informer delivers every revision of many Jobs in order, even if it falls behind, and leaks no
+// goroutine. To run the test at full size with the race detector:
 //
 //	go test -race -run TestManyJobs . -jobs 10000
 func TestManyJobs(t *testing.T) {
@@ -87,7 +87,7 @@ func TestManyJobs(t *testing.T) {
 	}
 	creators.Wait()
 	require.NoError(t, k.Run())
-	for have.completed() < *manyJobs { // how long that takes is the machine's affair
+	for have.completed() < *manyJobs { // no deadline, because the duration depends on the machine
 		time.Sleep(20 * time.Millisecond)
 	}
 	close(stop)

@@ -15,10 +15,10 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// mirrors copies the simulation's nodes and events to the tables of stored kinds. Copying starts
-// with the first request for them.
+// mirrors holds the state for copying the simulation's nodes and events to their tables. Copying
+// starts when a client first requests them.
 type mirrors struct {
-	nodes, events map[table.Key]jobsim.Object // the originals of the copies
+	nodes, events map[table.Key]jobsim.Object // the simulated objects that were last copied
 	// ownNodes is true if a fake client has created a Node. Its Nodes hide the simulated ones.
 	ownNodes bool
 	// copiesEvents is true once a client of the API server has used the API group events.k8s.io.
@@ -38,7 +38,7 @@ func (k *Cluster) mirrorEvent(e jobsim.Object, deleted bool) {
 	version := strconv.FormatInt(k.storedRevision, 10)
 	event := func() object {
 		copied := over(e.(*jobsim.Event), new(corev1.Event))
-		copied.TypeMeta = metav1.TypeMeta{} // as typed clients return it
+		copied.TypeMeta = metav1.TypeMeta{} // typed clients return objects without a kind
 		copied.ResourceVersion, copied.UID = version, cmp.Or(copied.UID, newUID(at.String()))
 		return copied
 	}
@@ -55,7 +55,7 @@ func keysNotIn(originals map[table.Key]jobsim.Object, current []jobsim.Object) [
 	return slices.SortedFunc(maps.Keys(gone), table.Compare)
 }
 
-// pollNodes updates the watches of nodes, because the simulation does not report changes to nodes.
+// pollNodes sends node changes to open watches. Polling is needed because the simulation does not report them.
 func (k *Cluster) pollNodes() {
 	if k.nodes != nil && k.table(nodesResource).Watched() {
 		k.mirrorNodes()
@@ -78,7 +78,7 @@ func (k *Cluster) mirrorEvents() {
 	})
 }
 
-// expireEvents deletes the copies of expired events, unless it has done so within the period.
+// expireEvents deletes the copies of expired events. It does so at most once per period.
 func (k *Cluster) expireEvents(period time.Duration) {
 	if k.eventTTL > 0 && k.sim.Elapsed()-k.expired >= period {
 		k.expired = k.sim.Elapsed()

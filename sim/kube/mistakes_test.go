@@ -16,7 +16,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A function that the cluster calls would wait for itself if it used a client.
+// A callback of the cluster gets an error if it uses a client, because the call would deadlock.
 func TestAClientInsideTheCluster(t *testing.T) {
 	const refused = "kube: a function that the cluster calls, such as that of At or a Workload, must not use its clients, but the cluster that it is given"
 	var k *kube.Cluster
@@ -60,8 +60,7 @@ func TestAClientInsideTheCluster(t *testing.T) {
 	})
 }
 
-// Two who drive the cluster at once get an error, and not a cluster that does
-// something.
+// Driving the cluster from two places at once results in an error, not in undefined behavior.
 func TestTwoDrivers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const refused = "kube: Follow was called during a run, or while another clock drove the cluster"
@@ -83,8 +82,8 @@ func TestTwoDrivers(t *testing.T) {
 	})
 }
 
-// In a bubble a run waits for goroutines that will change something, though nothing is due
-// in the cluster; not for ever.
+// In a bubble, a run with no task due waits for other goroutines to change the cluster, but only
+// for a limited time.
 func TestARunWaitsForTheBubble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, err := kube.New(sim.Config{})

@@ -39,8 +39,8 @@ func (t *tracker) createSystemNamespaces() error {
 	return nil
 }
 
-// populateLater schedules populateNamespace. The delay lets a client create the objects first while
-// the clock is paused. System namespaces have none, so that running an empty cluster takes no time.
+// populateLater schedules populateNamespace. The delay lets a client create the objects first while the
+// clock is paused. System namespaces get no delay, so that running an empty cluster takes no time.
 func (t *tracker) populateLater(name string) {
 	delay := time.Millisecond
 	if slices.Contains(systemNamespaces, name) {
@@ -118,7 +118,7 @@ func (g *collector) finishTerminating(name string) {
 	})
 }
 
-// holds reports whether o must stay although it is being deleted.
+// holds reports whether finalizers, or the contents of a namespace, delay the deletion of o.
 func (g *collector) holds(o object) bool {
 	_, isNamespace := o.(*corev1.Namespace)
 	return len(o.GetFinalizers()) > 0 || isNamespace && g.terminating[o.GetName()]

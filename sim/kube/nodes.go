@@ -95,7 +95,7 @@ func nodeOf(simulated jobsim.Object) *corev1.Node {
 	return n
 }
 
-// setNode carries out a client's change to a Node in the simulation, and adds the consequences to n.
+// setNode applies a client's change to a Node to the simulation, and copies the resulting changes back to n.
 func (t *tracker) setNode(n *corev1.Node, deleted bool) error {
 	k, c, at := t.cluster, t.locked, table.KeyOf(n)
 	if deleted {
@@ -158,7 +158,7 @@ func (k *Cluster) editNode(s *sim.Node, old, n *corev1.Node) {
 	}
 }
 
-// applyChanges returns m with the differences between before and after. It may modify m.
+// applyChanges applies the differences between before and after to m, and returns the result. It may modify m.
 func applyChanges[M ~map[K]V, K, V comparable](m, before, after M) M {
 	for key := range before {
 		if _, kept := after[key]; !kept {

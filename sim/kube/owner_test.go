@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube"
 )
 
-// A pod whose owner is a Job of another API group takes nothing from the batch Job of that name,
-// and is not collected.
+// A pod that is owned by a Job of another API group inherits nothing from the batch Job of the same
+// name, and is not garbage collected.
 func TestOwnerOfAnotherGroup(t *testing.T) {
 	k, err := kube.New(sim.Config{})
 	require.NoError(t, err)

@@ -6,12 +6,12 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
 )
 
-// Outside a synctest bubble, nothing tells a run that an operator has finished reacting to a change.
-// The code in this file takes a period without traffic as that sign. The documentation of
-// simenv.Attach states these times.
+// Outside a synctest bubble, a run cannot know when an operator has finished reacting to a change.
+// It therefore waits until there has been no API traffic for a while. The documentation of
+// simenv.Attach states the times below.
 const (
-	// silence is the period without traffic, and shortSilence replaces it once a run has waited for
-	// waitBudget. A run waits for at most maxSilences such periods at one virtual time.
+	// A run waits until there has been no traffic for the period silence, or for shortSilence once it has
+	// waited for waitBudget in total. At one virtual time, it waits for at most maxSilences periods.
 	silence, shortSilence = 100 * time.Millisecond, 2 * time.Millisecond
 	waitBudget            = 5 * time.Second
 	maxSilences           = 10
@@ -26,8 +26,8 @@ type pace struct {
 	seen    apiserver.Traffic // the traffic at the end of the latest wait
 
 	waited   time.Duration // the real time for which the current run has waited
-	at       time.Duration // the virtual time of its latest wait, or -1
-	deadline time.Time     // when it stops waiting at that virtual time
+	at       time.Duration // the virtual time of the current run's latest wait, or -1 if it has not waited
+	deadline time.Time     // the real time at which the run stops waiting at that virtual time
 }
 
 // awaitClients lets clients react to the watch events since the previous call, and reports whether it

@@ -14,14 +14,14 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// A client that polls without sleeping keeps a synctest bubble busy. Time then cannot advance, and a
-// run never gets its turn. The code in this file does the due work on the client's goroutine, and
-// ends the run if that does not satisfy the client.
+// A client that polls without sleeping keeps a synctest bubble busy, so time cannot advance and the
+// run never continues. The code in this file runs the due tasks on the client's goroutine, and
+// aborts the run if the client still keeps polling.
 
 const (
-	// pollsBeforeWork is the number of fruitless requests after which the due work is done.
+	// pollsBeforeWork is the number of requests without progress after which the due tasks are run.
 	pollsBeforeWork = 1_000
-	// pollsBeforeError is the number of fruitless requests after which the cluster gives up.
+	// pollsBeforeError is the number of requests without progress after which the run is aborted.
 	pollsBeforeError = 30_000
 )
 
@@ -42,26 +42,26 @@ func (c call) String() string {
 type polling struct {
 	at        time.Duration
 	revision  int64        // the sum of the cluster's revisions after the latest request
-	unchanged int          // the requests since the cluster last changed
-	counts    map[call]int // the requests of each kind
-	changes   map[call]int // the requests of each kind that changed the cluster
+	unchanged int          // the number of requests since the cluster last changed
+	counts    map[call]int // how often each request was made
+	changes   map[call]int // how often each request changed the cluster
 	current   call         // the request in progress
 }
 
-// describe names the request in progress, unless it already has a name. The cluster must be locked.
+// describe records the verb and target of the current request, unless they are already set. The cluster must be locked.
 func (k *Cluster) describe(verb string, gvr schema.GroupVersionResource, at table.Key) {
 	if k.polling.current.verb == "" {
 		k.polling.current = call{verb, gvr.Resource, at}
 	}
 }
 
-// request is like do for a client's request.
+// request is like do, but in a bubble it also counts the request to detect clients that poll without sleeping.
 func (k *Cluster) request(f func(*sim.Cluster) error) error {
 	if !k.bubble {
 		return k.do(f)
 	}
 	if k.mistake.Load() != nil && k.refused.Add(1) > pollsBeforeWork {
-		time.Sleep(time.Second) // the client ignores the error, so let the test go on
+		time.Sleep(time.Second) // the client keeps ignoring the error; sleeping lets the bubble's time advance
 	}
 	return k.do(func(c *sim.Cluster) error {
 		k.polling.current = call{}
@@ -74,8 +74,8 @@ func (k *Cluster) request(f func(*sim.Cluster) error) error {
 	})
 }
 
-// countPoll counts the request that has just been served. Requests are fruitless if they change
-// nothing, or if they write one object again and again.
+// countPoll counts the request that has just been served. Requests count as making no progress if
+// they change nothing, or if they write the same object repeatedly.
 func (k *Cluster) countPoll() error {
 	p := &k.polling
 	if now := k.sim.Elapsed(); p.counts == nil || p.at != now {
@@ -98,7 +98,7 @@ func (k *Cluster) countPoll() error {
 		})
 		return k.abort(fmt.Errorf("kube: virtual time cannot advance beyond %s, because a client makes requests without a pause; the busiest is %q (%d times): "+
 			"make the client sleep between requests, wait on a watch, or requeue after a delay", p.at, busiest, p.counts[busiest]))
-	case fruitless > 0 && fruitless%pollsBeforeWork == 0 && k.driver() == nil: // a Live does the due work after each request
+	case fruitless > 0 && fruitless%pollsBeforeWork == 0 && k.driver() == nil: // a Live runs the due tasks itself after each request
 		defer k.touch()
 		defer k.mu.Calls()()
 		if err := k.sim.RunFor(0); err != nil {

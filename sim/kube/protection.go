@@ -12,8 +12,8 @@ import (
 
 var claimsResource = corev1.SchemeGroupVersion.WithResource("persistentvolumeclaims")
 
-// unprotectLater schedules the removal of the finalizer that the API server has given to a claim or
-// volume, if that object is being deleted and is no longer in use (upstream: the pvc-protection and
+// unprotectLater schedules the removal of the protection finalizer from a PersistentVolumeClaim or
+// PersistentVolume that is being deleted and is no longer in use (upstream: the pvc-protection and
 // pv-protection controllers). The cluster must be locked.
 func (k *Cluster) unprotectLater(at address) {
 	finalizer := apiserver.ProtectionFinalizers[at.gvr]
@@ -32,7 +32,7 @@ func (k *Cluster) unprotectLater(at address) {
 	})
 }
 
-// inUse reports whether a volume is bound, or a scheduled pod names a claim. A finished pod counts.
+// inUse reports whether a volume is bound, or whether a scheduled pod, even a finished one, refers to a claim.
 func (k *Cluster) inUse(at address) bool {
 	if at.gvr != claimsResource {
 		volume, ok := k.table(at.gvr).Get(at.Key).(*corev1.PersistentVolume)
@@ -46,7 +46,7 @@ func (k *Cluster) inUse(at address) bool {
 	return false
 }
 
-// claimsOf returns the claims that the volumes of p name.
+// claimsOf returns the PersistentVolumeClaims that p's volumes refer to.
 func claimsOf(p *pod.Pod) (claims []address) {
 	for _, v := range valueOf(p.Spec.Extra).Volumes {
 		if c := v.PersistentVolumeClaim; c != nil {

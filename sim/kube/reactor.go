@@ -26,8 +26,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// reactor answers the actions of a fake clientset. Unlike a tracker it is given the
-// subresource.
+// reactor handles the actions of a fake clientset. Unlike a tracker, a reactor learns which
+// subresource an action is for.
 type reactor struct{ tracker *tracker }
 
 // React applies one request from a client-go fake client to the cluster, as a
@@ -38,7 +38,7 @@ type reactor struct{ tracker *tracker }
 // that client's watches. Prefer a dynamic client made from [Cluster.RESTConfig].
 func (k *Cluster) React(action clienttesting.Action) (handled bool, answer runtime.Object, err error) {
 	handled, answer, err = (&reactor{tracker: &tracker{cluster: k}}).react(action)
-	// The fake dynamic client needs unstructured answers, and only the stack shows that it is asking.
+	// The fake dynamic client needs unstructured results, and only the call stack shows whether it is the caller.
 	if err != nil || answer == nil || !bytes.Contains(debug.Stack(), []byte("k8s.io/client-go/dynamic/fake.")) {
 		return handled, answer, err
 	}
@@ -91,7 +91,7 @@ func (r *reactor) answer(action clienttesting.Action) (handled bool, o runtime.O
 	return true, o, err
 }
 
-// log answers GetLogs. The fake clientset does not say which pod it means, so there must be only one.
+// log handles GetLogs. The fake clientset does not pass on the pod's name, so the namespace must have exactly one pod.
 func (r *reactor) log(action clienttesting.Action) (log []byte, err error) {
 	a, _ := action.(clienttesting.GenericActionImpl)
 	opts, _ := a.Value.(*corev1.PodLogOptions)
@@ -108,7 +108,7 @@ func (r *reactor) log(action clienttesting.Action) (log []byte, err error) {
 	return log, err
 }
 
-// evict carries out the creation of an Eviction.
+// evict handles a request that creates an Eviction.
 func (r *reactor) evict(action clienttesting.Action) error {
 	a, _ := action.(clienttesting.CreateActionImpl)
 	t := r.tracker.asked(a.CreateOptions.DryRun)
@@ -121,7 +121,7 @@ func (r *reactor) evict(action clienttesting.Action) error {
 	return apierrors.NewBadRequest("kube: pods/eviction takes the creation of an Eviction only")
 }
 
-// none is an answer without an object where there is an error.
+// none returns o as a runtime.Object, or nil if err is not nil.
 func none(o object, err error) (runtime.Object, error) {
 	if err != nil {
 		return nil, err
@@ -129,8 +129,8 @@ func none(o object, err error) (runtime.Object, error) {
 	return o, nil
 }
 
-// patch lets client-go's reaction make the patched object, and stores that. Nothing happens in
-// between, so only a patch that names a resourceVersion can conflict.
+// patch computes the patched object with client-go's ObjectReaction, and stores it. The cluster
+// stays locked throughout, so a patch can conflict only if it includes a resourceVersion.
 func (r *reactor) patch(w fakeWrite, a clienttesting.PatchActionImpl) (stored object, err error) {
 	err = r.tracker.asked(a.PatchOptions.DryRun).about(w.gvr, func(t *tracker) (err error) {
 		p := &patched{tracker: t}

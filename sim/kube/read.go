@@ -102,8 +102,8 @@ func (t *tracker) List(gvr schema.GroupVersionResource, gvk schema.GroupVersionK
 	return list, meta.SetList(list, items)
 }
 
-// Watch starts with the existing objects, or after the resourceVersion in the options. Without
-// options it starts now, like client-go's tracker. No event is lost, however late it is read.
+// Watch first sends the existing objects, unless the options have a resourceVersion to resume from.
+// Without options it sends only future changes, like client-go's tracker. Slow readers lose no events.
 func (t *tracker) Watch(gvr schema.GroupVersionResource, ns string, opts ...metav1.ListOptions) (watch.Interface, error) {
 	selector, err := fakeSelector(gvr, ns, firstOf(opts))
 	since, versionErr := table.ParseRevision(firstOf(opts).ResourceVersion)
@@ -131,7 +131,7 @@ func (t *tracker) Watch(gvr schema.GroupVersionResource, ns string, opts ...meta
 // IsWatchListSemanticsUnSupported makes reflectors list before they watch.
 func (t *tracker) IsWatchListSemanticsUnSupported() bool { return true }
 
-// firstOf returns the options of a call to a tracker, which may be left out.
+// firstOf returns the first element of options, or the zero value if there is none.
 func firstOf[T any](options []T) (first T) {
 	if len(options) > 0 {
 		first = options[0]

@@ -89,7 +89,7 @@ func (t *tracker) reportReady(at address) error {
 	return err
 }
 
-// assumedCondition returns a true condition of d. If d has the condition already, the times stay.
+// assumedCondition returns a condition for d whose status is True. An existing condition keeps its timestamps.
 func (t *tracker) assumedCondition(d *appsv1.Deployment, kind appsv1.DeploymentConditionType, reason string) appsv1.DeploymentCondition {
 	if i := slices.IndexFunc(d.Status.Conditions, func(c appsv1.DeploymentCondition) bool { return c.Type == kind && c.Reason == reason }); i >= 0 {
 		return d.Status.Conditions[i]
@@ -100,8 +100,8 @@ func (t *tracker) assumedCondition(d *appsv1.Deployment, kind appsv1.DeploymentC
 	}
 }
 
-// setReplicaSet creates or updates the only ReplicaSet of a Deployment. Helm 3 waits for it instead
-// of the Deployment.
+// setReplicaSet creates or updates the only ReplicaSet of a Deployment. Helm 3 waits for the
+// ReplicaSet instead of the Deployment.
 func (t *tracker) setReplicaSet(d *appsv1.Deployment) error {
 	spec := d.Spec.DeepCopy()
 	rs := &appsv1.ReplicaSet{

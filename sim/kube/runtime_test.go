@@ -19,8 +19,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// controller-runtime's fake client deletes a pod that has the Job's finalizer: it is
-// stopped, and the Job has another.
+// If controller-runtime's fake client deletes a pod that has the tracking finalizer, the pod stops
+// and the Job replaces it.
 func TestDeleteWithControllerRuntime(t *testing.T) {
 	ctx := context.Background()
 	k, err := kube.New(sim.Config{Workload: workload.Sequence(workload.After(time.Hour, workload.Succeed()), workload.Succeed())})
@@ -58,8 +58,8 @@ func TestApplyWithControllerRuntime(t *testing.T) {
 	assert.EqualValues(t, 1, j.Status.Succeeded)
 }
 
-// controller-runtime's fake client sets the status of a pod, whose quantities are
-// written otherwise than they are stored.
+// controller-runtime's fake client can update the status of a pod whose quantities are not in
+// canonical form.
 func TestStatusWithControllerRuntime(t *testing.T) {
 	ctx := context.Background()
 	k, err := kube.New(sim.Config{Workload: workload.After(time.Hour, workload.Succeed())})
@@ -78,8 +78,8 @@ func TestStatusWithControllerRuntime(t *testing.T) {
 	assert.Equal(t, "set by the test", p.Status.Message)
 }
 
-// In a bubble an object is as old as the bubble's time says, also after a sleep in which
-// pods have gone on.
+// In a bubble, an object's timestamps match the bubble's time, even after a sleep during which pods
+// have run.
 func TestTimeAfterASleep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx := context.Background()

@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
 
-// schemes are several schemes as one: the first that knows a type has it. More may be added
-// while others are looked up.
+// schemes combines several schemes. A lookup uses the first scheme that knows the type. It is safe
+// for concurrent use.
 type schemes struct {
 	mu   sync.RWMutex
 	list []*runtime.Scheme
@@ -28,7 +28,7 @@ func (s *schemes) add(more ...*runtime.Scheme) {
 	}
 }
 
-// of returns the first scheme for which the condition holds, or the first of all.
+// of returns the first scheme for which knows returns true. If there is none, it returns the first scheme.
 func (s *schemes) of(knows func(*runtime.Scheme) bool) *runtime.Scheme {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

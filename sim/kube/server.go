@@ -57,8 +57,8 @@ func (k *Cluster) InstallCRDs(paths ...string) error {
 	return nil
 }
 
-// serve locks the cluster for a request to the API server. The first request creates the
-// namespaces that every cluster has, which tests with fake clients may create themselves.
+// serve calls f with the cluster locked, for a request to the API server. The system namespaces are created
+// at the first request and no earlier, because tests with fake clients may create them themselves.
 func (k *Cluster) serve(f func(apiserver.Store) error) error {
 	return (&tracker{cluster: k, serves: true}).atOnce(func(t *tracker) error {
 		if !k.served {

@@ -29,14 +29,14 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// These tests check what clients expect of a cluster besides Jobs.
+// These tests check the cluster features other than Jobs that clients rely on.
 
 const (
 	podSpecYAML  = `{restartPolicy: Never, containers: [{name: main, image: app}]}`
 	replicasYAML = `selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: main, image: app, ports: [{containerPort: 80}]}]}}`
 )
 
-// sampleFields holds the fields of an ordinary object of some kinds. Other kinds need none.
+// sampleFields holds the fields that a valid sample object needs, by kind. Kinds that are not listed need none.
 var sampleFields = map[string]string{
 	"Pod":                   `spec: ` + podSpecYAML,
 	"Job":                   `spec: {template: {spec: ` + podSpecYAML + `}}`,
@@ -217,7 +217,7 @@ func TestNodeWritesTakeEffect(t *testing.T) {
 	patch := func(body string, subresource ...string) *corev1.Node {
 		return must(nodes.Patch(ctx, "gpu", types.MergePatchType, []byte(body), metav1.PatchOptions{}, subresource...))
 	}
-	// placed creates a pod that needs two CPUs and a label, and returns its node or why it has none.
+	// placed creates a pod that needs two CPUs and a node label, and returns its node or the reason why it has none.
 	placed := func() string {
 		p := must(c.CoreV1().Pods("default").Create(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{GenerateName: "p-"}, Spec: corev1.PodSpec{
 			NodeSelector: map[string]string{"pool": "a"},

@@ -46,7 +46,7 @@ func TestServerSendsKubernetesWarnings(t *testing.T) {
 	assert.Empty(t, warnings(http.MethodPost, jobs, strings.Replace(job, "a.b", "d", 1)))
 	expect("child pods are preserved", warnings(http.MethodDelete, jobs, ""))
 
-	// The deletions of the garbage collector are not the client's.
+	// Deletions by the garbage collector add no warnings to the client's response.
 	assert.Empty(t, warnings(http.MethodPost, "/api/v1/namespaces", "{apiVersion: v1, kind: Namespace, metadata: {name: team}}"))
 	expect(name, warnings(http.MethodPost, strings.Replace(jobs, "default", "team", 1), job))
 	assert.Empty(t, warnings(http.MethodDelete, "/api/v1/namespaces/team", ""))

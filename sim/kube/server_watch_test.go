@@ -40,7 +40,7 @@ func addMaps(t *testing.T, k *kube.Cluster, n int) {
 	}
 }
 
-// All pages show the revision of the first, until that revision is too old.
+// All pages of a list show the same revision as the first page, until that revision expires.
 func TestPagesAndExpiry(t *testing.T) {
 	k, c := serve(t, nil)
 	maps := c.CoreV1().ConfigMaps("default")

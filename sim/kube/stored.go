@@ -139,7 +139,7 @@ func (t *tracker) deleteStored(gvr schema.GroupVersionResource, at table.Key, op
 // put stores or removes an object at a new revision, and returns a copy.
 func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (object, error) {
 	k := t.cluster
-	if ns, ok := o.(*corev1.Namespace); ok && t.serves { // here, because the name may be generated
+	if ns, ok := o.(*corev1.Namespace); ok && t.serves { // set here, because a generated name is not known earlier
 		metav1.SetMetaDataLabel(&ns.ObjectMeta, corev1.LabelMetadataName, ns.Name)
 	}
 	if err := t.takeEffect(gvr, o, deleted); err != nil || t.dry {
@@ -150,7 +150,7 @@ func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (
 	k.table(gvr).Put(at.Key, stored, deleted)
 	k.copyEvent(gvr, at.Key, stored, deleted)
 	k.collector.observe(at, o, deleted)
-	if deleted && gvr == apiserver.CRDs { // the API server does this itself, without a controller
+	if deleted && gvr == apiserver.CRDs { // the real API server deletes the custom resources itself, without a controller
 		if err := t.deleteContents(at); err != nil {
 			return nil, err
 		}
@@ -167,7 +167,7 @@ func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (
 // object's version, so they need the cluster's revision instead.
 func (t *tracker) countsPerObject() bool { return t.fills && !t.cluster.connected.Load() }
 
-// nextVersion starts a revision, and returns the resourceVersion that o gets in it.
+// nextVersion increments the cluster's revision, and returns the new resourceVersion for o.
 func (t *tracker) nextVersion(gvr schema.GroupVersionResource, o object) int64 {
 	k := t.cluster
 	k.storedRevision++

@@ -54,7 +54,7 @@ func (k *Cluster) Run() error {
 	if err := k.runToEnd(); err != nil || !k.bubble || !k.connected.Load() {
 		return err
 	}
-	// A Manager sleeps until its caches have synced, and only then creates its first Job.
+	// A controller-runtime Manager sleeps until its caches have synced, so wait for the first Job.
 	used, deadline := false, time.Since(k.began)+patience
 	err := k.run(func(c *sim.Cluster) (bool, error) {
 		used = k.simRevision != emptyRevision
@@ -96,7 +96,7 @@ func (k *Cluster) RunUntil(condition func(*sim.Cluster) bool) error {
 	if condition == nil {
 		return fmt.Errorf("kube: RunUntil: the condition is nil")
 	}
-	met := false // a client's reaction must not undo the condition
+	met := false // stays true even if a client's reaction makes the condition false again
 	return k.run(func(c *sim.Cluster) (bool, error) {
 		met = met || condition(c)
 		return met, nil
@@ -112,7 +112,7 @@ func (k *Cluster) RunFor(d time.Duration) error {
 	var end time.Duration
 	if err := k.Do(func(c *sim.Cluster) error {
 		end = c.Elapsed() + d
-		// At the end there is something due, so that the run gets there.
+		// Schedule an empty task at the end, so that the run advances that far.
 		c.At(end, func(*sim.Cluster) error { return nil })
 		return nil
 	}); err != nil {
@@ -124,11 +124,11 @@ func (k *Cluster) RunFor(d time.Duration) error {
 	})
 }
 
-// patience is how long a run in a bubble waits for the goroutines of the bubble when nothing
-// is due in the cluster: an operator may sleep, or a controller of Jobs have its own timers.
+// patience is how long a run in a bubble waits for other goroutines while the cluster has no task due.
+// An operator may be sleeping, or an external Job controller may be waiting for its own timers.
 const patience = 24 * time.Hour
 
-// run serves what is due, one thing after the other, until it is done.
+// run runs the cluster's tasks one at a time, until done returns true or an error.
 func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 	if !k.running.CompareAndSwap(false, true) {
 		return errRunning
@@ -159,9 +159,9 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 
 var errRunning = errors.New("kube: a run is under way: only one caller may run the cluster, or let a clock drive it")
 
-// step serves the next thing, for which the run has waited, or finds that there is none. In a
-// bubble a client may have served it or put it off meanwhile: a cluster is never ahead of its
-// bubble.
+// step runs the next task, which the run has waited for. If there is none, it returns the
+// simulation's idle error. In a bubble, a client's request may have run or postponed the task in
+// the meantime. step then does nothing, because a cluster must never be ahead of its bubble's time.
 func (k *Cluster) step(wasDue bool) error {
 	if err := k.enter(); err != nil {
 		return err
@@ -180,8 +180,8 @@ func (k *Cluster) step(wasDue bool) error {
 
 var errFollowed = errors.New("kube: a clock drives the cluster: let it, or stop it before a run")
 
-// wait lets the goroutines of the bubble react. It returns early if the cluster gives up on a client
-// that never pauses.
+// wait blocks until all other goroutines in the bubble are idle. It returns early if the run is
+// aborted because a client polls without sleeping.
 func (k *Cluster) wait() {
 	if !k.bubble || k.mistake.Load() != nil {
 		return
@@ -214,8 +214,8 @@ func (k *Cluster) look(done func(*sim.Cluster) (bool, error)) (now, next time.Du
 	return now, next, due, finished, err
 }
 
-// sleepUntil lets the time of the bubble pass until something is due; false: a client
-// has changed something meanwhile.
+// sleepUntil sleeps until the bubble reaches the virtual time at. It returns false if a client
+// changes the cluster or the run is aborted before then. Outside a bubble, it returns true at once.
 func (k *Cluster) sleepUntil(at time.Duration) bool {
 	if !k.bubble {
 		return true
@@ -236,8 +236,8 @@ func (k *Cluster) sleepUntil(at time.Duration) bool {
 	}
 }
 
-// catchUp brings the cluster to the present moment of its bubble. Of what is due right now
-// it serves one thing at most: the rest comes after what the caller does.
+// catchUp advances the cluster to the bubble's current time. Of the tasks that are due at exactly
+// that time, it runs at most one. The others run after the caller's request.
 func (k *Cluster) catchUp() error {
 	if !k.bubble || k.sim.Elapsed() >= time.Since(k.began) {
 		return nil
@@ -278,14 +278,14 @@ func (k *Cluster) Follow(clock sim.Clock) (stop func()) {
 	}
 }
 
-// drive is a Live that lets go of the cluster once it was stopped, and not where an error has ended it.
+// drive wraps a Live to record whether it was stopped. A Live that failed stays attached and returns its error.
 type drive struct {
 	*sim.Live
 	stopped atomic.Bool
 }
 
-// driver returns the drive of the cluster; nil: there is none, or it was stopped and has ended. One
-// that is stopped in a function of Do ends after that.
+// driver returns the cluster's drive, or nil if there is none or it has been stopped and has ended.
+// A drive that is stopped inside a call to Do ends only when that call returns.
 func (k *Cluster) driver() *drive {
 	live := k.live.Load()
 	if live == nil || !live.stopped.Load() {

@@ -20,8 +20,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// retry is an operator: when a Job has failed it sleeps for a minute and creates the
-// next one.
+// retry starts an operator that reacts to a failed Job by sleeping for a minute and creating
+// another Job.
 func retry(ctx context.Context, c kubernetes.Interface, failed func(*batchv1.Job)) *informersRun {
 	factory := informers.NewSharedInformerFactory(c, 0)
 	jobs := factory.Batch().V1().Jobs().Informer()
@@ -60,8 +60,8 @@ func (r *informersRun) end() {
 	r.factory.Shutdown()
 }
 
-// In a bubble an operator reacts at the virtual moment at which a Job fails, and may
-// sleep: the Jobs follow one another a minute and a second apart.
+// In a bubble, an operator reacts at the virtual time at which a Job fails, and may sleep. The Jobs
+// are therefore created 61 seconds apart.
 func TestOperatorInABubble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, err := kube.New(sim.Config{Workload: workload.Fail()})
@@ -90,8 +90,8 @@ func TestOperatorInABubble(t *testing.T) {
 	})
 }
 
-// A loop that polls works with a clock: here that of a bubble, in a test without one
-// real time.
+// A polling loop works while the cluster follows a clock. Here the clock is the bubble's, so the
+// test takes no real time.
 func TestFollow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, err := kube.New(sim.Config{})
@@ -109,7 +109,7 @@ func TestFollow(t *testing.T) {
 	})
 }
 
-// A function of Do may stop the clock; then the cluster runs by itself again.
+// A function passed to Do may stop Follow. Afterwards, RunFor works again.
 func TestFollowIsStoppedWithinDo(t *testing.T) {
 	k, err := kube.New(sim.Config{})
 	require.NoError(t, err)

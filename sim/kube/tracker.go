@@ -18,23 +18,22 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// tracker is the cluster as an ObjectTracker of client-go.
+// tracker implements client-go's ObjectTracker on top of the cluster.
 type tracker struct {
 	cluster *Cluster
-	// fills says that an object which is created or updated is filled with what was
-	// stored.
+	// fills is true if Create and Update overwrite their argument with the stored object.
 	fills   bool
-	dry     bool // nothing is stored: see dryrun.go
-	imports bool // what is created keeps its UID, its age and its status
+	dry     bool // whether writes are dry runs; see dryrun.go
+	imports bool // whether created objects keep their UID, creationTimestamp and status
 	// serves is true for a request to the API server, and false for a request from a fake client.
 	serves bool
 	// alwaysRevises makes an update of a stored kind create a revision even if nothing changes.
 	alwaysRevises bool
-	// locked is the cluster within atOnce; nil: each call locks it.
+	// locked is the simulated cluster if the lock is already held (see atOnce). If it is nil, each call takes the lock.
 	locked *sim.Cluster
 }
 
-// do calls f with the cluster, which is locked meanwhile.
+// do calls f with the cluster locked.
 func (t *tracker) do(f func(*sim.Cluster) error) error {
 	if t.locked != nil {
 		return f(t.locked)
@@ -42,14 +41,14 @@ func (t *tracker) do(f func(*sim.Cluster) error) error {
 	return t.cluster.request(f)
 }
 
-// write is do for a change by a client.
+// write is like do for a client's write. Afterwards it collects garbage and wakes a sleeping run.
 func (t *tracker) write(f func(*sim.Cluster) error) error {
 	defer t.cluster.touch()
 	return t.atOnce(func(t *tracker) error { return t.collectAfter(func() error { return f(t.locked) }) })
 }
 
-// writeStored is write for a kind that is not simulated. It wakes a run only if the simulation has
-// new work, so that a client that keeps renewing a Lease does not keep an idle run alive.
+// writeStored is like write for a kind that is not simulated. It wakes a run only if the simulation
+// has new work, so that a client that keeps renewing a Lease does not keep an idle run alive.
 func (t *tracker) writeStored(gvr schema.GroupVersionResource, f func(*tracker) error) error {
 	return t.about(gvr, func(t *tracker) error {
 		before, wasDue := t.locked.Next()
@@ -61,8 +60,8 @@ func (t *tracker) writeStored(gvr schema.GroupVersionResource, f func(*tracker) 
 	})
 }
 
-// about is atOnce for a request about a resource. If the resource is not simulated, it also serves
-// the cluster's callbacks, which already hold the lock.
+// about is like atOnce for a request for the resource gvr. If the resource is not simulated, about
+// also accepts calls from the cluster's callbacks, which already hold the lock.
 func (t *tracker) about(gvr schema.GroupVersionResource, f func(*tracker) error) error {
 	k, called := t.cluster, false
 	err := t.atOnce(func(t *tracker) error { called = true; return f(t) })
@@ -74,7 +73,7 @@ func (t *tracker) about(gvr schema.GroupVersionResource, f func(*tracker) error)
 	return f(&within)
 }
 
-// atOnce calls f with a tracker between whose calls nothing else happens in the cluster.
+// atOnce locks the cluster and calls f with a locked copy of t, so that all of f's calls form one atomic operation.
 func (t *tracker) atOnce(f func(*tracker) error) error {
 	return t.do(func(c *sim.Cluster) error {
 		within := *t
@@ -83,7 +82,7 @@ func (t *tracker) atOnce(f func(*tracker) error) error {
 	})
 }
 
-// get returns the object of a name as clients see it.
+// get returns the named object as clients see it.
 func (k *Cluster) get(c *sim.Cluster, of *kind, ns, name string) (object, error) {
 	s := c.Object(of.gvk.Kind, ns, name)
 	if s == nil {
@@ -97,7 +96,7 @@ func (t *tracker) Create(gvr schema.GroupVersionResource, o runtime.Object, ns s
 	return t.answer(o, created, err)
 }
 
-// answer gives the caller's object what was stored.
+// answer copies stored into the caller's object o if t.fills is set. If err is not nil, it only returns err.
 func (t *tracker) answer(o runtime.Object, stored object, err error) error {
 	if err != nil || !t.fills {
 		return err
@@ -138,7 +137,7 @@ func (t *tracker) create(k *kind, o object) (created object, err error) {
 	return created, err
 }
 
-// inNamespace gives an object the namespace of its request.
+// inNamespace sets o's namespace to ns if it is empty. It returns an error if o names a different namespace.
 func inNamespace(o object, ns string) error {
 	if o.GetNamespace() == "" {
 		o.SetNamespace(ns)
@@ -150,15 +149,15 @@ func inNamespace(o object, ns string) error {
 	return nil
 }
 
-// Update replaces an object. For a simulated kind, it replaces either the status or the rest: see
-// updateAny.
+// Update replaces an object. For a simulated kind, it replaces either the status or everything but
+// the status; see updateAny.
 func (t *tracker) Update(gvr schema.GroupVersionResource, o runtime.Object, ns string, opts ...metav1.UpdateOptions) error {
 	given, err := accept(gvr, o, ns)
 	if err != nil {
 		return err
 	}
-	// An object with a kind may be a typed copy of the caller's Unstructured object, whose version
-	// the fake client has already raised. Only package fakeclient can take that back.
+	// An object whose kind is set may be a typed copy of the caller's Unstructured object, whose resourceVersion the fake
+	// client has already incremented. Store a new revision to match, unless package fakeclient will read the object back.
 	updater := *t
 	updater.alwaysRevises = kindOf(gvr) == nil && t.countsPerObject() && !o.GetObjectKind().GroupVersionKind().Empty() &&
 		!bytes.Contains(debug.Stack(), []byte("jobsim/sim/kube/fakeclient.writer."))
@@ -170,9 +169,9 @@ func (t *tracker) Patch(gvr schema.GroupVersionResource, o runtime.Object, ns st
 	return t.Update(gvr, o, ns, metav1.UpdateOptions{FieldManager: firstOf(opts).FieldManager})
 }
 
-// updateAny takes an update in which only the status differs for one of the status, and
-// one that sets the deletionTimestamp for a deletion: controller-runtime's fake client
-// deletes so what has finalizers.
+// updateAny handles an update whose subresource is unknown. If only the status differs, it updates
+// the status. If the update sets the deletionTimestamp, it deletes the object, because that is how
+// controller-runtime's fake client deletes an object that has finalizers.
 func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
 	k := kindOf(w.gvr)
 	stored, err := t.Get(w.gvr, o.GetNamespace(), o.GetName())
@@ -196,7 +195,7 @@ func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
 	return t.save(w, o, false)
 }
 
-// deleteHeld deletes an object and returns what is left of it, or what was given.
+// deleteHeld deletes an object. It returns the terminating object if that still exists, and otherwise o.
 func (t *tracker) deleteHeld(gvr schema.GroupVersionResource, o object, opts ...metav1.DeleteOptions) (object, error) {
 	if err := t.Delete(gvr, o.GetNamespace(), o.GetName(), opts...); err != nil {
 		return nil, err
@@ -211,7 +210,7 @@ func (t *tracker) deleteHeld(gvr schema.GroupVersionResource, o object, opts ...
 	return objects.As(left.(object), o)
 }
 
-// update replaces all but the status.
+// update replaces an object of a simulated kind, except for its status.
 func (t *tracker) update(k *kind, o object) (updated object, err error) {
 	if t.dry {
 		return t.checkUpdate(k, o)
@@ -233,17 +232,17 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 			return k.apiError(at.name, err)
 		}
 		updated, err = t.cluster.get(c, k, at.namespace, at.name)
-		if apierrors.IsNotFound(err) { // the last finalizer is gone, and the object with it
+		if apierrors.IsNotFound(err) { // removing the last finalizer has deleted the object
 			updated, err = o, nil
 		}
-		t.cluster.table(k.gvr).Amend(objects.Copy(updated)) // the base may have changed without a revision
+		t.cluster.table(k.gvr).Amend(objects.Copy(updated)) // unsimulated fields may have changed without a new revision
 		return err
 	})
 	return updated, err
 }
 
-// rebase does an update with another base, and goes back to the old one if that
-// fails.
+// rebase sets the base of an object, which holds its unsimulated fields, and calls update. It
+// restores the old base if update fails.
 func (k *Cluster) rebase(at key, base object, update func() error) error {
 	old := k.bases[at]
 	k.bases[at] = base
@@ -305,7 +304,7 @@ func (t *tracker) Delete(gvr schema.GroupVersionResource, ns, name string, opts 
 	return t.deleteIn(gvr, at, o)
 }
 
-// checkPreconditions returns a Conflict error if o is not the object that a deletion means.
+// checkPreconditions returns a Conflict error if o does not meet the preconditions of a deletion.
 func checkPreconditions(gvr schema.GroupVersionResource, o object, p *metav1.Preconditions) error {
 	if p == nil {
 		return nil

@@ -2,17 +2,17 @@ package kube
 
 import "strconv"
 
-// The resourceVersions of clients are the simulated ones doubled, plus two: an even
-// number. controller-runtime's fake client adds one to that of an object which it
-// hands on for an update, so an odd number stands for the even one before it, and no
-// newer revision can be mistaken for it. An empty cluster is at 2, since 0 has a
-// meaning of its own in lists.
+// Clients see the simulated revision r as the even resourceVersion 2r+2. The reason is that
+// controller-runtime's fake client adds one to an object's resourceVersion before it passes on an
+// update. An odd version therefore stands for the even version before it, and cannot be mistaken
+// for a newer revision. An empty cluster has version 2, because 0 has a special meaning in list
+// requests.
 
 const emptyRevision = 2
 
 func outerOf(revision int64) string { return strconv.FormatInt(2*revision+2, 10) }
 
-// outer is a simulated resourceVersion as clients see it.
+// outer converts a simulated resourceVersion to the version that clients see.
 func outer(version string) string {
 	revision, err := strconv.ParseInt(version, 10, 64)
 	if err != nil {
@@ -21,8 +21,8 @@ func outer(version string) string {
 	return outerOf(revision)
 }
 
-// inner is the simulated resourceVersion that a client means; empty: none in
-// particular.
+// inner converts a client's resourceVersion to the simulated version. An empty version, which
+// matches any revision, stays empty.
 func inner(version string) string {
 	if version == "" {
 		return ""
@@ -30,7 +30,7 @@ func inner(version string) string {
 	return strconv.FormatInt(innerOf(version), 10)
 }
 
-// innerOf is the revision that a client means; -1: none that there is.
+// innerOf returns the simulated revision for a client's resourceVersion, or -1 if the version is invalid.
 func innerOf(version string) int64 {
 	n, err := strconv.ParseInt(version, 10, 64)
 	if err != nil || n < 2 {

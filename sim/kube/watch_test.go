@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A watch that begins at the resourceVersion of a list shows what was deleted between
-// the two, what the selector no longer picks, and what it picks now.
+// A watch that starts at a list's resourceVersion reports the changes since that list: deletions,
+// and objects that have started or stopped matching the selector.
 func TestAWatchFromThePast(t *testing.T) {
 	k := newCluster(t, workload.Hang())
 	c := k.Clientset()
@@ -65,7 +65,7 @@ func TestAWatchFromThePast(t *testing.T) {
 	assert.Equal(t, map[string]watch.EventType{gone: watch.Modified, left: watch.Deleted, came: watch.Added}, first)
 }
 
-// A watch without options begins now: what was there before is Modified, not Added.
+// A watch without options reports only later changes, so an existing object appears as Modified, not Added.
 func TestAWatchFromNow(t *testing.T) {
 	k := newCluster(t, workload.Hang())
 	c := k.Clientset()

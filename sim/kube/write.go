@@ -67,8 +67,8 @@ type fakeWrite struct {
 	namespace, subresource, manager string
 }
 
-// save creates or updates an object, and records the owner of the changed fields. For speed, it
-// records owners in a simulated object only if the object already has some.
+// save creates or updates an object, and updates its managedFields. For speed, it tracks the
+// managedFields of a simulated object only if the object already has some.
 func (t *tracker) save(w fakeWrite, given runtime.Object, isNew bool) (saved object, err error) {
 	o, err := accept(w.gvr, given, w.namespace)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// The Jobs run, and the pods of each end as the workload says.
+// The operator's Jobs run in the simulation, and the workload decides how their pods end.
 func TestBackup(t *testing.T) {
 	for _, test := range []struct {
 		name    string

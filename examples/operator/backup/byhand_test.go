@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 )
 
-// The same without jobsim, as such tests are written: whatever a cluster would do is
-// written by hand, and nothing says whether a cluster would do it.
+// This is TestBackup without jobsim. The test writes every status by hand, and nothing checks that
+// a real cluster would write the same.
 func TestBackupByHand(t *testing.T) {
 	killed := &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}
 	broken := &corev1.ContainerStateTerminated{ExitCode: 3, Reason: "Error"}
@@ -48,7 +48,7 @@ func TestBackupByHand(t *testing.T) {
 	}
 }
 
-// endByHand plays the Job controller and the kubelet.
+// endByHand writes the pod and the status that the Job controller and the kubelet would write.
 func endByHand(t *testing.T, c client.Client, name string, end *corev1.ContainerStateTerminated) {
 	t.Helper()
 	var j batchv1.Job

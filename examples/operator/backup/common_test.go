@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// What both tests need.
+// newScheme returns a scheme with the built-in kinds and Backup.
 
 func newScheme(t *testing.T) *runtime.Scheme {
 	s := runtime.NewScheme()
@@ -27,7 +27,7 @@ func nightly() *Backup {
 	}
 }
 
-// reconciled returns the Backup after a turn of the operator.
+// reconciled calls Reconcile once and returns the updated Backup.
 func reconciled(t *testing.T, c client.Client) *Backup {
 	t.Helper()
 	b := nightly()

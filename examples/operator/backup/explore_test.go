@@ -35,7 +35,7 @@ func TestEveryFailure(t *testing.T) {
 		Check: func(t testing.TB, c *simenv.Case) {
 			b := nightly()
 			require.NoError(t, c.Client.Get(t.Context(), client.ObjectKeyFromObject(b), b))
-			if !strings.Contains(b.Status.Message, "(exit code 1)") { // the dump's own error fails a Backup
+			if !strings.Contains(b.Status.Message, "(exit code 1)") { // an error in the dump container is expected to fail the Backup
 				assert.Equal(t, Done, b.Status.Phase, b.Status.Message)
 			}
 		},

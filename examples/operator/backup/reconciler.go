@@ -19,13 +19,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// keep is a label and a finalizer. It keeps a Job until its result is in the Backup's status.
+// keep is the name of a label and of a finalizer. The finalizer keeps a Job until the Backup records its result.
 const keep = "example.com/backup"
 
 // Reconciler is called whenever a Backup, or a Job that it owns, has changed.
 type Reconciler struct{ client.Client }
 
-// Reconcile brings one Backup a step further.
+// Reconcile takes the next step for one Backup.
 func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	var b Backup
 	err := r.Get(ctx, req.NamespacedName, &b)
@@ -53,14 +53,14 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 			return reconcile.Result{}, err
 		}
 	default:
-		return reconcile.Result{}, nil // the Job is at work
+		return reconcile.Result{}, nil // the Job is still running
 	}
 	return reconcile.Result{}, r.Status().Update(ctx, &b)
 }
 
 func (b *Backup) jobName() string { return fmt.Sprintf("%s-%d", b.Name, b.Status.Job) }
 
-// release lets the Jobs of a finished or deleted Backup be deleted.
+// release removes the finalizer from the Jobs of a finished or deleted Backup.
 func (r *Reconciler) release(ctx context.Context, req reconcile.Request) error {
 	var jobs batchv1.JobList
 	err := r.List(ctx, &jobs, client.InNamespace(req.Namespace), client.MatchingLabels{keep: req.Name})
@@ -91,7 +91,7 @@ func (r *Reconciler) start(ctx context.Context, b *Backup) error {
 	return r.Create(ctx, j)
 }
 
-// failed decides by the pod of a Job that has failed whether there is to be another.
+// failed inspects the pod of a failed Job, and updates b's status either to retry with a new Job or to fail.
 func (r *Reconciler) failed(ctx context.Context, b *Backup, j *batchv1.Job) error {
 	var pods corev1.PodList
 	if err := r.List(ctx, &pods, client.InNamespace(j.Namespace), client.MatchingLabels{batchv1.JobNameLabel: j.Name}); err != nil {

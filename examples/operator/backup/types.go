@@ -14,24 +14,24 @@ type Backup struct {
 	Status            Status `json:"status"`
 }
 
-// Spec is what is to be done.
+// Spec describes the backup to make.
 type Spec struct {
 	Image string `json:"image"`
-	// MemoryMiB is what the first Job gets; each further one gets twice as much.
+	// MemoryMiB is the memory limit of the first Job. Each later Job gets twice the previous limit.
 	MemoryMiB int64 `json:"memoryMiB"`
 	// Jobs is how many Jobs may be tried.
 	Jobs int `json:"jobs"`
 }
 
-// Status is how far it has come.
+// Status is the progress of a Backup.
 type Status struct {
-	Job   int   `json:"job"` // the number of the present Job, from 1
+	Job   int   `json:"job"` // the number of the current Job, starting at 1
 	Phase Phase `json:"phase"`
 	// Message says why a Backup has failed.
 	Message string `json:"message,omitempty"`
 }
 
-// Phase is one of those below.
+// Phase is the state of a Backup: Running, Done or Failed.
 type Phase string
 
 const (
@@ -40,7 +40,7 @@ const (
 	Failed  Phase = "Failed"
 )
 
-// AddToScheme makes the kind known.
+// AddToScheme registers Backup and BackupList in s.
 func AddToScheme(s *runtime.Scheme) error {
 	v1 := schema.GroupVersion{Group: "example.com", Version: "v1"}
 	s.AddKnownTypes(v1, &Backup{}, &BackupList{})
@@ -48,21 +48,21 @@ func AddToScheme(s *runtime.Scheme) error {
 	return nil
 }
 
-// DeepCopyObject is what the generator makes in an operator of more kinds.
+// DeepCopyObject implements runtime.Object. A larger operator would generate this method.
 func (b *Backup) DeepCopyObject() runtime.Object {
 	c := *b
 	b.ObjectMeta.DeepCopyInto(&c.ObjectMeta)
 	return &c
 }
 
-// BackupList is a list of them.
+// BackupList is a list of Backups.
 type BackupList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata"`
 	Items           []Backup `json:"items"`
 }
 
-// DeepCopyObject is what the generator makes in an operator of more kinds.
+// DeepCopyObject implements runtime.Object. A larger operator would generate this method.
 func (l *BackupList) DeepCopyObject() runtime.Object {
 	c := *l
 	c.Items = make([]Backup, len(l.Items))

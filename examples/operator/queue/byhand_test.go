@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 )
 
-// The same without jobsim, as such tests are written: after each step of the queue the
-// test does what the Job controller would do, as far as its author knows that.
+// This is TestQueue without jobsim. After each step of the queue, the test writes the status that
+// its author expects from the Job controller.
 func TestQueueByHand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := fake.NewClientset()
@@ -52,7 +52,7 @@ func TestQueueByHand(t *testing.T) {
 	})
 }
 
-// resumed lists the Jobs that are to run, once the queue has done its work.
+// resumed waits until the queue is idle, and returns the names of the Jobs that are not suspended.
 func resumed(t *testing.T, c kubernetes.Interface) (names []string) {
 	t.Helper()
 	synctest.Wait()

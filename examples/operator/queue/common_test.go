@@ -10,7 +10,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 )
 
-// What both tests need.
+// pool is the node selector that both tests use.
 
 var pool = map[string]string{"pool": "batch"}
 

@@ -26,11 +26,11 @@ const Label = "example.com/queue-priority"
 type Queue struct {
 	Client kubernetes.Interface
 	Slots  int
-	// Pool is the nodes on which they run.
+	// Pool is the node selector for resumed Jobs.
 	Pool map[string]string
 }
 
-// Run works until the context is done.
+// Run manages the queue until ctx is done.
 func (q *Queue) Run(ctx context.Context) error {
 	factory := informers.NewSharedInformerFactory(q.Client, 0)
 	jobs := factory.Batch().V1().Jobs()
@@ -64,8 +64,8 @@ func (q *Queue) Run(ctx context.Context) error {
 	}
 }
 
-// admit resumes the first Jobs of the queue, once those that are not among them have
-// stopped.
+// admit suspends the Jobs that are not at the front of the queue. It resumes the Jobs at the front
+// as slots become free.
 func (q *Queue) admit(ctx context.Context, all []*batchv1.Job) error {
 	var queued []*batchv1.Job
 	for _, j := range all {
@@ -102,7 +102,7 @@ func (q *Queue) admit(ctx context.Context, all []*batchv1.Job) error {
 	return nil
 }
 
-// update changes a Job. One that has changed or gone meanwhile wakes the queue again.
+// update changes a Job. It ignores Conflict and NotFound, because the change that caused them wakes the queue again.
 func (q *Queue) update(ctx context.Context, j *batchv1.Job, change func(*batchv1.Job)) error {
 	j = j.DeepCopy()
 	change(j)
@@ -118,7 +118,7 @@ func priority(j *batchv1.Job) int {
 	return n
 }
 
-// hasPods reports whether pods of the Job run, or are still to stop.
+// hasPods reports whether the Job has active or terminating pods.
 func hasPods(j *batchv1.Job) bool {
 	return j.Status.Active > 0 || j.Status.Terminating != nil && *j.Status.Terminating > 0
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Each Job works for ten minutes, one at a time. After three minutes an urgent one comes:
-// the first is suspended, and begins anew afterwards.
+// Jobs run one at a time, for ten minutes each. An urgent Job arrives after three minutes, so the
+// first Job is suspended and later restarts.
 func TestQueue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, err := kube.New(sim.Config{Workload: workload.After(10*time.Minute, workload.Succeed())})

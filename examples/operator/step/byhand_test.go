@@ -13,8 +13,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 )
 
-// The same without jobsim, as such tests are written: a goroutine plays the cluster, and
-// ends each Job that it sees at once. How long a step takes is not tested.
+// This is TestStep without jobsim. A goroutine stands in for the cluster and finishes each Job at
+// once, so the step's duration is not tested.
 func TestStepByHand(t *testing.T) {
 	for _, test := range []struct {
 		name  string
@@ -39,7 +39,7 @@ func TestStepByHand(t *testing.T) {
 							return
 						}
 						endByHand(t, c, j, code)
-						<-w.ResultChan() // the change of the status
+						<-w.ResultChan() // skip the event for the status update
 					}
 				}()
 
@@ -54,7 +54,7 @@ func TestStepByHand(t *testing.T) {
 	}
 }
 
-// endByHand plays the Job controller and the kubelet.
+// endByHand writes the pod and the status that the Job controller and the kubelet would write.
 func endByHand(t *testing.T, c kubernetes.Interface, j *batchv1.Job, code int32) {
 	state := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code}}
 	_, err := c.CoreV1().Pods("default").Create(t.Context(), &corev1.Pod{

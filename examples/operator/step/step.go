@@ -18,13 +18,13 @@ import (
 // Step is one step of a workflow.
 type Step struct {
 	Name, Image string
-	// RetryOn are the exit codes after which there is another Job, Wait later.
+	// RetryOn lists the exit codes after which the step waits for Wait and then runs another Job.
 	RetryOn []int32
 	Wait    time.Duration
 	Tries   int
 }
 
-// ExitError is that of a step whose last Job has failed.
+// ExitError is the error of a step whose last Job has failed.
 type ExitError struct {
 	Job  string
 	Code int32
@@ -53,7 +53,7 @@ func (s Step) Run(ctx context.Context, c kubernetes.Interface) error {
 	}
 }
 
-// runJob returns the exit code of a Job's only pod.
+// runJob creates a Job, waits for it to finish and returns the exit code of its only pod.
 func (s Step) runJob(ctx context.Context, c kubernetes.Interface, name string) (code int32, err error) {
 	jobs := c.BatchV1().Jobs("default")
 	_, err = jobs.Create(ctx, &batchv1.Job{

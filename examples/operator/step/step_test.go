@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// The step waits for its Jobs, which run meanwhile in the time of the bubble.
+// The step polls its Jobs, which run in the bubble's time while it sleeps.
 func TestStep(t *testing.T) {
 	for _, test := range []struct {
 		name  string

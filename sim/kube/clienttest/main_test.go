@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// newCluster returns a cluster that serves Reports, and whose containers do what run says.
+// newCluster returns a cluster that serves Reports. run describes what its containers do.
 func newCluster(t *testing.T, run string) *kube.Cluster {
 	t.Helper()
 	k, err := kube.New(sim.Config{Workload: workload.MustParseRun(run), NumberedPods: true})

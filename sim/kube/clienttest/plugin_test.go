@@ -20,8 +20,8 @@ import (
 	cmdutil "k8s.io/kubectl/pkg/cmd/util"
 )
 
-// If the test binary is started under the name kubectl, it is kubectl's own get command. The server
-// has no RBAC, so FORBIDDEN lists the resources for which the command fails instead.
+// If the test binary is started under the name kubectl, it acts as kubectl get. The server has no
+// RBAC, so the variable FORBIDDEN lists the resources for which the command pretends to be denied.
 func init() {
 	if filepath.Base(os.Args[0]) != "kubectl" {
 		return

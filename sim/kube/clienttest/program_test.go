@@ -41,7 +41,7 @@ func startProgram(t *testing.T, path string, args ...string) *program {
 	stdout, err := p.StdoutPipe()
 	require.NoError(t, err)
 	require.NoError(t, p.Start())
-	t.Cleanup(func() { _ = p.Wait() }) // only a failed test has not waited yet
+	t.Cleanup(func() { _ = p.Wait() }) // needed only if the test fails before it calls Wait
 	line, _ := bufio.NewReader(stdout).ReadString('\n')
 	require.Contains(t, line, "Serving on https://127.0.0.1:")
 	return p

@@ -45,8 +45,8 @@ func TestRequestsToJobsim(t *testing.T) {
 	playRequests(t, newCluster(t, "hang").RESTConfig(), func(kubernetes, jobsim string) string { return cmp.Or(jobsim, kubernetes) })
 }
 
-// TestRequestsToKubernetes starts etcd and kube-apiserver on loopback ports, and checks that the
-// script states their answers correctly.
+// TestRequestsToKubernetes starts etcd and kube-apiserver on loopback ports, and checks that
+// testdata/requests.txt records their responses correctly.
 func TestRequestsToKubernetes(t *testing.T) {
 	if *binaries == "" {
 		t.Skip("needs -binaries; see docs/clients.md")

@@ -83,8 +83,8 @@ type Controller struct {
 	NewQueue func(name string, limiter workqueue.TypedRateLimiter[string]) workqueue.TypedRateLimitingInterface[string]
 }
 
-// minResyncPeriod is kube-controller-manager's --min-resync-period; the period is up to twice
-// as long. A CronJob that met a name which was taken waits for it.
+// minResyncPeriod is kube-controller-manager's --min-resync-period. The actual period is up to twice as
+// long. A CronJob that finds its Job's name taken is not synced again until the next resync.
 const minResyncPeriod = 12 * time.Hour
 
 // Run starts its own informers and runs the Job and CronJob controllers until
@@ -111,7 +111,7 @@ func (c Controller) Run(ctx context.Context) error {
 	for _, run := range parts {
 		go func() {
 			ended <- run()
-			cancel() // one without the other is none
+			cancel() // if one controller stops, stop the other too
 		}()
 	}
 	var errs []error
@@ -121,7 +121,7 @@ func (c Controller) Run(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// validate returns all that is wrong with the fields.
+// validate returns an error that lists every invalid field of c.
 func (c Controller) validate() error {
 	if c.Client == nil {
 		return errors.New("controller: Client: Required value")
@@ -169,13 +169,13 @@ func (c Controller) RunCronJobs(ctx context.Context, cronJobs batchinformers.Cro
 	}, r.cronJobs)
 }
 
-// observed is an informer and what is done about the changes that it shows.
+// observed pairs an informer with the handler for its events.
 type observed struct {
 	informer cache.SharedIndexInformer
 	handler  cache.ResourceEventHandler
 }
 
-// run serves the loops, to whose queues the handlers add.
+// run registers the handlers, waits for the caches to sync, and runs the loops until ctx is done.
 func (c Controller) run(ctx context.Context, all []observed, loops ...*loop) error {
 	var synced []cache.ResourceEventHandlerRegistration
 	for _, o := range all {
@@ -200,8 +200,8 @@ func (c Controller) run(ctx context.Context, all []observed, loops ...*loop) err
 	return nil
 }
 
-// changes makes of f, which is given an object as it was and as it is, a handler. A
-// new object was nil, and one that is gone is nil.
+// changes returns an event handler that calls f with the old and the new state of an object. The
+// old state is nil for an added object, and the new state is nil for a deleted object.
 func changes[O interface {
 	comparable
 	metav1.Object
@@ -221,7 +221,7 @@ func changes[O interface {
 	}
 }
 
-// unlessSame leaves out resyncs: updates that change nothing.
+// unlessSame wraps f so that it skips resyncs, which are updates with an unchanged resourceVersion.
 func unlessSame[O interface {
 	comparable
 	metav1.Object
@@ -243,7 +243,7 @@ func (e events) on(o runtime.Object, notes ...jobsim.EventNote) {
 	}
 }
 
-// record begins to record events, until stop is called.
+// record starts sending e's events to the API server, until stop is called.
 func (c Controller) record(e *events, component string) (stop func()) {
 	b := record.NewBroadcaster()
 	b.StartRecordingToSink(&typedcorev1.EventSinkImpl{Interface: c.Client.CoreV1().Events("")})
@@ -251,13 +251,13 @@ func (c Controller) record(e *events, component string) (stop func()) {
 	return b.Shutdown
 }
 
-// controllerIndex finds objects by the UID of their controller, and those that have none by
-// their namespace.
+// controllerIndex names the index of objects by the UID of their controller. Objects without a
+// controller are indexed by namespace.
 const controllerIndex = "jobsim.dev/controller"
 
 func withoutController(namespace string) string { return "none/" + namespace }
 
-// indexed returns the cache of an informer, with the controllerIndex.
+// indexed returns the informer's cache, after adding controllerIndex to it if necessary.
 func indexed(i cache.SharedIndexInformer) (cache.Indexer, error) {
 	if i.GetIndexer().GetIndexers()[controllerIndex] != nil {
 		return i.GetIndexer(), nil
@@ -275,5 +275,5 @@ func indexed(i cache.SharedIndexInformer) (cache.Indexer, error) {
 	return i.GetIndexer(), err
 }
 
-// keyOf is the key of an object in a queue and in a cache.
+// keyOf returns the namespace/name key under which queues and caches hold o.
 func keyOf(o metav1.Object) string { return cache.MetaObjectToName(o).String() }

@@ -30,8 +30,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// idle is a Job controller of the simulated cluster that leaves all Jobs alone, and idleCron
-// one for CronJobs: what happens is then the doing of the controller under test.
+// idle and idleCron replace the simulated cluster's Job and CronJob controllers and do nothing, so
+// that only the controller under test acts.
 type idle struct{}
 
 func (idle) Plan(job.Observation) job.Plan                                 { return job.Plan{} }
@@ -44,8 +44,8 @@ func (idleCron) Settle(cronjob.Observation, cronjob.Plan, cronjob.Results) (o cr
 	return o
 }
 
-// run runs a Job in a bubble, with the controller of the simulated cluster or with that
-// under test, and returns what has become of it.
+// run runs a Job in a bubble and describes the result. It uses the controller under test if ours is
+// true, and otherwise the simulated cluster's controller.
 func run(t *testing.T, j *batchv1.Job, w workload.Workload, ours bool, during func(*testing.T, *kube.Cluster)) (story string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -77,7 +77,7 @@ func run(t *testing.T, j *batchv1.Job, w workload.Workload, ours bool, during fu
 	return story
 }
 
-// describe writes down how a Job and its pods have ended, with times since its creation.
+// describe returns the final state of a Job and its pods, with times relative to the Job's creation.
 func describe(t *testing.T, k *kube.Cluster, j *batchv1.Job) string {
 	c := k.Clientset()
 	j, err := c.BatchV1().Jobs(j.Namespace).Get(t.Context(), j.Name, metav1.GetOptions{})
@@ -103,10 +103,10 @@ func describe(t *testing.T, k *kube.Cluster, j *batchv1.Job) string {
 	return story + fmt.Sprint(count)
 }
 
-// The controller under test makes of a Job what that of the simulated cluster makes, at the
-// same moments: the rules are the same, and the calls go through clients and informers.
+// The controller under test gives the same results at the same times as the simulated cluster's
+// controller. Both use the same logic, but this one works through clients and informers.
 func TestJobs(t *testing.T) {
-	// No container ends at the moment of a sync: which comes first is left to chance then.
+	// No container may end at the same time as a sync, because their order would be random.
 	after := func(w workload.Workload) workload.Workload { return workload.After(1300*time.Millisecond, w) }
 	for _, test := range []struct {
 		name   string
@@ -161,7 +161,7 @@ func TestJobs(t *testing.T) {
 	}
 }
 
-// running is a controller on a cluster that has none of its own. It ends with the test.
+// running starts a controller on a cluster whose own controllers are disabled. It stops when the test ends.
 func running(t *testing.T, w workload.Workload, with controller.Controller) (*kube.Cluster, *fake.Clientset) {
 	t.Helper()
 	k, err := kube.New(sim.Config{Workload: w, Reconciler: idle{}, CronJobReconciler: idleCron{}})
@@ -179,7 +179,7 @@ func simple(spec batchv1.JobSpec) *batchv1.Job {
 	return &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Name: "pi"}, Spec: spec}
 }
 
-// An informer that is behind makes the controller neither create nor count a pod twice.
+// A stale informer does not make the controller create or count a pod twice.
 func TestALateInformer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, err := kube.New(sim.Config{Reconciler: idle{}, CronJobReconciler: idleCron{}, Workload: workload.Attempts(
@@ -215,7 +215,7 @@ func TestALateInformer(t *testing.T) {
 	})
 }
 
-// slow is a clientset whose calls for pods take a while.
+// slow is a clientset that delays requests for pods.
 type (
 	slow     struct{ *fake.Clientset }
 	slowCore struct{ typedcorev1.CoreV1Interface }
@@ -245,8 +245,8 @@ func (s slowPods) Patch(ctx context.Context, name string, as types.PatchType, da
 	return s.PodInterface.Patch(ctx, name, as, data, o, of...)
 }
 
-// A Job of many pods does not wait for each call in turn: it creates them in batches of 1, 2,
-// 4 and so on, and deletes them and lets go of them together.
+// The controller sends pod requests concurrently. It creates pods in batches of 1, 2, 4 and so on,
+// and it deletes pods and removes their finalizers all at once.
 func TestASlowServer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, err := kube.New(sim.Config{Workload: workload.Hang(), Reconciler: idle{}, CronJobReconciler: idleCron{}})
@@ -270,8 +270,7 @@ func TestASlowServer(t *testing.T) {
 	})
 }
 
-// Calls that fail are tried again, and count as what they are: a pod that could not be
-// created is none that has failed.
+// Failed requests are retried. A pod that could not be created does not count as a failed pod.
 func TestRefusals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, c := running(t, workload.After(1300*time.Millisecond, workload.Succeed()), controller.Controller{})
@@ -300,8 +299,8 @@ func TestRefusals(t *testing.T) {
 	})
 }
 
-// With a name of its own the controller looks after the Jobs that name it, and the built-in
-// one, here that of the simulated cluster, after the others.
+// With ManagedBy set, the controller manages only the Jobs with that spec.managedBy. The simulated
+// cluster's built-in controller manages the others.
 func TestManagedBy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, err := kube.New(sim.Config{Workload: workload.Hang()})
@@ -323,7 +322,7 @@ func TestManagedBy(t *testing.T) {
 		require.NoError(t, err)
 		assert.Len(t, pods.Items, 2)
 
-		// A Job that is deleted lets go of its pods.
+		// Deleting a Job removes the tracking finalizer from its pods.
 		background := metav1.DeletePropagationBackground
 		require.NoError(t, c.BatchV1().Jobs("default").Delete(t.Context(), "pi", metav1.DeleteOptions{PropagationPolicy: &background}))
 		require.NoError(t, k.RunFor(time.Minute))
@@ -334,8 +333,8 @@ func TestManagedBy(t *testing.T) {
 	})
 }
 
-// A CronJob has its Jobs, with what the template has and jobsim does not know, and its
-// history limits.
+// A CronJob creates Jobs that include the template's unsimulated fields, and enforces its history
+// limits.
 func TestCronJobs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, c := running(t, workload.After(1300*time.Millisecond, workload.Succeed()), controller.Controller{})

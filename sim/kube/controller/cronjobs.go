@@ -19,7 +19,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kube"
 )
 
-// cronJobs is a run of the CronJob controller.
+// cronJobs holds the state of a running CronJob controller.
 type cronJobs struct {
 	Controller
 	events
@@ -52,7 +52,7 @@ func (r *cronJobs) cronJobChanged(was, is *batchv1.CronJob) {
 	}
 }
 
-// jobChanged queues the CronJobs that a Job belongs and belonged to (upstream: addJob,
+// jobChanged queues the CronJobs that own the Job before and after the change (upstream: addJob,
 // updateJob, deleteJob).
 func (r *cronJobs) jobChanged(was, is *batchv1.Job) {
 	for _, j := range []*batchv1.Job{was, is} {
@@ -69,8 +69,8 @@ func (r *cronJobs) jobChanged(was, is *batchv1.Job) {
 	}
 }
 
-// sync looks at a CronJob and makes the calls in the order that cronjob.Plan and
-// cronjob.Outcome ask for.
+// sync reconciles one CronJob. It makes the API calls in the order that cronjob.Plan and
+// cronjob.Outcome specify.
 func (r *cronJobs) sync(ctx context.Context, key string) error {
 	namespace, name, err := cache.SplitMetaNamespaceKey(key)
 	if err != nil {
@@ -103,10 +103,10 @@ func (r *cronJobs) sync(ctx context.Context, key string) error {
 
 var errFailed = errors.New("a call of the sync failed")
 
-// observe is what a sync looks at: the caches, and the API server where they may be behind.
+// observe collects the input of a sync from the caches, and from the API server if the caches may be stale.
 func (r *cronJobs) observe(ctx context.Context, stored *batchv1.CronJob) cronjob.Observation {
 	o := cronjob.Observation{Now: time.Now(), CronJob: kube.FromCronJob(stored)}
-	children, _ := r.jobs.ByIndex(controllerIndex, string(stored.UID)) // the error says that there is no such index
+	children, _ := r.jobs.ByIndex(controllerIndex, string(stored.UID)) // fails only if the index does not exist
 	for _, child := range children {
 		o.Jobs = append(o.Jobs, kube.FromJob(child.(*batchv1.Job)))
 	}
@@ -130,8 +130,8 @@ func (r *cronJobs) observe(ctx context.Context, stored *batchv1.CronJob) cronjob
 	return o
 }
 
-// carryOut makes the calls of a plan. The Jobs that make room are put into it as they were
-// read.
+// carryOut makes the API calls of a plan. It reads each Job in plan.Replace again before deleting
+// it, and stores the fresh copy in the plan.
 func (r *cronJobs) carryOut(ctx context.Context, stored *batchv1.CronJob, plan cronjob.Plan) (results cronjob.Results) {
 	results.Delete = each(true, plan.Delete, func(j *job.Job) error { return r.delete(ctx, j) })
 	results.Replace = make([]error, len(plan.Replace))
@@ -156,14 +156,14 @@ func (r *cronJobs) delete(ctx context.Context, j *job.Job) error {
 	return r.Client.BatchV1().Jobs(j.Namespace).Delete(ctx, j.Name, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)})
 }
 
-// create creates the Job of a slot, with all that the template has. It returns the stored
-// one: the new one or, with ErrAlreadyExists, the one that has its name.
+// create creates j, with the unsimulated fields of the CronJob's template, and returns the stored
+// Job. If the name is taken, it returns the existing Job and ErrAlreadyExists.
 func (r *cronJobs) create(ctx context.Context, stored *batchv1.CronJob, j *job.Job) (*job.Job, error) {
 	jobs := r.Client.BatchV1().Jobs(stored.Namespace)
 	created, err := jobs.Create(ctx, kube.ToJob(j, &batchv1.Job{Spec: stored.Spec.JobTemplate.Spec}), metav1.CreateOptions{})
 	switch {
 	case apierrors.IsAlreadyExists(err):
-		there, _ := jobs.Get(ctx, j.Name, metav1.GetOptions{}) // none: it could not be read
+		there, _ := jobs.Get(ctx, j.Name, metav1.GetOptions{}) // a failed read is handled below
 		if there == nil || there.UID == "" {
 			return nil, fmt.Errorf("%w: %w", cronjob.ErrAlreadyExists, err)
 		}

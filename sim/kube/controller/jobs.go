@@ -19,8 +19,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// jobs is a run of the Job controller: which Jobs are synced when. What a sync does is in
-// sync.go.
+// jobs holds the state of a running Job controller. This file decides when each Job is synced, and
+// sync.go implements the sync.
 type jobs struct {
 	Controller
 	events
@@ -28,9 +28,9 @@ type jobs struct {
 	lister   batchlisters.JobLister
 	jobStore cache.Store
 	pods     cache.Indexer
-	podsBy   corelisters.PodLister // the same by their labels
+	podsBy   corelisters.PodLister // lists the same pods by label
 	jobs     *loop
-	orphans  *loop // of pods whose finalizer may have to go although no Job looks after them
+	orphans  *loop // removes the tracking finalizer from pods that no Job tracks
 	memories memories
 	writes   writes
 }
@@ -47,8 +47,8 @@ func (c Controller) newJobs(pods coreinformers.PodInformer, of batchinformers.Jo
 	return r, err
 }
 
-// jobChanged queues a Job: at once if it is new, or its spec has changed (upstream: addJob,
-// updateJob, deleteJob).
+// jobChanged queues a Job. It does so without delay if the Job is new or deleted, or if its spec
+// has changed (upstream: addJob, updateJob, deleteJob).
 func (r *jobs) jobChanged(was, is *batchv1.Job) {
 	switch {
 	case was == nil:
@@ -70,7 +70,7 @@ func (r *jobs) jobChanged(was, is *batchv1.Job) {
 
 func (r *jobs) syncLater(j *batchv1.Job) { r.jobs.queue.AddAfter(keyOf(j), r.Jobs.SyncDelay()) }
 
-// syncAtDeadline queues a Job for its deadline if that was changed.
+// syncAtDeadline schedules a sync at the Job's deadline if activeDeadlineSeconds has changed.
 func (r *jobs) syncAtDeadline(was, is *batchv1.Job) {
 	before, seconds, start := was.Spec.ActiveDeadlineSeconds, is.Spec.ActiveDeadlineSeconds, is.Status.StartTime
 	if start == nil || seconds == nil || before != nil && *before == *seconds {
@@ -79,8 +79,8 @@ func (r *jobs) syncAtDeadline(was, is *batchv1.Job) {
 	r.jobs.queue.AddAfter(keyOf(is), time.Until(start.Add(time.Duration(*seconds)*time.Second)))
 }
 
-// podChanged queues the Jobs that a change of a pod concerns, and the pod if it has lost
-// its Job (upstream: addPod, updatePod).
+// podChanged queues the Jobs that a pod's change affects. It also queues the pod as an orphan if it
+// has lost its Job (upstream: addPod, updatePod).
 func (r *jobs) podChanged(was, is *corev1.Pod) {
 	r.strikeOut(was, is)
 	if is == nil || is.DeletionTimestamp != nil {
@@ -99,14 +99,14 @@ func (r *jobs) podChanged(was, is *corev1.Pod) {
 		r.orphans.queue.Add(keyOf(is))
 	}
 	if was == nil || isMoved || !maps.Equal(was.Labels, is.Labels) {
-		matching, _ := r.lister.GetPodJobs(is) // the error says that there are none
+		matching, _ := r.lister.GetPodJobs(is) // an error means that no Job matches
 		for i := range matching {
 			r.syncLater(&matching[i])
 		}
 	}
 }
 
-// strikeOut takes what a change of a pod shows from what its Job expects.
+// strikeOut updates the expectations of the pod's Job with an observed creation, deletion or finalizer removal.
 func (r *jobs) strikeOut(was, is *corev1.Pod) {
 	p := cmp.Or(is, was)
 	by := metav1.GetControllerOfNoCopy(p)
@@ -120,7 +120,7 @@ func (r *jobs) strikeOut(was, is *corev1.Pod) {
 	m := r.memories.find(key, by.UID)
 	switch {
 	case m == nil:
-		_ = r.writes.ensureReady(key, r.jobStore, r.pods) // no sync may come that forgets them
+		_ = r.writes.ensureReady(key, r.jobStore, r.pods) // drop the observed writes now, because the Job may never be synced again
 		return
 	case is == nil || is.DeletionTimestamp != nil:
 		m.expect(0, -1)
@@ -143,7 +143,7 @@ func (r *jobs) syncOwner(p *corev1.Pod) {
 	}
 }
 
-// podLeaves is podChanged for a pod that is gone or being deleted (upstream: deletePod).
+// podLeaves handles a pod that has been deleted or is terminating (upstream: deletePod).
 func (r *jobs) podLeaves(p *corev1.Pod) {
 	owner := r.owner(p.Namespace, metav1.GetControllerOfNoCopy(p))
 	switch {
@@ -154,7 +154,7 @@ func (r *jobs) podLeaves(p *corev1.Pod) {
 	}
 }
 
-// owner returns the Job that a reference means; nil: there is none (upstream:
+// owner returns the Job that ref refers to, or nil if there is none (upstream:
 // resolveControllerRef).
 func (r *jobs) owner(namespace string, ref *metav1.OwnerReference) *batchv1.Job {
 	if ref == nil || ref.Kind != job.Kind {
@@ -167,7 +167,7 @@ func (r *jobs) owner(namespace string, ref *metav1.OwnerReference) *batchv1.Job 
 	return j
 }
 
-// isOurs reports whether the controller is in charge of a Job.
+// isOurs reports whether this controller manages j, according to spec.managedBy.
 func (r *jobs) isOurs(j *batchv1.Job) bool {
 	by := ""
 	if j.Spec.ManagedBy != nil && *j.Spec.ManagedBy != job.ControllerName {
@@ -184,11 +184,11 @@ func isFinished(j *batchv1.Job) bool {
 
 func hasFinalizer(p *corev1.Pod) bool { return slices.Contains(p.Finalizers, job.TrackingFinalizer) }
 
-// podsAt are the pods that the controllerIndex has for the values, in any order.
+// podsAt returns the pods that controllerIndex lists under the given values, in no particular order.
 func podsAt(pods cache.Indexer, values ...string) []*corev1.Pod {
 	var list []*corev1.Pod
 	for _, value := range values {
-		found, _ := pods.ByIndex(controllerIndex, value) // the error says that there is no such index
+		found, _ := pods.ByIndex(controllerIndex, value) // fails only if the index does not exist
 		for _, o := range found {
 			list = append(list, o.(*corev1.Pod))
 		}

@@ -11,14 +11,14 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// loop is a work queue and what is done for its keys, never twice at once for the same.
+// loop is a work queue and the function that syncs its keys. A key is never synced by two workers at once.
 type loop struct {
 	queue workqueue.TypedRateLimitingInterface[string]
 	sync  func(ctx context.Context, key string) error
 }
 
-// newLoop returns a loop in which a sync that fails is tried again after the time that
-// retryAfter has for so many failures in a row.
+// newLoop returns a loop that retries failed syncs. retryAfter returns the delay for a given number
+// of consecutive failures.
 func (c Controller) newLoop(name string, retryAfter func(failedSyncs int) time.Duration, sync func(ctx context.Context, key string) error) *loop {
 	limiter := &retries{after: retryAfter, failed: map[string]int{}}
 	if c.NewQueue != nil {
@@ -27,7 +27,7 @@ func (c Controller) newLoop(name string, retryAfter func(failedSyncs int) time.D
 	return &loop{workqueue.NewTypedRateLimitingQueueWithConfig(limiter, workqueue.TypedRateLimitingQueueConfig[string]{Name: name}), sync}
 }
 
-// serve does the work of all loops until the context is done.
+// serve runs the given number of workers for each loop until ctx is done.
 func serve(ctx context.Context, workers int, loops []*loop) {
 	var all sync.WaitGroup
 	for _, l := range loops {
@@ -64,7 +64,7 @@ func (l *loop) next(ctx context.Context) bool {
 	return true
 }
 
-// retries is a rate limiter of client-go that waits as the rules say.
+// retries is a work queue rate limiter whose delay depends on a key's number of consecutive failures.
 type retries struct {
 	after  func(failedSyncs int) time.Duration
 	mu     sync.Mutex
@@ -79,7 +79,7 @@ func (r *retries) When(key string) time.Duration {
 	return r.after(r.failed[key])
 }
 
-// Forget begins to count anew.
+// Forget resets the key's count of failures.
 func (r *retries) Forget(key string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

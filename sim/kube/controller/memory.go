@@ -12,31 +12,31 @@ import (
 	"github.com/jobsim/jobsim/backoff"
 )
 
-// memory is what the controller keeps of a Job from sync to sync.
+// memory is the state that the controller keeps for a Job between syncs.
 type memory struct {
 	uid types.UID
-	// Only syncs use these, of which there is one at a time. history are pods of the cache that were found to be
-	// history; each revision of a pod is another object there.
+	// These fields need no lock, because only the Job's sync uses them. history is the set of cached pods that
+	// later syncs can skip (see job.Job.IsHistory). The cache has a new pointer for each revision of a pod.
 	backoff backoff.Record
 	history map[*corev1.Pod]bool
 
-	mu sync.Mutex // for what is expected, which the informer of pods strikes out
-	// creations and deletions are those of pods that were asked for since then, and not seen yet (upstream:
-	// ControllerExpectations).
+	mu sync.Mutex // guards the expectations below, which the pod informer also updates
+	// creations and deletions count the pod requests that were sent after the time in since, and
+	// that the informer has not observed yet (upstream: ControllerExpectations).
 	creations, deletions int
 	since                time.Time
-	// releasing are the pods that the cache may still show with the tracking finalizer (upstream:
-	// uidTrackingExpectations).
+	// releasing holds the pods whose tracking finalizer is being removed, but may still appear in
+	// the cache (upstream: uidTrackingExpectations).
 	releasing map[jobsim.UID]bool
 }
 
-// memories are those of all Jobs, by their keys.
+// memories holds the memory of each Job, by the Job's key.
 type memories struct {
 	mu  sync.Mutex
 	all map[string]*memory
 }
 
-// of returns the memory of a Job. One of the same name that was there before is forgotten.
+// of returns a Job's memory, and creates it if necessary. It discards the memory of an earlier Job of the same name.
 func (m *memories) of(key string, uid types.UID) *memory {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -50,7 +50,7 @@ func (m *memories) of(key string, uid types.UID) *memory {
 	return m.all[key]
 }
 
-// find returns the memory of a Job that was synced; nil: there is none.
+// find returns a Job's memory, or nil if the Job has not been synced.
 func (m *memories) find(key string, uid types.UID) *memory {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -66,7 +66,7 @@ func (m *memories) forget(key string) {
 	delete(m.all, key)
 }
 
-// expect adds creations and deletions that are about to be asked for. Negative ones were seen, or have failed.
+// expect adds to the expected pod creations and deletions. Callers subtract a request once it is observed or has failed.
 func (m *memory) expect(creations, deletions int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -74,25 +74,25 @@ func (m *memory) expect(creations, deletions int) {
 	m.deletions += deletions
 }
 
-// expectRelease notes a pod whose finalizer is about to be removed.
+// expectRelease records that a pod's tracking finalizer is about to be removed.
 func (m *memory) expectRelease(uid jobsim.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.releasing[uid] = true
 }
 
-// released strikes it out: that was seen, or has failed.
+// released records that the removal of a pod's tracking finalizer was observed or has failed.
 func (m *memory) released(uid jobsim.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.releasing, uid)
 }
 
-// expectationsTimeout is how long a controller waits for what it expects (upstream: ExpectationsTimeout).
+// expectationsTimeout is how long the controller waits to observe its own requests (upstream: ExpectationsTimeout).
 const expectationsTimeout = 5 * time.Minute
 
-// beginSync returns what a sync has not seen yet; it is to be asked before the pods are listed. Where no
-// creation or deletion is left they are counted anew.
+// beginSync returns the number of pod creations and deletions, and the finalizer removals, that are not observed
+// yet. It resets the counts if none is pending or they have timed out. Call it before listing the pods.
 func (m *memory) beginSync(now time.Time) (pods int, releasing map[jobsim.UID]bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

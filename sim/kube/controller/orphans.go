@@ -13,23 +13,23 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// A key of the queue of orphans is that of a pod, or a namespace and a selector, which no pod
-// has for its name (upstream: orphanPodKey).
+// bySelector separates the namespace from the label selector in a key of the orphan queue. The queue's
+// other keys name a single pod, and no pod name contains this separator (upstream: orphanPodKey).
 const bySelector = "/?"
 
-// leave queues the pods that a Job has selected and no longer looks after (upstream:
-// enqueueLabelSelector).
+// leave queues the pods that match the selector of a finished or deleted Job as possible orphans
+// (upstream: enqueueLabelSelector).
 func (r *jobs) leave(j *batchv1.Job) {
 	selector, err := metav1.LabelSelectorAsSelector(j.Spec.Selector)
 	if err != nil {
-		return // no API server has such a Job
+		return // an API server rejects a Job with an invalid selector
 	}
 	r.orphans.queue.Add(j.Namespace + bySelector + selector.String())
 }
 
-// syncOrphan does what a key of the queue asks for. A pod of a selector whose finalizer
-// could not be removed is tried again by its name (upstream: syncOrphanPod,
-// syncOrphanPodsBySelector).
+// syncOrphan releases the pod that key names, or all pods that match the selector in key. If one of
+// the matching pods cannot be released, it is queued again under its own name (upstream:
+// syncOrphanPod, syncOrphanPodsBySelector).
 func (r *jobs) syncOrphan(ctx context.Context, key string) error {
 	namespace, text, several := strings.Cut(key, bySelector)
 	if !several {

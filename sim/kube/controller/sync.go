@@ -25,16 +25,16 @@ import (
 	"github.com/jobsim/jobsim/sim/kube"
 )
 
-// jobSync is one sync of a Job.
+// jobSync holds the state of one sync of a Job.
 type jobSync struct {
 	*jobs
 	ctx    context.Context
 	memory *memory
-	stored *batchv1.Job // as the cache has it, or the latest answer
-	job    *job.Job     // the same for the rules
+	stored *batchv1.Job // from the cache, or from the response to the latest status update
+	job    *job.Job     // the Job at the start of the sync, converted to jobsim's type
 }
 
-// sync looks at a Job and does what it needs.
+// sync reconciles the Job with the given key.
 func (r *jobs) sync(ctx context.Context, key string) error {
 	namespace, name, err := cache.SplitMetaNamespaceKey(key)
 	if err != nil {
@@ -57,11 +57,11 @@ func (r *jobs) sync(ctx context.Context, key string) error {
 		return nil
 	}
 	s := jobSync{jobs: r, ctx: ctx, memory: r.memories.of(key, stored.UID), stored: stored, job: kube.FromJob(stored)}
-	s.job.Spec.ManagedBy = nil // the rules are those of whoever is in charge
+	s.job.Spec.ManagedBy = nil // otherwise the reconciler would skip a Job with a custom managedBy
 	return s.reconcile()
 }
 
-// reconcile makes the calls in the order that job.Plan and job.Outcome ask for.
+// reconcile makes the API calls in the order that job.Plan and job.Outcome specify.
 func (s *jobSync) reconcile() error {
 	o := s.observe()
 	plan := s.rules.Plan(o)
@@ -98,7 +98,7 @@ func (s *jobSync) reconcile() error {
 	return firstOf(refused, results.Create, results.Release)
 }
 
-// firstOf returns the first error of all: the others are mostly the same.
+// firstOf returns the first non-nil error in the lists. The other errors usually have the same cause.
 func firstOf(lists ...[]error) error {
 	for _, err := range slices.Concat(lists...) {
 		if err != nil {
@@ -108,8 +108,8 @@ func firstOf(lists ...[]error) error {
 	return nil
 }
 
-// each makes a call for each element, in turn or all at the same time, and returns the
-// results by position. The rules limit how many there are, and the client how fast they go.
+// each calls call for every element of list, concurrently unless inTurn is set, and returns the errors in the
+// same order. It needs no limit: the reconciler bounds the list, and the client limits the request rate.
 func each[E any](inTurn bool, list []E, call func(E) error) []error {
 	errs := make([]error, len(list))
 	var calls sync.WaitGroup
@@ -123,7 +123,7 @@ func each[E any](inTurn bool, list []E, call func(E) error) []error {
 	return errs
 }
 
-// observe lists the Job's pods, but for those that are history, and those that it may adopt.
+// observe collects the input of a sync: the Job's pods, except those that no longer matter, and the pods that it may adopt.
 func (s *jobSync) observe() job.Observation {
 	o := job.Observation{Now: time.Now(), Job: s.job, Backoff: s.memory.backoff}
 	o.PodsExpected, o.Releasing = s.memory.beginSync(o.Now)
@@ -141,11 +141,11 @@ func (s *jobSync) observe() job.Observation {
 	return o
 }
 
-// candidates are the pods of the Job and then those without a controller (upstream: FilterPodsByOwner), each in the order of
-// their creation, without those that are known to be history.
+// candidates returns the Job's pods, followed by the pods without a controller (upstream:
+// FilterPodsByOwner). Each group is sorted by creation time. Pods in memory.history are omitted.
 func (s *jobSync) candidates() []*corev1.Pod {
 	pods := podsAt(s.pods, string(s.stored.UID), withoutController(s.stored.Namespace))
-	if len(s.memory.history) > 2*len(pods) { // most of them have left the cache
+	if len(s.memory.history) > 2*len(pods) { // most entries are for pods that are no longer in the cache
 		clear(s.memory.history)
 	}
 	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return s.memory.history[p] })
@@ -159,13 +159,13 @@ func byAge(a, b *corev1.Pod) int {
 	return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 }
 
-// claim orphans and adopts pods. It returns those to be adopted that are gone.
+// claim orphans and adopts pods as planned. It returns the pods that it could not adopt because they no longer exist.
 func (s *jobSync) claim(plan job.Plan) (gone []*pod.Pod, err error) {
 	var errs []error
 	for _, p := range plan.Orphan {
 		m := withoutFinalizer()
 		m["ownerReferences"] = []map[string]any{{"$patch": "delete", "uid": s.stored.UID}}
-		if err := s.patchPod(p, m); !apierrors.IsInvalid(err) { // another pod has the name by now
+		if err := s.patchPod(p, m); !apierrors.IsInvalid(err) { // Invalid means that a new pod has taken the name
 			errs = append(errs, ignoreNotFound(err))
 		}
 	}
@@ -187,8 +187,8 @@ func (s *jobSync) claim(plan job.Plan) (gone []*pod.Pod, err error) {
 	return gone, errors.Join(errs...)
 }
 
-// mayAdopt asks the API server whether the Job is still there, which the cache need not
-// know (upstream: RecheckDeletionTimestamp).
+// mayAdopt returns an error if the Job is deleted or terminating. It asks the API server, because
+// the cache may be stale (upstream: RecheckDeletionTimestamp).
 func (s *jobSync) mayAdopt() error {
 	fresh, err := s.Client.BatchV1().Jobs(s.stored.Namespace).Get(s.ctx, s.stored.Name, metav1.GetOptions{})
 	switch {
@@ -209,7 +209,7 @@ func (s *jobSync) delete(d job.Deletion) error {
 			return fmt.Errorf("%w: %w", job.ErrFinalizer, err)
 		}
 	}
-	expected := 0 // those of a Job that ends are not (upstream: deleteActivePods)
+	expected := 0 // deletions for a finishing Job set no expectation (upstream: deleteActivePods)
 	if d.Uncounted {
 		expected = 1
 	}
@@ -245,7 +245,7 @@ func (s *jobSync) create(c job.Creation) error {
 	return nil
 }
 
-// newPod returns a pod of the Job: its template, with all that this has, and the additions.
+// newPod builds a pod from the Job's complete template, including unsimulated fields, and the controller's additions.
 func newPod(j *batchv1.Job, a job.Additions) *corev1.Pod {
 	t := j.Spec.Template.DeepCopy()
 	p := &corev1.Pod{
@@ -276,7 +276,7 @@ func merged(a, b map[string]string) map[string]string {
 	return all
 }
 
-// addEnv gives a variable to the containers that have none of its name.
+// addEnv adds v to each container that has no environment variable of that name.
 func addEnv(containers []corev1.Container, v *pod.EnvVar) {
 	for i := range containers {
 		c := &containers[i]
@@ -288,7 +288,7 @@ func addEnv(containers []corev1.Container, v *pod.EnvVar) {
 	}
 }
 
-// store stores a status, if the Job is still the one that the sync has looked at.
+// store updates the Job's status unless status is nil. It fails with a conflict if the Job has changed during the sync.
 func (s *jobSync) store(status *job.Status) error {
 	if status == nil {
 		return nil
@@ -304,7 +304,7 @@ func (s *jobSync) store(status *job.Status) error {
 	return nil
 }
 
-// release removes the tracking finalizer of a pod that is counted. That it is gone is a success.
+// release removes the tracking finalizer from a counted pod. It succeeds if the pod no longer exists.
 func (s *jobSync) release(p *pod.Pod) error {
 	s.memory.expectRelease(p.UID)
 	err := s.patchPod(p, withoutFinalizer())
@@ -318,12 +318,12 @@ func (s *jobSync) patchPod(p *pod.Pod, metadata map[string]any) error {
 	return s.patch(s.ctx, p.Namespace, p.Name, string(p.UID), metadata)
 }
 
-// withoutFinalizer is the change of metadata that removes the tracking finalizer.
+// withoutFinalizer returns a metadata patch that removes the tracking finalizer.
 func withoutFinalizer() map[string]any {
 	return map[string]any{"$deleteFromPrimitiveList/finalizers": []string{job.TrackingFinalizer}}
 }
 
-// patch changes the metadata of the pod with that UID.
+// patch applies a strategic merge patch to a pod's metadata. It fails if the pod has a different UID.
 func (r *jobs) patch(ctx context.Context, namespace, name, uid string, metadata map[string]any) error {
 	metadata["uid"] = uid
 	data, err := json.Marshal(map[string]any{"metadata": metadata})

@@ -13,7 +13,7 @@ import (
 // period, which would show in virtual time.
 func waitForSync(ctx context.Context, handlers []cache.ResourceEventHandlerRegistration) bool {
 	for _, h := range handlers {
-		// The method exists from client-go v0.36 on, and so does the type of its result.
+		// HasSyncedChecker and its result type exist only in client-go v0.36 and later, so use reflection.
 		if checker := reflect.ValueOf(h).MethodByName("HasSyncedChecker"); checker.IsValid() {
 			select {
 			case <-checker.Call(nil)[0].Interface().(interface{ Done() <-chan struct{} }).Done():

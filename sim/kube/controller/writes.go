@@ -11,14 +11,14 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// writes are the latest writes for each Job that the caches may not show yet, by its key. A sync
-// waits for them (upstream: ConsistencyStore). It is safe for concurrent use.
+// writes records, by Job key, the latest writes that the caches may not show yet. A sync waits
+// until the caches show them (upstream: ConsistencyStore). It is safe for concurrent use.
 type writes struct {
 	mu  sync.Mutex
 	all map[string]written
 }
 
-// written are the resourceVersions of the latest writes to a Job and to its pods.
+// written holds the resourceVersions of the latest writes to a Job and to its pods.
 type written struct {
 	uid      types.UID
 	job, pod version
@@ -26,7 +26,7 @@ type written struct {
 
 var errBehind = errors.New("the cache is behind the latest write")
 
-// note adds a write. Those for another Job of the name are forgotten.
+// note records a write. It discards the writes for an earlier Job of the same name.
 func (w *writes) note(key string, now written) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -39,14 +39,14 @@ func (w *writes) note(key string, now written) {
 	w.all[key] = now
 }
 
-// notePod adds the answer to a write of a pod, unless the cache was quicker.
+// notePod records the write that returned p, unless the cache already shows it.
 func (w *writes) notePod(p *corev1.Pod, pods cache.Store) {
 	if by := metav1.GetControllerOfNoCopy(p); by != nil && !version(p.ResourceVersion).isIn(pods) {
 		w.note(p.Namespace+"/"+by.Name, written{uid: by.UID, pod: version(p.ResourceVersion)})
 	}
 }
 
-// ensureReady returns errBehind until the caches show the writes for a Job, and forgets these then.
+// ensureReady returns errBehind if the caches do not show a Job's writes yet. Otherwise it forgets the writes.
 func (w *writes) ensureReady(key string, jobs, pods cache.Store) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -57,7 +57,7 @@ func (w *writes) ensureReady(key string, jobs, pods cache.Store) error {
 	return nil
 }
 
-// forget forgets the writes for a Job that is gone.
+// forget discards the writes for a deleted Job.
 func (w *writes) forget(key string, uid types.UID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -66,10 +66,10 @@ func (w *writes) forget(key string, uid types.UID) {
 	}
 }
 
-// version is a resourceVersion; empty: none.
+// version is a resourceVersion. It is empty if there has been no write.
 type version string
 
-// latest is the later of two versions, and the new one where they cannot be compared.
+// latest returns the later of two versions. If they cannot be compared, it returns now, unless now is empty.
 func latest(before, now version) version {
 	if order, err := resourceversion.CompareResourceVersion(string(now), string(before)); now == "" || err == nil && order < 0 {
 		return before
@@ -77,8 +77,8 @@ func latest(before, now version) version {
 	return now
 }
 
-// isIn reports whether a cache has got to the version. What cannot be compared is taken for
-// there, as upstream (EnsureReady). Before client-go v0.36 a cache does not report its version.
+// isIn reports whether the cache has reached version v. Like upstream's EnsureReady, it returns true if the
+// versions cannot be compared. It also does so before client-go v0.36, where a cache does not report its version.
 func (v version) isIn(s cache.Store) bool {
 	versioned, ok := s.(interface{ LastStoreSyncResourceVersion() string })
 	if !ok {

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// A CronJob, its Job and the running pod of that go on in another cluster, in any order.
+// A CronJob, its Job and the Job's running pod can be added to another cluster in any order, and continue there.
 func TestAddedWhileRunning(t *testing.T) {
 	cron := &batchv1.CronJob{ObjectMeta: newJob("pi").ObjectMeta, Spec: batchv1.CronJobSpec{
 		Schedule: "1 * * * *", JobTemplate: batchv1.JobTemplateSpec{Spec: newJob("pi").Spec},
@@ -33,7 +33,7 @@ func TestAddedWhileRunning(t *testing.T) {
 	}
 }
 
-// A fixture keeps its age and a status that no API server would take, and can be updated.
+// A fixture keeps its creationTimestamp and even an invalid status, and can be updated.
 func TestAddedFixture(t *testing.T) {
 	j, created := newJob("pi"), metav1.Unix(1000, 0)
 	status := batchv1.JobStatus{Succeeded: 1, Conditions: []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}}

@@ -15,7 +15,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/fakeclient"
 )
 
-// A server-side apply creates what is not simulated, and knows the owners of its fields.
+// A server-side apply creates objects of kinds that are not simulated, and tracks the owners of their fields.
 func TestApplyOfOtherKinds(t *testing.T) {
 	k, c := start(t)
 	maps := k.Clientset().CoreV1().ConfigMaps("default")

@@ -28,7 +28,7 @@ func newJob(name string) *batchv1.Job {
 	}
 }
 
-// The options of a deletion arrive: its preconditions, and whether the pods of a Job go, too.
+// The preconditions and the propagation policy of a deletion reach the cluster.
 func TestDeletionOptions(t *testing.T) {
 	k, err := kube.New(sim.Config{Workload: workload.Hang()})
 	require.NoError(t, err)

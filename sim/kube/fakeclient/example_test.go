@@ -34,7 +34,7 @@ func ExampleNewClientBuilder() {
 	}
 	fmt.Println("failed:", j.Status.Failed, "succeeded:", j.Status.Succeeded)
 
-	// The option arrives: the pods of the Job stay.
+	// The propagation policy reaches the cluster, so the Job's pods remain.
 	if err := c.Delete(ctx, &j, client.PropagationPolicy("Orphan")); err != nil {
 		panic(err)
 	}

@@ -20,7 +20,7 @@ func start(t *testing.T, objects ...client.Object) (*kube.Cluster, client.Client
 	return startAt(t, time.Time{}, objects...)
 }
 
-// startAt is start with a Config.Start.
+// startAt is like start, but sets Config.Start.
 func startAt(t *testing.T, at time.Time, objects ...client.Object) (*kube.Cluster, client.Client) {
 	t.Helper()
 	k, err := kube.New(sim.Config{Start: at, Workload: workload.After(time.Minute, workload.Succeed())})

@@ -15,12 +15,12 @@ import (
 	"github.com/jobsim/jobsim/sim/kube"
 )
 
-// writer gives writes of simulated kinds to the cluster, and all others to the fake client.
+// writer sends writes of simulated kinds to the cluster, and all other writes to the fake client.
 type writer struct{ cluster *kube.Cluster }
 
 func (w writer) create(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 	resource, simulated := kube.ResourceOf(o)
-	if !simulated || o.GetResourceVersion() != "" { // the fake client refuses that, as an API server does
+	if !simulated || o.GetResourceVersion() != "" { // the fake client rejects a resourceVersion, as an API server does
 		return readBack(ctx, c, o, c.Create(ctx, o, opts...))
 	}
 	all := new(client.CreateOptions).ApplyOptions(opts)
@@ -85,7 +85,7 @@ func (w writer) delete(ctx context.Context, c client.WithWatch, o client.Object,
 	all := new(client.DeleteOptions).ApplyOptions(opts)
 	if !simulated {
 		gvk, err := c.GroupVersionKindFor(o)
-		if err != nil || all.PropagationPolicy == nil { // the fake client would drop the policy
+		if err != nil || all.PropagationPolicy == nil { // a deletion with a policy goes to the cluster, because the fake client drops the policy
 			return c.Delete(ctx, o, opts...)
 		}
 		resource, _ = meta.UnsafeGuessKindToResource(gvk)
@@ -104,13 +104,13 @@ func (w writer) deleteAll(ctx context.Context, c client.WithWatch, o client.Obje
 	return w.ask(action, o)
 }
 
-// ask has the cluster carry out an action, and fills the caller's object with the answer.
+// ask sends an action to the cluster, and copies the resulting object to into.
 func (w writer) ask(action clienttesting.Action, into client.Object) error {
 	_, answer, err := w.cluster.React(action)
 	if err != nil || answer == nil {
 		return err
 	}
-	if reflect.TypeOf(answer) != reflect.TypeOf(into) { // only typed objects do without their kind
+	if reflect.TypeOf(answer) != reflect.TypeOf(into) { // unstructured and metadata-only objects need their kind
 		answer.GetObjectKind().SetGroupVersionKind(into.GetObjectKind().GroupVersionKind())
 	}
 	text, err := json.Marshal(answer)
@@ -121,14 +121,14 @@ func (w writer) ask(action clienttesting.Action, into client.Object) error {
 	return json.Unmarshal(text, into)
 }
 
-// readBack gives an unstructured object the metadata that a successful write has stored. The fake
-// client passes only a typed copy to the tracker.
+// readBack copies the stored metadata into an unstructured object after a successful write. This is
+// needed because the fake client passes only a typed copy to the tracker.
 func readBack(ctx context.Context, c client.Client, o client.Object, err error) error {
 	u, ok := o.(*unstructured.Unstructured)
 	if err != nil || !ok {
 		return err
 	}
-	if stored := u.DeepCopy(); c.Get(ctx, client.ObjectKeyFromObject(u), stored) == nil { // a dry run or a finalizer's removal leaves none
+	if stored := u.DeepCopy(); c.Get(ctx, client.ObjectKeyFromObject(u), stored) == nil { // may not exist after a dry run or a finalizer's removal
 		u.SetUID(stored.GetUID())
 		u.SetResourceVersion(stored.GetResourceVersion())
 		u.SetCreationTimestamp(stored.GetCreationTimestamp())

@@ -23,7 +23,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kube"
 )
 
-// running returns a cluster with the pod of a Job that takes 20 s to stop.
+// running returns a cluster with a running Job, whose pod takes 20 s to stop.
 func running(t *testing.T) (*kube.Cluster, client.Client, *corev1.Pod) {
 	t.Helper()
 	j := newJob("pi")
@@ -33,7 +33,7 @@ func running(t *testing.T) (*kube.Cluster, client.Client, *corev1.Pod) {
 	return k, c, &podsOf(t, c)[0]
 }
 
-// bare is a client that has the tracker only.
+// bare returns a fake client that uses the cluster's tracker without the interceptor of NewClientBuilder.
 func bare(k *kube.Cluster) client.Client {
 	return fake.NewClientBuilder().WithObjectTracker(k.Tracker()).Build()
 }
@@ -86,13 +86,13 @@ func TestJobsOfOtherGoTypes(t *testing.T) {
 	}
 }
 
-// hasty is a clock that is five seconds later whenever it is read, and whose timers never fire.
+// hasty is a clock that advances by five seconds whenever it is read, and whose timers never fire.
 type hasty struct{ readings atomic.Int64 }
 
 func (h *hasty) Now() time.Time                     { return time.Unix(5*h.readings.Add(1), 0) }
 func (*hasty) After(time.Duration) <-chan time.Time { return nil }
 
-// A patch conflicts only if it names a resourceVersion, though the Job keeps changing.
+// A patch conflicts only if it includes a resourceVersion, even while the Job keeps changing.
 func TestPatchWhileTimePasses(t *testing.T) {
 	j := newJob("pi")
 	j.Spec.Completions = new(int32(1000))
@@ -108,7 +108,7 @@ func TestPatchWhileTimePasses(t *testing.T) {
 	assert.True(t, apierrors.IsConflict(err), "%v", err)
 }
 
-// An eviction by any client does what EvictByAPI does.
+// An eviction through any client has the same effect as EvictByAPI.
 func TestEviction(t *testing.T) {
 	k, c, p := running(t)
 	require.NoError(t, k.Do(func(c *sim.Cluster) error { return c.EvictByAPI(p.Namespace, p.Name) }))

@@ -47,7 +47,7 @@ func (s *Scenario) run(t *testing.T, m *monitor, trial *explore.Trial, crds envt
 		utilruntime.PanicHandlers = []func(context.Context, any){
 			func(_ context.Context, p any) { m.fail("panic", "The operator panicked: %v\n%s", p, debug.Stack()) },
 		}
-		t.Cleanup(func() { // runs after the case's own functions
+		t.Cleanup(func() { // runs after the cleanup functions that the case registers
 			if r.Failed() {
 				m.fail("the test fails", "%s", strings.Join(r.lines, "\n"))
 			}
@@ -63,7 +63,7 @@ func (s *Scenario) run(t *testing.T, m *monitor, trial *explore.Trial, crds envt
 	return err
 }
 
-// play sets up a case, lets its time pass and checks the end state.
+// play sets up a case, runs it in virtual time and checks the end state.
 func (s *Scenario) play(t *recorder, m *monitor, cfg sim.Config, crds envtest.CRDInstallOptions) {
 	env := new(envtest.Environment)
 	cfg.NumberedPods, cfg.RecordRuns, cfg.DetectEndlessRetries = true, true, true
@@ -99,7 +99,7 @@ func (s *Scenario) play(t *recorder, m *monitor, cfg sim.Config, crds envtest.CR
 	}
 }
 
-// recorder is the testing.TB of a case. It keeps failures and messages from the test.
+// recorder is the testing.TB of a case. It records failures and messages instead of passing them to the real test.
 type recorder struct {
 	testing.TB
 	ctx    context.Context

@@ -167,7 +167,7 @@ func TestAPI(t *testing.T) {
 		require.NoError(t, c.Create(ctx, m))
 		assert.WithinDuration(t, time.Now(), m.CreationTimestamp.Time, time.Minute)
 	})
-	run("WebhookIsCalled", func(t *testing.T) { // last, because it blocks Secrets
+	run("WebhookIsCalled", func(t *testing.T) { // must run last, because its webhook rejects Secrets
 		hook := httptest.NewTLSServer(http.NotFoundHandler())
 		defer hook.Close()
 		require.NoError(t, c.Create(ctx, &regv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "deny"}, Webhooks: []regv1.ValidatingWebhook{{

@@ -79,8 +79,8 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	if err := envtest.ReadCRDFiles(&crds); err != nil {
 		return "", false, fmt.Errorf("reading the CustomResourceDefinitions: %w", err)
 	}
-	// One of these handlers remembers the time of the latest error, and sleeps until that time if a new
-	// bubble has set the clock back.
+	// Disable the error handlers. One of them remembers the time of the latest error, and would
+	// sleep until that time after a new bubble has set the clock back.
 	defer func(handlers []utilruntime.ErrorHandler) { utilruntime.ErrorHandlers = handlers }(utilruntime.ErrorHandlers)
 	utilruntime.ErrorHandlers = nil
 

@@ -71,7 +71,7 @@ func TestExploreCatchesAFailedPodTakenForAFailedJob(t *testing.T) {
 		case event == watch.Added:
 			phase = "Running"
 		case phase != "Running":
-		case j.Status.Failed > 0: // the bug
+		case j.Status.Failed > 0: // the bug under test: a failed pod is taken for a failed Job
 			phase = "Failed"
 		case j.Status.Succeeded > 0:
 			phase = "Done"
@@ -87,7 +87,7 @@ func TestExploreCatchesAFailedPodTakenForAFailedJob(t *testing.T) {
 
 func TestExploreFindsAWriteLoop(t *testing.T) {
 	s := scenario(func(ctx context.Context, jobs typedbatch.JobInterface, _ watch.EventType, j *batchv1.Job) {
-		if j.Status.Active == 0 && j.Status.Succeeded == 0 { // also before the first pod, but only briefly
+		if j.Status.Active == 0 && j.Status.Succeeded == 0 { // also true before the first pod starts, but only briefly
 			j.Annotations = map[string]string{"seen": j.ResourceVersion}
 			_, _ = jobs.Update(ctx, j, metav1.UpdateOptions{})
 		}

@@ -29,8 +29,8 @@ const (
 	maxTime        = 24 * time.Hour
 )
 
-// A monitor follows the cluster and the operator's requests during one case. It finds the failures
-// that need no assertion.
+// A monitor observes the cluster and the operator's requests during one case. It detects failures
+// such as write loops, which the test does not have to assert.
 type monitor struct {
 	stop    func() // stops the operator
 	found   atomic.Pointer[failure]
@@ -41,10 +41,10 @@ type monitor struct {
 	work     map[jobsim.UID]string     // the workOf each Job when it was created
 	deleted  map[string]sim.WatchEvent // by work, the deletions of Jobs that must not be created again
 	over     bool                      // whether the case has reached its end state
-	outcomes string                    // what has happened to the first Jobs, and why the case ended
+	outcomes string                    // the results of the first five Jobs, for the failure report, and why the case ended
 
 	mu     sync.Mutex
-	writes map[string]streak // by the path of the request
+	writes map[string]streak // by request path
 }
 
 // A streak counts writes that are less than a second apart.
@@ -53,7 +53,7 @@ type streak struct {
 	last time.Time
 }
 
-// fail ends the case, unless it already has a failure.
+// fail records a failure, unless the case already has one, and stops the operator.
 func (m *monitor) fail(verdict, format string, args ...any) {
 	m.found.CompareAndSwap(nil, &failure{verdict, fmt.Sprintf(format, args...)})
 	m.stop()
@@ -112,7 +112,7 @@ func (m *monitor) checkOver(c *sim.Cluster) error {
 	return nil
 }
 
-// finish records the outcomes of the first Jobs, and looks for a Job that is left running.
+// finish records the results of the first five Jobs, and fails the case if a running Job can make no progress.
 func (m *monitor) finish(c *sim.Cluster) error {
 	stuck := m.over || isIdle(c) && !c.ChangeDue(c.Elapsed()+quietPeriod)
 	for i, j := range c.Jobs("") {
@@ -134,7 +134,7 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// wrap returns the operator's transport.
+// wrap returns the operator's transport, which counts writes and filters watches of Jobs.
 func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(r *http.Request) (*http.Response, error) {
 		if r.Method != http.MethodGet && !strings.Contains(r.URL.Path, "/events") {
@@ -148,8 +148,8 @@ func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// countWrite looks for a write loop. It slows a streak to 20 writes a second, because time stands
-// still while a client is busy, and the cluster may be about to end the loop.
+// countWrite detects write loops. It slows a streak to 20 writes a second, because a bubble's time
+// stands still while a client is busy, and the cluster's next change might end the loop.
 func (m *monitor) countWrite(r *http.Request) {
 	m.mu.Lock()
 	s := m.writes[r.URL.Path]
@@ -172,8 +172,8 @@ func (m *monitor) countWrite(r *http.Request) {
 	}
 }
 
-// jobWatch is the body of a watch of Jobs. It leaves out the last updates of a Job with a TTL of 0, which a
-// busy operator would not read in time. A finalizer gives the operator that time.
+// jobWatch wraps the body of a watch of Jobs. It drops the final updates of a finished Job with a TTL of 0, which a
+// busy operator would not see before the Job is deleted. It keeps them if a finalizer delays the deletion.
 type jobWatch struct {
 	io.Closer
 	events *bufio.Reader

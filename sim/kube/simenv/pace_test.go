@@ -100,7 +100,7 @@ func TestRunsWithoutAWatcher(t *testing.T) {
 	}
 }
 
-// A suite creates one object, and expects that a webhook for the next object finds it in a cache.
+// Suites often create an object, and expect the webhook for their next object to find it in an informer's cache.
 func TestInformerKeepsUpWithWrites(t *testing.T) {
 	k, c, _ := attach(t)
 	ctx, cancel := context.WithCancel(t.Context())

@@ -15,13 +15,13 @@ import (
 
 // A failure is the error of a failing case.
 type failure struct {
-	verdict string // a few words for the table
+	verdict string // a short description for the result table
 	text    string
 }
 
 func (f *failure) Error() string { return f.text }
 
-// A row of the table stands for the cases that have the same disruptions and verdict.
+// A row of the result table groups the cases that have the same disruptions and verdict.
 type row struct{ disruptions, verdict string }
 
 func rowOf(r explore.Result) row {

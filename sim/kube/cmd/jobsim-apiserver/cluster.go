@@ -28,7 +28,7 @@ type inputs struct {
 	speed float64
 }
 
-// read reads and parses all that the flags name.
+// read reads and parses the workload and the files that the flags name.
 func (o options) read() (in inputs, err error) {
 	in.seed, in.speed = o.seed, o.speed
 	if o.do != "" {
@@ -64,7 +64,7 @@ func parseFile[T any](flag, path string, parse func(string, []byte) (*T, error))
 	return parse(path, data)
 }
 
-// prepare decides how the objects are simulated, as every jobsim command does.
+// prepare returns the simulation settings for the objects, by the same rules as every jobsim command.
 func (in inputs) prepare(neighbors []pod.Neighbor, objects ...jobsim.Object) (*load.Run, error) {
 	input := load.Input{Objects: objects, Neighbors: neighbors, Workload: in.rules, Setup: in.setup}
 	return input.Prepare(load.Options{Config: sim.Config{
@@ -115,15 +115,15 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	return s, nil
 }
 
-// use makes the workload of in apply to the runs that start from now on. It returns the
-// configuration of a new cluster for in.
+// use makes container runs that start from now on follow in's workload. It returns the
+// configuration that a new cluster with these inputs needs.
 func (s *simulation) use(in inputs) (sim.Config, error) {
 	run, err := in.prepare(nil)
 	if err != nil {
 		return sim.Config{}, err
 	}
 	cfg := run.Config
-	if in.rules != nil { // the rules may match a Job's first pod but not a later pod, which has no response to warn in
+	if in.rules != nil { // log the warning if no rule matches a later pod, because no API response can carry it
 		cfg = run.Reporting(func(a load.Assumption) { fmt.Fprintln(s.stderr, "Warning:", a) })
 	}
 	work, err := workload.Start(cfg.Workload)
@@ -143,8 +143,8 @@ func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Scr
 	})
 }
 
-// assumptions returns the warnings about what is assumed for o. Following a container's command
-// needs no warning, unless its result is conditional.
+// assumptions returns a warning for each assumption that the simulation makes about o. A container
+// that is simulated from its command gets a warning only if the command's result is conditional.
 func (s *simulation) assumptions(o jobsim.Object) (warnings []string) {
 	run, err := s.inputs.prepare(s.neighbors(), o)
 	if err != nil {
@@ -171,7 +171,7 @@ func (w *replaceable) Wrapped() (inner []*workload.Instance, changesOutcomes boo
 	return []*workload.Instance{w.current}, false
 }
 
-// Lasts implements [workload.Lasting]. An outcome of an earlier workload says nothing about retries.
+// Lasts implements [workload.Lasting]. Outcomes from before the workload was replaced do not predict retries.
 func (w *replaceable) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	return a.Start.After(w.replaced) && w.current.Lasts(a, o)
 }

@@ -102,7 +102,7 @@ func refusal(code int32, reason metav1.StatusReason, format string, args ...any)
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: fmt.Sprintf(format, args...)}}
 }
 
-// A call is a request under /jobsim/. An error without a status means that the request is bad.
+// A call is a request under /jobsim/. If its handler returns an error that has no Status, the response is 400.
 type call struct {
 	*http.Request
 	service *service

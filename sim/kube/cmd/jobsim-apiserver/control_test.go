@@ -92,7 +92,7 @@ func TestUntilDoneDoesNotWaitForAPodWithoutAJob(t *testing.T) {
 
 const ignoreOne = "podFailurePolicy: {rules: [{action: Ignore, onExitCodes: {operator: In, values: [1]}}]},"
 
-// A pod that started under the earlier workload can still end a Job whose later pods only fail.
+// A pod that started before the workload was replaced can still complete its Job, even if all later pods fail.
 func TestRunningPodOutlivesItsWorkload(t *testing.T) {
 	p := serve(t, "--do", "exit 1, succeed after 1h")
 	p.ok("POST "+jobsPath, jobManifest(ignoreOne, opaque))
@@ -234,7 +234,7 @@ func TestFailedSimulation(t *testing.T) {
 		assert.Contains(t, answer, "time does not advance")
 	}
 	stall()
-	stall() // a reset recovers
+	stall() // a reset recovers from the failure
 	p.send(t.Context(), "POST /jobsim/speed?factor=1", "")
 	assert.Equal(t, 1, p.wait())
 	assert.Contains(t, p.stderr(), "jobsim-apiserver: the simulation has stopped: ")

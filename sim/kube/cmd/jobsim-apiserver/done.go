@@ -14,12 +14,12 @@ const stuckAfter = 10 * time.Minute
 
 // untilDone returns a goal that is reached when every Job has finished or is stuck.
 //
-// A cluster with an active CronJob always has more to do. There the goal ignores the Jobs that are
-// created later, and a Job is stuck if nothing is scheduled for it. A lost node schedules nothing
-// for a Job, so the goal first waits for stuckAfter.
+// A cluster with an active CronJob never becomes idle. In such a cluster, the goal ignores Jobs that
+// are created later, and a Job counts as stuck if no task is scheduled for it. A Job whose node is
+// lost has no task until its pods are evicted, so the goal first waits for stuckAfter.
 func untilDone() goal {
 	var waiting []*job.Job
-	var earliest time.Duration // when a Job beside a CronJob can first count as stuck
+	var earliest time.Duration // in a cluster with a CronJob, the earliest time at which a Job counts as stuck
 	started := false
 	return func(c *sim.Cluster) time.Duration {
 		done, err := c.Done()

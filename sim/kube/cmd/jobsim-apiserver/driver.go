@@ -25,7 +25,7 @@ const (
 	sliceTime = 20 * time.Millisecond
 	// maxDelay is how long a request waits for the work that is already due.
 	maxDelay = 200 * time.Millisecond
-	// maxLag is how much real time the cluster may be behind the clock and still make up for it.
+	// maxLag is how far, in real time, the cluster may fall behind the clock before the clock is set back.
 	maxLag = time.Second
 )
 
@@ -35,9 +35,9 @@ type driver struct {
 	cluster *kube.Cluster
 	stderr  io.Writer
 	wake    chan struct{} // tells follow that the next task or the speed may have changed
-	turn    chan struct{} // a lock for running the cluster, and for the fields below
+	turn    chan struct{} // a lock that is held while running the cluster; it also guards the fields below
 
-	// The clock showed the virtual time base at the real time since.
+	// The clock advances at speed. It showed the virtual time d.base at the real time d.since.
 	speed float64
 	base  time.Duration
 	since time.Time
@@ -49,7 +49,7 @@ type driver struct {
 	failure   error // the error that has stopped the simulation
 }
 
-// A goal returns the virtual time to run to. It is called when the tasks of an instant are done.
+// A goal returns the virtual time to run to. It is called after all tasks at the current time have run.
 type goal func(*sim.Cluster) time.Duration
 
 func newDriver(speed float64, stderr io.Writer) *driver {
@@ -147,7 +147,7 @@ func (d *driver) settle(ctx context.Context) {
 }
 
 // follow runs each task when the clock reaches it, until ctx is done. It returns an error if the
-// simulation has failed and the clock is running, because clients would then wait in vain.
+// simulation fails while the clock is running, because clients would otherwise wait forever.
 func (d *driver) follow(ctx context.Context) (err error) {
 	for err == nil && ctx.Err() == nil {
 		sleep := never
@@ -204,8 +204,8 @@ func (d *driver) setSpeed(ctx context.Context, speed float64) {
 	d.inTurn(ctx, func() { d.speed, d.base, d.since = speed, d.now, time.Now() })
 }
 
-// tolerate returns a step that reports its failure instead of stopping the simulation. A step fails
-// if no client has created its object in time, which must not end the server.
+// tolerate wraps step so that its failure is reported but does not stop the simulation. A step
+// fails if no client has created its target in time, and that must not end the server.
 func (d *driver) tolerate(step sim.Step) sim.Step {
 	return sim.Step{At: step.At, Chance: step.Chance, Do: func(c *sim.Cluster) error {
 		if err := step.Do(c); err != nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// skipUnlessSlow is slow.Test of the root module, whose internal packages this module must not need.
+// skipUnlessSlow duplicates slow.Test, because this module must not depend on that internal package of the root module.
 func skipUnlessSlow(t *testing.T) {
 	if os.Getenv("JOBSIM_SLOW") == "" {
 		t.Skip("takes seconds; set JOBSIM_SLOW=1")
@@ -113,8 +113,8 @@ func poll(ctx context.Context, t *testing.T, p *program, stop <-chan struct{}) {
 	}
 }
 
-// processorTime returns the processor time of all threads of the process, or 0 outside Linux. Unlike
-// a wait, it hardly depends on the machine's load.
+// processorTime returns the processor time of all threads of the process, or 0 outside Linux.
+// Unlike elapsed time, it hardly depends on the machine's load.
 func processorTime() (total time.Duration) {
 	stat, _ := os.ReadFile("/proc/self/stat")
 	if fields := strings.Fields(string(stat)); len(fields) > 14 {
@@ -131,7 +131,7 @@ func TestMemoryDoesNotGrowWithTime(t *testing.T) {
 	heap := func() int64 {
 		var m runtime.MemStats
 		runtime.GC()
-		runtime.GC() // empties the pools
+		runtime.GC() // empties the sync.Pools
 		runtime.ReadMemStats(&m)
 		return int64(m.HeapAlloc)
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// program is the program on a loopback port, run in the test's process.
+// program is a jobsim-apiserver that runs in the test's process and listens on a loopback port.
 type program struct {
 	t               *testing.T
 	kubeconfig, url string

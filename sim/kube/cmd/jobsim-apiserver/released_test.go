@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// releasedFlags uses every flag of commit 5cc6463d but --exit-with-stdin, which has its own test.
-// Add lines for later flags; never edit one.
+// releasedFlags uses every flag of commit 5cc6463d except --exit-with-stdin, which has its own
+// test. Add lines for new flags, but never edit an existing line.
 var releasedFlags = []string{
 	"--help",
 	"-h",

@@ -10,11 +10,11 @@ import (
 
 // These constants bound the real time for which advance waits for an external scheduler.
 const (
-	// bindTime applies if a waiting pod fits a node. Otherwise preemptTime applies.
+	// bindTime is the limit if a waiting pod fits a node. Otherwise the limit is preemptTime.
 	bindTime    = 3 * time.Second
 	preemptTime = 200 * time.Millisecond
 	pollTime    = 2 * time.Millisecond
-	// maxTimeouts is how often in a row bindTime may pass in vain before advance stops waiting.
+	// maxTimeouts is the number of consecutive bindTime timeouts after which advance stops waiting.
 	maxTimeouts = 5
 )
 
@@ -22,7 +22,7 @@ const (
 type schedulerWait struct {
 	state    queueState
 	deadline time.Time // zero once the wait for the current state has ended
-	changes  int       // how often a pod has been created or deleted or has terminated
+	changes  int       // the number of pod creations, deletions and terminations so far
 	timeouts int
 }
 
@@ -35,7 +35,7 @@ func (w *schedulerWait) observe(e sim.WatchEvent) {
 	}
 }
 
-// awaitsScheduler reports whether virtual time must not pass yet.
+// awaitsScheduler reports whether virtual time must stay paused for an external scheduler to bind pods.
 func (d *driver) awaitsScheduler(c *sim.Cluster) bool {
 	w := &d.scheduler
 	waiting, fitting := c.Unbound()

@@ -25,16 +25,16 @@ import (
 // that needs their verdict returns a *pendingVerdict before it has changed anything. The server then
 // calls the webhooks and runs the handler again. A verdict counts only while the object is unchanged.
 
-// maxReviews is the number of times that a request is reviewed if the object keeps changing.
+// maxReviews limits how often the webhooks are called again for a request whose object keeps changing.
 const maxReviews = 10
 
-// verdictKey identifies one phase of the admission of one object.
+// verdictKey identifies one admission phase, mutating or validating, for one object.
 type verdictKey struct {
 	mutating bool
 	object   table.Key
 }
 
-// verdict is the answer of the webhooks in one phase.
+// verdict is the combined result of the webhooks in one admission phase.
 type verdict struct {
 	webhook.Result
 	version string // the resourceVersion of the object that was replaced or deleted
@@ -48,7 +48,7 @@ type pendingVerdict struct {
 
 func (*pendingVerdict) Error() string { return "the request awaits admission webhooks" }
 
-// review is a question to the webhooks of one phase.
+// review is an admission request for the mutating or the validating webhooks.
 type review struct {
 	admissionv1.AdmissionRequest
 	mutating bool
@@ -129,8 +129,8 @@ func (r *request) user() authenticationv1.UserInfo {
 	return user
 }
 
-// ask returns the JSON form of o as the webhooks have left it, or the error with which they refuse
-// it. old is nil if o is new, and o is nil if old is being deleted.
+// ask returns the JSON form of o after the webhooks' patches, or their rejection. It returns a *pendingVerdict
+// if they must be called first. old is nil if o is new, and o is nil if old is being deleted.
 func (r *request) ask(v *review, old, o objects.Object) (_ []byte, err error) {
 	key, version := verdictKey{v.mutating, table.KeyOf(cmp.Or(old, o))}, ""
 	if old != nil {
@@ -174,7 +174,7 @@ func (r *request) callMutating(old, o objects.Object, dryRun []string) (objects.
 		return o, nil
 	}
 	o = r.store.Defaulted(o)
-	if _, isService := o.(*corev1.Service); !isService { // its defaults include an address, which is allocated later
+	if _, isService := o.(*corev1.Service); !isService { // a Service's defaults include its IP address, which is allocated later
 		r.defaultBuiltin(o)
 	}
 	data, err := r.ask(v, old, o)
@@ -201,13 +201,13 @@ func (r *request) callValidating(old, o objects.Object, dryRun []string) error {
 	if prefix := o.GetGenerateName(); o.GetName() == "" && prefix != "" {
 		if r.suffix == "" {
 			r.server.generated++
-			r.suffix = rand.SafeEncodeString(fmt.Sprintf("%05x", r.server.generated*648_391%(1<<20))) // an odd factor repeats no suffix
+			r.suffix = rand.SafeEncodeString(fmt.Sprintf("%05x", r.server.generated*648_391%(1<<20))) // an odd factor makes all 2^20 suffixes distinct
 		}
 		o.SetName(prefix[:min(len(prefix), 58)] + r.suffix)
 		v.Name = o.GetName()
 	}
 	stored, err := r.write(old, objects.Copy(o), []string{metav1.DryRunAll})
-	if apierrors.IsAlreadyExists(err) { // Kubernetes finds that out after admission
+	if apierrors.IsAlreadyExists(err) { // Kubernetes detects a duplicate name only after admission
 		stored, err = r.store.Defaulted(o), nil
 	}
 	if err == nil {
@@ -216,8 +216,8 @@ func (r *request) callValidating(old, o objects.Object, dryRun []string) error {
 	return err
 }
 
-// callAll returns an error if a webhook refuses an operation that stores no object: the deletion of
-// old, or the creation of the eviction o.
+// callAll calls the mutating and validating webhooks for an operation that stores no object: the deletion of
+// old, or the creation of the eviction or binding o. It returns an error if a webhook rejects the operation.
 func (r *request) callAll(old, o objects.Object, opts metav1.DeleteOptions) error {
 	opts.TypeMeta = metaType("DeleteOptions")
 	for _, mutating := range []bool{true, false} {

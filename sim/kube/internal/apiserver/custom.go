@@ -25,7 +25,7 @@ type definition struct {
 	schemas map[schema.GroupVersionKind]*crdschema.Schema
 	sources map[schema.GroupVersionKind]json.RawMessage
 	rules   map[schema.GroupVersionKind]Rules // compiled on first use
-	// types returns the types by which server-side apply merges objects.
+	// types returns the type information that server-side apply uses to merge objects.
 	types func() (managedfields.TypeConverter, error)
 	// converts is true if the versions need a conversion webhook.
 	converts bool
@@ -66,8 +66,8 @@ func (r *request) normalize(o objects.Object) (unknown []error) {
 	return unknown
 }
 
-// mergeTypes returns the types by which the fields of a custom resource are merged and owned. It
-// returns nil for a built-in kind, or if the schema is not structural enough to tell.
+// mergeTypes returns the type information that server-side apply needs for a custom resource. It
+// returns nil for a built-in kind, or if the information cannot be derived from the schema.
 func (r *request) mergeTypes() managedfields.TypeConverter {
 	if !r.custom {
 		return nil
@@ -122,8 +122,8 @@ func (r *request) validateCustom(old, o objects.Object) error {
 	return r.invalid(o, errs)
 }
 
-// blocksRules reports whether CEL rules, which rely on the types and sizes in the schema, cannot be
-// evaluated after an error.
+// blocksRules reports whether the schema violation e prevents the evaluation of CEL rules, which
+// rely on the types and sizes in the schema.
 func blocksRules(e *field.Error) bool {
 	return slices.Contains([]field.ErrorType{
 		field.ErrorTypeNotSupported, field.ErrorTypeRequired, field.ErrorTypeTooLong, field.ErrorTypeTooMany, field.ErrorTypeTypeInvalid,
@@ -137,7 +137,7 @@ func (r *request) warnOfConversion() {
 	}
 }
 
-// warnOnce adds a warning to the response, unless an earlier response had it.
+// warnOnce adds a warning to the response, unless the server has sent the same warning before.
 func (r *request) warnOnce(text string) {
 	if s := r.server; !s.warned[text] {
 		s.warned[text] = true

@@ -66,7 +66,7 @@ func (r *request) bodyJSON() (data []byte, err error) {
 	return r.body, nil
 }
 
-// decodeBody decodes a body that is not an object of the request's resource. It may be empty.
+// decodeBody decodes a body such as DeleteOptions, which is not an object of the request's resource. The body may be empty.
 func (r *request) decodeBody(into runtime.Object) error {
 	if len(r.body) == 0 {
 		return nil
@@ -78,7 +78,7 @@ func (r *request) decodeBody(into runtime.Object) error {
 	return badRequest(kjson.UnmarshalCaseSensitivePreserveInts(data, into))
 }
 
-// decode returns the object of the request's resource in data. fieldValidation says how to treat
+// decode decodes data as an object of the request's resource. fieldValidation says how to treat
 // unknown and duplicate fields.
 func (r *request) decode(data []byte, fieldValidation string) (objects.Object, error) {
 	if depth, _ := measure(data, maxStoredDepth); depth > maxStoredDepth {
@@ -109,7 +109,7 @@ func (r *request) decode(data []byte, fieldValidation string) (objects.Object, e
 		}
 	}
 	if objects.IsBuiltin(o) {
-		o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // as typed clients return objects
+		o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // typed clients return objects without a kind
 	} else {
 		o.GetObjectKind().SetGroupVersionKind(r.storage.GroupVersion().WithKind(r.gvk.Kind))
 	}
@@ -146,7 +146,7 @@ func (r *request) undecodable(err error) error {
 	return badRequest(fmt.Errorf("%s in version %q cannot be handled as a %[1]s: %[3]w", r.gvk.Kind, r.gvk.Version, err))
 }
 
-// checkKind returns an error if o has an apiVersion or kind that the request's resource does not.
+// checkKind returns an error if the apiVersion or kind of o does not match the request's resource.
 func (r *request) checkKind(o objects.Object) error {
 	switch gvk := o.GetObjectKind().GroupVersionKind(); {
 	case gvk.Version != "" && gvk.GroupVersion() != r.gvk.GroupVersion():

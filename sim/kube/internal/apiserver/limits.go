@@ -19,7 +19,7 @@ import (
 const (
 	// maxDepth is how deep the objects and lists of a body may nest. A CronJob reaches about 20.
 	maxDepth = 100
-	// maxStoredDepth limits the result of many patches, and leaves room for managedFields.
+	// maxStoredDepth limits the nesting that repeated patches can build up. It leaves room for managedFields.
 	maxStoredDepth = 2 * maxDepth
 	// maxPatchItems limits the operations of a JSON patch, as kube-apiserver does, and the items of
 	// each list in any other patch.
@@ -35,7 +35,7 @@ func (r *request) checkLimits() error {
 	case mediaType == runtime.ContentTypeProtobuf:
 		return nil
 	case strings.HasSuffix(mediaType, "yaml") && !json.Valid(data):
-		if data, _ = yaml.YAMLToJSON(data); len(data) > maxBody { // aliases multiply the size
+		if data, _ = yaml.YAMLToJSON(data); len(data) > maxBody { // YAML aliases can multiply the size
 			return errTooLarge
 		}
 	}
@@ -53,8 +53,8 @@ func tooDeep(limit int) error {
 	return apierrors.NewBadRequest(fmt.Sprintf("the request nests objects and lists too deep: the limit is %d levels", limit))
 }
 
-// pathDepth returns how many levels the paths of a JSON patch can add to an object. Each move or
-// copy to a deeper place can build on the ones before it.
+// pathDepth returns how many levels of nesting a JSON patch can add to an object. Moves and copies
+// to a deeper path add up, because each can build on the previous one.
 func pathDepth(patch []byte) int {
 	operations, _ := jsonpatch.DecodePatch(patch)
 	longest, moved := 0, 0

@@ -51,7 +51,7 @@ func validateLogOptions(opts *corev1.PodLogOptions) error {
 	return invalidOptions("PodLogOptions", errs)
 }
 
-// validateSince makes the checks that the fake clientset skips.
+// validateSince validates sinceSeconds and sinceTime. Requests from the fake clientset skip this check.
 func validateSince(opts *corev1.PodLogOptions) error {
 	var errs field.ErrorList
 	if n := opts.SinceSeconds; n != nil && opts.SinceTime != nil {
@@ -120,8 +120,8 @@ func (r *request) log() (*response, error) {
 	return r.follow(l, cmp.Or(opts.Container, spec.Containers[0].Name), text), nil
 }
 
-// follow returns a stream of text, and of the lines that the container's current run writes later. It
-// reads the log at each change to the pod, because the run and its log may be gone by the next poll.
+// follow returns a response that streams text, followed by the lines that the container's current run writes later.
+// It also reads the log whenever the pod changes, because the run and its log may be gone by the next poll.
 func (r *request) follow(l *logReader, container string, text []byte) *response {
 	c := r.store.Sim()
 	run, _ := c.Pod(l.pod.Namespace, l.pod.Name).LogRun(container, false) // the log has been read, so there is a run
@@ -169,7 +169,7 @@ func (r *request) follow(l *logReader, container string, text []byte) *response 
 	}}
 }
 
-// logOptions decodes the query. client-go's scheme cannot, because it has no conversion for it.
+// logOptions decodes the query into opts by hand, because client-go's scheme has no conversion for PodLogOptions.
 func (r *request) logOptions(opts *corev1.PodLogOptions) error {
 	var errs []error
 	for name, into := range map[string]**int64{"tailLines": &opts.TailLines, "limitBytes": &opts.LimitBytes, "sinceSeconds": &opts.SinceSeconds} {

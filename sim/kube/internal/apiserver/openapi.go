@@ -42,7 +42,7 @@ func openAPI(resources []*resource, path string) (*response, error) {
 		root := node{"type": "object", "x-kubernetes-preserve-unknown-fields": true}
 		if o := objects.New(r.gvk); objects.IsBuiltin(o) {
 			root = node{"type": "object", "properties": schemas.properties(reflect.TypeOf(o).Elem())}
-		} else { // without a schema, kubectl apply cannot compute such a patch
+		} else { // without a schema, kubectl apply cannot compute a strategic merge patch
 			delete(patches, string(types.StrategicMergePatchType))
 		}
 		root[gvkExtension] = []metav1.GroupVersionKind{gvk}

@@ -36,7 +36,7 @@ func (r *request) view() view {
 	return asObject
 }
 
-// present returns o in the view that the client wants. Only a table needs the store.
+// present returns o in the view that the client wants. s may be nil unless that view is a table.
 func (r *request) present(s Store, o objects.Object) runtime.Object {
 	switch r.view() {
 	case asTable:
@@ -118,7 +118,7 @@ type column struct {
 	JSONPath string `json:"jsonPath"`
 }
 
-// storedRow returns the name of o, and the printer columns of its resource or else its age.
+// storedRow returns o's name, followed by the resource's printer columns or, if there are none, o's age.
 func (r *resource) storedRow(o objects.Object, now time.Time) (columns []metav1.TableColumnDefinition, cells []any) {
 	columns, cells = []metav1.TableColumnDefinition{{Name: "Name", Type: "string", Format: "name"}}, []any{o.GetName()}
 	if len(r.columns) == 0 {

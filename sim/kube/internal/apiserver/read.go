@@ -95,8 +95,8 @@ func (r *request) list() (*response, error) {
 	return &response{value: deferred(func() (runtime.Object, error) { return r.buildList(list, objectsOf(rows)) })}, nil
 }
 
-// buildList is like presentList, but must be called without the lock, which a long list would hold
-// for seconds. A table needs the store, so it takes the lock for a few rows at a time.
+// buildList is like presentList, but must be called without the lock, because a long list takes seconds
+// to build. Table rows need the store, so buildList takes the lock for a few rows at a time.
 func (r *request) buildList(m metav1.ListMeta, items []objects.Object) (runtime.Object, error) {
 	if r.view() != asTable {
 		return r.presentList(nil, m, items), nil

@@ -99,7 +99,7 @@ func (s *Server) catalog(store Store) []*resource {
 		for _, row := range crds.List(table.Selector{}) {
 			if served, known := s.parsed[row]; known {
 				parsed[row] = served
-			} else if crd, err := parseCRD(row.Object()); err == nil { // fake clients can store invalid ones
+			} else if crd, err := parseCRD(row.Object()); err == nil { // fake clients can store invalid definitions
 				parsed[row] = crd.resources()
 			}
 			s.resources = append(s.resources, parsed[row]...)

@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
 
-// answerReview answers a question about identity or access, and stores nothing. There is one user,
-// and everything is allowed.
+// answerReview handles a request such as SelfSubjectAccessReview, and stores nothing. There is one
+// user, who is allowed to do everything.
 func (r *request) answerReview() (*response, error) {
 	if r.Method != http.MethodPost || r.key.Name != "" {
 		return nil, errMethod

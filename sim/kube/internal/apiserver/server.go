@@ -75,14 +75,14 @@ type Server struct {
 
 	// These fields are accessed only within do.
 	resources []*resource
-	crdsRead  int64                      // the revision of the CustomResourceDefinitions in resources
+	crdsRead  int64                      // the revision of the CustomResourceDefinitions from which resources was built
 	current   *request                   // the request in progress, or nil if there is none
 	parsed    map[*table.Row][]*resource // the resources of each CustomResourceDefinition
 	hooks     []webhook.Hook
-	hooksRead int64           // the revision of the webhook configurations in hooks
+	hooksRead int64           // the revision of the webhook configurations from which hooks was built
 	generated int64           // the number of names that were generated for validating webhooks
-	warned    map[string]bool // the warnings that are sent only once
-	watches   []*delivery     // replaced, never modified
+	warned    map[string]bool // the warnings that warnOnce has already sent
+	watches   []*delivery     // copied on write, so it can be read after the lock is released
 }
 
 // New returns a server. The function do calls its argument with exclusive access to the cluster.
@@ -134,7 +134,7 @@ type response struct {
 func (s *Server) respond(r *http.Request) (answer *response) {
 	req := &request{Request: r, server: s, query: r.URL.Query(), verdicts: map[verdictKey]verdict{}}
 	defer s.traffic.countRequest()()
-	var watches []*delivery // nil unless the request is a write that a client watches
+	var watches []*delivery // the watches to flush; nil unless the request is a write that causes watch events
 	err := req.readBody()
 	for again := err == nil; again; {
 		err = s.do(func(store Store) (err error) {

@@ -15,8 +15,8 @@ import (
 )
 
 // The simulator leaves some defaults of a pod spec unset, and assigns no container IDs. The server
-// adds both to the objects that it shows, and removes them from the objects that are written back.
-// The simulator and the fake clients therefore do not see them.
+// adds both to the objects in its responses, and removes them from the objects that clients write
+// back. The simulator and the fake clients therefore do not see them.
 
 const containerIDPrefix = "jobsim://"
 
@@ -42,7 +42,7 @@ func shown(o objects.Object) objects.Object {
 	defaultPodSpec(simulatedPodSpec(o))
 	if p, ok := o.(*corev1.Pod); ok {
 		setDefault(&p.Spec.EnableServiceLinks, new(true))
-		if p.Spec.NodeName != "" { // otherwise a test has written the status
+		if p.Spec.NodeName != "" { // the status of an unscheduled pod can only have been written by a test
 			p.Status = *p.Status.DeepCopy()
 			addContainerIDs(p)
 		}
@@ -62,8 +62,8 @@ func defaultPodSpec(s *corev1.PodSpec) {
 	}
 }
 
-// addContainerIDs gives an ID to each run in the status of p. The runs are numbered as by
-// [pod.Pod.LogRun].
+// addContainerIDs sets a container ID for each container run in p's status. It numbers the runs as
+// [pod.Pod.LogRun] does.
 func addContainerIDs(p *corev1.Pod) {
 	for _, s := range pointersTo(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		id := func(run int32) string {
@@ -84,7 +84,7 @@ func addContainerIDs(p *corev1.Pod) {
 	}
 }
 
-// unshown returns o, which replaces stored, without the fields that shown adds to stored.
+// unshown undoes shown for an update: it returns o without the fields that shown added to the stored object.
 func unshown(o, stored objects.Object) objects.Object {
 	if simulatedPodSpec(o) == nil {
 		return o
@@ -108,7 +108,7 @@ func unshown(o, stored objects.Object) objects.Object {
 	return o
 }
 
-// restore gives a field its stored value if the client has left the shown value unchanged.
+// restore resets *field to its stored value if it still has the value that the client was shown.
 func restore[T any](field *T, stored, shown T) {
 	if equality.Semantic.DeepEqual(*field, shown) {
 		*field = stored

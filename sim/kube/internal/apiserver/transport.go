@@ -44,7 +44,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
 	defer interruptWrites(control, answer.dropped)()
 	for buffer := make([]byte, 32<<10); ; {
-		_ = control.Flush() // not every ResponseWriter can
+		_ = control.Flush() // not every ResponseWriter supports flushing
 		n, readErr := body.Read(buffer)
 		if _, err := w.Write(buffer[:n]); err != nil || readErr != nil {
 			return
@@ -59,7 +59,7 @@ func interruptWrites(control *http.ResponseController, dropped <-chan struct{}) 
 	go func() {
 		select {
 		case <-dropped:
-			_ = control.SetWriteDeadline(time.Now().Add(time.Second)) // not every ResponseWriter can
+			_ = control.SetWriteDeadline(time.Now().Add(time.Second)) // not every ResponseWriter supports deadlines
 			<-finished
 		case <-finished:
 		}
@@ -94,7 +94,7 @@ func (a *response) open(ctx context.Context) io.ReadCloser {
 	return b
 }
 
-// deferred is the value of a response that is computed after the cluster has been unlocked.
+// deferred computes a response's value after the cluster has been unlocked.
 type deferred func() (runtime.Object, error)
 
 // body reads a response. Close may be called during a Read.
@@ -103,7 +103,7 @@ type body struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	unread []byte
-	err    error // returned after unread
+	err    error // returned once unread is empty
 }
 
 func (b *body) Read(p []byte) (int, error) {
@@ -121,6 +121,6 @@ func (b *body) Read(p []byte) (int, error) {
 }
 
 func (b *body) Close() error {
-	b.cancel(io.EOF) // client-go logs any other error of a watch that it has stopped
+	b.cancel(io.EOF) // client-go logs any error but io.EOF from a watch that it has stopped
 	return nil
 }

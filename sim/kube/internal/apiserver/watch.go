@@ -23,7 +23,7 @@ type watchStream struct {
 	*request
 	queue     *delivery
 	initial   []*table.Row // the existing objects that have not been sent yet
-	synced    int64        // the revision of the bookmark that follows initial, or 0 if none is due
+	synced    int64        // the revision for the bookmark that follows the initial objects, or 0 if none is due
 	bookmarks bool
 	timeout   <-chan time.Time
 }
@@ -63,7 +63,7 @@ func (r *request) watch(opts metav1.ListOptions, selector table.Selector, revisi
 	return &response{next: w.next, stop: w.queue.Stop, dropped: w.queue.Done()}
 }
 
-// watchError returns a watch that consists of one error, as API servers report an expired version.
+// watchError returns a watch response with a single Error event. API servers report an expired version this way.
 func watchError(err error) *response {
 	return &response{value: watchEvent{watch.Error, statusOf(err)}}
 }
@@ -82,7 +82,7 @@ func (w *watchStream) next(ctx context.Context) ([]byte, error) {
 		return w.bookmark(w.synced, map[string]string{metav1.InitialEventsAnnotationKey: "true"})
 	}
 	var quiet, timeout <-chan time.Time
-	if len(w.queue.ResultChan()) == 0 { // a client that is behind might be unable to resume
+	if len(w.queue.ResultChan()) == 0 { // time out only if no events are waiting: a client that is behind may be unable to resume
 		quiet, timeout = time.After(bookmarkPeriod), w.timeout
 	}
 	select {
@@ -138,7 +138,7 @@ type delivery struct {
 	taken   int64 // the events that the stream has taken from the queue; used only by its reader
 
 	sent, received atomic.Int64
-	slow           atomic.Bool // whether a write has given up on the client since it last caught up
+	slow           atomic.Bool // whether flush has timed out on the client since the client last caught up
 }
 
 func (s *Server) newDelivery() *delivery {
@@ -158,7 +158,7 @@ func (d *delivery) Send(e table.Event) {
 	d.Queue.Send(e)
 }
 
-// acknowledge records that the client asks for more, and so has received the events taken so far.
+// acknowledge records that the client has received all events taken so far, since it is asking for more.
 func (d *delivery) acknowledge() {
 	d.traffic.reads.Add(1)
 	if d.received.Store(d.taken); d.taken == d.sent.Load() {
@@ -166,8 +166,8 @@ func (d *delivery) acknowledge() {
 	}
 }
 
-// flush waits up to 20 ms for the watchers to receive their events. Kubernetes does not promise that
-// a write's events precede its answer, but its answers are so slow that test suites rely on it.
+// flush waits up to 20 ms for the watchers to receive their events. Kubernetes does not promise that a
+// write's events arrive before its response, but in practice they do, and test suites rely on that.
 func flush(watches []*delivery) {
 	deadline := time.Now().Add(20 * time.Millisecond)
 	for _, d := range watches {

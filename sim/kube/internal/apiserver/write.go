@@ -173,7 +173,7 @@ func (r *request) admit(old, o objects.Object) error {
 	o.SetDeletionTimestamp(old.GetDeletionTimestamp())
 	o.SetDeletionGracePeriodSeconds(old.GetDeletionGracePeriodSeconds())
 	if old.GetName() != "" {
-		if r.custom && !r.has("status") { // the status then counts as part of the spec
+		if r.custom && !r.has("status") { // without a status subresource, a change to the status also increments the generation
 			if same, err := objects.As(old, o); err == nil && !objects.Equal(same, o, objects.Metadata) {
 				o.SetGeneration(old.GetGeneration() + 1)
 			}
@@ -239,7 +239,7 @@ func (r *request) deleteOptions() (opts metav1.DeleteOptions, err error) {
 	return opts, cmp.Or(err, invalidOptions("DeleteOptions", validation.ValidateDeleteOptions(&opts)))
 }
 
-// delete returns the object if it still exists or is a pod, and otherwise a Status.
+// delete deletes an object. It responds with the object if that still exists or is a pod, and otherwise with a Status.
 func (r *request) delete() (*response, error) {
 	opts, err := r.deleteOptions()
 	old, missing := r.existing()

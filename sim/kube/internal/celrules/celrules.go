@@ -35,7 +35,7 @@ func Compile(openAPIV3Schema []byte) (apiserver.Rules, error) {
 	}
 	validator := cel.NewValidator(structural, true, celconfig.PerCallLimit)
 	return func(resource, old map[string]any) field.ErrorList {
-		var before any // the validator takes a nil map for an existing object
+		var before any // must stay nil for a new object: the validator treats a nil map as an existing object
 		var options []cel.Option
 		if old != nil {
 			before = old

@@ -45,7 +45,7 @@ func prune(value any, node *spec.Schema, path *field.Path, keep bool, unknown *[
 // counts as missing, and is deleted, unless the schema says that it is nullable.
 func (s *Schema) Default(resource map[string]any) { withDefaults(resource, &s.root) }
 
-// withDefaults sets the defaults within value and returns it. If value is null, it returns the default.
+// withDefaults sets the defaults within value and returns the result. A null value is replaced by the schema's default.
 func withDefaults(value any, node *spec.Schema) any {
 	if node == nil {
 		return value
@@ -76,6 +76,6 @@ func withDefaults(value any, node *spec.Schema) any {
 
 // defaultOf returns a copy of the default, in which whole numbers are of type int64.
 func defaultOf(node *spec.Schema) (value any) {
-	_ = objects.Convert(node.Default, &value) // the default was decoded from JSON
+	_ = objects.Convert(node.Default, &value) // cannot fail: the default was decoded from JSON
 	return value
 }

@@ -47,7 +47,7 @@ func Parse(data []byte) (*Schema, error) {
 	return s, s.complete(&s.root)
 }
 
-// metadataFields are the fields of ObjectMeta that server-side apply does not merge by default.
+// metadataFields is the schema of the ObjectMeta lists that server-side apply must merge item by item.
 const metadataFields = `{
 	"finalizers": {"type": "array", "x-kubernetes-list-type": "set", "items": {"type": "string"}},
 	"ownerReferences": {"type": "array", "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["uid"], "items": {
@@ -72,7 +72,7 @@ func (s *Schema) complete(node *spec.Schema) error {
 		metadata.Type = []string{"object"}
 		metadata.AddExtension(preserveUnknown, true)
 		if node == &s.root {
-			metadata.Type = nil                                              // the server checks it when it decodes the object
+			metadata.Type = nil                                              // the server checks the metadata's type when it decodes the object
 			_ = json.Unmarshal([]byte(metadataFields), &metadata.Properties) // the constant is valid
 		}
 		node.SetProperty("metadata", metadata)

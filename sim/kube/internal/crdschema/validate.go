@@ -38,7 +38,7 @@ func (s *Schema) ValidateStatus(resource, old map[string]any) field.ErrorList {
 	return status.Validate(resource, old)
 }
 
-// A ratchet validates a value, unless it equals the value that it replaces.
+// A ratchet is a validator that skips values that an update leaves unchanged.
 type ratchet struct {
 	validate.ValueValidator // nil, because package validate calls only Validate
 	node                    *spec.Schema
@@ -51,7 +51,7 @@ func (r ratchet) Validate(value any) *validate.Result {
 		return new(validate.Result)
 	}
 	oldFields, _ := r.old.(map[string]any)
-	oldItems := map[string]any{} // only the items of a list of type map have an earlier value
+	oldItems := map[string]any{} // only items in a list of type map can be matched with their old values
 	if list, ok := r.old.([]any); ok && r.node.Extensions[listType] == "map" {
 		for _, item := range list {
 			oldItems[identityKey(item, r.node)] = item
@@ -141,13 +141,13 @@ func duplicates(value any, node *spec.Schema, path *field.Path) (errs field.Erro
 	return errs
 }
 
-// identityKey returns the identity of an item as a key for a map.
+// identityKey returns the item's identity as a string, for use as a map key.
 func identityKey(item any, list *spec.Schema) string {
-	data, _ := json.Marshal(identity(item, list)) // the item was decoded from JSON
+	data, _ := json.Marshal(identity(item, list)) // cannot fail: the item was decoded from JSON
 	return string(data)
 }
 
-// identity returns the keys of an item if the list is of type map, and otherwise the item.
+// identity returns the item's key fields if the list is of type map, and otherwise the whole item.
 func identity(item any, list *spec.Schema) any {
 	fields, isObject := item.(map[string]any)
 	names, keyed := list.Extensions.GetStringSlice(listMapKeys)

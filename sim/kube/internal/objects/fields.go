@@ -49,7 +49,7 @@ func (m Manager) Apply(old, config Object, force bool) (Object, error) {
 	return result.(Object), nil
 }
 
-// builtinTypes parses client-go's schemas, which is too slow to repeat.
+// builtinTypes parses client-go's schemas. It does so only once, because parsing is slow.
 var builtinTypes = sync.OnceValue(func() managedfields.TypeConverter {
 	return applyconfigurations.NewTypeConverter(scheme.Scheme)
 })
@@ -60,7 +60,7 @@ func (m Manager) prepare(old, o Object) (fields *managedfields.FieldManager, liv
 	if m.Types != nil {
 		types = m.Types
 	} else if IsBuiltin(empty) {
-		if _, err := builtinTypes().ObjectToTyped(WithKind(empty, m.Kind)); err == nil { // some, such as reviews, have no schema
+		if _, err := builtinTypes().ObjectToTyped(WithKind(empty, m.Kind)); err == nil { // some kinds, such as reviews, have no schema
 			types = builtinTypes()
 		}
 	}
@@ -88,8 +88,8 @@ func (untyped) ConvertToVersion(o runtime.Object, target runtime.GroupVersioner)
 
 func (untyped) Default(runtime.Object) {}
 
-// New includes the fields that are never omitted, such as a CronJob's schedule. Otherwise they would
-// seem to have an owner before the first apply.
+// New returns an empty object that includes the fields that are never omitted, such as a CronJob's
+// schedule. Otherwise those fields would seem to have an owner before the first apply.
 func (untyped) New(gvk schema.GroupVersionKind) (runtime.Object, error) {
 	return As(WithKind(New(gvk), gvk), WithKind(new(unstructured.Unstructured), gvk))
 }

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// A bounded queue stops if more than history events have waited for stallTime without one of them
-// being read, or if maxBacklog events wait. The count alone would drop healthy readers, because a
-// run produces events much faster than a client decodes them.
+// A bounded queue stops if its reader reads nothing for stallTime while the backlog exceeds the
+// constant history, or if the backlog reaches maxBacklog. A limit on the count alone would drop
+// healthy readers, because a run produces events much faster than a client decodes them.
 const (
 	stallTime  = 5 * time.Second
 	maxBacklog = 250_000

@@ -49,7 +49,7 @@ type change struct {
 	deleted  bool
 }
 
-// history is the least number of changes that a table remembers.
+// history is the minimum number of recent changes that a table keeps.
 const history = 1_000
 
 // Table holds the objects of one resource.
@@ -183,7 +183,7 @@ func (t *Table) since(revision int64) ([]change, error) {
 	return t.changes[i:], nil
 }
 
-// observe sends a change. An object that starts or stops matching the selector is added or deleted.
+// observe sends a change to the watch. An object that starts or stops matching the selector is sent as Added or Deleted.
 func (w subscription) observe(c change) {
 	switch before, now := c.old != nil && w.matches(c.old), !c.deleted && w.matches(c.row); {
 	case before && now:

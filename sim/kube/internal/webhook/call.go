@@ -131,7 +131,7 @@ func (h Hook) denial(status metav1.Status) error {
 
 // call sends an AdmissionReview to the hook and returns its valid response.
 func (h Hook) call(ctx context.Context, request *admissionv1.AdmissionRequest) (*admissionv1.AdmissionResponse, error) {
-	i := slices.IndexFunc(h.AdmissionReviewVersions, func(v string) bool { return v == "v1" || v == "v1beta1" }) // both have the same fields
+	i := slices.IndexFunc(h.AdmissionReviewVersions, func(v string) bool { return v == "v1" || v == "v1beta1" }) // the two versions have the same fields
 	if i < 0 {
 		return nil, errors.New("admissionReviewVersions must include v1 or v1beta1")
 	}
@@ -180,7 +180,7 @@ func (h Hook) post(ctx context.Context, review, answer *admissionv1.AdmissionRev
 	if err != nil {
 		return err
 	}
-	r.URL.Path = path.Join("/", r.URL.Path) // envtest writes two slashes, which Kubernetes also removes
+	r.URL.Path = path.Join("/", r.URL.Path) // envtest's URLs have a double slash, which Kubernetes also removes
 	r.Header.Set("Content-Type", "application/json")
 	response, err := transport.RoundTrip(r)
 	if err != nil {
@@ -193,7 +193,7 @@ func (h Hook) post(ctx context.Context, review, answer *admissionv1.AdmissionRev
 	return json.NewDecoder(io.LimitReader(response.Body, maxBytes)).Decode(answer)
 }
 
-// requireLoopback refuses to connect if localhost has been resolved to another address.
+// requireLoopback rejects a connection to a non-loopback address, in case localhost resolves to one.
 func requireLoopback(_, address string, _ syscall.RawConn) error {
 	if host, _, _ := net.SplitHostPort(address); !isLoopback(host) {
 		return fmt.Errorf("%s is not a loopback address", address)
