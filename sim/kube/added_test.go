@@ -18,8 +18,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// halfway returns a Job with one of two completions done, and its succeeded pod, as if exported
-// from another cluster.
+// halfway returns a Job with one of two completions done, and its succeeded pod, as if exported from another cluster.
 func halfway() (*batchv1.Job, *corev1.Pod) {
 	began := metav1.NewTime(time.Date(2025, 3, 1, 12, 0, 0, 0, time.UTC))
 	j := pi()
@@ -39,8 +38,7 @@ func halfway() (*batchv1.Job, *corev1.Pod) {
 	return j, p
 }
 
-// Added objects keep their UID and status, so a Job still owns its pods and continues where it left
-// off.
+// Added objects keep their UID and status, so a Job still owns its pods and continues where it left off.
 func TestAdded(t *testing.T) {
 	for _, isRuntime := range []bool{false, true} {
 		t.Run(fmt.Sprintf("by controller-runtime: %t", isRuntime), func(t *testing.T) {
@@ -74,8 +72,7 @@ func TestAdded(t *testing.T) {
 	}
 }
 
-// An object that is added with a deletionTimestamp stays terminating, so code that removes a
-// finalizer can be tested.
+// An object that is added with a deletionTimestamp stays terminating, so code that removes a finalizer can be tested.
 func TestAddedWhileDeleted(t *testing.T) {
 	k := newCluster(t, nil)
 	j := pi()

@@ -209,7 +209,8 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	k.simRevision, _ = table.ParseRevision(outer(m.ResourceVersion))
 	k.table(kind.gvr).Put(tableKey(m), func() object { return kind.toClient(e.Object, base) }, deleted)
 	idle := len(k.collector.todo) == 0 && !k.collector.busy
-	if k.collector.observeSimulated(address{kind.gvr, tableKey(m)}, m, deleted); idle && len(k.collector.todo) > 0 {
+	k.collector.observeSimulated(address{kind.gvr, tableKey(m)}, m, deleted)
+	if idle && len(k.collector.todo) > 0 {
 		k.collectLater() // a watch callback must not change the cluster
 	}
 	if p, ok := e.Object.(*pod.Pod); ok && deleted {

@@ -82,11 +82,13 @@ func (g *collector) observe(at address, o metav1.Object, deleted bool) {
 			g.todo = append(g.todo, func(t *tracker) error { return t.deleteContents(at) })
 		}
 	case finalizing(metav1.FinalizerOrphanDependents):
-		if g.releaseAll(uid, metav1.DeletePropagationOrphan); stored {
+		g.releaseAll(uid, metav1.DeletePropagationOrphan)
+		if stored {
 			g.todo = append(g.todo, func(t *tracker) error { return t.dropFinalizer(at, metav1.FinalizerOrphanDependents) })
 		}
 	case finalizing(metav1.FinalizerDeleteDependents):
-		if g.releaseAll(uid, metav1.DeletePropagationForeground); stored {
+		g.releaseAll(uid, metav1.DeletePropagationForeground)
+		if stored {
 			g.waiting[uid] = at
 			g.finishWaiting(uid)
 		}
@@ -96,12 +98,14 @@ func (g *collector) observe(at address, o metav1.Object, deleted bool) {
 // index records the owners of an object.
 func (g *collector) index(at address, o metav1.Object, deleted bool) {
 	for _, ref := range g.owners[at] {
-		if delete(g.dependents[ref.UID], at); len(g.dependents[ref.UID]) == 0 {
+		delete(g.dependents[ref.UID], at)
+		if len(g.dependents[ref.UID]) == 0 {
 			delete(g.dependents, ref.UID)
 		}
 		g.finishWaiting(ref.UID)
 	}
-	if g.owners[at] = o.GetOwnerReferences(); deleted || len(g.owners[at]) == 0 {
+	g.owners[at] = o.GetOwnerReferences()
+	if deleted || len(g.owners[at]) == 0 {
 		delete(g.owners, at)
 	}
 	for _, ref := range g.owners[at] {
@@ -148,7 +152,8 @@ func (t *tracker) collectAfter(write func() error) error {
 	idle := len(k.collector.todo) == 0
 	k.collector.busy = true
 	defer func() {
-		if k.collector.busy = false; idle && len(k.collector.todo) > 0 {
+		k.collector.busy = false
+		if idle && len(k.collector.todo) > 0 {
 			k.collectLater()
 		}
 	}()

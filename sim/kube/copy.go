@@ -3,6 +3,7 @@ package kube
 import (
 	"encoding/json"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -64,7 +65,8 @@ func layIfSet[T any](dst reflect.Value, extra *T) {
 func extraOf[T any](src reflect.Value) *T {
 	extra := new(T)
 	v := reflect.ValueOf(extra).Elem()
-	if lay(v, src); v.IsZero() {
+	lay(v, src)
+	if v.IsZero() {
 		return nil
 	}
 	return extra
@@ -76,7 +78,8 @@ func layRaw(dst, src reflect.Value) bool {
 	if raw := reflect.TypeFor[pod.RawJSON](); dst.Type() != raw && src.Type() != raw {
 		return false
 	}
-	if dst.SetZero(); src.IsZero() {
+	dst.SetZero()
+	if src.IsZero() {
 		return true
 	}
 	if text, err := json.Marshal(src.Interface()); err != nil || json.Unmarshal(text, dst.Addr().Interface()) != nil {
@@ -91,12 +94,14 @@ func layLeaf(dst, src reflect.Value) bool {
 	switch from := src.Addr().Interface().(type) {
 	case *metav1.Time:
 		to := dst.Addr().Interface().(*time.Time)
-		if *to = (time.Time{}); !from.IsZero() {
+		*to = time.Time{}
+		if !from.IsZero() {
 			*to = from.Truncate(time.Second).UTC()
 		}
 	case *time.Time:
 		to := dst.Addr().Interface().(*metav1.Time)
-		if *to = (metav1.Time{}); !from.IsZero() {
+		*to = metav1.Time{}
+		if !from.IsZero() {
 			*to = metav1.NewTime(from.Local())
 		}
 	case *resource.Quantity:
@@ -110,7 +115,8 @@ func layLeaf(dst, src reflect.Value) bool {
 		*dst.Addr().Interface().(*pod.Port) = pod.Port{Number: from.IntVal, Name: from.StrVal}
 	case *pod.Port:
 		to := dst.Addr().Interface().(*intstr.IntOrString)
-		if *to = intstr.FromInt32(from.Number); from.Name != "" {
+		*to = intstr.FromInt32(from.Number)
+		if from.Name != "" {
 			*to = intstr.FromString(from.Name)
 		}
 	default:
@@ -123,13 +129,11 @@ func layLeaf(dst, src reflect.Value) bool {
 // lastProbeTime, and reports whether that is the case. A nil pointer corresponds to the zero value.
 func layOptional(dst, src reflect.Value) bool {
 	switch {
-	case dst.Kind() == reflect.Pointer && src.IsZero():
+	case (dst.Kind() == reflect.Pointer || src.Kind() == reflect.Pointer) && src.IsZero():
 		dst.SetZero()
 	case dst.Kind() == reflect.Pointer:
 		dst.Set(reflect.New(dst.Type().Elem()))
 		lay(dst.Elem(), src)
-	case src.Kind() == reflect.Pointer && src.IsNil():
-		dst.SetZero()
 	case src.Kind() == reflect.Pointer:
 		lay(dst, src.Elem())
 	default:
@@ -139,7 +143,7 @@ func layOptional(dst, src reflect.Value) bool {
 }
 
 func layPointer(dst, src reflect.Value) {
-	if src.IsNil() || isNull(src.Elem()) {
+	if src.IsNil() || src.Type() == reflect.TypeFor[*metav1.Time]() && src.Elem().IsZero() { // JSON encodes a zero time as null
 		dst.SetZero()
 		return
 	}
@@ -148,9 +152,6 @@ func layPointer(dst, src reflect.Value) {
 	}
 	lay(dst.Elem(), src.Elem())
 }
-
-// isNull reports whether v is a zero metav1.Time, which is encoded as null in JSON.
-func isNull(v reflect.Value) bool { return v.Type() == reflect.TypeFor[metav1.Time]() && v.IsZero() }
 
 // laySlice replaces dst with a copy of src. Each element is copied over the matching element of the
 // old dst (see place), so that it keeps the fields that only dst's element type has.
@@ -258,21 +259,19 @@ func pairsOf(dst, src reflect.Type) []pair {
 	return found
 }
 
-// fieldsOf returns the indexes of a struct's fields by JSON name, including the fields of embedded
-// structs.
+// fieldsOf returns the indexes of a struct's fields by JSON name, including the fields of embedded structs.
 func fieldsOf(t reflect.Type) map[string][]int {
 	found := map[string][]int{}
-	for i := range t.NumField() {
-		f := t.Field(i)
+	for f := range t.Fields() {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
 		case name == "-" || !f.IsExported():
 		case f.Anonymous && name == "":
 			for inner, index := range fieldsOf(f.Type) {
-				found[inner] = append([]int{i}, index...)
+				found[inner] = slices.Concat(f.Index, index)
 			}
 		default:
-			found[name] = []int{i}
+			found[name] = f.Index
 		}
 	}
 	return found

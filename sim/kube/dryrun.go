@@ -68,11 +68,13 @@ func (k *Cluster) warnOfDryRun(o, old jobsim.Object) {
 	var warnings []string
 	switch o := o.(type) {
 	case *job.Job:
-		if warnings = job.Warnings(o); old != nil {
+		warnings = job.Warnings(o)
+		if old != nil {
 			warnings = job.UpdateWarnings(o, old.(*job.Job))
 		}
 	case *cronjob.CronJob:
-		if warnings = cronjob.Warnings(o); old != nil {
+		warnings = cronjob.Warnings(o)
+		if old != nil {
 			warnings = cronjob.UpdateWarnings(o, old.(*cronjob.CronJob))
 		}
 	case *pod.Pod:

@@ -19,16 +19,14 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
 
-// kind describes a simulated kind (Job, CronJob or Pod), with its Go types in k8s.io/api and in
-// jobsim.
+// kind describes a simulated kind (Job, CronJob or Pod), with its Go types in k8s.io/api and in jobsim.
 type kind struct {
 	gvr schema.GroupVersionResource
 	gvk schema.GroupVersionKind
 	// new and newSim return an empty object of the k8s.io/api type and of the jobsim type.
 	new    func() object
 	newSim func() jobsim.Object
-	// template returns the Pod or Job that the object's template describes. It is nil if the kind
-	// has no template.
+	// template returns the Pod or Job that the object's template describes. It is nil if the kind has no template.
 	template func(object) object
 	// immutable returns the part of an object whose unsimulated fields must not change, and the
 	// error to report if they do. It may modify the object. It is nil if the kind has no such part.
@@ -61,13 +59,11 @@ var kinds = []*kind{
 }
 
 func podOf(o object) object {
-	template := o.(*batchv1.Job).Spec.Template.DeepCopy()
-	return &corev1.Pod{Spec: template.Spec}
+	return &corev1.Pod{Spec: *o.(*batchv1.Job).Spec.Template.Spec.DeepCopy()}
 }
 
 func jobOf(o object) object {
-	template := o.(*batchv1.CronJob).Spec.JobTemplate.DeepCopy()
-	return &batchv1.Job{Spec: template.Spec}
+	return &batchv1.Job{Spec: *o.(*batchv1.CronJob).Spec.JobTemplate.Spec.DeepCopy()}
 }
 
 // kindOf returns the kind of a resource, or nil if the resource is not simulated.
@@ -155,9 +151,7 @@ func (k *kind) toClient(s jobsim.Object, base object) object {
 }
 
 // setStatus copies the status of from to o.
-func (k *kind) setStatus(o, from object) {
-	reflect.ValueOf(o).Elem().FieldByName("Status").Set(reflect.ValueOf(from).Elem().FieldByName("Status"))
-}
+func (k *kind) setStatus(o, from object) { statusOf(o).Set(statusOf(from)) }
 
 // statusOf returns the Status field of o.
 func statusOf(o object) reflect.Value { return reflect.ValueOf(o).Elem().FieldByName("Status") }

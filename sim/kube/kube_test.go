@@ -140,8 +140,7 @@ func TestErrors(t *testing.T) {
 	assert.True(t, apierrors.IsBadRequest(err), "%v", err)
 }
 
-// Update ignores the status, UpdateStatus ignores the spec, and a stale UpdateStatus cannot revert
-// the status.
+// Update ignores the status, UpdateStatus ignores the spec, and a stale UpdateStatus cannot revert the status.
 func TestStatusIsASubresource(t *testing.T) {
 	k := newCluster(t, nil)
 	jobs := k.Clientset().BatchV1().Jobs("default")

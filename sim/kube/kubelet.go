@@ -176,8 +176,7 @@ func (n *copies) sync(ctx context.Context, at key) error {
 	return nil
 }
 
-// syncPod takes one step to bring a pod and its copy into agreement. Each change that it makes
-// queues the pod again.
+// syncPod takes one step to bring a pod and its copy into agreement. Each change that it makes queues the pod again.
 func (n *copies) syncPod(ctx context.Context, at key) error {
 	p, err := n.pods.Pods(at.namespace).Get(at.name)
 	if apierrors.IsNotFound(err) {
@@ -371,6 +370,5 @@ func (n *copies) remove(ctx context.Context, p *corev1.Pod) error {
 	})
 }
 
-// isStopped reports whether a terminating pod's grace period is zero, which means that its
-// containers have stopped.
+// isStopped reports whether a terminating pod's grace period is zero, which means that its containers have stopped.
 func isStopped(grace *int64) bool { return grace != nil && *grace == 0 }

@@ -31,7 +31,8 @@ func tableKey(m *jobsim.ObjectMeta) table.Key { return table.Key{Namespace: m.Na
 // mirrorEvent records a change to an event of the simulation.
 func (k *Cluster) mirrorEvent(e jobsim.Object, deleted bool) {
 	at := tableKey(e.GetObjectMeta())
-	if k.events[at] = e; deleted {
+	k.events[at] = e
+	if deleted {
 		delete(k.events, at)
 	}
 	k.storedRevision++

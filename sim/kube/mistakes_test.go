@@ -82,8 +82,7 @@ func TestTwoDrivers(t *testing.T) {
 	})
 }
 
-// In a bubble, a run with no task due waits for other goroutines to change the cluster, but only
-// for a limited time.
+// In a bubble, a run with no task due waits for other goroutines to change the cluster, but only for a limited time.
 func TestARunWaitsForTheBubble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, err := kube.New(sim.Config{})

@@ -63,7 +63,8 @@ func (t *tracker) populateNamespace(name string) error {
 		_, err := t.createStored(gvr, o)
 		return err
 	}
-	if err := create(accountsResource, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: defaultAccount}}); err != nil || slices.Contains(systemNamespaces, name) {
+	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: defaultAccount}}
+	if err := create(accountsResource, account); err != nil || slices.Contains(systemNamespaces, name) {
 		return err
 	}
 	return create(configMapsResource, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: rootCA}, Data: map[string]string{"ca.crt": ""}})
@@ -75,7 +76,8 @@ func (k *Cluster) checkNamespace(gvr schema.GroupVersionResource, o object) erro
 	if ns := k.table(namespacesResource).Get(table.Key{Name: name}); ns == nil || ns.GetDeletionTimestamp() == nil {
 		return nil
 	}
-	err := apierrors.NewForbidden(gvr.GroupResource(), o.GetName(), fmt.Errorf("unable to create new content in namespace %s because it is being terminated", name))
+	err := apierrors.NewForbidden(gvr.GroupResource(), o.GetName(),
+		fmt.Errorf("unable to create new content in namespace %s because it is being terminated", name))
 	err.ErrStatus.Details.Causes = []metav1.StatusCause{{
 		Type: corev1.NamespaceTerminatingCause, Message: fmt.Sprintf("namespace %s is being terminated", name), Field: "metadata.namespace",
 	}}
@@ -84,7 +86,8 @@ func (k *Cluster) checkNamespace(gvr schema.GroupVersionResource, o object) erro
 
 // terminateNamespace marks ns as terminating, and queues the deletion of its contents.
 func (t *tracker) terminateNamespace(ns *corev1.Namespace) {
-	if ns.Status.Phase = corev1.NamespaceTerminating; t.dry {
+	ns.Status.Phase = corev1.NamespaceTerminating
+	if t.dry {
 		return
 	}
 	g, at := &t.cluster.collector, address{namespacesResource, table.KeyOf(ns)}

@@ -51,7 +51,8 @@ func (k *Cluster) awaitClients(now time.Duration) bool {
 	const tick = time.Millisecond
 	for left := period; left > 0 && time.Now().Before(p.deadline); left -= tick {
 		time.Sleep(tick)
-		switch traffic = k.server.Traffic(); {
+		traffic = k.server.Traffic()
+		switch {
 		case traffic.Watches != p.seen.Watches:
 			left = syncSilences * period
 		case traffic != p.seen || traffic.Requests != traffic.Answers:

@@ -76,19 +76,22 @@ func (r *reactor) answer(action clienttesting.Action) (handled bool, o runtime.O
 	switch a := action.(type) {
 	case clienttesting.CreateActionImpl:
 		w.manager = a.CreateOptions.FieldManager
-		o, err = none(r.tracker.asked(a.CreateOptions.DryRun).save(w, a.GetObject(), true))
+		o, err = r.tracker.asked(a.CreateOptions.DryRun).save(w, a.GetObject(), true)
 	case clienttesting.UpdateActionImpl:
 		w.manager = a.UpdateOptions.FieldManager
-		o, err = none(r.tracker.asked(a.UpdateOptions.DryRun).save(w, a.GetObject(), false))
+		o, err = r.tracker.asked(a.UpdateOptions.DryRun).save(w, a.GetObject(), false)
 	case clienttesting.PatchActionImpl:
 		w.manager = a.PatchOptions.FieldManager
-		o, err = none(r.patch(w, a))
+		o, err = r.patch(w, a)
 	case clienttesting.DeleteCollectionActionImpl:
 		err = r.tracker.deleteAll(w.gvr, w.namespace, a.DeleteOptions, a.ListOptions)
 	default:
 		return clienttesting.ObjectReaction(r.tracker)(action)
 	}
-	return true, o, err
+	if err != nil {
+		return true, nil, err
+	}
+	return true, o, nil
 }
 
 // log handles GetLogs. The fake clientset does not pass on the pod's name, so the namespace must have exactly one pod.
@@ -119,14 +122,6 @@ func (r *reactor) evict(action clienttesting.Action) error {
 		return t.evict(cmp.Or(a.Namespace, e.Namespace), cmp.Or(a.Name, e.Name), e.DeleteOptions)
 	}
 	return apierrors.NewBadRequest("kube: pods/eviction takes the creation of an Eviction only")
-}
-
-// none returns o as a runtime.Object, or nil if err is not nil.
-func none(o object, err error) (runtime.Object, error) {
-	if err != nil {
-		return nil, err
-	}
-	return o, nil
 }
 
 // patch computes the patched object with client-go's ObjectReaction, and stores it. The cluster

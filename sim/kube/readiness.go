@@ -64,7 +64,9 @@ func (t *tracker) reportReady(at address) error {
 		o.Status = appsv1.ReplicaSetStatus{ObservedGeneration: o.Generation, Replicas: n, FullyLabeledReplicas: n, ReadyReplicas: n, AvailableReplicas: n}
 	case *corev1.ReplicationController:
 		n := valueOf(o.Spec.Replicas)
-		o.Status = corev1.ReplicationControllerStatus{ObservedGeneration: o.Generation, Replicas: n, FullyLabeledReplicas: n, ReadyReplicas: n, AvailableReplicas: n}
+		o.Status = corev1.ReplicationControllerStatus{
+			ObservedGeneration: o.Generation, Replicas: n, FullyLabeledReplicas: n, ReadyReplicas: n, AvailableReplicas: n,
+		}
 	case *appsv1.StatefulSet:
 		n, revision := valueOf(o.Spec.Replicas), o.Name+"-"+hashOf(o.Spec.Template)
 		o.Status = appsv1.StatefulSetStatus{
@@ -74,7 +76,8 @@ func (t *tracker) reportReady(at address) error {
 	case *appsv1.DaemonSet:
 		n := int32(len(t.cluster.currentTable(nodesResource).List(table.Selector{})))
 		o.Status = appsv1.DaemonSetStatus{
-			ObservedGeneration: o.Generation, DesiredNumberScheduled: n, CurrentNumberScheduled: n, UpdatedNumberScheduled: n, NumberReady: n, NumberAvailable: n,
+			ObservedGeneration: o.Generation, DesiredNumberScheduled: n, CurrentNumberScheduled: n, UpdatedNumberScheduled: n,
+			NumberReady: n, NumberAvailable: n,
 		}
 	case *corev1.Service:
 		if o.Spec.Type != corev1.ServiceTypeLoadBalancer {

@@ -58,8 +58,7 @@ func TestApplyWithControllerRuntime(t *testing.T) {
 	assert.EqualValues(t, 1, j.Status.Succeeded)
 }
 
-// controller-runtime's fake client can update the status of a pod whose quantities are not in
-// canonical form.
+// controller-runtime's fake client can update the status of a pod whose quantities are not in canonical form.
 func TestStatusWithControllerRuntime(t *testing.T) {
 	ctx := context.Background()
 	k, err := kube.New(sim.Config{Workload: workload.After(time.Hour, workload.Succeed())})
@@ -78,8 +77,7 @@ func TestStatusWithControllerRuntime(t *testing.T) {
 	assert.Equal(t, "set by the test", p.Status.Message)
 }
 
-// In a bubble, an object's timestamps match the bubble's time, even after a sleep during which pods
-// have run.
+// In a bubble, an object's timestamps match the bubble's time, even after a sleep during which pods have run.
 func TestTimeAfterASleep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx := context.Background()

@@ -40,11 +40,6 @@ func (s *schemes) New(gvk schema.GroupVersionKind) (runtime.Object, error) {
 	return s.of(func(one *runtime.Scheme) bool { return one.Recognizes(gvk) }).New(gvk)
 }
 
-// Recognizes reports whether a kind is known.
-func (s *schemes) Recognizes(gvk schema.GroupVersionKind) bool {
-	return s.of(func(one *runtime.Scheme) bool { return one.Recognizes(gvk) }).Recognizes(gvk)
-}
-
 // ObjectKinds returns the kinds that an object may have.
 func (s *schemes) ObjectKinds(o runtime.Object) ([]schema.GroupVersionKind, bool, error) {
 	return s.of(func(one *runtime.Scheme) bool {

@@ -206,7 +206,8 @@ func (k *Cluster) look(done func(*sim.Cluster) (bool, error)) (now, next time.Du
 	err = k.Do(func(c *sim.Cluster) error {
 		finished, err = done(c)
 		now = c.Elapsed()
-		if next, due = c.Next(); !due {
+		next, due = c.Next()
+		if !due {
 			next = now
 		}
 		return err

@@ -20,8 +20,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// retry starts an operator that reacts to a failed Job by sleeping for a minute and creating
-// another Job.
+// retry starts an operator that reacts to a failed Job by sleeping for a minute and creating another Job.
 func retry(ctx context.Context, c kubernetes.Interface, failed func(*batchv1.Job)) *informersRun {
 	factory := informers.NewSharedInformerFactory(c, 0)
 	jobs := factory.Batch().V1().Jobs().Informer()

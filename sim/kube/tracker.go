@@ -274,7 +274,8 @@ func (t *tracker) updateStatus(k *kind, o object) (updated object, err error) {
 		if err := t.cluster.rebase(at, base, func() error { return c.UpdateStatusAndMetadata(s) }); err != nil {
 			return k.apiError(at.name, err)
 		}
-		if updated, err = t.cluster.get(c, k, at.namespace, at.name); err == nil {
+		updated, err = t.cluster.get(c, k, at.namespace, at.name)
+		if err == nil {
 			t.cluster.table(k.gvr).Amend(objects.Copy(updated))
 		}
 		return err
@@ -306,34 +307,22 @@ func (t *tracker) Delete(gvr schema.GroupVersionResource, ns, name string, opts 
 
 // checkPreconditions returns a Conflict error if o does not meet the preconditions of a deletion.
 func checkPreconditions(gvr schema.GroupVersionResource, o object, p *metav1.Preconditions) error {
-	if p == nil {
-		return nil
+	conflict := func(field, want, has string) error {
+		return apierrors.NewConflict(gvr.GroupResource(), o.GetName(), fmt.Errorf(
+			"the %s in the precondition (%s) does not match the %s in record (%s)", field, want, field, has))
 	}
-	for _, p := range []struct {
-		what      string
-		want, has string
-		set       bool
-	}{
-		{"UID", deref(p.UID), string(o.GetUID()), p.UID != nil},
-		{"ResourceVersion", deref(p.ResourceVersion), o.GetResourceVersion(), p.ResourceVersion != nil},
-	} {
-		if p.set && p.want != p.has {
-			return apierrors.NewConflict(gvr.GroupResource(), o.GetName(), fmt.Errorf(
-				"the %s in the precondition (%s) does not match the %s in record (%s)", p.what, p.want, p.what, p.has))
-		}
+	switch {
+	case p == nil:
+	case p.UID != nil && *p.UID != o.GetUID():
+		return conflict("UID", string(*p.UID), string(o.GetUID()))
+	case p.ResourceVersion != nil && *p.ResourceVersion != o.GetResourceVersion():
+		return conflict("ResourceVersion", *p.ResourceVersion, o.GetResourceVersion())
 	}
 	return nil
 }
 
-func deref[S ~string](s *S) string {
-	if s == nil {
-		return ""
-	}
-	return string(*s)
-}
-
 func deleteOptions(o metav1.DeleteOptions) jobsim.DeleteOptions {
-	d := jobsim.DeleteOptions{GracePeriodSeconds: o.GracePeriodSeconds, PropagationPolicy: jobsim.DeletionPropagation(deref(o.PropagationPolicy))}
+	d := jobsim.DeleteOptions{GracePeriodSeconds: o.GracePeriodSeconds, PropagationPolicy: jobsim.DeletionPropagation(valueOf(o.PropagationPolicy))}
 	//lint:ignore SA1019 API servers still honor the deprecated field.
 	if orphan := o.OrphanDependents; d.PropagationPolicy == "" && orphan != nil {
 		d.PropagationPolicy = jobsim.PropagateBackground

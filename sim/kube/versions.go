@@ -10,31 +10,24 @@ import "strconv"
 
 const emptyRevision = 2
 
-func outerOf(revision int64) string { return strconv.FormatInt(2*revision+2, 10) }
-
 // outer converts a simulated resourceVersion to the version that clients see.
 func outer(version string) string {
 	revision, err := strconv.ParseInt(version, 10, 64)
 	if err != nil {
 		return ""
 	}
-	return outerOf(revision)
+	return strconv.FormatInt(2*revision+2, 10)
 }
 
 // inner converts a client's resourceVersion to the simulated version. An empty version, which
-// matches any revision, stays empty.
+// matches any revision, stays empty. An invalid version becomes "-1", which matches no revision.
 func inner(version string) string {
 	if version == "" {
 		return ""
 	}
-	return strconv.FormatInt(innerOf(version), 10)
-}
-
-// innerOf returns the simulated revision for a client's resourceVersion, or -1 if the version is invalid.
-func innerOf(version string) int64 {
 	n, err := strconv.ParseInt(version, 10, 64)
 	if err != nil || n < 2 {
-		return -1
+		return "-1"
 	}
-	return n/2 - 1
+	return strconv.FormatInt(n/2-1, 10)
 }

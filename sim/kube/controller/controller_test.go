@@ -333,8 +333,7 @@ func TestManagedBy(t *testing.T) {
 	})
 }
 
-// A CronJob creates Jobs that include the template's unsimulated fields, and enforces its history
-// limits.
+// A CronJob creates Jobs that include the template's unsimulated fields, and enforces its history limits.
 func TestCronJobs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, c := running(t, workload.After(1300*time.Millisecond, workload.Succeed()), controller.Controller{})

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,10 +40,7 @@ func (c Controller) newCronJobs(of batchinformers.CronJobInformer, jobs batchinf
 // cronJobChanged queues a CronJob (upstream: enqueueController, updateCronJob).
 func (r *cronJobs) cronJobChanged(was, is *batchv1.CronJob) {
 	if was == nil || is == nil {
-		if is == nil {
-			is = was
-		}
-		r.cronJobs.queue.Add(keyOf(is))
+		r.cronJobs.queue.Add(keyOf(cmp.Or(is, was)))
 		return
 	}
 	change := r.CronJobs.Changed(kube.FromCronJob(was), kube.FromCronJob(is), time.Now())
@@ -69,8 +67,7 @@ func (r *cronJobs) jobChanged(was, is *batchv1.Job) {
 	}
 }
 
-// sync reconciles one CronJob. It makes the API calls in the order that cronjob.Plan and
-// cronjob.Outcome specify.
+// sync reconciles one CronJob. It makes the API calls in the order that cronjob.Plan and cronjob.Outcome specify.
 func (r *cronJobs) sync(ctx context.Context, key string) error {
 	namespace, name, err := cache.SplitMetaNamespaceKey(key)
 	if err != nil {
@@ -112,7 +109,8 @@ func (r *cronJobs) observe(ctx context.Context, stored *batchv1.CronJob) cronjob
 	}
 	if o.Unexpected() {
 		live, err := r.Client.BatchV1().CronJobs(stored.Namespace).Get(ctx, stored.Name, metav1.GetOptions{})
-		if o.Reads.CronJobErr = err; err != nil {
+		if err != nil {
+			o.Reads.CronJobErr = err
 			return o
 		}
 		o.Reads.CronJob = kube.FromCronJob(live)

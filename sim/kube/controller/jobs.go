@@ -154,8 +154,7 @@ func (r *jobs) podLeaves(p *corev1.Pod) {
 	}
 }
 
-// owner returns the Job that ref refers to, or nil if there is none (upstream:
-// resolveControllerRef).
+// owner returns the Job that ref refers to, or nil if there is none (upstream: resolveControllerRef).
 func (r *jobs) owner(namespace string, ref *metav1.OwnerReference) *batchv1.Job {
 	if ref == nil || ref.Kind != job.Kind {
 		return nil

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -15,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/cache"
 
@@ -99,14 +99,7 @@ func (s *jobSync) reconcile() error {
 }
 
 // firstOf returns the first non-nil error in the lists. The other errors usually have the same cause.
-func firstOf(lists ...[]error) error {
-	for _, err := range slices.Concat(lists...) {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
+func firstOf(lists ...[]error) error { return cmp.Or(slices.Concat(lists...)...) }
 
 // each calls call for every element of list, concurrently unless inTurn is set, and returns the errors in the
 // same order. It needs no limit: the reconciler bounds the list, and the client limits the request rate.
@@ -251,7 +244,7 @@ func newPod(j *batchv1.Job, a job.Additions) *corev1.Pod {
 	p := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
 			GenerateName: a.GenerateName, Namespace: a.Namespace,
-			Labels: merged(t.Labels, a.Labels), Annotations: merged(t.Annotations, a.Annotations), Finalizers: t.Finalizers,
+			Labels: labels.Merge(t.Labels, a.Labels), Annotations: labels.Merge(t.Annotations, a.Annotations), Finalizers: t.Finalizers,
 			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(j, batchv1.SchemeGroupVersion.WithKind(job.Kind))},
 		},
 		Spec: t.Spec,
@@ -267,13 +260,6 @@ func newPod(j *batchv1.Job, a job.Additions) *corev1.Pod {
 		addEnv(p.Spec.Containers, a.Env)
 	}
 	return p
-}
-
-func merged(a, b map[string]string) map[string]string {
-	all := map[string]string{}
-	maps.Copy(all, a)
-	maps.Copy(all, b)
-	return all
 }
 
 // addEnv adds v to each container that has no environment variable of that name.

@@ -9,10 +9,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube"
+	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
 )
 
 // definition returns a CRD of Widgets with two versions, whose spec has the given schema.
@@ -200,4 +202,20 @@ func TestStatusWriteChecksOnlyTheStatus(t *testing.T) {
 	require.NoError(t, c.Create(ctx, w))
 	require.NoError(t, c.Patch(ctx, parse(t, strings.ReplaceAll(loose, "openAPIV3Schema: {", "openAPIV3Schema: {required: [spec], ")), client.Merge))
 	assert.NoError(t, c.Status().Patch(ctx, w, client.RawPatch(types.MergePatchType, []byte(`{"status": {"phase": "Done"}}`))))
+}
+
+func TestRulesAreNotEvaluatedAfterAdmissionFails(t *testing.T) {
+	k, c, _ := attach(t, definition(`{type: integer, x-kubernetes-validations: [{rule: self > 0}]}`))
+	evaluations := 0
+	k.Handler().(*apiserver.Server).CompileRules = func([]byte) (apiserver.Rules, error) {
+		return func(_, _ map[string]any) field.ErrorList { evaluations++; return nil }, nil
+	}
+	assert.True(t, apierrors.IsInvalid(c.Create(ctx, widget(t, "Bad_Name", "1"))))
+	assert.Zero(t, evaluations)
+
+	w := widget(t, "w", "1")
+	require.NoError(t, c.Create(ctx, w))
+	w.SetResourceVersion("1")
+	assert.True(t, apierrors.IsConflict(c.Update(ctx, w)))
+	assert.Equal(t, 1, evaluations)
 }

@@ -166,7 +166,8 @@ func (c *call) accept(method string, parameters []string, hasBody bool) (err err
 			return fmt.Errorf("unknown or repeated parameter %q; %s takes %q", name, c.URL.Path, parameters)
 		}
 	}
-	switch c.body, err = io.ReadAll(io.LimitReader(c.Body, maxControlBody+1)); {
+	c.body, err = io.ReadAll(io.LimitReader(c.Body, maxControlBody+1))
+	switch {
 	case len(c.body) > maxControlBody:
 		return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("limit is %d", maxControlBody))
 	case len(c.body) > 0 && !hasBody:
@@ -257,7 +258,8 @@ func (c *call) reset() (err error) {
 
 func (c *call) result(namespace, name string) (r sim.Result, err error) {
 	err = c.session.cluster.Do(func(c *sim.Cluster) error {
-		if r = c.Result(namespace, name); r.Status == "" {
+		r = c.Result(namespace, name)
+		if r.Status == "" {
 			return apierrors.NewNotFound(schema.GroupResource{Group: "batch", Resource: "jobs"}, name)
 		}
 		return nil

@@ -24,7 +24,8 @@ func untilDone() goal {
 	return func(c *sim.Cluster) time.Duration {
 		done, err := c.Done()
 		_, endless := errors.AsType[*sim.EndlessError](err)
-		if waiting = dropFinished(c, waiting); !started || len(waiting) == 0 && !endless {
+		waiting = dropFinished(c, waiting)
+		if !started || len(waiting) == 0 && !endless {
 			waiting, earliest, started = dropFinished(c, c.Jobs("")), c.Elapsed()+stuckAfter, true
 		}
 		next, more := c.Next()

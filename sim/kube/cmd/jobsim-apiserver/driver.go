@@ -152,7 +152,8 @@ func (d *driver) follow(ctx context.Context) (err error) {
 	for err == nil && ctx.Err() == nil {
 		sleep := never
 		d.inTurn(ctx, func() {
-			switch d.catchUp(time.Now().Add(sliceTime)); {
+			d.catchUp(time.Now().Add(sliceTime))
+			switch {
 			case d.failure != nil && d.speed == 0:
 			case d.failure != nil:
 				sleep, err = 0, d.failure
@@ -181,7 +182,8 @@ func (d *driver) advance(ctx context.Context, g goal) (err error) {
 		waits := false
 		d.inTurn(ctx, func() {
 			reached = d.run(time.Now().Add(sliceTime), func(c *sim.Cluster) time.Duration {
-				if waits = d.awaitsScheduler(c); waits || d.stepError != nil {
+				waits = d.awaitsScheduler(c)
+				if waits || d.stepError != nil {
 					return 0
 				}
 				return g(c)

@@ -35,7 +35,8 @@ func writeKubeconfig(path string, s *server) (remove func(), err error) {
 	}
 	defer os.Remove(temp.Name())
 	_, err = temp.WriteString(text)
-	if err = errors.Join(err, temp.Close()); err == nil {
+	err = errors.Join(err, temp.Close())
+	if err == nil {
 		err = os.Link(temp.Name(), path) // unlike Rename, Link fails if path exists
 	}
 	if errors.Is(err, fs.ErrExist) {

@@ -54,7 +54,8 @@ func (d *driver) awaitsScheduler(c *sim.Cluster) bool {
 	if time.Now().Before(w.deadline) {
 		return true
 	}
-	if w.deadline = (time.Time{}); fitting > 0 {
+	w.deadline = time.Time{}
+	if fitting > 0 {
 		w.timeouts++
 		fmt.Fprintf(d.stderr, "Warning: at %s, no external scheduler bound a pod within %s, although %d would fit a node apart from topology spread\n",
 			c.Elapsed(), bindTime, fitting)

@@ -162,9 +162,11 @@ func (r *request) ask(v *review, old, o objects.Object) (_ []byte, err error) {
 func (r *request) reviewWrite(mutating bool, old, o objects.Object, dryRun []string) *review {
 	manager := r.query.Get("fieldManager")
 	if old == nil {
-		return r.newReview(mutating, admissionv1.Create, o, &metav1.CreateOptions{TypeMeta: metaType("CreateOptions"), DryRun: dryRun, FieldManager: manager}, dryRun)
+		options := &metav1.CreateOptions{TypeMeta: metaType("CreateOptions"), DryRun: dryRun, FieldManager: manager}
+		return r.newReview(mutating, admissionv1.Create, o, options, dryRun)
 	}
-	return r.newReview(mutating, admissionv1.Update, o, &metav1.UpdateOptions{TypeMeta: metaType("UpdateOptions"), DryRun: dryRun, FieldManager: manager}, dryRun)
+	options := &metav1.UpdateOptions{TypeMeta: metaType("UpdateOptions"), DryRun: dryRun, FieldManager: manager}
+	return r.newReview(mutating, admissionv1.Update, o, options, dryRun)
 }
 
 // callMutating returns o with the changes of the mutating webhooks, which see it with its defaults.
@@ -185,7 +187,8 @@ func (r *request) callMutating(old, o objects.Object, dryRun []string) (objects.
 	if err != nil {
 		return nil, apierrors.NewInternalError(fmt.Errorf("a mutating admission webhook returned an invalid object: %w", err))
 	}
-	if mutated, err = r.restrict(old, mutated); err == nil {
+	mutated, err = r.restrict(old, mutated)
+	if err == nil {
 		mutated.SetManagedFields(o.GetManagedFields())
 	}
 	return mutated, err

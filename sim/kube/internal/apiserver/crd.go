@@ -172,7 +172,8 @@ func (s *Server) install(store Store, fields map[string]any) error {
 	crd.SetUID("")
 	r.key.Name = crd.GetName()
 	old := r.rows().Get(r.key)
-	if crd, err = r.restrict(old, crd); err == nil {
+	crd, err = r.restrict(old, crd)
+	if err == nil {
 		_, err = r.save(old, crd, nil)
 	}
 	return err

@@ -32,7 +32,8 @@ func (r *request) readBody() (err error) {
 	if r.Body == nil {
 		return nil
 	}
-	if r.body, err = io.ReadAll(io.LimitReader(r.Body, maxBody+1)); len(r.body) > maxBody {
+	r.body, err = io.ReadAll(io.LimitReader(r.Body, maxBody+1))
+	if len(r.body) > maxBody {
 		return errTooLarge
 	}
 	return cmp.Or(badRequest(err), r.checkLimits())

@@ -30,7 +30,8 @@ func (r *request) defaultBuiltin(o objects.Object) {
 	}
 	switch o := o.(type) {
 	case *corev1.Secret:
-		if o.Data = maps.Clone(o.Data); o.Data == nil && len(o.StringData) > 0 {
+		o.Data = maps.Clone(o.Data)
+		if o.Data == nil && len(o.StringData) > 0 {
 			o.Data = map[string][]byte{}
 		}
 		for key, value := range o.StringData {

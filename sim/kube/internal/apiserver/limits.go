@@ -35,7 +35,8 @@ func (r *request) checkLimits() error {
 	case mediaType == runtime.ContentTypeProtobuf:
 		return nil
 	case strings.HasSuffix(mediaType, "yaml") && !json.Valid(data):
-		if data, _ = yaml.YAMLToJSON(data); len(data) > maxBody { // YAML aliases can multiply the size
+		data, _ = yaml.YAMLToJSON(data)
+		if len(data) > maxBody { // YAML aliases can multiply the size
 			return errTooLarge
 		}
 	}

@@ -129,7 +129,8 @@ func (r *request) follow(l *logReader, container string, text []byte) *response 
 	collect := func(p *pod.Pod) {
 		latest, _ := p.LogRun(container, false)
 		previous, _ := p.LogRun(container, true)
-		if l.opts.Previous = latest != run; latest == run || previous == run {
+		l.opts.Previous = latest != run
+		if latest == run || previous == run {
 			more, _ := l.read(c) // fails if the pod is deleted and not retained
 			text = append(text, more...)
 		}
@@ -144,7 +145,8 @@ func (r *request) follow(l *logReader, container string, text []byte) *response 
 		if p, ok := e.Object.(*pod.Pod); ended.Err() != nil {
 			unwatch()
 		} else if ok && p.Namespace == l.pod.Namespace && p.Name == l.pod.Name {
-			if collect(p); e.Type == sim.Deleted {
+			collect(p)
+			if e.Type == sim.Deleted {
 				end()
 			}
 		}
@@ -160,7 +162,8 @@ func (r *request) follow(l *logReader, container string, text []byte) *response 
 			if ended.Err() == nil {
 				collect(c.Pod(l.pod.Namespace, l.pod.Name))
 			}
-			if more, text = text, nil; ended.Err() != nil {
+			more, text = text, nil
+			if ended.Err() != nil {
 				return io.EOF
 			}
 			return nil

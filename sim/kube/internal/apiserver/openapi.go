@@ -25,7 +25,8 @@ func openAPI(resources []*resource, path string) (*response, error) {
 	index, paths, schemas := node{}, node{}, schemaSet{}
 	for _, r := range resources {
 		prefix := apiPath(r.gvk.GroupVersion())
-		if index[prefix[1:]] = (node{"serverRelativeURL": "/openapi/v3" + prefix}); prefix != path {
+		index[prefix[1:]] = node{"serverRelativeURL": "/openapi/v3" + prefix}
+		if prefix != path {
 			continue
 		}
 		gvk, patches := metav1.GroupVersionKind(r.gvk), node{}

@@ -109,7 +109,8 @@ func (r *request) decodePatched(data []byte, opts *metav1.PatchOptions) (objects
 	}
 	o, err := r.decode(data, opts.FieldValidation)
 	if err != nil && o == nil {
-		return nil, apierrors.NewInvalid(r.gvk.GroupKind(), r.key.Name, field.ErrorList{field.Invalid(field.NewPath("patch"), field.OmitValueType{}, err.Error())})
+		invalid := field.Invalid(field.NewPath("patch"), field.OmitValueType{}, err.Error())
+		return nil, apierrors.NewInvalid(r.gvk.GroupKind(), r.key.Name, field.ErrorList{invalid})
 	}
 	return o, err
 }

@@ -12,7 +12,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -141,13 +140,15 @@ func (s *Server) respond(r *http.Request) (answer *response) {
 			req.store, s.current = store, req
 			defer func() { s.current = nil }()
 			events := s.traffic.events.Load()
-			if answer, err = req.route(); r.Method != http.MethodGet && s.traffic.events.Load() != events {
+			answer, err = req.route()
+			if r.Method != http.MethodGet && s.traffic.events.Load() != events {
 				watches = s.watches
 			}
 			return err
 		})
 		var pending *pendingVerdict
-		if again = errors.As(err, &pending); again {
+		again = errors.As(err, &pending)
+		if again {
 			pending.call()
 		}
 	}
@@ -190,7 +191,8 @@ func (r *request) route() (*response, error) {
 	named, main := r.key.Name != "", r.subresource == ""
 	switch method := r.Method; {
 	case watches && method == http.MethodGet && main && !r.review:
-		if r.query.Set("watch", "true"); named {
+		r.query.Set("watch", "true")
+		if named {
 			r.query.Set("fieldSelector", fields.OneTermEqualSelector("metadata.name", r.key.Name).String())
 		}
 		return r.list()
@@ -249,9 +251,6 @@ func (r *request) existing() (objects.Object, error) {
 	}
 	return nil, apierrors.NewNotFound(r.storage.GroupResource(), r.key.Name)
 }
-
-// now returns the cluster's time.
-func (r *request) now() time.Time { return r.store.Sim().Now() }
 
 var (
 	errNoPath = failure(http.StatusNotFound, metav1.StatusReasonNotFound, "the server could not find the requested resource")

@@ -119,7 +119,8 @@ func restore[T any](field *T, stored, shown T) {
 func removeContainerIDs(p *corev1.Pod) {
 	for _, s := range pointersTo(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		none := new(corev1.ContainerStateTerminated)
-		for _, id := range []*string{&s.ContainerID, &cmp.Or(s.State.Terminated, none).ContainerID, &cmp.Or(s.LastTerminationState.Terminated, none).ContainerID} {
+		current, last := cmp.Or(s.State.Terminated, none), cmp.Or(s.LastTerminationState.Terminated, none)
+		for _, id := range []*string{&s.ContainerID, &current.ContainerID, &last.ContainerID} {
 			if strings.HasPrefix(*id, containerIDPrefix) {
 				*id = ""
 			}

@@ -111,7 +111,8 @@ func (b *body) Read(p []byte) (int, error) {
 		if b.err != nil {
 			return 0, b.err
 		}
-		if b.unread, b.err = b.next(b.ctx); b.ctx.Err() != nil {
+		b.unread, b.err = b.next(b.ctx)
+		if b.ctx.Err() != nil {
 			b.unread, b.err = nil, context.Cause(b.ctx)
 		}
 	}

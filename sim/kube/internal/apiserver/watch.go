@@ -43,7 +43,8 @@ func (r *request) watch(opts metav1.ListOptions, selector table.Selector, revisi
 	}
 	initial := revision == 0
 	if opts.SendInitialEvents != nil {
-		if initial = *opts.SendInitialEvents; initial && w.bookmarks {
+		initial = *opts.SendInitialEvents
+		if initial && w.bookmarks {
 			w.synced = t.Revision()
 		}
 	}
@@ -161,7 +162,8 @@ func (d *delivery) Send(e table.Event) {
 // acknowledge records that the client has received all events taken so far, since it is asking for more.
 func (d *delivery) acknowledge() {
 	d.traffic.reads.Add(1)
-	if d.received.Store(d.taken); d.taken == d.sent.Load() {
+	d.received.Store(d.taken)
+	if d.taken == d.sent.Load() {
 		d.slow.Store(false)
 	}
 }

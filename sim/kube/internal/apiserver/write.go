@@ -67,7 +67,8 @@ func (r *request) bodyObject(fieldValidation string) (objects.Object, error) {
 // manager returns the owner of the fields that the request writes.
 func (r *request) manager() objects.Manager {
 	program, _, _ := strings.Cut(r.UserAgent(), "/")
-	return objects.Manager{Name: cmp.Or(r.query.Get("fieldManager"), program[:min(len(program), 128)]), Kind: r.gvk, Subresource: r.subresource, Types: r.mergeTypes()}
+	name := cmp.Or(r.query.Get("fieldManager"), program[:min(len(program), 128)])
+	return objects.Manager{Name: name, Kind: r.gvk, Subresource: r.subresource, Types: r.mergeTypes()}
 }
 
 // replace is like save, but first records which fields the client has changed.
@@ -109,7 +110,16 @@ func (r *request) save(old, o objects.Object, dryRun []string) (*response, error
 		return nil, err
 	}
 	r.normalize(o) // restrict may have removed a status that has a default
-	if err := cmp.Or(r.admit(old, o), r.setDefaults(o), r.invalid(o, validateImmutable(old, o)), r.validateCustom(old, o)); err != nil {
+	if err := r.admit(old, o); err != nil {
+		return nil, err
+	}
+	if err := r.setDefaults(o); err != nil {
+		return nil, err
+	}
+	if errs := validateImmutable(old, o); len(errs) > 0 {
+		return nil, r.invalid(o, errs)
+	}
+	if err := r.validateCustom(old, o); err != nil {
 		return nil, err
 	}
 	if err := r.callValidating(old, o, dryRun); err != nil {
@@ -227,7 +237,7 @@ func (r *request) invalid(o objects.Object, errs field.ErrorList) error {
 // setDefaults sets the defaults of stored kinds.
 func (r *request) setDefaults(o objects.Object) error {
 	if crd, ok := o.(*unstructured.Unstructured); ok && r.storage == CRDs {
-		return establish(crd, r.now())
+		return establish(crd, r.store.Sim().Now())
 	}
 	r.defaultBuiltin(o)
 	return nil
@@ -246,7 +256,8 @@ func (r *request) delete() (*response, error) {
 	if err := cmp.Or(err, missing); err != nil {
 		return nil, err
 	}
-	if r.storage.GroupResource() == corev1.Resource("namespaces") && slices.Contains([]string{metav1.NamespaceDefault, metav1.NamespaceSystem, metav1.NamespacePublic}, r.key.Name) {
+	permanent := []string{metav1.NamespaceDefault, metav1.NamespaceSystem, metav1.NamespacePublic}
+	if r.storage.GroupResource() == corev1.Resource("namespaces") && slices.Contains(permanent, r.key.Name) {
 		return nil, apierrors.NewForbidden(r.storage.GroupResource(), r.key.Name, errors.New("this namespace may not be deleted"))
 	}
 	if err := r.callAll(old, nil, opts); err != nil {

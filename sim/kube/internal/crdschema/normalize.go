@@ -62,7 +62,8 @@ func withDefaults(value any, node *spec.Schema) any {
 		}
 		for name, v := range value {
 			child := fieldOf(node, name)
-			if value[name] = withDefaults(v, child); value[name] == nil && child != nil && !child.Nullable {
+			value[name] = withDefaults(v, child)
+			if value[name] == nil && child != nil && !child.Nullable {
 				delete(value, name)
 			}
 		}

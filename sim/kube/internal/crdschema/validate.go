@@ -132,7 +132,8 @@ func duplicates(value any, node *spec.Schema, path *field.Path) (errs field.Erro
 			errs = append(errs, duplicates(item, itemsOf(node), path.Index(i))...)
 			if unique {
 				key := identityKey(item, node)
-				if seen[key]++; seen[key] == 2 {
+				seen[key]++
+				if seen[key] == 2 {
 					errs = append(errs, field.Duplicate(path.Index(i), identity(item, node)))
 				}
 			}

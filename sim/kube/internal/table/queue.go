@@ -78,7 +78,8 @@ func (q *Queue[T]) Send(e Event) {
 	case q.bounded && len(q.backlog) == maxBacklog:
 		close(q.done)
 	default:
-		if q.backlog = append(q.backlog, e); len(q.backlog) == 1 {
+		q.backlog = append(q.backlog, e)
+		if len(q.backlog) == 1 {
 			go q.drain(e)
 		}
 	}
@@ -124,7 +125,8 @@ func (q *Queue[T]) pop() (next Event, ok bool) {
 		return next, false
 	}
 	q.backlog[0] = Event{}
-	if q.backlog = q.backlog[1:]; len(q.backlog) == 0 {
+	q.backlog = q.backlog[1:]
+	if len(q.backlog) == 0 {
 		return next, false
 	}
 	return q.backlog[0], true

@@ -114,7 +114,8 @@ func (t *Table) Put(key Key, object func() objects.Object, deleted bool) {
 	if c.old != nil {
 		c.row.Created = c.old.Created
 	}
-	if t.rows[key] = c.row; deleted {
+	t.rows[key] = c.row
+	if deleted {
 		delete(t.rows, key)
 	}
 	if len(t.changes) == 2*history {
@@ -146,7 +147,8 @@ func (t *Table) ListAt(s Selector, revision int64) ([]*Row, error) {
 	}
 	rows := maps.Clone(t.rows)
 	for _, c := range slices.Backward(later) {
-		if rows[c.row.Key] = c.old; c.old == nil {
+		rows[c.row.Key] = c.old
+		if c.old == nil {
 			delete(rows, c.row.Key)
 		}
 	}

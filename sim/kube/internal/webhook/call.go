@@ -49,7 +49,8 @@ func Admit(ctx context.Context, hooks []Hook, request admissionv1.AdmissionReque
 			if pass == 1 && (valueOr(h.ReinvocationPolicy, "") != registrationv1.IfNeededReinvocationPolicy || jsonpatch.Equal(seen[i], result.Object)) {
 				continue
 			}
-			if request.Object.Raw = result.Object; h.selectsObject(&request) {
+			request.Object.Raw = result.Object
+			if h.selectsObject(&request) {
 				if result.Err = h.admit(ctx, request, &result); result.Err != nil {
 					return result
 				}
@@ -99,7 +100,8 @@ func (h Hook) admit(ctx context.Context, request admissionv1.AdmissionRequest, r
 	case err == nil && request.Object.Raw == nil:
 		err = errors.New("the operation has no object")
 	case err == nil:
-		result.Object, err = patch.ApplyWithOptions(request.Object.Raw, &jsonpatch.ApplyOptions{SupportNegativeIndices: true, AccumulatedCopySizeLimit: maxBytes})
+		options := &jsonpatch.ApplyOptions{SupportNegativeIndices: true, AccumulatedCopySizeLimit: maxBytes}
+		result.Object, err = patch.ApplyWithOptions(request.Object.Raw, options)
 	}
 	if err != nil {
 		return apierrors.NewInternalError(fmt.Errorf("admission webhook %q returned a patch that cannot be applied: %w", h.Name, err))
@@ -137,7 +139,8 @@ func (h Hook) call(ctx context.Context, request *admissionv1.AdmissionRequest) (
 	}
 	version := h.AdmissionReviewVersions[i]
 	request.UID = types.UID(uuid.NewString())
-	review := admissionv1.AdmissionReview{TypeMeta: metav1.TypeMeta{APIVersion: admissionv1.GroupName + "/" + version, Kind: "AdmissionReview"}, Request: request}
+	typeMeta := metav1.TypeMeta{APIVersion: admissionv1.GroupName + "/" + version, Kind: "AdmissionReview"}
+	review := admissionv1.AdmissionReview{TypeMeta: typeMeta, Request: request}
 	var answer admissionv1.AdmissionReview
 	if err := h.post(ctx, &review, &answer); err != nil {
 		return nil, fmt.Errorf("failed to call webhook: %w", err)
