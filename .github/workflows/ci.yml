@@ -9,9 +9,13 @@ permissions:
   contents: read
 
 jobs:
-  ci:
+  checks:
     runs-on: ubuntu-latest
-    timeout-minutes: 90 # with empty caches, most of this is compiling Kubernetes
+    timeout-minutes: 45 # with empty caches, most of this is compiling Kubernetes
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [static, root, properties, web, kube, release, conformance]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -20,4 +24,31 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/*.sum"
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
+
+  platforms:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+      # The two commands of the README.
+      - run: go run ./examples/jobsim run examples/manifests/flaky.yaml
+      - run: go test ./...
+      - run: go vet ./...
+      - run: go -C sim/kube vet ./...
+
+  playground:
+    if: github.event_name == 'push'
+    needs: [checks, platforms]
+    uses: ./.github/workflows/playground.yml
+    permissions:
+      contents: read
+      pages: write
+      id-token: write

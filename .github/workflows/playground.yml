@@ -1,10 +1,9 @@
-# Publishes the playground. In the repository's settings, set the source of Pages to "GitHub Actions".
+# Publishes the playground. The CI workflow calls it after all checks of main have passed.
+# In the repository's settings, set the source of Pages to "GitHub Actions".
 name: Playground
 
 on:
-  push:
-    branches: [main]
-  workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
