@@ -215,3 +215,13 @@ func TestSARIFHasWhatGitHubRequires(t *testing.T) {
 	assert.NotEqual(t, twice[0].PartialFingerprints, twice[1].PartialFingerprints)
 	assert.Equal(t, twice[0].PartialFingerprints, sarifFor("# moved\n" + hurried).Results[0].PartialFingerprints)
 }
+
+// Earlier releases passed this file without a warning, so it may only get a note.
+func TestTemplatedKindGivesNoWarning(t *testing.T) {
+	t.Chdir(t.TempDir())
+	text := "{{- if .on }}\n" + strings.Replace(hurried, "kind: Job", "kind: {{ if .c }}CronJob{{ else }}Job{{ end }}", 1)
+	require.NoError(t, os.WriteFile("a.yaml", []byte(text), 0o600))
+	status, stdout, stderr := invoke("lint", "a.yaml", "--skip-other-files", "--fail-on-warning")
+	assert.Zero(t, status, stderr)
+	assert.Contains(t, stdout, "not-checked")
+}

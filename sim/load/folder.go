@@ -43,6 +43,20 @@ func (l Loader) kustomizationsAbove(sources []manifest.Source) []manifest.Source
 
 var jobKind = regexp.MustCompile(apikinds.JobInTemplate.String() + `|"kind":\s*"(Cron)?Job"`)
 
+// plainJobKind matches a kind that is written out. Only such a file gets a warning if it is skipped.
+var plainJobKind = regexp.MustCompile(`(?m)^kind:\s*["']?(Cron)?Job\b|"kind":\s*"(Cron)?Job"`)
+
+// withPlainJobs returns the skipped files that hold a Job whose kind is written out.
+func withPlainJobs(skipped []manifest.Skip, sources []manifest.Source) []manifest.Skip {
+	data := map[string][]byte{}
+	for _, s := range sources {
+		data[s.Name] = s.Data
+	}
+	return slices.DeleteFunc(skipped, func(s manifest.Skip) bool {
+		return s.JobLine == 0 || s.Reason == manifest.ReasonNoKind || !plainJobKind.Match(data[s.File])
+	})
+}
+
 // skipWhole returns the Skip for a file that is not decoded at all.
 func skipWhole(s manifest.Source, reason manifest.Reason) manifest.Skip {
 	skip := manifest.Skip{File: s.Name, Reason: reason}

@@ -239,10 +239,10 @@ func (l Loader) Files(names ...string) (*Input, error) {
 			in.Skipped = append(in.Skipped, skipWhole(s, manifest.ReasonTemplate))
 		}
 	}
-	skipped = slices.DeleteFunc(skipped, func(s manifest.Skip) bool { // a Job inside another document gets no warning
-		return s.Reason == manifest.ReasonUnknownKind || l.SkipOtherFiles && (s.JobLine == 0 || s.Reason == manifest.ReasonNoKind)
-	})
+	// A Job inside another document gets no warning.
+	skipped = slices.DeleteFunc(skipped, func(s manifest.Skip) bool { return s.Reason == manifest.ReasonUnknownKind })
 	if l.SkipOtherFiles {
+		skipped = withPlainJobs(skipped, sources)
 		if len(in.Objects) == 0 && found.hasSubdirectory {
 			in.Warnings = append(in.Warnings, manifest.Warning{Text: "no Jobs, CronJobs or Pods were found" + found.recursionHint()})
 		}
