@@ -132,9 +132,12 @@ func StatusRefused(err error) jobsim.Reason {
 	var invalid *jobsim.InvalidError
 	if errors.As(err, &invalid) && invalid != nil {
 		text = strings.Join(legible.Each(invalid.Errs, func(e *jobsim.FieldError) string { return e.Error() }), "; ")
-	}
-	if strings.Contains(text, "status.startTime: Required") { // suspending a Job clears status.startTime
-		text += "; that a suspended Job cannot finish is a known fault of Kubernetes"
+		lacksStart := func(e *jobsim.FieldError) bool {
+			return e != nil && e.Type == jobsim.ErrorTypeRequired && e.Field == "status.startTime"
+		}
+		if slices.ContainsFunc(invalid.Errs, lacksStart) { // suspending a Job clears status.startTime
+			text += "; that a suspended Job cannot finish is a known fault of Kubernetes"
+		}
 	}
 	return ruleStatusValidation.Standing("the status is refused, and tried again later: {0}", jobsim.NameArg(text))
 }

@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -64,4 +65,23 @@ func cronJobsWithEvents(c *sim.Cluster) (names []string) {
 		names = append(names, e.InvolvedObject.Name)
 	}
 	return names
+}
+
+// A deletion that failed earlier in the sync keeps its event.
+func TestFailedDeletionBeforeACronJobCrash(t *testing.T) {
+	fails := sim.Fault{Component: sim.ComponentCronJobController, Verb: sim.VerbDelete, Kind: job.Kind}
+	c, err := sim.New(sim.Config{Workload: workload.MustParseRun("succeed after 30s"), Faults: append(crashAt(sim.Crash, sim.VerbCreate, 2), fails)})
+	require.NoError(t, err)
+	cj := newCronJob("hello", "* * * * *")
+	cj.Spec.SuccessfulJobsHistoryLimit = new(int32)
+	require.NoError(t, c.Create(cj))
+	require.NoError(t, c.RunFor(70*time.Second))
+	require.NoError(t, c.StopCronJobController())
+	require.NoError(t, c.RunFor(time.Minute))
+	require.NoError(t, c.StartCronJobController())
+	require.NoError(t, c.RunFor(time.Minute))
+	events := strings.Join(eventLines(c), "\n")
+	assert.Contains(t, events, "FailedDelete")
+	assert.NotContains(t, events, "FailedCreate")
+	assert.Len(t, c.Jobs(""), 1)
 }

@@ -168,10 +168,7 @@ func flagError(cmd *cobra.Command, err error) error {
 		if short := wrong.GetFlag().Shorthand; short != "" {
 			name = "-" + short + ", " + name
 		}
-		cause := plainCause(wrong.Unwrap())
-		if before, after, ok := strings.Cut(cause, fmt.Sprintf(" %q: ", wrong.GetValue())); ok && strings.HasPrefix(before, "invalid ") {
-			cause = after // some parsers, such as sweep.ParseAxis, repeat the value
-		}
+		cause := plainCause(legible.Cause(wrong.Unwrap(), wrong.GetValue())) // some parsers, such as sweep.ParseAxis, repeat the value
 		text = fmt.Sprintf("%s: Invalid value: %q: %s", name, wrong.GetValue(), cause)
 		if unsupported, ok := errors.AsType[*unsupportedError](err); ok {
 			text = name + ": " + unsupported.Error()

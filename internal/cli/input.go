@@ -150,10 +150,7 @@ func (in *input) read(e *environment) (*load.Input, error) {
 // parseDo parses the value of --do. Its error does not repeat the value.
 func parseDo(text string) (workload.Task, error) {
 	run, err := workload.ParseRun(text)
-	if err != nil {
-		return run, errors.New(strings.TrimPrefix(err.Error(), fmt.Sprintf("invalid run %q: ", text)))
-	}
-	return run, nil
+	return run, legible.Cause(err, text)
 }
 
 // extendSum adds text to the checksum of the input, so that the shards of a sweep merge only if

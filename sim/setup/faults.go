@@ -1,9 +1,7 @@
 package setup
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/strict"
@@ -66,7 +64,7 @@ func (d *decoder) chance(o strict.Object) workload.Probability {
 	p, err := workload.ParseProbability(text)
 	switch {
 	case err != nil:
-		d.Invalid(v, strings.TrimPrefix(err.Error(), fmt.Sprintf("invalid probability %q: ", text)))
+		d.Invalid(v, legible.Cause(err, text).Error())
 	case p == 0:
 		d.Invalid(v, "must be greater than 0; to disable this entry, remove it")
 	}

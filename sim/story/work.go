@@ -162,11 +162,7 @@ func (s *Session) setWork(c *call) (string, error) {
 		begun, err = workload.Start(source)
 	}
 	if err != nil {
-		_, what, found := strings.Cut(err.Error(), fmt.Sprintf("invalid run %q: ", c.line)) // the error need not quote the command line
-		if found {
-			err = errors.New(what)
-		}
-		return "", &usageError{verb: c.verb, err: err}
+		return "", &usageError{verb: c.verb, err: legible.Cause(err, c.line)} // the error need not quote the command line
 	}
 	if c.onlyCheck {
 		return "", errChecked

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -37,7 +38,7 @@ func (s Setting) String() string { return s.Field + "=" + s.Value }
 func ParseSetting(text string) (Setting, error) {
 	field, value, ok := strings.Cut(text, "=")
 	if !ok || field == "" || value == "" {
-		return Setting{}, fmt.Errorf("invalid value %q: must be FIELD=VALUE, such as backoffLimit=3", text)
+		return Setting{}, legible.Invalid("value", text, errors.New("must be FIELD=VALUE, such as backoffLimit=3"))
 	}
 	return Setting{field, value}, nil
 }
@@ -54,23 +55,23 @@ const maxPoints = 10_000
 func ParseAxis(text string) (Axis, error) {
 	setting, err := ParseSetting(text)
 	if err != nil {
-		return Axis{}, fmt.Errorf("invalid value %q: %s", text, axisWanted)
+		return Axis{}, legible.Invalid("value", text, errors.New(axisWanted))
 	}
 	a := Axis{Field: setting.Field}
 	for item := range strings.SplitSeq(setting.Value, ",") {
 		values, err := parseItem(item)
 		if err != nil {
-			return Axis{}, fmt.Errorf("invalid value %q: %w", text, err)
+			return Axis{}, legible.Invalid("value", text, err)
 		}
 		a.Values = append(a.Values, values...)
 	}
 	if len(a.Values) > maxPoints {
-		return Axis{}, fmt.Errorf("invalid value %q: must have at most %d values", text, maxPoints)
+		return Axis{}, legible.Invalid("value", text, fmt.Errorf("must have at most %d values", maxPoints))
 	}
 	seen := slices.Clone(a.Values)
 	slices.Sort(seen)
 	if len(slices.Compact(seen)) < len(a.Values) {
-		return Axis{}, fmt.Errorf("invalid value %q: a value is given more than once", text)
+		return Axis{}, legible.Invalid("value", text, errors.New("a value is given more than once"))
 	}
 	return a, nil
 }

@@ -1,11 +1,14 @@
 package workload
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/big"
 	"strconv"
 	"strings"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // Probability is a number from 0 (never) to 1 (always). [ParseProbability] parses one from
@@ -69,7 +72,7 @@ func ParseProbability(text string) (Probability, error) {
 func parseShare(text string) (*big.Rat, error) {
 	num, den, ok := parseFraction(text)
 	if !ok || num > den {
-		return nil, fmt.Errorf("invalid probability %q: %s", text, probabilityWanted)
+		return nil, legible.Invalid("probability", text, errors.New(probabilityWanted))
 	}
 	return big.NewRat(int64(num), int64(den)), nil
 }

@@ -50,7 +50,7 @@ import (
 func ParseRun(line string) (Task, error) {
 	t, err := parseRun(line, new(int), nil)
 	if err != nil {
-		return Task{}, fmt.Errorf("invalid run %q: %w", legible.Short(line, legible.MaxText), err)
+		return Task{}, legible.Invalid("run", legible.Short(line, legible.MaxText), err)
 	}
 	return t, nil
 }

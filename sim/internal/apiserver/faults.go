@@ -40,8 +40,8 @@ const (
 // ErrConnectionRefused is the error of a request that does not reach the API server.
 var ErrConnectionRefused = errors.New("connect: connection refused")
 
-// CrashedMessage is the message of the error that the requests of a crashed component get.
-const CrashedMessage = "the process has ended"
+// ErrCrashed is the error that the requests of a crashed component get.
+var ErrCrashed error = NewError("InternalError", "the process has ended")
 
 // faultState is a Fault together with the state that decides which requests fail.
 type faultState struct {
@@ -98,7 +98,7 @@ func (f *faultState) fails(now time.Duration, component string, verb Verb, kind 
 // submitUnreliably submits a request that an injected fault or Config.Intercept may fail.
 func (c *Client) submitUnreliably(verb Verb, kind *store.Kind, op Operation) error {
 	if c.crashed {
-		return NewError("InternalError", CrashedMessage)
+		return ErrCrashed
 	}
 	var first *Fault
 	for i := range c.server.faults { // every fault counts the requests that it matches
@@ -121,7 +121,7 @@ func (c *Client) submitUnreliably(verb Verb, kind *store.Kind, op Operation) err
 		return NewError("Timeout", "the server was unable to return a response in the time allotted, but may still be processing the request")
 	case failCrash, failLateCrash:
 		c.crash(first.Down)
-		return NewError("InternalError", CrashedMessage)
+		return ErrCrashed
 	}
 	return ErrConnectionRefused
 }

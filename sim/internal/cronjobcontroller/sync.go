@@ -3,11 +3,11 @@ package cronjobcontroller
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -23,7 +23,8 @@ func (c *Controller) sync(key store.Key) error {
 	revision, alive := r.Revision(), !c.opts.Client.Crashed()
 	o := c.observation(r)
 	plan := c.opts.Rules.Plan(o)
-	out := c.opts.Rules.Settle(o, plan, c.execute(r, o, plan))
+	results := c.execute(r, o, plan)
+	out := c.opts.Rules.Settle(o, plan, results)
 	c.state.Of(r.Origin()).why.Add(c.opts.Loop.Elapsed(), out.Why, out.Failed)
 	standing := standingOutcome(out)
 	c.state.Of(r).standing = standing
@@ -31,7 +32,7 @@ func (c *Controller) sync(key store.Key) error {
 		observer.synced(r, out.SlotDecision, standing)
 	}
 	if alive && c.opts.Client.Crashed() {
-		c.recordUntilCrash(r, out.Events)
+		c.recordUntilCrash(r, out.Events, results.Delete)
 	} else {
 		c.record(r, out.Events)
 	}
@@ -75,7 +76,7 @@ func (c *Controller) observation(r *store.CronJob) cronjob.Observation {
 func (c *Controller) record(r *store.CronJob, notes []jobsim.EventNote) {
 	for _, note := range notes {
 		c.opts.Events.Record(r, note)
-		if err, ok := strings.CutPrefix(note.Message, "Error creating job: "); ok && strings.Contains(err, " is forbidden: ") {
+		if err, ok := diagnosis.JobRefusal(note.Message); ok {
 			s := c.state.Of(r.Origin())
 			s.refusal, s.refusedAt = err, c.opts.Loop.Now()
 		}
@@ -85,11 +86,17 @@ func (c *Controller) record(r *store.CronJob, notes []jobsim.EventNote) {
 // recordUntilCrash records the events of a sync during which the controller crashed. Kubernetes
 // records each event as the sync reaches it (upstream: deleteJob, syncCronJob), but here all events
 // arrive together at the end. So recordUntilCrash drops the first event that reports the crash as a
-// failed call, and all later events.
-func (c *Controller) recordUntilCrash(r *store.CronJob, notes []jobsim.EventNote) {
-	reportsCrash := func(e jobsim.EventNote) bool { return strings.Contains(e.Message, apiserver.CrashedMessage) }
-	if i := slices.IndexFunc(notes, reportsCrash); i >= 0 {
-		notes = notes[:i]
+// failed call, and all later events. Only a deletion for the history limits can fail before the
+// crash, because any other failure ends the sync.
+func (c *Controller) recordUntilCrash(r *store.CronJob, notes []jobsim.EventNote, deletions []error) {
+	earlier := len(slices.DeleteFunc(deletions, func(err error) bool { return err == nil || err == apiserver.ErrCrashed }))
+	for i, note := range notes {
+		if note.Reason == "FailedDelete" && earlier > 0 {
+			earlier--
+		} else if note.Reason == "FailedDelete" || note.Reason == "FailedGet" || note.Reason == "FailedCreate" {
+			notes = notes[:i]
+			break
+		}
 	}
 	c.opts.Client.BeforeCrash(func() { c.record(r, notes) })
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"time"
 )
 
 // This file and events.go contain all the code that parses Kubernetes' messages.
@@ -27,6 +28,17 @@ func missingCommand(message string) (command string, ok bool) {
 		return m[1], true
 	}
 	return "", false
+}
+
+var restartBackOff = regexp.MustCompile(`(?i)^back-off (\S+) restarting`)
+
+// RestartDelay returns the delay that the message of a container in CrashLoopBackOff names.
+func RestartDelay(message string) (delay time.Duration, ok bool) {
+	if m := restartBackOff.FindStringSubmatch(message); m != nil {
+		delay, err := time.ParseDuration(m[1])
+		return delay, err == nil
+	}
+	return 0, false
 }
 
 // schedulerVerdict returns a FailedScheduling message without its notes on preemption and claims.
@@ -75,6 +87,12 @@ func creationError(message string) string {
 		return after
 	}
 	return message
+}
+
+// JobRefusal returns the error in the message of a CronJob's event, if admission refused its Job.
+func JobRefusal(message string) (refusal string, ok bool) {
+	refusal, ok = strings.CutPrefix(message, "Error creating job: ")
+	return refusal, ok && strings.Contains(refusal, " is forbidden: ")
 }
 
 // reasonOfTermination returns the status reason that goes with the message of a kubelet's

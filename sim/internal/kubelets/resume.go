@@ -1,11 +1,11 @@
 package kubelets
 
 import (
-	"regexp"
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 )
 
 // ResumeImported makes the containers of imported pods keep their restart back-off and the time
@@ -18,9 +18,6 @@ func (k *Kubelets) ResumeImported(delays backoff.Exponential) {
 		}
 	}
 }
-
-// backOffMessage matches the message of a container in CrashLoopBackOff.
-var backOffMessage = regexp.MustCompile(`(?i)^back-off (\S+) restarting`)
 
 // crashLoopOf infers a container's restart back-off from its status. It uses the delay in the
 // CrashLoopBackOff message if there is one. Otherwise it doubles the delay for each restart, as far
@@ -42,10 +39,8 @@ func crashLoopOf(s *pod.ContainerStatus, delays backoff.Exponential) backoff.Ent
 	}
 	e.Delay = delays.After(n)
 	if w := s.State.Waiting; w != nil {
-		if m := backOffMessage.FindStringSubmatch(w.Message); m != nil {
-			if d, err := time.ParseDuration(m[1]); err == nil {
-				e.Delay = d
-			}
+		if d, ok := diagnosis.RestartDelay(w.Message); ok {
+			e.Delay = d
 		}
 	}
 	if e.Delay <= 0 {
