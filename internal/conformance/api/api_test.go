@@ -1,12 +1,8 @@
-// Package api holds what jobsim's API server makes of Jobs, CronJobs and Pods
-// (job, cronjob and pod: SetDefaults, PrepareForCreate, Validate, PrepareForUpdate,
-// ValidateUpdate) against Kubernetes' own defaults, Job strategy and
-// validation: random specs, valid and broken, become the same objects or are
-// refused with the same errors. It also holds every status that jobsim's Job
-// controller stores against the validation of status updates.
+// Package api compares jobsim's defaulting, preparation and validation of Jobs, CronJobs and Pods with
+// Kubernetes'. Random specs, valid or not, must yield the same objects or the same errors on create and
+// update. Every status that jobsim's Job controller stores must also pass Kubernetes' validation.
 //
-// To run more: go test ./api -specs 100000 -seed 7. A failure prints the line
-// that repeats it.
+// To run more: go test ./api -specs 100000 -seed 7. A failure prints a command that reproduces it.
 package api
 
 import (

@@ -1,8 +1,6 @@
-// Package cluster judges what jobsim says of scheduling, lost nodes, evictions by taints, quotas
-// and the collection of garbage: random clusters run in jobsim, and under the scheduler, the node
-// lifecycle controller, the taint eviction controller, the pod garbage collector, the garbage
-// collector and the quotas of k8s.io/kubernetes, in a bubble of virtual time. Users and the
-// kubelets make the same API calls on both sides, at the same moments.
+// Package cluster verifies jobsim's scheduling, node loss, taint eviction, quotas and garbage collection.
+// It runs random clusters in jobsim and in Kubernetes' scheduler and controllers, in virtual time.
+// Users and kubelets make the same API calls at the same times on both sides.
 //
 //	go test ./cluster -clusters 5000 -seed 7
 package cluster

@@ -13,24 +13,23 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Scenario is a cluster and all that happens in it. It is plain data, so that it can be
-// printed and repeated.
+// Scenario describes a cluster and everything that happens in it. It is plain data, so it can be printed and rerun.
 type Scenario struct {
-	// Nodes is how many there are; see nodeName.
+	// Nodes is the initial number of nodes. See nodeName.
 	Nodes int
-	// Room is for how many pods the first nodes have room; 0, and the others: for any number.
+	// Room[i] is the pod capacity of node i. A zero or missing entry means unlimited.
 	Room []int
-	// Like is what the first nodes are like besides; the others have all that is asked for.
+	// Like[i] holds the other properties of node i. A node without an entry has enough of every resource.
 	Like []sim.Node
-	// Owners are Jobs and CronJobs that do nothing but own others; see ownerName.
+	// Owners are Jobs and CronJobs that exist only to own other objects. See ownerName.
 	Owners []Owner
 	// Pods are created by a user; see podName.
 	Pods []Pod
-	// Keeps is how many pods that have ended there may be; 0: any number.
+	// Keeps is the number of terminated pods that the pod garbage collector keeps, or 0 for no limit.
 	Keeps int
-	// Faults are the rules by which API calls of controllers fail. Each has a Component, a Verb, a Failure, and an end.
+	// Faults make controllers' API calls fail. Each must set Component, Verb, Failure and an end time.
 	Faults []sim.Fault
-	// Actions are what else happens, in the order of time.
+	// Actions are the remaining operations, in time order.
 	Actions []Action
 	// Until is how long both sides run.
 	Until time.Duration
@@ -42,16 +41,15 @@ type Owner struct {
 	Create    time.Duration
 	IsCronJob bool
 	Refs      []Ref
-	// Held says that a finalizer holds the object.
+	// If Held is set, the object has a finalizer.
 	Held bool
 }
 
-// Ref is a reference to an owner. One that is not there when the object is created is
-// taken for another of the same name, which is gone.
+// Ref refers to Owners[Of]. If that owner does not exist when the dependent is created, the reference
+// gets a UID that no object has, as if an earlier owner of the same name had been deleted.
 type Ref struct {
 	Of int
-	// Blocks says that the owner waits for the object where it is deleted in the
-	// foreground.
+	// Blocks sets blockOwnerDeletion, so that foreground deletion of the owner waits for the dependent.
 	Blocks bool
 }
 
@@ -59,24 +57,24 @@ type Ref struct {
 type Pod struct {
 	// Create is when it is created.
 	Create time.Duration
-	// After is when its container ends by itself, with ExitCode; 0: it does not.
+	// After is how long the container runs before it exits with ExitCode. If it is 0, it runs until stopped.
 	After    time.Duration
 	ExitCode int32
 	// Stop is how long the container takes to end after SIGTERM.
 	Stop time.Duration
-	// Grace is the grace period of the pod; nil: the default.
+	// Grace is the pod's termination grace period, or nil for the default.
 	Grace       *int64
 	Tolerations []pod.Toleration
-	// Node is the one that the pod names itself; empty: none.
+	// Node is the pod's spec.nodeName. If it is empty, the scheduler places the pod.
 	Node string
 	// Requests, NodeSelector and Affinity say which nodes the pod may be on.
 	Requests     pod.ResourceList
 	NodeSelector map[string]string
 	Affinity     *pod.NodeSelector
-	// Class is one of the classes; empty: none.
+	// Class is the pod's priority class name (see classes), or empty.
 	Class string
 	Refs  []Ref
-	// Held says that a finalizer holds the pod.
+	// If Held is set, the pod has a finalizer.
 	Held bool
 }
 
@@ -84,16 +82,15 @@ type Pod struct {
 type Action struct {
 	At   time.Duration
 	Verb Verb
-	// Of is the number of the node, the pod or the owner; or how many pods a quota allows, a
-	// negative number to lift it.
+	// Of is the index of the node, pod or owner. For SetQuota it is the pod limit, or negative to lift the quota.
 	Of int
-	// Grace is the grace period of the deletion of a pod; nil: that of the pod.
+	// Grace is the grace period for DeletePod, or nil to use the pod's own.
 	Grace *int64
-	// Policy is what becomes of what the object owns that is deleted; empty: the default.
+	// Policy is the deletion's propagation policy, or empty for the default.
 	Policy jobsim.DeletionPropagation
-	// Room is for how many pods the node has room from now on; 0: for any number.
+	// Room is the node's new pod capacity, or 0 for unlimited.
 	Room int
-	// Like is what a node is like from now on; see [Scenario.Like].
+	// Like holds the node's new properties. See [Scenario.Like].
 	Like sim.Node
 }
 
@@ -105,7 +102,7 @@ const (
 	Lose      Verb = "lose node"
 	Recover   Verb = "recover node"
 	DeletePod Verb = "delete pod"
-	// ReleasePod takes the finalizer off that holds the pod.
+	// ReleasePod removes the pod's finalizer.
 	ReleasePod   Verb = "release pod"
 	DeleteOwner  Verb = "delete owner"
 	ReleaseOwner Verb = "release owner"
@@ -114,13 +111,13 @@ const (
 	Uncordon     Verb = "uncordon node"
 	Change       Verb = "change node"
 	Resize       Verb = "resize node"
-	// AddNode adds the node after the last, or one that was removed.
+	// AddNode adds a new node, or restores a removed one.
 	AddNode    Verb = "add node"
 	RemoveNode Verb = "remove node"
-	// SwitchOff says of a lost node that its machine is off, and Taint has a node that may answer say so.
+	// SwitchOff marks a lost node as out of service. Taint applies that taint to a node that may still respond.
 	SwitchOff Verb = "mark node out of service"
 	Taint     Verb = "taint node out of service"
-	// EvictPod has a node that runs out of memory evict the pod.
+	// EvictPod makes the kubelet evict the pod because of memory pressure.
 	EvictPod Verb = "evict pod"
 )
 

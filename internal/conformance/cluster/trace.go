@@ -15,8 +15,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Trace is what could be seen: how each object was at the end of each moment at which it
-// has changed, and the events.
+// Trace records the events, and each object's final state at every instant in which it changed.
 type Trace struct {
 	mu      sync.Mutex
 	objects map[string][]state
@@ -105,7 +104,7 @@ func (t *Trace) event(first, last time.Time, count int, component, kind, reason,
 	t.events[text] = o
 }
 
-// String lists what changed of each object, moment by moment, and the events.
+// String lists the changes to each object in time order, followed by the events.
 func (t *Trace) String() string {
 	type line struct {
 		at   time.Duration

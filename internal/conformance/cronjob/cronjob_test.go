@@ -1,19 +1,14 @@
-// Package cronjob holds jobsim's package cronjob against Kubernetes' CronJob
-// controller, one sync at a time and without a cluster:
+// Package cronjob compares jobsim's package cronjob with Kubernetes' CronJob controller, one sync at a
+// time and without a cluster. A slot is a time at which a schedule fires.
 //
-//   - TestSync: whole syncs of random CronJobs with random Jobs, over an API of
-//     which calls fail;
-//   - TestMissedSlots: which slot is due and when the controller looks again, for
-//     random schedules, zones, deadlines and times, mostly near a clock change;
-//   - TestEdited: when it looks after an edit;
-//   - TestNext: the next slots against a walk from minute to minute, which knows
-//     nothing of the library that both sides parse schedules with.
+//   - TestSync compares whole syncs of random CronJobs and Jobs, with failing API calls.
+//   - TestMissedSlots compares the due slot and the next sync time, mostly near clock changes.
+//   - TestEdited compares the next sync time after an edit.
+//   - TestNext compares slots with a minute-by-minute search that does not use the cron library of both sides.
 //
-// Both sides read the same time zones, see package zoneinfo. What the API server
-// makes of CronJobs is compared in package api.
+// Both sides use the same time zone data (package zoneinfo). Package api covers defaults and validation.
 //
-// To run more: go test ./cronjob -draws 100000 -seed 7 -v. A failure prints the
-// line that repeats it.
+// To run more: go test ./cronjob -draws 100000 -seed 7 -v. A failure prints a command that reproduces it.
 package cronjob
 
 import (

@@ -1,10 +1,8 @@
-// Package events holds internal/k8s/correlate against client-go's EventCorrelator:
-// random histories of reports on a few objects go through both, each with the
-// writes to the API server that follow from it, and after each report the
-// server has to have the same events.
+// Package events compares internal/k8s/correlate with client-go's EventCorrelator. Both process the same
+// random sequence of events, and after each event their writes must leave the same events in the API server.
 //
-// To run more: go test ./events -rapid.checks 100000 -rapid.seed 7. A failure
-// prints the shortest history that still fails and the line that repeats it.
+// To run more: go test ./events -rapid.checks 100000 -rapid.seed 7. A failure prints the shortest failing
+// sequence and a command that reproduces it.
 package events
 
 import (

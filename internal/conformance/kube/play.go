@@ -1,6 +1,5 @@
-// Package kube plays a scenario in Kubernetes: the Job controller of
-// k8s.io/kubernetes, unmodified, with client-go's informers, against an API
-// server in memory, in the virtual time of a testing/synctest bubble.
+// Package kube runs a scenario in Kubernetes' unmodified controllers, with client-go's informers and an
+// in-memory API server, in the virtual time of a testing/synctest bubble.
 package kube
 
 import (

@@ -1,15 +1,11 @@
-// Package kubectl holds what sim/kubectl prints against what the real code
-// prints, byte for byte: get against the API server's table printers and
-// kubectl's table writer, describe and events against kubectl's own. The
-// objects are those of random simulations stopped at random moments, and
-// random ones made to be difficult.
+// Package kubectl compares the output of sim/kubectl, byte for byte, with the API server's table printers
+// and kubectl's get, describe and events code. The inputs are snapshots of random simulations, and random
+// objects that exercise edge cases.
 //
-// The real printers look at the clock. They run in a synctest bubble whose
-// clock is moved to the moment of the objects, so ages are the same on both
-// sides to the nanosecond.
+// The real printers read the clock, so they run in a synctest bubble set to the time of the snapshot.
+// Ages are then exactly the same on both sides.
 //
-// To run more: go test ./kubectl -worlds 10000 -seed 7. A failure prints the
-// line that repeats it.
+// To run more: go test ./kubectl -worlds 10000 -seed 7. A failure prints a command that reproduces it.
 package kubectl
 
 import (

@@ -1,10 +1,7 @@
-// Package kubelet judges jobsim's kubelet: random pods run in jobsim, and under the
-// kubelet of k8s.io/kubernetes in a bubble of virtual time. Its pod workers, syncs,
-// status manager, prober and container runtime manager are the real ones; the container
-// runtime below them does what the scenario says.
-//
-// TestWholeKubelet has the kubelet work with all its loops, as on a node, and compares what happens in
-// which order.
+// Package kubelet runs random pods in jobsim and in Kubernetes' kubelet, in virtual time, and compares the
+// results. The pod workers, pod syncs, status manager, prober and runtime manager are real. The container
+// runtime is a fake that follows the scenario. TestWholeKubelet also runs the kubelet's periodic loops,
+// as on a real node, and compares the order of changes.
 //
 //	go test ./kubelet -pods 5000 -whole 1000 -seed 7
 package kubelet

@@ -240,7 +240,7 @@ type configuration struct {
 	attempts *attempts
 }
 
-// GenerateRunContainerOptions fails where the scenario says that a ConfigMap is missing.
+// GenerateRunContainerOptions fails if the scenario says that a ConfigMap is missing.
 func (c *configuration) GenerateRunContainerOptions(
 	ctx context.Context, p *corev1.Pod, container *corev1.Container, ip string, ips []string, volumes kubecontainer.ImageVolumes,
 ) (*kubecontainer.RunContainerOptions, func(), error) {

@@ -9,26 +9,23 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Scenario is a pod on a node, and all that happens to it. It is plain data, so that
-// it can be printed and repeated.
+// Scenario describes a pod on a node and everything that happens to it. It is plain data, so it can be printed and rerun.
 type Scenario struct {
-	// Spec is that of the pod, before defaults. Containers are named by the scenario.
+	// Spec is the pod's spec before defaulting. The scenario supplies the container names.
 	Spec pod.Spec
-	// Containers are what the containers do, by the order of [pod.Spec.Container].
+	// Containers holds each container's behavior, indexed like [pod.Spec.Container].
 	Containers []Container
-	// Delete is when the deletion of the pod is asked for; 0: never. Grace is the
-	// grace period that is asked for; nil: that of the pod.
+	// Delete is when the pod is deleted, or 0 for never. Grace, if not nil, overrides the pod's grace period.
 	Delete time.Duration
 	Grace  *int64
-	// Hurry is when the deletion is asked for once more, with a grace period of a second;
-	// 0: never.
+	// Hurry is when the pod is deleted again with a one-second grace period, or 0 for never.
 	Hurry time.Duration
-	// Evict is when the kubelet evicts the pod; 0: never.
+	// Evict is when the kubelet evicts the pod, or 0 for never.
 	Evict time.Duration
-	// Reboot is when the machine is rebooted; 0: never.
+	// Reboot is when the machine reboots, or 0 for never.
 	Reboot time.Duration
-	// Restart is when the kubelet is restarted; 0: never. Elsewhere says that it is then that of another machine,
-	// which has the name of the one before and none of its containers.
+	// Restart is when the kubelet restarts, or 0 for never. If Elsewhere is set, it restarts on a new
+	// machine that has the same name but none of the containers.
 	Restart   time.Duration
 	Elsewhere bool
 	// Until is how long both sides run.
@@ -52,31 +49,30 @@ func (s *Scenario) deletions() []deletion {
 	return all
 }
 
-// Container is what one container does, run after run; the last run repeats.
+// Container describes the successive runs of one container. The last run repeats.
 type Container struct {
 	Runs []Run
-	// Stop is how long the container takes to end after SIGTERM, and StopsWell says that
-	// it exits with 0 then.
+	// Stop is how long the container takes to exit after SIGTERM. If StopsWell is set, it exits with 0.
 	Stop      time.Duration
 	StopsWell bool
-	// Health is what probes find, but for the Output.
+	// Health determines the probe results. Its Output field is ignored.
 	Health workload.Health
 }
 
 // Run is one run of a container.
 type Run struct {
-	// After is when the run ends by itself, with ExitCode; Hang: it does not.
+	// The run exits with ExitCode after the duration After, unless Hang is set.
 	After    time.Duration
 	ExitCode int32
 	Hang     bool
 	// PullFailures is how many attempts to pull the image fail before the run,
 	// and ConfigFailures how many attempts to create the container then fail.
 	PullFailures, ConfigFailures int
-	// StartFails says that the process cannot be started.
+	// If StartFails is set, the container's process fails to start.
 	StartFails bool
 }
 
-// Run returns what the n-th run does, from 1.
+// Run returns the n-th run, counting from 1.
 func (c Container) Run(n int) Run { return c.Runs[min(n, len(c.Runs))-1] }
 
 // These are the error messages for a container that cannot start, followed by containerd's exit code

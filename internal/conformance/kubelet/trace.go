@@ -15,8 +15,7 @@ import (
 
 func newTrace() *Trace { return &Trace{start: start, events: map[string]time.Duration{}} }
 
-// Trace is what could be seen of a pod: the status at the end of each moment at which
-// it has changed.
+// Trace records a pod's final status at every instant in which it changed.
 type Trace struct {
 	start   time.Time
 	entries []entry
@@ -92,7 +91,7 @@ func (t *Trace) String() string {
 	return b.String()
 }
 
-// Events are the events of the kubelet in the order in which each first occurred.
+// Events returns the kubelet's events in order of first occurrence.
 func (t *Trace) Events() string {
 	var b strings.Builder
 	for _, text := range slices.SortedFunc(maps.Keys(t.events), func(a, b string) int {

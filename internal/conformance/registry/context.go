@@ -1,5 +1,4 @@
-// Package registry has what a call of Kubernetes' registry strategies needs
-// besides the object.
+// Package registry provides the request context that Kubernetes' registry strategies need.
 package registry
 
 import (

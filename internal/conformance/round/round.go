@@ -1,10 +1,7 @@
-// Package round has the flags that say what the tests of this module play, and
-// how the seeds of a run are derived. Each package that has tests imports it, so
-// that
+// Package round defines this module's test flags and derives the seeds of a test run. Every test package
+// imports it, so that all of them accept this command, even if they do not use the flags:
 //
 //	go test ./... -args -scenarios 20000 -seed 7
-//
-// is understood by all of them, also by those to which a flag means nothing.
 package round
 
 import (

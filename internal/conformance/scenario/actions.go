@@ -8,22 +8,19 @@ import (
 	"time"
 )
 
-// Action is something done to a Job or its pods at a time. Those of one moment
-// are done in their order.
+// Action is a timed operation on the cluster. Simultaneous actions run in the order listed.
 type Action struct {
 	At   time.Duration
 	Verb Verb
-	// N is the new parallelism, completions, limit, quota or room, a number of
-	// seconds, the manifest to create, or which pod of the Job: see Scenario.Pod.
+	// N depends on Verb. It is the new parallelism, completions, limit, quota or node capacity, a number of
+	// seconds, the index of the manifest to create, or the target pod (see Scenario.Pod).
 	N int64
-	// Job is which manifest names the Job that the action is about; see
-	// Scenario.Manifest.
+	// Job is the index of the target Job's manifest. See Scenario.Manifest.
 	Job int
-	// Node is which node it is about, from 0.
+	// Node is the index of the target node.
 	Node int
-	// Patch is the change that Edit and EditPod make, as a JSON merge patch (RFC
-	// 7396), of CreateStray what else the pod has, and of SetCondition the type and the
-	// status: "Type=True".
+	// Patch is a JSON merge patch (RFC 7396) for Edit and EditPod, extra pod fields for CreateStray, and
+	// a string such as "Type=True" for SetCondition.
 	Patch string
 }
 
@@ -83,8 +80,7 @@ var jobPatches = map[Verb]string{
 	ClearDeadline:  `{"spec":{"activeDeadlineSeconds":null}}`,
 }
 
-// JobPatch returns the change that the action makes to its Job, as a JSON merge
-// patch; empty: it changes no Job.
+// JobPatch returns the action's JSON merge patch for its Job, or "" if it does not edit a Job.
 func (a Action) JobPatch() string {
 	text := jobPatches[a.Verb]
 	switch {
@@ -99,8 +95,8 @@ func (a Action) JobPatch() string {
 // elsewhere is the label value that ReleasePod sets to take a pod out of its Job's selector.
 const elsewhere = "elsewhere"
 
-// SelectedLabels returns the labels that the actions on a pod change, for a selector with
-// these matchLabels. One that has only expressions looks at the label app.
+// SelectedLabels returns the labels that pod actions change, given a selector's matchLabels.
+// Selectors that have only expressions use the label "app".
 func SelectedLabels(matchLabels map[string]string) map[string]string {
 	if len(matchLabels) == 0 {
 		return map[string]string{"app": "judged"}
@@ -108,8 +104,7 @@ func SelectedLabels(matchLabels map[string]string) map[string]string {
 	return matchLabels
 }
 
-// PodPatch returns the patch that the action makes to a pod of a Job with this
-// selector.
+// PodPatch returns the action's patch for a pod whose Job has the given selector.
 func (a Action) PodPatch(selector map[string]string) string {
 	if a.Verb == EditPod {
 		return a.Patch
@@ -128,8 +123,7 @@ func (a Action) PodPatch(selector map[string]string) string {
 	return string(patch)
 }
 
-// MergePatch changes an object as a JSON merge patch says (RFC 7396). What the
-// object cannot hold is dropped.
+// MergePatch applies a JSON merge patch (RFC 7396) to o. Fields that T lacks are dropped.
 func MergePatch[T any](o *T, patch string) error {
 	before, err := json.Marshal(o)
 	if err != nil {
@@ -180,7 +174,7 @@ func merged(target, patch any) any {
 	return object
 }
 
-// Pod is which pod the action is about, if it is about one.
+// Pod returns the target of an action on a pod.
 func (s *Scenario) Pod(a Action) Identity {
 	j := s.Manifest(a.Job)
 	id := Identity{Owner: owner(j.Namespace, j.Name), Index: -1, Replica: int(a.N)}
@@ -193,7 +187,7 @@ func (s *Scenario) Pod(a Action) Identity {
 // indexesOfActions is the number of completion indexes, starting at 0, that an action on a pod can target.
 const indexesOfActions = 3
 
-// Condition is the type and the status that SetCondition sets.
+// Condition returns the condition type and status that a SetCondition action sets.
 func (a Action) Condition() (conditionType, status string) {
 	conditionType, status, _ = strings.Cut(a.Patch, "=")
 	return conditionType, status

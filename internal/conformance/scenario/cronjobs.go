@@ -34,7 +34,7 @@ func (r *Recorder) CronJob(at time.Duration, c *cronjob.CronJob) {
 	}
 }
 
-// CronJobRemoved records that a CronJob is gone, and what it was at last.
+// CronJobRemoved records a CronJob's removal and its final changes.
 func (r *Recorder) CronJobRemoved(at time.Duration, c *cronjob.CronJob) {
 	r.add(at, CronJobEntry, "%s", listed("cronjob removed", r.changes(r.cronJobs[c.UID], c, notOfCronJobs)))
 	delete(r.cronJobs, c.UID)
@@ -61,7 +61,7 @@ func CronOutcomeNames() []string {
 	return names
 }
 
-// CronOutcomes lists what the trace shows of those.
+// CronOutcomes returns the names of the CronJob outcomes that occur in the trace.
 func (t *Trace) CronOutcomes() []string {
 	var seen []string
 	for _, o := range cronOutcomes {
@@ -79,7 +79,7 @@ func (t *Trace) CronOutcomes() []string {
 	return seen
 }
 
-// FromCronJob is the Job that kubectl create job --from=cronjob/NAME makes.
+// FromCronJob returns the Job that kubectl create job --from=cronjob/NAME creates.
 func (a Action) FromCronJob(c *cronjob.CronJob) *job.Job {
 	j := &job.Job{
 		TypeMeta: jobsim.TypeMeta{APIVersion: job.APIVersion, Kind: job.Kind},

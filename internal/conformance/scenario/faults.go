@@ -18,9 +18,9 @@ const (
 	CreateJob           Call = "create job"
 	RemoveJob           Call = "delete job"
 	UpdateCronJobStatus Call = "update cronjob status"
-	// The reads past its cache: of a Job that status.active names and that it has
-	// not seen, that makes room, or that has the name of a slot's Job already; and
-	// of the CronJob where a Job runs that its status does not name.
+	// ReadJob and ReadCronJob bypass the cache. The controller reads a Job that is in status.active but not
+	// cached, that it is about to replace, or that already has a new Job's name. It reads the CronJob if
+	// a running Job is missing from status.active.
 	ReadJob     Call = "get job"
 	ReadCronJob Call = "get cronjob"
 )
@@ -31,17 +31,16 @@ const (
 	RemoveExpired Call = "delete expired job"
 )
 
-// Fault lets a controller's API calls of a kind fail for a while.
+// Fault makes one kind of API call fail for a period.
 type Fault struct {
 	Call Call
-	// From and For are when: the calls at From and less than For later.
+	// The fault applies to calls in the interval [From, From+For).
 	From, For time.Duration
-	// Skip is how many of these calls pass first, and Count how many then fail;
-	// 0: all.
+	// The first Skip calls succeed, and the next Count calls fail. If Count is 0, all later calls fail.
 	Skip, Count int
-	// After says that the call takes effect, and only its answer is an error.
+	// If After is set, the call takes effect but still returns an error.
 	After bool
-	// Reason is the API's word for the error.
+	// Reason is the error's API status reason, such as "Conflict".
 	Reason string
 }
 
@@ -54,7 +53,7 @@ var messages = map[string]string{
 	"Forbidden":     "forbidden: the webhook denied the request",
 }
 
-// Message is what the error says.
+// Message returns the fault's error message.
 func (f Fault) Message() string { return messages[f.Reason] }
 
 // Faults decides which calls of one run fail.
@@ -68,7 +67,7 @@ func (s *Scenario) NewFaults() *Faults {
 	return &Faults{list: s.Faults, seen: make([]int, len(s.Faults))}
 }
 
-// Next returns the fault that a call at this moment meets; nil: none.
+// Next counts a call and returns the fault that makes it fail, or nil if it succeeds.
 func (f *Faults) Next(now time.Duration, call Call) *Fault {
 	for i := range f.list {
 		fault := &f.list[i]

@@ -16,8 +16,7 @@ const CronJobName = "tick"
 // day is the length of a day without a daylight saving change.
 const day = 24 * time.Hour
 
-// GenerateCron draws a scenario of several days with a CronJob, as Generate does
-// one with a Job.
+// GenerateCron is like GenerateWith, but returns a CronJob scenario that lasts several days.
 func GenerateCron(seed uint64, with []string, without ...string) *Scenario {
 	s := cronBase(seed)
 	s.With = with

@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// Figures are how large the scenarios of a round are. The zero Figures are those
-// of no scenario.
+// Figures collects size statistics for the scenarios of a test run. The zero value is ready to use.
 type Figures struct {
 	pods     []int
 	ended    int // number of scenarios in which a Job finished or was removed
@@ -19,7 +18,7 @@ type Figures struct {
 // manyCreated is the smallest number of created pods for which a scenario counts in withMany.
 const manyCreated = 11
 
-// Add takes a real trace into account.
+// Add adds a Kubernetes trace to the statistics.
 func (f *Figures) Add(t *Trace) {
 	created := t.Created()
 	f.pods = append(f.pods, created)
@@ -36,7 +35,7 @@ func (f *Figures) Add(t *Trace) {
 	f.longest = append(f.longest, last)
 }
 
-// WithMany is how many scenarios made more than ten pods.
+// WithMany returns the number of scenarios that created more than ten pods.
 func (f *Figures) WithMany() int { return f.withMany }
 
 // ends reports whether the entry records that a Job completed, failed or was removed.

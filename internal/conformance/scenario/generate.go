@@ -12,16 +12,14 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Generate draws a scenario. Each feature draws from a stream of its own, so
-// that leaving one out does not change what the others draw: that is how a
-// failing scenario is cut down, see Shrink. Only the moments of actions depend
-// on the features before, since they are chosen by what happens so far.
+// Generate returns a random scenario without the named features. Each feature has its own random stream,
+// so Shrink can remove one without changing the others. Only action times depend on earlier features,
+// because they are chosen from a run of the scenario so far.
 func Generate(seed uint64, without ...string) *Scenario {
 	return GenerateWith(seed, nil, without...)
 }
 
-// GenerateWith draws a scenario that has some features for certain. To play many
-// of these finds what is wrong with a new feature sooner.
+// GenerateWith is like Generate but forces the features in with, which finds bugs in a new feature sooner.
 func GenerateWith(seed uint64, with []string, without ...string) *Scenario {
 	s := base(seed)
 	s.With = with

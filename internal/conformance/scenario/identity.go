@@ -12,24 +12,20 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Identity says which pod of a scenario a pod is. It is the same on both sides,
-// where names and UIDs are random, and does not depend on what became of other
-// owners' pods. All that the scenario draws for a pod, it draws for its Identity:
-// what its containers do, and how long its node takes.
+// Identity identifies a pod on both sides, unlike its random name and UID. It does not depend on the pods
+// of other owners. A pod's container behavior and latency are derived from its Identity.
 type Identity struct {
-	// Owner is the namespace and the name of the Job that made the pod, or of
-	// the pod itself if no Job made it. A pod that a Job adopts stays the same.
+	// Owner names the Job that created the pod, or the pod itself if no Job did. Adoption does not change it.
 	Owner string
-	// Index is its completion index; -1: none.
+	// Index is the pod's completion index, or -1 if it has none.
 	Index int
-	// Replica counts the pods of the owner and the index in the order of their
-	// creation, from 0. Pods that are created at one moment are alike until
-	// they are distinguished by this number, so their order means nothing.
+	// Replica numbers the pods with the same Owner and Index in creation order, from 0. Pods created at
+	// the same time differ only in this number, so their order does not matter.
 	Replica int
 }
 
-// String is the label of the pod in traces, such as "#3", "2#0" of an index,
-// "other#1" of another Job than JobName, and "stray-0#0".
+// String returns the pod's label in traces: "#3" for a pod of the main Job, "2#0" for its index 2,
+// "other#1" for another Job's pod, or "stray-0#0" for an unowned pod.
 func (id Identity) String() string {
 	owner, index := id.Owner, ""
 	if id.ofTheJob() {
@@ -47,8 +43,7 @@ func (id Identity) String() string {
 // ofTheJob reports whether the pod was created by the scenario's main Job.
 func (id Identity) ofTheJob() bool { return id.Owner == JobName }
 
-// Identities knows the Identity of each pod of a run. It may be used by several
-// goroutines.
+// Identities tracks the Identity of each pod in a run. It is safe for concurrent use.
 type Identities struct {
 	mu    sync.Mutex
 	known map[jobsim.UID]seenIdentity
@@ -60,13 +55,12 @@ type seenIdentity struct {
 	age int
 }
 
-// NewIdentities returns those of a run without pods.
+// NewIdentities returns an empty Identities.
 func NewIdentities() *Identities {
 	return &Identities{known: map[jobsim.UID]seenIdentity{}, next: map[Identity]int{}}
 }
 
-// Of returns the Identity of a pod. It has to be called for each pod when it is
-// created, in the order of creation.
+// Of returns the Identity of p. It must first be called for each pod on creation, in creation order.
 func (all *Identities) Of(p *pod.Pod) Identity {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -92,8 +86,7 @@ func owner(namespace, name string) string {
 	return namespace + "/" + name
 }
 
-// Known returns the Identity of a pod that Of has been given, and how many it
-// had been given before.
+// Known returns the Identity of a pod already passed to Of. age is the number of pods that Of saw before it.
 func (all *Identities) Known(uid jobsim.UID) (id Identity, age int, ok bool) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -101,10 +94,9 @@ func (all *Identities) Known(uid jobsim.UID) (id Identity, age int, ok bool) {
 	return seen.id, seen.age, ok
 }
 
-// Behavior returns what a container of the pod does. The containers of a pod
-// count from 0, first the init containers. A sidecar runs until it is stopped, after the SidecarRuns.
-// Pods that the Job did not make have the Behaviors from the last one on, and those of a
-// CronJob's Jobs others in each Job.
+// Behavior returns the behavior of a pod's container, indexed from 0 with init containers first. A sidecar
+// performs SidecarRuns and then runs until it is stopped. Pods that the main Job did not create use
+// Behaviors in reverse order, and each Job of a CronJob starts at an offset derived from its name.
 func (s *Scenario) Behavior(id Identity, container int) Behavior {
 	n := id.Replica + 2*container
 	if id.Index >= 0 {
@@ -124,7 +116,7 @@ func (s *Scenario) Behavior(id Identity, container int) Behavior {
 	return behavior
 }
 
-// LatencyOf returns how long the parts of the cluster take for the pod.
+// LatencyOf returns the delays for the given pod.
 func (s *Scenario) LatencyOf(id Identity) Latency {
 	l := s.Latency
 	if l.Spread <= 0 {

@@ -11,24 +11,24 @@ type Moment struct {
 	What Happening
 }
 
-// Happening is what happens at a Moment.
+// Happening is the kind of a Moment.
 type Happening int
 
-// The happenings.
+// The kinds of Moment.
 const (
 	PodCreated Happening = iota // a sync, often one at the end of a back-off
 	PodStarted
 	PodEnded
 	PodRemoved
 	JobSynced   // the status changed
-	Deadline    // of the Job
+	Deadline    // the Job's deadline passed
 	JobFinished // Complete or Failed
-	JobExpired  // the ttlSecondsAfterFinished of a finished Job are over
+	JobExpired  // ttlSecondsAfterFinished has elapsed
 	happenings
 )
 
-// Probe plays a scenario in jobsim and returns its moments in the order of time.
-// Package ours sets it: it imports this package.
+// Probe runs a scenario in jobsim and returns its moments in time order.
+// Package ours sets it, to avoid an import cycle.
 var Probe func(*Scenario) []Moment
 
 // probe caches the result of running the partly generated scenario in jobsim.

@@ -30,15 +30,13 @@ var outcomes = []struct{ name, text string }{
 	{"→ status refused", "status refused"},
 }
 
-// The limits of a comparison, as the coverage table names them.
+// Coverage table labels for scenarios whose comparison was relaxed.
 const (
-	// Raced is a scenario in which another turn than the usual one had to be
-	// tried at some moment, see kube.Turn.
+	// Raced marks a scenario in which Kubernetes had to follow jobsim's order of work. See Trace.Raced.
 	Raced = "(race: jobsim takes another turn than the usual one)"
-	// OnlyCounted is a scenario of which some events were compared by their number alone.
+	// OnlyCounted marks a scenario in which some events were compared only by count.
 	OnlyCounted = "(left out: all but the number of events that chance has combined)"
-	// OtherWords is a scenario on a release that prints specs in another form than
-	// jobsim's reference, see Trace.
+	// OtherWords marks a scenario in which specs in errors were not compared. See Trace.OtherWords.
 	OtherWords = "(left out: the specs that refusals print, in the form of another release)"
 )
 
@@ -63,7 +61,7 @@ func shows(text, parts string) bool {
 	return true
 }
 
-// Outcomes lists what the trace shows.
+// Outcomes returns the names of the outcomes that occur in the trace.
 func (t *Trace) Outcomes() []string {
 	var seen []string
 	for _, o := range outcomes {

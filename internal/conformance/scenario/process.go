@@ -5,24 +5,24 @@ import (
 	"time"
 )
 
-// Process is what goes wrong with the process of a controller; zero: nothing.
+// Process describes the faults of a controller's process. The zero value has none.
 type Process struct {
-	// Lag is how long after a change the controller sees it.
+	// Lag is the delay before the controller sees a change.
 	Lag time.Duration
-	// Crash is when it ends between two of its writes; nil: never.
+	// Crash, if not nil, makes the controller crash between two writes.
 	Crash *Crash
 }
 
 func (p Process) String() string { return fmt.Sprintf("{Lag:%s Crash:%+v}", p.Lag, p.Crash) }
 
-// Crash ends a controller at one of its calls.
+// Crash kills a controller at one of its API calls.
 type Crash struct {
-	// Call is the kind of that call, and Number which one of them it is, from 1.
+	// The crash happens at the Number-th call of kind Call, counting from 1.
 	Call   Call
 	Number int
-	// After says that the call takes effect.
+	// If After is set, the call takes effect before the crash.
 	After bool
-	// Down is how long it takes until another controller runs.
+	// Down is the time until a new controller starts.
 	Down time.Duration
 }
 

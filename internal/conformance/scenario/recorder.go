@@ -15,17 +15,14 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Recorder makes a Trace out of the revisions of a Job and its pods: of each
-// what it changed, compared field by field with the one before. It calls each
-// pod by its Identity, since names and UIDs are random, and writes times as
-// seconds since the start.
-//
-// What is left out of the objects is in notOfJobs and notOfPods.
+// Recorder builds a Trace from object revisions. It records the fields that each revision changed, except
+// those in notOfJobs, notOfPods and notOfCronJobs. It labels pods by Identity, because names and UIDs are
+// random, and writes times as seconds since Start.
 type Recorder struct {
 	Start time.Time
 	Trace Trace
 
-	// Identities are those of the run's pods: Pod adds each when it is created.
+	// Identities identifies the run's pods. The Pod method adds each new pod.
 	Identities *Identities
 
 	// jobs, pods and cronJobs hold the latest revision of each object. statuses holds each Job's latest
@@ -48,7 +45,7 @@ var notOfJobs = []string{"metadata.name", "metadata.namespace", "metadata.uid", 
 // notOfPods lists the pod fields that the Recorder does not compare, because their values are arbitrary.
 var notOfPods = []string{"metadata.name", "metadata.uid", "metadata.resourceVersion"}
 
-// NewRecorder returns a Recorder for a run that starts then.
+// NewRecorder returns a Recorder for a run with the given start time.
 func NewRecorder(start time.Time) *Recorder {
 	return &Recorder{
 		Start: start, Identities: NewIdentities(),
@@ -140,13 +137,13 @@ func (r *Recorder) StatusRefused(at time.Duration, why []string) {
 	r.add(at, StatusEntry, "%s", listed("status refused", r.knownAll(why)))
 }
 
-// JobRemoved records that a Job is gone, and what it was at last.
+// JobRemoved records a Job's removal and its final changes.
 func (r *Recorder) JobRemoved(at time.Duration, j *job.Job) {
 	r.addJob(at, j, "job removed", r.changes(r.jobs[j.UID], j, notOfJobs))
 	delete(r.jobs, j.UID)
 }
 
-// ActionRefused records in which words the API server refused an action.
+// ActionRefused records the errors with which the API server rejected an action.
 func (r *Recorder) ActionRefused(at time.Duration, a Action, why []string) {
 	r.add(at, StatusEntry, "%s", listed(fmt.Sprintf("refused: %s %d", a.Verb, a.N), r.knownAll(why)))
 }
@@ -253,7 +250,7 @@ const maxGeneratedName = 63 - 5
 // k8s.io/apimachinery/pkg/util/rand).
 var drawnCharacter = regexp.MustCompile(`[bcdfghjklmnpqrstvwxz2456789]`)
 
-// PodRemoved records that a pod is gone, and what it was at last.
+// PodRemoved records a pod's removal and its final changes.
 func (r *Recorder) PodRemoved(at time.Duration, p *pod.Pod) {
 	r.addPod(at, p, "removed", r.changes(r.pods[p.UID], p, notOfPods))
 	delete(r.pods, p.UID)
@@ -293,8 +290,7 @@ func (r *Recorder) knownAll(texts []string) []string {
 // label returns the name under which the pod appears in the trace.
 func (r *Recorder) label(p *pod.Pod) string { return r.Identities.Of(p).String() }
 
-// Index returns the completion index of a pod with these annotations; -1:
-// none.
+// Index returns the completion index in a pod's annotations, or -1 if there is none.
 func Index(annotations map[string]string) int {
 	n, err := strconv.Atoi(annotations[job.CompletionIndexAnnotation])
 	if err != nil {
@@ -310,7 +306,7 @@ const manyEvents = 25
 // refusedName matches the part of an error that holds the random name of a rejected pod.
 var refusedName = regexp.MustCompile(`pods "[^"]*" is forbidden`)
 
-// Event records an event as it is at the end, repeats combined.
+// Event records an event in its final, aggregated state.
 func (r *Recorder) Event(e *jobsim.Event) {
 	first, last := r.moment(&e.FirstTimestamp), r.moment(&e.LastTimestamp)
 	o := &e.InvolvedObject

@@ -1,5 +1,5 @@
-// Package scenario is what both sides of the comparison share: the scenario that
-// is played, and the trace that a side makes of it.
+// Package scenario defines the test inputs that run in both jobsim and Kubernetes (the two "sides"), and
+// the traces that the runs produce.
 package scenario
 
 import (
@@ -14,40 +14,36 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Scenario is a Job, others beside it, and all that happens to them. It is plain
-// data, so that it can be printed, repeated and cut down.
+// Scenario describes a main Job, any other Jobs, and everything that happens to them. It is plain data,
+// so that it can be printed, rerun and shrunk.
 type Scenario struct {
-	// Seed is what the generator drew it from; 0 for one written by hand.
+	// Seed is the generator's seed, or 0 for a handwritten scenario.
 	Seed uint64
-	// Names has jobsim draw other names of pods, and changes nothing else.
+	// Names varies the random pod names that jobsim generates, and nothing else.
 	Names uint64
-	// Features are what the generator drew, Without what it was to leave out, and
-	// With what it was not to.
+	// Features lists the features that the generator applied. Without were excluded, and With were forced.
 	Features, Without, With []string
 	// Job is the manifest that is created at the start, before defaults.
 	Job *job.Job
-	// More are manifests that the verb Create makes; see Manifest.
+	// More holds further manifests for Create actions. See Manifest.
 	More []*job.Job
-	// Behaviors are what the containers do: Scenario.Behavior chooses one for
-	// each container of each pod.
+	// Behaviors are the container behaviors from which Scenario.Behavior chooses.
 	Behaviors []Behavior
-	// SidecarRuns are the first runs of each sidecar, which end by themselves.
+	// SidecarRuns are the first runs of each sidecar, which exit without being stopped.
 	SidecarRuns []Run
 	Latency     Latency
-	// Nodes are for how many pods each node has room, 0: for any number. Empty: there
-	// is one, for any number.
+	// Nodes holds each node's pod capacity, where 0 is unlimited. If it is empty, there is one unlimited node.
 	Nodes []int
 	// Limits are the settings of the Job controller.
 	Limits Limits
 	// Faults are the API calls of the Job controller that fail.
 	Faults  []Fault
 	Actions []Action
-	// JobController and CronJobController are what goes wrong with their processes.
+	// JobController and CronJobController configure each controller's cache lag and crash.
 	JobController, CronJobController Process
-	// CronJob is the manifest of a CronJob that is created at the start instead
-	// of Job, which then only has the template of its pods; nil: none.
+	// CronJob, if not nil, is created at the start instead of Job. Job then only supplies the pod template.
 	CronJob *cronjob.CronJob
-	// Begin is how long after the year 2000 has begun the run does.
+	// Begin is the start time of the run, as an offset from the start of the year 2000.
 	Begin time.Duration
 	// Until is how long both sides run.
 	Until time.Duration
@@ -57,14 +53,12 @@ type Scenario struct {
 	corrected int  // index of the valid manifest if Job is invalid, otherwise 0
 }
 
-// Behavior is what the container of one pod does, run after run; the last run
-// repeats.
+// Behavior describes the successive runs of one container. The last run repeats.
 type Behavior struct {
 	Runs []Run
 	// Stop is how long the container takes to stop after SIGTERM.
 	Stop time.Duration
-	// Handles says that it has a handler for SIGTERM and exits with StopCode. Otherwise the
-	// signal ends it.
+	// If Handles is set, the container handles SIGTERM and exits with StopCode. Otherwise the signal kills it.
 	Handles  bool
 	StopCode int32
 }
@@ -81,21 +75,21 @@ func (b Behavior) Stopped() int32 {
 type Run struct {
 	After    time.Duration
 	ExitCode int32
-	// Hang is a run that ends only when it is stopped.
+	// If Hang is set, the run continues until it is stopped.
 	Hang bool
 	// PullFailures is how many attempts to pull the image fail before the run,
 	// and ConfigFailures how many attempts to create the container then fail.
 	PullFailures, ConfigFailures int
 }
 
-// The words of a container runtime and a kubelet for a run that cannot start.
+// Error messages of the container runtime and the kubelet for a container that cannot start.
 const (
 	PullError   = "failed to resolve image"
 	ConfigError = `configmap "settings" not found`
 )
 
-// Try returns why the n-th attempt at a start of the run fails, from 1: in the
-// words for its image, or for its configuration. Both empty: it does not.
+// Try returns the image pull error or the configuration error of the n-th start attempt, counting from 1.
+// Both are empty if the attempt succeeds.
 func (r Run) Try(n int) (pull, config string) {
 	switch {
 	case n <= r.PullFailures:
@@ -106,36 +100,33 @@ func (r Run) Try(n int) (pull, config string) {
 	return "", ""
 }
 
-// Run returns what the n-th run does, from 1.
+// Run returns the n-th run, counting from 1.
 func (b Behavior) Run(n int) Run { return b.Runs[min(n, len(b.Runs))-1] }
 
-// Latency is how long the parts of the cluster take. Generated latencies and
-// run times are no multiple of a second and differ from pod to pod, so that what
-// a kubelet does falls on the moment of a sync only where a feature is meant to
-// make it so, or where whole seconds of the API do.
+// Latency holds the cluster's delays. Generated latencies and run times vary by pod and are not whole
+// seconds. A kubelet action therefore coincides with a sync only if a feature arranges it, or because
+// the API truncates times to seconds.
 type Latency struct {
-	// Schedule is from the creation of a pod to its binding.
+	// Schedule is the time from a pod's creation to its binding.
 	Schedule time.Duration
-	// Start is from the order to start a container to its running.
+	// Start is the time that a container takes to start.
 	Start time.Duration
-	// Spread is by how much either may be longer for a pod, see LatencyOf; 0:
-	// it is the same for all.
+	// Spread bounds the random delay that LatencyOf adds to Schedule and Start for each pod.
 	Spread time.Duration
 }
 
-// Limits are settings of the Job controller, those that upstream has as variables
-// of its package. A zero field has its default.
+// Limits holds the Job controller settings that are package variables upstream. Zero selects the default.
 type Limits struct {
 	MaxPodCreateDeletePerSync, MaxUncountedPods    int
 	DefaultPodFailureBackOff, MaxPodFailureBackOff time.Duration
 	SyncJobBatchPeriod                             time.Duration
 }
 
-// ResyncPeriod is how often the informers of the CronJob controller resync; none of its
-// multiples is a slot.
+// ResyncPeriod is the resync period of the CronJob controller's informers. It is chosen so that no resync
+// coincides with a scheduled time.
 const ResyncPeriod = 13*time.Hour + 17*time.Minute + 23*time.Second + 456_789
 
-// The names that all scenarios use, and those that some do.
+// Names of the namespaces and objects in scenarios.
 const (
 	Namespace      = "default"
 	OtherNamespace = "other"
@@ -144,7 +135,7 @@ const (
 	QuotaName      = "pods"
 )
 
-// Rooms is Nodes, with at least one.
+// Rooms returns the pod capacity of each node. There is always at least one node.
 func (s *Scenario) Rooms() []int {
 	if len(s.Nodes) == 0 {
 		return []int{0}
@@ -152,10 +143,10 @@ func (s *Scenario) Rooms() []int {
 	return s.Nodes
 }
 
-// NodeName is the name of a node, from 0.
+// NodeName returns the name of the n-th node, counting from 0.
 func NodeName(n int) string { return fmt.Sprintf("node-%d", n+1) }
 
-// Manifest returns the n-th manifest of a Job: 0 is Job, then come those of More.
+// Manifest returns s.Job if n is 0, and s.More[n-1] otherwise.
 func (s *Scenario) Manifest(n int) *job.Job {
 	if n == 0 {
 		return s.Job
@@ -163,7 +154,7 @@ func (s *Scenario) Manifest(n int) *job.Job {
 	return s.More[n-1]
 }
 
-// JobKeys are the namespaces and names of the Jobs of the manifests, each once.
+// JobKeys returns the distinct namespace/name keys of the Job manifests.
 func (s *Scenario) JobKeys() []string {
 	keys := []string{s.Job.Namespace + "/" + s.Job.Name}
 	for _, j := range s.More {
@@ -174,9 +165,8 @@ func (s *Scenario) JobKeys() []string {
 	return keys
 }
 
-// Stray is a pod that a user makes by hand, as the template has it and with
-// the labels that a manual selector picks: a Job of its namespace adopts it. The patch of
-// the action is what else it has.
+// Stray returns the unowned pod that a CreateStray action creates. It has the template's spec and labels
+// that match a manual selector, so that a Job can adopt it. a.Patch sets further fields.
 func (s *Scenario) Stray(a Action) *pod.Pod {
 	p := &pod.Pod{
 		ObjectMeta: jobsim.ObjectMeta{
@@ -192,8 +182,7 @@ func (s *Scenario) Stray(a Action) *pod.Pod {
 	return p
 }
 
-// Container returns which container of the template has the name, from 0,
-// first the init containers.
+// Container returns the index of the named container in the pod template, counting init containers first.
 func (s *Scenario) Container(name string) int {
 	spec := &s.Job.Spec.Template.Spec
 	all := append(slices.Clone(spec.InitContainers), spec.Containers...)

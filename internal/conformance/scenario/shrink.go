@@ -2,8 +2,7 @@ package scenario
 
 import "slices"
 
-// Shrink leaves out feature after feature for as long as the scenario still
-// fails, and returns the smallest that does.
+// Shrink removes features one at a time while the scenario still fails, and returns the result.
 func Shrink(s *Scenario, fails func(*Scenario) bool) *Scenario {
 	for again := true; again; {
 		again = false

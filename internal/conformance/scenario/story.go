@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// String writes the scenario out, one part a line.
+// String formats the scenario with one part per line.
 func (s *Scenario) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "features %q\njob %s\n", s.Features, specOf(s.Job.Spec))

@@ -12,35 +12,33 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// Trace is what a side showed of a scenario, in the order of time.
+// Trace is the observable result of running a scenario on one side, in time order.
 type Trace struct {
 	Entries []Entry
 	// Events are the controller's events as stored at the end.
 	Events []Event
-	// Synced are the Jobs for whose sake the Job controller of jobsim made calls, in
-	// their order, also of calls that failed.
+	// Synced records the Job behind each API call of jobsim's Job controller, in order, including failed calls.
 	Synced []Synced
-	// PodCalls are those of the Job controller of jobsim, in their order, also those that failed.
+	// PodCalls lists the pod calls of jobsim's Job controller, in order, including failed calls.
 	PodCalls []PodCall
-	// Work is what the controllers of jobsim did, in its order; empty: it is not known.
+	// Work lists the work items of jobsim's controllers in order. It is empty if they are unknown.
 	Work []Work
-	// Raced is set where Kubernetes did something else until its controllers followed
-	// those of jobsim.
+	// Raced is set if Kubernetes matched only after its controllers were forced into jobsim's order.
 	Raced bool
-	// HasNamesakes is set where one name was drawn for two pods.
+	// HasNamesakes is set if two pods got the same generated name.
 	HasNamesakes bool
-	// OtherWords is set on a release of Kubernetes that prints specs otherwise
-	// than jobsim's reference does: what a refusal prints of them is then left out.
+	// OtherWords is set if this Kubernetes release prints specs differently from the reference release.
+	// Specs in validation errors are then not compared.
 	OtherWords bool
 	leavesOut  bool // leaveOutSpecs found a message to shorten
 	// onlyCounted is set if some events matched the other trace's events only by count. See equal.
 	onlyCounted bool
 }
 
-// Synced is a call that was made for the sake of a Job.
+// Synced records an API call made on behalf of a Job.
 type Synced struct {
 	At  time.Duration
-	Job string // its key
+	Job string // namespace/name
 }
 
 // PodCall is a call that changes or deletes a pod.
@@ -48,42 +46,41 @@ type PodCall struct {
 	At   time.Duration
 	Call Call
 	Pod  Identity
-	// Failed is set where the call met a fault: no entry need show which pod was chosen for it.
+	// Failed is set if the call hit an injected fault. The entries may then not show which pod was chosen.
 	Failed bool
-	// Claims is set where such a call was to adopt the pod or to orphan it, which ends the sync.
+	// Claims is set if the failed call tried to adopt or orphan the pod. Such a failure ends the sync.
 	Claims bool
 }
 
-// Work is one piece of work of a controller.
+// Work is one work item that a controller processed.
 type Work struct {
 	At   time.Duration
 	Sort Sort
-	// Key is the namespace and the name of the object that was synced; empty: a pod was
-	// released.
+	// Key is the namespace/name of the synced object, or empty for ReleaseOrphan.
 	Key string
-	// Pod is the one that was released, or the first of several.
+	// Pod is the released pod, or the first of them if Several is set.
 	Pod     Identity
 	Several bool
-	// Listed are the pods that the sync of a Job looked at, in their order.
+	// Listed are the pods that a Job sync listed, in order.
 	Listed []Identity
-	// Seen are the entries of this moment that there were when the work
-	// began, and Actions how many actions had been done since the start.
+	// Seen holds the entries already recorded at time At when the work began.
+	// Actions is the number of actions performed before it began.
 	Seen    []Entry
 	Actions int
 }
 
-// Sort is what a piece of work is.
+// Sort is the kind of a Work item.
 type Sort int
 
-// The sorts of Work.
+// The kinds of Work.
 const (
 	SyncJob Sort = iota
 	SyncCronJob
-	// ReleaseOrphan takes the finalizer off a pod that no Job counts.
+	// ReleaseOrphan removes the finalizer from a pod that no Job counts.
 	ReleaseOrphan
 )
 
-// Lacks returns those of some entries of the latest moment that the trace does not have so far.
+// Lacks returns the given entries that the trace has not yet recorded at or after time at.
 func (t *Trace) Lacks(at time.Duration, entries []Entry) []Entry {
 	missing := slices.Clone(entries)
 	for _, e := range slices.Backward(t.Entries) {
@@ -97,21 +94,21 @@ func (t *Trace) Lacks(at time.Duration, entries []Entry) []Entry {
 	return missing
 }
 
-// Entry is one thing that could be seen.
+// Entry is one observed change or API error.
 type Entry struct {
 	At   time.Duration
 	Kind Kind
-	// Pod is the label of the pod that it is about; empty: none.
+	// Pod is the label of the entry's pod, or empty if there is none.
 	Pod  string
 	Text string
-	// Job is the label of the Job that it is about; empty: the first, or none.
+	// Job is the label of the entry's Job. It is empty for the main Job and for entries without a Job.
 	Job string
 }
 
 // Kind is what an Entry is about.
 type Kind int
 
-// The kinds of Entry, in the order in which those of one moment are shown.
+// The kinds of Entry, in the order in which simultaneous entries are sorted.
 const (
 	StatusEntry Kind = iota
 	PodEntry
@@ -125,8 +122,7 @@ type Event struct {
 	N int32
 }
 
-// Released reports whether the entry shows that the Job controller let go of a
-// pod.
+// Released reports whether the entry records the removal of a pod's Job tracking finalizer.
 func (e Entry) Released() bool {
 	if strings.HasPrefix(e.Text, "pod "+e.Pod+" removed") { // with its last finalizer
 		return true
@@ -142,8 +138,8 @@ func (e Entry) Orphaned() bool { return strings.Contains(e.Text, "metadata.owner
 
 var uncounted = regexp.MustCompile(`^(.*)status .* uncounted=\{([^}]*)\}/\{([^}]*)\} `)
 
-// Uncounted returns the label of the Job and those of the pods that its status
-// lists as uncounted; ok: the entry is a status that has such lists.
+// Uncounted returns the labels of the Job and of the pods in its uncountedTerminatedPods.
+// ok is false if the entry is not a status with that field.
 func (e Entry) Uncounted() (job string, pods []string, ok bool) {
 	if e.Kind != StatusEntry {
 		return "", nil, false
@@ -157,8 +153,7 @@ func (e Entry) Uncounted() (job string, pods []string, ok bool) {
 
 var blamed = regexp.MustCompile(`(?:for pod|Pod) [^/ ]+/(\S+) (?:failed with exit code|has condition) `)
 
-// Blamed returns the label of the pod for which the policy of a status's Job failed
-// it, or "".
+// Blamed returns the label of the pod that made the pod failure policy fail the Job, or "" if there is none.
 func (e Entry) Blamed() string {
 	if e.Kind != StatusEntry {
 		return ""
@@ -170,7 +165,7 @@ func (e Entry) Blamed() string {
 	return found[1]
 }
 
-// JobKey is the namespace and the name of the Job that the entry is about.
+// JobKey returns the namespace/name of the entry's Job.
 func (e Entry) JobKey() string {
 	if e.Job == "" {
 		return Namespace + "/" + JobName
@@ -254,7 +249,7 @@ func equal(real, ours *Trace) bool {
 	return real.onlyCounted
 }
 
-// IsOnlyCounted reports whether the trace was like another only where some events were counted.
+// IsOnlyCounted reports whether the trace matched another only after some events were reduced to counts.
 func (t *Trace) IsOnlyCounted() bool { return t.onlyCounted }
 
 // isByChance reports whether e is a combined event that may include a repeated message, so that its form
@@ -288,14 +283,13 @@ func (t *Trace) withCombinedCounted() *Trace {
 	return counted
 }
 
-// MayBeChance reports whether two traces that were compared may differ by luck alone: in nothing but events, of which
-// chance may have combined some.
+// MayBeChance reports whether two compared traces may differ only by chance: their entries are equal,
+// and client-go may have combined some of their events at random.
 func MayBeChance(a, b *Trace) bool {
 	return slices.Equal(a.Entries, b.Entries) && slices.ContainsFunc(slices.Concat(a.Events, b.Events), Event.isByChance)
 }
 
-// Diff returns "" where the traces agree, and otherwise both side by side,
-// with the differing lines marked.
+// Diff returns "" if the traces match. Otherwise it returns them side by side, with differences marked.
 func Diff(real, ours *Trace) string {
 	prepare(real, ours)
 	if equal(real, ours) {

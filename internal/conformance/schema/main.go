@@ -1,14 +1,10 @@
-// Command schema lists the fields of the Kubernetes API: every type that can be
-// reached from a Job, a Pod or a CronJob, with its fields on the wire and the kind
-// of value that each takes. Package sim/manifest embeds what it prints, so
-// that it can distinguish a typing mistake from a field that is not simulated
-// without importing anything from k8s.io.
+// Command schema lists every Kubernetes API type that is reachable from a Job, Pod or CronJob, with its
+// JSON fields and their types. Package sim/manifest embeds the output to tell a typo from a field that
+// is not simulated, without importing k8s.io.
 //
-// Run it in internal/conformance, after a change of the k8s.io version there:
+// After changing the k8s.io version, run this in internal/conformance. A test fails until you do.
 //
 //	go run ./schema >../../sim/manifest/known/kubernetes.txt
-//
-// The test beside it fails while the two differ.
 package main
 
 import (

@@ -1,11 +1,10 @@
-// Command upstream runs Kubernetes' own integration tests of the Job and the CronJob
-// controller against jobsim's controller (package sim/kube/controller): with a real API
-// server and a real etcd, and without a change to the tests.
+// Command upstream runs Kubernetes' unmodified Job and CronJob integration tests against
+// sim/kube/controller, with a real API server and etcd.
 //
 //	cd internal/conformance && go run ./upstream
 //
-// It prints a table of what each test says. The first build takes minutes. All that is
-// built, and the output of each test, is kept in the user's cache directory.
+// It prints a table of results. The first build takes minutes. Binaries and test logs are kept in the
+// user's cache directory.
 package main
 
 import (

@@ -1,6 +1,5 @@
-// Package worlds draws random clusters in which Jobs of all sorts run and are
-// disturbed, for tests that compare the objects of some moment, or every
-// revision.
+// Package worlds generates random clusters with varied Jobs and disruptions, for tests that compare
+// either a snapshot of the objects or every revision.
 package worlds
 
 import (

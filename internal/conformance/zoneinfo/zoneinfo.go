@@ -1,5 +1,4 @@
-// Package zoneinfo makes Kubernetes' own code, which reads time zones through
-// package time, read those that jobsim has.
+// Package zoneinfo makes package time, and thus Kubernetes' code, use jobsim's time zone database.
 package zoneinfo
 
 import (
@@ -12,10 +11,9 @@ import (
 // archive is the path of jobsim's time zone database, relative to the repository root.
 const archive = "internal/k8s/zones/zoneinfo.zip"
 
-// Use makes package time read jobsim's database, and UTC the zone of the
-// process, in which the CronJob controller reads schedules without one. It is
-// called in TestMain: package time looks for its database when it is first asked
-// for a zone.
+// Use makes package time read jobsim's database. It also sets the local zone to UTC, because the CronJob
+// controller uses the local zone for schedules without one. Call Use in TestMain, because package time
+// locates its database only once, on first use.
 func Use() error {
 	path, err := find(archive)
 	if err != nil {

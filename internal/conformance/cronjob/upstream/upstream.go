@@ -1,6 +1,5 @@
-// Package upstream runs a sync of Kubernetes' CronJob controller by itself:
-// without informers and a work queue, with the caches and the API that a test
-// gives it.
+// Package upstream runs a single sync of Kubernetes' CronJob controller, without informers or a work
+// queue. The test supplies the cached objects and the API.
 package upstream
 
 import (
@@ -15,20 +14,20 @@ import (
 	"k8s.io/kubernetes/pkg/controller/cronjob"
 )
 
-// JobControl is the API as far as Jobs go (upstream: jobControlInterface).
+// JobControl is the controller's client for Jobs (upstream: jobControlInterface).
 type JobControl interface {
 	GetJob(namespace, name string) (*batchv1.Job, error)
 	CreateJob(namespace string, job *batchv1.Job) (*batchv1.Job, error)
 	DeleteJob(namespace, name string) error
 }
 
-// CronJobControl is the API as far as CronJobs go (upstream: cjControlInterface).
+// CronJobControl is the controller's client for CronJobs (upstream: cjControlInterface).
 type CronJobControl interface {
 	UpdateStatus(ctx context.Context, cj *batchv1.CronJob) (*batchv1.CronJob, error)
 	GetCronJob(ctx context.Context, namespace, name string) (*batchv1.CronJob, error)
 }
 
-// Controller is a cronjob.ControllerV2 of which only these are set.
+// Controller holds the fields of cronjob.ControllerV2 that Sync sets. The others stay zero.
 type Controller struct {
 	Jobs     JobControl
 	CronJobs CronJobControl
@@ -38,16 +37,15 @@ type Controller struct {
 
 // Result is what a sync returns to the work queue.
 type Result struct {
-	// RequeueAfter is nil where the sync does not ask to be called again.
+	// RequeueAfter is the delay until the next sync, or nil if none is requested.
 	RequeueAfter *time.Duration
-	// UpdateStatus is whether the status is to be stored, which is that of the
-	// CronJob that was given.
+	// UpdateStatus reports whether the caller should store the status of the CronJob passed to Sync.
 	UpdateStatus bool
 	Err          error
 }
 
-// Sync syncs a CronJob, which it changes, with its Jobs in the cache: the part
-// of upstream's function of that name between the cache and the work queue.
+// Sync syncs cj with its cached Jobs, and modifies cj. It corresponds to upstream's sync, without the
+// cache reads and the status update.
 func (c Controller) Sync(ctx context.Context, cj *batchv1.CronJob, jobs []*batchv1.Job) Result {
 	jm := c.real()
 	cleaned := cleanupFinishedJobs(jm, ctx, cj, jobs)
@@ -71,14 +69,12 @@ func set(jm *cronjob.ControllerV2, name string, value any) {
 	reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem().Set(reflect.ValueOf(value))
 }
 
-// NextScheduleTimeDuration is when the controller looks at a CronJob whose
-// schedule was edited.
+// NextScheduleTimeDuration returns the delay until the controller syncs a CronJob whose schedule was edited.
 func NextScheduleTimeDuration(cj *batchv1.CronJob, now time.Time, schedule cron.Schedule) time.Duration {
 	return *nextScheduleTimeDuration(cj, now, schedule)
 }
 
-// FormatSchedule is the schedule in the form in which the controller has it
-// parsed.
+// FormatSchedule returns the schedule string that the controller passes to the cron parser.
 func FormatSchedule(cj *batchv1.CronJob) string { return formatSchedule(cj, nil) }
 
 // The compiler does not check these signatures against the linked upstream functions. TestLinked does.

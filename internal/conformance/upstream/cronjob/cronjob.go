@@ -1,5 +1,4 @@
-// Package cronjob stands in the place of k8s.io/kubernetes/pkg/controller/cronjob, as the
-// package job beside it does for that of Jobs.
+// Package cronjob replaces k8s.io/kubernetes/pkg/controller/cronjob in Kubernetes' tests. See ../job.
 package cronjob
 
 import (

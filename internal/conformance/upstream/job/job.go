@@ -1,9 +1,6 @@
-// Package job stands in the place of k8s.io/kubernetes/pkg/controller/job when Kubernetes'
-// own tests of its Job controller are built: it has what these tests use of that package,
-// and behind it jobsim's controller for API servers. See the command above it.
-//
-// It is compiled under the path of the package that it replaces, so that it can import
-// nothing that is internal to jobsim.
+// Package job replaces k8s.io/kubernetes/pkg/controller/job when command upstream builds Kubernetes' Job
+// tests. It implements the API that those tests use with sim/kube/controller. It is compiled under the
+// replaced package's import path, so it cannot import jobsim's internal packages.
 package job
 
 import (
