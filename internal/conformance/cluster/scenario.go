@@ -19,7 +19,7 @@ type Scenario struct {
 	Nodes int
 	// Room[i] is the pod capacity of node i. A zero or missing entry means unlimited.
 	Room []int
-	// Like[i] holds the other properties of node i. A node without an entry has enough of every resource.
+	// Like[i] holds the other properties of node i. A node without an entry has enough CPU and memory for all pods.
 	Like []sim.Node
 	// Owners are Jobs and CronJobs that exist only to own other objects. See ownerName.
 	Owners []Owner
