@@ -141,7 +141,7 @@ func (k *Cluster) do(f func(*sim.Cluster) error) error {
 	return f(k.sim)
 }
 
-// touch wakes a sleeping run, so that it checks again when the next task is due.
+// touch wakes a run that sleeps until the next task, so that the run reads that task's time again.
 func (k *Cluster) touch() {
 	select {
 	case k.touched <- struct{}{}:
@@ -220,8 +220,8 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	}
 }
 
-// baseOf returns the object that supplies the unsimulated fields of a new object: the object that the
-// client sent or, if a controller created it, the owner's template. It returns nil if there is neither.
+// baseOf returns the source of the unsimulated fields for the new object with metadata m: the object that the client
+// sent or, if a controller created the new object, the owner's template. It returns nil if there is neither.
 func (k *Cluster) baseOf(m *jobsim.ObjectMeta) object {
 	if k.pending != nil {
 		return k.pending

@@ -119,7 +119,7 @@ func (g *collector) index(at address, o metav1.Object, deleted bool) {
 	}
 }
 
-// releaseAll deletes or orphans the dependents of an owner.
+// releaseAll deletes the dependents of the object with the UID owner, or orphans them if policy is Orphan.
 func (g *collector) releaseAll(owner types.UID, policy metav1.DeletionPropagation) {
 	for _, at := range slices.SortedFunc(maps.Keys(g.dependents[owner]), address.compare) {
 		g.todo = append(g.todo, func(t *tracker) error { return t.disown(at, owner, policy) })
@@ -184,7 +184,7 @@ func (t *tracker) collectNow(write func() error) error {
 	return err
 }
 
-// edit updates an object if it exists.
+// edit updates the object identified by at with the changes that f makes. It does nothing if there is no such object.
 func (t *tracker) edit(at address, f func(object)) error {
 	o := t.cluster.table(at.gvr).Get(at.Key)
 	if o == nil {
@@ -202,8 +202,8 @@ func (t *tracker) dropFinalizer(at address, name string) error {
 	})
 }
 
-// disown deletes a dependent of an owner. If the policy is Orphan or the dependent has other owners,
-// disown only removes the reference.
+// disown deletes the object identified by at, which is a dependent of owner. If policy is Orphan or
+// the dependent has other owners, disown only removes the dependent's reference to owner.
 func (t *tracker) disown(at address, owner types.UID, policy metav1.DeletionPropagation) error {
 	if _, owned := t.cluster.collector.dependents[owner][at]; !owned {
 		return nil

@@ -43,7 +43,8 @@ func ToCronJob(c *cronjob.CronJob, like *batchv1.CronJob) *batchv1.CronJob {
 	return over(c, like.DeepCopy())
 }
 
-// over copies the fields of from to onto (see lay) and returns onto. A nil onto is allocated; a nil from gives nil.
+// over copies the fields of the first argument into onto (see lay) and returns onto, which it allocates if it is
+// nil. It returns nil if the first argument is nil.
 func over[From, Onto any](from *From, onto *Onto) *Onto {
 	if from == nil {
 		return nil

@@ -72,8 +72,8 @@ func extraOf[T any](src reflect.Value) *T {
 	return extra
 }
 
-// layRaw copies src through JSON if dst or src is a [pod.RawJSON], and reports whether that is the
-// case. If the JSON does not fit dst, dst is cleared.
+// layRaw reports whether dst or src is a [pod.RawJSON], and if so copies src to dst through JSON.
+// If the JSON does not fit dst, dst is cleared.
 func layRaw(dst, src reflect.Value) bool {
 	if raw := reflect.TypeFor[pod.RawJSON](); dst.Type() != raw && src.Type() != raw {
 		return false
@@ -125,8 +125,8 @@ func layLeaf(dst, src reflect.Value) bool {
 	return true
 }
 
-// layOptional copies a value that is a pointer in only one of the two types, such as a condition's
-// lastProbeTime, and reports whether that is the case. A nil pointer corresponds to the zero value.
+// layOptional reports whether dst or src is a pointer, and if so copies src to dst. It handles fields that
+// are a pointer in only one type, such as lastProbeTime. A nil pointer corresponds to the zero value.
 func layOptional(dst, src reflect.Value) bool {
 	switch {
 	case (dst.Kind() == reflect.Pointer || src.Kind() == reflect.Pointer) && src.IsZero():

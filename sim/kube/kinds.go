@@ -131,7 +131,7 @@ func (k *kind) toSim(o object) jobsim.Object {
 	return s
 }
 
-// replace returns a function that overwrites a simulated object with the simulated fields of by.
+// replace returns a function that overwrites its argument with the simulated fields of the object by.
 func (k *kind) replace(by object) func(jobsim.Object) {
 	s := k.toSim(by)
 	s.GetObjectMeta().ResourceVersion = inner(by.GetResourceVersion())
@@ -150,7 +150,7 @@ func (k *kind) toClient(s jobsim.Object, base object) object {
 	return o
 }
 
-// setStatus copies the status of from to o.
+// setStatus sets o's status to the status of the object from.
 func (k *kind) setStatus(o, from object) { statusOf(o).Set(statusOf(from)) }
 
 // statusOf returns the Status field of o.

@@ -176,7 +176,8 @@ func (n *copies) sync(ctx context.Context, at key) error {
 	return nil
 }
 
-// syncPod takes one step to bring a pod and its copy into agreement. Each change that it makes queues the pod again.
+// syncPod takes one step to reconcile the API server's pod named by at with the copy of that pod in the
+// simulated cluster. Each change that syncPod makes queues the pod again.
 func (n *copies) syncPod(ctx context.Context, at key) error {
 	p, err := n.pods.Pods(at.namespace).Get(at.name)
 	if apierrors.IsNotFound(err) {
@@ -221,8 +222,8 @@ func isOnForeignNode(c *sim.Cluster, p *corev1.Pod, run *pod.Pod) bool {
 
 var errNamesake = errors.New("the copy of another object has the name")
 
-// isToStopSooner reports whether p is being deleted, and its copy run either is not being deleted
-// or has a longer grace period.
+// isToStopSooner reports whether the API server's pod p is being deleted, while run, the simulated
+// copy of p, either is not being deleted or has a longer grace period.
 func isToStopSooner(p *corev1.Pod, run *pod.Pod) bool {
 	asked := p.DeletionGracePeriodSeconds
 	return p.DeletionTimestamp != nil && (run.DeletionTimestamp == nil || asked != nil && *asked < *run.DeletionGracePeriodSeconds)
@@ -244,7 +245,7 @@ func (n *copies) syncJob(at key) error {
 	})
 }
 
-// copied is the finalizer that keeps a pod's copy until the pod is gone from the API server.
+// copied is the finalizer that keeps the simulated copy of a pod until the API server no longer has the pod.
 const copied = "jobsim.dev/copy"
 
 // begin starts a copy of p in the simulated cluster, unless p is excluded by managedBy, has
@@ -312,7 +313,7 @@ func addJob(c *sim.Cluster, j *job.Job) error {
 	return nil
 }
 
-// forget removes the copy of a pod that is gone.
+// forget removes the simulated copy of the pod named by at.
 func (n *copies) forget(at key) error {
 	return n.live.Do(func(c *sim.Cluster) error {
 		p := c.Pod(at.namespace, at.name)
@@ -350,8 +351,8 @@ func (n *copies) report(ctx context.Context, p *corev1.Pod, run *pod.Pod) error 
 	return nil
 }
 
-// statusFor returns the status that p should have, given its copy run. It keeps the parts that
-// other clients have written, such as the DisruptionTarget condition (upstream: mergePodStatus).
+// statusFor returns the status that the API server's pod p should have, given run, the simulated copy of p. It keeps
+// the parts that other clients have written, such as the DisruptionTarget condition (upstream: mergePodStatus).
 func statusFor(p *corev1.Pod, run *pod.Pod) corev1.PodStatus {
 	stored := &corev1.Pod{Status: p.Status}
 	status := run.Status

@@ -19,7 +19,7 @@ import (
 // starts when a client first requests them.
 type mirrors struct {
 	nodes, events map[table.Key]jobsim.Object // the simulated objects that were last copied
-	// ownNodes is true if a fake client has created a Node. Its Nodes hide the simulated ones.
+	// ownNodes is true if a fake client has created a Node. The created Nodes then hide the simulated nodes.
 	ownNodes bool
 	// copiesEvents is true once a client of the API server has used the API group events.k8s.io.
 	copiesEvents bool
@@ -63,7 +63,7 @@ func (k *Cluster) pollNodes() {
 	}
 }
 
-// mirrorEvents brings the copies of the events up to date.
+// mirrorEvents brings the table of events that clients read up to date with the simulation's events.
 func (k *Cluster) mirrorEvents() {
 	if k.events != nil {
 		k.expireEvents(time.Second)

@@ -19,7 +19,7 @@ import (
 // aborts the run if the client still keeps polling.
 
 const (
-	// pollsBeforeWork is the number of requests without progress after which the due tasks are run.
+	// pollsBeforeWork is the number of requests without progress after which the tasks at the current virtual time are run.
 	pollsBeforeWork = 1_000
 	// pollsBeforeError is the number of requests without progress after which the run is aborted.
 	pollsBeforeError = 30_000
@@ -55,7 +55,7 @@ func (k *Cluster) describe(verb string, gvr schema.GroupVersionResource, at tabl
 	}
 }
 
-// request is like do, but in a bubble it also counts the request to detect clients that poll without sleeping.
+// request is like do, but in a synctest bubble it also counts the request to detect clients that poll without sleeping.
 func (k *Cluster) request(f func(*sim.Cluster) error) error {
 	if !k.bubble {
 		return k.do(f)

@@ -32,7 +32,8 @@ func (k *Cluster) unprotectLater(at address) {
 	})
 }
 
-// inUse reports whether a volume is bound, or whether a scheduled pod, even a finished one, refers to a claim.
+// inUse reports whether the PersistentVolume or PersistentVolumeClaim identified by at is in use. A volume is in
+// use if it is bound. A claim is in use if a scheduled pod, even a finished one, refers to it.
 func (k *Cluster) inUse(at address) bool {
 	if at.gvr != claimsResource {
 		volume, ok := k.table(at.gvr).Get(at.Key).(*corev1.PersistentVolume)

@@ -61,7 +61,8 @@ func (t *tracker) createStored(gvr schema.GroupVersionResource, o object) (objec
 	return t.put(gvr, o, false)
 }
 
-// findStored returns an object that clients may change. The caller must not modify it.
+// findStored returns the object with the key at, for a write with the given verb. It fails if the object does
+// not exist or is read-only for this client. The caller must not modify the result.
 func (t *tracker) findStored(gvr schema.GroupVersionResource, at table.Key, verb string) (object, error) {
 	o := t.cluster.currentTable(gvr).Get(at)
 	switch {
@@ -136,7 +137,7 @@ func (t *tracker) deleteStored(gvr schema.GroupVersionResource, at table.Key, op
 	return err
 }
 
-// put stores or removes an object at a new revision, and returns a copy.
+// put stores o at a new revision, or removes o if deleted is true. It returns a copy of o.
 func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (object, error) {
 	k := t.cluster
 	if ns, ok := o.(*corev1.Namespace); ok && t.serves { // set here, because a generated name is not known earlier
@@ -162,9 +163,9 @@ func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (
 	return objects.Copy(o), nil
 }
 
-// countsPerObject reports whether the tracker numbers the versions of each object from 1, as
-// controller-runtime's fake client expects. The API server's clients resume watches from an
-// object's version, so they need the cluster's revision instead.
+// countsPerObject reports whether each object has its own resourceVersion counter that starts at 1, as
+// controller-runtime's fake client expects. It is false once the API server is in use: clients of that server
+// resume watches from an object's resourceVersion, so the resourceVersion must be the cluster-wide revision.
 func (t *tracker) countsPerObject() bool { return t.fills && !t.cluster.connected.Load() }
 
 // nextVersion increments the cluster's revision, and returns the new resourceVersion for o.

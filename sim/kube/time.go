@@ -124,8 +124,8 @@ func (k *Cluster) RunFor(d time.Duration) error {
 	})
 }
 
-// patience is how long a run in a bubble waits for other goroutines while the cluster has no task due.
-// An operator may be sleeping, or an external Job controller may be waiting for its own timers.
+// patience is how long a run in a synctest bubble waits for other goroutines while the cluster has no task
+// scheduled. An operator may be sleeping, or an external Job controller may be waiting for its own timers.
 const patience = 24 * time.Hour
 
 // run runs the cluster's tasks one at a time, until done returns true or an error.
@@ -159,9 +159,9 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 
 var errRunning = errors.New("kube: a run is under way: only one caller may run the cluster, or let a clock drive it")
 
-// step runs the next task, which the run has waited for. If there is none, it returns the
-// simulation's idle error. In a bubble, a client's request may have run or postponed the task in
-// the meantime. step then does nothing, because a cluster must never be ahead of its bubble's time.
+// step runs the next task, or returns the simulation's idle error if there is none. wasDue says whether a task was
+// scheduled when the caller began to wait. In a synctest bubble, a client's request may have run or postponed that task
+// since. step then does nothing, because a cluster must never be ahead of its bubble's time.
 func (k *Cluster) step(wasDue bool) error {
 	if err := k.enter(); err != nil {
 		return err
@@ -180,8 +180,8 @@ func (k *Cluster) step(wasDue bool) error {
 
 var errFollowed = errors.New("kube: a clock drives the cluster: let it, or stop it before a run")
 
-// wait blocks until all other goroutines in the bubble are idle. It returns early if the run is
-// aborted because a client polls without sleeping.
+// wait blocks until all other goroutines in the synctest bubble are idle. It returns early if the
+// run is aborted because a client polls without sleeping.
 func (k *Cluster) wait() {
 	if !k.bubble || k.mistake.Load() != nil {
 		return
@@ -197,8 +197,8 @@ func (k *Cluster) wait() {
 	}
 }
 
-// look returns the current time, the time of the next task (or the current time if no task is due),
-// and whether the run is over.
+// look reads the state of a run. now is the current virtual time, and finished is the result of done. If a
+// task is scheduled, due is true and next is the time of the earliest task. Otherwise next equals now.
 func (k *Cluster) look(done func(*sim.Cluster) (bool, error)) (now, next time.Duration, due, finished bool, err error) {
 	if k.driver() != nil {
 		return 0, 0, false, false, errFollowed
@@ -215,7 +215,7 @@ func (k *Cluster) look(done func(*sim.Cluster) (bool, error)) (now, next time.Du
 	return now, next, due, finished, err
 }
 
-// sleepUntil sleeps until the bubble reaches the virtual time at. It returns false if a client
+// sleepUntil sleeps until the synctest bubble reaches the virtual time at. It returns false if a client
 // changes the cluster or the run is aborted before then. Outside a bubble, it returns true at once.
 func (k *Cluster) sleepUntil(at time.Duration) bool {
 	if !k.bubble {
@@ -237,8 +237,8 @@ func (k *Cluster) sleepUntil(at time.Duration) bool {
 	}
 }
 
-// catchUp advances the cluster to the bubble's current time. Of the tasks that are due at exactly
-// that time, it runs at most one. The others run after the caller's request.
+// catchUp advances the cluster to the synctest bubble's current time. Of the tasks that are
+// scheduled for exactly that time, it runs at most one. The others run after the caller's request.
 func (k *Cluster) catchUp() error {
 	if !k.bubble || k.sim.Elapsed() >= time.Since(k.began) {
 		return nil

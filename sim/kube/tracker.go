@@ -195,7 +195,7 @@ func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
 	return t.save(w, o, false)
 }
 
-// deleteHeld deletes an object. It returns the terminating object if that still exists, and otherwise o.
+// deleteHeld deletes o. It returns the terminating object if that still exists, and otherwise o.
 func (t *tracker) deleteHeld(gvr schema.GroupVersionResource, o object, opts ...metav1.DeleteOptions) (object, error) {
 	if err := t.Delete(gvr, o.GetNamespace(), o.GetName(), opts...); err != nil {
 		return nil, err
@@ -241,8 +241,8 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 	return updated, err
 }
 
-// rebase sets the base of an object, which holds its unsimulated fields, and calls update. It
-// restores the old base if update fails.
+// rebase records base as the source of the unsimulated fields of the object identified by at, and
+// calls update. It restores the previous source if update fails.
 func (k *Cluster) rebase(at key, base object, update func() error) error {
 	old := k.bases[at]
 	k.bases[at] = base

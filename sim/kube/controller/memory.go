@@ -21,12 +21,12 @@ type memory struct {
 	history map[*corev1.Pod]bool
 
 	mu sync.Mutex // guards the expectations below, which the pod informer also updates
-	// creations and deletions count the pod requests that were sent after the time in since, and
-	// that the informer has not observed yet (upstream: ControllerExpectations).
+	// creations and deletions count the requests to create and to delete pods whose effect the informer has not observed
+	// yet (upstream: ControllerExpectations). The since field is the time when both counts were last reset.
 	creations, deletions int
 	since                time.Time
-	// releasing holds the pods whose tracking finalizer is being removed, but may still appear in
-	// the cache (upstream: uidTrackingExpectations).
+	// releasing holds the UIDs of the pods whose tracking finalizer is being removed. The cache may
+	// still show the finalizer on these pods (upstream: uidTrackingExpectations).
 	releasing map[jobsim.UID]bool
 }
 
@@ -91,8 +91,8 @@ func (m *memory) released(uid jobsim.UID) {
 // expectationsTimeout is how long the controller waits to observe its own requests (upstream: ExpectationsTimeout).
 const expectationsTimeout = 5 * time.Minute
 
-// beginSync returns the number of pod creations and deletions, and the finalizer removals, that are not observed
-// yet. It resets the counts if none is pending or they have timed out. Call it before listing the pods.
+// beginSync returns the writes that the informer has not observed yet: pods counts creations and deletions, and releasing holds
+// finalizer removals. It resets the counts if they are zero or have timed out. Call it before listing the pods.
 func (m *memory) beginSync(now time.Time) (pods int, releasing map[jobsim.UID]bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

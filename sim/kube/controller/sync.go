@@ -116,7 +116,7 @@ func each[E any](inTurn bool, list []E, call func(E) error) []error {
 	return errs
 }
 
-// observe collects the input of a sync: the Job's pods, except those that no longer matter, and the pods that it may adopt.
+// observe collects the input of a sync: the pods that the Job owns or may adopt. It omits pods for which Job.IsHistory is true.
 func (s *jobSync) observe() job.Observation {
 	o := job.Observation{Now: time.Now(), Job: s.job, Backoff: s.memory.backoff}
 	o.PodsExpected, o.Releasing = s.memory.beginSync(o.Now)

@@ -26,7 +26,7 @@ type written struct {
 
 var errBehind = errors.New("the cache is behind the latest write")
 
-// note records a write. It discards the writes for an earlier Job of the same name.
+// note records the write now for the Job with the given key. It discards the writes for an earlier Job of the same name.
 func (w *writes) note(key string, now written) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -39,7 +39,7 @@ func (w *writes) note(key string, now written) {
 	w.all[key] = now
 }
 
-// notePod records the write that returned p, unless the cache already shows it.
+// notePod records p, the API server's response to a write, unless the cache pods already shows that write.
 func (w *writes) notePod(p *corev1.Pod, pods cache.Store) {
 	if by := metav1.GetControllerOfNoCopy(p); by != nil && !version(p.ResourceVersion).isIn(pods) {
 		w.note(p.Namespace+"/"+by.Name, written{uid: by.UID, pod: version(p.ResourceVersion)})
@@ -77,8 +77,8 @@ func latest(before, now version) version {
 	return now
 }
 
-// isIn reports whether the cache has reached version v. Like upstream's EnsureReady, it returns true if the
-// versions cannot be compared. It also does so before client-go v0.36, where a cache does not report its version.
+// isIn reports whether the cache s has reached version v. Like upstream's EnsureReady, it returns true if the versions
+// cannot be compared. It also returns true with client-go older than v0.36, where a cache does not report its version.
 func (v version) isIn(s cache.Store) bool {
 	versioned, ok := s.(interface{ LastStoreSyncResourceVersion() string })
 	if !ok {

@@ -31,7 +31,7 @@ type Case struct {
 	Config *rest.Config
 }
 
-// run runs one case in a bubble, and returns a *failure if it fails.
+// run runs one case in a synctest bubble, and returns a *failure if the case fails.
 func (s *Scenario) run(t *testing.T, m *monitor, trial *explore.Trial, crds envtest.CRDInstallOptions) (err error) {
 	defer func(handlers []func(context.Context, any)) { utilruntime.PanicHandlers = handlers }(utilruntime.PanicHandlers)
 	ended := false

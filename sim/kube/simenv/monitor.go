@@ -134,7 +134,9 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// wrap returns the operator's transport, which counts writes and filters watches of Jobs.
+// wrap returns a transport that sends the operator's requests to server. The transport counts writes to detect
+// write loops. In watches of Jobs, it drops the last updates of a finished Job with a TTL of 0, which a busy
+// operator would miss.
 func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(r *http.Request) (*http.Response, error) {
 		if r.Method != http.MethodGet && !strings.Contains(r.URL.Path, "/events") {
@@ -148,8 +150,8 @@ func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// countWrite detects write loops. It slows a streak to 20 writes a second, because a bubble's time
-// stands still while a client is busy, and the cluster's next change might end the loop.
+// countWrite counts the write r to detect write loops. It slows repeated writes to one path to 20 a second, because
+// time in a synctest bubble stands still while a client is busy, and the cluster's next change might end the loop.
 func (m *monitor) countWrite(r *http.Request) {
 	m.mu.Lock()
 	s := m.writes[r.URL.Path]

@@ -133,7 +133,7 @@ func (s *simulation) use(in inputs) (sim.Config, error) {
 	return cfg, err
 }
 
-// replaceWorkload replaces the workload with a line or with rules. The other argument must be nil.
+// replaceWorkload replaces the workload with either line or rules. Exactly one of the two must be non-nil.
 func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Script) error {
 	return s.cluster.Do(func(c *sim.Cluster) error {
 		in := s.inputs

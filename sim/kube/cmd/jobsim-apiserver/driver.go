@@ -23,7 +23,7 @@ const (
 	lockTime = time.Millisecond
 	// sliceTime is how long a goroutine runs the cluster before another gets a turn.
 	sliceTime = 20 * time.Millisecond
-	// maxDelay is how long a request waits for the work that is already due.
+	// maxDelay is how long a request waits for the cluster to catch up with the clock.
 	maxDelay = 200 * time.Millisecond
 	// maxLag is how far, in real time, the cluster may fall behind the clock before the clock is set back.
 	maxLag = time.Second
@@ -79,10 +79,10 @@ func (d *driver) clock() time.Duration {
 	return d.base + time.Duration(min(float64(time.Since(d.since))*d.speed, float64(maxTime-d.base+time.Second)))
 }
 
-// run runs the cluster until the real deadline, and reports whether it has reached the goal.
+// run runs the cluster until it reaches g or real time reaches deadline, and reports whether it has reached g.
 //
-// It steps the cluster inside Do, because RunUntil locks it twice for each task, which doubles the
-// cost. That is safe because nothing else runs this cluster, and no clock or bubble drives it.
+// It steps the cluster inside Do, because RunUntil locks it twice for each task, which doubles the cost. That is safe
+// because nothing else runs this cluster, and no clock or synctest bubble drives it.
 func (d *driver) run(deadline time.Time, g goal) (reached bool) {
 	for late := false; !reached && !late && d.failure == nil; late = time.Now().After(deadline) {
 		err := d.cluster.Do(func(c *sim.Cluster) (err error) {

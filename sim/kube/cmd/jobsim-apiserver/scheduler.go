@@ -10,7 +10,7 @@ import (
 
 // These constants bound the real time for which advance waits for an external scheduler.
 const (
-	// bindTime is the limit if a waiting pod fits a node. Otherwise the limit is preemptTime.
+	// bindTime is the longest wait for the scheduler if a pending pod fits a node. preemptTime applies if none fits.
 	bindTime    = 3 * time.Second
 	preemptTime = 200 * time.Millisecond
 	pollTime    = 2 * time.Millisecond
@@ -28,7 +28,7 @@ type schedulerWait struct {
 
 type queueState struct{ waiting, fitting, changes int }
 
-// observe must be called for each change in the cluster.
+// observe counts e if it is the creation, deletion or termination of a pod. Call it for each change in the cluster.
 func (w *schedulerWait) observe(e sim.WatchEvent) {
 	if p, ok := e.Object.(*pod.Pod); ok && (e.Type != sim.Modified || p.IsTerminal()) {
 		w.changes++

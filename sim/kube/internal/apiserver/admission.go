@@ -129,8 +129,9 @@ func (r *request) user() authenticationv1.UserInfo {
 	return user
 }
 
-// ask returns the JSON form of o after the webhooks' patches, or their rejection. It returns a *pendingVerdict
-// if they must be called first. old is nil if o is new, and o is nil if old is being deleted.
+// ask returns the JSON form of o as patched by the webhooks of review v, or an error if a webhook rejects the
+// request. It returns a *pendingVerdict if the webhooks have yet to be called. old is nil if o is new, and o is
+// nil if old is being deleted.
 func (r *request) ask(v *review, old, o objects.Object) (_ []byte, err error) {
 	key, version := verdictKey{v.mutating, table.KeyOf(cmp.Or(old, o))}, ""
 	if old != nil {

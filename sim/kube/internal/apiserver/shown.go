@@ -50,7 +50,7 @@ func shown(o objects.Object) objects.Object {
 	return o
 }
 
-// defaultPodSpec sets the defaults that the simulator leaves unset. It copies the lists of containers.
+// defaultPodSpec sets the defaults that the simulator leaves unset. It first clones s's container slices, which may be shared.
 func defaultPodSpec(s *corev1.PodSpec) {
 	setDefault(&s.DNSPolicy, corev1.DNSClusterFirst)
 	setDefault(&s.SchedulerName, corev1.DefaultSchedulerName)
@@ -108,7 +108,7 @@ func unshown(o, stored objects.Object) objects.Object {
 	return o
 }
 
-// restore resets *field to its stored value if it still has the value that the client was shown.
+// restore sets *field to stored if *field still equals shown, the value that the client was given.
 func restore[T any](field *T, stored, shown T) {
 	if equality.Semantic.DeepEqual(*field, shown) {
 		*field = stored

@@ -75,7 +75,7 @@ func withDefaults(value any, node *spec.Schema) any {
 	return value
 }
 
-// defaultOf returns a copy of the default, in which whole numbers are of type int64.
+// defaultOf returns a copy of node's default value, in which whole numbers are of type int64.
 func defaultOf(node *spec.Schema) (value any) {
 	_ = objects.Convert(node.Default, &value) // cannot fail: the default was decoded from JSON
 	return value

@@ -176,7 +176,7 @@ func (t *Table) Watched() bool {
 	return len(t.watches) > 0
 }
 
-// since returns the changes after a revision, or an Expired error if some are forgotten.
+// since returns the changes after revision, or an Expired error if the table no longer keeps all of them.
 func (t *Table) since(revision int64) ([]change, error) {
 	if revision < t.forgotten {
 		return nil, apierrors.NewResourceExpired(fmt.Sprintf("too old resource version: %d (%d)", revision, t.forgotten))

@@ -59,7 +59,7 @@ func allows[S ~string](value S, patterns ...S) bool {
 	return slices.Contains(patterns, value) || slices.Contains(patterns, "*")
 }
 
-// selects reports whether a selector is nil or matches the labels.
+// selects reports whether selector is nil or matches the labels in set.
 func selects(selector *metav1.LabelSelector, set labels.Set) bool {
 	s, err := metav1.LabelSelectorAsSelector(cmp.Or(selector, new(metav1.LabelSelector)))
 	return err == nil && s.Matches(set)
