@@ -348,10 +348,10 @@ func (r random) forget(s *Scenario) {
 	}
 }
 
-// fail injects faults into the calls of the taint eviction controller and the pod garbage collector. A
-// fault counts calls only for taint eviction with a single pod, and otherwise lasts for a period. The
-// reasons are that pods due at the same time are handled in random order, and that the collector keeps
-// deleting a pod that has a finalizer.
+// fail adds faults to some scenarios, in the calls of the taint eviction controller and the pod garbage collector. A
+// fault normally lasts for a period. It selects calls by number only for taint eviction with a single pod, because
+// pods due at the same time are handled in random order, and because the collector keeps deleting a pod that has a
+// finalizer.
 func (r random) fail(s *Scenario) {
 	if !r.percent(40) {
 		return

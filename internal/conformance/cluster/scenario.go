@@ -193,7 +193,8 @@ type uidOf func(kind, name string) jobsim.UID
 // gone is the UID prefix used in a reference to an owner that does not exist.
 const gone = "gone-"
 
-// meta returns the metadata for a new object. If held is set, the object gets a finalizer.
+// meta returns the metadata for a new object, with an owner reference for each of refs. uid looks up the owners'
+// UIDs. If held is set, the object gets a finalizer.
 func (s *Scenario) meta(name string, refs []Ref, held bool, uid uidOf) jobsim.ObjectMeta {
 	m := jobsim.ObjectMeta{Name: name, Namespace: sim.DefaultNamespace}
 	if held {

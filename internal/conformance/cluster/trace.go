@@ -80,8 +80,8 @@ func (t *Trace) add(now time.Time, name string, fields map[string]string) {
 	t.objects[name] = append(states, state{at, fields})
 }
 
-// event records the occurrences of an event from a controller under test. For the scheduler only the first
-// occurrence counts, because the real scheduler repeats an event on every attempt and jobsim does not.
+// event records that an event about the named object occurred count times from first to last. For the scheduler only
+// the first occurrence counts, because the real scheduler repeats an event on every attempt and jobsim does not.
 func (t *Trace) event(first, last time.Time, count int, component, kind, reason, about, message string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

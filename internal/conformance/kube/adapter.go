@@ -47,7 +47,8 @@ func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Contro
 	}, jobs, pods)
 }
 
-// newQueue creates a work queue for the adapter and registers the queue's gate with c.turns.
+// newQueue creates a work queue for jobsim's controller, and lets c.turns decide when the queue hands out keys. name
+// is "job" for the queue of Jobs; any other name selects the queue of orphaned pods.
 func (c *cluster) newQueue(name string, limiter workqueue.TypedRateLimiter[string]) workqueue.TypedRateLimitingInterface[string] {
 	g, queue := newGate(limiter, c.agenda)
 	if name == "job" {
@@ -59,8 +60,8 @@ func (c *cluster) newQueue(name string, limiter workqueue.TypedRateLimiter[strin
 	return queue
 }
 
-// namedPods adapts the adapter's orphan queue to the orphanQueue interface. Its keys have the form
-// "namespace/pod-name" or "namespace/?selector".
+// namedPods implements orphanQueue for jobsim's controller, whose keys are strings of the form "namespace/pod-name"
+// or "namespace/?selector".
 type namedPods struct{ *gate[string] }
 
 func (n namedPods) waiting() []orphanKey {

@@ -34,16 +34,16 @@ func newAgenda() *agenda { return &agenda{wake: make(chan struct{}, 1)} }
 // after schedules a task to run after d. It is safe for concurrent use.
 func (a *agenda) after(d time.Duration, do func()) { a.put(d, task{follows: d <= 0, do: do}) }
 
-// change schedules a task that changes a container of the worker's pod after d.
+// change schedules do to run after d, marked as a change to a container in the pod of the given worker.
 func (a *agenda) change(d time.Duration, of *worker, do func()) {
 	a.put(d, task{of: of, changes: true, do: do})
 }
 
-// requeue schedules another kubelet sync of the worker's pod after d.
+// requeue schedules do, another kubelet sync of the given worker's pod, to run after d.
 func (a *agenda) requeue(d time.Duration, of *worker, do func()) { a.put(d, task{of: of, do: do}) }
 
-// then schedules a task for the current instant and makes the controllers wait for it. An example is the
-// kubelet's reaction to a new pod. The worker is nil if the task is not about a single pod.
+// then schedules do for the current instant and makes the controllers wait for it. An example is the kubelet's
+// reaction to a new pod. of is the worker of the pod that do concerns, or nil if there is none.
 func (a *agenda) then(of *worker, do func()) { a.put(0, task{of: of, do: do}) }
 
 // ahead schedules a task for the current instant, before all other tasks. A controller with pending work
@@ -62,7 +62,7 @@ func (a *agenda) put(d time.Duration, t task) {
 	a.alert()
 }
 
-// alert wakes up a call of wait, because there is new work.
+// alert wakes the goroutine that is blocked in a.wait, to tell it that there is new work.
 func (a *agenda) alert() {
 	select {
 	case a.wake <- struct{}{}:

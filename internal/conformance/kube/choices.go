@@ -147,8 +147,8 @@ const (
 	notCounted
 )
 
-// counting returns the counting priority, by label, of each pod that jobsim released at this instant or
-// listed as uncounted.
+// counting returns a priority, keyed by trace label, for each pod that jobsim released at this instant or listed in
+// uncountedTerminatedPods. The Job controller is made to count pods with lower values first.
 func (c *choices) counting() map[string]int {
 	now := c.now()
 	turns := map[string]int{}
@@ -175,15 +175,16 @@ func (c *choices) counting() map[string]int {
 	return turns
 }
 
-// list sets the counting priority of all pods in s to turn.
+// list sets turns[label] to the priority turn for each pod in s. Pods with lower values are counted first.
 func (s uncountedPods) list(turns map[string]int, turn int) {
 	for _, label := range s.pods {
 		turns[label] = turn
 	}
 }
 
-// turnOf returns a pod's counting priority. The pod that fails the Job in jobsim comes first, unless
-// MaxUncountedPods is set and the pod has to wait to be counted.
+// turnOf returns the priority with which the Job controller should count p in the Job's status; lower is earlier. It
+// is normally counting[label], or notCounted if there is no entry. The pod that fails the Job in jobsim comes first,
+// unless MaxUncountedPods is set and the pod has to wait to be counted.
 func (c *choices) turnOf(label string, p *corev1.Pod, counting map[string]int) int {
 	if c.blamed[c.now()][label] && (!c.countsFew || !slices.Contains(p.Finalizers, job.TrackingFinalizer) || isCountedWithAnother(counting, label)) {
 		return blamedNow

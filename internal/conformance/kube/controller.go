@@ -47,7 +47,8 @@ func startController(client *fake.Clientset, t *turns, c *choices, order *podCal
 	return running(ctx, cancel, controller.Run, jobs, pods)
 }
 
-// running starts a controller with one worker, and returns a function that stops it and its informers.
+// running calls run in a new goroutine with a worker count of 1. stop calls cancel, waits for run to return, and
+// shuts down the informers in caches.
 func running(ctx context.Context, cancel context.CancelFunc, run func(context.Context, int), caches ...informers.SharedInformerFactory) (stop func()) {
 	done := make(chan struct{})
 	go func() {

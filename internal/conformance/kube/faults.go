@@ -33,7 +33,8 @@ var (
 	}
 )
 
-// faulty returns a reactor that serves a controller's API calls and injects the scenario's faults.
+// faulty returns a reactor that serves a controller's API calls and injects the scenario's faults. calls maps each
+// request, as named by callOf, to the kind of call that a fault refers to.
 func (c *cluster) faulty(calls map[string]scenario.Call) clienttesting.ReactionFunc {
 	next := func(call scenario.Call) *scenario.Fault {
 		c.server.mu.Lock()

@@ -165,9 +165,9 @@ func (q *delays[K]) begun(key K) {
 	}
 }
 
-// gated replaces the work queue in the named field of controller with a gated queue, and returns the gate. It
-// panics if the field does not exist, so that a change in Kubernetes is noticed. K is the queue's key type
-// or, if that type is unexported, a type with the same fields.
+// gated replaces the work queue in the named field of controller with a queue that hands out keys only on request,
+// and returns the gate that takes those requests. It panics if the field does not exist, so that a change in
+// Kubernetes is noticed. K is the queue's key type or, if that type is unexported, a type with the same fields.
 func gated[K comparable](controller any, field string, limiter workqueue.TypedRateLimiter[K], a *agenda) *gate[K] {
 	g, limited := newGate(limiter, a)
 	queue := unexported(reflect.ValueOf(controller).Elem().FieldByName(field))

@@ -78,10 +78,10 @@ func ownedFirst(pods []*corev1.Pod) {
 	})
 }
 
-// joinedInformer is a pod informer whose index returns a Job's pods and the unowned pods as one list. The Job
-// controller looks up the two groups in turn and sorts them together. Above stableUpTo pods, that sort
-// preserves only a presorted list, so in that case alone the groups are interleaved, unlike in a real
-// cluster.
+// joinedInformer is a pod informer whose index returns a Job's pods and the unowned pods as one list, sorted by
+// order. The Job controller looks up the two groups separately and then sorts them together. With more than
+// stableUpTo pods that sort is unstable and keeps only a presorted list unchanged, so order must be able to
+// interleave the groups, which a real cluster never does.
 type joinedInformer struct {
 	cache.SharedIndexInformer
 	order func(owner types.UID, pods []*corev1.Pod)

@@ -60,7 +60,7 @@ func (*Server) answer(t *table) func(runtime.Object, error) (object, error) {
 	}
 }
 
-// updated is like answer, but for the result of a registry's Update.
+// updated returns a function that converts the result of a registry's Update to a v1 object.
 func (s *Server) updated(t *table) func(runtime.Object, bool, error) (object, error) {
 	return func(o runtime.Object, _ bool, err error) (object, error) { return s.answer(t)(o, err) }
 }

@@ -255,7 +255,7 @@ func (w *worker) objection(p *pod.Pod) *kubelet.Rejection {
 	}
 }
 
-// hold saves s until inform sends it to the API server.
+// hold sets s as the status of the kubelet's copy of the pod. The next call of w.inform sends it to the API server.
 func (w *worker) hold(s *pod.Status) { w.copy.Status, w.held = *s, true }
 
 // decide calls Kubelet.Sync and carries out its actions until none takes effect immediately. It then reports
@@ -403,7 +403,8 @@ type tries struct {
 	next int  // ID of the scheduled creation retry, taken from worker.planned
 }
 
-// next counts a new start attempt and returns its pull error and config error, which may be empty.
+// next counts a new attempt to start the container. It returns the image pull error and the config error that the
+// scenario specifies for the attempt, each "" if there is none.
 func (w *worker) next(container int) (pull, config string) {
 	w.tries[container].n++
 	return w.behaviors[container].Run(int(w.runs[container].Number) + 1).Try(w.tries[container].n)
@@ -470,8 +471,8 @@ func (w *worker) tryConfig(container int) {
 	}
 }
 
-// later applies happen to r after d and then syncs the pod. It skips happen if the run has ended or was told
-// to stop in the meantime. If d is 0, later calls happen immediately and returns true.
+// later calls happen(r) after d and then syncs the pod. It skips the call if the container run r has ended or was
+// told to stop in the meantime. If d is 0, later only calls happen(r), immediately. It reports whether d is 0.
 func (w *worker) later(d time.Duration, r *kubelet.Run, happen func(*kubelet.Run)) bool {
 	if d == 0 {
 		happen(r)
@@ -488,7 +489,8 @@ func (w *worker) later(d time.Duration, r *kubelet.Run, happen func(*kubelet.Run
 	return false
 }
 
-// look syncs the pod if a container has changed. Changes at the same instant share one sync.
+// look syncs the pod if a container has changed since the last sync. If another of the pod's containers changes next
+// at this instant, look does nothing, so that the changes share one sync.
 func (w *worker) look() {
 	if w.unseen && !w.nodes.agenda.changesNext(w) {
 		w.sync()

@@ -54,8 +54,9 @@ func (n *nodes) named(name string) *node {
 	return n.all[slices.IndexFunc(n.all, func(one *node) bool { return one.name == name })]
 }
 
-// count updates the pod's node and that node's pod count. If an unscheduled pod has ended or is gone, count
-// removes it from the scheduling queue (upstream: deletePodFromSchedulingQueue).
+// count updates the scheduler's bookkeeping after a watch event for p, the pod of w. A newly bound pod is added to
+// its node's pod count. A pod that has ended or is gone frees its place on the node or, if it was never bound,
+// leaves the scheduling queue (upstream: deletePodFromSchedulingQueue).
 func (n *nodes) count(w *worker, kind watch.EventType, p *corev1.Pod) {
 	switch {
 	case p.Spec.NodeName == "" && (kind == watch.Deleted || isTerminal(p)):
@@ -184,8 +185,8 @@ func (n *nodes) runOut(one *node) {
 // keepsAway reports whether the node has a taint that keeps new pods away.
 func (n *node) keepsAway() bool { return n.unreachable || n.pressed }
 
-// change applies a change to a node. If the node then accepts pods again, pods blocked by a taint are
-// retried.
+// change calls do, which modifies the node one. If that removes the last taint that kept new pods off the node,
+// change retries the pods that were rejected because of a taint.
 func (n *nodes) change(one *node, do func()) {
 	keptAway := one.keepsAway()
 	do()

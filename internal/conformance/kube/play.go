@@ -178,7 +178,8 @@ func (c *cluster) run(end time.Time) {
 // now returns the virtual time since the run started.
 func (c *cluster) now() time.Duration { return time.Since(c.start) }
 
-// observe is called for each revision, with the server's lock held.
+// observe records a watch event for a Job, CronJob or pod in the trace, and passes it to the garbage collector and,
+// for a pod, to the nodes. The caller must hold the server's lock.
 func (c *cluster) observe(kind watch.EventType, o object) {
 	switch o := o.(type) {
 	case *batchv1.Job:

@@ -30,7 +30,8 @@ type process struct {
 	crashed chan struct{} // created when the crash is triggered, closed when the process exits
 }
 
-// startProcess starts a controller by calling run. Each restart calls run again with a new client.
+// startProcess starts a controller by calling run, with the watch lag and crash given in as. Each restart calls run
+// again with a new client. calls maps the controller's requests to the scenario's kinds of call.
 func (c *cluster) startProcess(as scenario.Process, calls map[string]scenario.Call, run func(*fake.Clientset) (stop func())) *process {
 	p := &process{cluster: c, Process: as, calls: calls, serve: c.faulty(calls), run: run}
 	p.restart()

@@ -124,7 +124,8 @@ func (n *nodes) offer(one *node) {
 	n.tryAgain(n.waiting.Room(func(*worker) bool { return one.hasRoom() }))
 }
 
-// changed retries, after a node change, the pods that were rejected for a reason that no longer applies.
+// changed retries, after a node change, the unschedulable pods that were rejected for a reason in gone, the set of
+// reasons that no longer apply.
 func (n *nodes) changed(gone unschedulable.Reasons) {
 	n.tryAgain(n.waiting.Again(func(_ *worker, reasons unschedulable.Reasons) bool { return reasons&gone != 0 }))
 	n.waiting.Outdate()

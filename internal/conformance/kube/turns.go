@@ -49,7 +49,8 @@ type orphanKey struct {
 
 func (k orphanKey) isSelector() bool { return k.kind != 0 }
 
-// orphanQueue is the gate of the Job controller's queue of orphaned pods.
+// orphanQueue is the Job controller's work queue of orphaned pods, as the test drives it. waiting lists the queued
+// keys. next hands the given key to the controller and serve the oldest; both report whether they did.
 type orphanQueue interface {
 	waiting() []orphanKey
 	next(orphanKey) bool
@@ -86,7 +87,8 @@ func (t *turns) isBefore(of scenario.Sort) func(string, time.Time) bool {
 	}
 }
 
-// next lets a controller process one key if it is that controller's turn. It reports whether any did.
+// next lets one controller process one queued key, and reports whether it did. It returns false if no key is queued
+// or if a task on the agenda must run first.
 func (t *turns) next() bool {
 	if t.syncs != nil && t.isWaiting() {
 		return t.nextOfWork()
@@ -105,7 +107,7 @@ func (t *turns) isWaiting() bool {
 	return len(t.jobs.waiting())+len(t.orphans.waiting())+len(t.cronJobs.waiting()) > 0
 }
 
-// nextOfWork implements next when the controllers replay jobsim's recorded work.
+// nextOfWork is like next, but picks the key by the order in which jobsim's controllers worked (t.work).
 func (t *turns) nextOfWork() bool {
 	now, isMore := time.Since(t.start), t.agenda.hasDue() || len(t.expired.waiting()) > 0
 	for ; len(t.work) > 0 && t.work[0].At <= now; t.work = t.work[1:] {
@@ -136,7 +138,8 @@ func (t *turns) nextOfWork() bool {
 	return t.orphans.serve() || t.cronJobs.serve()
 }
 
-// sync lets the Job controller sync key. listed holds the pods that jobsim listed for the same sync.
+// sync lets the Job controller sync key, and reports whether the controller took the key. listed holds the pods that
+// jobsim listed for the same sync, or nil if the sync is not a replay.
 func (t *turns) sync(key string, listed []scenario.Identity) bool {
 	t.listed = listed
 	return t.jobs.next(key)
@@ -154,10 +157,11 @@ func (t *turns) syncWhatIsGone(now time.Duration) bool {
 	return i >= 0 && t.sync(waiting[i], nil)
 }
 
-// expire lets the TTL controller process a key, unless a task must run first. TTL work is not replayed.
+// expire lets the TTL controller process its oldest key unless a task on the agenda must run first, and reports
+// whether it did. The TTL controller does not follow jobsim's recorded order.
 func (t *turns) expire() bool { return !t.agenda.goesFirst() && t.expired.serve() }
 
-// begin starts w if its key is queued, and reports whether it did.
+// begin starts w, a sync or orphan release that jobsim recorded, if its key is queued. It reports whether it did.
 func (t *turns) begin(w scenario.Work) bool {
 	switch w.Sort {
 	case scenario.SyncJob:

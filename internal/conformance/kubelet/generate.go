@@ -108,9 +108,9 @@ func (r random) upTo(n int64) time.Duration {
 
 func pick[T any](r random, from ...T) T { return from[r.IntN(len(from))] }
 
-// container returns a random container behavior: a few runs, the last of which repeats forever. An
-// image pull or container creation can fail only before the first run, because a real kubelet raises
-// the crash-loop back-off on every restart attempt, but jobsim only on attempts that reach a start.
+// container returns a random container behavior: a few runs, the last of which repeats forever. If mayFail is set,
+// the image pull, creation or start may fail, but only for the first run: a real kubelet raises the crash-loop
+// back-off on every restart attempt, but jobsim only on attempts that reach a start.
 func (r random) container(mayFail bool) Container {
 	c := Container{Stop: r.upTo(50), StopsWell: r.percent(20)}
 	for n := range 1 + r.IntN(4) {
@@ -137,8 +137,9 @@ func (r random) run(mayFail bool) Run {
 	return run
 }
 
-// probes gives the containers of some pods probes and probe results. If probes can kill two containers, the
-// scenario is shortened, because the order of the kills matters each time both probes fail together.
+// probes adds random probes and probe results to the containers of s, in about a third of the scenarios. If more
+// than one container gets a startup or liveness probe, it limits s to ten minutes: whenever two such probes fail
+// together, the result depends on which container is killed first.
 func (r random) probes(s *Scenario) {
 	if !r.percent(35) || s.Spec.AllContainersCouldRestart() {
 		return

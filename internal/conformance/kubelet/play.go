@@ -165,7 +165,8 @@ func (n *node) next(p *corev1.Pod) time.Duration {
 	return next
 }
 
-// isDone reports whether container i is an init container that has succeeded and that no reboot can rerun.
+// isDone reports whether container i is a regular init container that will not run again: its last run, last,
+// succeeded, and the scenario has no reboot.
 func (n *node) isDone(i int, last *kubecontainer.Status) bool {
 	return i < len(n.scenario.Spec.InitContainers) && !n.scenario.Spec.Container(i).IsSidecar() && last.ExitCode == 0 && n.scenario.Reboot == 0
 }

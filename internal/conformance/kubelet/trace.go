@@ -46,8 +46,8 @@ func (t *Trace) status(at time.Time, s *pod.Status) {
 
 func (t *Trace) removed(at time.Time) { t.add(at, nil, "removed") }
 
-// add records a status. In entries, it replaces an earlier status with the same time, and skips a
-// status that is unchanged.
+// add appends status to t.statuses and its formatted form, text, to t.entries. In t.entries, it replaces an earlier
+// entry with the same time unless the pod was removed, and skips text that is unchanged.
 func (t *Trace) add(now time.Time, status *pod.Status, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -52,8 +52,8 @@ type reconcilers struct {
 // start is the base time of every run. Scenario.Begin is added to it.
 var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// trace implements Play. A new pod may by chance get the name of a deleted pod, and a trace cannot tell the
-// two apart. In that case, trace runs the scenario again with different random names.
+// trace runs s in jobsim with the controllers in r and returns the trace, altered by l. If a new pod happens to get
+// the name of a deleted pod, the trace cannot tell the two apart, so s is run once more with different random names.
 func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error) {
 	played, err := play(l, s, r, nil)
 	if err != nil || !played.HasNamesakes {
@@ -64,7 +64,8 @@ func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error)
 	return play(l, &other, r, nil)
 }
 
-// play runs a scenario once. If observe is not nil, revisions go to observe instead of the trace.
+// play runs s once with the controllers in r and returns the trace, altered by l. If observe is not nil, object
+// changes are passed to observe instead of being recorded in the trace.
 func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEvent)) (*scenario.Trace, error) {
 	p := &player{scenario: s, lens: l, names: map[scenario.Identity]string{}, identities: map[string]scenario.Identity{}}
 	if r.job != nil || r.cronJob != nil {
@@ -245,7 +246,7 @@ func (p *player) synced(c sim.Call) {
 	}
 }
 
-// called records a call that patches or deletes a pod.
+// called records c in the trace if its kind, which, is a pod patch or deletion. failed is true if c failed.
 func (p *player) called(which scenario.Call, c sim.Call, failed bool) {
 	if which == scenario.PatchPod || which == scenario.RemovePod {
 		t := &p.recorder.Trace
@@ -256,7 +257,8 @@ func (p *player) called(which scenario.Call, c sim.Call, failed bool) {
 	}
 }
 
-// isToBeClaimed reports whether a pod has no controller, or no longer matches its Job's selector.
+// isToBeClaimed reports whether the named pod is a candidate for adoption or release: it exists, and either has no
+// controller or no longer matches its Job's selector.
 func (p *player) isToBeClaimed(namespace, name string) bool {
 	o := p.cluster.Pod(namespace, name)
 	if o == nil || o.ControllerOf() == nil {
@@ -342,7 +344,7 @@ func (p *player) statusRefused(err error) {
 	}
 }
 
-// refused passes the causes of err to record, unless the Lens drops them.
+// refused calls record with the reasons why the API server returned err, unless p.lens filters them out.
 func (p *player) refused(err error, record func(why []string)) {
 	if why := p.lens.refusal(refusal(err)); why != nil {
 		record(why)

@@ -82,7 +82,8 @@ func (p *player) released(c sim.Call) {
 	}
 }
 
-// note adds w to the trace, unless work has already been recorded for the current step.
+// note adds w, a sync or an orphan release, to the trace. It does nothing if the controllers' work is not being
+// recorded, or if the current simulator step already has an entry.
 func (p *player) note(w scenario.Work) {
 	if p.work == nil || p.work.noted == p.work.steps {
 		return

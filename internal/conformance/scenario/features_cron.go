@@ -211,8 +211,8 @@ var cronFeatures = []feature{
 	{"reads of the cronjob fail", 10, readsFail(ReadCronJob, 1)},
 }
 
-// readsFail returns a feature function that makes some uncached reads fail. Such reads are rare, so
-// fewer than skip of them succeed first.
+// readsFail returns a feature function that makes one to four uncached reads of the kind call fail. A random number
+// of reads, less than skip, succeeds first. skip should be small, because such reads are rare.
 func readsFail(call Call, skip int) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.Faults = append(s.Faults, Fault{

@@ -15,7 +15,7 @@ type Figures struct {
 	withMany int
 }
 
-// manyCreated is the smallest number of created pods for which a scenario counts in withMany.
+// manyCreated is the number of pods that a scenario must create to be counted in Figures.withMany.
 const manyCreated = 11
 
 // Add adds a Kubernetes trace to the statistics.

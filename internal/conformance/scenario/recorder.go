@@ -60,7 +60,7 @@ func (r *Recorder) add(at time.Duration, k Kind, format string, args ...any) {
 	r.Trace.Entries = append(r.Trace.Entries, Entry{At: at, Kind: k, Text: fmt.Sprintf(format, args...)})
 }
 
-// addJob appends a trace entry about a Job.
+// addJob appends a trace entry about j. what describes the change, and found lists the changed fields.
 func (r *Recorder) addJob(at time.Duration, j *job.Job, what string, found []string) {
 	text := jobLabel(j) + listed(what, found)
 	r.Trace.Entries = append(r.Trace.Entries, Entry{At: at, Kind: StatusEntry, Job: jobLabel(j), Text: text})
@@ -81,7 +81,8 @@ func jobLabel(j *job.Job) string {
 	return j.Namespace + "/" + j.Name + " "
 }
 
-// listed appends found to what: a single item on the same line, several items on indented lines.
+// listed returns the heading what followed by the items in found: a single item on the same line, several items on
+// indented lines.
 func listed(what string, found []string) string {
 	switch len(found) {
 	case 0:

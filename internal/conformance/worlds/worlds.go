@@ -51,7 +51,7 @@ func New(seed uint64, observers ...func(sim.WatchEvent)) (*sim.Cluster, error) {
 
 var names = []string{"pi", "e", "a-long-job-name-here"}
 
-// random generates the random parts of a world.
+// random generates the random parts of the cluster that New returns.
 type random struct{ *rand.Rand }
 
 func (r *random) percent(n int) bool { return r.IntN(100) < n }
@@ -123,7 +123,9 @@ var features = []struct {
 	{"pod deadline", 10, func(r *random, j *job.Job) { j.Spec.Template.Spec.ActiveDeadlineSeconds = new(1 + r.Int64N(60)) }},
 }
 
-// deeds lists the disturbances that a world may get. Each is applied at a random time, to a random Job.
+// deeds lists the operations, such as suspending a Job or losing a node, that New may schedule in a random cluster.
+// New picks each with the given percent chance, and calls do at a random time with a random Job name and a random n
+// from 0 to 9.
 var deeds = []struct {
 	name    string
 	percent int
@@ -155,7 +157,8 @@ func edit(change func(s *job.Spec, n int)) func(*sim.Cluster, string, int) error
 	}
 }
 
-// toPod returns a disturbance that acts on the n-th existing pod, modulo the number of pods.
+// toPod returns a function for the deeds table that calls do with the name of the n-th existing pod, modulo the
+// number of pods. That function does nothing if there are no pods.
 func toPod(do func(c *sim.Cluster, pod string) error) func(*sim.Cluster, string, int) error {
 	return func(c *sim.Cluster, _ string, n int) error {
 		pods := c.Pods(sim.DefaultNamespace)
