@@ -1,9 +1,10 @@
 // Package firstrun describes the first container runs of a Job, CronJob or Pod that has not been
-// created yet.
+// created yet. It also holds what every entry point assumes about a container that nothing describes.
 package firstrun
 
 import (
 	"cmp"
+	"regexp"
 	"strings"
 
 	"github.com/jobsim/jobsim"
@@ -24,6 +25,20 @@ func Name(o jobsim.Object) string {
 		return m.GenerateName + "*"
 	}
 	return m.Name
+}
+
+// slotSuffix matches the scheduled time that a CronJob appends to the names of its Jobs.
+var slotSuffix = regexp.MustCompile(`-\d{8,}$`)
+
+// AnySlot returns a pattern such as report-* for the name of a CronJob's Job, and other names unchanged.
+func AnySlot(jobName string) string { return slotSuffix.ReplaceAllString(jobName, "-*") }
+
+// Guess returns the outcome that is assumed for a container that neither a rule nor its command describes.
+func Guess(sidecar bool) workload.Outcome {
+	if sidecar {
+		return workload.Outcome{Hang: true, Assumed: true}
+	}
+	return workload.Outcome{After: workload.DefaultRunTime, Assumed: true}
 }
 
 // PodSpec returns the spec of the object's pods, or nil if it has none.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -104,10 +105,10 @@ func (j *exportedJob) withoutWorkload(container string, index int) (workload.Out
 	if o, ok := workload.CommandOutcome(&c); ok && (!j.started[container] || o.ExitCode == 0 || workload.CommandAssumption(&c) == "") {
 		return o, fromCommand
 	}
-	if j.started[container] || j.outlasted || c.IsSidecar() {
-		return workload.Outcome{Hang: true}, assumedToKeepRunning
+	if o := firstrun.Guess(c.IsSidecar()); !o.Hang && !j.started[container] && !j.outlasted {
+		return o, assumedToSucceed
 	}
-	return workload.Outcome{After: workload.DefaultRunTime}, assumedToSucceed
+	return workload.Outcome{Hang: true}, assumedToKeepRunning
 }
 
 // describes reports whether the user's workload applies to any container of the Job.

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 
 	"github.com/jobsim/jobsim"
@@ -181,9 +180,6 @@ func (w *reporting) Run(a workload.Attempt) workload.Outcome {
 	return o
 }
 
-// slotSuffix matches the scheduled time that a CronJob appends to the names of its Jobs.
-var slotSuffix = regexp.MustCompile(`-\d{8,}$`)
-
 // key returns the key that deduplicates reports about a container. All pods of a Job share a key.
 // So do all Jobs of a CronJob, and all objects with the same generateName.
 func (w *reporting) key(id containerID) containerID {
@@ -197,7 +193,7 @@ func (w *reporting) key(id containerID) containerID {
 	if prefix := (*name)[:max(0, len(*name)-firstrun.GeneratedLength)]; w.names[prefix+"*"] {
 		*name = prefix + "*"
 	} else {
-		*name = slotSuffix.ReplaceAllString(*name, "-*")
+		*name = firstrun.AnySlot(*name)
 	}
 	return id
 }

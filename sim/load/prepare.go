@@ -38,8 +38,8 @@ type Run struct {
 	Sum string
 }
 
-// Prepare decides how the input is simulated. Every jobsim command, package simtest and the other
-// methods of Input make this decision through the same code, so they give the same results.
+// Prepare decides how the input is simulated. The jobsim commands that simulate manifests, package simtest
+// and the other methods of Input make this decision through the same code, so they give the same results.
 //
 // A container does what the first matching Workload rule says. Without a rule it follows its
 // command, if [workload.FromCommand] understands it. Otherwise it is assumed to succeed after
@@ -138,10 +138,7 @@ func (in *Input) config(o Options) sim.Config {
 	default:
 		script := in.rules()
 		if script.Else == nil {
-			script.Else = workload.FromCommand().Else(workload.IfSidecar(
-				workload.Outcome{Hang: true, Assumed: true},
-				workload.Outcome{After: workload.DefaultRunTime, Assumed: true},
-			))
+			script.Else = workload.FromCommand().Else(workload.IfSidecar(firstrun.Guess(true), firstrun.Guess(false)))
 		}
 		cfg.Workload = script
 	}

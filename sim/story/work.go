@@ -3,11 +3,11 @@ package story
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -75,11 +75,8 @@ func containerName(a workload.Attempt) string {
 	if a.Job == "" {
 		return "container " + a.Container + " of pod " + a.Pod
 	}
-	return "container " + a.Container + " of job " + slotMinute.ReplaceAllString(a.Job, "-*")
+	return "container " + a.Container + " of job " + firstrun.AnySlot(a.Job)
 }
-
-// slotMinute matches the timestamp suffix that a CronJob adds to the names of its Jobs.
-var slotMinute = regexp.MustCompile(`-\d{8,}$`)
 
 // assume records that a container got the default behavior because no rule matched it. The Jobs of
 // one CronJob are recorded only once.
