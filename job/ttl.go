@@ -52,5 +52,6 @@ func CleanUp(now time.Time, j *Job) (Cleanup, error) {
 		why.Until = expires
 		return Cleanup{RequeueAfter: left, Why: []jobsim.Reason{why}}, nil
 	}
-	return Cleanup{Delete: true, Why: []jobsim.Reason{ruleTTL.Reason("the Job has been finished for {0s}: it is deleted, and its pods before it", num(wait))}}, nil
+	expired := ruleTTL.Reason("the Job has been finished for {0s}: it is deleted, and its pods before it", num(wait))
+	return Cleanup{Delete: true, Why: []jobsim.Reason{expired}}, nil
 }

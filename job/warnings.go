@@ -50,7 +50,8 @@ func SpecWarnings(path string, s *Spec) []string {
 		return nil
 	}
 	var warnings []string
-	if s.isIndexed() && field.ValueOr(s.Completions, 0) > completionsSoftLimit && field.ValueOr(s.Parallelism, 0) > parallelismSoftLimitForUnlimitedCompletions {
+	manyCompletions := field.ValueOr(s.Completions, 0) > completionsSoftLimit
+	if s.isIndexed() && manyCompletions && field.ValueOr(s.Parallelism, 0) > parallelismSoftLimitForUnlimitedCompletions {
 		warnings = append(warnings, path+": In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, "+
 			"Kubernetes might not be able to track completedIndexes when a big number of indexes fail")
 	}

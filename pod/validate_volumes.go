@@ -67,7 +67,8 @@ func validateVolumeSource(errs *field.Errors, p field.Path, v *Volume) {
 	}
 	if first("hostPath", v.HostPath != nil) && require(errs, at.Child("path"), v.HostPath.Path) {
 		validateNoBacksteps(errs, at.Child("path"), v.HostPath.Path)
-		optionalEnum(errs, at.Child("type"), v.HostPath.Type, "", "BlockDevice", "CharDevice", "Directory", "DirectoryOrCreate", "File", "FileOrCreate", "Socket")
+		optionalEnum(errs, at.Child("type"), v.HostPath.Type,
+			"", "BlockDevice", "CharDevice", "Directory", "DirectoryOrCreate", "File", "FileOrCreate", "Socket")
 	}
 	raw("gitRepo", v.GitRepo, "repository")
 	raw("persistentDisk", v.GCEPersistentDisk, "pdName")
@@ -234,7 +235,8 @@ func validateProjected(errs *field.Errors, p field.Path, v *ProjectedVolume) {
 			validateExpiration(errs, at.Child("serviceAccountToken", "expirationSeconds"), token.ExpirationSeconds)
 			validateFilePath(errs, p.Child("path"), token.Path)
 		}
-		if count(s.Secret != nil, s.ConfigMap != nil, s.DownwardAPI != nil, s.ServiceAccountToken != nil, s.ClusterTrustBundle != "", s.PodCertificate != "") > 1 {
+		if count(s.Secret != nil, s.ConfigMap != nil, s.DownwardAPI != nil,
+			s.ServiceAccountToken != nil, s.ClusterTrustBundle != "", s.PodCertificate != "") > 1 {
 			errs.Forbidden(at, "may not specify more than 1 volume type per source")
 		}
 	}

@@ -155,7 +155,8 @@ func resourceWarnings(p field.Path, r *ResourceRequirements) []string {
 			given ResourceList
 		}{{"limits", r.Limits}, {"requests", r.Requests}} {
 			if q, ok := list.given[name]; ok && !q.isInteger() {
-				warnings = append(warnings, fmt.Sprintf("%s: fractional byte value %q is invalid, must be an integer", p.Child(list.name).Key(name), q.String()))
+				path := p.Child(list.name).Key(name)
+				warnings = append(warnings, fmt.Sprintf("%s: fractional byte value %q is invalid, must be an integer", path, q.String()))
 			}
 		}
 	}

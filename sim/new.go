@@ -130,7 +130,11 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	for _, q := range cfg.Quotas {
 		c.quotas.Set(cmp.Or(q.Namespace, DefaultNamespace), q.Name, q.Pods)
 	}
-	if err := cmp.Or(c.startExternal(externals), c.startPolicies()); err != nil {
+	err = c.startExternal(externals)
+	if err == nil {
+		err = c.startPolicies()
+	}
+	if err != nil {
 		*c = Cluster{}
 		return err
 	}
@@ -169,9 +173,9 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering, externals []st
 
 	client, source = c.connect(ComponentKubelet, events.PerNode)
 	c.kubelets = kubelets.New(kubelets.Options{
-		Loop: &c.loop, Guard: &c.guard, Budget: &c.budget, Pods: pods, Jobs: &c.store.Jobs, Numbering: numbering, Nodes: c.nodes, Client: client, Events: source,
+		Loop: &c.loop, Guard: &c.guard, Budget: &c.budget, Pods: pods, Jobs: &c.store.Jobs, Numbering: numbering, Nodes: c.nodes,
 		Workload: c.workload, Rules: cfg.Kubelet, Cadence: cfg.KubeletCadence, Seed: cfg.Seed, Latency: c.startLatency, Pool: c.pool,
-		Missing: &c.missing, PreemptEvery: cfg.PreemptEvery,
+		Client: client, Events: source, Missing: &c.missing, PreemptEvery: cfg.PreemptEvery,
 		OnMount:   c.results.Mounted,
 		OnAssumed: c.results.Assumed,
 		OnStart: func(r *store.Pod, run *kubelet.Run) {

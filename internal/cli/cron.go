@@ -75,7 +75,8 @@ func (o *cronOptions) run(_ context.Context, e *environment) error {
 		return err
 	}
 	start := cmp.Or(run.Config.Start, sim.DefaultStart)
-	simulated := in.Workload != nil || !scheduleSuffices(sweep.Scenario{Objects: run.Objects, Config: run.Config}, cronjob.Interval{From: start, To: start.Add(o.length)})
+	period := cronjob.Interval{From: start, To: start.Add(o.length)}
+	simulated := in.Workload != nil || !scheduleSuffices(sweep.Scenario{Objects: run.Objects, Config: run.Config}, period)
 	if simulated || o.strict { // a report based only on the schedule states its own assumption
 		warnOfNodes(in, e)
 		if run, err = o.prepare(e, in, cfg); err != nil {
@@ -250,7 +251,8 @@ func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronRe
 		}
 		r := *byName.of(&s)
 		count++
-		if r.add(s); o.output == "wide" {
+		r.add(s)
+		if o.output == "wide" {
 			r.writeLine(r.out, lineOf(s, remarks(&s)))
 		} else if progress.isDue() {
 			progress.next = time.Now().Add(progressEvery / 4)

@@ -170,7 +170,8 @@ func (r *cronReport) add(s sim.Slot) {
 // period. The controller starts only the latest missed time, and only within
 // startingDeadlineSeconds.
 func (r *cronReport) isWaiting(s *sim.Slot) bool {
-	if !r.Simulated || s.Outcome != cronjob.SlotIsForbidden && s.Outcome != cronjob.SlotFails && s.Outcome != sim.SlotIsUnseen || !r.schedule.Next(s.Time).After(r.To) {
+	missed := s.Outcome == cronjob.SlotIsForbidden || s.Outcome == cronjob.SlotFails || s.Outcome == sim.SlotIsUnseen
+	if !r.Simulated || !missed || !r.schedule.Next(s.Time).After(r.To) {
 		return false
 	}
 	cj := r.current()

@@ -184,8 +184,8 @@ const maxUnfinishedLines = 10
 func (s *simulation) stillGoing() string {
 	var lines []string
 	for _, j := range s.cluster.Jobs("") {
-		if !j.Status.Finished() {
-			lines = append(lines, fmt.Sprintf("job %s/%s: %d active, %d succeeded, %d failed", j.Namespace, j.Name, j.Status.Active, j.Status.Succeeded, j.Status.Failed))
+		if st := &j.Status; !st.Finished() {
+			lines = append(lines, fmt.Sprintf("job %s/%s: %d active, %d succeeded, %d failed", j.Namespace, j.Name, st.Active, st.Succeeded, st.Failed))
 		}
 	}
 	for o := range s.cluster.EachObject(pod.Kind, "") {

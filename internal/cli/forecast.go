@@ -38,7 +38,8 @@ type forecastOptions struct {
 func forecastCommand(e *environment) *cobra.Command {
 	o := &forecastOptions{output: "text"}
 	cmd := &cobra.Command{
-		Use: "forecast FILE... [flags]", Aliases: []string{"diagnose"}, Short: "Explains a real Job and predicts what it does next (also: diagnose)", Long: forecastHelp,
+		Use: "forecast FILE... [flags]", Aliases: []string{"diagnose"},
+		Short: "Explains a real Job and predicts what it does next (also: diagnose)", Long: forecastHelp,
 		Example: `  kubectl get cronjobs,jobs,pods,events -o json | jobsim diagnose - --now now
   jobsim forecast export.yaml --do '30% fail after 20s'`,
 	}
@@ -49,7 +50,7 @@ func forecastCommand(e *environment) *cobra.Command {
 	flags.StringVar(&o.workload, "workload", "", "a file that says what the containers do")
 	flags.BoolVar(&o.all, "all", false, "give each Job and CronJob its own paragraph")
 	flags.VarP(choiceValue{&o.output, []string{"text", "json"}}, "output", "o", "the output format")
-	flags.Var(funcValue{"FILE", func(s string) error { o.timeline = s; return checkPicture(s) }}, "timeline", "write a timeline of past and future to FILE.html, FILE.svg or FILE.txt; use - to print it as text")
+	flags.Var(pictureValue(&o.timeline), "timeline", "write a timeline of past and future to FILE.html, FILE.svg or FILE.txt; use - to print it as text")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch err := o.take(cmd, args); {
 		case err != nil:

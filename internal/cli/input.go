@@ -63,7 +63,8 @@ func (in *input) define(cmd *cobra.Command) {
 	}}, "kustomize", "k", "")
 	flags.Lookup("kustomize").Hidden = true
 	flags.BoolVar(&in.strict, "strict", false, "fail if no Workload rule matches a container")
-	flags.Var(choiceValue{&in.warnings, []string{warnByDocument, warnOfAll, warnOfNone}}, "warnings", "how to print manifest warnings: grouped by document, all separately, or not at all")
+	warningModes := []string{warnByDocument, warnOfAll, warnOfNone}
+	flags.Var(choiceValue{&in.warnings, warningModes}, "warnings", "how to print manifest warnings: grouped by document, all separately, or not at all")
 	if name := cmd.Name(); name != "lint" && name != "bounds" { // these ignore cluster settings
 		in.cluster.define(cmd)
 	}

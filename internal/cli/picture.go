@@ -23,6 +23,14 @@ var pictureFormats = map[string]pictureFormat{
 	".txt": asText,
 }
 
+// pictureValue returns a flag value that stores the name of a timeline's file in *name.
+func pictureValue(name *string) funcValue {
+	return funcValue{"FILE", func(s string) error {
+		*name = s
+		return checkPicture(s)
+	}}
+}
+
 // checkPicture returns an error unless name is "-" or has the extension of a timeline format.
 func checkPicture(name string) error {
 	if name == "-" || pictureFormats[filepath.Ext(name)] != nil {

@@ -141,7 +141,9 @@ func (r PreviewRequest) configure(o manifestCommand, flags ...string) error {
 		}
 	}
 	for _, field := range []struct{ flag, label, value, want string }{
-		{"do", doField, r.Do, ""}, {"seed", seedField, r.Seed, "a whole number, such as 7"}, {"until", untilField, r.Until, "a length of time, such as 90s or 2h"},
+		{"do", doField, r.Do, ""},
+		{"seed", seedField, r.Seed, "a whole number, such as 7"},
+		{"until", untilField, r.Until, "a length of time, such as 90s or 2h"},
 	} {
 		if value := strings.TrimSpace(field.value); value != "" && cmd.Flags().Set(field.flag, value) != nil {
 			return fmt.Errorf("%s must be %s", field.label, field.want)

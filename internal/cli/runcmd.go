@@ -58,7 +58,7 @@ func (o *options) define(cmd *cobra.Command) {
 	flags.Var(choiceListValue{&o.show, shows}, "show", "sections to print when the simulation ends: "+strings.Join(shows, ", "))
 	flags.BoolVar(&o.all, "all", false, "do not shorten long lists or wrap wide lines")
 	flags.VarP(choiceValue{&o.output, outputs}, "output", "o", "output format; json and yaml print the final results, objects and events; watch prints a line of JSON for each change to an object")
-	flags.Var(funcValue{"FILE", func(s string) error { o.timeline = s; return checkPicture(s) }}, "timeline", "write a timeline of the run to FILE.html, FILE.svg or FILE.txt; use - to print it as text")
+	flags.Var(pictureValue(&o.timeline), "timeline", "write a timeline of the run to FILE.html, FILE.svg or FILE.txt; use - to print it as text")
 	flags.BoolVarP(&o.watch, "watch", "w", false, "print each change to a pod as it happens, like kubectl get pods -w")
 }
 

@@ -125,7 +125,9 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	planned := &sweep.Result{Input: in.Sum, Seed: o.sweep.Seed, Runs: o.sweep.Runs, Axes: o.sweep.Axes, Shards: max(1, o.sweep.Shards), Have: []int64{o.sweep.Shard}}
+	planned := &sweep.Result{
+		Input: in.Sum, Seed: o.sweep.Seed, Runs: o.sweep.Runs, Axes: o.sweep.Axes, Shards: max(1, o.sweep.Shards), Have: []int64{o.sweep.Shard},
+	}
 	if err := out.spareResults(in.Files, mergeable(planned, o.output)); err != nil {
 		return err
 	}

@@ -138,7 +138,8 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 		}
 		var r *whatif.Report
 		r, picture, err = o.examine(ctx, in)
-		if e.status.clear(); errors.Is(err, context.Canceled) {
+		e.status.clear()
+		if errors.Is(err, context.Canceled) {
 			return &statusError{exitBound, errInterrupted}
 		} else if err != nil {
 			return err

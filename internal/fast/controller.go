@@ -206,7 +206,8 @@ func (j *Job) replacePods(record failureRecord) time.Duration {
 		case j.spec.HasPerIndex && at > j.now:
 			waiting, next = append(waiting, r), min(next, at)
 		default:
-			if j.create(r.index, r.replica+1, r.failures); j.spec.HasPerIndex {
+			j.create(r.index, r.replica+1, r.failures)
+			if j.spec.HasPerIndex {
 				j.ended = append(j.ended, r)
 			}
 		}

@@ -53,7 +53,8 @@ func Relevant(cfg sim.Config, objects []jobsim.Object) *sim.Config {
 		case *policy.PriorityClass:
 			return !mayRefuse
 		case *policy.LimitRange:
-			return p != nil && (isUnused(p.Namespace) || !slices.ContainsFunc(p.Spec.Limits, func(l policy.Limit) bool { return l.Type != "PersistentVolumeClaim" }))
+			limitsPods := func(l policy.Limit) bool { return l.Type != "PersistentVolumeClaim" }
+			return p != nil && (isUnused(p.Namespace) || !slices.ContainsFunc(p.Spec.Limits, limitsPods))
 		case *policy.ResourceQuota:
 			return p != nil && (isUnused(p.Namespace) || limitsOtherKinds(p))
 		}

@@ -230,8 +230,8 @@ func (o *observer) judge(cut bool) *Case {
 	}
 	holds := map[Consequence]bool{
 		NeverEnds: stuck && !cut, Unknown: stuck && cut, Fails: result.Status == job.Failed, Deleted: result.Status == sim.JobDeleted,
-		WorkRepeated: surplus > 0 && !o.isWorkQueue(), PodsOverlap: o.overlaps(), LogsLost: result.Status == job.Failed && !keptLogs, RunsSkipped: r.SkippedRuns > 0,
-		RunsBlocked: stuck && !cut && o.cron != nil && o.cron.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent,
+		WorkRepeated: surplus > 0 && !o.isWorkQueue(), PodsOverlap: o.overlaps(), LogsLost: result.Status == job.Failed && !keptLogs,
+		RunsSkipped: r.SkippedRuns > 0, RunsBlocked: stuck && !cut && o.cron != nil && o.cron.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent,
 	}
 	for _, c := range bySeverity {
 		if holds[c] {

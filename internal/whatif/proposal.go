@@ -65,7 +65,8 @@ func (r *Report) candidates() (list []string) {
 	exhausts := failsFor(job.ReasonBackoffLimitExceeded, job.ReasonFailedIndexes, job.ReasonMaxFailedIndexesExceeded)
 	try(exhausts, fmt.Sprint(path, limit, ": ", value))
 	restarts := spec.Template.Spec.RestartPolicy == pod.RestartOnFailure
-	try(exhausts && !restarts && spec.PodFailurePolicy == nil, path+"podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}")
+	noPolicy := spec.PodFailurePolicy == nil
+	try(exhausts && !restarts && noPolicy, path+"podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}")
 	if cron != nil {
 		policy := cron.Spec.ConcurrencyPolicy
 		try(has(PodsOverlap) && policy != cronjob.ForbidConcurrent && policy != cronjob.ReplaceConcurrent, "spec.concurrencyPolicy: Forbid")
@@ -73,7 +74,7 @@ func (r *Report) candidates() (list []string) {
 		try(has(RunsSkipped) && field.ValueOr(cron.Spec.StartingDeadlineSeconds, 900) < 900, "spec.startingDeadlineSeconds: 900")
 		try(has(LogsLost) && field.ValueOr(cron.Spec.FailedJobsHistoryLimit, 1) == 0, "spec.failedJobsHistoryLimit: 1")
 	}
-	try(has(WorkRepeated, PodsOverlap) && spec.PodFailurePolicy == nil && field.ValueOr(spec.PodReplacementPolicy, "") != "Failed", path+"podReplacementPolicy: Failed")
+	try(has(WorkRepeated, PodsOverlap) && noPolicy && field.ValueOr(spec.PodReplacementPolicy, "") != "Failed", path+"podReplacementPolicy: Failed")
 	try(has(LogsLost) && restarts, path+"template.spec.restartPolicy: Never")
 	try(has(LogsLost) && field.ValueOr(spec.TTLSecondsAfterFinished, 3) < 3, path+"ttlSecondsAfterFinished: 3600")
 	return list

@@ -196,7 +196,9 @@ func (in Input) Explore(ctx context.Context, search explore.Search, watch func(*
 		outcome, err := s.run(trial, baseline, watch)
 		mu.Lock()
 		defer mu.Unlock()
-		if cases[trial.Case()], failure = cmp.Or(cases[trial.Case()], outcome), cmp.Or(failure, err); baseline == nil {
+		cases[trial.Case()] = cmp.Or(cases[trial.Case()], outcome)
+		failure = cmp.Or(failure, err)
+		if baseline == nil {
 			baseline = outcome
 		}
 		if err != nil || !outcome.completes() || outcome.Has(WorkRepeated) && !baseline.Has(WorkRepeated) {
@@ -265,7 +267,8 @@ func (r *Report) sumUp(disruptions []explore.Disruption) {
 	var several *Case
 	for _, c := range r.Cases {
 		isKnown := func(name string) bool { return slices.Contains(r.Failure(name).Consequences, c.Consequences[0]) }
-		if len(c.Failures) > 1 && len(c.Consequences) > 0 && !slices.ContainsFunc(c.Failures, isKnown) && (several == nil || several.completes() && !c.completes()) {
+		isNew := len(c.Failures) > 1 && len(c.Consequences) > 0 && !slices.ContainsFunc(c.Failures, isKnown)
+		if isNew && (several == nil || several.completes() && !c.completes()) {
 			several = c
 		}
 	}

@@ -75,7 +75,10 @@ var (
 	}
 )
 
-var rules = []*jobsim.Rule{ruleCrashLoop, ruleRestartRules, ruleProbes, ruleImagePull, ruleDeadline, ruleInit, ruleDeleted, ruleEviction, ruleAdmission, rulePhase, ruleStorageLimit, ruleShutdown}
+var rules = []*jobsim.Rule{
+	ruleCrashLoop, ruleRestartRules, ruleProbes, ruleImagePull, ruleDeadline, ruleInit,
+	ruleDeleted, ruleEviction, ruleAdmission, rulePhase, ruleStorageLimit, ruleShutdown,
+}
 
 // Rules returns a copy of every Kubernetes rule that the kubelet can cite in
 // [Decision.Why] to explain a decision. The order is fixed.

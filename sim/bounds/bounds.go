@@ -200,7 +200,9 @@ var unsupported = []struct {
 	{"spec.template.spec.securityContext.runAsUser", "must not be 0 in a container with runAsNonRoot: the container is never created", func(s *job.Spec) bool {
 		return podrules.AnyBreaksNonRoot(&s.Template.Spec)
 	}},
-	{"spec.template.spec.schedulingGates", "a pod waits until somebody removes them", func(s *job.Spec) bool { return len(s.Template.Spec.SchedulingGates) > 0 }},
+	{"spec.template.spec.schedulingGates", "a pod waits until somebody removes them", func(s *job.Spec) bool {
+		return len(s.Template.Spec.SchedulingGates) > 0
+	}},
 }
 
 func hasOwnPolicy(c pod.Container) bool { return c.RestartPolicy != nil }

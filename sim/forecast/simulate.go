@@ -51,23 +51,37 @@ func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJ
 	if c, err = sim.New(sim.Config{Seed: seed, Workload: w, Start: start, MaxTime: s.now.Sub(start) + limit}); err != nil {
 		return nil, nil, err
 	}
-	if err = c.RunFor(s.now.Sub(start)); err == nil && owner != nil {
-		_, err = sim.Import(c, owner)
+	if err := c.RunFor(s.now.Sub(start)); err != nil {
+		return nil, nil, importError{err}
+	}
+	if err := resume(c, owner, jobs); err != nil {
+		return nil, nil, importError{err}
+	}
+	c.Watch(w.observe)
+	return c, w, nil
+}
+
+// resume imports the Jobs with their pods and, unless owner is nil, their CronJob.
+func resume(c *sim.Cluster, owner *cronjob.CronJob, jobs []*exportedJob) error {
+	if owner != nil {
+		if _, err := sim.Import(c, owner); err != nil {
+			return err
+		}
 	}
 	for _, j := range jobs {
 		imported := *j.Job
 		if owner == nil {
 			imported.OwnerReferences = nil
 		}
-		err = cmp.Or(err, c.Resume(&imported, j.pods))
-		if j.seen.Refusal.Kind != "" && !j.ifFixed && owner == nil {
-			err = cmp.Or(err, c.SetPodQuota(j.Namespace, "refusal", 0))
+		err := c.Resume(&imported, j.pods)
+		if err == nil && j.seen.Refusal.Kind != "" && !j.ifFixed && owner == nil {
+			err = c.SetPodQuota(j.Namespace, "refusal", 0)
+		}
+		if err != nil {
+			return err
 		}
 	}
-	if c.Watch(w.observe); err != nil {
-		err = importError{err}
-	}
-	return c, w, err
+	return nil
 }
 
 // An importError means that the simulated cluster refused an exported object.
@@ -166,8 +180,9 @@ func (f *Job) setOutcome(j *job.Job) {
 func (s *simulator) draw(picture *timeline.Picture, r *timeline.Recorder) {
 	p := r.Picture()
 	picture.Start, picture.End, picture.Nodes = p.Start, max(picture.End, p.End), p.Nodes
+	now := timeline.Mark{Kind: timeline.MarkNow, At: s.now.Sub(p.Start), Label: "now", Why: "the present; everything later is simulated"}
 	for _, g := range p.Groups {
-		g.Own.Marks = append(g.Own.Marks, timeline.Mark{Kind: timeline.MarkNow, At: s.now.Sub(p.Start), Label: "now", Why: "the present; everything later is simulated"})
+		g.Own.Marks = append(g.Own.Marks, now)
 		slices.SortStableFunc(g.Own.Marks, func(x, y timeline.Mark) int { return cmp.Compare(x.At, y.At) })
 		picture.Groups = append(picture.Groups, g)
 	}

@@ -189,7 +189,8 @@ func (s *simulator) describeUnfinished(f *Job, j *exportedJob, past lines, overd
 	case decided:
 		premise = "The outcome is already decided:"
 	case o != nil:
-		l.add("%s the Job completes with a probability of %.1f%% (95%% interval: %.1f%% to %.1f%%).", j.ifRemoved(f, "With this workload,"), 100*o.P, 100*o.Low, 100*o.High)
+		opening := j.ifRemoved(f, "With this workload,")
+		l.add("%s the Job completes with a probability of %.1f%% (95%% interval: %.1f%% to %.1f%%).", opening, 100*o.P, 100*o.Low, 100*o.High)
 		premise = "In one of the simulations,"
 	case blocked && !j.ifFixed:
 		premise = "If nothing changes,"
@@ -263,7 +264,8 @@ func (s *simulator) describePods(seen *diagnosis.Snapshot, overran map[string]st
 		certain = certain && (kind == "" || kind == diagnosis.Terminating || kind == diagnosis.CrashLoop && p.RunningSince.IsZero())
 		switch {
 		case kind == diagnosis.Running && overran[p.Name] != "":
-			others.add("Pod %s has been running since %s (%s), longer than %s.", p.Name, s.clock(p.RunningSince), seconds(s.now.Sub(p.RunningSince)), overran[p.Name])
+			elapsed := seconds(s.now.Sub(p.RunningSince))
+			others.add("Pod %s has been running since %s (%s), longer than %s.", p.Name, s.clock(p.RunningSince), elapsed, overran[p.Name])
 		case kind == diagnosis.Running:
 			others.add("Pod %s has been running since %s.", p.Name, s.clock(p.RunningSince))
 		case p.State.Blocks():

@@ -119,7 +119,8 @@ func historiesOf(pods []*pod.Pod) []*podHistory {
 	}
 	slices.SortFunc(list, func(a, b *podHistory) int {
 		p, q := a.last(), b.last()
-		return cmp.Or(p.CreationTimestamp.Compare(q.CreationTimestamp), cmp.Compare(p.Namespace, q.Namespace), cmp.Compare(p.Name, q.Name), cmp.Compare(p.UID, q.UID))
+		return cmp.Or(p.CreationTimestamp.Compare(q.CreationTimestamp),
+			cmp.Compare(p.Namespace, q.Namespace), cmp.Compare(p.Name, q.Name), cmp.Compare(p.UID, q.UID))
 	})
 	number(list)
 	return list

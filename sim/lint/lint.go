@@ -137,8 +137,8 @@ const (
 
 // Rules lists all lint rules, in the order in which [Check] reports them.
 var Rules = []Rule{
-	LimitUnreachable, DeadlineTooShort, LogsVanish, UncountedLimit, TTLTooShort, ForbidStarves, NeverFires, EveryMinute, ForbidNoDeadline, RemovedAPI, PodsRefused,
-	NeverExits, RootUser, ProbeFails, EitherDay, ClockChange, UnsupportedField, BrokenCommand, UnevenStep, NoFailedHistory, NotASidecar,
+	LimitUnreachable, DeadlineTooShort, LogsVanish, UncountedLimit, TTLTooShort, ForbidStarves, NeverFires, EveryMinute, ForbidNoDeadline, RemovedAPI,
+	PodsRefused, NeverExits, RootUser, ProbeFails, EitherDay, ClockChange, UnsupportedField, BrokenCommand, UnevenStep, NoFailedHistory, NotASidecar,
 }
 
 // Finding describes one problem that a rule found in a Job or CronJob.

@@ -35,7 +35,8 @@ var (
 	restartAll      = feature{36, "The action `RestartAllContainers`", "It is not available."}
 
 	features = []feature{
-		cronJobV1, indexedJobs, timeZones, failurePolicy, resizing, perIndex, sidecars, sleepHook, successPolicy, managedBy, conditionStatus, restartRules, restartAll,
+		cronJobV1, indexedJobs, timeZones, failurePolicy, resizing, perIndex, sidecars,
+		sleepHook, successPolicy, managedBy, conditionStatus, restartRules, restartAll,
 	}
 )
 

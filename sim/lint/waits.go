@@ -162,7 +162,8 @@ func (s *subject) logsVanish() *Finding {
 		if deadline == nil || s.isUnknown("spec.activeDeadlineSeconds") {
 			return nil
 		}
-		setting, arithmetic = "spec.activeDeadlineSeconds", fmt.Sprintf("no limit counts restarts, and the pods are deleted after %s", apitime.Seconds(*deadline))
+		setting = "spec.activeDeadlineSeconds"
+		arithmetic = fmt.Sprintf("no limit counts restarts, and the pods are deleted after %s", apitime.Seconds(*deadline))
 	}
 	return &Finding{
 		Field:      s.prefix + "spec.template.spec.restartPolicy",

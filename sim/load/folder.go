@@ -107,7 +107,8 @@ const filesNamed = 4
 // manifests.
 func describeSkipped(skipped []manifest.Skip) string {
 	names := legible.Each(skipped, func(s manifest.Skip) string { return legible.Line(s.File) })
-	text := fmt.Sprintf("skipped what is not a usable manifest in %s: %s", legible.Count(len(names), "file"), strings.Join(legible.Items(names, filesNamed), ", "))
+	list := strings.Join(legible.Items(names, filesNamed), ", ")
+	text := fmt.Sprintf("skipped what is not a usable manifest in %s: %s", legible.Count(len(names), "file"), list)
 	has := func(reason manifest.Reason) bool {
 		return slices.ContainsFunc(skipped, func(s manifest.Skip) bool { return s.Reason == reason })
 	}

@@ -87,7 +87,8 @@ func (s *session) warnOfSkipped() {
 		}
 		slices.Sort(kinds)
 		list := strings.Join(legible.Items(slices.Compact(kinds), skippedNamed), ", ")
-		s.result.Warnings = append(s.result.Warnings, Warning{Text: fmt.Sprintf("%d objects of other kinds (%s): not simulated; skipped", len(s.skipped), list)})
+		text := fmt.Sprintf("%d objects of other kinds (%s): not simulated; skipped", len(s.skipped), list)
+		s.result.Warnings = append(s.result.Warnings, Warning{Text: text})
 		return
 	}
 	first := s.skipped[0]
@@ -143,11 +144,13 @@ func (s *session) document(v document.Value) {
 	place := Place{File: s.file, Object: describe(v.Node)}
 	if i := slices.IndexFunc(duplicates, func(d document.Duplicate) bool { return d.Path == "kind" }); i >= 0 {
 		place.Line = duplicates[i].Line
-		s.result.Warnings = append(s.result.Warnings, Warning{place, `duplicate field "kind": only the last object is read; is a --- missing before it?`, ReasonDuplicateField})
+		text := `duplicate field "kind": only the last object is read; is a --- missing before it?`
+		s.result.Warnings = append(s.result.Warnings, Warning{place, text, ReasonDuplicateField})
 	} else if len(s.entries) > before {
 		for _, d := range duplicates {
 			place.Line = d.Line
-			s.result.Warnings = append(s.result.Warnings, Warning{place, fmt.Sprintf("duplicate field %q: the last value is used", d.Path), ReasonDuplicateField})
+			text := fmt.Sprintf("duplicate field %q: the last value is used", d.Path)
+			s.result.Warnings = append(s.result.Warnings, Warning{place, text, ReasonDuplicateField})
 		}
 	}
 }

@@ -17,7 +17,8 @@ func unsimulated(s *pod.Spec, warn warner) {
 	if a := s.Affinity; a != nil {
 		const required = ".requiredDuringSchedulingIgnoredDuringExecution"
 		affinityWarnings(warn, "affinity.podAffinity"+required, field.ValueOr(a.PodAffinity, pod.PodAffinity{}).RequiredDuringSchedulingIgnoredDuringExecution)
-		affinityWarnings(warn, "affinity.podAntiAffinity"+required, field.ValueOr(a.PodAntiAffinity, pod.PodAntiAffinity{}).RequiredDuringSchedulingIgnoredDuringExecution)
+		anti := field.ValueOr(a.PodAntiAffinity, pod.PodAntiAffinity{})
+		affinityWarnings(warn, "affinity.podAntiAffinity"+required, anti.RequiredDuringSchedulingIgnoredDuringExecution)
 	}
 	for i := range s.InitContainers {
 		containerWarnings(warn, field.Path("initContainers").Index(i), &s.InitContainers[i], e.HostNetwork)

@@ -36,9 +36,10 @@ func (c *Cluster) Check(objects []jobsim.Object) error {
 			m := o.GetObjectMeta()
 			there = append(there, strings.ToLower(o.GetTypeMeta().Kind)+"/"+cmp.Or(m.Name, m.GenerateName+"*"))
 		}
+		others := strings.Join(legible.Items(there, legible.MaxNames), ", ")
 		wrong = append(wrong, &jobsim.FieldError{
 			Type: jobsim.ErrorTypeInvalid, Field: a.path, BadValue: strconv.Quote(strings.ToLower(a.kind) + "/" + a.name), Line: a.line,
-			Detail: "there is no such object in namespace " + a.in(c.Namespace) + ": the manifests have " + strings.Join(legible.Items(there, legible.MaxNames), ", "),
+			Detail: "there is no such object in namespace " + a.in(c.Namespace) + ": the manifests have " + others,
 		})
 	}
 	if len(wrong) == 0 {

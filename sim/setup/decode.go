@@ -209,7 +209,8 @@ func (d *decoder) quotas(o strict.Object) []sim.PodQuota {
 }
 
 func (d *decoder) jobController(o strict.Object, c *job.Controller) {
-	s := d.section(o, "jobController", "podFailureBackOff", "ignoreBackoffLimit", "maxPodCreateDeletePerSync", "maxUncountedPods", "syncJobBatchPeriod", "apiBackOff")
+	s := d.section(o, "jobController",
+		"podFailureBackOff", "ignoreBackoffLimit", "maxPodCreateDeletePerSync", "maxUncountedPods", "syncJobBatchPeriod", "apiBackOff")
 	c.PodFailureBackOff = d.exponential(s, "podFailureBackOff")
 	c.IgnoreBackoffLimit = d.Boolean(s, "ignoreBackoffLimit")
 	c.MaxPodCreateDeletePerSync = d.positiveNumber(s, "maxPodCreateDeletePerSync")

@@ -17,7 +17,8 @@ import (
 var (
 	components = textsOf(sim.ComponentJobController, sim.ComponentCronJobController, sim.ComponentScheduler, sim.ComponentKubelet,
 		sim.ComponentGarbageCollector, sim.ComponentPodGC, sim.ComponentNodeController, sim.ComponentTaintEviction, sim.ComponentTTLAfterFinished)
-	watching  = textsOf(sim.ComponentJobController, sim.ComponentCronJobController, sim.ComponentTTLAfterFinished, sim.ComponentGarbageCollector, sim.ComponentPodGC)
+	watching = textsOf(sim.ComponentJobController, sim.ComponentCronJobController, sim.ComponentTTLAfterFinished,
+		sim.ComponentGarbageCollector, sim.ComponentPodGC)
 	crashing  = textsOf(sim.ComponentJobController, sim.ComponentCronJobController)
 	callVerbs = textsOf(sim.VerbGet, sim.VerbCreate, sim.VerbUpdateStatus, sim.VerbPatch, sim.VerbBind, sim.VerbDelete)
 	callKinds = []string{job.Kind, pod.Kind, cronjob.Kind, sim.KindEvent}

@@ -89,7 +89,8 @@ func (d *decoder) noVerb(v strict.Value) {
 		return f.Name == "at" || f.Name == "chance" || slices.Contains(with, f.Name)
 	})
 	for _, f := range unknown {
-		d.Add(jobsim.ErrorTypeForbidden, f.Line, strings.TrimPrefix(v.Path+"."+f.Name, "."), "", fmt.Sprintf("unknown verb %q: allowed here are %s", f.Name, strict.QuoteAll(names)))
+		detail := fmt.Sprintf("unknown verb %q: allowed here are %s", f.Name, strict.QuoteAll(names))
+		d.Add(jobsim.ErrorTypeForbidden, f.Line, strings.TrimPrefix(v.Path+"."+f.Name, "."), "", detail)
 	}
 	if len(unknown) == 0 {
 		d.Add(jobsim.ErrorTypeRequired, v.Line, v.Path, "", "a step needs one of these verbs: "+strict.QuoteAll(names))

@@ -87,8 +87,8 @@ func (s *Session) anyJobProgresses(since time.Duration) bool {
 func (s *Session) unfinished(after time.Duration) error {
 	var lines []string
 	for _, j := range s.cluster.Jobs("") {
-		if !j.Status.Finished() {
-			lines = append(lines, fmt.Sprintf("job %s/%s (%d active, %d succeeded, %d failed)", j.Namespace, j.Name, j.Status.Active, j.Status.Succeeded, j.Status.Failed))
+		if st := &j.Status; !st.Finished() {
+			lines = append(lines, fmt.Sprintf("job %s/%s (%d active, %d succeeded, %d failed)", j.Namespace, j.Name, st.Active, st.Succeeded, st.Failed))
 		}
 	}
 	hours := int64(after.Hours())

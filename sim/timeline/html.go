@@ -335,7 +335,8 @@ func (b *pageBuilder) laneMarks(l *Lane) []htmlMark {
 		m := &l.Marks[i]
 		b.marks[m.Kind] = true
 		list[i] = htmlMark{Why: plain(m.Why), Sign: template.HTML(signOf(m.Kind)), X: percent(b.at(m.At)), NumberX: px(m.half() + 2), Under: true}
-		list[i].Data = fmt.Sprintf("%s %s %s %d %d %s", milliseconds(m.At), milliseconds(max(m.At, m.Last)), px(m.half()), l.behind(m, b.picture.End), m.More, plain(string(m.Kind)))
+		first, last := milliseconds(m.At), milliseconds(max(m.At, m.Last))
+		list[i].Data = fmt.Sprintf("%s %s %s %d %d %s", first, last, px(m.half()), l.behind(m, b.picture.End), m.More, plain(string(m.Kind)))
 		if len(l.Pods) > 1 {
 			list[i].Pod = plain(m.Pod)
 		}

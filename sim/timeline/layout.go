@@ -47,7 +47,8 @@ func layout(g *Group, end time.Duration, l limits) view {
 		return view{lanes: condensed(g.Lanes, end, l.spans)}
 	}
 	odd := condensed(outlierLanes(g.Lanes, l.odd), end, l.spans)
-	return view{lanes: odd, counts: countPods(g.Lanes, end, l.buckets), note: fmt.Sprintf("%s are counted, and %d that failed or took longest are shown as well", legible.Count(len(g.Lanes), "lane"), len(odd))}
+	note := fmt.Sprintf("%s are counted, and %d that failed or took longest are shown as well", legible.Count(len(g.Lanes), "lane"), len(odd))
+	return view{lanes: odd, counts: countPods(g.Lanes, end, l.buckets), note: note}
 }
 
 // share returns the per-group limits for a picture with the given number of groups, so that the

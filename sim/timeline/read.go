@@ -26,7 +26,9 @@ import (
 // timestamp are omitted.
 func Read(streams ...io.Reader) (*Picture, error) {
 	recorder := &Recorder{}
-	r := history.Reader{Observe: recorder.observe, Want: readable, Command: "kubectl get jobs,pods -o yaml", ForManifest: "to draw a manifest, use jobsim run FILE --timeline -"}
+	r := history.Reader{
+		Observe: recorder.observe, Want: readable, Command: "kubectl get jobs,pods -o yaml", ForManifest: "to draw a manifest, use jobsim run FILE --timeline -",
+	}
 	if err := r.Read(streams...); err != nil {
 		return nil, err
 	}

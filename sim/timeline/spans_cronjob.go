@@ -35,7 +35,8 @@ func (b *builder) cronJobLane(f *family) Lane {
 	}
 	lane.Marks = append(lane.Marks, b.skippedMarks(f, lane.Spans)...)
 	if !f.cron.Removed.IsZero() {
-		lane.Marks = append(lane.Marks, Mark{Kind: MarkRemoved, At: b.on(f.cron.Removed), Label: "removed", Why: "The CronJob was removed from the API server."})
+		removed := Mark{Kind: MarkRemoved, At: b.on(f.cron.Removed), Label: "removed", Why: "The CronJob was removed from the API server."}
+		lane.Marks = append(lane.Marks, removed)
 	}
 	sortMarks(lane.Marks)
 	return lane

@@ -202,7 +202,8 @@ func (s *podSpanner) run(c *history.Container, r *history.Run) {
 			s.add(Running, r.Started, over, s.row, "running", fmt.Sprintf("%s: still running after %s", what, s.lasting(r.Started, over)))
 			return
 		}
-		s.add(RunStopped, r.Started, over, s.row, "stopped", fmt.Sprintf("%s: %s until the pod was gone; how it ended is not known", what, s.lasting(r.Started, over)))
+		why := fmt.Sprintf("%s: %s until the pod was gone; how it ended is not known", what, s.lasting(r.Started, over))
+		s.add(RunStopped, r.Started, over, s.row, "stopped", why)
 		return
 	}
 	kind := RunSucceeded
@@ -213,7 +214,8 @@ func (s *podSpanner) run(c *history.Container, r *history.Run) {
 	if r.End.Reason != "" {
 		ended += " (" + r.End.Reason + ")"
 	}
-	s.add(kind, r.Started, r.Finished, s.row, exit(r.End), sentence(append([]string{ended, strings.TrimSpace(r.End.Message)}, s.f.Why.At(r.Finished, pod.ReasonCrashLoopBackOff)...)...))
+	parts := append([]string{ended, strings.TrimSpace(r.End.Message)}, s.f.Why.At(r.Finished, pod.ReasonCrashLoopBackOff)...)
+	s.add(kind, r.Started, r.Finished, s.row, exit(r.End), sentence(parts...))
 }
 
 // exit describes how a container run ended, as in "exit 137 OOMKilled".

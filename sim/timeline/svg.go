@@ -206,7 +206,8 @@ func (s *svgWriter) lines(own *Lane, top, bottom float64) {
 		if busy && m.Kind == MarkSlot {
 			continue
 		}
-		fmt.Fprintf(&s.out, `<line class="m-%s" stroke-dasharray="2 3" x1="%[2]s" x2="%[2]s" y1="%s" y2="%s"/>`+"\n", m.Kind, px(s.x(m.At)), px(top), px(bottom))
+		fmt.Fprintf(&s.out, `<line class="m-%s" stroke-dasharray="2 3" x1="%[2]s" x2="%[2]s" y1="%s" y2="%s"/>`+"\n",
+			m.Kind, px(s.x(m.At)), px(top), px(bottom))
 	}
 }
 

@@ -19,7 +19,8 @@ const (
 // any operation or test fails, the whole patch is rejected.
 func Operate(current map[string]any, operations jsonpatch.Patch) (changed map[string]any, err error) {
 	if n := len(operations); n > maxOperations {
-		return nil, &Error{Reason: "RequestEntityTooLarge", Message: fmt.Sprintf("The allowed maximum operations in a JSON patch is %d, got %d", maxOperations, n)}
+		message := fmt.Sprintf("The allowed maximum operations in a JSON patch is %d, got %d", maxOperations, n)
+		return nil, &Error{Reason: "RequestEntityTooLarge", Message: message}
 	}
 	defer func() {
 		if value := recover(); value != nil { // the library panics on some patches

@@ -124,7 +124,8 @@ func newZone(location *time.Location) *Zone {
 			next = end
 		}
 		_, offset := at.Zone()
-		z.stretches = append(z.stretches, Stretch{at.Unix(), next.Unix(), int64(offset), int64(by / time.Second), settled(at, by).Unix(), next.Add(min(0, nextBy)).Unix()})
+		stretch := Stretch{at.Unix(), next.Unix(), int64(offset), int64(by / time.Second), settled(at, by).Unix(), next.Add(min(0, nextBy)).Unix()}
+		z.stretches = append(z.stretches, stretch)
 		if nextBy == 0 {
 			return z
 		}

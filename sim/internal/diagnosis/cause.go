@@ -134,7 +134,8 @@ func (c Cause) Blocks() bool {
 // IsDisruption reports whether something outside the pod and its Job ended the pod.
 func (c Cause) IsDisruption() bool {
 	switch c.Kind {
-	case Drained, EvictedByAPI, Preempted, SpotPreempted, NodeShutDown, NodeLostEvicted, NodeLostDeleted, NodeTainted, NodeRemoved, NodePressure, StorageLimit, Deleted:
+	case Drained, EvictedByAPI, Preempted, SpotPreempted, NodeShutDown, NodeLostEvicted, NodeLostDeleted,
+		NodeTainted, NodeRemoved, NodePressure, StorageLimit, Deleted:
 		return true
 	}
 	return false

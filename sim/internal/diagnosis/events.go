@@ -51,7 +51,8 @@ func (all Events) Trace(namespace, name string) (t Trace) {
 		switch e.Reason {
 		case "Completed":
 			t.Outcome, t.Reason, t.Ended = job.Complete, "", e.LastTimestamp
-		case job.ReasonBackoffLimitExceeded, job.ReasonDeadlineExceeded, job.ReasonPodFailurePolicy, job.ReasonFailedIndexes, job.ReasonMaxFailedIndexesExceeded:
+		case job.ReasonBackoffLimitExceeded, job.ReasonDeadlineExceeded, job.ReasonPodFailurePolicy,
+			job.ReasonFailedIndexes, job.ReasonMaxFailedIndexesExceeded:
 			t.Outcome, t.Reason, t.Ended = job.Failed, e.Reason, e.LastTimestamp
 		}
 		if name, ok := createdPod(e); ok {
@@ -129,7 +130,8 @@ func lastProblem(events []*jobsim.Event) (c Cause) {
 		case stage < reached:
 		case stage == reached && c.Kind != "" && kind == "" && (e.Reason == "Scheduled" || e.LastTimestamp.Equal(last.LastTimestamp)):
 		case c.Kind == ImagePull && isPullSummary(e):
-		case c.Kind == FailedMount && kind == FailedMount && strings.HasPrefix(e.Message, "Unable to attach or mount"): // this message only summarizes the earlier, more specific error
+		case c.Kind == FailedMount && kind == FailedMount && strings.HasPrefix(e.Message, "Unable to attach or mount"):
+			// this message only summarizes the earlier, more specific error
 		default:
 			c, last, reached = Cause{Kind: kind, Reason: e.Reason, Message: e.Message}, e, stage
 		}
@@ -148,7 +150,8 @@ func addEvent(h *history.Pod, e *jobsim.Event) {
 	probe := failedProbe.FindStringSubmatch(e.Message)
 	for i := range h.Containers {
 		c := &h.Containers[i]
-		if kind == ImagePull && len(c.Waits) > 0 && history.IsPull(c.Waits[0].Reason) && strings.Contains(e.Message, `pull image "`+h.Spec.Container(i).Image+`"`) {
+		awaitsImage := kind == ImagePull && len(c.Waits) > 0 && history.IsPull(c.Waits[0].Reason)
+		if awaitsImage && strings.Contains(e.Message, `pull image "`+h.Spec.Container(i).Image+`"`) {
 			c.Waits = append(c.Waits, history.Wait{After: c.LatestRun(), From: c.Waits[0].From, Reason: pod.ReasonErrImagePull, Message: e.Message})
 		}
 		if probe == nil || probe[1] != c.Name {

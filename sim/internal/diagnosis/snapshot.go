@@ -81,7 +81,8 @@ func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 	h := &history.Pod{}
 	h.Observe(history.Revision{At: history.LatestTime(&p), Object: &p})
 	for i, c := range h.Containers { // the kubelet counts a restart when it loses track of a container that it stops
-		if n := len(c.Runs); n == 2 && c.Runs[1].End != nil && c.Runs[1].End.Reason == pod.ReasonContainerStatusUnknown && c.Runs[0].End.Reason == pod.ReasonContainerStatusUnknown {
+		const unknown = pod.ReasonContainerStatusUnknown
+		if len(c.Runs) == 2 && c.Runs[1].End != nil && c.Runs[1].End.Reason == unknown && c.Runs[0].End.Reason == unknown {
 			h.Containers[i].Runs = c.Runs[:1]
 		}
 	}

@@ -184,5 +184,6 @@ func cannotStart(container *history.Container, reason, message string) Cause {
 // changes only that condition, so the containers still seem ready.
 func ShowsLostNode(p *pod.Pod) bool {
 	ready, containers := p.Status.Condition(pod.Ready), p.Status.Condition(pod.ContainersReady)
-	return ready != nil && containers != nil && ready.Status == jobsim.ConditionFalse && containers.Status == jobsim.ConditionTrue && ready.Reason != "ReadinessGatesNotReady"
+	notReady := ready != nil && ready.Status == jobsim.ConditionFalse && ready.Reason != "ReadinessGatesNotReady"
+	return notReady && containers != nil && containers.Status == jobsim.ConditionTrue
 }

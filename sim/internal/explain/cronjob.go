@@ -140,7 +140,8 @@ func scheduleLines(spec *cronjob.Spec, why history.Reasons, partial, noJobs bool
 		lines = append(lines, sentence("%s %s late or skipped because a Job was still active (concurrencyPolicy: Forbid)", count, pick(forbidden, "was", "were")))
 	}
 	if missed {
-		lines = append(lines, sentence("Runs that could not start within the startingDeadlineSeconds of %d were skipped", field.ValueOr(spec.StartingDeadlineSeconds, 0)))
+		deadline := field.ValueOr(spec.StartingDeadlineSeconds, 0)
+		lines = append(lines, sentence("Runs that could not start within the startingDeadlineSeconds of %d were skipped", deadline))
 	}
 	switch n := len(why); {
 	case field.ValueOr(spec.Suspend, false):

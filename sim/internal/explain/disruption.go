@@ -178,5 +178,6 @@ func (w *writer) sayReleaseFailures() {
 
 // Held returns the sentence for pods whose tracking finalizer cannot be removed.
 func Held(c diagnosis.Cause, pods int) string {
-	return sentence("The Job controller cannot remove the finalizer %s from %s: %s", c.Detail, pick(pods, "its pod", legible.Count(pods, "pod")), trimmed(c.Message))
+	which := pick(pods, "its pod", legible.Count(pods, "pod"))
+	return sentence("The Job controller cannot remove the finalizer %s from %s: %s", c.Detail, which, trimmed(c.Message))
 }

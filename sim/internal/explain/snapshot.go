@@ -36,7 +36,8 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 	}
 	var gone diagnosis.Finding
 	if c := s.Unexported; c.Kind != "" && !finished {
-		w.say("Pod %s, created %s ago, is not in the input, but its events end with %s", c.Pod, duration(now.Sub(c.Since).Truncate(time.Second)), quoted(c.Cause))
+		age := duration(now.Sub(c.Since).Truncate(time.Second))
+		w.say("Pod %s, created %s ago, is not in the input, but its events end with %s", c.Pod, age, quoted(c.Cause))
 	} else if n := len(s.Gone); n > 0 && (s.Missing.Failed > 0 || s.Gone[n-1].IsDisruption()) {
 		gone = s.Gone[n-1]
 		w.Lines = append(w.Lines, Gone(gone))

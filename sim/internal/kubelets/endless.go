@@ -145,7 +145,10 @@ func (f *fate) isFutile(p *pod.Pod, replica int32, w *podWorker) bool {
 		doomed = doomed || !slices.Contains(all, 0)
 		if !isInit {
 			byMain = min(byMain, latest)
-		} else if byInit = max(byInit, latest); doomed {
+			continue
+		}
+		byInit = max(byInit, latest)
+		if doomed {
 			byMain = hangs
 		}
 	}

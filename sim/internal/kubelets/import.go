@@ -84,7 +84,8 @@ func (c *container) restoreRunning(s *pod.ContainerStatus) {
 	c.prepareOutcome()
 	if problem := cmp.Or(c.outcome.PullError, c.outcome.ConfigError, c.outcome.StartError, c.outcome.AdmissionError); problem != "" {
 		c.discardOutcome()
-		c.outcome = c.failWorkload(fmt.Errorf("container %s of pod %s was imported as running, but its workload does not start: %s", c.attempt.Container, c.attempt.Pod, problem))
+		err := fmt.Errorf("container %s of pod %s was imported as running, but its workload does not start: %s", c.attempt.Container, c.attempt.Pod, problem)
+		c.outcome = c.failWorkload(err)
 	}
 	run.Apply(kubelet.Action{Kind: kubelet.Start, KeepsStarted: s.Ready || s.Started != nil && *s.Started}, c.loop().Now())
 	if s.Ready {

@@ -26,7 +26,8 @@ func (s Spec) Validate() []*jobsim.FieldError {
 	addAll("Taints", pod.ValidateTaints(s.Taints))
 	for i, t := range s.Taints {
 		if instead := managedTaints[pod.Taint{Key: t.Key, Effect: t.Effect}]; instead != "" {
-			errs.Forbidden(field.Path("Taints").Index(i), fmt.Sprintf("Kubernetes itself gives a node the taint %s:%s, and takes it off again: %s", t.Key, t.Effect, instead))
+			detail := fmt.Sprintf("Kubernetes itself gives a node the taint %s:%s, and takes it off again: %s", t.Key, t.Effect, instead)
+			errs.Forbidden(field.Path("Taints").Index(i), detail)
 		}
 	}
 	return errs.List()

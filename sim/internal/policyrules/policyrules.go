@@ -178,7 +178,8 @@ func validateLimit(l policy.Limit, errs *problems, p field.Path) {
 	}
 	for _, name := range field.Keys(l.Default) {
 		if request, ok := l.DefaultRequest[name]; ok && (isExtended(name) || strings.HasPrefix(name, "hugepages-")) && request.Cmp(l.Default[name]) != 0 {
-			errs.Invalid(p.Child("defaultRequest").Key(name), request, fmt.Sprintf("default value %s must equal to defaultRequest value %s in %s", l.Default[name], request, name))
+			detail := fmt.Sprintf("default value %s must equal to defaultRequest value %s in %s", l.Default[name], request, name)
+			errs.Invalid(p.Child("defaultRequest").Key(name), request, detail)
 		}
 	}
 }

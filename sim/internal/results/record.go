@@ -59,7 +59,8 @@ func (rep *Reporter) cronJobChanged(c store.Change[cronjob.CronJob]) {
 
 func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 	if c.Type == store.Added {
-		rep.records.Set(c.Row, &record{live: &explain.Record{EnforcesLimit: rep.opts.EnforcesLimit}, active: map[*store.Pod]struct{}{}, created: c.Row.Revision()})
+		live := &explain.Record{EnforcesLimit: rep.opts.EnforcesLimit}
+		rep.records.Set(c.Row, &record{live: live, active: map[*store.Pod]struct{}{}, created: c.Row.Revision()})
 	}
 	rec, j := rep.records.Get(c.Row), c.Row.Get()
 	rep.index(c.Row, c.Type == store.Deleted)

@@ -46,7 +46,8 @@ func (s *Scheduler) signature(r *store.Pod, p podInfo) string {
 		state.differed = s.opts.Nodes.PodsDiffer()
 		var text []byte
 		if spec := &p.Spec; spec.NodeSelector != nil || spec.Affinity != nil || spec.Tolerations != nil {
-			text, _ = json.Marshal(&pod.Spec{NodeSelector: spec.NodeSelector, Affinity: spec.Affinity, Tolerations: spec.Tolerations}) // these fields always encode
+			placement := &pod.Spec{NodeSelector: spec.NodeSelector, Affinity: spec.Affinity, Tolerations: spec.Tolerations}
+			text, _ = json.Marshal(placement) // these fields always encode
 		}
 		state.signature = fmt.Sprint(p.demand, p.priority, p.neverPreempts, p.Spec.PriorityClassName, string(text))
 	}
