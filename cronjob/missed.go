@@ -79,7 +79,8 @@ func (d due) mostRecentScheduleTime(now time.Time, withDeadline bool) (recent, e
 		return r, errNoTimeBetween
 	}
 	r.slot = slot
-	if r.missed = fewMissed; missed > maxMissed {
+	r.missed = fewMissed
+	if missed > maxMissed {
 		r.missed = manyMissed
 	}
 	return r, nil

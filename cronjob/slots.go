@@ -310,7 +310,8 @@ func (w *slotWalk) catchUp(first Slot, look time.Time) {
 	done := latest.IsZero()
 	run := func() {
 		s := w.newSlot(latest)
-		if s.Outcome = SlotNameIsTaken; !w.sharesName(latest) {
+		s.Outcome = SlotNameIsTaken
+		if !w.sharesName(latest) {
 			s.Outcome, s.Start, w.created = SlotRuns, look.In(s.Time.Location()), latest
 		}
 		w.emit(s)

@@ -180,7 +180,8 @@ func timeToDeadline(f facts) (left time.Duration, ok bool) {
 		return 0, false
 	}
 	allowed, active := apitime.Seconds(*seconds), f.now.Sub(f.startTime)
-	switch left = allowed - active; {
+	left = allowed - active
+	switch {
 	case active >= allowed:
 		return 0, true
 	case left < 0: // overflow, caused by a start time far in the future

@@ -34,7 +34,8 @@ func set[T comparable](f *filler, to *T, value T) {
 	if *to == value {
 		return
 	}
-	if f.missing = true; f.writes {
+	f.missing = true
+	if f.writes {
 		*to = value
 	}
 }

@@ -257,7 +257,8 @@ func unmarshalWithExtra[P, E any](data []byte, plain *P, extra **E) error {
 	}
 	fresh := cmp.Or(clone.Of(*extra), new(E))
 	err := unmarshal(data, fresh)
-	if *extra = fresh; field.IsZero(fresh) {
+	*extra = fresh
+	if field.IsZero(fresh) {
 		*extra = nil
 	}
 	return err

@@ -89,7 +89,8 @@ func validateSeccompProfile(errs *field.Errors, p field.Path, s *SecurityProfile
 		return
 	}
 	field.OneOf(errs, p.Child("type"), enum(s.Type), profileTypes, "type is required when seccompProfile is set")
-	switch p = p.Child("localhostProfile"); {
+	p = p.Child("localhostProfile")
+	switch {
 	case s.Type == localProfile && s.LocalhostProfile == nil:
 		errs.Required(p, "must be set when seccomp type is Localhost")
 	case s.Type == localProfile:

@@ -31,7 +31,8 @@ func ValidateUpdate(p, old *Pod) []*jobsim.FieldError {
 	if len(old.Spec.SchedulingGates) > 0 {
 		validateNarrowing(&errs, &spec, &old.Spec)
 		affinity, before := field.ValueOr(spec.Affinity, Affinity{}), field.ValueOr(old.Spec.Affinity, Affinity{})
-		if affinity.NodeAffinity = before.NodeAffinity; field.Equal(affinity, before) {
+		affinity.NodeAffinity = before.NodeAffinity
+		if field.Equal(affinity, before) {
 			spec.Affinity = old.Spec.Affinity
 		}
 		spec.NodeSelector = old.Spec.NodeSelector

@@ -243,7 +243,8 @@ func (l *Live) Stop() {
 
 // end stops the Live with err and releases the cluster.
 func (l *Live) end(err error) {
-	if l.err = err; l.cluster != nil {
+	l.err = err
+	if l.cluster != nil {
 		l.cluster.live = nil
 		l.cluster.followed.Unlock()
 		l.cluster = nil
@@ -296,7 +297,8 @@ func (l *Live) runFor(d time.Duration) {
 	err := errNotReturned
 	l.serving = true
 	defer func() {
-		if l.serving = false; err != nil {
+		l.serving = false
+		if err != nil {
 			l.end(cmp.Or(l.cluster.guard.Broken(), err))
 		}
 	}()

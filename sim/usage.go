@@ -132,7 +132,8 @@ func (m *usageMeter) nodeChanged(n *nodes.Node) {
 	}
 	var current []nodes.Resource
 	if m.nodes.Find(n.Name) == n {
-		if current = slices.Clone(n.Resources()); n.Pods > 0 {
+		current = slices.Clone(n.Resources())
+		if n.Pods > 0 {
 			current = append(current, nodes.Resource{Name: "pods", Allocatable: int64(n.Pods), Requested: int64(n.PodCount())})
 		}
 	}

@@ -142,7 +142,8 @@ func lastAttemptRaces(o jobsim.Object, w workload.Workload) (limit int, races bo
 		a.Container, a.Image, a.Spec = c.Name, c.Image, &c
 		failures, quick := 0, 0
 		for range samples {
-			if a.Run = max(1, min(limit, math.MaxInt16)); work.Run(a).ExitCode != 0 {
+			a.Run = max(1, min(limit, math.MaxInt16))
+			if work.Run(a).ExitCode != 0 {
 				failures++
 			}
 			a.Run++

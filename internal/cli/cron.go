@@ -133,10 +133,12 @@ func (o *cronOptions) slots(s sweep.Scenario, c *sim.Cluster) iter.Seq2[sim.Slot
 		var done perCronJob[int]
 		covered := true
 		for slot, ok := range fast.Slots(s.Objects, &s.Config, o.length) {
-			if covered = ok; !ok {
+			covered = ok
+			if !ok {
 				break
 			}
-			if *done.of(&slot)++; !yield(slot, nil) {
+			*done.of(&slot)++
+			if !yield(slot, nil) {
 				return
 			}
 		}
@@ -236,7 +238,8 @@ func (o *cronOptions) follow(slots iter.Seq2[sim.Slot, error], reports []*cronRe
 	var byName perCronJob[*cronReport]
 	for i, r := range reports {
 		*byName.of(&sim.Slot{Namespace: r.of.Namespace, CronJob: r.of.Name}) = r
-		if r.out = &r.kept; i == 0 {
+		r.out = &r.kept
+		if i == 0 {
 			r.out = e.stdout
 		}
 		r.screen = screenOf(e.stdout.to)

@@ -94,7 +94,8 @@ func reading(e *environment, o manifestCommand, cmd *cobra.Command) *cobra.Comma
 // take adds the positional arguments to the list of files. It returns an error if there is no file
 // or --do is empty.
 func (in *input) take(cmd *cobra.Command, args []string) error {
-	switch in.files = append(in.files, args...); {
+	in.files = append(in.files, args...)
+	switch {
 	case len(in.files) == 0:
 		return usageError(cmd, "no FILE given")
 	case in.do == "" && cmd.Flags().Changed("do"):

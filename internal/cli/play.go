@@ -101,7 +101,8 @@ func (o *playOptions) run(ctx context.Context, e *environment) error {
 	for _, name := range names {
 		p := played{name: name}
 		recorded, err := o.read(e, name)
-		if p.err = err; err == nil {
+		p.err = err
+		if err == nil {
 			p.result, p.err = o.play(ctx, e, name, recorded)
 		}
 		if p.err == nil && o.say(out, p.result) {

@@ -92,7 +92,8 @@ func Preview(ctx context.Context, r PreviewRequest) PreviewReport {
 	default:
 		err = r.run(ctx, e, &report)
 	}
-	if report.Notes = stderr.String(); e.warnings > legible.MaxItems {
+	report.Notes = stderr.String()
+	if e.warnings > legible.MaxItems {
 		report.Notes += fmt.Sprintf("Warning: and %d more\n", e.warnings-legible.MaxItems)
 	}
 	if err != nil && err.Error() != "" { // a failed Job is an exit status without a message

@@ -43,7 +43,8 @@ func (q *slowQueue) check(c *sim.Cluster) {
 		}
 		if changes++; changes == sample {
 			stop()
-			if q.next, q.busy = time.Now().Add(sampleEvery), avoidable > sample/3; q.busy {
+			q.next, q.busy = time.Now().Add(sampleEvery), avoidable > sample/3
+			if q.busy {
 				q.note("this run is slow because the scheduler keeps rewriting the messages of many waiting pods; " +
 					"to stop that, set quietQueue: true in the Cluster document")
 			}

@@ -49,7 +49,8 @@ func timelineCommand(e *environment) *cobra.Command {
 	flags.IntVar(&o.width, "width", 0, "the width in columns for text, or in pixels for SVG (default: fit the terminal or the content)")
 	flags.BoolVar(&o.ascii, "ascii", false, "use only ASCII characters in text output")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		switch o.files = append(o.files, args...); {
+		o.files = append(o.files, args...)
+		switch {
 		case len(o.files) == 0:
 			return usageError(cmd, "no FILE given")
 		case o.width != 0 && o.width < leastWidths[o.output]:

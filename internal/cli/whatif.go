@@ -128,7 +128,8 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 	status, done, pause, due := exitComplete, 0, progressEvery, time.Now().Add(progressEvery)
 	for i, in := range inputs {
 		o.search.Progress = func(int) {
-			if done++; time.Now().After(due) {
+			done++
+			if time.Now().After(due) {
 				if e.status.to == nil { // each line stays in the log
 					pause = min(10*pause, time.Minute)
 				}
@@ -145,11 +146,13 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 			return err
 		}
 		for _, c := range r.Cases {
-			if c.Replay = o.command("run", r, len(got.Objects) > 1, c.Case); r.Kind == cronjob.Kind {
+			c.Replay = o.command("run", r, len(got.Objects) > 1, c.Case)
+			if r.Kind == cronjob.Kind {
 				c.Replay += " --until " + whatif.Duration(c.Until.Truncate(time.Second)+time.Second)
 			}
 		}
-		if reports = append(reports, r); len(r.Broken) > 0 {
+		reports = append(reports, r)
+		if len(r.Broken) > 0 {
 			status = exitFailed
 		}
 		if o.each != nil {

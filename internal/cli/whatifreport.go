@@ -37,7 +37,8 @@ func (o *whatifOptions) report(r *whatif.Report, several bool) string {
 		if f.NeedsIgnoredSIGTERM {
 			f.Summary, footnote = f.Summary+" *", "* Only if a container ignores SIGTERM.\n"
 		}
-		if rows = append(rows, []string{f.Name, f.Text, f.Summary}); len(example.Consequences) == 0 && f.Worst != "" {
+		rows = append(rows, []string{f.Name, f.Text, f.Summary})
+		if len(example.Consequences) == 0 && f.Worst != "" {
 			example = f
 		}
 	}
@@ -73,7 +74,8 @@ func proposals(r *whatif.Report, lines int) string {
 // effectsOf says what a proposal fixes and what it makes worse.
 func effectsOf(p whatif.Proposal) string {
 	effects := describeEffects(p.Fixes, func(c whatif.Consequence) string { return remedies[c] })
-	if effects = strings.ToUpper(effects[:1]) + effects[1:]; len(p.Worsens) > 0 {
+	effects = strings.ToUpper(effects[:1]) + effects[1:]
+	if len(p.Worsens) > 0 {
 		effects += " But: " + describeEffects(p.Worsens, whatif.Consequence.Words)
 	}
 	return effects
@@ -91,7 +93,8 @@ var remedies = map[whatif.Consequence]string{
 func describeEffects(list []whatif.Effect, say func(whatif.Consequence) string) string {
 	var parts, words []string
 	for i, e := range list {
-		if words = append(words, say(e.Consequence)); i+1 == len(list) || !slices.Equal(e.Failures, list[i+1].Failures) {
+		words = append(words, say(e.Consequence))
+		if i+1 == len(list) || !slices.Equal(e.Failures, list[i+1].Failures) {
 			parts, words = append(parts, legible.List(words)+" ("+strings.Join(e.Failures, ", ")+")"), nil
 		}
 	}

@@ -37,7 +37,8 @@ func (j *Job) endPod(p *podState) {
 		j.failedIndexes++
 	} else if j.spec.Indexed {
 		i, _ := slices.BinarySearchFunc(j.retries, e, byIndex)
-		if j.retries = slices.Insert(j.retries, i, e); j.spec.HasPerIndex {
+		j.retries = slices.Insert(j.retries, i, e)
+		if j.spec.HasPerIndex {
 			return // the pod keeps its finalizer until it is replaced
 		}
 	}
@@ -151,7 +152,8 @@ func (j *Job) finish(failure string, until time.Duration) {
 	}
 	for i := range j.pods {
 		p := &j.pods[i]
-		if p.exitCode = ExitTerminated; !p.waits {
+		p.exitCode = ExitTerminated
+		if !p.waits {
 			j.stop(p)
 		}
 		j.ended = append(j.ended, endedPod{index: p.index, replica: p.replica, failed: true, counts: true})
@@ -214,7 +216,8 @@ func (j *Job) replacePods(record failureRecord) time.Duration {
 	}
 	j.retries = waiting
 	for ; missing > 0 && (!j.spec.Indexed || j.created < j.spec.Completions); missing-- {
-		if j.created++; j.spec.Indexed {
+		j.created++
+		if j.spec.Indexed {
 			j.create(int32(j.created-1), 1, 0)
 		} else {
 			j.create(-1, int32(j.created), 0)

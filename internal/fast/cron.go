@@ -44,7 +44,8 @@ func Slots(objects []jobsim.Object, cfg *sim.Config, d time.Duration) iter.Seq2[
 			if cj, _ := o.(*cronjob.CronJob); cj != nil && isDefault {
 				c = newCronJob(cj, cfg, Inspect(work), d, len(objects))
 			}
-			if all = append(all, c); c == nil {
+			all = append(all, c)
+			if c == nil {
 				yield(sim.Slot{}, false)
 				return
 			}
@@ -220,7 +221,8 @@ func (c *cronJob) endJobs(now time.Duration, planned, isLast bool) bool {
 		return false // expire has already counted the Job as finished
 	}
 	s := &c.held[0]
-	if s.Result, s.End = sim.SlotReplaced, c.timeOf(now); isLast {
+	s.Result, s.End = sim.SlotReplaced, c.timeOf(now)
+	if isLast {
 		s.Result = sim.SlotDeleted // the Job that replaces it is outside the period
 	}
 	c.ends, c.endless, c.endlessPods = c.ends[:0], 0, 0
@@ -271,7 +273,8 @@ func (c *cronJob) create(now time.Duration) bool {
 		s.Result = sim.SlotUnfinished
 		c.endless, c.endlessPods = c.endless+1, c.endlessPods+j.terminated
 	} else {
-		if s.Result, s.End = sim.SlotCompleted, c.timeOf(t.Finished); t.Failed > 0 {
+		s.Result, s.End = sim.SlotCompleted, c.timeOf(t.Finished)
+		if t.Failed > 0 {
 			s.Result = sim.SlotFailed
 		}
 		i, _ := slices.BinarySearch(c.ends, t.Finished)
@@ -294,7 +297,8 @@ func (c *cronJob) expire(result sim.SlotResult, end time.Duration) bool {
 	}
 	for i := range c.triggers {
 		if t := &c.triggers[i]; t.result == result && end < t.at {
-			if t.room--; end <= t.end {
+			t.room--
+			if end <= t.end {
 				return false
 			}
 		}

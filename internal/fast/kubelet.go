@@ -28,7 +28,8 @@ func (j *Job) step() {
 	p := &j.pods[0]
 	atSync := j.syncIsDue || j.wake.at == j.now
 	if p.preempted {
-		if p.exitCode = ExitTerminated; p.isHopeless {
+		p.exitCode = ExitTerminated
+		if p.isHopeless {
 			j.hopeless++
 			j.giveUpIf(j.hopeless >= maxHopeless, tooLong)
 		}

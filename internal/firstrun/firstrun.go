@@ -74,7 +74,8 @@ func Attempt(o jobsim.Object) (kind string, spec *pod.Spec, a workload.Attempt) 
 	default:
 		return "", nil, a
 	}
-	if a.Pod = a.Job + "-00000"; of.CompletionMode != nil && *of.CompletionMode == job.Indexed {
+	a.Pod = a.Job + "-00000"
+	if of.CompletionMode != nil && *of.CompletionMode == job.Indexed {
 		a.Index, a.Pod = 0, a.Job+"-0-00000"
 	}
 	return kind, &of.Template.Spec, a

@@ -27,7 +27,8 @@ var (
 
 // assume records something that the command's result depends on.
 func (sh *shell) assume(fact string) {
-	if fact = legible.Line(fact); !sh.old && !slices.Contains(sh.first.assumed, fact) {
+	fact = legible.Line(fact)
+	if !sh.old && !slices.Contains(sh.first.assumed, fact) {
 		sh.first.assumed = append(sh.first.assumed, fact)
 	}
 }

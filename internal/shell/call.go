@@ -59,7 +59,8 @@ func (sh *shell) builtin(name string, args []string) bool {
 // exit sets the status from the argument of exit.
 func (sh *shell) exit(arg string) bool {
 	code, err := strconv.ParseInt(arg, 10, 32)
-	if sh.status = int32(uint8(code)); sh.old {
+	sh.status = int32(uint8(code))
+	if sh.old {
 		_, err = strconv.ParseUint(arg, 10, 8)
 	} else if code < 0 && sh.name != "bash" {
 		sh.assume(sh.name + " accepts a negative exit code")

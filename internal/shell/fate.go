@@ -193,7 +193,8 @@ func (a *analysis) branch(f, when fate, tested bool, stmts ...*syntax.Stmt) fate
 	a.latest = when
 	result := a.list(stmts, tested)
 	if f&returns != when && !a.old { // the statements may not run
-		if a.jobHangs = false; a.flags != before {
+		a.jobHangs = false
+		if a.flags != before {
 			return leaves
 		}
 	}
@@ -234,7 +235,8 @@ func (a *analysis) simple(words []string) fate {
 		return succeeds
 	case words[0] == "set" && a.old && len(words) > 1 && oldFlags.MatchString(words[1]):
 		flags := strings.ReplaceAll(strings.Join(words[1:], ""), "pipefail", "")
-		if a.flags += flags; !strings.Contains(flags, "u") || !strings.Contains(a.script, "$") { // no variable can be unset
+		a.flags += flags
+		if !strings.Contains(flags, "u") || !strings.Contains(a.script, "$") { // no variable can be unset
 			return succeeds
 		}
 	case words[0] == "wait" && a.jobHangs && (len(words) == 1 || words[1] == "$!"):
@@ -290,7 +292,8 @@ func (a *analysis) call(words []string) fate {
 	case alone.status == 0:
 		return succeeds
 	}
-	if a.code = alone.status; alone.ended {
+	a.code = alone.status
+	if alone.ended {
 		return aborts
 	}
 	return fails

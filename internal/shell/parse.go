@@ -86,7 +86,8 @@ func expandReferences(words []string, env []pod.EnvVar) {
 	}
 	for _, v := range env {
 		ref := "$(" + v.Name + ")"
-		if values[ref] = expand(v.Value); v.ValueFrom != nil {
+		values[ref] = expand(v.Value)
+		if v.ValueFrom != nil {
 			delete(values, ref)
 		}
 	}
@@ -141,7 +142,8 @@ func (sh *shell) options(args []string) []string {
 		}
 		sh.assumeOptions(letters)
 		for _, letter := range strings.Split(letters, "") {
-			if sh.flags = strings.ReplaceAll(sh.flags, letter, ""); on {
+			sh.flags = strings.ReplaceAll(sh.flags, letter, "")
+			if on {
 				sh.flags += letter
 			}
 		}
@@ -294,7 +296,8 @@ func (sh *shell) guess(s *syntax.Stmt, tested bool) bool {
 	}
 	a, result := sh.analysis(), " succeeds"
 	f := a.statement(s, tested)
-	if sh.status, sh.flags = 0, a.flags; f&(succeeds|leaves) == 0 {
+	sh.status, sh.flags = 0, a.flags
+	if f&(succeeds|leaves) == 0 {
 		sh.status, sh.ended, result = a.code, f&fails == 0, fmt.Sprint(" exits with ", a.code)
 	}
 	sh.assume(sh.quote(s) + result)

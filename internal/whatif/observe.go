@@ -81,7 +81,8 @@ func (o *observer) finish() (_ *Case, err error) {
 			break
 		}
 		planned := o.c.Planned()
-		if err = o.c.Step(); planned > 0 {
+		err = o.c.Step()
+		if planned > 0 {
 			o.still = o.c.Elapsed()
 		}
 	}
@@ -105,7 +106,8 @@ func (o *observer) see(e sim.WatchEvent) {
 		if object.UID != o.first.UID {
 			return
 		}
-		if o.still = e.At; object.Status.Finished() || e.Type == sim.Deleted {
+		o.still = e.At
+		if object.Status.Finished() || e.Type == sim.Deleted {
 			o.ended = min(o.ended, e.At)
 		}
 	case *pod.Pod:
@@ -135,7 +137,8 @@ func (o *observer) seePod(p *pod.Pod, e sim.WatchEvent, tracksLogs bool) {
 			default:
 				continue
 			}
-			if ran = ran || state.Terminated == nil || state.Terminated.ExitCode != 0; isRegular {
+			ran = ran || state.Terminated == nil || state.Terminated.ExitCode != 0
+			if isRegular {
 				o.runs[run{p.UID, s.Name, job.CompletionIndex(p), start}] = end
 			}
 		}

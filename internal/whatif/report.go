@@ -88,7 +88,8 @@ func (c *Case) compareTo(baseline *Case) {
 	var words []string
 	if c.completes() && c.slot.Equal(baseline.slot) { // otherwise the run was skipped, and a later one was judged
 		delay := max(0, c.ended-baseline.ended).Round(time.Second)
-		switch c.DelaySeconds = delay.Seconds(); {
+		c.DelaySeconds = delay.Seconds()
+		switch {
 		case c == baseline:
 			words = append(words, "completes after "+Duration(c.took))
 		case c.Has(WorkRepeated):
@@ -251,14 +252,16 @@ func (r *Report) sumUp(disruptions []explore.Disruption) {
 			}
 			for _, harm := range bySeverity {
 				if slices.ContainsFunc(cases, func(c *Case) bool { return c.Has(harm) }) {
-					if f.Consequences = append(f.Consequences, harm); !worst.Has(harm) {
+					f.Consequences = append(f.Consequences, harm)
+					if !worst.Has(harm) {
 						f.Summary += "; or " + harm.Words()
 					}
 				}
 			}
 		}
 		if d.Name == "cron-down" && r.subject.cron == nil {
-			if f.Summary = "not tried: it needs a CronJob"; len(disruptions) > 1 {
+			f.Summary = "not tried: it needs a CronJob"
+			if len(disruptions) > 1 {
 				continue
 			}
 		}

@@ -80,7 +80,8 @@ func (s *podSync) fill(message string, i int, detail string) string {
 			return s.pool.Text(text)
 		}
 		var name string
-		switch name, rest, _ = strings.Cut(after, "}"); name {
+		name, rest, _ = strings.Cut(after, "}")
+		switch name {
 		case "image":
 			text = append(text, s.container(i).Image...)
 		case "container":

@@ -79,7 +79,8 @@ func parseHistory(name string, known []Disruption) (history, error) {
 func parseStrike(text string, known []Disruption) (s strike, err error) {
 	fields := strings.Split(text, ":")
 	name, at, _ := strings.Cut(fields[0], "@")
-	if s.Disruption = new(find(known, name)); s.Do == nil {
+	s.Disruption = new(find(known, name))
+	if s.Do == nil {
 		return s, unknownDisruption(name, known)
 	}
 	if s.at, err = time.ParseDuration(at); err != nil || s.at < 0 {

@@ -39,7 +39,8 @@ func newPlan(j *jobTrace, aim strike, after time.Duration) *plan {
 	for _, i := range p.chosen {
 		var last podState
 		for _, s := range j.pods[i].states {
-			if changes = append(changes, s.since); len(last.running) > 0 && s.since-last.since <= time.Second {
+			changes = append(changes, s.since)
+			if len(last.running) > 0 && s.since-last.since <= time.Second {
 				p.moments = append(p.moments, (last.since+s.since)/2) // in a very short run
 			}
 			last = s

@@ -182,7 +182,8 @@ func (x *explorer) try(h history) *Trial {
 	t.err = x.Run(t)
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.done++; x.Progress != nil {
+	x.done++
+	if x.Progress != nil {
 		x.Progress(x.done)
 	}
 	return t
@@ -215,7 +216,8 @@ func (x *explorer) search(ctx context.Context, baseline *Trial) ([]*Trial, error
 			}
 			for _, t := range trials {
 				tried[t.strikes[0].Disruption] = 1
-				if all = append(all, t); t.err == nil {
+				all = append(all, t)
+				if t.err == nil {
 					parents = append(parents, t)
 				}
 				if h := (history{t.strikes, true}); t.signaled && x.isNew(h) {
@@ -256,7 +258,8 @@ func (x *explorer) tryAll(ctx context.Context, cases []history, keep bool) ([]*T
 	group.SetLimit(workers)
 	for i := 0; i < len(cases) && ctx.Err() == nil; i++ {
 		run := func() error {
-			if trials[i] = x.try(cases[i]); !keep {
+			trials[i] = x.try(cases[i])
+			if !keep {
 				trials[i].trace = trace{signaled: trials[i].signaled}
 			}
 			return nil

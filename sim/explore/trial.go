@@ -70,7 +70,8 @@ func (t *Trial) strike(c *sim.Cluster, s strike, j *jobTrace) error {
 	if j != nil {
 		target, ok = j.target(s, c.Elapsed())
 	}
-	if target.trial = t; !ok {
+	target.trial = t
+	if !ok {
 		return nil
 	}
 	err := s.Do(c, target)

@@ -51,7 +51,8 @@ func (j *exportedJob) learnFrom(finished []*exportedJob, now time.Time) {
 		}
 	}
 	j.earlier, _ = usualRuns(pods)
-	if j.earlierTook = last.Over().Sub(last.Created); len(pods) == 0 && last.Status.Succeeded == 1 && last.Status.Failed == 0 {
+	j.earlierTook = last.Over().Sub(last.Created)
+	if len(pods) == 0 && last.Status.Succeeded == 1 && last.Status.Failed == 0 {
 		for _, c := range last.Spec.Template.Spec.Containers {
 			j.earlier[c.Name] = workload.Outcome{After: j.earlierTook}
 		}

@@ -44,7 +44,8 @@ func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (f CronJob, err error) 
 	case len(l) == 1 && !f.Scheduled.IsZero() && (!f.Skipped || unsure):
 		p.rank, p.brief = scheduled, " (next at "+s.clock(history.Earlier(f.Next, f.Scheduled))+")"
 	}
-	if s.places[[3]string{cronjob.Kind, cj.Namespace, cj.Name}] = p; p.rank <= failed || len(past) > 0 {
+	s.places[[3]string{cronjob.Kind, cj.Namespace, cj.Name}] = p
+	if p.rank <= failed || len(past) > 0 {
 		f.NextStep = s.nextStep(cj.Namespace, "cronjob/"+cj.Name, nil, diagnosis.Finding{Cause: seen.Obstacle})
 	}
 	subject := "CronJob " + name(cj.Namespace, cj.Name)
@@ -91,7 +92,8 @@ func (s *simulator) describeRuns(seen *diagnosis.CronSnapshot) (l lines) {
 	var times []string
 	for i, r := range seen.Runs {
 		verb, rest := runWords(r, seen)
-		if times = append(times, s.clock(r.Scheduled)); i+1 < len(seen.Runs) {
+		times = append(times, s.clock(r.Scheduled))
+		if i+1 < len(seen.Runs) {
 			if nextVerb, nextRest := runWords(seen.Runs[i+1], seen); nextVerb == verb && nextRest == rest {
 				continue
 			}

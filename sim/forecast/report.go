@@ -136,7 +136,8 @@ func (s *simulator) nextStep(namespace, object string, pods []*pod.Pod, c diagno
 	case c.Kind == "" && slices.ContainsFunc(pods, (*pod.Pod).IsActive):
 		args[0] = "logs"
 	case status != nil:
-		if args = []string{"logs", "pod/" + failedPod, "-c", c.Container}; status.State.Terminated == nil {
+		args = []string{"logs", "pod/" + failedPod, "-c", c.Container}
+		if status.State.Terminated == nil {
 			args = append(args, "--previous")
 		}
 	case exported:

@@ -79,10 +79,12 @@ func (s *simulator) describe(f *Job, j *exportedJob, err error) error {
 	default:
 		p.rank, p.brief = running, " (for "+seconds(s.now.Sub(j.CreationTimestamp))+")"
 	}
-	if f.Cause = causeOf(cause); f.Overdue {
+	f.Cause = causeOf(cause)
+	if f.Overdue {
 		cause = overdue
 	}
-	if p.cause = causeKey(cause.Cause); cause.Kind == diagnosis.Exited { // an exit code means something else in each program
+	p.cause = causeKey(cause.Cause)
+	if cause.Kind == diagnosis.Exited { // an exit code means something else in each program
 		p.cause += j.containers[cause.Container].Image
 	}
 	if p.rank <= failed || p.rank == notable && (f.Finished || cause.Detail != "") {
@@ -239,7 +241,8 @@ func (s *simulator) describeMissing(namespace, jobName, cronJob string) MissingJ
 	}
 	past, cause := s.describePast(seen, own)
 	pods, _ := s.describePods(seen, nil)
-	if l = slices.Concat(l, past, pods, s.describeOverdue(seen.Overdue(s.now), seen)); len(own) > 0 {
+	l = slices.Concat(l, past, pods, s.describeOverdue(seen.Overdue(s.now), seen))
+	if len(own) > 0 {
 		succeeded := slices.DeleteFunc(slices.Clone(own), func(p *pod.Pod) bool { return p.Status.Phase != pod.Succeeded })
 		l.add("The input has %s of it; %d succeeded. If the Job still exists, export it too: %s.", legible.Count(len(own), "pod"), len(succeeded), command)
 	} else if cause = trace.Gone; cause.Kind != "" {

@@ -20,7 +20,8 @@ func isTrue(b *bool) bool { return field.ValueOr(b, false) }
 func (w *describeWriter) ports(title string, ports []pod.ContainerPort, number func(pod.ContainerPort) int32) {
 	texts := make([]string, len(ports))
 	for i, p := range ports {
-		if texts[i] = fmt.Sprintf("%d/%s", number(p), p.Protocol); p.Name != "" {
+		texts[i] = fmt.Sprintf("%d/%s", number(p), p.Protocol)
+		if p.Name != "" {
 			texts[i] += " (" + p.Name + ")"
 		}
 	}

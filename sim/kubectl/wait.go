@@ -61,7 +61,8 @@ func (s *session) wait() error {
 		return failedf("no matching resources found")
 	}
 	for _, o := range objects {
-		if errs = append(errs, w.untilAll(o, conditions)); w.stopped {
+		errs = append(errs, w.untilAll(o, conditions))
+		if w.stopped {
 			break
 		}
 	}

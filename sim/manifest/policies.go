@@ -16,7 +16,8 @@ import (
 // the result.
 func (s *session) policy(o policy.Object, n *document.Node) {
 	if meta := n.Get("metadata"); s.Lint && meta != nil && placeholder.Match(n.JSON()) {
-		if *meta = *meta.Without("labels", "annotations"); placeholder.Match(n.JSON()) {
+		*meta = *meta.Without("labels", "annotations")
+		if placeholder.Match(n.JSON()) {
 			s.leaveOut(ReasonPlaceholder, n.Line, document.Value{Node: n})
 			return
 		}

@@ -94,7 +94,8 @@ func (s *session) warnOfSkipped() {
 	first := s.skipped[0]
 	names := make([]string, len(s.skipped))
 	for i, place := range s.skipped {
-		if names[i] = legible.Line(place.Object); place.File != first.File {
+		names[i] = legible.Line(place.Object)
+		if place.File != first.File {
 			names[i] += " (" + strings.TrimSuffix(Place{File: place.File, Line: place.Line}.String(), ": ") + ")"
 		}
 	}

@@ -93,7 +93,8 @@ func (s *session) triage(doc document.Value, p progress) {
 
 // leaveOut skips a document in an optional file. In another file, it records an error at the line.
 func (s *session) leaveOut(reason Reason, line int, doc document.Value) {
-	switch reason = cmp.Or(markedAs(doc.Node), reason); {
+	reason = cmp.Or(markedAs(doc.Node), reason)
+	switch {
 	case s.Optional[s.file]:
 		s.skip(reason, doc)
 	case reason == ReasonPlaceholder:

@@ -31,7 +31,8 @@ func (s *Session) selectDefaults(c *call) (string, error) {
 	if s.cluster != nil {
 		return "", errors.New("defaults must come before every command that uses the cluster")
 	}
-	if s.v3, s.work.onUnmatched = version == "v3", nil; s.v3 {
+	s.v3, s.work.onUnmatched = version == "v3", nil
+	if s.v3 {
 		s.work.onUnmatched = s.assumptionWarner()
 	}
 	var err error

@@ -86,7 +86,8 @@ func (s *Session) expect(c *call) (string, error) {
 		}
 		list = append(list, e)
 	}
-	if c.args = nil; len(list) == 0 {
+	c.args = nil
+	if len(list) == 0 {
 		c.miss("what is expected, such as status=Complete,")
 	}
 	if err := c.end(); err != nil {

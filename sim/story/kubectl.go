@@ -75,7 +75,8 @@ func (s *Session) kubectl(c *call) (string, error) {
 		}
 	}
 	text, refused, err := s.print(func(b *strings.Builder) error {
-		if k.Out = b; filters != nil {
+		k.Out = b
+		if filters != nil {
 			k.ErrOut = &remarks // as in a shell, standard error bypasses the pipe
 		}
 		err := k.Run(args...)

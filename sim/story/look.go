@@ -106,7 +106,8 @@ func toYAML(value any) string {
 func (s *Session) show(c *call) (string, error) {
 	r := s.object(c)
 	paths := c.args
-	if c.args = nil; len(paths) == 0 {
+	c.args = nil
+	if len(paths) == 0 {
 		c.miss("FIELD, such as status.failed,")
 	}
 	if err := c.end(); err != nil {

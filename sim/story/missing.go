@@ -34,7 +34,8 @@ func (s *Session) setMissing(c *call, isMissing bool) (string, error) {
 		if err != nil {
 			c.fail("Invalid value: %q: %w", word, err)
 		}
-		if refs = append(refs, r); len(c.args) == 0 {
+		refs = append(refs, r)
+		if len(c.args) == 0 {
 			break
 		}
 	}
@@ -66,7 +67,8 @@ func (s *Session) setMissing(c *call, isMissing bool) (string, error) {
 // refers to. document may be nil.
 func (s *Session) warnOfUnused(document *setup.Cluster, refs []sim.Reference, objects []jobsim.Object) {
 	check := *cmp.Or(document, &setup.Cluster{})
-	if check.Missing = refs; len(refs) > 0 {
+	check.Missing = refs
+	if len(refs) > 0 {
 		objects = slices.Concat(objects, s.objects())
 	}
 	s.warnOwn(check.Warnings(objects)...)

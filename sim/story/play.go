@@ -56,7 +56,8 @@ func difference(want, got string) string {
 	var b strings.Builder
 	header := 3 // number of header lines to skip
 	for line := range strings.Lines(string(diff.Diff("story", []byte(want), "played", []byte(got)))) {
-		switch header--; {
+		header--
+		switch {
 		case header >= 0:
 		case !strings.HasPrefix(line, "@@"):
 			b.WriteString(line)

@@ -109,7 +109,8 @@ const cancelCheckSteps = 64
 func (s *Session) advance(far span) error {
 	end := s.end
 	if far.limit >= 0 {
-		if end = s.cluster.Elapsed() + far.limit; s.end >= 0 {
+		end = s.cluster.Elapsed() + far.limit
+		if s.end >= 0 {
 			end = min(end, s.end)
 		}
 	}

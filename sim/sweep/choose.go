@@ -303,7 +303,8 @@ func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
 	model, needs, failed := scenario.fastPath(), map[int32]int64{}, int64(0)
 	for number := range s.Sweep.Runs {
 		r, cause := model.run(SeedOf(s.Sweep.Seed, number))
-		if failed += 1 - r.Totals.Complete; cause != "" || ctx.Err() != nil || float64(failed) > (1-s.Want)*float64(s.Sweep.Runs) {
+		failed += 1 - r.Totals.Complete
+		if cause != "" || ctx.Err() != nil || float64(failed) > (1-s.Want)*float64(s.Sweep.Runs) {
 			return 0, false
 		}
 		needs[int32(r.Needed)] += r.Totals.Complete

@@ -57,7 +57,8 @@ func (s *Scenario) byEnumeration(j *job.Job) (complete float64, ok bool) {
 	leaf := *s
 	leaf.Config.Workload = workload.Func(func(a workload.Attempt) workload.Outcome {
 		branches := fast.Inspect(work).Branches(a)
-		if runs++; branches == nil || runs > maxEnumerated ||
+		runs++
+		if branches == nil || runs > maxEnumerated ||
 			slices.ContainsFunc(branches, func(b inspect.Branch[workload.Outcome]) bool { return b.Longest != b.Outcome.After }) {
 			return workload.Outcome{Err: errNotEnumerable}
 		}

@@ -69,7 +69,8 @@ func (s *Scenario) byFormula(j *job.Job) (float64, bool) {
 		podTime, mayFail = podTime+last.Longest.Seconds(), mayFail || last.MayFail
 	}
 	var p float64
-	switch f.OnFailure = f.OnFailure && mayFail; {
+	f.OnFailure = f.OnFailure && mayFail
+	switch {
 	case f.OnFailure && (f.Parallelism > 1 || last.Shortest <= time.Second || f.PreemptEvery > 0):
 		// The limit counts the restarts of all pods that are active during a sync. A longer back-off
 		// makes a preemption more likely.
@@ -164,7 +165,8 @@ func (f *formula) ignoredAmong(n float64) float64 {
 // completion index i. For a NonIndexed Job, it uses pod number i+n.
 func (f *formula) attemptAt(i, n int) workload.Attempt {
 	a := f.First
-	if a.Replica = n; f.Indexed {
+	a.Replica = n
+	if f.Indexed {
 		a.Index = i
 	} else {
 		a.Replica += i
@@ -176,7 +178,8 @@ func (f *formula) attemptAt(i, n int) workload.Attempt {
 func (f *formula) runOdds(a workload.Attempt, c int) (odds attemptOdds) {
 	f.SetContainer(&a, c)
 	branches := f.work.Branches(a)
-	if f.terms += 100 * len(branches); branches == nil {
+	f.terms += 100 * len(branches)
+	if branches == nil {
 		f.terms = maxTerms + 1
 	}
 	fail := func(p float64, exitCode int32, preempted bool) {

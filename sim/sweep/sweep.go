@@ -162,7 +162,8 @@ func runOne(c *sim.Cluster, s Scenario, number int64, seed uint64, pause func() 
 			return Ran{}, err
 		}
 	}
-	if ran.Totals.RunTime = c.RunTimeUntil(until); stoppedEarly(err) {
+	ran.Totals.RunTime = c.RunTimeUntil(until)
+	if stoppedEarly(err) {
 		ran.Totals.RunTime = unknownRunTime
 	}
 	return ran, nil

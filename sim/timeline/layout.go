@@ -102,7 +102,8 @@ func (g *Group) ownLanes() []Lane {
 		lanes = append(lanes, late)
 	}
 	if n := len(skipped.Marks); n > 0 {
-		if skipped.Note = legible.Count(n, "slot") + " skipped"; n >= mostSkipped {
+		skipped.Note = legible.Count(n, "slot") + " skipped"
+		if n >= mostSkipped {
 			skipped.Note = "at least " + skipped.Note
 		}
 		lanes = append(lanes, skipped)

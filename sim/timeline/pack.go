@@ -43,7 +43,8 @@ func packJobs(jobs []Lane, l limits) (v view, ok bool) {
 			return view{}, false
 		}
 		lane := join(line)
-		if lane.Name, lane.Marks = legible.Count(len(line), "Job"), nil; len(line) == 1 {
+		lane.Name, lane.Marks = legible.Count(len(line), "Job"), nil
+		if len(line) == 1 {
 			lane = line[0]
 		}
 		v.lanes = append(v.lanes, lane)
@@ -97,7 +98,8 @@ func packPods(lanes []Lane, end time.Duration, l limits) (v view, ok bool) {
 		if len(lane.Pods) > mostPacked {
 			return view{}, false
 		}
-		if lane.Name = legible.Count(len(lane.Pods), "pod"); indexed {
+		lane.Name = legible.Count(len(lane.Pods), "pod")
+		if indexed {
 			lane.Name = indexCount(len(line))
 		}
 		v.lanes = append(v.lanes, lane)

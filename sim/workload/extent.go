@@ -115,7 +115,8 @@ func (c *choice) extent(a Attempt) (Extent, error) {
 	switch p := c.picker.(type) {
 	case byName:
 		if p.unit == byContainer || p.unit == byJob {
-			if parts = nil; p.pick(a) >= 0 {
+			parts = nil
+			if p.pick(a) >= 0 {
 				parts = c.list[p.pick(a) : p.pick(a)+1]
 			} else if c.hasElse {
 				parts = c.list[len(c.list)-1:]

@@ -137,7 +137,8 @@ func branchesOf(w Workload, a *Attempt) []branch {
 		}
 		return list
 	case Outcome:
-		if w.After = max(0, w.After); w.isOneStep() && w.Health == nil {
+		w.After = max(0, w.After)
+		if w.isOneStep() && w.Health == nil {
 			return []branch{{Chance: 1, Outcome: w.owned(), Longest: w.After}}
 		}
 	case *fromCommand:

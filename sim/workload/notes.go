@@ -61,7 +61,8 @@ func noteUnsaved(w Workload, notes *[]string) (every time.Duration) {
 	case composite:
 		for _, p := range w.parts() {
 			interval := noteUnsaved(p.work, notes)
-			if every = cmp.Or(every, interval); interval <= 0 {
+			every = cmp.Or(every, interval)
+			if interval <= 0 {
 				unsaved = append(unsaved, p.work)
 			}
 		}

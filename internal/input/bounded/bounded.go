@@ -94,7 +94,8 @@ func checkSize(r io.Reader, limit int64) (io.Reader, error) {
 	for size <= limit {
 		chunk := bytes.NewBuffer(make([]byte, 0, chunkSize))
 		n, err := io.CopyN(chunk, r, min(chunkSize-bytes.MinRead, limit+1-size)) // leave MinRead spare, so the buffer does not grow
-		if chunks, size = append(chunks, chunk), size+n; err == io.EOF {
+		chunks, size = append(chunks, chunk), size+n
+		if err == io.EOF {
 			return io.MultiReader(chunks...), nil
 		}
 		if err != nil {

@@ -145,7 +145,8 @@ func (c *counter) token() {
 		c.indent = c.column()
 		c.due()
 	case b == '?' && (isSign || !c.in(0)): // an explicit key: count the mapping, the key and a possibly implicit value
-		if c.values++; !c.isDue {
+		c.values++
+		if !c.isDue {
 			c.values++
 		}
 		c.indent = c.column()
@@ -178,7 +179,8 @@ func (c *counter) value() {
 	if !c.hasProperty || c.keyStart < c.lineStart {
 		c.keyStart = c.at
 	}
-	if c.keyWasDue = c.isDue; !c.isDue {
+	c.keyWasDue = c.isDue
+	if !c.isDue {
 		c.values++
 	}
 	c.isDue, c.hasProperty = false, false
@@ -194,7 +196,8 @@ func (c *counter) colon() {
 		c.values++
 	}
 	if c.in(0) {
-		if c.indent = c.column(); c.keyStart >= c.lineStart {
+		c.indent = c.column()
+		if c.keyStart >= c.lineStart {
 			c.indent = c.keyStart - c.lineStart
 		}
 	}

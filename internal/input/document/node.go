@@ -74,7 +74,8 @@ func (n *Node) LineOf(path string) int {
 		if key, after, ok := strings.Cut(rest, "]"); ok && name == "" && rest[0] == '[' {
 			name, rest = key[1:], after
 		}
-		if path = strings.TrimPrefix(rest, "."); name == "" { // malformed path
+		path = strings.TrimPrefix(rest, ".")
+		if name == "" { // malformed path
 			return line
 		}
 		var next *Node

@@ -68,7 +68,8 @@ func Table(rows [][]string, width, keep int) string {
 		for _, row := range rows {
 			widest = max(widest, utf8.RuneCountInString(row[column]))
 		}
-		if used += gap + widest; width > 0 && used > width && column >= keep {
+		used += gap + widest
+		if width > 0 && used > width && column >= keep {
 			break
 		}
 		widths = append(widths, widest)

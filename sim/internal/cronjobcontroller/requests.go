@@ -16,7 +16,8 @@ import (
 func (c *Controller) readLive(r *store.CronJob, o *cronjob.Observation) {
 	if o.Unexpected() {
 		live, err := c.opts.Client.Get(cronjob.Kind, r.Key())
-		if o.Reads.CronJobErr = err; err != nil {
+		o.Reads.CronJobErr = err
+		if err != nil {
 			return
 		}
 		o.Reads.CronJob = live.(*store.CronJob).Snapshot()

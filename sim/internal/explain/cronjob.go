@@ -116,7 +116,8 @@ func (g *group) lines() []string {
 		if e.Outcome == history.Failed {
 			head += ": " + e.Reason
 		}
-		if head += "."; len(e.Lines) > 1 {
+		head += "."
+		if len(e.Lines) > 1 {
 			head += " For example, " + e.Name + ":"
 		}
 	}

@@ -189,7 +189,8 @@ func (f *Job) Replacements(pods []*Pod) []Replacement {
 			var all []Phase
 			for _, d := range delays {
 				if phase := (Phase{BackOff, d.From, d.Until}); phase.within(r.Since, p.Created) > 0 {
-					if all = append(all, phase); d.Index == p.Index() {
+					all = append(all, phase)
+					if d.Index == p.Index() {
 						r.BackOffs = append(r.BackOffs, phase)
 					}
 				}

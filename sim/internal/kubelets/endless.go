@@ -135,7 +135,8 @@ func (f *fate) isFutile(p *pod.Pod, replica int32, w *podWorker) bool {
 		for n, code := range all {
 			end := pod.ContainerState{Terminated: &pod.ContainerStateTerminated{ExitCode: code}}
 			rule := f.ruleFor(pod.Status{ContainerStatuses: []pod.ContainerStatus{{Name: c.Name, State: end}}})
-			if possible = append(possible, rule); n < len(codes) && (code != 0 || !isInit) {
+			possible = append(possible, rule)
+			if n < len(codes) && (code != 0 || !isInit) {
 				latest = max(latest, rule)
 			}
 		}

@@ -129,7 +129,8 @@ func (k *Kubelets) clearPressure(n *nodes.Node) {
 
 func (k *Kubelets) setPressure(n *nodes.Node, kind nodes.PressureKind, until time.Duration) {
 	before := *n
-	if n.Pressure[kind] = until; !n.Lost {
+	n.Pressure[kind] = until
+	if !n.Lost {
 		n.Reported = n.Pressure
 	}
 	k.opts.OnPressure(&before, n)

@@ -151,7 +151,8 @@ func (p *prober) schedule() {
 		return
 	}
 	p.token++
-	if p.at = at; at != loop.Never {
+	p.at = at
+	if at != loop.Never {
 		p.loop.After(at-now, p, p.token)
 	}
 }
@@ -193,7 +194,8 @@ func (p *prober) Fire(token uint32) {
 	if token != p.token {
 		return
 	}
-	if p.at = loop.Never; p.probedRun > 0 {
+	p.at = loop.Never
+	if p.probedRun > 0 {
 		p.finishProbe()
 		return
 	}

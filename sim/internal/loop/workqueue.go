@@ -81,7 +81,8 @@ func (q *WorkQueue[K]) item(key K) *workItem[K] {
 	}
 	it := q.items[key]
 	if it == nil {
-		if it, q.spare = q.spare, nil; it == nil {
+		it, q.spare = q.spare, nil
+		if it == nil {
 			it = new(workItem[K])
 		}
 		if q.items == nil {
@@ -231,7 +232,8 @@ func (it *workItem[K]) Fire(token uint32) {
 		it.setWake(Never, false)
 		q.enqueue(it, background)
 	}
-	if it.tasks--; it.dropped && it.tasks == 0 {
+	it.tasks--
+	if it.dropped && it.tasks == 0 {
 		q.spare = it
 	}
 }

@@ -106,7 +106,8 @@ func (rep *Reporter) index(j *store.Job, deleted bool) {
 	if delete(rep.owned[rec.owner], j); len(rep.owned[rec.owner]) == 0 {
 		delete(rep.owned, rec.owner)
 	}
-	if rec.owner = owner; owner == "" {
+	rec.owner = owner
+	if owner == "" {
 		return
 	}
 	if rep.owned[owner] == nil {
@@ -212,7 +213,8 @@ func (rep *Reporter) activePods(j *store.Job) iter.Seq[diagnosis.Pod] {
 		byOrdinal := func(a, b *store.Pod) int { return cmp.Compare(a.Ordinal(), b.Ordinal()) }
 		for _, r := range slices.SortedFunc(maps.Keys(rep.records.Get(j).active), byOrdinal) {
 			p := rep.withContext(r)
-			if p.Orphaned = r.Owner() != j; !r.Removed() && !p.IsTerminal() && !yield(p) {
+			p.Orphaned = r.Owner() != j
+			if !r.Removed() && !p.IsTerminal() && !yield(p) {
 				return
 			}
 		}

@@ -136,7 +136,8 @@ func (h *shape) set(i int, v verdict) {
 	}
 	for k := (len(h.verdicts) + i) / 2; k > 0 && old.rank != v.rank; k /= 2 {
 		a, b := min(h.winners[2*k], h.winners[2*k+1]), max(h.winners[2*k], h.winners[2*k+1])
-		if h.winners[k] = a; slices.Compare(h.verdicts[b].rank[:], h.verdicts[a].rank[:]) < 0 {
+		h.winners[k] = a
+		if slices.Compare(h.verdicts[b].rank[:], h.verdicts[a].rank[:]) < 0 {
 			h.winners[k] = b
 		}
 	}

@@ -64,7 +64,8 @@ func (o *outcomes) skipToUpcoming(now time.Time) {
 	if o.undecided.IsZero() || o.undecided.After(now.Add(1)) {
 		return
 	}
-	if o.undecided = o.upcoming; !o.upcoming.After(now) {
+	o.undecided = o.upcoming
+	if !o.upcoming.After(now) {
 		o.undecided = time.Time{}
 	}
 }
