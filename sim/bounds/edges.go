@@ -194,8 +194,8 @@ func (s *subject) most() Pods {
 		p.Most = product(s.completions, replaced+1)
 		p.Why = fmt.Sprintf("each of %d indexes has up to %s that may fail, and one more", s.completions, legible.Count(replaced, "pod"))
 		if most := s.completions + s.ofAll; s.pods.mayFail && most < p.Most {
-			p.Most = most
-			p.Why = fmt.Sprintf("each of %d indexes has one pod, and failures add at most %s before the Job fails", s.completions, legible.Count(s.ofAll, "pod"))
+			added := legible.Count(s.ofAll, "pod")
+			p.Most, p.Why = most, fmt.Sprintf("each of %d indexes has one pod, and failures add at most %s before the Job fails", s.completions, added)
 		}
 	case s.isQueue || !s.pods.maySucceed:
 		p.Most, p.Why = s.slots, fmt.Sprintf("parallelism allows at most %s", legible.Count(s.slots, "pod"))

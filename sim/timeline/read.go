@@ -27,7 +27,8 @@ import (
 func Read(streams ...io.Reader) (*Picture, error) {
 	recorder := &Recorder{}
 	r := history.Reader{
-		Observe: recorder.observe, Want: readable, Command: "kubectl get jobs,pods -o yaml", ForManifest: "to draw a manifest, use jobsim run FILE --timeline -",
+		Observe: recorder.observe, Want: readable, Command: "kubectl get jobs,pods -o yaml",
+		ForManifest: "to draw a manifest, use jobsim run FILE --timeline -",
 	}
 	if err := r.Read(streams...); err != nil {
 		return nil, err
