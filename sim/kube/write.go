@@ -46,7 +46,7 @@ func (t *tracker) deleteIn(gvr schema.GroupVersionResource, at table.Key, opts m
 	})
 }
 
-// accept returns a copy of an object from a fake client, in the namespace of the request.
+// accept copies an object that a fake client has sent, and sets or checks the copy's namespace against ns.
 func accept(gvr schema.GroupVersionResource, given runtime.Object, ns string) (o object, err error) {
 	if k := kindOf(gvr); k != nil {
 		o, err = k.typed(given)

@@ -45,7 +45,7 @@ func (f *faults) next(who sim.Component, verb sim.Verb) (how sim.Failure) {
 	return how
 }
 
-// clientOf returns a client for the given controller that injects the scenario's faults.
+// clientOf returns the given controller's client. The client fails calls as the scenario says.
 func (p *play) clientOf(who sim.Component) *fake.Clientset {
 	client := &fake.Clientset{}
 	client.AddReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {

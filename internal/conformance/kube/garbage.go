@@ -75,8 +75,8 @@ func (g *garbageCollector) observe(kind watch.EventType, o object) {
 	}
 }
 
-// hasWork reports whether the owner has no pods left, or has a pod that still needs deleting. It is called as
-// soon as a pod leaves the owner, before the sync that released the pod can create another.
+// hasWork reports whether the owner can go because it has no pods, or has a pod that still needs deleting.
+// It is called as soon as the owner loses a pod, before the sync that released the pod can create another.
 func (g *garbageCollector) hasWork(owner types.UID) bool {
 	left := g.dependents(owner)
 	return len(left) == 0 || slices.ContainsFunc(left, func(p *corev1.Pod) bool { return p.DeletionTimestamp == nil })

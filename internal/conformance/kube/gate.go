@@ -156,7 +156,7 @@ func (q *delays[K]) isJoined(key K, now time.Time, d time.Duration) bool {
 	return false
 }
 
-// begun forgets a delay of key that expired at this instant, because the key is now being processed.
+// begun records that key is being processed. If the key's delay ends at this instant, it is forgotten.
 func (q *delays[K]) begun(key K) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -75,7 +75,7 @@ type cluster struct {
 }
 
 // printsAsReference is true if this Kubernetes release prints a pod spec in validation errors as jobsim does.
-// Since 1.37, the internal PodSpec type has the same JSON fields as the v1 type.
+// That is so since 1.37, whose internal PodSpec has the v1 type's fields, including DeprecatedServiceAccount.
 var _, printsAsReference = reflect.TypeFor[core.PodSpec]().FieldByName("DeprecatedServiceAccount")
 
 func play(s *scenario.Scenario, p Plan) *scenario.Trace {

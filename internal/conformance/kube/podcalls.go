@@ -67,7 +67,8 @@ func (c *podCalls) hold(ctx context.Context, h heldCall) error {
 	}
 }
 
-// next releases one held call and reports whether there was one. All concurrent calls must be held by then.
+// next lets one blocked API call proceed, and reports whether there was one. Call it only after all
+// of the controller's concurrent calls have blocked.
 func (c *podCalls) next() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -117,7 +117,7 @@ func (p *process) crash() {
 	})
 }
 
-// watch starts a watch for the controller that delivers each event after p.Lag.
+// watch starts a watch for the controller. The watch delays each event by p.Lag.
 func (p *process) watch(a clienttesting.Action) (bool, watch.Interface, error) {
 	w := newWatcher()
 	send := w.send

@@ -157,8 +157,8 @@ func (t *turns) syncWhatIsGone(now time.Duration) bool {
 	return i >= 0 && t.sync(waiting[i], nil)
 }
 
-// expire lets the TTL controller process its oldest key unless a task on the agenda must run first, and reports
-// whether it did. The TTL controller does not follow jobsim's recorded order.
+// expire lets the TTL controller process its oldest key unless another scheduled task must run first, and
+// reports whether it did. Unlike syncs, this work is not forced into the order that jobsim took.
 func (t *turns) expire() bool { return !t.agenda.goesFirst() && t.expired.serve() }
 
 // begin starts w, a sync or orphan release that jobsim recorded, if its key is queued. It reports whether it did.

@@ -184,8 +184,9 @@ func (r random) probes(s *Scenario) {
 }
 
 // keepSandbox removes c's restart rules if a failed probe would otherwise give a multi-container pod a new
-// sandbox. There, a real kubelet starts a crash-looping sidecar on its next sync, but jobsim waits. It also
-// reruns finished containers, a status that a real API server rejects but this test's server accepts.
+// sandbox. In a new sandbox, a real kubelet starts a crash-looping sidecar on its next sync, but jobsim
+// waits. A real kubelet also reruns finished containers. A real API server rejects the resulting status,
+// but this test's server accepts it.
 func (s *Scenario) keepSandbox(c *pod.Container) {
 	if len(s.Containers) > 1 && s.Spec.RestartPolicy != pod.RestartNever && s.Spec.RestartPolicyOf(c) == pod.RestartNever {
 		c.RestartPolicyRules = nil

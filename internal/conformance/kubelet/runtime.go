@@ -168,7 +168,7 @@ type attempt struct {
 	runs           int // number of runs started
 	pulls, creates int // since the last start
 	// These are the times of the last failed pull, creation and start. Each is zero if there was no such
-	// failure, and every start resets them.
+	// failure, and a start forgets all earlier failures.
 	pullFailed, createFailed, startFailed time.Time
 }
 

@@ -241,7 +241,7 @@ func cronFault(call Call) func(*random, *Scenario) {
 	}
 }
 
-// cronOutcomes is the equivalent of outcomes for scenarios with a CronJob.
+// cronOutcomes names the results of a CronJob scenario, each with the text that shows it in a trace.
 var cronOutcomes = []struct{ name, text string }{
 	{"→ job created", "job created"}, {"→ job removed", "job removed"}, {"→ Complete", "[Complete=True"}, {"→ Failed", "[Failed=True"},
 	{"→ cronjob removed", "cronjob removed"}, {"→ request refused", "refused: "},

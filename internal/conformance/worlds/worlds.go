@@ -157,8 +157,8 @@ func edit(change func(s *job.Spec, n int)) func(*sim.Cluster, string, int) error
 	}
 }
 
-// toPod returns a function for the deeds table that calls do with the name of the n-th existing pod, modulo the
-// number of pods. That function does nothing if there are no pods.
+// toPod turns an action on a pod into a random action. The action's number n, modulo the number of
+// pods, selects the pod. The action does nothing if there are no pods.
 func toPod(do func(c *sim.Cluster, pod string) error) func(*sim.Cluster, string, int) error {
 	return func(c *sim.Cluster, _ string, n int) error {
 		pods := c.Pods(sim.DefaultNamespace)
