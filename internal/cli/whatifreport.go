@@ -49,6 +49,8 @@ func (o *whatifOptions) report(r *whatif.Report, several bool) string {
 	count := "Ran all %d cases. To see one:"
 	if !r.Exhaustive {
 		count = "Ran a sample of %d cases. To see one:"
+	} else if len(r.Cases) == 1 {
+		count = "Ran %d case. To see it:"
 	}
 	foot := "\n" + page.fit(beyondFields(r)) + page.command(fmt.Sprintf(count, len(r.Cases)), o.command("whatif", r, several, example.Name))
 	head, foot = head+footnote, foot+o.verdict(r, several)
