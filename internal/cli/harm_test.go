@@ -3,6 +3,7 @@ package cli
 import (
 	"encoding/csv"
 	"encoding/xml"
+	"io"
 	"os"
 	"strings"
 	"testing"
@@ -12,6 +13,11 @@ import (
 
 	"github.com/jobsim/jobsim/internal/dev/slow"
 )
+
+// save writes a text as commands write their results.
+func save(path, text string) error {
+	return output{path: path}.write(func(w io.Writer) error { _, err := io.WriteString(w, text); return err })
+}
 
 func contentOf(t *testing.T, name string) string {
 	t.Helper()

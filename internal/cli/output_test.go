@@ -17,11 +17,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// save writes a text as commands write their results.
-func save(path, text string) error {
-	return output{path: path}.write(func(w io.Writer) error { _, err := io.WriteString(w, text); return err })
-}
-
 // A file that is written anew stays where it is, behind its links, and keeps its mode. A new one
 // has the mode that the umask leaves.
 func TestOutputKeepsLinksAndModes(t *testing.T) {
