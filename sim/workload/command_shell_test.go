@@ -1,6 +1,7 @@
 package workload_test
 
 import (
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -72,6 +73,8 @@ func runShell(t *testing.T, dir, shell string, args ...string) (o workload.Outco
 	require.NoError(t, os.WriteFile(slept, nil, 0o600))
 	cmd := exec.CommandContext(t.Context(), shell, args...)
 	cmd.Dir, cmd.Env = dir, []string{"PATH=" + dir + ":/usr/bin:/bin", "CODE=7", "SLEPT=" + slept}
+	// With pipes, Run also waits for background jobs, which would otherwise record their sleeps for the next script.
+	cmd.Stdout, cmd.Stderr = io.Discard, io.Discard
 	err := cmd.Run()
 	require.NotNil(t, cmd.ProcessState, "%v", err)
 	times, err := os.ReadFile(slept)
