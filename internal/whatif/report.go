@@ -128,7 +128,7 @@ type Failure struct {
 	// Summary describes the worst case, and any further harm in other cases. Worst names that case.
 	Summary string `json:"summary"`
 	Worst   string `json:"worst,omitempty"`
-	// Consequences holds those of all cases.
+	// Consequences lists each kind of harm that any case of the failure has.
 	Consequences []Consequence `json:"consequences"`
 	// NeedsIgnoredSIGTERM is set if the worst consequence, or else the longest delay, occurs only if containers ignore SIGTERM.
 	NeedsIgnoredSIGTERM bool `json:"needsIgnoredSigterm,omitempty"`

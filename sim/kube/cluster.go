@@ -122,7 +122,7 @@ func (k *Cluster) Do(f func(*sim.Cluster) error) error {
 	})
 }
 
-// do is like Do, but for this package's own functions: it neither marks f as a callback nor polls the nodes.
+// do calls one of this package's own functions. Unlike Do, it neither marks f as a callback nor polls the nodes.
 func (k *Cluster) do(f func(*sim.Cluster) error) error {
 	if mistake := k.mistake.Load(); mistake != nil {
 		return *mistake

@@ -127,7 +127,7 @@ type Loader struct {
 	// SkipOtherFiles treats named files like files found in a directory, and accepts input without
 	// any object. It warns of a skipped file only if a Job or CronJob was skipped.
 	SkipOtherFiles bool
-	// Schedulers names external schedulers besides those of the Cluster document, such as the keys
+	// Schedulers names external schedulers that the Cluster document does not list, such as the keys
 	// of [sim.Config.Schedulers]. A pod that names an external scheduler causes no warning.
 	Schedulers []string
 }

@@ -71,7 +71,7 @@ type blank struct {
 // A filler replaces the placeholders of one object.
 type filler struct {
 	blanks []blank
-	values []string // the values to try: the usual ones, and those of other fields, such as the name of a volume
+	values []string // the values to try: usualValues, and the values of other fields, such as a volume's name
 }
 
 // aroundPlaceholders reads a Job or CronJob that has placeholders, and reports false for any other
