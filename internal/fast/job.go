@@ -49,7 +49,7 @@ type Inspector = inspect.Inspector[workload.Attempt, workload.Outcome]
 
 // Inspect returns the Inspector of a workload. If i is nil, the Inspector can describe no run.
 func Inspect(i *workload.Instance) Inspector {
-	if i == nil {
+	if i == nil { // a Func cannot be inspected
 		i, _ = workload.Start(workload.Func(func(workload.Attempt) workload.Outcome { return workload.Outcome{} }))
 	}
 	return hidden.Of[Inspector](i)

@@ -158,7 +158,7 @@ func (o *observer) isOver() bool {
 	case next == now:
 		return false
 	case o.ended != never:
-		return next-o.ended-cleanUp > apitime.Seconds(field.ValueOr(template.TerminationGracePeriodSeconds, 30))
+		return next-o.ended-cleanUp > apitime.Seconds(field.ValueOr(template.TerminationGracePeriodSeconds, pod.DefaultTerminationGracePeriodSeconds))
 	case o.first != nil && o.c.JobGoesOn(o.first.Namespace, o.first.Name):
 		return false
 	}

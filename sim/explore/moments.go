@@ -6,6 +6,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/pod"
 )
 
 // In a Job with more than maxPods pods, three represent the others. Of more than maxChanges
@@ -54,7 +55,7 @@ func newPlan(j *jobTrace, aim strike, after time.Duration) *plan {
 	if n := len(changes); n > 0 && j.ended == forever {
 		changes = append(changes, changes[n-1]+time.Minute)
 	}
-	grace := apitime.Seconds(field.ValueOr(j.spec().TerminationGracePeriodSeconds, 30))
+	grace := apitime.Seconds(field.ValueOr(j.spec().TerminationGracePeriodSeconds, pod.DefaultTerminationGracePeriodSeconds))
 	for i := 1; i < len(changes); i++ {
 		from, to := changes[i-1], changes[i]
 		// A container that ignores SIGTERM can just finish its work if the signal comes within the grace period.

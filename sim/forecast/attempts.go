@@ -93,7 +93,7 @@ const (
 )
 
 // withoutWorkload predicts the outcome of a container that the user's workload does not cover. It
-// prefers past runs with the same completion index, then past runs in the whole Job, then those in
+// prefers past runs with the same completion index, then past runs in the whole Job, then past runs in
 // earlier Jobs, then the container's command.
 func (j *exportedJob) withoutWorkload(container string, index int) (workload.Outcome, source) {
 	for _, usual := range []map[string]workload.Outcome{j.usual[index], j.usual[-1], j.earlier} {

@@ -43,7 +43,7 @@ func (l Loader) kustomizationsAbove(sources []manifest.Source) []manifest.Source
 
 var jobKind = regexp.MustCompile(apikinds.JobInTemplate.String() + `|"kind":\s*"(Cron)?Job"`)
 
-// plainJobKind matches a kind that is written out. Only such a file gets a warning if it is skipped.
+// plainJobKind matches a Job's kind that is not a template. A skipped file gets a warning only if it matches.
 var plainJobKind = regexp.MustCompile(`(?m)^kind:\s*["']?(Cron)?Job\b|"kind":\s*"(Cron)?Job"`)
 
 // withPlainJobs returns the skipped files that hold a Job whose kind is written out.
