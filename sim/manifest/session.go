@@ -29,11 +29,23 @@ type session struct {
 	seen     map[identity]Place
 	// policies locates each quota or other policy object in result.Policies, to replace duplicates.
 	policies map[policyKey]int
-	// custom holds the errors for objects of unknown kinds, such as custom resources.
-	custom []*Error
-	// skipped holds the positions of the objects whose kind jobsim does not simulate.
-	skipped []Place
+	// custom holds the objects of unknown kinds, such as custom resources.
+	custom []unknownObject
+	// skipped holds the objects whose kind jobsim does not simulate.
+	skipped []skippedObject
 	markers []namespaceMarker
+}
+
+// skippedObject is the position and kind of an object that is not simulated.
+type skippedObject struct {
+	Place
+	kind string
+}
+
+// unknownObject is an object of an unknown kind, with the error to report if it cannot be skipped.
+type unknownObject struct {
+	err  *Error
+	kind string
 }
 
 // entry is a decoded Kubernetes object, with its position in the input.
@@ -81,8 +93,8 @@ func (s *session) warnOfSkipped() {
 	}
 	if len(s.skipped) > skippedNamed {
 		var kinds []string
-		for _, place := range s.skipped {
-			kind, _, _ := strings.Cut(place.Object, " ")
+		for _, o := range s.skipped {
+			kind, _, _ := strings.Cut(strings.TrimSpace(o.kind), " ") // an invalid kind may have several words
 			kinds = append(kinds, legible.Line(kind))
 		}
 		slices.Sort(kinds)
@@ -96,7 +108,7 @@ func (s *session) warnOfSkipped() {
 	for i, place := range s.skipped {
 		names[i] = legible.Line(place.Object)
 		if place.File != first.File {
-			names[i] += " (" + strings.TrimSuffix(Place{File: place.File, Line: place.Line}.String(), ": ") + ")"
+			names[i] += " (" + document.Position(place.File, place.Line) + ")"
 		}
 	}
 	s.result.Warnings = append(s.result.Warnings, Warning{
@@ -207,7 +219,7 @@ func (s *session) value(v document.Value) {
 		s.result.Warnings = append(s.result.Warnings, Warning{Place: Place{File: s.file, Line: v.Line, Object: describe(v.Node)}, Text: template})
 	}
 	if kind == nil && (apikinds.Has(what.apiVersion, what.kind) || s.Optional[s.file] && !isMistyped(what)) {
-		s.skipped = append(s.skipped, Place{File: s.file, Line: v.Line, Object: describe(v.Node)})
+		s.skipped = append(s.skipped, skippedObject{Place{File: s.file, Line: v.Line, Object: describe(v.Node)}, what.kind})
 		return
 	}
 	if kind == nil {
@@ -218,7 +230,7 @@ func (s *session) value(v document.Value) {
 		if isMistyped(what) {
 			s.wrong(unknown)
 		} else {
-			s.custom = append(s.custom, unknown)
+			s.custom = append(s.custom, unknownObject{unknown, what.kind})
 		}
 		return
 	}
@@ -238,9 +250,9 @@ func isMistyped(what groupVersionKind) bool {
 func (s *session) skipCustom() {
 	for _, unknown := range s.custom {
 		if len(s.entries)+len(s.result.Policies)+len(s.result.Invalid) > 0 {
-			s.skipped = append(s.skipped, unknown.Place)
+			s.skipped = append(s.skipped, skippedObject{unknown.err.Place, unknown.kind})
 		} else if s.belowErrorLimit() {
-			s.wrong(unknown)
+			s.wrong(unknown.err)
 		}
 	}
 }
@@ -376,7 +388,7 @@ func (s *session) identify(kind *readable, meta *jobsim.ObjectMeta, id identity,
 	}
 	if first, ok := s.seen[id]; ok && !s.Independent {
 		place.Field = "metadata.name"
-		hint := "the first is at " + strings.TrimSuffix(Place{File: first.File, Line: first.Line}.String(), ": ")
+		hint := "the first is at " + document.Position(first.File, first.Line)
 		if filepath.Dir(first.File) != filepath.Dir(place.File) {
 			hint += "; all files share one cluster, so if the folders are separate environments, run each folder by itself"
 		}

@@ -37,7 +37,7 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 		"externalSchedulers", "quietQueue")
 	d.Constant(o, "apiVersion", APIVersion)
 	d.Constant(o, "kind", Kind)
-	c := &Cluster{file: strings.TrimSuffix(document.At(d.file, 0), ": ")}
+	c := &Cluster{file: document.Position(d.file, 0)}
 	if metadata := o.Get("metadata"); metadata.Given() {
 		c.Name = d.OptionalText(d.Object(metadata, "name"), "name")
 	}

@@ -95,7 +95,11 @@ func (d *decoder) checkFields(kind string, with strict.Value) {
 	errors.As(err, &all)
 	for _, one := range all {
 		if wrong, ok := errors.AsType[*manifest.Error](one); ok && wrong.Field != "" {
-			d.Add(jobsim.ErrorTypeInvalid, with.LineOf(wrong.Field), with.Path+"."+wrong.Field, "", strings.TrimSuffix(wrong.Text+"; "+wrong.Hint, "; "))
+			detail := wrong.Text
+			if wrong.Hint != "" {
+				detail += "; " + wrong.Hint
+			}
+			d.Add(jobsim.ErrorTypeInvalid, with.LineOf(wrong.Field), with.Path+"."+wrong.Field, "", detail)
 		}
 	}
 }

@@ -105,19 +105,24 @@ func Parse(text []byte, line int) *Node {
 	return nil
 }
 
-// At returns the beginning of a message about a line of a file: "flaky.yaml:7: ".
-// Line 0 leaves the line out. The file "-" is called STDIN, as kubectl does.
-func At(file string, line int) string {
+// Position names a line of a file: "flaky.yaml:7". Line 0 leaves the line out. The file "-" is
+// called STDIN, as kubectl does.
+func Position(file string, line int) string {
 	if file = legible.Line(file); file == "-" {
 		file = "STDIN"
 	}
 	if line > 0 {
 		file += ":" + strconv.Itoa(line)
 	}
-	if file != "" {
-		file += ": "
-	}
 	return file
+}
+
+// At returns the [Position] as the beginning of a message: "flaky.yaml:7: ".
+func At(file string, line int) string {
+	if position := Position(file, line); position != "" {
+		return position + ": "
+	}
+	return ""
 }
 
 // parse parses one YAML document or a stream of JSON values. Like apimachinery's YAMLOrJSONDecoder,

@@ -5,7 +5,6 @@ package strict
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/input/document"
@@ -32,7 +31,7 @@ func Read(file string, line int, data []byte, kind string, decode func(*Decoder,
 		name := decode(&d, Value{Node: value.Node})
 		if len(d.errs) > 0 {
 			slices.SortStableFunc(d.errs, func(a, b *jobsim.FieldError) int { return a.Line - b.Line })
-			errs = append(errs, &jobsim.InvalidError{File: strings.TrimSuffix(document.At(file, 0), ": "), Kind: kind, Name: name, Errs: d.errs})
+			errs = append(errs, &jobsim.InvalidError{File: document.Position(file, 0), Kind: kind, Name: name, Errs: d.errs})
 		}
 	}
 	return errors.Join(errs...)
