@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -114,9 +115,9 @@ type Interrupter interface {
 	Interrupted(Attempt)
 }
 
-// DefaultRunTime is how long a container runs under [Default]. It is long
+// DefaultRunTime is how long a container runs under [Default]. It is 5 seconds, long
 // enough to be seen running.
-const DefaultRunTime = 5 * time.Second
+const DefaultRunTime = shell.GuessedTime
 
 // Default returns the workload that is used if none is configured: every container succeeds after
 // [DefaultRunTime].
