@@ -52,7 +52,10 @@ func as[T any, P interface {
 	*T
 	jobsim.Object
 }](known string) form {
-	return form{known, reflect.TypeFor[T](), decode[T, P]}
+	return form{known, reflect.TypeFor[T](), func(data []byte) (jobsim.Object, error) {
+		object := P(new(T))
+		return object, json.Unmarshal(data, object)
+	}}
 }
 
 // oldCronJob returns a decoder that converts an older CronJob version to batch/v1. It rejects
@@ -124,16 +127,6 @@ func hintForKind(k groupVersionKind) string {
 		}
 	}
 	return read
-}
-
-// decode unmarshals JSON into a new T.
-func decode[T any, P interface {
-	*T
-	jobsim.Object
-}](data []byte) (jobsim.Object, error) {
-	object := P(new(T))
-	err := json.Unmarshal(data, object)
-	return object, err
 }
 
 // serverManaged lists the metadata fields that the API server overwrites on creation. See

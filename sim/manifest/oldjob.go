@@ -74,8 +74,7 @@ func (j *oldJob) convert() *job.Job {
 		},
 	}
 	if j.manualSelector() {
-		manual := true
-		converted.Spec.ManualSelector = &manual
+		converted.Spec.ManualSelector = new(true)
 	}
 	return converted
 }

@@ -11,18 +11,16 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// fieldWarning is a warning about one field. The text continues a sentence that begins with the path.
-type fieldWarning struct {
-	line   int
-	field  string
-	text   string
-	reason Reason
-}
-
 // pruner removes the fields that jobsim's Go types lack from a validated manifest. Those few fields
 // are server-managed metadata, or need a feature gate that is off by default.
 type pruner struct {
-	warnings []fieldWarning
+	object   Place // the file and the name of the object, for the warnings
+	warnings []Warning
+}
+
+// warn adds a warning about one field. The text continues a sentence that begins with the path.
+func (p *pruner) warn(line int, path, text string, reason Reason) {
+	p.warnings = append(p.warnings, Warning{Place{p.object.File, line, p.object.Object, path}, path + " " + text, reason})
 }
 
 // prune returns n without the fields that t lacks, and without nulls and empty lists and maps.
@@ -57,7 +55,7 @@ func (p *pruner) fields(fields []document.Field, types map[string]reflect.Type, 
 			f.Value = p.prune(f.Value, t, path)
 			kept = append(kept, f)
 		case !f.Value.IsEmpty() && !slices.Contains(serverManaged, f.Name):
-			p.warnings = append(p.warnings, fieldWarning{f.Line, path, "is known to Kubernetes but not simulated; left out", ReasonNotSimulated})
+			p.warn(f.Line, path, "is known to Kubernetes but not simulated; left out", ReasonNotSimulated)
 		}
 	}
 	return kept
@@ -71,8 +69,8 @@ func (p *pruner) warnOfSpec(n *document.Node, path string) {
 	}
 	unsimulated(&spec, func(applies bool, at field.Path, effect string) {
 		if applies {
-			p.warnings = append(p.warnings, fieldWarning{n.LineOf(string(at)), join(path, string(at)), "is not simulated: in a real cluster, " + effect, ""})
+			p.warn(n.LineOf(string(at)), join(path, string(at)), "is not simulated: in a real cluster, "+effect, "")
 		}
 	})
-	slices.SortStableFunc(p.warnings, func(a, b fieldWarning) int { return a.line - b.line })
+	slices.SortStableFunc(p.warnings, func(a, b Warning) int { return a.Line - b.Line })
 }

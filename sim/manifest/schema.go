@@ -109,21 +109,14 @@ func (k knownTypes) define(t *knownType, words []string) {
 
 // expression returns the schema for a type expression: []T, map[K]T or a type name.
 func (k knownTypes) expression(s string) *knownType {
-	if t, ok := k[s]; ok {
-		return t
-	}
+	t := k.named(s)
 	if elem, ok := strings.CutPrefix(s, "[]"); ok {
-		t := &knownType{name: s, shape: isList, elem: k.expression(elem)}
-		k[s] = t
-		return t
+		t.shape, t.elem = isList, k.expression(elem)
+	} else if strings.HasPrefix(s, "map[") {
+		_, elem, _ := strings.Cut(s, "]")
+		t.shape, t.elem = isMap, k.expression(elem)
 	}
-	if rest, ok := strings.CutPrefix(s, "map["); ok {
-		_, elem, _ := strings.Cut(rest, "]")
-		t := &knownType{name: s, shape: isMap, elem: k.expression(elem)}
-		k[s] = t
-		return t
-	}
-	return k.named(s)
+	return t
 }
 
 // named returns the type with the given name. It creates a placeholder if the type's definition has

@@ -328,21 +328,15 @@ func (s *session) object(kind *readable, n *document.Node) {
 		s.failObject(n, findings...)
 		return
 	}
-	var p pruner
+	place := Place{File: s.file, Line: n.Line, Object: describe(n)}
+	p := pruner{object: place}
 	kept := p.prune(withoutServerManaged(n), kind.simulated, "")
 	object, err := kind.decode(kept.JSON())
 	if err != nil {
 		s.failObject(n, finding{line: n.Line, reason: ReasonWrongType, text: err.Error()})
 		return
 	}
-	place := Place{File: s.file, Line: n.Line, Object: describe(n)}
-	for _, l := range p.warnings {
-		s.result.Warnings = append(s.result.Warnings, Warning{
-			Place:  Place{File: s.file, Line: l.line, Object: place.Object, Field: l.field},
-			Text:   l.field + " " + l.text,
-			Reason: l.reason,
-		})
-	}
+	s.result.Warnings = append(s.result.Warnings, p.warnings...)
 	s.warnOfInjection(object, n)
 	s.accept(kind, object, place, n)
 }

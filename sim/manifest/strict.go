@@ -3,6 +3,7 @@ package manifest
 import (
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/text/legible"
@@ -31,12 +32,8 @@ type spot struct {
 
 // child returns the location of the named field within the object at s. t is that object's type.
 func (s *spot) child(t *knownType, name string) spot {
-	goPath := name
-	if f, ok := t.fields[name]; ok {
-		goPath = f.goPath
-	}
-	_, goType, _ := cutLast(t.name, '.')
-	return spot{path: join(s.path, name), goPath: join(s.goPath, goPath), goType: goType, typ: t, up: s}
+	goType := t.name[strings.LastIndexByte(t.name, '.')+1:]
+	return spot{path: join(s.path, name), goPath: join(s.goPath, t.fields[name].goPath), goType: goType, typ: t, up: s}
 }
 
 // key returns the location of a map value.
@@ -109,8 +106,7 @@ func (c *checker) value(t *knownType, n *document.Node, at *spot) {
 			return
 		}
 		for i, item := range n.Items {
-			next := at.item(i)
-			c.value(t.elem, item, &next)
+			c.value(t.elem, item, new(at.item(i)))
 		}
 	default:
 		c.scalar(t, n, at)
@@ -120,17 +116,14 @@ func (c *checker) value(t *knownType, n *document.Node, at *spot) {
 // fields checks the fields of an object or the values of a map.
 func (c *checker) fields(t *knownType, n *document.Node, at *spot) {
 	for _, f := range n.Fields {
-		if t.shape == isObject {
-			if _, ok := t.fields[f.Name]; !ok {
-				c.unknown(t, f, at)
-				continue
-			}
+		switch {
+		case t.shape == isMap:
+			c.value(t.elem, f.Value, new(at.key(f.Name)))
+		case has(t, f.Name):
+			c.value(t.fields[f.Name].typ, f.Value, new(at.child(t, f.Name)))
+		default:
+			c.unknown(t, f, at)
 		}
-		typ, next := t.elem, at.key(f.Name)
-		if t.shape == isObject {
-			typ, next = t.fields[f.Name].typ, at.child(t, f.Name)
-		}
-		c.value(typ, f.Value, &next)
 	}
 }
 
@@ -156,14 +149,4 @@ func (c *checker) wrong(value, typeName string, n *document.Node, at *spot) {
 		text: fmt.Sprintf("json: cannot unmarshal %s into Go struct field %s of type %s", value, join(at.goType, at.goPath), typeName),
 		hint: hintForMismatch(typeName, n, at.path),
 	})
-}
-
-// cutLast cuts s around the last sep.
-func cutLast(s string, sep byte) (before, after string, found bool) {
-	for i := len(s) - 1; i >= 0; i-- {
-		if s[i] == sep {
-			return s[:i], s[i+1:], true
-		}
-	}
-	return "", s, false
 }

@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -12,11 +13,8 @@ import (
 // suggest returns a hint for an unknown field. It looks for a field with a similar name, and then
 // for the same name in an enclosing or nested object.
 func suggest(at *spot, name string) string {
-	if near := nearest(at.typ, name); near != "" {
-		return "did you mean " + near + "?"
-	}
-	if longer := onlyEndingIn(at.typ, name); longer != "" {
-		return "did you mean " + longer + "?"
+	if similar := cmp.Or(nearest(at.typ, name), onlyEndingIn(at.typ, name)); similar != "" {
+		return "did you mean " + similar + "?"
 	}
 	if at.typ.name == "v1.PodSecurityContext" && has(known()["v1.SecurityContext"], name) {
 		return "that is a field of a container's securityContext"
@@ -24,10 +22,7 @@ func suggest(at *spot, name string) string {
 	if at.typ.name == "v1.SecurityContext" && has(known()["v1.PodSecurityContext"], name) {
 		return "that is a field of the pod's securityContext"
 	}
-	if path, ok := outwards(at, name); ok {
-		return "did you mean " + path + "?"
-	}
-	if path, ok := inwards(at, name); ok {
+	if path := cmp.Or(outwards(at, name), inwards(at, name)); path != "" {
 		return "did you mean " + path + "?"
 	}
 	if at.typ.name == "v1beta1.JobSpec" && has(known()["v1.JobSpec"], name) {
@@ -78,28 +73,20 @@ func onlyEndingIn(t *knownType, name string) string {
 }
 
 // outwards looks for the field in the objects around: backoffLimit, written
-// into the pod template, belongs to the Job's spec.
-func outwards(at *spot, name string) (string, bool) {
+// into the pod template, belongs to the Job's spec. It returns the path, or "".
+func outwards(at *spot, name string) string {
 	for s := at.up; s != nil && s.typ != nil; s = s.up {
 		if has(s.typ, name) {
-			return join(parentPath(s), name), true
+			return join(s.up.path, name)
 		}
 	}
-	return "", false
-}
-
-// parentPath is the path of the object that has the field which stands at s.
-func parentPath(s *spot) string {
-	if s.up == nil {
-		return ""
-	}
-	return s.up.path
+	return ""
 }
 
 // inwards looks for the field in the objects within, level by level, not in
 // lists: restartPolicy, written into the Job's spec, belongs to
 // spec.template.spec. It leaves the status out, which no user writes.
-func inwards(at *spot, name string) (string, bool) {
+func inwards(at *spot, name string) string {
 	const levels = 3
 	type place struct {
 		path string
@@ -116,12 +103,12 @@ func inwards(at *spot, name string) (string, bool) {
 				}
 				path := join(p.path, field)
 				if has(t, name) {
-					return join(path, name), true
+					return join(path, name)
 				}
 				next = append(next, place{path, t})
 			}
 		}
 		level = next
 	}
-	return "", false
+	return ""
 }

@@ -64,21 +64,9 @@ func (c *checker) time(n *document.Node, at *spot) {
 
 // quantity checks a resource.Quantity, which takes a string or a number.
 func (c *checker) quantity(n *document.Node, at *spot) {
-	if problem := quantityProblem(n); problem != "" {
-		c.add(finding{n.Line, at.path, ReasonWrongType, at.path + ": " + problem, ""})
+	if _, err := pod.ParseQuantity(strings.TrimSpace(n.Value)); err != nil { // a list or an object has an empty Value
+		c.add(finding{n.Line, at.path, ReasonWrongType, at.path + ": " + err.Error(), ""})
 	}
-}
-
-// quantityProblem returns the reason why n is not a valid quantity, or "" if it is valid.
-func quantityProblem(n *document.Node) string {
-	text := strings.TrimSpace(n.Value)
-	if n.Kind == document.List || n.Kind == document.Object {
-		text = "" // a list or an object is never a quantity
-	}
-	if _, err := pod.ParseQuantity(text); err != nil {
-		return err.Error()
-	}
-	return ""
 }
 
 // hintForMismatch returns a hint for three common mistakes: an unquoted number or boolean in a
