@@ -18,11 +18,7 @@ import (
 // everyMinute finds a schedule that restricts the hour but not the minute. It accepts a plain range
 // of hours, as in "* 9-17 * * *", where every minute is probably meant.
 func (s *subject) everyMinute() *Finding {
-	if s.cronJob == nil {
-		return nil
-	}
-	schedule := s.cronJob.Spec.Schedule
-	fields := strings.Fields(schedule)
+	fields := s.scheduleFields()
 	if len(fields) != 5 || fields[0] != "*" {
 		return nil
 	}
@@ -33,7 +29,7 @@ func (s *subject) everyMinute() *Finding {
 	return &Finding{
 		Field:      "spec.schedule",
 		Message:    fmt.Sprintf("the schedule fires every minute of each hour that it names; for one run in each, write %q", "0 "+strings.Join(fields[1:], " ")),
-		Arithmetic: fmt.Sprintf("the minute field of %q is *, which matches 60 minutes", schedule),
+		Arithmetic: fmt.Sprintf("the minute field of %q is *, which matches 60 minutes", s.cronJob.Spec.Schedule),
 	}
 }
 

@@ -30,11 +30,7 @@ func (in *Input) Summary() []string {
 }
 
 func ofOneDocument(a, b manifest.Warning) bool {
-	return isLeftOut(a) && isLeftOut(b) && a.File == b.File && a.Object == b.Object
-}
-
-func isLeftOut(w manifest.Warning) bool {
-	return w.Reason == manifest.ReasonNotSimulated
+	return a.Reason == manifest.ReasonNotSimulated && b.Reason == a.Reason && a.File == b.File && a.Object == b.Object
 }
 
 func summaryOf(list []manifest.Warning) string {

@@ -35,12 +35,7 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 	o := d.Object(v, "apiVersion", "kind", "metadata", "start", "names", "nodes", "priorityClasses", "latency", "quotas",
 		"jobController", "cronJobController", "kubelet", "watchLag", "eventTTL", "terminatedPodGCThreshold", "faults", "steps", "missing", "preemptEvery",
 		"externalSchedulers", "quietQueue")
-	d.Constant(o, "apiVersion", APIVersion)
-	d.Constant(o, "kind", Kind)
-	c := &Cluster{file: document.Position(d.file, 0)}
-	if metadata := o.Get("metadata"); metadata.Given() {
-		c.Name = d.OptionalText(d.Object(metadata, "name"), "name")
-	}
+	c := &Cluster{Name: d.Header(o, APIVersion, Kind), file: document.Position(d.file, 0)}
 	c.config = sim.Config{
 		Start:           d.Time(o, "start"),
 		NumberedPods:    d.Choice(o, "names", "numbered", "random") == "numbered",
@@ -80,15 +75,6 @@ func (d *decoder) optionalList(o strict.Object, field string) []strict.Value {
 	return d.List(o, field)
 }
 
-// section reads a field as a mapping. An absent field is treated as an empty mapping.
-func (d *decoder) section(o strict.Object, field string, allowed ...string) strict.Object {
-	v := o.Get(field)
-	if !v.Given() {
-		return strict.Object{}
-	}
-	return d.Object(v, allowed...)
-}
-
 func valueOf[T any](p *T) (value T) {
 	if p != nil {
 		value = *p
@@ -98,20 +84,15 @@ func valueOf[T any](p *T) (value T) {
 
 // name reads a required string field.
 func (d *decoder) name(o strict.Object, field string) string {
-	if o.IsMapping() && d.isMissing(o, field) {
+	if v := o.Get(field); !v.Given() || v.IsEmpty() {
 		d.Required(o, field, "must be a name")
 		return ""
 	}
 	return d.OptionalText(o, field)
 }
 
-func (d *decoder) isMissing(o strict.Object, field string) bool {
-	v := o.Get(field)
-	return !v.Given() || v.IsEmpty()
-}
-
 func (d *decoder) number(o strict.Object, field string, needed bool) int {
-	return int(d.Integer(o, field, needed && o.IsMapping(), math.MaxInt32))
+	return int(d.Integer(o, field, needed, math.MaxInt32))
 }
 
 // positiveNumber reads an integer field and rejects 0, which sim.Config would treat as unset.
@@ -152,7 +133,7 @@ func (d *decoder) podGCThreshold(o strict.Object) int {
 }
 
 func (d *decoder) latency(o strict.Object) sim.Latency {
-	l := d.section(o, "latency", "schedule", "pull", "start")
+	l := d.Section(o, "latency", "schedule", "pull", "start")
 	return sim.Latency{
 		Schedule: valueOf(d.Duration(l, "schedule")),
 		Pull:     valueOf(d.Duration(l, "pull")),
@@ -186,15 +167,12 @@ func (d *decoder) priorityClasses(o strict.Object) []sim.PriorityClass {
 
 // watchLag reads how far each component's cache lags behind the API server.
 func (d *decoder) watchLag(o strict.Object) map[sim.Component]time.Duration {
-	lags := map[sim.Component]time.Duration{}
-	s := d.section(o, "watchLag", watching...)
+	var lags map[sim.Component]time.Duration
+	s := d.Section(o, "watchLag", watching...)
 	for _, who := range watching {
 		if lag := d.Duration(s, who); lag != nil {
-			lags[sim.Component(who)] = *lag
+			lags = with(lags, sim.Component(who), *lag)
 		}
-	}
-	if len(lags) == 0 {
-		return nil
 	}
 	return lags
 }
@@ -209,7 +187,7 @@ func (d *decoder) quotas(o strict.Object) []sim.PodQuota {
 }
 
 func (d *decoder) jobController(o strict.Object, c *job.Controller) {
-	s := d.section(o, "jobController",
+	s := d.Section(o, "jobController",
 		"podFailureBackOff", "ignoreBackoffLimit", "maxPodCreateDeletePerSync", "maxUncountedPods", "syncJobBatchPeriod", "apiBackOff")
 	c.PodFailureBackOff = d.exponential(s, "podFailureBackOff")
 	c.IgnoreBackoffLimit = d.Boolean(s, "ignoreBackoffLimit")
@@ -220,7 +198,7 @@ func (d *decoder) jobController(o strict.Object, c *job.Controller) {
 }
 
 func (d *decoder) cronJobController(o strict.Object, cfg *sim.Config) {
-	s := d.section(o, "cronJobController", "timeZone", "nextScheduleDelta", "apiBackOff", "resyncPeriod")
+	s := d.Section(o, "cronJobController", "timeZone", "nextScheduleDelta", "apiBackOff", "resyncPeriod")
 	cfg.ResyncPeriod = d.positiveDuration(s, "resyncPeriod")
 	cfg.CronJobController = cronjob.Controller{
 		TimeZone: d.OptionalText(s, "timeZone"), NextScheduleDelta: d.Duration(s, "nextScheduleDelta"), APIBackOff: d.exponential(s, "apiBackOff"),
@@ -231,7 +209,7 @@ func (d *decoder) cronJobController(o strict.Object, cfg *sim.Config) {
 }
 
 func (d *decoder) kubelet(o strict.Object, c *sim.Config) {
-	s := d.section(o, "kubelet", "crashLoop", "imagePull", "cadence")
+	s := d.Section(o, "kubelet", "crashLoop", "imagePull", "cadence")
 	c.Kubelet = kubelet.Kubelet{CrashLoop: d.crashLoop(s, "crashLoop"), ImagePull: d.crashLoop(s, "imagePull")}
 	c.KubeletCadence = d.Boolean(s, "cadence")
 }

@@ -63,7 +63,7 @@ func (d *decoder) node(o strict.Object, name string) sim.Node {
 	return n
 }
 
-func with[M ~map[string]V, V any](m M, key string, value V) M {
+func with[M ~map[K]V, K comparable, V any](m M, key K, value V) M {
 	if m == nil {
 		m = M{}
 	}

@@ -48,24 +48,23 @@ func (d *decoder) steps(o strict.Object) []step {
 		}
 	}
 	for _, v := range list {
-		if s, ok := d.step(v); ok {
-			steps = append(steps, s)
-		}
+		steps = append(steps, d.step(v))
 	}
 	return steps
 }
 
-func (d *decoder) step(v strict.Value) (step, bool) {
+// step reads one step. After an error, the result is never used.
+func (d *decoder) step(v strict.Value) step {
 	verb := verbOf(v)
 	if verb == nil {
 		d.noVerb(v)
-		return step{}, false
+		return step{}
 	}
 	o := d.Object(v, append([]string{"at", "chance", verb.name}, verb.with...)...)
 	return step{
 		at: d.RequiredDuration(o, "at"), chance: d.chance(o),
 		place: document.At(d.file, d.before+v.Line), do: verb.read(d, o, verb.name),
-	}, true
+	}
 }
 
 // verbOf returns the type of a step, such as suspend or drainNode, from the first key that names a

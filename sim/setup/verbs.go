@@ -118,8 +118,7 @@ func (d *decoder) delete(o strict.Object, field string) action {
 	policy := d.Choice(o, "propagationPolicy", string(jobsim.PropagateBackground), string(jobsim.PropagateForeground), string(jobsim.PropagateOrphan))
 	options := jobsim.DeleteOptions{PropagationPolicy: cmp.Or(jobsim.DeletionPropagation(policy), jobsim.PropagateBackground)} // kubectl delete's default
 	if o.Get("gracePeriodSeconds").Given() {
-		grace := d.Integer(o, "gracePeriodSeconds", false, math.MaxInt32)
-		options.GracePeriodSeconds = &grace
+		options.GracePeriodSeconds = new(d.Integer(o, "gracePeriodSeconds", false, math.MaxInt32))
 	}
 	return func(c *sim.Cluster, namespace string) error {
 		return c.Delete(t.kind, t.in(namespace), t.name, options)
@@ -136,9 +135,7 @@ func (d *decoder) evict(o strict.Object, field string) action {
 		if resource != "" && resource != sim.EphemeralStorage {
 			d.Invalid(o.Get("resource"), `with ownLimit, must be "ephemeral-storage"; for a container over its memory limit, use oomKilled in the Workload`)
 		}
-		return t.eachPod(func(c *sim.Cluster, namespace, name string) error {
-			return c.EvictPodOverLimit(namespace, name)
-		})
+		return t.eachPod((*sim.Cluster).EvictPodOverLimit)
 	}
 	if resource == "" {
 		return t.eachPod(evictByAPI)

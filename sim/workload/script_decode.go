@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"path"
@@ -26,13 +27,8 @@ type scriptDecoder struct {
 
 func (d scriptDecoder) script(v strict.Value) *Script {
 	doc := d.Object(v, "apiVersion", "kind", "metadata", "rules")
-	d.Constant(doc, "apiVersion", APIVersion)
-	d.Constant(doc, "kind", Kind)
-	s := &Script{}
+	s := &Script{Name: d.Header(doc, APIVersion, Kind)}
 	d.notes = &s.notes
-	if metadata := doc.Get("metadata"); metadata.Given() {
-		s.Name = d.OptionalText(d.Object(metadata, "name"), "name")
-	}
 	for _, v := range d.List(doc, "rules") {
 		s.Rules = append(s.Rules, d.rule(v))
 	}
@@ -84,9 +80,7 @@ func runForms() []runForm {
 func (d scriptDecoder) requiredRun(o strict.Object, field string) Task {
 	v := o.Get(field)
 	if !v.Given() {
-		if o.IsMapping() {
-			d.Required(o, field, "must be a line such as \"fail x3, succeed\", or a mapping")
-		}
+		d.Required(o, field, `must be a line such as "fail x3, succeed", or a mapping`)
 		return Task{}
 	}
 	return d.run(v)
@@ -161,16 +155,12 @@ func (d scriptDecoder) interval(o strict.Object, field string) time.Duration {
 // observedRuns returns t annotated with the number of real runs that it was learned from, if the
 // document gives that number.
 func (d scriptDecoder) observedRuns(o strict.Object, t Task) Task {
-	v := o.Get("observedRuns")
-	if !v.Given() {
-		return t
-	}
-	n := d.Integer(o, "observedRuns", true, math.MaxInt32)
+	n := d.Integer(o, "observedRuns", false, math.MaxInt32)
 	if n == 0 {
 		return t
 	}
 	if _, ok := sampleOf(t, float64(n)); !ok {
-		d.Forbidden(v, `may only be given for "do" and "chance" with outcomes that exit after a fixed time or after quantiles, without a checkpoint`)
+		d.Forbidden(o.Get("observedRuns"), `may only be given for "do" and "chance" with outcomes that exit after a fixed time or after quantiles, without a checkpoint`)
 	}
 	return modify(t, observed(n))
 }
@@ -238,12 +228,7 @@ func (d scriptDecoder) do(o strict.Object) Task {
 	if !isOutcome {
 		return t
 	}
-	if reason != "" {
-		outcome.Reason = reason
-	}
-	if message != "" {
-		outcome.Message = message
-	}
+	outcome.Reason, outcome.Message = cmp.Or(reason, outcome.Reason), cmp.Or(message, outcome.Message)
 	return Task{outcome}.WithLog(lines...)
 }
 
@@ -294,9 +279,7 @@ func (d scriptDecoder) numbers(o strict.Object, field string) Range {
 	const wanted = `must be a number from 1 ("7"), a range ("1-3") or a range without an end ("4-")`
 	v := o.Get(field)
 	if !v.Given() {
-		if o.IsMapping() {
-			d.Required(o, field, wanted)
-		}
+		d.Required(o, field, wanted)
 		return Range{}
 	}
 	from, to, isRange := strings.Cut(strict.ScalarText(v.Node), "-")

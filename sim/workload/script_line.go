@@ -429,24 +429,22 @@ func parseExit(text string) (Task, error) {
 const spanWanted = `must be a time of 0 or more ("5s"), several of them going upwards ("1s..3s", "1s..2s..9s"), or "exponential" and a mean ("exponential 10s")`
 
 func parseSpan(text string) (span, error) {
-	if mean, ok := strings.CutPrefix(text, "exponential "); ok {
-		d, ok := parseTime(strings.TrimSpace(mean))
-		if !ok {
-			return span{}, fmt.Errorf("invalid time %q: %s", text, spanWanted)
-		}
-		if d == 0 {
-			return span{points: []time.Duration{0}}, nil
-		}
-		return span{mean: d}, nil
+	times := strings.Split(text, "..")
+	mean, isExponential := strings.CutPrefix(text, "exponential ")
+	if isExponential {
+		times = []string{strings.TrimSpace(mean)}
 	}
 	var s span
 	valid := true
-	for word := range strings.SplitSeq(text, "..") {
+	for _, word := range times {
 		d, ok := parseTime(word)
 		s.points, valid = append(s.points, d), valid && ok
 	}
 	if !valid || !areQuantiles(s.points) {
 		return span{}, fmt.Errorf("invalid time %q: %s", text, spanWanted)
+	}
+	if isExponential && s.points[0] > 0 {
+		return span{mean: s.points[0]}, nil
 	}
 	return s, nil
 }

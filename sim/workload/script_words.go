@@ -38,12 +38,8 @@ func splitLine(line string) ([]word, error) {
 			if err != nil {
 				return nil, fmt.Errorf("%s: a text must end with a quote", line)
 			}
-			text, err := strconv.Unquote(quoted)
-			if err != nil {
-				return nil, fmt.Errorf("%s: must be a text in quotes", quoted)
-			}
-			words = append(words, word{text, true})
-			line = line[len(quoted):]
+			text, _ := strconv.Unquote(quoted) // QuotedPrefix has validated it
+			words, line = append(words, word{text, true}), line[len(quoted):]
 			continue
 		}
 		words = append(words, word{text: line[:size]})

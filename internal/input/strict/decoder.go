@@ -72,6 +72,15 @@ func (d *Decoder) Object(v Value, allowed ...string) Object {
 	return o
 }
 
+// Section reads a field as a mapping. An absent field is treated as an empty mapping.
+func (d *Decoder) Section(o Object, field string, allowed ...string) Object {
+	v := o.Get(field)
+	if !v.Given() {
+		return Object{}
+	}
+	return d.Object(v, allowed...)
+}
+
 // distinct returns a mapping's fields without duplicates, and records each duplicate as an error.
 func (d *Decoder) distinct(v Value) []document.Field {
 	var fields []document.Field
@@ -102,8 +111,6 @@ func (d *Decoder) Entries(v Value, f func(key string, v Value)) {
 func (d *Decoder) List(o Object, field string) []Value {
 	v := o.Get(field)
 	switch {
-	case !o.IsMapping(): // already reported when the mapping was read
-		return nil
 	case v.Given() && v.Kind != document.List:
 		d.WrongType(v, "must be a list")
 		return nil
@@ -151,18 +158,19 @@ func (d *Decoder) OptionalText(o Object, field string) string {
 	return ""
 }
 
-// Constant checks a field that has only one valid value.
-func (d *Decoder) Constant(o Object, field, want string) {
-	if !o.IsMapping() {
-		return
-	}
-	v := o.Get(field)
-	switch {
-	case !v.Given():
+// Header checks a document's apiVersion and kind, and returns its metadata.name, which is optional.
+func (d *Decoder) Header(o Object, apiVersion, kind string) string {
+	d.constant(o, "apiVersion", apiVersion)
+	d.constant(o, "kind", kind)
+	return d.OptionalText(d.Section(o, "metadata", "name"), "name")
+}
+
+// constant checks a required field that has only one valid value.
+func (d *Decoder) constant(o Object, field, want string) {
+	if !o.Get(field).Given() {
 		d.Required(o, field, "must be "+strconv.Quote(want))
-	case v.Kind != document.Text || v.Value != want:
-		d.unsupported(v, want)
 	}
+	d.Choice(o, field, want)
 }
 
 // Choice reads a field that must be one of the allowed strings. It returns "" if the field is
@@ -173,13 +181,9 @@ func (d *Decoder) Choice(o Object, field string, allowed ...string) string {
 		return ""
 	}
 	if v.Kind != document.Text || !slices.Contains(allowed, v.Value) {
-		d.unsupported(v, allowed...)
+		d.Add(jobsim.ErrorTypeNotSupported, v.Line, v.Path, show(v.Node), "supported values: "+QuoteAll(allowed))
 	}
 	return v.Value
-}
-
-func (d *Decoder) unsupported(v Value, allowed ...string) {
-	d.Add(jobsim.ErrorTypeNotSupported, v.Line, v.Path, show(v.Node), "supported values: "+QuoteAll(allowed))
 }
 
 // Boolean reads a boolean field, or returns false if it is absent.
@@ -213,9 +217,12 @@ func (d *Decoder) Integer(o Object, field string, needed bool, largest int64) in
 	return n
 }
 
-// Required records an error for a missing field, at the line of the enclosing mapping.
+// Required records an error for a missing field, at the line of the enclosing mapping. It does
+// nothing if o is not a mapping, because that error has already been recorded.
 func (d *Decoder) Required(o Object, field, detail string) {
-	d.Add(jobsim.ErrorTypeRequired, o.Line, o.at(field), "", detail)
+	if o.IsMapping() {
+		d.Add(jobsim.ErrorTypeRequired, o.Line, o.at(field), "", detail)
+	}
 }
 
 // Forbidden records an error for a value that must not be set.

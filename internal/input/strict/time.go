@@ -25,11 +25,10 @@ func (d *Decoder) Duration(o Object, field string) *time.Duration {
 
 // RequiredDuration is like Duration, but records an error if the field is absent.
 func (d *Decoder) RequiredDuration(o Object, field string) time.Duration {
-	length := d.Duration(o, field)
-	switch {
-	case length != nil:
+	if length := d.Duration(o, field); length != nil {
 		return *length
-	case o.IsMapping() && !o.Get(field).Given():
+	}
+	if !o.Get(field).Given() {
 		d.Required(o, field, durationWanted)
 	}
 	return 0
