@@ -55,7 +55,7 @@ func (s *session) create() error {
 		if len(s.args) > 0 {
 			return errorf("Unexpected args: %v\nSee 'kubectl create -h' for help and examples", s.args)
 		}
-		return s.createFiles()
+		return errors.Join(s.eachInFiles(s.createObject), s.printChanged(false))
 	}
 	if len(s.args) == 0 || created[s.args[0]].make == nil {
 		return errorf("kubectl create is simulated for -f FILE, a job and a cronjob: create job NAME --image=IMAGE [-- COMMAND], create job NAME --from=cronjob/NAME, or create cronjob NAME --image=IMAGE --schedule=SCHEDULE [-- COMMAND]")
@@ -133,11 +133,11 @@ func (s *session) nameAndCommand(kind string) (string, []string, error) {
 // reference does not set blockOwnerDeletion.
 func (s *session) jobFrom(name, from string) (jobsim.Object, error) {
 	sel := &selection{}
-	names, err := sel.arguments(s.kinds, []string{from})
+	_, err := sel.arguments(s.kinds, []string{from})
 	switch {
 	case err != nil:
 		return nil, err
-	case len(names) == 0 && len(sel.named) == 0:
+	case len(sel.named) == 0:
 		return nil, errorf("resource(s) were provided, but no name was specified")
 	}
 	o, err := s.named(sel.named[0])

@@ -7,6 +7,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
@@ -27,10 +28,7 @@ func cronJobCells(now time.Time, o jobsim.Object) []string {
 	if t := c.Status.LastScheduleTime; t != nil {
 		last = since(now, *t)
 	}
-	zone := "<none>"
-	if c.Spec.TimeZone != nil {
-		zone = *c.Spec.TimeZone
-	}
+	zone := field.ValueOr(c.Spec.TimeZone, "<none>")
 	template := &c.Spec.JobTemplate.Spec
 	names, images := containerCells(template.Template.Spec.Containers)
 	return []string{
@@ -54,9 +52,7 @@ func boolText(b *bool) string {
 // CronJobDescriber).
 func describeCronJob(object jobsim.Object, o DescribeOptions) string {
 	c := object.(*cronjob.CronJob)
-	w := newDescribeWriter()
-	w.line(0, "Name:\t%s", c.Name)
-	w.line(0, "Namespace:\t%s", c.Namespace)
+	w := newDescribeWriter(&c.ObjectMeta)
 	w.labels("", "Labels", c.Labels)
 	w.annotations("", "Annotations", c.Annotations)
 	w.cronJobSpec(&c.Spec)

@@ -32,12 +32,10 @@ func (s *session) delete() error {
 		return say(s.out, "No resources found")
 	}
 	for _, o := range objects {
-		if err := s.deleteObject(o, d); err != nil {
-			failures = append(failures, err)
-		}
+		failures = append(failures, s.deleteObject(o, d))
 	}
-	if len(failures) > 0 {
-		return errors.Join(failures...)
+	if err := errors.Join(failures...); err != nil {
+		return err
 	}
 	return s.awaitDeletion(objects)
 }
@@ -95,9 +93,8 @@ type deletion struct {
 	propagation jobsim.DeletionPropagation
 	// grace is the grace period in seconds. If it is negative, each object's own grace period
 	// applies.
-	grace    int64
-	force    bool
-	nameOnly bool
+	grace int64
+	force bool
 }
 
 // deletion parses the delete flags, and reports errors in the same order as kubectl. The check
@@ -156,7 +153,6 @@ func (d *deletion) check(s *session) error {
 	if output != "" && output != "name" {
 		return errorf("unexpected -o output mode: %s. We only support '-o name'", output)
 	}
-	d.nameOnly = output == "name"
 	if !d.force {
 		return nil
 	}
@@ -176,7 +172,7 @@ func (s *session) deleteObject(o jobsim.Object, d *deletion) error {
 			return refused(err)
 		}
 	}
-	if d.nameOnly {
+	if s.text("output", "") == "name" {
 		return say(s.out, "%s/%s", r.singular(), m.Name)
 	}
 	if r.clusterScoped {

@@ -68,10 +68,6 @@ func pointersTo(events []jobsim.Event) []*jobsim.Event {
 	return legible.Each(events, func(e jobsim.Event) *jobsim.Event { return &e })
 }
 
-func asObjects[T jobsim.Object](list []T) []jobsim.Object {
-	return legible.Each(list, func(o T) jobsim.Object { return o })
-}
-
 // Selector picks objects by their labels, as the flag -l does. The zero Selector picks everything.
 //
 // Deprecated: Use [jobsim.LabelSelector], or pass -l to [Run].

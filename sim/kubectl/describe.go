@@ -2,6 +2,7 @@ package kubectl
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim"
@@ -84,19 +85,9 @@ func (s *session) described(o jobsim.Object, showEvents bool) (string, error) {
 // by kind unless the resource sets anyInvolvedKind.
 func (s *session) eventsOf(o jobsim.Object) []*jobsim.Event {
 	r, m := s.kinds.of(o), o.GetObjectMeta()
-	var found []*jobsim.Event
-	for _, e := range eventsWhere(s.cluster, m.Namespace, func(e *jobsim.Event) bool { return e.InvolvedObject.Name == m.Name }) {
+	named := eventsWhere(s.cluster, m.Namespace, func(e *jobsim.Event) bool { return e.InvolvedObject.Name == m.Name })
+	return slices.DeleteFunc(named, func(e *jobsim.Event) bool {
 		ref := &e.InvolvedObject
-		if ref.Name != m.Name || ref.Namespace != m.Namespace {
-			continue
-		}
-		if m.UID != "" && ref.UID != m.UID {
-			continue
-		}
-		if !r.anyInvolvedKind && ref.Kind != r.kind {
-			continue
-		}
-		found = append(found, e)
-	}
-	return found
+		return ref.Namespace != m.Namespace || m.UID != "" && ref.UID != m.UID || !r.anyInvolvedKind && ref.Kind != r.kind
+	})
 }

@@ -11,9 +11,7 @@ import (
 // describeJob returns the output of "kubectl describe" for a Job (kubectl: JobDescriber).
 func describeJob(object jobsim.Object, o DescribeOptions) string {
 	j := object.(*job.Job)
-	w := newDescribeWriter()
-	w.line(0, "Name:\t%s", j.Name)
-	w.line(0, "Namespace:\t%s", j.Namespace)
+	w := newDescribeWriter(&j.ObjectMeta)
 	w.line(0, "Selector:\t%s", selectorText(j.Spec.Selector))
 	w.labels("", "Labels", j.Labels)
 	w.annotations("", "Annotations", j.Annotations)

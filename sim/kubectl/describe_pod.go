@@ -1,6 +1,7 @@
 package kubectl
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/jobsim/jobsim"
@@ -11,12 +12,8 @@ import (
 // describePod returns the output of "kubectl describe" for a Pod (kubectl: PodDescriber).
 func describePod(object jobsim.Object, o DescribeOptions) string {
 	p := object.(*pod.Pod)
-	w := newDescribeWriter()
-	w.line(0, "Name:\t%s", p.Name)
-	w.line(0, "Namespace:\t%s", p.Namespace)
-	if p.Spec.PriorityClassName != "" {
-		w.line(0, "Priority Class Name:\t%s", p.Spec.PriorityClassName)
-	}
+	w := newDescribeWriter(&p.ObjectMeta)
+	w.some(0, "Priority Class Name:\t%s", p.Spec.PriorityClassName)
 	w.some(0, "Service Account:\t%s", extraOf(&p.Spec).ServiceAccountName)
 	w.podNode(p)
 	w.labels("", "Labels", p.Labels)
@@ -30,7 +27,7 @@ func describePod(object jobsim.Object, o DescribeOptions) string {
 	w.containers("", "Containers", p.Spec.Containers, p.Status.ContainerStatuses, podField(p))
 	w.podConditions(p)
 	w.volumes("", extraOf(&p.Spec).Volumes)
-	w.line(0, "QoS Class:\t%s", qosClass(p))
+	w.line(0, "QoS Class:\t%s", cmp.Or(p.Status.QOSClass, p.Spec.QOSClass()))
 	w.labels("", "Node-Selectors", p.Spec.NodeSelector)
 	w.tolerations("", p.Spec.Tolerations)
 	w.events(o)
@@ -78,18 +75,9 @@ func (w *describeWriter) podConditions(p *pod.Pod) {
 	}
 	w.line(0, "Conditions:")
 	w.line(1, "Type\tStatus")
-	for i := range p.Status.Conditions {
-		c := &p.Status.Conditions[i]
+	for _, c := range p.Status.Conditions {
 		w.line(1, "%s \t%s ", c.Type, c.Status)
 	}
-}
-
-// qosClass returns status.qosClass, or computes the class from the spec if the status has none.
-func qosClass(p *pod.Pod) string {
-	if p.Status.QOSClass == "" {
-		return p.Spec.QOSClass()
-	}
-	return p.Status.QOSClass
 }
 
 // containers writes a section that describes containers. fieldOf resolves the fieldRef of an
@@ -171,13 +159,10 @@ func (w *describeWriter) environment(env []pod.EnvVar, fieldOf func(string) stri
 			w.envSource(&e, fieldOf)
 			continue
 		}
-		first, more, several := strings.Cut(e.Value, "\n")
-		w.line(3, "%s:\t%s", e.Name, first)
-		if !several {
-			continue
-		}
-		for text := range strings.SplitSeq(more, "\n") {
-			w.line(3, "\t%s", text)
+		title := e.Name + ":"
+		for text := range strings.SplitSeq(e.Value, "\n") {
+			w.line(3, "%s\t%s", title, text)
+			title = ""
 		}
 	}
 }
@@ -202,11 +187,7 @@ func (w *describeWriter) containerState(s *pod.ContainerStatus) {
 	if s.LastTerminationState.Terminated != nil {
 		w.state("Last State", s.LastTerminationState)
 	}
-	ready := "False"
-	if s.Ready {
-		ready = "True"
-	}
-	w.line(2, "Ready:\t%s", ready)
+	w.line(2, "Ready:\t%s", boolText(&s.Ready))
 	w.line(2, "Restart Count:\t%d", s.RestartCount)
 }
 

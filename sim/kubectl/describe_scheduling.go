@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -24,17 +25,9 @@ func (w *describeWriter) resources(title string, list pod.ResourceList) {
 // printTolerationsMultilineWithIndent). The sort is stable, whereas kubectl may reorder equal keys
 // if there are more than twelve tolerations.
 func (w *describeWriter) tolerations(indent string, tolerations []pod.Toleration) {
-	title := indent + "Tolerations:"
-	if len(tolerations) == 0 {
-		w.line(0, "%s\t<none>", title)
-		return
-	}
 	sorted := slices.Clone(tolerations)
 	slices.SortStableFunc(sorted, func(a, b pod.Toleration) int { return cmp.Compare(a.Key, b.Key) })
-	for _, t := range sorted {
-		w.line(0, "%s\t%s", title, tolerationText(t))
-		title = ""
-	}
+	w.list(indent, "Tolerations", legible.Each(sorted, tolerationText))
 }
 
 func tolerationText(t pod.Toleration) string {

@@ -1,6 +1,7 @@
 package kubectl
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"text/tabwriter"
@@ -8,7 +9,6 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // DescribeOptions configures [Describe].
@@ -35,9 +35,7 @@ func Describe(object jobsim.Object, o DescribeOptions) string {
 		return describe(object, o)
 	}
 	m := object.GetObjectMeta()
-	w := newDescribeWriter()
-	w.line(0, "Name:\t%s", m.Name)
-	w.line(0, "Namespace:\t%s", m.Namespace)
+	w := newDescribeWriter(m)
 	w.labels("", "Labels", m.Labels)
 	w.annotations("", "Annotations", m.Annotations)
 	w.events(o)
@@ -51,9 +49,12 @@ type describeWriter struct {
 	tabs *tabwriter.Writer
 }
 
-func newDescribeWriter() *describeWriter {
+// newDescribeWriter starts the description of an object with its name and namespace.
+func newDescribeWriter(m *jobsim.ObjectMeta) *describeWriter {
 	w := &describeWriter{}
 	w.tabs = tabwriter.NewWriter(&w.text, 0, 8, 2, ' ', 0)
+	w.line(0, "Name:\t%s", m.Name)
+	w.line(0, "Namespace:\t%s", m.Namespace)
 	return w
 }
 
@@ -100,8 +101,7 @@ func (w *describeWriter) list(indent, title string, values []string) {
 
 // labels writes labels or a node selector as key=value lines, sorted by key.
 func (w *describeWriter) labels(indent, title string, labels map[string]string) {
-	values := legible.Each(sortedKeys(labels), func(key string) string { return key + "=" + labels[key] })
-	w.list(indent, title, values)
+	w.list(indent, title, labelTerms(labels))
 }
 
 // lastAppliedAnnotation is the annotation in which "kubectl apply" stores the last applied
@@ -115,7 +115,7 @@ const maxAnnotation = 140
 // annotations writes annotations, sorted by key. A long or multi-line value goes below its key.
 func (w *describeWriter) annotations(indent, title string, annotations map[string]string) {
 	var values []string
-	for _, key := range sortedKeys(annotations) {
+	for _, key := range field.Keys(annotations) {
 		if key == lastAppliedAnnotation {
 			continue
 		}
@@ -163,15 +163,8 @@ func (w *describeWriter) events(o DescribeOptions) {
 	w.line(1, "----\t------\t----\t----\t-------")
 	for _, e := range byLastTimestamp(o.Events) {
 		w.line(1, "%s\t%s\t%s\t%s\t%s",
-			e.Type, e.Reason, eventInterval(o.Now, e), eventFrom(e), eventMessage(e))
+			e.Type, e.Reason, eventInterval(o.Now, e), cmp.Or(e.Source.Component, e.ReportingController), eventMessage(e))
 	}
-}
-
-func eventFrom(e *jobsim.Event) string {
-	if e.Source.Component != "" {
-		return e.Source.Component
-	}
-	return e.ReportingController
 }
 
 func eventMessage(e *jobsim.Event) string {

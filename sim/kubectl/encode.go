@@ -1,7 +1,6 @@
 package kubectl
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -10,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/patch"
 )
 
 // encode marshals an object or a List as JSON or YAML. Fields are in alphabetical order, because
@@ -81,20 +81,15 @@ func documentOf(objects []jobsim.Object, single bool) (any, error) {
 
 // fieldsOf converts an object to a generic JSON map, including apiVersion and kind.
 func fieldsOf(o jobsim.Object) (map[string]any, error) {
-	r := resourceOf(o)
-	failed := func(err error) error {
-		return fmt.Errorf("encoding %s: %w", Reference(o), err)
-	}
-	text, err := json.Marshal(o)
-	if err != nil {
-		return nil, failed(err)
-	}
 	var fields map[string]any
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber()
-	if err := decoder.Decode(&fields); err != nil {
-		return nil, failed(err)
+	text, err := json.Marshal(o)
+	if err == nil {
+		err = patch.Decode(text, &fields)
 	}
+	if err != nil {
+		return nil, fmt.Errorf("encoding %s: %w", Reference(o), err)
+	}
+	r := resourceOf(o)
 	fields["apiVersion"], fields["kind"] = r.apiVersion, r.kind
 	return fields, nil
 }

@@ -71,13 +71,9 @@ func (s *session) eventObject() (target, error) {
 
 // eventTypes parses --types and returns the event types in lower case.
 func (s *session) eventTypes() ([]string, error) {
-	var types []string
-	for _, t := range s.list("types") {
-		t = strings.ToLower(t)
-		if t != "normal" && t != "warning" {
-			return nil, errorf("valid --types are Normal or Warning")
-		}
-		types = append(types, t)
+	types := legible.Each(s.list("types"), strings.ToLower)
+	if slices.ContainsFunc(types, func(t string) bool { return t != "normal" && t != "warning" }) {
+		return nil, errorf("valid --types are Normal or Warning")
 	}
 	return types, nil
 }

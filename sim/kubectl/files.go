@@ -75,11 +75,6 @@ func (s *session) eachInFiles(do func(o jobsim.Object, from string) error) error
 	return errors.Join(errs...)
 }
 
-// createFiles implements "kubectl create -f".
-func (s *session) createFiles() error {
-	return errors.Join(s.eachInFiles(s.createObject), s.printChanged(false))
-}
-
 // createObject creates an object that was read from a file, and prints the result.
 func (s *session) createObject(o jobsim.Object, from string) error {
 	created, err := s.createOne(o)

@@ -109,7 +109,10 @@ func flagSet(known []flag, out *flags) *pflag.FlagSet {
 	for i := range known {
 		f := &known[i]
 		defined := set.VarPF(&flagValue{f, out}, f.name, f.short, "")
-		defined.NoOptDefVal = f.standsAlone()
+		defined.NoOptDefVal = f.alone
+		if f.kind == boolFlag {
+			defined.NoOptDefVal = "true"
+		}
 	}
 	return set
 }
@@ -131,13 +134,6 @@ func flagNames(list []flag) string {
 		}
 	}
 	return strings.Join(names, ", ")
-}
-
-func (f *flag) standsAlone() string {
-	if f.kind == boolFlag {
-		return "true"
-	}
-	return f.alone
 }
 
 // flagValue is a pflag.Value that appends the flag's command-line argument to its values in out.

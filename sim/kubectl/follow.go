@@ -1,6 +1,7 @@
 package kubectl
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -30,14 +31,14 @@ func TimedWait(args ...string) bool {
 // when the container exits.
 func FollowsLog(args ...string) bool {
 	verb, f := flagsOf(args)
-	return f != nil && verb == "logs" && f.flag("follow")
+	return verb == "logs" && f.flag("follow")
 }
 
 // Creates reports whether a kubectl command line can create objects: its subcommand is "apply",
 // "create" or "replace", and it is not a dry run.
 func Creates(args ...string) bool {
 	verb, f := flagsOf(args)
-	return f != nil && slices.Contains([]string{"apply", "create", "replace"}, verb) && f.text("dry-run", string(notDry)) == string(notDry)
+	return slices.Contains([]string{"apply", "create", "replace"}, verb) && f.text("dry-run", string(notDry)) == string(notDry)
 }
 
 // Namespace returns the value of -n in a kubectl command line, or "" if there is none.
@@ -52,11 +53,7 @@ func Namespace(args ...string) string {
 // "events", and its output format is the default or wide.
 func PrintsTable(args ...string) bool {
 	verb, f := flagsOf(args)
-	output := ""
-	if f != nil {
-		output = f.text("output", "")
-	}
-	return f != nil && (verb == "get" || verb == "events") && (output == "" || output == "wide")
+	return (verb == "get" || verb == "events") && slices.Contains([]string{"", "wide"}, f.text("output", ""))
 }
 
 // NeedsLegacy reports whether a kubectl command line is "get -a", which works only if
@@ -73,8 +70,8 @@ func Attaches(args ...string) bool {
 	return verb == "run" && (f.flag("stdin") || f.flag("tty"))
 }
 
-// flagsOf parses a command line and returns the command's name and flags. The flags are nil if the
-// command line is invalid or not simulated.
+// flagsOf parses a command line and returns the command's name and flags. It returns "" and nil if
+// the command line is invalid or not simulated.
 func flagsOf(args []string) (string, *flags) {
 	name := Verb(args...)
 	verb, ok := verbs[name]
@@ -109,11 +106,7 @@ func (s *session) watch(sel *selection, output string) error {
 	if r == events {
 		table := NewWatch(s.out, o)
 		return s.watchEvents(func(e *jobsim.Event) bool { return s.isSelected(sel, e) }, func(now time.Time, list ...*jobsim.Event) error {
-			rows := make([]jobsim.Object, len(list))
-			for i := range list {
-				rows[i] = list[i]
-			}
-			return table.Rows(now, rows...)
+			return table.Rows(now, asObjects(list)...)
 		})
 	}
 	table, objects := NewWatch(s.out, o), s.objects(groups[0], sel)
@@ -144,10 +137,7 @@ func (s *session) watch(sel *selection, output string) error {
 		}
 		return err != nil
 	})
-	if err != nil {
-		return err
-	}
-	return followed
+	return cmp.Or(err, followed)
 }
 
 // isSelected reports whether the selection includes o. The selection must cover a single resource,
@@ -172,11 +162,8 @@ func (s *session) followLogs(source logSource, r logRequest) error {
 		if err == nil {
 			return s.followLog(source, r)
 		}
-		if s.flag("ignore-errors") {
-			return err
-		}
 		refusal, ok := errors.AsType[*Error](err)
-		if !ok || refusal.Reason == "" {
+		if !ok || refusal.Reason == "" || s.flag("ignore-errors") {
 			return err
 		}
 		if err := say(s.errOut, "%s", refusal.Message); err != nil {
@@ -216,10 +203,7 @@ func (s *session) followLog(source logSource, r logRequest) error {
 		}
 		return err != nil || hasEnded(p, source.container)
 	})
-	if err != nil {
-		return err
-	}
-	return followed
+	return cmp.Or(err, followed)
 }
 
 // hasEnded reports whether the named container is not running. If the container has no status, it

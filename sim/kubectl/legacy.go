@@ -1,6 +1,7 @@
 package kubectl
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"time"
@@ -31,10 +32,7 @@ var legacyJobs = view{
 // containers, and shows every pod that is being deleted as Terminating.
 func legacyPodCells(now time.Time, o jobsim.Object) []string {
 	p := o.(*pod.Pod)
-	s := podSummary{status: string(p.Status.Phase), total: len(p.Spec.Containers)}
-	if p.Status.Reason != "" {
-		s.status = p.Status.Reason
-	}
+	s := podSummary{status: cmp.Or(p.Status.Reason, string(p.Status.Phase)), total: len(p.Spec.Containers)}
 	for i := len(p.Status.ContainerStatuses) - 1; i >= 0; i-- {
 		c := &p.Status.ContainerStatuses[i]
 		s.restarts.add(c)

@@ -1,6 +1,7 @@
 package kubectl
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -51,10 +52,7 @@ func summarize(p *pod.Pod) podSummary {
 
 // phaseWord returns the pod-level value of the STATUS column. Container states may override it.
 func phaseWord(p *pod.Pod) string {
-	word := string(p.Status.Phase)
-	if p.Status.Reason != "" {
-		word = p.Status.Reason
-	}
+	word := cmp.Or(p.Status.Reason, string(p.Status.Phase))
 	for i := range p.Status.Conditions {
 		c := &p.Status.Conditions[i]
 		if c.Type == pod.Scheduled && c.Reason == "SchedulingGated" {
@@ -78,7 +76,7 @@ func (s *podSummary) addInit(p *pod.Pod, sidecars map[string]bool) (ofSidecars r
 		if c.State.Terminated != nil && c.State.Terminated.ExitCode == 0 {
 			continue
 		}
-		if sidecars[c.Name] && c.Started != nil && *c.Started {
+		if sidecars[c.Name] && isTrue(c.Started) {
 			if c.Ready {
 				s.ready++
 			}

@@ -31,9 +31,7 @@ func policyRow(kind, alias string, v view) *resource {
 
 // describeQuota returns the limits and usage of a ResourceQuota (upstream: describeQuota).
 func describeQuota(o jobsim.Object, _ DescribeOptions) string {
-	w, m := newDescribeWriter(), o.GetObjectMeta()
-	w.line(0, "Name:\t%s", m.Name)
-	w.line(0, "Namespace:\t%s", m.Namespace)
+	w := newDescribeWriter(o.GetObjectMeta())
 	w.line(0, "Resource\tUsed\tHard")
 	w.line(0, "--------\t----\t----")
 	if q, ok := o.(*policy.ResourceQuota); ok {

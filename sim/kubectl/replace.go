@@ -52,7 +52,7 @@ func (s *session) deleteAndWait(list []manifest) error {
 		}
 		return found
 	}
-	d := &deletion{propagation: jobsim.PropagateBackground, grace: cmp.Or(s.number("grace-period", -1), 1), nameOnly: s.text("output", "") == "name"}
+	d := &deletion{propagation: jobsim.PropagateBackground, grace: cmp.Or(s.number("grace-period", -1), 1)}
 	old := there()
 	if len(old) == 0 {
 		return say(s.out, "No resources found")

@@ -234,12 +234,14 @@ func tableOf[T jobsim.Object](now time.Time, objects []T, o TableOptions) (*tabl
 		}
 	}
 	r := resourceOf(objects[0])
-	list := make([]jobsim.Object, len(objects))
 	for i, object := range objects {
 		if other := resourceOf(object); other.kind != r.kind {
 			return nil, fmt.Errorf("a table is of one kind: object %d is a %s, not a %s", i, other.kind, r.kind)
 		}
-		list[i] = object
 	}
-	return r.table(now, slices.Values(list), o), nil
+	return r.table(now, slices.Values(asObjects(objects)), o), nil
+}
+
+func asObjects[T jobsim.Object](list []T) []jobsim.Object {
+	return legible.Each(list, func(o T) jobsim.Object { return o })
 }

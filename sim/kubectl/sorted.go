@@ -1,23 +1,12 @@
 package kubectl
 
 import (
-	"maps"
 	"slices"
-	"sort"
 	"strings"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
-
-func sorted(texts []string) []string {
-	sort.Strings(texts)
-	return texts
-}
-
-func sortedKeys(m map[string]string) []string {
-	return slices.Sorted(maps.Keys(m))
-}
 
 // byKey returns the objects in the API server's list order, which is by their etcd key,
 // namespace/name. The sort is stable.

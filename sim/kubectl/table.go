@@ -13,6 +13,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // TableOptions control how a table is printed. The zero value matches kubectl get without flags.
@@ -230,14 +231,14 @@ func labelCell(labels map[string]string, key string, legacy bool) string {
 // formatLabels formats labels as "a=b,c=d". Like apimachinery's labels.FormatLabels, it sorts the
 // whole key=value strings rather than the keys.
 func formatLabels(labels map[string]string) string {
-	if len(labels) == 0 {
-		return "<none>"
-	}
-	terms := make([]string, 0, len(labels))
-	for _, key := range sortedKeys(labels) {
-		terms = append(terms, key+"="+labels[key])
-	}
-	return strings.Join(sorted(terms), ",")
+	terms := labelTerms(labels)
+	slices.Sort(terms)
+	return orNone(strings.Join(terms, ","))
+}
+
+// labelTerms returns a key=value string for each label, sorted by key.
+func labelTerms(labels map[string]string) []string {
+	return legible.Each(field.Keys(labels), func(key string) string { return key + "=" + labels[key] })
 }
 
 // terminalEscaper escapes terminal control characters in strings from the cluster, as cli-runtime's
