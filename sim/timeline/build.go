@@ -169,9 +169,7 @@ func (b *builder) families() []*family {
 }
 
 func (b *builder) podGroup(pods []*history.Pod) Group {
-	g := Group{Kind: pod.Kind, Name: "Pods without a Job", Lanes: b.podLanes(pods)}
-	g.Own.Rows = 1
-	g.Summary = tally(pods)
+	g := Group{Kind: pod.Kind, Name: "Pods without a Job", Own: Lane{Rows: 1}, Lanes: b.podLanes(pods), Summary: tally(pods)}
 	var jobs []string
 	for _, p := range pods {
 		if name, _ := history.JobOf(&pod.Pod{ObjectMeta: p.Meta}); name != "" && b.recorder.cluster == nil && p.Meta.ControllerOf() != nil {
@@ -189,10 +187,9 @@ func (b *builder) jobGroup(j *history.Job, pods []*history.Pod) Group {
 	g.Own.Marks = append(g.Own.Marks, b.disruptionMarks(j, pods)...)
 	sortMarks(g.Own.Marks)
 	delays := b.delays(j, pods)
-	switch {
-	case j.Indexed():
+	if j.Indexed() {
 		g.Lanes = b.indexLanes(j, pods, delays)
-	default:
+	} else {
 		g.Lanes = b.podLanes(pods)
 	}
 	if !j.PerIndex() {

@@ -29,9 +29,6 @@ var (
 	pageParsed = template.Must(template.New("page").Parse(pageTemplate))
 )
 
-// htmlLimits bounds the detail that the HTML page shows for one Job or CronJob.
-var htmlLimits = limits{lanes: 60, rows: 60, spans: 1500, odd: 20, buckets: 240, marks: 300}
-
 // WriteHTML writes the picture as a self-contained, interactive HTML page. The
 // page supports zooming, panning, searching by pod name, and light and dark
 // themes. Hovering over or focusing an element shows its explanation.
@@ -149,7 +146,7 @@ func newPage(d drawn) *htmlPage {
 		Title: plain("Timeline. " + p.title()), Style: template.CSS(style), Script: template.JS(pageScript), Patterns: template.HTML(patterns()),
 		Policy: "default-src 'none'; style-src 'sha256-" + sum(style) + "'; script-src 'sha256-" + sum(pageScript) + "'; base-uri 'none'; form-action 'none'",
 	}
-	page.End, page.Steps = milliseconds(p.End), stepsInMilliseconds()
+	page.End, page.Steps = milliseconds(p.End), strings.Join(legible.Each(steps, milliseconds), " ")
 	b := &pageBuilder{d}
 	for i := range p.Groups {
 		page.Groups = append(page.Groups, b.group(&p.Groups[i]))
@@ -184,7 +181,7 @@ func percent(f float64) string {
 func (b *pageBuilder) at(t time.Duration) float64 { return fraction(t, b.picture.End) }
 
 func (b *pageBuilder) group(g *Group) htmlGroup {
-	l := htmlLimits.share(len(b.picture.Groups))
+	l := graphicLimits.share(len(b.picture.Groups))
 	v := layout(g, b.picture.End, l)
 	h := htmlGroup{Title: plain(g.title()), Summary: plain(g.Summary), Note: v.note, Ticks: b.ticks()}
 	if kind, ok := resultMarks[g.Own.Result]; ok {
@@ -222,10 +219,6 @@ const fewTicks = 8
 // width.
 func (b *pageBuilder) ticks() []htmlTick {
 	return legible.Each(ticks(b.picture.End, fewTicks), func(t time.Duration) htmlTick { return htmlTick{percent(b.at(t)), length(t)} })
-}
-
-func stepsInMilliseconds() string {
-	return strings.Join(legible.Each(steps, milliseconds), " ")
 }
 
 func milliseconds(d time.Duration) string {
@@ -351,15 +344,6 @@ func (b *pageBuilder) laneMarks(l *Lane) []htmlMark {
 }
 
 func (b *pageBuilder) countLane(c *series) htmlLane {
-	var path strings.Builder
-	path.WriteString("M0 100")
-	before := -1
-	for i, n := range c.of {
-		if n != before {
-			fmt.Fprintf(&path, "H%sV%s", px(b.at(c.part*time.Duration(i))*1000), px(100-barOf(n, 88)))
-			before = n
-		}
-	}
-	path.WriteString("H1000V100Z")
-	return htmlLane{Name: c.name, Tail: c.name, Note: c.note, Label: c.words(), Height: seriesTop, Area: path.String(), AreaClass: string(c.kind)}
+	area := c.area(func(t time.Duration) float64 { return b.at(t) * 1000 }, 1000, 100, 88)
+	return htmlLane{Name: c.name, Tail: c.name, Note: c.note, Label: c.words(), Height: seriesTop, Area: area, AreaClass: string(c.kind)}
 }

@@ -21,7 +21,7 @@ func (b *builder) lanesOfJobs(f *family) []Lane {
 		lane.Spans = append(lane.Spans, withoutPod(b.delays(j, f.pods[j]))...)
 		lane.Rows = 1
 		b.addPods(&lane, f.pods[j])
-		lane.Note, lane.Result = jobOutcome(j), Result(j.Outcome())
+		lane.Result = Result(j.Outcome())
 		lanes = append(lanes, lane)
 	}
 	return lanes
@@ -39,7 +39,8 @@ func (b *builder) podLanes(pods []*history.Pod) []Lane {
 	return lanes
 }
 
-// indexPrefix starts the label of an Indexed Job's chart lane, as in "index 3".
+// indexPrefix starts the label of an Indexed Job's chart lane, as in "index 3". A caller may build or
+// decode a Picture, and Lane.Name is its only record of the index, so packPods reads it from there.
 const indexPrefix = "index "
 
 // failedIndexes returns status.failedIndexes, or "" if it is not set.

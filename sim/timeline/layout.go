@@ -267,11 +267,7 @@ func outlierLanes(lanes []Lane, most int) []Lane {
 	})
 	order = order[:min(most, len(order))]
 	slices.Sort(order)
-	odd := make([]Lane, 0, len(order))
-	for _, i := range order {
-		odd = append(odd, lanes[i])
-	}
-	return odd
+	return legible.Each(order, func(i int) Lane { return lanes[i] })
 }
 
 // edge returns the start time of bucket i, out of n equal buckets.

@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// units lists the units for formatting durations, longest first.
+// units lists the units above a second for formatting durations, longest first.
 var units = []struct {
 	name string
 	of   time.Duration
-}{{"d", 24 * time.Hour}, {"h", time.Hour}, {"m", time.Minute}, {"s", time.Second}}
+}{{"d", 24 * time.Hour}, {"h", time.Hour}, {"m", time.Minute}}
 
 // waitLength is like length, but rounds to tenths of a second, as a Job's explanation does.
 func waitLength(d time.Duration) string {
@@ -27,9 +27,6 @@ func length(d time.Duration) string {
 		return "-" + length(-d)
 	}
 	if d < time.Second {
-		if d == 0 {
-			return "0s"
-		}
 		return d.String()
 	}
 	if d = d.Truncate(time.Millisecond); d >= 100*time.Second {
@@ -37,7 +34,7 @@ func length(d time.Duration) string {
 	}
 	var b strings.Builder
 	for _, u := range units {
-		if u.of == time.Second || d < u.of {
+		if d < u.of {
 			continue
 		}
 		b.WriteString(strconv.FormatInt(int64(d/u.of), 10) + u.name)

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -64,11 +65,7 @@ var conditionMarks = map[job.ConditionType]MarkKind{job.Complete: MarkComplete, 
 
 // conditionMark returns the chart marker for a Job condition that became True.
 func (b *builder) conditionMark(c *history.Condition) Mark {
-	kind, ok := conditionMarks[c.Type]
-	if !ok {
-		kind = MarkCondition
-	}
-	return Mark{Kind: kind, At: b.on(c.At), Label: string(c.Type), Why: conditionCaption(c)}
+	return Mark{Kind: cmp.Or(conditionMarks[c.Type], MarkCondition), At: b.on(c.At), Label: string(c.Type), Why: conditionCaption(c)}
 }
 
 // deadline returns the chart marker for the expiry of the Job's activeDeadlineSeconds. It returns

@@ -66,20 +66,16 @@ func rowsOf(f *history.Pod) int {
 // add appends a bar to the pod's chart. A zero "to" means that the activity was still going on at
 // the end of the timeline. A waiting period of zero length is dropped, but a container run is not.
 func (s *podSpanner) add(kind Kind, from, to time.Time, row int, label, why string) {
-	span := Span{Kind: kind, From: s.on(from), To: s.on(s.orEnd(to)), Open: to.IsZero(), Label: label, Why: why, Pod: s.pod.Name, Row: s.pod.Row + row}
+	span := s.span(kind, from, to, label, why)
+	span.Pod, span.Row = s.pod.Name, s.pod.Row+row
 	if !span.Open && span.To <= span.From && !isRun(kind) {
 		return
 	}
-	span.To = max(span.To, span.From)
 	s.spans = append(s.spans, span)
 }
 
 func isRun(k Kind) bool {
-	switch k {
-	case Running, RunSucceeded, RunFailed, RunStopped:
-		return true
-	}
-	return false
+	return k == Running || k == RunSucceeded || k == RunFailed || k == RunStopped
 }
 
 // beforeStart adds the spans before the first container runs: waiting for a node, starting, and

@@ -32,8 +32,8 @@ const (
 	noteGap   = gutter + 8 // between the chart and the notes
 )
 
-// svgLimits bounds the detail that an SVG shows for one Job or CronJob.
-var svgLimits = limits{lanes: 60, rows: 60, spans: 1500, odd: 20, buckets: 240, marks: 300}
+// graphicLimits bounds the detail that an SVG or the HTML page shows for one Job or CronJob.
+var graphicLimits = limits{lanes: 60, rows: 60, spans: 1500, odd: 20, buckets: 240, marks: 300}
 
 // WriteSVG writes the picture as an SVG image that adapts to the viewer's light
 // or dark theme. Each element has its explanation as a tooltip.
@@ -111,7 +111,7 @@ func px(f float64) string {
 
 func (s *svgWriter) group(g *Group) {
 	s.heading(g)
-	l := svgLimits.share(len(s.picture.Groups))
+	l := graphicLimits.share(len(s.picture.Groups))
 	v := layout(g, s.picture.End, l)
 	own := g.topLanes(s.picture.End, l)
 	lanes := slices.Concat(own, v.lanes)
@@ -218,24 +218,26 @@ func (s *svgWriter) counts(c *counts) {
 		base := s.y + seriesTop - 4
 		fmt.Fprintf(&s.out, `<g role="group" aria-label="%s"><title>%[1]s</title>`+"\n", escape(series.words()))
 		s.text(margin, base-8, "name", series.name)
-		fmt.Fprintf(&s.out, `<path class="f-%s l-%[1]s" d="%s"/>`+"\n", series.kind, s.area(series, base))
+		fmt.Fprintf(&s.out, `<path class="f-%s l-%[1]s" d="%s"/>`+"\n", series.kind, series.area(s.x, s.right, base, seriesTop-8))
 		s.text(s.right+noteGap, base-8, "dim", fit(series.note, s.width-margin-s.right-noteGap, cut))
 		s.out.WriteString("</g>\n")
 		s.y += seriesTop
 	}
 }
 
-func (s *svgWriter) area(c *series, base float64) string {
+// area returns the SVG path of the series as an area chart that stands on base. The function x
+// returns the coordinate of a time.
+func (c *series) area(x func(time.Duration) float64, right, base, height float64) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "M%s %s", px(s.left), px(base))
+	fmt.Fprintf(&b, "M%s %s", px(x(0)), px(base))
 	before := -1
 	for i, n := range c.of {
 		if n != before {
-			fmt.Fprintf(&b, "H%sV%s", px(s.x(c.part*time.Duration(i))), px(base-barOf(n, seriesTop-8)))
+			fmt.Fprintf(&b, "H%sV%s", px(x(c.part*time.Duration(i))), px(base-barOf(n, height)))
 			before = n
 		}
 	}
-	fmt.Fprintf(&b, "H%sV%sZ", px(s.right), px(base))
+	fmt.Fprintf(&b, "H%sV%sZ", px(right), px(base))
 	return b.String()
 }
 
