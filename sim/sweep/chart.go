@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -173,25 +174,21 @@ func (c *chart) ticks() {
 // duration at the top of the time panel.
 func (c *chart) curves(series int, full int64) {
 	colour := colours[series%len(colours)]
-	var low, high, odds, median, slow []string
+	var low, high, odds, median, slow []place
 	for i := range c.x {
 		p := c.at(series, i)
 		o := p.Tally.Odds()
-		place := func(top int, part float64) string {
-			return pixel(across(c.x[i])) + " " + pixel(height(top, part))
-		}
-		low, high, odds = append(low, place(oddsTop, o.Low)), append(high, place(oddsTop, o.High)), append(odds, place(oddsTop, o.P))
+		at := func(top int, part float64) place { return place{pixel(across(c.x[i])), pixel(height(top, part))} }
+		low, high, odds = append(low, at(oddsTop, o.Low)), append(high, at(oddsTop, o.High)), append(odds, at(oddsTop, o.P))
 		if d, known := p.Percentile(50); known {
-			median = append(median, place(timeTop, float64(d)/float64(full)))
+			median = append(median, at(timeTop, float64(d)/float64(full)))
 		}
 		if d, known := p.Percentile(99); known {
-			slow = append(slow, place(timeTop, float64(d)/float64(full)))
+			slow = append(slow, at(timeTop, float64(d)/float64(full)))
 		}
 	}
-	for i := len(high) - 1; i >= 0; i-- {
-		low = append(low, high[i])
-	}
-	fmt.Fprintf(&c.out, `<path d="M%sZ" fill="%s" fill-opacity="0.2" stroke="%s" stroke-opacity="0.3"/>`+"\n", strings.Join(low, "L"), colour, colour)
+	slices.Reverse(high)
+	fmt.Fprintf(&c.out, `<path d="M%sZ" fill="%s" fill-opacity="0.2" stroke="%s" stroke-opacity="0.3"/>`+"\n", pathOf(append(low, high...)), colour, colour)
 	c.line(odds, colour, "")
 	c.line(median, colour, "")
 	c.line(slow, colour, ` stroke-dasharray="5 4"`)
@@ -203,15 +200,22 @@ func (c *chart) curves(series int, full int64) {
 	}
 }
 
+// place holds the formatted coordinates of a point in the chart.
+type place struct{ x, y string }
+
+// pathOf joins places with the SVG command for a straight line.
+func pathOf(places []place) string {
+	return strings.Join(legible.Each(places, func(p place) string { return p.x + " " + p.y }), "L")
+}
+
 // line draws a curve through the given coordinates, with a dot at each.
-func (c *chart) line(places []string, colour, style string) {
+func (c *chart) line(places []place, colour, style string) {
 	if len(places) == 0 {
 		return
 	}
-	fmt.Fprintf(&c.out, `<path d="M%s" fill="none" stroke="%s" stroke-width="2"%s/>`+"\n", strings.Join(places, "L"), colour, style)
-	for _, place := range places {
-		x, y, _ := strings.Cut(place, " ")
-		fmt.Fprintf(&c.out, `<circle cx="%s" cy="%s" r="2.5" fill="%s"/>`+"\n", x, y, colour)
+	fmt.Fprintf(&c.out, `<path d="M%s" fill="none" stroke="%s" stroke-width="2"%s/>`+"\n", pathOf(places), colour, style)
+	for _, p := range places {
+		fmt.Fprintf(&c.out, `<circle cx="%s" cy="%s" r="2.5" fill="%s"/>`+"\n", p.x, p.y, colour)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 )
 
@@ -99,23 +100,24 @@ func (s *Sweep) points() ([]point, error) {
 			err = p.scenario.startOn(new(sim.Cluster), 0)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s%w", nameOf(settings), err)
+			return nil, withSettings(settings, err)
 		}
 		points = append(points, p)
 	}
 	return points, nil
 }
 
-// nameOf formats a combination of axis values as an error prefix, such as "backoffLimit=3: ".
+// nameOf formats a combination of axis values, as in "backoffLimit=3, parallelism=2".
 func nameOf(settings []Setting) string {
-	var texts []string
-	for _, s := range settings {
-		texts = append(texts, s.String())
+	return strings.Join(legible.Each(settings, Setting.String), ", ")
+}
+
+// withSettings prefixes err with the axis values for which it occurred, if there are any.
+func withSettings(settings []Setting, err error) error {
+	if len(settings) == 0 {
+		return fmt.Errorf("%w", err)
 	}
-	if len(texts) == 0 {
-		return ""
-	}
-	return strings.Join(texts, ", ") + ": "
+	return fmt.Errorf("%s: %w", nameOf(settings), err)
 }
 
 // mine returns the range of run numbers that belong to this shard. end is exclusive.

@@ -112,9 +112,7 @@ func (r *Result) headers(width int) []string {
 }
 
 // name returns the settings of the point: "backoffLimit=3, parallelism=2".
-func (p *Point) name() string {
-	return legible.Escape(strings.TrimSuffix(nameOf(p.Settings), ": "), "")
-}
+func (p *Point) name() string { return legible.Escape(nameOf(p.Settings), "") }
 
 // share returns the percentage of runs that completed.
 func (t *Tally) share() string { return legible.Share(t.Complete, t.Runs, legible.Decimals(t.Runs)) }
