@@ -1,6 +1,7 @@
 package bounds
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -142,10 +143,7 @@ func newSubject(j *job.Job, runs []workload.Extent) (*subject, error) {
 	j = clone.Of(j)
 	j.SetDefaults()
 	j.Spec.Selector, j.Spec.ManualSelector = nil, nil
-	j.ObjectMeta = jobsim.ObjectMeta{Name: j.Name, Namespace: j.Namespace}
-	if j.Name == "" {
-		j.Name = "job"
-	}
+	j.ObjectMeta = jobsim.ObjectMeta{Name: cmp.Or(j.Name, "job"), Namespace: j.Namespace}
 	spec := &j.Spec
 	for _, u := range unsupported {
 		if u.is(spec) {

@@ -1,8 +1,10 @@
 package bounds
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/text/legible"
@@ -212,16 +214,11 @@ func (s *subject) most() Pods {
 		p.Most = product(s.slots, int64(s.deadline/time.Second)+2)
 		p.Why = ignored + " until the deadline, and each replacement takes at least a second"
 	}
-	var best *Path
-	for i := range s.paths {
-		if best == nil || s.paths[i].Pods > best.Pods {
-			best = &s.paths[i]
-		}
-	}
-	if best == nil {
+	if len(s.paths) == 0 {
 		return p
 	}
-	p.Path, p.IsExact = *best, best.Pods == p.Most
+	best := slices.MaxFunc(s.paths, func(a, b Path) int { return cmp.Compare(a.Pods, b.Pods) })
+	p.Path, p.IsExact = best, best.Pods == p.Most
 	if !p.IsExact && (s.isUnique() || s.isMonotone() && !s.skippedPlans()) {
 		p.Most, p.IsExact, p.Why = best.Pods, true, "with the shortest runs the most pods begin before the deadline"
 	}

@@ -51,14 +51,7 @@ type pods struct {
 // newPods computes how long a pod can run and how it can end. The runs argument describes the
 // containers, with either one Extent for all of them or one for each.
 func newPods(spec *pod.Spec, runs []workload.Extent) (*pods, error) {
-	p := &pods{}
-	for i := range spec.InitContainers {
-		c := &spec.InitContainers[i]
-		p.containers = append(p.containers, container{name: c.Name, isInit: true, isSidecar: c.IsSidecar()})
-	}
-	for i := range spec.Containers {
-		p.containers = append(p.containers, container{name: spec.Containers[i].Name})
-	}
+	p := &pods{containers: make([]container, len(spec.InitContainers)+len(spec.Containers))}
 	if len(runs) != 1 && len(runs) != len(p.containers) {
 		return nil, &UnsupportedError{"runs", fmt.Sprintf("there are %d ranges: there must be one, or one for each of %d containers", len(runs), len(p.containers))}
 	}
@@ -67,11 +60,11 @@ func newPods(spec *pod.Spec, runs []workload.Extent) (*pods, error) {
 		if !r.MaySucceed && !r.MayFail && !r.MayHang || r.Shortest < 0 || r.Longest < 0 || r.LongestStop < 0 {
 			return nil, &UnsupportedError{"runs", "the ranges are empty"}
 		}
-		p.containers[i].Extent = r
-		c := spec.Container(i)
-		p.containers[i].hook = apitime.Seconds(c.PreStopSeconds())
-		p.containers[i].isProbed = c.StartupProbe != nil || c.ReadinessProbe != nil
-		if own := &p.containers[i]; own.isSidecar && c.StartupProbe != nil {
+		c, own, isInit := spec.Container(i), &p.containers[i], i < len(spec.InitContainers)
+		*own = container{Extent: r, name: c.Name, isInit: isInit, isSidecar: isInit && c.IsSidecar()}
+		own.hook = apitime.Seconds(c.PreStopSeconds())
+		own.isProbed = c.StartupProbe != nil || c.ReadinessProbe != nil
+		if own.isSidecar && c.StartupProbe != nil {
 			own.leastWait, own.mostWait = startupWait(c.StartupProbe, i == 0)
 			if (r.MaySucceed || r.MayFail) && r.Shortest <= own.mostWait {
 				return nil, &UnsupportedError{"spec.template.spec.initContainers[*].startupProbe", fmt.Sprintf(
