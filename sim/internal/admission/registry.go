@@ -4,7 +4,6 @@ package admission
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -136,8 +135,7 @@ func (g *Registry) put(i int, o policy.Object) (policy.Object, error) {
 	if c, ok := o.(*policy.PriorityClass); ok {
 		for _, other := range *g.Classes {
 			if c.GlobalDefault && other.GlobalDefault && other.Name != c.Name {
-				const format = "%s %q is forbidden: PriorityClass %s is already marked as default. Only one default can exist"
-				return nil, apiserver.NewError("Forbidden", fmt.Sprintf(format, resource(o), c.Name, other.Name))
+				return nil, apiserver.Forbidden(resource(o), c.Name, "PriorityClass "+other.Name+" is already marked as default. Only one default can exist")
 			}
 		}
 		g.setClass(policyrules.Class{Name: c.Name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy, GlobalDefault: c.GlobalDefault})

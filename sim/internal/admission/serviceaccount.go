@@ -2,7 +2,6 @@ package admission
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/missing"
@@ -20,7 +19,7 @@ func ServiceAccounts(s *missing.Set) apiserver.Admission {
 		}
 		p := r.Get()
 		if reason := s.AccountError(p.Namespace, &p.Spec); reason != "" {
-			return apiserver.NewError("Forbidden", fmt.Sprintf("pods %q is forbidden: %s", cmp.Or(p.GenerateName, p.Name), reason))
+			return apiserver.Forbidden("pods", cmp.Or(p.GenerateName, p.Name), reason)
 		}
 		return nil
 	}

@@ -35,7 +35,7 @@ type Creation struct {
 
 // Forbid returns the error with which an admission plugin rejects the object.
 func (c Creation) Forbid(reason string) error {
-	return forbidden(c.Row.Kind(), c.rejectedName(), reason)
+	return Forbidden(c.Row.Kind().Resource, c.rejectedName(), reason)
 }
 
 // Invalid returns the error for an object that an admission plugin has made invalid.

@@ -27,6 +27,7 @@ func (e *Error) StatusReason() string { return e.Reason }
 const (
 	ReasonNotFound             = "NotFound"
 	ReasonAlreadyExists        = "AlreadyExists"
+	ReasonForbidden            = "Forbidden"
 	ReasonConflict             = "Conflict"
 	ReasonNamespaceTerminating = "NamespaceTerminating"
 )
@@ -65,8 +66,9 @@ func AlreadyExists(resource, name string, beingDeleted bool) error {
 // BadRequest returns the error for a request that makes no sense in the current state.
 func BadRequest(message string) error { return NewError("BadRequest", message) }
 
-func forbidden(k *store.Kind, name, reason string) error {
-	return NewError("Forbidden", fmt.Sprintf("%s %q is forbidden: %s", k.Resource, name, reason))
+// Forbidden returns the error for a request that admission denies.
+func Forbidden(resource, name, reason string) error {
+	return NewError(ReasonForbidden, fmt.Sprintf("%s %q is forbidden: %s", resource, name, reason))
 }
 
 func conflict(k *store.Kind, name string) error {

@@ -116,7 +116,7 @@ func (c *Client) submitUnreliably(verb Verb, kind *store.Kind, op Operation) err
 	case failConflict:
 		return conflict(kind, op.Target().Name)
 	case failForbidden:
-		return forbidden(kind, op.Target().Name, cmp.Or(first.Message, "an admission webhook or policy denied the request"))
+		return Forbidden(kind.Resource, op.Target().Name, cmp.Or(first.Message, "an admission webhook or policy denied the request"))
 	case failTimeout, failLateTimeout:
 		return NewError("Timeout", "the server was unable to return a response in the time allotted, but may still be processing the request")
 	case failCrash, failLateCrash:

@@ -39,10 +39,7 @@ func (c *Controller) readLive(r *store.CronJob, o *cronjob.Observation) {
 func (c *Controller) execute(r *store.CronJob, o cronjob.Observation, plan cronjob.Plan) (results cronjob.Results) {
 	for i, j := range plan.Delete {
 		if err := c.deleteJob(j); err != nil {
-			if results.Delete == nil {
-				results.Delete = make([]error, len(plan.Delete))
-			}
-			results.Delete[i] = err
+			results.Delete = apiserver.SetError(results.Delete, len(plan.Delete), i, err)
 		}
 	}
 	for i, j := range plan.Replace {
@@ -51,14 +48,13 @@ func (c *Controller) execute(r *store.CronJob, o cronjob.Observation, plan cronj
 			plan.Replace[i] = live
 		}
 		if err != nil {
-			results.Replace = make([]error, len(plan.Replace))
-			results.Replace[i] = err
+			results.Replace = apiserver.SetError(nil, len(plan.Replace), i, err)
 			return results
 		}
 	}
 	if plan.Create != nil {
 		s, generation := c.state.Of(r), c.templateGeneration(o)
-		results.Created, results.CreateErr = c.createJob(plan.Create, generation != 0 && generation == s.validGeneration)
+		results.Created, results.CreateErr = c.createJob(r, plan.Create, generation != 0 && generation == s.validGeneration)
 		if results.CreateErr == nil {
 			s.validGeneration = generation
 		}
@@ -102,20 +98,23 @@ func (c *Controller) replaceJob(j *job.Job) (*job.Job, error) {
 
 // createJob creates a Job and returns it as stored. If the name is in use, it returns
 // cronjob.ErrAlreadyExists together with the existing Job, or with nil if it cannot read that Job.
-func (c *Controller) createJob(j *job.Job, knownValid bool) (*job.Job, error) {
+func (c *Controller) createJob(owner *store.CronJob, j *job.Job, knownValid bool) (*job.Job, error) {
 	created, err := c.opts.Client.CreateJob(j, knownValid)
 	if err == nil {
 		created.ReadInto(&c.created)
 		return &c.created, nil
 	}
-	var refused *apiserver.Error
-	if !errors.As(err, &refused) {
+	refused, ok := errors.AsType[*apiserver.Error](err)
+	if !ok {
 		return nil, err
 	}
 	switch refused.StatusReason() {
 	case apiserver.ReasonAlreadyExists:
 		existing, _ := c.getJob(keyOf(j))
 		return existing, fmt.Errorf("%w: %w", cronjob.ErrAlreadyExists, err)
+	case apiserver.ReasonForbidden:
+		s := c.state.Of(owner.Origin())
+		s.refusal, s.refusedAt = err.Error(), c.opts.Loop.Now()
 	case apiserver.ReasonNamespaceTerminating:
 		err = fmt.Errorf("%w: %w", cronjob.ErrNamespaceTerminating, err)
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
-	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -76,10 +75,6 @@ func (c *Controller) observation(r *store.CronJob) cronjob.Observation {
 func (c *Controller) record(r *store.CronJob, notes []jobsim.EventNote) {
 	for _, note := range notes {
 		c.opts.Events.Record(r, note)
-		if err, ok := diagnosis.JobRefusal(note.Message); ok {
-			s := c.state.Of(r.Origin())
-			s.refusal, s.refusedAt = err, c.opts.Loop.Now()
-		}
 	}
 }
 
