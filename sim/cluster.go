@@ -116,6 +116,28 @@ func (c *Cluster) change(f func() error) error {
 	return f()
 }
 
+// changePod calls f with the named pod, if the cluster may be changed now.
+func (c *Cluster) changePod(namespace, name string, f func(*store.Pod) error) error {
+	return c.change(func() error {
+		r, err := c.findPod(namespace, name)
+		if err != nil {
+			return err
+		}
+		return f(r)
+	})
+}
+
+// findPod returns the named pod. It returns an error if there is none, or the cluster is uninitialized.
+func (c *Cluster) findPod(namespace, name string) (*store.Pod, error) {
+	if c.isZero() {
+		return nil, errZeroCluster
+	}
+	if r := c.store.Pods.Find(namespace, name); r != nil {
+		return r, nil
+	}
+	return nil, apiserver.NotFound("pods", name)
+}
+
 // Now returns the current virtual time.
 func (c *Cluster) Now() time.Time { return c.orZero().loop.Now() }
 

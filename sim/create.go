@@ -97,24 +97,16 @@ func (c *Cluster) DryRunCreate(objects ...jobsim.Object) ([]jobsim.Object, error
 // Import returns an error if another object has the same UID. It also returns an error for an
 // unfinished Job whose startTime is after [Cluster.Now]; set a later [Config.Start] to avoid that.
 func Import[O jobsim.Object](c *Cluster, object O) (O, error) {
-	imported, err := c.importObject(object)
-	if err != nil {
-		var none O
-		return none, err
-	}
-	return imported.(O), nil
-}
-
-func (c *Cluster) importObject(o jobsim.Object) (jobsim.Object, error) {
+	var none O
 	if c.isZero() {
-		return nil, errZeroCluster
+		return none, errZeroCluster
 	}
-	r, err := c.api.Import(o)
+	r, err := c.api.Import(object)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
 	if p, ok := r.(*store.Pod); ok {
 		c.kubelets.Imported(p)
 	}
-	return r.CopyObject(), nil
+	return r.CopyObject().(O), nil
 }

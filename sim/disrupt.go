@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/jobsim/jobsim/internal/hidden"
-	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // KillContainer ends the current run of a container now, whatever the workload says. The exit code
@@ -15,13 +15,7 @@ func (c *Cluster) KillContainer(namespace, name, container string, exitCode int3
 	if exitCode < 1 || exitCode > 255 {
 		return fmt.Errorf("sim: KillContainer: Invalid value: exit code %d: must be from 1 to 255", exitCode)
 	}
-	return c.change(func() error {
-		r := c.store.Pods.Find(namespace, name)
-		if r == nil {
-			return apiserver.NotFound("pods", name)
-		}
-		return c.kubelets.Kill(r, container, exitCode, reason)
-	})
+	return c.changePod(namespace, name, func(r *store.Pod) error { return c.kubelets.Kill(r, container, exitCode, reason) })
 }
 
 // disruptions gives package explore access to a disrupter.

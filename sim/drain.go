@@ -41,12 +41,9 @@ func (c *Cluster) Evict(namespace, name string, o jobsim.DeleteOptions) error {
 
 // CheckEviction returns the error with which [Cluster.Evict] would refuse to evict a pod.
 func (c *Cluster) CheckEviction(namespace, name string) error {
-	if c.isZero() {
-		return errZeroCluster
-	}
-	r := c.store.Pods.Find(namespace, name)
-	if r == nil {
-		return apiserver.NotFound("pods", name)
+	r, err := c.findPod(namespace, name)
+	if err != nil {
+		return err
 	}
 	return c.policies.CheckEviction(r.Get(), &c.store.Pods)
 }

@@ -3,8 +3,8 @@ package sim
 import (
 	"fmt"
 
-	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // Resource names a resource that a node can run out of, such as memory.
@@ -36,13 +36,7 @@ func (c *Cluster) EvictPod(namespace, name string, resource Resource) error {
 	if !ok {
 		return fmt.Errorf("sim: EvictPod: Unsupported value: %q: supported values: %q, %q, %q", resource, Memory, EphemeralStorage, PIDs)
 	}
-	return c.change(func() error {
-		r := c.store.Pods.Find(namespace, name)
-		if r == nil {
-			return apiserver.NotFound("pods", name)
-		}
-		return c.kubelets.Evict(r, kind)
-	})
+	return c.changePod(namespace, name, func(r *store.Pod) error { return c.kubelets.Evict(r, kind) })
 }
 
 // EvictPodOverLimit simulates a pod that uses more local storage than its own limit allows
@@ -52,11 +46,5 @@ func (c *Cluster) EvictPod(namespace, name string, resource Resource) error {
 // It is an error if the pod is critical, or if it has neither a container with an
 // ephemeral-storage limit nor an emptyDir volume on disk with a sizeLimit.
 func (c *Cluster) EvictPodOverLimit(namespace, name string) error {
-	return c.change(func() error {
-		r := c.store.Pods.Find(namespace, name)
-		if r == nil {
-			return apiserver.NotFound("pods", name)
-		}
-		return c.kubelets.EvictOverLimit(r)
-	})
+	return c.changePod(namespace, name, func(r *store.Pod) error { return c.kubelets.EvictOverLimit(r) })
 }

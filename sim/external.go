@@ -12,6 +12,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/events"
 	"github.com/jobsim/jobsim/sim/internal/external"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
 	"github.com/jobsim/jobsim/sim/sched"
 )
 
@@ -20,11 +21,8 @@ import (
 // deleted. As in Kubernetes, it does not check the node: the kubelet rejects a pod that does not
 // fit, and the pod garbage collector deletes a pod whose node does not exist.
 func (c *Cluster) Bind(namespace, name, node string) error {
-	return c.change(func() error {
-		r := c.store.Pods.Find(namespace, name)
+	return c.changePod(namespace, name, func(r *store.Pod) error {
 		switch {
-		case r == nil:
-			return apiserver.NotFound("pods", name)
 		case node == "":
 			return apiserver.BadRequest("target.name: Required value")
 		case apiserver.CheckBind(r) == nil:

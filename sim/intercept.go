@@ -1,6 +1,9 @@
 package sim
 
-import "github.com/jobsim/jobsim/sim/internal/apiserver"
+import (
+	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
 
 // Component identifies a part of the cluster that makes API calls. Its value is the name that
 // appears as the source of the component's events.
@@ -64,12 +67,12 @@ type Call struct {
 }
 
 // intercept adapts Config.Intercept to the types of package apiserver.
-func (cfg *Config) intercept() func(apiserver.Call, func() error) error {
+func (cfg *Config) intercept() apiserver.Interceptor {
 	f := cfg.Intercept
 	if f == nil {
 		return nil
 	}
-	return func(c apiserver.Call, do func() error) error {
-		return f(Call{Component(c.Component), Verb(c.Verb), c.Kind, c.Namespace, c.Name}, do)
+	return func(component string, verb apiserver.Verb, kind string, key store.Key, do func() error) error {
+		return f(Call{Component(component), Verb(verb), kind, key.Namespace, key.Name}, do)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/sim/internal/admission"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/missing"
 )
@@ -71,14 +70,6 @@ func (c *Cluster) SetMissing(r Reference, isMissing bool) error {
 		c.missing.Put(missing.Ref(r), isMissing)
 		return nil
 	})
-}
-
-// startMissing applies Config.Missing and adds the ServiceAccount admission plugin.
-func (c *Cluster) startMissing() {
-	c.api.AddAdmission(admission.ServiceAccounts(&c.missing))
-	for _, r := range c.cfg.Missing {
-		c.missing.Put(missing.Ref(r), true)
-	}
 }
 
 // validateMissing returns the errors in Config.Missing.

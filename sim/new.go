@@ -20,6 +20,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/jobcontroller"
 	"github.com/jobsim/jobsim/sim/internal/kubelets"
 	"github.com/jobsim/jobsim/sim/internal/loop"
+	"github.com/jobsim/jobsim/sim/internal/missing"
 	"github.com/jobsim/jobsim/sim/internal/nodelifecycle"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/podgc"
@@ -97,7 +98,7 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 		Loop: &c.loop, Budget: &c.budget, Objects: objects, Seed: cfg.Seed, TTL: cfg.EventTTL, OnWrite: c.notifyEventWatchers,
 	})
 	c.classes = cfg.priorityClasses()
-	c.nodes = nodes.NewRegistry(nodes.Options{Pods: objects.Pods, HasPriorities: len(c.classes) > 0})
+	c.nodes = nodes.NewRegistry(objects.Pods)
 	for _, n := range cfg.Nodes {
 		c.nodes.Add(nodes.Spec(n), c.loop.Timestamp()).AnyPlatform = cfg.AssumePlatform
 	}
@@ -115,9 +116,12 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	c.quotas = admission.NewQuotas(admission.QuotaOptions{Loop: &c.loop, Objects: objects})
 	c.policies = admission.Registry{Loop: &c.loop, Quotas: c.quotas, Classes: &c.classes}
 	c.api.AddAdmission(c.policies.SetDefaults)
-	c.startMissing()
+	c.api.AddAdmission(admission.ServiceAccounts(&c.missing))
 	c.api.AddAdmission(c.policies.Admit)
 	c.api.AddAdmission(c.quotas.Admit)
+	for _, r := range cfg.Missing {
+		c.missing.Put(missing.Ref(r), true)
+	}
 
 	c.startWorkloadControllers(imports)
 	externals := slices.Concat(cfg.ExternalSchedulers, field.Keys(cfg.Schedulers))
@@ -128,7 +132,7 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	}
 
 	for _, q := range cfg.Quotas {
-		c.quotas.Set(cmp.Or(q.Namespace, DefaultNamespace), q.Name, q.Pods)
+		c.quotas.Set(q.Namespace, q.Name, q.Pods)
 	}
 	err = c.startExternal(externals)
 	if err == nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strconv"
 
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/policy"
 )
@@ -37,10 +38,7 @@ func (c *Cluster) SetPodQuota(namespace, name string, pods int) error {
 			return c.policies.Delete(policy.KindResourceQuota, namespace, name)
 		}
 		q := old.(*policy.ResourceQuota)
-		if q.Spec.Hard == nil {
-			q.Spec.Hard = pod.ResourceList{}
-		}
-		q.Spec.Hard["pods"] = pod.Quantity(strconv.Itoa(pods))
+		field.Put(&q.Spec.Hard, "pods", pod.Quantity(strconv.Itoa(pods)))
 		_, err = c.policies.Update(q, q)
 		return err
 	})

@@ -110,7 +110,6 @@ func (c *Cluster) ChangeDue(t time.Duration) bool {
 // error: a [*PanicError] after a panic, an [*EndlessError] if a CronJob keeps scheduling Jobs, or
 // an [*IdleError] if only endless retries are left.
 func (c *Cluster) Done() (bool, error) {
-	c = c.orZero()
 	if c.isZero() {
 		return true, errZeroCluster
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/store"
 	"github.com/jobsim/jobsim/sim/policy"
 )
@@ -42,29 +41,25 @@ func (c *Cluster) UpdateCronJob(namespace, name string, edit func(*cronjob.CronJ
 // resourceVersion that differs from the stored one. It returns a *jobsim.InvalidError if the change
 // is invalid.
 func (c *Cluster) Update(kind, namespace, name string, edit func(jobsim.Object)) error {
-	switch {
-	case edit == nil:
-		return errNilEdit
-	case c.isZero():
-		return errZeroCluster
-	case policy.New(kind) != nil:
-		_, err := c.updatePolicy(kind, namespace, name, edit, false)
-		return err
-	}
-	return c.api.Update(kind, store.Key{Namespace: namespace, Name: name}, edit)
+	_, err := c.update(kind, namespace, name, edit, false)
+	return err
 }
 
 // DryRunUpdate returns the object as [Cluster.Update] would store it, without changing the cluster.
 func (c *Cluster) DryRunUpdate(kind, namespace, name string, edit func(jobsim.Object)) (jobsim.Object, error) {
+	return c.update(kind, namespace, name, edit, true)
+}
+
+func (c *Cluster) update(kind, namespace, name string, edit func(jobsim.Object), dryRun bool) (jobsim.Object, error) {
 	switch {
 	case edit == nil:
 		return nil, errNilEdit
 	case c.isZero():
 		return nil, errZeroCluster
 	case policy.New(kind) != nil:
-		return c.updatePolicy(kind, namespace, name, edit, true)
+		return c.updatePolicy(kind, namespace, name, edit, dryRun)
 	}
-	return c.api.DryRunUpdate(kind, store.Key{Namespace: namespace, Name: name}, edit)
+	return c.api.Update(kind, store.Key{Namespace: namespace, Name: name}, edit, dryRun)
 }
 
 // UpdateStatus replaces the stored status of an object with the status of o, like an update of the
@@ -99,12 +94,9 @@ func (c *Cluster) UpdateStatusAndMetadata(o jobsim.Object) error {
 // change, the existing LastTransitionTime is kept. If the resulting pod status is invalid,
 // SetPodCondition returns a *jobsim.InvalidError; see [pod.ValidateStatusUpdate].
 func (c *Cluster) SetPodCondition(namespace, name string, condition pod.Condition) error {
-	if c.isZero() {
-		return errZeroCluster
-	}
-	r := c.store.Pods.Find(namespace, name)
-	if r == nil {
-		return apiserver.NotFound("pods", name)
+	r, err := c.findPod(namespace, name)
+	if err != nil {
+		return err
 	}
 	condition.LastTransitionTime = apitime.Whole(condition.LastTransitionTime)
 	if condition.LastTransitionTime.IsZero() {

@@ -34,6 +34,14 @@ func Keys[V any](m map[string]V) []string {
 	return keys
 }
 
+// Put sets (*m)[key] to value. If *m is nil, it first allocates the map.
+func Put[M ~map[K]V, K comparable, V any](m *M, key K, value V) {
+	if *m == nil {
+		*m = M{}
+	}
+	(*m)[key] = value
+}
+
 // CopyMap returns a copy of m that is never nil.
 func CopyMap(m map[string]string) map[string]string {
 	if m == nil {

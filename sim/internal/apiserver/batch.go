@@ -7,6 +7,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -148,10 +149,7 @@ func (b *batch) has(id objectID) bool { return b != nil && b.counts[id] > 0 }
 
 func (b *batch) reservedIn(namespace string) pod.ResourceList {
 	if !b.last && b.reserved[namespace] == nil {
-		if b.reserved == nil {
-			b.reserved = map[string]pod.ResourceList{}
-		}
-		b.reserved[namespace] = pod.ResourceList{}
+		field.Put(&b.reserved, namespace, pod.ResourceList{})
 	}
 	return b.reserved[namespace]
 }
@@ -160,9 +158,6 @@ func (b *batch) add(id objectID) {
 	if b.last {
 		return
 	}
-	if b.counts == nil {
-		b.counts = map[objectID]int{}
-	}
-	b.counts[id]++
+	field.Put(&b.counts, id, b.counts[id]+1)
 	b.counts[id.scope()]++
 }

@@ -81,7 +81,7 @@ func (op creation[T]) Execute() error {
 	res.strategy.setDefaults(o)
 	unsaved := !field.Equal(&saved, o)
 	if op.warn {
-		res.server.warnAll(res.strategy.warnOnCreate(o))
+		res.server.warn(res.strategy.warnOnCreate(o)...)
 	}
 	res.writer.Add(op.row, unsaved)
 	return nil

@@ -6,13 +6,8 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// A Call describes a component's request to the Intercept function. Its fields are documented at
-// sim.Call.
-type Call struct {
-	Component             string
-	Verb                  Verb
-	Kind, Namespace, Name string
-}
+// An Interceptor decides the result of a component's request, as sim.Config.Intercept does.
+type Interceptor func(component string, verb Verb, kind string, key store.Key, do func() error) error
 
 var errCallIsOver = errors.New("sim: Intercept has returned: its call is over and cannot be carried out any more")
 
@@ -36,7 +31,7 @@ func (c *Client) intercept(verb Verb, kind *store.Kind, op Operation) error {
 	}
 	var err error
 	key := op.Target()
-	s.opts.Guard.Call("the function of Intercept", func() { err = s.opts.Intercept(Call{c.name, verb, kind.Name, key.Namespace, key.Name}, do) })
+	s.opts.Guard.Call("the function of Intercept", func() { err = s.opts.Intercept(c.name, verb, kind.Name, key, do) })
 	if err == nil {
 		err = do()
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/k8s/uuid"
 	"github.com/jobsim/jobsim/internal/random"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -114,10 +115,7 @@ func (s *Server) generateName(t store.AnyTable, m *jobsim.ObjectMeta, b *batch) 
 			continue
 		}
 		if b != nil {
-			if b.generated == nil {
-				b.generated = map[objectID]nameAttempt{}
-			}
-			b.generated[prefix] = try
+			field.Put(&b.generated, prefix, try)
 		}
 		return name
 	}

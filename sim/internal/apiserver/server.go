@@ -38,7 +38,7 @@ type Options struct {
 	Seed         uint64
 	NumberedPods bool
 	Faults       []Fault
-	Intercept    func(call Call, do func() error) error
+	Intercept    Interceptor
 }
 
 // A Server handles API requests.
@@ -82,15 +82,11 @@ func (s *Server) User() *Client { return &s.user }
 // none.
 func (s *Server) Deleter() string { return s.deleter }
 
-func (s *Server) warn(text string) {
-	if s.OnWarning != nil && text != "" {
-		s.opts.Guard.Call("the function of OnWarning", func() { s.OnWarning(text) })
-	}
-}
-
-func (s *Server) warnAll(texts []string) {
+func (s *Server) warn(texts ...string) {
 	for _, text := range texts {
-		s.warn(text)
+		if s.OnWarning != nil && text != "" {
+			s.opts.Guard.Call("the function of OnWarning", func() { s.OnWarning(text) })
+		}
 	}
 }
 

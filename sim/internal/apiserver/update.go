@@ -11,18 +11,12 @@ import (
 )
 
 // Update applies the user's edit to a copy of the named object, and validates and stores the result
-// (upstream: rest.BeforeUpdate).
-func (s *Server) Update(kind string, key store.Key, edit func(jobsim.Object)) error {
-	_, err := s.update("Update", kind, key, edit, false)
-	return err
-}
-
-// DryRunUpdate returns the object that Update would store.
-func (s *Server) DryRunUpdate(kind string, key store.Key, edit func(jobsim.Object)) (jobsim.Object, error) {
-	return s.update("DryRunUpdate", kind, key, edit, true)
-}
-
-func (s *Server) update(method, kind string, key store.Key, edit func(jobsim.Object), dryRun bool) (updated jobsim.Object, err error) {
+// (upstream: rest.BeforeUpdate). If dryRun is set, it returns the result instead of storing it.
+func (s *Server) Update(kind string, key store.Key, edit func(jobsim.Object), dryRun bool) (updated jobsim.Object, err error) {
+	method := "Update"
+	if dryRun {
+		method = "DryRunUpdate"
+	}
 	res, err := s.resourceNamed(method, kind)
 	if err != nil {
 		return nil, err
@@ -55,7 +49,7 @@ func (res *resource[T]) update(row store.AnyRow, edit func(jobsim.Object), dryRu
 	}
 	object.GetObjectMeta().ResourceVersion = "" // the row holds the revision
 	if s.OnWarning != nil && rules.warnOnUpdate != nil {
-		s.warnAll(rules.warnOnUpdate(o, r.Get()))
+		s.warn(rules.warnOnUpdate(o, r.Get())...)
 	}
 	return nil, res.writer.Update(r, func(stored *T) bool { return replace(stored, o) }, nil)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -49,7 +50,7 @@ func (c *Controller) updateState(ch store.Change[cronjob.CronJob]) {
 	if s.endless {
 		c.endless--
 	}
-	active := ch.Type != store.Deleted && cj.DeletionTimestamp == nil && (cj.Spec.Suspend == nil || !*cj.Spec.Suspend)
+	active := ch.Type != store.Deleted && cj.DeletionTimestamp == nil && !field.ValueOr(cj.Spec.Suspend, false)
 	if s.endless = active && s.schedule != nil && !s.schedule.Never(); s.endless {
 		c.endless++
 	}
@@ -77,13 +78,9 @@ func (c *Controller) jobChanged(ch store.Change[job.Job]) {
 }
 
 func (c *Controller) index(r *store.Job, owner *jobsim.OwnerReference) {
-	if owner == nil {
-		return
+	if owner != nil {
+		field.Put(&c.byController, owner.UID, append(c.byController[owner.UID], r))
 	}
-	if c.byController == nil {
-		c.byController = map[jobsim.UID][]*store.Job{}
-	}
-	c.byController[owner.UID] = append(c.byController[owner.UID], r)
 }
 
 func (c *Controller) unindex(r *store.Job, owner *jobsim.OwnerReference) {

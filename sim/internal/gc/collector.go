@@ -11,6 +11,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -37,7 +38,7 @@ type Collector struct {
 	byOwner map[jobsim.UID]*dependents
 	// blocked holds the objects whose latest sync failed and would fail on every retry. mayRecover
 	// is set if a request of the current sync has failed but may succeed on a retry.
-	blocked    map[store.AnyRow]struct{}
+	blocked    map[store.AnyRow]bool
 	mayRecover bool
 }
 
@@ -62,19 +63,13 @@ func (c *Collector) Busy() bool { return c.owners.Busy() || c.dangling.Busy() }
 func (c *Collector) synced(r store.AnyRow, err error) error {
 	delete(c.blocked, r)
 	if err != nil && !c.mayRecover {
-		if c.blocked == nil {
-			c.blocked = map[store.AnyRow]struct{}{}
-		}
-		c.blocked[r] = struct{}{}
+		field.Put(&c.blocked, r, true)
 	}
 	c.mayRecover = false
 	return err
 }
 
-func (c *Collector) isBlocked(r store.AnyRow) bool {
-	_, blocked := c.blocked[r]
-	return blocked
-}
+func (c *Collector) isBlocked(r store.AnyRow) bool { return c.blocked[r] }
 
 // result returns a request's error, or nil for NotFound. It sets c.mayRecover if a retry could
 // succeed.

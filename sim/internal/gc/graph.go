@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -82,11 +83,8 @@ func (c *Collector) updateGraph(r store.AnyRow, before, now references) {
 		ref := &now.owners[i]
 		d := c.byOwner[ref.UID]
 		if d == nil {
-			if c.byOwner == nil {
-				c.byOwner = map[jobsim.UID]*dependents{}
-			}
 			d = &dependents{}
-			c.byOwner[ref.UID] = d
+			field.Put(&c.byOwner, ref.UID, d)
 		}
 		if !store.HasOwner(before.owners, ref.UID) {
 			d.add(ref.UID, r)

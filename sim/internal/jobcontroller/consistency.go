@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -26,10 +27,7 @@ func (c *Controller) wrote(key store.Key, w ownWrite) {
 	if before := c.written[key]; before.job == w.job {
 		w.revision = max(w.revision, before.revision)
 	}
-	if c.written == nil {
-		c.written = map[store.Key]ownWrite{}
-	}
-	c.written[key] = w
+	field.Put(&c.written, key, w)
 	if c.opts.View.Jobs.Find(key.Namespace, key.Name) == nil { // there may be no sync to delete the entry
 		c.opts.Loop.AfterFunc(lag, func() { _ = c.ensureReady(key) })
 	}

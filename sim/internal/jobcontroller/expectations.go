@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -41,12 +42,7 @@ func (e *expectations) pods(now time.Duration) int {
 }
 
 // release records that the removal of a pod's tracking finalizer is expected.
-func (e *expectations) release(uid jobsim.UID) {
-	if e.releasing == nil {
-		e.releasing = map[jobsim.UID]bool{}
-	}
-	e.releasing[uid] = true
-}
+func (e *expectations) release(uid jobsim.UID) { field.Put(&e.releasing, uid, true) }
 
 // observe clears the expectations that a change of one of the Job's pods fulfills (upstream:
 // addPod, updatePod, deletePod).

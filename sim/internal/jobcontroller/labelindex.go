@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // label is a label and its value in a namespace. A label with an empty key stands for all objects
@@ -48,10 +49,7 @@ func (x *labelIndex[T]) renumber(item T) {
 
 // put adds an item to the index under a label, with the item's current insertion number.
 func (x *labelIndex[T]) put(l label, item T) {
-	if x.lists == nil {
-		x.lists = map[label][]entry[T]{}
-	}
-	x.lists[l] = append(x.lists[l], entry[T]{item, *x.numberOf(item)})
+	field.Put(&x.lists, l, append(x.lists[l], entry[T]{item, *x.numberOf(item)}))
 	x.size++
 }
 

@@ -2,6 +2,7 @@ package jobcontroller
 
 import (
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
@@ -50,10 +51,7 @@ func (o *orphans) addSelector(j *jobState) {
 		o.addCandidate(e.item)
 	}
 	key := orphanKey{namespace: j.get().Namespace, selector: selector.String()}
-	if o.selectors == nil {
-		o.selectors = map[orphanKey]*jobsim.LabelSelector{}
-	}
-	o.selectors[key] = selector
+	field.Put(&o.selectors, key, selector)
 	o.queue.Add(key)
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -13,10 +14,7 @@ import (
 // Job's status has already counted; the first sync adds the others.
 func (c *Controller) Resume(r *store.Job, pods []*pod.Pod) {
 	j := *r.Get()
-	var uncounted job.UncountedTerminatedPods
-	if u := j.Status.UncountedTerminatedPods; u != nil {
-		uncounted = *u
-	}
+	uncounted := field.ValueOr(j.Status.UncountedTerminatedPods, job.UncountedTerminatedPods{})
 	failed := j.Status.Failed + int32(len(uncounted.Failed))
 	var counted []*pod.Pod
 	for _, p := range pods {

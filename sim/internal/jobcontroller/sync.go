@@ -56,11 +56,11 @@ func (c *Controller) reconcile(j *jobState) error {
 	}
 	update := func(s *job.Status) error {
 		err := c.updateStatus(j, s)
-		if err != nil {
-			if _, invalid := errors.AsType[*jobsim.InvalidError](err); !invalid {
-				failed(apiserver.VerbUpdateStatus, store.JobKind)
-			}
-			explain(withRejection(out.Why, err), true)
+		if _, invalid := errors.AsType[*jobsim.InvalidError](err); invalid {
+			explain(append(slices.Clip(out.Why), job.StatusRefused(err)), true)
+		} else if err != nil {
+			failed(apiserver.VerbUpdateStatus, store.JobKind)
+			explain(out.Why, true)
 		}
 		return err
 	}
@@ -132,14 +132,6 @@ func (c *Controller) observe(j *jobState) []*pod.Pod {
 		c.observed = append(c.observed, p.get())
 	}
 	return c.observed
-}
-
-// withRejection appends a reason if err says that the Job's status is invalid.
-func withRejection(reasons []jobsim.Reason, err error) []jobsim.Reason {
-	if invalid := (*jobsim.InvalidError)(nil); errors.As(err, &invalid) {
-		return append(slices.Clip(reasons), job.StatusRefused(err))
-	}
-	return reasons
 }
 
 // findPod looks up a pod that the Reconciler returned. It returns nil if the pod is gone.

@@ -56,10 +56,8 @@ func (c *container) resume() {
 	c.progress = new(progress)
 	if c.job != nil {
 		s, key := c.worker.kubelets.jobs.Of(c.job), progressKey{c.attempt.Index, c.attempt.Container}
-		if s.progress == nil {
-			s.progress = map[progressKey]*progress{}
-		}
-		before, s.progress[key] = s.progress[key], c.progress
+		before = s.progress[key]
+		field.Put(&s.progress, key, c.progress)
 	}
 	var saved time.Duration
 	if before != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -13,10 +14,7 @@ import (
 // continue from that status once a kubelet admits the pod.
 func (k *Kubelets) Imported(r *store.Pod) {
 	if !r.Get().IsTerminal() {
-		if k.imported == nil {
-			k.imported = map[*store.Pod]bool{}
-		}
-		k.imported[r] = true
+		field.Put(&k.imported, r, true)
 	} else if w := k.workers.Get(r); w != nil {
 		w.finish() // a sync would report on containers that the kubelet has never run
 	}

@@ -68,10 +68,10 @@ type Options struct {
 	// OnSuccess is called once for each pod of a Job whose regular containers have all run to exit
 	// code 0, even if the node is lost. An exit that a signal causes does not count.
 	OnSuccess func(j *store.Job, r *store.Pod)
-	// OnMount, if not nil, is called with the message of a failed mount, and with "" when such a pod
+	// OnMount is called with the message of a failed mount, and with "" when such a pod
 	// has mounted all its volumes.
 	OnMount func(r *store.Pod, failure string)
-	// OnAssumed, if not nil, is called when a container of a Job gets an outcome that is a guess.
+	// OnAssumed is called when a container of a Job gets an outcome that is a guess.
 	OnAssumed func(j *store.Job, container string, o workload.Outcome)
 	// OnPressure is called after a node's Pressure has changed.
 	OnPressure func(before, after *nodes.Node)

@@ -40,24 +40,7 @@ func (w *podWorker) isMissing(kind, name string) bool {
 // if there is none (upstream: makeEnvironmentVariables, then verifyRunAsNonRoot).
 func (c *container) specError() string {
 	l, spec := lookup{worker: c.worker}, c.spec()
-	if spec.Extra != nil {
-		for _, from := range spec.Extra.EnvFrom {
-			if ref := from.ConfigMapRef; ref != nil {
-				l.get(missing.ConfigMap, ref.Name, ref.Optional)
-			} else if ref := from.SecretRef; ref != nil {
-				l.get(missing.Secret, ref.Name, ref.Optional)
-			}
-		}
-	}
-	for _, env := range spec.Env {
-		switch from := env.ValueFrom; {
-		case from == nil:
-		case from.ConfigMapKeyRef != nil:
-			l.get(missing.ConfigMap, from.ConfigMapKeyRef.Name, from.ConfigMapKeyRef.Optional)
-		case from.SecretKeyRef != nil:
-			l.get(missing.Secret, from.SecretKeyRef.Name, from.SecretKeyRef.Optional)
-		}
-	}
+	missing.VisitEnv(spec, l.get)
 	if len(l.errs) > 0 {
 		return l.errs[0]
 	}
@@ -211,9 +194,9 @@ func (m *mounts) report(messages ...string) {
 }
 
 func (m *mounts) notify(failure string) {
-	if onMount := m.worker.opts().OnMount; onMount != nil && (failure != "" || m.hasFailed) {
+	if failure != "" || m.hasFailed {
 		m.hasFailed = failure != ""
-		onMount(m.worker.pod, failure)
+		m.worker.opts().OnMount(m.worker.pod, failure)
 	}
 }
 
@@ -222,24 +205,12 @@ func (m *mounts) canMount(v *pod.Volume) bool { return m.volumeError(v) == "" }
 // volumeError returns why a volume cannot be mounted, or "" if it can (upstream: SetUpAt of the
 // secret and configmap plugins, collectData of the projected plugin, and createVolumeSpec).
 func (m *mounts) volumeError(v *pod.Volume) string {
-	l := lookup{worker: m.worker}
-	switch claim := v.PersistentVolumeClaim; {
-	case claim != nil && m.worker.isMissing(missing.PersistentVolumeClaim, claim.ClaimName):
+	if claim := v.PersistentVolumeClaim; claim != nil && m.worker.isMissing(missing.PersistentVolumeClaim, claim.ClaimName) {
 		return fmt.Sprintf("error processing PVC %s/%s: failed to fetch PVC from API server: persistentvolumeclaims %[2]q not found",
 			m.worker.pod.Namespace(), claim.ClaimName)
-	case v.Secret != nil:
-		l.get(missing.Secret, v.Secret.SecretName, v.Secret.Optional)
-	case v.ConfigMap != nil:
-		l.get(missing.ConfigMap, v.ConfigMap.Name, v.ConfigMap.Optional)
-	case v.Projected != nil:
-		for _, source := range v.Projected.Sources {
-			if ref := source.Secret; ref != nil {
-				l.get(missing.Secret, ref.Name, ref.Optional)
-			} else if ref := source.ConfigMap; ref != nil {
-				l.get(missing.ConfigMap, ref.Name, ref.Optional)
-			}
-		}
 	}
+	l := lookup{worker: m.worker}
+	missing.VisitVolume(v, l.get)
 	if len(l.errs) == 0 {
 		return ""
 	}

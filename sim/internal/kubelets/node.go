@@ -4,6 +4,7 @@ import (
 	"iter"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
@@ -29,11 +30,8 @@ type imagePull struct {
 func (k *Kubelets) stateOf(n *nodes.Node) *nodeState {
 	s := k.nodes[n]
 	if s == nil {
-		if k.nodes == nil {
-			k.nodes = map[*nodes.Node]*nodeState{}
-		}
 		s = new(nodeState)
-		k.nodes[n] = s
+		field.Put(&k.nodes, n, s)
 	}
 	return s
 }
@@ -41,11 +39,7 @@ func (k *Kubelets) stateOf(n *nodes.Node) *nodeState {
 // addImage records that the image is now on the pod's node.
 func (w *podWorker) addImage(image string) {
 	if n := w.opts().Nodes.NodeOf(w.pod); n != nil {
-		s := w.kubelets.stateOf(n)
-		if s.images == nil {
-			s.images = map[string]imagePull{}
-		}
-		s.images[image] = imagePull{w.opts().Loop.Elapsed(), w.pod}
+		field.Put(&w.kubelets.stateOf(n).images, image, imagePull{w.opts().Loop.Elapsed(), w.pod})
 	}
 }
 

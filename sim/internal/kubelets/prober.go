@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/loop"
@@ -252,10 +253,7 @@ func (p *prober) finishProbe() {
 }
 
 func (c *container) currentHealth() workload.Health {
-	if c.health == nil {
-		return workload.Health{}
-	}
-	return *c.health
+	return field.ValueOr(c.health, workload.Health{})
 }
 
 // respond returns the duration and the response of a probe that starts at the given time.

@@ -79,10 +79,26 @@ func (l *Loop) After(d time.Duration, t Task, token uint32) {
 func (l *Loop) AfterFunc(d time.Duration, f func()) { l.After(d, Func(f), 0) }
 
 // Next returns the time of the next task. If there is no task, ok is false.
-func (l *Loop) Next() (at time.Duration, ok bool) { return l.queue.peek(l.now) }
+func (l *Loop) Next() (at time.Duration, ok bool) {
+	switch q := &l.queue; {
+	case q.next < len(q.due):
+		return l.now, true
+	case len(q.heap) > 0:
+		return q.heap[0].At, true
+	}
+	return 0, false
+}
 
 // NextDue returns the next task if it is due at the current time, and nil otherwise.
-func (l *Loop) NextDue() Task { return l.queue.following(l.now) }
+func (l *Loop) NextDue() Task {
+	switch q := &l.queue; {
+	case len(q.heap) > 0 && q.heap[0].At <= l.now:
+		return q.heap[0].Task
+	case q.next < len(q.due):
+		return q.due[q.next].Task
+	}
+	return nil
+}
 
 // Pending yields the scheduled tasks in no particular order.
 func (l *Loop) Pending(yield func(*Entry) bool) {

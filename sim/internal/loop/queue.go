@@ -51,28 +51,6 @@ func (q *queue) push(now, at time.Duration, t Task, token uint32) {
 	}
 }
 
-// peek returns when the next task is due.
-func (q *queue) peek(now time.Duration) (at time.Duration, ok bool) {
-	if q.next < len(q.due) {
-		return now, true
-	}
-	if len(q.heap) == 0 {
-		return 0, false
-	}
-	return q.heap[0].At, true
-}
-
-// following returns the task that pop would return if it is due now, and nil otherwise.
-func (q *queue) following(now time.Duration) Task {
-	switch {
-	case len(q.heap) > 0 && q.heap[0].At <= now:
-		return q.heap[0].Task
-	case q.next < len(q.due):
-		return q.due[q.next].Task
-	}
-	return nil
-}
-
 // pop removes and returns the next entry. The queue must not be empty.
 func (q *queue) pop(now time.Duration) Entry {
 	if q.next < len(q.due) && (len(q.heap) == 0 || q.heap[0].At > now) {

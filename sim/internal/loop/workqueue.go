@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // A WorkQueue is a controller's queue of keys, modeled on client-go's delaying, rate-limited
@@ -85,11 +86,8 @@ func (q *WorkQueue[K]) item(key K) *workItem[K] {
 		if it == nil {
 			it = new(workItem[K])
 		}
-		if q.items == nil {
-			q.items = map[K]*workItem[K]{}
-		}
 		*it = workItem[K]{queue: q, key: key, wake: Never}
-		q.items[key] = it
+		field.Put(&q.items, key, it)
 	}
 	q.last = it
 	return it

@@ -1,6 +1,8 @@
 // Package missing tracks which of the objects that pods refer to do not exist. Every other object
-// is assumed to exist. The package also holds the ServiceAccount admission plugin.
+// is assumed to exist.
 package missing
+
+import "github.com/jobsim/jobsim/internal/k8s/field"
 
 // These are the kinds of object that can be missing.
 const (
@@ -48,11 +50,8 @@ func (s *Set) Has(kind, namespace, name string) bool {
 // Put declares that the objects that r matches are missing, or that they exist. For those
 // objects, it overrides all earlier declarations.
 func (s *Set) Put(r Ref, missing bool) {
-	if s.declared == nil {
-		s.declared = map[Ref]declaration{}
-	}
 	s.count++
-	s.declared[r] = declaration{s.count, missing}
+	field.Put(&s.declared, r, declaration{s.count, missing})
 	if !missing {
 		for _, f := range s.onCreate {
 			f(r)

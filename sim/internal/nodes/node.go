@@ -49,7 +49,7 @@ type Node struct {
 	heapIndex int  // the position in Registry.byLoad
 	used      bool // some pod has been bound to a node of this name
 	podCount  int
-	placed    []*store.Pod // the pods on the node, tracked only if Options.HasPriorities is set
+	placed    []*store.Pod // the pods on the node, tracked only after Registry.EnablePriorities
 	resources []Resource   // the resources of which the node has a limited amount
 	// allLabels caches the node's labels, including the defaults. If labelsCount is false, the node
 	// is assumed to also have any other label that a pod asks for.
@@ -61,23 +61,21 @@ type Node struct {
 func (n *Node) PodCount() int { return n.podCount }
 
 // Placed returns the non-terminated pods on the node in the order of their arrival. It returns nil
-// unless [Options.HasPriorities] is set. The caller must not modify the slice.
+// before [Registry.EnablePriorities]. The caller must not modify the slice.
 func (n *Node) Placed() []*store.Pod { return n.placed }
 
-// labels returns all labels of the node, including the defaults.
-func (n *Node) labels() map[string]string { return podrules.NodeLabels(n.Name, n.Labels) }
-
-func (n *Node) cacheLabels() {
+// labels returns all labels of the node, including the defaults. The caller must not modify them.
+func (n *Node) labels() map[string]string {
 	if n.allLabels == nil {
-		n.allLabels = n.labels()
+		n.allLabels = podrules.NodeLabels(n.Name, n.Labels)
 	}
+	return n.allLabels
 }
 
 // Label returns the value of one of the node's labels, including the defaults, and whether the node
 // has that label.
 func (n *Node) Label(key string) (string, bool) {
-	n.cacheLabels()
-	value, ok := n.allLabels[key]
+	value, ok := n.labels()[key]
 	return value, ok
 }
 
@@ -105,11 +103,10 @@ func (n *Node) Matches(p *pod.Pod) bool {
 	if spec.NodeSelector == nil && spec.Affinity == nil {
 		return true
 	}
-	n.cacheLabels()
 	if !n.labelsCount {
-		return podrules.MaySelect(spec, n.Name, n.allLabels) || n.AssumedPlatform(p) != ""
+		return podrules.MaySelect(spec, n.Name, n.labels()) || n.AssumedPlatform(p) != ""
 	}
-	return spec.SelectsNode(n.Name, n.allLabels)
+	return spec.SelectsNode(n.Name, n.labels())
 }
 
 // AssumedPlatform returns the platform, such as linux/arm64, that the node is assumed to have for

@@ -40,7 +40,7 @@ type nodeCondition struct {
 func (n *Node) Object() jobsim.Object {
 	o := &nodeObject{
 		TypeMeta:   jobsim.TypeMeta{APIVersion: "v1", Kind: Kind},
-		ObjectMeta: jobsim.ObjectMeta{Name: n.Name, CreationTimestamp: n.created, Labels: n.labels()},
+		ObjectMeta: jobsim.ObjectMeta{Name: n.Name, CreationTimestamp: n.created, Labels: maps.Clone(n.labels())},
 	}
 	o.Spec.Unschedulable, o.Spec.Taints = n.Unschedulable, slices.Clone(n.allTaints())
 	capacity := pod.ResourceList{}

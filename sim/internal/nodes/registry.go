@@ -20,21 +20,12 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// Options are the dependencies and settings of a [Registry].
-type Options struct {
-	// Pods is the store's table of pods.
-	Pods *store.Table[pod.Pod]
-	// HasPriorities is set if pods can differ in priority. The Registry then lists the pods of each
-	// node, for preemption. Pod affinity turns it on too.
-	HasPriorities bool
-}
-
 // maxScanned is the largest number of nodes that Find scans linearly, without an index.
 const maxScanned = 8
 
 // A Registry holds the nodes.
 type Registry struct {
-	opts      Options
+	pods      *store.Table[pod.Pod]
 	list      []*Node
 	byLoad    byLoad
 	byName    map[string]*Node // nil until there are more than maxScanned nodes
@@ -45,6 +36,9 @@ type Registry struct {
 	extended pod.ResourceList
 	labelled bool // some node has had labels of its own
 	limited  bool
+	// hasPriorities is set if pods can differ in priority. The Registry then lists the pods of each
+	// node, for preemption. Pod affinity and external schedulers turn it on too.
+	hasPriorities bool
 	// cached is the latest result of Demand. Its key is the addresses of the pod's container lists.
 	cached struct {
 		containers [2]*pod.Container
@@ -52,19 +46,19 @@ type Registry struct {
 	}
 }
 
-// NewRegistry returns a Registry without nodes.
-func NewRegistry(opts Options) *Registry {
-	return &Registry{opts: opts, placement: store.Attach[Node](opts.Pods)}
+// NewRegistry returns a Registry without nodes for the store's table of pods.
+func NewRegistry(pods *store.Table[pod.Pod]) *Registry {
+	return &Registry{pods: pods, placement: store.Attach[Node](pods)}
 }
 
-// EnablePriorities sets [Options.HasPriorities] in a cluster that may already have pods. Those pods
+// EnablePriorities makes the Registry list the pods of each node, for preemption. Existing pods
 // count as having arrived on their nodes in the order of their creation.
 func (g *Registry) EnablePriorities() {
-	if g.opts.HasPriorities {
+	if g.hasPriorities {
 		return
 	}
-	g.opts.HasPriorities = true
-	for r := range g.opts.Pods.All("") {
+	g.hasPriorities = true
+	for r := range g.pods.All("") {
 		if n := g.NodeOf(r); n != nil {
 			n.placed = append(n.placed, r)
 		}
@@ -120,18 +114,13 @@ func (g *Registry) Remove(n *Node) {
 }
 
 // NoteOrphan records that a pod is bound to a node that does not exist.
-func (g *Registry) NoteOrphan(node string) {
-	if g.orphaned == nil {
-		g.orphaned = map[string]bool{}
-	}
-	g.orphaned[node] = true
-}
+func (g *Registry) NoteOrphan(node string) { field.Put(&g.orphaned, node, true) }
 
 // PodsOn yields the pods that are bound to the node, oldest first. That includes terminated pods.
 func (g *Registry) PodsOn(n *Node) iter.Seq[*store.Pod] {
 	return func(yield func(*store.Pod) bool) {
 		if n.used {
-			store.PodsOn(g.opts.Pods, n.Name)(yield)
+			store.PodsOn(g.pods, n.Name)(yield)
 		}
 	}
 }
@@ -146,7 +135,7 @@ func (g *Registry) Place(r *store.Pod, n *Node) {
 	n.used = true
 	n.Count(g.Demand(r.Get()), 1)
 	g.loadChanged(n)
-	if g.opts.HasPriorities {
+	if g.hasPriorities {
 		n.placed = append(n.placed, r)
 	}
 }
@@ -171,7 +160,7 @@ func (g *Registry) loadChanged(n *Node) {
 
 // PodsDiffer reports whether pods can differ in size or priority. If it is false, each pod only
 // takes one of a node's places.
-func (g *Registry) PodsDiffer() bool { return g.limited || g.opts.HasPriorities }
+func (g *Registry) PodsDiffer() bool { return g.limited || g.hasPriorities }
 
 // Recompute updates the capacity and labels of all nodes. It must be called after a node's Spec has
 // changed.
@@ -189,7 +178,7 @@ func (g *Registry) Recompute() {
 	if !g.limited {
 		return
 	}
-	for r := range g.opts.Pods.All("") {
+	for r := range g.pods.All("") {
 		if n := g.NodeOf(r); n != nil {
 			n.request(g.Demand(r.Get()), 1)
 		}
@@ -213,10 +202,7 @@ func (g *Registry) learn(n *Node) bool {
 	g.labelled = g.labelled || len(n.Labels) > 0
 	for name := range n.Allocatable {
 		if !slices.Contains(StandardResources, name) {
-			if g.extended == nil {
-				g.extended = pod.ResourceList{}
-			}
-			g.extended[name] = ""
+			field.Put(&g.extended, name, "")
 		}
 	}
 	return g.labelled != labelled || len(g.extended) != extended

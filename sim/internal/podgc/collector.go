@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
@@ -89,11 +90,9 @@ func (c *Collector) podChanged(change store.Change[pod.Pod]) {
 }
 
 func (c *Collector) addUnscheduled(r *store.Pod) {
-	if c.listed == nil {
-		c.listed = map[*store.Pod]bool{}
-	}
 	if !c.listed[r] {
-		c.unscheduled, c.listed[r] = append(c.unscheduled, r), true
+		c.unscheduled = append(c.unscheduled, r)
+		field.Put(&c.listed, r, true)
 	}
 }
 

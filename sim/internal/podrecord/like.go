@@ -1,6 +1,7 @@
 package podrecord
 
 import (
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -89,15 +90,7 @@ func isLikeEnd(a, b pod.ContainerStateTerminated) bool {
 // areLike reports whether two slices match element by element. A nil slice does not match an empty
 // slice.
 func areLike[T any](a, b []T, isLike func(a, b T) bool) bool {
-	if len(a) != len(b) || (a == nil) != (b == nil) {
-		return false
-	}
-	for i := range a {
-		if !isLike(a[i], b[i]) {
-			return false
-		}
-	}
-	return true
+	return (a == nil) == (b == nil) && slices.EqualFunc(a, b, isLike)
 }
 
 // isSame reports whether two slices have the same length and share their memory. Empty slices are

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/k8s/uuid"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -78,11 +79,8 @@ func (s *Records) of(p *pod.Pod) *models {
 	}
 	known := s.models[from]
 	if known == nil {
-		if s.models == nil {
-			s.models = map[origin]*models{}
-		}
 		known = new(models)
-		s.models[from] = known
+		field.Put(&s.models, from, known)
 	}
 	return known
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/events"
@@ -62,11 +63,8 @@ func (s *Scheduler) bind(r *store.Pod, n *nodes.Node) error {
 func (s *Scheduler) scheduledNote(n *nodes.Node) *jobsim.EventNote {
 	note := s.notes[n]
 	if note == nil {
-		if s.notes == nil {
-			s.notes = map[*nodes.Node]*jobsim.EventNote{}
-		}
 		note = &jobsim.EventNote{Type: jobsim.EventNormal, Reason: "Scheduled", Message: "Successfully assigned " + events.ObjectName + " to " + n.Name}
-		s.notes[n] = note
+		field.Put(&s.notes, n, note)
 	}
 	return note
 }
@@ -87,10 +85,7 @@ func (s *Scheduler) retryBinding(r *store.Pod, err error) {
 		s.scheduleAfter(r, s.backoffDelay(f.attempts))
 		s.reportFailure(r, reasonSchedulerError, `running Bind plugin "DefaultBinder": `+err.Error())
 	}
-	if s.bindFailures == nil {
-		s.bindFailures = map[*store.Pod]bindFailures{}
-	}
-	s.bindFailures[r] = f
+	field.Put(&s.bindFailures, r, f)
 }
 
 func (s *Scheduler) warn(r *store.Pod, message string) {

@@ -28,7 +28,7 @@ func schedule(t *testing.T, specs []nodes.Spec, selectors ...map[string]string) 
 	api := apiserver.New(apiserver.Options{Loop: l, Guard: guard, Store: s, Numbering: store.NewNumbering(s, imports), Imports: imports})
 	budget := &loop.Budget{Loop: l, Max: math.MaxInt64, Measure: func() (objects, bytes int64) { return 0, 0 }}
 	recorder := events.New(events.Options{Loop: l, Budget: budget, Objects: s.View(0), OnWrite: func(store.ChangeType, events.ID) {}})
-	registry := nodes.NewRegistry(nodes.Options{Pods: &s.Pods})
+	registry := nodes.NewRegistry(&s.Pods)
 	for _, spec := range specs {
 		registry.Add(spec, l.Timestamp())
 	}

@@ -15,7 +15,7 @@ import (
 func TestTheShapeCacheIsBounded(t *testing.T) {
 	objects := new(store.Store)
 	objects.Init(new(loop.Loop), 0)
-	registry := nodes.NewRegistry(nodes.Options{Pods: &objects.Pods})
+	registry := nodes.NewRegistry(&objects.Pods)
 	n := registry.Add(nodes.Spec{Name: "a"}, time.Time{})
 	s := New(Options{Pods: &objects.Pods, Nodes: registry})
 

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/random"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -158,10 +159,7 @@ func (n *jobNumbers) add(index int) int32 {
 	case replica == 1:
 		n.others = n.others.Add(index)
 	default:
-		if n.retried == nil {
-			n.retried = map[int]int32{}
-		}
-		n.retried[index] = replica
+		field.Put(&n.retried, index, replica)
 	}
 	return replica
 }
