@@ -89,12 +89,6 @@ func creationError(message string) string {
 	return message
 }
 
-// JobRefusal returns the error in the message of a CronJob's event, if admission refused its Job.
-func JobRefusal(message string) (refusal string, ok bool) {
-	refusal, ok = strings.CutPrefix(message, "Error creating job: ")
-	return refusal, ok && strings.Contains(refusal, " is forbidden: ")
-}
-
 // reasonOfTermination returns the status reason that goes with the message of a kubelet's
 // DisruptionTarget condition.
 func reasonOfTermination(message string) string {
