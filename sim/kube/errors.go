@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/sim"
@@ -29,17 +31,15 @@ var codes = map[metav1.StatusReason]int32{
 // apiError converts an error from the simulated API server to a StatusError, which package
 // apierrors recognizes. It returns other errors unchanged.
 func (k *kind) apiError(name string, err error) error {
-	var refused *sim.APIError
-	var invalid *jobsim.InvalidError
-	switch {
-	case errors.As(err, &invalid):
+	if invalid, ok := errors.AsType[*jobsim.InvalidError](err); ok {
 		return k.status(invalid.Name, metav1.StatusReasonInvalid, k.invalidMessage(invalid), causes(invalid))
-	case errors.As(err, &refused):
-		reason := metav1.StatusReason(refused.Reason)
-		if refused.Reason == "NamespaceTerminating" {
+	}
+	if rejected, ok := errors.AsType[*sim.APIError](err); ok {
+		reason := metav1.StatusReason(rejected.Reason)
+		if rejected.Reason == "NamespaceTerminating" {
 			reason = metav1.StatusReasonForbidden
 		}
-		return k.status(name, reason, refused.Message, nil)
+		return k.status(name, reason, rejected.Message, nil)
 	}
 	return err
 }
@@ -67,12 +67,13 @@ func (k *kind) invalidMessage(e *jobsim.InvalidError) string {
 	return fmt.Sprintf("%s %q is invalid: %s", k.gvk.GroupKind(), e.Name, text)
 }
 
+// causes returns a StatusCause for each field error in e. As in Kubernetes, the message of a cause omits the field's path.
 func causes(e *jobsim.InvalidError) []metav1.StatusCause {
 	list := make([]metav1.StatusCause, len(e.Errs))
 	for i, err := range e.Errs {
-		list[i] = metav1.StatusCause{
-			Type: metav1.CauseType(err.Type), Field: err.Field, Message: strings.TrimPrefix(err.Error(), err.Field+": "),
-		}
+		parts := []string{field.ErrorType(err.Type).String(), err.BadValue, err.Detail}
+		parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })
+		list[i] = metav1.StatusCause{Type: metav1.CauseType(err.Type), Field: err.Field, Message: strings.Join(parts, ": ")}
 	}
 	return list
 }
