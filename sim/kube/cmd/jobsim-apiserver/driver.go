@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"sync/atomic"
 	"time"
 
 	"github.com/jobsim/jobsim/sim"
@@ -35,6 +36,7 @@ type driver struct {
 	cluster *kube.Cluster
 	stderr  io.Writer
 	wake    chan struct{} // tells follow that the next task or the speed may have changed
+	updates atomic.Int64  // counts the requests served and the simulation steps run, which may change the cluster
 	turn    chan struct{} // a lock that is held while running the cluster; it also guards the fields below
 
 	// The clock advances at speed. It showed the virtual time d.base at the real time d.since.
@@ -68,6 +70,7 @@ func (d *driver) inTurn(ctx context.Context, f func()) {
 
 // changed must be called after anything that may have scheduled a task or moved the clock.
 func (d *driver) changed() {
+	d.updates.Add(1)
 	select {
 	case d.wake <- struct{}{}:
 	default:
@@ -87,7 +90,9 @@ func (d *driver) run(deadline time.Time, g goal) (reached bool) {
 	for late := false; !reached && !late && d.failure == nil; late = time.Now().After(deadline) {
 		err := d.cluster.Do(func(c *sim.Cluster) (err error) {
 			for began := time.Now(); !reached && err == nil && time.Since(began) < lockTime; {
-				reached, err = step(c, g)
+				if reached, err = step(c, g); !reached {
+					d.updates.Add(1)
+				}
 			}
 			d.now, d.next = c.Elapsed(), nextTask(c)
 			return err
@@ -175,6 +180,7 @@ func (d *driver) follow(ctx context.Context) (err error) {
 // advance runs the cluster to the goal as fast as possible, and moves the clock along. It stops
 // early if ctx is done, or if a scheduled step or the simulation fails.
 func (d *driver) advance(ctx context.Context, g goal) (err error) {
+	waitingAt := int64(-1) // the value of d.updates when pods were last found waiting for the external scheduler
 	for reached := false; !reached && err == nil; {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -182,7 +188,11 @@ func (d *driver) advance(ctx context.Context, g goal) (err error) {
 		waits := false
 		d.inTurn(ctx, func() {
 			reached = d.run(time.Now().Add(sliceTime), func(c *sim.Cluster) time.Duration {
-				waits = d.awaitsScheduler(c)
+				// awaitsScheduler checks each waiting pod against the nodes, so skip it while its result cannot have changed.
+				updates := d.updates.Load()
+				if waits = updates == waitingAt && time.Now().Before(d.scheduler.deadline) || d.awaitsScheduler(c); waits {
+					waitingAt = updates
+				}
 				if waits || d.stepError != nil {
 					return 0
 				}
