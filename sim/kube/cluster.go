@@ -98,7 +98,7 @@ func New(cfg sim.Config) (*Cluster, error) {
 	k.known.add(scheme.Scheme)
 	k.server = apiserver.New(k.serve)
 	k.server.InBubble = k.bubble
-	c.OnWarning(k.server.Warn)
+	c.OnWarning(func(text string) { k.server.Warn(text) })
 	c.Watch(k.changed)
 	return k, nil
 }

@@ -37,10 +37,7 @@ func (t *tracker) checkCreate(k *kind, s jobsim.Object, o object) (created objec
 		}
 		return err
 	})
-	if err != nil {
-		return nil, k.apiError(o.GetName(), err)
-	}
-	return created, nil
+	return created, k.apiError(o.GetName(), err)
 }
 
 // checkUpdate is the dry-run version of update.
@@ -56,10 +53,7 @@ func (t *tracker) checkUpdate(k *kind, o object) (updated object, err error) {
 		}
 		return err
 	})
-	if err != nil {
-		return nil, k.apiError(o.GetName(), err)
-	}
-	return updated, nil
+	return updated, k.apiError(o.GetName(), err)
 }
 
 // warnOfDryRun sends the warnings for replacing old with o, which the simulator reports only for real
@@ -82,9 +76,7 @@ func (k *Cluster) warnOfDryRun(o, old jobsim.Object) {
 			warnings = pod.Warnings(o)
 		}
 	}
-	for _, text := range warnings {
-		k.server.Warn(text)
-	}
+	k.server.Warn(warnings...)
 }
 
 // checkStatus is the dry-run version of updateStatus.

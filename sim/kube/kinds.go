@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -68,30 +69,24 @@ func jobOf(o object) object {
 
 // kindOf returns the kind of a resource, or nil if the resource is not simulated.
 func kindOf(gvr schema.GroupVersionResource) *kind {
-	for _, k := range kinds {
-		if k.gvr == gvr {
-			return k
-		}
-	}
-	return nil
+	return findKind(func(k *kind) bool { return k.gvr == gvr })
 }
 
 // kindNamed returns the kind with the given name, or nil if that kind is not simulated.
 func kindNamed(name string) *kind {
-	for _, k := range kinds {
-		if k.gvk.Kind == name {
-			return k
-		}
-	}
-	return nil
+	return findKind(func(k *kind) bool { return k.gvk.Kind == name })
 }
 
 // kindOfObject returns the kind of a typed, unstructured or metadata-only object, or nil if it is not simulated.
 func kindOfObject(o runtime.Object) *kind {
-	for _, k := range kinds {
-		if reflect.TypeOf(o) == reflect.TypeOf(k.new()) || o != nil && o.GetObjectKind().GroupVersionKind() == k.gvk {
-			return k
-		}
+	return findKind(func(k *kind) bool {
+		return reflect.TypeOf(o) == reflect.TypeOf(k.new()) || o != nil && o.GetObjectKind().GroupVersionKind() == k.gvk
+	})
+}
+
+func findKind(matches func(*kind) bool) *kind {
+	if i := slices.IndexFunc(kinds, matches); i >= 0 {
+		return kinds[i]
 	}
 	return nil
 }
@@ -149,9 +144,3 @@ func (k *kind) toClient(s jobsim.Object, base object) object {
 	o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // typed clients return objects without a kind
 	return o
 }
-
-// setStatus sets o's status to the status of the object from.
-func (k *kind) setStatus(o, from object) { statusOf(o).Set(statusOf(from)) }
-
-// statusOf returns the Status field of o.
-func statusOf(o object) reflect.Value { return reflect.ValueOf(o).Elem().FieldByName("Status") }

@@ -146,7 +146,13 @@ func (n *copies) next(ctx context.Context) bool {
 		return false
 	}
 	defer n.queue.Done(at)
-	err := n.sync(ctx, at)
+	var err error
+	switch at.kind {
+	case pod.Kind:
+		err = n.syncPod(ctx, at)
+	case job.Kind:
+		err = n.syncJob(at)
+	}
 	if err == nil {
 		n.queue.Forget(at)
 		return true
@@ -164,16 +170,6 @@ func (n *copies) next(ctx context.Context) bool {
 	}
 	n.queue.AddRateLimited(at)
 	return true
-}
-
-func (n *copies) sync(ctx context.Context, at key) error {
-	switch at.kind {
-	case pod.Kind:
-		return n.syncPod(ctx, at)
-	case job.Kind:
-		return n.syncJob(at)
-	}
-	return nil
 }
 
 // syncPod takes one step to reconcile the API server's pod named by at with the copy of that pod in the

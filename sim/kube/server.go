@@ -50,7 +50,11 @@ func (k *Cluster) Handler() http.Handler {
 // objects, and returns an error if a path contains no definition.
 func (k *Cluster) InstallCRDs(paths ...string) error {
 	for _, path := range paths {
-		if err := k.server.InstallCRDs(path); err != nil {
+		files, err := apiserver.ReadCRDs(path)
+		if err == nil {
+			err = k.server.Install(files)
+		}
+		if err != nil {
 			return fmt.Errorf("kube: InstallCRDs: %w", err)
 		}
 	}

@@ -146,7 +146,7 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 			return err
 		}
 		if !due {
-			next += patience
+			next = now + patience
 		}
 		if !k.sleepUntil(next) {
 			continue
@@ -207,9 +207,6 @@ func (k *Cluster) look(done func(*sim.Cluster) (bool, error)) (now, next time.Du
 		finished, err = done(c)
 		now = c.Elapsed()
 		next, due = c.Next()
-		if !due {
-			next = now
-		}
 		return err
 	})
 	return now, next, due, finished, err
@@ -218,17 +215,12 @@ func (k *Cluster) look(done func(*sim.Cluster) (bool, error)) (now, next time.Du
 // sleepUntil sleeps until the synctest bubble reaches the virtual time at. It returns false if a client
 // changes the cluster or the run is aborted before then. Outside a bubble, it returns true at once.
 func (k *Cluster) sleepUntil(at time.Duration) bool {
-	if !k.bubble {
-		return true
-	}
 	d := at - time.Since(k.began)
-	if d <= 0 {
+	if !k.bubble || d <= 0 {
 		return true
 	}
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(d):
 		return true
 	case <-k.touched:
 		return false

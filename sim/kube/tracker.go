@@ -118,7 +118,7 @@ func (t *tracker) create(k *kind, o object) (created object, err error) {
 	with := sim.Import[jobsim.Object]
 	if !t.imports {
 		with = sim.Create
-		statusOf(o).SetZero()
+		objects.CopyField(o, nil, objects.Status)
 	}
 	if t.dry {
 		return t.checkCreate(k, s, o)
@@ -185,7 +185,7 @@ func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
 		return t.save(w, o, false)
 	}
 	rest := stored.DeepCopyObject().(object)
-	k.setStatus(rest, o)
+	objects.CopyField(rest, o, objects.Status)
 	rest.SetResourceVersion(o.GetResourceVersion())
 	rest.SetManagedFields(o.GetManagedFields())
 	rest.GetObjectKind().SetGroupVersionKind(o.GetObjectKind().GroupVersionKind())
@@ -221,11 +221,7 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 			return k.apiError(at.name, err)
 		}
 		base := o.DeepCopyObject().(object)
-		if old := t.cluster.bases[at]; old != nil {
-			k.setStatus(base, old)
-		} else {
-			statusOf(base).SetZero()
-		}
+		objects.CopyField(base, t.cluster.bases[at], objects.Status)
 		if err := t.cluster.rebase(at, base, func() error {
 			return c.Update(at.kind, at.namespace, at.name, k.replace(o))
 		}); err != nil {
@@ -269,7 +265,7 @@ func (t *tracker) updateStatus(k *kind, o object) (updated object, err error) {
 		if old := t.cluster.bases[at]; old != nil {
 			base = old.DeepCopyObject().(object)
 		}
-		k.setStatus(base, o)
+		objects.CopyField(base, o, objects.Status)
 		base.SetManagedFields(o.GetManagedFields())
 		if err := t.cluster.rebase(at, base, func() error { return c.UpdateStatusAndMetadata(s) }); err != nil {
 			return k.apiError(at.name, err)

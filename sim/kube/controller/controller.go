@@ -107,17 +107,10 @@ func (c Controller) Run(ctx context.Context) error {
 		parts = append(parts, func() error { return c.RunCronJobs(ctx, cronJobs, jobs) })
 	}
 	factory.Start(ctx.Done())
-	ended := make(chan error, len(parts))
-	for _, run := range parts {
-		go func() {
-			ended <- run()
-			cancel() // if one controller stops, stop the other too
-		}()
-	}
-	var errs []error
-	for range parts {
-		errs = append(errs, <-ended)
-	}
+	errs := each(false, parts, func(run func() error) error {
+		defer cancel() // if one controller stops, stop the other too
+		return run()
+	})
 	return errors.Join(errs...)
 }
 

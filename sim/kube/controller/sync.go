@@ -45,14 +45,11 @@ func (r *jobs) sync(ctx context.Context, key string) error {
 	}
 	stored, err := r.lister.Jobs(namespace).Get(name)
 	switch {
-	case apierrors.IsNotFound(err):
+	case apierrors.IsNotFound(err) || err == nil && isFinished(stored):
 		r.memories.forget(key)
 		return nil
 	case err != nil:
 		return err
-	case isFinished(stored):
-		r.memories.forget(key)
-		return nil
 	case !r.isOurs(stored):
 		return nil
 	}

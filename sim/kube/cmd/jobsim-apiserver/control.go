@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/setup"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -98,10 +99,6 @@ func (s *service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(answer) // an error means that the client has gone
 }
 
-func refusal(code int32, reason metav1.StatusReason, format string, args ...any) error {
-	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: fmt.Sprintf(format, args...)}}
-}
-
 // A call is a request under /jobsim/. If its handler returns an error that has no Status, the response is 400.
 type call struct {
 	*http.Request
@@ -141,7 +138,7 @@ func (c *call) route() (answer any, err error) {
 	}
 	command, ok := commands[path]
 	if !ok {
-		return nil, refusal(http.StatusNotFound, metav1.StatusReasonNotFound,
+		return nil, apiserver.Failure(http.StatusNotFound, metav1.StatusReasonNotFound,
 			"there is no route %q; /jobsim/ has advance, speed, workload, step, reset and result/NAMESPACE/JOB", c.URL.Path)
 	}
 	if err := c.accept(command.method, command.parameters, command.hasBody); err != nil {
@@ -156,7 +153,7 @@ func (c *call) route() (answer any, err error) {
 // accept checks the method and the names of the query's parameters, and reads the body.
 func (c *call) accept(method string, parameters []string, hasBody bool) (err error) {
 	if c.Method != method {
-		return refusal(http.StatusMethodNotAllowed, metav1.StatusReasonMethodNotAllowed, "%s needs the method %s", c.URL.Path, method)
+		return apiserver.Failure(http.StatusMethodNotAllowed, metav1.StatusReasonMethodNotAllowed, "%s needs the method %s", c.URL.Path, method)
 	}
 	if c.Form, err = url.ParseQuery(c.URL.RawQuery); err != nil {
 		return err
@@ -202,9 +199,9 @@ func (c *call) advance() error {
 	}
 	switch err := c.session.advance(c.Context(), g); {
 	case errors.Is(err, context.Canceled): // if the client has gone, nobody reads the answer
-		return refusal(http.StatusConflict, metav1.StatusReasonConflict, "the cluster was reset or the server is stopping")
+		return apiserver.Failure(http.StatusConflict, metav1.StatusReasonConflict, "the cluster was reset or the server is stopping")
 	case err != nil:
-		return refusal(http.StatusInternalServerError, metav1.StatusReasonInternalError, "%v", err)
+		return apiserver.Failure(http.StatusInternalServerError, metav1.StatusReasonInternalError, "%v", err)
 	}
 	return nil
 }

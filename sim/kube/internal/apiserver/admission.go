@@ -140,9 +140,7 @@ func (r *request) ask(v *review, old, o objects.Object) (_ []byte, err error) {
 	last, asked := r.verdicts[key]
 	switch {
 	case asked && last.version == version:
-		for _, text := range last.Warnings {
-			r.server.Warn(text)
-		}
+		r.server.Warn(last.Warnings...)
 		return last.Object, last.Err
 	case last.reviews == maxReviews:
 		return nil, apierrors.NewConflict(r.storage.GroupResource(), key.object.Name, errModified)

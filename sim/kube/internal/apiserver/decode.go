@@ -43,7 +43,7 @@ func (r *request) readBody() (err error) {
 func (r *request) mediaType(accepted ...string) (string, error) {
 	mediaType, _, _ := mime.ParseMediaType(cmp.Or(r.Header.Get("Content-Type"), runtime.ContentTypeJSON))
 	if !slices.Contains(accepted, mediaType) {
-		return "", failure(http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType,
+		return "", Failure(http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType,
 			"the body of the request was in an unknown format - accepted media types include: %s", strings.Join(accepted, ", "))
 	}
 	return mediaType, nil
@@ -105,9 +105,7 @@ func (r *request) decode(data []byte, fieldValidation string) (objects.Object, e
 	case fieldValidation == metav1.FieldValidationStrict:
 		return nil, r.undecodable(errors.New("strict decoding error: " + strings.Join(texts, ", ")))
 	default:
-		for _, text := range texts {
-			r.server.Warn(text)
-		}
+		r.server.Warn(texts...)
 	}
 	if objects.IsBuiltin(o) {
 		o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // typed clients return objects without a kind

@@ -53,15 +53,6 @@ func ReadCRDs(path string) (CRDFiles, error) {
 	return files, nil
 }
 
-// InstallCRDs installs the CustomResourceDefinitions in a file or folder.
-func (s *Server) InstallCRDs(path string) error {
-	files, err := ReadCRDs(path)
-	if err != nil {
-		return err
-	}
-	return s.Install(files)
-}
-
 // Install creates or updates the CustomResourceDefinitions in the files. It skips other objects.
 func (s *Server) Install(files CRDFiles) error {
 	total := 0

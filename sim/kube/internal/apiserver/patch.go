@@ -80,7 +80,7 @@ func (r *request) patched(data []byte, patchType types.PatchType) (result []byte
 		return nil, badRequest(err)
 	}
 	if result, err = operations.ApplyWithOptions(data, &jsonpatch.ApplyOptions{SupportNegativeIndices: true, AccumulatedCopySizeLimit: maxBody}); err != nil {
-		return nil, failure(http.StatusUnprocessableEntity, metav1.StatusReasonInvalid, "%v", err)
+		return nil, Failure(http.StatusUnprocessableEntity, metav1.StatusReasonInvalid, "%v", err)
 	}
 	return result, nil
 }

@@ -87,11 +87,13 @@ type Server struct {
 // New returns a server. The function do calls its argument with exclusive access to the cluster.
 func New(do func(func(Store) error) error) *Server { return &Server{do: do, warned: map[string]bool{}} }
 
-// Warn adds a warning to the response to the request in progress, if there is one. The caller must
+// Warn adds warnings to the response to the request in progress, if there is one. The caller must
 // have exclusive access to the cluster.
-func (s *Server) Warn(text string) {
-	if r := s.current; r != nil && len(r.warnings) < maxWarnings && !slices.Contains(r.warnings, text) {
-		r.warnings = append(r.warnings, text)
+func (s *Server) Warn(texts ...string) {
+	for _, text := range texts {
+		if r := s.current; r != nil && len(r.warnings) < maxWarnings && !slices.Contains(r.warnings, text) {
+			r.warnings = append(r.warnings, text)
+		}
 	}
 }
 
@@ -132,7 +134,8 @@ type response struct {
 // respond carries out a request.
 func (s *Server) respond(r *http.Request) (answer *response) {
 	req := &request{Request: r, server: s, query: r.URL.Query(), verdicts: map[verdictKey]verdict{}}
-	defer s.traffic.countRequest()()
+	s.traffic.requests.Add(1)
+	defer s.traffic.answers.Add(1)
 	var watches []*delivery // the watches to flush; nil unless the request is a write that causes watch events
 	err := req.readBody()
 	for again := err == nil; again; {
@@ -253,13 +256,14 @@ func (r *request) existing() (objects.Object, error) {
 }
 
 var (
-	errNoPath = failure(http.StatusNotFound, metav1.StatusReasonNotFound, "the server could not find the requested resource")
-	errMethod = failure(http.StatusMethodNotAllowed, metav1.StatusReasonMethodNotAllowed, "the server does not allow this method on the requested resource")
+	errNoPath = Failure(http.StatusNotFound, metav1.StatusReasonNotFound, "the server could not find the requested resource")
+	errMethod = Failure(http.StatusMethodNotAllowed, metav1.StatusReasonMethodNotAllowed, "the server does not allow this method on the requested resource")
 
 	statusType = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
 )
 
-func failure(code int32, reason metav1.StatusReason, format string, args ...any) error {
+// Failure returns an error that the server reports as a Status with the given code, reason and message.
+func Failure(code int32, reason metav1.StatusReason, format string, args ...any) error {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: fmt.Sprintf(format, args...)}}
 }
 

@@ -201,8 +201,3 @@ func (s *Server) Traffic() Traffic {
 	t := &s.traffic
 	return Traffic{t.watches.Load(), t.events.Load(), t.reads.Load(), t.requests.Load(), t.answers.Load()}
 }
-
-func (t *traffic) countRequest() (answered func()) {
-	t.requests.Add(1)
-	return func() { t.answers.Add(1) }
-}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -116,8 +115,8 @@ func (r *request) save(old, o objects.Object, dryRun []string) (*response, error
 	if err := r.setDefaults(o); err != nil {
 		return nil, err
 	}
-	if errs := validateImmutable(old, o); len(errs) > 0 {
-		return nil, r.invalid(o, errs)
+	if err := r.invalid(o, validateImmutable(old, o)); err != nil {
+		return nil, err
 	}
 	if err := r.validateCustom(old, o); err != nil {
 		return nil, err
@@ -149,13 +148,8 @@ func (r *request) write(old, o objects.Object, dryRun []string) (objects.Object,
 
 // warnOfAssumptions adds a warning for each assumption about o, if o is a Job, CronJob or Pod.
 func (r *request) warnOfAssumptions(o objects.Object) {
-	switch o.(type) {
-	case *batchv1.Job, *batchv1.CronJob, *corev1.Pod:
-		if r.server.Assumptions != nil {
-			for _, text := range r.server.Assumptions(r.store.Simulated(o)) {
-				r.server.Warn(text)
-			}
-		}
+	if r.server.Assumptions != nil && simulatedPodSpec(o) != nil {
+		r.server.Warn(r.server.Assumptions(r.store.Simulated(o))...)
 	}
 }
 

@@ -25,6 +25,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 )
 
 // maxBytes limits the size of a hook's response, and the data that its patch may copy.
@@ -46,7 +47,7 @@ func Admit(ctx context.Context, hooks []Hook, request admissionv1.AdmissionReque
 	seen := make([][]byte, len(hooks)) // the object as each hook left it
 	for pass := range 2 {
 		for i, h := range hooks {
-			if pass == 1 && (valueOr(h.ReinvocationPolicy, "") != registrationv1.IfNeededReinvocationPolicy || jsonpatch.Equal(seen[i], result.Object)) {
+			if pass == 1 && (ptr.Deref(h.ReinvocationPolicy, "") != registrationv1.IfNeededReinvocationPolicy || jsonpatch.Equal(seen[i], result.Object)) {
 				continue
 			}
 			request.Object.Raw = result.Object
@@ -81,14 +82,14 @@ func (h Hook) admit(ctx context.Context, request admissionv1.AdmissionRequest, r
 	}
 	response, err := h.call(ctx, &request)
 	switch {
-	case err != nil && valueOr(h.FailurePolicy, registrationv1.Fail) == registrationv1.Ignore && ctx.Err() == nil:
+	case err != nil && ptr.Deref(h.FailurePolicy, registrationv1.Fail) == registrationv1.Ignore && ctx.Err() == nil:
 		return nil
 	case err != nil:
 		return apierrors.NewInternalError(fmt.Errorf("failed calling webhook %q: %w", h.Name, err))
 	}
 	result.Warnings = append(result.Warnings, response.Warnings...)
 	if !response.Allowed {
-		return h.denial(valueOr(response.Result, metav1.Status{}))
+		return h.denial(ptr.Deref(response.Result, metav1.Status{}))
 	}
 	if len(response.Patch) == 0 {
 		return nil
@@ -155,7 +156,7 @@ func (h Hook) call(ctx context.Context, request *admissionv1.AdmissionRequest) (
 		fault = fmt.Sprintf("expected webhook response of %s, got %s", review.GroupVersionKind(), answer.GroupVersionKind())
 	case len(response.Patch) > 0 && !h.Mutating:
 		fault = "validating webhook may not return response.patch"
-	case len(response.Patch) > 0 && version == "v1" && valueOr(response.PatchType, "") != admissionv1.PatchTypeJSONPatch:
+	case len(response.Patch) > 0 && version == "v1" && ptr.Deref(response.PatchType, "") != admissionv1.PatchTypeJSONPatch:
 		fault = "response.patchType must be JSONPatch"
 	default:
 		return response, nil
@@ -165,7 +166,7 @@ func (h Hook) call(ctx context.Context, request *admissionv1.AdmissionRequest) (
 
 // post sends the review over a new connection, without a proxy and without following redirects.
 func (h Hook) post(ctx context.Context, review, answer *admissionv1.AdmissionReview) error {
-	timeout := time.Duration(valueOr(h.TimeoutSeconds, 10)) * time.Second
+	timeout := time.Duration(ptr.Deref(h.TimeoutSeconds, 10)) * time.Second
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	transport := &http.Transport{DialContext: (&net.Dialer{Control: requireLoopback}).DialContext, DisableKeepAlives: true}

@@ -12,6 +12,7 @@ import (
 	registrationv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
 )
 
 // A Hook is a mutating or validating webhook. Its unset fields have Kubernetes' defaults.
@@ -30,7 +31,7 @@ func (h Hook) Match(request *admissionv1.AdmissionRequest, versions []string, na
 	if namespace != nil && !selects(h.NamespaceSelector, namespace) {
 		return h, false
 	}
-	if valueOr(h.MatchPolicy, registrationv1.Equivalent) == registrationv1.Exact {
+	if ptr.Deref(h.MatchPolicy, registrationv1.Equivalent) == registrationv1.Exact {
 		versions = nil
 	}
 	for _, h.Version = range append([]string{request.Resource.Version}, versions...) {
@@ -46,7 +47,7 @@ func matches(rule registrationv1.RuleWithOperations, request *admissionv1.Admiss
 	if request.Namespace == "" || request.Resource.Group == "" && request.Resource.Resource == "namespaces" {
 		scope = registrationv1.ClusterScope
 	}
-	return allows(scope, valueOr(rule.Scope, "*")) && allows(registrationv1.OperationType(request.Operation), rule.Operations...) &&
+	return allows(scope, ptr.Deref(rule.Scope, "*")) && allows(registrationv1.OperationType(request.Operation), rule.Operations...) &&
 		allows(request.Resource.Group, rule.APIGroups...) && allows(version, rule.APIVersions...) &&
 		slices.ContainsFunc(rule.Resources, func(pattern string) bool {
 			resource, subresource, _ := strings.Cut(pattern, "/")
@@ -67,7 +68,7 @@ func selects(selector *metav1.LabelSelector, set labels.Set) bool {
 
 // Unsupported returns the reason why the hook cannot be called, or "" if it can.
 func (h Hook) Unsupported() string {
-	u, err := url.Parse(valueOr(h.ClientConfig.URL, ""))
+	u, err := url.Parse(ptr.Deref(h.ClientConfig.URL, ""))
 	switch {
 	case err != nil || !isLoopback(u.Hostname()):
 		return "jobsim calls only webhooks whose clientConfig.url is on localhost or a loopback address"
@@ -81,5 +82,3 @@ func isLoopback(host string) bool {
 	address, err := netip.ParseAddr(host)
 	return host == "localhost" || err == nil && address.IsLoopback()
 }
-
-func valueOr[T any](p *T, fallback T) T { return *cmp.Or(p, &fallback) }
